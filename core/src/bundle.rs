@@ -9,7 +9,7 @@
 //!
 //! The chains belong to the pack or unit and to every unit that has contained it. They are omitted when there is no
 //! timeline. A bundle is untrusted: names must match the hash in a proved leaf, and chains must match the running hash
-//! of a proved leaf ([`crate::client::Client::verify_bundle`]).
+//! of a proved leaf ([`crate::client::BlockingS3Client::verify_bundle`]).
 
 use crate::{
     custody::Chain,

@@ -277,7 +277,7 @@ mod tests {
     };
     use std::vec;
 
-    fn case() -> (Header, ValidatorSet) {
+    fn header_and_set() -> (Header, ValidatorSet) {
         let set = signing_set(&[1; 4]);
         (Header::from(&fields(&set)), set)
     }
@@ -285,7 +285,7 @@ mod tests {
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
     fn a_quorum_certifies() {
-        let (header, set) = case();
+        let (header, set) = header_and_set();
         for indices in [&[0, 1, 2, 3][..], &[0, 1, 2], &[1, 2, 3]] {
             let certificate = certify(&header, 4, indices);
             assert_eq!(certificate.verify(&header, &set), Ok(()), "{indices:?}");
@@ -303,7 +303,7 @@ mod tests {
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
     fn rejects_fields_that_differ_from_header() {
-        let (header, set) = case();
+        let (header, set) = header_and_set();
         let good = certify(&header, 4, &[0, 1, 2]);
         let height = Certificate { height: Height(8), ..good.clone() };
         let expected = CertificateError::Height { expected: Height(7), found: Height(8) };
@@ -322,7 +322,7 @@ mod tests {
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
     fn one_bad_signature_refuses_all() {
-        let (header, set) = case();
+        let (header, set) = header_and_set();
         for bad in 0..4 {
             let mut certificate = certify(&header, 4, &[0, 1, 2, 3]);
             certificate.signers.signatures.iter_mut().skip(bad).take(1).for_each(|signature| signature.0[0] ^= 1);
@@ -337,7 +337,7 @@ mod tests {
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
     fn only_precommits_without_lock_count() {
-        let (header, set) = case();
+        let (header, set) = header_and_set();
         let hash = header.hash();
         let vote = |kind, lock| vote_message(kind, header.chain_id(), header.height(), 0, lock, &hash);
         let votes = [vote(VoteKind::Prevote, -1), vote(VoteKind::Proposal, -1), vote(VoteKind::Precommit, 0)];
@@ -389,7 +389,7 @@ mod tests {
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
     fn rejects_signers_outside_the_set() {
-        let (header, _) = case();
+        let (header, _) = header_and_set();
         let strangers = ValidatorSet::new(
             (1..=4).map(|key| Validator { key: crate::keys::PublicKey([key; 32]), power: 1 }).collect(),
         );

@@ -205,9 +205,9 @@ mod tests {
     #[test]
     fn changed_field_changes_the_commitment() {
         let (fields, expected) = record();
-        let change = |place: usize, change: fn(&mut Field)| {
+        let change = |index: usize, change: fn(&mut Field)| {
             let mut fields = fields.clone();
-            fields.iter_mut().skip(place).take(1).for_each(change);
+            fields.iter_mut().skip(index).take(1).for_each(change);
             Disclosure::new(ID, 3, fields).map(|disclosure| disclosure.commitment())
         };
         assert_eq!(change(1, |field| field.value = b"other".to_vec()), Ok(Err(FieldsDiffer)));
@@ -215,9 +215,9 @@ mod tests {
         assert_eq!(change(1, |field| field.salt[0] ^= 1), Ok(Err(FieldsDiffer)));
         assert_eq!(change(2, |field| field.proof = LogProof::default()), Ok(Err(FieldsDiffer)));
         // A single changed field still yields a commitment, but a different one. So does a different ID.
-        let mut alone = fields[0].clone();
-        alone.value = b"other".to_vec();
-        let elsewhere = Disclosure::new(ID, 3, vec![alone]).map(|disclosure| disclosure.commitment());
+        let mut only_field = fields[0].clone();
+        only_field.value = b"other".to_vec();
+        let elsewhere = Disclosure::new(ID, 3, vec![only_field]).map(|disclosure| disclosure.commitment());
         assert!(elsewhere.is_ok_and(|found| found.is_ok_and(|found| found != expected)));
         let other_id = Disclosure::new([8; 32], 3, fields).map(|disclosure| disclosure.commitment());
         assert!(other_id.is_ok_and(|found| found.is_ok_and(|found| found != expected)));

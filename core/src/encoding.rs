@@ -524,9 +524,9 @@ mod tests {
     use alloc::vec;
     use std::string::ToString;
 
-    struct Pair(u8, u16);
+    struct TestMessage(u8, u16);
 
-    impl Wire for Pair {
+    impl Wire for TestMessage {
         fn put(&self, out: &mut Vec<u8>) {
             out.push(self.0);
             out.extend_from_slice(&self.1.to_be_bytes());
@@ -537,7 +537,7 @@ mod tests {
         }
     }
 
-    impl Message for Pair {
+    impl Message for TestMessage {
         const TYPE: MessageType = MessageType::Fork;
     }
 
@@ -631,13 +631,13 @@ mod tests {
 
     #[test]
     fn a_prelude_is_checked_from_front_to_back() {
-        let message = Pair(1, 2).to_bytes();
+        let message = TestMessage(1, 2).to_bytes();
         assert_eq!(message, [b'M', b'P', b'R', b'F', 8, 0, 1, 1, 0, 2]);
-        assert!(Pair::from_bytes(&message).is_ok_and(|Pair(a, b)| (a, b) == (1, 2)));
+        assert!(TestMessage::from_bytes(&message).is_ok_and(|TestMessage(a, b)| (a, b) == (1, 2)));
         let changed = |index: usize| {
             let mut bytes = message.clone();
             bytes.iter_mut().skip(index).take(1).for_each(|byte| *byte ^= 0x40);
-            Pair::from_bytes(&bytes).err()
+            TestMessage::from_bytes(&bytes).err()
         };
         assert_eq!([0, 1, 2, 3].map(changed), [Some(DecodeError::Magic); 4]);
         assert_eq!(changed(4), Some(DecodeError::Type));
@@ -646,11 +646,11 @@ mod tests {
         assert_eq!(changed(7), None);
         for len in 0..message.len() {
             let cut = message.get(..len).unwrap_or_default();
-            assert_eq!(Pair::from_bytes(cut).err(), Some(DecodeError::Truncated), "{len}");
+            assert_eq!(TestMessage::from_bytes(cut).err(), Some(DecodeError::Truncated), "{len}");
         }
         let longer = [&message[..], &[0]].concat();
-        assert_eq!(Pair::from_bytes(&longer).err(), Some(DecodeError::Trailing));
-        assert_eq!(Pair::from_wire(&[1, 2, 3, 4]).err(), Some(DecodeError::Trailing));
+        assert_eq!(TestMessage::from_bytes(&longer).err(), Some(DecodeError::Trailing));
+        assert_eq!(TestMessage::from_wire(&[1, 2, 3, 4]).err(), Some(DecodeError::Trailing));
     }
 
     #[test]

@@ -112,13 +112,13 @@ pub struct Facts {
     /// Known products, canonical.
     pub(crate) products: Vec<(ProductCode, leaf::Product)>,
     /// Registered packs, canonical.
-    pub(crate) packs: Vec<PackFact>,
+    pub(crate) packs: Vec<RegisteredPack>,
     /// Lots of the packs, or of a lot scan.
     pub(crate) lots: Vec<leaf::Lot>,
     /// Units above the packs, or of an SSCC scan.
     pub(crate) units: Vec<(Parent, leaf::Unit)>,
     /// The issuers of the lots.
-    pub(crate) issuers: Vec<IssuerFact>,
+    pub(crate) issuers: Vec<LotIssuer>,
     /// Product codes from pack keys that are not on the ledger.
     pub(crate) absent: Vec<ProductCode>,
     /// Whether the codes on one pack refer to different products.
@@ -129,7 +129,7 @@ pub struct Facts {
 
 /// A registered pack.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct PackFact {
+pub(crate) struct RegisteredPack {
     pub(crate) path: Path,
     pub(crate) leaf: PackLeaf,
 }
@@ -144,7 +144,7 @@ pub(crate) enum PackLeaf {
 
 /// The issuer of a lot and the status of the relevant keys.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct IssuerFact {
+pub(crate) struct LotIssuer {
     pub(crate) member: MemberId,
     pub(crate) role: MemberRole,
     /// `None` if decoding the leaf needs a newer client.
@@ -157,7 +157,7 @@ pub(crate) struct IssuerFact {
 
 /// Fetches every leaf required by the `keys` of one scan and collects the facts.
 pub fn derive<'a>(paths: &Paths<'_>, keys: &[Key], source: &mut dyn Source<'a>) -> Result<Facts, ProofGap> {
-    let mut derivation = Derivation::new(paths, source);
+    let mut derivation = FactsBuilder::new(paths, source);
     for key in keys {
         match key {
             Key::Product(code) => {
@@ -180,7 +180,7 @@ pub fn derive_pack<'a>(
     value: &'a [u8],
     source: &mut dyn Source<'a>,
 ) -> Result<Facts, ProofGap> {
-    let mut derivation = Derivation::new(paths, source);
+    let mut derivation = FactsBuilder::new(paths, source);
     match Leaf::from_value(value) {
         Ok(Leaf::PackAlias(canonical)) => derivation.canonical_pack(&canonical)?,
         Ok(leaf) => derivation.pack_leaf(*path, leaf)?,
@@ -190,7 +190,7 @@ pub fn derive_pack<'a>(
     Ok(derivation.facts)
 }
 
-struct Derivation<'d, 'a> {
+struct FactsBuilder<'d, 'a> {
     paths: &'d Paths<'d>,
     source: &'d mut dyn Source<'a>,
     facts: Facts,
@@ -200,13 +200,13 @@ struct Derivation<'d, 'a> {
     first_product: Option<ProductCode>,
 }
 
-impl<'d, 'a> Derivation<'d, 'a> {
+impl<'d, 'a> FactsBuilder<'d, 'a> {
     fn new(paths: &'d Paths<'d>, source: &'d mut dyn Source<'a>) -> Self {
         Self { paths, source, facts: Facts::default(), unread: false, first_product: None }
     }
 
     /// Returns the leaf at `path`, or `None` if it is absent or needs a newer client.
-    fn at(&mut self, path: &Path) -> Result<Option<Leaf>, ProofGap> {
+    fn leaf_at(&mut self, path: &Path) -> Result<Option<Leaf>, ProofGap> {
         self.unread = false;
         let Some(value) = self.source.find(path).map_err(|Gap| ProofGap::Incomplete)? else { return Ok(None) };
         match Leaf::from_value(value) {
@@ -221,13 +221,13 @@ impl<'d, 'a> Derivation<'d, 'a> {
 
     /// Returns a leaf that another leaf refers to, or `None` if it needs a newer client.
     fn referenced(&mut self, path: &Path) -> Result<Option<Leaf>, ProofGap> {
-        let leaf = self.at(path)?;
+        let leaf = self.leaf_at(path)?;
         if leaf.is_none() && !self.unread { Err(ProofGap::Dangling) } else { Ok(leaf) }
     }
 
     /// Returns an optional leaf of the given type, or `None` if it is absent or needs a newer client.
     fn optional(&mut self, path: &Path, wanted: u8) -> Result<Option<Leaf>, ProofGap> {
-        let leaf = self.at(path)?;
+        let leaf = self.leaf_at(path)?;
         if leaf.as_ref().is_some_and(|leaf| leaf.leaf_type() != wanted) { Err(ProofGap::LeafType) } else { Ok(leaf) }
     }
 
@@ -239,7 +239,7 @@ impl<'d, 'a> Derivation<'d, 'a> {
 
     /// Returns the canonical code if the product is registered.
     fn product(&mut self, code: &ProductCode) -> Result<Option<ProductCode>, ProofGap> {
-        match self.at(&self.paths.product(code))? {
+        match self.leaf_at(&self.paths.product(code))? {
             None => Ok(None),
             Some(Leaf::Product(product)) => Ok(Some(self.add_product(code, product))),
             Some(Leaf::ProductAlias(canonical)) => self.canonical_product(&canonical).map(|()| Some(canonical)),
@@ -288,7 +288,7 @@ impl<'d, 'a> Derivation<'d, 'a> {
     /// Returns true if a pack or pack alias exists for this ID.
     fn pack(&mut self, pack: &PackId) -> Result<bool, ProofGap> {
         let path = self.paths.pack(pack);
-        match self.at(&path)? {
+        match self.leaf_at(&path)? {
             None if !self.unread => return Ok(false),
             None => self.add_pack(path, PackLeaf::Unread),
             Some(Leaf::PackAlias(canonical)) => {
@@ -340,7 +340,7 @@ impl<'d, 'a> Derivation<'d, 'a> {
 
     fn add_pack(&mut self, path: Path, leaf: PackLeaf) {
         if !self.facts.packs.iter().any(|known| known.path == path) {
-            self.facts.packs.push(PackFact { path, leaf });
+            self.facts.packs.push(RegisteredPack { path, leaf });
         }
     }
 
@@ -395,7 +395,7 @@ impl<'d, 'a> Derivation<'d, 'a> {
             let key = if number == lot.key_number { &release_key } else { &other };
             was_compromised |= key.as_ref().is_some_and(|key| key.is_compromised_on(day));
         }
-        self.facts.issuers.push(IssuerFact { member, role: lot.issuer_role, leaf, was_compromised, release_key });
+        self.facts.issuers.push(LotIssuer { member, role: lot.issuer_role, leaf, was_compromised, release_key });
         self.facts.lots.push(lot);
         Ok(())
     }

@@ -32,9 +32,9 @@ impl Fork {
             Ordering::Greater => sides.reverse(),
         }
         let [(a, _), (b, _)] = &sides;
-        let is_same_place = a.height() == b.height() && a.chain_id() == b.chain_id();
+        let is_same_chain_and_height = a.height() == b.height() && a.chain_id() == b.chain_id();
         let is_same_set = a.set_hash() == set.hash() && b.set_hash() == set.hash();
-        if is_same_place && is_same_set { Ok(Self { set, sides }) } else { Err(DecodeError::Value) }
+        if is_same_chain_and_height && is_same_set { Ok(Self { set, sides }) } else { Err(DecodeError::Value) }
     }
 
     /// Returns the height of both headers.
@@ -100,9 +100,9 @@ mod tests {
         [a, b]
     }
 
-    fn fork(set: ValidatorSet, headers: [HeaderFields; 2], places: &[u16]) -> Result<Fork, DecodeError> {
+    fn fork(set: ValidatorSet, headers: [HeaderFields; 2], signer_indices: &[u16]) -> Result<Fork, DecodeError> {
         let sides = headers.map(|fields| Header::from(&fields));
-        let sides = sides.map(|header| (header.clone(), certify(&header, 4, places)));
+        let sides = sides.map(|header| (header.clone(), certify(&header, 4, signer_indices)));
         Fork::new(set, sides)
     }
 

@@ -280,9 +280,9 @@ mod tests {
     #[test]
     fn decodes_fixed_fields_of_newer_versions() {
         let fields = fields(&set(&[1]));
-        for place in [5, 6] {
+        for offset in [5, 6] {
             let mut bytes = fields.to_bytes();
-            bytes[place] ^= 2;
+            bytes[offset] ^= 2;
             // Any amount of data may follow the set hashes.
             for len in [PARENT_OFFSET, PARENT_OFFSET + 1, HEADER_MAX_BYTES] {
                 bytes.resize(len, 0xaa);

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! The proof covers the lot or product and the member that sent the event. The log proof links the event to the log
-//! root in the proof's header. A notice is untrusted until [`crate::client::Client::verify_notice`] has checked it.
+//! root in the proof's header. A notice is untrusted until [`crate::client::BlockingS3Client::verify_notice`] has checked it.
 
 use crate::{
     bundle::{MAX_PROOF_BYTES, get_info, put_info},

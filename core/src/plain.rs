@@ -315,7 +315,7 @@ impl Client {
 
     /// Verifies the text of a scan against a proof in full or QR form.
     pub fn verify(&mut self, scan: &str, proof: &[u8], now_ms: u64, policy: &Policy) -> Result<Verdict, Problem> {
-        Ok(Verdict::from(&self.judge(scan, proof, now_ms, &policy.checked()?)))
+        Ok(Verdict::from(&self.judge(scan, proof, now_ms, &policy.validate()?)))
     }
 
     fn judge(&mut self, scan: &str, proof: &[u8], now_ms: u64, policy: &verdict::Policy) -> verdict::Verdict {
@@ -337,7 +337,7 @@ impl Client {
         now_ms: u64,
         policy: &Policy,
     ) -> Result<Verdict, Problem> {
-        Ok(Verdict::from(&self.judge_bucket(scan, bucket, now_ms, &policy.checked()?)))
+        Ok(Verdict::from(&self.judge_bucket(scan, bucket, now_ms, &policy.validate()?)))
     }
 
     fn judge_bucket(&mut self, scan: &str, bucket: &[u8], now_ms: u64, policy: &verdict::Policy) -> verdict::Verdict {
@@ -352,7 +352,7 @@ impl Client {
         now_ms: u64,
         policy: &Policy,
     ) -> Result<Many, Problem> {
-        Ok(Many::from(&self.judge_many(scans, proof, now_ms, &policy.checked()?)))
+        Ok(Many::from(&self.judge_many(scans, proof, now_ms, &policy.validate()?)))
     }
 
     fn judge_many(&mut self, scans: &[String], proof: &[u8], now_ms: u64, policy: &verdict::Policy) -> client::Many {
@@ -400,7 +400,7 @@ pub fn message_from_text(carried: &str) -> Option<Vec<u8>> {
 }
 
 impl Policy {
-    fn checked(&self) -> Result<verdict::Policy, Problem> {
+    fn validate(&self) -> Result<verdict::Policy, Problem> {
         let limits = [self.max_age_online_ms, self.max_age_carried_ms, self.clock_tolerance_ms];
         policy(&self.purpose, &self.mode, limits)
     }

@@ -24,7 +24,7 @@ use alloc::vec::Vec;
 ///
 /// `head` is the chain head in the item's leaf. `above` holds the heads of its enclosing units, including a dissolved
 /// generation it was left in. Returns `None` unless every chain matches its head.
-pub(crate) fn unfold(
+pub(crate) fn build_timeline(
     chains: &[(Path, Chain)],
     item: &Path,
     head: Custody,
@@ -116,7 +116,7 @@ mod tests {
     }
 
     /// Builds the chains of a pack that joins a case, which goes on and off a pallet before the pack leaves it.
-    fn journey() -> (Vec<(Path, Chain)>, Custody, Custody) {
+    fn sample_chains() -> (Vec<(Path, Chain)>, Custody, Custody) {
         let mut pallet = vec![Step::Own(entry(3))];
         let mut case = vec![Step::Own(entry(2))];
         let head = |steps: &[Step]| Chain(steps.to_vec()).replay();
@@ -139,35 +139,35 @@ mod tests {
 
     #[test]
     fn timeline_includes_unit_events() {
-        let (chains, head, _) = journey();
-        assert_eq!(kinds(unfold(&chains, &PACK, head, &[])), Some(vec![1, 2, 3, 4, 5, 6, 7]));
+        let (chains, head, _) = sample_chains();
+        assert_eq!(kinds(build_timeline(&chains, &PACK, head, &[])), Some(vec![1, 2, 3, 4, 5, 6, 7]));
         // Every chain and every step is required.
         for left_out in 0..chains.len() {
             let mut fewer = chains.clone();
             fewer.remove(left_out);
-            assert_eq!(unfold(&fewer, &PACK, head, &[]), None, "{left_out}");
+            assert_eq!(build_timeline(&fewer, &PACK, head, &[]), None, "{left_out}");
             for step in 0..chains[left_out].1.0.len() {
                 let mut shorter = chains.clone();
                 shorter[left_out].1.0.remove(step);
-                assert_eq!(unfold(&shorter, &PACK, head, &[]), None, "{left_out} {step}");
+                assert_eq!(build_timeline(&shorter, &PACK, head, &[]), None, "{left_out} {step}");
             }
         }
     }
 
     #[test]
     fn timeline_includes_events_of_current_units() {
-        let (chains, _, inside) = journey();
+        let (chains, _, inside) = sample_chains();
         let at = |index: usize, count: usize| {
             let (path, chain) = &chains[index];
             (*path, Chain(chain.0[..count].to_vec()).replay())
         };
         let above = [at(1, 2), at(2, 3)];
-        assert_eq!(kinds(unfold(&chains, &PACK, inside, &above)), Some(vec![1, 2, 3, 4, 5]));
+        assert_eq!(kinds(build_timeline(&chains, &PACK, inside, &above)), Some(vec![1, 2, 3, 4, 5]));
         // Without the heads of both units above nothing is proved.
-        assert_eq!(unfold(&chains, &PACK, inside, &above[..1]), None);
-        assert_eq!(unfold(&chains, &PACK, inside, &above[1..]), None);
+        assert_eq!(build_timeline(&chains, &PACK, inside, &above[..1]), None);
+        assert_eq!(build_timeline(&chains, &PACK, inside, &above[1..]), None);
         let early = [at(1, 2), at(2, 2)];
-        assert_eq!(kinds(unfold(&chains, &PACK, inside, &early)), Some(vec![1, 2, 3, 4]));
+        assert_eq!(kinds(build_timeline(&chains, &PACK, inside, &early)), Some(vec![1, 2, 3, 4]));
     }
 
     #[test]
@@ -184,7 +184,7 @@ mod tests {
         ];
         let head = Chain(pack.clone()).replay();
         let chains = [(PACK, Chain(pack)), (CASE, Chain(case))];
-        assert_eq!(kinds(unfold(&chains, &PACK, head, &[])), Some(vec![1, 2, 4, 5, 6]));
+        assert_eq!(kinds(build_timeline(&chains, &PACK, head, &[])), Some(vec![1, 2, 4, 5, 6]));
     }
 
     #[test]
@@ -194,6 +194,6 @@ mod tests {
         let head = Chain(vec![first]).replay();
         let ring = Chain(vec![first, Step::Unit(CASE, head, entry(2))]);
         let now = ring.replay();
-        assert_eq!(unfold(&[(CASE, ring)], &CASE, now, &[(CASE, now)]), None);
+        assert_eq!(build_timeline(&[(CASE, ring)], &CASE, now, &[(CASE, now)]), None);
     }
 }

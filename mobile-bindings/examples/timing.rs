@@ -9,8 +9,8 @@ use serde_json::Value;
 use std::error::Error;
 use std::time::Instant;
 
-const FIRST: usize = 200;
-const NEXT: usize = 2_000;
+const COLD_RUNS: usize = 200;
+const WARM_RUNS: usize = 2_000;
 
 fn main() -> Result<(), Box<dyn Error>> {
     let path = std::env::args().nth(1).ok_or("usage: timing bench.json")?;
@@ -36,14 +36,14 @@ fn main() -> Result<(), Box<dyn Error>> {
         if overall == Ok("ok") { Ok(()) } else { Err(format!("not ok: {overall:?}")) }
     };
     let mut firsts = Vec::new();
-    for _ in 0..FIRST {
+    for _ in 0..COLD_RUNS {
         let mut fresh = client()?;
         firsts.push(timed(|| verify(&mut fresh, &first))?);
     }
     let mut known = client()?;
     verify(&mut known, &first)?;
     let mut nexts = Vec::new();
-    for round in 0..NEXT {
+    for round in 0..WARM_RUNS {
         nexts.push(timed(|| verify(&mut known, if round % 2 == 0 { &second } else { &first }))?);
     }
     println!("native: first verdict {:.0} µs, next {:.0} µs (medians)", median(firsts), median(nexts));

@@ -1,6 +1,6 @@
 //! The verifier for Kotlin, Swift and Python.
 //!
-//! This crate exposes [`medproof_core::plain`] under the same names, using FFI-compatible types, and adds no logic.
+//! This crate exposes [`medproof_core::decoded_columns`] under the same names, using FFI-compatible types, and adds no logic.
 //! Bytes are byte arrays, times are ms since 1970 UTC, and days count from 1970-01-01. It does not access the clock,
 //! files or network.
 

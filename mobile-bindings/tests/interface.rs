@@ -80,14 +80,14 @@ fn errors_distinguish_malformed_from_untrusted() {
 /// The bindings must stay thin. Logic belongs in core.
 #[test]
 fn the_crate_stays_within_15_percent_of_cores_lines() {
-    let [own, core] = ["src", "../core/src"].map(|folder| lines_below(Path::new(folder)));
+    let [own, core] = ["src", "../core/src"].map(|folder| count_lines(Path::new(folder)));
     println!("mobile-bindings has {own} lines, core {core}");
     assert!(own * 100 <= core * 15 && own > 0, "{own} of {core}");
 }
 
-fn lines_below(folder: &Path) -> usize {
+fn count_lines(folder: &Path) -> usize {
     let count = |path: PathBuf| {
-        if path.is_dir() { lines_below(&path) } else { fs::read_to_string(&path).unwrap().lines().count() }
+        if path.is_dir() { count_lines(&path) } else { fs::read_to_string(&path).unwrap().lines().count() }
     };
     fs::read_dir(folder).unwrap().map(|entry| count(entry.unwrap().path())).sum()
 }

@@ -22,10 +22,10 @@ use std::{
     thread::{self, sleep},
     time::{Duration, Instant},
 };
-use testnet::{Member, Testnet};
+use testnet::{NodeHandle, Testnet};
 
 /// Request counts by HTTP status. Status 0 means no response.
-type Statuses = BTreeMap<u16, usize>;
+type StatusCounts = BTreeMap<u16, usize>;
 
 fn main() -> ExitCode {
     let mut met = Vec::new();
@@ -58,14 +58,14 @@ fn serials(count: usize) -> Vec<String> {
 }
 
 /// Registers a pack, then returns the time from the dispense request until another node can prove it.
-fn dispense(node: &Member, other: &Member) -> Duration {
+fn dispense(node: &NodeHandle, other: &NodeHandle) -> Duration {
     let serials = serials(1);
     node.record("/v1/packs/register", &serials[0], &node.packs(&serials));
     let (scan, start) = (node.scan(&serials[0]), Instant::now());
     let height = loop {
         let (status, response) = node.post("/v1/packs/dispense", &scan, &json!([scan])).unwrap();
         let response: Value = serde_json::from_slice(&response).unwrap();
-        if status != 202 || start.elapsed() > OVERLOAD {
+        if status != 202 || start.elapsed() > OVERLOAD_DURATION {
             break response["height"].as_u64().unwrap_or_else(|| panic!("{response}"));
         }
         sleep(Duration::from_millis(10));
@@ -73,13 +73,13 @@ fn dispense(node: &Member, other: &Member) -> Duration {
     while Proof::from_bytes(&other.get(&format!("/v1/proofs?code={scan}")).unwrap().1).unwrap().header().height().0
         < height
     {
-        assert!(start.elapsed() < OVERLOAD, "no proof");
+        assert!(start.elapsed() < OVERLOAD_DURATION, "no proof");
         sleep(Duration::from_millis(1));
     }
     start.elapsed()
 }
 
-fn latency(case: &str, nodes: &[Member]) -> bool {
+fn latency(case: &str, nodes: &[NodeHandle]) -> bool {
     let timed = |round: usize| {
         // Add an extra block periodically, so that dispenses are spread over all proposers.
         if round.is_multiple_of(5) {
@@ -93,13 +93,13 @@ fn latency(case: &str, nodes: &[Member]) -> bool {
     report(&format!("{case}: from a dispense to a proof elsewhere"), &value, "p95 100 ms", times[189] <= 100)
 }
 
-fn register(node: &Member, packs: usize) -> u16 {
+fn register(node: &NodeHandle, packs: usize) -> u16 {
     let serials = serials(packs);
     node.post("/v1/packs/register", &serials[0], &node.packs(&serials)).map_or(0, |(status, _)| status)
 }
 
 /// Runs two clients per node that register packs back to back. Returns the request rate and whether it met the target.
-fn throughput(case: &str, nodes: &[Member]) -> (f64, bool) {
+fn throughput(case: &str, nodes: &[NodeHandle]) -> (f64, bool) {
     let start = Instant::now();
     let calls = |node| {
         (0..).take_while(|_| start.elapsed() < Duration::from_secs(10)).filter(|_| register(node, PACKS) == 201).count()
@@ -114,23 +114,24 @@ fn throughput(case: &str, nodes: &[Member]) -> (f64, bool) {
 }
 
 /// Sends requests at a fixed rate, regardless of how slowly the nodes respond.
-fn overload(nodes: &[Member], requests_per_s: f64) -> [bool; 3] {
-    let (start, mut peaks_mib, mut statuses) = (Instant::now(), [0; 4], Statuses::new());
+fn overload(nodes: &[NodeHandle], requests_per_s: f64) -> [bool; 3] {
+    let (start, mut peaks_mib, mut statuses) = (Instant::now(), [0; 4], StatusCounts::new());
     let recovery = thread::scope(|scope| {
         let mut callers = Vec::new();
-        for (number, node) in nodes.iter().cycle().take((requests_per_s * OVERLOAD.as_secs_f64()) as usize).enumerate()
+        for (number, node) in
+            nodes.iter().cycle().take((requests_per_s * OVERLOAD_DURATION.as_secs_f64()) as usize).enumerate()
         {
             let due = Duration::from_secs_f64(number as f64 / requests_per_s);
             sleep(due.saturating_sub(start.elapsed()));
             callers.push(scope.spawn(move || register(node, PACKS)));
-            let peak = &mut peaks_mib[(4.0 * due.div_duration_f64(OVERLOAD)) as usize];
+            let peak = &mut peaks_mib[(4.0 * due.div_duration_f64(OVERLOAD_DURATION)) as usize];
             *peak = memory_mib(node).max(*peak);
             for caller in callers.extract_if(.., |caller| caller.is_finished()) {
                 *statuses.entry(caller.join().unwrap()).or_default() += 1;
             }
         }
         let end = Instant::now();
-        testnet::until("calls are quick again", || dispense(&nodes[0], &nodes[1]) <= Duration::from_millis(100));
+        testnet::wait_until("calls are quick again", || dispense(&nodes[0], &nodes[1]) <= Duration::from_millis(100));
         let recovery = end.elapsed();
         callers.into_iter().for_each(|caller| *statuses.entry(caller.join().unwrap()).or_default() += 1);
         recovery
@@ -158,7 +159,7 @@ fn overload(nodes: &[Member], requests_per_s: f64) -> [bool; 3] {
     ]
 }
 
-fn memory_mib(node: &Member) -> u64 {
+fn memory_mib(node: &NodeHandle) -> u64 {
     let status = std::fs::read_to_string(format!("/proc/{}/status", node.running().unwrap()["pid"])).unwrap();
     let kib = status.lines().find_map(|line| line.strip_prefix("VmRSS:")?.split_whitespace().next());
     kib.unwrap().parse::<u64>().unwrap() / 1_024
@@ -166,4 +167,4 @@ fn memory_mib(node: &Member) -> u64 {
 
 /// Packs per request.
 const PACKS: usize = 1_000;
-const OVERLOAD: Duration = Duration::from_secs(60);
+const OVERLOAD_DURATION: Duration = Duration::from_secs(60);

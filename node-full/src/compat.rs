@@ -41,19 +41,19 @@ pub mod api {
     }
     pub mod list {
         pub use medproof_server::medicines::types::import::{
-            Count, ListImportResult as ListRegistered, ListPreview, ListRow, RegisteredCounts as Registered,
-            RowOutcome as Fate, RowOutcomes as Fates,
+            ListImportResult as ListRegistered, ListPreview, ListRow, OutcomeCounts as Count,
+            RegisteredCounts as Registered, RowOutcome as Fate, RowOutcomes as Fates,
         };
     }
     pub mod medicine {
         pub use medproof_server::medicines::types::{
-            Limits, Medicine, MedicineInfo, MedicineLot, Medicines, Names, NewMedicine, NewProductAlias, Product,
-            RegisteredMedicine,
+            BilingualNames as Names, Limits, Medicine, MedicineInfo, MedicineLot, MedicineSearchResults as Medicines,
+            NewMedicine, NewProductAlias, Product, RegisteredMedicine,
         };
     }
     pub mod member {
         pub use medproof_server::members::types::{
-            KeyUpdate, Me, Member, MemberKey, MemberUpdate, Members, NewMember, Role,
+            CallerInfo as Me, KeyUpdate, Member, MemberKey, MemberList as Members, MemberUpdate, NewMember, Role,
         };
     }
     pub mod messages {
@@ -64,8 +64,8 @@ pub mod api {
     }
     pub mod packs {
         pub use medproof_server::packs::types::{
-            ItemName, ItemResult as ItemDone, NodeVerdict as GivenVerdict, OpenedPack, OpenedPacks, Outbox, PackItem,
-            PacksResult as PacksDone, Verdicts, WaitingEvent,
+            ItemIdentifier as ItemName, ItemResult as ItemDone, NodeVerdict as GivenVerdict, OpenedPack, OpenedPacks,
+            Outbox, PackItem, PacksResult as PacksDone, Verdicts, WaitingEvent,
         };
     }
     pub mod patient {
@@ -82,23 +82,26 @@ pub mod api {
     }
     pub mod recall {
         pub use medproof_server::recalls::types::{
-            Impact, NewRestriction as NewMeasure, RecordedRestriction as TakenMeasure, RestrictedLot as MeasuredLot,
-            RestrictedProduct as MeasuredProduct, RestrictionAction as Measure, Restrictions as Measures,
+            NewRestriction as NewMeasure, RecallImpact as Impact, RecordedRestriction as TakenMeasure,
+            RestrictedLot as MeasuredLot, RestrictedProduct as MeasuredProduct, RestrictionAction as Measure,
+            Restrictions as Measures,
         };
     }
     pub mod recorded {
-        pub use medproof_server::events::types::Recorded;
+        pub use medproof_server::events::types::LedgerReceipt as Recorded;
     }
     pub mod report {
-        pub use medproof_server::public::types::report::{Report, SubmissionReceipt as HandedIn, WarningSign as Sign};
+        pub use medproof_server::public::types::report::{
+            SubmissionReceipt as HandedIn, SuspiciousPackReport as Report, WarningSign as Sign,
+        };
     }
     pub mod stock {
         pub use medproof_server::inventory::types::stock::{OwnStock, Statistics as Figures, StockRow};
     }
     pub mod trade {
         pub use medproof_server::trade::types::{
-            Delivery, NewTradeStep as NewStep, RecordedStep as TakenStep, Step, TradeDocument as KeptDocument,
-            TradeStep, Trades,
+            DeliveryReport as Delivery, NewTradeStep as NewStep, RecordedStep as TakenStep,
+            TradeDocument as KeptDocument, TradeStep, TradeStepKind as Step, TradeStepPage as Trades,
         };
     }
     pub mod verification {
@@ -110,47 +113,51 @@ pub mod api {
 pub mod demo {
     pub use medproof_demo::{AUTHORITY, HOSPITAL, create, create_at, open};
     pub mod outcomes {
-        pub use medproof_demo::outcomes::{Outcome, outcomes, verdict};
+        pub use medproof_demo::outcomes::{SampleVerdict as Outcome, outcomes, verdict};
     }
     pub mod patients {
         pub use medproof_demo::patients::{enter, loose};
     }
     pub mod region {
         pub use medproof_demo::region::{
-            MAX_MEDICINES as MOST_MEDICINES, Medicine, Party, SEED, SeededRng as Dice, genesis, gln, gtin, key,
-            medicines, parties, sscc,
+            DemoMedicine as Medicine, DemoMember as Party, MAX_MEDICINES as MOST_MEDICINES, SEED, SeededRng as Dice,
+            genesis, gln, gtin, key, medicines, parties, sscc,
         };
     }
     pub mod year {
-        pub use medproof_demo::year::{Batch, Scale, Year};
+        pub use medproof_demo::year::{DemoLot as Batch, DemoSize as Scale, DemoYear as Year};
     }
 }
 pub mod http {
     pub use medproof_server::http::{
-        AppState, IdempotencyStore as Replay, Pages, RequestDigest as Call, Shared, guarded, path_segment,
+        AppState, IdempotencyStore as Replay, RequestDigest as Call, SharedState as Shared, StaticPages as Pages,
+        path_segment, with_middleware as guarded,
     };
     pub mod android_app {
         pub use medproof_server::http::android_app::AndroidApp;
     }
     pub mod body {
-        pub use medproof_server::http::body::{Digest, MEMORY_BYTES, MemoryBudget as Memory, OPEN_MEMORY_BYTES, read};
+        pub use medproof_server::http::body::{
+            BodyDigest as Digest, MEMORY_BYTES, MemoryBudget as Memory, OPEN_MEMORY_BYTES, read,
+        };
     }
     pub mod gate {
         pub use medproof_server::http::middleware::{
-            AuthMiddleware as Gate, Directory, MAX_CONCURRENT_REQUESTS as MOST_RUNNING, Origin, RequestId, pass,
+            AuthMiddleware as Gate, ClientOrigin as Origin, MAX_CONCURRENT_REQUESTS as MOST_RUNNING,
+            MemberDirectory as Directory, RequestId, pass,
         };
     }
     pub mod limits {
-        pub use medproof_server::http::limits::{Key, Limits, Quotas};
+        pub use medproof_server::http::limits::{RateLimitKey as Key, RateLimiters as Limits, RateLimits as Quotas};
     }
     pub mod metrics {
-        pub use medproof_server::http::metrics::{Gauge, Metrics};
+        pub use medproof_server::http::metrics::{GaugeSample as Gauge, Metrics};
     }
     pub mod openapi {
         pub use medproof_server::http::openapi::document;
     }
     pub mod pages {
-        pub use medproof_server::http::pages::Pages;
+        pub use medproof_server::http::pages::StaticPages as Pages;
     }
     pub mod server {
         pub use medproof_server::http::server::{RunningServer as Serving, serve};
@@ -158,13 +165,15 @@ pub mod http {
 }
 pub mod ledger {
     pub mod anchors {
-        pub use medproof_ledger::anchors::{Anchors, end, stored};
+        pub use medproof_ledger::anchors::{AnchorTracker as Anchors, end, stored};
     }
     pub mod archive {
         pub use medproof_ledger::archive::Archive;
     }
     pub mod author {
-        pub use medproof_ledger::author::{APPROVED_LANES, Author, DOCUMENT_LANES, EventSequence as Numbered, Intent};
+        pub use medproof_ledger::author::{
+            APPROVED_LANES, DOCUMENT_LANES, EventSequence as Numbered, EventSigner as Author, SigningIntent as Intent,
+        };
     }
     pub mod block {
         pub use medproof_ledger::block::{MAX_BLOCK_BYTES, MAX_BLOCK_EVENTS, join, join_bytes, split};
@@ -173,15 +182,16 @@ pub mod ledger {
         pub use medproof_ledger::bundles::{bundle, item_path, seller};
     }
     pub mod chain {
-        pub use medproof_ledger::chain::{Ledger, begin, chain_id, signing_set, standing, tip};
+        pub use medproof_ledger::chain::{Ledger, begin, chain_id, chain_status as standing, signing_set, tip};
     }
     pub mod clock {
         pub use medproof_basics::clock::{Clock, day_of, format_day as written_day, format_time as written};
     }
     pub mod config {
         pub use medproof_basics::config::{
-            Api, Config, Consensus, Login, Member, Objects, Postgres, Quotas, Records, Seconds, ServerRole, Store,
-            Timeouts, Witness,
+            ApiConfig as Api, Config, ConsensusConfig as Consensus, Login, MemberConfig as Member,
+            ObjectStoreConfig as Objects, PostgresConfig as Postgres, RateLimits as Quotas, RecordsConfig as Records,
+            ServerRole, Store, TimeoutSeconds as Seconds, Timeouts, WitnessConfig as Witness,
         };
     }
     pub mod copies {
@@ -189,21 +199,25 @@ pub mod ledger {
     }
     pub mod folder {
         pub use medproof_basics::folder::{
-            Folder, Scratch, read, read_private, read_toml, write_once, write_private, write_public,
+            DataFolder as Folder, TaskTempDir as Scratch, read, read_private, read_toml, write_once, write_private,
+            write_public,
         };
     }
     pub mod genesis_file {
         pub use medproof_ledger::genesis_file::{
-            FirstValidator, GenesisFile, MemberEntry, Role, first_anchor, first_state, stored,
+            GenesisFile, GenesisValidatorEntry as FirstValidator, MemberEntry, Role, first_anchor, first_state, stored,
         };
     }
     pub mod index {
-        pub use medproof_ledger::index::{Index, ItemRow, Opening, Standing, Stock, Whereabouts};
+        pub use medproof_ledger::index::{
+            CommitmentOpening as Opening, HolderAndLocation as Whereabouts, ItemRow, LedgerIndex as Index,
+            StockEntry as Stock, StockStatus as Standing,
+        };
     }
     pub mod items {
         pub use medproof_ledger::items::{
-            Canonical, ResolvedItems as Named, Subject, UnitAndSalt, affected_by as of, resolve as name, unit_item,
-            unit_to_pack, without_salts,
+            CanonicalItem as Canonical, ItemReference as Subject, ResolvedItems as Named, UnitAndSalt,
+            affected_by as of, resolve as name, unit_item, unit_to_pack, without_salts,
         };
     }
     pub mod joining {
@@ -228,22 +242,24 @@ pub mod ledger {
         pub use medproof_ledger::notices::notice;
     }
     pub mod objects {
-        pub use medproof_ledger::objects::Objects;
+        pub use medproof_ledger::objects::ObjectStorageClient as Objects;
         pub mod backup {
             pub use medproof_ledger::objects::backup::{fetch, require_free, send};
         }
     }
     pub mod pool {
-        pub use medproof_ledger::pool::{Bundle, Outcome, Pool, Receipt};
+        pub use medproof_ledger::pool::{
+            BundleOutcome as Outcome, EventBundle as Bundle, EventPool as Pool, EventReceipt as Receipt,
+        };
     }
     pub mod postgres {
-        pub use medproof_ledger::postgres::{Database, Writer};
+        pub use medproof_ledger::postgres::{PostgresDatabase as Database, PostgresWriter as Writer};
     }
     pub mod proofs {
         pub use medproof_ledger::proofs::{bucket, keys_for_scan as questions, prove, update};
     }
     pub mod rows {
-        pub use medproof_basics::rows::{Change, Pair, Rows};
+        pub use medproof_basics::rows::{KeyValuePair as Pair, RowChange as Change, RowStore as Rows};
     }
     pub mod silence {
         pub use medproof_ledger::consensus_errors::{from_error as of_error, from_role as of_role};
@@ -254,48 +270,51 @@ pub mod service {
         pub use medproof_server::{
             PACK_ACTIONS as DEEDS,
             access::{
-                Access, Caller, Endpoint, Purpose, Rate, Staff, TOKEN_QUERY_PARAMS as CARRIES_TOKEN_IN_QUERY, Verb,
+                AccessPolicy as Access, Caller, Endpoint, HttpMethod as Verb, PurposeOfUse as Purpose,
+                RateClass as Rate, StaffRole as Staff, TOKEN_QUERY_PARAMS as CARRIES_TOKEN_IN_QUERY,
                 role_name as page_role,
             },
             http::{ENDPOINTS as TABLE, endpoints_at as rows, find_endpoint as find, render_access_page as render},
         };
     }
     pub mod accounts {
-        pub use medproof_server::auth::service::accounts::Accounts;
+        pub use medproof_server::auth::service::accounts::AccountStore as Accounts;
         pub mod openid {
-            pub use medproof_server::auth::service::accounts::openid::OpenId;
+            pub use medproof_server::auth::service::accounts::openid::OpenIdClient as OpenId;
         }
     }
     pub mod approval {
         pub use medproof_server::members::service::approval::{
-            ApprovalProgress as Standing, DecodedRequest as Asked, Request, unsigned, validators_view,
+            ApprovalProgress as Standing, ApprovalRequest as Request, DecodedRequest as Asked, unsigned,
+            validators_view,
         };
     }
     pub mod audit {
         pub use medproof_server::audit::service::{
-            Audit, Decision, Entry, Head, MAX_EXPORT, Verified, VerifyError, verify,
+            AuditEntry as Entry, AuditHead as Head, AuditLog as Audit, AuditOutcome as Decision, MAX_EXPORT,
+            VerifiedExport as Verified, VerifyError, verify,
         };
     }
     pub mod capture {
         pub use medproof_server::epcis::service::capture::{
-            AnchoringProof as Anchored, CaptureRequest, CapturedEvent as Kept, Captures, EventOutcome as Done, Job,
-            VerifiedAnchoring as Shown, error_view as fault_view, event_key, find_job, limits,
-            list_event_keys as places, load_event as kept,
+            AnchoringProof as Anchored, CaptureJob as Job, CaptureRequest, CaptureService as Captures,
+            CapturedEvent as Kept, EventOutcome as Done, VerifiedAnchoring as Shown, error_view as fault_view,
+            event_key, find_job, limits, list_event_keys as places, load_event as kept,
         };
     }
     pub mod documents {
         pub use medproof_ledger::documents::{find, remove as forget, store as keep};
     }
     pub mod export {
-        pub use medproof_server::medicines::service::export::{Export, Table};
+        pub use medproof_server::medicines::service::export::{ExportKind as Export, ExportTable as Table};
     }
     pub mod house {
         pub use medproof_server::inventory::service::Inventory as House;
     }
     pub mod import {
         pub use medproof_server::medicines::service::import::{
-            Count, ListPart as Part, Plan, RowOutcome as Fate, RowPreview as Outcome, Step, parts,
-            to_node_error as fault, view,
+            ImportPlan as Plan, ImportStep as Step, ListPart as Part, OutcomeCounts as Count, RowOutcome as Fate,
+            RowPreview as Outcome, parts, to_node_error as fault, view,
         };
     }
     pub mod mirror {
@@ -319,15 +338,18 @@ pub mod service {
     }
     pub mod records {
         pub use medproof_records::{
-            AccessAction as Deed, AccessContext as By, AccessLogEntry as Access, Batch, Bundle, DispensedPack as Given,
-            Id, Invitation, Kind, PAGE_PARAMETER as LINKED, Paging as Part, Parameter, PendingCommitment as Due,
-            Records, Resource, Search, SearchResults as Found, SearchValue as Sought, SortOrder as Order,
-            StoredResource as Kept, WriteResult as Written, codes, parse_etag as version_in,
-            rewrite_references as with_references,
+            AccessAction as Deed, AccessContext as By, AccessLogEntry as Access, DispensedPack as Given,
+            FhirBundle as Bundle, FhirResource as Resource, FhirResourceType as Kind, FhirSearch as Search, Invitation,
+            LotQuery as Batch, PAGE_PARAMETER as LINKED, PagingOptions as Part, PatientRecordStore as Records,
+            PendingCommitment as Due, ResourceId as Id, SearchParameter as Parameter, SearchResults as Found,
+            SearchValue as Sought, SortOrder as Order, StoredResource as Kept, WriteResult as Written, codes,
+            parse_etag as version_in, rewrite_references as with_references,
         };
     }
     pub mod role {
-        pub use medproof_server::events::service::role::{allowed, is_regulator as is_office, named_or_allowed};
+        pub use medproof_server::events::service::role::{
+            default_role as allowed, is_regulator as is_office, requested_or_default_role as named_or_allowed,
+        };
     }
     pub mod sent {
         pub use medproof_server::events::service::in_flight::InFlightEvents as Sent;
@@ -337,17 +359,17 @@ pub mod service {
     }
     pub mod subscriptions {
         pub use medproof_server::epcis::service::subscriptions::{
-            Schedule, SubscribedQuery as Followed, Subscription, SubscriptionCursor as Place, Subscriptions,
-            Trigger as When,
+            DeliveryTrigger as When, Schedule, SubscribedQuery as Followed, Subscription, SubscriptionCursor as Place,
+            SubscriptionService as Subscriptions,
         };
     }
     pub mod token {
         pub use medproof_server::auth::service::token::{
-            Claims, Issuer, MAX_HOURS, Verifier, bearer, issuer, issuer_in,
+            Claims, MAX_HOURS, TokenIssuer as Issuer, TokenVerifier as Verifier, bearer, issuer, issuer_in,
         };
     }
     pub mod witnesses {
-        pub use medproof_server::public::service::witnesses::Witnesses;
+        pub use medproof_server::public::service::witnesses::WitnessClient as Witnesses;
     }
 }
 

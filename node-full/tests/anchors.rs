@@ -10,8 +10,8 @@ use medproof_core::{
 };
 use medproof_ledger::{anchors, node::validator_key};
 use medproof_server::{
-    access::{Purpose, Staff},
-    members::service::approval::Request,
+    access::{PurposeOfUse, StaffRole},
+    members::service::approval::ApprovalRequest,
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};
@@ -24,9 +24,9 @@ struct OldChain(TestNode);
 
 impl OldChain {
     async fn new() -> Self {
-        let alone = TestNode::created_hours_ago(2_000 * 24).await;
-        alone.stock(GTIN, 1).await;
-        Self(alone)
+        let test_node = TestNode::created_hours_ago(2_000 * 24).await;
+        test_node.stock(GTIN, 1).await;
+        Self(test_node)
     }
 
     /// Makes a block on the given day of the chain.
@@ -39,7 +39,7 @@ impl OldChain {
     }
 
     async fn post(&self, uri: &str, body: &Value) -> Value {
-        let token = self.0.token(&[Staff::Admin, Staff::Machine, Staff::Pharmacist], Purpose::Hoperat);
+        let token = self.0.token(&[StaffRole::Admin, StaffRole::Machine, StaffRole::Pharmacist], PurposeOfUse::Hoperat);
         let response = self.0.call("POST", uri, Some(&token), &body.to_string()).await;
         assert!(response.status.is_success(), "{uri}: {}", response.text());
         response.json()
@@ -47,7 +47,7 @@ impl OldChain {
 
     async fn approve(&self, uri: &str, body: &Value) {
         let node = &self.0.node;
-        let mut request: Request = serde_json::from_value(self.post(uri, body).await).expect("a request");
+        let mut request: ApprovalRequest = serde_json::from_value(self.post(uri, body).await).expect("a request");
         let read = request.read(&node.genesis().chain_id()).expect("for this chain");
         request.sign(&read, &validator_key(node.folder()).expect("a key").key, node.clock().now()).expect("signed");
         self.post("/v1/approvals", &json!(request)).await;
@@ -69,7 +69,7 @@ impl OldChain {
     }
 
     /// Returns each anchor's start day and its trusting period in days.
-    async fn days(&self) -> [(u64, u64); 2] {
+    async fn anchor_days(&self) -> [(u64, u64); 2] {
         let begun = self.0.node.genesis().time.0;
         self.anchors().await.map(|one| ((one.header().time().0 - begun) / DAY_MS, one.trusting_period_ms() / DAY_MS))
     }
@@ -98,7 +98,7 @@ async fn new_clients_and_the_node_itself_get_verdicts_year_after_year() {
         (1_500, 1_500, 1_500),
     ] {
         chain.advance_to_day(day).await;
-        assert_eq!(chain.days().await, [(in_use, 365), (newest, 365)], "day {day}");
+        assert_eq!(chain.anchor_days().await, [(in_use, 365), (newest, 365)], "day {day}");
         let [in_use, newest] = chain.anchors().await;
         assert_eq!(chain.get::<Anchor>("/anchor.mpanchor").await, in_use, "day {day}");
         assert_eq!(anchors::stored(node.folder()).expect("a file"), in_use, "day {day}");
@@ -121,7 +121,7 @@ async fn an_anchor_has_the_trusting_period_of_its_own_day_on_every_node() {
         chain.approve("/v1/parameters", &json!({ "trusting_period_ms": period_ms })).await;
     }
     chain.advance_to_day(395).await;
-    assert_eq!(chain.days().await, [(183, 400), (395, 90)]);
+    assert_eq!(chain.anchor_days().await, [(183, 400), (395, 90)]);
     let expected = chain.anchors().await;
     chain.0.stop_consensus().await;
     // Cases: a restarted node, a node that joined today, a damaged file, and another chain's file.

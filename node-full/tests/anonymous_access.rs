@@ -14,23 +14,28 @@ use medproof_core::{
     state::Terminal,
 };
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::limits::Quotas,
+    access::{PurposeOfUse, StaffRole},
+    http::limits::RateLimits,
 };
 use medproof_tests::scans::clients::dispenser;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_bucket_hides_the_pack_and_is_for_random_serials_only() {
     let server = TestNode::stocked(1).await;
-    server.product(RANDOM, true).await;
-    server.stock(RANDOM, 5).await;
+    server.product(RANDOM_SERIALS_GTIN, true).await;
+    server.stock(RANDOM_SERIALS_GTIN, 5).await;
     let anchor = server.call("GET", "/v1/anchor", None, "").await;
     let mut client = Client::new(&anchor.body).expect("an anchor");
     for (serial, overall) in [("S00003", "ok"), ("absent", "do-not-use")] {
-        let scan = format!("]d201{RANDOM}21{serial}");
+        let scan = format!("]d201{RANDOM_SERIALS_GTIN}21{serial}");
         let prefix = client.bucket_prefix(&scan, 32).expect("a pack");
         let bucket = server
-            .call("GET", &format!("/v1/buckets/32/{}?product=1:{RANDOM}&have=0", to_hex(&prefix)), None, "")
+            .call(
+                "GET",
+                &format!("/v1/buckets/32/{}?product=1:{RANDOM_SERIALS_GTIN}&have=0", to_hex(&prefix)),
+                None,
+                "",
+            )
             .await;
         assert_eq!(bucket.headers[header::CONTENT_TYPE], "application/vnd.medproof.bucket", "{}", bucket.text());
         let verdict = client.verify_bucket(&scan, &bucket.body, server.now_ms(), &dispenser()).expect("a policy");
@@ -45,7 +50,7 @@ async fn a_bucket_hides_the_pack_and_is_for_random_serials_only() {
         "/v1/buckets/32/0000000g",
     ] {
         assert_eq!(
-            server.call("GET", &format!("{path}?product={RANDOM}"), None, "").await.code(),
+            server.call("GET", &format!("{path}?product={RANDOM_SERIALS_GTIN}"), None, "").await.code(),
             "request.parameter",
             "{path}"
         );
@@ -54,15 +59,15 @@ async fn a_bucket_hides_the_pack_and_is_for_random_serials_only() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn bucket_holds_enough_packs_to_hide_one() {
-    let server = TestNode::new(&Quotas::default()).await;
-    server.product(RANDOM, true).await;
-    server.stock(RANDOM, 600).await;
+    let server = TestNode::new(&RateLimits::default()).await;
+    server.product(RANDOM_SERIALS_GTIN, true).await;
+    server.stock(RANDOM_SERIALS_GTIN, 600).await;
     let anchor = server.call("GET", "/v1/anchor", None, "").await;
     let mut client = Client::new(&anchor.body).expect("an anchor");
-    let scan = format!("]d201{RANDOM}21S00300");
+    let scan = format!("]d201{RANDOM_SERIALS_GTIN}21S00300");
     let path = |client: &Client, bits: u8| {
         let hex = to_hex(&client.bucket_prefix(&scan, bits).expect("a pack"));
-        format!("/v1/buckets/{bits}/{}?product=1:{RANDOM}&have=0", &hex[..usize::from(bits).div_ceil(4)])
+        format!("/v1/buckets/{bits}/{}?product=1:{RANDOM_SERIALS_GTIN}&have=0", &hex[..usize::from(bits).div_ceil(4)])
     };
     let refused = server.call("GET", &path(&client, 32), None, "").await;
     assert_eq!(refused.code(), "proof.bucket-size");
@@ -79,9 +84,9 @@ async fn bucket_holds_enough_packs_to_hide_one() {
 /// holder.
 #[tokio::test(flavor = "multi_thread")]
 async fn public_data_reveals_no_serial_and_links_no_packs() {
-    let server = TestNode::new(&Quotas::default()).await;
-    server.product(RANDOM, true).await;
-    server.stock(RANDOM, 5).await;
+    let server = TestNode::new(&RateLimits::default()).await;
+    server.product(RANDOM_SERIALS_GTIN, true).await;
+    server.stock(RANDOM_SERIALS_GTIN, 5).await;
     let view = server.node.view();
     let (size, height) = (view.log_size().0, view.mark().expect("a header").height.0);
     let mut paths = vec![format!("/tile/0/000.p/{size}"), format!("/tile/entries/000.p/{size}")];
@@ -90,8 +95,8 @@ async fn public_data_reveals_no_serial_and_links_no_packs() {
     let anchor = server.call("GET", "/v1/anchor", None, "").await;
     let client = Client::new(&anchor.body).expect("an anchor");
     // All packs of a product share the first 32 bits.
-    let prefix = client.bucket_prefix(&format!("]d201{RANDOM}21guessed"), 32).expect("a pack");
-    paths.push(format!("/v1/buckets/32/{}?product=1:{RANDOM}&have=0", to_hex(&prefix)));
+    let prefix = client.bucket_prefix(&format!("]d201{RANDOM_SERIALS_GTIN}21guessed"), 32).expect("a pack");
+    paths.push(format!("/v1/buckets/32/{}?product=1:{RANDOM_SERIALS_GTIN}&have=0", to_hex(&prefix)));
     let mut last = Vec::new();
     for path in &paths {
         last = server.call("GET", path, None, "").await.body;
@@ -134,10 +139,10 @@ async fn serial_guessing_is_rate_limited() {
     // The quota allows a burst of 60, then one request per second.
     assert!((60..=61 + start.elapsed().as_secs()).contains(&(statuses.len() as u64)), "{}", statuses.len());
     // A patient with a token is not throttled because of other clients at the same address.
-    let token = server.token(&[Staff::Patient], Purpose::Patrqt);
+    let token = server.token(&[StaffRole::Patient], PurposeOfUse::Patrqt);
     let known = server.call("GET", &format!("/v1/proofs?code=]d201{GTIN}21S00000"), Some(&token), "").await;
     assert_eq!(known.status, StatusCode::OK);
 }
 
 /// A product whose serials cannot be guessed.
-const RANDOM: &str = "09504000059118";
+const RANDOM_SERIALS_GTIN: &str = "09504000059118";

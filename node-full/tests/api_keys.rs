@@ -8,29 +8,29 @@ use crate::{
 use medproof_core::identity::MemberId;
 use medproof_demo::HOSPITAL;
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::limits::Quotas,
+    access::{PurposeOfUse, StaffRole},
+    http::limits::RateLimits,
 };
 use serde_json::json;
 
-async fn create(alone: &TestNode, admin: &str, name: &str) -> String {
+async fn create(test_node: &TestNode, admin: &str, name: &str) -> String {
     let new = json!({ "name": name, "staff": ["machine"], "purpose": "TREAT" }).to_string();
-    let key = format!("{name} {}", alone.app.audit.head().count);
+    let key = format!("{name} {}", test_node.app.audit.head().count);
     let created =
-        alone.call_with("POST", "/v1/api-keys", &[("authorization", admin), ("idempotency-key", &key)], &new).await;
+        test_node.call_with("POST", "/v1/api-keys", &[("authorization", admin), ("idempotency-key", &key)], &new).await;
     format!("Bearer {}", created.json()["secret"].as_str().expect("a secret"))
 }
 
-async fn get(alone: &TestNode, path: &str, token: &str) -> TestResponse {
-    alone.call("GET", path, Some(token), "").await
+async fn get(test_node: &TestNode, path: &str, token: &str) -> TestResponse {
+    test_node.call("GET", path, Some(token), "").await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_key_works_across_restarts_until_it_is_revoked() {
-    let alone = TestNode::stocked(1).await;
-    let admin = alone.token(&[Staff::Admin], Purpose::Hoperat);
-    let (his, other) = (create(&alone, &admin, "his").await, create(&alone, &admin, "other").await);
-    let alone = alone.restarted().await;
+    let test_node = TestNode::stocked(1).await;
+    let admin = test_node.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
+    let (his, other) = (create(&test_node, &admin, "his").await, create(&test_node, &admin, "other").await);
+    let alone = test_node.restarted().await;
     assert_eq!(
         post(&alone, "/v1/packs/dispense", Some(&his), json!([format!("]d201{GTIN}21S00000")])).await.status,
         200
@@ -57,14 +57,14 @@ async fn a_key_works_across_restarts_until_it_is_revoked() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_secret_is_neither_stored_nor_listed() {
-    let alone = TestNode::new(&Quotas::default()).await;
-    let admin = alone.token(&[Staff::Admin], Purpose::Hoperat);
-    let key = create(&alone, &admin, "his").await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
+    let admin = test_node.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
+    let key = create(&test_node, &admin, "his").await;
     let secret = key.trim_start_matches("Bearer mpk_");
-    let listed = get(&alone, "/v1/api-keys", &admin).await;
+    let listed = get(&test_node, "/v1/api-keys", &admin).await;
     assert!(listed.json()["keys"][0]["name"] == "his" && !listed.text().contains(secret));
     for table in ["api-key", "answer", "audit"] {
-        let rows = alone.app.rows.from(table, &[], usize::MAX).expect("read");
+        let rows = test_node.app.rows.from(table, &[], usize::MAX).expect("read");
         assert!(!rows.is_empty(), "{table}");
         assert!(rows.into_iter().all(|(key, value)| !String::from_utf8_lossy(&[key, value].concat()).contains(secret)));
     }
@@ -72,9 +72,9 @@ async fn the_secret_is_neither_stored_nor_listed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn bad_names_roles_and_purposes_are_refused() {
-    let alone = TestNode::new(&Quotas::default()).await;
-    let admin = alone.token(&[Staff::Admin], Purpose::Hoperat);
-    create(&alone, &admin, "his").await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
+    let admin = test_node.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
+    create(&test_node, &admin, "his").await;
     for (new, code) in [
         (json!({ "name": "HIS", "staff": ["qa"] }), "account.key-taken"),
         (json!({ "name": "..", "staff": ["qa"] }), "account.key-name"),
@@ -85,30 +85,31 @@ async fn bad_names_roles_and_purposes_are_refused() {
         (json!({ "name": "a", "staff": ["patient"] }), "account.key-staff"),
         (json!({ "name": "a", "staff": ["qa"], "purpose": "FUN" }), "request.parameter"),
     ] {
-        assert_eq!(post(&alone, "/v1/api-keys", Some(&admin), new.clone()).await.code(), code, "{new}");
+        assert_eq!(post(&test_node, "/v1/api-keys", Some(&admin), new.clone()).await.code(), code, "{new}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_sees_and_revokes_only_its_own_keys() {
-    let alone = TestNode::region(&Quotas::default()).await;
-    let [own, other] = [HOSPITAL, MemberId(14)].map(|member| alone.token_of(member, &[Staff::Admin], Purpose::Hoperat));
-    let key = create(&alone, &own, "his").await;
-    assert_eq!(get(&alone, "/v1/api-keys", &other).await.json()["keys"], json!([]));
-    assert_eq!(post(&alone, "/v1/api-keys/his/revoke", Some(&other), json!({})).await.status, 404);
-    assert_eq!(get(&alone, "/v1/me", &key).await.json()["member"], HOSPITAL.0);
+    let test_node = TestNode::region(&RateLimits::default()).await;
+    let [own, other] =
+        [HOSPITAL, MemberId(14)].map(|member| test_node.token_of(member, &[StaffRole::Admin], PurposeOfUse::Hoperat));
+    let key = create(&test_node, &own, "his").await;
+    assert_eq!(get(&test_node, "/v1/api-keys", &other).await.json()["keys"], json!([]));
+    assert_eq!(post(&test_node, "/v1/api-keys/his/revoke", Some(&other), json!({})).await.status, 404);
+    assert_eq!(get(&test_node, "/v1/me", &key).await.json()["member"], HOSPITAL.0);
 }
 
 #[test]
 fn keys_are_managed_on_the_command_line() {
-    let place = CliFixture::new();
-    let node = place.run();
+    let cli = CliFixture::new();
+    let node = cli.run();
     let printed =
-        String::from_utf8(place.call(&["api-key", "add", "药房 HIS", "--purpose", "TREAT"]).stdout).expect("text");
+        String::from_utf8(cli.call(&["api-key", "add", "药房 HIS", "--purpose", "TREAT"]).stdout).expect("text");
     assert!(printed.starts_with("mpk_") && printed.lines().count() == 1, "{printed}");
-    let key = place.json(&["api-key", "list"])["keys"][0].clone();
+    let key = cli.json(&["api-key", "list"])["keys"][0].clone();
     assert_eq!((&key["staff"], &key["purpose"], &key["revoked"]), (&json!(["machine"]), &json!("TREAT"), &json!(null)));
-    assert_eq!(place.json(&["api-key", "revoke", "药房 HIS"])["revoked"]["by"], "cli");
-    assert_eq!(place.call(&["api-key", "revoke", "unknown"]).status.code(), Some(1));
+    assert_eq!(cli.json(&["api-key", "revoke", "药房 HIS"])["revoked"]["by"], "cli");
+    assert_eq!(cli.call(&["api-key", "revoke", "unknown"]).status.code(), Some(1));
     node.stop();
 }

@@ -10,9 +10,9 @@ use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_demo::HOSPITAL;
 use medproof_ledger::node::validator_key;
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::limits::Quotas,
-    members::service::approval::Request,
+    access::{PurposeOfUse, StaffRole},
+    http::limits::RateLimits,
+    members::service::approval::ApprovalRequest,
 };
 use serde_json::{Value, json};
 
@@ -21,39 +21,39 @@ const OTHER_HOSPITAL: MemberId = MemberId(14);
 const DAY_MS: u64 = 86_400_000;
 
 /// A region whose only validator is the node under test.
-struct Region(TestNode);
+struct RegionFixture(TestNode);
 
-impl Region {
+impl RegionFixture {
     async fn new() -> Self {
-        Self(TestNode::region(&Quotas::default()).await)
+        Self(TestNode::region(&RateLimits::default()).await)
     }
 
     async fn call(&self, member: MemberId, uri: &str, body: &Value) -> TestResponse {
-        let staff = if member == REGULATOR { Staff::Regulator } else { Staff::Admin };
-        let token = self.0.token_of(member, &[staff], Purpose::Hoperat);
+        let staff = if member == REGULATOR { StaffRole::Regulator } else { StaffRole::Admin };
+        let token = self.0.token_of(member, &[staff], PurposeOfUse::Hoperat);
         self.0.call("POST", uri, Some(&token), &body.to_string()).await
     }
 
     /// Calls an endpoint and parses the approval request that it returns.
-    async fn request_approval(&self, member: MemberId, uri: &str, body: Value) -> Request {
+    async fn request_approval(&self, member: MemberId, uri: &str, body: Value) -> ApprovalRequest {
         let response = self.call(member, uri, &body).await;
         assert_eq!(response.status, StatusCode::OK, "{uri} {}", response.text());
         serde_json::from_slice(&response.body).expect("a request")
     }
 
-    fn sign(&self, request: &mut Request, now_ms: u64) -> error::Result {
+    fn sign(&self, request: &mut ApprovalRequest, now_ms: u64) -> error::Result {
         let read = request.read(&self.0.node.genesis().chain_id()).expect("for this chain");
         let key = validator_key(self.0.node.folder()).expect("a key").key;
         request.sign(&read, &key, UnixMillis(now_ms))
     }
 
-    async fn approved(&self, member: MemberId, uri: &str, body: Value) -> Request {
+    async fn approved(&self, member: MemberId, uri: &str, body: Value) -> ApprovalRequest {
         let mut request = self.request_approval(member, uri, body).await;
         self.sign(&mut request, self.0.now_ms()).expect("signed");
         request
     }
 
-    async fn send(&self, member: MemberId, request: &Request) -> TestResponse {
+    async fn send(&self, member: MemberId, request: &ApprovalRequest) -> TestResponse {
         self.call(member, "/v1/approvals", &json!(request)).await
     }
 }
@@ -62,7 +62,7 @@ impl Region {
 /// regulator.
 #[tokio::test(flavor = "multi_thread")]
 async fn suspended_member_can_request_and_send_an_approval() {
-    let region = Region::new().await;
+    let region = RegionFixture::new().await;
     let suspend = json!({ "change": "suspend", "reason": 3 });
     for member in ["/v1/members/13", "/v1/members/14"] {
         assert_eq!(region.call(REGULATOR, member, &suspend).await.status, StatusCode::CREATED);
@@ -85,7 +85,7 @@ async fn suspended_member_can_request_and_send_an_approval() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn other_errors_are_reported_before_signing() {
-    let region = Region::new().await;
+    let region = RegionFixture::new().await;
     let key = "11".repeat(32);
     let signature = "22".repeat(64);
     let admit = json!({
@@ -109,7 +109,7 @@ async fn other_errors_are_reported_before_signing() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn request_expires_after_a_week_and_is_used_once() {
-    let region = Region::new().await;
+    let region = RegionFixture::new().await;
     let days = |days: u8| json!({ "undo_days": days });
     let first = region.approved(HOSPITAL, "/v1/parameters", days(9)).await;
     let second = region.approved(HOSPITAL, "/v1/parameters", days(8)).await;

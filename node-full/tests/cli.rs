@@ -25,100 +25,100 @@ fn code(output: &Output) -> Option<i32> {
 /// Follows a patient's record from dispensing to the offline verification of selected fields.
 #[test]
 fn dispensed_record_is_disclosed_and_verified_offline() {
-    let place = CliFixture::new();
-    let config = fs::read_to_string(place.data().join("config.toml")).expect("read");
+    let cli = CliFixture::new();
+    let config = fs::read_to_string(cli.data().join("config.toml")).expect("read");
     let records = "[records]\nwindow_minutes = 0\nkeep_days = 0\n";
-    fs::write(place.data().join("config.toml"), config + records).expect("written");
-    let node = place.run();
-    place.add_medicine();
-    place.json(&["pack", "register", "--product", GTIN, "--lot", "L1", "A1"]);
-    let added = place.json(&["patient", "add", "--family", "张", "--given", "伟", "--identifier", "urn:ward|7"]);
+    fs::write(cli.data().join("config.toml"), config + records).expect("written");
+    let node = cli.run();
+    cli.add_medicine();
+    cli.json(&["pack", "register", "--product", GTIN, "--lot", "L1", "A1"]);
+    let added = cli.json(&["patient", "add", "--family", "张", "--given", "伟", "--identifier", "urn:ward|7"]);
     let patient = added["id"].as_str().expect("a name");
-    assert_eq!(place.json(&["patient", "find", "zw"])["total"], 1);
-    assert_eq!(place.json(&["patient", "find", "--identifier", "7"])["entry"][0]["resource"]["id"], patient);
-    place.json(&["patient", "dispense", patient, &scan("A1")]);
+    assert_eq!(cli.json(&["patient", "find", "zw"])["total"], 1);
+    assert_eq!(cli.json(&["patient", "find", "--identifier", "7"])["entry"][0]["resource"]["id"], patient);
+    cli.json(&["patient", "dispense", patient, &scan("A1")]);
     for nowhere in ["A1", "4711"] {
-        assert_eq!(code(&place.call(&["query", &scan(nowhere), "--purpose", "buyer"])), Some(4));
+        assert_eq!(code(&cli.call(&["query", &scan(nowhere), "--purpose", "buyer"])), Some(4));
     }
     // A dispensed pack cannot be dispensed again.
-    assert_eq!(code(&place.call(&["patient", "dispense", patient, &scan("A1")])), Some(1));
-    let shown = place.json(&["patient", "show", patient]);
+    assert_eq!(code(&cli.call(&["patient", "dispense", patient, &scan("A1")])), Some(1));
+    let shown = cli.json(&["patient", "show", patient]);
     let records = shown["records"].as_array().expect("a list");
     assert_eq!((records.len(), &records[0]["contained"][0]["batch"]["lotNumber"]), (1, &"L1".into()));
 
     let record = format!("MedicationDispense/{}", records[0]["id"].as_str().expect("a name"));
-    let files = ["part.mpdisc", "part.mproof", "data/anchor.mpanchor"].map(|name| place.file(name));
+    let files = ["part.mpdisc", "part.mproof", "data/anchor.mpanchor"].map(|name| cli.file(name));
     let [part, proof, anchor] = &files;
     let verify = ["verify", "--record", part, "--proof", proof, "--anchor", anchor];
     let until = Instant::now() + Duration::from_secs(60);
     loop {
-        place.json(&["patient", "disclose", &record, "status", "contained[0].batch", "--out", part, "--proof", proof]);
-        if code(&place.call(&verify)) == Some(0) {
+        cli.json(&["patient", "disclose", &record, "status", "contained[0].batch", "--out", part, "--proof", proof]);
+        if code(&cli.call(&verify)) == Some(0) {
             break;
         }
         assert!(Instant::now() < until, "the commitment does not reach the ledger");
         std::thread::sleep(Duration::from_millis(500));
     }
-    let fields = place.json(&verify)["fields"].clone();
+    let fields = cli.json(&verify)["fields"].clone();
     assert_eq!(
         (&fields["contained[0].batch.lotNumber"], fields.as_object().map(|all| all.len())),
         (&"L1".into(), Some(3))
     );
-    let about_another = ["verify", "--record", part, "--proof", &place.file("pack.mproof"), "--anchor", anchor];
-    place.json(&["prove", &scan("A1"), "--out", &place.file("pack.mproof")]);
-    assert_eq!(code(&place.call(&about_another)), Some(1));
+    let about_another = ["verify", "--record", part, "--proof", &cli.file("pack.mproof"), "--anchor", anchor];
+    cli.json(&["prove", &scan("A1"), "--out", &cli.file("pack.mproof")]);
+    assert_eq!(code(&cli.call(&about_another)), Some(1));
 
-    let reached = place.json(&["patient", "with-lot", GTIN, "L1"]);
+    let reached = cli.json(&["patient", "with-lot", GTIN, "L1"]);
     assert_eq!((&reached["patients"][0]["patient"]["id"], reached["patients"][1].is_null()), (&patient.into(), true));
-    let invited = place.json(&["patient", "invite", patient]);
+    let invited = cli.json(&["patient", "invite", patient]);
     assert!(invited["link"].as_str().is_some_and(|link| link.contains("/my/#code=")));
 
-    let accesses = place.json(&["patient", "accesses", patient]);
+    let accesses = cli.json(&["patient", "accesses", patient]);
     assert!(accesses["accesses"].as_array().is_some_and(|entries| entries.len() > 5));
-    place.json(&["patient", "erase", patient]);
-    assert_eq!(code(&place.call(&["patient", "show", patient])), Some(1));
-    assert_eq!(code(&place.call(&verify)), Some(0), "what was handed out stays true");
+    cli.json(&["patient", "erase", patient]);
+    assert_eq!(code(&cli.call(&["patient", "show", patient])), Some(1));
+    assert_eq!(code(&cli.call(&verify)), Some(0), "what was handed out stays true");
     node.stop();
 }
 
 /// Acceptance test 1 for the node: from an empty folder to a proof that is verified offline.
 #[test]
 fn a_medicine_goes_from_the_maker_to_the_ward_and_is_proved_offline() {
-    let place = CliFixture::new();
-    let node = place.run();
-    place.add_medicine();
-    let serials = place.file("serials");
+    let cli = CliFixture::new();
+    let node = cli.run();
+    cli.add_medicine();
+    let serials = cli.file("serials");
     let created =
-        place.json(&["pack", "register", "--product", GTIN, "--lot", "L1", "--count", "10000", "--out", &serials]);
+        cli.json(&["pack", "register", "--product", GTIN, "--lot", "L1", "--count", "10000", "--out", &serials]);
     assert_eq!(created["count"], 10_000);
     let serials: Vec<String> = fs::read_to_string(&serials).expect("serials").lines().map(scan).collect();
     assert_eq!(serials.len(), 10_000);
-    let (first, shipped) = (serials[0].as_str(), place.file("shipped"));
+    let (first, shipped) = (serials[0].as_str(), cli.file("shipped"));
     fs::write(&shipped, serials[..200].join("\n")).expect("written");
 
-    assert_eq!(place.json(&["pack", "ship", "--to", "1", "--file", &shipped])["done"], 200);
-    assert_eq!(code(&place.call(&["query", first, "--purpose", "dispenser"])), Some(3));
-    assert_eq!(place.json(&["pack", "receive", "--file", &shipped])["done"], 200);
-    let before = place.file("before.mproof");
+    assert_eq!(cli.json(&["pack", "ship", "--to", "1", "--file", &shipped])["done"], 200);
+    assert_eq!(code(&cli.call(&["query", first, "--purpose", "dispenser"])), Some(3));
+    assert_eq!(cli.json(&["pack", "receive", "--file", &shipped])["done"], 200);
+    let before = cli.file("before.mproof");
     // A bare file name is relative to the working directory.
-    let mut prove = place.command(&["prove", first, "--out", "before.mproof"]);
-    assert!(prove.current_dir(place.folder.path()).status().expect("ran").success());
-    assert_eq!(place.json(&["pack", "dispense", first])["done"], 1);
-    let twice = place.call(&["pack", "dispense", first]);
+    let mut prove = cli.command(&["prove", first, "--out", "before.mproof"]);
+    assert!(prove.current_dir(cli.folder.path()).status().expect("ran").success());
+    assert_eq!(cli.json(&["pack", "dispense", first])["done"], 1);
+    let twice = cli.call(&["pack", "dispense", first]);
     assert_eq!(code(&twice), Some(1));
     assert!(String::from_utf8_lossy(&twice.stderr).contains("given out"), "{twice:?}");
-    let after = place.file("after.mproof");
-    place.json(&["prove", first, "--out", &after]);
-    let steps = place.json(&["query", first, "--purpose", "holder"])["timeline"]["steps"].clone();
+    let after = cli.file("after.mproof");
+    cli.json(&["prove", first, "--out", &after]);
+    let steps = cli.json(&["query", first, "--purpose", "holder"])["timeline"]["steps"].clone();
     let names: Vec<_> = steps.as_array().expect("steps").iter().map(|step| step["name"].clone()).collect();
     assert_eq!(names, ["pack-register", "ship", "receive", "dispense"]);
-    assert!(place.data().join("run.json").exists() && place.data().join("newest.header").exists());
+    assert!(cli.data().join("run.json").exists() && cli.data().join("newest.header").exists());
     node.stop();
-    assert!(!place.data().join("run.json").exists());
+    assert!(!cli.data().join("run.json").exists());
 
-    let anchor = place.data().join("anchor.mpanchor").display().to_string();
+    let anchor = cli.data().join("anchor.mpanchor").display().to_string();
     let verify = |proof: &str, scan: &str, purpose: &str| {
-        code(&place.call(&["verify", "--anchor", &anchor, "--scan", scan, "--proof", proof, "--purpose", purpose]))
+        code(&cli.call(&["verify", "--anchor", &anchor, "--scan", scan, "--proof", proof, "--purpose", purpose]))
     };
     assert_eq!(verify(&before, first, "dispenser"), Some(0));
     assert_eq!(verify(&after, first, "dispenser"), Some(4));
@@ -129,7 +129,7 @@ fn a_medicine_goes_from_the_maker_to_the_ward_and_is_proved_offline() {
     for offset in [bytes.len() / 3, bytes.len() / 2, bytes.len() - 1] {
         let mut changed = bytes.clone();
         changed[offset] ^= 1;
-        let changed_file = place.file("changed.mproof");
+        let changed_file = cli.file("changed.mproof");
         fs::write(&changed_file, changed).expect("written");
         assert_eq!(verify(&changed_file, first, "holder"), Some(6), "byte {offset}");
     }
@@ -137,44 +137,44 @@ fn a_medicine_goes_from_the_maker_to_the_ward_and_is_proved_offline() {
 
 #[test]
 fn rejected_items_are_listed_and_the_rest_are_recorded() {
-    let place = CliFixture::new();
-    let node = place.run();
-    place.add_medicine();
-    let mut register = place.command(&["pack", "register", "--product", GTIN, "--lot", "L1", "--file", "-"]);
+    let cli = CliFixture::new();
+    let node = cli.run();
+    cli.add_medicine();
+    let mut register = cli.command(&["pack", "register", "--product", GTIN, "--lot", "L1", "--file", "-"]);
     let mut child = register.stdin(Stdio::piped()).stdout(Stdio::null()).spawn().expect("started");
     std::io::Write::write_all(child.stdin.as_mut().expect("a pipe"), b"A1\nA2\n").expect("written");
     drop(child.stdin.take());
     assert!(child.wait().expect("ended").success());
-    let sent = place.call(&["pack", "ward-issue", &scan("A1"), &scan("nobody"), &scan("A2")]);
+    let sent = cli.call(&["pack", "ward-issue", &scan("A1"), &scan("nobody"), &scan("A2")]);
     let text = String::from_utf8_lossy(&sent.stdout).into_owned();
     assert_eq!(code(&sent), Some(1), "{text}");
     assert!(text.contains("Issued 2 of 3 items to a ward") && text.contains("\n2: "), "{text}");
-    let listed = place.json(&["medicine", "list", "amxl"]);
+    let listed = cli.json(&["medicine", "list", "amxl"]);
     assert_eq!(listed["total"], 1);
-    assert_eq!(place.json(&["medicine", "show", GTIN])["lots"][0]["lot"], "L1");
-    assert_eq!(place.json(&["member", "list"])["members"][0]["member"], 1);
-    let log = place.file("audit.log");
-    place.json(&["audit", "export", "--out", &log]);
-    assert_eq!(place.json(&["audit", "verify", &log])["entries"], 4);
+    assert_eq!(cli.json(&["medicine", "show", GTIN])["lots"][0]["lot"], "L1");
+    assert_eq!(cli.json(&["member", "list"])["members"][0]["member"], 1);
+    let log = cli.file("audit.log");
+    cli.json(&["audit", "export", "--out", &log]);
+    assert_eq!(cli.json(&["audit", "verify", &log])["entries"], 4);
     let changed = fs::read_to_string(&log).expect("a log").replacen("cli@1", "you@1", 1);
     fs::write(&log, changed).expect("written");
-    assert_eq!(code(&place.call(&["audit", "verify", &log])), Some(1));
+    assert_eq!(code(&cli.call(&["audit", "verify", &log])), Some(1));
     // Commands that need the ledger's file report that a running node has it open.
-    for arguments in [&["fsck"][..], &["restore", &place.file("b")], &["run"]] {
-        let refused = place.call(arguments);
+    for arguments in [&["fsck"][..], &["restore", &cli.file("b")], &["run"]] {
+        let refused = cli.call(arguments);
         assert_eq!(code(&refused), Some(1));
         assert!(String::from_utf8_lossy(&refused.stderr).contains("A node is running on this folder"), "{refused:?}");
     }
-    assert_eq!(place.json(&["doctor"])["running"], true);
+    assert_eq!(cli.json(&["doctor"])["running"], true);
     node.stop();
 }
 
 /// Our own and third-party EPCIS documents are stored, anchored and provable. Invalid ones store nothing.
 #[test]
 fn capture_reports_the_outcome_of_each_event() {
-    let place = CliFixture::new();
-    let node = place.run();
-    place.add_medicine();
+    let cli = CliFixture::new();
+    let node = cli.run();
+    cli.add_medicine();
     let event = |serial: &str, step: &str, disposition: &str, action: &str| {
         serde_json::json!({
             "type": "ObjectEvent", "eventTime": "2026-01-05T10:00:00.000Z", "eventTimeZoneOffset": "+00:00",
@@ -187,42 +187,42 @@ fn capture_reports_the_outcome_of_each_event() {
             "@context": ["https://ref.gs1.org/standards/epcis/2.0.0/epcis-context.jsonld"], "type": "EPCISDocument",
             "schemaVersion": "2.0", "creationDate": "2026-01-05T10:00:00.000Z", "epcisBody": { "eventList": events },
         });
-        fs::write(place.file(name), document.to_string()).expect("written");
-        place.file(name)
+        fs::write(cli.file(name), document.to_string()).expect("written");
+        cli.file(name)
     };
     let mut created = event("A1", "commissioning", "active", "ADD");
     created["ilmd"] = serde_json::json!({ "cbvmda:lotNumber": "L1" });
     let good = write("good.json", &[created, event("nobody", "dispensing", "dispensed", "OBSERVE")]);
-    let output = place.call(&["capture", &good]);
+    let output = cli.call(&["capture", &good]);
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     assert_eq!(code(&output), Some(0), "{text}{}", String::from_utf8_lossy(&output.stderr));
     assert!(text.contains("2 of 2 events of 1 documents are stored."), "{text}");
     assert!(text.contains("/eventList/0: 600 pack-register"), "{text}");
     assert!(text.contains("/eventList/1: Stored only: "), "{text}");
-    assert_eq!(code(&place.call(&["query", &scan("A1"), "--purpose", "dispenser"])), Some(0));
-    let chinese = place.command(&["capture", &good]).env("LANG", "zh_CN.UTF-8").output().expect("ran");
+    assert_eq!(code(&cli.call(&["query", &scan("A1"), "--purpose", "dispenser"])), Some(0));
+    let chinese = cli.command(&["capture", &good]).env("LANG", "zh_CN.UTF-8").output().expect("ran");
     assert!(String::from_utf8_lossy(&chinese.stdout).contains("仅存储"), "{chinese:?}");
 
     let bad = write("bad.json", &[event("A1", "dispensing", "dispensed", "NOTHING")]);
-    let refused = place.command(&["capture", &good, &bad, "--json"]).output().expect("ran");
+    let refused = cli.command(&["capture", &good, &bad, "--json"]).output().expect("ran");
     assert_eq!(code(&refused), Some(1));
     let view: Value = serde_json::from_slice(&refused.stdout).expect("JSON");
     assert_eq!((&view["stored"], &view["documents"][0]["job"]["success"]), (&2.into(), &true.into()), "{view}");
     let pointer = &view["documents"][1]["problem"]["errors"][0]["pointer"];
     assert_eq!(pointer, "/epcisBody/eventList/0/action", "{view}");
-    let people = place.call(&["capture", &bad]);
+    let people = cli.call(&["capture", &bad]);
     assert!(String::from_utf8_lossy(&people.stdout).contains("/eventList/0/action: "), "{people:?}");
-    assert_eq!(code(&place.call(&["capture", &place.file("nothing.json")])), Some(1));
-    capture_suite(&place);
+    assert_eq!(code(&cli.call(&["capture", &cli.file("nothing.json")])), Some(1));
+    capture_suite(&cli);
     let proofs = [0, 1].map(|event| {
         let id = view["documents"][0]["job"]["events"][event]["eventID"].as_str().expect("an identifier");
-        let file = place.file(&format!("event-{event}"));
-        place.json(&["prove", id, "--event", "--out", &file]);
+        let file = cli.file(&format!("event-{event}"));
+        cli.json(&["prove", id, "--event", "--out", &file]);
         file
     });
     node.stop();
-    let anchor = place.data().join("anchor.mpanchor").display().to_string();
-    let verify = |proof: &str| place.call(&["verify", "--anchor", &anchor, "--event", "--proof", proof]);
+    let anchor = cli.data().join("anchor.mpanchor").display().to_string();
+    let verify = |proof: &str| cli.call(&["verify", "--anchor", &anchor, "--event", "--proof", proof]);
     for proof in &proofs {
         let output = verify(proof);
         assert!(
@@ -238,7 +238,7 @@ fn capture_reports_the_outcome_of_each_event() {
 }
 
 /// Captures each of the standard's example files, if present.
-fn capture_suite(place: &CliFixture) {
+fn capture_suite(cli: &CliFixture) {
     for folder in ["json-documents", "json-events"] {
         let Some(folder) = suites::find(&format!("epcis/capture/{folder}")) else { continue };
         let entries = fs::read_dir(folder).expect("a folder");
@@ -247,62 +247,62 @@ fn capture_suite(place: &CliFixture) {
         files.retain(|file| file.ends_with(".json") || file.ends_with(".jsonld"));
         let mut arguments = vec!["capture"];
         arguments.extend(files.iter().map(String::as_str));
-        let view = place.json(&arguments);
+        let view = cli.json(&arguments);
         assert_eq!((&view["stored"], view["documents"].as_array().map(Vec::len)), (&view["count"], Some(files.len())));
     }
 }
 
 #[test]
 fn a_backup_is_restored_and_damage_is_found() {
-    let place = CliFixture::new();
-    let node = place.run();
-    place.add_medicine();
-    let hot = place.file("hot");
-    let height = place.json(&["backup", &hot])["height"].clone();
+    let cli = CliFixture::new();
+    let node = cli.run();
+    cli.add_medicine();
+    let hot = cli.file("hot");
+    let height = cli.json(&["backup", &hot])["height"].clone();
     assert!(height.as_u64() >= Some(2));
-    let again = place.call(&["backup", &hot]);
+    let again = cli.call(&["backup", &hot]);
     assert_eq!(code(&again), Some(1));
     assert!(String::from_utf8_lossy(&again.stderr).starts_with("The ledger was not copied\n"), "{again:?}");
     node.stop();
-    let backup = place.file("backup");
-    assert!(place.json(&["backup", &backup])["height"].as_u64() >= height.as_u64());
-    assert!(place.json(&["fsck"])["checked"].as_u64().is_some_and(|checked| checked > 10));
-    let ledger = place.data().join("ledger.redb");
+    let backup = cli.file("backup");
+    assert!(cli.json(&["backup", &backup])["height"].as_u64() >= height.as_u64());
+    assert!(cli.json(&["fsck"])["checked"].as_u64().is_some_and(|checked| checked > 10));
+    let ledger = cli.data().join("ledger.redb");
     fs::remove_file(&ledger).expect("removed");
-    assert_eq!(place.json(&["restore", &hot])["height"], height);
+    assert_eq!(cli.json(&["restore", &hot])["height"], height);
     fs::remove_file(&ledger).expect("removed");
-    place.json(&["restore", &backup]);
-    assert_eq!(place.json(&["doctor"])["well"], true);
-    let (mark, hidden) = (place.data().join("signing/signing.state"), place.file("signing.state"));
+    cli.json(&["restore", &backup]);
+    assert_eq!(cli.json(&["doctor"])["well"], true);
+    let (mark, hidden) = (cli.data().join("signing/signing.state"), cli.file("signing.state"));
     fs::rename(&mark, &hidden).expect("moved");
-    let found = place.call(&["doctor"]);
+    let found = cli.call(&["doctor"]);
     assert_eq!(code(&found), Some(1));
     assert!(String::from_utf8_lossy(&found.stdout).contains("- signing: This validator does not sign"), "{found:?}");
     fs::rename(&hidden, &mark).expect("moved back");
-    let node = place.run();
-    assert_eq!(place.json(&["medicine", "list"])["total"], 1);
+    let node = cli.run();
+    assert_eq!(cli.json(&["medicine", "list"])["total"], 1);
     node.stop();
     damage(&ledger);
-    let found = place.call(&["fsck"]);
+    let found = cli.call(&["fsck"]);
     assert_eq!(code(&found), Some(1), "{found:?}");
     let text = String::from_utf8_lossy(&found.stdout).into_owned();
     assert!(text.contains("has changed since it was written (`page-"), "{text}");
-    let refused = place.command(&["run"]).env("LANG", "zh_CN.UTF-8").output().expect("ran");
+    let refused = cli.command(&["run"]).env("LANG", "zh_CN.UTF-8").output().expect("ran");
     let text = String::from_utf8_lossy(&refused.stderr).into_owned();
     assert!(text.starts_with("账本已损坏") && text.contains("恢复备份"), "{text}");
 }
 
 #[test]
 fn older_ledger_is_migrated_and_newer_ledger_is_rejected() {
-    let place = CliFixture::new();
-    let node = place.run();
-    place.add_medicine();
+    let cli = CliFixture::new();
+    let node = cli.run();
+    cli.add_medicine();
     node.stop();
-    let ledger = place.data().join("ledger.redb");
-    let folder = medproof_basics::folder::Folder::new(place.data());
+    let ledger = cli.data().join("ledger.redb");
+    let folder = medproof_basics::folder::DataFolder::new(cli.data());
     let key = medproof_ledger::node::store_key(&folder).expect("a key");
     medproof_store::downgrade_store(&ledger, &key).expect("an older ledger");
-    let (mut refused, mut text) = (place.call(&["run"]), String::new());
+    let (mut refused, mut text) = (cli.call(&["run"]), String::new());
     for _ in 0..1_200 {
         text = String::from_utf8_lossy(&refused.stderr).into_owned();
         // A child forked by another test holds this test's file descriptors until it calls exec.
@@ -310,26 +310,26 @@ fn older_ledger_is_migrated_and_newer_ledger_is_rejected() {
             break;
         }
         std::thread::sleep(Duration::from_millis(50));
-        refused = place.call(&["run"]);
+        refused = cli.call(&["run"]);
     }
     assert!(code(&refused) == Some(1) && text.contains("An older program wrote this ledger"), "{text}");
     assert!(text.contains("medproof migrate"), "{text}");
-    let done = place.json(&["migrate"]);
+    let done = cli.json(&["migrate"]);
     assert_eq!((&done["from"], &done["version"]), (&1.into(), &medproof_store::STORE_VERSION.0.into()));
     assert!(done["backup"].as_str().is_some_and(|backup| Path::new(backup).exists()));
-    assert_eq!(place.json(&["migrate"])["from"], Value::Null, "nothing is left to do");
-    assert_eq!(place.json(&["fsck"])["damage"], serde_json::json!([]));
-    let node = place.run();
-    assert_eq!(place.json(&["medicine", "list"])["total"], 1);
+    assert_eq!(cli.json(&["migrate"])["from"], Value::Null, "nothing is left to do");
+    assert_eq!(cli.json(&["fsck"])["damage"], serde_json::json!([]));
+    let node = cli.run();
+    assert_eq!(cli.json(&["medicine", "list"])["total"], 1);
     node.stop();
     set_version(&ledger, 9);
     for command in ["run", "migrate", "fsck", "doctor"] {
-        let refused = place.call(&[command]);
+        let refused = cli.call(&[command]);
         let text = [refused.stdout.as_slice(), &refused.stderr].concat();
         let text = String::from_utf8_lossy(&text).into_owned();
         assert!(code(&refused) == Some(1) && text.contains("Install the newer `medproof`"), "{command}: {text}");
     }
-    let chinese = place.command(&["run"]).env("LANG", "zh_CN.UTF-8").output().expect("ran");
+    let chinese = cli.command(&["run"]).env("LANG", "zh_CN.UTF-8").output().expect("ran");
     assert!(String::from_utf8_lossy(&chinese.stderr).starts_with("此账本由更新的程序写入"));
 }
 
@@ -346,68 +346,68 @@ fn set_version(path: &Path, version: u16) {
 
 #[test]
 fn members_keys_trades_and_recalls_are_managed_on_the_command_line() {
-    let place = CliFixture::new();
-    let node = place.run();
-    place.add_medicine();
-    place.json(&["pack", "register", "--product", GTIN, "--lot", "L1", "A1", "A2", "A3"]);
-    let created = place.json(&["keys", "new", "--member", "2"]);
+    let cli = CliFixture::new();
+    let node = cli.run();
+    cli.add_medicine();
+    cli.json(&["pack", "register", "--product", GTIN, "--lot", "L1", "A1", "A2", "A3"]);
+    let created = cli.json(&["keys", "new", "--member", "2"]);
     let (key, signature) =
         (created["public"].as_str().expect("a key"), created["signature"].as_str().expect("a signature"));
     let names = ["--name-zh", "批发", "--name-en", "Wholesale"];
     let add = ["member", "add", "2", "--role", "wholesaler", "--key", key, "--signature", signature];
-    place.json(&[&add[..], &names].concat());
-    place.json(&["member", "roles", "2", "--role", "wholesaler", "--role", "pharmacy"]);
-    place.json(&["member", "suspend", "2", "--reason", "2"]);
-    assert_eq!(place.json(&["member", "list"])["members"][1]["state"], "suspended");
-    place.json(&["member", "resume", "2"]);
-    place.json(&[&["member", "rename", "2", "--domain", "shop.example"][..], &names].concat());
-    let second = place.json(&["member", "list"])["members"][1].clone();
+    cli.json(&[&add[..], &names].concat());
+    cli.json(&["member", "roles", "2", "--role", "wholesaler", "--role", "pharmacy"]);
+    cli.json(&["member", "suspend", "2", "--reason", "2"]);
+    assert_eq!(cli.json(&["member", "list"])["members"][1]["state"], "suspended");
+    cli.json(&["member", "resume", "2"]);
+    cli.json(&[&["member", "rename", "2", "--domain", "shop.example"][..], &names].concat());
+    let second = cli.json(&["member", "list"])["members"][1].clone();
     assert_eq!((&second["roles"][1], &second["domains"][0]), (&"pharmacy".into(), &"shop.example".into()));
 
-    let document = place.file("document.json");
+    let document = cli.file("document.json");
     fs::write(&document, r#"{"packs":3}"#).expect("written");
     let step = |step: &str, more: &[&str]| {
-        let taken = place.json(&[&["order", "add", step, "--with", "2", "--document", &document], more].concat());
+        let taken = cli.json(&[&["order", "add", step, "--with", "2", "--document", &document], more].concat());
         taken["trade"].as_str().expect("an id").to_owned()
     };
     let order = step("order", &[]);
     let advice = step("despatch-advice", &["--follows", &order]);
-    assert_eq!(place.json(&["order", "list"])["steps"][0]["follows"], order.as_str());
-    place.json(&["pack", "ship", "--to", "1", "--trade", &advice, &scan("A1"), &scan("A2")]);
+    assert_eq!(cli.json(&["order", "list"])["steps"][0]["follows"], order.as_str());
+    cli.json(&["pack", "ship", "--to", "1", "--trade", &advice, &scan("A1"), &scan("A2")]);
     let count = ["--advice", &advice, &scan("A1"), &scan("A3")];
-    let found = place.call(&[&["delivery", "check"], &count[..]].concat());
+    let found = cli.call(&[&["delivery", "check"], &count[..]].concat());
     let text = String::from_utf8_lossy(&found.stdout).into_owned();
     assert_eq!(code(&found), Some(1), "{found:?}");
     assert!(text.contains("1 of 2 packs agree") && text.contains("\n-  ") && text.contains("\n+  "), "{text}");
     // A member cannot report a discrepancy in goods that it sent to itself.
-    let report = place.call(&[&["delivery", "report", "--follows", &order], &count[..]].concat());
+    let report = cli.call(&[&["delivery", "report", "--follows", &order], &count[..]].concat());
     assert_eq!(code(&report), Some(1));
-    place.json(&["pack", "receive", "--trade", &advice, &scan("A1"), &scan("A2")]);
+    cli.json(&["pack", "receive", "--trade", &advice, &scan("A1"), &scan("A2")]);
 
-    place.json(&["keys", "rotate"]);
-    let keys = place.json(&["member", "list"])["members"][0]["keys"].clone();
+    cli.json(&["keys", "rotate"]);
+    let keys = cli.json(&["member", "list"])["members"][0]["keys"].clone();
     assert!(keys[0]["revoked_at_ms"].is_u64() && keys[1]["revoked_at_ms"].is_null(), "{keys}");
     let marked = ["keys", "compromised", "1", "--since"];
     let an_hour_ago = (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1)).to_string();
-    place.json(&[&marked[..], &[&an_hour_ago]].concat());
+    cli.json(&[&marked[..], &[&an_hour_ago]].concat());
     // A time more than a week ago, which covers everything signed with the key, needs approval.
-    let (long_ago, request_file) = ([&marked[..], &["2026-01-31T12:00:00Z"]].concat(), place.file("marked.json"));
-    let refused = place.call(&long_ago);
+    let (long_ago, request_file) = ([&marked[..], &["2026-01-31T12:00:00Z"]].concat(), cli.file("marked.json"));
+    let refused = cli.call(&long_ago);
     assert!(String::from_utf8_lossy(&refused.stderr).contains("--for-approval"), "{refused:?}");
-    place.json(&[&long_ago[..], &["--for-approval", &request_file]].concat());
-    assert_eq!(place.json(&["approval", "sign", &request_file])["complete"], true);
-    place.json(&["approval", "send", &request_file]);
-    let key = place.json(&["member", "list"])["members"][0]["keys"][0].clone();
+    cli.json(&[&long_ago[..], &["--for-approval", &request_file]].concat());
+    assert_eq!(cli.json(&["approval", "sign", &request_file])["complete"], true);
+    cli.json(&["approval", "send", &request_file]);
+    let key = cli.json(&["member", "list"])["members"][0]["keys"][0].clone();
     assert_eq!(key["compromised_since_ms"], 1_769_860_800_000_u64);
-    assert_eq!(code(&place.call(&["keys", "revoke", "1"])), Some(1));
-    let last = place.call(&["keys", "revoke", "2"]);
+    assert_eq!(code(&cli.call(&["keys", "revoke", "1"])), Some(1));
+    let last = cli.call(&["keys", "revoke", "2"]);
     assert!(code(&last) == Some(1) && String::from_utf8_lossy(&last.stderr).contains("keys rotate"), "{last:?}");
-    let recalled = place.json(&["recall", "add", "--product", GTIN, "--lot", "L1", "--severity", "1"]);
+    let recalled = cli.json(&["recall", "add", "--product", GTIN, "--lot", "L1", "--severity", "1"]);
     assert_eq!(recalled["impact"]["stock"][0]["packs"], 3);
-    assert_eq!(place.json(&["recall", "list"])["lots"][0]["state"], "recalled");
-    let impact = place.call(&["recall", "impact", "--product", GTIN]);
+    assert_eq!(cli.json(&["recall", "list"])["lots"][0]["state"], "recalled");
+    let impact = cli.call(&["recall", "impact", "--product", GTIN]);
     assert!(String::from_utf8_lossy(&impact.stdout).contains("with the member  3"), "{impact:?}");
-    place.json(&["recall", "add", "--measure", "lift", "--product", GTIN, "--lot", "L1"]);
+    cli.json(&["recall", "add", "--measure", "lift", "--product", GTIN, "--lot", "L1"]);
     node.stop();
 }
 
@@ -422,11 +422,11 @@ fn validators_are_added_and_approve_irreversible_changes() {
     // Hold both listeners until both ports are chosen, so that they differ.
     let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
     let places = listeners.map(|listener| listener.local_addr().expect("an address"));
-    let configure = |place: &CliFixture, listen: SocketAddr, peers: &str| {
+    let configure = |cli: &CliFixture, listen: SocketAddr, peers: &str| {
         let config =
             format!("[api]\nlisten = \"127.0.0.1:0\"\n[consensus]\nlisten = \"{listen}\"\npeers = [{peers}]\n");
-        fs::write(place.data().join("config.toml"), config).expect("written");
-        place.json(&["validator", "own"])
+        fs::write(cli.data().join("config.toml"), config).expect("written");
+        cli.json(&["validator", "own"])
     };
     let own = [configure(&first, places[0], ""), configure(&second, places[1], "")];
     configure(&first, places[0], &own[1]["peer"].to_string());
@@ -558,27 +558,27 @@ fn damage(path: &Path) {
 
 #[test]
 fn errors_are_reported_in_both_languages() {
-    let place = CliFixture::new();
-    let stopped = place.call(&["medicine", "list"]);
+    let cli = CliFixture::new();
+    let stopped = cli.call(&["medicine", "list"]);
     assert_eq!(code(&stopped), Some(1));
     assert!(String::from_utf8_lossy(&stopped.stderr).starts_with("No node is running on this folder\n"));
-    let chinese = place.command(&["medicine", "list"]).env("LANG", "zh_CN.UTF-8").output().expect("ran");
+    let chinese = cli.command(&["medicine", "list"]).env("LANG", "zh_CN.UTF-8").output().expect("ran");
     assert!(String::from_utf8_lossy(&chinese.stderr).starts_with("此目录上没有正在运行的节点"));
-    let json = place.call(&["medicine", "list", "--json"]);
+    let json = cli.call(&["medicine", "list", "--json"]);
     let output: Value = serde_json::from_slice(&json.stderr).expect("JSON");
     assert_eq!(output["type"], "cli.not-running");
-    assert_eq!(code(&place.call(&["init"])), Some(1));
-    assert_eq!(code(&place.call(&["nonsense"])), Some(2));
-    let token = place.json(&["token", "--subject", "li", "--staff", "pharmacist", "--purpose", "TREAT"]);
+    assert_eq!(code(&cli.call(&["init"])), Some(1));
+    assert_eq!(code(&cli.call(&["nonsense"])), Some(2));
+    let token = cli.json(&["token", "--subject", "li", "--staff", "pharmacist", "--purpose", "TREAT"]);
     assert_eq!(token["token"].as_str().map(|token| token.split('.').count()), Some(3));
-    assert_eq!(code(&place.call(&["token", "--subject", "li", "--staff", "nurse", "--hours", "13"])), Some(1));
-    assert_eq!(place.json(&["keys", "list"])["keys"][0]["member"], 1);
+    assert_eq!(code(&cli.call(&["token", "--subject", "li", "--staff", "nurse", "--hours", "13"])), Some(1));
+    assert_eq!(cli.json(&["keys", "list"])["keys"][0]["member"], 1);
     let taken: SocketAddr = ([127, 0, 0, 1], 0).into();
     let listener = std::net::TcpListener::bind(taken).expect("a port");
     let taken = listener.local_addr().expect("an address");
     let config = format!("[api]\nlisten = \"{taken}\"\n[consensus]\nlisten = \"127.0.0.1:0\"\n");
-    fs::write(place.data().join("config.toml"), config).expect("written");
-    let found = place.command(&["doctor", "--json"]).output().expect("ran");
+    fs::write(cli.data().join("config.toml"), config).expect("written");
+    let found = cli.command(&["doctor", "--json"]).output().expect("ran");
     assert_eq!(code(&found), Some(1));
     let view: Value = serde_json::from_slice(&found.stdout).expect("JSON");
     let faulty: Vec<_> =
@@ -586,27 +586,27 @@ fn errors_are_reported_in_both_languages() {
     assert_eq!(faulty.len(), 1, "{view}");
     assert_eq!(faulty[0]["check"], "api");
     assert!(view["checks"].as_array().expect("checks").iter().any(|check| check["check"] == "disk"), "{view}");
-    fs::write(place.data().join("config.toml"), "[member]\nlane = 32768\n").expect("written");
-    let refused = place.call(&["run"]);
+    fs::write(cli.data().join("config.toml"), "[member]\nlane = 32768\n").expect("written");
+    let refused = cli.call(&["run"]);
     let text = String::from_utf8_lossy(&refused.stderr).into_owned();
     assert!(code(&refused) == Some(1) && text.starts_with("This lane is reserved for the node"), "{text}");
 }
 
 #[test]
 fn commands_work_when_the_api_uses_tls() {
-    let place = CliFixture::new();
+    let cli = CliFixture::new();
     let created = rcgen::generate_simple_self_signed(vec!["hospital.example".into()]).expect("made");
-    let (certificate, key) = (place.file("certificate.pem"), place.file("key.pem"));
+    let (certificate, key) = (cli.file("certificate.pem"), cli.file("key.pem"));
     fs::write(&certificate, created.cert.pem()).expect("written");
     medproof_basics::folder::write_private(Path::new(&key), created.key_pair.serialize_pem().as_bytes())
         .expect("written");
     let tls = format!("tls_certificate = \"{certificate}\"\ntls_key = \"{key}\"\n");
     let config = format!("[api]\nlisten = \"0.0.0.0:0\"\n{tls}[consensus]\nlisten = \"127.0.0.1:0\"\n");
-    fs::write(place.data().join("config.toml"), config).expect("written");
-    let node = place.run();
-    place.add_medicine();
-    assert_eq!(place.json(&["medicine", "list"])["total"], 1);
-    let run: Value = serde_json::from_slice(&fs::read(place.data().join("run.json")).expect("a file")).expect("JSON");
+    fs::write(cli.data().join("config.toml"), config).expect("written");
+    let node = cli.run();
+    cli.add_medicine();
+    assert_eq!(cli.json(&["medicine", "list"])["total"], 1);
+    let run: Value = serde_json::from_slice(&fs::read(cli.data().join("run.json")).expect("a file")).expect("JSON");
     assert!(run["api"].as_str().is_some_and(|api| api.starts_with("https://0.0.0.0:")), "{run}");
     assert!(run["local"].as_str().is_some_and(|local| local.starts_with("http://127.0.0.1:")), "{run}");
     node.stop();

@@ -12,21 +12,21 @@ use std::{
 };
 
 /// Runs a command whose arguments have no spaces. Checks its exit code, and returns both output streams.
-fn run(place: &CliFixture, line: &str, exit: i32) -> String {
-    let output = place.command(&line.split(' ').collect::<Vec<_>>()).current_dir(place.folder.path()).output().unwrap();
+fn run(cli: &CliFixture, line: &str, exit: i32) -> String {
+    let output = cli.command(&line.split(' ').collect::<Vec<_>>()).current_dir(cli.folder.path()).output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert_eq!(output.status.code(), Some(exit), "{line}: {text}");
     text
 }
 
 #[track_caller]
-fn prints(place: &CliFixture, line: &str, exit: i32, expected: &str) {
-    let text = run(place, line, exit);
+fn prints(cli: &CliFixture, line: &str, exit: i32, expected: &str) {
+    let text = run(cli, line, exit);
     assert!(text.contains(expected), "{line}: expected `{expected}` in:\n{text}");
 }
 
 /// Runs a command on a pseudo-terminal, types `reply`, and returns the exit code and the screen.
-fn run_on_terminal(place: &CliFixture, line: &str, reply: &str) -> (Option<i32>, String) {
+fn run_on_terminal(cli: &CliFixture, line: &str, reply: &str) -> (Option<i32>, String) {
     const SCRIPT: &str = "import os, pty, subprocess, sys
 user, terminal = pty.openpty()
 os.write(user, sys.argv[1].encode() + b'\\n')
@@ -39,38 +39,38 @@ sys.stdout.buffer.write(screen)
 sys.exit(code)";
     let mut python = Command::new("python3");
     python.args(["-c", SCRIPT, reply, env!("CARGO_BIN_EXE_medproof")]).args(line.split(' '));
-    let output = python.env("MEDPROOF_DATA", place.data()).env("LANG", "C.UTF-8").output().unwrap();
+    let output = python.env("MEDPROOF_DATA", cli.data()).env("LANG", "C.UTF-8").output().unwrap();
     (output.status.code(), String::from_utf8(output.stdout).unwrap())
 }
 
-fn add_wholesaler(place: &CliFixture) {
-    let key = place.json(&["keys", "new", "--member", "3"]);
+fn add_wholesaler(cli: &CliFixture) {
+    let key = cli.json(&["keys", "new", "--member", "3"]);
     let [key, signature] = ["public", "signature"].map(|name| key[name].as_str().unwrap().to_owned());
     let line = format!(
         "member add 3 --role wholesaler --name-zh 示例医药 --name-en Wholesale --key {key} --signature {signature}"
     );
-    prints(place, &line, 0, "Admitted Wholesale (member 3). Roles: Wholesaler");
+    prints(cli, &line, 0, "Admitted Wholesale (member 3). Roles: Wholesaler");
 }
 
 #[test]
 fn changes_say_what_was_done_and_to_what() {
-    let place = CliFixture::new();
-    let _node = place.run();
-    place.add_medicine();
-    add_wholesaler(&place);
+    let cli = CliFixture::new();
+    let _node = cli.run();
+    cli.add_medicine();
+    add_wholesaler(&cli);
     let (lot, pack) = (format!("lot L1 of Amoxicillin ({GTIN})"), format!("(01){GTIN}(21)A"));
-    prints(&place, &format!("pack register --product {GTIN} --lot L1 A1 A2 A3 A4"), 0, &format!("{lot}: 4"));
-    prints(&place, &format!("pack dispense {pack}1"), 0, &format!("Dispensed {pack}1"));
-    prints(&place, &format!("pack ship --to 3 {pack}2 {pack}3"), 0, "Shipped 2 items to Wholesale (member 3)");
-    prints(&place, &format!("pack lock {pack}4 {pack}9"), 1, "Locked 1 of 2 items");
-    prints(&place, &format!("recall add --product {GTIN} --lot L1"), 0, &format!("Recalled {lot}\nRecorded in block"));
-    prints(&place, "member suspend 3", 0, "Suspended Wholesale (member 3)");
-    prints(&place, "member resume 3 --language zh", 0, "已恢复示例医药（成员 3）的成员资格");
-    prints(&place, "keys rotate", 0, "Created a new key for Hospital (member 1)");
-    prints(&place, "account add lei --staff nurse", 0, "Created the account lei (nurse)");
+    prints(&cli, &format!("pack register --product {GTIN} --lot L1 A1 A2 A3 A4"), 0, &format!("{lot}: 4"));
+    prints(&cli, &format!("pack dispense {pack}1"), 0, &format!("Dispensed {pack}1"));
+    prints(&cli, &format!("pack ship --to 3 {pack}2 {pack}3"), 0, "Shipped 2 items to Wholesale (member 3)");
+    prints(&cli, &format!("pack lock {pack}4 {pack}9"), 1, "Locked 1 of 2 items");
+    prints(&cli, &format!("recall add --product {GTIN} --lot L1"), 0, &format!("Recalled {lot}\nRecorded in block"));
+    prints(&cli, "member suspend 3", 0, "Suspended Wholesale (member 3)");
+    prints(&cli, "member resume 3 --language zh", 0, "已恢复示例医药（成员 3）的成员资格");
+    prints(&cli, "keys rotate", 0, "Created a new key for Hospital (member 1)");
+    prints(&cli, "account add lei --staff nurse", 0, "Created the account lei (nurse)");
     // Scripts capture these values, so standard output has nothing else.
     for line in [&["api-key", "add", "his"][..], &["patient", "add", "--family", "Li"]] {
-        let output = place.call(line);
+        let output = cli.call(line);
         assert_eq!(String::from_utf8_lossy(&output.stdout).split_whitespace().count(), 1, "{output:?}");
         assert!(String::from_utf8_lossy(&output.stderr).contains(line.last().unwrap()), "{output:?}");
     }
@@ -78,13 +78,12 @@ fn changes_say_what_was_done_and_to_what() {
 
 #[test]
 fn drastic_changes_ask_first_on_a_terminal() {
-    let place = CliFixture::new();
-    let _node = place.run();
-    place.add_medicine();
-    add_wholesaler(&place);
-    let patient =
-        place.json(&["patient", "add", "--family", "Li", "--given", "Lei"])["id"].as_str().unwrap().to_owned();
-    let state = || place.json(&["member", "list"])["members"][1]["state"].clone();
+    let cli = CliFixture::new();
+    let _node = cli.run();
+    cli.add_medicine();
+    add_wholesaler(&cli);
+    let patient = cli.json(&["patient", "add", "--family", "Li", "--given", "Lei"])["id"].as_str().unwrap().to_owned();
+    let state = || cli.json(&["member", "list"])["members"][1]["state"].clone();
     let questions = [
         ("member suspend 3".to_owned(), "Suspend Wholesale (member 3)?"),
         ("member suspend 3 --language zh".to_owned(), "确定暂停示例医药（成员 3）吗？"),
@@ -94,21 +93,21 @@ fn drastic_changes_ask_first_on_a_terminal() {
         (format!("pack destroy (01){GTIN}(21)A1"), "A1 as destroyed?"),
     ];
     for (line, question) in questions {
-        let (exit, screen) = run_on_terminal(&place, &line, "");
+        let (exit, screen) = run_on_terminal(&cli, &line, "");
         assert!(exit == Some(1) && screen.contains(question) && screen.contains("`--yes`"), "{line}: {screen}");
     }
     assert_eq!(state(), "admitted");
-    place.json(&["patient", "show", &patient]);
-    assert_eq!((run_on_terminal(&place, "member suspend 3", "y").0, state()), (Some(0), "suspended".into()));
-    place.json(&["member", "resume", "3"]);
-    let (exit, screen) = run_on_terminal(&place, "member suspend 3 --yes", "n");
+    cli.json(&["patient", "show", &patient]);
+    assert_eq!((run_on_terminal(&cli, "member suspend 3", "y").0, state()), (Some(0), "suspended".into()));
+    cli.json(&["member", "resume", "3"]);
+    let (exit, screen) = run_on_terminal(&cli, "member suspend 3 --yes", "n");
     assert!(exit == Some(0) && !screen.contains("[y/N]") && state() == "suspended", "{screen}");
 }
 
 #[test]
 fn an_invalid_parameter_says_why() {
-    let place = CliFixture::new();
-    let _node = place.run();
+    let cli = CliFixture::new();
+    let _node = cli.run();
     let lot =
         |product: &str, lot: &str, expiry: &str| format!("lot add --product {product} --lot {lot} --expiry {expiry}");
     let cases = [
@@ -125,10 +124,10 @@ fn an_invalid_parameter_says_why() {
         (format!("pack register --product {GTIN} --lot L1 A1 A#2"), "must have 1 to 20 letters, digits"),
         ("keys register --key 12 --signature 34".to_owned(), "hexadecimal digits"),
     ];
-    prints(&place, "import list.csv --product 09504000059102", 1, "--product: The GTIN's check digit is wrong");
+    prints(&cli, "import list.csv --product 09504000059102", 1, "--product: The GTIN's check digit is wrong");
     for (line, expected) in cases {
-        prints(&place, &line, 1, expected);
-        let problem: Value = serde_json::from_str(&run(&place, &format!("{line} --json"), 1)).unwrap();
+        prints(&cli, &line, 1, expected);
+        let problem: Value = serde_json::from_str(&run(&cli, &format!("{line} --json"), 1)).unwrap();
         assert_eq!((&problem["type"], &problem["status"]), (&"request.parameter".into(), &400.into()), "{line}");
         assert!(problem["detail"].as_str().unwrap().contains(expected), "{problem}");
     }
@@ -156,50 +155,50 @@ fn invalid_json_names_the_item_and_the_field() {
 
 #[test]
 fn reasons_have_names_and_numbers() {
-    let place = CliFixture::new();
-    let _node = place.run();
-    add_wholesaler(&place);
+    let cli = CliFixture::new();
+    let _node = cli.run();
+    add_wholesaler(&cli);
     for reason in ["key-incident", "3"] {
-        run(&place, &format!("member exclude 3 --reason {reason} --for-approval {reason}.json"), 0);
+        run(&cli, &format!("member exclude 3 --reason {reason} --for-approval {reason}.json"), 0);
         prints(
-            &place,
+            &cli,
             &format!("approval show {reason}.json"),
             0,
             "Excludes Wholesale (member 3) permanently. Reason: key incident",
         );
     }
-    prints(&place, "member suspend 3 --reason fraud", 2, "own-wish, licence-ended, key-incident, authority-order");
-    prints(&place, "member suspend 3 --reason fraud --language zh", 2, "可选值：own-wish");
-    prints(&place, "member suspend 3 --reason 9", 1, "own-wish (1), licence-ended (2)");
-    prints(&place, "pack destroy --reason fraud A", 2, "patient-return");
-    prints(&place, "pack undo --kind fraud A", 2, "partial-dispensing");
+    prints(&cli, "member suspend 3 --reason fraud", 2, "own-wish, licence-ended, key-incident, authority-order");
+    prints(&cli, "member suspend 3 --reason fraud --language zh", 2, "可选值：own-wish");
+    prints(&cli, "member suspend 3 --reason 9", 1, "own-wish (1), licence-ended (2)");
+    prints(&cli, "pack destroy --reason fraud A", 2, "patient-return");
+    prints(&cli, "pack undo --kind fraud A", 2, "partial-dispensing");
 }
 
 #[test]
 fn file_errors_name_the_path() {
-    let place = CliFixture::new();
-    run(&place, "backup copy", 0);
-    prints(&place, "backup copy", 1, "/copy already exists");
-    prints(&place, "backup copy --language zh", 1, "/copy 已存在");
-    prints(&place, "restore copy", 1, &place.file("data"));
-    fs::write(place.file("empty.csv"), "").unwrap();
-    prints(&place, "import empty.csv", 1, "File: empty.csv");
-    prints(&place, "verify --anchor empty.csv --proof data/genesis.toml --scan A", 1, "File: empty.csv");
-    fs::write(place.file("request.json"), "7").unwrap();
+    let cli = CliFixture::new();
+    run(&cli, "backup copy", 0);
+    prints(&cli, "backup copy", 1, "/copy already exists");
+    prints(&cli, "backup copy --language zh", 1, "/copy 已存在");
+    prints(&cli, "restore copy", 1, &cli.file("data"));
+    fs::write(cli.file("empty.csv"), "").unwrap();
+    prints(&cli, "import empty.csv", 1, "File: empty.csv");
+    prints(&cli, "verify --anchor empty.csv --proof data/genesis.toml --scan A", 1, "File: empty.csv");
+    fs::write(cli.file("request.json"), "7").unwrap();
     prints(
-        &place,
+        &cli,
         "verify --anchor data/anchor.mpanchor --proof request.json --event",
         1,
         "request.json: Expected an object",
     );
-    prints(&place, "approval show request.json", 1, "request.json: Expected an object");
+    prints(&cli, "approval show request.json", 1, "request.json: Expected an object");
 }
 
 #[test]
 fn tables_have_headings() {
-    let place = CliFixture::new();
-    let _node = place.run();
-    place.add_medicine();
+    let cli = CliFixture::new();
+    let _node = cli.run();
+    cli.add_medicine();
     for (line, english, chinese) in [
         ("member list", "Member", "编号"),
         ("medicine list", "Product", "药品编码"),
@@ -212,7 +211,7 @@ fn tables_have_headings() {
         ("recall list", "Product", "药品编码"),
     ] {
         for (language, heading) in [("en", english), ("zh", chinese)] {
-            let text = run(&place, &format!("{line} --language {language}"), 0);
+            let text = run(&cli, &format!("{line} --language {language}"), 0);
             assert!(text.starts_with(&format!("{heading}  ")), "{line}: {text}");
         }
     }
@@ -220,17 +219,17 @@ fn tables_have_headings() {
 
 #[test]
 fn an_approval_request_is_described_in_words() {
-    let place = CliFixture::new();
-    let node = place.run();
+    let cli = CliFixture::new();
+    let node = cli.run();
     let [own, other] =
-        [&place, &CliFixture::new()].map(|place| place.json(&["validator", "own"])["key"].as_str().unwrap().to_owned());
-    run(&place, &format!("validator change --add {other}=2 --remove {own} --for-approval change.json"), 0);
+        [&cli, &CliFixture::new()].map(|place| place.json(&["validator", "own"])["key"].as_str().unwrap().to_owned());
+    run(&cli, &format!("validator change --add {other}=2 --remove {own} --for-approval change.json"), 0);
     let removal = format!("Removes the validator of Hospital (member 1), key {own}");
-    prints(&place, "approval show change.json", 0, &removal);
-    prints(&place, "approval show change.json", 0, &format!("an unidentified member with voting power 2, key {other}"));
-    prints(&place, "approval show change.json --language zh", 0, "移除Hospital（成员 1）的验证节点");
+    prints(&cli, "approval show change.json", 0, &removal);
+    prints(&cli, "approval show change.json", 0, &format!("an unidentified member with voting power 2, key {other}"));
+    prints(&cli, "approval show change.json --language zh", 0, "移除Hospital（成员 1）的验证节点");
     node.stop();
-    prints(&place, "approval show change.json", 0, &removal);
+    prints(&cli, "approval show change.json", 0, &removal);
 }
 
 #[test]

@@ -11,11 +11,11 @@ use medproof_core::{
     plain::{Client, Policy, Verdict},
 };
 use medproof_demo::region::gtin;
-use medproof_ledger::index::Index;
+use medproof_ledger::index::LedgerIndex;
 use medproof_rules::body::number;
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::limits::Quotas,
+    access::{PurposeOfUse, StaffRole},
+    http::limits::RateLimits,
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};
@@ -26,8 +26,8 @@ const HOUR_MS: u64 = 3_600_000;
 const MINUTE_MS: u64 = 60_000;
 
 /// A chain with a pallet of three vaccine packs, stored at 2 to 8 °C with at most ten hours outside that range.
-struct ColdChain {
-    alone: TestNode,
+struct ColdChainFixture {
+    test_node: TestNode,
     product: String,
     begin_ms: u64,
 }
@@ -35,11 +35,11 @@ struct ColdChain {
 /// A unit's state and its recorded temperature exposure.
 type UnitStatus = (StateCode, Option<Exposure>);
 
-impl ColdChain {
+impl ColdChainFixture {
     async fn new() -> Self {
-        let alone = TestNode::new(&Quotas::default()).await;
-        let (product, begin_ms) = (gtin(800), alone.now_ms() - 30 * HOUR_MS);
-        let chain = Self { alone, product, begin_ms };
+        let test_node = TestNode::new(&RateLimits::default()).await;
+        let (product, begin_ms) = (gtin(800), test_node.now_ms() - 30 * HOUR_MS);
+        let chain = Self { test_node, product, begin_ms };
         let medicine = json!({
             "product": chain.product, "name_zh": "流感疫苗", "name_en": "Influenza vaccine", "holder": "Maker",
             "form": "injection", "strength": "0.5 ml", "pack_size": "1",
@@ -57,8 +57,8 @@ impl ColdChain {
     }
 
     async fn post(&self, uri: &str, body: Value) -> Value {
-        let token = self.alone.token(&[Staff::Machine, Staff::Pharmacist], Purpose::Treat);
-        let response = self.alone.call("POST", uri, Some(&token), &body.to_string()).await;
+        let token = self.test_node.token(&[StaffRole::Machine, StaffRole::Pharmacist], PurposeOfUse::Treat);
+        let response = self.test_node.call("POST", uri, Some(&token), &body.to_string()).await;
         assert!(response.status.is_success(), "{uri} {}", response.text());
         response.json()
     }
@@ -93,13 +93,13 @@ impl ColdChain {
 
     /// Captures a data logger's document and returns the pallet's status afterwards.
     async fn capture_reading(&self, (from_minute, to_minute): (u64, u64), device: &str) -> UnitStatus {
-        let token = self.alone.token(&[Staff::Machine], Purpose::Hoperat);
+        let token = self.test_node.token(&[StaffRole::Machine], PurposeOfUse::Hoperat);
         let document = self.document(from_minute, to_minute, device).to_string();
-        let response = self.alone.call("POST", "/epcis/capture", Some(&token), &document).await;
+        let response = self.test_node.call("POST", "/epcis/capture", Some(&token), &document).await;
         assert_eq!(response.status, StatusCode::ACCEPTED, "{}", response.text());
         let location = response.headers["location"].to_str().expect("text").to_owned();
         for _ in 0..6_000 {
-            let job = self.alone.call("GET", &location, Some(&token), "").await.json();
+            let job = self.test_node.call("GET", &location, Some(&token), "").await.json();
             if job["running"] == false {
                 assert_eq!(job["success"], true, "{job}");
                 return self.unit_status();
@@ -110,8 +110,8 @@ impl ColdChain {
     }
 
     fn unit_status(&self) -> UnitStatus {
-        let view = self.alone.node.view();
-        let index = Index::new(&view);
+        let view = self.test_node.node.view();
+        let index = LedgerIndex::new(&view);
         let unit = index.unit(Sscc::new(SSCC).expect("an SSCC")).expect("read").expect("a unit");
         let Some(Leaf::Unit(leaf)) = index.leaf(&index.paths().unit(unit)).expect("read") else { panic!("no unit") };
         let exposure = match index.leaf(&index.paths().exposure(unit)).expect("read") {
@@ -123,17 +123,17 @@ impl ColdChain {
 
     /// Returns the height of the newest reading.
     fn reading_height(&self) -> u64 {
-        let view = self.alone.node.view();
-        let last = Index::new(&view).of_kind(number::READING).expect("read").pop().expect("a reading");
+        let view = self.test_node.node.view();
+        let last = LedgerIndex::new(&view).of_kind(number::READING).expect("read").pop().expect("a reading");
         view.event(last).expect("read").expect("an event").height.0
     }
 
     /// Returns the light client's verdict on a code, using the node's proof.
     async fn verdict(&self, scan: &str, purpose: &str) -> Verdict {
         let code: String = scan.bytes().map(|byte| format!("%{byte:02X}")).collect();
-        let proof = self.alone.call("GET", &format!("/v1/proofs?code={code}&have=0"), None, "").await;
+        let proof = self.test_node.call("GET", &format!("/v1/proofs?code={code}&have=0"), None, "").await;
         assert_eq!(proof.status, StatusCode::OK, "{}", proof.text());
-        let anchor = self.alone.call("GET", "/v1/anchor", None, "").await;
+        let anchor = self.test_node.call("GET", "/v1/anchor", None, "").await;
         let mut client = Client::new(&anchor.body).expect("an anchor");
         let policy = Policy {
             purpose: purpose.into(),
@@ -142,13 +142,13 @@ impl ColdChain {
             max_age_carried_ms: None,
             clock_tolerance_ms: None,
         };
-        client.verify(scan, &proof.body, self.alone.now_ms(), &policy).expect("a policy")
+        client.verify(scan, &proof.body, self.test_node.now_ms(), &policy).expect("a policy")
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn exceeding_the_exposure_limit_quarantines_the_unit_until_qa_releases_it() {
-    let chain = ColdChain::new().await;
+    let chain = ColdChainFixture::new().await;
     let (state, exposure) = chain.capture_reading((0, 9 * 60), "a").await;
     assert_eq!(
         (state, exposure.is_some()),
@@ -168,12 +168,12 @@ async fn exceeding_the_exposure_limit_quarantines_the_unit_until_qa_releases_it(
         assert!(verdict.reasons.contains(&"state.quarantined-unit"), "{:?}", verdict.reasons);
         assert_eq!(verdict.axes.height, Some(chain.reading_height()));
     }
-    let release = |staff: Staff| {
-        let (chain, token) = (&chain, chain.alone.token(&[staff], Purpose::Hoperat));
+    let release = |staff: StaffRole| {
+        let (chain, token) = (&chain, chain.test_node.token(&[staff], PurposeOfUse::Hoperat));
         let body = json!([format!("]C100{SSCC}")]).to_string();
-        async move { chain.alone.call("POST", "/v1/packs/release?capacity=holder", Some(&token), &body).await }
+        async move { chain.test_node.call("POST", "/v1/packs/release?capacity=holder", Some(&token), &body).await }
     };
-    for staff in [Staff::Nurse, Staff::Pharmacist, Staff::GoodsIn, Staff::Machine] {
+    for staff in [StaffRole::Nurse, StaffRole::Pharmacist, StaffRole::GoodsIn, StaffRole::Machine] {
         let refused = release(staff).await;
         assert_eq!(
             (refused.status, refused.code().as_str()),
@@ -182,7 +182,7 @@ async fn exceeding_the_exposure_limit_quarantines_the_unit_until_qa_releases_it(
         );
     }
     assert_eq!(chain.verdict(&chain.scan("C1"), "dispenser").await.overall, "do-not-use");
-    let released = release(Staff::Qa).await;
+    let released = release(StaffRole::Qa).await;
     assert_eq!(released.status, StatusCode::OK, "{}", released.text());
     for serial in SERIALS {
         assert_eq!(chain.verdict(&chain.scan(serial), "dispenser").await.overall, "ok");
@@ -200,7 +200,7 @@ async fn late_and_repeated_readings_end_in_the_same_state_and_exposure() {
     ];
     let mut ends = Vec::new();
     for order in orders {
-        let chain = ColdChain::new().await;
+        let chain = ColdChainFixture::new().await;
         for (number, span) in order.iter().enumerate() {
             chain.capture_reading(*span, &format!("logger-{}", number % 2)).await;
         }
@@ -213,8 +213,8 @@ async fn late_and_repeated_readings_end_in_the_same_state_and_exposure() {
         ends.push((state, spans));
         // A repeated reading changes neither the exposure, the unit nor its custody chain.
         let leaves = || {
-            let view = chain.alone.node.view();
-            let index = Index::new(&view);
+            let view = chain.test_node.node.view();
+            let index = LedgerIndex::new(&view);
             let unit = index.unit(Sscc::new(SSCC).expect("an SSCC")).expect("read").expect("a unit");
             let paths = [index.paths().unit(unit), index.paths().exposure(unit)];
             paths.map(|path| view.leaf(&path).expect("read"))
@@ -229,7 +229,7 @@ async fn late_and_repeated_readings_end_in_the_same_state_and_exposure() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn dispensing_under_one_code_applies_to_its_alias() {
-    let chain = ColdChain::new().await;
+    let chain = ColdChainFixture::new().await;
     let alias = gtin(801);
     chain.post("/v1/medicines/alias", json!({ "product": chain.product, "alias": alias })).await;
     let more = json!({ "product": chain.product, "lot": "V1", "serials": ["D1", "D2"] });
@@ -247,9 +247,9 @@ async fn dispensing_under_one_code_applies_to_its_alias() {
         assert_eq!(verdict.overall, "do-not-use", "{scan}");
         assert!(verdict.reasons.contains(&"state.dispensed-pack"), "{scan} {:?}", verdict.reasons);
     }
-    let token = chain.alone.token(&[Staff::Nurse], Purpose::Treat);
+    let token = chain.test_node.token(&[StaffRole::Nurse], PurposeOfUse::Treat);
     for scan in [other("D1"), chain.scan("D2")] {
-        let twice = chain.alone.call("POST", "/v1/packs/dispense", Some(&token), &json!([scan]).to_string()).await;
+        let twice = chain.test_node.call("POST", "/v1/packs/dispense", Some(&token), &json!([scan]).to_string()).await;
         assert_eq!(twice.code(), "rules.state.dispensed-pack", "{scan}");
     }
 }

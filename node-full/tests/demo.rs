@@ -4,7 +4,7 @@
 
 use axum::{Router, body::Body, extract::ConnectInfo, http::Request};
 use http_body_util::BodyExt;
-use medproof_basics::{config::Config, error::NodeError, folder::Folder};
+use medproof_basics::{config::Config, error::NodeError, folder::DataFolder};
 use medproof_core::{
     encoding::Message,
     identity::{Lot, MemberId, ProductCode},
@@ -14,15 +14,15 @@ use medproof_core::{
 };
 use medproof_demo::{
     outcomes::{outcomes, verdict},
-    year::{Scale, Year},
+    year::{DemoSize, DemoYear},
 };
-use medproof_ledger::index::{Index, Standing};
+use medproof_ledger::index::{LedgerIndex, StockStatus};
 use medproof_rules::{
-    ItemName,
-    body::{Act, Body as EventBody, number},
+    ItemId,
+    body::{Act, EventBody, number},
 };
 use medproof_server::http::AppState;
-use medproof_store::View;
+use medproof_store::StoreView;
 use std::{collections::BTreeMap, net::SocketAddr, sync::Arc};
 use tower::ServiceExt;
 
@@ -51,31 +51,31 @@ fn policy(purpose: &str) -> Policy {
 }
 
 /// Pack counts by product, lot, holder and standing.
-type StockCount = BTreeMap<(ProductCode, Lot, MemberId, Standing), u64>;
+type StockCount = BTreeMap<(ProductCode, Lot, MemberId, StockStatus), u64>;
 
 /// Derives an item's standing from its own leaf.
-fn standing(state: StateCode, prior: Option<Prior>) -> Standing {
+fn stock_status(state: StateCode, prior: Option<Prior>) -> StockStatus {
     let state = if let Some(Prior::Held { state, .. }) = prior { state } else { state };
     match state.known() {
-        Some(State::InTransit) => Standing::InTransit,
-        Some(State::Dispensed) => Standing::Dispensed,
-        Some(State::Sample | State::Exported | State::Stolen | State::Destroyed) => Standing::Out,
-        _ => Standing::Held,
+        Some(State::InTransit) => StockStatus::InTransit,
+        Some(State::Dispensed) => StockStatus::Dispensed,
+        Some(State::Sample | State::Exported | State::Stolen | State::Destroyed) => StockStatus::Out,
+        _ => StockStatus::Held,
     }
 }
 
 /// Counts the stock pack by pack over the whole state.
-fn count_stock(view: &View) -> StockCount {
-    let (index, mut stock) = (Index::new(view), StockCount::new());
+fn count_stock(view: &StoreView) -> StockCount {
+    let (index, mut stock) = (LedgerIndex::new(view), StockCount::new());
     for (path, value) in view.leaves_from(&Path::new([0; 32]), usize::MAX).expect("read") {
         let Ok(Leaf::Pack(pack)) = Leaf::from_value(&value) else { continue };
         let row = index.item(&path).expect("read").expect("a row");
-        let ItemName::Pack(name) = row.name else { panic!("a pack") };
-        let mut stands = standing(pack.state, pack.prior);
+        let ItemId::Pack(name) = row.name else { panic!("a pack") };
+        let mut stands = stock_status(pack.state, pack.prior);
         let mut next = if let Place::Inside(parent) = pack.place { Some(parent) } else { None };
         while let Some(parent) = next {
             let Ok(Some(Leaf::Unit(unit))) = index.leaf(&index.paths().unit(parent)) else { panic!("a unit") };
-            stands = stands.max(standing(unit.state, unit.prior));
+            stands = stands.max(stock_status(unit.state, unit.prior));
             next = if let UnitPlace::Inside(above) = unit.place { Some(above) } else { None };
         }
         let member = index.pack_whereabouts(&path, &pack).expect("read").member;
@@ -87,7 +87,7 @@ fn count_stock(view: &View) -> StockCount {
 #[tokio::test(flavor = "multi_thread")]
 async fn every_demo_scan_has_its_expected_verdict() {
     let dir = tempfile::tempdir().expect("a folder");
-    let folder = Folder::new(dir.path().join("data"));
+    let folder = DataFolder::new(dir.path().join("data"));
     let mut config = Config::default();
     config.consensus.listen.set_port(0);
     medproof_demo::create(&folder, config.clone()).expect("made");
@@ -95,7 +95,7 @@ async fn every_demo_scan_has_its_expected_verdict() {
     let node = medproof_demo::open(folder, config).expect("opened");
     let mut consensus = node.start().await.expect("started");
     let scenario = async {
-        let year = Year::begin(Arc::clone(&node), Scale::SMALL).await?;
+        let year = DemoYear::begin(Arc::clone(&node), DemoSize::SMALL).await?;
         year.pass(&|_, _| {}).await?;
         Ok::<_, NodeError>(year)
     };
@@ -110,12 +110,12 @@ async fn every_demo_scan_has_its_expected_verdict() {
         assert_eq!(again, (outcome.overall.clone(), outcome.reasons.clone()), "{name}");
     }
     let view = node.view();
-    let rows = Index::new(&view).stock(None, None).expect("read").into_iter();
+    let rows = LedgerIndex::new(&view).stock(None, None).expect("read").into_iter();
     let stock: StockCount = rows.map(|row| ((row.product, row.lot, row.member, row.standing), row.packs)).collect();
     assert!(stock.len() > 50);
     assert_eq!(stock, count_stock(&view), "who has what, as the index adds it up");
     // Seven lots are sold to four customers each, and each shipment is linked to its trade.
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let count = |kind| index.of_kind(kind).expect("read").len();
     for kind in [number::ORDER, number::CONFIRMATION, number::SALE, number::DESPATCH_ADVICE, number::DELIVERY] {
         assert_eq!(count(kind), 28, "{kind:?}");

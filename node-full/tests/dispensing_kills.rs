@@ -32,9 +32,9 @@ fn ledger_stock_and_records_agree_after_every_kill() {
     let (kills, mut rng) = (env_or("MEDPROOF_NODE_KILLS", 5), SeededRng::new("dispensing"));
     let mut totals = BTreeMap::<&str, u64>::new();
     for first in (0..kills).step_by(KILLS_PER_CHAIN as usize) {
-        let place = CliFixture::new();
-        let mut running = place.run();
-        let ward = Ward::new(&place);
+        let cli = CliFixture::new();
+        let mut running = cli.run();
+        let ward = WardSimulation::new(&cli);
         for _ in first..kills.min(first + KILLS_PER_CHAIN) {
             let stop = AtomicBool::new(false);
             running = thread::scope(|scope| {
@@ -52,7 +52,7 @@ fn ledger_stock_and_records_agree_after_every_kill() {
                 thread::sleep(Duration::from_micros(rng.below(30_000)));
                 drop(running);
                 stop.store(true, Ordering::SeqCst);
-                ward.restart(&place)
+                ward.restart(&cli)
             });
             eventually(|| ward.compare()).unwrap_or_else(|difference| panic!("{difference}"));
         }
@@ -64,7 +64,7 @@ fn ledger_stock_and_records_agree_after_every_kill() {
 }
 
 #[derive(Clone)]
-struct Request {
+struct StaffRequest {
     staff: usize,
     path: &'static str,
     key: String,
@@ -73,7 +73,7 @@ struct Request {
 
 /// A dispensing that the node confirmed.
 #[derive(Clone, Debug)]
-struct Expected {
+struct ConfirmedDispensing {
     id: String,
     staff: usize,
     serial: u64,
@@ -84,49 +84,49 @@ struct Expected {
 }
 
 #[derive(Default)]
-struct Model {
-    dispensings: Vec<Expected>,
+struct ExpectedState {
+    dispensings: Vec<ConfirmedDispensing>,
     /// Staff, box and amount of requests whose caller gave up. Each may count once or not at all.
     abandoned: Vec<(usize, u64, u64)>,
-    confirmed: Vec<Request>,
+    confirmed: Vec<StaffRequest>,
     counts: BTreeMap<&'static str, u64>,
 }
 
-struct Ward {
+struct WardSimulation {
     agent: ureq::Agent,
     /// The node's address, which changes at each start. `None` while it is down.
     api: Mutex<Option<String>>,
     tokens: Vec<String>,
     /// One patient for each member of staff.
     patients: Vec<String>,
-    model: Mutex<Model>,
+    model: Mutex<ExpectedState>,
 }
 
-impl Ward {
-    fn new(place: &CliFixture) -> Self {
-        place.add_medicine();
+impl WardSimulation {
+    fn new(cli: &CliFixture) -> Self {
+        cli.add_medicine();
         let serials: Vec<_> = (0..BOXES).map(|serial| format!("B{serial}")).collect();
         let quantity = TABLETS.to_string();
         let mut register = vec!["pack", "register", "--product", GTIN, "--lot", "L1", "--quantity", &quantity];
         register.extend(serials.iter().map(String::as_str));
-        place.json(&register);
-        let text = |arguments: &[&str], name: &str| place.json(arguments)[name].as_str().unwrap().to_owned();
+        cli.json(&register);
+        let text = |arguments: &[&str], name: &str| cli.json(arguments)[name].as_str().unwrap().to_owned();
         let token = |name| text(&["token", "--subject", name, "--staff", "pharmacist", "--purpose", "TREAT"], "token");
         let config =
             ureq::Agent::config_builder().http_status_as_error(false).timeout_global(Some(TIMEOUT)).proxy(None);
         Self {
             agent: config.max_idle_connections(0).build().into(),
-            api: Mutex::new(Some(address(place))),
+            api: Mutex::new(Some(api_url(cli))),
             tokens: STAFF.map(token).into(),
             patients: STAFF.map(|name| text(&["patient", "add", "--family", name], "id")).into(),
             model: Mutex::default(),
         }
     }
 
-    fn restart(&self, place: &CliFixture) -> crate::cli_fixture::RunningNode {
+    fn restart(&self, cli: &CliFixture) -> crate::cli_fixture::RunningNode {
         *self.api.lock().unwrap() = None;
-        let running = place.run();
-        *self.api.lock().unwrap() = Some(address(place));
+        let running = cli.run();
+        *self.api.lock().unwrap() = Some(api_url(cli));
         running
     }
 
@@ -141,17 +141,17 @@ impl Ward {
             (3, Some(target), _) => self.undo_newest(staff, target.serial, rng),
             (4, _, Some(earlier)) => {
                 assert!(self.send_until_final(&earlier).is_some(), "a repeat is refused: {}", earlier.body);
-                self.note("repeats");
+                self.increment_count("repeats");
             }
             _ => self.dispense(staff, rng),
         }
-        self.note("responses");
+        self.increment_count("responses");
     }
 
     fn dispense(&self, staff: usize, rng: &mut SeededRng) {
         let (serial, amount) = (rng.below(BOXES), 1 + rng.below(4));
         let body = json!({ "code": scan(serial), "patient": self.patients[staff], "amount": amount });
-        let request = Request::new(staff, "/v1/dispensings", body, rng);
+        let request = StaffRequest::new(staff, "/v1/dispensings", body, rng);
         // Some callers reload the page instead of sending the request again.
         let response = if rng.below(3) == 0 { self.send(&request) } else { Ok(self.send_until_final(&request)) };
         let mut model = self.model.lock().unwrap();
@@ -159,7 +159,14 @@ impl Ward {
             Ok(Some(done)) => {
                 assert_eq!(done["amount"], amount, "{done}");
                 let id = done["id"].as_str().unwrap().to_owned();
-                model.dispensings.push(Expected { id, staff, serial, amount, returned: 0, is_undone: false });
+                model.dispensings.push(ConfirmedDispensing {
+                    id,
+                    staff,
+                    serial,
+                    amount,
+                    returned: 0,
+                    is_undone: false,
+                });
                 model.confirm("dispensings", request);
             }
             Ok(None) => {}
@@ -170,10 +177,10 @@ impl Ward {
         }
     }
 
-    fn undo_by_id(&self, staff: usize, target: &Expected, rng: &mut SeededRng) {
+    fn undo_by_id(&self, staff: usize, target: &ConfirmedDispensing, rng: &mut SeededRng) {
         let amount = Some(rng.below(3)).filter(|amount| *amount > 0);
         let body = json!({ "code": scan(target.serial), "dispensing": target.id, "amount": amount });
-        self.undo(Request::new(staff, "/v1/dispensings/undo", body, rng), &target.id, amount);
+        self.undo(StaffRequest::new(staff, "/v1/dispensings/undo", body, rng), &target.id, amount);
     }
 
     /// Undoes through the route that names no dispensing.
@@ -183,11 +190,15 @@ impl Ward {
         let is_known = !model.abandoned.iter().any(|one| (one.0, one.1) == (staff, serial));
         drop(model);
         if let Some(newest) = newest.filter(|_| is_known) {
-            self.undo(Request::new(staff, "/v1/packs/undo?kind=1001", json!([scan(serial)]), rng), &newest.id, None);
+            self.undo(
+                StaffRequest::new(staff, "/v1/packs/undo?kind=1001", json!([scan(serial)]), rng),
+                &newest.id,
+                None,
+            );
         }
     }
 
-    fn undo(&self, request: Request, id: &str, amount: Option<u64>) {
+    fn undo(&self, request: StaffRequest, id: &str, amount: Option<u64>) {
         if self.send_until_final(&request).is_some() {
             let mut model = self.model.lock().unwrap();
             let target = model.dispensings.iter_mut().find(|one| one.id == id).unwrap();
@@ -198,16 +209,16 @@ impl Ward {
     }
 
     /// Sends a request with the same key until the node confirms or refuses it.
-    fn send_until_final(&self, request: &Request) -> Option<Value> {
+    fn send_until_final(&self, request: &StaffRequest) -> Option<Value> {
         let first = self.send(request);
         if first.is_err() {
-            self.note("requests sent again");
+            self.increment_count("requests sent again");
         }
         first.or_else(|_| eventually(|| self.send(request))).unwrap()
     }
 
     /// Returns the response, `None` for a final refusal, or an error if the outcome is unknown.
-    fn send(&self, request: &Request) -> Result<Option<Value>, String> {
+    fn send(&self, request: &StaffRequest) -> Result<Option<Value>, String> {
         let api = self.api.lock().unwrap().clone().ok_or("the node is down")?;
         let sent = self.agent.post(format!("{api}{}", request.path)).content_type("application/json");
         let sent = sent.header("authorization", self.bearer(request.staff)).header("idempotency-key", &request.key);
@@ -294,7 +305,7 @@ impl Ward {
         format!("Bearer {}", self.tokens[staff])
     }
 
-    fn note(&self, label: &'static str) {
+    fn increment_count(&self, label: &'static str) {
         *self.model.lock().unwrap().counts.entry(label).or_default() += 1;
     }
 
@@ -303,14 +314,14 @@ impl Ward {
     }
 }
 
-impl Model {
-    fn confirm(&mut self, label: &'static str, request: Request) {
+impl ExpectedState {
+    fn confirm(&mut self, label: &'static str, request: StaffRequest) {
         self.confirmed.push(request);
         *self.counts.entry(label).or_default() += 1;
     }
 }
 
-impl Request {
+impl StaffRequest {
     fn new(staff: usize, path: &'static str, body: Value, rng: &mut SeededRng) -> Self {
         Self { staff, path, key: rng.below(u64::MAX).to_string(), body }
     }
@@ -320,8 +331,8 @@ fn scan(serial: u64) -> String {
     format!("(01){GTIN}(21)B{serial}")
 }
 
-fn address(place: &CliFixture) -> String {
-    let run: Value = serde_json::from_slice(&fs::read(place.data().join("run.json")).unwrap()).unwrap();
+fn api_url(cli: &CliFixture) -> String {
+    let run: Value = serde_json::from_slice(&fs::read(cli.data().join("run.json")).unwrap()).unwrap();
     run["local"].as_str().unwrap().to_owned()
 }
 

@@ -7,18 +7,18 @@ use crate::{
     test_node::{GTIN, ME, TestNode},
 };
 use axum::http::StatusCode;
-use medproof_basics::rows::Change;
+use medproof_basics::rows::RowChange;
 use medproof_core::{
     identity::{PackId, ProductCode, Serial},
     leaf::{Leaf, State, StateCode},
     log::LeafIndex,
 };
-use medproof_ledger::index::Index;
-use medproof_rules::body::{Act, Body};
+use medproof_ledger::index::LedgerIndex;
+use medproof_rules::body::{Act, EventBody};
 use medproof_server::{
-    access::{Caller, Purpose, Staff},
+    access::{Caller, PurposeOfUse, StaffRole},
     epcis::service::capture::AnchoringProof,
-    http::limits::Quotas,
+    http::limits::RateLimits,
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};
@@ -26,7 +26,7 @@ use std::time::Duration;
 
 impl TestNode {
     fn own_machine_token(&self) -> String {
-        self.token(&[Staff::Machine], Purpose::Treat)
+        self.token(&[StaffRole::Machine], PurposeOfUse::Treat)
     }
 
     /// Captures a document and waits for its job.
@@ -40,7 +40,7 @@ impl TestNode {
 
     fn state(&self, serial: &str) -> Option<StateCode> {
         let view = self.node.view();
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         let product = ProductCode::from_gtin14(GTIN).expect("a GTIN");
         let pack = PackId { product, serial: Serial::new(serial).expect("a serial") };
         match index.leaf(&index.paths().pack(&pack)).expect("read") {
@@ -52,8 +52,8 @@ impl TestNode {
     /// Returns the number of commitments in the ledger event at `index`.
     fn commitments(&self, index: u64) -> usize {
         let view = self.node.view();
-        let event = Index::new(&view).event(LeafIndex(index)).expect("read").expect("there");
-        let body = Body::decode(event.head().kind, event.body()).expect("a body");
+        let event = LedgerIndex::new(&view).event(LeafIndex(index)).expect("read").expect("there");
+        let body = EventBody::decode(event.head().kind, event.body()).expect("a body");
         match body.act {
             Act::DocumentStore(fields) => fields.documents.len(),
             _ => body.documents.len(),
@@ -74,9 +74,9 @@ fn commissioning(serials: impl IntoIterator<Item = String>) -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn packs_go_from_commissioning_to_dispensing_by_documents() {
-    let alone = TestNode::new(&Quotas::default()).await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
     let serials = ["A1", "A2", "A3"].map(String::from);
-    let job = alone.capture_document(&document(&[commissioning(serials.clone())]), "rollback").await;
+    let job = test_node.capture_document(&document(&[commissioning(serials.clone())]), "rollback").await;
     assert_eq!(job["success"], true, "{job}");
     let kinds: Vec<u64> = job["events"][0]["accepted"]
         .as_array()
@@ -98,53 +98,57 @@ async fn packs_go_from_commissioning_to_dispensing_by_documents() {
     unpacking["childEPCs"] = json!([link("A1")]);
     let dispensing = object("OBSERVE", "dispensing", "dispensed", &[link("A1")]);
     let unknown = object("OBSERVE", "dispensing", "dispensed", &[link("NOBODY")]);
-    let job = alone
+    let job = test_node
         .capture_document(&document(&[packing, receiving, unpacking, dispensing.clone(), unknown]), "rollback")
         .await;
     let reasons: Vec<&Value> = job["events"].as_array().expect("a list").iter().map(|event| &event["reason"]).collect();
     assert_eq!(reasons[..4], [&Value::Null; 4], "{job}");
     assert_eq!(*reasons[4], json!("rules.pack.absent"), "{job}");
-    assert_eq!(alone.state("A1"), Some(StateCode::from(State::Dispensed)));
-    assert_ne!(alone.state("A2"), Some(StateCode::from(State::Dispensed)));
+    assert_eq!(test_node.state("A1"), Some(StateCode::from(State::Dispensed)));
+    assert_ne!(test_node.state("A2"), Some(StateCode::from(State::Dispensed)));
     for event in job["events"].as_array().expect("a list") {
-        assert_eq!(alone.commitments(event["anchored"].as_u64().expect("anchored")), 1, "{event}");
+        assert_eq!(test_node.commitments(event["anchored"].as_u64().expect("anchored")), 1, "{event}");
     }
     // Capturing the same event again changes nothing.
-    let size = alone.node.view().log_size();
-    let again = alone.capture_document(&document(&[dispensing]), "rollback").await;
+    let size = test_node.node.view().log_size();
+    let again = test_node.capture_document(&document(&[dispensing]), "rollback").await;
     assert_eq!(again["events"][0]["accepted"], job["events"][3]["accepted"], "{again}");
-    assert_eq!(alone.node.view().log_size(), size);
+    assert_eq!(test_node.node.view().log_size(), size);
     let of_pack = format!("/epcis/epcs/{}/events", link("A1").replace('/', "%2F").replace(':', "%3A"));
-    assert_eq!(alone.find_events(&of_pack).await.len(), 4);
-    assert_eq!(alone.find_events("/epcis/events?EQ_bizStep=dispensing").await.len(), 2);
+    assert_eq!(test_node.find_events(&of_pack).await.len(), 4);
+    assert_eq!(test_node.find_events("/epcis/events?EQ_bizStep=dispensing").await.len(), 2);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_bad_event_among_a_thousand() {
-    let alone = TestNode::new(&Quotas::default()).await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
     let mut events: Vec<Value> =
         (0..1_000).map(|event| commissioning((0..10).map(move |pack| format!("B{event}x{pack}")))).collect();
     events[500]["action"] = json!("NOTHING");
     let text = document(&events);
-    let refused = alone.call("POST", "/epcis/capture", Some(&alone.own_machine_token()), &text).await;
+    let refused = test_node.call("POST", "/epcis/capture", Some(&test_node.own_machine_token()), &text).await;
     let body = refused.json();
     assert_eq!(
         (refused.status, &body["type"]),
         (StatusCode::BAD_REQUEST, &json!("epcisException:ValidationException"))
     );
     assert!(body["errors"][0]["pointer"].as_str().is_some_and(|at| at.contains("/eventList/500/action")), "{body}");
-    assert!(alone.find_events("/epcis/events").await.is_empty());
+    assert!(test_node.find_events("/epcis/events").await.is_empty());
     let begun = std::time::Instant::now();
-    let job = alone.capture_document(&text, "proceed").await;
+    let job = test_node.capture_document(&text, "proceed").await;
     eprintln!("9,990 packs in {:?}", begun.elapsed());
     let list = job["events"].as_array().expect("a list");
     assert_eq!((list.len(), job["errors"].as_array().map(Vec::len)), (999, Some(1)));
     assert!(list.iter().all(|event| event["reason"].is_null() && event["anchored"].is_u64()));
-    assert!(alone.state("B499x9").is_some() && alone.state("B999x0").is_some() && alone.state("B500x0").is_none());
-    let page = alone.call("GET", "/epcis/events?perPage=7", Some(&alone.own_machine_token()), "").await;
+    assert!(
+        test_node.state("B499x9").is_some()
+            && test_node.state("B999x0").is_some()
+            && test_node.state("B500x0").is_none()
+    );
+    let page = test_node.call("GET", "/epcis/events?perPage=7", Some(&test_node.own_machine_token()), "").await;
     let next = page.headers["link"].to_str().expect("text").to_owned();
     let next = next.trim_start_matches('<').split('>').next().expect("an address").to_owned();
-    let (first, second) = (alone.find_events("/epcis/events?perPage=7").await, alone.find_events(&next).await);
+    let (first, second) = (test_node.find_events("/epcis/events?perPage=7").await, test_node.find_events(&next).await);
     assert_eq!((first.len(), second.len()), (7, 7));
     assert!(second.iter().all(|event| !first.contains(event)));
 }
@@ -152,119 +156,126 @@ async fn one_bad_event_among_a_thousand() {
 /// A rejection by the rules rolls back the whole document. With `proceed`, only that event is affected.
 #[tokio::test(flavor = "multi_thread")]
 async fn rule_rejection_rolls_back_the_document_unless_proceed() {
-    let alone = TestNode::new(&Quotas::default()).await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
     let dispensing = |serial: &str| object("OBSERVE", "dispensing", "dispensed", &[link(serial)]);
     let mut second = dispensing("C1");
     second["eventTime"] = json!("2026-01-05T10:00:01.000Z");
     let text = document(&[commissioning(["C1", "C2"].map(String::from)), dispensing("C1"), second, dispensing("C2")]);
-    let size = alone.node.view().log_size();
-    let job = alone.capture_document(&text, "rollback").await;
+    let size = test_node.node.view().log_size();
+    let job = test_node.capture_document(&text, "rollback").await;
     assert_eq!((&job["success"], &job["events"]), (&json!(false), &json!([])), "{job}");
     let error = &job["errors"][0];
     assert_eq!(
         (&error["pointer"], &error["code"]),
         (&json!("/epcisBody/eventList/2"), &json!("rules.state.dispensed-pack"))
     );
-    assert_eq!((alone.node.view().log_size(), alone.state("C1")), (size, None));
-    assert!(alone.find_events("/epcis/events").await.is_empty());
-    let job = alone.capture_document(&text, "proceed").await;
+    assert_eq!((test_node.node.view().log_size(), test_node.state("C1")), (size, None));
+    assert!(test_node.find_events("/epcis/events").await.is_empty());
+    let job = test_node.capture_document(&text, "proceed").await;
     assert_eq!(job["success"], true, "{job}");
     let reasons: Vec<&Value> = job["events"].as_array().expect("a list").iter().map(|event| &event["reason"]).collect();
     assert_eq!(reasons, [&Value::Null, &Value::Null, &json!("rules.state.dispensed-pack"), &Value::Null]);
-    assert_eq!(alone.state("C2"), Some(StateCode::from(State::Dispensed)));
-    assert_eq!(alone.find_events("/epcis/events").await.len(), 4);
+    assert_eq!(test_node.state("C2"), Some(StateCode::from(State::Dispensed)));
+    assert_eq!(test_node.find_events("/epcis/events").await.len(), 4);
     // A single event is rejected with the rule's own code.
     let mut third = dispensing("C1");
     third["eventTime"] = json!("2026-01-05T10:00:02.000Z");
     third["@context"] = json!(["https://ref.gs1.org/standards/epcis/2.0.0/epcis-context.jsonld"]);
-    let response = alone.call("POST", "/epcis/events", Some(&alone.own_machine_token()), &third.to_string()).await;
+    let response =
+        test_node.call("POST", "/epcis/events", Some(&test_node.own_machine_token()), &third.to_string()).await;
     assert_eq!((response.status, response.code().as_str()), (StatusCode::CONFLICT, "rules.state.dispensed-pack"));
 }
 
 /// A document needs the same permissions as the equivalent endpoints.
 #[tokio::test(flavor = "multi_thread")]
 async fn dispensing_by_document_requires_a_treatment_purpose() {
-    let alone = TestNode::new(&Quotas::default()).await;
-    alone.capture_document(&document(&[commissioning(["D1".into()])]), "rollback").await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
+    test_node.capture_document(&document(&[commissioning(["D1".into()])]), "rollback").await;
     let text = document(&[object("OBSERVE", "dispensing", "dispensed", &[link("D1")])]);
-    for (staff, purpose, code) in
-        [(Staff::Machine, Purpose::Hoperat, "access.purpose"), (Staff::Qa, Purpose::Treat, "access.staff-role")]
-    {
-        let job = alone.capture_with_token(&alone.token(&[staff], purpose), &text, "rollback").await;
+    for (staff, purpose, code) in [
+        (StaffRole::Machine, PurposeOfUse::Hoperat, "access.purpose"),
+        (StaffRole::Qa, PurposeOfUse::Treat, "access.staff-role"),
+    ] {
+        let job = test_node.capture_with_token(&test_node.token(&[staff], purpose), &text, "rollback").await;
         assert_eq!((&job["success"], &job["errors"][0]["code"]), (&json!(false), &json!(code)), "{job}");
     }
-    assert_eq!(alone.state("D1"), Some(StateCode::from(State::Active)));
-    let job = alone.capture_document(&text, "rollback").await;
+    assert_eq!(test_node.state("D1"), Some(StateCode::from(State::Active)));
+    let job = test_node.capture_document(&text, "rollback").await;
     assert_eq!(job["success"], true, "{job}");
-    assert_eq!(alone.state("D1"), Some(StateCode::from(State::Dispensed)));
+    assert_eq!(test_node.state("D1"), Some(StateCode::from(State::Dispensed)));
 }
 
 /// A document sent three times takes effect once, with or without an idempotency key.
 #[tokio::test(flavor = "multi_thread")]
 async fn repeated_document_takes_effect_once() {
-    let alone = TestNode::new(&Quotas::default()).await;
-    let token = alone.own_machine_token();
+    let test_node = TestNode::new(&RateLimits::default()).await;
+    let token = test_node.own_machine_token();
     let text = document(&[commissioning(["E1", "E2"].map(String::from))]);
     let headers = [("authorization", token.as_str()), ("idempotency-key", "once")];
     let mut locations = Vec::new();
     for _ in 0..3 {
-        let response = alone.call_with("POST", "/epcis/capture", &headers, &text).await;
+        let response = test_node.call_with("POST", "/epcis/capture", &headers, &text).await;
         assert_eq!(response.status, StatusCode::ACCEPTED, "{}", response.text());
         locations.push(response.headers["location"].to_str().expect("text").to_owned());
     }
     assert!(locations.iter().all(|location| *location == locations[0]), "{locations:?}");
-    let first = alone.wait_for_job(&token, &locations[0]).await;
-    let size = alone.node.view().log_size();
+    let first = test_node.wait_for_job(&token, &locations[0]).await;
+    let size = test_node.node.view().log_size();
     for _ in 0..3 {
-        let job = alone.capture_document(&text, "rollback").await;
+        let job = test_node.capture_document(&text, "rollback").await;
         assert_eq!((&job["success"], &job["events"]), (&json!(true), &first["events"]), "{job}");
     }
-    assert_eq!(alone.node.view().log_size(), size);
-    assert_eq!(alone.find_events("/epcis/events").await.len(), 1);
+    assert_eq!(test_node.node.view().log_size(), size);
+    assert_eq!(test_node.find_events("/epcis/events").await.len(), 1);
 }
 
 /// A node cannot see what another of its member's nodes has stored. It finds the actions on the ledger, and anchors its
 /// own commitment.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_document_that_another_node_sent_first_is_anchored_here_as_well() {
-    let alone = TestNode::new(&Quotas::default()).await;
-    alone.capture_document(&document(&[commissioning(["H0".into()])]), "rollback").await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
+    test_node.capture_document(&document(&[commissioning(["H0".into()])]), "rollback").await;
     let text = document(&[commissioning(["H1".into()])]);
-    let first = alone.capture_document(&text, "rollback").await["events"][0].clone();
+    let first = test_node.capture_document(&text, "rollback").await["events"][0].clone();
     for table in ["epcis-event", "epcis-time", "epcis-key"] {
-        let rows = alone.app.rows.from(table, &[], usize::MAX).expect("read").into_iter();
-        alone.app.rows.put(rows.map(|(key, _)| Change { table, key, value: None }).collect()).expect("removed");
+        let rows = test_node.app.rows.from(table, &[], usize::MAX).expect("read").into_iter();
+        test_node.app.rows.put(rows.map(|(key, _)| RowChange { table, key, value: None }).collect()).expect("removed");
     }
-    let size = alone.node.view().log_size().0;
-    let second = alone.capture_document(&text, "rollback").await["events"][0].clone();
+    let size = test_node.node.view().log_size().0;
+    let second = test_node.capture_document(&text, "rollback").await["events"][0].clone();
     assert_eq!((&second["eventID"], &second["accepted"]), (&first["eventID"], &first["accepted"]));
-    assert_eq!((&second["anchored"], alone.node.view().log_size().0), (&json!(size), size + 1), "{second}");
+    assert_eq!((&second["anchored"], test_node.node.view().log_size().0), (&json!(size), size + 1), "{second}");
     let id: String = second["eventID"].as_str().expect("text").bytes().map(|byte| format!("%{byte:02X}")).collect();
-    let response = alone.call("GET", &format!("/epcis/events/{id}/proof"), Some(&alone.own_machine_token()), "").await;
+    let response =
+        test_node.call("GET", &format!("/epcis/events/{id}/proof"), Some(&test_node.own_machine_token()), "").await;
     let anchored: AnchoringProof = serde_json::from_value(response.json()).expect("a proof");
-    anchored.verify(alone.node.anchor().clone(), alone.node.clock().now()).expect("it holds");
+    anchored.verify(test_node.node.anchor().clone(), test_node.node.clock().now()).expect("it holds");
 }
 
 /// An accepted job completes whether the node stopped before planning it or while waiting for its block.
 #[tokio::test(flavor = "multi_thread")]
 async fn interrupted_job_completes_after_restart() {
-    let mut alone = TestNode::new(&Quotas::default()).await;
-    let token = alone.own_machine_token();
-    let caller =
-        Caller { subject: "tester".into(), member: ME, staff: vec![Staff::Machine], purpose: Some(Purpose::Treat) };
+    let mut test_node = TestNode::new(&RateLimits::default()).await;
+    let token = test_node.own_machine_token();
+    let caller = Caller {
+        subject: "tester".into(),
+        member: ME,
+        staff: vec![StaffRole::Machine],
+        purpose: Some(PurposeOfUse::Treat),
+    };
     let not_begun = document(&[commissioning(["F1".into()])]);
-    let request = alone.app.captures.begin(&caller, false, not_begun.as_bytes()).expect("taken");
+    let request = test_node.app.captures.begin(&caller, false, not_begun.as_bytes()).expect("taken");
     let not_begun = format!("/epcis/capture/{}", request.job);
-    alone.stop_consensus().await;
+    test_node.stop_consensus().await;
     let text = document(&[commissioning(["G1".into()]), object("OBSERVE", "inspecting", "conformant", &[link("G1")])]);
-    let request = alone.app.captures.begin(&caller, false, text.as_bytes()).expect("taken");
+    let request = test_node.app.captures.begin(&caller, false, text.as_bytes()).expect("taken");
     let waiting = format!("/epcis/capture/{}", request.job);
-    let run = alone.app.captures.run(request, text.as_bytes());
+    let run = test_node.app.captures.run(request, text.as_bytes());
     assert!(tokio::time::timeout(Duration::from_secs(1), run).await.is_err(), "without consensus there is no block");
     for location in [&not_begun, &waiting] {
-        assert_eq!(alone.call("GET", location, Some(&token), "").await.json()["running"], true);
+        assert_eq!(test_node.call("GET", location, Some(&token), "").await.json()["running"], true);
     }
-    let alone = alone.restarted().await;
+    let alone = test_node.restarted().await;
     let size = alone.node.view().log_size().0;
     alone.app.captures.resume().expect("taken up");
     for (location, events) in [(&not_begun, 1), (&waiting, 2)] {
@@ -279,17 +290,17 @@ async fn interrupted_job_completes_after_restart() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_standard_example_is_stored_found_and_anchored() {
-    let alone = TestNode::new(&Quotas { change: 1_000_000, query: 1_000_000, ..Quotas::default() }).await;
+    let test_node = TestNode::new(&RateLimits { change: 1_000_000, query: 1_000_000, ..RateLimits::default() }).await;
     for file in suite_files() {
         let text = std::fs::read_to_string(&file).expect("read");
-        let job = alone.capture_document(&text, "rollback").await;
+        let job = test_node.capture_document(&text, "rollback").await;
         assert!(job["events"].as_array().is_some_and(|list| !list.is_empty()), "{file:?} {job}");
         for event in job["events"].as_array().expect("a list") {
-            assert!(alone.commitments(event["anchored"].as_u64().expect("anchored")) > 0, "{file:?}");
+            assert!(test_node.commitments(event["anchored"].as_u64().expect("anchored")) > 0, "{file:?}");
             let id = event["eventID"].as_str().expect("text");
             let id: String = id.bytes().map(|byte| format!("%{byte:02X}")).collect();
             let response =
-                alone.call("GET", &format!("/epcis/events/{id}"), Some(&alone.own_machine_token()), "").await;
+                test_node.call("GET", &format!("/epcis/events/{id}"), Some(&test_node.own_machine_token()), "").await;
             assert_eq!(response.status, StatusCode::OK, "{file:?} {}", response.text());
         }
     }
@@ -297,15 +308,15 @@ async fn every_standard_example_is_stored_found_and_anchored() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_xml_file_is_stored_found_and_anchored_under_its_hash() {
-    let alone = TestNode::new(&Quotas { change: 1_000_000, query: 1_000_000, ..Quotas::default() }).await;
+    let test_node = TestNode::new(&RateLimits { change: 1_000_000, query: 1_000_000, ..RateLimits::default() }).await;
     let (mut events, mut hashes) = (0, 0);
     let mut files = xml_files();
     // The standard allows neither this file's `certificationInfo` nor `ilmd` with OBSERVE.
     files.retain(|file| !file.ends_with("ObjectEvent_all_possible_fields.xml"));
     // Two files use the same ID for different events, which a single node would reject.
-    let other = TestNode::new(&Quotas::default()).await;
+    let other = TestNode::new(&RateLimits::default()).await;
     for file in &files {
-        let node = if file.ends_with("Single_event_with_namespace.xml") { &other } else { &alone };
+        let node = if file.ends_with("Single_event_with_namespace.xml") { &other } else { &test_node };
         let bytes = std::fs::read(file).expect("read");
         let job = node.capture_bytes(&node.own_machine_token(), "application/xml", &bytes).await;
         let list = job["events"].as_array().expect("a list");
@@ -333,7 +344,7 @@ async fn every_xml_file_is_stored_found_and_anchored_under_its_hash() {
 /// Registers packs from XML in each encoding that partners' programs use.
 #[tokio::test(flavor = "multi_thread")]
 async fn packs_are_registered_by_xml_of_any_encoding() {
-    let alone = TestNode::new(&Quotas::default()).await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
     let expiry = calendar::expiry_date();
     let text = |serial: &str, encoding: &str| {
         format!(
@@ -356,13 +367,13 @@ async fn packs_are_registered_by_xml_of_any_encoding() {
         ("X2", "application/octet-stream", utf_16),
         ("X3", "application/json", gb18030),
     ] {
-        let job = alone.capture_bytes(&alone.own_machine_token(), media_type, &bytes).await;
+        let job = test_node.capture_bytes(&test_node.own_machine_token(), media_type, &bytes).await;
         assert_eq!(job["success"], true, "{job}");
         assert_eq!(job["header"]["epcisHeader"], json!({ "own:sender": "药厂" }), "{job}");
-        assert!(alone.state(serial).is_some(), "{serial} {job}");
+        assert!(test_node.state(serial).is_some(), "{serial} {job}");
     }
-    let token = alone.own_machine_token();
+    let token = test_node.own_machine_token();
     let headers = [("authorization", token.as_str()), ("content-type", "text/plain")];
-    let response = alone.call_bytes("POST", "/epcis/capture", &headers, b"{}".to_vec()).await;
+    let response = test_node.call_bytes("POST", "/epcis/capture", &headers, b"{}".to_vec()).await;
     assert_eq!(response.status, StatusCode::UNSUPPORTED_MEDIA_TYPE);
 }

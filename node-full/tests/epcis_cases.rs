@@ -9,10 +9,10 @@ use medproof_core::{
     identity::{Day, Lot, ProductCode},
     leaf::Leaf,
 };
-use medproof_ledger::index::Index;
+use medproof_ledger::index::LedgerIndex;
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::limits::Quotas,
+    access::{PurposeOfUse, StaffRole},
+    http::limits::RateLimits,
 };
 use medproof_tests::suites;
 use serde_json::Value;
@@ -67,33 +67,33 @@ async fn real_documents_are_accepted_or_rejected_with_a_pointer() {
     }
     // The documents have fixed expiry dates, so set the node's clock before them.
     let written: jiff::Timestamp = "2026-12-01T00:00:00Z".parse().expect("a time");
-    let alone = TestNode::created_hours_ago(jiff::Timestamp::now().duration_since(written).as_hours()).await;
+    let test_node = TestNode::created_hours_ago(jiff::Timestamp::now().duration_since(written).as_hours()).await;
     let mut differences = Vec::new();
     for file in &files {
         let name = file.file_name().and_then(|name| name.to_str()).expect("a name");
         let expected = EXPECTED.iter().find(|(start, _)| name.starts_with(start)).map(|(_, expected)| *expected);
-        let found = alone.capture_summary(&fs::read(file).expect("read")).await;
+        let found = test_node.capture_summary(&fs::read(file).expect("read")).await;
         if expected != Some(&found) {
             differences.push(format!("{name}: {found}, not {expected:?}"));
         }
     }
     assert!(differences.is_empty(), "{}", differences.join("\n"));
     for (_, lot) in EXPECTED.iter().filter(|(start, _)| *start == "lot") {
-        assert_eq!(alone.expiry(lot), Day::from_date(2030, 5, 31), "{lot}");
+        assert_eq!(test_node.expiry(lot), Day::from_date(2030, 5, 31), "{lot}");
     }
-    let token = alone.token(&[Staff::Machine], Purpose::Treat);
-    let of_lot = alone.query_events(&token, "/epcis/events?EQ_ILMD_cbvmda:lotNumber=E05A").await;
+    let token = test_node.token(&[StaffRole::Machine], PurposeOfUse::Treat);
+    let of_lot = test_node.query_events(&token, "/epcis/events?EQ_ILMD_cbvmda:lotNumber=E05A").await;
     assert!(of_lot.len() == 1 && of_lot[0]["recordTime"].is_string(), "{of_lot:?}");
     let since = "/epcis/events?EXISTS_errorDeclaration=false&GE_eventTime=2026-03-01T00:00:00+08:00";
-    assert!(!alone.query_events(&token, since).await.is_empty());
+    assert!(!test_node.query_events(&token, since).await.is_empty());
     eprintln!("{} documents of real systems", files.len());
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn options_reports_capture_limits_without_a_token() {
-    let alone = TestNode::new(&Quotas::default()).await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
     for path in ["/epcis/capture", "/epcis/events", "/epcis/epcs/urn:x:1/events"] {
-        let response = alone.call("OPTIONS", path, None, "").await;
+        let response = test_node.call("OPTIONS", path, None, "").await;
         assert_eq!(response.status, StatusCode::NO_CONTENT, "{path}");
         assert_eq!(response.headers["gs1-epcis-version"], "2.0.0");
         assert_eq!(response.headers["gs1-epcis-capture-limit"], "10000");
@@ -105,7 +105,7 @@ async fn options_reports_capture_limits_without_a_token() {
 impl TestNode {
     /// Captures a document and summarizes the outcome.
     async fn capture_summary(&self, bytes: &[u8]) -> String {
-        let token = self.token(&[Staff::Machine], Purpose::Treat);
+        let token = self.token(&[StaffRole::Machine], PurposeOfUse::Treat);
         let headers = [("authorization", token.as_str()), ("content-type", "application/json")];
         let response = self.call_bytes("POST", "/epcis/capture", &headers, bytes.to_vec()).await;
         if response.status != StatusCode::ACCEPTED {
@@ -121,7 +121,7 @@ impl TestNode {
     /// Returns a lot's expiry date on the ledger.
     fn expiry(&self, lot: &str) -> Option<Day> {
         let view = self.node.view();
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         let product = ProductCode::from_gtin14(GTIN).expect("a GTIN");
         match index.leaf(&index.paths().lot(&product, &Lot::new(lot).expect("a lot"))).expect("read") {
             Some(Leaf::Lot(leaf)) => Some(leaf.expiry),

@@ -20,14 +20,14 @@ use medproof_core::{
 use medproof_demo::{
     HOSPITAL,
     region::{self, gln, gtin, sscc},
-    year::{Scale, Year},
+    year::{DemoSize, DemoYear},
 };
-use medproof_ledger::{genesis_file::Role, index::Index};
-use medproof_rules::body::{Act, Body, ProductRegister, number};
+use medproof_ledger::{genesis_file::Role, index::LedgerIndex};
+use medproof_rules::body::{Act, EventBody, ProductRegister, number};
 use medproof_server::{
-    access::{Purpose, Staff},
+    access::{PurposeOfUse, StaffRole},
     epcis::service::capture::{AnchoringProof, list_event_keys, load_event},
-    http::limits::Quotas,
+    http::limits::RateLimits,
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};
@@ -38,11 +38,11 @@ const WHOLESALER: MemberId = MemberId(7);
 
 impl TestNode {
     async fn with_documents() -> Self {
-        Self::region(&Quotas { change: 1_000_000, query: 1_000_000, ..Quotas::default() }).await
+        Self::region(&RateLimits { change: 1_000_000, query: 1_000_000, ..RateLimits::default() }).await
     }
 
     fn machine_token_of(&self, member: MemberId) -> String {
-        self.token_of(member, &[Staff::Machine], Purpose::Treat)
+        self.token_of(member, &[StaffRole::Machine], PurposeOfUse::Treat)
     }
 
     /// Returns every leaf of the state.
@@ -81,7 +81,7 @@ impl TestNode {
 
     fn pack(&self, serial: &str) -> Pack {
         let view = self.node.view();
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         let pack = PackId { product: product(), serial: Serial::new(serial).expect("a serial") };
         match index.leaf(&index.paths().pack(&pack)).expect("read") {
             Some(Leaf::Pack(leaf)) => leaf,
@@ -91,7 +91,7 @@ impl TestNode {
 
     fn unit(&self) -> Unit {
         let view = self.node.view();
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         let unit = index.unit(case()).expect("read").expect("there");
         match index.leaf(&index.paths().unit(unit)).expect("read") {
             Some(Leaf::Unit(leaf)) => leaf,
@@ -100,10 +100,10 @@ impl TestNode {
     }
 
     /// Returns the sender and action of the ledger's newest event.
-    fn newest(&self) -> (MemberId, Act) {
+    fn newest_event(&self) -> (MemberId, Act) {
         let view = self.node.view();
-        let event = Index::new(&view).event(LeafIndex(view.log_size().0 - 1)).expect("read").expect("there");
-        let body = Body::decode(event.head().kind, event.body()).expect("a body");
+        let event = LedgerIndex::new(&view).event(LeafIndex(view.log_size().0 - 1)).expect("read").expect("there");
+        let body = EventBody::decode(event.head().kind, event.body()).expect("a body");
         assert_eq!(body.documents.len(), 1, "it carries the document's commitment");
         (event.head().member, body.act)
     }
@@ -130,7 +130,7 @@ fn party(member: MemberId) -> String {
 }
 
 /// Sets an event's location to `at`, its source to `from` and its destination to `to`.
-fn between(mut event: Value, at: MemberId, from: MemberId, to: MemberId) -> Value {
+fn with_parties(mut event: Value, at: MemberId, from: MemberId, to: MemberId) -> Value {
     event["bizLocation"] = json!({ "id": format!("https://id.gs1.org/414/{}", gln(at)) });
     event["sourceList"] = json!([{ "type": "possessing_party", "source": party(from) }]);
     event["destinationList"] = json!([{ "type": "possessing_party", "destination": party(to) }]);
@@ -152,7 +152,7 @@ fn purchase(kind: &str) -> Value {
         "bizStep": "other", "epcList": [],
         "bizTransactionList": [{ "type": kind, "bizTransaction": format!("urn:epc:id:gdti:9504000.00001.{kind}") }],
     });
-    between(event, HOSPITAL, WHOLESALER, HOSPITAL)
+    with_parties(event, HOSPITAL, WHOLESALER, HOSPITAL)
 }
 
 /// Builds a reading of the case at `celsius` that lasted `minutes` and ended `ended` minutes ago.
@@ -173,15 +173,15 @@ async fn a_member_of_the_region_captures_every_file_of_the_standard() {
     if files.is_empty() {
         return;
     }
-    let alone = TestNode::with_documents().await;
-    let year = Year::begin(Arc::clone(&alone.node), Scale::SMALL).await.expect("begun");
+    let test_node = TestNode::with_documents().await;
+    let year = DemoYear::begin(Arc::clone(&test_node.node), DemoSize::SMALL).await.expect("begun");
     year.pass(&|_, _| {}).await.expect("a year");
-    let (before, first) = (alone.leaves(), alone.node.view().log_size().0);
-    let (token, other) = (alone.machine_token_of(HOSPITAL), alone.machine_token_of(WHOLESALER));
+    let (before, first) = (test_node.leaves(), test_node.node.view().log_size().0);
+    let (token, other) = (test_node.machine_token_of(HOSPITAL), test_node.machine_token_of(WHOLESALER));
     let mut ids = Vec::new();
     for file in &files {
         let text = fs::read_to_string(file).expect("read");
-        let job = alone.capture_with_token(&token, &text, "rollback").await;
+        let job = test_node.capture_with_token(&token, &text, "rollback").await;
         assert_eq!(job["success"], true, "{file:?} {job}");
         let events = job["events"].as_array().expect("a list");
         assert!(!events.is_empty(), "{file:?} {job}");
@@ -193,39 +193,42 @@ async fn a_member_of_the_region_captures_every_file_of_the_standard() {
         }
     }
     // The ledger has only their commitments, and only the sender's event counter changed.
-    let last = alone.node.view().log_size().0;
+    let last = test_node.node.view().log_size().0;
     assert!(last > first);
     for index in first..last {
-        let event = Index::new(&alone.node.view()).event(LeafIndex(index)).expect("read").expect("there");
+        let event = LedgerIndex::new(&test_node.node.view()).event(LeafIndex(index)).expect("read").expect("there");
         assert_eq!((event.head().member, event.head().kind), (HOSPITAL, number::DOCUMENT_STORE));
     }
-    let after = alone.leaves();
+    let after = test_node.leaves();
     let changed: Vec<&Path> =
         after.iter().filter(|(path, leaf)| before.get(path) != Some(leaf)).map(|of| of.0).collect();
-    let view = alone.node.view();
-    let counter = Index::new(&view).paths().counter(HOSPITAL, KeyNumber(1), 1 << 15);
+    let view = test_node.node.view();
+    let counter = LedgerIndex::new(&view).paths().counter(HOSPITAL, KeyNumber(1), 1 << 15);
     assert_eq!((changed, after.len()), (vec![&counter], before.len() + 1));
 
     let texts: Vec<String> = files.iter().map(|file| fs::read_to_string(file).expect("read")).collect();
     let is_anchored = |anchored: &AnchoringProof| {
-        let verified = anchored.verify(alone.node.anchor().clone(), alone.node.clock().now()).expect("anchored");
+        let verified =
+            anchored.verify(test_node.node.anchor().clone(), test_node.node.clock().now()).expect("anchored");
         assert_eq!(verified.member, HOSPITAL);
         assert!(texts.iter().any(|text| text.contains(&anchored.event)), "{}", anchored.event);
     };
     for id in &ids {
         let query: String = id.bytes().map(|byte| format!("%{byte:02X}")).collect();
         let query = format!("/epcis/events?EQ_eventID={query}");
-        assert!(!alone.query_events(&token, &query).await.is_empty(), "{id}");
-        assert!(alone.query_events(&other, &query).await.is_empty(), "{id}: another member's");
-        is_anchored(&alone.anchoring_proof(&token, id).await);
+        assert!(!test_node.query_events(&token, &query).await.is_empty(), "{id}");
+        assert!(test_node.query_events(&other, &query).await.is_empty(), "{id}: another member's");
+        is_anchored(&test_node.anchoring_proof(&token, id).await);
     }
     // Some files use one ID for several events. Each of them is stored and anchored.
-    let rows = &*alone.app.rows;
+    let rows = &*test_node.app.rows;
     let places = list_event_keys(rows, HOSPITAL, None, 0, usize::MAX).expect("read");
     for (_, key) in &places {
         let stored = load_event(rows, HOSPITAL, key).expect("read").expect("there");
         is_anchored(
-            &AnchoringProof::build(&alone.node.view(), alone.node.anchor(), &stored).expect("read").expect("anchored"),
+            &AnchoringProof::build(&test_node.node.view(), test_node.node.anchor(), &stored)
+                .expect("read")
+                .expect("anchored"),
         );
     }
     eprintln!("{} files, {} events", files.len(), places.len());
@@ -234,18 +237,19 @@ async fn a_member_of_the_region_captures_every_file_of_the_standard() {
 /// An anchoring proof fails if any part of it is changed.
 #[tokio::test(flavor = "multi_thread")]
 async fn modified_anchoring_proof_is_rejected() {
-    let alone = TestNode::with_documents().await;
-    alone.node.clock().follow_wall();
-    let token = alone.machine_token_of(HOSPITAL);
+    let test_node = TestNode::with_documents().await;
+    test_node.node.clock().follow_wall();
+    let token = test_node.machine_token_of(HOSPITAL);
     let mut ids = Vec::new();
     for serial in ["X1", "X2"] {
         let text = document(&[object("OBSERVE", "storing", "in_progress", &[link(serial)])]);
-        let job = alone.capture_with_token(&token, &text, "rollback").await;
+        let job = test_node.capture_with_token(&token, &text, "rollback").await;
         ids.push(job["events"][0]["eventID"].as_str().expect("text").to_owned());
     }
-    let (one, two) = (alone.anchoring_proof(&token, &ids[0]).await, alone.anchoring_proof(&token, &ids[1]).await);
+    let (one, two) =
+        (test_node.anchoring_proof(&token, &ids[0]).await, test_node.anchoring_proof(&token, &ids[1]).await);
     let verify = |anchored: &AnchoringProof| {
-        let verified = anchored.verify(alone.node.anchor().clone(), alone.node.clock().now());
+        let verified = anchored.verify(test_node.node.anchor().clone(), test_node.node.clock().now());
         verified.map(|verified| verified.member).map_err(|error| error.code().as_str())
     };
     assert_eq!((verify(&one), verify(&two)), (Ok(HOSPITAL), Ok(HOSPITAL)));
@@ -263,77 +267,78 @@ async fn modified_anchoring_proof_is_rejected() {
         let is_about_log = |code: &str| code.starts_with("trust.log.");
         assert!(found == code || (is_about_log(found) && is_about_log(code)), "{found}, not {code}");
     }
-    let before = alone.node.anchor().clone();
+    let before = test_node.node.anchor().clone();
     let elsewhere = TestNode::with_documents().await;
-    let of_another =
-        one.verify(elsewhere.node.anchor().clone(), UnixMillis(alone.now_ms())).map_err(|error| error.code().as_str());
+    let of_another = one
+        .verify(elsewhere.node.anchor().clone(), UnixMillis(test_node.now_ms()))
+        .map_err(|error| error.code().as_str());
     assert!(of_another.is_err_and(|code| code.starts_with("trust.")));
-    assert!(one.verify(before, UnixMillis(alone.now_ms())).is_ok());
+    assert!(one.verify(before, UnixMillis(test_node.now_ms())).is_ok());
 }
 
 /// Follows goods from the manufacturer through a wholesaler to the ward. Each step is a document, and each party is
 /// identified by its GLN.
 #[tokio::test(flavor = "multi_thread")]
 async fn goods_go_from_the_maker_to_the_patient_by_documents() {
-    let alone = TestNode::with_documents().await;
-    alone.node.clock().follow_wall();
+    let test_node = TestNode::with_documents().await;
+    test_node.node.clock().follow_wall();
     let cold = region::medicines(20).expect("medicines").into_iter().find(|medicine| medicine.info.limits.is_some());
     let info = cold.expect("a cold one").info;
     let entry = ProductRegister { product: product(), info, random_serials: false };
-    alone.node.submit_act(MAKER, Role::Manufacturer, Act::ProductRegister(entry)).await.expect("accepted");
+    test_node.node.submit_act(MAKER, Role::Manufacturer, Act::ProductRegister(entry)).await.expect("accepted");
 
-    commission(&alone).await;
-    ship_and_receive(&alone).await;
-    exceed_temperature(&alone).await;
-    dispense(&alone).await;
-    recall(&alone).await;
+    commission(&test_node).await;
+    ship_and_receive(&test_node).await;
+    exceed_temperature(&test_node).await;
+    dispense(&test_node).await;
+    recall(&test_node).await;
 }
 
 /// Commissions three packs of 24 tablets and packs two of them into a case.
-async fn commission(alone: &TestNode) {
+async fn commission(test_node: &TestNode) {
     let mut made = object("ADD", "commissioning", "active", &["P1", "P2", "P3"].map(link));
     made["ilmd"] = json!({ "cbvmda:lotNumber": "L7", "cbvmda:itemExpirationDate": calendar::expiry_date() });
     made["quantityList"] =
         json!([{ "epcClass": format!("https://id.gs1.org/01/{}", gtin(900)), "quantity": 24, "uom": "U2" }]);
     let packing = aggregation("ADD", "packing", &["P1", "P2"]);
-    assert_eq!(alone.capture_events(MAKER, &[made, packing]).await, [vec![500, 600], vec![700]]);
-    assert_eq!(alone.pack("P1").quantity_left, 24);
-    let view = alone.node.view();
-    let lots = Index::new(&view).lots(&product()).expect("read");
+    assert_eq!(test_node.capture_events(MAKER, &[made, packing]).await, [vec![500, 600], vec![700]]);
+    assert_eq!(test_node.pack("P1").quantity_left, 24);
+    let view = test_node.node.view();
+    let lots = LedgerIndex::new(&view).lots(&product()).expect("read");
     assert_eq!((&lots[0].lot, lots[0].expiry), (&Lot::new("L7").expect("a lot"), calendar::expiry_day()));
 }
 
 /// Ships the goods. Only the holder can send them, and only the consignee can receive them.
-async fn ship_and_receive(alone: &TestNode) {
+async fn ship_and_receive(test_node: &TestNode) {
     let goods = [case_link(), link("P3")];
-    let ship = |from, to| between(object("OBSERVE", "shipping", "in_transit", &goods), from, from, to);
+    let ship = |from, to| with_parties(object("OBSERVE", "shipping", "in_transit", &goods), from, from, to);
     let receive =
-        |receiver, from| between(object("OBSERVE", "receiving", "in_progress", &goods), receiver, from, receiver);
-    let states = || (alone.unit().state, alone.pack("P3").state);
+        |receiver, from| with_parties(object("OBSERVE", "receiving", "in_progress", &goods), receiver, from, receiver);
+    let states = || (test_node.unit().state, test_node.pack("P3").state);
     let both = |state| (StateCode::from(state), StateCode::from(state));
-    let wholesaler = alone.machine_token_of(WHOLESALER);
-    assert_eq!(alone.rejection_code(&wholesaler, ship(WHOLESALER, HOSPITAL)).await, "rules.holder.other");
-    assert_eq!(alone.capture_events(MAKER, &[ship(MAKER, WHOLESALER)]).await, [[900]]);
-    let (sender, Act::Ship(shipped)) = alone.newest() else { panic!("another kind") };
+    let wholesaler = test_node.machine_token_of(WHOLESALER);
+    assert_eq!(test_node.rejection_code(&wholesaler, ship(WHOLESALER, HOSPITAL)).await, "rules.holder.other");
+    assert_eq!(test_node.capture_events(MAKER, &[ship(MAKER, WHOLESALER)]).await, [[900]]);
+    let (sender, Act::Ship(shipped)) = test_node.newest_event() else { panic!("another kind") };
     assert_eq!((sender, shipped.consignee, shipped.site.0.to_string()), (MAKER, WHOLESALER, gln(MAKER)));
     assert_eq!(states(), both(State::InTransit));
     assert_eq!(
-        alone.rejection_code(&alone.machine_token_of(HOSPITAL), receive(HOSPITAL, MAKER)).await,
+        test_node.rejection_code(&test_node.machine_token_of(HOSPITAL), receive(HOSPITAL, MAKER)).await,
         "rules.holder.other"
     );
-    assert_eq!(alone.capture_events(WHOLESALER, &[receive(WHOLESALER, MAKER)]).await, [[903]]);
+    assert_eq!(test_node.capture_events(WHOLESALER, &[receive(WHOLESALER, MAKER)]).await, [[903]]);
     assert_eq!(states(), both(State::Active));
-    buy(alone).await;
-    assert_eq!(alone.capture_events(WHOLESALER, &[ship(WHOLESALER, HOSPITAL)]).await, [[900]]);
-    assert_eq!(alone.capture_events(HOSPITAL, &[receive(HOSPITAL, WHOLESALER)]).await, [[903]]);
+    buy(test_node).await;
+    assert_eq!(test_node.capture_events(WHOLESALER, &[ship(WHOLESALER, HOSPITAL)]).await, [[900]]);
+    assert_eq!(test_node.capture_events(HOSPITAL, &[receive(HOSPITAL, WHOLESALER)]).await, [[903]]);
     // A second receiving event becomes a put-away, because the goods are no longer in transit.
     let mut seen = receive(HOSPITAL, WHOLESALER);
     seen["eventTime"] = json!("2026-01-06T10:00:00.000Z");
-    assert_eq!(alone.capture_events(HOSPITAL, &[seen]).await, [[904]]);
+    assert_eq!(test_node.capture_events(HOSPITAL, &[seen]).await, [[904]]);
 }
 
 /// Records the purchase. The counterparty is the party that did not send the document.
-async fn buy(alone: &TestNode) {
+async fn buy(test_node: &TestNode) {
     for (sender, with, kind, expected) in [
         (HOSPITAL, WHOLESALER, "po", 800),
         (WHOLESALER, HOSPITAL, "poc", 801),
@@ -341,8 +346,8 @@ async fn buy(alone: &TestNode) {
         (WHOLESALER, HOSPITAL, "desadv", 803),
         (HOSPITAL, WHOLESALER, "recadv", 804),
     ] {
-        assert_eq!(alone.capture_events(sender, &[purchase(kind)]).await, [[expected]]);
-        let (actual_sender, act) = alone.newest();
+        assert_eq!(test_node.capture_events(sender, &[purchase(kind)]).await, [[expected]]);
+        let (actual_sender, act) = test_node.newest_event();
         let (Act::Order(step)
         | Act::Confirmation(step)
         | Act::Sale(step)
@@ -357,57 +362,65 @@ async fn buy(alone: &TestNode) {
 
 /// Exposes the case to heat for nine hours and then one more. It is quarantined with its contents until quality
 /// assurance inspects it.
-async fn exceed_temperature(alone: &TestNode) {
-    assert_eq!(alone.capture_events(HOSPITAL, &[temperature_reading(30.0, 9 * 60, 120)]).await, [[1200]]);
-    assert_eq!(alone.unit().state, StateCode::from(State::Active));
-    assert_eq!(alone.capture_events(HOSPITAL, &[temperature_reading(30.0, 61, 0)]).await, [[1200]]);
-    assert_eq!(alone.unit().state, StateCode::from(State::Quarantined));
+async fn exceed_temperature(test_node: &TestNode) {
+    assert_eq!(test_node.capture_events(HOSPITAL, &[temperature_reading(30.0, 9 * 60, 120)]).await, [[1200]]);
+    assert_eq!(test_node.unit().state, StateCode::from(State::Active));
+    assert_eq!(test_node.capture_events(HOSPITAL, &[temperature_reading(30.0, 61, 0)]).await, [[1200]]);
+    assert_eq!(test_node.unit().state, StateCode::from(State::Quarantined));
     let looked = object("OBSERVE", "inspecting", "conformant", &[case_link()]);
-    assert_eq!(alone.rejection_code(&alone.machine_token_of(HOSPITAL), looked.clone()).await, "access.staff-role");
-    let qa = alone.token_of(HOSPITAL, &[Staff::Qa], Purpose::Hoperat);
-    let job = alone.capture_with_token(&qa, &document(&[looked]), "rollback").await;
+    assert_eq!(
+        test_node.rejection_code(&test_node.machine_token_of(HOSPITAL), looked.clone()).await,
+        "access.staff-role"
+    );
+    let qa = test_node.token_of(HOSPITAL, &[StaffRole::Qa], PurposeOfUse::Hoperat);
+    let job = test_node.capture_with_token(&qa, &document(&[looked]), "rollback").await;
     assert_eq!(job["events"][0]["accepted"][0]["kind"], 1103, "{job}");
-    assert_eq!(alone.unit().state, StateCode::from(State::Active));
+    assert_eq!(test_node.unit().state, StateCode::from(State::Active));
 }
 
 /// Dispenses seven of the 24 tablets in one pack, and the whole of the other.
-async fn dispense(alone: &TestNode) {
+async fn dispense(test_node: &TestNode) {
     let unpacking = aggregation("DELETE", "unpacking", &["P1", "P2"]);
     let mut seven = object("OBSERVE", "dispensing", "partially_dispensed", &[link("P1")]);
     seven["quantityList"] =
         json!([{ "epcClass": format!("https://id.gs1.org/01/{}", gtin(900)), "quantity": 7, "uom": "U2" }]);
     let whole = object("OBSERVE", "dispensing", "dispensed", &[link("P2")]);
-    assert_eq!(alone.capture_events(HOSPITAL, &[unpacking, seven, whole.clone()]).await, [[701], [1001], [1000]]);
-    let (opened, dispensed) = (alone.pack("P1"), alone.pack("P2"));
+    assert_eq!(test_node.capture_events(HOSPITAL, &[unpacking, seven, whole.clone()]).await, [[701], [1001], [1000]]);
+    let (opened, dispensed) = (test_node.pack("P1"), test_node.pack("P2"));
     assert_eq!((opened.state, opened.quantity_left), (StateCode::from(State::PartlyDispensed), 17));
     assert_eq!((dispensed.state, dispensed.quantity_left), (StateCode::from(State::Dispensed), 0));
     let mut again = whole;
     again["eventTime"] = json!("2026-01-06T10:00:00.000Z");
-    assert_eq!(alone.rejection_code(&alone.machine_token_of(HOSPITAL), again).await, "rules.state.dispensed-pack");
+    assert_eq!(
+        test_node.rejection_code(&test_node.machine_token_of(HOSPITAL), again).await,
+        "rules.state.dispensed-pack"
+    );
 }
 
 /// The manufacturer's quality assurance recalls the lot by its EPC class, and the regulator lifts the recall.
-async fn recall(alone: &TestNode) {
+async fn recall(test_node: &TestNode) {
     let class = json!([{ "epcClass": format!("https://id.gs1.org/01/{}/10/L7", gtin(900)) }]);
     let mut recalled = object("OBSERVE", "holding", "recalled", &[]);
     recalled["quantityList"] = class.clone();
-    let (qa, regulator) = (Staff::Qa, Staff::Regulator);
+    let (qa, regulator) = (StaffRole::Qa, StaffRole::Regulator);
     let recalling = document(&[recalled]);
     for (member, staff, expected) in
-        [(HOSPITAL, qa, "rules.issuer.other"), (MAKER, Staff::Machine, "access.staff-role")]
+        [(HOSPITAL, qa, "rules.issuer.other"), (MAKER, StaffRole::Machine, "access.staff-role")]
     {
-        let token = alone.token_of(member, &[staff, Staff::Machine], Purpose::Hoperat);
-        let job = alone.capture_with_token(&token, &recalling, "rollback").await;
+        let token = test_node.token_of(member, &[staff, StaffRole::Machine], PurposeOfUse::Hoperat);
+        let job = test_node.capture_with_token(&token, &recalling, "rollback").await;
         assert_eq!(job["errors"][0]["code"], expected, "{job}");
     }
-    let job = alone.capture_with_token(&alone.token_of(MAKER, &[qa], Purpose::Hoperat), &recalling, "rollback").await;
+    let job = test_node
+        .capture_with_token(&test_node.token_of(MAKER, &[qa], PurposeOfUse::Hoperat), &recalling, "rollback")
+        .await;
     assert_eq!(job["events"][0]["accepted"][0]["kind"], 506, "{job}");
-    let view = alone.node.view();
-    assert_eq!(Index::new(&view).lots(&product()).expect("read")[0].state, StateCode::from(State::Recalled));
+    let view = test_node.node.view();
+    assert_eq!(LedgerIndex::new(&view).lots(&product()).expect("read")[0].state, StateCode::from(State::Recalled));
     let mut lifted = object("OBSERVE", "other", "in_progress", &[]);
     lifted["quantityList"] = class;
     lifted["persistentDisposition"] = json!({ "unset": ["recalled"] });
-    let token = alone.token_of(MemberId(1), &[regulator, Staff::Machine], Purpose::Hoperat);
-    let job = alone.capture_with_token(&token, &document(&[lifted]), "rollback").await;
+    let token = test_node.token_of(MemberId(1), &[regulator, StaffRole::Machine], PurposeOfUse::Hoperat);
+    let job = test_node.capture_with_token(&token, &document(&[lifted]), "rollback").await;
     assert_eq!(job["events"][0]["accepted"][0]["kind"], 507, "{job}");
 }

@@ -6,8 +6,8 @@ use crate::{
     test_node::{GTIN, TestNode, epcis_check},
 };
 use medproof_server::{
-    access::{Endpoint, Purpose, Staff},
-    http::{ENDPOINTS, limits::Quotas},
+    access::{Endpoint, PurposeOfUse, StaffRole},
+    http::{ENDPOINTS, limits::RateLimits},
 };
 use medproof_tests::{report, suites};
 use serde_json::{Value, json};
@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const PAGE: &str = concat!(include_str!("../../docs/epcis.md"), include_str!("../../docs/fhir.en.md"));
 
 /// Returns each documented endpoint, such as `GET /events`, and whether the node implements it.
-fn listed() -> BTreeMap<String, bool> {
+fn documented_endpoints() -> BTreeMap<String, bool> {
     let rows = PAGE.lines().filter_map(|line| line.strip_prefix("| `")?.split_once("` | "));
     rows.map(|(endpoint, about)| {
         assert!(about.starts_with("yes") || about.len() > "no:  |".len(), "{endpoint} says why not");
@@ -43,7 +43,7 @@ fn docs_list_the_implemented_endpoints() {
         // The anchoring proof is our own extension.
         .filter(|endpoint| endpoint != "GET /events/{}/proof")
         .collect();
-    let documented: BTreeSet<String> = listed()
+    let documented: BTreeSet<String> = documented_endpoints()
         .iter()
         .filter(|(_, is_ours)| **is_ours)
         .map(|(endpoint, _)| without_parameter_names(endpoint))
@@ -64,23 +64,23 @@ fn docs_list_every_endpoint_of_the_standard() {
             }
         }
     }
-    let listed = listed().into_keys().filter(|endpoint| !endpoint.contains(" /fhir"));
+    let listed = documented_endpoints().into_keys().filter(|endpoint| !endpoint.contains(" /fhir"));
     assert_eq!(listed.collect::<BTreeSet<_>>(), endpoints);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn events_are_found_by_resource_and_by_named_query() {
-    let alone = TestNode::new(&Quotas::default()).await;
-    let machine = alone.token(&[Staff::Machine], Purpose::Treat);
+    let test_node = TestNode::new(&RateLimits::default()).await;
+    let machine = test_node.token(&[StaffRole::Machine], PurposeOfUse::Treat);
     let epc = |serial: &str| format!("https://id.gs1.org/01/{GTIN}/21/{serial}");
     let mut seen = object("OBSERVE", "storing", "sellable_accessible", &[epc("E1")]);
     seen["readPoint"] = json!({ "id": "urn:epc:id:sgln:0614141.07346.1" });
     seen["bizLocation"] = json!({ "id": "urn:epc:id:sgln:0614141.07346.0" });
     let other = object("OBSERVE", "inspecting", "in_progress", &[epc("E2")]);
-    let job = alone.capture_with_token(&machine, &document(&[seen, other]), "rollback").await;
+    let job = test_node.capture_with_token(&machine, &document(&[seen, other]), "rollback").await;
     assert_eq!(job["success"], true, "{job}");
     let count = async |path: &str| {
-        let response = alone.call("GET", path, Some(&machine), "").await;
+        let response = test_node.call("GET", path, Some(&machine), "").await;
         assert_eq!(response.status, 200, "{path} {}", response.text());
         let events = &response.json()["epcisBody"]["queryResults"];
         (events["queryName"].clone(), events["resultsBody"]["eventList"].as_array().map(Vec::len))
@@ -99,7 +99,7 @@ async fn events_are_found_by_resource_and_by_named_query() {
     }
 
     let post = async |definition: Value| {
-        let response = alone.call("POST", "/epcis/queries", Some(&machine), &definition.to_string()).await;
+        let response = test_node.call("POST", "/epcis/queries", Some(&machine), &definition.to_string()).await;
         (response.status.as_u16(), response)
     };
     let steps = json!({ "name": "both steps", "query": { "EQ_bizStep": ["storing", "inspecting"], "eventType": ["ObjectEvent"] } });
@@ -117,19 +117,19 @@ async fn events_are_found_by_resource_and_by_named_query() {
         assert_eq!((status, response.code().as_str()), refused, "{definition}");
     }
     // Another member cannot see the query.
-    let stranger = alone.token_of(medproof_core::identity::MemberId(9), &[Staff::Machine], Purpose::Treat);
-    assert_ne!(alone.call("GET", "/epcis/queries/both%20steps", Some(&stranger), "").await.status, 200);
-    assert_eq!(alone.call("GET", "/epcis/queries", Some(&machine), "").await.json(), json!([steps]));
-    assert_eq!(alone.call("DELETE", "/epcis/queries/both%20steps", Some(&machine), "").await.status, 204);
-    assert_eq!(alone.call("DELETE", "/epcis/queries/both%20steps", Some(&machine), "").await.status, 404);
-    assert_eq!(alone.call("GET", "/epcis/queries", Some(&machine), "").await.json(), json!([]));
+    let stranger = test_node.token_of(medproof_core::identity::MemberId(9), &[StaffRole::Machine], PurposeOfUse::Treat);
+    assert_ne!(test_node.call("GET", "/epcis/queries/both%20steps", Some(&stranger), "").await.status, 200);
+    assert_eq!(test_node.call("GET", "/epcis/queries", Some(&machine), "").await.json(), json!([steps]));
+    assert_eq!(test_node.call("DELETE", "/epcis/queries/both%20steps", Some(&machine), "").await.status, 204);
+    assert_eq!(test_node.call("DELETE", "/epcis/queries/both%20steps", Some(&machine), "").await.status, 404);
+    assert_eq!(test_node.call("GET", "/epcis/queries", Some(&machine), "").await.json(), json!([]));
 }
 
 /// All tests validate `/epcis` responses against the standard. This one covers the known deviations.
 #[tokio::test(flavor = "multi_thread")]
 async fn docs_list_the_deviations_from_the_standard() {
-    let alone = TestNode::stocked(1).await;
-    let machine = alone.token(&[Staff::Machine], Purpose::Treat);
+    let test_node = TestNode::stocked(1).await;
+    let machine = test_node.token(&[StaffRole::Machine], PurposeOfUse::Treat);
     let event = |step: &str, serial: &str, id: &str| {
         let mut event = object("OBSERVE", step, "dispensed", &[format!("https://id.gs1.org/01/{GTIN}/21/{serial}")]);
         event["eventID"] = json!(id);
@@ -137,13 +137,13 @@ async fn docs_list_the_deviations_from_the_standard() {
     };
     let id = "urn:uuid:0f8c3d2a-6b1e-4c55-9a1d-2f60a6d3b7e1";
     let captured = document(&[event("dispensing", "S00000", id)]);
-    assert_eq!(alone.capture_with_token(&machine, &captured, "rollback").await["success"], true);
+    assert_eq!(test_node.capture_with_token(&machine, &captured, "rollback").await["success"], true);
     let same = document(&[event("storing", "S00001", id)]);
     let mut again = event("dispensing", "S00000", "urn:uuid:5a0e0a0c-97a5-4d0c-8d2c-0c2f6f0f5a11");
     again["eventTime"] = json!("2026-01-05T10:00:01.000Z");
     again["@context"] = json!(["https://ref.gs1.org/standards/epcis/2.0.0/epcis-context.jsonld"]);
     let query = json!({ "name": "all", "query": {} }).to_string();
-    assert_eq!(alone.call("POST", "/epcis/queries", Some(&machine), &query).await.status, 201);
+    assert_eq!(test_node.call("POST", "/epcis/queries", Some(&machine), &query).await.status, 201);
     let mut differing = BTreeSet::new();
     for (path, body) in [
         ("/epcis/capture", same),
@@ -151,7 +151,7 @@ async fn docs_list_the_deviations_from_the_standard() {
         ("/epcis/queries", json!({ "name": "", "query": {} }).to_string()),
         ("/epcis/queries/all/subscriptions", json!({ "dest": "https://elsewhere.example" }).to_string()),
     ] {
-        let response = alone.call("POST", path, Some(&machine), &body).await;
+        let response = test_node.call("POST", path, Some(&machine), &body).await;
         let compared = epcis_check::compare("POST", path, response.status, &response.headers, &response.body);
         let Some((name, differences)) = compared else { return report::absent("epcis/reference/epcis_openapi.json") };
         assert!(!differences.is_empty(), "{name} does not differ");
@@ -162,14 +162,14 @@ async fn docs_list_the_deviations_from_the_standard() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn event_is_returned_with_its_error_declaration() {
-    let alone = TestNode::new(&Quotas::default()).await;
-    let machine = alone.token(&[Staff::Machine], Purpose::Treat);
+    let test_node = TestNode::new(&RateLimits::default()).await;
+    let machine = test_node.token(&[StaffRole::Machine], PurposeOfUse::Treat);
     let mut event = object("OBSERVE", "storing", "in_progress", &["urn:epc:id:sgtin:9504000.005910.W1".into()]);
     event["eventID"] = json!("urn:uuid:0f8c3d2a-6b1e-4c55-9a1d-2f60a6d3b7e1");
     let mut declaration = event.clone();
     declaration["errorDeclaration"] = json!({ "declarationTime": "2026-01-03T00:00:00Z", "reason": "incorrect_data" });
     for event in [&event, &declaration] {
-        let job = alone.capture_with_token(&machine, &document(std::slice::from_ref(event)), "rollback").await;
+        let job = test_node.capture_with_token(&machine, &document(std::slice::from_ref(event)), "rollback").await;
         assert_eq!(job["success"], true, "{job}");
     }
     let address = "/epcis/events/urn:uuid:0f8c3d2a-6b1e-4c55-9a1d-2f60a6d3b7e1";
@@ -180,7 +180,7 @@ async fn event_is_returned_with_its_error_declaration() {
     ] {
         let headers = [Some(("authorization", machine.as_str())), format.map(|format| ("gs1-epc-format", format))];
         let headers: Vec<_> = headers.into_iter().flatten().collect();
-        let response = alone.call_with("GET", address, &headers, "").await.json();
+        let response = test_node.call_with("GET", address, &headers, "").await.json();
         let events = response["epcisBody"]["queryResults"]["resultsBody"]["eventList"].as_array().expect("a list");
         let reasons: Vec<_> = events.iter().map(|event| event.pointer("/errorDeclaration/reason")).collect();
         assert_eq!(reasons, [None, Some(&json!("incorrect_data"))], "{response}");

@@ -23,26 +23,26 @@ struct CappedNode {
     running: RunningNode,
     url: String,
     token: String,
-    _place: CliFixture,
+    _cli: CliFixture,
 }
 
 impl CappedNode {
     fn start() -> Self {
-        let place = CliFixture::new();
+        let cli = CliFixture::new();
         let mut capped = Command::new("sh");
         capped.args(["-c", "ulimit -v 2097152 && exec \"$0\" run", env!("CARGO_BIN_EXE_medproof")]);
-        capped.env("MEDPROOF_DATA", place.data()).env("LANG", "C.UTF-8").stdin(Stdio::null()).stderr(Stdio::null());
+        capped.env("MEDPROOF_DATA", cli.data()).env("LANG", "C.UTF-8").stdin(Stdio::null()).stderr(Stdio::null());
         // Idle arenas and stacks count as address space, and their number depends on the core count.
         capped.env("MALLOC_ARENA_MAX", "4").env("TOKIO_WORKER_THREADS", "4");
-        let running = place.run_with(|command| {
+        let running = cli.run_with(|command| {
             *command = capped;
             command
         });
-        let run_file = std::fs::read(medproof_basics::folder::Folder::new(place.data()).run_file());
+        let run_file = std::fs::read(medproof_basics::folder::DataFolder::new(cli.data()).run_file());
         let run_file: Value = serde_json::from_slice(&run_file.expect("a run file")).expect("JSON");
-        let token = place.json(&["token", "--subject", "tester", "--staff", "machine", "--purpose", "TREAT"]);
+        let token = cli.json(&["token", "--subject", "tester", "--staff", "machine", "--purpose", "TREAT"]);
         let text = |value: &Value| value.as_str().expect("text").to_owned();
-        Self { running, url: text(&run_file["api"]), token: text(&token["token"]), _place: place }
+        Self { running, url: text(&run_file["api"]), token: text(&token["token"]), _cli: cli }
     }
 
     fn post(&self, path: &str, headers: &[(&str, &str)], body: &[u8]) -> (u16, String) {

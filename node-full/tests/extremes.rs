@@ -3,8 +3,8 @@
 use crate::test_node::{GTIN, TestNode, TestResponse};
 use axum::{body::Body, extract::ConnectInfo, http::Request};
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::{limits::Quotas, openapi},
+    access::{PurposeOfUse, StaffRole},
+    http::{limits::RateLimits, openapi},
 };
 use serde_json::{Value, json};
 use std::net::SocketAddr;
@@ -26,24 +26,24 @@ const NUMBERS: [&str; 9] = [
 const MORE_PARAMETERS: [&str; 6] = ["have", "last", "_offset", "perPage", "eventCountLimit", "maxEventCount"];
 
 /// Starts a node with packs and a patient, and returns it with a token for every staff role and the patient's id.
-async fn node() -> (TestNode, String, String) {
-    let quotas = Quotas { light: 1_000_000, query: 1_000_000, change: 1_000_000, ..Quotas::default() };
-    let alone = TestNode::new(&quotas).await;
-    alone.stock(GTIN, 3).await;
-    let staff: Vec<Staff> = Staff::ALL.into_iter().filter(|staff| *staff != Staff::Patient).collect();
-    let token = alone.token(&staff, Purpose::Treat);
+async fn start_node() -> (TestNode, String, String) {
+    let quotas = RateLimits { light: 1_000_000, query: 1_000_000, change: 1_000_000, ..RateLimits::default() };
+    let test_node = TestNode::new(&quotas).await;
+    test_node.stock(GTIN, 3).await;
+    let staff: Vec<StaffRole> = StaffRole::ALL.into_iter().filter(|staff| *staff != StaffRole::Patient).collect();
+    let token = test_node.token(&staff, PurposeOfUse::Treat);
     let patient = json!({ "resourceType": "Patient", "name": [{ "family": "Li" }] }).to_string();
-    let created = alone.call("POST", "/fhir/Patient", Some(&token), &patient).await;
+    let created = test_node.call("POST", "/fhir/Patient", Some(&token), &patient).await;
     let id = created.headers["location"].to_str().expect("text").split('/').nth(3).expect("an id").to_owned();
-    (alone, token, id)
+    (test_node, token, id)
 }
 
 /// Calls the router directly, because the usual helper fails on a 400 that the EPCIS standard does not list. The body
 /// is not read.
-async fn get(alone: &TestNode, uri: &str, token: &str, number: &str) -> TestResponse {
+async fn get(test_node: &TestNode, uri: &str, token: &str, number: &str) -> TestResponse {
     let request = Request::get(uri).header("authorization", token).header("last-event-id", format!("1.{number}"));
     let request = request.extension(ConnectInfo(SocketAddr::from(([127, 0, 0, 1], 50_000)))).body(Body::empty());
-    let response = alone.router.clone().oneshot(request.expect("a request")).await.expect("an answer");
+    let response = test_node.router.clone().oneshot(request.expect("a request")).await.expect("an answer");
     TestResponse { status: response.status(), headers: response.headers().clone(), body: Vec::new() }
 }
 
@@ -62,7 +62,7 @@ fn assert_described(description: &Value, (verb, path): (&str, &str), uri: &str, 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_get_parameter_handles_extreme_numbers() {
-    let ((alone, token, patient), description) = (node().await, openapi::document());
+    let ((test_node, token, patient), description) = (start_node().await, openapi::document());
     let scan = format!("01{GTIN}21S00000");
     for (path, item) in description["paths"].as_object().expect("paths") {
         // The pages depend on the build, and readiness depends on timing.
@@ -84,7 +84,7 @@ async fn every_get_parameter_handles_extreme_numbers() {
                 let parts: Vec<&str> =
                     known.split('/').map(|part| if part.starts_with('{') { number } else { part }).collect();
                 let uri = format!("{}?{valid}&{name}={number}", parts.join("/"));
-                assert_described(&description, ("get", path), &uri, &get(&alone, &uri, &token, number).await);
+                assert_described(&description, ("get", path), &uri, &get(&test_node, &uri, &token, number).await);
             }
         }
     }
@@ -92,7 +92,7 @@ async fn every_get_parameter_handles_extreme_numbers() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn bodies_handle_extreme_numbers() {
-    let ((alone, token, _), description) = (node().await, openapi::document());
+    let ((test_node, token, _), description) = (start_node().await, openapi::document());
     let scan = format!("01{GTIN}21S00000");
     let medicine = json!({ "product": GTIN, "name_zh": "药", "name_en": "A", "holder": "H", "form": "F", "strength": "1", "pack_size": "1" });
     let mut limited = medicine;
@@ -118,7 +118,7 @@ async fn bodies_handle_extreme_numbers() {
     ] {
         for number in NUMBERS {
             let body = body.to_string().replace("\"#\"", number).replace('#', number);
-            let response = alone.call("POST", path, Some(&token), &body).await;
+            let response = test_node.call("POST", path, Some(&token), &body).await;
             assert_described(&description, ("post", path), &format!("{path} {body}"), &response);
         }
     }
@@ -126,11 +126,11 @@ async fn bodies_handle_extreme_numbers() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn maximum_number_of_scans_gets_verdicts() {
-    let (alone, token, _) = node().await;
+    let (test_node, token, _) = start_node().await;
     // Without separators, a serial such as `A1017` can also be read as serial `A` of lot `17`.
     let mut scans: Vec<String> = (1..10_000).map(|number| format!("01{GTIN}21A{number}")).collect();
     scans.push(format!("01{GTIN}21S00002"));
-    let response = alone.call("POST", "/v1/packs/verify", Some(&token), &json!(scans).to_string()).await;
+    let response = test_node.call("POST", "/v1/packs/verify", Some(&token), &json!(scans).to_string()).await;
     assert_eq!(response.status, 200, "{}", response.text());
     let verdicts = response.json()["verdicts"].take();
     assert_eq!((verdicts[9_998]["overall"] != "ok", &verdicts[9_999]["reading"]["serial"]), (true, &json!("S00002")));

@@ -1,6 +1,6 @@
 //! Tests how third-party FHIR clients search, write and reference resources.
 
-use crate::patients::{Ward, dispense, link, patient};
+use crate::patients::{WardFixture, dispense, link, patient};
 use axum::http::StatusCode;
 use serde_json::{Value, json};
 
@@ -9,7 +9,7 @@ fn patient_named(family: &str, given: &str, born: &str) -> Value {
 }
 
 /// Returns the family names that a search finds, in order.
-async fn families(ward: &Ward, query: &str) -> Vec<String> {
+async fn families(ward: &WardFixture, query: &str) -> Vec<String> {
     let bundle = ward.get(&format!("/fhir/Patient?{query}")).await.json();
     let entries = bundle["entry"].as_array().cloned().unwrap_or_default();
     entries.iter().map(|entry| entry["resource"]["name"][0]["family"].as_str().unwrap_or("-").to_owned()).collect()
@@ -17,7 +17,7 @@ async fn families(ward: &Ward, query: &str) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn search_matches_name_spellings_and_sorts() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     for (family, given, born) in [
         ("Müller", "Zoë", "1950-03-01"),
         ("Muller", "Ada", "1961"),
@@ -50,7 +50,7 @@ async fn search_matches_name_spellings_and_sorts() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn unknown_parameters_are_ignored_unless_strict() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     ward.create("Patient", &patient("Lovelace", "7")).await;
     let path = "/fhir/Patient?_include=x&name=love&_sort=soundex&identifier=urn:ward%7C";
     let found = ward.get(path).await.json();
@@ -64,7 +64,7 @@ async fn unknown_parameters_are_ignored_unless_strict() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn form_search_pages_without_names_in_links() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     for number in 0..5 {
         ward.create("Patient", &patient("Lovelace", &number.to_string())).await;
     }
@@ -86,7 +86,7 @@ async fn form_search_pages_without_names_in_links() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn clients_read_back_and_update_what_they_wrote() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let fhir = [
         ("authorization", ward.nurse.as_str()),
         ("accept", "application/fhir+json"),
@@ -132,7 +132,7 @@ fn transaction(entries: &[Value]) -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn transaction_is_atomic() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let mut record = dispense("x");
     record["subject"]["reference"] = "urn:uuid:1".into();
     record.as_object_mut().expect("an object").remove("medicationCodeableConcept");
@@ -177,7 +177,7 @@ async fn transaction_is_atomic() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn batch_entries_are_independent() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let ada = ward.create("Patient", &patient("Lovelace", "7")).await;
     let get_entry = |url: &str| json!({ "request": { "method": "GET", "url": url } });
     let entries = [
@@ -203,7 +203,7 @@ async fn batch_entries_are_independent() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn if_none_exist_prevents_duplicate_patients() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let enter = async |search: &str, body: &Value| {
         let headers = [("authorization", ward.nurse.as_str()), ("if-none-exist", search)];
         let response = ward.server.call_with("POST", "/fhir/Patient", &headers, &body.to_string()).await;

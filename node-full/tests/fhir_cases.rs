@@ -1,10 +1,10 @@
 //! FHIR documents and requests from public bug reports, with their expected outcomes.
 
 use crate::{
-    patients::{Ward, patient},
+    patients::{WardFixture, patient},
     test_node::TestResponse,
 };
-use medproof_server::access::{Purpose, Staff};
+use medproof_server::access::{PurposeOfUse, StaffRole};
 use medproof_tests::{report, suites};
 use serde_json::{Value, json};
 use std::{fs, path::Path};
@@ -51,7 +51,7 @@ const NAME_SEARCHES: [(&str, &str); 6] = [
 #[tokio::test(flavor = "multi_thread")]
 async fn bug_report_cases_have_the_expected_outcome() {
     let Some(folder) = suites::find("../cases/documents") else { return };
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let patient_id = ward.create("Patient", &patient("Known", "1")).await;
     let mut medicine = String::new();
     for (prefix, kind, status, expected_text) in DOCUMENTS {
@@ -88,8 +88,8 @@ async fn bug_report_cases_have_the_expected_outcome() {
     assert_eq!(unknown, [""; 0], "each document has its outcome here");
 }
 
-async fn send(ward: &Ward, prefix: &str, kind: &str, text: &str, patient: &str) -> TestResponse {
-    let qa = ward.server.token(&[Staff::Qa], Purpose::Hoperat);
+async fn send(ward: &WardFixture, prefix: &str, kind: &str, text: &str, patient: &str) -> TestResponse {
+    let qa = ward.server.token(&[StaffRole::Qa], PurposeOfUse::Hoperat);
     let document = |family: &str| patient_document(family, patient);
     match prefix {
         "q04-" => {

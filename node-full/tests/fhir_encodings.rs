@@ -1,7 +1,7 @@
 //! Sends one patient in many encodings, layouts and malformed forms. Each must be parsed correctly or rejected with a
 //! specific error.
 
-use crate::{patients::Ward, test_node::TestResponse};
+use crate::{patients::WardFixture, test_node::TestResponse};
 use encoding_rs::{Encoding, GB18030, UTF_8, WINDOWS_1252};
 use medproof_tests::report;
 use serde_json::{Value, json};
@@ -33,9 +33,9 @@ const ENCODINGS: [EncodingCase; 12] = [
 ];
 
 /// A layout's name and its formatter.
-type Layout = (&'static str, fn(&Value) -> String);
+type JsonLayout = (&'static str, fn(&Value) -> String);
 
-const LAYOUTS: [Layout; 5] = [
+const LAYOUTS: [JsonLayout; 5] = [
     ("in one line", Value::to_string),
     ("in lines", |value| serde_json::to_string_pretty(value).expect("JSON") + "\n"),
     ("in lines of Windows", |value| serde_json::to_string_pretty(value).expect("JSON").replace('\n', "\r\n")),
@@ -85,14 +85,14 @@ fn patient_document(family: &str, number: &str) -> Value {
     })
 }
 
-async fn send(ward: &Ward, media_type: &str, bytes: Vec<u8>) -> TestResponse {
+async fn send(ward: &WardFixture, media_type: &str, bytes: Vec<u8>) -> TestResponse {
     let headers = [("authorization", ward.nurse.as_str()), ("content-type", media_type)];
     ward.server.call_bytes("POST", "/fhir/Patient", &headers, bytes).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn patient_is_parsed_or_rejected_with_the_cause() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let mut count = 0;
     for (encoding_name, media_type, encode, is_decodable) in ENCODINGS {
         for (layout_name, render) in LAYOUTS {

@@ -16,8 +16,8 @@ use axum::{
     http::{Request, request::Builder},
 };
 use http_body_util::BodyExt;
-use medproof_basics::{clock::Clock, config::Config, error::NodeError, folder::Folder};
-use medproof_consensus::Handle;
+use medproof_basics::{clock::Clock, config::Config, error::NodeError, folder::DataFolder};
+use medproof_consensus::ConsensusHandle;
 use medproof_core::{
     encoding::Message,
     identity::{Lot, MemberId, PackId, ProductCode, Serial},
@@ -25,12 +25,12 @@ use medproof_core::{
 };
 use medproof_ledger::{
     genesis_file::Role,
-    index::Index,
-    items::{self, Subject},
+    index::LedgerIndex,
+    items::{self, ItemReference},
     node::{self, Node, store_key},
 };
-use medproof_rules::body::{Act, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Site};
-use medproof_server::http::{AppState, limits::Quotas};
+use medproof_rules::body::{Act, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, SiteId};
+use medproof_server::http::{AppState, limits::RateLimits};
 use medproof_store::fsck;
 use medproof_tests::calendar;
 use serde_json::Value;
@@ -39,7 +39,7 @@ use tower::ServiceExt;
 
 const ME: MemberId = MemberId(1);
 const GTIN: &str = "09504000059101";
-const SITE: Site = Site(10_000_000_000_000);
+const SITE: SiteId = SiteId(10_000_000_000_000);
 const PACKS: usize = 700;
 const BATCH_SIZE: usize = 250;
 
@@ -52,14 +52,14 @@ async fn no_flipped_bit_makes_a_node_prove_anything_wrong() {
     let dir = tempfile::tempdir().expect("a folder");
     let original = dir.path().join("whole");
     fill(&original).await;
-    let mut totals = Totals::default();
+    let mut totals = FlipTotals::default();
     for flip in 0..flips {
         let data = dir.path().join(format!("flip-{flip}"));
         copy(&original, &data);
         // The original never runs again, so allow the copy to sign.
-        fs::remove_file(Folder::new(&data).signing().join("place")).expect("a mark");
+        fs::remove_file(DataFolder::new(&data).signing().join("place")).expect("a mark");
         let (at, bit) = (rng.below(u64::MAX), rng.below(8));
-        let file = Folder::new(&data).store();
+        let file = DataFolder::new(&data).store();
         if flip.is_multiple_of(2) {
             flip_bit(&file, at, bit);
             totals.found += u64::from(fsck_detects_damage(&data));
@@ -95,7 +95,7 @@ async fn no_flipped_bit_makes_a_node_prove_anything_wrong() {
 
 /// The totals over all flips.
 #[derive(Debug, Default)]
-struct Totals {
+struct FlipTotals {
     found: u64,
     not_opened: u64,
     refused: u64,
@@ -109,7 +109,7 @@ struct DamagedNode {
     node: Arc<Node>,
     router: Router,
     /// `None` if consensus failed to start.
-    consensus: Option<Handle>,
+    consensus: Option<ConsensusHandle>,
     anchor: Vec<u8>,
     has_refused: bool,
 }
@@ -129,10 +129,10 @@ impl DamagedNode {
     }
 
     /// Requests proofs, has the node sign a block, and requests more.
-    async fn examine(mut self, rng: &mut SeededRng, totals: &mut Totals) {
+    async fn examine(mut self, rng: &mut SeededRng, totals: &mut FlipTotals) {
         for _ in 0..12 {
             let number = rng.below(PACKS as u64 + 20) as usize;
-            self.prove(number, expected(number), totals).await;
+            self.prove(number, expected_verdict(number), totals).await;
         }
         self.prove_many(rng, totals).await;
         self.update(totals).await;
@@ -144,7 +144,7 @@ impl DamagedNode {
         }
         for _ in 0..3 {
             let other = rng.below((PACKS / DISPENSE_EVERY) as u64) as usize * DISPENSE_EVERY + 2;
-            self.prove(other, expected(other), totals).await;
+            self.prove(other, expected_verdict(other), totals).await;
         }
         let count = if self.has_refused { &mut totals.refused } else { &mut totals.unharmed };
         *count += 1;
@@ -155,7 +155,7 @@ impl DamagedNode {
     }
 
     /// Requests a proof and verifies it as a client would.
-    async fn prove(&mut self, number: usize, overall: &str, totals: &mut Totals) {
+    async fn prove(&mut self, number: usize, overall: &str, totals: &mut FlipTotals) {
         let uri = format!("/v1/proofs?code=%5Dd201{GTIN}21{}", serial(number));
         let Some(proof) = self.get(&uri).await else { return };
         let mut client = Client::new(&self.anchor).expect("an anchor");
@@ -169,7 +169,7 @@ impl DamagedNode {
     }
 
     /// Requests one proof for many packs, so that much of the file is read.
-    async fn prove_many(&mut self, rng: &mut SeededRng, totals: &mut Totals) {
+    async fn prove_many(&mut self, rng: &mut SeededRng, totals: &mut FlipTotals) {
         let first = rng.below((PACKS - BATCH_SIZE) as u64) as usize;
         let scan = |number| format!("]d201{GTIN}21{}", serial(number));
         let codes: Vec<String> = (first..first + BATCH_SIZE).map(scan).collect();
@@ -178,7 +178,7 @@ impl DamagedNode {
         let Some(proof) = self.send(request, body).await else { return };
         let mut client = Client::new(&self.anchor).expect("an anchor");
         let many = client.verify_many(&codes, &proof, Clock::wall().now().0, &policy()).expect("a policy");
-        let is_right = |(number, verdict): (usize, &Verdict)| verdict.overall == expected(number);
+        let is_right = |(number, verdict): (usize, &Verdict)| verdict.overall == expected_verdict(number);
         totals.proofs += 1;
         let right = (first..).zip(&many.verdicts).filter(|pair| is_right(*pair)).count();
         if right != BATCH_SIZE {
@@ -187,7 +187,7 @@ impl DamagedNode {
         }
     }
 
-    async fn update(&mut self, totals: &mut Totals) {
+    async fn update(&mut self, totals: &mut FlipTotals) {
         let Some(update) = self.get("/v1/updates?from=0").await else { return };
         let mut client = Client::new(&self.anchor).expect("an anchor");
         if let Err(cause) = client.advance(&update, Clock::wall().now().0) {
@@ -224,7 +224,7 @@ impl DamagedNode {
         let Some(consensus) = &mut self.consensus else { return false };
         let node = Arc::clone(&self.node);
         let action = async move {
-            let items = named(&node, &[number])?;
+            let items = resolve_packs(&node, &[number])?;
             node.submit_act(ME, Role::Hospital, Act::Dispense(ItemsAtSite { site: SITE, items })).await
         };
         let done: Result<(), String> = tokio::select! {
@@ -245,7 +245,7 @@ fn assert_names_a_record(code: &str) {
 }
 
 /// Returns a pack's expected verdict. Every seventh pack is dispensed, and numbers past the last are unregistered.
-const fn expected(number: usize) -> &'static str {
+const fn expected_verdict(number: usize) -> &'static str {
     if number >= PACKS || number.is_multiple_of(DISPENSE_EVERY) { "do-not-use" } else { "ok" }
 }
 
@@ -261,25 +261,25 @@ fn flip_bit(path: &Path, at: u64, bit: u64) {
 
 /// Returns true if `fsck` detects the flipped bit.
 fn fsck_detects_damage(data: &Path) -> bool {
-    let folder = Folder::new(data);
+    let folder = DataFolder::new(data);
     let key = store_key(&folder).expect("a key");
     let report = fsck(&folder.store(), &key, &mut |_| {});
     !report.expect("read").is_clean()
 }
 
 fn open(data: &Path, cache_mib: u32) -> Result<Node, NodeError> {
-    let folder = Folder::new(data);
+    let folder = DataFolder::new(data);
     let mut config = Config::load(&folder).expect("read");
     config.consensus.listen.set_port(0);
     config.store.cache_mib = cache_mib;
     let many = 1_000_000;
-    config.api.limits = Quotas { light: many, query: many, change: many, report: many, exact: many };
+    config.api.limits = RateLimits { light: many, query: many, change: many, report: many, exact: many };
     Node::open(folder, config, Clock::wall())
 }
 
 /// Creates a chain with one product and its packs, some of them dispensed.
 async fn fill(data: &Path) {
-    node::init(&Folder::new(data), "Hospital", jiff::Timestamp::now()).expect("made");
+    node::init(&DataFolder::new(data), "Hospital", jiff::Timestamp::now()).expect("made");
     let node = open(data, 16).expect("opened");
     let consensus = node.start().await.expect("started");
     let action = async |role, act| node.submit_act(ME, role, act).await.expect("accepted");
@@ -296,17 +296,17 @@ async fn fill(data: &Path) {
         action(Role::Manufacturer, Act::PackRegister(packs)).await;
         let dispensed: Vec<usize> =
             part.iter().copied().filter(|number| number.is_multiple_of(DISPENSE_EVERY)).collect();
-        let items = named(&node, &dispensed).expect("read");
+        let items = resolve_packs(&node, &dispensed).expect("read");
         action(Role::Hospital, Act::Dispense(ItemsAtSite { site: SITE, items })).await;
     }
     consensus.stop().await.expect("stopped");
 }
 
-fn named(node: &Node, numbers: &[usize]) -> Result<medproof_rules::body::Items, NodeError> {
+fn resolve_packs(node: &Node, numbers: &[usize]) -> Result<medproof_rules::body::EventItems, NodeError> {
     let view = node.view();
-    let pack = |number: &usize| Subject::Pack(PackId { product: product(), serial: serial_of(*number) });
-    let subjects: Vec<Subject> = numbers.iter().map(pack).collect();
-    Ok(items::resolve(&Index::new(&view), Capacity::Holder, &subjects)?.items)
+    let pack = |number: &usize| ItemReference::Pack(PackId { product: product(), serial: serial_of(*number) });
+    let subjects: Vec<ItemReference> = numbers.iter().map(pack).collect();
+    Ok(items::resolve(&LedgerIndex::new(&view), Capacity::Holder, &subjects)?.items)
 }
 
 fn product() -> ProductCode {

@@ -2,22 +2,22 @@
 
 use crate::{
     cli_fixture::RunningNode,
-    testnet::{Member, until},
+    testnet::{NodeHandle, wait_until},
 };
 use serde_json::{Value, json};
 use std::{fs, net::TcpListener, process::Stdio};
 
 /// Empty folders, each with a port that is held until its node starts.
-struct Region {
-    members: Vec<Member>,
+struct FoundingFixture {
+    members: Vec<NodeHandle>,
     ports: Vec<Option<TcpListener>>,
     dir: tempfile::TempDir,
 }
 
-impl Region {
+impl FoundingFixture {
     fn new(count: usize) -> Self {
         let dir = tempfile::tempdir().unwrap();
-        let members = (1..=count).map(|number| Member::new(dir.path(), number)).collect();
+        let members = (1..=count).map(|number| NodeHandle::new(dir.path(), number)).collect();
         Self { members, ports: (0..count).map(|_| TcpListener::bind("127.0.0.1:0").ok()).collect(), dir }
     }
 
@@ -29,7 +29,7 @@ impl Region {
     }
 
     /// Runs `join` for the first `count` founders.
-    fn found(&self, count: usize) {
+    fn join_founders(&self, count: usize) {
         for (index, names) in FOUNDERS.iter().enumerate().take(count) {
             let first = if index == 0 { format!(" --chain Region --founders {count}") } else { String::new() };
             assert_eq!(self.members[index].json(&self.join(index, &(first + names)))["missing"], count - index - 1);
@@ -40,7 +40,7 @@ impl Region {
         self.ports[index] = None;
         let member = &self.members[index];
         let node = RunningNode(member.command(line).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
-        until("the node runs", || member.running().is_some_and(|run| run["pid"] == node.0.id()));
+        wait_until("the node runs", || member.running().is_some_and(|run| run["pid"] == node.0.id()));
         node
     }
 
@@ -58,17 +58,17 @@ const FOUNDERS: [&str; 4] = [
 ];
 const RUN: &str = "run --network network.toml";
 
-fn refusal(member: &Member, line: &str) -> Value {
+fn refusal(member: &NodeHandle, line: &str) -> Value {
     serde_json::from_slice::<Value>(&member.call(&format!("{line} --json")).stderr).expect(line)["type"].take()
 }
 
 #[test]
 fn four_founders_need_two_commands_each_and_a_follower_one() {
-    let mut region = Region::new(5);
+    let mut region = FoundingFixture::new(5);
     let members = region.members.clone();
-    region.found(4);
+    region.join_founders(4);
     let mut nodes: Vec<_> = (0..4).map(|index| region.run(index, RUN)).collect();
-    until("the first block", || members[..4].iter().all(|member| member.height() > 0));
+    wait_until("the first block", || members[..4].iter().all(|member| member.height() > 0));
     medproof_tests::report::ran("founders with two commands each and no edit", nodes.len());
     let [regulator, hospital, .., follower] = &members[..] else { panic!() };
     regulator.wait_for_output("status --language zh", "所有节点运行正常");
@@ -103,8 +103,8 @@ fn four_founders_need_two_commands_each_and_a_follower_one() {
 
 #[test]
 fn without_a_quorum_nothing_is_offered_twice_and_a_repeated_command_counts_once() {
-    let mut region = Region::new(2);
-    region.found(2);
+    let mut region = FoundingFixture::new(2);
+    region.join_founders(2);
     let (regulator, _node, hospital) = (region.run(0, RUN), region.run(1, RUN), region.members[1].clone());
     hospital.stock();
     hospital.record("/v1/packs/register", "A", &hospital.packs(&["A1", "A2", "A3"].map(String::from)));
@@ -142,7 +142,7 @@ fn without_a_quorum_nothing_is_offered_twice_and_a_repeated_command_counts_once(
 
 #[test]
 fn each_founding_mistake_has_its_own_error() {
-    let mut region = Region::new(3);
+    let mut region = FoundingFixture::new(3);
     let [first, second, third] = &region.members.clone()[..] else { panic!() };
     assert_eq!(refusal(first, &region.join(0, FOUNDERS[0])), "cli.join.no-file");
     assert_eq!(refusal(first, &region.join(0, &FOUNDERS[0].replace("药", &"药".repeat(65)))), "cli.join.name");
@@ -152,7 +152,7 @@ fn each_founding_mistake_has_its_own_error() {
     assert_eq!(refusal(second, &region.join(0, FOUNDERS[1])), "cli.join.address-taken");
     // Simulate saving the file with a Windows editor.
     region.edit("network.toml", |text| format!("\u{feff}{}", text.replace('\n', "\r\n")));
-    region.found(2);
+    region.join_founders(2);
     assert_eq!(second.json(&region.join(1, FOUNDERS[1]))["member"], 2, "typed twice");
     assert_eq!(refusal(third, &region.join(2, FOUNDERS[2])), "cli.join.founded");
     assert_eq!(refusal(third, RUN), "cli.join.absent");

@@ -6,13 +6,13 @@ use crate::{
     goods::amoxicillin,
     test_node::{GTIN, ME, TestNode},
 };
-use medproof_basics::{clock::Clock, config::Config, folder::Folder};
+use medproof_basics::{clock::Clock, config::Config, folder::DataFolder};
 use medproof_core::{encoding::Message, hash::Digest, identity::ProductCode, info::ProductInfo};
 use medproof_ledger::{genesis_file::Role, node::Node};
-use medproof_rules::body::{Act, Body, ProductRegister};
+use medproof_rules::body::{Act, EventBody, ProductRegister};
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::limits::Quotas,
+    access::{PurposeOfUse, StaffRole},
+    http::limits::RateLimits,
 };
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -61,11 +61,11 @@ fn requests(name: &str) -> Vec<(&'static str, Value, &'static str)> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_endpoint_rejects_hidden_characters_and_names_the_field() {
-    let alone = TestNode::new(&Quotas { change: 100_000, ..Quotas::default() }).await;
-    let token = alone.token(&[Staff::Machine, Staff::Admin], Purpose::Treat);
+    let test_node = TestNode::new(&RateLimits { change: 100_000, ..RateLimits::default() }).await;
+    let token = test_node.token(&[StaffRole::Machine, StaffRole::Admin], PurposeOfUse::Treat);
     for c in ['\u{202e}', '\u{2067}', '\u{200f}', '\u{61c}', '\u{2028}', '\u{1b}', '\u{9b}', '\u{8}'] {
         for (path, body, field) in requests(&format!("1{c}mg")) {
-            let response = alone.call("POST", path, Some(&token), &body.to_string()).await;
+            let response = test_node.call("POST", path, Some(&token), &body.to_string()).await;
             let (text, point) = (response.text(), format!("U+{:04X}", u32::from(c)));
             assert!(
                 response.status.is_client_error() && text.contains(field) && text.contains(&point),
@@ -74,41 +74,52 @@ async fn every_endpoint_rejects_hidden_characters_and_names_the_field() {
         }
     }
     let list = format!("GTIN,Name\n{OTHER_GTIN},{SPOOFED}\n");
-    let preview = alone.call_bytes("POST", "/v1/import/preview", &[("authorization", &token)], list.into_bytes()).await;
+    let preview =
+        test_node.call_bytes("POST", "/v1/import/preview", &[("authorization", &token)], list.into_bytes()).await;
     assert_eq!(preview.json()["refused"][0]["type"], "list.character", "{}", preview.text());
-    let event =
-        alone.node.sign(ME, Role::Manufacturer, &Body::new(Digest::ZERO, registration(SPOOFED))).expect("signed");
+    let event = test_node
+        .node
+        .sign(ME, Role::Manufacturer, &EventBody::new(Digest::ZERO, registration(SPOOFED)))
+        .expect("signed");
     let headers = [("authorization", token.as_str()), ("content-type", "application/vnd.medproof.event")];
-    assert_eq!(alone.call_bytes("POST", "/v1/events", &headers, event.to_bytes()).await.code(), "request.character");
+    assert_eq!(
+        test_node.call_bytes("POST", "/v1/events", &headers, event.to_bytes()).await.code(),
+        "request.character"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn right_to_left_names_and_notes_of_several_lines_are_accepted() {
-    let alone = TestNode::new(&Quotas::default()).await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
     let patient = json!({ "resourceType": "Patient", "name": [{ "text": "علی\u{200c}رضا" }], "address": [{ "text": "a\r\n\tb" }] });
-    let response = alone
-        .call("POST", "/fhir/Patient", Some(&alone.token(&[Staff::Machine], Purpose::Treat)), &patient.to_string())
+    let response = test_node
+        .call(
+            "POST",
+            "/fhir/Patient",
+            Some(&test_node.token(&[StaffRole::Machine], PurposeOfUse::Treat)),
+            &patient.to_string(),
+        )
         .await;
     assert_eq!(response.status, 201, "{}", response.text());
 }
 
 #[test]
 fn commands_escape_hidden_characters_from_an_old_ledger() {
-    let place = CliFixture::new();
+    let cli = CliFixture::new();
     tokio::runtime::Runtime::new().expect("a runtime").block_on(async {
-        let folder = Folder::new(place.data());
+        let folder = DataFolder::new(cli.data());
         let config = Config::load(&folder).expect("a configuration");
         let node = Arc::new(Node::open(folder, config, Clock::wall()).expect("opened"));
         let consensus = node.start().await.expect("started");
         node.submit_act(ME, Role::Manufacturer, registration(SPOOFED)).await.expect("the rules accept it");
         consensus.stop().await.expect("stopped");
     });
-    let _running = place.run();
-    let printed = |arguments: &[&str]| String::from_utf8(place.call(arguments).stdout).expect("UTF-8");
+    let _running = cli.run();
+    let printed = |arguments: &[&str]| String::from_utf8(cli.call(arguments).stdout).expect("UTF-8");
     let (text, json) =
         (printed(&["medicine", "show", OTHER_GTIN]), printed(&["medicine", "show", OTHER_GTIN, "--json"]));
     assert!(text.contains("Zq\u{fffd}gm 005") && !text.contains('\u{202e}'), "{text}");
     assert!(json.contains("Zq\\u202egm 005") && !json.contains('\u{202e}'), "{json}");
-    let refused = place.call(&["token", "--subject", SPOOFED, "--staff", "nurse"]);
+    let refused = cli.call(&["token", "--subject", SPOOFED, "--staff", "nurse"]);
     assert!(String::from_utf8_lossy(&refused.stderr).contains("--subject contains U+202E"));
 }

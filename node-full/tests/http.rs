@@ -19,10 +19,10 @@ use medproof_core::{
 };
 use medproof_demo::region::gtin;
 use medproof_ledger::{backup, genesis_file::Role};
-use medproof_rules::body::{Act, AuditAnchor, Body as EventBody};
+use medproof_rules::body::{Act, AuditAnchor, EventBody};
 use medproof_server::{
-    access::{Access, Purpose, Staff, Verb},
-    http::{ENDPOINTS, limits::Quotas},
+    access::{AccessPolicy, HttpMethod, PurposeOfUse, StaffRole},
+    http::{ENDPOINTS, limits::RateLimits},
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};
@@ -31,17 +31,17 @@ use tower::ServiceExt;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn access_table_is_enforced_for_every_route_and_role() {
-    let server = TestNode::new(&Quotas { report: 100_000, ..Quotas::default() }).await;
+    let server = TestNode::new(&RateLimits { report: 100_000, ..RateLimits::default() }).await;
     for row in ENDPOINTS {
         let path = row.path.replace("{*", "{").replace("{height}", "latest").replace("{kind}", "Patient");
         let path = path.replace(['{', '}'], "");
-        for staff in Staff::ALL {
-            let purpose = row.purposes.first().copied().unwrap_or(Purpose::Hoperat);
+        for staff in StaffRole::ALL {
+            let purpose = row.purposes.first().copied().unwrap_or(PurposeOfUse::Hoperat);
             let token = server.token(&[staff], purpose);
             let response = server.call(row.verb.name(), &path, Some(&token), "").await;
             let code = response.code();
             match row.access {
-                Access::Staff(allowed) if !allowed.contains(&staff) => {
+                AccessPolicy::Staff(allowed) if !allowed.contains(&staff) => {
                     assert_eq!(
                         (response.status, code.as_str()),
                         (StatusCode::FORBIDDEN, "access.staff-role"),
@@ -54,17 +54,18 @@ async fn access_table_is_enforced_for_every_route_and_role() {
             assert!(code != "request.path" || ["/page", "/demo.json"].contains(&path.as_str()), "{path} is not served");
         }
         let without = server.call(row.verb.name(), &path, None, "").await;
-        let is_open = !matches!(row.access, Access::Staff(_));
+        let is_open = !matches!(row.access, AccessPolicy::Staff(_));
         assert_eq!(without.code() == "access.token", !is_open, "{path}");
-        let other = Purpose::ALL.into_iter().find(|purpose| !row.purposes.contains(purpose));
-        if let (Access::Staff(allowed), false, Some(other)) = (row.access, row.purposes.is_empty(), other) {
+        let other = PurposeOfUse::ALL.into_iter().find(|purpose| !row.purposes.contains(purpose));
+        if let (AccessPolicy::Staff(allowed), false, Some(other)) = (row.access, row.purposes.is_empty(), other) {
             let token = server.token(allowed, other);
             assert_eq!(server.call(row.verb.name(), &path, Some(&token), "").await.code(), "access.purpose", "{path}");
         }
     }
     for method in ["PUT", "DELETE", "PATCH", "TRACE", "CONNECT", "FOO"] {
         for path in ["/v1/proofs", "/v1/packs/dispense", "/", "/v1/nothing"] {
-            let status = server.call(method, path, Some(&server.token(&Staff::ALL, Purpose::Treat)), "").await.status;
+            let status =
+                server.call(method, path, Some(&server.token(&StaffRole::ALL, PurposeOfUse::Treat)), "").await.status;
             assert!([404, 405].contains(&status.as_u16()), "{method} {path} {status}");
         }
     }
@@ -72,10 +73,10 @@ async fn access_table_is_enforced_for_every_route_and_role() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn rejects_member_role_not_listed_for_route() {
-    let server = TestNode::new(&Quotas { report: 100_000, ..Quotas::default() }).await;
+    let server = TestNode::new(&RateLimits { report: 100_000, ..RateLimits::default() }).await;
     // No member has this ID, so it has no role at all.
-    let token = server.token_of(medproof_core::identity::MemberId(77), &Staff::ALL, Purpose::Treat);
-    for row in ENDPOINTS.iter().filter(|row| matches!(row.access, Access::Staff(_)) && !row.path.contains('{')) {
+    let token = server.token_of(medproof_core::identity::MemberId(77), &StaffRole::ALL, PurposeOfUse::Treat);
+    for row in ENDPOINTS.iter().filter(|row| matches!(row.access, AccessPolicy::Staff(_)) && !row.path.contains('{')) {
         assert_eq!(
             server.call(row.verb.name(), row.path, Some(&token), "").await.code(),
             "access.member-role",
@@ -139,7 +140,7 @@ async fn a_seller_is_proved_by_its_domain() {
     let server = TestNode::stocked(1).await;
     let change =
         json!({ "change": "info", "name_zh": "示例药房", "name_en": "Example Pharmacy", "domains": ["shop.example"] });
-    let admin = server.token(&[Staff::Admin], Purpose::Hoperat);
+    let admin = server.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
     let changed = server.call("POST", "/v1/members/1", Some(&admin), &change.to_string()).await;
     assert!(changed.status.is_success(), "{}", changed.text());
     let anchor = server.call("GET", "/v1/anchor", None, "").await;
@@ -165,7 +166,7 @@ async fn a_seller_is_proved_by_its_domain() {
 #[tokio::test(flavor = "multi_thread")]
 async fn dispensing_reports_each_item_and_is_idempotent() {
     let server = TestNode::stocked(4).await;
-    let token = server.token(&[Staff::Pharmacist], Purpose::Treat);
+    let token = server.token(&[StaffRole::Pharmacist], PurposeOfUse::Treat);
     let scan = |serial: &str| format!("]d201{GTIN}21{serial}");
     let body = json!([scan("S00000"), scan("absent"), scan("S00001"), "nonsense"]).to_string();
     let send = |key: &'static str, body: String| {
@@ -196,7 +197,7 @@ async fn dispensing_reports_each_item_and_is_idempotent() {
         send("k3", json!([format!("]d201{GTIN}17{:02}0630\u{1d}21S00002", calendar::expiry_year() % 100)]).to_string())
             .await;
     assert_eq!(wrong.code(), "agreement.expiry-mismatch", "{}", wrong.text());
-    let qa = server.token(&[Staff::Qa], Purpose::Hoperat);
+    let qa = server.token(&[StaffRole::Qa], PurposeOfUse::Hoperat);
     let alerts = server.call("GET", "/v1/alerts", Some(&qa), "").await.json();
     let codes: Vec<_> =
         alerts["alerts"].as_array().expect("a list").iter().map(|alert| alert["code"].clone()).collect();
@@ -204,8 +205,10 @@ async fn dispensing_reports_each_item_and_is_idempotent() {
         codes.contains(&json!("rules.pack.absent")) && codes.contains(&json!("rules.state.dispensed-pack")),
         "{codes:?}"
     );
-    let log =
-        server.call("GET", "/v1/audit", Some(&server.token(&[Staff::Auditor], Purpose::Hoperat)), "").await.text();
+    let log = server
+        .call("GET", "/v1/audit", Some(&server.token(&[StaffRole::Auditor], PurposeOfUse::Hoperat)), "")
+        .await
+        .text();
     let verified = medproof_server::audit::service::verify(&log).expect("whole");
     assert!(
         verified.entries.iter().any(|entry| entry.action == "POST /v1/packs/dispense" && entry.actor == "tester@1")
@@ -215,7 +218,7 @@ async fn dispensing_reports_each_item_and_is_idempotent() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn problems_use_the_callers_language() {
-    let server = TestNode::new(&Quotas::default()).await;
+    let server = TestNode::new(&RateLimits::default()).await;
     for (language, tag, title) in [
         ("zh-CN,zh;q=0.9", "zh-Hans", "需要令牌"),
         ("en-GB", "en", "A token is needed"),
@@ -236,7 +239,7 @@ async fn problems_use_the_callers_language() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn cors_allows_only_public_paths() {
-    let server = TestNode::new(&Quotas::default()).await;
+    let server = TestNode::new(&RateLimits::default()).await;
     let preflight = |path: &'static str| {
         let server = &server;
         async move {
@@ -262,8 +265,9 @@ async fn cors_allows_only_public_paths() {
             "{path}"
         );
     }
-    for (verb, path) in [(Verb::Get, "/v1/anchor"), (Verb::Get, "/v1/stats")] {
-        let response = server.call(verb.name(), path, Some(&server.token(&[Staff::Admin], Purpose::Hoperat)), "").await;
+    for (verb, path) in [(HttpMethod::Get, "/v1/anchor"), (HttpMethod::Get, "/v1/stats")] {
+        let response =
+            server.call(verb.name(), path, Some(&server.token(&[StaffRole::Admin], PurposeOfUse::Hoperat)), "").await;
         assert_eq!(response.headers.contains_key(header::ACCESS_CONTROL_ALLOW_ORIGIN), path == "/v1/anchor");
         assert!(!response.headers.contains_key(header::ACCESS_CONTROL_ALLOW_CREDENTIALS));
         for name in ["content-security-policy", "x-content-type-options", "referrer-policy", "x-request-id"] {
@@ -274,7 +278,7 @@ async fn cors_allows_only_public_paths() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn bodies_that_are_too_long_are_refused_before_they_are_read() {
-    let server = TestNode::new(&Quotas::default()).await;
+    let server = TestNode::new(&RateLimits::default()).await;
     let declared = server.call_with("POST", "/v1/reports", &[("content-length", "65537")], "").await;
     assert_eq!((declared.status, declared.code().as_str()), (StatusCode::PAYLOAD_TOO_LARGE, "request.too-large"));
     let counted = server.call("POST", "/v1/reports", None, &"x".repeat(65_537)).await;
@@ -286,7 +290,7 @@ async fn bodies_that_are_too_long_are_refused_before_they_are_read() {
     // Text that is not a code is not stored, and a malformed proof is rejected.
     let words = json!({ "code": "Li Lei, 13800000000" }).to_string();
     assert_eq!(server.call("POST", "/v1/reports", None, &words).await.status, StatusCode::ACCEPTED);
-    let token = server.token(&[Staff::Qa], Purpose::Hoperat);
+    let token = server.token(&[StaffRole::Qa], PurposeOfUse::Hoperat);
     let stored = server.call("GET", "/v1/alerts?cause=report", Some(&token), "").await.text();
     assert!(stored.contains("unreadable, sha256 ") && !stored.contains("Lei"), "{stored}");
     let link = json!({ "code": format!("https://x.example/01/{GTIN}/21/X?17=280531&note=Lei#Lei") }).to_string();
@@ -305,7 +309,7 @@ async fn bodies_that_are_too_long_are_refused_before_they_are_read() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_box_with_several_codes_is_one_pack_or_none() {
     let server = TestNode::stocked(1).await;
-    let token = server.token(&Staff::ALL, Purpose::Treat);
+    let token = server.token(&StaffRole::ALL, PurposeOfUse::Treat);
     let entry = json!({
         "product": "2:12345684", "name_zh": "药", "name_en": "Cheap", "holder": "Maker", "form": "tablet",
         "strength": "1 mg", "pack_size": "10",
@@ -330,10 +334,10 @@ async fn a_box_with_several_codes_is_one_pack_or_none() {
 /// Public reports are stored once and visible to all members. A refused staff action is visible only to that member.
 #[tokio::test(flavor = "multi_thread")]
 async fn alerts_are_visible_only_to_affected_members() {
-    let server = TestNode::region(&Quotas { report: 20_000, ..Quotas::default() }).await;
+    let server = TestNode::region(&RateLimits { report: 20_000, ..RateLimits::default() }).await;
     let (maker, wholesaler) = (MemberId(2), MemberId(7));
     let inbox = async |member, query: &str| {
-        let token = server.token_of(member, &[Staff::Qa], Purpose::Hoperat);
+        let token = server.token_of(member, &[StaffRole::Qa], PurposeOfUse::Hoperat);
         let response = server.call("GET", &format!("/v1/alerts{query}"), Some(&token), "").await.json();
         (response["alerts"].as_array().expect("a list").clone(), response["next"].clone())
     };
@@ -341,14 +345,14 @@ async fn alerts_are_visible_only_to_affected_members() {
         let body = json!({ "code": format!("]d201{GTIN}21R{serial}") }).to_string();
         server.call("POST", "/v1/reports", None, &body).await.json()["id"].as_str().expect("an id").to_owned()
     };
-    let token = server.token_of(wholesaler, &[Staff::GoodsIn], Purpose::Hoperat);
+    let token = server.token_of(wholesaler, &[StaffRole::GoodsIn], PurposeOfUse::Hoperat);
     let unknown = json!([format!("]d201{GTIN}21nobody")]).to_string();
     server.call("POST", "/v1/packs/receive", Some(&token), &unknown).await;
     let refusal = inbox(wholesaler, "?cause=refusal").await.0[0].clone();
     assert_eq!(refusal["member"], wholesaler.0);
     assert_eq!(inbox(maker, "").await.0, Vec::<Value>::new());
     let settle = async |member, id: &str| {
-        let token = server.token_of(member, &[Staff::Qa], Purpose::Hoperat);
+        let token = server.token_of(member, &[StaffRole::Qa], PurposeOfUse::Hoperat);
         server.call("POST", &format!("/v1/alerts/{id}"), Some(&token), r#"{ "outcome": "technical" }"#).await.status
     };
     let id = refusal["id"].as_str().expect("an id");
@@ -373,8 +377,8 @@ async fn alerts_are_visible_only_to_affected_members() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn admin_sees_node_health_and_last_backup() {
-    let server = TestNode::new(&Quotas::default()).await;
-    let token = server.token(&[Staff::Admin], Purpose::Hoperat);
+    let server = TestNode::new(&RateLimits::default()).await;
+    let token = server.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
     let health = async || server.call("GET", "/v1/node", Some(&token), "").await.json();
     let first = health().await;
     assert_eq!((&first["late"], &first["backup_ms"], &first["waiting"]), (&json!(false), &Value::Null, &json!(0)));
@@ -388,8 +392,8 @@ async fn admin_sees_node_health_and_last_backup() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn rejects_token_in_query_and_proxied_metrics_requests() {
-    let server = TestNode::new(&Quotas::default()).await;
-    let token = server.token(&[Staff::Admin], Purpose::Hoperat);
+    let server = TestNode::new(&RateLimits::default()).await;
+    let token = server.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
     let bare = token.trim_start_matches("Bearer ");
     assert_eq!(server.call("GET", &format!("/v1/stats?access_token={bare}"), None, "").await.code(), "token.in-query");
     assert_eq!(
@@ -406,15 +410,17 @@ async fn rejects_token_in_query_and_proxied_metrics_requests() {
 async fn audit_log_is_anchored_only_when_it_has_new_entries() {
     let server = TestNode::stocked(1).await;
     assert_eq!(server.app.anchor().await.expect("asked"), None);
-    let token = server.token(&[Staff::Pharmacist], Purpose::Treat);
+    let token = server.token(&[StaffRole::Pharmacist], PurposeOfUse::Treat);
     let scan = json!([format!("]d201{GTIN}21S00000")]).to_string();
     server.call("POST", "/v1/packs/dispense", Some(&token), &scan).await;
     let receipt = server.app.anchor().await.expect("anchored").expect("something new");
     let event = server.node.view().event(receipt.index).expect("read").expect("an event").event;
     let event = medproof_core::event::Event::from_bytes(&event).expect("an event");
     let body = EventBody::decode(event.head().kind, event.body()).expect("a body");
-    let log =
-        server.call("GET", "/v1/audit", Some(&server.token(&[Staff::Auditor], Purpose::Hoperat)), "").await.text();
+    let log = server
+        .call("GET", "/v1/audit", Some(&server.token(&[StaffRole::Auditor], PurposeOfUse::Hoperat)), "")
+        .await
+        .text();
     let verified = medproof_server::audit::service::verify(&log).expect("whole");
     let Act::AuditAnchor(anchor) = body.act else { panic!("another kind") };
     assert_eq!((anchor.first, anchor.last, anchor.head), (0, verified.count - 1, verified.head));
@@ -424,13 +430,13 @@ async fn audit_log_is_anchored_only_when_it_has_new_entries() {
 #[tokio::test(flavor = "multi_thread")]
 async fn lost_response_is_recovered_from_the_ledger() {
     let server = TestNode::stocked(3).await;
-    let token = server.token(&[Staff::Pharmacist], Purpose::Treat);
+    let token = server.token(&[StaffRole::Pharmacist], PurposeOfUse::Treat);
     let scan = |serial: &str| format!("]d201{GTIN}21{serial}");
     let headers = [("authorization", token.as_str()), ("idempotency-key", "lost")];
     let body = json!([scan("S00001"), scan("S00000"), scan("absent")]).to_string();
     let first = server.call_with("POST", "/v1/packs/dispense", &headers, &body).await;
     let key = medproof_rules::body::idempotency(ME, &[0; 32], b"lost");
-    let gone = medproof_basics::rows::Change { table: "answer", key: key.0.to_vec(), value: None };
+    let gone = medproof_basics::rows::RowChange { table: "answer", key: key.0.to_vec(), value: None };
     server.app.rows.put(vec![gone]).expect("removed");
     let again = server.call_with("POST", "/v1/packs/dispense", &headers, &body).await;
     assert_eq!((again.status, &again.json()["event"]), (StatusCode::MULTI_STATUS, &first.json()["event"]));
@@ -441,7 +447,7 @@ async fn lost_response_is_recovered_from_the_ledger() {
 #[tokio::test(flavor = "multi_thread")]
 async fn event_stream_resumes_after_last_id() {
     let server = TestNode::stocked(1).await;
-    let token = server.token(&[Staff::Machine], Purpose::Hoperat);
+    let token = server.token(&[StaffRole::Machine], PurposeOfUse::Hoperat);
     let read = |after: String, wanted: usize| {
         let request = Request::get(format!("/v1/events/stream{after}")).header("authorization", &token);
         let request = request
@@ -470,7 +476,7 @@ async fn event_stream_resumes_after_last_id() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_medicine_entry_is_found_by_name_initials_and_code() {
     let server = TestNode::stocked(1).await;
-    let token = server.token(&[Staff::Qa], Purpose::Hoperat);
+    let token = server.token(&[StaffRole::Qa], PurposeOfUse::Hoperat);
     for (words, found) in [("amox", 1), ("%E9%98%BF%E8%8E%AB", 1), ("amxl", 1), (GTIN, 1), ("aspirin", 0), ("", 1)] {
         let response = server.call("GET", &format!("/v1/medicines?q={words}"), Some(&token), "").await.json();
         assert_eq!(response["total"], found, "{words}");
@@ -497,13 +503,13 @@ fn policy(purpose: &str) -> Policy {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_route_enforces_its_body_limit() {
-    let server = TestNode::new(&Quotas::default()).await;
+    let server = TestNode::new(&RateLimits::default()).await;
     for row in ENDPOINTS.iter().filter(|row| row.body_limit_bytes > 0) {
         let staff = match row.access {
-            Access::Staff(allowed) => allowed,
-            _ => &[Staff::Machine],
+            AccessPolicy::Staff(allowed) => allowed,
+            _ => &[StaffRole::Machine],
         };
-        let token = server.token(staff, row.purposes.first().copied().unwrap_or(Purpose::Hoperat));
+        let token = server.token(staff, row.purposes.first().copied().unwrap_or(PurposeOfUse::Hoperat));
         let path = row.path.replace(['{', '}'], "");
         for (longer, is_refused) in [(0, false), (1, true)] {
             let body = " ".repeat(row.body_limit_bytes + longer);
@@ -516,7 +522,7 @@ async fn each_route_enforces_its_body_limit() {
 #[tokio::test(flavor = "multi_thread")]
 async fn invalid_item_does_not_affect_the_others() {
     let server = TestNode::stocked(2).await;
-    let token = server.token(&[Staff::Pharmacist], Purpose::Treat);
+    let token = server.token(&[StaffRole::Pharmacist], PurposeOfUse::Treat);
     let scan = |serial: u32| format!("]d201{GTIN}21S{serial:05}");
     let outcome = |of: &serde_json::Value| (of["status"].as_u64(), of["type"].as_str().map(str::to_owned));
     let refused = |status: u64, code: &str| (Some(status), Some(code.to_owned()));
@@ -544,30 +550,30 @@ async fn invalid_item_does_not_affect_the_others() {
 async fn only_regulator_staff_can_act_as_regulator() {
     let server = TestNode::stocked(1).await;
     let pack = json!([format!("]d201{GTIN}21S00000")]).to_string();
-    let lock = |query: &'static str, staff: Staff| {
+    let lock = |query: &'static str, staff: StaffRole| {
         let (server, pack) = (&server, &pack);
         async move {
-            let token = server.token(&[staff], Purpose::Hoperat);
+            let token = server.token(&[staff], PurposeOfUse::Hoperat);
             server.call("POST", &format!("/v1/packs/lock{query}"), Some(&token), pack).await.code()
         }
     };
-    assert_eq!(lock("?capacity=regulator", Staff::Qa).await, "access.staff-role");
-    assert_eq!(lock("?capacity=holder&as=regulator", Staff::Qa).await, "access.staff-role");
-    assert_eq!(lock("?capacity=regulator&as=regulator", Staff::Regulator).await, "");
+    assert_eq!(lock("?capacity=regulator", StaffRole::Qa).await, "access.staff-role");
+    assert_eq!(lock("?capacity=holder&as=regulator", StaffRole::Qa).await, "access.staff-role");
+    assert_eq!(lock("?capacity=regulator&as=regulator", StaffRole::Regulator).await, "");
     // The same applies when only a regulator may perform the action and the request names no capacity.
-    let lift = |staff: Staff| {
-        let (server, token) = (&server, server.token(&[staff], Purpose::Hoperat));
+    let lift = |staff: StaffRole| {
+        let (server, token) = (&server, server.token(&[staff], PurposeOfUse::Hoperat));
         let lock = json!({ "measure": "lock", "product": GTIN, "lot": "L1", "reason": 3 }).to_string();
         async move { server.call("POST", "/v1/recalls", Some(&token), &lock).await.code() }
     };
-    assert_eq!(lift(Staff::Qa).await, "access.staff-role");
-    assert_eq!(lift(Staff::Regulator).await, "");
+    assert_eq!(lift(StaffRole::Qa).await, "access.staff-role");
+    assert_eq!(lift(StaffRole::Regulator).await, "");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn resubmitted_event_returns_the_same_receipt() {
     let server = TestNode::stocked(1).await;
-    let token = server.token(&Staff::ALL, Purpose::Hoperat);
+    let token = server.token(&StaffRole::ALL, PurposeOfUse::Hoperat);
     let anchor = Act::AuditAnchor(AuditAnchor { first: 0, last: 1, head: Digest([7; 32]) });
     let event = server.node.sign(ME, Role::Hospital, &EventBody::new(Digest::ZERO, anchor)).expect("signed").to_bytes();
     let headers = [("authorization", token.as_str()), ("content-type", "application/vnd.medproof.event")];
@@ -580,7 +586,7 @@ async fn resubmitted_event_returns_the_same_receipt() {
 /// A recall must reach every holder of packs, even if other packs of the lot were lost on the way.
 #[tokio::test(flavor = "multi_thread")]
 async fn stock_follows_what_is_stolen_inside_a_unit() {
-    let token_of = |server: &TestNode| server.token(&Staff::ALL, Purpose::Treat);
+    let token_of = |server: &TestNode| server.token(&StaffRole::ALL, PurposeOfUse::Treat);
     let sscc = |number: usize| ["095040000000000011", "095040000000000028", "095040000000000035"][number - 1];
     let scan = |serial: u32| format!("]d201{GTIN}21S{serial:05}");
     let unit = |number| format!("]C100{}", sscc(number));
@@ -623,8 +629,8 @@ async fn stock_follows_what_is_stolen_inside_a_unit() {
 /// limits would go unnoticed.
 #[tokio::test(flavor = "multi_thread")]
 async fn product_update_preserves_omitted_fields() {
-    let server = TestNode::new(&Quotas::default()).await;
-    let token = server.token(&Staff::ALL, Purpose::Hoperat);
+    let server = TestNode::new(&RateLimits::default()).await;
+    let token = server.token(&StaffRole::ALL, PurposeOfUse::Hoperat);
     let limits = json!({ "min_decicelsius": 20, "max_decicelsius": 80, "cumulative_minutes": 60 });
     let entry = |more: Value| {
         let mut entry = json!({

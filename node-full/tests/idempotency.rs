@@ -7,16 +7,16 @@ use crate::test_node::{GTIN, ME, TestNode, TestResponse};
 use axum::http::StatusCode;
 use medproof_basics::{
     keyring::{MemberKey, public_key, to_hex},
-    rows::Change,
+    rows::RowChange,
 };
 use medproof_core::{encoding::Message, hash::Digest, header::UnixMillis, identity::MemberId, keys::KeyNumber};
 use medproof_demo::region::gtin;
 use medproof_ledger::{genesis_file::Role, node::validator_key};
-use medproof_rules::body::{Act, AuditAnchor, Body};
+use medproof_rules::body::{Act, AuditAnchor, EventBody};
 use medproof_server::{
-    access::{Purpose, Staff},
+    access::{PurposeOfUse, StaffRole},
     http::ENDPOINTS,
-    members::service::approval::Request,
+    members::service::approval::ApprovalRequest,
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};
@@ -30,7 +30,7 @@ struct TestRequest {
     media_type: &'static str,
 }
 
-fn call(row: &'static str, query: &str, body: Value) -> TestRequest {
+fn json_request(row: &'static str, query: &str, body: Value) -> TestRequest {
     TestRequest {
         route: row,
         uri: format!("{row}{query}"),
@@ -46,7 +46,7 @@ fn scan(serial: &str) -> String {
 /// Builds the pack requests. Each uses its own packs or those that the previous request left in the right state.
 fn pack_requests() -> Vec<TestRequest> {
     let to_me = format!("?consignee={}", ME.0);
-    let one = |row, query: &str, number: u32| call(row, query, json!([scan(&format!("S{number:05}"))]));
+    let one = |row, query: &str, number: u32| json_request(row, query, json!([scan(&format!("S{number:05}"))]));
     vec![
         one("/v1/packs/ship", &to_me, 0),
         one("/v1/packs/ship-cancel", "", 0),
@@ -65,8 +65,8 @@ fn pack_requests() -> Vec<TestRequest> {
         one("/v1/packs/unlock", "?capacity=holder", 9),
         one("/v1/packs/quarantine", "", 10),
         one("/v1/packs/release", "?capacity=holder", 10),
-        call("/v1/units/pack", "", json!({ "sscc": SSCC, "items": [scan("S00011"), scan("S00012")] })),
-        call("/v1/units/unpack", "", json!({ "sscc": SSCC })),
+        json_request("/v1/units/pack", "", json!({ "sscc": SSCC, "items": [scan("S00011"), scan("S00012")] })),
+        json_request("/v1/units/unpack", "", json!({ "sscc": SSCC })),
     ]
 }
 
@@ -80,15 +80,15 @@ fn product_requests() -> Vec<TestRequest> {
     let packs = json!({ "product": product, "lot": "L2", "quantity": 10, "serials": ["Q1", "Q2", "Q3"] });
     let codes = json!({ "alias": format!("]d201{alias}21Q1"), "pack": format!("]d201{product}21Q1") });
     vec![
-        call("/v1/medicines", "", entry.clone()),
-        call("/v1/medicines/change", "", entry),
-        call("/v1/medicines/alias", "", json!({ "product": product, "alias": alias })),
-        call("/v1/lots", "", json!({ "product": product, "lot": "L2", "expiry": calendar::expiry_date() })),
-        call("/v1/packs/register", "", packs),
-        call("/v1/packs/take-back", "", json!([format!("]d201{product}21Q3")])),
-        call("/v1/packs/alias", "", json!({ "aliases": [codes] })),
-        call("/v1/packs/dispense-partly", "", json!([{ "code": format!("]d201{product}21Q2"), "amount": 3 }])),
-        call("/v1/recalls", "", json!({ "measure": "recall", "product": product, "lot": "L2", "severity": 1 })),
+        json_request("/v1/medicines", "", entry.clone()),
+        json_request("/v1/medicines/change", "", entry),
+        json_request("/v1/medicines/alias", "", json!({ "product": product, "alias": alias })),
+        json_request("/v1/lots", "", json!({ "product": product, "lot": "L2", "expiry": calendar::expiry_date() })),
+        json_request("/v1/packs/register", "", packs),
+        json_request("/v1/packs/take-back", "", json!([format!("]d201{product}21Q3")])),
+        json_request("/v1/packs/alias", "", json!({ "aliases": [codes] })),
+        json_request("/v1/packs/dispense-partly", "", json!([{ "code": format!("]d201{product}21Q2"), "amount": 3 }])),
+        json_request("/v1/recalls", "", json!({ "measure": "recall", "product": product, "lot": "L2", "severity": 1 })),
     ]
 }
 
@@ -97,9 +97,9 @@ fn member_requests(chain_id: &Digest) -> Vec<TestRequest> {
     let key = |member, number| MemberKey::new(member, KeyNumber(number), &[number as u8; 32]);
     let signed = |key: &MemberKey| (to_hex(&key.public().0), to_hex(&key.register(chain_id).0));
     let ((first, first_signature), (next, next_signature)) = (signed(&key(MemberId(2), 1)), signed(&key(ME, 2)));
-    let at = |row, uri: &str, body: Value| TestRequest { uri: uri.into(), ..call(row, "", body) };
+    let at = |row, uri: &str, body: Value| TestRequest { uri: uri.into(), ..json_request(row, "", body) };
     vec![
-        call(
+        json_request(
             "/v1/members",
             "",
             json!({
@@ -114,7 +114,7 @@ fn member_requests(chain_id: &Digest) -> Vec<TestRequest> {
             json!({ "change": "register", "key": next, "signature": next_signature }),
         ),
         at("/v1/members/{member}/keys", "/v1/members/1/keys", json!({ "change": "rotate" })),
-        call("/v1/orders", "", json!({ "step": "order", "counterparty": 2, "document": { "packs": 500 } })),
+        json_request("/v1/orders", "", json!({ "step": "order", "counterparty": 2, "document": { "packs": 500 } })),
     ]
 }
 
@@ -123,13 +123,13 @@ async fn validator_requests(server: &TestNode, token: &str) -> Vec<TestRequest> 
     let validator = validator_key(server.node.folder()).expect("a key").key;
     let set = |power: u32| json!({ "validators": [{ "key": to_hex(&public_key(&validator).0), "power": power }] });
     let proposal = server.call("POST", "/v1/validators", Some(token), &set(2).to_string()).await;
-    let mut request: Request = serde_json::from_slice(&proposal.body).expect("a request");
+    let mut request: ApprovalRequest = serde_json::from_slice(&proposal.body).expect("a request");
     let read = request.read(&server.node.genesis().chain_id()).expect("for this chain");
     request.sign(&read, &validator, UnixMillis(server.now_ms())).expect("in force");
     vec![
-        call("/v1/validators", "", set(3)),
-        call("/v1/parameters", "", json!({ "undo_days": 9 })),
-        call("/v1/approvals", "", json!(request)),
+        json_request("/v1/validators", "", set(3)),
+        json_request("/v1/parameters", "", json!({ "undo_days": 9 })),
+        json_request("/v1/approvals", "", json!(request)),
     ]
 }
 
@@ -158,15 +158,15 @@ async fn epcis_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     let (subscriptions, subscription) =
         ("/epcis/queries/{name}/subscriptions", "/epcis/queries/{name}/subscriptions/{id}");
     vec![
-        call("/epcis/capture", "", document),
-        call("/epcis/events", "", single),
-        call("/epcis/queries", "", query("moves")),
-        TestRequest { uri: location.into(), ..call(subscriptions, "", subscription_body) },
-        TestRequest { uri: ended, body: Vec::new(), ..call(subscription, "", Value::Null) },
+        json_request("/epcis/capture", "", document),
+        json_request("/epcis/events", "", single),
+        json_request("/epcis/queries", "", query("moves")),
+        TestRequest { uri: location.into(), ..json_request(subscriptions, "", subscription_body) },
+        TestRequest { uri: ended, body: Vec::new(), ..json_request(subscription, "", Value::Null) },
         TestRequest {
             uri: "/epcis/queries/moves".into(),
             body: Vec::new(),
-            ..call("/epcis/queries/{name}", "", Value::Null)
+            ..json_request("/epcis/queries/{name}", "", Value::Null)
         },
     ]
 }
@@ -174,20 +174,26 @@ async fn epcis_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
 /// Builds the requests for the member's wards and reorder levels.
 fn inventory_requests() -> Vec<TestRequest> {
     vec![
-        call("/v1/wards", "", json!({ "name": "Ward 3" })),
-        call("/v1/stock/levels", "", json!({ "product": GTIN, "level": 20 })),
+        json_request("/v1/wards", "", json!({ "name": "Ward 3" })),
+        json_request("/v1/stock/levels", "", json!({ "product": GTIN, "level": 20 })),
     ]
 }
 
 /// Builds the account and API key requests. Responses that contain secrets are never cached.
 fn account_requests() -> Vec<TestRequest> {
-    let change = call("/v1/accounts/{name}", "", json!({ "new_badge": true }));
+    let change = json_request("/v1/accounts/{name}", "", json!({ "new_badge": true }));
     vec![
-        call("/v1/accounts", "", json!({ "name": "Ada", "staff": ["nurse"] })),
+        json_request("/v1/accounts", "", json!({ "name": "Ada", "staff": ["nurse"] })),
         TestRequest { uri: "/v1/accounts/ada".into(), ..change },
-        TestRequest { uri: "/v1/accounts/ada/unlink".into(), ..call("/v1/accounts/{name}/unlink", "", json!({})) },
-        call("/v1/api-keys", "", json!({ "name": "his", "staff": ["machine"] })),
-        TestRequest { uri: "/v1/api-keys/his/revoke".into(), ..call("/v1/api-keys/{name}/revoke", "", json!({})) },
+        TestRequest {
+            uri: "/v1/accounts/ada/unlink".into(),
+            ..json_request("/v1/accounts/{name}/unlink", "", json!({}))
+        },
+        json_request("/v1/api-keys", "", json!({ "name": "his", "staff": ["machine"] })),
+        TestRequest {
+            uri: "/v1/api-keys/his/revoke".into(),
+            ..json_request("/v1/api-keys/{name}/revoke", "", json!({}))
+        },
     ]
 }
 
@@ -199,13 +205,13 @@ async fn patient_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     let id = location.split('/').nth(3).expect("a name");
     let mut changed = patient("Ada King");
     changed["id"] = id.into();
-    let at = |row, uri: String, body: Value| TestRequest { uri, ..call(row, "", body) };
+    let at = |row, uri: String, body: Value| TestRequest { uri, ..json_request(row, "", body) };
     vec![
         at("/fhir/{kind}", "/fhir/Patient".into(), patient("Eve")),
-        call("/fhir", "", transaction_bundle(&patient("Joan"))),
+        json_request("/fhir", "", transaction_bundle(&patient("Joan"))),
         at("/fhir/{kind}/{id}", format!("/fhir/Patient/{id}"), changed),
         at("/fhir/Patient/{id}/$erase", format!("/fhir/Patient/{id}/$erase"), json!({})),
-        call("/fhir/$give-up-lost", "", json!({})),
+        json_request("/fhir/$give-up-lost", "", json!({})),
     ]
 }
 
@@ -217,8 +223,8 @@ async fn dispensing_requests(server: &TestNode, token: &str) -> Vec<TestRequest>
     let to_patient = |serial| json!({ "code": scan(serial), "patient": patient });
     let earlier = server.call("POST", "/v1/dispensings", Some(token), &to_patient("S00015").to_string()).await.json();
     vec![
-        call("/v1/dispensings", "", to_patient("S00016")),
-        call("/v1/dispensings/undo", "", json!({ "code": scan("S00015"), "dispensing": earlier["id"] })),
+        json_request("/v1/dispensings", "", to_patient("S00016")),
+        json_request("/v1/dispensings/undo", "", json!({ "code": scan("S00015"), "dispensing": earlier["id"] })),
     ]
 }
 
@@ -230,7 +236,7 @@ fn transaction_bundle(resource: &Value) -> Value {
 
 /// Returns the state that a request may change: the log size and the number of alerts.
 async fn state(server: &TestNode) -> (u64, usize) {
-    let token = server.token(&[Staff::Qa], Purpose::Hoperat);
+    let token = server.token(&[StaffRole::Qa], PurposeOfUse::Hoperat);
     let alerts = server.call("GET", "/v1/alerts", Some(&token), "").await.json();
     (server.node.view().log_size().0, alerts["alerts"].as_array().expect("a list").len())
 }
@@ -238,7 +244,8 @@ async fn state(server: &TestNode) -> (u64, usize) {
 /// Waits for the capture job that a response points to, if any.
 async fn wait_for_capture(server: &TestNode, response: &TestResponse) {
     let Some(location) = response.headers.get("location") else { return };
-    let (location, token) = (location.to_str().expect("text"), server.token(&[Staff::Machine], Purpose::Hoperat));
+    let (location, token) =
+        (location.to_str().expect("text"), server.token(&[StaffRole::Machine], PurposeOfUse::Hoperat));
     if !location.starts_with("/epcis/capture/") {
         return;
     }
@@ -255,18 +262,18 @@ async fn wait_for_capture(server: &TestNode, response: &TestResponse) {
 async fn every_change_that_is_sent_three_times_counts_once() {
     let server = TestNode::stocked(17).await;
     // Omit the patient role, which would restrict the token to the patient's own records.
-    let roles: Vec<Staff> = Staff::ALL.into_iter().filter(|staff| *staff != Staff::Patient).collect();
-    let token = server.token(&roles, Purpose::Treat);
+    let roles: Vec<StaffRole> = StaffRole::ALL.into_iter().filter(|staff| *staff != StaffRole::Patient).collect();
+    let token = server.token(&roles, PurposeOfUse::Treat);
     // Scan an unregistered pack to raise an alert, which is resolved below.
     server.call("POST", "/v1/packs/dispense", Some(&token), &json!([scan("nobody")]).to_string()).await;
     let alerts = server.call("GET", "/v1/alerts", Some(&token), "").await.json();
     let alert = alerts["alerts"][0]["id"].as_str().expect("an alert").to_owned();
     let settle = TestRequest {
         uri: format!("/v1/alerts/{alert}"),
-        ..call("/v1/alerts/{id}", "", json!({ "outcome": "technical" }))
+        ..json_request("/v1/alerts/{id}", "", json!({ "outcome": "technical" }))
     };
     let anchor = Act::AuditAnchor(AuditAnchor { first: 0, last: 1, head: Digest([7; 32]) });
-    let event = server.node.sign(ME, Role::Hospital, &Body::new(Digest::ZERO, anchor)).expect("signed");
+    let event = server.node.sign(ME, Role::Hospital, &EventBody::new(Digest::ZERO, anchor)).expect("signed");
     let signed = TestRequest {
         route: "/v1/events",
         uri: "/v1/events".into(),
@@ -340,7 +347,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
 
 fn clear_cached_responses(server: &TestNode) {
     let rows = server.app.rows.from("answer", &[], usize::MAX).expect("read").into_iter();
-    let gone = rows.map(|(key, _)| Change { table: "answer", key, value: None }).collect();
+    let gone = rows.map(|(key, _)| RowChange { table: "answer", key, value: None }).collect();
     server.app.rows.put(gone).expect("removed");
 }
 
@@ -350,8 +357,8 @@ fn clear_cached_responses(server: &TestNode) {
 async fn different_request_with_the_same_key_is_executed() {
     let server = TestNode::stocked(2).await;
     // Omit the patient role, which would restrict the token to the patient's own records.
-    let roles: Vec<Staff> = Staff::ALL.into_iter().filter(|staff| *staff != Staff::Patient).collect();
-    let token = server.token(&roles, Purpose::Treat);
+    let roles: Vec<StaffRole> = StaffRole::ALL.into_iter().filter(|staff| *staff != StaffRole::Patient).collect();
+    let token = server.token(&roles, PurposeOfUse::Treat);
     let headers = [("authorization", token.as_str()), ("idempotency-key", "one")];
     let lot = |lot: &str| json!({ "product": GTIN, "lot": lot, "expiry": calendar::expiry_date() }).to_string();
     let mut events = BTreeSet::new();
@@ -379,8 +386,8 @@ async fn different_request_with_the_same_key_is_executed() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_key_is_rotated_by_the_node_and_members_are_governed_by_the_authority() {
     let server = TestNode::stocked(2).await;
-    let authority = server.token(&[Staff::Regulator], Purpose::Hoperat);
-    let admin = server.token(&[Staff::Admin], Purpose::Hoperat);
+    let authority = server.token(&[StaffRole::Regulator], PurposeOfUse::Hoperat);
+    let admin = server.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
     for call in member_requests(&server.node.genesis().chain_id()).into_iter().take(3) {
         let headers = [("authorization", authority.as_str()), ("content-type", call.media_type)];
         let response = server.call_bytes("POST", &call.uri, &headers, call.body).await;
@@ -417,7 +424,7 @@ async fn a_key_is_rotated_by_the_node_and_members_are_governed_by_the_authority(
     assert_eq!(rotated.status, StatusCode::CREATED, "{}", rotated.text());
     let keys = member(1).await["keys"].clone();
     assert_eq!([0, 1, 2].map(|key: usize| keys[key]["revoked_at_ms"].is_u64()), [true, false, false], "{keys}");
-    let nurse = server.token(&[Staff::Nurse], Purpose::Treat);
+    let nurse = server.token(&[StaffRole::Nurse], PurposeOfUse::Treat);
     let dispensed = send("/v1/packs/dispense", &nurse, json!([scan("S00000")])).await;
     assert_eq!(dispensed.status, StatusCode::OK, "{}", dispensed.text());
     assert_eq!(medproof_basics::keyring::member_keys(&server.node.folder().keys()).expect("read").len(), 2);

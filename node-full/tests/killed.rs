@@ -10,7 +10,7 @@ use crate::rng::{SeededRng, env_or, report_count};
 use medproof_basics::{
     clock::Clock,
     config::Config,
-    folder::Folder,
+    folder::DataFolder,
     keyring::{from_hex, to_hex},
 };
 use medproof_consensus::SigningState;
@@ -23,11 +23,11 @@ use medproof_core::{
 };
 use medproof_ledger::{
     genesis_file::Role,
-    index::Index,
+    index::LedgerIndex,
     node::{self, Node, store_key},
 };
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
-use medproof_store::{View, fsck};
+use medproof_store::{StoreView, fsck};
 use medproof_tests::calendar;
 use std::{
     collections::BTreeMap,
@@ -48,14 +48,14 @@ const KILLS_PER_CHAIN: u64 = 20;
 #[test]
 fn what_was_acknowledged_survives_every_kill() {
     if let Ok(data) = std::env::var(CHILD) {
-        load(Path::new(&data));
+        run_child(Path::new(&data));
         return;
     }
     let (kills, mut rng) = (env_or("MEDPROOF_NODE_KILLS", 10), SeededRng::new("kills"));
-    let mut stats = Stats::default();
+    let mut stats = KillStats::default();
     let mut done = 0;
     while done < kills {
-        let mut victim = Victim::new();
+        let mut victim = NodeUnderTest::new();
         for _ in 0..KILLS_PER_CHAIN.min(kills - done) {
             victim.run_and_kill(&mut rng);
             victim.check(&mut stats);
@@ -73,7 +73,7 @@ fn what_was_acknowledged_survives_every_kill() {
 
 /// Totals over all runs.
 #[derive(Default)]
-struct Stats {
+struct KillStats {
     acknowledged: usize,
     votes: usize,
     lone_votes: usize,
@@ -81,24 +81,24 @@ struct Stats {
 }
 
 /// The position of a vote: height, round and kind.
-type Step = (u64, u32, u8);
+type VotePosition = (u64, u32, u8);
 
 /// A node's data directory and the behaviour that the test has observed from outside.
-struct Victim {
+struct NodeUnderTest {
     data: PathBuf,
     _temp_dir: tempfile::TempDir,
     acknowledged: Vec<Digest>,
     /// Every vote found in the signing state after a kill, keyed by its position.
-    votes: BTreeMap<Step, Digest>,
+    votes: BTreeMap<VotePosition, Digest>,
     /// Height of the last block that was compared with `votes`.
     compared: u64,
 }
 
-impl Victim {
+impl NodeUnderTest {
     fn new() -> Self {
         let location = tempfile::tempdir().expect("a folder");
         let data = location.path().join("data");
-        node::init(&Folder::new(&data), "Hospital", jiff::Timestamp::now()).expect("made");
+        node::init(&DataFolder::new(&data), "Hospital", jiff::Timestamp::now()).expect("made");
         let (acknowledged, votes) = (Vec::new(), BTreeMap::new());
         Self { data, _temp_dir: location, acknowledged, votes, compared: 0 }
     }
@@ -130,17 +130,17 @@ impl Victim {
 
     /// Checks that all hashes in the store are correct, no votes conflict, and every acknowledged event is on the
     /// chain.
-    fn check(&mut self, stats: &mut Stats) {
-        let folder = Folder::new(&self.data);
+    fn check(&mut self, stats: &mut KillStats) {
+        let folder = DataFolder::new(&self.data);
         let report = fsck(&folder.store(), &store_key(&folder).expect("a key"), &mut |_| {}).expect("read");
         assert!(report.is_clean(), "{report:?}");
         stats.records += report.checked;
         let node = Node::open(folder, config(), Clock::wall()).expect("opened");
         let view = node.view();
         let tip = view.mark().expect("blocks").height.0;
-        stats.lone_votes += usize::from(self.note_votes(&node) > tip);
+        stats.lone_votes += usize::from(self.record_votes(&node) > tip);
         stats.votes += self.compare_blocks(&view);
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         for id in &self.acknowledged {
             let location = index.event_index(id).expect("read").unwrap_or_else(|| panic!("{} is lost", to_hex(&id.0)));
             let event = index.event(location).expect("read").expect("an event");
@@ -149,7 +149,7 @@ impl Victim {
     }
 
     /// Records the votes signed at the height where the node was killed, and returns that height.
-    fn note_votes(&mut self, node: &Node) -> u64 {
+    fn record_votes(&mut self, node: &Node) -> u64 {
         let [validator] = node.genesis().set.validators() else { panic!("one validator") };
         let path = node.folder().signing().join("signing.state");
         // There is no signing state if the kill came before the first vote.
@@ -165,7 +165,7 @@ impl Victim {
     }
 
     /// Checks that each block since the last comparison matches the known votes of its round.
-    fn compare_blocks(&mut self, view: &View) -> usize {
+    fn compare_blocks(&mut self, view: &StoreView) -> usize {
         let (tip, mut compared) = (view.mark().expect("blocks").height.0, 0);
         for height in self.compared + 1..=tip {
             let hash = view.header(Height(height)).expect("read").expect("a header").hash();
@@ -194,10 +194,10 @@ fn config() -> Config {
 }
 
 /// Runs the child process: a validator and eight clients that register packs as fast as it responds.
-fn load(data: &Path) {
+fn run_child(data: &Path) {
     let runtime = tokio::runtime::Runtime::new().expect("threads");
     runtime.block_on(async {
-        let node = Arc::new(Node::open(Folder::new(data), config(), Clock::wall()).expect("opened"));
+        let node = Arc::new(Node::open(DataFolder::new(data), config(), Clock::wall()).expect("opened"));
         let mut consensus = node.start().await.expect("started");
         let role = format!("{:?}", consensus.role());
         assert_eq!(role, "Validator", "a kill must not cost the vote");
@@ -235,8 +235,8 @@ async fn prepare(node: &Node) -> Lot {
 
 async fn register(node: Arc<Node>, lot: Lot, caller: usize) {
     for number in 0_u32.. {
-        let serials =
-            (0..20).map(|pack| Serial::new(&format!("{}-{caller}-{number}-{pack}", short(&lot))).expect("a serial"));
+        let serials = (0..20)
+            .map(|pack| Serial::new(&format!("{}-{caller}-{number}-{pack}", lot_suffix(&lot))).expect("a serial"));
         let packs = PackRegister {
             product: product(),
             lot: lot.clone(),
@@ -258,7 +258,7 @@ fn sorted(serials: impl Iterator<Item = Serial>) -> Vec<Serial> {
 }
 
 /// Returns the end of the lot number, because a serial has at most 20 characters.
-fn short(lot: &Lot) -> &str {
+fn lot_suffix(lot: &Lot) -> &str {
     let text = lot.as_str();
     text.get(text.len().saturating_sub(8)..).unwrap_or(text)
 }

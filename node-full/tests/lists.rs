@@ -4,10 +4,10 @@
 
 use crate::test_node::{GTIN, TestNode, TestResponse};
 use axum::http::StatusCode;
-use medproof_lists::{Format, Options, Value as Cell, product_text, read, write, written_day};
+use medproof_lists::{CellValue as Cell, ListFileFormat, ListReadOptions, product_text, read, write, written_day};
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::limits::Quotas,
+    access::{PurposeOfUse, StaffRole},
+    http::limits::RateLimits,
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};
@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 const OTHER: &str = "09504000059125";
 
 async fn post_list(server: &TestNode, path: &str, body: &[u8]) -> TestResponse {
-    let token = server.token(&[Staff::Qa], Purpose::Hoperat);
+    let token = server.token(&[StaffRole::Qa], PurposeOfUse::Hoperat);
     let headers = [("authorization", token.as_str()), ("content-type", "text/csv")];
     server.call_bytes("POST", path, &headers, body.to_vec()).await
 }
@@ -29,7 +29,7 @@ fn counts(response: &Value) -> [[u64; 3]; 3] {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn list_is_previewed_then_imported_idempotently() {
-    let server = TestNode::new(&Quotas::default()).await;
+    let server = TestNode::new(&RateLimits::default()).await;
     let year = calendar::expiry_year();
     let text = format!(
         "Packs of May\r\nGTIN;Name;Strength;Lot;Expiry;Serial\r\n{};Amoxicillin;500 mg;L1;31.05.{year};A1\r\n\
@@ -47,7 +47,8 @@ async fn list_is_previewed_then_imported_idempotently() {
             "expiry": format!("{year}-12-31"), "serial": "B1",
         })
     );
-    let none = server.call("GET", "/v1/stock", Some(&server.token(&[Staff::Qa], Purpose::Hoperat)), "").await.json();
+    let none =
+        server.call("GET", "/v1/stock", Some(&server.token(&[StaffRole::Qa], PurposeOfUse::Hoperat)), "").await.json();
     assert_eq!(none["stock"], json!([]), "a preview registers nothing");
     let done = post_list(&server, "/v1/import", text.as_bytes()).await;
     assert_eq!(
@@ -105,18 +106,18 @@ async fn invalid_rows_are_reported_and_block_import_by_default() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn export_round_trips_imported_list() {
-    let server = TestNode::new(&Quotas::default()).await;
+    let server = TestNode::new(&RateLimits::default()).await;
     let text = |text: &str| Cell::Text(text.into());
     let expiry = calendar::expiry_date();
     let row = vec![text(OTHER), text("=1+1"), text("@Maker"), text("L1"), text(&expiry), text("007")];
-    let list = write(Format::Xlsx, &["GTIN", "Name", "Holder", "Lot", "EXP", "SN"], &[row]).expect("written");
+    let list = write(ListFileFormat::Xlsx, &["GTIN", "Name", "Holder", "Lot", "EXP", "SN"], &[row]).expect("written");
     assert_eq!(post_list(&server, "/v1/import", &list).await.status, StatusCode::CREATED);
-    let token = server.token(&[Staff::Qa], Purpose::Hoperat);
+    let token = server.token(&[StaffRole::Qa], PurposeOfUse::Hoperat);
     for format in ["csv", "xlsx"] {
         let out = async |name: &str| {
             let response = server.call("GET", &format!("/v1/export/{name}?format={format}"), Some(&token), "").await;
             assert_eq!(response.status, StatusCode::OK, "{name}");
-            read(&response.body, &Options::default()).expect("a list")
+            read(&response.body, &ListReadOptions::default()).expect("a list")
         };
         let medicines = out("medicines").await;
         let product = medicines.products.iter().find(|product| product_text(&product.code) == OTHER).expect("there");

@@ -128,11 +128,11 @@ fn other_commands_read_the_same_files() {
     );
     assert!(register(&fixture.file("c.csv", b"A4;L2\r\n"), 1).starts_with("From row 1 on"));
     assert_eq!(fixture.packs(), 3);
-    lists_of_bug_reports(&register);
+    register_sample_lists(&register);
 }
 
 /// Registers the `medproof-lists` sample files as serials of one lot.
-fn lists_of_bug_reports(register: &dyn Fn(&str, i32) -> String) {
+fn register_sample_lists(register: &dyn Fn(&str, i32) -> String) {
     let Some(folder) = suites::find("../cases/documents") else { return };
     let files = fs::read_dir(folder).expect("a folder");
     let is_list = |path: &Path| path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('h'));

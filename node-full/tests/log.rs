@@ -5,10 +5,10 @@
 mod goods;
 mod test_node;
 
-use medproof_basics::{config::Api, keyring::to_hex};
+use medproof_basics::{config::ApiConfig, keyring::to_hex};
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::{limits::Quotas, server},
+    access::{PurposeOfUse, StaffRole},
+    http::{limits::RateLimits, server},
 };
 use std::{
     io::{self, Write},
@@ -25,15 +25,15 @@ use tracing_subscriber::filter::LevelFilter;
 const SERIAL: &str = "S00001";
 
 #[derive(Clone, Default)]
-struct Log(Arc<Mutex<Vec<u8>>>);
+struct LogBuffer(Arc<Mutex<Vec<u8>>>);
 
-impl Log {
+impl LogBuffer {
     fn text(&self) -> String {
         String::from_utf8_lossy(&self.0.lock().unwrap_or_else(PoisonError::into_inner)).into_owned()
     }
 }
 
-impl Write for Log {
+impl Write for LogBuffer {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).extend_from_slice(bytes);
         Ok(bytes.len())
@@ -46,15 +46,15 @@ impl Write for Log {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn log_contains_no_pack_patient_or_token() {
-    let log = Log::default();
+    let log = LogBuffer::default();
     let writer = log.clone();
     let expected = tracing_subscriber::fmt().with_max_level(LevelFilter::TRACE).with_ansi(false);
     expected.with_writer(move || writer.clone()).init();
-    let test_node = TestNode::new(&Quotas::default()).await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
     test_node.stock(GTIN, 3).await;
-    let api = Api { listen: SocketAddr::from(([127, 0, 0, 1], 0)), ..Api::default() };
+    let api = ApiConfig { listen: SocketAddr::from(([127, 0, 0, 1], 0)), ..ApiConfig::default() };
     let serving = server::serve(test_node.router.clone(), &api).await.expect("served");
-    let token = test_node.token(&[Staff::Pharmacist, Staff::Nurse], Purpose::Treat);
+    let token = test_node.token(&[StaffRole::Pharmacist, StaffRole::Nurse], PurposeOfUse::Treat);
     let scan = format!("]d201{GTIN}21{SERIAL}");
     let patient = r#"{"resourceType":"Patient","name":[{"family":"Lovelace"}],"birthDate":"1950-03-01"}"#;
     let scans = format!("[\"{scan}\"]");
@@ -70,7 +70,7 @@ async fn log_contains_no_pack_patient_or_token() {
         ("POST", "/fhir/Patient".to_owned(), "{\"name\":\"Lovelace\"", 400),
     ];
     for (method, path, body, status) in calls {
-        let response = call(serving.address(), &token, method, &path, body).await;
+        let response = send_request(serving.address(), &token, method, &path, body).await;
         assert!(response.starts_with(&format!("HTTP/1.1 {status}")), "{method} {path}: {response}");
     }
     serving.stop().await;
@@ -89,7 +89,7 @@ async fn log_contains_no_pack_patient_or_token() {
     }
 }
 
-async fn call(address: SocketAddr, token: &str, method: &str, path: &str, body: &str) -> String {
+async fn send_request(address: SocketAddr, token: &str, method: &str, path: &str, body: &str) -> String {
     let kind = if path.starts_with("/fhir") { "application/fhir+json" } else { "application/json" };
     let length = body.len();
     let sent = format!(

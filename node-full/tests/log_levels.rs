@@ -4,7 +4,7 @@ use crate::cli_fixture::CliFixture;
 use std::fs::{self, File};
 
 /// Returns the log of a node without peers after two blocks.
-fn log(filter: &str) -> String {
+fn log_output(filter: &str) -> String {
     let fixture = CliFixture::new();
     let file = File::create(fixture.file("log")).unwrap();
     let _node = fixture.run_with(|command| command.env("MEDPROOF_LOG", filter).stderr(file));
@@ -14,12 +14,12 @@ fn log(filter: &str) -> String {
 
 #[test]
 fn healthy_node_logs_no_errors_at_any_level() {
-    assert_eq!([log("error"), log("WARN")], ["", ""]);
-    let usual = log("info");
+    assert_eq!([log_output("error"), log_output("WARN")], ["", ""]);
+    let usual = log_output("info");
     assert!(usual.contains("/v1/lots") && !usual.contains("ERROR"), "{usual}");
 }
 
 #[test]
 fn consensus_engine_logs_can_be_enabled_by_target() {
-    assert!(log("arc_malachitebft=info").contains("arc_malachitebft"));
+    assert!(log_output("arc_malachitebft=info").contains("arc_malachitebft"));
 }

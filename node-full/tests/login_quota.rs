@@ -3,15 +3,15 @@
 use crate::{accounts::post, test_node::TestNode};
 use futures_util::future::join_all;
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::limits::Quotas,
+    access::{PurposeOfUse, StaffRole},
+    http::limits::RateLimits,
 };
 use serde_json::{Value, json};
 
 /// Starts a node that allows one failure at once and one a minute. Returns a correct badge and password login.
 async fn strict_node() -> (TestNode, Value, Value) {
-    let server = TestNode::new(&Quotas { report: 1, ..Quotas::default() }).await;
-    let admin = server.token(&[Staff::Admin], Purpose::Hoperat);
+    let server = TestNode::new(&RateLimits { report: 1, ..RateLimits::default() }).await;
+    let admin = server.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
     let created =
         post(&server, "/v1/accounts", Some(&admin), json!({ "name": "Ada", "staff": ["nurse"] })).await.json();
     let badge = post(&server, "/v1/accounts/Ada", Some(&admin), json!({ "new_badge": true })).await.json();
@@ -24,7 +24,7 @@ async fn correct_logins_and_ended_tokens_use_up_no_quota() {
     let session = post(&server, "/v1/login", None, badge.clone()).await.json();
     post(&server, "/v1/login/renew", None, json!({ "renewal": session["renewal"], "end": true })).await;
     let revoked = format!("Bearer {}", session["token"].as_str().expect("a token"));
-    let expired = server.expiring_token(&[Staff::Nurse], Purpose::Treat, 0);
+    let expired = server.expiring_token(&[StaffRole::Nurse], PurposeOfUse::Treat, 0);
     for _ in 0..60 {
         server.call("GET", "/v1/me", Some("Bearer nonsense"), "").await;
         for ended in [&revoked, &expired] {
@@ -40,7 +40,7 @@ async fn correct_logins_and_ended_tokens_use_up_no_quota() {
 #[tokio::test(flavor = "multi_thread")]
 async fn guessing_is_limited_across_names_routes_and_tokens_while_badges_work() {
     let (server, badge, _) = strict_node().await;
-    let token = server.token(&[Staff::Nurse], Purpose::Treat);
+    let token = server.token(&[StaffRole::Nurse], PurposeOfUse::Treat);
     let guesses = (0..60).map(|number| {
         let (name, token) = (format!("name {number}"), (number % 3 == 0).then_some(token.as_str()));
         match number % 2 {

@@ -1,6 +1,6 @@
 //! Runs the manual's shell commands verbatim, in both languages, except those that need root or the network.
 
-use medproof_lists::{Format, Value, write};
+use medproof_lists::{CellValue, ListFileFormat, write};
 use medproof_tests::{calendar, report};
 use std::{fs, path::Path, process::Command};
 
@@ -169,10 +169,10 @@ fn read(page: &str) -> String {
 }
 
 /// Creates the input files that the pages mention.
-fn prepare(folder: &Path, language: &str) {
-    let text = |text: &str| Value::Text(text.to_owned());
+fn create_input_files(folder: &Path, language: &str) {
+    let text = |text: &str| CellValue::Text(text.to_owned());
     let row = ["09504000059118", "布洛芬", "B7", &calendar::expiry_date(), "S1"].map(text).to_vec();
-    let list = write(Format::Xlsx, &["GTIN", "名称", "批号", "有效期", "序列号"], &[row]).expect("a list");
+    let list = write(ListFileFormat::Xlsx, &["GTIN", "名称", "批号", "有效期", "序列号"], &[row]).expect("a list");
     let patients = read(&format!("docs/patients.{language}.md"));
     let vaccination = patients.split("```json\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example");
     let files = [("stock.xlsx", &*list), ("vaccination.json", vaccination.as_bytes())];
@@ -181,7 +181,7 @@ fn prepare(folder: &Path, language: &str) {
 
 fn run_manual(language: &str) {
     let (folder, (script, count)) = (tempfile::tempdir().expect("a folder"), script(language));
-    prepare(folder.path(), language);
+    create_input_files(folder.path(), language);
     let programs = Path::new(env!("CARGO_BIN_EXE_medproof")).parent().expect("a folder").display().to_string();
     let path = format!("{programs}:{}", std::env::var("PATH").expect("a path"));
     let mut bash = Command::new("bash");

@@ -3,7 +3,7 @@
 //! The default run injects each fault once and enforces no time limits. `cargo xtask faults network` injects each fault
 //! on every node and enforces them.
 
-use crate::testnet::{Member, Testnet, load::Load, until};
+use crate::testnet::{NodeHandle, Testnet, load::LoadGenerator, wait_until};
 use medproof_tests::report;
 use std::{
     fs,
@@ -21,27 +21,27 @@ const FAULTS: [(&str, &str, &str); 5] = [
     ("clock N -600", "clock N 0", "The clock of Member N is 600 seconds slow."),
 ];
 
-fn is_long() -> bool {
+fn is_long_run() -> bool {
     std::env::var_os("MEDPROOF_NETWORK_FAULTS").is_some()
 }
 
 fn report_duration(fault: &str, subject: &str, took: Duration, bound_s: u64) {
     println!("fault\t{fault}\tseconds until {subject}\t{:.1}", took.as_secs_f64());
-    assert!(!is_long() || took.as_secs() < bound_s, "{fault}: {took:?} until {subject}");
+    assert!(!is_long_run() || took.as_secs() < bound_s, "{fault}: {took:?} until {subject}");
 }
 
 /// Waits for more blocks than there are validators, so that each has had its turn to propose.
-fn wait_for_progress(node: &Member) -> Duration {
+fn wait_for_progress(node: &NodeHandle) -> Duration {
     let height = node.height();
-    until("the chain goes on", || node.height() > height + 4)
+    wait_until("the chain goes on", || node.height() > height + 4)
 }
 
 #[test]
 fn no_event_is_lost_or_doubled_and_status_names_each_cause() {
-    let mut net = Testnet::start(usize::from(is_long()), None);
+    let mut net = Testnet::start(usize::from(is_long_run()), None);
     net.wait_until_healthy();
-    let load = Load::start(&net);
-    for round in 0..if is_long() { net.nodes.len() } else { 1 } {
+    let load = LoadGenerator::start(&net);
+    for round in 0..if is_long_run() { net.nodes.len() } else { 1 } {
         for (index, fault) in FAULTS.into_iter().enumerate() {
             let index = (round + index) % net.nodes.len();
             inject_and_repair(&mut net, index, fault);
@@ -49,8 +49,8 @@ fn no_event_is_lost_or_doubled_and_status_names_each_cause() {
         restore(&mut net, round);
     }
     silence_peers(&mut net);
-    let (blocks, calls) = load.compare(&mut net);
-    assert!(!is_long() || blocks >= 200, "{blocks}");
+    let (blocks, calls) = load.stop_and_verify(&mut net);
+    assert!(!is_long_run() || blocks >= 200, "{blocks}");
     println!(
         "fault\tnetwork\tblocks, the same on all nodes\t{blocks}\nfault\tnetwork\tcalls, each recorded once\t{calls}"
     );
@@ -64,8 +64,8 @@ fn inject_and_repair(net: &mut Testnet, index: usize, (fault, repair, line): (&s
     // Query `status` before waiting for blocks: a paused node shows as unresponsive only until its peers drop the
     // connection a few seconds later. A slow machine can miss that window, so only the long run requires it.
     let dropped = format!("There is no connection to Member {}.", node.number);
-    let may_be_dropped = fault.starts_with("pause") && !is_long();
-    until(&format!("`status` says `{line}`"), || {
+    let may_be_dropped = fault.starts_with("pause") && !is_long_run();
+    wait_until(&format!("`status` says `{line}`"), || {
         let status = other.output("status");
         status.contains(&line) || (may_be_dropped && status.contains(&dropped))
     });
@@ -74,9 +74,9 @@ fn inject_and_repair(net: &mut Testnet, index: usize, (fault, repair, line): (&s
     if fault.starts_with("clock") {
         node.wait_for_output("status", &line);
         assert_eq!(node.get("/health/ready").unwrap().0, 503);
-        until("its own log says so", || node.log().contains(&format!("The clock of Member {}", node.number)));
+        wait_until("its own log says so", || node.log().contains(&format!("The clock of Member {}", node.number)));
     }
-    if fault.starts_with("pause") && is_long() {
+    if fault.starts_with("pause") && is_long_run() {
         std::thread::sleep(Duration::from_secs(20).saturating_sub(start.elapsed()));
     }
     net.send_command(&repair);
@@ -89,7 +89,7 @@ fn silence_peers(net: &mut Testnet) {
     others.clone().for_each(|other| net.send_command(&format!("pause {other}")));
     node.wait_for_output("status", "There is no connection to Member 2.");
     // On a slow machine the connections can time out before the node decides to renew them.
-    assert!(!is_long() || node.log().contains("this node connects anew"));
+    assert!(!is_long_run() || node.log().contains("this node connects anew"));
     others.skip(1).for_each(|other| net.send_command(&format!("resume {other}")));
     report_duration("1 hears nobody", "five more blocks", wait_for_progress(&node), 20);
     net.send_command("resume 2");
@@ -133,7 +133,7 @@ fn nodes_upgrade_one_after_another_under_load() {
         return report::skipped("`cargo xtask faults upgrade` runs it");
     };
     let mut net = Testnet::start(0, Some(&released));
-    let (load, nodes) = (Load::start(&net), net.nodes.clone());
+    let (load, nodes) = (LoadGenerator::start(&net), net.nodes.clone());
     for node in &nodes {
         if node.number == 4 {
             approve_rules(&nodes[..3]);
@@ -145,20 +145,20 @@ fn nodes_upgrade_one_after_another_under_load() {
         }
         let (start, order) = (Instant::now(), format!("upgrade {}", node.number));
         net.send_command(&order);
-        let height = nodes.iter().map(Member::height).max().unwrap();
-        until("it has a new block", || node.height() > height);
+        let height = nodes.iter().map(NodeHandle::height).max().unwrap();
+        wait_until("it has a new block", || node.height() > height);
         report_duration(&order, "it has a new block", start.elapsed(), 10);
         wait_for_progress(node);
         assert_eq!(node.json("parameters show")["rules_version"], if node.number == 4 { 2 } else { 0 });
     }
     net.wait_until_healthy();
-    let (blocks, calls) = load.compare(&mut net);
+    let (blocks, calls) = load.stop_and_verify(&mut net);
     println!(
         "fault\tupgrade\tblocks, the same on all nodes\t{blocks}\nfault\tupgrade\tcalls, each recorded once\t{calls}"
     );
 }
 
-fn approve_rules(validators: &[Member]) {
+fn approve_rules(validators: &[NodeHandle]) {
     validators[0].json("parameters change --rules-version 2 --for-approval rules.json");
     for validator in validators {
         validator.json("approval sign rules.json");

@@ -5,7 +5,7 @@
 use crate::test_node::{GTIN, TestNode};
 use axum::http::{StatusCode, header};
 use medproof_core::plain::{Client, Recalled};
-use medproof_server::access::{Purpose, Staff};
+use medproof_server::access::{PurposeOfUse, StaffRole};
 use serde_json::json;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -14,7 +14,7 @@ async fn recall_notice_proves_sender_date_and_reason() {
     let uri = format!("/v1/notices?product=1:{GTIN}&lot=L1&have=0");
     assert_eq!(server.call("GET", &uri, None, "").await.status, StatusCode::NOT_FOUND, "not recalled");
 
-    let (qa, product) = (server.token(&[Staff::Qa], Purpose::Hoperat), format!("1:{GTIN}"));
+    let (qa, product) = (server.token(&[StaffRole::Qa], PurposeOfUse::Hoperat), format!("1:{GTIN}"));
     let recall = |fields| json!({ "measure": "recall", "product": GTIN, "lot": "L1", "severity": 1, "cause": fields });
     let unknown = server.call("POST", "/v1/recalls", Some(&qa), &recall(9).to_string()).await;
     assert_eq!((unknown.status.as_u16(), unknown.code().as_str()), (400, "request.parameter"));
@@ -49,7 +49,7 @@ async fn recall_notice_proves_sender_date_and_reason() {
     }
 
     // No notice is served once the recall is lifted, even if its data is still stored.
-    let regulator = server.token(&[Staff::Regulator], Purpose::Hoperat);
+    let regulator = server.token(&[StaffRole::Regulator], PurposeOfUse::Hoperat);
     let lift = json!({ "measure": "lift", "product": GTIN, "lot": "L1" }).to_string();
     assert_eq!(server.call("POST", "/v1/recalls", Some(&regulator), &lift).await.status, StatusCode::CREATED);
     assert_eq!(server.call("GET", &uri, None, "").await.status, StatusCode::NOT_FOUND, "lifted");

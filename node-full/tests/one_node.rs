@@ -3,7 +3,7 @@
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
 use crate::goods::amoxicillin;
-use medproof_basics::{clock::Clock, config::Config, folder::Folder};
+use medproof_basics::{clock::Clock, config::Config, folder::DataFolder};
 use medproof_core::{
     encoding::Message,
     header::Height,
@@ -13,30 +13,30 @@ use medproof_core::{
 };
 use medproof_ledger::{
     genesis_file::Role,
-    index::{Index, Standing},
-    items::{self, Subject},
+    index::{LedgerIndex, StockStatus},
+    items::{self, ItemReference},
     node::{self, Node},
     proofs,
 };
 use medproof_rules::body::{
-    Act, Aggregate, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Receive, Ship, Site,
+    Act, Aggregate, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Receive, Ship, SiteId,
 };
 use medproof_tests::calendar;
 use std::num::NonZero;
 
 const ME: MemberId = MemberId(1);
-const SITE: Site = Site(10_000_000_000_000);
+const SITE: SiteId = SiteId(10_000_000_000_000);
 const GTIN: &str = "09504000059101";
 
 struct SingleNode {
     node: Node,
-    consensus: medproof_consensus::Handle,
+    consensus: medproof_consensus::ConsensusHandle,
     _temp_dir: tempfile::TempDir,
 }
 
 async fn start_node() -> SingleNode {
     let temp_dir = tempfile::tempdir().expect("a folder");
-    let folder = Folder::new(temp_dir.path().join("data"));
+    let folder = DataFolder::new(temp_dir.path().join("data"));
     node::init(&folder, "Hospital", jiff::Timestamp::now()).expect("made");
     let mut config = Config::load(&folder).expect("read");
     config.consensus.listen.set_port(0);
@@ -50,9 +50,9 @@ impl SingleNode {
         self.node.submit_act(ME, role, act).await.expect("accepted");
     }
 
-    fn items(&self, capacity: Capacity, subjects: &[Subject]) -> medproof_rules::body::Items {
+    fn items(&self, capacity: Capacity, subjects: &[ItemReference]) -> medproof_rules::body::EventItems {
         let view = self.node.view();
-        let named = items::resolve(&Index::new(&view), capacity, subjects).expect("read");
+        let named = items::resolve(&LedgerIndex::new(&view), capacity, subjects).expect("read");
         assert!(named.found.iter().all(Result::is_ok), "{:?}", named.found);
         named.items
     }
@@ -86,9 +86,9 @@ fn serials(count: usize) -> Vec<Serial> {
     (0..count).map(|number| Serial::new(&format!("S{number:05}")).expect("a serial")).collect()
 }
 
-fn pack(number: usize) -> Subject {
+fn pack(number: usize) -> ItemReference {
     let serial = serials(number + 1).pop().expect("one");
-    Subject::Pack(PackId { product: product(), serial })
+    ItemReference::Pack(PackId { product: product(), serial })
 }
 
 fn scan(number: usize) -> String {
@@ -131,33 +131,33 @@ async fn a_pack_is_registered_dispensed_and_proved() {
 async fn a_case_is_packed_shipped_and_received() {
     let server = stocked(20).await;
     let unit = Parent { sscc: sscc(), generation: 1 };
-    let subjects: Vec<Subject> = (0..15).map(pack).collect();
+    let subjects: Vec<ItemReference> = (0..15).map(pack).collect();
     let aggregate = Aggregate { unit, unit_salt: None, items: server.items(Capacity::Holder, &subjects) };
     server.submit(Role::Manufacturer, Act::Aggregate(aggregate)).await;
-    let items = server.items(Capacity::Holder, &[Subject::Unit(sscc())]);
+    let items = server.items(Capacity::Holder, &[ItemReference::Unit(sscc())]);
     server.submit(Role::Manufacturer, Act::Ship(Ship { consignee: ME, site: SITE, trade: None, items })).await;
     assert_eq!(server.verdict(&scan(2), "receiver").overall, "ok");
     assert_eq!(server.verdict(&scan(2), "buyer").overall, "warn");
     let stock = |server: &SingleNode| {
         let view = server.node.view();
-        let mut stock = Index::new(&view).stock(None, None).expect("read");
+        let mut stock = LedgerIndex::new(&view).stock(None, None).expect("read");
         stock.sort_by_key(|row| row.standing);
         stock.into_iter().map(|row| (row.standing, row.packs)).collect::<Vec<_>>()
     };
-    assert_eq!(stock(&server), [(Standing::Held, 5), (Standing::InTransit, 15)]);
-    let items = server.items(Capacity::Holder, &[Subject::Unit(sscc())]);
+    assert_eq!(stock(&server), [(StockStatus::Held, 5), (StockStatus::InTransit, 15)]);
+    let items = server.items(Capacity::Holder, &[ItemReference::Unit(sscc())]);
     server.submit(Role::Hospital, Act::Receive(Receive { site: SITE, trade: None, items })).await;
-    assert_eq!(stock(&server), [(Standing::Held, 20)]);
+    assert_eq!(stock(&server), [(StockStatus::Held, 20)]);
     assert_eq!(server.verdict(&scan(2), "dispenser").overall, "ok");
 
     let view = server.node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     assert_eq!(index.packs_in(unit).expect("read").len(), 15);
     let path = index.paths().unit(unit);
     let Some(Leaf::Unit(leaf)) = index.leaf(&path).expect("read") else { panic!("a unit") };
     let custody = index.chain(&path).expect("read").replay();
     assert_eq!((custody.events, custody.hash), (leaf.events, leaf.custody));
-    let Subject::Pack(first) = pack(0) else { panic!("a pack") };
+    let ItemReference::Pack(first) = pack(0) else { panic!("a pack") };
     let path = index.paths().pack(&first);
     let Some(Leaf::Pack(leaf)) = index.leaf(&path).expect("read") else { panic!("a pack") };
     let custody = index.chain(&path).expect("read").replay();

@@ -10,9 +10,9 @@ use axum::{
 };
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use ed25519_dalek::{Signer, SigningKey};
-use medproof_basics::{clock::Clock, config::Config, folder::Folder};
+use medproof_basics::{clock::Clock, config::Config, folder::DataFolder};
 use medproof_ledger::node::{self, Node};
-use medproof_server::access::{Purpose, Staff};
+use medproof_server::access::{PurposeOfUse, StaffRole};
 use ring::hmac;
 use serde_json::{Value, json};
 use std::{
@@ -22,14 +22,14 @@ use std::{
 use tokio::net::TcpListener;
 
 /// A node with the accounts Anna and Bo, and its provider.
-struct Setup {
+struct OpenIdFixture {
     server: TestNode,
     issuer: String,
     /// The provider's responses, by path.
     responses: Arc<Mutex<HashMap<String, Value>>>,
 }
 
-impl Setup {
+impl OpenIdFixture {
     async fn new() -> Self {
         Self::with_issuer(str::to_owned).await
     }
@@ -46,7 +46,7 @@ impl Setup {
         tokio::spawn(async { axum::serve(listener, provider).await });
 
         let temp_dir = tempfile::tempdir().expect("a folder");
-        let folder = Folder::new(temp_dir.path().join("data"));
+        let folder = DataFolder::new(temp_dir.path().join("data"));
         node::init(&folder, "Hospital", jiff::Timestamp::now()).expect("made");
         let mut config = Config::load(&folder).expect("read");
         config.login.openid_issuer = Some(configured(&issuer));
@@ -75,7 +75,7 @@ impl Setup {
 
     async fn administer(&self, path: &str, body: Value) {
         let response =
-            post(&self.server, path, Some(&self.server.token(&[Staff::Admin], Purpose::Hoperat)), body).await;
+            post(&self.server, path, Some(&self.server.token(&[StaffRole::Admin], PurposeOfUse::Hoperat)), body).await;
         assert!(response.status.is_success(), "{}", response.text());
     }
 
@@ -146,7 +146,7 @@ fn signed(number: u8) -> impl FnOnce(&Value) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn accepts_only_signatures_by_published_keys() {
-    let setup = Setup::new().await;
+    let setup = OpenIdFixture::new().await;
     assert_eq!(setup.login(json!({}), signed(1)).await, "Anna");
     assert_eq!(setup.login(json!({}), signed_with(json!({ "alg": "EdDSA" }), 1)).await, "Anna");
     for (header, number) in [
@@ -169,7 +169,7 @@ async fn accepts_only_signatures_by_published_keys() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn id_token_must_match_the_login() {
-    let setup = Setup::new().await;
+    let setup = OpenIdFixture::new().await;
     for changes in [json!({ "aud": ["medproof"] }), json!({ "aud": ["medproof", "other"], "azp": "medproof" })] {
         assert_eq!(setup.login(changes.clone(), signed(1)).await, "Anna", "{changes}");
     }
@@ -199,7 +199,7 @@ async fn id_token_must_match_the_login() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_account_stays_with_its_first_subject_until_it_is_unlinked() {
-    let setup = Setup::new().await;
+    let setup = OpenIdFixture::new().await;
     let login = |sub: &str, name: &str| setup.login(json!({ "sub": sub, "preferred_username": name }), signed(1));
     assert_eq!(login("7", "anna").await, "Anna");
     assert_eq!(login("8", "anna").await, "access.login-subject");
@@ -213,7 +213,7 @@ async fn an_account_stays_with_its_first_subject_until_it_is_unlinked() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_configured_scopes_are_sent_and_the_providers_error_is_shown() {
-    let setup = Setup::new().await;
+    let setup = OpenIdFixture::new().await;
     let parameters = setup.parameters().await;
     assert_eq!(parameters["scope"], "openid email staff");
     setup.serve("/token", json!({ "error": "invalid_client", "error_description": "wrong\u{202e}secret" }));
@@ -227,7 +227,7 @@ async fn the_configured_scopes_are_sent_and_the_providers_error_is_shown() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_issuer_and_its_endpoints_need_tls_or_loopback() {
-    let setup = Setup::new().await;
+    let setup = OpenIdFixture::new().await;
     for field in ["issuer", "authorization_endpoint", "token_endpoint", "jwks_uri", "userinfo_endpoint"] {
         for address in ["http://other.invalid/", "http://localhost:80@other.invalid/", "javascript:alert(1)"] {
             let mut metadata = setup.metadata();
@@ -237,7 +237,7 @@ async fn the_issuer_and_its_endpoints_need_tls_or_loopback() {
         }
     }
     // The URL reaches the mock provider, but its real host comes after the `@`.
-    let setup = Setup::with_issuer(|issuer| issuer.replace("http://", "http://localhost:80@")).await;
+    let setup = OpenIdFixture::with_issuer(|issuer| issuer.replace("http://", "http://localhost:80@")).await;
     let response = setup.begin().await;
     assert!(response.code() == REFUSED && response.text().contains("login.openid_issuer"), "{}", response.text());
 }

@@ -23,7 +23,7 @@ fn fields(table: &toml::Table, prefix: &str, found: &mut BTreeSet<String>) {
 
 /// Returns the names in the first column of the field table. A `.name` belongs to the same section as the name before
 /// it.
-fn documented(page: &str) -> BTreeSet<String> {
+fn documented_fields(page: &str) -> BTreeSet<String> {
     let sections = ["| `member.", "| `api.", "| `consensus.", "| `store.", "| `records."];
     let is_field = |row: &&str| sections.iter().any(|start| row.starts_with(start));
     let mut found = BTreeSet::new();
@@ -50,6 +50,6 @@ fn every_field_of_the_configuration_is_in_the_guide() {
     let mut expected = BTreeSet::new();
     fields(&toml::Table::try_from(config).expect("a table"), "", &mut expected);
     assert!(expected.len() > 12, "{expected:?}");
-    assert_eq!(documented(ENGLISH), expected);
-    assert_eq!(documented(CHINESE), expected);
+    assert_eq!(documented_fields(ENGLISH), expected);
+    assert_eq!(documented_fields(CHINESE), expected);
 }

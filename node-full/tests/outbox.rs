@@ -5,11 +5,11 @@
 
 use crate::test_node::{GTIN, ME, TestNode, TestResponse};
 use axum::http::StatusCode;
-use medproof_basics::{error::NodeError, rows::Change};
+use medproof_basics::{error::NodeError, rows::RowChange};
 use medproof_core::{hash::Digest, header::UnixMillis};
 use medproof_ledger::genesis_file::Role;
-use medproof_rules::body::{Act, AuditAnchor, Body, number};
-use medproof_server::access::{Purpose, Staff};
+use medproof_rules::body::{Act, AuditAnchor, EventBody, number};
+use medproof_server::access::{PurposeOfUse, StaffRole};
 use serde_json::{Value, json};
 use std::{sync::Arc, time::Duration};
 
@@ -17,7 +17,7 @@ const SSCC: &str = "095040000000000011";
 
 impl TestNode {
     async fn post(&self, path: &str, key: &str, serials: &[&str]) -> TestResponse {
-        let token = self.token(&[Staff::Pharmacist, Staff::Qa], Purpose::Treat);
+        let token = self.token(&[StaffRole::Pharmacist, StaffRole::Qa], PurposeOfUse::Treat);
         let scans: Vec<String> = serials.iter().map(|serial| format!("]d201{GTIN}21{serial}")).collect();
         let headers = [("authorization", token.as_str()), ("idempotency-key", key)];
         self.call_with("POST", path, &headers, &json!(scans).to_string()).await
@@ -37,7 +37,7 @@ impl TestNode {
     }
 
     async fn get_list(&self, path: &str, list: &str) -> Vec<Value> {
-        let token = self.token(&[Staff::Qa], Purpose::Hoperat);
+        let token = self.token(&[StaffRole::Qa], PurposeOfUse::Hoperat);
         let response = self.call("GET", path, Some(&token), "").await.json();
         response[list].as_array().expect("a list").clone()
     }
@@ -65,7 +65,7 @@ async fn dispensing_without_quorum_is_queued_and_recorded_once() {
     assert_eq!(reused.code(), "request.key-reused");
     let refused = server.dispense("day", &["S00001"]).await;
     assert_eq!((refused.status, refused.code().as_str()), (StatusCode::CONFLICT, "node.outbox.waiting"));
-    let token = server.token(&[Staff::Nurse], Purpose::Treat);
+    let token = server.token(&[StaffRole::Nurse], PurposeOfUse::Treat);
     let scans = json!([format!("]d201{GTIN}21S00001"), format!("]d201{GTIN}21S00002")]).to_string();
     let verdicts = server.call("POST", "/v1/packs/verify", Some(&token), &scans).await.json()["verdicts"].clone();
     let waiting = (&verdicts[0]["waiting"], &verdicts[1]["waiting"]);
@@ -95,7 +95,7 @@ async fn dispensing_without_quorum_is_queued_and_recorded_once() {
 #[tokio::test(flavor = "multi_thread")]
 async fn queued_quarantine_or_lock_blocks_dispensing() {
     let mut server = TestNode::stocked(4).await;
-    let token = server.token(&Staff::ALL, Purpose::Hoperat);
+    let token = server.token(&StaffRole::ALL, PurposeOfUse::Hoperat);
     let unit = json!({ "sscc": SSCC, "items": [format!("]d201{GTIN}21S00003")] }).to_string();
     assert_eq!(server.call("POST", "/v1/units/pack", Some(&token), &unit).await.status, StatusCode::CREATED);
     server.stop_consensus().await;
@@ -130,7 +130,7 @@ async fn queued_quarantine_or_lock_blocks_dispensing() {
 async fn queued_pallet_quarantine_blocks_its_contents() {
     const PALLET: &str = "095040000000000028";
     let mut server = TestNode::stocked(2).await;
-    let token = server.token(&Staff::ALL, Purpose::Hoperat);
+    let token = server.token(&StaffRole::ALL, PurposeOfUse::Hoperat);
     let [inside, case, loose] =
         [format!("]d201{GTIN}21S00000"), format!("]C100{SSCC}"), format!("]d201{GTIN}21S00001")];
     for (sscc, item) in [(SSCC, &inside), (PALLET, &case)] {
@@ -251,7 +251,7 @@ async fn signing_again_leaves_no_counter_gaps() {
         }
     }
     assert_eq!(server.waiting().await, Vec::<Value>::new());
-    let body = Body::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first: 1, last: 1, head: Digest([7; 32]) }));
+    let body = EventBody::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first: 1, last: 1, head: Digest([7; 32]) }));
     let next = server.node.sign(ME, Role::Hospital, &body).expect("signed");
     assert_eq!(next.head().counter, last + 1);
 }
@@ -310,11 +310,11 @@ async fn queued_event_is_done_only_when_all_its_packs_are_recorded() {
     server.stop_consensus().await;
     assert_eq!(server.dispense("both", &["S00000", "S00001"]).await.status, StatusCode::ACCEPTED);
     let waiting = server.app.outbox.of_member(ME).expect("read").remove(0).event;
-    let body = Body::decode(waiting.head().kind, waiting.body()).expect("a body");
+    let body = EventBody::decode(waiting.head().kind, waiting.body()).expect("a body");
     let Act::Dispense(both) = &body.act else { panic!("another kind") };
     let mut one = both.clone();
     one.items.packs.pop();
-    let one = Body { act: Act::Dispense(one), ..body.clone() };
+    let one = EventBody { act: Act::Dispense(one), ..body.clone() };
 
     let server = server.restarted().await;
     server.node.act(ME, Role::Hospital, &one).await.expect("accepted");
@@ -324,7 +324,7 @@ async fn queued_event_is_done_only_when_all_its_packs_are_recorded() {
     assert!(server.app.outbox.retry_all(|_, error| Err(error.clone())).await.is_err());
     assert_eq!(server.app.outbox.of_member(ME).expect("read").len(), 1);
     let on_refusal = |_: &_, error: &NodeError| {
-        Ok(vec![Change { table: "told", key: error.code().as_str().into(), value: Some(Vec::new()) }])
+        Ok(vec![RowChange { table: "told", key: error.code().as_str().into(), value: Some(Vec::new()) }])
     };
     let refused = server.app.outbox.retry_all(on_refusal).await.expect("sent");
     assert!(server.app.rows.get("told", b"rules.state.dispensed-pack").expect("read").is_some());

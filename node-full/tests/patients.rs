@@ -8,8 +8,8 @@ use axum::http::StatusCode;
 use medproof_basics::keyring::to_hex;
 use medproof_core::{anchor::Anchor, disclosure::Disclosure, encoding::Message, plain::Client};
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::limits::Quotas,
+    access::{PurposeOfUse, StaffRole},
+    http::limits::RateLimits,
 };
 use serde_json::{Value, json};
 use std::{fs, path::Path};
@@ -17,20 +17,20 @@ use std::{fs, path::Path};
 /// A marker that occurs only in patient data.
 const CANARY: &str = "Canarysson";
 
-pub(crate) struct Ward {
+pub(crate) struct WardFixture {
     pub(crate) server: TestNode,
     pub(crate) nurse: String,
     records: String,
 }
 
-impl Ward {
+impl WardFixture {
     pub(crate) async fn new() -> Self {
-        Self::from_node(TestNode::new(&Quotas::default()).await)
+        Self::from_node(TestNode::new(&RateLimits::default()).await)
     }
 
     fn from_node(server: TestNode) -> Self {
-        let nurse = server.token(&[Staff::Nurse], Purpose::Treat);
-        let records = server.token(&[Staff::Records], Purpose::Hoperat);
+        let nurse = server.token(&[StaffRole::Nurse], PurposeOfUse::Treat);
+        let records = server.token(&[StaffRole::Records], PurposeOfUse::Hoperat);
         Self { server, nurse, records }
     }
 
@@ -115,7 +115,7 @@ fn any_file_contains(folder: &Path, bytes: &[u8]) -> bool {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn patient_is_created_searched_and_updated_with_history() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let ada = ward.create("Patient", &patient("Lovelace", "7")).await;
     let zhang = r#"{"name":[{"family":"张","given":["伟"]}],"resourceType":"Patient",
         "extension":[{"url":"urn:weight","valueDecimal":1.10}]}"#;
@@ -171,13 +171,13 @@ async fn patient_is_created_searched_and_updated_with_history() {
     assert_eq!((twice.status.as_u16(), twice.code().as_str()), (409, "record.identifier"));
 
     // All patients survive a restart.
-    let ward = Ward::from_node(ward.server.restarted().await);
+    let ward = WardFixture::from_node(ward.server.restarted().await);
     assert_eq!((ward.total("/fhir/Patient?name=king").await, ward.total("/fhir/Patient?name=zw").await), (1, 1));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn access_to_patient_data_is_audited() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let ada = ward.create("Patient", &patient("Lovelace", "7")).await;
     let record = ward.create("MedicationDispense", &dispense(&ada)).await;
     ward.get(&format!("/fhir/MedicationDispense/{record}")).await;
@@ -213,7 +213,7 @@ async fn access_to_patient_data_is_audited() {
     assert_eq!(sorted.0, sorted.1);
 
     // Emergency access is granted and raises an alert for later review.
-    let emergency = ward.server.token(&[Staff::Nurse], Purpose::Etreat);
+    let emergency = ward.server.token(&[StaffRole::Nurse], PurposeOfUse::Etreat);
     for _ in 0..2 {
         let found = ward.server.call("GET", "/fhir/Patient?name=love", Some(&emergency), "").await;
         assert_eq!(found.json()["total"], 1);
@@ -223,12 +223,13 @@ async fn access_to_patient_data_is_audited() {
     assert_eq!((alerts.len(), &alerts[0]["details"]["patient"]), (1, &json!(ada)));
     // The person who used emergency access cannot resolve that alert.
     let settle = format!("/v1/alerts/{}", alerts[0]["id"].as_str().expect("a name"));
-    let same = ward.server.token(&[Staff::Pharmacist], Purpose::Treat);
+    let same = ward.server.token(&[StaffRole::Pharmacist], PurposeOfUse::Treat);
     let settled = ward.server.call("POST", &settle, Some(&same), r#"{ "outcome": "procedural" }"#).await;
     assert_eq!(settled.code(), "access.own-emergency");
 
     // Access is denied to another member, without a token, and to staff without a suitable role.
-    let machine = ward.server.token_of(medproof_core::identity::MemberId(9), &[Staff::Machine], Purpose::Treat);
+    let machine =
+        ward.server.token_of(medproof_core::identity::MemberId(9), &[StaffRole::Machine], PurposeOfUse::Treat);
     assert!(
         ward.server.call("GET", &format!("/fhir/Patient/{ada}"), Some(&machine), "").await.status.is_client_error()
     );
@@ -236,7 +237,7 @@ async fn access_to_patient_data_is_audited() {
         ward.server.call("GET", &format!("/fhir/Patient/{ada}"), None, "").await.status,
         StatusCode::UNAUTHORIZED
     );
-    let goods_in = ward.server.token(&[Staff::GoodsIn], Purpose::Hoperat);
+    let goods_in = ward.server.token(&[StaffRole::GoodsIn], PurposeOfUse::Hoperat);
     assert_eq!(
         ward.server.call("GET", &format!("/fhir/Patient/{ada}"), Some(&goods_in), "").await.status,
         StatusCode::FORBIDDEN
@@ -246,7 +247,7 @@ async fn access_to_patient_data_is_audited() {
 /// The commitment window is 15 minutes. The test commits at the due time, as the background task does.
 #[tokio::test(flavor = "multi_thread")]
 async fn disclosed_fields_verify_against_the_ledger_and_nothing_else_leaks() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let ada = ward.create("Patient", &patient(CANARY, "7")).await;
     let record = ward.create("MedicationDispense", &dispense(&ada)).await;
     let shown = ward
@@ -285,7 +286,7 @@ async fn disclosed_fields_verify_against_the_ledger_and_nothing_else_leaks() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn erasure_removes_the_patient_and_the_old_key() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let (ada, eve) = (
         ward.create("Patient", &patient("Lovelace", "7")).await,
         ward.create("Patient", &patient("Moneypenny", "8")).await,
@@ -311,27 +312,27 @@ async fn erasure_removes_the_patient_and_the_old_key() {
     assert!(!keys.join("records-1.key").exists() && keys.join("records-2.key").exists());
     assert!(!any_file_contains(ward.server.node.folder().path(), old.trim_ascii()));
     // Other patients are unaffected, also after a restart.
-    let ward = Ward::from_node(ward.server.restarted().await);
+    let ward = WardFixture::from_node(ward.server.restarted().await);
     assert_eq!(ward.total("/fhir/Patient?identifier=urn:ward%7C7").await, 1);
     assert_eq!(ward.get(&format!("/fhir/Immunization/{record}")).await.json()["vaccineCode"]["text"], "MMR");
     assert_eq!(ward.create("Patient", &patient("Moneypenny", "8")).await.len(), 32);
 
     // If the key file is missing, the node neither reports "no such patient" nor generates a new key.
     fs::rename(keys.join("records-2.key"), keys.join("away")).expect("moved");
-    let ward = Ward::from_node(ward.server.restarted().await);
+    let ward = WardFixture::from_node(ward.server.restarted().await);
     let sealed = ward.get("/fhir/Patient?name=love").await;
     assert_eq!((sealed.status.as_u16(), sealed.code().as_str()), (503, "record.sealed"));
     assert_eq!(ward.post("/fhir/Patient", &patient("New", "9")).await.code(), "record.sealed");
     assert_eq!(ward.server.call("GET", "/health/ready", None, "").await.status, StatusCode::OK, "packs go on");
     fs::rename(keys.join("away"), keys.join("records-2.key")).expect("moved");
-    let ward = Ward::from_node(ward.server.restarted().await);
+    let ward = WardFixture::from_node(ward.server.restarted().await);
     assert_eq!(ward.total("/fhir/Patient?name=love").await, 1);
 }
 
 /// A patient logs in with an invitation code from the counter and cannot see other patients.
 #[tokio::test(flavor = "multi_thread")]
 async fn patient_sees_only_own_records() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let ada = ward.create("Patient", &patient("Lovelace", "7")).await;
     let eve = ward.create("Patient", &patient("Lovelock", "8")).await;
     let record = ward.create("MedicationDispense", &dispense(&ada)).await;
@@ -376,7 +377,7 @@ async fn patient_sees_only_own_records() {
 /// After a recall, staff can find the patients who received packs of the lot.
 #[tokio::test(flavor = "multi_thread")]
 async fn finds_dispensings_by_lot() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let ada = ward.create("Patient", &patient("Lovelace", "7")).await;
     let given = |lot: &str, code: &str| {
         let mut record = dispense(&ada);
@@ -423,7 +424,7 @@ async fn finds_dispensings_by_lot() {
 /// Some systems create a separate `Medication` resource and reference it from the record.
 #[tokio::test(flavor = "multi_thread")]
 async fn finds_dispensings_by_lot_of_referenced_medication() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let ada = ward.create("Patient", &patient("Lovelace", "7")).await;
     let medicine = |lot: &str| json!({ "resourceType": "Medication", "code": { "text": "Amoxicillin" }, "batch": { "lotNumber": lot } });
     let entered = ward.create("Medication", &medicine("L1")).await;
@@ -445,7 +446,7 @@ async fn finds_dispensings_by_lot_of_referenced_medication() {
         ward.put(&format!("/fhir/Medication/{entered}"), "W/\"1\"", &medicine("L2")).await.status,
         StatusCode::OK
     );
-    let ward = Ward::from_node(ward.server.restarted().await);
+    let ward = WardFixture::from_node(ward.server.restarted().await);
     let bundle = ward.get("/fhir/MedicationDispense?medication.lot-number=l2").await.json();
     assert_eq!(bundle["entry"][0]["resource"]["id"], json!(given));
     assert_eq!(ward.get("/fhir/MedicationDispense?medication.lot-number=L1").await.json()["entry"], Value::Null);
@@ -453,7 +454,7 @@ async fn finds_dispensings_by_lot_of_referenced_medication() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn creating_a_patient_is_idempotent() {
-    let ward = Ward::new().await;
+    let ward = WardFixture::new().await;
     let headers = [("authorization", ward.nurse.as_str()), ("idempotency-key", "k-1")];
     let nameless = json!({ "resourceType": "Patient", "name": [{ "text": "Unknown, from the accident" }] }).to_string();
     let first = ward.server.call_with("POST", "/fhir/Patient", &headers, &nameless).await;

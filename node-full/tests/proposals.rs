@@ -6,24 +6,24 @@ use crate::test_node::{ME, TestNode};
 use medproof_basics::{
     clock::Clock,
     config::Config,
-    folder::Folder,
+    folder::DataFolder,
     keyring::{self, MemberKey},
 };
-use medproof_consensus::{Block, BlockValidity, Chain, NodeName, Origin, Round};
+use medproof_consensus::{Block, BlockOrigin, BlockValidity, Chain, NodeName, Round};
 use medproof_core::{encoding::Message, event::Event, hash::Digest, header::UnixMillis, keys::KeyNumber};
 use medproof_ledger::{
-    author::Intent,
+    author::SigningIntent,
     block::{join, split},
     chain::signing_set,
-    genesis_file::{FirstValidator, GenesisFile, MemberEntry, Role},
-    index::Index,
+    genesis_file::{GenesisFile, GenesisValidatorEntry, MemberEntry, Role},
+    index::LedgerIndex,
     node::{self, Node},
 };
 use medproof_rules::{
     RULES_VERSION,
-    body::{Act, AuditAnchor, Body, RulesVersion, TradeId, TradeStep},
+    body::{Act, AuditAnchor, EventBody, RulesVersion, TradeId, TradeStep},
 };
-use medproof_server::{events::service::in_flight::InFlightEvents, members::service::approval::Request};
+use medproof_server::{events::service::in_flight::InFlightEvents, members::service::approval::ApprovalRequest};
 use std::time::Duration;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -61,16 +61,16 @@ async fn chain_continues_after_clock_is_set_back() {
 }
 
 /// Creates a node on a chain with two validators, neither of which is running.
-fn one_of_two() -> (Node, tempfile::TempDir) {
+fn node_with_two_validators() -> (Node, tempfile::TempDir) {
     let temp_dir = tempfile::tempdir().expect("a folder");
-    let folder = Folder::new(temp_dir.path().join("data"));
+    let folder = DataFolder::new(temp_dir.path().join("data"));
     // An injected clock cannot advance past the present.
     let now = jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1);
     let (member, first) = node::founding_keys(&folder, ME).expect("keys");
     let mut file = GenesisFile::new("Region", now);
     file.members.push(MemberEntry::new(&member, &Role::ALL, "Hospital"));
     let second = keyring::to_hex(&MemberKey::new(ME, KeyNumber(2), &[9; 32]).public().0);
-    file.validators.extend([first, second].map(|key| FirstValidator { key, power: 1 }));
+    file.validators.extend([first, second].map(|key| GenesisValidatorEntry { key, power: 1 }));
     node::init_with(&folder, file).expect("made");
     let config = Config::load(&folder).expect("read");
     let clock = Clock::injected(UnixMillis(now.as_millisecond().try_into().expect("after 1970")));
@@ -80,11 +80,12 @@ fn one_of_two() -> (Node, tempfile::TempDir) {
 /// Validators that are too slow for a block agree on a smaller one, and eventually on an empty one.
 #[tokio::test(flavor = "multi_thread")]
 async fn blocks_become_smaller_from_round_to_round() {
-    let (node, _temp_dir) = one_of_two();
+    let (node, _temp_dir) = node_with_two_validators();
     let (ledger, clock) = (node.ledger(), node.clock());
     let height = ledger.next().await.expect("a height").height;
-    let anchor =
-        |first| Body::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }));
+    let anchor = |first| {
+        EventBody::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }))
+    };
     for first in 1..=4 {
         let event = node.sign(ME, Role::Hospital, &anchor(first)).expect("signed");
         ledger.gossiped(NodeName([0; 32]), join(&[event]).into()).await;
@@ -103,8 +104,9 @@ async fn blocks_become_smaller_from_round_to_round() {
 #[tokio::test(flavor = "multi_thread")]
 async fn pool_ignores_forged_and_committed_events() {
     let mut server = TestNode::stocked(1).await;
-    let anchor =
-        |first| Body::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }));
+    let anchor = |first| {
+        EventBody::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }))
+    };
     let sign = |first| server.node.sign(ME, Role::Hospital, &anchor(first)).expect("signed");
     let (known, fresh) = (sign(1), sign(2));
     server.node.submit(known.clone()).await.expect("accepted");
@@ -130,11 +132,11 @@ async fn only_approved_newer_rules_require_an_upgrade() {
     let (node, ledger, view) = (&server.node, server.node.ledger(), server.node.view());
     let (height, now) = (ledger.next().await.unwrap().height, node.clock().now());
     let check_block = async |version, is_approved| {
-        let mut body = Body::new(Digest::ZERO, Act::RulesVersion(RulesVersion { version, approval: None }));
-        let intent = Intent { member: ME, role: Role::Regulator, kind: body.kind() };
-        let at = node.author().next_to_approve(ME, &|path| Index::new(&view).leaf(path)).unwrap();
+        let mut body = EventBody::new(Digest::ZERO, Act::RulesVersion(RulesVersion { version, approval: None }));
+        let intent = SigningIntent { member: ME, role: Role::Regulator, kind: body.kind() };
+        let at = node.author().next_to_approve(ME, &|path| LedgerIndex::new(&view).leaf(path)).unwrap();
         let chain_id = node.genesis().chain_id();
-        let mut request = Request::new(&chain_id, intent, at, now, &body, &signing_set(&view).unwrap());
+        let mut request = ApprovalRequest::new(&chain_id, intent, at, now, &body, &signing_set(&view).unwrap());
         if is_approved {
             let proposal = request.read(&chain_id).unwrap();
             request.sign(&proposal, &node::validator_key(node.folder()).unwrap().key, now).unwrap();
@@ -144,7 +146,7 @@ async fn only_approved_newer_rules_require_an_upgrade() {
         let mut fields = ledger.propose(height, Round(0)).await.unwrap().header.fields().unwrap();
         fields.rules_version = RULES_VERSION + 1;
         let block = Block { header: (&fields).into(), body: join(&[event]).into() };
-        ledger.check(&block, Origin::Synced).await.map_err(|error| error.to_string())
+        ledger.check(&block, BlockOrigin::Synced).await.map_err(|error| error.to_string())
     };
     assert_eq!(check_block(RULES_VERSION + 1, false).await, Ok(BlockValidity::Invalid));
     assert_eq!(check_block(RULES_VERSION, true).await, Ok(BlockValidity::Invalid));
@@ -155,7 +157,8 @@ async fn only_approved_newer_rules_require_an_upgrade() {
 async fn slow_request_is_not_reported_as_lost_quorum() {
     let server = TestNode::created_hours_ago(1).await;
     for first in 1..100 {
-        let body = Body::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }));
+        let body =
+            EventBody::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }));
         // A block may be committed even before this zero timeout fires.
         let sent = InFlightEvents::default().send(&server.node, (ME, Role::Hospital), &body, Duration::ZERO).await;
         if let Some(code) = sent.err().map(|error| error.code().as_str()).filter(|code| *code != "node.busy") {
@@ -175,7 +178,7 @@ async fn an_order_that_was_signed_twice_counts_once() {
             follows: None,
             counterparty: medproof_core::identity::MemberId(14),
         };
-        let body = Body::new(Digest([1; 32]), Act::Order(step)).with_documents(vec![Digest([trade; 32])]);
+        let body = EventBody::new(Digest([1; 32]), Act::Order(step)).with_documents(vec![Digest([trade; 32])]);
         server.node.submit(server.node.sign(medproof_demo::HOSPITAL, Role::Hospital, &body).unwrap())
     };
     let (first, second) = tokio::join!(sent(1), sent(2));

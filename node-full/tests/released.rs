@@ -16,6 +16,8 @@ mod interface;
 mod record;
 #[path = "released/routes.rs"]
 mod routes;
+#[path = "released/rust_paths.rs"]
+mod rust_paths;
 
 use std::{
     fs,
@@ -40,7 +42,7 @@ fn folders(parent: &Path) -> Vec<PathBuf> {
 }
 
 /// Returns the first release, whose files the mutation tests modify.
-fn first() -> PathBuf {
+fn first_release() -> PathBuf {
     PathBuf::from("../tests/released/1e0e874")
 }
 

@@ -2,8 +2,8 @@
 
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
-use medproof_basics::{clock::Clock, config::Config, error::NodeError, folder::Folder};
-use medproof_consensus::{Handle, Role as VoteRole, SigningState};
+use medproof_basics::{clock::Clock, config::Config, error::NodeError, folder::DataFolder};
+use medproof_consensus::{ConsensusHandle, SigningState, VotingRole as VoteRole};
 use medproof_core::{
     hash::Digest,
     header::Height,
@@ -37,7 +37,7 @@ impl BackedUpValidator {
     async fn new() -> Self {
         let temp_dir = tempfile::tempdir().expect("a folder");
         let at = |name: &str| temp_dir.path().join(name);
-        let (data, backup, old_signing) = (Folder::new(at("data")), at("backup"), at("old-signing"));
+        let (data, backup, old_signing) = (DataFolder::new(at("data")), at("backup"), at("old-signing"));
         node::init(&data, "Hospital", jiff::Timestamp::now()).expect("made");
         let (node, consensus) = run(&data).await.expect("runs");
         assert_eq!(consensus.role(), VoteRole::Validator);
@@ -57,13 +57,13 @@ impl BackedUpValidator {
         Self { temp_dir, old_signing, backup, backed_up, newest }
     }
 
-    fn data(&self) -> Folder {
-        Folder::new(self.temp_dir.path().join("data"))
+    fn data(&self) -> DataFolder {
+        DataFolder::new(self.temp_dir.path().join("data"))
     }
 
     /// Creates a new directory with the backup and the keys but no signing state, as on another machine.
-    fn restored(&self, name: &str) -> Folder {
-        let (from, to) = (self.data(), Folder::new(self.temp_dir.path().join(name)));
+    fn restored(&self, name: &str) -> DataFolder {
+        let (from, to) = (self.data(), DataFolder::new(self.temp_dir.path().join(name)));
         to.create().expect("made");
         for file in ["genesis.bin", "config.toml"] {
             fs::copy(from.path().join(file), to.path().join(file)).expect("copied");
@@ -100,7 +100,7 @@ async fn refuses_to_start_with_copied_signing_state() {
 async fn refuses_older_ledger_by_newest_header_and_by_signing_state() {
     let fixture = BackedUpValidator::new().await;
     let data = fixture.data();
-    write_newest(&data.newest(), &mark(&data)).expect("written");
+    write_newest(&data.newest(), &newest_header(&data)).expect("written");
     fs::remove_file(data.store()).expect("removed");
     Store::restore(&fixture.backup, &data.store(), &key(&data)).expect("restored");
     // The newest-header file detects the rollback. If that file is deleted, the signing state detects it.
@@ -132,7 +132,7 @@ async fn up_to_date_backup_resumes_the_chain() {
 }
 
 /// Asserts that the node refuses to start with `code`, and that the error has advice in both languages.
-async fn assert_refuses(data: &Folder, code: &str) {
+async fn assert_refuses(data: &DataFolder, code: &str) {
     let error = run(data).await.map(|_| ()).expect_err("refused");
     assert_eq!(error.code().as_str(), code, "{error:?}");
     for language in [medproof_basics::messages::Language::English, medproof_basics::messages::Language::Chinese] {
@@ -141,7 +141,7 @@ async fn assert_refuses(data: &Folder, code: &str) {
     }
 }
 
-async fn run(data: &Folder) -> Result<(Node, Handle), NodeError> {
+async fn run(data: &DataFolder) -> Result<(Node, ConsensusHandle), NodeError> {
     let mut config = Config::load(data).expect("read");
     config.consensus.listen.set_port(0);
     let node = Node::open(data.clone(), config, Clock::wall())?;
@@ -150,7 +150,7 @@ async fn run(data: &Folder) -> Result<(Node, Handle), NodeError> {
 }
 
 /// Stops the node and waits until the ledger is closed.
-async fn stop(node: Node, consensus: Handle) {
+async fn stop(node: Node, consensus: ConsensusHandle) {
     consensus.stop().await.expect("stopped");
     let data = node.folder().clone();
     drop(node);
@@ -164,7 +164,7 @@ async fn stop(node: Node, consensus: Handle) {
 }
 
 /// Returns the last signed height, and the round and header hash of each vote at that height.
-fn votes(data: &Folder) -> (Height, Vec<(u32, Digest)>) {
+fn votes(data: &DataFolder) -> (Height, Vec<(u32, Digest)>) {
     let genesis = medproof_basics::folder::read(&data.genesis()).expect("a file");
     let genesis: medproof_core::genesis::Genesis =
         medproof_core::encoding::Message::from_bytes(&genesis).expect("a genesis");
@@ -174,7 +174,7 @@ fn votes(data: &Folder) -> (Height, Vec<(u32, Digest)>) {
     (state.height(), state.votes().iter().map(|vote| (vote.round, vote.header_hash)).collect())
 }
 
-fn mark(data: &Folder) -> medproof_store::HeaderRef {
+fn newest_header(data: &DataFolder) -> medproof_store::HeaderRef {
     let store = Store::open(&data.store(), &key(data), &Default::default()).expect("opened");
     store.view().mark().expect("blocks")
 }
@@ -183,7 +183,7 @@ fn height(node: &Node) -> Height {
     node.view().mark().expect("blocks").height
 }
 
-fn key(data: &Folder) -> medproof_store::StoreKey {
+fn key(data: &DataFolder) -> medproof_store::StoreKey {
     store_key(data).expect("a key")
 }
 

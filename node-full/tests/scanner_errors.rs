@@ -11,12 +11,12 @@ use medproof_core::{
 };
 use medproof_demo::{
     HOSPITAL,
-    year::{Batch, Scale, Year},
+    year::{DemoLot, DemoSize, DemoYear},
 };
-use medproof_ledger::index::Index;
+use medproof_ledger::index::LedgerIndex;
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::limits::Quotas,
+    access::{PurposeOfUse, StaffRole},
+    http::limits::RateLimits,
 };
 use medproof_tests::{
     report,
@@ -45,13 +45,13 @@ struct FaultyScan {
 
 /// Result counts by scan error, checker and result.
 #[derive(Default)]
-struct Counts {
+struct ResultCounts {
     all: BTreeMap<(&'static str, &'static str, String), usize>,
     /// Results that report a valid pack as bad.
     wrong: Vec<String>,
 }
 
-impl Counts {
+impl ResultCounts {
     fn add(&mut self, scan: &FaultyScan, checker: &'static str, result: &str, is_right: bool) {
         *self.all.entry((scan.fault, checker, result.to_owned())).or_default() += 1;
         if !is_right {
@@ -62,13 +62,13 @@ impl Counts {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn scanner_errors_never_flag_a_good_pack_or_raise_an_alert() {
-    let alone = TestNode::region(&Quotas::default()).await;
-    let year = Year::begin(Arc::clone(&alone.node), Scale::SMALL).await.expect("begun");
+    let node = TestNode::region(&RateLimits::default()).await;
+    let year = DemoYear::begin(Arc::clone(&node.node), DemoSize::SMALL).await.expect("begun");
     year.pass(&|_, _| {}).await.expect("a year");
-    let staff = Pharmacist { token: alone.token_of(HOSPITAL, &[Staff::Pharmacist], Purpose::Treat), alone };
+    let staff = Pharmacist { token: node.token_of(HOSPITAL, &[StaffRole::Pharmacist], PurposeOfUse::Treat), node };
     let before = staff.alerts().await;
     let scans = staff.scans(&year).await;
-    let mut counts = Counts::default();
+    let mut counts = ResultCounts::default();
     // An unreadable code fails the whole request, so send those separately.
     let (unread, read): (Vec<_>, Vec<_>) =
         scans.iter().partition(|scan| parse(&scan.text, Mode::Tolerant).plausible().is_empty());
@@ -81,7 +81,7 @@ async fn scanner_errors_never_flag_a_good_pack_or_raise_an_alert() {
         counts.add(scan, "node", &refused.code(), refused.status == StatusCode::BAD_REQUEST);
     }
     staff.dispense_all(&scans, &mut counts).await;
-    let Counts { all, wrong } = counts;
+    let ResultCounts { all, wrong } = counts;
     for ((error, checker, result), count) in &all {
         println!("{error}: {checker}: {result} {count}");
     }
@@ -92,21 +92,21 @@ async fn scanner_errors_never_flag_a_good_pack_or_raise_an_alert() {
 
 /// A pharmacist at the demo hospital.
 struct Pharmacist {
-    alone: TestNode,
+    node: TestNode,
     token: String,
 }
 
 impl Pharmacist {
     async fn post(&self, path: &str, body: &Value) -> TestResponse {
-        self.alone.call("POST", path, Some(&self.token), &body.to_string()).await
+        self.node.call("POST", path, Some(&self.token), &body.to_string()).await
     }
 
     async fn alerts(&self) -> Value {
-        self.alone.call("GET", "/v1/alerts?most=500", Some(&self.token), "").await.json()
+        self.node.call("GET", "/v1/alerts?most=500", Some(&self.token), "").await.json()
     }
 
     /// Generates faulty scans of packs that may be dispensed.
-    async fn scans(&self, year: &Year) -> Vec<FaultyScan> {
+    async fn scans(&self, year: &DemoYear) -> Vec<FaultyScan> {
         let (mut rng, layouts, mut good, mut scans) = (Rng(16), layouts(), 0, Vec::new());
         for batch in year.batches() {
             let packs: Vec<PackLabel> = batch.packs.iter().map(|pack| printed(batch, pack, &mut rng)).collect();
@@ -126,15 +126,15 @@ impl Pharmacist {
     }
 
     fn holder(&self, pack: &PackId) -> Option<MemberId> {
-        let view = self.alone.node.view();
-        let index = Index::new(&view);
+        let view = self.node.node.view();
+        let index = LedgerIndex::new(&view);
         let path = index.paths().pack(pack);
         let Ok(Some(Leaf::Pack(leaf))) = index.leaf(&path) else { return None };
         index.pack_whereabouts(&path, &leaf).ok().map(|found| found.member)
     }
 
     /// Counts the node's verdicts, as shown on the console.
-    async fn check_node_verdicts(&self, scans: &[&FaultyScan], counts: &mut Counts) {
+    async fn check_node_verdicts(&self, scans: &[&FaultyScan], counts: &mut ResultCounts) {
         let texts: Vec<&str> = scans.iter().map(|scan| &*scan.text).collect();
         let response = self.post("/v1/packs/verify?purpose=dispenser", &json!(texts)).await.json();
         let verdicts = response["verdicts"].as_array().unwrap_or_else(|| panic!("{response}"));
@@ -145,13 +145,13 @@ impl Pharmacist {
     }
 
     /// Counts the verdicts of a client that verifies the proof itself.
-    async fn check_client_verdicts(&self, scans: &[&FaultyScan], counts: &mut Counts) {
+    async fn check_client_verdicts(&self, scans: &[&FaultyScan], counts: &mut ResultCounts) {
         let texts: Vec<String> = scans.iter().map(|scan| scan.text.clone()).collect();
         let codes: Vec<String> = texts.iter().flat_map(|text| scan_codes(text)).collect();
         let proof = self.post("/v1/proofs", &json!({ "codes": codes, "have": 0 })).await;
         assert_eq!(proof.status, StatusCode::OK, "{}", proof.text());
-        let mut client = Client::new(&self.alone.node.anchor().to_bytes()).expect("an anchor");
-        let many = client.settle_many(&texts, &proof.body, self.alone.now_ms(), &dispenser()).expect("a policy");
+        let mut client = Client::new(&self.node.node.anchor().to_bytes()).expect("an anchor");
+        let many = client.settle_many(&texts, &proof.body, self.node.now_ms(), &dispenser()).expect("a policy");
         for (scan, settled) in scans.iter().zip(&many.settled) {
             let overall = settled.verdict.overall.to_string();
             counts.add(scan, "client", &overall, overall != "do-not-use");
@@ -159,7 +159,7 @@ impl Pharmacist {
     }
 
     /// Dispenses each of the hospital's packs using one of its scans.
-    async fn dispense_all(&self, scans: &[FaultyScan], counts: &mut Counts) {
+    async fn dispense_all(&self, scans: &[FaultyScan], counts: &mut ResultCounts) {
         let packs = scans.chunks(FAULTS / STEP).enumerate().map(|(at, scans)| &scans[at % scans.len()]);
         let here: Vec<&FaultyScan> = packs.filter(|scan| scan.is_here).collect();
         let texts: Vec<&str> = here.iter().map(|scan| &*scan.text).collect();
@@ -175,7 +175,7 @@ impl Pharmacist {
     }
 }
 
-fn printed(batch: &Batch, pack: &PackId, rng: &mut Rng) -> PackLabel {
+fn printed(batch: &DemoLot, pack: &PackId, rng: &mut Rng) -> PackLabel {
     let expiry = medproof_lists::written_day(batch.expiry).replace('-', "");
     PackLabel::new(&batch.medicine.gtin, pack.serial.as_str(), batch.lot.as_str(), &expiry[2..], rng)
 }

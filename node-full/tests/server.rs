@@ -3,8 +3,8 @@
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
 use crate::{test_node::TestNode, timeouts::node_with};
-use medproof_basics::config::{Api, Timeouts};
-use medproof_server::http::{limits::Quotas, server};
+use medproof_basics::config::{ApiConfig, Timeouts};
+use medproof_server::http::{limits::RateLimits, server};
 use std::{fs, net::SocketAddr, os::unix::fs::PermissionsExt, sync::Arc, time::Duration};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
@@ -17,8 +17,8 @@ use tokio_rustls::{TlsConnector, rustls};
 /// A guard against hanging tests, not a performance bound.
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(120);
 
-pub(crate) fn api(listen: [u8; 4]) -> Api {
-    Api { listen: SocketAddr::from((listen, 0)), ..Api::default() }
+pub(crate) fn api(listen: [u8; 4]) -> ApiConfig {
+    ApiConfig { listen: SocketAddr::from((listen, 0)), ..ApiConfig::default() }
 }
 
 /// Sends `sent` and reads until the server closes the connection.
@@ -37,22 +37,22 @@ fn get(path: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn other_machines_are_served_over_tls_or_behind_a_proxy_only() {
-    let test_node = TestNode::new(&Quotas::default()).await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
     let refused = server::serve(test_node.router.clone(), &api([0, 0, 0, 0])).await.map(|_| ());
     assert_eq!(refused.map_err(|error| error.code().as_str()), Err("node.http.plain"));
-    let proxied = Api { behind_proxy: true, ..api([0, 0, 0, 0]) };
+    let proxied = ApiConfig { behind_proxy: true, ..api([0, 0, 0, 0]) };
     server::serve(test_node.router.clone(), &proxied).await.expect("served").stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn serves_tls_with_the_configured_certificate() {
-    let test_node = TestNode::new(&Quotas::default()).await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
     let temp_dir = tempfile::tempdir().expect("a folder");
     let generated = rcgen::generate_simple_self_signed(vec!["localhost".into()]).expect("made");
     let (certificate, key) = (temp_dir.path().join("cert.pem"), temp_dir.path().join("key.pem"));
     fs::write(&certificate, generated.cert.pem()).expect("written");
     fs::write(&key, generated.key_pair.serialize_pem()).expect("written");
-    let config = Api { tls_certificate: Some(certificate), tls_key: Some(key.clone()), ..api([127, 0, 0, 1]) };
+    let config = ApiConfig { tls_certificate: Some(certificate), tls_key: Some(key.clone()), ..api([127, 0, 0, 1]) };
     fs::set_permissions(&key, fs::Permissions::from_mode(0o644)).expect("set");
     let refused = server::serve(test_node.router.clone(), &config).await.map(|_| ());
     assert_eq!(refused.map_err(|error| error.code().as_str()), Err("node.key.mode"));
@@ -90,7 +90,7 @@ async fn serve_without_timeouts() -> (TestNode, server::RunningServer) {
     let timeouts = Timeouts { header_s: longest, body_s: longest, ..Timeouts::default() };
     let test_node = node_with(timeouts).await;
     let serving =
-        server::serve(test_node.router.clone(), &Api { timeouts, ..api([127, 0, 0, 1]) }).await.expect("served");
+        server::serve(test_node.router.clone(), &ApiConfig { timeouts, ..api([127, 0, 0, 1]) }).await.expect("served");
     (test_node, serving)
 }
 
@@ -109,7 +109,7 @@ async fn others_are_served_while_slow_callers_wait() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn slow_callers_are_cut_off() {
-    let test_node = TestNode::new(&Quotas::default()).await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
     let serving = server::serve(test_node.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
     let address = serving.address();
     let mut slow = slow_clients(address).await;
@@ -154,7 +154,7 @@ async fn rejects_oversized_request_before_reading_it() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn overload_yields_only_200_429_or_503_and_recovers() {
-    let quotas = Quotas { light: 60, ..Quotas::default() };
+    let quotas = RateLimits { light: 60, ..RateLimits::default() };
     let test_node = TestNode::new(&quotas).await;
     let serving = server::serve(test_node.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
     let address = serving.address();
@@ -184,7 +184,7 @@ async fn overload_yields_only_200_429_or_503_and_recovers() {
 /// Most clients send the whole body before they read the response.
 #[tokio::test(flavor = "multi_thread")]
 async fn client_receives_413_after_sending_a_huge_body() {
-    let test_node = TestNode::new(&Quotas::default()).await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
     let serving = server::serve(test_node.router.clone(), &api([127, 0, 0, 1])).await.expect("served");
     let length = 100 << 20;
     for (header, body) in [

@@ -11,10 +11,10 @@ use axum::{
 };
 use futures_util::{StreamExt, stream};
 use http_body_util::BodyExt;
-use medproof_basics::config::Api;
+use medproof_basics::config::ApiConfig;
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::{limits::Quotas, server},
+    access::{PurposeOfUse, StaffRole},
+    http::{limits::RateLimits, server},
 };
 use serde_json::{Value, json};
 use std::{convert::Infallible, net::SocketAddr, time::Duration};
@@ -25,14 +25,14 @@ use tower::ServiceExt;
 /// A guard against hanging tests. It is far below the token lifetime of one hour.
 const TIMEOUT: Duration = Duration::from_secs(300);
 
-struct User {
+struct LoggedInUser {
     name: String,
     password: Value,
     token: String,
     renewal: Value,
 }
 
-impl User {
+impl LoggedInUser {
     async fn create(test_node: &TestNode, name: &str, staff: &[&str]) -> Self {
         let created =
             post(test_node, "/v1/accounts", Some(&admin(test_node)), json!({ "name": name, "staff": staff })).await;
@@ -65,7 +65,7 @@ impl User {
 const ENDINGS: [&str; 6] = ["closed", "role", "reset", "badge", "password", "logout"];
 
 fn admin(test_node: &TestNode) -> String {
-    test_node.token(&[Staff::Admin], Purpose::Hoperat)
+    test_node.token(&[StaffRole::Admin], PurposeOfUse::Hoperat)
 }
 
 async fn me(test_node: &TestNode, token: &str) -> StatusCode {
@@ -81,10 +81,10 @@ fn request(method: &str, uri: &str, token: &str, body: Body) -> Request<Body> {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_ended_session_is_refused_on_the_next_request_and_after_a_restart() {
     let test_node = TestNode::stocked(1).await;
-    let (colleague, shell_token) = (User::create(&test_node, "colleague", &["nurse"]).await, admin(&test_node));
+    let (colleague, shell_token) = (LoggedInUser::create(&test_node, "colleague", &["nurse"]).await, admin(&test_node));
     let (pack, mut tokens) = (json!([format!("]d201{GTIN}21S00000")]), Vec::new());
     for ending in ENDINGS {
-        let user = User::create(&test_node, ending, &["nurse"]).await;
+        let user = LoggedInUser::create(&test_node, ending, &["nurse"]).await;
         let renewal = json!({ "renewal": user.renewal });
         let renewed = post(&test_node, "/v1/login/renew", None, renewal.clone()).await.json();
         let renewed = format!("Bearer {}", renewed["token"].as_str().expect("a token"));
@@ -116,17 +116,17 @@ async fn an_ended_session_is_refused_on_the_next_request_and_after_a_restart() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn logging_out_leaves_the_accounts_other_sessions() {
-    let test_node = TestNode::new(&Quotas::default()).await;
-    let first = User::create(&test_node, "Ada", &["nurse"]).await;
-    let second = User::login(&test_node, "Ada", first.password.clone()).await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
+    let first = LoggedInUser::create(&test_node, "Ada", &["nurse"]).await;
+    let second = LoggedInUser::login(&test_node, "Ada", first.password.clone()).await;
     first.end(&test_node, "logout").await;
     assert_eq!([me(&test_node, &first.token).await, me(&test_node, &second.token).await], [401, 200]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_closed_administrator_cannot_reopen_the_account_or_create_access() {
-    let test_node = TestNode::new(&Quotas::default()).await;
-    let boss = User::create(&test_node, "boss", &["admin"]).await;
+    let test_node = TestNode::new(&RateLimits::default()).await;
+    let boss = LoggedInUser::create(&test_node, "boss", &["admin"]).await;
     boss.end(&test_node, "closed").await;
     for (path, body) in [
         ("/v1/accounts/boss", json!({ "closed": false })),
@@ -142,7 +142,7 @@ async fn a_closed_administrator_cannot_reopen_the_account_or_create_access() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_request_whose_body_arrives_after_the_account_was_closed_is_refused() {
     let test_node = TestNode::stocked(1).await;
-    let user = User::create(&test_node, "Ada", &["nurse"]).await;
+    let user = LoggedInUser::create(&test_node, "Ada", &["nurse"]).await;
     let ((reading, is_reading), (closed, is_closed)) = (oneshot::channel(), oneshot::channel());
     let body = Body::from_stream(stream::once(async move {
         reading.send(()).expect("the test waits");
@@ -159,14 +159,14 @@ async fn a_request_whose_body_arrives_after_the_account_was_closed_is_refused() 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn event_streams_and_websockets_end_with_the_session() {
-    let test_node = TestNode::new(&Quotas::default()).await;
-    let api = Api { listen: SocketAddr::from(([127, 0, 0, 1], 0)), ..Api::default() };
+    let test_node = TestNode::new(&RateLimits::default()).await;
+    let api = ApiConfig { listen: SocketAddr::from(([127, 0, 0, 1], 0)), ..ApiConfig::default() };
     let serving = server::serve(test_node.router.clone(), &api).await.expect("served");
-    let machine = test_node.token(&[Staff::Machine], Purpose::Hoperat);
+    let machine = test_node.token(&[StaffRole::Machine], PurposeOfUse::Hoperat);
     let query = post(&test_node, "/epcis/queries", Some(&machine), json!({ "name": "all", "query": {} })).await;
     assert!(query.status.is_success(), "{}", query.text());
     for ending in ["closed", "logout"] {
-        let user = User::create(&test_node, ending, &["qa"]).await;
+        let user = LoggedInUser::create(&test_node, ending, &["qa"]).await;
         let events = request("GET", "/v1/events/stream", &user.token, Body::empty());
         let events = test_node.router.clone().oneshot(events).await.expect("a response");
         assert_eq!(events.status(), StatusCode::OK);

@@ -2,8 +2,8 @@
 
 use crate::test_node::{GTIN, TestNode};
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::limits::Quotas,
+    access::{PurposeOfUse, StaffRole},
+    http::limits::RateLimits,
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};
@@ -19,7 +19,7 @@ struct InventoryFixture {
 impl InventoryFixture {
     async fn new() -> Self {
         let server = TestNode::stocked(4).await;
-        let token = server.token(&[Staff::Pharmacist, Staff::Qa, Staff::GoodsIn], Purpose::Treat);
+        let token = server.token(&[StaffRole::Pharmacist, StaffRole::Qa, StaffRole::GoodsIn], PurposeOfUse::Treat);
         let inventory = Self { server, token };
         inventory.server.product(BOXES, false).await;
         inventory
@@ -156,8 +156,8 @@ async fn verdict_shows_the_undoable_action() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn medicine_search_tolerates_spelling_variants() {
-    let server = TestNode::new(&Quotas::default()).await;
-    let token = server.token(&[Staff::Nurse], Purpose::Treat);
+    let server = TestNode::new(&RateLimits::default()).await;
+    let token = server.token(&[StaffRole::Nurse], PurposeOfUse::Treat);
     for (words, is_similar) in [
         ("Amoxicillin 500", false),
         ("阿莫西林", false),

@@ -12,10 +12,10 @@ use axum::{
     routing::post,
 };
 use futures_util::StreamExt;
-use medproof_basics::{config::Api, rows::Change};
+use medproof_basics::{config::ApiConfig, rows::RowChange};
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::{limits::Quotas, server},
+    access::{PurposeOfUse, StaffRole},
+    http::{limits::RateLimits, server},
 };
 use serde_json::{Value, json};
 use std::{
@@ -28,7 +28,7 @@ use tokio_tungstenite::tungstenite::{Message, client::IntoClientRequest};
 
 /// A mock webhook receiver. It rejects the first requests, then stores each document with its signature.
 #[derive(Clone, Default)]
-struct Receiver {
+struct MockWebhook {
     /// The statuses of the first responses, in reverse order.
     refusals: Arc<Mutex<Vec<u16>>>,
     /// Larger bodies get 413.
@@ -36,7 +36,7 @@ struct Receiver {
     received: Arc<Mutex<Vec<(String, Value)>>>,
 }
 
-impl Receiver {
+impl MockWebhook {
     /// Starts a receiver on loopback and returns it with its URL.
     async fn listening(refusals: usize) -> (Self, String) {
         Self::start(vec![503; refusals], usize::MAX).await
@@ -84,16 +84,16 @@ fn serials(document: &Value) -> Vec<String> {
     epcs.map(|epc| epc.rsplit('/').next().unwrap_or_default().to_owned()).collect()
 }
 
-struct Member {
+struct SubscriptionFixture {
     test_node: TestNode,
     token: String,
 }
 
-impl Member {
+impl SubscriptionFixture {
     /// Starts a node with a named query `storing`.
     async fn new() -> Self {
-        let test_node = TestNode::new(&Quotas::default()).await;
-        let member = Self { token: test_node.token(&[Staff::Machine], Purpose::Hoperat), test_node };
+        let test_node = TestNode::new(&RateLimits::default()).await;
+        let member = Self { token: test_node.token(&[StaffRole::Machine], PurposeOfUse::Hoperat), test_node };
         let query = json!({ "name": "storing", "query": { "EQ_bizStep": ["storing"] } });
         assert_eq!(member.post("/epcis/queries", &query).await.0, 201);
         member
@@ -144,8 +144,8 @@ const SUBSCRIPTIONS_PATH: &str = "/epcis/queries/storing/subscriptions";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn subscriber_receives_each_new_event_after_outages() {
-    let member = Member::new().await;
-    let (receiver, dest) = Receiver::listening(2).await;
+    let member = SubscriptionFixture::new().await;
+    let (receiver, dest) = MockWebhook::listening(2).await;
     member.capture("storing", "before").await;
     let created = member.subscribe(json!({ "dest": dest, "signatureToken": "a word", "stream": true })).await;
     assert_eq!(
@@ -175,13 +175,13 @@ async fn subscriber_receives_each_new_event_after_outages() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_a_2xx_status_counts_as_delivered() {
-    let member = Member::new().await;
+    let member = SubscriptionFixture::new().await;
     let mut subscribers = Vec::new();
     for status in [300, 301, 302, 303, 304, 307, 308, 404, 413] {
-        let (receiver, dest) = Receiver::start(vec![status], usize::MAX).await;
+        let (receiver, dest) = MockWebhook::start(vec![status], usize::MAX).await;
         subscribers.push((status, receiver, member.subscribe(json!({ "dest": dest, "stream": true })).await));
     }
-    let (_moved, dest) = Receiver::start(vec![308; 100], usize::MAX).await;
+    let (_moved, dest) = MockWebhook::start(vec![308; 100], usize::MAX).await;
     let stuck = member.subscribe(json!({ "dest": dest, "stream": true })).await;
     member.capture("storing", "D1").await;
     let delivery_task = tokio::spawn(Arc::clone(&member.test_node.app.subscriptions).run());
@@ -197,9 +197,9 @@ async fn only_a_2xx_status_counts_as_delivered() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_413_splits_the_batch_and_skips_only_an_event_that_is_too_large_alone() {
-    let member = Member::new().await;
+    let member = SubscriptionFixture::new().await;
     // One event of 3,000 bytes fits, two do not.
-    let (receiver, dest) = Receiver::start(Vec::new(), 6_000).await;
+    let (receiver, dest) = MockWebhook::start(Vec::new(), 6_000).await;
     let subscription = member.subscribe(json!({ "dest": dest, "stream": true })).await;
     for (serial, len_bytes) in [("E1", 3_000), ("E2", 3_000), ("HUGE", 9_000), ("E3", 3_000), ("E4", 3_000)] {
         member.capture_padded(serial, len_bytes).await;
@@ -217,26 +217,28 @@ async fn a_413_splits_the_batch_and_skips_only_an_event_that_is_too_large_alone(
 }
 
 /// Rewrites the rows as an earlier version stored them, without arrival numbers.
-fn forget_arrivals(test_node: &TestNode) {
+fn remove_arrival_numbers(test_node: &TestNode) {
     let rows = |table| test_node.app.rows.from(table, &[], usize::MAX).expect("read");
-    let mut changes: Vec<Change> =
-        rows("epcis-arrival").into_iter().map(|(key, _)| Change { table: "epcis-arrival", key, value: None }).collect();
+    let mut changes: Vec<RowChange> = rows("epcis-arrival")
+        .into_iter()
+        .map(|(key, _)| RowChange { table: "epcis-arrival", key, value: None })
+        .collect();
     for (key, value) in rows("epcis-event") {
         let mut stored: Value = serde_json::from_slice(&value).expect("JSON");
         assert!(stored.as_object_mut().expect("members").remove("arrival").is_some());
-        changes.push(Change { table: "epcis-event", key, value: Some(stored.to_string().into_bytes()) });
+        changes.push(RowChange { table: "epcis-event", key, value: Some(stored.to_string().into_bytes()) });
     }
     test_node.app.rows.put(changes).expect("written");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn legacy_events_come_first_and_schedule_reports_empty_results() {
-    let member = Member::new().await;
+    let member = SubscriptionFixture::new().await;
     let delivery_task = tokio::spawn(Arc::clone(&member.test_node.app.subscriptions).run());
     member.capture("storing", "B1").await;
     member.capture("storing", "B2").await;
-    forget_arrivals(&member.test_node);
-    let ((early, from_then), (late, from_now)) = (Receiver::listening(0).await, Receiver::listening(0).await);
+    remove_arrival_numbers(&member.test_node);
+    let ((early, from_then), (late, from_now)) = (MockWebhook::listening(0).await, MockWebhook::listening(0).await);
     let request = |dest, since: &str| json!({ "dest": dest, "initialRecordTime": since, "stream": true });
     member.subscribe(request(from_then, "2020-01-01T00:00:00+08:00")).await;
     member.subscribe(request(from_now, &jiff::Timestamp::now().to_string())).await;
@@ -245,7 +247,7 @@ async fn legacy_events_come_first_and_schedule_reports_empty_results() {
     assert_eq!(serials(&early.documents(2).await[1].1), ["B3"]);
     assert_eq!(serials(&late.documents(1).await[0].1), ["B3"]);
 
-    let (receiver, dest) = Receiver::listening(0).await;
+    let (receiver, dest) = MockWebhook::listening(0).await;
     member.subscribe(json!({ "dest": dest, "reportIfEmpty": true, "schedule": { "second": "[0-59]" } })).await;
     let nothing: [String; 0] = [];
     assert_eq!(serials(&receiver.documents(1).await[0].1), nothing);
@@ -254,7 +256,7 @@ async fn legacy_events_come_first_and_schedule_reports_empty_results() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn rejects_invalid_subscription_requests() {
-    let member = Member::new().await;
+    let member = SubscriptionFixture::new().await;
     let here = "http://127.0.0.1:9/";
     for (request, code) in [
         (json!({ "dest": "https://other.example/", "stream": true }), "request.webhook"),
@@ -279,8 +281,8 @@ async fn rejects_invalid_subscription_requests() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn websocket_delivers_events_until_the_token_expires() {
-    let member = Member::new().await;
-    let api = Api { listen: SocketAddr::from(([127, 0, 0, 1], 0)), ..Api::default() };
+    let member = SubscriptionFixture::new().await;
+    let api = ApiConfig { listen: SocketAddr::from(([127, 0, 0, 1], 0)), ..ApiConfig::default() };
     let serving = server::serve(member.test_node.router.clone(), &api).await.expect("served");
     let connect = async |query: &str, token: &str| {
         let address = format!("ws://{}/epcis/queries/storing/events?{query}", serving.address());
@@ -288,7 +290,7 @@ async fn websocket_delivers_events_until_the_token_expires() {
         request.headers_mut().insert("authorization", token.parse().expect("a header"));
         tokio_tungstenite::connect_async(request).await
     };
-    let token = member.test_node.expiring_token(&[Staff::Auditor], Purpose::Hoperat, 5);
+    let token = member.test_node.expiring_token(&[StaffRole::Auditor], PurposeOfUse::Hoperat, 5);
     let (mut socket, _) = connect("stream=true", &token).await.expect("connected");
     member.capture("storing", "C1").await;
     let mut received = Vec::new();

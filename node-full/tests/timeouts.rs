@@ -7,11 +7,11 @@ use crate::{
 use axum::{Router, body::Body, routing::get};
 use futures_util::stream;
 use medproof_basics::{
-    config::{Api, Config, Seconds, Timeouts},
-    folder::Folder,
+    config::{ApiConfig, Config, TimeoutSeconds, Timeouts},
+    folder::DataFolder,
 };
 use medproof_server::{
-    access::{Purpose, Staff},
+    access::{PurposeOfUse, StaffRole},
     http::server,
 };
 use std::{
@@ -27,13 +27,13 @@ use tokio::{
 };
 
 /// Returns a timeout that is three seconds longer than `default`.
-fn longer_than(default: Seconds) -> Seconds {
+fn longer_than(default: TimeoutSeconds) -> TimeoutSeconds {
     (default.duration().as_secs().cast_signed() + 3).try_into().unwrap()
 }
 
 /// Awaits `wait` and asserts that it finishes later than the default timeout would allow. A slow machine cannot break
 /// this lower bound.
-async fn after<T>(default: Seconds, start: Instant, wait: impl Future<Output = T>) -> T {
+async fn assert_slower_than<T>(default: TimeoutSeconds, start: Instant, wait: impl Future<Output = T>) -> T {
     let result = timeout(TIMEOUT, wait).await.expect("the wait does not end");
     assert!(start.elapsed() > default.duration() + Duration::from_secs(2), "the setting has no effect");
     result
@@ -41,18 +41,20 @@ async fn after<T>(default: Seconds, start: Instant, wait: impl Future<Output = T
 
 pub(crate) async fn node_with(timeouts: Timeouts) -> TestNode {
     let test_node = TestNode::stocked(1).await;
-    Config { api: Api { timeouts, ..Api::default() }, ..Config::default() }.save(test_node.node.folder()).unwrap();
+    Config { api: ApiConfig { timeouts, ..ApiConfig::default() }, ..Config::default() }
+        .save(test_node.node.folder())
+        .unwrap();
     test_node.reopened().await
 }
 
 async fn serve(router: Router, timeouts: Timeouts) -> server::RunningServer {
-    server::serve(router, &Api { timeouts, ..api([127, 0, 0, 1]) }).await.unwrap()
+    server::serve(router, &ApiConfig { timeouts, ..api([127, 0, 0, 1]) }).await.unwrap()
 }
 
 #[test]
 fn a_timeout_is_from_1_to_255_seconds_and_is_saved_only_if_set() {
     let temp_dir = tempfile::tempdir().unwrap();
-    let folder = Folder::new(temp_dir.path());
+    let folder = DataFolder::new(temp_dir.path());
     Config::default().save(&folder).unwrap();
     assert!(!fs::read_to_string(folder.config()).unwrap().contains("timeouts"));
     let load = |seconds: i64| {
@@ -72,7 +74,7 @@ fn a_timeout_is_from_1_to_255_seconds_and_is_saved_only_if_set() {
 async fn header_timeout_disconnects_the_client() {
     let default = Timeouts::default();
     let serving = serve(Router::new(), Timeouts { header_s: longer_than(default.header_s), ..default }).await;
-    assert_eq!(after(default.header_s, Instant::now(), exchange(serving.address(), "GET / HT")).await, "");
+    assert_eq!(assert_slower_than(default.header_s, Instant::now(), exchange(serving.address(), "GET / HT")).await, "");
     serving.stop().await;
 }
 
@@ -82,7 +84,7 @@ async fn body_timeout_returns_408() {
     let test_node = node_with(Timeouts { body_s: longer_than(default.body_s), ..default }).await;
     let serving = serve(test_node.router.clone(), default).await;
     let call = "POST /v1/reports HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 100\r\n\r\n{";
-    let response = after(default.body_s, Instant::now(), exchange(serving.address(), call)).await;
+    let response = assert_slower_than(default.body_s, Instant::now(), exchange(serving.address(), call)).await;
     assert!(response.starts_with("HTTP/1.1 408") && response.contains("request.slow"), "{response}");
     serving.stop().await;
 }
@@ -106,7 +108,7 @@ async fn write_timeout_disconnects_the_client() {
     let mut client = TcpStream::connect(serving.address()).await.unwrap();
     client.write_all(b"GET / HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
     let ended = begun.recv().await.unwrap();
-    after(default.write_s, start, ended).await.expect_err("the server drops the answer");
+    assert_slower_than(default.write_s, start, ended).await.expect_err("the server drops the answer");
     serving.stop().await;
 }
 
@@ -114,10 +116,13 @@ async fn write_timeout_disconnects_the_client() {
 async fn change_timeout_returns_503() {
     let default = Timeouts::default();
     let test_node = node_with(Timeouts { change_s: longer_than(default.change_s), ..default }).await;
-    let token = test_node.token(&[Staff::Pharmacist], Purpose::Treat);
+    let token = test_node.token(&[StaffRole::Pharmacist], PurposeOfUse::Treat);
     let scans = format!(r#"["]d201{GTIN}21S00000"]"#);
-    let response =
-        after(default.change_s, Instant::now(), test_node.call("POST", "/v1/packs/put-away", Some(&token), &scans))
-            .await;
+    let response = assert_slower_than(
+        default.change_s,
+        Instant::now(),
+        test_node.call("POST", "/v1/packs/put-away", Some(&token), &scans),
+    )
+    .await;
     assert_eq!((response.status.as_u16(), response.code().as_str()), (503, "node.quorum"));
 }

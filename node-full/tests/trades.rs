@@ -4,15 +4,15 @@ use crate::test_node::TestNode;
 use axum::http::StatusCode;
 use medproof_core::identity::MemberId;
 use medproof_server::{
-    access::{Purpose, Staff},
-    http::limits::Quotas,
+    access::{PurposeOfUse, StaffRole},
+    http::limits::RateLimits,
 };
 use serde_json::{Value, json};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn steps_of_trades_are_read_from_the_newest_to_the_oldest() {
-    let server = TestNode::region(&Quotas::default()).await;
-    let token = server.token_of(MemberId(7), &[Staff::GoodsIn], Purpose::Hoperat);
+    let server = TestNode::region(&RateLimits::default()).await;
+    let token = server.token_of(MemberId(7), &[StaffRole::GoodsIn], PurposeOfUse::Hoperat);
     for packs in [1, 2] {
         let order = json!({ "step": "order", "counterparty": 2, "document": { "packs": packs } }).to_string();
         assert_eq!(server.call("POST", "/v1/orders", Some(&token), &order).await.status, StatusCode::CREATED);
@@ -27,7 +27,7 @@ async fn steps_of_trades_are_read_from_the_newest_to_the_oldest() {
 
     // The counterparty sees the steps too, including those added after its first query. Other members see none.
     let steps_of = async |member| {
-        let token = server.token_of(MemberId(member), &[Staff::GoodsIn], Purpose::Hoperat);
+        let token = server.token_of(MemberId(member), &[StaffRole::GoodsIn], PurposeOfUse::Hoperat);
         server.call("GET", "/v1/orders", Some(&token), "").await.json()["steps"].clone()
     };
     assert_eq!((steps_of(2).await, steps_of(3).await), (all["steps"].clone(), json!([])));
@@ -41,7 +41,7 @@ async fn steps_of_trades_are_read_from_the_newest_to_the_oldest() {
 
     // A despatch advice is awaited until a delivery follows it.
     let post_step = async |member, step: &str, counterparty: u32, follows: &Value| {
-        let token = server.token_of(MemberId(member), &[Staff::GoodsIn], Purpose::Hoperat);
+        let token = server.token_of(MemberId(member), &[StaffRole::GoodsIn], PurposeOfUse::Hoperat);
         let step =
             json!({ "step": step, "counterparty": counterparty, "follows": follows, "document": {} }).to_string();
         server.call("POST", "/v1/orders", Some(&token), &step).await.json()["trade"].clone()

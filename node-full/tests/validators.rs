@@ -7,23 +7,23 @@ use ed25519_dalek::SigningKey;
 use medproof_basics::{
     clock::Clock,
     config::Config,
-    folder::Folder,
+    folder::DataFolder,
     keyring::{self, MemberKey},
 };
-use medproof_consensus::{Handle, NodeName};
+use medproof_consensus::{ConsensusHandle, NodeName};
 use medproof_core::{
     hash::Digest,
     identity::{Lot, MemberId, PackId, ProductCode, Serial},
     keys::KeyNumber,
 };
 use medproof_ledger::{
-    genesis_file::{FirstValidator, GenesisFile, MemberEntry, Role},
-    index::Index,
-    items::{self, Canonical, Subject},
+    genesis_file::{GenesisFile, GenesisValidatorEntry, MemberEntry, Role},
+    index::LedgerIndex,
+    items::{self, CanonicalItem, ItemReference},
     node::{self, Node, SubmitStatus},
-    pool::{Bundle, Outcome},
+    pool::{BundleOutcome, EventBundle},
 };
-use medproof_rules::body::{Act, Body, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Site};
+use medproof_rules::body::{Act, Capacity, EventBody, ItemsAtSite, LotRelease, PackRegister, ProductRegister, SiteId};
 use medproof_server::http::AppState;
 use medproof_tests::calendar;
 use std::{
@@ -38,14 +38,14 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 
 struct NetworkNode {
     node: Arc<Node>,
-    handle: Handle,
+    handle: ConsensusHandle,
     _temp_dir: tempfile::TempDir,
 }
 
 /// Starts a follower that holds the member's key (index 0) and three validators.
 async fn network() -> Vec<NetworkNode> {
     let temp_dirs: Vec<_> = (0..4).map(|_| tempfile::tempdir().expect("a folder")).collect();
-    let folders: Vec<_> = temp_dirs.iter().map(|temp_dir| Folder::new(temp_dir.path().join("data"))).collect();
+    let folders: Vec<_> = temp_dirs.iter().map(|temp_dir| DataFolder::new(temp_dir.path().join("data"))).collect();
     let member = MemberKey::new(ME, KeyNumber(1), &[9; 32]);
     let mut file = GenesisFile::new("Region", jiff::Timestamp::now());
     file.members.push(MemberEntry::new(&member, &Role::ALL, "Hospital"));
@@ -57,7 +57,7 @@ async fn network() -> Vec<NetworkNode> {
         let secret = |name| SigningKey::from_bytes(&keyring::secret_or_new(folder, name).expect("a key"));
         let key = keyring::to_hex(&keyring::public_key(&secret("validator.key")).0);
         if number > 0 {
-            file.validators.push(FirstValidator { key, power: 1 });
+            file.validators.push(GenesisValidatorEntry { key, power: 1 });
         }
         let name = NodeName(secret("node.key").verifying_key().to_bytes());
         peers.push((name, listeners[number].local_addr().expect("an address")));
@@ -73,7 +73,7 @@ async fn network() -> Vec<NetworkNode> {
 }
 
 async fn start_node(
-    folder: Folder,
+    folder: DataFolder,
     temp_dir: tempfile::TempDir,
     file: &GenesisFile,
     number: usize,
@@ -90,7 +90,7 @@ async fn start_node(
 }
 
 /// Builds the acts that register a product, a lot and its packs.
-fn goods(product: &ProductCode, lot: &Lot, serials: Vec<Serial>) -> [Act; 3] {
+fn registration_actions(product: &ProductCode, lot: &Lot, serials: Vec<Serial>) -> [Act; 3] {
     let (product, lot, expiry) = (product.clone(), lot.clone(), calendar::expiry_day());
     [
         Act::ProductRegister(ProductRegister { product: product.clone(), info: amoxicillin(), random_serials: false }),
@@ -111,18 +111,18 @@ async fn event_from_follower_reaches_validators_and_is_recorded_once() {
         let (product, lot) = (product.clone(), lot.clone());
         Act::PackRegister(PackRegister { product, lot, quantity: NonZero::<u16>::MIN, serials })
     };
-    let signed = |act| follower.sign(ME, Role::Manufacturer, &Body::new(Digest::ZERO, act)).expect("signed");
+    let signed = |act| follower.sign(ME, Role::Manufacturer, &EventBody::new(Digest::ZERO, act)).expect("signed");
     let mut last = None;
-    for act in goods(&product, &lot, vec![Serial::new("S1").expect("a serial")]) {
+    for act in registration_actions(&product, &lot, vec![Serial::new("S1").expect("a serial")]) {
         // Events gossiped before the connections are up are lost, and are gossiped again later.
         let event = signed(act);
         let outcome = tokio::time::timeout(TIMEOUT, follower.submit(event.clone())).await.expect("in time");
         last = Some((event, outcome.expect("accepted")));
     }
     let (event, _) = last.expect("events");
-    let long = Bundle::new(vec![signed(register(10_001, 20_000)), signed(register(20_001, 30_000))]);
+    let long = EventBundle::new(vec![signed(register(10_001, 20_000)), signed(register(20_001, 30_000))]);
     let outcome = tokio::time::timeout(TIMEOUT, follower.submit_bundle(long)).await.expect("in time");
-    let Ok(Outcome::Accepted(receipts)) = outcome else { panic!("{outcome:?}") };
+    let Ok(BundleOutcome::Accepted(receipts)) = outcome else { panic!("{outcome:?}") };
     let receipt = receipts[1];
     let size = follower.view().log_size();
     tokio::time::timeout(TIMEOUT, async {
@@ -160,7 +160,7 @@ async fn follower_detects_that_validators_refused_an_event() {
         // Another event makes sure that a block is produced.
         let product = ProductCode::from_gtin14("09504000000011").expect("a GTIN");
         let act = Act::ProductRegister(ProductRegister { product, info: amoxicillin(), random_serials: false });
-        let event = follower.sign(ME, Role::Manufacturer, &Body::new(Digest::ZERO, act)).expect("signed");
+        let event = follower.sign(ME, Role::Manufacturer, &EventBody::new(Digest::ZERO, act)).expect("signed");
         nodes[1].node.submit(event).await
     };
     let (refused, accepted) =
@@ -170,16 +170,17 @@ async fn follower_detects_that_validators_refused_an_event() {
 }
 
 /// Registers a pack and returns it with the act that dispenses it.
-async fn stocked(node: &Node) -> (PackId, Act) {
+async fn register_pack(node: &Node) -> (PackId, Act) {
     let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
     let (lot, serial) = (Lot::new("L1").expect("a lot"), Serial::new("S1").expect("a serial"));
-    for act in goods(&product, &lot, vec![serial.clone()]) {
+    for act in registration_actions(&product, &lot, vec![serial.clone()]) {
         let done = tokio::time::timeout(TIMEOUT, node.submit_act(ME, Role::Manufacturer, act)).await.expect("in time");
         done.expect("accepted");
     }
     let (pack, view) = (PackId { product, serial }, node.view());
-    let named = items::resolve(&Index::new(&view), Capacity::Holder, &[Subject::Pack(pack.clone())]).expect("named");
-    (pack, Act::Dispense(ItemsAtSite { site: Site(1), items: named.items }))
+    let named = items::resolve(&LedgerIndex::new(&view), Capacity::Holder, &[ItemReference::Pack(pack.clone())])
+        .expect("named");
+    (pack, Act::Dispense(ItemsAtSite { site: SiteId(1), items: named.items }))
 }
 
 /// Other validators may commit an event that a node sent just before it crashed, so the node must persist the event
@@ -188,10 +189,10 @@ async fn stocked(node: &Node) -> (PackId, Act) {
 async fn dispensing_is_persisted_before_it_is_gossiped() {
     let nodes = network().await;
     let follower = &nodes[0].node;
-    let (pack, dispense) = stocked(follower).await;
-    let body = Body::new(Digest([1; 32]), dispense);
+    let (pack, dispense) = register_pack(follower).await;
+    let body = EventBody::new(Digest([1; 32]), dispense);
     let app = AppState::new(Arc::clone(follower)).expect("a state");
-    let held = app.outbox.hold(&[Canonical::Pack(pack)]).await.expect("free");
+    let held = app.outbox.hold(&[CanonicalItem::Pack(pack)]).await.expect("free");
     let stored = async {
         loop {
             if let Some(waiting) = app.outbox.of_member(ME).expect("read").pop() {
@@ -213,18 +214,18 @@ async fn dispensing_is_persisted_before_it_is_gossiped() {
 async fn follower_reports_refusal_of_queued_event() {
     let mut nodes = network().await;
     let NetworkNode { node: follower, handle, _temp_dir } = nodes.remove(0);
-    let (pack, dispense) = stocked(&follower).await;
+    let (pack, dispense) = register_pack(&follower).await;
     handle.stop().await.expect("stopped");
     let app = AppState::new(Arc::clone(&follower)).expect("a state");
-    let held = app.outbox.hold(&[Canonical::Pack(pack)]).await.expect("free");
-    let body = Body::new(Digest([1; 32]), dispense.clone());
+    let held = app.outbox.hold(&[CanonicalItem::Pack(pack)]).await.expect("free");
+    let body = EventBody::new(Digest([1; 32]), dispense.clone());
     let waits = app.outbox.submit(&held, (ME, Role::Pharmacy), &body, Duration::from_millis(100)).await;
     assert!(matches!(waits, Ok(SubmitStatus::Waiting(_))), "{waits:?}");
     drop(held);
     let tend = async || app.outbox.retry_all(|_, _| Ok(Vec::new())).await.expect("tended");
     assert_eq!(tend().await, []);
     // Meanwhile the pack is dispensed through a connected node.
-    let other = follower.sign(ME, Role::Pharmacy, &Body::new(Digest([2; 32]), dispense)).expect("signed");
+    let other = follower.sign(ME, Role::Pharmacy, &EventBody::new(Digest([2; 32]), dispense)).expect("signed");
     tokio::time::timeout(TIMEOUT, nodes[0].node.submit(other)).await.expect("in time").expect("accepted");
     let _handle = follower.start().await.expect("started");
     let refused = async {
@@ -243,13 +244,13 @@ async fn follower_reports_refusal_of_queued_event() {
 async fn the_third_large_call_is_refused_and_a_small_one_is_not() {
     let mut nodes = network().await;
     let NetworkNode { node, handle, _temp_dir } = nodes.remove(0);
-    let (PackId { product, .. }, _) = stocked(&node).await;
+    let (PackId { product, .. }, _) = register_pack(&node).await;
     handle.stop().await.expect("stopped");
     let app = AppState::new(Arc::clone(&node)).expect("a state");
     let bodies = [300, 1].map(|count| {
         let serials = (0..count).map(|number| Serial::new(&format!("{number:020}")).expect("a serial")).collect();
-        let [.., register] = goods(&product, &Lot::new("L1").expect("a lot"), serials);
-        Body::new(Digest::ZERO, register)
+        let [.., register] = registration_actions(&product, &Lot::new("L1").expect("a lot"), serials);
+        EventBody::new(Digest::ZERO, register)
     });
     let send = |body, timeout| Box::pin(app.sent.send(&node, (ME, Role::Manufacturer), body, timeout));
     let mut waiting: Vec<_> = (0..2).map(|_| send(&bodies[0], TIMEOUT)).collect();

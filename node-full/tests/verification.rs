@@ -1,8 +1,8 @@
 //! Verification requests as defined by the GS1 Lightweight Messaging Standard 1.1.
 
 use crate::test_node::{GTIN, TestNode};
-use medproof_basics::config::{Config, Member};
-use medproof_server::access::{Purpose, Staff};
+use medproof_basics::config::{Config, MemberConfig};
+use medproof_server::access::{PurposeOfUse, StaffRole};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 
@@ -11,7 +11,7 @@ const UUID: &str = "21EC2020-3AEA-4069-A2DD-08002B30309D";
 
 async fn with_gln() -> TestNode {
     let server = TestNode::stocked(2).await;
-    let member = Member { site: 614_141_000_005, ..Member::default() };
+    let member = MemberConfig { site: 614_141_000_005, ..MemberConfig::default() };
     Config { member, ..Config::default() }.save(server.node.folder()).expect("written");
     server.restarted().await
 }
@@ -44,7 +44,7 @@ async fn a_returned_pack_is_verified_by_what_is_printed_on_it() {
     assert_eq!(verify("L2", "S00000", &wrong).await, failed("No_match_GTIN_Serial_Lot_Expiry"));
     assert_eq!(verify("L1", "nobody", &exp).await, failed("No_match_GTIN_Serial"));
     // A recalled pack still matches, but the response flags the recall.
-    let qa = server.token(&[Staff::Qa], Purpose::Hoperat);
+    let qa = server.token(&[StaffRole::Qa], PurposeOfUse::Hoperat);
     let recall = json!({ "measure": "recall", "product": GTIN, "lot": "L1", "severity": 1 }).to_string();
     assert_eq!(server.call("POST", "/v1/recalls", Some(&qa), &recall).await.status, 201);
     assert_eq!(verify("L1", "S00001", &exp).await, json!({ "verified": true, "additionalInfo": "Recalled" }));
@@ -74,7 +74,7 @@ async fn only_the_literal_fields_of_a_request_are_verified() {
 async fn a_node_with_an_old_state_does_not_verify() {
     let server = TestNode::created_hours_ago(1).await;
     server.stock(GTIN, 1).await;
-    let member = Member { site: 614_141_000_005, ..Member::default() };
+    let member = MemberConfig { site: 614_141_000_005, ..MemberConfig::default() };
     Config { member, ..Config::default() }.save(server.node.folder()).expect("written");
     // Without consensus, no newer block is produced.
     let server = server.reopened().await;

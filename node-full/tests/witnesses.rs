@@ -4,7 +4,7 @@
 
 use crate::{
     cli_fixture::RunningNode,
-    testnet::{Member, until},
+    testnet::{NodeHandle, wait_until},
 };
 use serde_json::Value;
 use std::{
@@ -34,7 +34,7 @@ fn stdout_of(dir: &Path, line: &str) -> String {
 /// key.
 fn witness(dir: &Path) -> ([RunningNode; 2], String, String) {
     let agent = RunningNode(shell(dir, "exec ssh-agent -D -a litewitness.sock > agent.log").spawn().unwrap());
-    until("the agent listens", || fs::read(dir.join("agent.log")).is_ok_and(|log| !log.is_empty()));
+    wait_until("the agent listens", || fs::read(dir.join("agent.log")).is_ok_and(|log| !log.is_empty()));
     let fingerprint =
         stdout_of(dir, "ssh-keygen -q -t ed25519 -N '' -f key && ssh-add -q key && ssh-keygen -lf key | cut -d' ' -f2");
     // The witness does not report its port, so choose one for it.
@@ -52,19 +52,19 @@ fn witness(dir: &Path) -> ([RunningNode; 2], String, String) {
                 .replace('"', ""),
         )
     };
-    until("the witness names its key", || key().is_some());
+    wait_until("the witness names its key", || key().is_some());
     ([witness, agent], format!("http://{address}"), key().unwrap())
 }
 
-fn run(node: &Member) -> RunningNode {
+fn run(node: &NodeHandle) -> RunningNode {
     let running = RunningNode(node.command("run").stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
-    until("the node runs", || node.running().is_some());
+    wait_until("the node runs", || node.running().is_some());
     node.stock();
     running
 }
 
 /// Registers packs one by one, and returns the size of the log.
-fn grow(node: &Member, serials: std::ops::Range<usize>) -> usize {
+fn grow(node: &NodeHandle, serials: std::ops::Range<usize>) -> usize {
     serials
         .clone()
         .for_each(|serial| node.record("/v1/packs/register", &serial.to_string(), &node.packs(&[serial.to_string()])));
@@ -78,7 +78,8 @@ fn a_witness_cosigns_one_log_and_refuses_a_second() {
     }
     let folder = tempfile::tempdir().unwrap();
     let dir = folder.path();
-    let ([node, twin], (_witness, url, witness_key)) = ([1, 2].map(|number| Member::new(dir, number)), witness(dir));
+    let ([node, twin], (_witness, url, witness_key)) =
+        ([1, 2].map(|number| NodeHandle::new(dir, number)), witness(dir));
     node.json("init");
     let config = format!(
         "api.listen = '127.0.0.1:0'\nconsensus.listen = '127.0.0.1:0'\n[[witness]]\nurl = '{url}'\nkey = '{witness_key}'\n"
@@ -94,7 +95,7 @@ fn a_witness_cosigns_one_log_and_refuses_a_second() {
             .to_owned()
     });
     let origin = key.split('+').next().unwrap();
-    let checkpoint = |node: &Member| String::from_utf8(node.get("/checkpoint").unwrap().1).unwrap();
+    let checkpoint = |node: &NodeHandle| String::from_utf8(node.get("/checkpoint").unwrap().1).unwrap();
     let is_cosigned = |size: usize| {
         let text = checkpoint(&node);
         text.contains("witness.example") && text.lines().nth(1).unwrap().parse::<usize>().unwrap() >= size
@@ -102,7 +103,7 @@ fn a_witness_cosigns_one_log_and_refuses_a_second() {
     node.wait_for_output("status", "The call to the witness witness.example failed: HTTP 403");
     stdout_of(dir, &format!("witnessctl add-log -origin {origin} && witnessctl add-key -origin {origin} -key {key}"));
     let size = grow(&node, 0..3);
-    until("the witness cosigns", || is_cosigned(size));
+    wait_until("the witness cosigns", || is_cosigned(size));
 
     stdout_of(dir, &format!("witnessctl add-key -origin {origin} -key {twin_key}"));
     twin.wait_for_output("status", "has seen events that this node lacks");
@@ -112,7 +113,7 @@ fn a_witness_cosigns_one_log_and_refuses_a_second() {
 
     // More than one full tile.
     let size = grow(&node, 3..260);
-    until("the witness cosigns again", || is_cosigned(size));
+    wait_until("the witness cosigns again", || is_cosigned(size));
     let read: usize =
         stdout_of(dir, &format!("tlog {} {key} {witness_key}", node.running().unwrap()["api"])).parse().unwrap();
     assert!(read >= size && node.call("status").status.success(), "{read}");

@@ -12,11 +12,11 @@ use medproof_core::{
     verdict::{Mode, Overall, Policy, Purpose},
 };
 use medproof_tests::{
-    crowd::{crowded, loose_serials},
-    ledger::{GENESIS_MS, Quorum},
+    crowd::{large_ledger, loose_serials},
+    ledger::{GENESIS_MS, TestValidators},
     rng::Rng,
     stock::pack_scan,
-    world::{Chain, LARGE, World},
+    world::{LARGE, LedgerSize, SimulatedChain},
 };
 
 const SAMPLES: usize = 2_000;
@@ -35,9 +35,9 @@ fn main() {
 
 /// Prints the table of QR sizes. Returns true if the first row is within the bound.
 fn qr_forms() -> bool {
-    let long = World { text_len: 20, ..LARGE };
-    let many_products = World { products: 65_536.0, ..LARGE };
-    let rows: [(&str, &World, usize, u64); 8] = [
+    let long = LedgerSize { text_len: 20, ..LARGE };
+    let many_products = LedgerSize { products: 65_536.0, ..LARGE };
+    let rows: [(&str, &LedgerSize, usize, u64); 8] = [
         ("loose", &LARGE, 10, 0),
         ("one unit deep", &LARGE, 10, 1),
         ("two units deep", &LARGE, 10, 2),
@@ -50,7 +50,7 @@ fn qr_forms() -> bool {
     println!("\nQR form in bytes, {SAMPLES} samples each; product of 2^20 packs, tree of 2^33");
     println!("  {:<38}{:>9}{:>7}{:>7}{:>7}{:>10}", "pack", "average", "p50", "p99", "worst", "letters");
     let mut p99s = rows.iter().map(|(name, world, validators, depth)| {
-        let sizes = qr_sizes(&Chain::new(*validators), world, *depth);
+        let sizes = qr_sizes(&SimulatedChain::new(*validators), world, *depth);
         let (average, at) = (sizes.iter().sum::<usize>() / SAMPLES, |share: usize| sizes[SAMPLES * share / 100]);
         let worst = sizes[SAMPLES - 1];
         let letters = to_qr_text(&vec![0; worst]).len();
@@ -64,7 +64,7 @@ fn qr_forms() -> bool {
 }
 
 /// Returns the sizes in ascending order. A few proofs are verified, to make sure that valid proofs are measured.
-fn qr_sizes(chain: &Chain, world: &World, depth: u64) -> Vec<usize> {
+fn qr_sizes(chain: &SimulatedChain, world: &LedgerSize, depth: u64) -> Vec<usize> {
     let mut rng = Rng(33);
     let mut client = Client::new(chain.anchor());
     let mut sizes: Vec<usize> = (0..SAMPLES)
@@ -86,9 +86,9 @@ fn qr_sizes(chain: &Chain, world: &World, depth: u64) -> Vec<usize> {
 
 /// Prints the sizes of full proofs for many packs of one product, in a real and a simulated tree.
 fn multiproofs() {
-    let mut ledger = crowded(1 << 20, Quorum::new("sizes", &[1; 10]));
+    let mut ledger = large_ledger(1 << 20, TestValidators::new("sizes", &[1; 10]));
     let block = ledger.seal(1_000);
-    let chain = Chain::new(10);
+    let chain = SimulatedChain::new(10);
     let scans: Vec<String> = loose_serials(1_000).iter().map(|serial| pack_scan(1, serial)).collect();
     println!("\nfull form in bytes, packs of one product that lie apart, ten validators");
     println!("  {:<10}{:>16}{:>10}{:>18}{:>10}", "packs", "real, 2^20", "a pack", "simulated, 2^33", "a pack");

@@ -9,8 +9,8 @@ use medproof_core::{
     verdict::{Mode, Overall, Policy, Purpose},
 };
 use medproof_tests::{
-    crowd::{crowded, loose_serials, pallet_serials},
-    ledger::{Block, Ledger, Quorum},
+    crowd::{large_ledger, loose_serials, pallet_serials},
+    ledger::{CertifiedHeader, Ledger, TestValidators},
     stock::{pack_scan, unit_scan},
 };
 use std::{hint::black_box, time::Duration};
@@ -24,7 +24,7 @@ struct VerifyInput {
 }
 
 impl VerifyInput {
-    fn new(ledger: &Ledger, client: Client, block: &Block, scans: &[String]) -> Self {
+    fn new(ledger: &Ledger, client: Client, block: &CertifiedHeader, scans: &[String]) -> Self {
         let texts: Vec<&str> = scans.iter().map(String::as_str).collect();
         let proof = ledger.prove(block, &texts).to_bytes();
         let scans = texts.iter().map(|text| parse(text, Reading::Tolerant)).collect();
@@ -45,7 +45,7 @@ impl VerifyInput {
 fn verdicts(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("verdict");
     for validators in [1, 10, 100] {
-        let mut ledger = crowded(1 << 16, Quorum::new("bench", &vec![1; validators]));
+        let mut ledger = large_ledger(1 << 16, TestValidators::new("bench", &vec![1; validators]));
         let client = Client::new(ledger.anchor());
         let block = ledger.seal(1_000);
         let signatures = block.certificate.signers().iter().count();
@@ -66,7 +66,7 @@ fn verdicts(criterion: &mut Criterion) {
 
 /// Measures one proof for a pallet and its 1,000 packs.
 fn pallet(criterion: &mut Criterion) {
-    let mut ledger = crowded(1 << 16, Quorum::new("bench", &[1; 10]));
+    let mut ledger = large_ledger(1 << 16, TestValidators::new("bench", &[1; 10]));
     let client = Client::new(ledger.anchor());
     let block = ledger.seal(1_000);
     let scans = std::iter::once(unit_scan(1)).chain(pallet_serials().into_iter().map(|serial| pack_scan(1, &serial)));
@@ -83,9 +83,10 @@ fn pallet(criterion: &mut Criterion) {
 
 /// Measures a client that catches up over 24 hand-overs of ten validators.
 fn hand_overs(criterion: &mut Criterion) {
-    let mut ledger = Ledger::new("bench", Quorum::new("set 0", &[1; 10]));
+    let mut ledger = Ledger::new("bench", TestValidators::new("set 0", &[1; 10]));
     let client = Client::new(ledger.anchor());
-    let hand_overs = (1..=24).map(|n| ledger.hand_over(1_000, Quorum::new(&format!("set {n}"), &[1; 10]))).collect();
+    let hand_overs =
+        (1..=24).map(|n| ledger.hand_over(1_000, TestValidators::new(&format!("set {n}"), &[1; 10]))).collect();
     let block = ledger.seal(1_000);
     let update = ledger.update(hand_overs, &block, None).to_bytes();
     println!("24 hand-overs of 10 validators: {} bytes", update.len());

@@ -14,7 +14,7 @@ use std::{
 
 /// The system allocator with per-thread counters.
 #[derive(Debug)]
-pub struct Counting;
+pub struct CountingAllocator;
 
 thread_local! {
     static HELD: Cell<isize> = const { Cell::new(0) };
@@ -31,7 +31,7 @@ fn count(change: isize) {
 // The default `realloc` holds the old and the new block at once, so growth is counted as the worst case for any
 // allocator.
 #[expect(unsafe_code, reason = "implementing `GlobalAlloc` requires unsafe code")]
-unsafe impl GlobalAlloc for Counting {
+unsafe impl GlobalAlloc for CountingAllocator {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         count(layout.size() as isize);
         unsafe { System.alloc(layout) }
@@ -53,6 +53,6 @@ pub fn peak_of<T>(work: impl FnOnce() -> T) -> (T, usize) {
 }
 
 /// Returns the memory limit for decoding an input of `len_bytes`: four times the input plus 64 KiB.
-pub const fn bound(len_bytes: usize) -> usize {
+pub const fn memory_limit(len_bytes: usize) -> usize {
     4 * len_bytes + 64 * 1024
 }

@@ -1,7 +1,7 @@
 //! A large synthetic ledger, so that proofs have a realistic depth.
 
 use crate::{
-    ledger::{Ledger, Quorum},
+    ledger::{Ledger, TestValidators},
     rng::Rng,
     stock::{lot, pack, pack_id, parent, product, product_code, unit},
 };
@@ -19,7 +19,7 @@ pub const PALLET_PACKS: usize = 1_000;
 /// Builds a ledger in which product 1 has `packs` packs, and ten other products have the same number in total.
 ///
 /// The first [`PALLET_PACKS`] packs of product 1 are on pallet 1. The others are loose.
-pub fn crowded(packs: u32, quorum: Quorum) -> Ledger {
+pub fn large_ledger(packs: u32, quorum: TestValidators) -> Ledger {
     let mut ledger = Ledger::new("crowd", quorum);
     let mut rng = Rng(20_260_101);
     for n in 2..12 {
@@ -53,7 +53,7 @@ fn fill(ledger: &mut Ledger, n: u32, packs: u32, rng: &mut Rng) {
     let code = product_code(n);
     let paths = ledger.paths();
     let mut changes = vec![(paths.product(&code), Leaf::Product(product()))];
-    let lots: Vec<_> = (0..packs.div_ceil(LOT_PACKS)).map(lot_number).collect();
+    let lots: Vec<_> = (0..packs.div_ceil(LOT_PACKS)).map(lot_leaf).collect();
     changes.extend(lots.iter().map(|lot| (paths.lot(&code, &lot.lot), Leaf::Lot(lot.clone()))));
     let loose = pack(ledger, n, MemberId(4));
     let refs: Vec<_> = lots.iter().map(|lot| paths.lot_ref(&code, &lot.lot)).collect();
@@ -66,7 +66,7 @@ fn fill(ledger: &mut Ledger, n: u32, packs: u32, rng: &mut Rng) {
 }
 
 /// Builds the lot with the given index. Lot 0 is the default lot that all scans name.
-fn lot_number(index: u32) -> medproof_core::leaf::Lot {
+fn lot_leaf(index: u32) -> medproof_core::leaf::Lot {
     let name = if index == 0 { crate::stock::LOT.to_string() } else { format!("LOT-{index}") };
     medproof_core::leaf::Lot { lot: identity::Lot::new(&name).expect("a lot"), ..lot() }
 }

@@ -1,7 +1,7 @@
 //! The worked examples of `docs/format.md` section 15: every message, split into its fields.
 
 use crate::{
-    ledger::{GENESIS_MS, Ledger, Quorum, public_key, read, signing_key},
+    ledger::{GENESIS_MS, Ledger, TestValidators, parse_unambiguous, public_key, signing_key},
     stock::{self, gtin, pack_id, product_code, sscc},
 };
 use ed25519_dalek::Signer;
@@ -48,7 +48,7 @@ pub fn section() -> String {
 type Example = (&'static str, Vec<(String, Vec<u8>)>);
 
 /// Splits `bytes` into fields of the given lengths. Any remaining bytes form the field `last`.
-fn cut(bytes: &[u8], fields: &[(&str, usize)], last: &str) -> Vec<(String, Vec<u8>)> {
+fn split_fields(bytes: &[u8], fields: &[(&str, usize)], last: &str) -> Vec<(String, Vec<u8>)> {
     let mut rest = bytes;
     let mut cut = Vec::new();
     for (label, len) in fields {
@@ -81,7 +81,7 @@ const SET: [(&str, usize); 3] = [("one validator", 2), ("key", 32), ("power", 4)
 
 /// Builds all examples from one validator, one product, one pack and one event.
 fn examples() -> Vec<Example> {
-    let mut ledger = Ledger::new("example", Quorum::new("example", &[1]));
+    let mut ledger = Ledger::new("example", TestValidators::new("example", &[1]));
     let event = event(&ledger);
     ledger.put_product(1, stock::product());
     ledger.put_lot(1, stock::lot());
@@ -100,14 +100,14 @@ fn examples() -> Vec<Example> {
     let other = Header::from(&fields);
     let sides = [&block.header, &other].map(|header| (header.clone(), old.certify(header, &[0])));
     let fork = Fork::new(old.set.clone(), sides).expect("two sides");
-    let hand_over = ledger.hand_over(1_000, Quorum::new("example next", &[1]));
+    let hand_over = ledger.hand_over(1_000, TestValidators::new("example next", &[1]));
     let after = ledger.seal(1_000);
     let update = Update { hand_overs: vec![hand_over], ..ledger.update(Vec::new(), &after, None) };
     let mut client = Client::new(anchor.clone());
     client.advance(&update, UnixMillis(after.header.time().0)).expect("an honest update");
-    let key_len = 1 + Wire::to_wire(&scan_keys(&read(&scan))[0]).len() - 1;
+    let key_len = 1 + Wire::to_wire(&scan_keys(&parse_unambiguous(&scan))[0]).len() - 1;
     let header_lens = [("header, 227 bytes", 2 + 227), ("certificate", 111)];
-    let mut qr = cut(
+    let mut qr = split_fields(
         &QrProof::from_proof(&proof).expect("short").to_bytes(),
         &[
             ("prelude(6)", 7),
@@ -137,12 +137,15 @@ fn examples() -> Vec<Example> {
     }
     let hand_over_len = 2 + 227 + 111 + 38;
     vec![
-        ("Header and set", [cut(block.header.raw(), &HEADER, ""), cut(&old.set.to_wire(), &SET, "")].concat()),
-        ("Certificate", cut(&block.certificate.to_wire(), &CERTIFICATE, "")),
+        (
+            "Header and set",
+            [split_fields(block.header.raw(), &HEADER, ""), split_fields(&old.set.to_wire(), &SET, "")].concat(),
+        ),
+        ("Certificate", split_fields(&block.certificate.to_wire(), &CERTIFICATE, "")),
         ("Genesis", genesis(&ledger)),
         (
             "Anchor",
-            cut(
+            split_fields(
                 &anchor.to_bytes(),
                 &[
                     ("prelude(3)", 7),
@@ -157,7 +160,7 @@ fn examples() -> Vec<Example> {
         ),
         (
             "Update",
-            cut(
+            split_fields(
                 &update.to_bytes(),
                 &[
                     ("prelude(4)", 7),
@@ -171,7 +174,7 @@ fn examples() -> Vec<Example> {
         ),
         (
             "Proof",
-            cut(
+            split_fields(
                 &proof.to_bytes(),
                 &[
                     ("prelude(5)", 7),
@@ -187,7 +190,7 @@ fn examples() -> Vec<Example> {
         ("QR proof", qr),
         (
             "Bucket",
-            cut(
+            split_fields(
                 &bucket.to_bytes(),
                 &[
                     ("prelude(7)", 7),
@@ -204,7 +207,7 @@ fn examples() -> Vec<Example> {
         ("Bundle", bundle(&proof.to_bytes())),
         (
             "Fork",
-            cut(
+            split_fields(
                 &fork.to_bytes(),
                 &[("prelude(8)", 7), ("set", 38), header_lens[0], header_lens[1], header_lens[0]],
                 "certificate",
@@ -213,7 +216,7 @@ fn examples() -> Vec<Example> {
         ("Disclosure", disclosure()),
         (
             "Event",
-            cut(
+            split_fields(
                 &event.to_bytes(),
                 &[
                     ("prelude(10)", 7),
@@ -234,12 +237,15 @@ fn examples() -> Vec<Example> {
                 "signature",
             ),
         ),
-        ("Log entry of that event", cut(&event.log_entry().to_wire(), &[("kind", 2), ("day", 4), ("role", 1)], "hash")),
+        (
+            "Log entry of that event",
+            split_fields(&event.log_entry().to_wire(), &[("kind", 2), ("day", 4), ("role", 1)], "hash"),
+        ),
         ("Product information", product_info()),
         ("Member information", member_info()),
         (
             "Client memory",
-            cut(
+            split_fields(
                 &client.to_bytes(),
                 &[
                     ("prelude(13)", 7),
@@ -276,7 +282,7 @@ fn genesis(ledger: &Ledger) -> Vec<(String, Vec<u8>)> {
         ("set", 38),
         ("five members", 2),
     ];
-    cut(&ledger.genesis.to_bytes(), &[head.as_slice(), &member].concat(), "four members more")
+    split_fields(&ledger.genesis.to_bytes(), &[head.as_slice(), &member].concat(), "four members more")
 }
 
 fn event(ledger: &Ledger) -> Event {
@@ -326,7 +332,7 @@ fn bundle(proof: &[u8]) -> Vec<(String, Vec<u8>)> {
         ("events of the unit", 4),
         ("running hash of the unit", 32),
     ];
-    cut(&bundle.to_bytes(), &fields, "entry")
+    split_fields(&bundle.to_bytes(), &fields, "entry")
 }
 
 fn disclosure() -> Vec<(String, Vec<u8>)> {
@@ -348,7 +354,7 @@ fn disclosure() -> Vec<(String, Vec<u8>)> {
         ("value", 3),
         ("salt", 32),
     ];
-    let mut cut = cut(&disclosure.to_bytes(), &fields, "inclusion proof");
+    let mut cut = split_fields(&disclosure.to_bytes(), &fields, "inclusion proof");
     cut.push(("(the commitment on the ledger)".to_string(), commitment.0.to_vec()));
     cut
 }
@@ -377,7 +383,7 @@ fn product_info() -> Vec<(String, Vec<u8>)> {
         ("approval number", 1),
         ("ATC code", 1),
     ];
-    let mut cut = cut(&info.to_bytes(), &fields, "no limits");
+    let mut cut = split_fields(&info.to_bytes(), &fields, "no limits");
     cut.push(("(info hash)".to_string(), info.hash().0.to_vec()));
     cut
 }
@@ -389,7 +395,7 @@ fn member_info() -> Vec<(String, Vec<u8>)> {
             name_zh: text("店"), name_en: text("shop"), gln: String::new(), domains: vec![text("a.example")]
         };
     let fields = [("prelude(14)", 7), ("name zh", 4), ("name en", 5), ("no GLN", 1), ("one domain", 1)];
-    let mut cut = cut(&info.to_bytes(), &fields, "domain");
+    let mut cut = split_fields(&info.to_bytes(), &fields, "domain");
     cut.push(("(info hash)".to_string(), info.hash().0.to_vec()));
     cut
 }

@@ -1,7 +1,7 @@
 //! Honest proofs and updates, with checks that a client accepts nothing else.
 
 use crate::{
-    ledger::{Ledger, Quorum},
+    ledger::{Ledger, TestValidators},
     rng::Rng,
     seeded::Seeded,
     stock::{gtin, pack_id, pack_scan, product_code, unit_scan},
@@ -55,7 +55,7 @@ impl Default for HonestChain {
 impl HonestChain {
     fn signed_by(label: &str) -> Self {
         let mut rng = Rng(3);
-        let quorum = |name: &str, powers: &[u32]| Quorum::new(&format!("{label}/{name}"), powers);
+        let quorum = |name: &str, powers: &[u32]| TestValidators::new(&format!("{label}/{name}"), powers);
         let mut ledger = Ledger::new("honest", quorum("a", &[1; 4]));
         (0..5).for_each(|_| ledger.append(&Seeded::seeded(&mut rng)));
         ledger.seal(1_000);

@@ -31,19 +31,19 @@ pub const TRUSTING_PERIOD_MS: u64 = 90 * 86_400_000;
 
 /// A header with its certificate.
 #[derive(Clone, Debug)]
-pub struct Block {
+pub struct CertifiedHeader {
     pub header: Header,
     pub certificate: Certificate,
 }
 
 /// A validator set with its signing keys, sorted by public key.
 #[derive(Clone, Debug)]
-pub struct Quorum {
+pub struct TestValidators {
     pub keys: Vec<SigningKey>,
     pub set: ValidatorSet,
 }
 
-impl Quorum {
+impl TestValidators {
     /// Creates validators with the given powers. Their keys are derived from `label` and their index.
     pub fn new(label: &str, powers: &[u32]) -> Self {
         let mut keys: Vec<(SigningKey, u32)> =
@@ -91,13 +91,13 @@ pub struct Ledger {
     /// The tree's leaves as a plain map, for provers that do not use the tree.
     pub values: BTreeMap<Path, Vec<u8>>,
     pub log: MemoryLog,
-    pub quorum: Quorum,
+    pub quorum: TestValidators,
     pub newest: Header,
 }
 
 impl Ledger {
     /// Creates a chain signed by `quorum`, with members 1 to 5 in roles 1 to 5.
-    pub fn new(name: &str, quorum: Quorum) -> Self {
+    pub fn new(name: &str, quorum: TestValidators) -> Self {
         let member = |number: u32| {
             let (member, key) = (MemberId(number), signing_key(&format!("member/{number}")));
             let message = registration_message(&Digest::ZERO, member, KeyNumber(1), &public_key(&key));
@@ -169,15 +169,15 @@ impl Ledger {
     }
 
     /// Seals the next block, `after_ms` after the newest one, with a minimal quorum of signatures.
-    pub fn seal(&mut self, after_ms: u64) -> Block {
+    pub fn seal(&mut self, after_ms: u64) -> CertifiedHeader {
         let header = Header::from(&self.next_fields(after_ms, *self.quorum.set.hash()));
         let certificate = self.quorum.certify(&header, &self.quorum.minimal_signers());
         self.newest = header.clone();
-        Block { header, certificate }
+        CertifiedHeader { header, certificate }
     }
 
     /// Hands over to `next` in the next block.
-    pub fn hand_over(&mut self, after_ms: u64, next: Quorum) -> HandOver {
+    pub fn hand_over(&mut self, after_ms: u64, next: TestValidators) -> HandOver {
         let path = self.paths().validators();
         self.put(path, &Leaf::Validators(*next.set.hash()));
         let header = Header::from(&self.next_fields(after_ms, *next.set.hash()));
@@ -196,18 +196,18 @@ impl Ledger {
     }
 
     /// Builds the full proof for `scans` at `block`, which must have the current state.
-    pub fn prove(&self, block: &Block, scans: &[&str]) -> Proof {
+    pub fn prove(&self, block: &CertifiedHeader, scans: &[&str]) -> Proof {
         self.prove_after(Vec::new(), block, scans)
     }
 
     /// Builds a proof like [`Ledger::prove`], preceded by `hand_overs`.
-    pub fn prove_after(&self, hand_overs: Vec<HandOver>, block: &Block, scans: &[&str]) -> Proof {
-        let keys: Vec<_> = scans.iter().map(|scan| scan_keys(&read(scan))).collect();
+    pub fn prove_after(&self, hand_overs: Vec<HandOver>, block: &CertifiedHeader, scans: &[&str]) -> Proof {
+        let keys: Vec<_> = scans.iter().map(|scan| scan_keys(&parse_unambiguous(scan))).collect();
         prove(&self.tree, &keys, hand_overs, &block.header, &block.certificate).expect("the leaves hang together")
     }
 
     /// Builds the update from a log of `first_size` entries to `block`.
-    pub fn update(&self, hand_overs: Vec<HandOver>, block: &Block, first_size: Option<u64>) -> Update {
+    pub fn update(&self, hand_overs: Vec<HandOver>, block: &CertifiedHeader, first_size: Option<u64>) -> Update {
         let consistency = first_size.map(|size| {
             let first_size = medproof_core::log::TreeSize(size);
             let proof = self.log.consistency_proof(first_size, self.log.size()).expect("the log has grown");
@@ -218,7 +218,7 @@ impl Ledger {
 }
 
 /// Parses a scan that must have exactly one reading.
-pub fn read(scan: &str) -> medproof_core::scan::Reading {
+pub fn parse_unambiguous(scan: &str) -> medproof_core::scan::Reading {
     match parse(scan, Mode::Tolerant) {
         Scan::Read(reading) => reading,
         other => panic!("{scan} is not one reading: {other:?}"),

@@ -36,14 +36,14 @@ impl Rng {
     }
 }
 
-pub type Leaves = BTreeMap<Path, Vec<u8>>;
+pub type LeafMap = BTreeMap<Path, Vec<u8>>;
 
-pub fn random_leaves(rng: &mut Rng, count: u64) -> Leaves {
+pub fn random_leaves(rng: &mut Rng, count: u64) -> LeafMap {
     (0..count).map(|_| (rng.path(), rng.value())).collect()
 }
 
 /// Returns paths to query, about half of them present and the rest random.
-pub fn random_queries(rng: &mut Rng, leaves: &Leaves, count: u64) -> Vec<Path> {
+pub fn random_queries(rng: &mut Rng, leaves: &LeafMap, count: u64) -> Vec<Path> {
     let present: Vec<Path> = leaves.keys().copied().collect();
     (0..count)
         .map(|_| {
@@ -75,7 +75,7 @@ impl NaiveTree {
         }
     }
 
-    pub fn from_leaves(leaves: &Leaves) -> Self {
+    pub fn from_leaves(leaves: &LeafMap) -> Self {
         let leaves: Vec<_> = leaves.iter().map(|(path, value)| (*path, value.clone())).collect();
         Self::of(&leaves, 0)
     }
@@ -107,7 +107,7 @@ impl NaiveTree {
 
     /// Builds the full form of a proof for `queried`, which must be sorted.
     pub fn prove(&self, queried: &[Path]) -> Vec<u8> {
-        let mut parts = Parts::default();
+        let mut parts = ProofParts::default();
         self.visit(0, queried, &mut parts);
         let mut out = u16::try_from(parts.count).unwrap().to_be_bytes().to_vec();
         out.extend(&parts.ends);
@@ -121,7 +121,7 @@ impl NaiveTree {
         out
     }
 
-    fn visit(&self, depth: usize, queried: &[Path], parts: &mut Parts) {
+    fn visit(&self, depth: usize, queried: &[Path], parts: &mut ProofParts) {
         if let Self::Node(children) = self {
             let (left, right) = queried.split_at(queried.partition_point(|path| !path.bit(depth)));
             if right.is_empty() {
@@ -161,14 +161,14 @@ impl NaiveTree {
 }
 
 #[derive(Default)]
-struct Parts {
+struct ProofParts {
     count: usize,
     ends: Vec<u8>,
     bits: Vec<bool>,
     siblings: Vec<[u8; 32]>,
 }
 
-impl Parts {
+impl ProofParts {
     fn sibling(&mut self, hash: [u8; 32]) {
         self.bits.push(hash != [0; 32]);
         if hash != [0; 32] {

@@ -5,7 +5,7 @@
 //! of two products' 24-bit owner prefixes are ignored (one in 2,000 with 8,192 products).
 
 use crate::{
-    ledger::{GENESIS_MS, Quorum, public_key, signing_key},
+    ledger::{GENESIS_MS, TestValidators, public_key, signing_key},
     rng::Rng,
     stock::{MANUFACTURER, commitment, day, gtin, lot, pack_id, parent, product, product_code},
 };
@@ -24,7 +24,7 @@ use medproof_core::{
 
 /// The size parameters of the simulated ledger.
 #[derive(Clone, Copy, Debug)]
-pub struct World {
+pub struct LedgerSize {
     /// The number of products that have packs.
     pub products: f64,
     /// The number of packs of the queried product.
@@ -36,8 +36,8 @@ pub struct World {
 }
 
 /// The ledger size at which a proof must still fit in one QR code.
-pub const LARGE: World =
-    World { products: 8_192.0, packs: (1_u64 << 20) as f64, all_packs: (1_u64 << 33) as f64, text_len: 13 };
+pub const LARGE: LedgerSize =
+    LedgerSize { products: 8_192.0, packs: (1_u64 << 20) as f64, all_packs: (1_u64 << 33) as f64, text_len: 13 };
 
 const LOT_PACKS: f64 = 10_000.0;
 const CASE_PACKS: f64 = 50.0;
@@ -47,21 +47,21 @@ const KEYS_PER_MEMBER: f64 = 2.0;
 const RECORDS: f64 = (1_u64 << 30) as f64;
 
 /// A simulated chain with a single provable block.
-pub struct Chain {
+pub struct SimulatedChain {
     chain_id: Digest,
-    quorum: Quorum,
+    quorum: TestValidators,
 }
 
-impl Chain {
+impl SimulatedChain {
     /// Creates a chain with the given number of validators, all of equal power.
     pub fn new(validators: usize) -> Self {
-        Self { chain_id: sha256(b"a large world"), quorum: Quorum::new("world", &vec![1; validators]) }
+        Self { chain_id: sha256(b"a large world"), quorum: TestValidators::new("world", &vec![1; validators]) }
     }
 
     /// Builds the proof for `count` packs of one product, nested `depth` units deep.
     ///
     /// With `depth` 1 and `count` above 1, all packs are in one unit.
-    pub fn prove(&self, world: &World, count: usize, depth: u64, rng: &mut Rng) -> (Proof, Vec<Scan>) {
+    pub fn prove(&self, world: &LedgerSize, count: usize, depth: u64, rng: &mut Rng) -> (Proof, Vec<Scan>) {
         let paths = Paths::new(&self.chain_id);
         let n = rng.below(1_000_000) as u32;
         let code = product_code(n);
@@ -125,7 +125,7 @@ impl Chain {
     }
 }
 
-impl World {
+impl LedgerSize {
     fn simulate(&self, values: &[(Path, Option<Vec<u8>>)], rng: &mut Rng) -> StateProof {
         simulate(values, |path, depth_bits| self.population(path, depth_bits), || rng.next_u64())
             .expect("few and short leaves")

@@ -44,8 +44,8 @@ mod suite_ed25519;
 mod suite_gs1;
 mod suite_merkle;
 
-use medproof_tests::allocation::Counting;
+use medproof_tests::allocation::CountingAllocator;
 
 /// Counts per thread, so that parallel tests do not affect each other.
 #[global_allocator]
-static ALLOCATOR: Counting = Counting;
+static ALLOCATOR: CountingAllocator = CountingAllocator;

@@ -1,9 +1,9 @@
 //! Proofs of absence, both honest and forged.
 
 use crate::client_support::{
-    Scene, ask, assert_refused, assert_verdict,
-    parts::{EndContent, QrParts, StateProofParts},
-    policy, prove_paths, qr, shapes,
+    ChainFixture, assert_refused, assert_verdict,
+    parts::{QrParts, StateProofParts, TerminalContent},
+    policy, prove_paths, qr, shapes, verify_scan,
 };
 use medproof_core::{
     encoding::Message,
@@ -36,7 +36,7 @@ fn absence_is_proved_for_each_level_in_both_forms() {
         let proof = scene.prove(&shape.scan);
         for bytes in [proof.to_bytes(), qr(&proof)] {
             for purpose in Purpose::ALL {
-                let verdict = ask(&mut scene.client(), &shape.scan, &bytes, scene.now(), &policy(purpose));
+                let verdict = verify_scan(&mut scene.client(), &shape.scan, &bytes, scene.now(), &policy(purpose));
                 assert_eq!(verdict.identifier, identifier);
                 let reasons: Vec<&str> =
                     verdict.reasons.iter().copied().filter(|code| *code != "state.not-dispensed").collect();
@@ -48,7 +48,7 @@ fn absence_is_proved_for_each_level_in_both_forms() {
 }
 
 /// Builds a proof for `paths` whose last end is forged into an absence, keyed for the scan `text`.
-fn forged(scene: &Scene, text: &str, paths: &[Path]) -> Proof {
+fn forge_absence_proof(scene: &ChainFixture, text: &str, paths: &[Path]) -> Proof {
     let honest = scene.prove_paths(text, paths);
     let mut parts = StateProofParts::from_proof(honest.state());
     parts.forge_last();
@@ -57,22 +57,22 @@ fn forged(scene: &Scene, text: &str, paths: &[Path]) -> Proof {
 }
 
 /// Asserts that both forms of the forged proof are rejected and leave the client unchanged.
-fn assert_forgery_rejected(scene: &Scene, text: &str, paths: &[Path]) {
-    let proof = forged(scene, text, paths);
+fn assert_forgery_rejected(scene: &ChainFixture, text: &str, paths: &[Path]) {
+    let proof = forge_absence_proof(scene, text, paths);
     let client = scene.warm_client();
     let short = QrProof::from_proof(&proof).expect("what a careless verifier would ask");
     for bytes in [proof.to_bytes(), short.to_bytes()] {
         let mut verifier = client.clone();
-        assert_refused(&ask(&mut verifier, text, &bytes, scene.now(), &policy(Purpose::Dispenser)), FORGED);
+        assert_refused(&verify_scan(&mut verifier, text, &bytes, scene.now(), &policy(Purpose::Dispenser)), FORGED);
         assert_eq!(verifier.to_bytes(), client.to_bytes());
     }
 }
 
 /// Builds a chain with `count` random packs.
-fn crowd(count: usize) -> (Scene, Vec<String>) {
+fn populated_scene(count: usize) -> (ChainFixture, Vec<String>) {
     let mut rng = Rng(9);
     let serials: Vec<String> = (0..count).map(|_| rng.serial()).collect();
-    let scene = Scene::new(|ledger: &mut Ledger| {
+    let scene = ChainFixture::new(|ledger: &mut Ledger| {
         ledger.add_product(1);
         serials.iter().for_each(|serial| ledger.add_pack(1, serial));
         (0..250).for_each(|n| ledger.add_product(100 + n));
@@ -83,7 +83,7 @@ fn crowd(count: usize) -> (Scene, Vec<String>) {
 
 #[test]
 fn absence_forged_for_1000_packs_is_refused() {
-    let (scene, serials) = crowd(1_000);
+    let (scene, serials) = populated_scene(1_000);
     let paths = scene.ledger.paths();
     for serial in &serials {
         let queried = [paths.product(&product_code(1)), paths.pack(&pack_id(1, serial))];
@@ -95,7 +95,7 @@ fn absence_forged_for_1000_packs_is_refused() {
 
 #[test]
 fn absence_forged_for_products_lots_and_units_is_refused() {
-    let (scene, _) = crowd(100);
+    let (scene, _) = populated_scene(100);
     let paths = scene.ledger.paths();
     for n in 0..250 {
         let product = paths.product(&product_code(100 + n));
@@ -122,23 +122,23 @@ fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
         change(&mut changed);
         let (header, certificate) = (honest.header().clone(), honest.certificate().clone());
         let proof = Proof::new(honest.keys().to_vec(), Vec::new(), header, certificate, changed.to_proof());
-        scene.ask(&text, &proof.expect("sorted keys").to_bytes())
+        scene.verify_scan(&text, &proof.expect("sorted keys").to_bytes())
     };
     let neighbour = |byte: usize| {
         let mut path = *own.as_bytes();
         path[byte] ^= 1;
         Path::new(path)
     };
-    let EndContent::Leaf(value) = parts.ends[at].content.clone() else { panic!("the pack is present") };
+    let TerminalContent::Leaf(value) = parts.ends[at].content.clone() else { panic!("the pack is present") };
     let hash = *ValueHash::of(&value).as_bytes();
     // Replace the leaf with an empty end, with its hash only, and with its value under another path. (No real tree has
     // an empty end next to the pack's sibling leaf.)
-    assert_refused(&with(&|parts| parts.ends[at].content = EndContent::Nothing), FORGED);
-    assert_refused(&with(&|parts| parts.ends[at].content = EndContent::Other(hash)), "trust.proof.incomplete");
+    assert_refused(&with(&|parts| parts.ends[at].content = TerminalContent::Nothing), FORGED);
+    assert_refused(&with(&|parts| parts.ends[at].content = TerminalContent::Other(hash)), "trust.proof.incomplete");
     for byte in [8, 31] {
         let other = |parts: &mut StateProofParts| {
             parts.ends[at].path = neighbour(byte);
-            parts.ends[at].content = EndContent::Other(hash);
+            parts.ends[at].content = TerminalContent::Other(hash);
         };
         assert_refused(&with(&other), "trust.state.root");
         let leaf = |parts: &mut StateProofParts| parts.ends[at].path = neighbour(byte);
@@ -146,15 +146,15 @@ fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
     }
     // A valid proof of a neighbour's absence, presented under this pack's key.
     let neighbour_proof = prove_paths(&scene.ledger.tree, &scene.block, &text, &[product, neighbour(8)]);
-    assert_refused(&scene.ask(&text, &neighbour_proof.to_bytes()), "trust.proof.incomplete");
+    assert_refused(&scene.verify_scan(&text, &neighbour_proof.to_bytes()), "trust.proof.incomplete");
     let absent = scene.prove(&pack_scan(1, "NONE"));
-    assert_refused(&scene.ask(&text, &absent.to_bytes()), "trust.proof.other-scan");
+    assert_refused(&scene.verify_scan(&text, &absent.to_bytes()), "trust.proof.other-scan");
     // The QR form with an empty answer.
     let whole = scene.prove(&text);
     let mut short = QrParts::from_bytes(&qr(&whole));
     short.answers.truncate(2);
     short.answers[1].clear();
-    let verdict = scene.ask(&text, &short.to_bytes());
+    let verdict = scene.verify_scan(&text, &short.to_bytes());
     assert_refused(&verdict, "trust.message.value");
     ran("client: absent answers for a registered pack", 9);
 }
@@ -162,18 +162,18 @@ fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
 /// A proof of absence from before the registration is valid, and the verdict notes that its header is older.
 #[test]
 fn absence_before_registration_is_flagged_as_older_header() {
-    let mut scene = Scene::new(|ledger| ledger.add_product(1));
+    let mut scene = ChainFixture::new(|ledger| ledger.add_product(1));
     let text = pack_scan(1, "LATE");
     let before = scene.prove(&text).to_bytes();
     scene.ledger.add_pack(1, "LATE");
     scene.block = scene.ledger.seal(1_000);
     let mut client = scene.warm_client();
-    let verdict = ask(&mut client, &text, &before, scene.now(), &policy(Purpose::Buyer));
+    let verdict = verify_scan(&mut client, &text, &before, scene.now(), &policy(Purpose::Buyer));
     let reasons = ["trust.older-header", "identifier.absent-pack"];
     assert_verdict(&verdict, Overall::DoNotUse, &reasons);
     let after = scene.prove(&text).to_bytes();
     assert_verdict(
-        &ask(&mut client, &text, &after, scene.now(), &policy(Purpose::Buyer)),
+        &verify_scan(&mut client, &text, &after, scene.now(), &policy(Purpose::Buyer)),
         Overall::Ok,
         &["state.active"],
     );

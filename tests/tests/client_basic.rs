@@ -9,13 +9,13 @@ use medproof_core::{
     verdict::{Mode, Overall, Policy, Purpose},
 };
 use medproof_tests::{
-    ledger::{Ledger, Quorum},
+    ledger::{Ledger, TestValidators},
     stock::pack_scan,
 };
 
 #[test]
 fn a_registered_pack_is_ok_for_a_dispenser_in_both_forms() {
-    let mut ledger = Ledger::new("test", Quorum::new("v", &[1; 10]));
+    let mut ledger = Ledger::new("test", TestValidators::new("v", &[1; 10]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     ledger.add_pack(1, "S1");

@@ -13,7 +13,7 @@ use medproof_core::{
     verdict::{Mode, Overall, Policy, Purpose},
 };
 use medproof_tests::{
-    ledger::{Block, Ledger, Quorum},
+    ledger::{CertifiedHeader, Ledger, TestValidators},
     stock::{gtin, lot, pack, pack_id, pack_scan, product, product_code},
 };
 
@@ -22,12 +22,12 @@ use medproof_tests::{
 struct Fixture {
     ledger: Ledger,
     client: Client,
-    block: Block,
+    block: CertifiedHeader,
 }
 
 impl Fixture {
     fn new() -> Self {
-        let mut ledger = Ledger::new("buckets", Quorum::new("buckets", &[1; 4]));
+        let mut ledger = Ledger::new("buckets", TestValidators::new("buckets", &[1; 4]));
         let client = Client::new(ledger.anchor());
         ledger.add_product(1);
         (0..100).for_each(|number| ledger.add_pack(1, &format!("S{number}")));
@@ -47,7 +47,7 @@ impl Fixture {
     }
 
     fn bucket(&self, n: u32, serial: &str, bits: u8) -> Bucket {
-        let Block { header, certificate } = &self.block;
+        let CertifiedHeader { header, certificate } = &self.block;
         let prefix = self.prefix(n, serial, bits);
         prove_bucket(&self.ledger.tree, &product_code(n), prefix, header, certificate).expect("a bucket")
     }

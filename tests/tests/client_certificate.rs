@@ -1,6 +1,6 @@
 //! Certificate checks: the signers, their voting power and the signed message.
 
-use crate::client_support::{Scene, assert_refused, assert_verdict, rival};
+use crate::client_support::{ChainFixture, assert_refused, assert_verdict, modified_block};
 use ed25519_dalek::Signer;
 use medproof_core::{
     certificate::{Certificate, CertificateError, Signers, VoteKind, precommit_message, vote_message},
@@ -13,14 +13,14 @@ use medproof_core::{
     verdict::Overall,
 };
 use medproof_tests::{
-    ledger::{Block, Ledger, Quorum, public_key, signing_key},
+    ledger::{CertifiedHeader, Ledger, TestValidators, public_key, signing_key},
     report::ran,
     rng::Rng,
     stock::pack_scan,
 };
 
-const SHORT: &str = "trust.certificate.power-short";
-const BAD: &str = "trust.certificate.signature";
+const POWER_SHORT: &str = "trust.certificate.power-short";
+const BAD_SIGNATURE: &str = "trust.certificate.signature";
 
 /// Checks the quorum independently: the signers' power must exceed twice the power of the others.
 fn is_enough(powers: &[u32], signers: u16) -> bool {
@@ -32,20 +32,20 @@ fn is_enough(powers: &[u32], signers: u16) -> bool {
 }
 
 /// Builds a block signed by a validator set with these powers.
-fn block(powers: &[u32]) -> (Quorum, Block) {
-    let mut ledger = Ledger::new("certificate", Quorum::new("c", powers));
+fn block(powers: &[u32]) -> (TestValidators, CertifiedHeader) {
+    let mut ledger = Ledger::new("certificate", TestValidators::new("c", powers));
     let block = ledger.seal(1_000);
     (ledger.quorum, block)
 }
 
 /// Returns every validator's signature over the block.
-fn signatures(quorum: &Quorum, block: &Block) -> Vec<Signature> {
+fn signatures(quorum: &TestValidators, block: &CertifiedHeader) -> Vec<Signature> {
     let header = &block.header;
     let message = precommit_message(header.chain_id(), header.height(), 0, &header.hash());
     quorum.keys.iter().map(|key| Signature(key.sign(&message).to_bytes())).collect()
 }
 
-fn certificate(block: &Block, set_len: u16, signers: &[(u16, Signature)]) -> Certificate {
+fn certificate(block: &CertifiedHeader, set_len: u16, signers: &[(u16, Signature)]) -> Certificate {
     let signers = Signers::new(set_len, signers).expect("ascending places");
     Certificate::new(block.header.height(), 0, block.header.hash(), signers)
 }
@@ -200,7 +200,7 @@ fn powers_at_the_limits_do_not_overflow() {
         ([2, 1], 2, false),
         ([3, 1], 3, true),
     ] {
-        let quorum = Quorum::new("g", &powers);
+        let quorum = TestValidators::new("g", &powers);
         assert_eq!(quorum.set.is_quorum(u64::from(signer_power)), is_enough, "{powers:?}");
     }
     ran("client: powers at the limits", 11);
@@ -209,7 +209,7 @@ fn powers_at_the_limits_do_not_overflow() {
 /// Signatures over anything other than this header's precommit on this chain are rejected.
 #[test]
 fn a_signature_over_anything_else_is_refused() {
-    let scene = Scene::signed_by(Quorum::new("v", &[1; 4]), |ledger| {
+    let scene = ChainFixture::signed_by(TestValidators::new("v", &[1; 4]), |ledger| {
         ledger.add_product(1);
         ledger.add_pack(1, "S");
     });
@@ -232,7 +232,7 @@ fn a_signature_over_anything_else_is_refused() {
     ];
     let text = pack_scan(1, "S");
     let honest = scene.prove(&text);
-    assert_verdict(&scene.ask(&text, &honest.to_bytes()), Overall::Ok, &["state.active"]);
+    assert_verdict(&scene.verify_scan(&text, &honest.to_bytes()), Overall::Ok, &["state.active"]);
     for (name, message) in &messages {
         // First all four validators sign the wrong message, then only one of them.
         for bad in [0..4, 2..3] {
@@ -246,9 +246,9 @@ fn a_signature_over_anything_else_is_refused() {
             let certificate = certificate(&scene.block, 4, &signers);
             let state = honest.state().clone();
             let proof = Proof::new(honest.keys().to_vec(), Vec::new(), header.clone(), certificate, state);
-            let verdict = scene.ask(&text, &proof.expect("sorted keys").to_bytes());
-            assert_eq!(verdict.reasons, [BAD], "{name}");
-            assert_refused(&verdict, BAD);
+            let verdict = scene.verify_scan(&text, &proof.expect("sorted keys").to_bytes());
+            assert_eq!(verdict.reasons, [BAD_SIGNATURE], "{name}");
+            assert_refused(&verdict, BAD_SIGNATURE);
         }
     }
     ran("client: signatures over something else", 2 * messages.len());
@@ -256,7 +256,7 @@ fn a_signature_over_anything_else_is_refused() {
 
 #[test]
 fn a_certificate_of_another_header_is_refused() {
-    let mut scene = Scene::signed_by(Quorum::new("v", &[1; 4]), |ledger| {
+    let mut scene = ChainFixture::signed_by(TestValidators::new("v", &[1; 4]), |ledger| {
         ledger.add_product(1);
         ledger.add_pack(1, "S");
     });
@@ -264,22 +264,22 @@ fn a_certificate_of_another_header_is_refused() {
     let honest = scene.prove(&text);
     let quorum = scene.ledger.quorum.clone();
     let next = scene.ledger.seal(1_000);
-    let same_height = rival(&quorum, &scene.block.header, |fields| fields.parent_hash = sha256(b"other"));
-    let stranger = Quorum::new("w", &[1; 4]);
-    let three = Quorum::new("w", &[1; 3]);
-    let sign = |quorum: &Quorum, signers: &[u16]| quorum.certify(&scene.block.header, signers);
+    let same_height = modified_block(&quorum, &scene.block.header, |fields| fields.parent_hash = sha256(b"other"));
+    let stranger = TestValidators::new("w", &[1; 4]);
+    let three = TestValidators::new("w", &[1; 3]);
+    let sign = |quorum: &TestValidators, signers: &[u16]| quorum.certify(&scene.block.header, signers);
     let cases = [
         (next.certificate, "trust.certificate.height"),
         (same_height.certificate, "trust.certificate.header-hash"),
-        (sign(&stranger, &[0, 1, 2]), BAD),
+        (sign(&stranger, &[0, 1, 2]), BAD_SIGNATURE),
         (sign(&three, &[0, 1, 2]), "trust.certificate.set-length"),
-        (sign(&quorum, &[0, 1]), SHORT),
-        (sign(&quorum, &[]), SHORT),
+        (sign(&quorum, &[0, 1]), POWER_SHORT),
+        (sign(&quorum, &[]), POWER_SHORT),
     ];
     for (certificate, code) in cases.clone() {
         let (keys, state) = (honest.keys().to_vec(), honest.state().clone());
         let proof = Proof::new(keys, Vec::new(), scene.block.header.clone(), certificate, state);
-        assert_refused(&scene.ask(&text, &proof.expect("sorted keys").to_bytes()), code);
+        assert_refused(&scene.verify_scan(&text, &proof.expect("sorted keys").to_bytes()), code);
     }
     ran("client: certificates of another header", cases.len());
 }

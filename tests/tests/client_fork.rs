@@ -1,7 +1,7 @@
 //! Fork detection: two certified headers of one height are detected and remembered, with no false alarms.
 
 use crate::client_support;
-use crate::client_support::{after, ask, assert_refused, certified, policy, qr, rival};
+use crate::client_support::{after, assert_refused, certified, modified_block, policy, qr, verify_scan};
 use medproof_core::{
     certificate::{Certificate, CertificateError, Signers, precommit_message},
     client::{Client, TrustError},
@@ -15,7 +15,7 @@ use medproof_core::{
     verdict::Purpose,
 };
 use medproof_tests::{
-    ledger::{Block, Ledger, Quorum},
+    ledger::{CertifiedHeader, Ledger, TestValidators},
     report::ran,
     rng::Rng,
     stock::pack_scan,
@@ -26,12 +26,12 @@ use proptest::prelude::*;
 struct ForkFixture {
     ledger: Ledger,
     client: Client,
-    blocks: Vec<Block>,
+    blocks: Vec<CertifiedHeader>,
 }
 
 impl ForkFixture {
     fn new() -> Self {
-        let mut ledger = Ledger::new("fork", Quorum::new("v", &[1; 4]));
+        let mut ledger = Ledger::new("fork", TestValidators::new("v", &[1; 4]));
         let client = Client::new(ledger.anchor());
         ledger.add_product(1);
         ledger.add_pack(1, "S");
@@ -44,12 +44,17 @@ impl ForkFixture {
     }
 
     /// Returns a conflicting block at the same height.
-    fn conflicting_block(&self, index: usize) -> Block {
-        rival(&self.ledger.quorum, &self.blocks[index].header, |fields| fields.parent_hash = sha256(b"branch"))
+    fn conflicting_block(&self, index: usize) -> CertifiedHeader {
+        modified_block(&self.ledger.quorum, &self.blocks[index].header, |fields| fields.parent_hash = sha256(b"branch"))
     }
 
     /// Presents a block to the client as an update, a full proof or a QR proof.
-    fn show(&self, client: &mut Client, block: &Block, form: MessageForm) -> Result<(), &'static str> {
+    fn present_block(
+        &self,
+        client: &mut Client,
+        block: &CertifiedHeader,
+        form: MessageForm,
+    ) -> Result<(), &'static str> {
         let text = pack_scan(1, "S");
         let proof = self.ledger.prove(block, &[&text]);
         let bytes = match form {
@@ -60,7 +65,7 @@ impl ForkFixture {
             MessageForm::Proof => proof.to_bytes(),
             MessageForm::Qr => qr(&proof),
         };
-        let verdict = ask(client, &text, &bytes, self.now(), &policy(Purpose::Buyer));
+        let verdict = verify_scan(client, &text, &bytes, self.now(), &policy(Purpose::Buyer));
         if verdict.reasons.contains(&"state.active") { Ok(()) } else { Err(verdict.reasons[0]) }
     }
 
@@ -73,7 +78,7 @@ impl ForkFixture {
             assert_eq!(client.fork().is_some(), has_evidence);
             for block in &self.blocks {
                 for form in FORMS {
-                    assert_eq!(self.show(&mut client.clone(), block, form), Err("trust.fork"));
+                    assert_eq!(self.present_block(&mut client.clone(), block, form), Err("trust.fork"));
                 }
             }
             let far = UnixMillis(u64::MAX);
@@ -118,17 +123,17 @@ fn two_certified_headers_of_one_height() {
                 (fixture.conflicting_block(3), fixture.blocks[3].clone()),
             ] {
                 let mut client = fixture.client.clone();
-                assert_eq!(fixture.show(&mut client, &one, first), Ok(()));
-                assert_eq!(fixture.show(&mut client, &two, second), Err("trust.fork"));
+                assert_eq!(fixture.present_block(&mut client, &one, first), Ok(()));
+                assert_eq!(fixture.present_block(&mut client, &two, second), Err("trust.fork"));
                 assert_eq!(client.newest(), &one.header);
                 fixture.assert_forked(&client, one.header.height(), true);
                 cases += 1;
             }
             // Fork at an older height that the client has seen.
             let mut client = fixture.client.clone();
-            assert_eq!(fixture.show(&mut client, &fixture.blocks[1], first), Ok(()));
-            assert_eq!(fixture.show(&mut client, &fixture.blocks[3], first), Ok(()));
-            let result = fixture.show(&mut client, &fixture.conflicting_block(1), second);
+            assert_eq!(fixture.present_block(&mut client, &fixture.blocks[1], first), Ok(()));
+            assert_eq!(fixture.present_block(&mut client, &fixture.blocks[3], first), Ok(()));
+            let result = fixture.present_block(&mut client, &fixture.conflicting_block(1), second);
             if matches!(second, MessageForm::Update) {
                 assert_eq!((result, client.forked_at()), (Err("trust.older-header"), None));
             } else {
@@ -147,22 +152,22 @@ fn a_header_that_is_not_certified_is_no_fork() {
     let mut cases = 0;
     let quorum = &fixture.ledger.quorum;
     let other = fixture.conflicting_block(3).header;
-    let stranger = Quorum::new("stranger", &[1; 4]);
+    let stranger = TestValidators::new("stranger", &[1; 4]);
     for (certificate, code) in [
         (quorum.certify(&other, &[0, 1]), "trust.certificate.power-short"),
         (quorum.certify(&other, &[]), "trust.certificate.power-short"),
         (stranger.certify(&other, &[0, 1, 2]), "trust.certificate.signature"),
         (fixture.blocks[3].certificate.clone(), "trust.certificate.header-hash"),
     ] {
-        let other = Block { header: other.clone(), certificate };
+        let other = CertifiedHeader { header: other.clone(), certificate };
         let mut client = fixture.client.clone();
-        assert_eq!(fixture.show(&mut client, &fixture.blocks[3], MessageForm::Update), Ok(()));
+        assert_eq!(fixture.present_block(&mut client, &fixture.blocks[3], MessageForm::Update), Ok(()));
         for form in [MessageForm::Update, MessageForm::Proof] {
-            assert_eq!(fixture.show(&mut client, &other, form), Err(code));
+            assert_eq!(fixture.present_block(&mut client, &other, form), Err(code));
             assert_eq!((client.forked_at(), client.fork()), (None, None));
             cases += 1;
         }
-        assert_eq!(fixture.show(&mut client, &fixture.blocks[3], MessageForm::Proof), Ok(()));
+        assert_eq!(fixture.present_block(&mut client, &fixture.blocks[3], MessageForm::Proof), Ok(()));
     }
     // The same header, certified in another round by other signers, is not a fork.
     let header = &fixture.blocks[3].header;
@@ -173,12 +178,12 @@ fn a_header_that_is_not_certified_is_no_fork() {
     };
     let signers = Signers::new(4, &[1, 2, 3].iter().map(sign).collect::<Vec<_>>()).expect("ascending places");
     let certificate = Certificate::new(header.height(), 7, header.hash(), signers);
-    let again = Block { header: header.clone(), certificate };
+    let again = CertifiedHeader { header: header.clone(), certificate };
     for (one, two) in [(&fixture.blocks[3], &again), (&again, &fixture.blocks[3])] {
         let mut client = fixture.client.clone();
         for form in FORMS {
-            assert_eq!(fixture.show(&mut client, one, form), Ok(()));
-            assert_eq!(fixture.show(&mut client, two, form), Ok(()));
+            assert_eq!(fixture.present_block(&mut client, one, form), Ok(()));
+            assert_eq!(fixture.present_block(&mut client, two, form), Ok(()));
             cases += 2;
         }
         assert_eq!(client.forked_at(), None);
@@ -188,18 +193,19 @@ fn a_header_that_is_not_certified_is_no_fork() {
 
 #[test]
 fn a_fork_against_the_anchor_has_no_evidence_but_counts() {
-    let mut ledger = Ledger::new("fork", Quorum::new("v", &[1; 4]));
+    let mut ledger = Ledger::new("fork", TestValidators::new("v", &[1; 4]));
     ledger.add_product(1);
     ledger.add_pack(1, "S");
     ledger.seal(1_000);
     let client = Client::new(ledger.anchor());
-    let blocks: Vec<Block> = (0..4).map(|_| ledger.seal(1_000)).collect();
+    let blocks: Vec<CertifiedHeader> = (0..4).map(|_| ledger.seal(1_000)).collect();
     let fixture = ForkFixture { ledger, client: client.clone(), blocks };
-    let other =
-        rival(&fixture.ledger.quorum, client.anchor().header(), |fields| fields.parent_hash = sha256(b"branch"));
+    let other = modified_block(&fixture.ledger.quorum, client.anchor().header(), |fields| {
+        fields.parent_hash = sha256(b"branch")
+    });
     for form in FORMS {
         let mut client = client.clone();
-        assert_eq!(fixture.show(&mut client, &other, form), Err("trust.fork"));
+        assert_eq!(fixture.present_block(&mut client, &other, form), Err("trust.fork"));
         fixture.assert_forked(&client, other.header.height(), false);
     }
     ran("client: forks against the anchor", 3);
@@ -210,16 +216,17 @@ fn a_fork_against_the_anchor_has_no_evidence_but_counts() {
 fn a_fork_by_a_hand_over() {
     let fixture = ForkFixture::new();
     let quorum = fixture.ledger.quorum.clone();
-    let taken = Quorum::new("taken", &[1; 4]);
+    let taken = TestValidators::new("taken", &[1; 4]);
     let mut cases = 0;
     for index in [1, 3] {
-        let change = rival(&quorum, &fixture.blocks[index].header, |fields| fields.next_set_hash = *taken.set.hash());
+        let change =
+            modified_block(&quorum, &fixture.blocks[index].header, |fields| fields.next_set_hash = *taken.set.hash());
         let hand_over = HandOver {
             header: change.header.clone(),
             certificate: change.certificate.clone(),
             new_set: taken.set.clone(),
         };
-        let next = rival(&taken, &fixture.blocks[3].header, |fields| {
+        let next = modified_block(&taken, &fixture.blocks[3].header, |fields| {
             (fields.height, fields.time) = (Height(9), UnixMillis(fields.time.0 + 1_000));
             (fields.set_hash, fields.next_set_hash) = (*taken.set.hash(), *taken.set.hash());
         });
@@ -227,12 +234,12 @@ fn a_fork_by_a_hand_over() {
         let text = pack_scan(1, "S");
         let proof = fixture.ledger.prove_after(vec![hand_over], &next, &[&text]).to_bytes();
         let mut client = fixture.client.clone();
-        assert_eq!(fixture.show(&mut client, &fixture.blocks[index], MessageForm::Proof), Ok(()));
-        assert_eq!(fixture.show(&mut client, &fixture.blocks[3], MessageForm::Proof), Ok(()));
+        assert_eq!(fixture.present_block(&mut client, &fixture.blocks[index], MessageForm::Proof), Ok(()));
+        assert_eq!(fixture.present_block(&mut client, &fixture.blocks[3], MessageForm::Proof), Ok(()));
         let mut updated = client.clone();
         assert_eq!(updated.advance(&update, fixture.now()).map_err(|error| error.code()), Err("trust.fork"));
         fixture.assert_forked(&updated, change.header.height(), true);
-        let verdict = ask(&mut client, &text, &proof, fixture.now(), &policy(Purpose::Buyer));
+        let verdict = verify_scan(&mut client, &text, &proof, fixture.now(), &policy(Purpose::Buyer));
         assert_refused(&verdict, "trust.fork");
         fixture.assert_forked(&client, change.header.height(), true);
         cases += 2;
@@ -243,18 +250,21 @@ fn a_fork_by_a_hand_over() {
 /// The client sees one hand-over's header in a proof, and then a different hand-over at that height.
 #[test]
 fn two_hand_overs_at_one_height() {
-    let (a, b, c) = (Quorum::new("a", &[1; 3]), Quorum::new("b", &[1; 3]), Quorum::new("c", &[1; 3]));
+    let (a, b, c) =
+        (TestValidators::new("a", &[1; 3]), TestValidators::new("b", &[1; 3]), TestValidators::new("c", &[1; 3]));
     let mut ledger = Ledger::new("changes", a.clone());
     let client = Client::new(ledger.anchor());
     ledger.add_product(1);
     ledger.add_pack(1, "S");
     let text = pack_scan(1, "S");
     let first = ledger.hand_over(1_000, b);
-    let as_block =
-        |hand_over: &HandOver| Block { header: hand_over.header.clone(), certificate: hand_over.certificate.clone() };
-    let second = rival(&a, &first.header, |fields| fields.next_set_hash = *c.set.hash());
+    let as_block = |hand_over: &HandOver| CertifiedHeader {
+        header: hand_over.header.clone(),
+        certificate: hand_over.certificate.clone(),
+    };
+    let second = modified_block(&a, &first.header, |fields| fields.next_set_hash = *c.set.hash());
     let second = HandOver { header: second.header, certificate: second.certificate, new_set: c.set.clone() };
-    let next = rival(&c, &first.header, |fields| {
+    let next = modified_block(&c, &first.header, |fields| {
         (fields.height, fields.time) = (Height(2), UnixMillis(fields.time.0 + 1_000));
         (fields.set_hash, fields.next_set_hash) = (*c.set.hash(), *c.set.hash());
     });
@@ -267,7 +277,7 @@ fn two_hand_overs_at_one_height() {
     // A proof makes the client remember the header as certified, but not adopt its new set.
     let mut known = client.clone();
     let proof = ledger.prove(&as_block(&first), &[&text]).to_bytes();
-    assert_eq!(ask(&mut known, &text, &proof, now, &policy(Purpose::Buyer)).reasons, ["state.active"]);
+    assert_eq!(verify_scan(&mut known, &text, &proof, now, &policy(Purpose::Buyer)).reasons, ["state.active"]);
     assert_eq!(known.newest(), client.newest());
     let mut updated = known.clone();
     let update = ledger.update(vec![second.clone()], &next, None);
@@ -279,9 +289,9 @@ fn two_hand_overs_at_one_height() {
     let mut client = client;
     client.advance(&ledger.update(vec![first], &beyond, None), now).expect("in order");
     let proof = ledger.prove(&as_block(&second), &[&text]).to_bytes();
-    assert_refused(&ask(&mut client.clone(), &text, &proof, now, &policy(Purpose::Buyer)), "trust.fork");
+    assert_refused(&verify_scan(&mut client.clone(), &text, &proof, now, &policy(Purpose::Buyer)), "trust.fork");
     let proof = ledger.prove_after(vec![second], &next, &[&text]).to_bytes();
-    assert_refused(&ask(&mut client, &text, &proof, now, &policy(Purpose::Buyer)), "trust.fork");
+    assert_refused(&verify_scan(&mut client, &text, &proof, now, &policy(Purpose::Buyer)), "trust.fork");
     is_forked(&client, false);
     ran("client: two changes of one height", 3);
 }
@@ -291,7 +301,7 @@ fn evidence_decodes_only_in_one_form_and_checks_itself() {
     let fixture = ForkFixture::new();
     let (one, two) = (fixture.blocks[3].clone(), fixture.conflicting_block(3));
     let set = &fixture.ledger.quorum.set;
-    let side = |block: &Block| (block.header.clone(), block.certificate.clone());
+    let side = |block: &CertifiedHeader| (block.header.clone(), block.certificate.clone());
     let fork = Fork::new(set.clone(), [side(&one), side(&two)]).expect("a fork");
     assert_eq!(Fork::new(set.clone(), [side(&two), side(&one)]).as_ref(), Ok(&fork));
     assert_eq!(fork.verify(), Ok(()));
@@ -307,9 +317,10 @@ fn evidence_decodes_only_in_one_form_and_checks_itself() {
         assert!(Fork::from_bytes(&bytes[..end]).is_err());
     }
     // Sides that do not belong together.
-    let other_set = Quorum::new("w", &[1; 4]);
-    let elsewhere = rival(&fixture.ledger.quorum, &one.header, |fields| fields.chain_id = sha256(b"elsewhere"));
-    let named = rival(&fixture.ledger.quorum, &one.header, |fields| fields.set_hash = *other_set.set.hash());
+    let other_set = TestValidators::new("w", &[1; 4]);
+    let elsewhere =
+        modified_block(&fixture.ledger.quorum, &one.header, |fields| fields.chain_id = sha256(b"elsewhere"));
+    let named = modified_block(&fixture.ledger.quorum, &one.header, |fields| fields.set_hash = *other_set.set.hash());
     for (set, sides) in [
         (set, [side(&one), side(&fixture.blocks[2])]),
         (set, [side(&one), side(&elsewhere)]),
@@ -344,7 +355,7 @@ proptest! {
     #[test]
     fn honest_headers_never_give_a_fork(seed in any::<u64>()) {
         let mut rng = Rng(seed);
-        let mut ledger = Ledger::new("honest", Quorum::new("0", &[1, 2, 3]));
+        let mut ledger = Ledger::new("honest", TestValidators::new("0", &[1, 2, 3]));
         let mut client = Client::new(ledger.anchor());
         ledger.add_product(1);
         ledger.add_pack(1, "S");
@@ -353,8 +364,8 @@ proptest! {
         for n in 1..12 {
             if rng.below(4) == 0 {
                 let powers: Vec<u32> = (0..=rng.below(4)).map(|_| 1 + rng.below(3) as u32).collect();
-                let change = ledger.hand_over(1 + rng.below(5_000), Quorum::new(&n.to_string(), &powers));
-                let block = Block { header: change.header.clone(), certificate: change.certificate.clone() };
+                let change = ledger.hand_over(1 + rng.below(5_000), TestValidators::new(&n.to_string(), &powers));
+                let block = CertifiedHeader { header: change.header.clone(), certificate: change.certificate.clone() };
                 changes.push(change);
                 blocks.push((changes.len(), block, ledger.clone()));
             } else {
@@ -372,7 +383,7 @@ proptest! {
                 client.advance(&update, now).err().map(|error| error.code())
             } else {
                 let proof = ledger.prove_after(hand_overs, block, &[&text]).to_bytes();
-                let verdict = ask(&mut client, &text, &proof, now, &policy(Purpose::Buyer));
+                let verdict = verify_scan(&mut client, &text, &proof, now, &policy(Purpose::Buyer));
                 verdict.reasons.first().copied().filter(|code| verdict.as_of.is_none() && !code.is_empty())
             };
             let allowed = [None, Some("trust.older-header"), Some("trust.header.set-unknown"), Some("trust.hand-over.missing")];

@@ -1,7 +1,7 @@
 //! Freshness limits to the millisecond, and their effect on the verdict.
 
 use crate::client_support;
-use crate::client_support::{Scene, after, ask, assert_refused, assert_verdict};
+use crate::client_support::{ChainFixture, after, assert_refused, assert_verdict, verify_scan};
 use medproof_core::{
     encoding::Message,
     header::UnixMillis,
@@ -13,7 +13,7 @@ use medproof_tests::{ledger::Ledger, report::ran, stock::pack_scan};
 const STATES: [State; 12] = State::ALL;
 
 /// Adds a pack in each state.
-fn fill(ledger: &mut Ledger) {
+fn add_pack_per_state(ledger: &mut Ledger) {
     ledger.add_product(1);
     STATES.iter().for_each(|state| ledger.add_pack_in(1, state.name(), *state));
 }
@@ -32,7 +32,7 @@ fn fresh_verdict(state: State, purpose: Purpose) -> Overall {
 
 #[test]
 fn ages_at_the_limit_for_every_purpose_mode_and_state() {
-    let scene = Scene::new(fill);
+    let scene = ChainFixture::new(add_pack_per_state);
     let mut cases = 0;
     for purpose in Purpose::ALL {
         for (mode, limit) in [
@@ -45,7 +45,7 @@ fn ages_at_the_limit_for_every_purpose_mode_and_state() {
                 let proof = scene.prove(&text).to_bytes();
                 for age_ms in [0, limit - 1, limit, limit + 1, limit + 86_400_000] {
                     let now = after(&scene.block.header, age_ms);
-                    let verdict = ask(&mut scene.client(), &text, &proof, now, &policy);
+                    let verdict = verify_scan(&mut scene.client(), &text, &proof, now, &policy);
                     let is_stale = age_ms > limit;
                     let expected = match (is_stale, mode) {
                         (true, _) => Freshness::Stale { age_ms },
@@ -77,7 +77,7 @@ fn ages_at_the_limit_for_every_purpose_mode_and_state() {
 
 #[test]
 fn future_header_has_its_own_verdict() {
-    let scene = Scene::new(fill);
+    let scene = ChainFixture::new(add_pack_per_state);
     let time = scene.block.header.time().0;
     let mut cases = 0;
     for purpose in Purpose::ALL {
@@ -87,7 +87,7 @@ fn future_header_has_its_own_verdict() {
                 let proof = scene.prove(&text).to_bytes();
                 for ahead_ms in [1, 29_999, 30_000, 30_001, 3_600_000] {
                     let policy = Policy::new(purpose, mode);
-                    let verdict = ask(&mut scene.client(), &text, &proof, UnixMillis(time - ahead_ms), &policy);
+                    let verdict = verify_scan(&mut scene.client(), &text, &proof, UnixMillis(time - ahead_ms), &policy);
                     let expected = match (ahead_ms > 30_000, mode) {
                         (true, _) => Freshness::Future { ahead_ms },
                         (false, Mode::Online) => Freshness::Fresh { age_ms: 0 },
@@ -114,12 +114,12 @@ fn future_header_has_its_own_verdict() {
 
 #[test]
 fn custom_policy_limits_are_applied() {
-    let scene = Scene::new(fill);
+    let scene = ChainFixture::new(add_pack_per_state);
     let text = pack_scan(1, "active");
     let proof = scene.prove(&text).to_bytes();
     let mut policy = Policy::new(Purpose::Buyer, Mode::Online);
     (policy.max_age_online_ms, policy.max_age_carried_ms, policy.clock_tolerance_ms) = (0, u64::MAX, 0);
-    let at = |now: UnixMillis, policy: &Policy| ask(&mut scene.client(), &text, &proof, now, policy);
+    let at = |now: UnixMillis, policy: &Policy| verify_scan(&mut scene.client(), &text, &proof, now, policy);
     let time = scene.block.header.time();
     assert_verdict(&at(time, &policy), Overall::Ok, &["state.active"]);
     let stale = ["freshness.stale", "state.active"];
@@ -140,7 +140,7 @@ fn custom_policy_limits_are_applied() {
 /// Once the client has seen a newer state of a pack, an older proof cannot restore the better verdict.
 #[test]
 fn an_older_header_is_noted_and_a_pack_seen_later_is_superseded() {
-    let mut scene = Scene::new(fill);
+    let mut scene = ChainFixture::new(add_pack_per_state);
     let text = pack_scan(1, "active");
     let other = pack_scan(1, "in-transit");
     let (older, older_other) = (scene.prove(&text).to_bytes(), scene.prove(&other).to_bytes());
@@ -153,29 +153,29 @@ fn an_older_header_is_noted_and_a_pack_seen_later_is_superseded() {
             let policy = Policy::new(purpose, mode);
             let mut client = scene.warm_client();
             // The client knows the newest header but not this pack's new state, so it only notes the older header.
-            let verdict = ask(&mut client, &text, &older, scene.now(), &policy);
+            let verdict = verify_scan(&mut client, &text, &older, scene.now(), &policy);
             assert_eq!(verdict.overall, fresh_verdict(State::Active, purpose));
             assert_eq!(verdict.reasons[0], "trust.older-header");
             // An older header has the same age limit: one millisecond more and it is stale.
             let time = scene.block.header.time().0 - 1_000;
             let late = UnixMillis(time + policy.max_age_ms() + 1);
-            let verdict = ask(&mut client.clone(), &text, &older, late, &policy);
+            let verdict = verify_scan(&mut client.clone(), &text, &older, late, &policy);
             assert_eq!(
                 (verdict.overall, &verdict.reasons[..2]),
                 (Overall::CannotTell, ["trust.older-header", "freshness.stale"].as_slice())
             );
-            let verdict = ask(&mut client, &text, &newer, scene.now(), &policy);
+            let verdict = verify_scan(&mut client, &text, &newer, scene.now(), &policy);
             assert_eq!(verdict.overall, Overall::DoNotUse);
             // From now on the older header is superseded, but only for this pack.
             for now in [scene.now(), UnixMillis(time), late] {
-                let verdict = ask(&mut client.clone(), &text, &older, now, &policy);
+                let verdict = verify_scan(&mut client.clone(), &text, &older, now, &policy);
                 let reasons = ["trust.older-header", "freshness.superseded", "state.active"];
                 let shown = if purpose == Purpose::Holder { 4 } else { 3 };
                 assert_eq!((verdict.overall, &verdict.reasons[..3]), (Overall::CannotTell, reasons.as_slice()));
                 assert_eq!(verdict.reasons.len(), shown);
                 assert_eq!(verdict.freshness.map(|freshness| freshness.name()), Some("stale"));
             }
-            let verdict = ask(&mut client, &other, &older_other, scene.now(), &policy);
+            let verdict = verify_scan(&mut client, &other, &older_other, scene.now(), &policy);
             assert_eq!(verdict.overall, fresh_verdict(State::InTransit, purpose));
             assert!(!verdict.reasons.contains(&"freshness.superseded"));
             cases += 7;
@@ -196,8 +196,12 @@ fn a_pack_is_superseded_under_each_of_its_codes() {
     let own = pack_scan(1, "OTHER");
     let newer = scene.prove(&own).to_bytes();
     let policy = Policy::new(Purpose::Buyer, Mode::Online);
-    assert_verdict(&ask(&mut client, &own, &newer, scene.now(), &policy), Overall::DoNotUse, &["state.stolen-pack"]);
-    let verdict = ask(&mut client, &alias, &older, scene.now(), &policy);
+    assert_verdict(
+        &verify_scan(&mut client, &own, &newer, scene.now(), &policy),
+        Overall::DoNotUse,
+        &["state.stolen-pack"],
+    );
+    let verdict = verify_scan(&mut client, &alias, &older, scene.now(), &policy);
     let reasons = ["trust.older-header", "freshness.superseded", "state.active"];
     assert_verdict(&verdict, Overall::CannotTell, &reasons);
     ran("client: superseded under another code", 2);
@@ -206,7 +210,7 @@ fn a_pack_is_superseded_under_each_of_its_codes() {
 /// If the device clock is set back, newer headers appear to be in the future, and nothing becomes `ok` as a result.
 #[test]
 fn a_clock_set_back() {
-    let mut scene = Scene::new(fill);
+    let mut scene = ChainFixture::new(add_pack_per_state);
     let text = pack_scan(1, "active");
     scene.block = scene.ledger.seal(7_200_000);
     let proof = scene.prove(&text).to_bytes();
@@ -214,7 +218,7 @@ fn a_clock_set_back() {
     let back = UnixMillis(scene.now().0 - 3_600_000);
     for mode in [Mode::Online, Mode::Carried] {
         for purpose in Purpose::ALL {
-            let verdict = ask(&mut client, &text, &proof, back, &Policy::new(purpose, mode));
+            let verdict = verify_scan(&mut client, &text, &proof, back, &Policy::new(purpose, mode));
             assert_eq!((verdict.overall, verdict.reasons[0]), (Overall::CannotTell, "freshness.future"));
         }
     }

@@ -1,7 +1,7 @@
 //! Validator set changes: accepted only in order, one at a time, and from the current set.
 
 use crate::client_support;
-use crate::client_support::{after, ask, assert_refused, assert_verdict, certified, policy, rival};
+use crate::client_support::{after, assert_refused, assert_verdict, certified, modified_block, policy, verify_scan};
 use medproof_core::{
     anchor::Anchor,
     client::{Client, TrustError, Update},
@@ -13,7 +13,7 @@ use medproof_core::{
     verdict::{Overall, Purpose, Trust},
 };
 use medproof_tests::{
-    ledger::{Block, Ledger, Quorum},
+    ledger::{CertifiedHeader, Ledger, TestValidators},
     report::ran,
     stock::pack_scan,
 };
@@ -22,21 +22,21 @@ use std::cmp::Ordering;
 const HOUR_MS: u64 = 3_600_000;
 
 /// A chain with one pack and several validator set changes, and everything that was signed.
-struct Chain {
+struct HandOverChain {
     ledger: Ledger,
     anchor: Anchor,
     /// The sets, oldest first. Hand-over i goes from set i to set i + 1.
-    quorums: Vec<Quorum>,
+    quorums: Vec<TestValidators>,
     hand_overs: Vec<HandOver>,
     /// The block after each hand-over.
-    between: Vec<Block>,
-    newest: Block,
+    blocks_after_hand_over: Vec<CertifiedHeader>,
+    newest: CertifiedHeader,
 }
 
-impl Chain {
+impl HandOverChain {
     /// Builds a chain with `changes` hand-overs between sets of `len` validators, with an hour between blocks.
     fn new(changes: usize, len: usize) -> Self {
-        let quorum = |n: usize| Quorum::new(&format!("set {n}"), &vec![1; len]);
+        let quorum = |n: usize| TestValidators::new(&format!("set {n}"), &vec![1; len]);
         let mut ledger = Ledger::new("hand-over", quorum(0));
         let anchor = ledger.anchor();
         ledger.add_product(1);
@@ -49,7 +49,7 @@ impl Chain {
             between.push(ledger.seal(HOUR_MS));
         }
         let newest = ledger.seal(HOUR_MS);
-        Self { ledger, anchor, quorums, hand_overs, between, newest }
+        Self { ledger, anchor, quorums, hand_overs, blocks_after_hand_over: between, newest }
     }
 
     fn client(&self) -> Client {
@@ -65,7 +65,7 @@ impl Chain {
     }
 
     /// Returns a client that has advanced to the newest block.
-    fn advanced(&self) -> Client {
+    fn advanced_client(&self) -> Client {
         let mut client = self.client();
         client.advance(&self.update(&self.hand_overs), self.now()).expect("every change is there");
         client
@@ -73,7 +73,7 @@ impl Chain {
 
     /// Asserts that `client` rejects the hand-overs with `code`, both in an update and in a proof.
     #[track_caller]
-    fn assert_rejected(&self, client: &Client, hand_overs: &[HandOver], block: &Block, code: &str) {
+    fn assert_rejected(&self, client: &Client, hand_overs: &[HandOver], block: &CertifiedHeader, code: &str) {
         let update = self.ledger.update(hand_overs.to_vec(), block, None);
         let mut updated = client.clone();
         let error = updated.advance(&update, self.now()).expect_err("refused");
@@ -83,18 +83,18 @@ impl Chain {
     }
 
     #[track_caller]
-    fn assert_proof_rejected(&self, client: &Client, hand_overs: &[HandOver], block: &Block, code: &str) {
+    fn assert_proof_rejected(&self, client: &Client, hand_overs: &[HandOver], block: &CertifiedHeader, code: &str) {
         let mut verifier = client.clone();
         let text = pack_scan(1, "S");
         let proof = self.ledger.prove_after(hand_overs.to_vec(), block, &[&text]).to_bytes();
-        assert_refused(&ask(&mut verifier, &text, &proof, self.now(), &policy(Purpose::Buyer)), code);
+        assert_refused(&verify_scan(&mut verifier, &text, &proof, self.now(), &policy(Purpose::Buyer)), code);
         assert_eq!(verifier.newest(), client.newest());
     }
 }
 
 #[test]
 fn twenty_four_changes_in_one_update_and_in_one_proof() {
-    let chain = Chain::new(24, 10);
+    let chain = HandOverChain::new(24, 10);
     let update = chain.update(&chain.hand_overs);
     println!("client\t24 changes of 10 validators: {} bytes", update.to_bytes().len());
     assert!(update.to_bytes().len() < 27_500);
@@ -104,7 +104,7 @@ fn twenty_four_changes_in_one_update_and_in_one_proof() {
     let text = pack_scan(1, "S");
     let proof = chain.ledger.prove_after(chain.hand_overs.clone(), &chain.newest, &[&text]).to_bytes();
     for mut client in [chain.client(), client] {
-        let verdict = ask(&mut client, &text, &proof, chain.now(), &policy(Purpose::Buyer));
+        let verdict = verify_scan(&mut client, &text, &proof, chain.now(), &policy(Purpose::Buyer));
         assert_verdict(&verdict, Overall::Ok, &["state.active"]);
         assert_eq!(client.newest(), &chain.newest.header);
     }
@@ -113,7 +113,7 @@ fn twenty_four_changes_in_one_update_and_in_one_proof() {
         let mut client = chain.client();
         for hand_overs in chain.hand_overs.chunks(piece) {
             let last = hand_overs.last().expect("not empty");
-            let block = Block { header: last.header.clone(), certificate: last.certificate.clone() };
+            let block = CertifiedHeader { header: last.header.clone(), certificate: last.certificate.clone() };
             let update = chain.ledger.update(hand_overs.to_vec(), &block, None);
             assert_eq!(client.advance(&update, chain.now()).map(|step| step.height), Ok(last.header.height()));
         }
@@ -126,7 +126,7 @@ fn twenty_four_changes_in_one_update_and_in_one_proof() {
 
 #[test]
 fn hand_overs_left_out_out_of_order_or_twice() {
-    let chain = Chain::new(6, 3);
+    let chain = HandOverChain::new(6, 3);
     let all = &chain.hand_overs;
     let client = chain.client();
     let mut cases = 0;
@@ -158,19 +158,19 @@ fn hand_overs_left_out_out_of_order_or_twice() {
 /// Re-signs the first hand-over with various changes and signers.
 #[test]
 fn invalid_hand_over_reports_the_specific_error() {
-    let chain = Chain::new(2, 4);
+    let chain = HandOverChain::new(2, 4);
     let client = chain.client();
     let [old, new, third] = [0, 1, 2].map(|n| chain.quorums[n].clone());
     let first = chain.hand_overs[0].clone();
     let with = |changed: HandOver| vec![changed, chain.hand_overs[1].clone()];
     let hand_over_from =
-        |block: Block, new_set| HandOver { header: block.header, certificate: block.certificate, new_set };
+        |block: CertifiedHeader, new_set| HandOver { header: block.header, certificate: block.certificate, new_set };
 
     let wrong_set = HandOver { new_set: third.set.clone(), ..first.clone() };
     chain.assert_rejected(&client, &with(wrong_set), &chain.newest, "trust.hand-over.set");
-    let idle = rival(&old, &first.header, |fields| fields.next_set_hash = *old.set.hash());
+    let idle = modified_block(&old, &first.header, |fields| fields.next_set_hash = *old.set.hash());
     chain.assert_rejected(&client, &with(hand_over_from(idle, old.set.clone())), &chain.newest, "trust.hand-over.idle");
-    let other_chain = rival(&old, &first.header, |fields| fields.chain_id = sha256(b"another chain"));
+    let other_chain = modified_block(&old, &first.header, |fields| fields.chain_id = sha256(b"another chain"));
     chain.assert_rejected(
         &client,
         &with(hand_over_from(other_chain, new.set.clone())),
@@ -180,7 +180,7 @@ fn invalid_hand_over_reports_the_specific_error() {
     // Signed only by the new set, claiming to be the old set or itself, or by too few of the old set.
     let by_new = hand_over_from(certified(&new, first.header.clone()), new.set.clone());
     chain.assert_rejected(&client, &with(by_new), &chain.newest, "trust.certificate.signature");
-    let as_new = rival(&new, &first.header, |fields| {
+    let as_new = modified_block(&new, &first.header, |fields| {
         (fields.set_hash, fields.next_set_hash) = (*new.set.hash(), *third.set.hash());
     });
     chain.assert_rejected(
@@ -194,7 +194,7 @@ fn invalid_hand_over_reports_the_specific_error() {
     // The time is not later than the trusted header's.
     for earlier_ms in [0, 1, HOUR_MS] {
         let time = UnixMillis(chain.anchor.header().time().0 - earlier_ms);
-        let early = rival(&old, &first.header, |fields| fields.time = time);
+        let early = modified_block(&old, &first.header, |fields| fields.time = time);
         chain.assert_rejected(
             &client,
             &with(hand_over_from(early, new.set.clone())),
@@ -205,7 +205,7 @@ fn invalid_hand_over_reports_the_specific_error() {
     // The time is not earlier than the next hand-over's.
     for later_ms in [0, 1] {
         let time = after(&chain.hand_overs[1].header, later_ms);
-        let late = rival(&old, &first.header, |fields| fields.time = time);
+        let late = modified_block(&old, &first.header, |fields| fields.time = time);
         chain.assert_rejected(
             &client,
             &with(hand_over_from(late, new.set.clone())),
@@ -214,15 +214,15 @@ fn invalid_hand_over_reports_the_specific_error() {
         );
     }
     // A different header at the anchor's height, signed by the anchor's set, is a fork rather than an ordering error.
-    let low = rival(&old, &first.header, |fields| fields.height = chain.anchor.header().height());
+    let low = modified_block(&old, &first.header, |fields| fields.height = chain.anchor.header().height());
     chain.assert_rejected(&client, &with(hand_over_from(low, new.set.clone())), &chain.newest, "trust.fork");
     // Below its newest header, a client accepts only the hand-overs that it already knows.
-    let client = chain.advanced();
+    let client = chain.advanced_client();
     let known = [first.clone(), chain.hand_overs[1].clone()];
     assert!(client.clone().advance(&chain.update(&known), chain.now()).is_ok());
     for (height, code) in [(1, "trust.hand-over.order"), (2, "trust.fork"), (3, "trust.hand-over.order")] {
         let signer = if height < 3 { &old } else { &new };
-        let other = rival(signer, &first.header, |fields| {
+        let other = modified_block(signer, &first.header, |fields| {
             (fields.height, fields.parent_hash) = (Height(height), sha256(b"rewritten"));
             fields.set_hash = *signer.set.hash();
             fields.next_set_hash = *third.set.hash();
@@ -239,8 +239,8 @@ fn invalid_hand_over_reports_the_specific_error() {
 /// Every set signs a header at every height. Only the set that is active at that height is trusted.
 #[test]
 fn a_set_signs_only_where_it_is_in_force() {
-    let chain = Chain::new(4, 3);
-    let client = chain.advanced();
+    let chain = HandOverChain::new(4, 3);
+    let client = chain.advanced_client();
     let last = chain.newest.header.height().0;
     let (mut cases, mut accepted) = (0, 0);
     for height in 1..=last + 3 {
@@ -249,14 +249,14 @@ fn a_set_signs_only_where_it_is_in_force() {
         for (number, quorum) in chain.quorums.iter().enumerate() {
             // Use a plausible time for this height, with contents that the client has not seen.
             let time = UnixMillis(chain.anchor.header().time().0 + height * HOUR_MS);
-            let block = rival(quorum, &chain.newest.header, |fields| {
+            let block = modified_block(quorum, &chain.newest.header, |fields| {
                 (fields.height, fields.time, fields.set_hash) = (Height(height), time, *quorum.set.hash());
                 (fields.next_set_hash, fields.parent_hash) = (*next, sha256(b"rewritten"));
             });
             let text = pack_scan(1, "S");
             let proof = chain.ledger.prove(&block, &[&text]).to_bytes();
             let now = UnixMillis(chain.now().0 + 4 * HOUR_MS);
-            let verdict = ask(&mut client.clone(), &text, &proof, now, &policy(Purpose::Buyer));
+            let verdict = verify_scan(&mut client.clone(), &text, &proof, now, &policy(Purpose::Buyer));
             let is_known = height == last || chain.hand_overs.iter().any(|h| h.header.height().0 == height);
             match number.cmp(&in_force) {
                 Ordering::Less => assert_refused(&verdict, "trust.header.set-retired"),
@@ -279,38 +279,38 @@ fn a_set_signs_only_where_it_is_in_force() {
 /// The long-retired first set builds another history, starting at the first block.
 #[test]
 fn forgotten_set_cannot_sign_at_the_anchor_height() {
-    let chain = Chain::new(3, 3);
+    let chain = HandOverChain::new(3, 3);
     let (header, old) = (chain.anchor.header(), &chain.quorums[0]);
     let anchor = Anchor::new("hand-over", true, header.clone(), old.set.clone(), 4 * HOUR_MS).expect("they belong");
     let mut client = Client::new(anchor.clone());
-    for (hand_over, block) in chain.hand_overs.iter().zip(&chain.between) {
+    for (hand_over, block) in chain.hand_overs.iter().zip(&chain.blocks_after_hand_over) {
         let update = chain.ledger.update(vec![hand_over.clone()], block, None);
         client.advance(&update, after(&block.header, 1_000)).expect("one change after the other");
     }
-    let block = rival(old, &chain.newest.header, |fields| {
+    let block = modified_block(old, &chain.newest.header, |fields| {
         (fields.height, fields.time) = (header.height(), header.time());
         (fields.set_hash, fields.next_set_hash) = (*old.set.hash(), *old.set.hash());
     });
     chain.assert_proof_rejected(&client, &[], &block, "trust.before-anchor");
     let text = pack_scan(1, "S");
     let proof = chain.ledger.prove_after(Vec::new(), &block, &[&text]).to_bytes();
-    let verdict = ask(&mut Client::new(anchor), &text, &proof, after(header, 1_000), &policy(Purpose::Buyer));
+    let verdict = verify_scan(&mut Client::new(anchor), &text, &proof, after(header, 1_000), &policy(Purpose::Buyer));
     assert_refused(&verdict, "trust.fork");
     ran("client: keys of a forgotten set at the anchor's height", 2);
 }
 
 #[test]
 fn retired_keys_rewrite_nothing() {
-    let chain = Chain::new(3, 3);
+    let chain = HandOverChain::new(3, 3);
     let old = chain.quorums[0].clone();
-    let thieves = Quorum::new("thieves", &[1; 3]);
+    let thieves = TestValidators::new("thieves", &[1; 3]);
     let first_change = chain.hand_overs[0].header.height().0;
     let mut cases = 0;
     let late_anchor = |n: usize| {
-        let (header, set) = (chain.between[n].header.clone(), chain.quorums[n + 1].set.clone());
+        let (header, set) = (chain.blocks_after_hand_over[n].header.clone(), chain.quorums[n + 1].set.clone());
         Anchor::new("hand-over", true, header, set, chain.anchor.trusting_period_ms()).expect("they belong together")
     };
-    let clients = [chain.advanced(), Client::new(late_anchor(0)), Client::new(late_anchor(2))];
+    let clients = [chain.advanced_client(), Client::new(late_anchor(0)), Client::new(late_anchor(2))];
     let period = chain.anchor.trusting_period_ms();
     let text = pack_scan(1, "S");
     let honest = chain.ledger.prove(&chain.newest, &[&text]);
@@ -319,14 +319,14 @@ fn retired_keys_rewrite_nothing() {
         let height = Height(first_change + number % 1_000);
         let time = UnixMillis(chain.anchor.header().time().0 + height.0 * HOUR_MS + number);
         let new_set = if number % 10 == 0 { &thieves.set } else { &old.set };
-        let block = rival(&old, &chain.newest.header, |fields| {
+        let block = modified_block(&old, &chain.newest.header, |fields| {
             (fields.height, fields.time, fields.set_hash) = (height, time, *old.set.hash());
             (fields.next_set_hash, fields.parent_hash) = (*new_set.hash(), sha256(&number.to_be_bytes()));
         });
-        let Block { header, certificate } = block.clone();
+        let CertifiedHeader { header, certificate } = block.clone();
         let hand_over = HandOver { header, certificate, new_set: new_set.clone() };
         let update = chain.ledger.update(vec![hand_over], &block, None);
-        let Block { header, certificate } = block;
+        let CertifiedHeader { header, certificate } = block;
         let proof = Proof::new(honest.keys().to_vec(), Vec::new(), header, certificate, honest.state().clone());
         let proof = proof.expect("sorted keys").to_bytes();
         for (client_index, client) in clients.iter().enumerate() {
@@ -341,7 +341,7 @@ fn retired_keys_rewrite_nothing() {
                 Ordering::Greater => "trust.header.set-unknown",
             };
             assert_eq!(inside, expected, "client {client_index}, height {height:?}");
-            let verdict = ask(&mut client.clone(), &text, &proof, chain.now(), &policy(Purpose::Holder));
+            let verdict = verify_scan(&mut client.clone(), &text, &proof, chain.now(), &policy(Purpose::Holder));
             let expected = match client_index {
                 0 if height.0 == first_change && time == chain.hand_overs[0].header.time() => "trust.fork",
                 0 if height.0 == first_change => "trust.header.time-order",
@@ -353,7 +353,7 @@ fn retired_keys_rewrite_nothing() {
             let over = UnixMillis(newest.time().0 + period + 1);
             let past = client.clone().advance(&update, over).expect_err("refused").code();
             assert_eq!(past, "trust.needs-new-anchor");
-            let verdict = ask(&mut client.clone(), &text, &proof, over, &policy(Purpose::Holder));
+            let verdict = verify_scan(&mut client.clone(), &text, &proof, over, &policy(Purpose::Holder));
             assert_refused(&verdict, "trust.needs-new-anchor");
             cases += 4;
         }
@@ -363,19 +363,19 @@ fn retired_keys_rewrite_nothing() {
 
 #[test]
 fn the_trusting_period_ends_to_the_millisecond() {
-    let chain = Chain::new(1, 3);
+    let chain = HandOverChain::new(1, 3);
     let text = pack_scan(1, "S");
     let period = chain.anchor.trusting_period_ms();
     let proof = chain.ledger.prove_after(chain.hand_overs.clone(), &chain.newest, &[&text]).to_bytes();
     let update = chain.update(&chain.hand_overs);
-    for client in [chain.client(), chain.advanced()] {
+    for client in [chain.client(), chain.advanced_client()] {
         let until = UnixMillis(client.newest().time().0 + period);
         let over = UnixMillis(until.0 + 1);
         assert!(client.clone().advance(&update, until).is_ok());
         assert_eq!(client.clone().advance(&update, over), Err(TrustError::NeedsNewAnchor { until }));
-        let verdict = ask(&mut client.clone(), &text, &proof, until, &policy(Purpose::Buyer));
+        let verdict = verify_scan(&mut client.clone(), &text, &proof, until, &policy(Purpose::Buyer));
         assert_verdict(&verdict, Overall::CannotTell, &["freshness.stale", "state.active"]);
-        let verdict = ask(&mut client.clone(), &text, &proof, over, &policy(Purpose::Buyer));
+        let verdict = verify_scan(&mut client.clone(), &text, &proof, over, &policy(Purpose::Buyer));
         assert_refused(&verdict, "trust.needs-new-anchor");
         assert_eq!(verdict.trust.name(), "needs-new-anchor");
     }
@@ -392,13 +392,13 @@ fn the_trusting_period_ends_to_the_millisecond() {
 /// Retired keys backdate 24 hand-overs, so that each falls within the trusting period of the previous one.
 #[test]
 fn backdated_hand_overs_do_not_extend_the_period() {
-    let mut ledger = Ledger::new("backdated", Quorum::new("v", &[1; 4]));
+    let mut ledger = Ledger::new("backdated", TestValidators::new("v", &[1; 4]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     ledger.add_pack(1, "S");
     let step = anchor.trusting_period_ms() - 1;
     let hand_overs: Vec<HandOver> =
-        (0..24).map(|n| ledger.hand_over(step, Quorum::new(&format!("t{n}"), &[1; 4]))).collect();
+        (0..24).map(|n| ledger.hand_over(step, TestValidators::new(&format!("t{n}"), &[1; 4]))).collect();
     let block = ledger.seal(step);
     let now = after(&block.header, 1_000);
     let text = pack_scan(1, "S");
@@ -407,7 +407,7 @@ fn backdated_hand_overs_do_not_extend_the_period() {
         let proof = ledger.prove_after(hand_overs.clone(), &block, &[&text]).to_bytes();
         let mut client = Client::new(anchor.clone());
         let before = client.to_bytes();
-        let verdict = ask(&mut client, &text, &proof, now, &policy(Purpose::Buyer));
+        let verdict = verify_scan(&mut client, &text, &proof, now, &policy(Purpose::Buyer));
         assert_refused(&verdict, "trust.needs-new-anchor");
         let error = client.advance(&ledger.update(hand_overs, &block, None), now).expect_err("too late");
         assert_eq!(error.code(), "trust.needs-new-anchor");
@@ -416,7 +416,7 @@ fn backdated_hand_overs_do_not_extend_the_period() {
     // The same hand-overs are valid for a client that receives each in time.
     let mut client = Client::new(anchor);
     for hand_over in &hand_overs {
-        let block = Block { header: hand_over.header.clone(), certificate: hand_over.certificate.clone() };
+        let block = CertifiedHeader { header: hand_over.header.clone(), certificate: hand_over.certificate.clone() };
         let update = ledger.update(vec![hand_over.clone()], &block, None);
         assert!(client.advance(&update, after(&hand_over.header, 1)).is_ok());
     }
@@ -425,10 +425,10 @@ fn backdated_hand_overs_do_not_extend_the_period() {
 
 #[test]
 fn headers_older_than_the_newest_or_before_the_anchor() {
-    let chain = Chain::new(2, 3);
-    let client = chain.advanced();
+    let chain = HandOverChain::new(2, 3);
+    let client = chain.advanced_client();
     let text = pack_scan(1, "S");
-    for (block, hand_overs) in [(&chain.between[0], 1), (&chain.between[1], 2)] {
+    for (block, hand_overs) in [(&chain.blocks_after_hand_over[0], 1), (&chain.blocks_after_hand_over[1], 2)] {
         let update = chain.ledger.update(chain.hand_overs[..hand_overs].to_vec(), block, None);
         let (newest, found) = (client.newest().height(), block.header.height());
         assert_eq!(client.clone().advance(&update, chain.now()), Err(TrustError::OlderHeader { newest, found }));
@@ -440,26 +440,26 @@ fn headers_older_than_the_newest_or_before_the_anchor() {
     for (height, time) in times {
         let number = chain.hand_overs.iter().filter(|hand_over| hand_over.header.height().0 < height).count();
         let quorum = &chain.quorums[number];
-        let block = rival(quorum, &chain.newest.header, |fields| {
+        let block = modified_block(quorum, &chain.newest.header, |fields| {
             (fields.height, fields.time) = (Height(height), UnixMillis(time));
             (fields.set_hash, fields.next_set_hash) = (*quorum.set.hash(), *quorum.set.hash());
         });
         chain.assert_proof_rejected(&client, &[], &block, "trust.header.time-order");
     }
     // A client with a later anchor cannot verify earlier headers.
-    let header = chain.between[0].header.clone();
+    let header = chain.blocks_after_hand_over[0].header.clone();
     let period = chain.anchor.trusting_period_ms();
     let anchor = Anchor::new("later", true, header, chain.quorums[1].set.clone(), period).expect("belong together");
     let later = Client::new(anchor);
     for height in 0..3 {
         let quorum = &chain.quorums[0];
-        let block = rival(quorum, &chain.newest.header, |fields| {
+        let block = modified_block(quorum, &chain.newest.header, |fields| {
             (fields.height, fields.set_hash) = (Height(height), *quorum.set.hash());
             fields.next_set_hash = *quorum.set.hash();
             fields.time = UnixMillis(chain.anchor.header().time().0 + 1 + height);
         });
         let proof = chain.ledger.prove(&block, &[&text]).to_bytes();
-        let verdict = ask(&mut later.clone(), &text, &proof, chain.now(), &policy(Purpose::Buyer));
+        let verdict = verify_scan(&mut later.clone(), &text, &proof, chain.now(), &policy(Purpose::Buyer));
         assert_refused(&verdict, "trust.before-anchor");
         assert_eq!(verdict.trust.name(), "before-anchor");
     }
@@ -469,7 +469,7 @@ fn headers_older_than_the_newest_or_before_the_anchor() {
 /// A proof may use the anchor's own header if the anchor's set also signed that header.
 #[test]
 fn a_proof_against_the_anchors_own_header() {
-    let mut ledger = Ledger::new("own", Quorum::new("v", &[1; 3]));
+    let mut ledger = Ledger::new("own", TestValidators::new("v", &[1; 3]));
     ledger.add_product(1);
     ledger.add_pack(1, "S");
     let text = pack_scan(1, "S");
@@ -478,20 +478,20 @@ fn a_proof_against_the_anchors_own_header() {
     let now = after(&block.header, 1_000);
     let mut client = Client::new(ledger.anchor());
     for bytes in [proof.to_bytes(), client_support::qr(&proof)] {
-        let verdict = ask(&mut client, &text, &bytes, now, &policy(Purpose::Buyer));
+        let verdict = verify_scan(&mut client, &text, &bytes, now, &policy(Purpose::Buyer));
         assert_verdict(&verdict, Overall::Ok, &["state.active"]);
     }
-    let other = rival(&ledger.quorum, &block.header, |fields| fields.parent_hash = sha256(b"other"));
+    let other = modified_block(&ledger.quorum, &block.header, |fields| fields.parent_hash = sha256(b"other"));
     let proof = ledger.prove(&other, &[&text]).to_bytes();
-    assert_refused(&ask(&mut client.clone(), &text, &proof, now, &policy(Purpose::Buyer)), "trust.fork");
+    assert_refused(&verify_scan(&mut client.clone(), &text, &proof, now, &policy(Purpose::Buyer)), "trust.fork");
     // An anchor at a hand-over names the next set, so the set that signed its header is unknown.
     let old = ledger.quorum.clone();
-    let hand_over = ledger.hand_over(1_000, Quorum::new("w", &[1; 3]));
+    let hand_over = ledger.hand_over(1_000, TestValidators::new("w", &[1; 3]));
     let mut client = Client::new(ledger.anchor());
-    let block = Block { header: hand_over.header.clone(), certificate: hand_over.certificate.clone() };
+    let block = CertifiedHeader { header: hand_over.header.clone(), certificate: hand_over.certificate.clone() };
     let proof = ledger.prove(&block, &[&text]).to_bytes();
     let now = after(&block.header, 1_000);
-    assert_refused(&ask(&mut client, &text, &proof, now, &policy(Purpose::Buyer)), "trust.before-anchor");
+    assert_refused(&verify_scan(&mut client, &text, &proof, now, &policy(Purpose::Buyer)), "trust.before-anchor");
     let again = ledger.update(vec![hand_over], &block, None);
     assert_eq!(client.advance(&again, now).map_err(|error| error.code()), Err("trust.before-anchor"));
     let without_hand_over = ledger.update(Vec::new(), &block, None);
@@ -501,7 +501,7 @@ fn a_proof_against_the_anchors_own_header() {
 }
 
 /// Returns the expected result for one hand-over and one later header, computed independently of core.
-fn reference(old: &[u32], old_signed: u16, new: &[u32], new_signed: u16) -> Result<(), &'static str> {
+fn expected_result(old: &[u32], old_signed: u16, new: &[u32], new_signed: u16) -> Result<(), &'static str> {
     for (powers, signed) in [(old, old_signed), (new, new_signed)] {
         let total: u32 = powers.iter().sum();
         let missing: u32 = powers.iter().zip(0..).filter(|(_, i)| signed >> i & 1 == 0).map(|(power, _)| power).sum();
@@ -519,12 +519,12 @@ fn every_set_of_signers_of_four_validators_and_powers_one_to_three() {
     let subset = |bits: u16| (0..4).filter(|i| bits >> i & 1 == 1).collect::<Vec<u16>>();
     let powers_of = |n: u32| [1 + n % 3, 1 + n / 3 % 3, 1 + n / 9 % 3, 1 + n / 27];
     for n in 0..81 {
-        let (old, new) = (Quorum::new("old", &powers_of(n)), Quorum::new("new", &powers_of(80 - n)));
+        let (old, new) = (TestValidators::new("old", &powers_of(n)), TestValidators::new("new", &powers_of(80 - n)));
         let mut ledger = Ledger::new("model", old.clone());
         let anchor = ledger.anchor();
         let hand_over = ledger.hand_over(1_000, new.clone());
         let block = ledger.seal(1_000);
-        let powers = |quorum: &Quorum| quorum.set.validators().iter().map(|v| v.power).collect::<Vec<u32>>();
+        let powers = |quorum: &TestValidators| quorum.set.validators().iter().map(|v| v.power).collect::<Vec<u32>>();
         let (old_powers, new_powers) = (powers(&old), powers(&new));
         for old_signed in 0..16 {
             // Sign with the whole new set, with the complement of the old subset, and with the same subset.
@@ -532,10 +532,10 @@ fn every_set_of_signers_of_four_validators_and_powers_one_to_three() {
                 let certificate = old.certify(&hand_over.header, &subset(old_signed));
                 let hand_over = HandOver { certificate, ..hand_over.clone() };
                 let certificate = new.certify(&block.header, &subset(new_signed));
-                let block = Block { header: block.header.clone(), certificate };
+                let block = CertifiedHeader { header: block.header.clone(), certificate };
                 let update = ledger.update(vec![hand_over], &block, None);
                 let result = Client::new(anchor.clone()).advance(&update, after(&block.header, 1));
-                let expected = reference(&old_powers, old_signed, &new_powers, new_signed);
+                let expected = expected_result(&old_powers, old_signed, &new_powers, new_signed);
                 assert_eq!(result.map(|_| ()).map_err(|error| error.code()), expected);
                 cases += 1;
             }
@@ -547,7 +547,7 @@ fn every_set_of_signers_of_four_validators_and_powers_one_to_three() {
 /// A set that returns is identified by its height range, not just by its hash.
 #[test]
 fn a_set_that_returns() {
-    let (a, b) = (Quorum::new("a", &[1; 3]), Quorum::new("b", &[1; 3]));
+    let (a, b) = (TestValidators::new("a", &[1; 3]), TestValidators::new("b", &[1; 3]));
     let mut ledger = Ledger::new("returns", a.clone());
     let anchor = ledger.anchor();
     ledger.add_product(1);
@@ -559,12 +559,12 @@ fn a_set_that_returns() {
     client.advance(&ledger.update(hand_overs.clone(), &block, None), now).expect("in order");
     // Height 2 belongs to set b, although set a is active before and after it.
     let middle: Header = hand_overs[1].header.clone();
-    let by_a = rival(&a, &middle, |fields| {
+    let by_a = modified_block(&a, &middle, |fields| {
         (fields.set_hash, fields.next_set_hash) = (*a.set.hash(), *a.set.hash());
     });
     let text = pack_scan(1, "S");
     let proof = ledger.prove(&by_a, &[&text]).to_bytes();
-    assert_refused(&ask(&mut client, &text, &proof, now, &policy(Purpose::Buyer)), "trust.header.set-early");
+    assert_refused(&verify_scan(&mut client, &text, &proof, now, &policy(Purpose::Buyer)), "trust.header.set-early");
     // Without the hand-overs, a's later header looks like part of the first range and is accepted.
     let mut lagging = Client::new(anchor);
     assert!(lagging.advance(&ledger.update(Vec::new(), &block, None), now).is_ok());

@@ -1,6 +1,6 @@
 //! Log consistency: proved, not proved, or rejected.
 
-use crate::client_support::{after, rival};
+use crate::client_support::{after, modified_block};
 use medproof_core::{
     client::{Client, Consistency, TrustError},
     encoding::Wire,
@@ -10,7 +10,7 @@ use medproof_core::{
     log::{LogHash, LogProof, MemoryLog, TreeSize},
 };
 use medproof_tests::{
-    ledger::{Block, Ledger, Quorum},
+    ledger::{CertifiedHeader, Ledger, TestValidators},
     report::ran,
 };
 
@@ -20,8 +20,8 @@ fn entry(n: u64) -> LogEntry {
 }
 
 /// Builds a chain whose log has `first` entries at the anchor and then grows by each of `steps`.
-fn chain(first: u64, steps: &[u64]) -> (Ledger, Client, Vec<Block>) {
-    let mut ledger = Ledger::new("history", Quorum::new("v", &[1]));
+fn build_chain(first: u64, steps: &[u64]) -> (Ledger, Client, Vec<CertifiedHeader>) {
+    let mut ledger = Ledger::new("history", TestValidators::new("v", &[1]));
     (0..first).for_each(|n| ledger.append(&entry(n)));
     ledger.seal(1_000);
     let client = Client::new(ledger.anchor());
@@ -46,7 +46,7 @@ fn log_growth_with_and_without_consistency_proof() {
     let mut cases = 0;
     for first in 1..=9 {
         for steps in [[0, 0], [1, 0], [0, 3], [1, 1], [5, 8], [64, 1]] {
-            let (ledger, client, blocks) = chain(first, &steps);
+            let (ledger, client, blocks) = build_chain(first, &steps);
             let now = after(&blocks[1].header, 1);
             let sizes = [first + steps[0], first + steps[0] + steps[1]];
             let step = |client: &mut Client, index: usize, from: Option<u64>| {
@@ -86,7 +86,7 @@ fn log_growth_with_and_without_consistency_proof() {
 #[test]
 fn from_an_empty_log() {
     for steps in [[0, 2], [3, 4]] {
-        let (ledger, client, blocks) = chain(0, &steps);
+        let (ledger, client, blocks) = build_chain(0, &steps);
         let now = after(&blocks[1].header, 1);
         let empty = Consistency { first_size: TreeSize(0), proof: LogProof::default() };
         for given in [None, Some(empty.clone())] {
@@ -112,7 +112,7 @@ fn from_an_empty_log() {
 fn a_rewritten_log_is_refused() {
     let mut cases = 0;
     for first in 1..=20_u64 {
-        let (ledger, client, blocks) = chain(first, &[6]);
+        let (ledger, client, blocks) = build_chain(first, &[6]);
         let block = &blocks[0];
         let now = after(&block.header, 1);
         let changed = |n: u64| (0..first + 6).map(|i| entry(if i == n { 1_000 } else { i })).collect::<Vec<_>>();
@@ -127,7 +127,7 @@ fn a_rewritten_log_is_refused() {
                 for entry in &entries {
                     log.append(LogHash::leaf(&entry.to_wire()));
                 }
-                let other = rival(&ledger.quorum, &block.header, |fields| {
+                let other = modified_block(&ledger.quorum, &block.header, |fields| {
                     (fields.log_size, fields.log_root) = (log.size(), log.root());
                 });
                 let mut update = ledger.update(Vec::new(), &other, None);
@@ -158,7 +158,7 @@ fn a_rewritten_log_is_refused() {
 fn a_damaged_consistency_proof_is_refused() {
     let mut cases = 0;
     for first in [1, 2, 3, 5, 8, 13] {
-        let (ledger, client, blocks) = chain(first, &[first + 2]);
+        let (ledger, client, blocks) = build_chain(first, &[first + 2]);
         let now = after(&blocks[0].header, 1);
         let honest = consistency(&ledger, first, 2 * first + 2);
         let mut damaged = Vec::new();
@@ -191,7 +191,7 @@ fn a_damaged_consistency_proof_is_refused() {
                 cases += 1;
             }
         }
-        let shorter = rival(&ledger.quorum, &blocks[0].header, |fields| fields.log_size = TreeSize(first - 1));
+        let shorter = modified_block(&ledger.quorum, &blocks[0].header, |fields| fields.log_size = TreeSize(first - 1));
         let mut update = ledger.update(Vec::new(), &shorter, None);
         update.consistency = Some(honest);
         assert_eq!(client.clone().advance(&update, now), Err(TrustError::Consistency));

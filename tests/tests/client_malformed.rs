@@ -1,7 +1,7 @@
 //! Malformed state trees signed by the real quorum: leaves of the wrong type, dangling references, aliases of aliases,
 //! and units that are nested too deeply or in a cycle.
 
-use crate::client_support::{Scene, assert_refused, assert_verdict, shapes};
+use crate::client_support::{ChainFixture, assert_refused, assert_verdict, shapes};
 use medproof_core::{
     encoding::Message,
     hash::sha256,
@@ -25,12 +25,12 @@ const DANGLING: &str = "trust.proof.dangling";
 const TOO_DEEP: &str = "trust.proof.too-deep";
 
 /// Modifies the scene's tree, has the quorum sign it, and verifies a proof for `queried`.
-fn verify_modified(scene: &Scene, text: &str, queried: &[Path], change: impl FnOnce(&mut Ledger)) -> Verdict {
+fn verify_modified(scene: &ChainFixture, text: &str, queried: &[Path], change: impl FnOnce(&mut Ledger)) -> Verdict {
     let mut ledger = scene.ledger.clone();
     change(&mut ledger);
     let block = ledger.seal(1_000);
-    let changed = Scene { ledger, anchor: scene.anchor.clone(), block };
-    changed.ask(text, &changed.prove_paths(text, queried).to_bytes())
+    let changed = ChainFixture { ledger, anchor: scene.anchor.clone(), block };
+    changed.verify_scan(text, &changed.prove_paths(text, queried).to_bytes())
 }
 
 /// Returns one leaf of each type, with its type number.
@@ -60,7 +60,7 @@ fn samples(ledger: &Ledger) -> [(u8, Leaf); 16] {
 }
 
 /// Returns the leaf types that are allowed for the family and kind of `path`.
-fn allowed(path: &Path) -> &'static [u8] {
+fn allowed_leaf_types(path: &Path) -> &'static [u8] {
     match (path.as_bytes()[0] >> 4, path.as_bytes()[3] & 15) {
         (0, 0) => &[1, 2],
         (0, 1) => &[3],
@@ -81,7 +81,7 @@ fn a_leaf_of_another_type_is_refused_wherever_it_lies() {
         let required = scene.required(&shape.scan);
         for path in &required {
             for (number, leaf) in samples(&scene.ledger) {
-                if allowed(path).contains(&number) {
+                if allowed_leaf_types(path).contains(&number) {
                     continue;
                 }
                 let verdict = verify_modified(&scene, &shape.scan, &required, |ledger| ledger.put(*path, &leaf));

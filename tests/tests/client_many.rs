@@ -1,7 +1,7 @@
 //! Verification of many scans with one proof: pallets, nested units and mixed lists.
 
 use crate::client_support;
-use crate::client_support::{Scene, assert_refused, assert_verdict, policy, scan};
+use crate::client_support::{ChainFixture, assert_refused, assert_verdict, policy, scan};
 use medproof_core::{
     client::{Client, Many},
     encoding::Message,
@@ -11,18 +11,18 @@ use medproof_core::{
     verdict::{Identifier, Overall, Purpose, Trust},
 };
 use medproof_tests::{
-    ledger::read,
+    ledger::parse_unambiguous,
     report::ran,
     stock::{MANUFACTURER, commitment, gtin, pack, pack_scan, parent, unit, unit_scan},
 };
 
 /// Returns a receiver's verdicts for `texts`, using the honest proof for `proved`.
-fn receive(scene: &Scene, texts: &[&str], proved: &[&str]) -> Many {
+fn verify_as_receiver(scene: &ChainFixture, texts: &[&str], proved: &[&str]) -> Many {
     let proof = scene.ledger.prove(&scene.block, proved).to_bytes();
     verify(scene, texts, &proof)
 }
 
-fn verify(scene: &Scene, texts: &[&str], proof: &[u8]) -> Many {
+fn verify(scene: &ChainFixture, texts: &[&str], proof: &[u8]) -> Many {
     let scans: Vec<Scan> = texts.iter().map(|text| scan(text)).collect();
     scene.client().verify_many(&scans, proof, scene.now(), &policy(Purpose::Receiver))
 }
@@ -42,7 +42,7 @@ fn serials(count: usize) -> Vec<String> {
 #[test]
 fn a_pallet_of_a_thousand_packs() {
     let serials = serials(1_000);
-    let scene = Scene::new(|ledger| {
+    let scene = ChainFixture::new(|ledger| {
         ledger.add_product(1);
         ledger.add_pallet(1, 5, &serials);
         ledger.add_pack(1, "FOREIGN");
@@ -63,27 +63,27 @@ fn a_pallet_of_a_thousand_packs() {
 
     // One pack is missing from the list, scanned twice, or replaced by a loose pack or one from another pallet.
     let fewer = [&all[..500], &all[501..]].concat();
-    assert_eq!(counts(&receive(&scene, &fewer, &fewer)), [(unit, 1_000, 999, false)]);
+    assert_eq!(counts(&verify_as_receiver(&scene, &fewer, &fewer)), [(unit, 1_000, 999, false)]);
     let twice = [fewer.as_slice(), &[all[1], &pallet]].concat();
-    let many = receive(&scene, &twice, &twice);
+    let many = verify_as_receiver(&scene, &twice, &twice);
     assert_eq!(counts(&many), [(unit, 1_000, 999, false); 2]);
     for foreign in ["FOREIGN", "NEIGHBOUR"] {
         let foreign = pack_scan(1, foreign);
         let replaced = [fewer.as_slice(), &[&foreign]].concat();
-        let many = receive(&scene, &replaced, &replaced);
+        let many = verify_as_receiver(&scene, &replaced, &replaced);
         assert_eq!(counts(&many), [(unit, 1_000, 999, false)]);
         assert_verdict(&many.verdicts[1_000], Overall::Ok, &["state.active"]);
         let more = [all.as_slice(), &[&foreign]].concat();
-        assert_eq!(counts(&receive(&scene, &more, &more)), [(unit, 1_000, 1_000, true)]);
+        assert_eq!(counts(&verify_as_receiver(&scene, &more, &more)), [(unit, 1_000, 1_000, true)]);
     }
     // A proof for one pack fewer or more than was scanned is rejected for all scans.
     for (scanned, proved) in [(&all, &fewer), (&fewer, &all)] {
-        let many = receive(&scene, scanned, proved);
+        let many = verify_as_receiver(&scene, scanned, proved);
         many.verdicts.iter().for_each(|verdict| assert_refused(verdict, "trust.proof.other-scan"));
         assert_eq!((many.verdicts.len(), many.contents.len()), (scanned.len(), 0));
     }
     // Omitting a single required leaf invalidates the whole proof.
-    let keys: Vec<_> = all.iter().map(|text| medproof_core::client::scan_keys(&read(text))).collect();
+    let keys: Vec<_> = all.iter().map(|text| medproof_core::client::scan_keys(&parse_unambiguous(text))).collect();
     let paths = scene.ledger.paths();
     let required = medproof_core::prove::required_paths(&paths, &scene.ledger.tree, &keys).expect("hang together");
     let honest = scene.ledger.prove(&scene.block, &all);
@@ -103,7 +103,7 @@ fn a_pallet_of_a_thousand_packs() {
 #[test]
 fn a_pallet_of_cases() {
     let (cases, packs_each) = (10_u64, 5);
-    let scene = Scene::new(|ledger| {
+    let scene = ChainFixture::new(|ledger| {
         ledger.add_product(1);
         let holder = UnitPlace::Holder(commitment(MANUFACTURER));
         ledger.put_unit(100, 1, unit(cases as u32, holder));
@@ -120,7 +120,7 @@ fn a_pallet_of_cases() {
     let case_scans: Vec<String> = (1..=cases).map(|case| unit_scan(100 + case)).collect();
     let pack_scans: Vec<String> =
         (1..=cases).flat_map(|case| (0..packs_each).map(move |n| pack_scan(1, &format!("C{case}P{n}")))).collect();
-    let ask = |texts: &[&str]| counts(&receive(&scene, texts, texts));
+    let ask = |texts: &[&str]| counts(&verify_as_receiver(&scene, texts, texts));
     let all_cases: Vec<&str> = case_scans.iter().map(String::as_str).collect();
     let all_packs: Vec<&str> = pack_scans.iter().map(String::as_str).collect();
 
@@ -157,7 +157,7 @@ fn a_pallet_of_cases() {
 fn nested_units_at_maximum_depth() {
     let outermost = 4;
     let serials = serials(6);
-    let scene = Scene::new(|ledger| {
+    let scene = ChainFixture::new(|ledger| {
         ledger.add_product(1);
         // Unit 1 holds three packs. Each outer unit holds the previous unit and one pack.
         for sscc in 1..=outermost {
@@ -181,7 +181,11 @@ fn nested_units_at_maximum_depth() {
         }
         texts.push(&top);
         let seen = if missing == packs.len() { 2 } else { 1 };
-        assert_eq!(counts(&receive(&scene, &texts, &texts)), [(parent(outermost, 1), 2, seen, seen == 2)], "{missing}");
+        assert_eq!(
+            counts(&verify_as_receiver(&scene, &texts, &texts)),
+            [(parent(outermost, 1), 2, seen, seen == 2)],
+            "{missing}"
+        );
     }
     ran("client: units in units", packs.len() + 1);
 }
@@ -189,7 +193,7 @@ fn nested_units_at_maximum_depth() {
 /// A pallet's state applies to every pack on it, and to no other pack in the same proof.
 #[test]
 fn a_stolen_pallet_among_others() {
-    let scene = Scene::new(|ledger| {
+    let scene = ChainFixture::new(|ledger| {
         ledger.add_product(1);
         ledger.add_pallet(1, 5, &serials(20));
         ledger.add_pack(1, "LOOSE");
@@ -200,7 +204,7 @@ fn a_stolen_pallet_among_others() {
     let packs: Vec<String> = serials(20).iter().map(|serial| pack_scan(1, serial)).collect();
     let loose = pack_scan(1, "LOOSE");
     let texts: Vec<&str> = packs.iter().chain([&loose]).map(String::as_str).collect();
-    let many = receive(&scene, &texts, &texts);
+    let many = verify_as_receiver(&scene, &texts, &texts);
     let (last, on_it) = many.verdicts.split_last().expect("verdicts");
     on_it.iter().for_each(|verdict| assert_verdict(verdict, Overall::DoNotUse, &["state.stolen-unit"]));
     assert_verdict(last, Overall::Ok, &["state.active"]);
@@ -210,12 +214,12 @@ fn a_stolen_pallet_among_others() {
 /// Tests every rotation of a list with scans of each kind, including unreadable ones.
 #[test]
 fn unreadable_scans_keep_their_place() {
-    let scene = Scene::new(|ledger| {
+    let scene = ChainFixture::new(|ledger| {
         ledger.add_product(1);
         ledger.add_pallet(1, 5, &["ON".to_string()]);
         ledger.add_pack_in(1, "BAD", State::Recalled);
     });
-    let two = Scan::Ambiguous(vec![read(&pack_scan(1, "ON")), read(&pack_scan(1, "BAD"))]);
+    let two = Scan::Ambiguous(vec![parse_unambiguous(&pack_scan(1, "ON")), parse_unambiguous(&pack_scan(1, "BAD"))]);
     let unread = scan("no code at all");
     let Scan::Unreadable(error) = unread else { panic!("{unread:?}") };
     let product = format!("]d201{}", gtin(1));
@@ -278,7 +282,7 @@ fn keys_are_the_union_of_all_scans() {
     let many = scene.client().verify_many(&scans, &proof.to_bytes(), scene.now(), &policy);
     for (verdict, shape) in many.verdicts.iter().zip(shapes.iter().chain(&shapes)) {
         assert_verdict(verdict, shape.overall, shape.reasons);
-        let single = scene.ask(&shape.scan, &scene.prove(&shape.scan).to_bytes());
+        let single = scene.verify_scan(&shape.scan, &scene.prove(&shape.scan).to_bytes());
         assert_eq!(verdict, &single, "{}", shape.name);
     }
     let mut cases = many.verdicts.len();

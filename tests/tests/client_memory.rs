@@ -1,6 +1,8 @@
 //! Client state that persists between runs: a resumed client behaves as if it had never stopped.
 
-use crate::client_support::{Scene, after, ask, assert_refused, assert_verdict, policy, rival, scan};
+use crate::client_support::{
+    ChainFixture, after, assert_refused, assert_verdict, modified_block, policy, scan, verify_scan,
+};
 use medproof_core::{
     client::Client,
     encoding::{DecodeError, Message, Reader, Wire},
@@ -15,7 +17,7 @@ use medproof_core::{
     verdict::{Mode, Overall, Policy, Purpose},
 };
 use medproof_tests::{
-    ledger::{Block, Ledger, Quorum},
+    ledger::{CertifiedHeader, Ledger, TestValidators},
     report::ran,
     rng::Rng,
     stock::pack_scan,
@@ -29,17 +31,17 @@ proptest! {
     #[test]
     fn stopping_changes_nothing(seed in any::<u64>()) {
         let mut rng = Rng(seed);
-        let mut ledger = Ledger::new("memory", Quorum::new("0", &[1, 1, 1]));
+        let mut ledger = Ledger::new("memory", TestValidators::new("0", &[1, 1, 1]));
         let anchor = ledger.anchor();
         ledger.add_product(1);
         ledger.add_pack(1, "A");
-        let mut moments: Vec<(Ledger, Block, usize, u64)> = Vec::new();
+        let mut moments: Vec<(Ledger, CertifiedHeader, usize, u64)> = Vec::new();
         let mut changes: Vec<HandOver> = Vec::new();
         for n in 1..8 {
             ledger.add_pack_in(1, "A", State::ALL[rng.below(12) as usize]);
             ledger.append(&entry(n));
             if rng.below(3) == 0 {
-                changes.push(ledger.hand_over(1_000, Quorum::new(&n.to_string(), &[1, 1, 1])));
+                changes.push(ledger.hand_over(1_000, TestValidators::new(&n.to_string(), &[1, 1, 1])));
             }
             let block = ledger.seal(1_000 + rng.below(600_000));
             moments.push((ledger.clone(), block, changes.len(), ledger.log.size().0));
@@ -52,7 +54,7 @@ proptest! {
             let now = UnixMillis(block.header.time().0 + rng.below(700_000));
             let hand_overs = changes[..*upto].to_vec();
             let block = if rng.below(25) == 0 {
-                rival(&ledger.quorum, &block.header, |fields| fields.parent_hash = sha256(b"branch"))
+                modified_block(&ledger.quorum, &block.header, |fields| fields.parent_hash = sha256(b"branch"))
             } else {
                 block.clone()
             };
@@ -70,8 +72,8 @@ proptest! {
                 }
                 let mode = if rng.below(2) == 0 { Mode::Online } else { Mode::Carried };
                 let policy = Policy::new(Purpose::ALL[rng.below(4) as usize], mode);
-                let verdict = ask(&mut steady, &text, &proof, now, &policy);
-                prop_assert_eq!(verdict, ask(&mut stopping, &text, &proof, now, &policy));
+                let verdict = verify_scan(&mut steady, &text, &proof, now, &policy);
+                prop_assert_eq!(verdict, verify_scan(&mut stopping, &text, &proof, now, &policy));
             }
             prop_assert_eq!(steady.to_bytes(), stopping.to_bytes());
             prop_assert_eq!((steady.newest(), steady.fork()), (stopping.newest(), stopping.fork()));
@@ -87,11 +89,11 @@ fn entry(n: u64) -> medproof_core::event::LogEntry {
 
 #[test]
 fn memory_of_another_anchor_starts_anew() {
-    let scene = Scene::new(|ledger| ledger.add_product(1));
+    let scene = ChainFixture::new(|ledger| ledger.add_product(1));
     let used = scene.warm_client();
     assert_eq!(Client::resume(scene.anchor.clone(), &used.to_bytes()).map(|c| c.to_bytes()), Ok(used.to_bytes()));
     // Another chain; the same chain at another height, under another name, with another period.
-    let other = Scene::signed_by(Quorum::new("other", &[1]), |ledger| ledger.add_product(1));
+    let other = ChainFixture::signed_by(TestValidators::new("other", &[1]), |ledger| ledger.add_product(1));
     let later = scene.ledger.anchor();
     let (header, set) = (scene.anchor.header().clone(), scene.anchor.set().clone());
     let again = |name, period| medproof_core::anchor::Anchor::new(name, true, header.clone(), set.clone(), period);
@@ -105,8 +107,8 @@ fn memory_of_another_anchor_starts_anew() {
 }
 
 /// Builds a client that has an entry in every part of its memory.
-fn full_client() -> (Scene, Client) {
-    let mut scene = Scene::new(|ledger| {
+fn full_client() -> (ChainFixture, Client) {
+    let mut scene = ChainFixture::new(|ledger| {
         ledger.add_product(1);
         ledger.add_pack(1, "A");
         ledger.add_pack(1, "B");
@@ -114,9 +116,9 @@ fn full_client() -> (Scene, Client) {
     let mut client = scene.client();
     for serial in ["A", "B"] {
         let text = pack_scan(1, serial);
-        ask(&mut client, &text, &scene.prove(&text).to_bytes(), scene.now(), &policy(Purpose::Buyer));
+        verify_scan(&mut client, &text, &scene.prove(&text).to_bytes(), scene.now(), &policy(Purpose::Buyer));
     }
-    let change = scene.ledger.hand_over(1_000, Quorum::new("next", &[1, 2]));
+    let change = scene.ledger.hand_over(1_000, TestValidators::new("next", &[1, 2]));
     scene.block = scene.ledger.seal(1_000);
     let update = scene.ledger.update(vec![change], &scene.block, None);
     client.advance(&update, scene.now()).expect("in order");
@@ -221,7 +223,7 @@ fn corrupted_memory_is_refused() {
 /// A header's certificate is checked once, and again only after sixteen other headers have evicted it.
 #[test]
 fn sixteen_certified_headers_are_remembered() {
-    let mut scene = Scene::new(|ledger| {
+    let mut scene = ChainFixture::new(|ledger| {
         ledger.add_product(1);
         ledger.add_pack(1, "A");
     });
@@ -230,7 +232,7 @@ fn sixteen_certified_headers_are_remembered() {
     blocks.extend((0..20).map(|_| scene.ledger.seal(1_000)));
     let now = after(&blocks[20].header, 1);
     // Builds a proof with an invalid signature.
-    let with_bad_signature = |block: &Block| {
+    let with_bad_signature = |block: &CertifiedHeader| {
         let signers = medproof_core::certificate::Signers::new(1, &[(0, Signature([1; 64]))]).expect("one");
         let header = &block.header;
         let certificate = medproof_core::certificate::Certificate::new(header.height(), 0, header.hash(), signers);
@@ -240,14 +242,19 @@ fn sixteen_certified_headers_are_remembered() {
     };
     let mut client = scene.client();
     for block in &blocks {
-        let before = ask(&mut client.clone(), &text, &with_bad_signature(block), now, &policy(Purpose::Buyer));
+        let before = verify_scan(&mut client.clone(), &text, &with_bad_signature(block), now, &policy(Purpose::Buyer));
         assert_refused(&before, "trust.certificate.signature");
         let honest = scene.ledger.prove(block, &[&text]).to_bytes();
-        assert_verdict(&ask(&mut client, &text, &honest, now, &policy(Purpose::Buyer)), Overall::Ok, &["state.active"]);
+        assert_verdict(
+            &verify_scan(&mut client, &text, &honest, now, &policy(Purpose::Buyer)),
+            Overall::Ok,
+            &["state.active"],
+        );
     }
     for client in [client.clone(), Client::from_bytes(&client.to_bytes()).expect("its own memory")] {
         for (number, block) in blocks.iter().enumerate() {
-            let verdict = ask(&mut client.clone(), &text, &with_bad_signature(block), now, &policy(Purpose::Buyer));
+            let verdict =
+                verify_scan(&mut client.clone(), &text, &with_bad_signature(block), now, &policy(Purpose::Buyer));
             if number < 5 {
                 assert_refused(&verdict, "trust.certificate.signature");
             } else {
@@ -263,7 +270,7 @@ fn sixteen_certified_headers_are_remembered() {
 #[test]
 fn one_thousand_and_twenty_four_packs_are_remembered() {
     let serials: Vec<String> = (0..1_030).map(|n| format!("P{n}")).collect();
-    let mut scene = Scene::new(|ledger| {
+    let mut scene = ChainFixture::new(|ledger| {
         ledger.add_product(1);
         serials.iter().for_each(|serial| ledger.add_pack(1, serial));
     });

@@ -1,9 +1,9 @@
 //! A proof with a required leaf omitted, replaced or added is rejected with the right reason.
 
 use crate::client_support::{
-    Scene, ask, assert_refused, assert_verdict,
-    parts::{EndContent, StateProofParts},
-    policy, prove_paths, shapes,
+    ChainFixture, assert_refused, assert_verdict,
+    parts::{StateProofParts, TerminalContent},
+    policy, prove_paths, shapes, verify_scan,
 };
 use medproof_core::{
     encoding::Message,
@@ -20,7 +20,13 @@ const SUPERFLUOUS: &str = "trust.proof.superfluous";
 /// incomplete.
 ///
 /// If there is no leaf at `left_out`, an end that another path needs may still prove its absence.
-fn check(scene: &Scene, text: &str, paths: &[Path], left_out: &Path, ask: &mut impl FnMut(&Proof) -> Verdict) -> bool {
+fn check_omitted_path(
+    scene: &ChainFixture,
+    text: &str,
+    paths: &[Path],
+    left_out: &Path,
+    ask: &mut impl FnMut(&Proof) -> Verdict,
+) -> bool {
     let proof = scene.prove_paths(text, paths);
     let is_answered = proof.state().lookup(left_out) != Lookup::Missing;
     assert!(!is_answered || scene.ledger.tree.get(left_out).is_none());
@@ -36,7 +42,7 @@ fn honest_proofs_say_what_they_should() {
     let scene = shapes::scene();
     for shape in shapes::shapes() {
         let proof = scene.prove(&shape.scan).to_bytes();
-        assert_verdict(&scene.ask(&shape.scan, &proof), shape.overall, shape.reasons);
+        assert_verdict(&scene.verify_scan(&shape.scan, &proof), shape.overall, shape.reasons);
     }
     ran("client: required leaves, honest shapes", shapes::shapes().len());
 }
@@ -52,8 +58,8 @@ fn a_leaf_left_out_is_incomplete() {
             if fewer.is_empty() {
                 continue;
             }
-            let mut ask = |proof: &Proof| scene.ask(&shape.scan, &proof.to_bytes());
-            let is_refused = check(&scene, &shape.scan, &fewer, left_out, &mut ask);
+            let mut ask = |proof: &Proof| scene.verify_scan(&shape.scan, &proof.to_bytes());
+            let is_refused = check_omitted_path(&scene, &shape.scan, &fewer, left_out, &mut ask);
             refused += usize::from(is_refused);
             same += usize::from(!is_refused);
         }
@@ -75,9 +81,15 @@ fn a_leaf_replaced_by_another_is_incomplete() {
                 let replaced: Vec<Path> =
                     required.iter().map(|path| if path == left_out { *other } else { *path }).collect();
                 let mut ask = |proof: &Proof| {
-                    ask(&mut warm.clone(), &shape.scan, &proof.to_bytes(), scene.now(), &policy(Purpose::Dispenser))
+                    verify_scan(
+                        &mut warm.clone(),
+                        &shape.scan,
+                        &proof.to_bytes(),
+                        scene.now(),
+                        &policy(Purpose::Dispenser),
+                    )
                 };
-                let is_incomplete = check(&scene, &shape.scan, &replaced, left_out, &mut ask);
+                let is_incomplete = check_omitted_path(&scene, &shape.scan, &replaced, left_out, &mut ask);
                 incomplete += usize::from(is_incomplete);
                 answered += usize::from(!is_incomplete);
             }
@@ -100,7 +112,7 @@ fn a_leaf_too_many_is_superfluous() {
             let mut more = required.clone();
             more.push(*extra);
             let proof = scene.prove_paths(&shape.scan, &more).to_bytes();
-            let verdict = ask(&mut warm.clone(), &shape.scan, &proof, scene.now(), &policy(Purpose::Dispenser));
+            let verdict = verify_scan(&mut warm.clone(), &shape.scan, &proof, scene.now(), &policy(Purpose::Dispenser));
             assert_refused(&verdict, SUPERFLUOUS);
             cases += 1;
         }
@@ -125,12 +137,17 @@ fn a_value_exchanged_does_not_fold_to_the_root() {
                     continue;
                 }
                 let mut parts = StateProofParts::from_proof(honest.state());
-                parts.end_mut(&path).expect("the leaf's end").content = EndContent::Leaf(value.to_vec());
+                parts.end_mut(&path).expect("the leaf's end").content = TerminalContent::Leaf(value.to_vec());
                 let (header, certificate) = (honest.header().clone(), honest.certificate().clone());
                 let keys = honest.keys().to_vec();
                 let proof = Proof::new(keys, Vec::new(), header, certificate, parts.to_proof()).expect("sorted keys");
-                let verdict =
-                    ask(&mut warm.clone(), &shape.scan, &proof.to_bytes(), scene.now(), &policy(Purpose::Dispenser));
+                let verdict = verify_scan(
+                    &mut warm.clone(),
+                    &shape.scan,
+                    &proof.to_bytes(),
+                    scene.now(),
+                    &policy(Purpose::Dispenser),
+                );
                 assert_refused(&verdict, "trust.state.root");
                 cases += 1;
             }
@@ -151,11 +168,17 @@ fn a_proof_for_another_scan_is_refused() {
                 continue;
             }
             let proof = scene.prove(&proved.scan).to_bytes();
-            let verdict = ask(&mut warm.clone(), &scanned.scan, &proof, scene.now(), &policy(Purpose::Dispenser));
+            let verdict =
+                verify_scan(&mut warm.clone(), &scanned.scan, &proof, scene.now(), &policy(Purpose::Dispenser));
             assert_refused(&verdict, "trust.proof.other-scan");
             let swapped = prove_paths(&scene.ledger.tree, &scene.block, &scanned.scan, &scene.required(&proved.scan));
-            let verdict =
-                ask(&mut warm.clone(), &scanned.scan, &swapped.to_bytes(), scene.now(), &policy(Purpose::Dispenser));
+            let verdict = verify_scan(
+                &mut warm.clone(),
+                &scanned.scan,
+                &swapped.to_bytes(),
+                scene.now(),
+                &policy(Purpose::Dispenser),
+            );
             assert_ne!(verdict.reasons, [] as [&str; 0]);
             assert!(
                 [INCOMPLETE, SUPERFLUOUS].contains(&verdict.reasons[0]),

@@ -1,6 +1,8 @@
 //! Tampered QR proofs: answers dropped, added, swapped or emptied.
 
-use crate::client_support::{Scene, ask, assert_refused, assert_verdict, parts::QrParts, policy, qr, shapes};
+use crate::client_support::{
+    ChainFixture, assert_refused, assert_verdict, parts::QrParts, policy, qr, shapes, verify_scan,
+};
 use medproof_core::{
     encoding::Message,
     verdict::{Purpose, Verdict},
@@ -10,12 +12,12 @@ use std::collections::BTreeMap;
 
 /// The number of rejections for each reason.
 #[derive(Default)]
-struct Tally(BTreeMap<&'static str, usize>);
+struct RejectionCounts(BTreeMap<&'static str, usize>);
 
-impl Tally {
+impl RejectionCounts {
     /// Records a rejection. Panics if the proof was accepted.
     #[track_caller]
-    fn note(&mut self, verdict: &Verdict) {
+    fn record(&mut self, verdict: &Verdict) {
         let code = verdict.reasons[0];
         assert_refused(verdict, code);
         *self.0.entry(code).or_default() += 1;
@@ -32,20 +34,20 @@ impl Tally {
 }
 
 /// Verifies each shape's QR proof with every modification that `changes` returns.
-fn attack(changes: impl Fn(&QrParts) -> Vec<QrParts>) -> Tally {
+fn verify_tampered(changes: impl Fn(&QrParts) -> Vec<QrParts>) -> RejectionCounts {
     let scene = shapes::scene();
-    let mut tally = Tally::default();
+    let mut tally = RejectionCounts::default();
     for shape in shapes::shapes() {
         let honest = QrParts::from_bytes(&qr(&scene.prove(&shape.scan)));
         for changed in changes(&honest) {
-            tally.note(&verify_parts(&scene, &shape.scan, &changed));
+            tally.record(&verify_parts(&scene, &shape.scan, &changed));
         }
     }
     tally
 }
 
-fn verify_parts(scene: &Scene, text: &str, parts: &QrParts) -> Verdict {
-    ask(&mut scene.client(), text, &parts.to_bytes(), scene.now(), &policy(Purpose::Dispenser))
+fn verify_parts(scene: &ChainFixture, text: &str, parts: &QrParts) -> Verdict {
+    verify_scan(&mut scene.client(), text, &parts.to_bytes(), scene.now(), &policy(Purpose::Dispenser))
 }
 
 #[test]
@@ -55,16 +57,16 @@ fn both_forms_give_one_verdict() {
         let proof = scene.prove(&shape.scan);
         let short = qr(&proof);
         assert_eq!(QrParts::from_bytes(&short).to_bytes(), short);
-        let verdict = scene.ask(&shape.scan, &short);
+        let verdict = scene.verify_scan(&shape.scan, &short);
         assert_verdict(&verdict, shape.overall, shape.reasons);
-        assert_eq!(verdict, scene.ask(&shape.scan, &proof.to_bytes()), "{}", shape.name);
+        assert_eq!(verdict, scene.verify_scan(&shape.scan, &proof.to_bytes()), "{}", shape.name);
     }
     ran("client: QR form, honest shapes", shapes::shapes().len());
 }
 
 #[test]
 fn the_last_answer_dropped_is_incomplete() {
-    let tally = attack(|honest| {
+    let tally = verify_tampered(|honest| {
         let mut parts = honest.clone();
         parts.answers.pop();
         if parts.answers.is_empty() { Vec::new() } else { vec![parts] }
@@ -74,7 +76,7 @@ fn the_last_answer_dropped_is_incomplete() {
 
 #[test]
 fn an_answer_added_at_the_end_is_superfluous() {
-    let tally = attack(|honest| {
+    let tally = verify_tampered(|honest| {
         let with = |answer: Vec<u8>| {
             let mut parts = honest.clone();
             parts.answers.push(answer);
@@ -87,7 +89,7 @@ fn an_answer_added_at_the_end_is_superfluous() {
 
 #[test]
 fn an_answer_dropped_elsewhere_is_refused() {
-    let tally = attack(|honest| {
+    let tally = verify_tampered(|honest| {
         let without = |index: usize| {
             let mut parts = honest.clone();
             parts.answers.remove(index);
@@ -110,7 +112,7 @@ fn an_answer_dropped_elsewhere_is_refused() {
 
 #[test]
 fn an_answer_added_elsewhere_is_refused() {
-    let tally = attack(|honest| {
+    let tally = verify_tampered(|honest| {
         let mut all = Vec::new();
         for index in 0..honest.answers.len() {
             for answer in honest.answers.iter().cloned().chain([Vec::new()]) {
@@ -135,7 +137,7 @@ fn an_answer_added_elsewhere_is_refused() {
 
 #[test]
 fn two_answers_exchanged_are_refused() {
-    let tally = attack(|honest| {
+    let tally = verify_tampered(|honest| {
         let mut all = Vec::new();
         for a in 0..honest.answers.len() {
             for b in 0..a {
@@ -162,7 +164,7 @@ fn two_answers_exchanged_are_refused() {
 
 #[test]
 fn an_answer_emptied_is_refused() {
-    let tally = attack(|honest| {
+    let tally = verify_tampered(|honest| {
         let emptied = |index: usize| {
             let mut parts = honest.clone();
             parts.answers[index].clear();
@@ -180,7 +182,7 @@ fn an_answer_emptied_is_refused() {
 #[test]
 fn answers_of_another_scan_are_refused() {
     let scene = shapes::scene();
-    let mut tally = Tally::default();
+    let mut tally = RejectionCounts::default();
     let forms: Vec<_> = shapes::shapes()
         .into_iter()
         .map(|shape| (QrParts::from_bytes(&qr(&scene.prove(&shape.scan))), shape.scan))
@@ -191,9 +193,9 @@ fn answers_of_another_scan_are_refused() {
                 continue;
             }
             let mixed = QrParts { before: own.before.clone(), ..other.clone() };
-            tally.note(&verify_parts(&scene, text, &mixed));
+            tally.record(&verify_parts(&scene, text, &mixed));
             let whole = scene.prove(other_text);
-            tally.note(&scene.ask(text, &qr(&whole)));
+            tally.record(&scene.verify_scan(text, &qr(&whole)));
             assert_ne!(whole.to_bytes(), scene.prove(text).to_bytes());
         }
     }

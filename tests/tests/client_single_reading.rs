@@ -1,6 +1,6 @@
 //! Verdicts from a proof, bucket or bundle that covers only the literal reading of a scan, as saved proofs do.
 
-use crate::client_support::{Scene, policy};
+use crate::client_support::{ChainFixture, policy};
 use medproof_core::{
     bundle::Bundle,
     encoding::Message,
@@ -12,7 +12,7 @@ use medproof_core::{
 use medproof_tests::stock::{gtin, pack_id, product_code};
 
 /// Returns the verdicts from a proof, a bucket and a bundle for one pack.
-fn verdicts(scene: &Scene, scan: &str, serial: &str) -> [Verdict; 3] {
+fn verdicts(scene: &ChainFixture, scan: &str, serial: &str) -> [Verdict; 3] {
     let proof = scene.prove(&format!("]d201{}21{serial}", gtin(1))).to_bytes();
     let prefix = Prefix::new(&scene.ledger.paths().pack(&pack_id(1, serial)), 40);
     let (header, certificate) = (&scene.block.header, &scene.block.certificate);
@@ -28,7 +28,7 @@ fn verdicts(scene: &Scene, scan: &str, serial: &str) -> [Verdict; 3] {
 
 #[test]
 fn single_reading_never_condemns_an_ambiguous_or_typed_scan() {
-    let scene = Scene::new(|ledger| {
+    let scene = ChainFixture::new(|ledger| {
         ledger.add_product(1);
         ["KZ47UM", "4711"].iter().for_each(|serial| ledger.add_pack(1, serial));
     });

@@ -1,7 +1,7 @@
 //! Headers, messages, leaves and state codes that only a newer client understands.
 
 use crate::client_support;
-use crate::client_support::{Scene, after, ask, assert_refused, certified, keys, policy, qr, shapes};
+use crate::client_support::{ChainFixture, after, assert_refused, certified, keys, policy, qr, shapes, verify_scan};
 use medproof_core::{
     anchor::Anchor,
     client::{Client, Update},
@@ -16,7 +16,7 @@ use medproof_core::{
     verdict::{Overall, Purpose, Trust, Verdict},
 };
 use medproof_tests::{
-    ledger::{Block, Ledger, Quorum},
+    ledger::{CertifiedHeader, Ledger, TestValidators},
     report::ran,
     stock::{MANUFACTURER, commitment, lot, pack, pack_scan, parent, product, unit},
 };
@@ -40,7 +40,7 @@ fn newer_headers(header: &Header) -> Vec<Header> {
 
 #[test]
 fn a_header_of_an_unknown_version() {
-    let scene = Scene::signed_by(Quorum::new("v", &[1; 4]), |ledger| {
+    let scene = ChainFixture::signed_by(TestValidators::new("v", &[1; 4]), |ledger| {
         ledger.add_product(1);
         ledger.add_pack(1, "S");
     });
@@ -56,7 +56,7 @@ fn a_header_of_an_unknown_version() {
             let proof = Proof::new(keys, Vec::new(), header.clone(), certificate.clone(), state);
             let bytes = proof.expect("sorted keys").to_bytes();
             let mut client = scene.client();
-            let verdict = ask(&mut client, &text, &bytes, scene.now(), &policy(Purpose::Buyer));
+            let verdict = verify_scan(&mut client, &text, &bytes, scene.now(), &policy(Purpose::Buyer));
             assert_refused(&verdict, code);
             let trust = if code == NEWER_HEADER { "needs-newer-client" } else { "invalid" };
             assert_eq!(verdict.trust.name(), trust);
@@ -74,18 +74,18 @@ fn a_header_of_an_unknown_version() {
 /// The client follows a set change even if it cannot fully read that block's header.
 #[test]
 fn a_change_of_the_set_in_a_newer_header() {
-    let mut ledger = Ledger::new("newer", Quorum::new("a", &[1; 3]));
+    let mut ledger = Ledger::new("newer", TestValidators::new("a", &[1; 3]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     ledger.add_pack(1, "S");
     let old = ledger.quorum.clone();
-    let change = ledger.hand_over(1_000, Quorum::new("b", &[1; 3]));
+    let change = ledger.hand_over(1_000, TestValidators::new("b", &[1; 3]));
     let block = ledger.seal(1_000);
     let now = after(&block.header, 1_000);
     let text = pack_scan(1, "S");
     let headers = newer_headers(&change.header);
     for header in &headers {
-        let Block { header, certificate } = certified(&old, header.clone());
+        let CertifiedHeader { header, certificate } = certified(&old, header.clone());
         let change =
             HandOver { header: header.clone(), certificate: certificate.clone(), new_set: change.new_set.clone() };
         let mut client = Client::new(anchor.clone());
@@ -94,7 +94,7 @@ fn a_change_of_the_set_in_a_newer_header() {
         assert_eq!(Client::from_bytes(&client.to_bytes()).map(|c| c.to_bytes()), Ok(client.to_bytes()));
         let proof = ledger.prove_after(vec![change.clone()], &block, &[&text]).to_bytes();
         let mut client = Client::new(anchor.clone());
-        let verdict = ask(&mut client, &text, &proof, now, &policy(Purpose::Buyer));
+        let verdict = verify_scan(&mut client, &text, &proof, now, &policy(Purpose::Buyer));
         assert_eq!((verdict.overall, verdict.trust), (Overall::Ok, Trust::Quorum));
         // The client cannot advance to the newer header itself.
         let update = Update { hand_overs: vec![change], header, certificate, consistency: None };
@@ -119,7 +119,7 @@ fn messages_of_an_unknown_version_or_suite() {
                 for end in [7, 60, bytes.len()] {
                     let mut newer = bytes[..end].to_vec();
                     newer[offset] = value;
-                    let verdict = scene.ask(&text, &newer);
+                    let verdict = scene.verify_scan(&text, &newer);
                     assert_refused(&verdict, code);
                     assert_eq!(verdict.trust.name(), "needs-newer-client");
                     cases += 1;
@@ -135,9 +135,10 @@ fn messages_of_an_unknown_version_or_suite() {
             assert_eq!(Update::from_bytes(&newer(update)), Err(error));
             assert_eq!(Anchor::from_bytes(&newer(scene.anchor.to_bytes())), Err(error));
             assert_eq!(Client::from_bytes(&newer(scene.client().to_bytes())).err(), Some(error));
-            let other =
-                client_support::rival(&scene.ledger.quorum, &scene.block.header, |fields| fields.rules_version = 9);
-            let side = |block: &Block| (block.header.clone(), block.certificate.clone());
+            let other = client_support::modified_block(&scene.ledger.quorum, &scene.block.header, |fields| {
+                fields.rules_version = 9
+            });
+            let side = |block: &CertifiedHeader| (block.header.clone(), block.certificate.clone());
             let fork = Fork::new(scene.ledger.quorum.set.clone(), [side(&scene.block), side(&other)]);
             assert_eq!(Fork::from_bytes(&newer(fork.expect("a fork").to_bytes())), Err(error));
             cases += 4;
@@ -147,15 +148,15 @@ fn messages_of_an_unknown_version_or_suite() {
 }
 
 /// Returns the scene with one more block that contains `change`.
-fn changed(scene: &Scene, change: impl FnOnce(&mut Ledger)) -> Scene {
+fn with_changes(scene: &ChainFixture, change: impl FnOnce(&mut Ledger)) -> ChainFixture {
     let mut ledger = scene.ledger.clone();
     change(&mut ledger);
     let block = ledger.seal(1_000);
-    Scene { ledger, anchor: scene.anchor.clone(), block }
+    ChainFixture { ledger, anchor: scene.anchor.clone(), block }
 }
 
 /// Encodes a QR proof as a newer prover would, with answers for all of `order` even if this client cannot read them.
-fn newer_qr(scene: &Scene, text: &str, order: &[Path]) -> Vec<u8> {
+fn newer_qr(scene: &ChainFixture, text: &str, order: &[Path]) -> Vec<u8> {
     let fields = scene.block.header.fields().expect("this version");
     let mut out = b"MPRF\x06\x00\x01".to_vec();
     out.push(keys(text).len() as u8);
@@ -179,9 +180,9 @@ fn newer_qr(scene: &Scene, text: &str, order: &[Path]) -> Vec<u8> {
 }
 
 /// Returns the paths of a scan in derivation order.
-fn order(scene: &Scene, text: &str) -> Vec<Path> {
+fn lookup_order(scene: &ChainFixture, text: &str) -> Vec<Path> {
     use medproof_core::facts::{Found, Gap, Source, derive};
-    struct RecordingSource<'a>(&'a Scene, Vec<Path>);
+    struct RecordingSource<'a>(&'a ChainFixture, Vec<Path>);
     impl<'a> Source<'a> for RecordingSource<'a> {
         fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
             if !self.1.contains(path) {
@@ -211,20 +212,20 @@ fn a_leaf_of_an_unknown_version_or_type() {
     let scene = shapes::scene();
     let (mut cases, mut bad) = (0, 0);
     for shape in shapes::shapes() {
-        let order = order(&scene, &shape.scan);
+        let order = lookup_order(&scene, &shape.scan);
         for path in order.iter().filter(|path| scene.ledger.tree.get(path).is_some()) {
             for (offset, number) in [(0, 1), (0, 255), (1, 0), (1, 17), (1, 255)] {
-                let scene = changed(&scene, |ledger| {
+                let scene = with_changes(&scene, |ledger| {
                     let mut value = ledger.tree.get(path).expect("present").to_vec();
                     value[offset] = number;
                     value.extend_from_slice(b"more");
                     ledger.tree.insert(*path, value).expect("short");
                 });
                 let full = scene.prove_paths(&shape.scan, &order);
-                let verdict = scene.ask(&shape.scan, &full.to_bytes());
+                let verdict = scene.verify_scan(&shape.scan, &full.to_bytes());
                 assert_newer(&verdict, shape.name == "retired pack");
                 bad += usize::from(verdict.overall == Overall::DoNotUse);
-                let verdict = scene.ask(&shape.scan, &newer_qr(&scene, &shape.scan, &order));
+                let verdict = scene.verify_scan(&shape.scan, &newer_qr(&scene, &shape.scan, &order));
                 assert_newer(&verdict, shape.name == "retired pack");
                 cases += 2;
             }
@@ -240,16 +241,16 @@ fn a_newer_leaf_in_a_proof_of_this_version() {
     let scene = shapes::scene();
     let mut cases = 0;
     for shape in shapes::shapes() {
-        for path in order(&scene, &shape.scan) {
+        for path in lookup_order(&scene, &shape.scan) {
             if scene.ledger.tree.get(&path).is_none() {
                 continue;
             }
-            let scene = changed(&scene, |ledger| ledger.tree.insert(path, vec![1]).expect("short"));
+            let scene = with_changes(&scene, |ledger| ledger.tree.insert(path, vec![1]).expect("short"));
             let proof = scene.prove(&shape.scan);
             let short = QrProof::from_proof(&proof).expect("has a short form");
-            let verdict = scene.ask(&shape.scan, &proof.to_bytes());
+            let verdict = scene.verify_scan(&shape.scan, &proof.to_bytes());
             assert_newer(&verdict, shape.name == "retired pack");
-            assert_eq!(scene.ask(&shape.scan, &short.to_bytes()), verdict);
+            assert_eq!(scene.verify_scan(&shape.scan, &short.to_bytes()), verdict);
             cases += 2;
         }
     }
@@ -257,7 +258,7 @@ fn a_newer_leaf_in_a_proof_of_this_version() {
 }
 
 /// The name of a leaf, and a function that writes the state into it.
-type Change<'a> = (&'static str, &'a dyn Fn(&mut Ledger));
+type LeafChange<'a> = (&'static str, &'a dyn Fn(&mut Ledger));
 
 #[test]
 fn unknown_state_codes() {
@@ -276,7 +277,7 @@ fn unknown_state_codes() {
         let place = Place::Inside(parent(200, 1));
         let inside = UnitPlace::Inside(parent(201, 1));
         let holder = UnitPlace::Holder(commitment(MANUFACTURER));
-        let changes: [Change<'_>; 6] = [
+        let changes: [LeafChange<'_>; 6] = [
             ("pack", &|ledger| {
                 let leaf = Pack { state, place, ..pack(ledger, 1, MANUFACTURER) };
                 ledger.put_pack(1, "DEEP2", leaf);
@@ -291,11 +292,11 @@ fn unknown_state_codes() {
             }),
         ];
         for (name, change) in changes {
-            let scene = changed(&scene, |ledger| change(ledger));
+            let scene = with_changes(&scene, |ledger| change(ledger));
             for purpose in Purpose::ALL {
                 let proof = scene.prove(&text);
                 for bytes in [proof.to_bytes(), qr(&proof)] {
-                    let verdict = ask(&mut scene.client(), &text, &bytes, scene.now(), &policy(purpose));
+                    let verdict = verify_scan(&mut scene.client(), &text, &bytes, scene.now(), &policy(purpose));
                     assert_newer(&verdict, false);
                     assert_eq!(verdict.reasons[0], NEWER_LEAF, "{name}");
                     cases += 1;
@@ -305,14 +306,14 @@ fn unknown_state_codes() {
             let recalled = medproof_core::leaf::State::Recalled.into();
             let (scene, reason) = if name == "upper unit" {
                 let lower = Unit { state: recalled, ..unit(1, inside) };
-                (changed(&scene, |ledger| ledger.put_unit(200, 1, lower)), "state.recalled-unit")
+                (with_changes(&scene, |ledger| ledger.put_unit(200, 1, lower)), "state.recalled-unit")
             } else {
                 let upper = Unit { state: recalled, ..unit(1, holder) };
-                (changed(&scene, |ledger| ledger.put_unit(201, 1, upper)), "state.recalled-unit")
+                (with_changes(&scene, |ledger| ledger.put_unit(201, 1, upper)), "state.recalled-unit")
             };
             let proof = scene.prove(&text);
             for bytes in [proof.to_bytes(), qr(&proof)] {
-                let verdict = scene.ask(&text, &bytes);
+                let verdict = scene.verify_scan(&text, &bytes);
                 assert_eq!(
                     (verdict.overall, verdict.reasons.as_slice()),
                     (Overall::DoNotUse, [NEWER_LEAF, reason].as_slice())
@@ -331,14 +332,14 @@ fn recall_is_reported_despite_a_newer_leaf() {
     let scene = shapes::scene();
     let text = pack_scan(1, "DEEP1");
     let recalled = medproof_core::leaf::Lot { state: medproof_core::leaf::State::Recalled.into(), ..lot() };
-    let recalled = changed(&scene, |ledger| ledger.put_lot(1, recalled));
-    let order = order(&recalled, &text);
+    let recalled = with_changes(&scene, |ledger| ledger.put_lot(1, recalled));
+    let order = lookup_order(&recalled, &text);
     let lot_path = recalled.ledger.paths().lot(&medproof_tests::stock::product_code(1), &lot().lot);
     let pack_path = recalled.ledger.paths().pack(&medproof_tests::stock::pack_id(1, "DEEP1"));
     let mut cases = 0;
     for path in order.iter().filter(|path| **path != lot_path) {
-        let scene = changed(&recalled, |ledger| ledger.tree.insert(*path, vec![1, 1]).expect("short"));
-        let verdict = scene.ask(&text, &scene.prove_paths(&text, &order).to_bytes());
+        let scene = with_changes(&recalled, |ledger| ledger.tree.insert(*path, vec![1, 1]).expect("short"));
+        let verdict = scene.verify_scan(&text, &scene.prove_paths(&text, &order).to_bytes());
         assert_newer(&verdict, true);
         // If the pack leaf is unreadable, its lot is unknown too.
         let expected = if *path == pack_path { Overall::CannotTell } else { Overall::DoNotUse };
@@ -354,13 +355,13 @@ fn recall_is_reported_despite_a_newer_leaf() {
 fn compromised_key_is_reported_despite_a_newer_leaf() {
     let scene = shapes::scene();
     let text = pack_scan(1, "KEY2");
-    let order = order(&scene, &text);
+    let order = lookup_order(&scene, &text);
     let paths = scene.ledger.paths();
     let [first, second] = [1, 2].map(|number| paths.key(MANUFACTURER, KeyNumber(number)));
     let member = paths.member(MANUFACTURER);
     let mut cases = 0;
     for (compromised, newer) in [(first, member), (first, second), (second, member), (second, first)] {
-        let scene = changed(&scene, |ledger| {
+        let scene = with_changes(&scene, |ledger| {
             let leaf = Leaf::from_value(ledger.tree.get(&compromised).expect("present"));
             let Ok(Leaf::Key(key)) = leaf else { panic!("{leaf:?}") };
             let key = Key { compromised_since: Some(key.valid_from), ..key };
@@ -368,7 +369,7 @@ fn compromised_key_is_reported_despite_a_newer_leaf() {
             ledger.tree.insert(newer, vec![1]).expect("short");
         });
         for bytes in [scene.prove_paths(&text, &order).to_bytes(), newer_qr(&scene, &text, &order)] {
-            let verdict = scene.ask(&text, &bytes);
+            let verdict = scene.verify_scan(&text, &bytes);
             assert_newer(&verdict, true);
             assert_eq!(verdict.reasons, [NEWER_LEAF, "issuer.key-compromised"]);
             assert_eq!(verdict.overall, Overall::DoNotUse);

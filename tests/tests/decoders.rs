@@ -10,7 +10,7 @@ use medproof_core::{
     text,
 };
 use medproof_tests::{
-    allocation::{bound, peak_of},
+    allocation::{memory_limit, peak_of},
     honest::HonestChain,
     rng::Rng,
     seeded::{self, Seeded, WireType},
@@ -18,19 +18,21 @@ use medproof_tests::{
 };
 
 /// Up to this input length, each byte is set to all 255 other values. Longer inputs get three values per byte.
-const SMALL_BYTES: usize = 160;
+const MAX_EXHAUSTIVE_BYTES: usize = 160;
 
 /// The maximum sample length. Longer samples add no coverage.
-const LARGE_BYTES: usize = 3_000;
+const MAX_SAMPLE_BYTES: usize = 3_000;
 
 #[test]
 fn a_flipped_byte_is_refused_or_another_value() {
     for wire_type in seeded::all() {
         let (mut flips, mut accepted) = (0_u32, 0_u32);
-        for bytes in
-            (0..20).map(|seed| (wire_type.seeded)(&mut Rng(seed))).filter(|bytes| bytes.len() <= LARGE_BYTES).take(3)
+        for bytes in (0..20)
+            .map(|seed| (wire_type.seeded)(&mut Rng(seed)))
+            .filter(|bytes| bytes.len() <= MAX_SAMPLE_BYTES)
+            .take(3)
         {
-            each_flip(&bytes, SMALL_BYTES, |flipped| {
+            each_flip(&bytes, MAX_EXHAUSTIVE_BYTES, |flipped| {
                 flips += 1;
                 accepted += u32::from(wire_type.accepts(flipped));
             });
@@ -176,7 +178,7 @@ fn client_memory_rejects_duplicate_entries() {
 fn honest_messages_are_within_the_bound() {
     for wire_type in seeded::all() {
         for seed in 0..20 {
-            bounded(&wire_type, &(wire_type.seeded)(&mut Rng(seed)));
+            decode_within_bound(&wire_type, &(wire_type.seeded)(&mut Rng(seed)));
         }
     }
 }
@@ -192,19 +194,19 @@ fn hostile_lengths_and_counts_stay_within_the_allocation_bound() {
                 if let Some(next) = longer.get_mut(at + 1) {
                     *next = 0xff;
                 }
-                bounded(&wire_type, &longer);
+                decode_within_bound(&wire_type, &longer);
                 longer.truncate(at + 2);
-                bounded(&wire_type, &longer);
+                decode_within_bound(&wire_type, &longer);
             }
         }
         for filler in [0x00, 0x01, 0x20, 0xff] {
             for len in [1, 10, 1_000, 65_536, 1 << 20] {
-                bounded(&wire_type, &vec![filler; len]);
+                decode_within_bound(&wire_type, &vec![filler; len]);
                 // Keep the first bytes, so that the filler is parsed as counts and entries.
                 for prefix_len in [7, 8, 40, 72, 128, 160] {
                     let mut input = vec![filler; len.max(prefix_len)];
                     input[..prefix_len.min(bytes.len())].copy_from_slice(&bytes[..prefix_len.min(bytes.len())]);
-                    bounded(&wire_type, &input);
+                    decode_within_bound(&wire_type, &input);
                 }
             }
         }
@@ -236,7 +238,7 @@ fn many_minimal_entries_stay_within_the_allocation_bound() {
     put_count16(&mut proof, 0);
     proof.extend(&rest);
     proof.extend([0, 1, 0, 0]);
-    assert!(bounded(&seeded::named("proof"), &proof));
+    assert!(decode_within_bound(&seeded::named("proof"), &proof));
 
     // 1,000 minimal hand-overs.
     let unknown = [&b"MPRF\x02\x01\x01"[..], &[0; 112]].concat();
@@ -247,20 +249,20 @@ fn many_minimal_entries_stay_within_the_allocation_bound() {
     hand_over.extend([0, 1]);
     hand_over.extend([7; 32]);
     hand_over.extend([0, 0, 0, 1]);
-    assert!(bounded(&seeded::named("hand-over"), &hand_over));
+    assert!(decode_within_bound(&seeded::named("hand-over"), &hand_over));
     for count in [513, 600, 1_000] {
         let mut update = prelude("update");
         put_count16(&mut update, count);
         update.extend(hand_over.repeat(count));
         update.extend(&rest);
         update.push(0);
-        assert!(bounded(&seeded::named("update"), &update));
+        assert!(decode_within_bound(&seeded::named("update"), &update));
         let mut both = proof[..keys_end].to_vec();
         put_count16(&mut both, count);
         both.extend(hand_over.repeat(count));
         both.extend(&rest);
         both.extend([0, 1, 0, 0]);
-        assert!(bounded(&seeded::named("proof"), &both));
+        assert!(decode_within_bound(&seeded::named("proof"), &both));
     }
 
     // 1,000 fields with a name of one letter.
@@ -273,13 +275,13 @@ fn many_minimal_entries_stay_within_the_allocation_bound() {
         disclosure.extend([1, b'a', 0, 0]);
         disclosure.extend([0; 33]);
     }
-    assert!(bounded(&seeded::named("disclosure"), &disclosure));
+    assert!(decode_within_bound(&seeded::named("disclosure"), &disclosure));
 
     // 10,000 steps of custody.
     let mut chain = Vec::new();
     put_count16(&mut chain, 10_000);
     chain.resize(2 + 400_000, 0);
-    assert!(bounded(&seeded::named("custody-chain"), &chain));
+    assert!(decode_within_bound(&seeded::named("custody-chain"), &chain));
 
     // 20,000 sets of one validator.
     let anchor = Anchor::seeded(&mut rng);
@@ -303,7 +305,7 @@ fn many_minimal_entries_stay_within_the_allocation_bound() {
     }
     memory.extend([0; 40]);
     memory.extend([0; 5]);
-    assert!(bounded(&seeded::named("memory"), &memory));
+    assert!(decode_within_bound(&seeded::named("memory"), &memory));
 }
 
 #[test]
@@ -316,10 +318,10 @@ fn text_and_scans_are_within_the_bound() {
             {
                 let work = || (text::from_qr_text(&text), text::from_fragment(&text));
                 let (_, peak) = peak_of(work);
-                assert!(peak <= bound(text.len()), "text of {}: {peak}", text.len());
+                assert!(peak <= memory_limit(text.len()), "text of {}: {peak}", text.len());
                 for mode in [Reading::Strict, Reading::Tolerant] {
                     let (_, peak) = peak_of(|| parse(&text, mode));
-                    assert!(peak <= bound(text.len()), "scan of {}: {peak}", text.len());
+                    assert!(peak <= memory_limit(text.len()), "scan of {}: {peak}", text.len());
                 }
             }
         }
@@ -344,8 +346,8 @@ fn each_flip(bytes: &[u8], small_bytes: usize, mut check: impl FnMut(&[u8])) -> 
 }
 
 /// Decodes `bytes` and asserts the memory bound. Returns true if the bytes were accepted.
-fn bounded(wire_type: &WireType, bytes: &[u8]) -> bool {
+fn decode_within_bound(wire_type: &WireType, bytes: &[u8]) -> bool {
     let (accepted, peak) = peak_of(|| (wire_type.decode)(bytes));
-    assert!(peak <= bound(bytes.len()), "{}: {peak} for {}", wire_type.name, bytes.len());
+    assert!(peak <= memory_limit(bytes.len()), "{}: {peak} for {}", wire_type.name, bytes.len());
     accepted
 }

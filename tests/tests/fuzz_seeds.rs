@@ -12,7 +12,7 @@ use std::{
 };
 
 /// The maximum total size of all committed seeds.
-const BOUND_BYTES: usize = 300_000;
+const MAX_TOTAL_SEED_BYTES: usize = 300_000;
 
 /// The number of mutated inputs per target. `cargo xtask fuzz` runs far more.
 const MUTATIONS: usize = 300;
@@ -36,7 +36,7 @@ fn seeds_pass() {
             }
         }
     }
-    assert!(total < BOUND_BYTES, "{total} bytes");
+    assert!(total < MAX_TOTAL_SEED_BYTES, "{total} bytes");
 }
 
 #[test]

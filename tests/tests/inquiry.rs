@@ -5,7 +5,7 @@ use medproof_core::{
     plain::{Client, Finding, Inquiry, Question, Reply},
 };
 use medproof_tests::{
-    liar::{AMBIGUOUS_SCANS, Behaviour, CACHED_PROOF_CASES, OUTCOMES, World, respond},
+    liar::{AMBIGUOUS_SCANS, CACHED_PROOF_CASES, NodeBehaviour, OUTCOMES, ServedChains, respond},
     stock::{LOT, gtin, unit_scan},
 };
 use serde_json::Value;
@@ -14,19 +14,19 @@ const NOW_MS: u64 = 1_795_000_000_000;
 const HOST: &str = "http://liar.example";
 
 /// A device with its client and a record of every request that it sent.
-struct Device<'a> {
-    world: &'a World,
+struct TestDevice<'a> {
+    world: &'a ServedChains,
     client: Client,
     sent: Vec<Question>,
 }
 
-impl<'a> Device<'a> {
-    fn new(world: &'a World) -> Self {
+impl<'a> TestDevice<'a> {
+    fn new(world: &'a ServedChains) -> Self {
         let client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
         Self { world, client, sent: Vec::new() }
     }
 
-    fn ask(&mut self, mut inquiry: Inquiry, nodes: &[Behaviour]) -> Finding {
+    fn ask(&mut self, mut inquiry: Inquiry, nodes: &[NodeBehaviour]) -> Finding {
         let nodes: Vec<String> = nodes.iter().map(|node| format!("{HOST}/{}/", node.name())).collect();
         let mut questions = inquiry.begin(&mut self.client, &nodes, nodes.clone(), NOW_MS);
         while !questions.is_empty() {
@@ -45,10 +45,10 @@ impl<'a> Device<'a> {
 }
 
 /// Converts the node's response into a `Reply`, as a well-behaved transport would.
-fn reply(world: &World, question: &Question) -> Reply {
+fn reply(world: &ServedChains, question: &Question) -> Reply {
     let target = question.url.strip_prefix(HOST).expect("a path below the node's address");
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
-    let (behaviour, path) = Behaviour::split_path(path).expect("a node");
+    let (behaviour, path) = NodeBehaviour::split_path(path).expect("a node");
     let response = respond(world, behaviour, path, query, question.body.as_deref().unwrap_or_default());
     let is_whole = response.missing_bytes == 0 && response.body.len() <= question.most_bytes as usize;
     if !behaviour.delay().is_zero() || !is_whole {
@@ -76,10 +76,10 @@ fn overall(finding: &Finding) -> &str {
 
 #[test]
 fn the_honest_node_gives_each_outcome_and_learns_no_pack() {
-    let world = World::new(NOW_MS);
+    let world = ServedChains::new(NOW_MS);
     for outcome in &OUTCOMES {
-        let mut device = Device::new(&world);
-        let found = device.ask(check(&outcome.scan(), outcome.purpose, "bucket", None), &[Behaviour::Honest]);
+        let mut device = TestDevice::new(&world);
+        let found = device.ask(check(&outcome.scan(), outcome.purpose, "bucket", None), &[NodeBehaviour::Honest]);
         let is_hidden = !["not_random", "unknown_product"].contains(&outcome.name);
         let expected = (outcome.overall, Some(if is_hidden { "bucket" } else { "exact" }), true);
         assert_eq!((overall(&found), found.lookup, found.history_shown), expected, "{}", outcome.name);
@@ -90,19 +90,27 @@ fn the_honest_node_gives_each_outcome_and_learns_no_pack() {
 
 #[test]
 fn each_lie_is_rejected_alone_and_harmless_with_an_honest_node() {
-    let world = World::new(NOW_MS);
-    let honest = [Behaviour::Honest, Behaviour::NoHistory, Behaviour::Nosy, Behaviour::Impostor, Behaviour::Renamed];
-    let ask = |nodes: &[Behaviour]| Device::new(&world).ask(check(&scan("recalled"), "holder", "bucket", None), nodes);
+    let world = ServedChains::new(NOW_MS);
+    let honest = [
+        NodeBehaviour::Honest,
+        NodeBehaviour::NoHistory,
+        NodeBehaviour::Nosy,
+        NodeBehaviour::Impostor,
+        NodeBehaviour::Renamed,
+    ];
+    let ask = |nodes: &[NodeBehaviour]| {
+        TestDevice::new(&world).ask(check(&scan("recalled"), "holder", "bucket", None), nodes)
+    };
     // With only one node, a forked header looks like any other.
-    for node in Behaviour::ALL.into_iter().filter(|node| *node != Behaviour::Fork) {
+    for node in NodeBehaviour::ALL.into_iter().filter(|node| *node != NodeBehaviour::Fork) {
         let alone = ask(&[node]);
         let expected: &[&str] = if honest.contains(&node) { &["do-not-use"] } else { &["cannot-tell", "no answer"] };
         assert!(expected.contains(&overall(&alone)), "{}: {}", node.name(), overall(&alone));
-        let with_honest = ask(&[node, Behaviour::Honest]);
+        let with_honest = ask(&[node, NodeBehaviour::Honest]);
         assert_eq!(overall(&with_honest), "do-not-use", "{}", node.name());
         // The weak-quorum node's leaves are honest, so they prove the verdict together with the honest node's
         // certificate.
-        let is_believed = honest.contains(&node) || node == Behaviour::WeakQuorum;
+        let is_believed = honest.contains(&node) || node == NodeBehaviour::WeakQuorum;
         let is_noted = with_honest.faults.iter().any(|error| error.node.contains(node.name()));
         assert!(is_believed || is_noted, "{}", node.name());
     }
@@ -110,11 +118,11 @@ fn each_lie_is_rejected_alone_and_harmless_with_an_honest_node() {
 
 #[test]
 fn a_fork_is_remembered_and_from_then_on_no_node_learns_the_pack() {
-    let world = World::new(NOW_MS);
-    let mut device = Device::new(&world);
-    let cached = device.ask(check(&scan("ok"), "holder", "exact", None), &[Behaviour::Honest]).proof;
-    let forked = [Behaviour::Honest, Behaviour::Fork];
-    for nodes in [&forked[..], &[Behaviour::Honest], &[Behaviour::Error], &[]] {
+    let world = ServedChains::new(NOW_MS);
+    let mut device = TestDevice::new(&world);
+    let cached = device.ask(check(&scan("ok"), "holder", "exact", None), &[NodeBehaviour::Honest]).proof;
+    let forked = [NodeBehaviour::Honest, NodeBehaviour::Fork];
+    for nodes in [&forked[..], &[NodeBehaviour::Honest], &[NodeBehaviour::Error], &[]] {
         device.sent.clear();
         let found = device.ask(check(&scan("ok"), "holder", "exact", cached.as_deref()), nodes);
         let reasons = found.verdict.map(|verdict| verdict.reasons);
@@ -128,10 +136,10 @@ fn a_fork_is_remembered_and_from_then_on_no_node_learns_the_pack() {
 
 #[test]
 fn only_buckets_means_that_no_node_learns_the_pack() {
-    let world = World::new(NOW_MS);
-    for node in Behaviour::ALL {
-        let mut device = Device::new(&world);
-        let found = device.ask(check(&scan("recalled"), "holder", "bucket-only", None), &[node, Behaviour::Nosy]);
+    let world = ServedChains::new(NOW_MS);
+    for node in NodeBehaviour::ALL {
+        let mut device = TestDevice::new(&world);
+        let found = device.ask(check(&scan("recalled"), "holder", "bucket-only", None), &[node, NodeBehaviour::Nosy]);
         assert!(
             !device.has_sent("CALLED-BACK") && found.lookup.is_none_or(|lookup| lookup == "bucket"),
             "{}",
@@ -143,71 +151,76 @@ fn only_buckets_means_that_no_node_learns_the_pack() {
 
 #[test]
 fn ledger_resolves_ambiguous_scans() {
-    let world = World::new(NOW_MS);
+    let world = ServedChains::new(NOW_MS);
     for case in &AMBIGUOUS_SCANS {
-        for nodes in [&[Behaviour::Honest][..], &[Behaviour::Tampered, Behaviour::Honest]] {
-            let found = Device::new(&world).ask(check(&case.text(), "buyer", "bucket", None), nodes);
+        for nodes in [&[NodeBehaviour::Honest][..], &[NodeBehaviour::Tampered, NodeBehaviour::Honest]] {
+            let found = TestDevice::new(&world).ask(check(&case.text(), "buyer", "bucket", None), nodes);
             let serial = found.reading.as_ref().and_then(|reading| reading.serial.as_deref());
             assert_eq!((overall(&found), serial), (case.overall, case.serial), "{}", case.name);
         }
-        let alone = Device::new(&world).ask(check(&case.text(), "buyer", "bucket", None), &[Behaviour::Tampered]);
+        let alone =
+            TestDevice::new(&world).ask(check(&case.text(), "buyer", "bucket", None), &[NodeBehaviour::Tampered]);
         assert!(["cannot-tell", "no answer"].contains(&overall(&alone)), "{}", case.name);
     }
     let text = AMBIGUOUS_SCANS.iter().find(|case| case.name == "separators_lost").expect("a scan").text();
-    let named = Device::new(&world).ask(check(&text, "buyer", "bundle", None), &[Behaviour::Honest]);
+    let named = TestDevice::new(&world).ask(check(&text, "buyer", "bundle", None), &[NodeBehaviour::Honest]);
     let product = named.opened.and_then(|opened| opened.product).map(|product| product.name_en);
     assert_eq!((product.as_deref(), named.lookup), (Some("Amoxicillin"), Some("exact")));
-    let cached = Device::new(&world).ask(check(&text, "buyer", "bundle", named.proof.as_deref()), &[Behaviour::Error]);
+    let cached =
+        TestDevice::new(&world).ask(check(&text, "buyer", "bundle", named.proof.as_deref()), &[NodeBehaviour::Error]);
     assert_eq!((cached.lookup, cached.reading, cached.code), (Some("carried"), named.reading, named.code));
 }
 
 #[test]
 fn cached_proof_is_used_only_if_no_node_sends_one() {
-    let world = World::new(NOW_MS);
+    let world = ServedChains::new(NOW_MS);
     for lookup in ["bucket", "exact", "bundle"] {
-        let cached = Device::new(&world).ask(check(&scan("ok"), "holder", lookup, None), &[Behaviour::Honest]).proof;
+        let cached =
+            TestDevice::new(&world).ask(check(&scan("ok"), "holder", lookup, None), &[NodeBehaviour::Honest]).proof;
         for (nodes, expected) in CACHED_PROOF_CASES {
-            let found = Device::new(&world).ask(check(&scan("ok"), "holder", "bucket", cached.as_deref()), nodes);
-            let is_carried = expected == "ok" && !nodes.contains(&Behaviour::Honest);
+            let found = TestDevice::new(&world).ask(check(&scan("ok"), "holder", "bucket", cached.as_deref()), nodes);
+            let is_carried = expected == "ok" && !nodes.contains(&NodeBehaviour::Honest);
             assert_eq!((overall(&found), found.lookup == Some("carried")), (expected, is_carried), "{nodes:?}");
         }
-        let mut device = Device::new(&world);
+        let mut device = TestDevice::new(&world);
         let proof = cached.as_deref().expect("a proof");
-        let found =
-            device.ask(Inquiry::check_carried(&scan("ok"), "holder", proof).expect("a purpose"), &[Behaviour::Honest]);
+        let found = device
+            .ask(Inquiry::check_carried(&scan("ok"), "holder", proof).expect("a purpose"), &[NodeBehaviour::Honest]);
         assert_eq!((overall(&found), found.lookup, device.sent.len()), ("ok", Some("carried"), 0));
     }
 }
 
 #[test]
 fn a_pallet_and_its_packs_are_checked_by_one_proof() {
-    let world = World::new(NOW_MS);
+    let world = ServedChains::new(NOW_MS);
     let pack = |number| format!("]d201{}21PALLET-{number:04}\u{1d}10{LOT}", gtin(3));
     let scans: Vec<String> = (0..1_000).map(pack).chain([unit_scan(1), "hello".into()]).collect();
-    let ask = |nodes: &[Behaviour]| {
-        Device::new(&world).ask(Inquiry::check_many(&scans, "receiver").expect("a purpose"), nodes).many
+    let ask = |nodes: &[NodeBehaviour]| {
+        TestDevice::new(&world).ask(Inquiry::check_many(&scans, "receiver").expect("a purpose"), nodes).many
     };
-    for nodes in
-        [&[Behaviour::Honest][..], &[Behaviour::Tampered, Behaviour::Honest], &[Behaviour::Error, Behaviour::Honest]]
-    {
+    for nodes in [
+        &[NodeBehaviour::Honest][..],
+        &[NodeBehaviour::Tampered, NodeBehaviour::Honest],
+        &[NodeBehaviour::Error, NodeBehaviour::Honest],
+    ] {
         let many = ask(nodes).expect("an answer");
         let (unread, read) = many.verdicts.split_last().expect("verdicts");
         assert!(read.iter().all(|verdict| verdict.overall == "ok") && many.contents[0].complete);
         assert_eq!((read.len(), unread.overall), (1_001, "cannot-tell"));
     }
-    let forged = ask(&[Behaviour::Incomplete]).expect("an answer");
+    let forged = ask(&[NodeBehaviour::Incomplete]).expect("an answer");
     assert!(forged.verdicts.iter().all(|verdict| verdict.overall == "cannot-tell"));
-    assert_eq!(ask(&[Behaviour::Error]), None);
+    assert_eq!(ask(&[NodeBehaviour::Error]), None);
 }
 
 #[test]
 fn recall_comes_from_the_first_node_that_proves_it() {
-    let world = World::new(NOW_MS);
+    let world = ServedChains::new(NOW_MS);
     let order = &world.recall;
-    for node in Behaviour::ALL {
-        let mut device = Device::new(&world);
+    for node in NodeBehaviour::ALL {
+        let mut device = TestDevice::new(&world);
         let inquiry = Inquiry::recalled(&order.product(), Some(&order.lot()));
-        let found = device.ask(inquiry, &[node, Behaviour::Honest]);
+        let found = device.ask(inquiry, &[node, NodeBehaviour::Honest]);
         let recalled = found.recalled.expect("the honest node proves it");
         let sender = recalled.sender.map(|sender| sender.name_en);
         assert_eq!((recalled.kind, recalled.day, recalled.reason), (508, order.day(), 2), "{}", node.name());
@@ -215,22 +228,22 @@ fn recall_comes_from_the_first_node_that_proves_it() {
         assert!(device.sent.iter().all(|question| question.url.contains("/v1/notices?product=1%3A")));
     }
     let other = Inquiry::recalled(&order.product(), None);
-    assert_eq!(Device::new(&world).ask(other, &[Behaviour::Honest]).recalled, None);
+    assert_eq!(TestDevice::new(&world).ask(other, &[NodeBehaviour::Honest]).recalled, None);
     let inquiry = Inquiry::recalled(&order.product(), Some(&order.lot()));
-    let found = Device::new(&world).ask(inquiry, &[Behaviour::Tampered]);
+    let found = TestDevice::new(&world).ask(inquiry, &[NodeBehaviour::Tampered]);
     assert_eq!((found.recalled, found.faults[0].reason.as_str()), (None, "trust.state.root"));
 }
 
 #[test]
 fn unreadable_scan_sends_no_request_and_stores_nothing() {
-    let world = World::new(NOW_MS);
-    let mut device = Device::new(&world);
+    let world = ServedChains::new(NOW_MS);
+    let mut device = TestDevice::new(&world);
     let unread = check("hello", "holder", "bucket", None);
     assert_eq!(unread.memory(&device.client), None);
-    assert_eq!(overall(&device.ask(unread, &[Behaviour::Honest])), "cannot-tell");
+    assert_eq!(overall(&device.ask(unread, &[NodeBehaviour::Honest])), "cannot-tell");
     let many = Inquiry::check_many(&["hello".into()], "holder").expect("a purpose");
     assert_eq!(many.memory(&device.client), None);
-    assert_eq!(device.ask(many, &[Behaviour::Honest]).many.map(|many| many.verdicts.len()), Some(1));
+    assert_eq!(device.ask(many, &[NodeBehaviour::Honest]).many.map(|many| many.verdicts.len()), Some(1));
     assert_eq!(device.sent, []);
     let readable = check(&scan("ok"), "holder", "bucket", None);
     assert_eq!(readable.memory(&device.client), Some(device.client.memory()));

@@ -4,7 +4,7 @@
 use medproof_core::plain::{Client, Policy, Seller};
 use medproof_core::{encoding::Message, verdict::Overall};
 use medproof_tests::liar::{
-    AMBIGUOUS_SCANS, Behaviour, EXPECTED_VERDICTS, LiveWorld, OUTCOMES, World, respond, settle, verify_scan,
+    AMBIGUOUS_SCANS, EXPECTED_VERDICTS, LiveChains, NodeBehaviour, OUTCOMES, ServedChains, respond, settle, verify_scan,
 };
 use medproof_tests::stock::product_code;
 
@@ -16,9 +16,9 @@ fn recalled() -> String {
 
 #[test]
 fn the_honest_node_gives_each_outcome() {
-    let world = World::new(NOW_MS);
+    let world = ServedChains::new(NOW_MS);
     for outcome in &OUTCOMES {
-        let verdict = verify_scan(&world, Behaviour::Honest, &outcome.scan(), outcome.purpose, NOW_MS);
+        let verdict = verify_scan(&world, NodeBehaviour::Honest, &outcome.scan(), outcome.purpose, NOW_MS);
         assert_eq!(verdict.overall, outcome.overall, "{}: {:?}", outcome.name, verdict.reasons);
         assert_eq!(verdict.axes.trust, "quorum", "{}", outcome.name);
     }
@@ -26,7 +26,7 @@ fn the_honest_node_gives_each_outcome() {
 
 #[test]
 fn the_honest_node_settles_scans_with_several_readings() {
-    let world = World::new(NOW_MS);
+    let world = ServedChains::new(NOW_MS);
     for case in &AMBIGUOUS_SCANS {
         let settled = settle(&world, &case.text(), NOW_MS);
         let serial = settled.reading.and_then(|reading| reading.serial);
@@ -47,32 +47,32 @@ fn the_page_lists_the_answers_that_clients_are_tested_for() {
 
 #[test]
 fn each_lie_is_refused_by_its_own_check() {
-    let world = World::new(NOW_MS);
+    let world = ServedChains::new(NOW_MS);
     for (behaviour, code) in [
-        (Behaviour::Tampered, "trust.state.root"),
-        (Behaviour::Incomplete, "trust.proof.incomplete"),
-        (Behaviour::OtherChain, "trust.header.other-chain"),
-        (Behaviour::WeakQuorum, "trust.certificate.power-short"),
-        (Behaviour::Garbage, "trust.message.magic"),
-        (Behaviour::CutOff, "trust.message.truncated"),
+        (NodeBehaviour::Tampered, "trust.state.root"),
+        (NodeBehaviour::Incomplete, "trust.proof.incomplete"),
+        (NodeBehaviour::OtherChain, "trust.header.other-chain"),
+        (NodeBehaviour::WeakQuorum, "trust.certificate.power-short"),
+        (NodeBehaviour::Garbage, "trust.message.magic"),
+        (NodeBehaviour::CutOff, "trust.message.truncated"),
     ] {
         let verdict = verify_scan(&world, behaviour, &recalled(), "holder", NOW_MS);
         let found = verdict.axes.problem.map(|problem| problem.code);
         assert_eq!((verdict.overall, found), (Overall::CannotTell.name(), Some(code)), "{}", behaviour.name());
     }
-    let old = verify_scan(&world, Behaviour::Old, &recalled(), "holder", NOW_MS);
+    let old = verify_scan(&world, NodeBehaviour::Old, &recalled(), "holder", NOW_MS);
     assert_eq!((old.overall, old.axes.freshness), (Overall::CannotTell.name(), Some("stale")));
 }
 
 #[test]
 fn forged_then_error_forges_buckets_and_fails_exact_proofs() {
-    let world = World::new(NOW_MS);
+    let world = ServedChains::new(NOW_MS);
     let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     let prefix = client.bucket_prefix(&recalled(), 44).expect("a pack");
     let hex: String = prefix.iter().map(|byte| format!("{byte:02x}")).collect();
     let path = format!("v1/buckets/44/{}", &hex[..11]);
     let query = format!("product=1:{}", product_code(1).code());
-    let bucket = respond(&world, Behaviour::ForgedThenError, &path, &query, &[]);
+    let bucket = respond(&world, NodeBehaviour::ForgedThenError, &path, &query, &[]);
     let policy = Policy {
         purpose: "holder".into(),
         mode: "online".into(),
@@ -83,16 +83,16 @@ fn forged_then_error_forges_buckets_and_fails_exact_proofs() {
     let verdict = client.verify_bucket(&recalled(), &bucket.body, NOW_MS, &policy).expect("a policy");
     let found = verdict.axes.problem.map(|problem| problem.code);
     assert_eq!((bucket.status, found), (200, Some("trust.state.root")));
-    assert_eq!(respond(&world, Behaviour::ForgedThenError, "v1/proofs", "code=0&have=0", &[]).status, 500);
-    assert_eq!(respond(&world, Behaviour::ForgedThenError, "v1/updates", "from=0&size=0", &[]).status, 200);
+    assert_eq!(respond(&world, NodeBehaviour::ForgedThenError, "v1/proofs", "code=0&have=0", &[]).status, 500);
+    assert_eq!(respond(&world, NodeBehaviour::ForgedThenError, "v1/updates", "from=0&size=0", &[]).status, 200);
 }
 
 /// Verifies a node's seller bundle with a client that has advanced using the honest node. For `WeakQuorum` the client
 /// does not advance, because it never rechecks the certificate of a known header.
-fn seller(world: &World, behaviour: Behaviour, domain: &str) -> Seller {
+fn verify_seller_bundle(world: &ServedChains, behaviour: NodeBehaviour, domain: &str) -> Seller {
     let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
-    let update = respond(world, Behaviour::Honest, "v1/updates", "from=0&size=0", &[]).body;
-    if behaviour != Behaviour::WeakQuorum {
+    let update = respond(world, NodeBehaviour::Honest, "v1/updates", "from=0&size=0", &[]).body;
+    if behaviour != NodeBehaviour::WeakQuorum {
         client.advance(&update, NOW_MS).expect("an honest update");
     }
     let bundle = respond(world, behaviour, "v1/bundles", &format!("seller={domain}&have=0"), &[]).body;
@@ -103,67 +103,67 @@ fn seller(world: &World, behaviour: Behaviour, domain: &str) -> Seller {
 
 #[test]
 fn no_node_can_lend_a_shop_another_sellers_name() {
-    let world = World::new(NOW_MS);
-    let honest = seller(&world, Behaviour::Honest, "shop.example");
+    let world = ServedChains::new(NOW_MS);
+    let honest = verify_seller_bundle(&world, NodeBehaviour::Honest, "shop.example");
     assert_eq!((honest.proved, honest.info.map(|info| info.name_en).as_deref()), (true, Some("Example Pharmacy")));
     for (behaviour, domain, reason) in [
-        (Behaviour::Honest, "closed.example", "seller.suspended"),
-        (Behaviour::Impostor, "closed.example", "seller.other-domain"),
-        (Behaviour::Impostor, "rogue.example", "seller.other-domain"),
-        (Behaviour::Renamed, "rogue.example", "seller.other-information"),
-        (Behaviour::Tampered, "closed.example", "trust.state.root"),
-        (Behaviour::Old, "closed.example", "seller.stale"),
-        (Behaviour::Old, "shop.example", "seller.stale"),
-        (Behaviour::OtherChain, "shop.example", "trust.header.other-chain"),
-        (Behaviour::Fork, "shop.example", "trust.fork"),
-        (Behaviour::WeakQuorum, "shop.example", "trust.certificate.power-short"),
-        (Behaviour::CutOff, "shop.example", "trust.message.truncated"),
-        (Behaviour::Garbage, "shop.example", "trust.message.magic"),
-        (Behaviour::Error, "shop.example", "trust.message.magic"),
+        (NodeBehaviour::Honest, "closed.example", "seller.suspended"),
+        (NodeBehaviour::Impostor, "closed.example", "seller.other-domain"),
+        (NodeBehaviour::Impostor, "rogue.example", "seller.other-domain"),
+        (NodeBehaviour::Renamed, "rogue.example", "seller.other-information"),
+        (NodeBehaviour::Tampered, "closed.example", "trust.state.root"),
+        (NodeBehaviour::Old, "closed.example", "seller.stale"),
+        (NodeBehaviour::Old, "shop.example", "seller.stale"),
+        (NodeBehaviour::OtherChain, "shop.example", "trust.header.other-chain"),
+        (NodeBehaviour::Fork, "shop.example", "trust.fork"),
+        (NodeBehaviour::WeakQuorum, "shop.example", "trust.certificate.power-short"),
+        (NodeBehaviour::CutOff, "shop.example", "trust.message.truncated"),
+        (NodeBehaviour::Garbage, "shop.example", "trust.message.magic"),
+        (NodeBehaviour::Error, "shop.example", "trust.message.magic"),
     ] {
-        let found = seller(&world, behaviour, domain);
+        let found = verify_seller_bundle(&world, behaviour, domain);
         assert_eq!((found.proved, found.reason), (false, Some(reason)), "{} {domain}", behaviour.name());
     }
-    let unknown_seller = respond(&world, Behaviour::Honest, "v1/bundles", "seller=nobody.example", &[]);
+    let unknown_seller = respond(&world, NodeBehaviour::Honest, "v1/bundles", "seller=nobody.example", &[]);
     assert_eq!(unknown_seller.status, 404);
 }
 
 #[test]
 fn two_honest_looking_headers_of_one_height_are_a_fork() {
-    let world = World::new(NOW_MS);
+    let world = ServedChains::new(NOW_MS);
     let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     let update = |behaviour, client: &Client| {
         let query = format!("from={}&size={}", client.height(), client.history_size());
         respond(&world, behaviour, "v1/updates", &query, &[]).body
     };
-    let honest = update(Behaviour::Honest, &client);
+    let honest = update(NodeBehaviour::Honest, &client);
     let advanced = client.advance(&honest, NOW_MS).expect("an honest update");
     assert!(advanced.newer && advanced.history_shown);
-    let fork = update(Behaviour::Fork, &client);
+    let fork = update(NodeBehaviour::Fork, &client);
     assert_eq!(client.advance(&fork, NOW_MS).expect_err("a fork").code, "trust.fork");
     assert!(client.fork().is_some());
 }
 
 #[test]
 fn client_follows_the_advancing_world() {
-    let mut world = World::new(NOW_MS);
+    let mut world = ServedChains::new(NOW_MS);
     let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     for minutes in 0..3 {
         let now = NOW_MS + minutes * 60_000;
         world.advance(now);
         let query = format!("from={}&size={}", client.height(), client.history_size());
-        let update = respond(&world, Behaviour::Honest, "v1/updates", &query, &[]).body;
+        let update = respond(&world, NodeBehaviour::Honest, "v1/updates", &query, &[]).body;
         assert!(client.advance(&update, now).expect("an honest update").newer);
     }
 }
 
 #[test]
 fn a_fork_shows_when_a_block_is_due_between_the_requests_of_one_scan() {
-    let world = World::new(NOW_MS);
+    let world = ServedChains::new(NOW_MS);
     // The first block is due 15 s after the start.
-    for arrival in [[Behaviour::Fork, Behaviour::Honest], [Behaviour::Honest, Behaviour::Fork]] {
+    for arrival in [[NodeBehaviour::Fork, NodeBehaviour::Honest], [NodeBehaviour::Honest, NodeBehaviour::Fork]] {
         for (first_ms, gap_ms) in [(14_999, 1), (14_000, 1_499), (15_000, 1), (600_000, 1_499)] {
-            let mut running = LiveWorld::new(world.clone());
+            let mut running = LiveChains::new(world.clone());
             let updates = [(arrival[0], first_ms), (arrival[1], first_ms + gap_ms)].map(|(behaviour, after_ms)| {
                 respond(&running.at(NOW_MS + after_ms), behaviour, "v1/updates", "", &[]).body
             });
@@ -179,7 +179,7 @@ fn a_fork_shows_when_a_block_is_due_between_the_requests_of_one_scan() {
 #[test]
 fn the_world_stays_fresh_with_pauses_and_without() {
     for (step_ms, oldest_ms) in [(3_000, 20_000), (500, 240_000)] {
-        let mut running = LiveWorld::new(World::new(NOW_MS));
+        let mut running = LiveChains::new(ServedChains::new(NOW_MS));
         for now in (NOW_MS..NOW_MS + 360_000).step_by(step_ms) {
             assert!(running.at(now).age_ms(now) < oldest_ms, "every {step_ms} ms");
         }
@@ -188,7 +188,7 @@ fn the_world_stays_fresh_with_pauses_and_without() {
 
 #[test]
 fn a_bucket_that_would_be_too_large_names_the_bits_to_use() {
-    let world = World::new(NOW_MS);
+    let world = ServedChains::new(NOW_MS);
     let client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     let mut bits = 32;
     let response = loop {
@@ -196,7 +196,7 @@ fn a_bucket_that_would_be_too_large_names_the_bits_to_use() {
         let hex: String = prefix.iter().map(|byte| format!("{byte:02x}")).collect();
         let path = format!("v1/buckets/{bits}/{}", &hex[..usize::from(bits).div_ceil(4)]);
         let query = format!("product=1:{}", product_code(1).code());
-        let response = respond(&world, Behaviour::Honest, &path, &query, &[]);
+        let response = respond(&world, NodeBehaviour::Honest, &path, &query, &[]);
         if response.status == 200 {
             break response;
         }

@@ -18,11 +18,11 @@ const ENGLISH: &str = include_str!("../../core/messages/en.json");
 const CHINESE: &str = include_str!("../../core/messages/zh-Hans.json");
 
 /// Prefixes of reason codes. String literals in core that start with one are treated as codes.
-const FAMILIES: [&str; 9] =
+const REASON_PREFIXES: [&str; 9] =
     ["trust.", "freshness.", "identifier.", "agreement.", "state.", "expiry.", "issuer.", "bundle.", "seller."];
 
 /// Prefixes of the node's codes.
-const NODE_FAMILIES: [&str; 14] = [
+const NODE_CODE_PREFIXES: [&str; 14] = [
     "account.",
     "list.",
     "rules.",
@@ -39,10 +39,10 @@ const NODE_FAMILIES: [&str; 14] = [
     "record.",
 ];
 /// Literals that look like node codes but are file names or a FHIR element.
-const NODE_OTHERS: [&str; 3] = ["demo.json", "node.key", "request.url"];
+const NON_CODE_LITERALS: [&str; 3] = ["demo.json", "node.key", "request.url"];
 
 /// Keys that are neither codes nor axis values: general UI texts and the names of the axes.
-const GENERAL: [&str; 47] = [
+const GENERAL_KEYS: [&str; 47] = [
     "age.second",
     "age.seconds",
     "age.minute",
@@ -169,12 +169,12 @@ const PLACEHOLDERS: &[(&str, &[&str])] = &[
 const FORBIDDEN: [&str; 8] = ["authentic", "genuine", "counterfeit", "fake", "正品", "真品", "真药", "假药"];
 
 #[derive(Debug)]
-struct Message {
+struct CatalogueEntry {
     texts: [String; 3],
     severity: String,
 }
 
-type Catalogue = BTreeMap<String, Message>;
+type Catalogue = BTreeMap<String, CatalogueEntry>;
 
 fn catalogue(json: &str) -> Catalogue {
     let value: Value = serde_json::from_str(json).unwrap();
@@ -184,7 +184,7 @@ fn catalogue(json: &str) -> Catalogue {
         let fields: Vec<&str> = value.as_object().unwrap().keys().map(String::as_str).collect();
         assert_eq!(fields.len(), 4, "{key}");
         let text = |name: &str| value[name].as_str().unwrap_or_else(|| panic!("{key} has no {name}")).to_owned();
-        (key.clone(), Message { texts: ["title", "detail", "next"].map(text), severity: text("severity") })
+        (key.clone(), CatalogueEntry { texts: ["title", "detail", "next"].map(text), severity: text("severity") })
     };
     entries.iter().map(message).collect()
 }
@@ -202,7 +202,7 @@ fn add_literal_codes(folder: &Path, found: &mut BTreeSet<String>) {
             add_literal_codes(&path, found);
         } else if path.extension().is_some_and(|ending| ending == "rs") {
             let text = fs::read_to_string(&path).unwrap();
-            let literals = text.split('"').filter(|text| FAMILIES.iter().any(|family| text.starts_with(family)));
+            let literals = text.split('"').filter(|text| REASON_PREFIXES.iter().any(|family| text.starts_with(family)));
             let is_code = |text: &&str| text.chars().all(is_code_char) && !text.ends_with(['.', '-']);
             // A literal may hold several codes separated by spaces, across several lines.
             let codes = literals.flat_map(|text| text.split([' ', '\n', '\\']).filter(|code| !code.is_empty()));
@@ -269,8 +269,8 @@ fn node_codes() -> BTreeSet<String> {
         add_texts(&sources.join(folder).join("src"), &mut texts);
     }
     let is_code = |text: &&str| {
-        let is_family = NODE_FAMILIES.iter().any(|family| text.starts_with(family));
-        is_family && text.chars().all(is_code_char) && !text.ends_with(['.', '-']) && !NODE_OTHERS.contains(text)
+        let is_family = NODE_CODE_PREFIXES.iter().any(|family| text.starts_with(family));
+        is_family && text.chars().all(is_code_char) && !text.ends_with(['.', '-']) && !NON_CODE_LITERALS.contains(text)
     };
     texts.iter().flat_map(|text| text.split('"').filter(is_code)).map(String::from).collect()
 }
@@ -335,7 +335,7 @@ fn expected_keys() -> BTreeSet<String> {
     add("recall.reason", (1..=8).map(|reason| reason.to_string()).collect());
     add("recall.severity", (1..=3).map(|severity| severity.to_string()).collect());
     keys.extend(["state-name.newer", "role.other"].map(String::from));
-    keys.extend(GENERAL.map(String::from));
+    keys.extend(GENERAL_KEYS.map(String::from));
     keys.extend(overall_keys().into_keys());
     keys.extend(epcis_codes());
     keys.extend(node_codes());

@@ -8,7 +8,7 @@ use std::{
 
 /// A heading's level, and the numbers of table rows and code blocks under it.
 #[derive(Debug, Default, PartialEq, Eq)]
-struct Section {
+struct SectionOutline {
     level: usize,
     rows: usize,
     blocks: usize,
@@ -47,15 +47,15 @@ fn heading(line: &str) -> Option<(usize, &str)> {
     (level > 0).then(|| text.strip_prefix(' ')).flatten().map(|text| (level, text))
 }
 
-fn sections(text: &str) -> Vec<Section> {
-    let (mut found, mut fences) = (vec![Section::default()], 0);
+fn sections(text: &str) -> Vec<SectionOutline> {
+    let (mut found, mut fences) = (vec![SectionOutline::default()], 0);
     for (line, is_code) in lines(text) {
         let last = found.last_mut().expect("a section");
         if is_code {
             fences += usize::from(line.trim_start().starts_with("```"));
             last.blocks += usize::from(line.trim_start().starts_with("```") && fences % 2 == 1);
         } else if let Some((level, _)) = heading(line) {
-            found.push(Section { level, ..Section::default() });
+            found.push(SectionOutline { level, ..SectionOutline::default() });
         } else {
             last.rows += usize::from(line.trim_start().starts_with('|'));
         }
@@ -65,7 +65,7 @@ fn sections(text: &str) -> Vec<Section> {
 
 /// Returns the English version of a Chinese page, such as `README.md` for `README.zh.md` or `guide.en.md` for
 /// `guide.zh.md`.
-fn english(chinese: &Path) -> Option<PathBuf> {
+fn english_version(chinese: &Path) -> Option<PathBuf> {
     let name = chinese.file_name()?.to_str()?.strip_suffix(".zh.md")?;
     let twins = [format!("{name}.en.md"), format!("{name}.md")].map(|name| chinese.with_file_name(name));
     Some(twins.into_iter().find(|twin| twin.exists()).unwrap_or_else(|| panic!("{name} is in Chinese alone")))
@@ -74,7 +74,7 @@ fn english(chinese: &Path) -> Option<PathBuf> {
 #[test]
 fn both_languages_have_the_same_sections() {
     let pages = pages();
-    let twins: Vec<_> = pages.iter().filter_map(|page| Some((english(page)?, page))).collect();
+    let twins: Vec<_> = pages.iter().filter_map(|page| Some((english_version(page)?, page))).collect();
     let is_english = |page: &&PathBuf| page.to_string_lossy().ends_with(".en.md");
     let with_twin: BTreeSet<_> = twins.iter().map(|(english, _)| english).collect();
     let untranslated: Vec<_> = pages.iter().filter(is_english).filter(|page| !with_twin.contains(page)).collect();

@@ -16,7 +16,7 @@ use medproof_core::{
 };
 use medproof_tests::{
     honest::HonestChain,
-    ledger::{Ledger, Quorum},
+    ledger::{Ledger, TestValidators},
     stock::{pack_scan, sscc, unit_scan},
 };
 
@@ -45,7 +45,7 @@ fn client_resumes_from_its_memory() {
     assert_eq!((again.height(), again.memory()), (client.height(), client.memory()));
 
     // Memory from another chain is ignored.
-    let other = Ledger::new("other", Quorum::new("other", &[1])).anchor();
+    let other = Ledger::new("other", TestValidators::new("other", &[1])).anchor();
     let fresh = Client::resume(&other.to_bytes(), &client.memory()).expect("well-formed memory");
     assert_eq!((fresh.anchor().name.as_str(), fresh.height()), ("other", 0));
 }
@@ -149,7 +149,7 @@ fn problems_say_expected_and_found() {
 
 #[test]
 fn several_scans_and_the_contents_of_a_unit() {
-    let mut ledger = Ledger::new("many", Quorum::new("many", &[1]));
+    let mut ledger = Ledger::new("many", TestValidators::new("many", &[1]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     let serials: Vec<String> = (0..3).map(|number| format!("S{number}")).collect();
@@ -185,7 +185,7 @@ fn a_record_belongs_to_its_commitment() {
         let field = Field { value: value.to_vec(), ..field.clone() };
         Disclosure::new(id, 1, vec![field]).expect("one field").to_bytes()
     };
-    let mut ledger = Ledger::new("records", Quorum::new("records", &[1]));
+    let mut ledger = Ledger::new("records", TestValidators::new("records", &[1]));
     let anchor = ledger.anchor();
     let path = ledger.paths().record(&id);
     ledger.put(path, &Leaf::Record(Record { commitment: commitment(&id, 1, &root), issuer: Digest([7; 32]) }));
@@ -205,7 +205,7 @@ fn a_record_belongs_to_its_commitment() {
 
 #[test]
 fn a_fork_is_checked_without_a_client() {
-    let mut ledger = Ledger::new("fork", Quorum::new("fork", &[1; 4]));
+    let mut ledger = Ledger::new("fork", TestValidators::new("fork", &[1; 4]));
     let block = ledger.seal(1_000);
     let fields = block.header.fields().expect("of this version");
     let twin = Header::from(&HeaderFields { parent_hash: sha256(b"another"), ..fields });

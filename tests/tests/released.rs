@@ -90,27 +90,31 @@ fn reexported_by(private: &str) -> Option<String> {
 }
 
 fn collect(text: &str, module: &str, names: &mut BTreeSet<String>) {
-    let (mut owner, mut variant) = (Owner::None, String::new());
+    let (mut owner, mut variant) = (EnclosingItem::None, String::new());
     let mut lines = text.lines();
     while let Some(line) = lines.next() {
         let inner = line.trim_start();
         let depth = line.len() - inner.len();
         if depth == 0 && !line.is_empty() {
-            owner = Owner::of(line);
+            owner = EnclosingItem::of(line);
         }
         if inner.starts_with(['#', '/', '}', ')', '{']) || inner.is_empty() {
             continue;
         }
         let name = match (depth, &owner) {
-            (0, _) => public(line).map(|item| signature(item, &mut lines)),
-            (4, Owner::Struct(name)) => inner.strip_prefix("pub ").map(|field| format!("{name}.{}", last(field))),
-            (4, Owner::Enum(name)) => {
+            (0, _) => public_item(line).map(|item| signature(item, &mut lines)),
+            (4, EnclosingItem::Struct(name)) => {
+                inner.strip_prefix("pub ").map(|field| format!("{name}.{}", last(field)))
+            }
+            (4, EnclosingItem::Enum(name)) => {
                 variant = format!("{name}::{}", last(inner));
                 Some(variant.clone())
             }
-            (8, Owner::Enum(_)) => Some(format!("{variant}.{}", last(inner))),
-            (4, Owner::Trait(name)) => Some(format!("{name}::{}", signature(inner, &mut lines))),
-            (4, Owner::Impl(name)) => public(inner).map(|item| format!("{name}::{}", signature(item, &mut lines))),
+            (8, EnclosingItem::Enum(_)) => Some(format!("{variant}.{}", last(inner))),
+            (4, EnclosingItem::Trait(name)) => Some(format!("{name}::{}", signature(inner, &mut lines))),
+            (4, EnclosingItem::Impl(name)) => {
+                public_item(inner).map(|item| format!("{name}::{}", signature(item, &mut lines)))
+            }
             _ => None,
         };
         names.extend(name.map(|name| format!("{module}::{name}")));
@@ -122,7 +126,7 @@ fn last(line: &str) -> &str {
 }
 
 /// The item that the following indented lines belong to.
-enum Owner {
+enum EnclosingItem {
     None,
     Struct(String),
     Enum(String),
@@ -130,7 +134,7 @@ enum Owner {
     Impl(String),
 }
 
-impl Owner {
+impl EnclosingItem {
     fn of(line: &str) -> Self {
         let name = |rest: &str| {
             let rest = if rest.starts_with('<') { rest.split_once("> ").map_or(rest, |(_, rest)| rest) } else { rest };
@@ -150,7 +154,7 @@ impl Owner {
 }
 
 /// Returns the item that a `pub` line declares, ignoring `pub use` and `pub mod`.
-fn public(line: &str) -> Option<&str> {
+fn public_item(line: &str) -> Option<&str> {
     line.strip_prefix("pub ").filter(|item| !item.starts_with("use ") && !item.starts_with("mod "))
 }
 
@@ -176,11 +180,11 @@ fn signature(first: &str, lines: &mut std::str::Lines<'_>) -> String {
     }
     let words = text.trim_end_matches(['{', ';', '}', ' ']);
     let words = KINDS.iter().fold(words, |words, kind| words.strip_prefix(kind).unwrap_or(words));
-    without_names(&words.replace(", )", ")"))
+    without_parameter_names(&words.replace(", )", ")"))
 }
 
 /// Removes the parameter names from a signature.
-fn without_names(signature: &str) -> String {
+fn without_parameter_names(signature: &str) -> String {
     let Some((name, parameters)) = signature.split_once('(') else { return signature.to_owned() };
     let mut stripped = String::new();
     for part in parameters.split_inclusive([',', '(']) {

@@ -6,7 +6,7 @@ use medproof_core::{
 };
 
 /// Formats each reading of a scan as product, serial and lot.
-fn named(scan: &ScanInfo) -> Vec<String> {
+fn format_readings(scan: &ScanInfo) -> Vec<String> {
     let text = |value: &Option<String>| value.clone().unwrap_or_else(|| "-".into());
     let mut all: Vec<String> = scan
         .readings
@@ -50,7 +50,12 @@ fn codes_are_read_right() {
     ];
     for (code, expected) in cases {
         let scan = parse_scan(code, false);
-        assert_eq!((scan.result, named(&scan)), ("read", vec![expected.to_string()]), "{}", code.escape_debug());
+        assert_eq!(
+            (scan.result, format_readings(&scan)),
+            ("read", vec![expected.to_string()]),
+            "{}",
+            code.escape_debug()
+        );
     }
     println!("{} codes read", cases.len());
 }
@@ -71,7 +76,7 @@ fn codes_with_several_readings_keep_the_right_one() {
         // The spaces only make application identifier 10 easier to spot in this test.
         let scan = parse_scan(&code.replace(' ', ""), false);
         assert!((2..=MAX_READINGS).contains(&scan.readings.len()), "{}: {scan:?}", code.escape_debug());
-        assert!(named(&scan).iter().any(|named| named == expected), "{}: {scan:?}", code.escape_debug());
+        assert!(format_readings(&scan).iter().any(|named| named == expected), "{}: {scan:?}", code.escape_debug());
     }
     println!("{} codes with several readings", cases.len());
 }

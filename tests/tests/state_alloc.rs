@@ -8,23 +8,25 @@ use medproof_core::{
     state::{BucketProof, MemoryTree, Path, Prefix, StateProof, compress, expand},
 };
 use medproof_tests::{
-    allocation::{bound, peak_of},
+    allocation::{memory_limit, peak_of},
     naive::Rng,
 };
 
 /// Runs `work` on `input`, asserts the allocation bound and returns the result.
-fn bounded<T>(name: &str, input: &[u8], work: impl FnOnce(&[u8]) -> T) -> T {
+fn run_within_bound<T>(name: &str, input: &[u8], work: impl FnOnce(&[u8]) -> T) -> T {
     let (result, peak) = peak_of(|| work(input));
     println!("state\tpeak\t{name}\tinput {}\tpeak {peak}", input.len());
-    assert!(peak <= bound(input.len()), "{name}: {peak} for {}", input.len());
+    assert!(peak <= memory_limit(input.len()), "{name}: {peak} for {}", input.len());
     result
 }
 
 fn decode_all(name: &str, input: &[u8]) {
-    bounded(name, input, |input| StateProof::from_wire(input).map(drop)).ok();
-    bounded(name, input, |input| BucketProof::from_wire(input).map(|proof| proof.as_state_proof().root())).ok();
-    bounded(name, input, |input| LogProof::from_wire(input).map(drop)).ok();
-    bounded(name, input, |input| expand(&[(Path::new([0; 32]), None)], &mut Reader::new(input)).map(drop)).ok();
+    run_within_bound(name, input, |input| StateProof::from_wire(input).map(drop)).ok();
+    run_within_bound(name, input, |input| BucketProof::from_wire(input).map(|proof| proof.as_state_proof().root()))
+        .ok();
+    run_within_bound(name, input, |input| LogProof::from_wire(input).map(drop)).ok();
+    run_within_bound(name, input, |input| expand(&[(Path::new([0; 32]), None)], &mut Reader::new(input)).map(drop))
+        .ok();
 }
 
 #[test]
@@ -59,19 +61,19 @@ fn honest_proofs_are_within_the_bound() {
     for count in [1, 10, 1000, 10_000, 20_000] {
         let proof = tree.prove(&paths[..count]).unwrap();
         let bytes = proof.to_wire();
-        bounded("proof and root", &bytes, |bytes| {
+        run_within_bound("proof and root", &bytes, |bytes| {
             let proof = StateProof::from_wire(bytes).unwrap();
             assert_eq!(proof.root(), Ok(tree.root()));
             assert!(proof.check_exact(&paths[..count]).is_ok());
         });
     }
     let bucket = tree.prove_bucket(&Prefix::new(&paths[0], 5), &[]).unwrap();
-    bounded("bucket and root", &bucket.to_wire(), |bytes| {
+    run_within_bound("bucket and root", &bucket.to_wire(), |bytes| {
         assert_eq!(BucketProof::from_wire(bytes).unwrap().as_state_proof().root(), Ok(tree.root()));
     });
     let keys: Vec<_> = paths[..5].iter().map(|path| (*path, tree.get(path))).collect();
     let compact = compress(&tree.prove(&paths[..5]).unwrap(), &keys).unwrap();
-    bounded("compact", &compact, |bytes| assert!(expand(&keys, &mut Reader::new(bytes)).is_ok()));
+    run_within_bound("compact", &compact, |bytes| assert!(expand(&keys, &mut Reader::new(bytes)).is_ok()));
 }
 
 #[test]

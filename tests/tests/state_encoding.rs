@@ -6,10 +6,10 @@ use medproof_core::{
     encoding::{DecodeError, Reader, Wire},
     state::{BucketProof, MemoryTree, Path, Prefix, StateError, StateProof, Terminal, compress, expand},
 };
-use medproof_tests::naive::{Leaves, NaiveTree, Rng, random_leaves, random_queries};
+use medproof_tests::naive::{LeafMap, NaiveTree, Rng, random_leaves, random_queries};
 use proptest::prelude::*;
 
-fn tree_of(leaves: &Leaves) -> MemoryTree {
+fn tree_of(leaves: &LeafMap) -> MemoryTree {
     let mut tree = MemoryTree::new();
     tree.update(leaves.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).unwrap();
     tree
@@ -19,7 +19,7 @@ fn tree_of(leaves: &Leaves) -> MemoryTree {
 ///
 /// Some paths share 200 bits, which real hashes never do. A proof for a few of them may exceed the level limit, in
 /// which case another tree is generated.
-fn sample(seed: u64) -> (Leaves, Vec<Path>, MemoryTree, StateProof) {
+fn sample(seed: u64) -> (LeafMap, Vec<Path>, MemoryTree, StateProof) {
     let mut rng = Rng(seed);
     let mut next = || {
         let count = rng.below(120);
@@ -33,12 +33,12 @@ fn sample(seed: u64) -> (Leaves, Vec<Path>, MemoryTree, StateProof) {
     (0..100).find_map(|_| next()).unwrap()
 }
 
-fn keys<'a>(leaves: &'a Leaves, queried: &[Path]) -> Vec<(Path, Option<&'a [u8]>)> {
+fn keys<'a>(leaves: &'a LeafMap, queried: &[Path]) -> Vec<(Path, Option<&'a [u8]>)> {
     queried.iter().map(|path| (*path, leaves.get(path).map(Vec::as_slice))).collect()
 }
 
 /// Returns a short prefix of a random leaf or path, so that it usually covers some leaves.
-fn random_bucket(rng: &mut Rng, leaves: &Leaves) -> Prefix {
+fn random_bucket(rng: &mut Rng, leaves: &LeafMap) -> Prefix {
     let stem = random_queries(rng, leaves, 1)[0];
     Prefix::new(&stem, rng.below(40) as u8)
 }
@@ -327,7 +327,7 @@ proptest! {
     }
 }
 
-fn expected_paths(leaves: &Leaves, bucket: &Prefix) -> Vec<Path> {
+fn expected_paths(leaves: &LeafMap, bucket: &Prefix) -> Vec<Path> {
     leaves.keys().copied().filter(|path| bucket.contains(path)).collect()
 }
 

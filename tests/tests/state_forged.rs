@@ -6,17 +6,17 @@ use medproof_core::{
     encoding::Wire,
     state::{Lookup, MemoryTree, NodeHash, Path, StateError, StateProof},
 };
-use medproof_tests::naive::{Leaves, NaiveTree, Rng, random_leaves, random_queries};
+use medproof_tests::naive::{LeafMap, NaiveTree, Rng, random_leaves, random_queries};
 use std::collections::BTreeSet;
 
-fn tree_of(leaves: &Leaves) -> MemoryTree {
+fn tree_of(leaves: &LeafMap) -> MemoryTree {
     let mut tree = MemoryTree::new();
     tree.update(leaves.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).unwrap();
     tree
 }
 
 /// Moves the leaf of `key` one level down, leaving an empty node on the key's own side.
-fn forge(naive: &mut NaiveTree, key: &Path) {
+fn forge_absence(naive: &mut NaiveTree, key: &Path) {
     let (node, depth) = naive.find(key);
     let leaf = std::mem::replace(node, NaiveTree::Empty);
     assert!(matches!(&leaf, NaiveTree::Leaf(path, _) if path == key));
@@ -39,7 +39,7 @@ fn absence_forged_in_single_proofs_is_refused() {
         let root = tree_of(&leaves).root();
         for key in leaves.keys().take(20) {
             let mut naive = NaiveTree::from_leaves(&leaves);
-            forge(&mut naive, key);
+            forge_absence(&mut naive, key);
             assert_eq!(careless_root(&naive), root);
             let forged = StateProof::from_wire(&naive.prove(&[*key])).unwrap();
             assert_eq!(forged.lookup(key), Lookup::Absent);
@@ -84,7 +84,7 @@ fn absence_forged_in_multiproofs_is_refused() {
 fn forge_deeper(naive: &mut NaiveTree, key: &Path) {
     let (node, _) = naive.find(key);
     if matches!(node, NaiveTree::Leaf(_, _)) {
-        forge(naive, key);
+        forge_absence(naive, key);
         return;
     }
     // The path ends at the forged pair's empty node. Replace it with a pair of empty nodes.

@@ -6,7 +6,7 @@ use medproof_core::{
     encoding::Wire,
     state::{Lookup, MemoryTree, NodeHash, Path, StateProof, Terminal, ValueHash},
 };
-use medproof_tests::naive::{Leaves, NaiveTree, Rng, random_leaves, random_queries};
+use medproof_tests::naive::{LeafMap, NaiveTree, Rng, random_leaves, random_queries};
 use nomt_core::{
     hasher::{NodeHasher, Sha2Hasher, ValueHasher},
     proof::{MultiProof, PathProof, PathProofTerminal, verify_multi_proof},
@@ -17,14 +17,14 @@ use nomt_core::{
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The root and all nodes that nomt computes for a set of leaves, by position.
-struct Nomt {
+struct NomtTree {
     root: Node,
     nodes: BTreeMap<Vec<bool>, Node>,
     leaves: BTreeMap<[u8; 32], [u8; 32]>,
 }
 
-impl Nomt {
-    fn new(leaves: &Leaves) -> Self {
+impl NomtTree {
+    fn new(leaves: &LeafMap) -> Self {
         let ops: BTreeMap<_, _> =
             leaves.iter().map(|(path, value)| (*path.as_bytes(), Sha2Hasher::hash_value(value))).collect();
         let mut nodes = BTreeMap::new();
@@ -138,7 +138,7 @@ fn roots_over_random_trees_with_deletions() {
         let mut tree = MemoryTree::new();
         tree.update(leaves.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).unwrap();
         for step in 0..20 {
-            assert_eq!(tree.root().as_bytes(), &Nomt::new(&leaves).root);
+            assert_eq!(tree.root().as_bytes(), &NomtTree::new(&leaves).root);
             assert_eq!(tree.root().as_bytes(), &NaiveTree::from_leaves(&leaves).root());
             assert_eq!(tree.len(), leaves.len());
             compared += 1;
@@ -167,7 +167,7 @@ fn each_accepts_what_the_other_proves() {
     let (mut present, mut absent) = (0, 0);
     for round in 0..60 {
         let leaves = random_leaves(&mut rng, round * round / 4);
-        let nomt = Nomt::new(&leaves);
+        let nomt = NomtTree::new(&leaves);
         let mut tree = MemoryTree::new();
         tree.update(leaves.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).unwrap();
         for path in random_queries(&mut rng, &leaves, 40) {
@@ -202,7 +202,7 @@ fn multiproofs_say_what_the_tree_and_nomt_say() {
     for round in 0..150 {
         let leaves = random_leaves(&mut rng, round * 2);
         let naive = NaiveTree::from_leaves(&leaves);
-        let nomt = Nomt::new(&leaves);
+        let nomt = NomtTree::new(&leaves);
         let mut tree = MemoryTree::new();
         tree.update(leaves.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).unwrap();
         let count = 1 + rng.below(60);

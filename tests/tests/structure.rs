@@ -10,7 +10,7 @@ use std::{
 };
 
 /// The files that define the text of each error code.
-const TABLES: [&str; 4] =
+const CODE_TABLE_FILES: [&str; 4] =
     ["basics/src/code.rs", "rules/src/refusal.rs", "lists/src/error.rs", "epcis/src/mapping/intent.rs"];
 
 /// Literals that only look like codes: a file name, and a cause named in a list error.
@@ -21,7 +21,7 @@ const EXCEPTIONS: [(&str, &str); 2] =
 fn code_texts_appear_only_in_their_tables() {
     let node = Path::new("../node-full");
     let mut texts = BTreeSet::new();
-    for table in TABLES {
+    for table in CODE_TABLE_FILES {
         let text = fs::read_to_string(node.join(table)).expect("a table");
         texts.extend(text.lines().filter_map(|row| Some(row.split_once(" = \"")?.1.split_once('"')?.0.to_owned())));
     }
@@ -37,7 +37,9 @@ fn code_texts_appear_only_in_their_tables() {
             let product = production_code(&file);
             let literals = product.split('"').skip(1).step_by(2).filter(|literal| texts.contains(*literal));
             let wrong = literals.filter(|literal| !EXCEPTIONS.contains(&(&name, literal)));
-            found.extend(wrong.filter(|_| !TABLES.contains(&&*name)).map(|literal| format!("{name}: {literal}")));
+            found.extend(
+                wrong.filter(|_| !CODE_TABLE_FILES.contains(&&*name)).map(|literal| format!("{name}: {literal}")),
+            );
         }
     }
     assert!(found.is_empty(), "use the enum in place of its text:\n{}", found.join("\n"));
@@ -83,7 +85,7 @@ fn no_server_layer_uses_a_higher_one() {
 #[test]
 fn http_code_neither_reads_the_store_nor_builds_actions() {
     let mut files = sources(Path::new(SERVER));
-    files.retain(|file| layer(&module(Path::new(SERVER), file)) == Layer::Http);
+    files.retain(|file| layer(&module(Path::new(SERVER), file)) == ServerLayer::Http);
     assert!(files.len() > 40, "{}", files.len());
     let mut found = Vec::new();
     for file in files {
@@ -97,7 +99,7 @@ fn http_code_neither_reads_the_store_nor_builds_actions() {
 #[test]
 fn ledger_access_is_detected_and_similar_names_are_not() {
     assert_eq!(ledger_access("let view = app.node\n    .view();"), [".view()"]);
-    assert_eq!(ledger_access("use medproof_store::View as Snapshot;"), ["medproof_store", "View"]);
+    assert_eq!(ledger_access("use medproof_store::StoreView as Snapshot;"), ["medproof_store", "StoreView"]);
     assert_eq!(ledger_access("Index::new(&snapshot)"), ["Index"]);
     assert_eq!(ledger_access("send(Act::LotRelease(lot))"), ["Act"]);
     assert!(ledger_access("HeaderView, LeafIndex(0), IndexField::EventId, Acted::Waiting, view(&plan)").is_empty());
@@ -125,24 +127,24 @@ const SERVER: &str = "../node-full/server/src";
 
 /// The layers of the server, from the lowest to the highest.
 #[derive(PartialEq, PartialOrd)]
-enum Layer {
+enum ServerLayer {
     Types,
     Service,
     Http,
 }
 
-fn layer(path: &[String]) -> Layer {
+fn layer(path: &[String]) -> ServerLayer {
     match path.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        ["http", ..] | [_, "handlers" | "routes", ..] => Layer::Http,
-        ["api" | "access", ..] | [_, "types", ..] => Layer::Types,
-        _ => Layer::Service,
+        ["http", ..] | [_, "handlers" | "routes", ..] => ServerLayer::Http,
+        ["api" | "access", ..] | [_, "types", ..] => ServerLayer::Types,
+        _ => ServerLayer::Service,
     }
 }
 
 /// Returns the names in `source` that give access to the store, the index or ledger actions.
 fn ledger_access(source: &str) -> Vec<&str> {
     let words = source.split(|c: char| !c.is_alphanumeric() && c != '_');
-    let types = words.filter(|word| ["medproof_store", "View", "Index", "Act"].contains(word));
+    let types = words.filter(|word| ["medproof_store", "StoreView", "Index", "Act"].contains(word));
     types.chain([".view()", ".store()"].into_iter().filter(|call| source.contains(call))).collect()
 }
 
@@ -151,15 +153,15 @@ fn dependencies(root: &Path) -> BTreeMap<String, BTreeSet<String>> {
     let mut needs = BTreeMap::<String, BTreeSet<String>>::new();
     for file in sources(root) {
         let module = module(root, &file);
-        let named = referenced_paths(&production_code(&file), &module).into_iter().map(|path| outer(&path));
-        let module = outer(&module);
+        let named = referenced_paths(&production_code(&file), &module).into_iter().map(|path| top_level_module(&path));
+        let module = top_level_module(&module);
         needs.entry(module.clone()).or_default().extend(named.filter(|name| *name != module));
     }
     needs
 }
 
 /// Returns the top-level module of a path.
-fn outer(path: &[String]) -> String {
+fn top_level_module(path: &[String]) -> String {
     path.first().cloned().unwrap_or_default()
 }
 
@@ -176,13 +178,13 @@ fn referenced_paths(source: &str, module: &[String]) -> Vec<Vec<String>> {
     while let Some(offset) = ["crate::", "super::"].into_iter().filter_map(|first| rest.find(first)).min() {
         let is_whole = !rest[..offset].ends_with(|c: char| c.is_alphanumeric() || c == '_' || c == ':');
         rest = &rest[offset..];
-        rest = if is_whole { follow(rest, module.to_vec(), &mut found) } else { &rest["crate".len()..] };
+        rest = if is_whole { parse_path(rest, module.to_vec(), &mut found) } else { &rest["crate".len()..] };
     }
     found
 }
 
 /// Parses a path, or each path of a brace group, relative to `at`. Returns the remaining text.
-fn follow<'s>(text: &'s str, mut at: Vec<String>, found: &mut Vec<Vec<String>>) -> &'s str {
+fn parse_path<'s>(text: &'s str, mut at: Vec<String>, found: &mut Vec<Vec<String>>) -> &'s str {
     let mut rest = text;
     loop {
         if let Some(mut group) = rest.strip_prefix('{') {
@@ -191,7 +193,7 @@ fn follow<'s>(text: &'s str, mut at: Vec<String>, found: &mut Vec<Vec<String>>) 
                 match group.strip_prefix('}') {
                     Some(remainder) => return remainder,
                     None if group.is_empty() => return group,
-                    None => group = follow(group, at.clone(), found),
+                    None => group = parse_path(group, at.clone(), found),
                 }
             }
         }

@@ -54,7 +54,7 @@ fn known_answers_are_signed_and_verified() {
 #[test]
 fn the_odd_points_get_the_strict_verdict() {
     let Some(file) = find("ed25519/cctv-ed25519/ed25519/ed25519vectors.json") else { return };
-    let Some(rules) = strict_column("cctv") else { return };
+    let Some(rules) = strict_results("cctv") else { return };
     let suite = read(&file);
     for case in list(&suite) {
         let number = case["number"].as_u64().expect("a number");
@@ -69,7 +69,7 @@ fn the_odd_points_get_the_strict_verdict() {
 #[test]
 fn the_rule_in_force_is_the_strict_one() {
     let Some(file) = find("ed25519/ed25519-speccheck/cases.json") else { return };
-    let Some(rules) = strict_column("speccheck") else { return };
+    let Some(rules) = strict_results("speccheck") else { return };
     let suite = read(&file);
     for (number, case) in (0..).zip(list(&suite)) {
         let accepted = verify(text(&case["pub_key"]), &from_hex(text(&case["message"])), text(&case["signature"]));
@@ -203,7 +203,7 @@ const GROUP_ORDER: [u8; 32] = [
 ];
 
 /// Returns the recorded result of the strict rule for each case of `suite`.
-fn strict_column(suite: &str) -> Option<BTreeMap<u64, bool>> {
+fn strict_results(suite: &str) -> Option<BTreeMap<u64, bool>> {
     let lines = fs::read_to_string(suites::find("ed25519/ed25519_rules.jsonl")?).expect("the file can be read");
     let cases = lines.lines().map(|line| serde_json::from_str::<Value>(line).expect("a line of JSON"));
     let of_suite = cases.filter(|case| case["suite"] == suite);

@@ -31,7 +31,7 @@ const UNKNOWN_AI: &str = "an identifier that GS1 has not allocated is refused un
 fn bracketed_text_to_element_string() {
     run("gs1_ai_bracketed_to_raw", |case| {
         let raw = write::split_bracketed(text(case, "in")).and_then(|elements| write::element_string(&elements)).ok();
-        Outcome::of(raw.map(|raw| fnc1_notation(&raw)), case, "raw")
+        CaseResult::of(raw.map(|raw| fnc1_notation(&raw)), case, "raw")
     });
 }
 
@@ -39,14 +39,14 @@ fn bracketed_text_to_element_string() {
 fn element_strings() {
     run("gs1_ai_raw_valid", |case| {
         let data = text(case, "raw").strip_prefix('^').map(|data| data.replace('^', "\u{1d}"));
-        Outcome::of_flag(data.is_some_and(|data| element_string::elements(&data).is_ok()), case)
+        CaseResult::of_flag(data.is_some_and(|data| element_string::elements(&data).is_ok()), case)
     });
 }
 
 #[test]
 fn pairing_rules() {
     run("gs1_ai_pair_rules", |case| {
-        let Ok(elements) = write::split_bracketed(text(case, "in")) else { return Outcome::of_flag(false, case) };
+        let Ok(elements) = write::split_bracketed(text(case, "in")) else { return CaseResult::of_flag(false, case) };
         let checked = match text(case, "fn") {
             "validateAIrepeats" => pairing::check_repeats(&elements),
             "validateAImutex" => pairing::check_exclusions(&elements),
@@ -54,7 +54,7 @@ fn pairing_rules() {
             "validateDigSigRequiresSerialisedKey" => pairing::check_signature_key(&elements),
             other => panic!("unknown function `{other}`"),
         };
-        Outcome::of_flag(checked.is_ok(), case)
+        CaseResult::of_flag(checked.is_ok(), case)
     });
 }
 
@@ -66,7 +66,7 @@ fn digital_links_read() {
         let raw = digital_link::parse(text(case, "uri"), older)
             .and_then(|link| write::element_string(&link.elements))
             .map(|raw| fnc1_notation(&raw));
-        Outcome::of(raw.ok(), case, "raw")
+        CaseResult::of(raw.ok(), case, "raw")
     });
 }
 
@@ -75,20 +75,20 @@ fn digital_links_written() {
     run("gs1_dl_generate", |case| {
         let stem = case["stem"].as_str().unwrap_or(write::CANONICAL_STEM);
         let uri = write::split_bracketed(text(case, "in")).and_then(|elements| write::digital_link(&elements, stem));
-        Outcome::of(uri.ok(), case, "uri")
+        CaseResult::of(uri.ok(), case, "uri")
     });
 }
 
 #[test]
 fn scans_read() {
-    run("gs1_scan_process", |case| Outcome::of(message_of(text(case, "scan")), case, "dataStr"));
+    run("gs1_scan_process", |case| CaseResult::of(message_of(text(case, "scan")), case, "dataStr"));
 }
 
 #[test]
 fn scans_written() {
     run("gs1_scan_generate", |case| {
         let symbol = match text(case, "sym") {
-            "NONE" => return Outcome { agrees: case["scan"].is_null(), ours: String::from("no symbol") },
+            "NONE" => return CaseResult { agrees: case["scan"].is_null(), ours: String::from("no symbol") },
             "QR" => Symbol::Qr,
             "DM" => Symbol::DataMatrix,
             "DotCode" => Symbol::DotCode,
@@ -108,25 +108,25 @@ fn scans_written() {
         } else {
             write::scan_string(symbol, message).ok()
         };
-        Outcome { agrees: scan.as_deref() == case["scan"].as_str(), ours: format!("{scan:?}") }
+        CaseResult { agrees: scan.as_deref() == case["scan"].as_str(), ours: format!("{scan:?}") }
     });
 }
 
 #[test]
 fn check_digits() {
-    run("gs1_lint_csum", |case| Outcome::of_flag(check_mod10(text(case, "in")).is_ok(), case));
+    run("gs1_lint_csum", |case| CaseResult::of_flag(check_mod10(text(case, "in")).is_ok(), case));
 }
 
 #[test]
 fn character_set_82() {
-    run("gs1_lint_cset82", |case| Outcome::of_flag(text(case, "in").bytes().all(is_cset82), case));
+    run("gs1_lint_cset82", |case| CaseResult::of_flag(text(case, "in").bytes().all(is_cset82), case));
 }
 
 #[test]
 fn dates() {
     run("gs1_lint_yymmd0", |case| {
         let elements = element_string::elements(&format!("17{}", text(case, "in")));
-        Outcome::of_flag(elements.is_ok_and(|elements| elements.len() == 1), case)
+        CaseResult::of_flag(elements.is_ok_and(|elements| elements.len() == 1), case)
     });
 }
 
@@ -163,8 +163,8 @@ fn barcode_figures() {
 fn table_of_identifiers() {
     let Some(root) = suites() else { return };
     let dictionary = fs::read_to_string(root.join("gs1/gs1-syntax-dictionary.txt")).expect("the dictionary is text");
-    let entries: Vec<Entry> = dictionary.lines().filter_map(Entry::parse).collect();
-    let all: Vec<String> = entries.iter().flat_map(Entry::labels).collect();
+    let entries: Vec<DictionaryEntry> = dictionary.lines().filter_map(DictionaryEntry::parse).collect();
+    let all: Vec<String> = entries.iter().flat_map(DictionaryEntry::labels).collect();
     for entry in &entries {
         for label in entry.labels() {
             entry.check_value(&label);
@@ -183,19 +183,19 @@ fn table_of_identifiers() {
 }
 
 /// One line of the dictionary.
-struct Entry {
+struct DictionaryEntry {
     first: String,
     last: String,
     predefined: bool,
     attribute: bool,
-    parts: Vec<Part>,
+    parts: Vec<ComponentFormat>,
     required: Vec<String>,
     excluded: Vec<String>,
     qualifiers: Option<String>,
 }
 
 /// One component of a value.
-struct Part {
+struct ComponentFormat {
     class: char,
     min: usize,
     max: usize,
@@ -204,7 +204,7 @@ struct Part {
     date: bool,
 }
 
-impl Entry {
+impl DictionaryEntry {
     fn parse(line: &str) -> Option<Self> {
         let line = line.split(" #").next().unwrap_or_default();
         let mut words = line.split_whitespace();
@@ -229,7 +229,7 @@ impl Entry {
             } else if let Some(qualifiers) = word.strip_prefix("dlpkey") {
                 entry.qualifiers = Some(qualifiers.trim_start_matches('=').to_owned());
             } else if word.starts_with(['[', 'N', 'X', 'Y', 'Z']) {
-                entry.parts.push(Part::parse(word));
+                entry.parts.push(ComponentFormat::parse(word));
             } else {
                 entry.predefined = word.contains('*');
                 entry.attribute = word.contains('?');
@@ -327,7 +327,7 @@ fn list(labels: &[&str], value: &str) -> Elements {
     elements
 }
 
-impl Part {
+impl ComponentFormat {
     fn parse(word: &str) -> Self {
         let optional = word.starts_with('[');
         let word = word.trim_start_matches('[').replace(']', "");
@@ -386,12 +386,12 @@ fn fnc1_notation(data: &str) -> String {
     format!("^{}", data.replace('\u{1d}', "^"))
 }
 
-struct Outcome {
+struct CaseResult {
     agrees: bool,
     ours: String,
 }
 
-impl Outcome {
+impl CaseResult {
     /// Compares our result with field `name` if the case is valid, and with `None` otherwise.
     fn of(ours: Option<String>, case: &Value, name: &str) -> Self {
         let expected = case[name].as_str().filter(|_| case["ok"] == true);
@@ -404,7 +404,7 @@ impl Outcome {
 }
 
 /// Runs every case of a file. The cases in [`DEVIATIONS`] must disagree.
-fn run(name: &str, check: impl Fn(&Value) -> Outcome) {
+fn run(name: &str, check: impl Fn(&Value) -> CaseResult) {
     let Some(root) = suites() else { return };
     let path = root.join("gs1").join(format!("{name}.json"));
     let file = fs::read_to_string(&path).expect("the suite is readable");

@@ -16,7 +16,9 @@ impl Client {
     /// Checks, using a bundle for one member, that the seller at a domain may dispense to patients.
     #[wasm_bindgen(js_name = verifySeller)]
     pub fn verify_seller(&mut self, domain: &str, bundle: &[u8], now_ms: u64, policy: &Object) -> JsResult<Object> {
-        self.with_client(|client| object(&client.verify_seller(domain, bundle, now_ms, &read(policy)?)?))
+        self.with_client(|client| {
+            to_js_object(&client.verify_seller(domain, bundle, now_ms, &deserialize_policy(policy)?)?)
+        })
     }
 
     /// Verifies a notice that says who recalled or withdrew a lot or product, when and why.
@@ -28,7 +30,7 @@ impl Client {
         notice: &[u8],
         now_ms: u64,
     ) -> JsResult<Object> {
-        self.with_client(|client| object(&client.verify_notice(product, lot.as_deref(), notice, now_ms)?))
+        self.with_client(|client| to_js_object(&client.verify_notice(product, lot.as_deref(), notice, now_ms)?))
     }
 
     /// Checks whether disclosed fields match the record on the ledger, if it exists.
@@ -44,17 +46,17 @@ impl Client {
             Ok(client) => work(client),
             Err(problem) => Err(problem.clone()),
         };
-        answer.map_err(|problem| object(&problem).unwrap_or_default())
+        answer.map_err(|problem| to_js_object(&problem).unwrap_or_default())
     }
 }
 
 /// Deserializes a policy that the npm package has already validated.
-fn read(policy: &Object) -> Result<Policy, Problem> {
+fn deserialize_policy(policy: &Object) -> Result<Policy, Problem> {
     serde_wasm_bindgen::from_value(JsValue::from(policy)).map_err(|_| malformed())
 }
 
 /// Serializes a record, with `None` as null and 64-bit integers as `bigint`.
-fn object(record: &impl Serialize) -> Result<Object, Problem> {
+fn to_js_object(record: &impl Serialize) -> Result<Object, Problem> {
     let serializer = serde_wasm_bindgen::Serializer::new()
         .serialize_missing_as_null(true)
         .serialize_large_number_types_as_bigints(true);

@@ -1,12 +1,12 @@
 //! The `advisories` stage: checks the dependencies against RustSec's vulnerability database.
 
-use crate::stage::{Outcome, TestRun};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, command};
 
 /// Fetches the database and checks against it. Skips the check where the database cannot be reached.
-pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     if command::run(command::cargo().args(["deny", "fetch", "db"]).env("GIT_TERMINAL_PROMPT", "0")).is_err() {
-        return Ok(Outcome::Skipped("cargo-deny could not fetch RustSec's advisory database".into()));
+        return Ok(StageOutcome::Skipped("cargo-deny could not fetch RustSec's advisory database".into()));
     }
     run.cargo(&["deny", "--all-features", "check", "advisories"])
 }

@@ -5,7 +5,7 @@
 //! console in Chromium), `photographs` (the scanners), `node`, `network` (four validators), or `growth` and `join`
 //! (nodes with PostgreSQL and object storage).
 
-use crate::stage::{Outcome, TestRun};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, all_passed, app, bindings, command, machine, npm, paths, setup, size, web};
 use std::path::PathBuf;
 use std::process::Command;
@@ -68,13 +68,13 @@ fn node(name: &str, flags: &[&str]) -> Result {
 }
 
 /// Smoke-tests the node benchmark with small counts and no limits.
-pub(crate) fn node_stage(_: &mut TestRun) -> Result<Outcome> {
-    command::run(short_node().args(["--", "--short"]))?;
-    Ok(Outcome::Passed)
+pub(crate) fn node_stage(_: &mut TestRun) -> Result<StageOutcome> {
+    command::run(node_bench_command().args(["--", "--short"]))?;
+    Ok(StageOutcome::Passed)
 }
 
 /// Returns the command for the node benchmark, built with the same profile as the tests.
-pub(crate) fn short_node() -> Command {
+pub(crate) fn node_bench_command() -> Command {
     let mut cargo = command::cargo();
     cargo.args(["bench", "--profile", "dev", "--workspace", "--all-features", "--bench", "node"]);
     cargo

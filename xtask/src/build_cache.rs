@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex};
 
 /// Builds `output` unless it was already built from the current `inputs`, which are files or whole directories. Blocks
 /// while another thread builds it.
-pub(crate) fn once(output: &Path, inputs: &[PathBuf], make: impl FnOnce() -> Result) -> Result {
+pub(crate) fn build_if_changed(output: &Path, inputs: &[PathBuf], make: impl FnOnce() -> Result) -> Result {
     let entry = lock_for(&output.to_string_lossy())?;
     let _guard = entry.lock().map_err(|_| PANICKED)?;
     let stamp_file = output.with_extension("made-from");
@@ -68,7 +68,7 @@ fn add(hasher: &mut DefaultHasher, path: &Path) -> Result {
 #[cfg(test)]
 #[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
-    use super::{once, once_per_run};
+    use super::{build_if_changed, once_per_run};
     use std::sync::atomic::{AtomicBool, Ordering};
     use std::{env, fs, process, sync::mpsc, thread, time::Duration};
 
@@ -109,7 +109,7 @@ mod tests {
         fs::write(input.join("deep/file"), "one").unwrap();
         let mut times = 0;
         let mut make = |fails: bool| {
-            let made = once(&output, std::slice::from_ref(&input), || {
+            let made = build_if_changed(&output, std::slice::from_ref(&input), || {
                 times += 1;
                 fs::create_dir_all(&output)?;
                 if fails { Err("it failed".into()) } else { Ok(()) }

@@ -1,30 +1,30 @@
 //! Runs the FHIR client libraries that hospital systems use against a demo node.
 
 use crate::demonstration::DemoNode;
-use crate::setup::{self, Part};
-use crate::stage::{Outcome, TestRun};
+use crate::setup::{self, Prerequisite};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, bindings, build_cache, command, maven, paths, programs};
 use std::path::PathBuf;
 use std::process::Command;
 
 /// The tools that the libraries need.
-pub(crate) const NEEDS: &[&Part] = &[&setup::PYTHON_PACKAGING, &setup::JVM];
+pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::PYTHON_PACKAGING, &setup::JVM];
 
 /// Uses HAPI FHIR and fhirpy to create, find and update a patient, record a dispensing, and find it by lot.
-pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let node = DemoNode::start()?;
     let token = token(&node)?;
     let mut python = setup::package_python();
     python.arg(paths::root().join("tests/interop/fhir/hospital_system.py"));
-    check_client(run, "FHIR with fhirpy", python.arg(&node.address).arg(&token))?;
+    check_client(run, "FHIR with fhirpy", python.arg(&node.url).arg(&token))?;
     if let Some(mut java) = java()? {
-        check_client(run, "FHIR with HAPI", java.arg(&node.address).arg(&token))?;
+        check_client(run, "FHIR with HAPI", java.arg(&node.url).arg(&token))?;
     }
-    Ok(Outcome::Passed)
+    Ok(StageOutcome::Passed)
 }
 
 fn check_client(run: &mut TestRun, name: &str, client: &mut Command) -> Result {
-    let steps = run.count(client, name, |line| line == "ok")?;
+    let steps = run.count_cases(client, name, |line| line == "ok")?;
     if steps == STEPS { Ok(()) } else { Err(format!("{name}: {steps} of {STEPS} steps").into()) }
 }
 

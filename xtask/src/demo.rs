@@ -2,12 +2,12 @@
 //! light client alone.
 
 use crate::parallel::with_background;
-use crate::steps::Steps;
+use crate::steps::StepProgress;
 use crate::{Result, app, command, expect_no_arguments, paths, programs, setup, web};
 
 /// Builds the node and the pages, then runs a demo node until it is interrupted.
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    let mut steps = Steps::new(&["tools", "the node and the pages", "the demonstration"]);
+    let mut steps = StepProgress::new(&["tools", "the node and the pages", "the demonstration"]);
     // Set-up waits for the network while the glue uses the CPU. Build the glue first, because cargo builds one thing at
     // a time.
     steps.next(|| with_background(|| programs::build(programs::GLUE), || setup::provide(web::NEEDS)))?;
@@ -30,7 +30,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 }
 
 /// Runs the light client's terminal demo.
-pub(crate) fn story(arguments: &[&str]) -> Result {
+pub(crate) fn light_client_demo(arguments: &[&str]) -> Result {
     expect_no_arguments(arguments)?;
     command::run(&mut command::program(&programs::build("story")?.display().to_string()))
 }

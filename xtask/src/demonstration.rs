@@ -14,7 +14,7 @@ pub(crate) struct DemoNode {
     process: Child,
     data: PathBuf,
     /// The URL of its HTTP API.
-    pub(crate) address: String,
+    pub(crate) url: String,
 }
 
 /// Returns a data directory with the generated year. Nodes must run on copies of it, never on the directory itself.
@@ -45,7 +45,7 @@ impl DemoNode {
         // A validator refuses to sign from a copied directory unless this marker is removed.
         fs::remove_file(copy.join("signing/place"))?;
         let node = Self::run(program, copy.to_path_buf(), output)?;
-        println!("a demonstration node answers at {}", node.address);
+        println!("a demonstration node answers at {}", node.url);
         Ok(node)
     }
 
@@ -54,19 +54,21 @@ impl DemoNode {
         program.arg("--data").arg(&data).args(["demo", "--lots", "8", "--products", "20"]);
         program.args(["--listen", "127.0.0.1:0", "--consensus", "127.0.0.1:0"]);
         let process = program.env("MEDPROOF_LOG", "error").env("LANG", "C").stdout(output).spawn()?;
-        let mut node = Self { process, data, address: String::new() };
-        node.address = node.wait_for_address()?;
+        let mut node = Self { process, data, url: String::new() };
+        node.url = node.wait_for_url()?;
         Ok(node)
     }
 
     /// Waits for `run.json` and returns the address in it.
-    fn wait_for_address(&mut self) -> Result<String> {
+    fn wait_for_url(&mut self) -> Result<String> {
         let begin = Instant::now();
         while begin.elapsed() < START_TIMEOUT {
             if let Some(status) = self.process.try_wait()? {
                 return Err(format!("the demonstration node ended: {status}").into());
             }
-            if let Some(address) = fs::read_to_string(self.data.join("run.json")).ok().as_deref().and_then(address) {
+            if let Some(address) =
+                fs::read_to_string(self.data.join("run.json")).ok().as_deref().and_then(parse_api_url)
+            {
                 return Ok(address.to_owned());
             }
             sleep(Duration::from_millis(50));
@@ -101,7 +103,7 @@ impl Drop for DemoNode {
 }
 
 /// Extracts the API address from `run.json`. Returns `None` while the file is incomplete.
-fn address(run: &str) -> Option<&str> {
+fn parse_api_url(run: &str) -> Option<&str> {
     run.split_once("\"api\":\"")?.1.split_once('"').map(|(address, _)| address)
 }
 
@@ -109,11 +111,11 @@ const START_TIMEOUT: Duration = Duration::from_secs(300);
 
 #[cfg(test)]
 mod tests {
-    use super::address;
+    use super::parse_api_url;
 
     #[test]
     fn finds_the_address_in_a_whole_file_only() {
-        assert_eq!(address(r#"{"api":"http://127.0.0.1:9","pid":1}"#), Some("http://127.0.0.1:9"));
-        assert_eq!(address(r#"{"api":"http://127.0"#), None);
+        assert_eq!(parse_api_url(r#"{"api":"http://127.0.0.1:9","pid":1}"#), Some("http://127.0.0.1:9"));
+        assert_eq!(parse_api_url(r#"{"api":"http://127.0"#), None);
     }
 }

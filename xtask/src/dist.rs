@@ -1,7 +1,7 @@
 //! `cargo xtask dist`: builds the node as one static binary with embedded pages, and checks its size and memory limits.
 
 use crate::bindings::recreate_dir;
-use crate::setup::{self, Part};
+use crate::setup::{self, Prerequisite};
 use crate::{Result, command, expect_no_arguments, machine, paths, reproduce, sbom, table, web};
 use std::fs;
 use std::io::{Read, Write};
@@ -12,16 +12,16 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 /// A build target and its C compiler, which `ring` needs for its assembly and C code.
-struct Build {
+struct BuildTarget {
     target: &'static str,
     compiler: &'static str,
     /// The Debian packages that provide the compiler and its headers.
     packages: &'static str,
 }
 
-const BUILDS: [Build; 2] = [
-    Build { target: "x86_64-unknown-linux-musl", compiler: "musl-gcc", packages: "musl-tools" },
-    Build {
+const BUILDS: [BuildTarget; 2] = [
+    BuildTarget { target: "x86_64-unknown-linux-musl", compiler: "musl-gcc", packages: "musl-tools" },
+    BuildTarget {
         target: "aarch64-unknown-linux-musl",
         compiler: "aarch64-linux-gnu-gcc",
         packages: "gcc-aarch64-linux-gnu libc6-dev-arm64-cross",
@@ -43,7 +43,7 @@ const START_TIMEOUT: Duration = Duration::from_secs(600);
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
     expect_no_arguments(arguments)?;
-    let needs: Vec<&Part> = web::NEEDS.iter().copied().chain([&setup::MUSL, &setup::CARGO_CYCLONEDX]).collect();
+    let needs: Vec<&Prerequisite> = web::NEEDS.iter().copied().chain([&setup::MUSL, &setup::CARGO_CYCLONEDX]).collect();
     setup::provide(&needs)?;
     let pages = web::build()?;
     machine::print();
@@ -65,7 +65,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     if is_over { Err("the node is larger than it may be".into()) } else { Ok(()) }
 }
 
-impl Build {
+impl BuildTarget {
     /// Builds the binary with `pages` embedded.
     fn program(&self, pages: &Path) -> Result<PathBuf> {
         if !setup::has_library(self.target) {

@@ -7,7 +7,7 @@ use std::{ffi::OsString, path::PathBuf, time::Instant};
 
 /// The number of times each fault is injected.
 #[derive(Debug, PartialEq, Eq)]
-struct Counts {
+struct FaultCounts {
     kills: u64,
     flips: u64,
 }
@@ -21,15 +21,17 @@ const FAULTS: [(&str, &str); 3] = [
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
     let faults: Vec<(&str, &str, OsString)> = match arguments {
-        ["network"] => vec![("network_faults::no_event", TIMED, "1".into())],
-        ["upgrade"] => vec![("network_faults::nodes_upgrade", "MEDPROOF_RELEASED_PROGRAM", released()?.into())],
+        ["network"] => vec![("network_faults::no_event", NETWORK_FAULTS_VARIABLE, "1".into())],
+        ["upgrade"] => {
+            vec![("network_faults::nodes_upgrade", "MEDPROOF_RELEASED_PROGRAM", build_released_node()?.into())]
+        }
         ["servers"] => {
             setup::provide(&[&setup::SERVERS])?;
             vec![("scale::kills::", "MEDPROOF_SERVER_KILLS", "100".into())]
         }
         ["simulation"] => vec![(SIMULATION, "MEDPROOF_SEEDS", "0..1000".into())],
         _ => {
-            let Counts { kills, flips } = Counts::read(arguments)?;
+            let FaultCounts { kills, flips } = FaultCounts::read(arguments)?;
             let faults = FAULTS.into_iter().zip([kills, kills, flips]).filter(|(_, count)| *count > 0);
             faults.map(|((test, variable), count)| (test, variable, count.to_string().into())).collect()
         }
@@ -39,7 +41,9 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     for (test, variable, value) in faults {
         let (started, mut cargo) =
             (Instant::now(), programs::tests(if test == SIMULATION { &["--lib"] } else { &["--test", "all"] }, test));
-        command::run_reading(cargo.env(TIMED, "1").env(variable, value), |line| rows.extend(row(line)))?;
+        command::run_reading(cargo.env(NETWORK_FAULTS_VARIABLE, "1").env(variable, value), |line| {
+            rows.extend(row(line))
+        })?;
         rows.push(vec![test.into(), "minutes".into(), format!("{:.1}", started.elapsed().as_secs_f64() / 60.0)]);
     }
     table::print("Faults", &["harm", "what", "count"], &rows);
@@ -47,7 +51,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 }
 
 /// Builds the released binary from the repository's history.
-fn released() -> Result<PathBuf> {
+fn build_released_node() -> Result<PathBuf> {
     let (sources, archive) = (paths::target().join("released"), paths::target().join("released.tar"));
     std::fs::create_dir_all(&sources)?;
     command::run(command::program("git").args(["archive", RELEASED, "--output"]).arg(&archive))?;
@@ -58,7 +62,7 @@ fn released() -> Result<PathBuf> {
     Ok(sources.join("target/debug").join(programs::NODE))
 }
 
-impl Counts {
+impl FaultCounts {
     fn read(arguments: &[&str]) -> Result<Self> {
         let mut counts = Self { kills: 200, flips: 200 };
         let mut rest = arguments;
@@ -88,17 +92,17 @@ const RELEASED: &str = "1e0e874";
 const SIMULATION: &str = "simulation::no_height";
 
 /// The variable that enables the long network tests and their time limits.
-const TIMED: &str = "MEDPROOF_NETWORK_FAULTS";
+const NETWORK_FAULTS_VARIABLE: &str = "MEDPROOF_NETWORK_FAULTS";
 
 #[cfg(test)]
 mod tests {
-    use super::{Counts, row};
+    use super::{FaultCounts, row};
 
     #[test]
     fn counts_and_figures_are_read() {
-        let read = |arguments: &[&str]| Counts::read(arguments).ok();
-        assert_eq!(read(&[]), Some(Counts { kills: 200, flips: 200 }));
-        assert_eq!(read(&["--flips", "3", "--kills", "0"]), Some(Counts { kills: 0, flips: 3 }));
+        let read = |arguments: &[&str]| FaultCounts::read(arguments).ok();
+        assert_eq!(read(&[]), Some(FaultCounts { kills: 200, flips: 200 }));
+        assert_eq!(read(&["--flips", "3", "--kills", "0"]), Some(FaultCounts { kills: 0, flips: 3 }));
         assert_eq!((read(&["--flips"]), read(&["--flips", "x"]), read(&["--bits", "1"])), (None, None, None));
         assert_eq!(row("fault\tflips\twrong proofs\t0"), Some(vec!["flips".into(), "wrong proofs".into(), "0".into()]));
         assert_eq!(row("test flipped ... ok"), None);

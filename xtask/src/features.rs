@@ -1,16 +1,16 @@
 //! Checks that tests and binaries share their compiled dependencies. If only a dev-dependency enables a feature, cargo
 //! compiles that crate and all its dependents twice, which adds minutes to every clean build.
 
-use crate::stage::{Outcome, TestRun};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, command};
 use std::collections::BTreeSet;
 
 /// Fails if any crates have different features in tests than in binaries, and lists them.
-pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
     let (programs, tests) = (crates("normal,build")?, crates("normal,build,dev")?);
     let twice = compiled_twice(&programs, &tests);
     if twice.is_empty() {
-        return Ok(Outcome::Passed);
+        return Ok(StageOutcome::Passed);
     }
     let cause =
         "tests compile these a second time, because they turn on more features; name them in node-full/Cargo.toml";

@@ -1,7 +1,7 @@
 //! `cargo xtask fuzz`: runs every fuzz target for a fixed time, with memory and time limits.
 
 use crate::parallel::map_parallel;
-use crate::stage::{Outcome, TestRun};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, build_cache, command, paths, setup, table};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -33,14 +33,14 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 }
 
 /// Runs each target briefly to detect broken ones. Skipped if there is no nightly compiler.
-pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
     if !(setup::NIGHTLY.present)() {
-        return Ok(Outcome::Skipped("no nightly compiler; `cargo xtask setup nightly` installs it".into()));
+        return Ok(StageOutcome::Skipped("no nightly compiler; `cargo xtask setup nightly` installs it".into()));
     }
     build()?;
     let targets = list_targets()?;
     fuzz(&targets.iter().map(String::as_str).collect::<Vec<_>>(), SECONDS_IN_TEST)?;
-    Ok(Outcome::Passed)
+    Ok(StageOutcome::Passed)
 }
 
 /// Builds all targets once per run, if there is a nightly compiler.
@@ -70,7 +70,7 @@ fn fuzz(targets: &[&str], seconds: u32) -> Result {
 
 /// The statistics that libFuzzer prints at the end of a run.
 #[derive(Default)]
-struct Report {
+struct FuzzStats {
     runs: String,
     slowest_s: String,
     peak_mb: String,
@@ -78,7 +78,7 @@ struct Report {
     crashed: bool,
 }
 
-impl Report {
+impl FuzzStats {
     fn read(&mut self, line: &str) {
         for (prefix, field) in [
             ("stat::number_of_executed_units:", &mut self.runs),
@@ -105,7 +105,7 @@ impl Report {
 }
 
 /// Fuzzes one target. Its output is shown only if it finds something.
-fn fuzz_one(program: &Path, target: &str, seconds: u32) -> Result<Report> {
+fn fuzz_one(program: &Path, target: &str, seconds: u32) -> Result<FuzzStats> {
     let [corpus, artifacts] = [paths::corpus(target), artifacts().join(target)];
     fs::create_dir_all(&corpus)?;
     fs::create_dir_all(&artifacts)?;
@@ -119,7 +119,7 @@ fn fuzz_one(program: &Path, target: &str, seconds: u32) -> Result<Report> {
     let begin = Instant::now();
     let output = fuzzer.output()?;
     let stderr = String::from_utf8_lossy(&output.stderr);
-    let mut report = Report { crashed: !output.status.success(), ..Report::default() };
+    let mut report = FuzzStats { crashed: !output.status.success(), ..FuzzStats::default() };
     stderr.lines().for_each(|line| report.read(line));
     report.seconds = begin.elapsed().as_secs();
     println!("  {target}: {}", if report.crashed { &stderr } else { "nothing found" });

@@ -1,31 +1,33 @@
 //! Tests each way of installing MedProof outside the checkout. Each ends by verifying a demo pack.
 
 use crate::demonstration::DemoNode;
-use crate::setup::{self, Part};
-use crate::stage::{Outcome, TestRun};
+use crate::setup::{self, Prerequisite};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, bindings, command, npm, paths, reproduce};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
 /// The tools needed to build the packages.
-pub(crate) const NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::PYTHON_PACKAGING, &setup::JVM];
+pub(crate) const NEEDS: &[&Prerequisite] =
+    &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::PYTHON_PACKAGING, &setup::JVM];
 
 /// A dispensable pack with its saved anchor and proof.
-struct Pack {
+struct DemoPack {
     anchor: PathBuf,
     proof: PathBuf,
     code: String,
 }
 
-impl Pack {
+impl DemoPack {
     /// Fails unless the command reports the pack as `ok`.
     fn verify_with(&self, run: &mut TestRun, name: &str, check: &mut std::process::Command) -> Result {
-        let cases = run.count(check.arg(&self.anchor).arg(&self.proof).arg(&self.code), name, |line| line == "ok")?;
+        let cases =
+            run.count_cases(check.arg(&self.anchor).arg(&self.proof).arg(&self.code), name, |line| line == "ok")?;
         if cases == 1 { Ok(()) } else { Err(format!("{name} does not answer `ok`").into()) }
     }
 }
 
-pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let folder = paths::target().join("install");
     bindings::recreate_dir(&folder)?;
     let address = repository(&folder.join("repository"))?;
@@ -35,7 +37,7 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
     python(run, &address, &folder.join("python"), &pack)?;
     bindings::kotlin::install(&folder.join("maven"))?
         .map_or_else(|| Ok(()), |mut java| pack.verify_with(run, "installed: jar in a Maven project", &mut java))?;
-    Ok(Outcome::Passed)
+    Ok(StageOutcome::Passed)
 }
 
 /// Commits the current checkout to a new repository and returns its URL. The same files give the same commit, so cargo
@@ -58,7 +60,7 @@ const COMMIT_DATE: &str = "2026-01-01T00:00:00Z";
 
 /// Installs the node with `cargo install --git` and runs a demo, which must report that it has no pages. Returns one of
 /// its packs.
-fn node(run: &mut TestRun, address: &str, folder: &Path) -> Result<Pack> {
+fn node(run: &mut TestRun, address: &str, folder: &Path) -> Result<DemoPack> {
     let mut cargo = command::cargo();
     // Build without optimisation, to reuse the compiled dependencies.
     cargo.args(["install", "--git", address, "medproof-node", "--debug", "--locked", "--root"]).arg(folder);
@@ -78,16 +80,16 @@ fn node(run: &mut TestRun, address: &str, folder: &Path) -> Result<Pack> {
     let mut verify = medproof();
     verify.args(["verify", "--carried", "--purpose", "dispenser", "--scan", &code, "--anchor"]).arg(&anchor);
     // Its exit code is 0 only for "ok".
-    run.count(verify.arg("--proof").arg(&proof), "installed: medproof by cargo", |line| !line.is_empty())?;
+    run.count_cases(verify.arg("--proof").arg(&proof), "installed: medproof by cargo", |line| !line.is_empty())?;
     drop(node);
     if !fs::read_to_string(output_file)?.contains("cargo xtask web") {
         return Err("the demonstration does not say how to get the pages".into());
     }
-    Ok(Pack { anchor, proof, code })
+    Ok(DemoPack { anchor, proof, code })
 }
 
 /// Tests a standalone crate that depends on the git URL.
-fn rust(run: &mut TestRun, address: &str, folder: &Path, pack: &Pack) -> Result {
+fn rust(run: &mut TestRun, address: &str, folder: &Path, pack: &DemoPack) -> Result {
     paths::copy(&projects().join("rust"), folder)?;
     let manifest = format!(
         "[package]\nname = \"check\"\nedition = \"2024\"\n\n[dependencies]\nmedproof-core = {{ git = \"{address}\" }}\n\n\
@@ -103,7 +105,7 @@ fn rust(run: &mut TestRun, address: &str, folder: &Path, pack: &Pack) -> Result 
 }
 
 /// Tests the packed npm package.
-fn javascript(run: &mut TestRun, folder: &Path, pack: &Pack) -> Result {
+fn javascript(run: &mut TestRun, folder: &Path, pack: &DemoPack) -> Result {
     paths::copy(&projects().join("nodejs"), folder)?;
     fs::write(folder.join("package.json"), "{\"private\": true, \"type\": \"module\"}\n")?;
     let mut install = command::program("npm");
@@ -113,7 +115,7 @@ fn javascript(run: &mut TestRun, folder: &Path, pack: &Pack) -> Result {
 }
 
 /// Tests the wheel that pip builds from the git URL, in a fresh virtual environment.
-fn python(run: &mut TestRun, address: &str, folder: &Path, pack: &Pack) -> Result {
+fn python(run: &mut TestRun, address: &str, folder: &Path, pack: &DemoPack) -> Result {
     command::run(command::program("python3").args(["-m", "venv"]).arg(folder))?;
     let python = folder.join("bin/python").display().to_string();
     let mut wheel = command::program(&python);
@@ -126,7 +128,7 @@ fn python(run: &mut TestRun, address: &str, folder: &Path, pack: &Pack) -> Resul
     let mut check = command::program(&folder.join("bin/medproof-check").display().to_string());
     check.args(["--purpose", "dispenser", "--anchor"]).arg(&pack.anchor).arg("--proof").arg(&pack.proof);
     // Its exit code is 0 only for "ok".
-    run.count(check.arg(&pack.code), "installed: wheel by pip", |line| !line.is_empty())?;
+    run.count_cases(check.arg(&pack.code), "installed: wheel by pip", |line| !line.is_empty())?;
     Ok(())
 }
 

@@ -1,18 +1,18 @@
 //! Linters for TypeScript, JavaScript and Python. `.oxlintrc.json` and `ruff.toml` list the legacy files that are
 //! exempt.
 
-use crate::setup::{self, Part};
-use crate::stage::{Outcome, TestRun};
+use crate::setup::{self, Prerequisite};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, all_passed, command, npm, paths};
 use std::collections::BTreeMap;
 use std::path::Path;
 
 /// The tools that the linters need. The pages' packages provide type definitions.
-pub(crate) const NEEDS: &[&Part] = &[&setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::PYTHON_PACKAGING];
+pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::PYTHON_PACKAGING];
 
 /// Runs all linters, even if some of them fail.
-pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
-    all_passed([scripts(), python(), python_types()]).map(|()| Outcome::Passed)
+pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
+    all_passed([scripts(), python(), python_types()]).map(|()| StageOutcome::Passed)
 }
 
 /// Lints TypeScript and JavaScript. `tsc` checks their types when the npm package and the pages are built.

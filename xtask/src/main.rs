@@ -44,116 +44,121 @@ use std::process::ExitCode;
 /// The result of a task, a stage or a set-up step. Errors are shown to the user.
 pub(crate) type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
 
-struct Task {
+struct TaskDefinition {
     name: &'static str,
     arguments: &'static str,
     about: &'static str,
     run: fn(&[&str]) -> Result,
 }
 
-const TASKS: &[Task] = &[
-    Task {
+const TASKS: &[TaskDefinition] = &[
+    TaskDefinition {
         name: "setup",
         arguments: "[PART]...",
         about: "install the tools that the tasks need (all parts, or the named ones)",
         run: setup::task,
     },
-    Task {
+    TaskDefinition {
         name: "demo",
         arguments: "[--lan] [--lots N]...",
         about: "run a demo node with the pages (other arguments are passed to `medproof demo`)",
         run: demo::task,
     },
-    Task {
+    TaskDefinition {
         name: "story",
         arguments: "",
         about: "demonstrate the light client in the terminal, on a generated chain",
-        run: demo::story,
+        run: demo::light_client_demo,
     },
-    Task {
+    TaskDefinition {
         name: "test",
         arguments: "[--long] [STAGE]...",
         about: "run every check that a change must pass, or the named stages; --long adds the stages that take hours",
         run: test::task,
     },
-    Task {
+    TaskDefinition {
         name: "bench",
         arguments: "[bindings | browser | page | photographs | node | network | growth | join | engines]",
         about: "measure times natively, in Node, in Chromium and through the bindings \
             (or only the named part, which can also be the node, four validators, 10 million packs, a snapshot, or other state trees)",
         run: bench::task,
     },
-    Task {
+    TaskDefinition {
         name: "size",
         arguments: "[--variants]",
         about: "build the verifier for the web and print its size (or compare builds)",
         run: size::task,
     },
-    Task {
+    TaskDefinition {
         name: "npm",
         arguments: "",
         about: "build and pack the npm package with its reference, and print its size",
         run: npm::task,
     },
-    Task { name: "web", arguments: "", about: "build the widget and the pages", run: web::task },
-    Task {
+    TaskDefinition { name: "web", arguments: "", about: "build the widget and the pages", run: web::task },
+    TaskDefinition {
         name: "vectors",
         arguments: "[--check]",
         about: "regenerate the test vectors, or check that the committed ones are up to date",
         run: vectors::task,
     },
-    Task {
+    TaskDefinition {
         name: "fuzz",
         arguments: "[--seconds N] [TARGET]...",
         about: "fuzz every target, for 60 seconds each by default",
         run: fuzz::task,
     },
-    Task {
+    TaskDefinition {
         name: "faults",
         arguments: "[--kills N] [--flips N] | network | upgrade | simulation | servers",
         about: "kill a node under load and flip bits in its file, 200 times each by default \
             (or inject faults into four validators, upgrade them under load, simulate 1,000 seeds, or kill PostgreSQL and S3)",
         run: faults::task,
     },
-    Task {
+    TaskDefinition {
         name: "dist",
         arguments: "",
         about: "build the node as one static binary with embedded pages, check its size and memory, \
             and write its SBOMs",
         run: dist::task,
     },
-    Task {
+    TaskDefinition {
         name: "reproduce",
         arguments: "",
         about: "build the pages in two directories, compare them byte by byte, and print the verifier's hash",
         run: reproduce::task,
     },
-    Task {
+    TaskDefinition {
         name: "cover",
         arguments: "",
         about: "measure the line coverage of core and check it against the minimum",
         run: cover::task,
     },
-    Task {
+    TaskDefinition {
         name: "mobile",
         arguments: "[TARGET]...",
         about: "build the static libraries for Android and iOS and print their sizes",
         run: bindings::phones::task,
     },
-    Task {
+    TaskDefinition {
         name: "app",
         arguments: "[--anchor FILE] [--node URL]... [--key KEYSTORE] [--release N] [--abi ABI]...",
         about: "build the Android app for patients as a signed APK (for the demo by default)",
         run: app::task,
     },
-    Task { name: "kotlin", arguments: "", about: "build the library for Kotlin as a jar", run: bindings::kotlin::task },
-    Task {
+    TaskDefinition {
+        name: "kotlin",
+        arguments: "",
+        about: "build the library for Kotlin as a jar",
+        run: bindings::kotlin::task,
+    },
+    TaskDefinition {
         name: "swift",
         arguments: "",
         about: "install Swift if necessary, and run the Swift tests",
         run: bindings::swift::task,
     },
-    Task { name: "miri", arguments: "[FILTER]...", about: "run core's tests under Miri", run: miri::task },
+    TaskDefinition { name: "miri", arguments: "[FILTER]...", about: "run core's tests under Miri", run: miri::task },
 ];
 
 fn main() -> ExitCode {
@@ -187,7 +192,7 @@ fn dispatch(arguments: &[&str]) -> Result {
     (task.run)(rest)
 }
 
-fn print_help(tasks: &[Task]) {
+fn print_help(tasks: &[TaskDefinition]) {
     for task in tasks {
         let usage = format!("cargo xtask {} {}", task.name, task.arguments);
         println!("{usage:<45} {}", task.about);

@@ -29,14 +29,14 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 /// Returns cargo arguments that keep the builder's home directory out of the `target` build, since panic messages
 /// contain source paths.
 pub(crate) fn path_remapping(target: &str) -> Result<[String; 2]> {
-    let mut folders = vec![(crates()?, "crates".to_owned())];
-    folders.extend(standard_library()?);
+    let mut folders = vec![(crate_sources_dir()?, "crates".to_owned())];
+    folders.extend(std_path_mapping()?);
     let flags = folders.iter().map(|(from, to)| format!("'--remap-path-prefix={}={to}'", from.display()));
     Ok(["--config".into(), format!("target.{target}.rustflags=[{}]", flags.collect::<Vec<_>>().join(","))])
 }
 
 /// Returns the local path of the standard library's sources, and the path that panics use on machines without them.
-fn standard_library() -> Result<Option<(PathBuf, String)>> {
+fn std_path_mapping() -> Result<Option<(PathBuf, String)>> {
     let about = command::stdout(command::program("rustc").arg("--verbose").arg("--version"))?;
     let commit = about.lines().find_map(|line| line.strip_prefix("commit-hash: "));
     match commit.filter(|commit| *commit != "unknown") {
@@ -55,7 +55,7 @@ fn sources() -> Result<PathBuf> {
 pub(crate) fn check_no_local_paths(site: &Path) -> Result {
     let mut grep = command::program("grep");
     grep.args(["--recursive", "--files-with-matches", "--fixed-strings"]);
-    for folder in [crates()?, sources()?, paths::root(), paths::target()] {
+    for folder in [crate_sources_dir()?, sources()?, paths::root(), paths::target()] {
         grep.arg("-e").arg(folder);
     }
     let found = grep.arg(site).output()?;
@@ -67,7 +67,7 @@ pub(crate) fn check_no_local_paths(site: &Path) -> Result {
 }
 
 /// Returns the directory of cargo's crate sources.
-fn crates() -> Result<PathBuf> {
+fn crate_sources_dir() -> Result<PathBuf> {
     let home = env::var_os("CARGO_HOME").map(PathBuf::from).or_else(|| Some(env::home_dir()?.join(".cargo")));
     Ok(home.ok_or("the home folder is not known")?.join("registry/src"))
 }

@@ -27,7 +27,7 @@ pub(crate) const PASSES: &[&str] = &["-O1"];
 const STRIP: &[&str] = &["--strip-debug", "--strip-producers", "--strip-target-features"];
 
 /// A script that prints the raw, gzip and brotli sizes, one per line.
-const COMPRESS: &str = r"
+const PRINT_SIZES_SCRIPT: &str = r"
 const { readFileSync } = require('node:fs');
 const { gzipSync, brotliCompressSync } = require('node:zlib');
 const bytes = readFileSync(process.argv[1]);
@@ -72,7 +72,7 @@ pub(crate) fn optimise(wasm: &Path, passes: &[&str], name: &str) -> Result<PathB
     let folder = paths::target().join("web");
     fs::create_dir_all(&folder)?;
     let result = folder.join(name);
-    build_cache::once(&result, &[wasm.to_path_buf()], || {
+    build_cache::build_if_changed(&result, &[wasm.to_path_buf()], || {
         let program = paths::node_tests().join("node_modules/.bin/wasm-opt").display().to_string();
         command::run(
             command::program(&program).args(passes).args(FEATURES).args(STRIP).arg(wasm).arg("-o").arg(&result),
@@ -91,7 +91,7 @@ fn print() -> Result {
 
 /// Returns the raw, gzip and brotli sizes in bytes.
 pub(crate) fn measure(wasm: &Path) -> Result<[u64; 3]> {
-    let sizes = command::stdout(command::program("node").args(["-e", COMPRESS]).arg(wasm))?;
+    let sizes = command::stdout(command::program("node").args(["-e", PRINT_SIZES_SCRIPT]).arg(wasm))?;
     let sizes: Vec<u64> = sizes.lines().filter_map(|line| line.parse().ok()).collect();
     sizes.try_into().map_err(|_| "Node did not print three sizes".into())
 }

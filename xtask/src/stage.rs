@@ -1,27 +1,27 @@
 //! The stages of `cargo xtask test`: their requirements, execution and timing.
 
-use crate::setup::Part;
-use crate::tally::Tally;
+use crate::setup::Prerequisite;
+use crate::tally::TestCounts;
 use crate::{Result, command, junit, paths, suites, table};
 use std::path::PathBuf;
 use std::process::Command;
 use std::time::{Duration, Instant, SystemTime};
 
 /// One entry in the table of stages.
-pub(crate) struct Stage {
+pub(crate) struct TestStage {
     pub(crate) name: &'static str,
-    pub(crate) needs: &'static [&'static Part],
-    pub(crate) run: fn(&mut TestRun) -> Result<Outcome>,
+    pub(crate) needs: &'static [&'static Prerequisite],
+    pub(crate) run: fn(&mut TestRun) -> Result<StageOutcome>,
     /// An optional build step that runs in the background during earlier stages. `run` must not rely on it and builds
     /// whatever is still missing.
     pub(crate) prebuild: Option<fn() -> Result>,
 }
 
-impl Stage {
+impl TestStage {
     pub(crate) const fn new(
         name: &'static str,
-        needs: &'static [&'static Part],
-        run: fn(&mut TestRun) -> Result<Outcome>,
+        needs: &'static [&'static Prerequisite],
+        run: fn(&mut TestRun) -> Result<StageOutcome>,
     ) -> Self {
         Self { name, needs, run, prebuild: None }
     }
@@ -33,7 +33,7 @@ impl Stage {
 }
 
 /// The outcome of a stage that did not fail.
-pub(crate) enum Outcome {
+pub(crate) enum StageOutcome {
     Passed,
     /// The stage was skipped for this reason.
     Skipped(String),
@@ -42,27 +42,32 @@ pub(crate) enum Outcome {
 /// The state that all stages of one run share.
 pub(crate) struct TestRun {
     suite_report: PathBuf,
-    tally: Tally,
+    tally: TestCounts,
     rows: Vec<Vec<String>>,
     started: Instant,
 }
 
 impl TestRun {
     pub(crate) fn begin() -> Result<Self> {
-        Ok(Self { suite_report: suites::begin()?, tally: Tally::default(), rows: Vec::new(), started: Instant::now() })
+        Ok(Self {
+            suite_report: suites::begin()?,
+            tally: TestCounts::default(),
+            rows: Vec::new(),
+            started: Instant::now(),
+        })
     }
 
     /// Runs `work` as the stage `name` and records its duration, whatever the result.
-    pub(crate) fn stage(&mut self, name: &str, work: impl FnOnce(&mut Self) -> Result<Outcome>) -> Result {
+    pub(crate) fn stage(&mut self, name: &str, work: impl FnOnce(&mut Self) -> Result<StageOutcome>) -> Result {
         println!("\n== {name}");
         let begin = Instant::now();
         let result = work(self);
         let remark = match &result {
-            Ok(Outcome::Passed) => "passed".to_owned(),
-            Ok(Outcome::Skipped(why)) => format!("skipped: {why}"),
+            Ok(StageOutcome::Passed) => "passed".to_owned(),
+            Ok(StageOutcome::Skipped(why)) => format!("skipped: {why}"),
             Err(_) => "failed".to_owned(),
         };
-        if let Ok(Outcome::Skipped(why)) = &result {
+        if let Ok(StageOutcome::Skipped(why)) = &result {
             println!("skipped: {why}");
             self.tally.skip(&format!("stage {name}"), why);
         }
@@ -71,15 +76,20 @@ impl TestRun {
     }
 
     /// Runs a command that may report suites and test results.
-    pub(crate) fn check(&mut self, command: &mut Command) -> Result<Outcome> {
+    pub(crate) fn check(&mut self, command: &mut Command) -> Result<StageOutcome> {
         command.env(suites::VARIABLE, &self.suite_report);
         let tally = &mut self.tally;
         command::run_reading(command, |line| tally.read(line))?;
-        Ok(Outcome::Passed)
+        Ok(StageOutcome::Passed)
     }
 
     /// Runs a command and reports the number of its output lines that match `is_case` as `suite`.
-    pub(crate) fn count(&mut self, command: &mut Command, suite: &str, is_case: fn(&str) -> bool) -> Result<usize> {
+    pub(crate) fn count_cases(
+        &mut self,
+        command: &mut Command,
+        suite: &str,
+        is_case: fn(&str) -> bool,
+    ) -> Result<usize> {
         let mut cases = 0;
         command::run_reading(command, |line| {
             cases += usize::from(is_case(line));
@@ -90,12 +100,12 @@ impl TestRun {
     }
 
     /// Runs a cargo command through [`Self::check`].
-    pub(crate) fn cargo(&mut self, arguments: &[&str]) -> Result<Outcome> {
+    pub(crate) fn cargo(&mut self, arguments: &[&str]) -> Result<StageOutcome> {
         self.check(command::cargo().args(arguments))
     }
 
     /// Prints the suites, the stages with their durations, the skipped tests, and finally the test counts.
-    pub(crate) fn close(mut self) -> Result {
+    pub(crate) fn print_summary(mut self) -> Result {
         suites::print(&self.suite_report)?;
         self.rows.push(vec!["together".into(), minutes(self.started.elapsed()), String::new()]);
         table::print("Stages", &["stage", "minutes", ""], &self.rows);

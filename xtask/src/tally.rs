@@ -5,7 +5,7 @@ use std::fmt;
 
 /// The results so far. It displays as `N passed, N failed, N skipped`.
 #[derive(Debug, Default)]
-pub(crate) struct Tally {
+pub(crate) struct TestCounts {
     passed: u64,
     failed: u64,
     /// The reasons for each skipped test, by its name.
@@ -14,7 +14,7 @@ pub(crate) struct Tally {
     failures: BTreeSet<String>,
 }
 
-impl Tally {
+impl TestCounts {
     /// Parses one line of output from cargo, Node (TAP), Python (verbose), Swift, JUnit or Maven. Other lines are
     /// ignored.
     pub(crate) fn read(&mut self, line: &str) {
@@ -84,7 +84,7 @@ impl Tally {
     }
 }
 
-impl fmt::Display for Tally {
+impl fmt::Display for TestCounts {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{} passed, {} failed, {} skipped", self.passed, self.failed, self.skipped.len())
     }
@@ -114,10 +114,10 @@ fn number(text: &str) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use super::Tally;
+    use super::TestCounts;
 
-    fn tally(lines: &[&str]) -> Tally {
-        let mut tally = Tally::default();
+    fn tally(lines: &[&str]) -> TestCounts {
+        let mut tally = TestCounts::default();
         lines.iter().for_each(|line| tally.read(line));
         tally
     }

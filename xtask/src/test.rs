@@ -1,8 +1,8 @@
 //! `cargo xtask test`: every check that a change must pass.
 
 use crate::parallel::{cores, with_background};
-use crate::setup::{self, Part};
-use crate::stage::{Outcome, Stage, TestRun};
+use crate::setup::{self, Prerequisite};
+use crate::stage::{StageOutcome, TestRun, TestStage};
 use crate::{
     Result, advisories, all_passed, app, bench, bindings, clients, command, cover, faults, features, fuzz, install,
     lint, miri, npm, paths, programs, reproduce, size, vectors, web, witness,
@@ -10,69 +10,70 @@ use crate::{
 use std::{env, process::Command};
 
 /// The stages that take only seconds. They run first.
-const QUICK: &[Stage] = &[
-    Stage::new("format", &[&setup::LINTERS], |run| run.cargo(&["fmt", "--all", "--check"])),
-    Stage::new("lint", lint::NEEDS, lint::stage),
-    Stage::new("features", &[], features::stage),
-    Stage::new("deny", &[&setup::CARGO_DENY], deny),
-    Stage::new("advisories", &[&setup::CARGO_DENY], advisories::stage),
-    Stage::new("node", &[&setup::NODE_PACKAGES], node),
-    Stage::new("vectors-python", &[&setup::PYTHON], vectors_python),
+const QUICK_STAGES: &[TestStage] = &[
+    TestStage::new("format", &[&setup::LINTERS], |run| run.cargo(&["fmt", "--all", "--check"])),
+    TestStage::new("lint", lint::NEEDS, lint::stage),
+    TestStage::new("features", &[], features::stage),
+    TestStage::new("deny", &[&setup::CARGO_DENY], deny),
+    TestStage::new("advisories", &[&setup::CARGO_DENY], advisories::stage),
+    TestStage::new("node", &[&setup::NODE_PACKAGES], node),
+    TestStage::new("vectors-python", &[&setup::PYTHON], vectors_python),
 ];
 
 /// The remaining stages, in order. To add a check, add an entry here.
 ///
 /// The first stages mostly wait for nodes and browsers, which leaves CPU time to prebuild for the later ones.
-const STAGES: &[Stage] = &[
-    Stage::new("tests", &[&setup::SERVERS], tests),
-    Stage::new("vectors", &[], vectors::stage).with_prebuild(programs::build_all),
-    Stage::new("witness", &[], witness::stage).with_prebuild(witness::build),
-    Stage::new("vectors-node", WASM, vectors_node).with_prebuild(|| size::build_with_messages().map(drop)),
-    Stage::new("bench-node", &[&setup::SERVERS], bench::node_stage).with_prebuild(|| compile(bench::short_node())),
-    Stage::new("npm-size", npm::NEEDS, npm::weight).with_prebuild(|| npm::build().map(drop)),
-    Stage::new("npm", NPM, npm::stage).with_prebuild(|| npm::test::with_messages().map(drop)),
-    Stage::new("consumers", npm::consumers::NEEDS, npm::consumers::stage).with_prebuild(|| web::build().map(drop)),
-    Stage::new("web", web::TEST_NEEDS, web::stage),
-    Stage::new("mobile-size", &[], bindings::weight).with_prebuild(|| bindings::library().map(drop)),
-    Stage::new("python-package", &[&setup::PYTHON_PACKAGING], bindings::python::stage)
+const STAGES: &[TestStage] = &[
+    TestStage::new("tests", &[&setup::SERVERS], tests),
+    TestStage::new("vectors", &[], vectors::stage).with_prebuild(programs::build_all),
+    TestStage::new("witness", &[], witness::stage).with_prebuild(witness::build),
+    TestStage::new("vectors-node", WASM, vectors_node).with_prebuild(|| size::build_with_messages().map(drop)),
+    TestStage::new("bench-node", &[&setup::SERVERS], bench::node_stage)
+        .with_prebuild(|| compile(bench::node_bench_command())),
+    TestStage::new("npm-size", npm::NEEDS, npm::weight).with_prebuild(|| npm::build().map(drop)),
+    TestStage::new("npm", NPM, npm::stage).with_prebuild(|| npm::test::with_messages().map(drop)),
+    TestStage::new("consumers", npm::consumers::NEEDS, npm::consumers::stage).with_prebuild(|| web::build().map(drop)),
+    TestStage::new("web", web::TEST_NEEDS, web::stage),
+    TestStage::new("mobile-size", &[], bindings::weight).with_prebuild(|| bindings::library().map(drop)),
+    TestStage::new("python-package", &[&setup::PYTHON_PACKAGING], bindings::python::stage)
         .with_prebuild(bindings::python::install),
-    Stage::new("scans", bindings::scans::NEEDS, bindings::scans::stage),
-    Stage::new("kotlin", &[&setup::JVM], bindings::kotlin::stage).with_prebuild(bindings::kotlin::package),
-    Stage::new("swift", &[], bindings::swift::stage),
-    Stage::new("samples", &[&setup::PYTHON_PACKAGING, &setup::JVM], bindings::samples::stage),
-    Stage::new("fhir-clients", clients::NEEDS, clients::stage).with_prebuild(clients::build),
-    Stage::new("app", app::TEST_NEEDS, app::stage).with_prebuild(app::build_tests),
-    Stage::new("fuzz", &[], fuzz::stage).with_prebuild(fuzz::build),
-    Stage::new("clippy", &[&setup::LINTERS], |run| run.check(&mut clippy()))
+    TestStage::new("scans", bindings::scans::NEEDS, bindings::scans::stage),
+    TestStage::new("kotlin", &[&setup::JVM], bindings::kotlin::stage).with_prebuild(bindings::kotlin::package),
+    TestStage::new("swift", &[], bindings::swift::stage),
+    TestStage::new("samples", &[&setup::PYTHON_PACKAGING, &setup::JVM], bindings::samples::stage),
+    TestStage::new("fhir-clients", clients::NEEDS, clients::stage).with_prebuild(clients::build),
+    TestStage::new("app", app::TEST_NEEDS, app::stage).with_prebuild(app::build_tests),
+    TestStage::new("fuzz", &[], fuzz::stage).with_prebuild(fuzz::build),
+    TestStage::new("clippy", &[&setup::LINTERS], |run| run.check(&mut clippy()))
         .with_prebuild(|| command::run(&mut clippy())),
-    Stage::new("docs", &[], |run| run.check(&mut docs())).with_prebuild(|| command::run(&mut docs())),
-    Stage::new("core-plain", &[], |run| run.check(&mut core_plain())).with_prebuild(|| compile(core_plain())),
-    Stage::new("no-std", &[&setup::BARE_TARGET], |run| run.check(&mut no_std()?))
+    TestStage::new("docs", &[], |run| run.check(&mut docs())).with_prebuild(|| command::run(&mut docs())),
+    TestStage::new("core-plain", &[], |run| run.check(&mut core_plain())).with_prebuild(|| compile(core_plain())),
+    TestStage::new("no-std", &[&setup::BARE_TARGET], |run| run.check(&mut no_std()?))
         .with_prebuild(|| command::run(&mut no_std()?)),
 ];
 
-const WASM: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES];
+const WASM: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES];
 
-const NPM: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::BROWSER];
+const NPM: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::BROWSER];
 
 /// Longer versions of the stages above, and pure measurements. `cargo xtask test --long` runs them.
-const LONG: &[Stage] = &[
-    Stage::new("install", install::NEEDS, install::stage),
-    Stage::new("wasm-pack", npm::wasm_pack::NEEDS, npm::wasm_pack::stage),
-    Stage::new("fuzz-long", &[&setup::NIGHTLY, &setup::CARGO_FUZZ], |_| passed(fuzz::task(&[]))),
-    Stage::new("faults", &[], |_| passed(faults::task(&[]))),
-    Stage::new("faults-network", &[], |_| passed(faults::task(&["network"]))),
-    Stage::new("faults-upgrade", &[], |_| passed(faults::task(&["upgrade"]))),
-    Stage::new("faults-simulation", &[], |_| passed(faults::task(&["simulation"]))),
-    Stage::new("faults-servers", &[], |_| passed(faults::task(&["servers"]))),
-    Stage::new("miri", &[&setup::NIGHTLY, &setup::RUST_SRC, &setup::MIRI], |_| passed(miri::task(&[]))),
-    Stage::new("cover", &[&setup::LLVM_TOOLS, &setup::CARGO_LLVM_COV], |_| passed(cover::task(&[]))),
-    Stage::new("reproduce", web::NEEDS, |_| passed(reproduce::task(&[]))),
-    Stage::new("bench", web::TEST_NEEDS, |_| passed(bench::task(&[]))),
-    Stage::new("bench-node-long", &[], |_| passed(bench::task(&["node"]))),
-    Stage::new("bench-growth", &[], |_| passed(bench::task(&["growth"]))),
-    Stage::new("bench-join", &[], |_| passed(bench::task(&["join"]))),
-    Stage::new("bench-network", &[], |_| passed(bench::task(&["network"]))),
+const LONG_STAGES: &[TestStage] = &[
+    TestStage::new("install", install::NEEDS, install::stage),
+    TestStage::new("wasm-pack", npm::wasm_pack::NEEDS, npm::wasm_pack::stage),
+    TestStage::new("fuzz-long", &[&setup::NIGHTLY, &setup::CARGO_FUZZ], |_| passed(fuzz::task(&[]))),
+    TestStage::new("faults", &[], |_| passed(faults::task(&[]))),
+    TestStage::new("faults-network", &[], |_| passed(faults::task(&["network"]))),
+    TestStage::new("faults-upgrade", &[], |_| passed(faults::task(&["upgrade"]))),
+    TestStage::new("faults-simulation", &[], |_| passed(faults::task(&["simulation"]))),
+    TestStage::new("faults-servers", &[], |_| passed(faults::task(&["servers"]))),
+    TestStage::new("miri", &[&setup::NIGHTLY, &setup::RUST_SRC, &setup::MIRI], |_| passed(miri::task(&[]))),
+    TestStage::new("cover", &[&setup::LLVM_TOOLS, &setup::CARGO_LLVM_COV], |_| passed(cover::task(&[]))),
+    TestStage::new("reproduce", web::NEEDS, |_| passed(reproduce::task(&[]))),
+    TestStage::new("bench", web::TEST_NEEDS, |_| passed(bench::task(&[]))),
+    TestStage::new("bench-node-long", &[], |_| passed(bench::task(&["node"]))),
+    TestStage::new("bench-growth", &[], |_| passed(bench::task(&["growth"]))),
+    TestStage::new("bench-join", &[], |_| passed(bench::task(&["join"]))),
+    TestStage::new("bench-network", &[], |_| passed(bench::task(&["network"]))),
 ];
 
 /// Runs all stages, or the named ones. A failing stage does not stop the others.
@@ -80,56 +81,56 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     let stages = select_stages(arguments)?;
     let mut run = TestRun::begin()?;
     let result = run_stages(&mut run, &stages);
-    run.close()?;
+    run.print_summary()?;
     result
 }
 
 /// Returns the named stages, or all regular stages if none is named. Long stages need `--long` or their name.
-fn select_stages(arguments: &[&str]) -> Result<Vec<&'static Stage>> {
+fn select_stages(arguments: &[&str]) -> Result<Vec<&'static TestStage>> {
     let (flags, names): (Vec<&str>, Vec<&str>) = arguments.iter().partition(|argument| argument.starts_with('-'));
     if let Some(unknown) = flags.iter().find(|flag| **flag != "--long") {
         return Err(format!("unexpected argument `{unknown}`").into());
     }
-    let usual = || QUICK.iter().chain(STAGES);
-    let all = || usual().chain(LONG);
+    let usual = || QUICK_STAGES.iter().chain(STAGES);
+    let all = || usual().chain(LONG_STAGES);
     if let Some(unknown) = names.iter().find(|name| !all().any(|stage| stage.name == **name)) {
         let known: Vec<&str> = all().map(|stage| stage.name).collect();
         return Err(format!("there is no stage `{unknown}`; there are {}", known.join(", ")).into());
     }
     if names.is_empty() {
-        let long = if flags.is_empty() { &[] } else { LONG };
+        let long = if flags.is_empty() { &[] } else { LONG_STAGES };
         return Ok(usual().chain(long).collect());
     }
     Ok(all().filter(|stage| names.contains(&stage.name)).collect())
 }
 
-fn passed(result: Result) -> Result<Outcome> {
-    result.map(|()| Outcome::Passed)
+fn passed(result: Result) -> Result<StageOutcome> {
+    result.map(|()| StageOutcome::Passed)
 }
 
-fn run_stages(run: &mut TestRun, stages: &[&Stage]) -> Result {
-    let mut needs: Vec<&Part> = Vec::new();
+fn run_stages(run: &mut TestRun, stages: &[&TestStage]) -> Result {
+    let mut needs: Vec<&Prerequisite> = Vec::new();
     for part in stages.iter().flat_map(|stage| stage.needs) {
         if !needs.iter().any(|known| known.name == part.name) {
             needs.push(part);
         }
     }
-    run.stage("set-up", |_| setup::provide(&needs).map(|()| Outcome::Passed))?;
+    run.stage("set-up", |_| setup::provide(&needs).map(|()| StageOutcome::Passed))?;
     // The linters read files that the pages' build writes, so nothing is prebuilt during the quick stages.
-    let (quick, rest): (Vec<&Stage>, Vec<&Stage>) =
-        stages.iter().partition(|stage| QUICK.iter().any(|quick| quick.name == stage.name));
+    let (quick, rest): (Vec<&TestStage>, Vec<&TestStage>) =
+        stages.iter().partition(|stage| QUICK_STAGES.iter().any(|quick| quick.name == stage.name));
     let first = run_each(run, &quick);
     let second = with_background(|| run_each(run, &rest), || run_prebuilds(&rest));
     all_passed([first, second.map(drop)])
 }
 
 /// Runs the stages in order, even if some of them fail.
-fn run_each(run: &mut TestRun, stages: &[&Stage]) -> Result {
+fn run_each(run: &mut TestRun, stages: &[&TestStage]) -> Result {
     all_passed(stages.iter().map(|stage| run.stage(stage.name, stage.run)))
 }
 
 /// Runs the prebuild steps of all stages except the first, which shows its own build.
-fn run_prebuilds(stages: &[&Stage]) -> Result {
+fn run_prebuilds(stages: &[&TestStage]) -> Result {
     command::silence();
     for build in stages.iter().skip(1).filter_map(|stage| stage.prebuild) {
         // Ignore errors: the stage retries the build and shows them.
@@ -143,7 +144,7 @@ fn clippy() -> Command {
 }
 
 /// Runs two tests per core, because the node's tests spend more than half their time waiting for blocks and timeouts.
-fn tests(run: &mut TestRun) -> Result<Outcome> {
+fn tests(run: &mut TestRun) -> Result<StageOutcome> {
     let mut test = cargo(&["test", "--workspace", "--all-features", "--no-fail-fast", "--", "--skip", witness::TEST]);
     if env::var_os(THREADS).is_none() {
         test.env(THREADS, (2 * cores()).to_string());
@@ -181,36 +182,36 @@ fn cargo(arguments: &[&str]) -> Command {
     cargo
 }
 
-fn deny(run: &mut TestRun) -> Result<Outcome> {
+fn deny(run: &mut TestRun) -> Result<StageOutcome> {
     run.cargo(&["deny", "--all-features", "check", "licenses", "bans", "sources"])
 }
 
 /// Runs every `*.test.mjs` file of the Node tests.
-fn node(run: &mut TestRun) -> Result<Outcome> {
+fn node(run: &mut TestRun) -> Result<StageOutcome> {
     let mut node = command::program("node");
     node.args(["--test", "--test-reporter=tap"]).current_dir(paths::node_tests());
     run.check(&mut node)
 }
 
-fn vectors_node(run: &mut TestRun) -> Result<Outcome> {
+fn vectors_node(run: &mut TestRun) -> Result<StageOutcome> {
     let script = paths::node_tests().join("verify.mjs");
     run.check(command::program("node").arg(script).arg(paths::vectors()).arg(size::build_with_messages()?))
 }
 
-fn vectors_python(run: &mut TestRun) -> Result<Outcome> {
+fn vectors_python(run: &mut TestRun) -> Result<StageOutcome> {
     let script = paths::root().join("tests/conformance/python/verify.py");
     run.check(setup::python()?.arg(script).arg(paths::vectors()))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{LONG, QUICK, STAGES, select_stages};
+    use super::{LONG_STAGES, QUICK_STAGES, STAGES, select_stages};
 
     #[test]
     fn the_long_run_has_every_stage() {
         let count = |arguments: &[&str]| select_stages(arguments).map(|stages| stages.len()).ok();
-        assert_eq!(count(&[]), Some(QUICK.len() + STAGES.len()));
-        assert_eq!(count(&["--long"]), Some(QUICK.len() + STAGES.len() + LONG.len()));
+        assert_eq!(count(&[]), Some(QUICK_STAGES.len() + STAGES.len()));
+        assert_eq!(count(&["--long"]), Some(QUICK_STAGES.len() + STAGES.len() + LONG_STAGES.len()));
         assert_eq!(count(&["clippy", "miri"]), Some(2));
         assert_eq!((count(&["--longer"]), count(&["cliff"])), (None, None));
     }

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 /// A build configuration: optimisation levels by package, and compiler flags that replace the defaults.
-struct Variant {
+struct BuildVariant {
     name: &'static str,
     curve: &'static str,
     hash: &'static str,
@@ -13,7 +13,7 @@ struct Variant {
     flags: Option<&'static str>,
 }
 
-impl Variant {
+impl BuildVariant {
     const fn new(name: &'static str, curve: &'static str, hash: &'static str, rest: &'static str) -> Self {
         Self { name, curve, hash, rest, flags: None }
     }
@@ -38,28 +38,28 @@ impl Variant {
 }
 
 /// Flags that enable SIMD for the hash. Browsers have supported it since 2021 (Safari since 2023).
-const SIMD: &str =
+const SIMD_FLAGS: &str =
     r#"--cfg curve25519_dalek_backend="fiat" -C target-feature=+simd128 -C llvm-args=-inline-threshold=50"#;
 
 /// The shipped flags, but with the curve's default arithmetic.
-const SERIAL: &str =
+const SERIAL_FLAGS: &str =
     r#"--cfg sha2_backend_soft="compact" -C llvm-args=-inline-threshold=10 -C llvm-args=-inlinehint-threshold=2000"#;
 
-const VARIANTS: &[Variant] = &[
-    Variant::new("as-shipped", "3", "'s'", "'z'"),
-    Variant::new("serial", "3", "'s'", "'z'").with(SERIAL),
-    Variant::new("curve-z", "'z'", "'s'", "'z'"),
-    Variant::new("all-z", "'z'", "'z'", "'z'"),
-    Variant::new("all-z-unrolled", "'z'", "'z'", "'z'").unrolled(),
-    Variant::new("all-s", "'s'", "'s'", "'s'"),
-    Variant::new("all-3-unrolled", "3", "3", "3").unrolled(),
-    Variant::new("hash-2", "'z'", "2", "'z'"),
-    Variant::new("hash-2-unrolled", "'z'", "2", "'z'").unrolled(),
-    Variant::new("curve-1-hash-2", "1", "2", "'z'"),
-    Variant::new("curve-2-hash-2", "2", "2", "'z'"),
-    Variant::new("curve-3-hash-3", "3", "3", "'z'"),
-    Variant::new("curve-3-hash-3-unrolled", "3", "3", "'z'").unrolled(),
-    Variant::new("vectors", "3", "3", "'z'").with(SIMD),
+const VARIANTS: &[BuildVariant] = &[
+    BuildVariant::new("as-shipped", "3", "'s'", "'z'"),
+    BuildVariant::new("serial", "3", "'s'", "'z'").with(SERIAL_FLAGS),
+    BuildVariant::new("curve-z", "'z'", "'s'", "'z'"),
+    BuildVariant::new("all-z", "'z'", "'z'", "'z'"),
+    BuildVariant::new("all-z-unrolled", "'z'", "'z'", "'z'").unrolled(),
+    BuildVariant::new("all-s", "'s'", "'s'", "'s'"),
+    BuildVariant::new("all-3-unrolled", "3", "3", "3").unrolled(),
+    BuildVariant::new("hash-2", "'z'", "2", "'z'"),
+    BuildVariant::new("hash-2-unrolled", "'z'", "2", "'z'").unrolled(),
+    BuildVariant::new("curve-1-hash-2", "1", "2", "'z'"),
+    BuildVariant::new("curve-2-hash-2", "2", "2", "'z'"),
+    BuildVariant::new("curve-3-hash-3", "3", "3", "'z'"),
+    BuildVariant::new("curve-3-hash-3-unrolled", "3", "3", "'z'").unrolled(),
+    BuildVariant::new("vectors", "3", "3", "'z'").with(SIMD_FLAGS),
 ];
 
 /// The wasm-opt levels that are applied to each variant.
@@ -75,7 +75,7 @@ pub(crate) fn compare() -> Result {
         let compiled = size::compile(size::PACKAGE, &arguments, variant.flags)?;
         rows.push(row(variant.name, "none", &save_copy(&compiled, variant.name)?)?);
         for (level, passes) in LEVELS {
-            let vectors: &[&str] = if variant.flags == Some(SIMD) { &["--enable-simd"] } else { &[] };
+            let vectors: &[&str] = if variant.flags == Some(SIMD_FLAGS) { &["--enable-simd"] } else { &[] };
             let passes = &[passes, vectors].concat();
             let file =
                 size::optimise(&compiled, passes, &format!("{}-{}.wasm", variant.name, level.trim_start_matches('-')))?;

@@ -1,6 +1,6 @@
 //! `cargo xtask vectors`: generates the deterministic test vectors with the `tests` crate.
 
-use crate::stage::{Outcome, TestRun};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, command, paths, programs};
 use std::collections::BTreeSet;
 use std::ffi::OsString;
@@ -15,8 +15,8 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     }
 }
 
-pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
-    check().map(|()| Outcome::Passed)
+pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
+    check().map(|()| StageOutcome::Passed)
 }
 
 fn write_to(folder: &Path) -> Result {

@@ -1,7 +1,7 @@
 //! The pages: built on the npm package into the target directory, and tested in a browser.
 
-use crate::setup::{self, Part};
-use crate::stage::{Outcome, TestRun};
+use crate::setup::{self, Prerequisite};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, bindings, build_cache, command, demonstration, npm, paths, programs, reproduce, size, table};
 use std::{
     path::{Path, PathBuf},
@@ -9,10 +9,10 @@ use std::{
 };
 
 /// The tools needed to build the pages.
-pub(crate) const NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES];
+pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES];
 
 /// The tools needed to test the pages.
-pub(crate) const TEST_NEEDS: &[&Part] =
+pub(crate) const TEST_NEEDS: &[&Prerequisite] =
     &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::BROWSER];
 
 /// `cargo xtask web`: builds the pages.
@@ -27,7 +27,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 pub(crate) fn build() -> Result<PathBuf> {
     let (package, site) = (npm::build()?, paths::target().join("web/site"));
     let inputs = [npm::build_inputs(), vec![paths::demo_web()]].concat();
-    build_cache::once(&site, &inputs, || build_into(&site, &package))?;
+    build_cache::build_if_changed(&site, &inputs, || build_into(&site, &package))?;
     Ok(site)
 }
 
@@ -66,7 +66,7 @@ fn build_into(site: &Path, package: &Path) -> Result {
 
 /// Runs all tests of the pages, against the lying node and a real one. Screenshots of each state go to the directory in
 /// `MEDPROOF_PICTURES`.
-pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let site = build()?;
     reproduce::check_no_local_paths(&site)?;
     sizes(&site)?;

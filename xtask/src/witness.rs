@@ -1,6 +1,6 @@
 //! Runs a third-party witness and log reader, both written in Go, against a node.
 
-use crate::stage::{Outcome, TestRun};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, build_cache, command, paths, programs};
 use std::path::PathBuf;
 use std::process::Command;
@@ -9,17 +9,18 @@ use std::process::Command;
 pub(crate) const TEST: &str = "witnesses::a_witness_cosigns";
 
 /// Builds both programs and runs the test that needs them.
-pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     if !command::succeeds(&mut go(&["list", "-m"])) || !command::succeeds(command::program("ssh").arg("-V")) {
-        return Ok(Outcome::Skipped("it needs Go from 1.24 on, and OpenSSH".into()));
+        return Ok(StageOutcome::Skipped("it needs Go from 1.24 on, and OpenSSH".into()));
     }
     build()?;
     let mut test = programs::tests(&["--test", "all"], TEST);
-    let passed =
-        run.count(test.env("MEDPROOF_TLOG_PROGRAMS", folder()), "log read by litewitness and Go's tlog", |line| {
-            line.contains("entries verified")
-        })?;
-    if passed == 1 { Ok(Outcome::Passed) } else { Err("the test did not run".into()) }
+    let passed = run.count_cases(
+        test.env("MEDPROOF_TLOG_PROGRAMS", folder()),
+        "log read by litewitness and Go's tlog",
+        |line| line.contains("entries verified"),
+    )?;
+    if passed == 1 { Ok(StageOutcome::Passed) } else { Err("the test did not run".into()) }
 }
 
 /// Builds both programs, once per run.

@@ -2,7 +2,7 @@
 
 use super::{
     Client, TrustError,
-    verify::{Recorder, keys, primary_reading, unchecked_verdict, verdict_for_scan},
+    verify::{LookupRecorder, keys, primary_reading, unchecked_verdict, verdict_for_scan},
 };
 use crate::{
     bucket::{Bucket, MAX_BITS, MIN_BITS},
@@ -32,7 +32,7 @@ impl Client {
     /// Verifies one scanned pack against a bucket.
     ///
     /// The scan must identify exactly one pack key, and the bucket must be for the same product. As in
-    /// [`Self::verify`], only one reading of an ambiguous scan is checked. As in [`Self::settle`], a typed code that is
+    /// [`Self::verify`], only one reading of an ambiguous scan is checked. As in [`Self::resolve`], a typed code that is
     /// not found prompts the user to check it first.
     pub fn verify_bucket(&mut self, scan: &Scan, bucket: &[u8], now: UnixMillis, policy: &Policy) -> Verdict {
         let Some(reading) = primary_reading(scan) else { return unchecked_verdict(scan) };
@@ -74,7 +74,7 @@ fn check_covers_scan(paths: &Paths<'_>, keys: &[Key], bucket: &Bucket) -> Result
 /// Derives the facts for the scan and checks that the proof has exactly the bucket's leaves.
 fn bucket_facts(paths: &Paths<'_>, keys: &[Key], bucket: &Bucket) -> Result<Facts, BoxedTrustError> {
     let proof = bucket.state.as_state_proof();
-    let mut recorder = Recorder::new(proof);
+    let mut recorder = LookupRecorder::new(proof);
     let facts = facts::derive(paths, keys, &mut recorder)?;
     match facts.products.as_slice() {
         [(code, product)] if *code == bucket.product && product.random_serials => {}

@@ -15,7 +15,7 @@ use crate::{
     leaf::Paths,
     scan::{Reading, Scan},
     state::Path,
-    timeline::unfold,
+    timeline::build_timeline,
     trust_error::BoxedTrustError,
     verdict::{Policy, Trust, Verdict, VerifiedFacts, flag_possible_typo, judge},
 };
@@ -116,8 +116,8 @@ impl Opened {
                 .iter()
                 .map(|(unit, leaf)| (paths.unit(*unit), Custody { events: leaf.events, hash: leaf.custody }))
                 .collect();
-            let timeline =
-                timeline_subject(facts, &above).and_then(|(path, head)| unfold(&bundle.chains, &path, head, &above));
+            let timeline = timeline_subject(facts, &above)
+                .and_then(|(path, head)| build_timeline(&bundle.chains, &path, head, &above));
             opened.timeline = opened.accept_part(timeline, BundlePart::Timeline);
         }
         opened

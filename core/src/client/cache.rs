@@ -45,7 +45,7 @@ pub(super) struct SeenHeights(Vec<(Path, Height)>);
 
 impl SeenHeights {
     /// Restores saved entries, oldest first. The paths must be distinct.
-    pub(super) const fn resume(entries: Vec<(Path, Height)>) -> Self {
+    pub(super) const fn from_entries(entries: Vec<(Path, Height)>) -> Self {
         Self(entries)
     }
 
@@ -57,9 +57,9 @@ impl SeenHeights {
     /// Records that `path` was seen at `height`, evicting the oldest entry beyond [`MAX_SEEN`].
     pub(super) fn remember(&mut self, path: &Path, height: Height) {
         let newest = self.newest(path).map_or(height, |known| known.max(height));
-        let place = self.0.iter().position(|(known, _)| known == path);
+        let position = self.0.iter().position(|(known, _)| known == path);
         let oldest = (self.0.len() >= MAX_SEEN).then_some(0);
-        if let Some(place) = place.or(oldest) {
+        if let Some(place) = position.or(oldest) {
             self.0.remove(place);
         }
         self.0.push((*path, newest));

@@ -13,7 +13,7 @@
 use super::{
     Client,
     cache::{CertifiedHeaders, MAX_CERTIFIED, MAX_SEEN, SeenHeights},
-    ranges::Ranges,
+    ranges::SetRanges,
 };
 use crate::{
     anchor::Anchor,
@@ -71,7 +71,7 @@ impl Wire for Client {
         reader.check(())?;
         let anchor = Anchor::from_bytes(anchor)?;
         let newest = Header::read(reader);
-        let ranges = Ranges::read(reader);
+        let ranges = SetRanges::read(reader);
         let is_reached = newest.chain_id() == anchor.chain_id() && newest.height() >= anchor.header().height();
         reader.require(is_reached && ranges.is_newest(newest.next_set_hash()), DecodeError::Value);
         let history = (TreeSize(reader.number(8)), LogHash::read(reader));
@@ -108,5 +108,5 @@ fn read_seen(reader: &mut Reader<'_>) -> SeenHeights {
         entries.push((path, Height(reader.number(8))));
     }
     reader.require(paths.len() == count, DecodeError::Order);
-    SeenHeights::resume(entries)
+    SeenHeights::from_entries(entries)
 }

@@ -34,14 +34,14 @@ use crate::{
     log::{LogHash, TreeSize},
 };
 use cache::{CertifiedHeaders, SeenHeights};
-use ranges::Ranges;
+use ranges::SetRanges;
 
 /// A light client. Verifies data from nodes against its trusted state.
 #[derive(Clone, Debug)]
 pub struct Client {
     anchor: Anchor,
     newest: Header,
-    ranges: Ranges,
+    ranges: SetRanges,
     /// Size and root of the log that is known to contain everything seen before.
     history: (TreeSize, LogHash),
     certified: CertifiedHeaders,
@@ -56,7 +56,7 @@ impl Client {
     pub fn new(anchor: Anchor) -> Self {
         let newest = anchor.header().clone();
         let history = newest.log().unwrap_or((TreeSize(0), LogHash::empty_root()));
-        let ranges = Ranges::new(anchor.set().clone(), &newest);
+        let ranges = SetRanges::new(anchor.set().clone(), &newest);
         Self {
             anchor,
             newest,

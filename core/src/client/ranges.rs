@@ -22,27 +22,27 @@ use alloc::vec::Vec;
 
 /// The header at which a range begins or ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Boundary {
+struct RangeBoundary {
     height: Height,
     time: UnixMillis,
     hash: Digest,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Range {
+struct SetRange {
     /// The header that named this set; the set signs what follows.
-    after: Boundary,
+    after: RangeBoundary,
     set: ValidatorSet,
 }
 
 /// Sets in force, ascending and without gaps.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Ranges(Vec<Range>);
+pub(super) struct SetRanges(Vec<SetRange>);
 
-impl Ranges {
+impl SetRanges {
     /// Creates ranges in which `set` is active after `header`.
     pub(super) fn new(set: ValidatorSet, header: &Header) -> Self {
-        Self(alloc::vec![Range { after: Boundary::of(header), set }])
+        Self(alloc::vec![SetRange { after: RangeBoundary::of(header), set }])
     }
 
     /// Returns the hash of the set that is active at `height`.
@@ -73,13 +73,13 @@ impl Ranges {
 
     /// Returns true if `header` is the trusted header at which a range begins.
     pub(super) fn is_boundary(&self, header: &Header) -> bool {
-        let boundary = Boundary::of(header);
+        let boundary = RangeBoundary::of(header);
         self.0.iter().any(|range| range.after == boundary)
     }
 
     /// Returns true if a range begins at the same height as `header` but with a different header.
     pub(super) fn is_other_boundary(&self, header: &Header) -> bool {
-        let boundary = Boundary::of(header);
+        let boundary = RangeBoundary::of(header);
         self.0.iter().any(|range| range.after.height == boundary.height && range.after != boundary)
     }
 
@@ -103,19 +103,19 @@ impl Ranges {
             return Err(TrustError::HandOverSet.into());
         }
         check_certificate(certificate, header, self.set_for(header)?)?;
-        self.0.push(Range { after: Boundary::of(header), set: new_set.clone() });
+        self.0.push(SetRange { after: RangeBoundary::of(header), set: new_set.clone() });
         Ok(())
     }
 
     /// Drops sets that were retired before `time`.
-    pub(super) fn forget_before(&mut self, time: UnixMillis) {
+    pub(super) fn prune_before(&mut self, time: UnixMillis) {
         let ended = self.0.iter().skip(1).take_while(|range| range.after.time < time).count();
         self.0.drain(..ended);
     }
 
     fn wrong_set(&self, index: usize, found: &Digest) -> TrustError {
         let (earlier, later) = self.0.split_at(index.min(self.0.len()));
-        let names = |ranges: &[Range]| ranges.iter().any(|range| range.set.hash() == found);
+        let names = |ranges: &[SetRange]| ranges.iter().any(|range| range.set.hash() == found);
         if names(later) {
             TrustError::SetEarly
         } else if names(earlier) {
@@ -126,16 +126,16 @@ impl Ranges {
     }
 }
 
-impl Boundary {
+impl RangeBoundary {
     fn of(header: &Header) -> Self {
         Self { height: header.height(), time: header.time(), hash: header.hash() }
     }
 }
 
-impl Wire for Ranges {
+impl Wire for SetRanges {
     fn put(&self, out: &mut Vec<u8>) {
         put_count16(out, self.0.len());
-        for Range { after, set } in &self.0 {
+        for SetRange { after, set } in &self.0 {
             put_number(out, after.height.0, 8);
             put_number(out, after.time.0, 8);
             after.hash.put(out);
@@ -148,19 +148,19 @@ impl Wire for Ranges {
     }
 }
 
-impl Field for Ranges {
+impl Field for SetRanges {
     fn read(reader: &mut Reader<'_>) -> Self {
         let count = reader.count(2, 1, usize::from(u16::MAX), 48 + 38);
-        let ranges: Vec<Range> = reader.fields(count);
+        let ranges: Vec<SetRange> = reader.fields(count);
         reader.require(ranges.is_sorted_by(|a, b| a.after.height < b.after.height), DecodeError::Order);
         Self(ranges)
     }
 }
 
-impl Field for Range {
+impl Field for SetRange {
     fn read(reader: &mut Reader<'_>) -> Self {
         let (height, time) = (Height(reader.number(8)), UnixMillis(reader.number(8)));
-        let after = Boundary { height, time, hash: Digest::read(reader) };
+        let after = RangeBoundary { height, time, hash: Digest::read(reader) };
         Self { after, set: ValidatorSet::read(reader) }
     }
 }

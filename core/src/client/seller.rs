@@ -109,11 +109,11 @@ impl Client {
     /// name without a port. Internationalized names must be in Punycode (`xn--`).
     pub fn verify_seller(&mut self, domain: &str, bundle: &[u8], now: UnixMillis, policy: &Policy) -> Seller {
         if !is_domain(domain) {
-            return Seller::doubted(SellerDoubt::MalformedDomain, Trust::NotChecked);
+            return Seller::rejected(SellerDoubt::MalformedDomain, Trust::NotChecked);
         }
         match self.check_seller(bundle, now) {
             Ok(found) => found.judge(domain, now, policy),
-            Err(refusal) => Seller::doubted(SellerDoubt::Trust(*refusal), Trust::Failed(*refusal)),
+            Err(refusal) => Seller::rejected(SellerDoubt::Trust(*refusal), Trust::Failed(*refusal)),
         }
     }
 
@@ -204,7 +204,7 @@ impl Seller {
         self.doubt.is_none()
     }
 
-    const fn doubted(doubt: SellerDoubt, trust: Trust) -> Self {
+    const fn rejected(doubt: SellerDoubt, trust: Trust) -> Self {
         Self { doubt: Some(doubt), trust, freshness: None, as_of: None, member: None, info: None }
     }
 }

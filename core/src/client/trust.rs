@@ -1,6 +1,6 @@
 //! Verification of headers and their certificates.
 
-use super::{Client, TrustError, ranges::Ranges};
+use super::{Client, TrustError, ranges::SetRanges};
 use crate::{
     certificate::Certificate,
     fork::Fork,
@@ -27,7 +27,7 @@ impl Client {
     /// Returns the ranges after applying `hand_overs`. Known hand-overs are checked and skipped.
     ///
     /// A header that contradicts a known one is a fork, if it is certified.
-    pub(super) fn ranges_after(&mut self, hand_overs: &[HandOver]) -> Result<Ranges, BoxedTrustError> {
+    pub(super) fn ranges_after(&mut self, hand_overs: &[HandOver]) -> Result<SetRanges, BoxedTrustError> {
         let mut ranges = self.ranges.clone();
         if !hand_overs.is_sorted_by(|a, b| a.header.height() < b.header.height()) {
             return Err(TrustError::HandOverOrder.into());
@@ -60,7 +60,7 @@ impl Client {
         header: &Header,
         certificate: &Certificate,
         state: &StateProof,
-    ) -> Result<Ranges, BoxedTrustError> {
+    ) -> Result<SetRanges, BoxedTrustError> {
         let ranges = self.ranges_after(hand_overs)?;
         self.certify(&ranges, header, certificate)?;
         let state_root = header.state_root().ok_or(TrustError::NewerHeader)?;
@@ -73,7 +73,7 @@ impl Client {
     /// Caches the header on success. Records a fork if a different header was already certified at that height.
     pub(super) fn certify(
         &mut self,
-        ranges: &Ranges,
+        ranges: &SetRanges,
         header: &Header,
         certificate: &Certificate,
     ) -> Result<(), BoxedTrustError> {
@@ -95,14 +95,14 @@ impl Client {
     }
 
     /// Makes a certified header the newest one, if it is newer and its next set is known.
-    pub(super) fn move_forward(&mut self, ranges: Ranges, header: &Header) {
+    pub(super) fn move_forward(&mut self, ranges: SetRanges, header: &Header) {
         if header.height() <= self.newest.height() || !ranges.is_newest(header.next_set_hash()) {
             return;
         }
         self.ranges = ranges;
         self.newest = header.clone();
         let cutoff = header.time().0.saturating_sub(self.anchor.trusting_period_ms());
-        self.ranges.forget_before(UnixMillis(cutoff));
+        self.ranges.prune_before(UnixMillis(cutoff));
     }
 
     /// Returns the hash of the set that must have signed the header at `height`.
@@ -119,7 +119,7 @@ impl Client {
     ///
     /// Proofs may use the anchor's own header if the anchor's set also signed it, but only until that set is dropped.
     /// Otherwise an attacker with the retired keys could fake a fork and disable this client.
-    fn set_for<'a>(&'a self, ranges: &'a Ranges, header: &Header) -> Result<&'a ValidatorSet, BoxedTrustError> {
+    fn set_for<'a>(&'a self, ranges: &'a SetRanges, header: &Header) -> Result<&'a ValidatorSet, BoxedTrustError> {
         let anchor = self.anchor.header();
         let is_at_anchor = header.height() == anchor.height() && header.set_hash() == anchor.next_set_hash();
         if is_at_anchor && ranges.is_boundary(anchor) {
@@ -131,7 +131,7 @@ impl Client {
     /// Records a fork if a different header at the same height is already trusted or certified.
     fn check_fork(
         &mut self,
-        ranges: &Ranges,
+        ranges: &SetRanges,
         set: ValidatorSet,
         header: &Header,
         certificate: &Certificate,

@@ -1,10 +1,10 @@
 //! Verification of scans against a proof.
 
-use super::{Client, TrustError, ranges::Ranges};
+use super::{Client, TrustError, ranges::SetRanges};
 use crate::{
     disclosure::Disclosure,
     encoding::{Message, MessageType, PRELUDE_LEN_BYTES, Wire, add_distinct, insertion_index, put},
-    facts::{self, Facts, Found, Gap, PackFact, PackLeaf, ProofGap, Source},
+    facts::{self, Facts, Found, Gap, PackLeaf, ProofGap, RegisteredPack, Source},
     header::{Header, UnixMillis},
     leaf::{Leaf, MAX_UNIT_DEPTH, Pack, Parent, Paths, Place, Unit, UnitPlace},
     proof::{Key, Proof, QrProof},
@@ -58,7 +58,7 @@ impl Client {
     /// Verifies one scan against a proof in full or QR form.
     ///
     /// For an ambiguous scan, only the unrepaired reading is checked, and its verdict is used only if the ledger has a
-    /// match. An ambiguous scan is therefore never reported as bad here. [`Self::settle`] checks all readings, and
+    /// match. An ambiguous scan is therefore never reported as bad here. [`Self::resolve`] checks all readings, and
     /// prompts the user to check a typed code that is not found before reporting it as bad.
     pub fn verify(&mut self, scan: &Scan, proof: &[u8], now: UnixMillis, policy: &Policy) -> Verdict {
         let Some(reading) = primary_reading(scan) else { return unchecked_verdict(scan) };
@@ -156,11 +156,11 @@ impl Client {
     }
 
     /// Advances to a fully verified header and records the packs seen under it.
-    pub(super) fn accept(&mut self, ranges: Ranges, header: &Header, facts: Vec<Facts>) -> Vec<VerifiedFacts> {
+    pub(super) fn accept(&mut self, ranges: SetRanges, header: &Header, facts: Vec<Facts>) -> Vec<VerifiedFacts> {
         let is_older = header.height() < self.newest.height();
         self.move_forward(ranges, header);
         let as_of = AsOf { height: header.height(), time: header.time() };
-        let checked: Vec<_> = facts.into_iter().map(|facts| self.checked(facts, as_of, is_older)).collect();
+        let checked: Vec<_> = facts.into_iter().map(|facts| self.verified_facts(facts, as_of, is_older)).collect();
         checked.iter().for_each(|checked| self.remember(checked));
         checked
     }
@@ -176,7 +176,7 @@ impl Client {
 
     fn facts(&self, queries: &[Vec<Key>], state: &StateProof) -> Result<Vec<Facts>, BoxedTrustError> {
         let paths = Paths::new(self.anchor.chain_id());
-        let mut recorder = Recorder::new(state);
+        let mut recorder = LookupRecorder::new(state);
         let mut facts = Vec::with_capacity(queries.len());
         for keys in queries {
             facts.push(facts::derive(&paths, keys, &mut recorder)?);
@@ -190,8 +190,9 @@ impl Client {
 
     /// Builds the result and flags packs already seen at a greater height. Call this for all packs of a proof before
     /// recording any of them.
-    fn checked(&self, facts: Facts, as_of: AsOf, is_older: bool) -> VerifiedFacts {
-        let is_newer_known = |pack: &PackFact| self.seen.newest(&pack.path).is_some_and(|seen| seen > as_of.height);
+    fn verified_facts(&self, facts: Facts, as_of: AsOf, is_older: bool) -> VerifiedFacts {
+        let is_newer_known =
+            |pack: &RegisteredPack| self.seen.newest(&pack.path).is_some_and(|seen| seen > as_of.height);
         let is_superseded = facts.packs.iter().any(is_newer_known);
         VerifiedFacts { facts, as_of, newest: self.newest.time().max(as_of.time), is_older, is_superseded }
     }
@@ -204,12 +205,12 @@ impl Client {
 }
 
 /// A wrapper that records which paths are looked up in a state proof.
-pub(super) struct Recorder<'a> {
+pub(super) struct LookupRecorder<'a> {
     state: &'a StateProof,
     requested: Vec<Path>,
 }
 
-impl<'a> Recorder<'a> {
+impl<'a> LookupRecorder<'a> {
     pub(super) const fn new(state: &'a StateProof) -> Self {
         Self { state, requested: Vec::new() }
     }
@@ -220,7 +221,7 @@ impl<'a> Recorder<'a> {
     }
 }
 
-impl<'a> Source<'a> for Recorder<'a> {
+impl<'a> Source<'a> for LookupRecorder<'a> {
     fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
         self.requested.push(*path);
         let mut state = self.state;

@@ -22,7 +22,7 @@ pub trait LogNodes {
 pub fn root_at<L: LogNodes>(log: &L, size: TreeSize) -> Result<Option<LogHash>, L::Error> {
     match size {
         TreeSize(0) => Ok(Some(LogHash::empty_root())),
-        TreeSize(to) if size <= log.size() => range(log, 0, to).map(Some),
+        TreeSize(to) if size <= log.size() => subtree_root(log, 0, to).map(Some),
         _ => Ok(None),
     }
 }
@@ -35,12 +35,12 @@ pub fn inclusion_proof<L: LogNodes>(log: &L, index: LeafIndex, size: TreeSize) -
     let mut hashes = Vec::new();
     let (mut from, mut to) = (0, size.0);
     while to - from > 1 {
-        let middle = from + split(to - from);
+        let middle = from + split_point(to - from);
         if index.0 < middle {
-            hashes.push(range(log, middle, to)?);
+            hashes.push(subtree_root(log, middle, to)?);
             to = middle;
         } else {
-            hashes.push(range(log, from, middle)?);
+            hashes.push(subtree_root(log, from, middle)?);
             from = middle;
         }
     }
@@ -58,17 +58,17 @@ pub fn consistency_proof<L: LogNodes>(log: &L, size1: TreeSize, size2: TreeSize)
     let mut hashes = Vec::new();
     let (mut from, mut to) = (0, size2.0);
     while to != size1.0 {
-        let middle = from + split(to - from);
+        let middle = from + split_point(to - from);
         if size1.0 <= middle {
-            hashes.push(range(log, middle, to)?);
+            hashes.push(subtree_root(log, middle, to)?);
             to = middle;
         } else {
-            hashes.push(range(log, from, middle)?);
+            hashes.push(subtree_root(log, from, middle)?);
             from = middle;
         }
     }
     if from > 0 {
-        hashes.push(range(log, from, to)?);
+        hashes.push(subtree_root(log, from, to)?);
     }
     hashes.reverse();
     Ok(LogProof::new(hashes))
@@ -78,7 +78,7 @@ pub fn consistency_proof<L: LogNodes>(log: &L, size1: TreeSize, size2: TreeSize)
 ///
 /// # Precondition
 /// The range is a non-empty subtree: `from` is a multiple of the length rounded up to a power of two.
-fn range<L: LogNodes>(log: &L, from: u64, to: u64) -> Result<LogHash, L::Error> {
+fn subtree_root<L: LogNodes>(log: &L, from: u64, to: u64) -> Result<LogHash, L::Error> {
     let mut roots = Vec::new();
     let mut at = from;
     while at < to {
@@ -91,6 +91,6 @@ fn range<L: LogNodes>(log: &L, from: u64, to: u64) -> Result<LogHash, L::Error> 
 }
 
 /// Returns the largest power of two below `len`. `len` must be at least 2.
-const fn split(len: u64) -> u64 {
+const fn split_point(len: u64) -> u64 {
     1 << (len - 1).ilog2()
 }

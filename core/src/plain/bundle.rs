@@ -91,7 +91,7 @@ impl Client {
         now_ms: u64,
         policy: &Policy,
     ) -> Result<Opened, Problem> {
-        Ok(self.judge_bundle(scan, bundle, now_ms, &policy.checked()?).into())
+        Ok(self.judge_bundle(scan, bundle, now_ms, &policy.validate()?).into())
     }
 
     pub(super) fn judge_bundle(

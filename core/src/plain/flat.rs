@@ -17,7 +17,7 @@ mod records;
 use super::{Client, Problem, check_fork as fork_height, message_from_text as message, read_scan, scan_codes as codes};
 use alloc::vec::Vec;
 use fields::{Request, Response};
-use records::Put;
+use records::WriteResponse;
 
 /// Encodes a problem as a response.
 #[must_use]
@@ -176,9 +176,9 @@ pub fn read_message(request: &[u8]) -> Vec<u8> {
     })
 }
 
-type Handler<'a> = &'a mut dyn FnMut(&mut Request<'_>, &mut Response) -> Result<(), Problem>;
+type RequestHandler<'a> = &'a mut dyn FnMut(&mut Request<'_>, &mut Response) -> Result<(), Problem>;
 
-fn respond(request: &[u8], handler: Handler<'_>) -> Vec<u8> {
+fn respond(request: &[u8], handler: RequestHandler<'_>) -> Vec<u8> {
     let mut response = Response::new();
     true.put(&mut response);
     match handler(&mut Request::new(request), &mut response) {

@@ -18,10 +18,10 @@ pub use question::Question;
 use super::{Client, Many, Opened, Problem, Reading, Recalled, Verdict};
 use alloc::{format, string::String, vec, vec::Vec};
 use core::mem;
-use judge::{Evaluation, Rank};
-use question::Query;
+use judge::{ResponseEvaluation, ResponseRank};
+use question::NodeQuery;
 use scan_lookup::ScanLookup;
-use subject::Subject;
+use subject::InquiryTarget;
 
 /// The outcome of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -89,13 +89,13 @@ pub struct Finding {
 /// A single lookup against untrusted nodes.
 #[derive(Clone, Debug)]
 pub struct Inquiry {
-    subject: Subject,
+    target: InquiryTarget,
     /// The nodes not yet tried.
     order: vec::IntoIter<String>,
     /// The outstanding requests and their nodes.
-    pending: Vec<(String, Query)>,
+    pending: Vec<(String, NodeQuery)>,
     /// The best result so far. Later failures from any node do not replace it.
-    best: Option<(Rank, Finding)>,
+    best: Option<(ResponseRank, Finding)>,
     /// Whether the pack was revealed to any node, even if the best result came from a bucket.
     is_pack_revealed: bool,
     history_shown: bool,
@@ -107,7 +107,7 @@ impl Inquiry {
     /// `bucket-only`, `exact`, or `bundle` (the pack with names and timeline). `carried` is an earlier proof to use if
     /// no node sends one.
     pub fn check(scan: &str, purpose: &str, lookup: &str, carried: Option<&[u8]>) -> Result<Self, Problem> {
-        Ok(Self::new(Subject::Scan(ScanLookup::new(scan, purpose, lookup, carried)?)))
+        Ok(Self::new(InquiryTarget::Scan(ScanLookup::new(scan, purpose, lookup, carried)?)))
     }
 
     /// Creates an inquiry that checks one scan against a carried proof, without contacting any node.
@@ -118,18 +118,18 @@ impl Inquiry {
     /// Creates an inquiry for several scans under one proof, such as a pallet and its packs. Unreadable scans are not
     /// sent to nodes.
     pub fn check_many(scans: &[String], purpose: &str) -> Result<Self, Problem> {
-        Ok(Self::new(Subject::scans(scans, purpose)?))
+        Ok(Self::new(InquiryTarget::scans(scans, purpose)?))
     }
 
     /// Creates an inquiry for the recall of a lot or, without `lot`, of a whole product. `product` has the form `scheme
     /// number:code`. No pack is revealed to nodes.
     pub fn recalled(product: &str, lot: Option<&str>) -> Self {
-        Self::new(Subject::Recall { product: product.into(), lot: lot.map(String::from) })
+        Self::new(InquiryTarget::Recall { product: product.into(), lot: lot.map(String::from) })
     }
 
-    fn new(subject: Subject) -> Self {
+    fn new(subject: InquiryTarget) -> Self {
         Self {
-            subject,
+            target: subject,
             order: Vec::new().into_iter(),
             pending: Vec::new(),
             best: None,
@@ -143,10 +143,10 @@ impl Inquiry {
     /// are tried one by one.
     pub fn begin(&mut self, client: &mut Client, nodes: &[String], order: Vec<String>, now_ms: u64) -> Vec<Question> {
         let mut queries = Vec::new();
-        if self.subject.needs_nodes() {
+        if self.target.needs_nodes() {
             self.order = order.into_iter();
-            let nodes = nodes.iter().filter(|_| self.subject.needs_newest_header());
-            queries.extend(nodes.map(|node| (node.clone(), Query::Update)));
+            let nodes = nodes.iter().filter(|_| self.target.needs_newest_header());
+            queries.extend(nodes.map(|node| (node.clone(), NodeQuery::Update)));
         }
         self.issue_queries(client, queries, now_ms)
     }
@@ -166,7 +166,7 @@ impl Inquiry {
 
     /// Returns the client state to save before showing the result, or `None` if it cannot have changed.
     pub fn memory(&self, client: &Client) -> Option<Vec<u8>> {
-        self.subject.may_change_client().then(|| client.memory())
+        self.target.may_change_client().then(|| client.memory())
     }
 
     /// Returns the result. Call this once no requests are left.
@@ -178,13 +178,18 @@ impl Inquiry {
     }
 
     /// Issues the given queries or, if there are none, the first query for the next node.
-    fn issue_queries(&mut self, client: &mut Client, mut queries: Vec<(String, Query)>, now_ms: u64) -> Vec<Question> {
-        while queries.is_empty() && client.0.forked_at().is_none() && !self.has_reached(Rank::Newest) {
+    fn issue_queries(
+        &mut self,
+        client: &mut Client,
+        mut queries: Vec<(String, NodeQuery)>,
+        now_ms: u64,
+    ) -> Vec<Question> {
+        while queries.is_empty() && client.0.forked_at().is_none() && !self.has_reached(ResponseRank::Newest) {
             let Some(node) = self.order.next() else { break };
-            queries.extend(self.subject.first_query(client).map(|query| (node, query)));
+            queries.extend(self.target.first_query(client).map(|query| (node, query)));
         }
         if queries.is_empty() && self.best.is_none() {
-            self.best = Some((Rank::Refused, self.subject.without_nodes(client, now_ms)));
+            self.best = Some((ResponseRank::Refused, self.target.without_nodes(client, now_ms)));
         }
         self.is_pack_revealed |= queries.iter().any(|(_, query)| query.reveals_pack());
         self.pending = queries;
@@ -196,19 +201,19 @@ impl Inquiry {
         &mut self,
         client: &mut Client,
         node: &str,
-        query: &Query,
+        query: &NodeQuery,
         reply: Reply,
         now_ms: u64,
-    ) -> Option<Query> {
+    ) -> Option<NodeQuery> {
         match reply {
             Reply::Answered { body } => self.handle_body(client, node, query, body, now_ms),
             Reply::Refused { status, code, bits } => {
                 let code = code.filter(|code| is_code(code));
-                let longer = query.longer(code.as_deref(), bits);
+                let longer = query.with_longer_prefix(code.as_deref(), bits);
                 if longer.is_none() {
                     self.record_failure(node, code.unwrap_or_else(|| format!("network: status {status}")));
                 }
-                longer.or_else(|| self.subject.scan()?.fallback_query(query))
+                longer.or_else(|| self.target.scan()?.fallback_query(query))
             }
             Reply::Broken { cause } => {
                 self.record_failure(node, format!("network: {cause}"));
@@ -221,14 +226,14 @@ impl Inquiry {
         &mut self,
         client: &mut Client,
         node: &str,
-        query: &Query,
+        query: &NodeQuery,
         response: Vec<u8>,
         now_ms: u64,
-    ) -> Option<Query> {
+    ) -> Option<NodeQuery> {
         match query {
-            Query::Update => self.advance(client, node, &response, now_ms),
-            Query::Names { code } => {
-                let opened = self.subject.scan().and_then(|scan| scan.open(client, code, &response, now_ms));
+            NodeQuery::Update => self.advance(client, node, &response, now_ms),
+            NodeQuery::Names { code } => {
+                let opened = self.target.scan().and_then(|scan| scan.open(client, code, &response, now_ms));
                 self.best.iter_mut().for_each(|(_, best)| best.opened.clone_from(&opened));
             }
             _ => return self.update_best(client, node, query, response, now_ms),
@@ -248,17 +253,18 @@ impl Inquiry {
         &mut self,
         client: &mut Client,
         node: &str,
-        query: &Query,
+        query: &NodeQuery,
         response: Vec<u8>,
         now_ms: u64,
-    ) -> Option<Query> {
-        let Evaluation { rank, finding, doubt } = self.subject.judge(client, query, &response, now_ms);
+    ) -> Option<NodeQuery> {
+        let ResponseEvaluation { rank, finding, retry_reason: doubt } =
+            self.target.judge(client, query, &response, now_ms);
         if let Some(doubt) = doubt {
             self.record_failure(node, doubt.into());
         }
-        let is_signed = finding.is_some() && rank > Rank::Refused;
+        let is_signed = finding.is_some() && rank > ResponseRank::Refused;
         let finding = finding.filter(|_| !self.has_reached(rank));
-        let follow_up = self.subject.scan().and_then(|scan| match &finding {
+        let follow_up = self.target.scan().and_then(|scan| match &finding {
             _ if !is_signed => scan.fallback_query(query),
             Some(finding) => scan.names_query(query, finding),
             None => None,
@@ -270,7 +276,7 @@ impl Inquiry {
     }
 
     /// Returns true if the best result so far has at least this rank.
-    fn has_reached(&self, rank: Rank) -> bool {
+    fn has_reached(&self, rank: ResponseRank) -> bool {
         self.best.as_ref().is_some_and(|(best, _)| *best >= rank)
     }
 

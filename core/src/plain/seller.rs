@@ -49,7 +49,7 @@ impl Client {
         now_ms: u64,
         policy: &Policy,
     ) -> Result<Seller, Problem> {
-        Ok(Seller::from(self.0.verify_seller(domain, bundle, UnixMillis(now_ms), &policy.checked()?)))
+        Ok(Seller::from(self.0.verify_seller(domain, bundle, UnixMillis(now_ms), &policy.validate()?)))
     }
 }
 

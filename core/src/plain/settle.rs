@@ -58,7 +58,7 @@ impl Client {
         now_ms: u64,
         policy: &Policy,
     ) -> Result<ManySettled, Problem> {
-        let (settled, contents) = self.judge_all(scans, proof, now_ms, &policy.checked()?);
+        let (settled, contents) = self.judge_all(scans, proof, now_ms, &policy.validate()?);
         let contents = contents.iter().map(Contents::from).collect();
         Ok(ManySettled { settled: settled.iter().map(Settled::from).collect(), contents })
     }

@@ -9,7 +9,7 @@
 //! ```
 //!
 //! The keys list what was requested. A verifier derives them from the scans and compares. The required leaves are then
-//! determined by the leaves themselves ([`crate::facts`]).
+//! determined by the leaves themselves ([`crate::terms`]).
 
 mod key;
 mod qr;
@@ -52,7 +52,7 @@ impl Proof {
         if hand_overs.len() > MAX_HAND_OVERS {
             return Err(DecodeError::Bounds);
         }
-        check_ends(&state, keys.len())?;
+        check_terminal_node_count(&state, keys.len())?;
         Ok(Self { keys: EncodedKeys::of(&keys), hand_overs, header, certificate, state })
     }
 
@@ -108,7 +108,7 @@ impl Wire for Proof {
         let certificate = Certificate::read(reader);
         let state = StateProof::read(reader);
         reader.check(())?;
-        check_ends(&state, keys.count)?;
+        check_terminal_node_count(&state, keys.count)?;
         Ok(Self { keys, hand_overs, header, certificate, state })
     }
 }
@@ -118,7 +118,7 @@ impl Message for Proof {
 }
 
 /// Maximum number of leaves a key can require. This bounds the hashing a malicious proof can cause.
-const MAX_ENDS_PER_KEY: usize = 16;
+const MAX_TERMINAL_NODES_PER_KEY: usize = 16;
 
 /// Keys in encoded form, so that they take no more memory than they do in the message.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -169,8 +169,8 @@ fn read_since<'a>(rest: &'a [u8], reader: &Reader<'a>) -> &'a [u8] {
     rest.get(..rest.len() - reader.rest().len()).unwrap_or_default()
 }
 
-fn check_ends(state: &StateProof, key_count: usize) -> Result<(), DecodeError> {
-    if state.end_count() <= key_count * MAX_ENDS_PER_KEY { Ok(()) } else { Err(DecodeError::Bounds) }
+fn check_terminal_node_count(state: &StateProof, key_count: usize) -> Result<(), DecodeError> {
+    if state.end_count() <= key_count * MAX_TERMINAL_NODES_PER_KEY { Ok(()) } else { Err(DecodeError::Bounds) }
 }
 
 fn check_keys(keys: &[Key]) -> Result<(), DecodeError> {

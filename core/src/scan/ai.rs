@@ -15,7 +15,7 @@ use super::{ai_table::ROWS, error::ScanError, split::is_digits};
 use crate::identity::{Day, IdentityError, check_mod10, is_cset82};
 
 /// Looks up the identifier at the start of `data`. Returns its row and its length in bytes.
-pub(super) fn find(data: &[u8]) -> Option<(&'static Row, usize)> {
+pub(super) fn find(data: &[u8]) -> Option<(&'static AiFormat, usize)> {
     ROWS.iter().map(|row| (row, row.label_len_bytes())).find(|(row, len)| {
         let number = data.get(..*len).and_then(number).unwrap_or(u16::MAX);
         row.first <= number && number <= row.last && (row.flags & TO5 == 0 || number % 10 <= 5)
@@ -23,38 +23,38 @@ pub(super) fn find(data: &[u8]) -> Option<(&'static Row, usize)> {
 }
 
 /// Returns the row for `label`, if it is exactly one identifier.
-pub(super) fn row_of(label: &[u8]) -> Option<&'static Row> {
+pub(super) fn format_of(label: &[u8]) -> Option<&'static AiFormat> {
     find(label).filter(|(_, len)| *len == label.len()).map(|(row, _)| row)
 }
 
 /// The format of one identifier or a range of identifiers.
 #[derive(Debug)]
-pub(super) struct Row {
+pub(super) struct AiFormat {
     first: u16,
     last: u16,
     flags: u8,
     head: u8,
-    tail: Tail,
+    tail: TailFormat,
 }
 
 /// The part of a value after the head: a character class and the allowed lengths.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Tail {
-    class: Class,
+pub(super) struct TailFormat {
+    class: CharClass,
     min: u8,
     max: u8,
     step: u8,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Class {
+enum CharClass {
     Digits,
     Cset82,
     Cset39,
     Base64Url,
 }
 
-impl Row {
+impl AiFormat {
     /// Returns true if the length is predefined, so no separator is needed (General Specifications section 7.8).
     pub(super) const fn is_predefined(&self) -> bool {
         self.flags & FIXED != 0
@@ -99,16 +99,16 @@ impl Row {
     }
 }
 
-impl Tail {
+impl TailFormat {
     fn fits(self, text: &[u8]) -> bool {
         let Ok(len) = u8::try_from(text.len()) else { return false };
         (self.min..=self.max).contains(&len)
             && len.checked_rem(self.step) == Some(0)
             && text.iter().all(|&c| match self.class {
-                Class::Digits => c.is_ascii_digit(),
-                Class::Cset82 => is_cset82(c),
-                Class::Cset39 => c.is_ascii_digit() || c.is_ascii_uppercase() || matches!(c, b'#' | b'-' | b'/'),
-                Class::Base64Url => c.is_ascii_alphanumeric() || matches!(c, b'-' | b'_' | b'='),
+                CharClass::Digits => c.is_ascii_digit(),
+                CharClass::Cset82 => is_cset82(c),
+                CharClass::Cset39 => c.is_ascii_digit() || c.is_ascii_uppercase() || matches!(c, b'#' | b'-' | b'/'),
+                CharClass::Base64Url => c.is_ascii_alphanumeric() || matches!(c, b'-' | b'_' | b'='),
             })
     }
 }
@@ -163,34 +163,34 @@ pub(super) const TIME: u8 = 32;
 pub(super) const TO5: u8 = 64;
 
 /// No tail.
-pub(super) const NONE: Tail = digits(0, 0);
+pub(super) const NONE: TailFormat = digits(0, 0);
 
 /// Creates a row for the identifiers from `first` to `last`.
-pub(super) const fn row(first: u16, last: u16, flags: u8, head: u8, tail: Tail) -> Row {
-    Row { first, last, flags, head, tail }
+pub(super) const fn row(first: u16, last: u16, flags: u8, head: u8, tail: TailFormat) -> AiFormat {
+    AiFormat { first, last, flags, head, tail }
 }
 
 /// A tail of digits.
-pub(super) const fn digits(min: u8, max: u8) -> Tail {
-    Tail { class: Class::Digits, min, max, step: 1 }
+pub(super) const fn digits(min: u8, max: u8) -> TailFormat {
+    TailFormat { class: CharClass::Digits, min, max, step: 1 }
 }
 
 /// A tail of groups of `step` digits each.
-pub(super) const fn group(step: u8, max: u8) -> Tail {
-    Tail { class: Class::Digits, min: 0, max, step }
+pub(super) const fn group(step: u8, max: u8) -> TailFormat {
+    TailFormat { class: CharClass::Digits, min: 0, max, step }
 }
 
 /// A tail of character set 82.
-pub(super) const fn text(min: u8, max: u8) -> Tail {
-    Tail { class: Class::Cset82, min, max, step: 1 }
+pub(super) const fn text(min: u8, max: u8) -> TailFormat {
+    TailFormat { class: CharClass::Cset82, min, max, step: 1 }
 }
 
 /// A tail of character set 39.
-pub(super) const fn upper(min: u8, max: u8) -> Tail {
-    Tail { class: Class::Cset39, min, max, step: 1 }
+pub(super) const fn upper(min: u8, max: u8) -> TailFormat {
+    TailFormat { class: CharClass::Cset39, min, max, step: 1 }
 }
 
 /// A tail of URL-safe base64.
-pub(super) const fn base64(min: u8, max: u8) -> Tail {
-    Tail { class: Class::Base64Url, min, max, step: 1 }
+pub(super) const fn base64(min: u8, max: u8) -> TailFormat {
+    TailFormat { class: CharClass::Base64Url, min, max, step: 1 }
 }

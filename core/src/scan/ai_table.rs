@@ -1,9 +1,9 @@
 //! The rows of the GS1 Barcode Syntax Dictionary, in its order.
 
-use super::ai::{CHECK, DATE, DAY0, FIXED, LINK, NONE, Row, TIME, TO5, base64, digits, group, row, text, upper};
+use super::ai::{AiFormat, CHECK, DATE, DAY0, FIXED, LINK, NONE, TIME, TO5, base64, digits, group, row, text, upper};
 
 /// All identifiers that GS1 has allocated.
-pub(super) static ROWS: [Row; 143] = [
+pub(super) static ROWS: [AiFormat; 143] = [
     row(0, 0, FIXED | LINK | CHECK, 18, NONE),
     row(1, 1, FIXED | LINK | CHECK, 14, NONE),
     row(2, 2, FIXED | LINK | CHECK, 14, NONE),

@@ -11,7 +11,7 @@
 
 use super::{
     Mode,
-    ai::{Row, row_of},
+    ai::{AiFormat, format_of},
     elements::{Elements, Label},
     error::ScanError,
     gtin::gtin14,
@@ -76,7 +76,7 @@ fn read_into(uri: &[u8], draft: &mut ReadingBuilder) -> Result<usize, ScanError>
         return Err(ScanError::Link);
     }
     draft.host = core::str::from_utf8(host).ok().map(String::from);
-    let mut link = LinkParser { older: draft.mode == Mode::Tolerant, draft, sequences: b"" };
+    let mut link = LinkParser { allow_legacy: draft.mode == Mode::Tolerant, draft, sequences: b"" };
     link.read_path(path.ok_or(ScanError::NoKey)?)?;
     let path_len = link.draft.elements.len();
     if let Some(query) = query {
@@ -87,7 +87,7 @@ fn read_into(uri: &[u8], draft: &mut ReadingBuilder) -> Result<usize, ScanError>
 
 struct LinkParser<'a> {
     draft: &'a mut ReadingBuilder,
-    older: bool,
+    allow_legacy: bool,
     /// The allowed qualifier sequences for the path's key. The first qualifier narrows them to one.
     sequences: &'static [u8],
 }
@@ -96,11 +96,11 @@ impl LinkParser<'_> {
     /// Parses the path, starting at the rightmost key.
     fn read_path(&mut self, path: &[u8]) -> Result<(), ScanError> {
         let mut path = path;
-        while let Some(shorter) = path.strip_suffix(b"/").filter(|_| self.older) {
+        while let Some(shorter) = path.strip_suffix(b"/").filter(|_| self.allow_legacy) {
             path = shorter;
-            self.draft.repaired(Repair::TrailingByte);
+            self.draft.record_repair(Repair::TrailingByte);
         }
-        let mut rest = Some(key_part(path, self.older)?);
+        let mut rest = Some(key_part(path, self.allow_legacy)?);
         let mut open: Option<&'static [u8]> = None;
         while let Some(text) = rest {
             let (label, tail) = cut(text, b'/');
@@ -113,7 +113,7 @@ impl LinkParser<'_> {
                 }
                 Some(sequences) => self.allowed_after(sequences, ai).ok_or_else(|| self.misplaced(ai))?,
             });
-            self.add(ai, row_of(ai).ok_or(ScanError::UnknownAi)?, value, false)?;
+            self.add(ai, format_of(ai).ok_or(ScanError::UnknownAi)?, value, false)?;
             rest = tail;
         }
         Ok(())
@@ -160,7 +160,7 @@ impl LinkParser<'_> {
             if ai.is_empty() || !is_digits(ai) {
                 continue;
             }
-            let row = row_of(ai).filter(|row| row.is_link_attribute()).ok_or(ScanError::UnknownAi)?;
+            let row = format_of(ai).filter(|row| row.is_link_attribute()).ok_or(ScanError::UnknownAi)?;
             // Qualifiers of the key belong in the path.
             if any_part(self.sequences, b'|', &mut |names| any_part(names, b',', &mut |name| name == ai)) {
                 return Err(ScanError::Link);
@@ -170,15 +170,15 @@ impl LinkParser<'_> {
         Ok(())
     }
 
-    fn add(&mut self, ai: &[u8], row: &Row, text: &[u8], query: bool) -> Result<(), ScanError> {
+    fn add(&mut self, ai: &[u8], row: &AiFormat, text: &[u8], query: bool) -> Result<(), ScanError> {
         let elements = &mut self.draft.elements;
         if elements.first(Label::of(ai), elements.len()).is_some() {
             return Err(ScanError::Repeated);
         }
         let mut value = unescape(text, query)?;
-        if self.older && ai == b"01" && value.len() < 14 {
+        if self.allow_legacy && ai == b"01" && value.len() < 14 {
             value = Vec::from(gtin14(&value)?);
-            self.draft.repaired(Repair::ShortGtin);
+            self.draft.record_repair(Repair::ShortGtin);
         }
         row.check(&value)?;
         self.draft.elements.add(ai, &value)
@@ -186,9 +186,9 @@ impl LinkParser<'_> {
 
     /// Resolves a path segment or query key to an Application Identifier.
     fn ai_of<'a>(&mut self, label: &'a [u8]) -> &'a [u8] {
-        match look_up(WORDS, label).filter(|_| self.older) {
+        match look_up(WORDS, label).filter(|_| self.allow_legacy) {
             Some(ai) => {
-                self.draft.repaired(Repair::LinkWord);
+                self.draft.record_repair(Repair::LinkWord);
                 ai
             }
             None => label,

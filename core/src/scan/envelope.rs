@@ -33,7 +33,7 @@ pub(super) fn read(text: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanEr
     if body.is_none() && draft.mode == Mode::Tolerant {
         let unended = text.strip_suffix(b"\x04").unwrap_or(text);
         body = Some(unended.strip_suffix(b"\x1e").unwrap_or(unended));
-        draft.repaired(Repair::EnvelopeEnd);
+        draft.record_repair(Repair::EnvelopeEnd);
     }
     match body.ok_or(ScanError::Envelope)? {
         [b'0', b'5', GS, data @ ..] => {
@@ -47,7 +47,7 @@ pub(super) fn read(text: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanEr
 }
 
 /// Returns the format 06 fields of an envelope whose header is incomplete. They must start with a product code.
-pub(super) fn without_head(data: &[u8]) -> Option<&[u8]> {
+pub(super) fn strip_partial_header(data: &[u8]) -> Option<&[u8]> {
     let mut fields = data;
     for part in [b"[)>".as_slice(), b"\x1e", b"06", &[GS]] {
         fields = fields.strip_prefix(part).unwrap_or(fields);
@@ -55,10 +55,10 @@ pub(super) fn without_head(data: &[u8]) -> Option<&[u8]> {
     (fields.starts_with(b"9N11") || fields.starts_with(b"8P")).then_some(fields)
 }
 
-/// Parses the fields returned by [`without_head`].
+/// Parses the fields returned by [`strip_partial_header`].
 pub(super) fn read_headless(fields: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     draft.begin(Form::IfaPpn);
-    draft.repaired(Repair::EnvelopeEnd);
+    draft.record_repair(Repair::EnvelopeEnd);
     let fields = fields.strip_suffix(b"\x04").unwrap_or(fields);
     read_fields(fields.strip_suffix(b"\x1e").unwrap_or(fields), draft)?;
     draft.finish()

@@ -10,7 +10,7 @@ use super::{
 };
 
 /// Refines `error`, the error from parsing the unrepaired `text`, into a more specific one if possible.
-pub(super) fn reason(text: &[u8], error: ScanError) -> ScanError {
+pub(super) fn refine_error(text: &[u8], error: ScanError) -> ScanError {
     let is_general = matches!(
         error,
         ScanError::NotMedicine | ScanError::NoKey | ScanError::UnknownAi | ScanError::BadValue | ScanError::Envelope

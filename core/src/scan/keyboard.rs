@@ -19,12 +19,12 @@ pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)
         return variants;
     }
     for (at, layout) in LAYOUTS.iter().enumerate() {
-        let has_digits = at < WITH_DIGITS;
+        let has_digits = at < UNSHIFTED_DIGIT_LAYOUTS;
         // If a layout needs Shift for digits, its output never starts with a digit.
         if !has_digits && is_digit_first {
             break;
         }
-        if let Some(typed) = typed_on(text, layout, has_digits) {
+        if let Some(typed) = undo_layout(text, layout, has_digits) {
             let repair = match *layout {
                 QWERTZ => Repair::KeyboardQwertz,
                 AZERTY => Repair::KeyboardAzerty,
@@ -54,13 +54,13 @@ fn may_be_swapped(text: &[u8]) -> bool {
     has_lowercase(text) && !text.get(..front).is_some_and(has_lowercase)
 }
 
-/// Returns true if `c` is on the same key as in the US layout in all layouts with [unshifted digits](WITH_DIGITS).
+/// Returns true if `c` is on the same key as in the US layout in all layouts with [unshifted digits](UNSHIFTED_DIGIT_LAYOUTS).
 const fn is_layout_independent(c: u8) -> bool {
     c < b' ' || c.is_ascii_alphanumeric() && !matches!(c, b'Y' | b'Z' | b'i' | b'y' | b'z')
 }
 
 /// Maps `text` back to what the scanner sent. Returns `None` if `layout` cannot produce it.
-fn typed_on(text: &[u8], layout: &str, has_digits: bool) -> Option<Vec<u8>> {
+fn undo_layout(text: &[u8], layout: &str, has_digits: bool) -> Option<Vec<u8>> {
     let mut typed = Vec::with_capacity(text.len());
     for shown in core::str::from_utf8(text).ok()?.chars() {
         let same = u8::try_from(shown).ok().filter(|c| *c < b' ' || has_digits && is_layout_independent(*c));
@@ -83,7 +83,7 @@ pub(super) const AZERTY: &str =
     " 1%3457ù908+;):!à&é\"'(-è_çMm.=/§2QBCDEFGHIJKL?NOPARSTUVZXYW^*$6°²qbcdefghijkl,noparstuvzxyw¨µ£~";
 
 /// The number of leading entries in [`LAYOUTS`] that produce digits without Shift.
-const WITH_DIGITS: usize = 14;
+const UNSHIFTED_DIGIT_LAYOUTS: usize = 14;
 
 /// Keyboards with Latin letters.
 const LAYOUTS: [&str; 19] = [
@@ -135,7 +135,7 @@ mod tests {
             assert_eq!(layout.chars().count(), 95, "{layout}");
             let is_same = |c: u8| key_of(char::from(c), layout) == Some(c);
             let common = (b' '..=b'~').filter(|c| is_layout_independent(*c));
-            assert_eq!(common.into_iter().all(is_same), at < WITH_DIGITS, "{layout}");
+            assert_eq!(common.into_iter().all(is_same), at < UNSHIFTED_DIGIT_LAYOUTS, "{layout}");
         }
     }
 }

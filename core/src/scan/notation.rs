@@ -62,7 +62,7 @@ fn read_unmarked(data: &[u8], is_plain: bool, draft: &mut ReadingBuilder) -> Res
     if let Some(digits) = pzn::strip(data) {
         return pzn::read(digits, draft);
     }
-    if let Some(fields) = envelope::without_head(data) {
+    if let Some(fields) = envelope::strip_partial_header(data) {
         return envelope::read_headless(fields, draft);
     }
     let result = read_elements(data, draft);
@@ -89,7 +89,7 @@ fn read_elements(data: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanErro
     draft.begin(Form::ElementString);
     let data = match data {
         [GS, rest @ ..] if draft.mode == Mode::Tolerant => {
-            draft.repaired(Repair::LeadingByte);
+            draft.record_repair(Repair::LeadingByte);
             rest
         }
         _ => data,

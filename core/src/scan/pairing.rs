@@ -7,7 +7,7 @@
 //! The rules apply to all barcodes on an item together, so only strict mode applies them to a single scan.
 
 use super::{
-    ai::row_of,
+    ai::format_of,
     elements::{Element, Elements},
     error::ScanError,
     split::{any_part, cut, look_up, matches},
@@ -50,7 +50,7 @@ pub fn check_signature_key(elements: &Elements) -> Result<(), ScanError> {
     let unserialised = |element: Element<'_>| {
         let label = element.label.bytes();
         matches!(label, b"253" | b"255" | b"8003")
-            && row_of(label).is_some_and(|row| element.value.len() == row.head_len_bytes())
+            && format_of(label).is_some_and(|row| element.value.len() == row.head_len_bytes())
     };
     if elements.get("8030").is_some() && elements.iter().any(unserialised) { Err(ScanError::Pairing) } else { Ok(()) }
 }

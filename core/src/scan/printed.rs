@@ -12,7 +12,7 @@
 
 use super::{
     Mode,
-    ai::row_of,
+    ai::format_of,
     error::ScanError,
     gtin::gtin14,
     reading::{Form, Repair},
@@ -59,16 +59,16 @@ impl BracketedElement<'_> {
 /// Adds a reading built from `parts`.
 fn add(parts: &[BracketedElement<'_>], is_undashed: bool, draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     draft.begin(Form::ElementString);
-    draft.repaired(Repair::Brackets);
+    draft.record_repair(Repair::Brackets);
     if is_undashed {
-        draft.repaired(Repair::SeparatorReplaced);
+        draft.record_repair(Repair::SeparatorReplaced);
     }
     for part in parts {
-        let row = row_of(part.label).ok_or(ScanError::UnknownAi)?;
+        let row = format_of(part.label).ok_or(ScanError::UnknownAi)?;
         let value = if is_undashed { part.undashed() } else { &part.value };
         if part.label == b"01" && value.len() < 14 && draft.mode == Mode::Tolerant {
             draft.elements.add(part.label, &gtin14(value)?)?;
-            draft.repaired(Repair::ShortGtin);
+            draft.record_repair(Repair::ShortGtin);
         } else {
             row.check(value)?;
             draft.elements.add(part.label, value)?;
@@ -93,7 +93,7 @@ fn value(text: &[u8], mode: Mode) -> (Vec<u8>, &[u8]) {
     let is_tolerant = mode == Mode::Tolerant;
     let (mut value, mut rest) = (Vec::new(), text);
     while let Some((c, tail)) = rest.split_first() {
-        if opening(rest, mode).is_some_and(|(label, _)| row_of(label).is_some()) {
+        if opening(rest, mode).is_some_and(|(label, _)| format_of(label).is_some()) {
             break;
         }
         let (c, tail) = match tail.split_first() {

@@ -42,16 +42,16 @@ fn without_ean(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
     let mut found = ReadingSet::default();
     // After a symbology identifier, the digits may belong to the code itself.
     if !shorter.is_empty() && text.starts_with(b"]") {
-        found.add(steps(text).unwrap_or_default(), Repairs::NONE);
+        found.add(parse_or_restore(text).unwrap_or_default(), Repairs::NONE);
     }
     for shorter in shorter {
-        found.add(steps(&shorter).unwrap_or_default(), Repairs::NONE.and(Repair::OtherCode));
+        found.add(parse_or_restore(&shorter).unwrap_or_default(), Repairs::NONE.and(Repair::OtherCode));
     }
-    if found.readings.is_empty() { steps(text) } else { Ok(found.readings) }
+    if found.readings.is_empty() { parse_or_restore(text) } else { Ok(found.readings) }
 }
 
 /// Runs steps 3 and 4.
-fn steps(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
+fn parse_or_restore(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
     let shown = parse_complete(text, true);
     if let Err(error @ (ScanError::PatientData | ScanError::TwoKeys | ScanError::TooManyReadings)) = shown {
         return Err(error);
@@ -76,7 +76,7 @@ fn steps(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
             found.add(restored(text)?, *repairs);
         }
         if found.readings.is_empty() {
-            return Err(hint::reason(text, error));
+            return Err(hint::refine_error(text, error));
         }
     }
     Ok(found.readings)
@@ -158,7 +158,7 @@ fn parse_complete(text: &[u8], as_shown: bool) -> Result<Vec<Reading>, ScanError
         (shown, Err(_)) => shown,
         (shown, Ok(replaced)) => {
             let mut readings = shown.unwrap_or_default();
-            readings.extend(marked(replaced, Repair::SeparatorReplaced));
+            readings.extend(with_repair(replaced, Repair::SeparatorReplaced));
             Ok(readings)
         }
     }
@@ -174,7 +174,9 @@ fn with_split_values(text: &[u8], mut readings: Vec<Reading>) -> Result<Vec<Read
         let others =
             restore::restored(text).map(|others| others.into_iter().filter(|other| is_more_complete(other, reading)));
         match others.map(Vec::from_iter) {
-            Ok(others) if others.len() < MAX_READINGS => readings.extend(marked(others, Repair::SeparatorRestored)),
+            Ok(others) if others.len() < MAX_READINGS => {
+                readings.extend(with_repair(others, Repair::SeparatorRestored))
+            }
             // Data with a symbology identifier conforms, so it is never rejected for having too many other readings.
             _ if text.starts_with(b"]") => {}
             _ => return Err(ScanError::TooManyReadings),
@@ -195,11 +197,11 @@ fn is_more_complete(other: &Reading, reading: &Reading) -> bool {
 fn restored(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
     let replaced = control_names::replace_names(text).or_else(|| replace_substitute_separator(text));
     let readings = restore::restored(replaced.as_deref().unwrap_or(text)).map_err(|_| ScanError::TooManyReadings)?;
-    let readings = marked(readings, Repair::SeparatorRestored);
-    Ok(if replaced.is_some() { marked(readings, Repair::SeparatorReplaced) } else { readings })
+    let readings = with_repair(readings, Repair::SeparatorRestored);
+    Ok(if replaced.is_some() { with_repair(readings, Repair::SeparatorReplaced) } else { readings })
 }
 
-fn marked(mut readings: Vec<Reading>, repair: Repair) -> Vec<Reading> {
+fn with_repair(mut readings: Vec<Reading>, repair: Repair) -> Vec<Reading> {
     for reading in &mut readings {
         reading.repairs = reading.repairs.and(repair);
     }

@@ -5,7 +5,7 @@
 
 use super::{
     MAX_READINGS, Mode,
-    ai::{Row, find},
+    ai::{AiFormat, find},
     carrier::{Carrier, CarrierKind},
     elements::{Elements, Label},
     reading::{CryptoTail, Form, Reading},
@@ -39,7 +39,7 @@ pub(super) fn restored(text: &[u8]) -> Result<Vec<Reading>, SearchLimitExceeded>
         return Ok(Vec::new());
     }
     let (readable, draft) = (vec![false; data.len() + 1], ReadingBuilder::new(Mode::Strict));
-    let mut search = Search { data, readable, steps: 0, path: Elements::new(), mark: None, draft };
+    let mut search = SeparatorSearch { data, readable, steps: 0, path: Elements::new(), mark: None, draft };
     search.mark_readable();
     search.walk(0)?;
     let mut readings = search.draft.readings;
@@ -49,7 +49,7 @@ pub(super) fn restored(text: &[u8]) -> Result<Vec<Reading>, SearchLimitExceeded>
     Ok(readings)
 }
 
-struct Search<'a> {
+struct SeparatorSearch<'a> {
     data: &'a [u8],
     /// For each offset, whether the rest of the text can be parsed.
     readable: Vec<bool>,
@@ -67,7 +67,7 @@ struct SeparatorGuess {
 }
 
 /// A possible element at some offset.
-struct Candidate<'a> {
+struct CandidateElement<'a> {
     label: &'a [u8],
     value: &'a [u8],
     /// The offset after the element and its separator.
@@ -75,7 +75,7 @@ struct Candidate<'a> {
     mark: Option<SeparatorGuess>,
 }
 
-impl<'a> Search<'a> {
+impl<'a> SeparatorSearch<'a> {
     /// Fills `readable` from the end.
     fn mark_readable(&mut self) {
         for at in (0..=self.data.len()).rev() {
@@ -98,7 +98,7 @@ impl<'a> Search<'a> {
             return if readings.len() > MAX_READINGS { Err(SearchLimitExceeded) } else { Ok(()) };
         }
         let mut len = 0;
-        while let Some(Candidate { label, value, next, mark }) = self.candidate(at, len) {
+        while let Some(CandidateElement { label, value, next, mark }) = self.candidate(at, len) {
             self.steps += 1;
             if self.steps > MAX_STEPS {
                 return Err(SearchLimitExceeded);
@@ -122,7 +122,7 @@ impl<'a> Search<'a> {
     }
 
     /// Returns the first possible element at `at` with a value of at least `len` bytes.
-    fn candidate(&self, at: usize, len: usize) -> Option<Candidate<'a>> {
+    fn candidate(&self, at: usize, len: usize) -> Option<CandidateElement<'a>> {
         let rest = self.data.get(at..)?;
         let (row, label_len) = find(rest)?;
         let (label, body) = rest.split_at_checked(label_len)?;
@@ -135,8 +135,9 @@ impl<'a> Search<'a> {
             let next = at + label_len + len + gap_len;
             let is_end = row.is_predefined() || len == natural || gap_len > 0 || may_follow_separator(tail);
             if is_end && self.readable.get(next) == Some(&true) && fits(row, label, value) {
-                let mark = if len == natural || row.is_predefined() { None } else { mark(value, tail, gap_len) };
-                return Some(Candidate { label, value, next, mark });
+                let mark =
+                    if len == natural || row.is_predefined() { None } else { guess_separator(value, tail, gap_len) };
+                return Some(CandidateElement { label, value, next, mark });
             }
         }
         None
@@ -168,17 +169,17 @@ fn separator_len(tail: &[u8]) -> usize {
 }
 
 /// Returns the non-alphanumeric character before the next identifier, which either follows `value` or ends it.
-fn mark(value: &[u8], tail: &[u8], gap_len: usize) -> Option<SeparatorGuess> {
+fn guess_separator(value: &[u8], tail: &[u8], gap_len: usize) -> Option<SeparatorGuess> {
     let is_separator = gap_len == 1;
     let character = *if is_separator { tail.first() } else { value.last() }?;
     (!character.is_ascii_alphanumeric()).then_some(SeparatorGuess { character, is_separator })
 }
 
-fn fits(row: &Row, label: &[u8], value: &[u8]) -> bool {
-    let is_tail = match label {
+fn fits(row: &AiFormat, label: &[u8], value: &[u8]) -> bool {
+    let has_valid_length = match label {
         b"91" | b"93" => value.len() == 4,
         b"92" => matches!(value.len(), 44 | 88),
         _ => true,
     };
-    is_tail && row.check(value).is_ok()
+    has_valid_length && row.check(value).is_ok()
 }

@@ -48,7 +48,7 @@ impl ReadingBuilder {
     }
 
     /// Records a repair.
-    pub(super) fn repaired(&mut self, repair: Repair) {
+    pub(super) fn record_repair(&mut self, repair: Repair) {
         self.repairs = self.repairs.and(repair);
     }
 

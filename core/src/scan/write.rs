@@ -11,7 +11,7 @@
 //! ```
 
 use super::{
-    ai::row_of,
+    ai::format_of,
     digital_link::qualifiers,
     element_string::elements,
     elements::Elements,
@@ -76,7 +76,7 @@ pub fn element_string(elements: &Elements) -> Result<String, ScanError> {
     let mut out = String::new();
     let mut needs_separator = false;
     for element in elements.iter() {
-        let row = row_of(element.label.bytes()).ok_or(ScanError::UnknownAi)?;
+        let row = format_of(element.label.bytes()).ok_or(ScanError::UnknownAi)?;
         row.check(element.value.as_bytes())?;
         if needs_separator {
             out.push(char::from(GS));
@@ -110,7 +110,7 @@ pub fn digital_link(elements: &Elements, stem: &str) -> Result<String, ScanError
     for predefined in [true, false] {
         for (index, element) in elements.iter().enumerate() {
             let label = element.label.as_str();
-            let row = row_of(element.label.bytes()).ok_or(ScanError::UnknownAi)?;
+            let row = format_of(element.label.bytes()).ok_or(ScanError::UnknownAi)?;
             let is_repeated = elements.iter().take(index).any(|earlier| earlier.label == element.label);
             if row.is_predefined() != predefined
                 || is_repeated
@@ -213,7 +213,7 @@ fn linear(symbol: Symbol, message: &str) -> Result<String, ScanError> {
     let elements = elements(&data)?;
     let last = elements.iter().last().ok_or(ScanError::Empty)?;
     let mut out = joined("]e0", &data);
-    if !data.ends_with(GS as char) && row_of(last.label.bytes()).is_some_and(|row| !row.is_predefined()) {
+    if !data.ends_with(GS as char) && format_of(last.label.bytes()).is_some_and(|row| !row.is_predefined()) {
         out.push(GS as char);
     }
     out.push_str(&fnc1_data(composite.strip_prefix('^').ok_or(ScanError::BadValue)?)?);

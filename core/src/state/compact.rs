@@ -36,7 +36,7 @@ pub fn expand(keys: &[(Path, Option<&[u8]>)], reader: &mut Reader<'_>) -> Result
     let mut bytes = Vec::new();
     put_count16(&mut bytes, count);
     for _ in 0..count {
-        get_end(&mut rest, reader)?.put(&mut bytes);
+        read_terminal_node(&mut rest, reader)?.put(&mut bytes);
     }
     reader.require(rest.is_empty(), DecodeError::Bounds);
     reader.check(())?;
@@ -73,7 +73,7 @@ pub fn compress(proof: &StateProof, keys: &[(Path, Option<&[u8]>)]) -> Option<Ve
 }
 
 /// Reads one end and removes the keys under it from `rest`.
-fn get_end<'a>(rest: &mut &[PathValue<'a>], reader: &mut Reader<'_>) -> Result<End<'a>, DecodeError> {
+fn read_terminal_node<'a>(rest: &mut &[PathValue<'a>], reader: &mut Reader<'_>) -> Result<End<'a>, DecodeError> {
     let depth_bits = reader.number(1) as u8;
     reader.check(())?;
     let (first, _) = *rest.first().ok_or(DecodeError::Bounds)?;

@@ -100,7 +100,7 @@ impl<'a> End<'a> {
             }
             Terminal::Subtree(leaves) => {
                 self.prefix().put(out);
-                put_count16(out, leaves.left);
+                put_count16(out, leaves.remaining);
                 leaves.clone().for_each(|(path, value)| put_leaf(out, &path, value));
             }
         }
@@ -124,7 +124,7 @@ impl<'a> End<'a> {
             2 => Terminal::Other(ValueHash::from_bytes(bytes32(reader))),
             _ => {
                 let left = reader.count(2, 2, MAX_SUBTREE_LEAVES, MIN_LEAF_BYTES);
-                Terminal::Subtree(Leaves { reader: reader.clone(), left })
+                Terminal::Subtree(Leaves { reader: reader.clone(), remaining: left })
             }
         };
         Self { path, depth_bits, terminal }
@@ -135,14 +135,14 @@ impl<'a> End<'a> {
 #[derive(Clone, Debug)]
 pub struct Leaves<'a> {
     reader: Reader<'a>,
-    left: usize,
+    remaining: usize,
 }
 
 #[cfg(feature = "prove")]
 impl<'a> Leaves<'a> {
     /// Creates an iterator over the `count` leaves encoded in `bytes`.
     pub(super) const fn encoded(bytes: &'a [u8], count: usize) -> Self {
-        Self { reader: Reader::new(bytes), left: count }
+        Self { reader: Reader::new(bytes), remaining: count }
     }
 }
 
@@ -150,12 +150,12 @@ impl<'a> Iterator for Leaves<'a> {
     type Item = (Path, &'a [u8]);
 
     fn next(&mut self) -> Option<Self::Item> {
-        self.left = self.left.checked_sub(1)?;
+        self.remaining = self.remaining.checked_sub(1)?;
         Some(get_leaf(&mut self.reader))
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {
-        (self.left, Some(self.left))
+        (self.remaining, Some(self.remaining))
     }
 }
 

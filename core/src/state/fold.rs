@@ -11,13 +11,13 @@ use alloc::vec::Vec;
 ///
 /// Once the bitmap is exhausted, every further sibling is empty. A complete subtree has no bitmap at all.
 #[derive(Default)]
-pub(super) struct Siblings<'a> {
+pub(super) struct SiblingReader<'a> {
     bitmap: &'a [u8],
     levels: usize,
     hashes: &'a [[u8; 32]],
 }
 
-impl<'a> Siblings<'a> {
+impl<'a> SiblingReader<'a> {
     /// Creates a reader for the siblings of `levels` one-sided levels.
     pub(super) const fn new(bitmap: &'a [u8], levels: usize, hashes: &'a [[u8; 32]]) -> Self {
         Self { bitmap, levels, hashes }
@@ -39,15 +39,15 @@ impl<'a> Siblings<'a> {
 
 /// A fold in progress, from the last end to the first.
 #[derive(Default)]
-pub(super) struct Fold<'a> {
-    siblings: Siblings<'a>,
+pub(super) struct RootHasher<'a> {
+    siblings: SiblingReader<'a>,
     /// Finished right subtrees and their root depths, waiting for their left siblings.
     pending: Vec<(usize, NodeHash)>,
 }
 
-impl<'a> Fold<'a> {
+impl<'a> RootHasher<'a> {
     /// Starts a fold with these siblings.
-    pub(super) const fn new(siblings: Siblings<'a>) -> Self {
+    pub(super) const fn new(siblings: SiblingReader<'a>) -> Self {
         Self { siblings, pending: Vec::new() }
     }
 
@@ -84,7 +84,7 @@ impl<'a> Fold<'a> {
 /// # Precondition
 /// The leaves ascend strictly and share their first `depth` bits.
 pub(super) fn complete_root(leaves: &[(Path, NodeHash)], depth: usize) -> NodeHash {
-    let mut fold = Fold::default();
+    let mut fold = RootHasher::default();
     let mut shared_after = None;
     let mut rest = leaves;
     let mut root = NodeHash::EMPTY;

@@ -8,7 +8,7 @@ use super::{
     MAX_BUCKET_LEVELS, MAX_ENDS,
     end::{End, Terminal, get_leaf},
     error::StateError,
-    fold::{Fold, Siblings},
+    fold::{RootHasher, SiblingReader},
     node::NodeHash,
     path::Path,
 };
@@ -51,7 +51,7 @@ pub struct StateProof {
 impl StateProof {
     /// Computes the root from the ends and siblings.
     pub fn root(&self) -> Result<NodeHash, StateError> {
-        let mut fold = Fold::new(self.siblings());
+        let mut fold = RootHasher::new(self.siblings());
         let mut root = NodeHash::EMPTY;
         let mut rest = self.ends.as_slice();
         while let [before @ .., at] = rest {
@@ -120,9 +120,9 @@ impl StateProof {
         self.from(self.bitmap_at)
     }
 
-    fn siblings(&self) -> Siblings<'_> {
+    fn siblings(&self) -> SiblingReader<'_> {
         let (bitmap, hashes) = self.siblings_bytes().split_at_checked(self.levels.div_ceil(8)).unwrap_or_default();
-        Siblings::new(bitmap, self.levels, hashes.as_chunks().0)
+        SiblingReader::new(bitmap, self.levels, hashes.as_chunks().0)
     }
 
     fn end_at(&self, at: u32) -> End<'_> {

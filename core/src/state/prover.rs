@@ -118,7 +118,7 @@ impl Subtree for &Node {
 }
 
 /// A subtree still to be visited, with its depth and the requested paths in it.
-type Visit<'a, S> = (Option<S>, usize, &'a [Path]);
+type PendingSubtree<'a, S> = (Option<S>, usize, &'a [Path]);
 
 /// The reason a walk ended early: a proof limit or a storage error.
 enum WalkError<E> {
@@ -153,7 +153,7 @@ impl<'a> Prover<'a> {
         requested.sort_unstable();
         requested.dedup();
         let mut prover = Prover { bucket, ..Prover::default() };
-        let mut open: Vec<Visit<'_, S>> = alloc::vec![(tree, 0, &requested)];
+        let mut open: Vec<PendingSubtree<'_, S>> = alloc::vec![(tree, 0, &requested)];
         while let Some((node, depth, requested)) = open.pop() {
             match prover.walk(node, depth, requested, &mut open) {
                 Ok(()) => {}
@@ -170,7 +170,7 @@ impl<'a> Prover<'a> {
         mut node: Option<S>,
         mut depth: usize,
         mut requested: &'b [Path],
-        open: &mut Vec<Visit<'b, S>>,
+        open: &mut Vec<PendingSubtree<'b, S>>,
     ) -> Result<(), WalkError<S::Error>> {
         while let Some(subtree) = &node
             && !self.is_bucket(depth, requested)
@@ -194,7 +194,7 @@ impl<'a> Prover<'a> {
                 }
             };
         }
-        self.end(node, depth, requested)
+        self.add_terminal_node(node, depth, requested)
     }
 
     fn is_bucket(&self, depth: usize, requested: &[Path]) -> bool {
@@ -211,7 +211,7 @@ impl<'a> Prover<'a> {
         Ok(())
     }
 
-    fn end<S: Subtree>(
+    fn add_terminal_node<S: Subtree>(
         &mut self,
         node: Option<S>,
         depth: usize,

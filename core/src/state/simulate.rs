@@ -30,7 +30,7 @@ pub fn simulate(
             if is_requested(&requested, &sibling, depth + 1) {
                 continue;
             }
-            for _ in 0..draw(population(&sibling, depth + 1), &mut rng) {
+            for _ in 0..sample_poisson(population(&sibling, depth + 1), &mut rng) {
                 leaves.push((random_under(&sibling, depth + 1, &mut rng), Some(alloc::vec![0])));
             }
         }
@@ -71,7 +71,7 @@ fn random_under(prefix: &Path, depth_bits: usize, rng: &mut impl FnMut() -> u64)
 }
 
 /// Samples a Poisson distribution with mean `expected`, capped at 2.
-fn draw(expected: f64, rng: &mut impl FnMut() -> u64) -> usize {
+fn sample_poisson(expected: f64, rng: &mut impl FnMut() -> u64) -> usize {
     if expected < 1e-15 {
         return 0;
     }

@@ -14,7 +14,7 @@ use super::{
     Purpose, States, Trust, Verdict, codes, table,
 };
 use crate::{
-    facts::{Facts, IssuerFact, PackLeaf},
+    facts::{Facts, LotIssuer, PackLeaf},
     header::UnixMillis,
     leaf::{self, Holds, MemberState, Prior, State, StateCode, UnitPlace},
     scan::{Reading, Target},
@@ -74,18 +74,18 @@ pub(crate) fn judge(reading: &Reading, checked: &VerifiedFacts, now: UnixMillis,
     let is_newer = is_newer(facts, &levels) || holds(facts).any(Holds::is_newer);
     let mut judged = VerdictBuilder { overall: Overall::Ok, reasons: Vec::new() };
 
-    judged.note_if(is_newer, codes::NEWER_LEAF);
-    judged.note_if(checked.is_older, codes::OLDER_HEADER);
+    judged.add_reason_if(is_newer, codes::NEWER_LEAF);
+    judged.add_reason_if(checked.is_older, codes::OLDER_HEADER);
     judged.freshness(&freshness, checked.is_superseded);
     judged.identifier(identifier, policy.purpose);
     judged.agreement(agreement, reading, facts);
     let is_complete_pack = !is_newer && matches!(identifier, Identifier::Registered(Level::Pack));
     judged.states(&levels, facts, policy, is_complete_pack);
-    judged.bad_if(expiry.is_some_and(|expiry| expiry.is_expired), codes::EXPIRED);
+    judged.reject_if(expiry.is_some_and(|expiry| expiry.is_expired), codes::EXPIRED);
     if let Some(issuer) = issuer {
-        judged.bad_if(issuer.key_then == KeyState::Compromised, codes::KEY_COMPROMISED);
+        judged.reject_if(issuer.key_then == KeyState::Compromised, codes::KEY_COMPROMISED);
         let is_barred = issuer.member_now.is_some_and(|state| state != MemberState::Admitted);
-        judged.note_if(is_barred, codes::ISSUER_NOT_ADMITTED);
+        judged.add_reason_if(is_barred, codes::ISSUER_NOT_ADMITTED);
     }
     let mut overall = table::aged(judged.overall, &freshness);
     if is_newer && overall != Overall::DoNotUse {
@@ -114,14 +114,14 @@ struct VerdictBuilder {
 }
 
 impl VerdictBuilder {
-    fn note_if(&mut self, applies: bool, code: &'static str) {
+    fn add_reason_if(&mut self, applies: bool, code: &'static str) {
         if applies {
             self.reasons.push(code);
         }
     }
 
-    fn bad_if(&mut self, applies: bool, code: &'static str) {
-        self.note_if(applies, code);
+    fn reject_if(&mut self, applies: bool, code: &'static str) {
+        self.add_reason_if(applies, code);
         if applies && self.overall != Overall::Unknown {
             self.overall = Overall::DoNotUse;
         }
@@ -150,9 +150,9 @@ impl VerdictBuilder {
             Identifier::Registered(Level::Unit) => self.warn(codes::UNIT_ONLY),
             Identifier::Registered(Level::Lot) => self.warn(codes::LOT_ONLY),
             Identifier::Registered(Level::Product) => self.warn(codes::PRODUCT_ONLY),
-            Identifier::Absent(Level::Lot) => self.bad_if(true, codes::ABSENT_LOT),
-            Identifier::Absent(Level::Unit) => self.bad_if(true, codes::ABSENT_UNIT),
-            Identifier::Absent(_) => self.bad_if(true, codes::ABSENT_PACK),
+            Identifier::Absent(Level::Lot) => self.reject_if(true, codes::ABSENT_LOT),
+            Identifier::Absent(Level::Unit) => self.reject_if(true, codes::ABSENT_UNIT),
+            Identifier::Absent(_) => self.reject_if(true, codes::ABSENT_PACK),
             Identifier::UnknownProduct => {
                 self.overall = Overall::Unknown;
                 self.reasons.push(codes::UNKNOWN_PRODUCT);
@@ -162,12 +162,12 @@ impl VerdictBuilder {
     }
 
     fn agreement(&mut self, agreement: Agreement, reading: &Reading, facts: &Facts) {
-        self.bad_if(agreement.lot == Match::Mismatch, codes::LOT_MISMATCH);
-        self.bad_if(agreement.expiry == Match::Mismatch, codes::EXPIRY_MISMATCH);
+        self.reject_if(agreement.lot == Match::Mismatch, codes::LOT_MISMATCH);
+        self.reject_if(agreement.expiry == Match::Mismatch, codes::EXPIRY_MISMATCH);
         // A leaf that this client cannot decode may be another alias of the same pack.
         let read = facts.packs.iter().filter(|pack| pack.leaf != PackLeaf::Unread).count();
         let differ = if facts.has_conflicting_products { !facts.packs.is_empty() } else { read > 1 };
-        self.bad_if(differ, codes::CODES_DIFFER);
+        self.reject_if(differ, codes::CODES_DIFFER);
         // The pack was found by a secondary code, but its main code is not registered.
         if let (Target::Pack(packs), false) = (&reading.target, facts.packs.is_empty())
             && packs.first().is_some_and(|pack| facts.absent.contains(&pack.product))
@@ -184,9 +184,9 @@ impl VerdictBuilder {
                 self.reasons.push(code);
             }
         }
-        self.note_if(holds(facts).any(Holds::has_excursion), codes::EXCURSION);
+        self.add_reason_if(holds(facts).any(Holds::has_excursion), codes::EXCURSION);
         let is_retired = facts.packs.iter().any(|pack| matches!(pack.leaf, PackLeaf::Retired(_)));
-        self.bad_if(is_retired, codes::RETIRED_PACK);
+        self.reject_if(is_retired, codes::RETIRED_PACK);
         let is_dissolved = facts.packs.is_empty()
             && facts.units.first().is_some_and(|(_, unit)| matches!(unit.place, UnitPlace::Dissolved(_)));
         if is_dissolved {
@@ -194,8 +194,11 @@ impl VerdictBuilder {
         }
         let Some(effective) = effective(levels) else { return };
         let cell = table::cell(effective, policy.purpose);
-        self.note_if(is_complete_pack && effective == State::Active, codes::ACTIVE);
-        self.note_if(is_complete_pack && effective == State::Active && cell == Overall::Warn, codes::NOT_DISPENSED);
+        self.add_reason_if(is_complete_pack && effective == State::Active, codes::ACTIVE);
+        self.add_reason_if(
+            is_complete_pack && effective == State::Active && cell == Overall::Warn,
+            codes::NOT_DISPENSED,
+        );
         match cell {
             Overall::Warn if self.overall == Overall::Ok => self.overall = Overall::Warn,
             Overall::DoNotUse if self.overall != Overall::Unknown => self.overall = Overall::DoNotUse,
@@ -333,7 +336,7 @@ fn issuer(facts: &Facts, time: UnixMillis) -> Issuer {
     })
 }
 
-fn one_issuer(fact: &IssuerFact, time: UnixMillis) -> Issuer {
+fn one_issuer(fact: &LotIssuer, time: UnixMillis) -> Issuer {
     let key_now = match &fact.release_key {
         Some(key) if key.compromised_since.is_some() => KeyState::Compromised,
         Some(key) if key.is_revoked_at(time) => KeyState::Revoked,

@@ -13,7 +13,7 @@
 
 mod picture;
 
-use picture::Picture;
+use picture::GreyImage;
 use rxing::{
     BarcodeFormat, BinaryBitmap, DecodeHints, Luma8LuminanceSource, MultiFormatReader, RXingResultMetadataType,
     RXingResultMetadataValue, Reader,
@@ -31,7 +31,7 @@ uniffi::setup_scaffolding!();
 #[uniffi::export]
 pub fn codes_in_picture(grey: Vec<u8>, width: u32, height: u32, longest_ms: u32) -> Vec<String> {
     let (begin, timeout) = (Instant::now(), Duration::from_millis(longest_ms.into()));
-    let Some(picture) = Picture::new(grey, width as usize, height as usize) else { return Vec::new() };
+    let Some(picture) = GreyImage::new(grey, width as usize, height as usize) else { return Vec::new() };
     let mut retail_codes = Vec::new();
     for pass in PASSES {
         let (picture, formats) = pass(&picture);
@@ -48,31 +48,31 @@ pub fn codes_in_picture(grey: Vec<u8>, width: u32, height: u32, longest_ms: u32)
     retail_codes
 }
 
-type Pass = fn(&Picture) -> (Picture, &'static [BarcodeFormat]);
+type PreprocessingPass = fn(&GreyImage) -> (GreyImage, &'static [BarcodeFormat]);
 
 /// The preprocessing passes, most cost-effective first.
-const PASSES: [Pass; 12] = [
-    |picture| (picture.downscaled(LARGE), ALL),
-    |picture| (picture.downscaled(LARGE).inverted(), MATRIX_FORMATS),
-    |picture| (picture.downscaled(SMALL).contrasted(1, -1).contrasted(1, -1), ALL),
-    |picture| (picture.downscaled(SMALL).contrasted(1, -1).stretched(), ALL),
-    |picture| (picture.downscaled(SMALL).contrasted(6, 5), ALL),
-    |picture| (picture.downscaled(SMALL / 2).doubled().contrasted(6, 5), ALL),
-    |picture| (picture.downscaled(SMALL).rotated(DEG_45), LINEAR_FORMATS),
-    |picture| (picture.downscaled(SMALL).rotated((1.0, 0.0)), LINEAR_FORMATS),
-    |picture| (picture.downscaled(SMALL).rotated((-DEG_45.0, DEG_45.1)), LINEAR_FORMATS),
-    |picture| (picture.downscaled(SMALL).rotated(DEG_22_5), LINEAR_FORMATS),
-    |picture| (picture.downscaled(SMALL).rotated((-DEG_22_5.0, DEG_22_5.1)), LINEAR_FORMATS),
-    |picture| (picture.downscaled(SMALL).contrasted(6, 5).inverted(), MATRIX_FORMATS),
+const PASSES: [PreprocessingPass; 12] = [
+    |picture| (picture.downscaled(MAX_SIDE_FAST_PASS), ALL),
+    |picture| (picture.downscaled(MAX_SIDE_FAST_PASS).inverted(), MATRIX_FORMATS),
+    |picture| (picture.downscaled(MAX_SIDE_SLOW_PASS).contrasted(1, -1).contrasted(1, -1), ALL),
+    |picture| (picture.downscaled(MAX_SIDE_SLOW_PASS).contrasted(1, -1).stretched(), ALL),
+    |picture| (picture.downscaled(MAX_SIDE_SLOW_PASS).contrasted(6, 5), ALL),
+    |picture| (picture.downscaled(MAX_SIDE_SLOW_PASS / 2).doubled().contrasted(6, 5), ALL),
+    |picture| (picture.downscaled(MAX_SIDE_SLOW_PASS).rotated(DEG_45), LINEAR_FORMATS),
+    |picture| (picture.downscaled(MAX_SIDE_SLOW_PASS).rotated((1.0, 0.0)), LINEAR_FORMATS),
+    |picture| (picture.downscaled(MAX_SIDE_SLOW_PASS).rotated((-DEG_45.0, DEG_45.1)), LINEAR_FORMATS),
+    |picture| (picture.downscaled(MAX_SIDE_SLOW_PASS).rotated(DEG_22_5), LINEAR_FORMATS),
+    |picture| (picture.downscaled(MAX_SIDE_SLOW_PASS).rotated((-DEG_22_5.0, DEG_22_5.1)), LINEAR_FORMATS),
+    |picture| (picture.downscaled(MAX_SIDE_SLOW_PASS).contrasted(6, 5).inverted(), MATRIX_FORMATS),
 ];
 
 /// Decodes a barcode in one of these formats. A panic in the decoder is treated as no result, so it cannot crash the
 /// app.
-fn read(picture: &Picture, formats: &[BarcodeFormat]) -> Option<String> {
+fn read(picture: &GreyImage, formats: &[BarcodeFormat]) -> Option<String> {
     catch_unwind(|| decoded(picture, formats)).ok().flatten()
 }
 
-fn decoded(picture: &Picture, formats: &[BarcodeFormat]) -> Option<String> {
+fn decoded(picture: &GreyImage, formats: &[BarcodeFormat]) -> Option<String> {
     let source = || Luma8LuminanceSource::new(picture.pixels.clone(), picture.width as u32, picture.height as u32).ok();
     let hints = DecodeHints {
         TryHarder: Some(true),
@@ -105,9 +105,9 @@ const ALL: &[BarcodeFormat] = &[BarcodeFormat::DATA_MATRIX, BarcodeFormat::QR_CO
 const RETAIL_FORMATS: &[BarcodeFormat] = &[BarcodeFormat::EAN_13, BarcodeFormat::EAN_8, BarcodeFormat::UPC_A];
 
 /// Maximum side length in pixels for fast passes. A lower limit would lose a small code in a 16-megapixel photo.
-const LARGE: usize = 5_400;
+const MAX_SIDE_FAST_PASS: usize = 5_400;
 /// Maximum side length in pixels for slower passes.
-const SMALL: usize = 2_400;
+const MAX_SIDE_SLOW_PASS: usize = 2_400;
 
 #[cfg(test)]
 mod tests {

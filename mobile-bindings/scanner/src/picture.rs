@@ -2,17 +2,17 @@
 
 /// An 8-bit greyscale image in row-major order.
 #[derive(Clone, Debug)]
-pub(crate) struct Picture {
+pub(crate) struct GreyImage {
     pub(crate) pixels: Vec<u8>,
     pub(crate) width: usize,
     pub(crate) height: usize,
 }
 
-impl Picture {
+impl GreyImage {
     /// Creates an image. Returns `None` if it is empty or the pixel count does not match the dimensions.
     pub(crate) fn new(pixels: Vec<u8>, width: usize, height: usize) -> Option<Self> {
-        let is_whole = width > 0 && height > 0 && width.checked_mul(height) == Some(pixels.len());
-        is_whole.then_some(Self { pixels, width, height })
+        let is_valid = width > 0 && height > 0 && width.checked_mul(height) == Some(pixels.len());
+        is_valid.then_some(Self { pixels, width, height })
     }
 
     /// Downscales by an integer factor, averaging pixels, so that no side exceeds `max_side`.
@@ -48,7 +48,7 @@ impl Picture {
 
     /// Sharpens by adding `factor` the difference from the local mean within `radius`. A value of -1 blurs instead.
     pub(crate) fn contrasted(&self, radius: usize, factor: i32) -> Self {
-        let around = means(&means(&self.pixels, self.width, radius), self.height, radius);
+        let around = blur_and_transpose(&blur_and_transpose(&self.pixels, self.width, radius), self.height, radius);
         let pixels = self.pixels.iter().zip(around).map(|(grey, around)| {
             let grey = i32::from(*grey);
             (grey + factor * (grey - i32::from(around))).clamp(0, 255) as u8
@@ -99,19 +99,19 @@ impl Picture {
     }
 
     fn generate(&self, width: usize, height: usize, grey: impl Fn(usize, usize) -> u8) -> Self {
-        let places = (0..height).flat_map(|y| (0..width).map(move |x| (x, y)));
-        Self { pixels: places.map(|(x, y)| grey(x, y)).collect(), width, height }
+        let positions = (0..height).flat_map(|y| (0..width).map(move |x| (x, y)));
+        Self { pixels: positions.map(|(x, y)| grey(x, y)).collect(), width, height }
     }
 
     /// Returns the pixel at a position, clamped to the image.
     fn at(&self, x: usize, y: usize) -> u32 {
-        let place = y.min(self.height - 1) * self.width + x.min(self.width - 1);
-        self.pixels.get(place).copied().map_or(0, u32::from)
+        let index = y.min(self.height - 1) * self.width + x.min(self.width - 1);
+        self.pixels.get(index).copied().map_or(0, u32::from)
     }
 }
 
 /// Box-blurs each row with radius `radius` and transposes the result, so applying it twice blurs both axes.
-fn means(pixels: &[u8], width: usize, radius: usize) -> Vec<u8> {
+fn blur_and_transpose(pixels: &[u8], width: usize, radius: usize) -> Vec<u8> {
     let (height, count) = (pixels.len() / width, 2 * radius + 1);
     let mut result = vec![0; pixels.len()];
     for (y, row) in pixels.chunks_exact(width).enumerate() {
@@ -129,16 +129,16 @@ fn means(pixels: &[u8], width: usize, radius: usize) -> Vec<u8> {
 
 #[cfg(test)]
 mod tests {
-    use super::Picture;
+    use super::GreyImage;
 
-    fn picture(width: usize, pixels: &[u8]) -> Picture {
-        Picture::new(pixels.to_vec(), width, pixels.len() / width).unwrap_or_else(|| unreachable!("whole rows"))
+    fn picture(width: usize, pixels: &[u8]) -> GreyImage {
+        GreyImage::new(pixels.to_vec(), width, pixels.len() / width).unwrap_or_else(|| unreachable!("whole rows"))
     }
 
     #[test]
     fn pixel_count_must_match_dimensions() {
-        assert!(Picture::new(vec![0; 5], 2, 3).is_none() && Picture::new(Vec::new(), 0, 0).is_none());
-        assert!(Picture::new(vec![0; 6], usize::MAX, 3).is_none());
+        assert!(GreyImage::new(vec![0; 5], 2, 3).is_none() && GreyImage::new(Vec::new(), 0, 0).is_none());
+        assert!(GreyImage::new(vec![0; 6], usize::MAX, 3).is_none());
     }
 
     #[test]

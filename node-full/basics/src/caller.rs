@@ -11,16 +11,16 @@ pub struct Caller {
     /// The member that the caller acts for.
     pub member: medproof_core::identity::MemberId,
     /// The caller's staff roles at that member.
-    pub staff: Vec<Staff>,
+    pub staff: Vec<StaffRole>,
     /// The purpose of use.
-    pub purpose: Option<Purpose>,
+    pub purpose: Option<PurposeOfUse>,
 }
 
 /// The role of a person or program in its organisation, as stated in the token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, clap::ValueEnum)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
-pub enum Staff {
+pub enum StaffRole {
     /// Administers medicines on a ward.
     Nurse,
     /// Dispenses medicines.
@@ -48,7 +48,7 @@ pub enum Staff {
 #[serde(rename_all = "UPPERCASE")]
 #[value(rename_all = "UPPER")]
 #[non_exhaustive]
-pub enum Purpose {
+pub enum PurposeOfUse {
     /// Treatment.
     Treat,
     /// Emergency treatment.
@@ -62,11 +62,11 @@ pub enum Purpose {
 impl Caller {
     /// Returns the only patient whose data the caller may see, if this is a patient's token.
     pub fn own_patient(&self) -> Option<&str> {
-        self.staff.contains(&Staff::Patient).then_some(&self.subject)
+        self.staff.contains(&StaffRole::Patient).then_some(&self.subject)
     }
 }
 
-impl Staff {
+impl StaffRole {
     /// All roles.
     pub const ALL: [Self; 10] = [
         Self::Nurse,
@@ -98,16 +98,16 @@ impl Staff {
     }
 
     /// Returns the default purpose for tokens with this role.
-    pub const fn default_purpose(self) -> Purpose {
+    pub const fn default_purpose(self) -> PurposeOfUse {
         match self {
-            Self::Nurse | Self::Pharmacist => Purpose::Treat,
-            Self::Patient => Purpose::Patrqt,
-            _ => Purpose::Hoperat,
+            Self::Nurse | Self::Pharmacist => PurposeOfUse::Treat,
+            Self::Patient => PurposeOfUse::Patrqt,
+            _ => PurposeOfUse::Hoperat,
         }
     }
 }
 
-impl Purpose {
+impl PurposeOfUse {
     /// All purposes.
     pub const ALL: [Self; 4] = [Self::Treat, Self::Etreat, Self::Hoperat, Self::Patrqt];
 

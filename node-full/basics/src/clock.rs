@@ -16,7 +16,7 @@ use std::{
 #[derive(Clone, Debug, Default)]
 pub struct Clock {
     /// The simulated time; 0 means the wall clock.
-    injected_ms: Option<Arc<AtomicU64>>,
+    simulated_ms: Option<Arc<AtomicU64>>,
     /// The offset from the wall clock.
     shift_ms: i64,
 }
@@ -29,23 +29,23 @@ impl Clock {
 
     /// Returns a clock offset by `shift_ms`, for a demo chain.
     pub const fn shifted(shift_ms: i64) -> Self {
-        Self { injected_ms: None, shift_ms }
+        Self { simulated_ms: None, shift_ms }
     }
 
     /// Returns a clock that stays at `start` until it is set, for a demo chain.
     pub fn injected(start: UnixMillis) -> Self {
-        Self { injected_ms: Some(Arc::new(AtomicU64::new(start.0))), shift_ms: 0 }
+        Self { simulated_ms: Some(Arc::new(AtomicU64::new(start.0))), shift_ms: 0 }
     }
 
     /// Returns the current time, in ms since 1970.
     pub fn now(&self) -> UnixMillis {
-        let injected = self.injected_ms.as_ref().map_or(0, |ms| ms.load(Ordering::Acquire));
+        let injected = self.simulated_ms.as_ref().map_or(0, |ms| ms.load(Ordering::Acquire));
         UnixMillis(if injected == 0 { wall_now().0.saturating_add_signed(self.shift_ms) } else { injected })
     }
 
     /// Sets an injected clock. A time that is not in the past switches it to the wall clock.
     pub fn set(&self, time: UnixMillis) {
-        if let Some(ms) = &self.injected_ms {
+        if let Some(ms) = &self.simulated_ms {
             let is_past = time.0 < wall_now().0;
             ms.store(if is_past { time.0 } else { 0 }, Ordering::Release);
         }

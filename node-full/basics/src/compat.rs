@@ -1,7 +1,7 @@
 //! Deprecated names from earlier releases. New code must not use them.
 
 use crate::{
-    caller::{Purpose, Staff},
+    caller::{PurposeOfUse, StaffRole},
     code::{Code, ErrorKind},
     error::NodeError,
 };
@@ -16,9 +16,9 @@ impl NodeError {
 }
 
 #[doc(hidden)]
-impl Staff {
+impl StaffRole {
     #[deprecated(note = "renamed to `default_purpose`")]
-    pub const fn usual_purpose(self) -> Purpose {
+    pub const fn usual_purpose(self) -> PurposeOfUse {
         self.default_purpose()
     }
 }

@@ -13,9 +13,9 @@ use std::{
 
 /// The data folder of one node.
 #[derive(Clone, Debug)]
-pub struct Folder(PathBuf);
+pub struct DataFolder(PathBuf);
 
-impl Folder {
+impl DataFolder {
     /// Refers to the folder at `path`, which need not exist.
     pub fn new(path: impl Into<PathBuf>) -> Self {
         Self(path.into())
@@ -93,14 +93,14 @@ impl Folder {
 
 /// A temporary folder on the same disk as the data folder. It is removed on drop, or by the next attempt at the same
 /// task.
-pub struct Scratch {
+pub struct TaskTempDir {
     path: PathBuf,
     _lock: File,
 }
 
-impl Scratch {
+impl TaskTempDir {
     /// Creates the folder for the task `work`. Fails while another process runs that task.
-    pub fn new(folder: &Folder, work: &str) -> Result<Self> {
+    pub fn new(folder: &DataFolder, work: &str) -> Result<Self> {
         let path = folder.0.join(format!("{work}.unfinished"));
         let locked = || -> io::Result<File> {
             let lock = File::create(path.with_extension("lock"))?;
@@ -119,7 +119,7 @@ impl Scratch {
     }
 }
 
-impl Drop for Scratch {
+impl Drop for TaskTempDir {
     fn drop(&mut self) {
         let _ = fs::remove_dir_all(&self.path);
     }
@@ -149,7 +149,7 @@ pub fn read_private(path: &Path) -> Result<Vec<u8>> {
     if mode & 0o077 != 0 {
         return Err(NodeError::new(Code::NodeKeyMode).with("path", path.display()).with("mode", format!("{mode:o}")));
     }
-    if Some(metadata.uid()) != own_user() {
+    if Some(metadata.uid()) != current_uid() {
         return Err(NodeError::new(Code::NodeKeyOwner).with("path", path.display()));
     }
     fs::read(path).map_err(|cause| NodeError::file(path, &cause))
@@ -172,7 +172,7 @@ pub fn read_toml<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T> {
 }
 
 /// Returns the user id of this process.
-fn own_user() -> Option<u32> {
+fn current_uid() -> Option<u32> {
     fs::metadata("/proc/self").ok().map(|metadata| metadata.uid())
 }
 

@@ -24,12 +24,15 @@ fn agent_with_proxy(authorities: Option<&Path>, timeout: Duration, proxy: Option
         .root_certs(RootCerts::Specific(Arc::new(certificates(authorities)?)))
         .unversioned_rustls_crypto_provider(Arc::new(rustls::crypto::ring::default_provider()));
     let agent = Agent::config_builder().tls_config(tls.build()).timeout_global(Some(timeout)).max_redirects(0);
-    Ok(agent.proxy(proxy).middleware(route).build().into())
+    Ok(agent.proxy(proxy).middleware(check_and_route).build().into())
 }
 
 /// Rejects unsafe URLs before connecting. Loopback requests bypass the proxy, which could read them and would connect
 /// to its own host.
-fn route(request: Request<SendBody<'_>>, next: MiddlewareNext<'_>) -> std::result::Result<Response<Body>, ureq::Error> {
+fn check_and_route(
+    request: Request<SendBody<'_>>,
+    next: MiddlewareNext<'_>,
+) -> std::result::Result<Response<Body>, ureq::Error> {
     let host = request.uri().host().unwrap_or_default().to_owned();
     if !is_safe(&request.uri().to_string()) {
         return Err(ureq::Error::RequireHttpsOnly(host));
@@ -68,8 +71,8 @@ pub fn secret(path: &Path) -> Result<String> {
 }
 
 /// Returns true for HTTPS URLs, and for HTTP URLs with a loopback host.
-pub fn is_safe(address: &str) -> bool {
-    safe_uri(address).is_some()
+pub fn is_safe(url: &str) -> bool {
+    safe_uri(url).is_some()
 }
 
 /// Parses a [safe](is_safe) URL as the HTTP client will.

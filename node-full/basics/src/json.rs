@@ -36,8 +36,9 @@ impl JsonError {
         {
             segments.pop();
         }
-        let places: Vec<String> = segments.into_iter().filter_map(|segment| place(segment, language)).collect();
-        let (place, cause) = (places.join(&phrase("word.comma", &[], language)), cause(text, language));
+        let locations: Vec<String> =
+            segments.into_iter().filter_map(|segment| describe_segment(segment, language)).collect();
+        let (place, cause) = (locations.join(&phrase("word.comma", &[], language)), describe_cause(text, language));
         let text =
             if place.is_empty() { cause } else { phrase("json.at", &[("place", &place), ("cause", &cause)], language) };
         let mut characters = text.chars();
@@ -45,7 +46,7 @@ impl JsonError {
     }
 }
 
-fn place(segment: &Segment, language: Language) -> Option<String> {
+fn describe_segment(segment: &Segment, language: Language) -> Option<String> {
     match segment {
         Segment::Seq { index } => Some(phrase("json.item", &[("number", &(index + 1))], language)),
         Segment::Map { key } => Some(phrase("json.field", &[("name", key)], language)),
@@ -53,7 +54,7 @@ fn place(segment: &Segment, language: Language) -> Option<String> {
     }
 }
 
-fn cause(text: &str, language: Language) -> String {
+fn describe_cause(text: &str, language: Language) -> String {
     let (found, expected) = text.rsplit_once(", expected ").unwrap_or((text, ""));
     let names: Vec<String> = expected.split('`').skip(1).step_by(2).map(|name| format!("`{name}`")).collect();
     let names = names.join(&phrase("word.or", &[], language));

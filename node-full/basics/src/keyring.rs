@@ -3,7 +3,7 @@
 use crate::{
     code::Code,
     error::{NodeError, Result},
-    folder::{self, Folder},
+    folder::{self, DataFolder},
 };
 use ed25519_dalek::{Signer, SigningKey};
 use medproof_core::{
@@ -73,11 +73,11 @@ pub fn random() -> Result<[u8; 32]> {
 
 /// Generates `count` (at most 32) random letters and digits that are easy to read and type. Each has five bits of
 /// entropy.
-pub fn readable(count: usize) -> Result<String> {
+pub fn random_readable_text(count: usize) -> Result<String> {
     // No `i`, `l`, `o` or `u`, as in Crockford's base32.
     const ALPHABET: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
-    let sign = |byte: &u8| ALPHABET.get(usize::from(byte % 32)).copied().map(char::from);
-    Ok(random()?.iter().take(count).filter_map(sign).collect())
+    let to_char = |byte: &u8| ALPHABET.get(usize::from(byte % 32)).copied().map(char::from);
+    Ok(random()?.iter().take(count).filter_map(to_char).collect())
 }
 
 /// Returns the path of a member's key file in `keys`.
@@ -114,7 +114,7 @@ pub fn write_secret(path: &Path, secret: &[u8; 32]) -> Result {
 
 /// Returns the secret in the node's key file `name`, generating it if it does not exist. Concurrent callers all get the
 /// same secret.
-pub fn secret_or_new(folder: &Folder, name: &str) -> Result<[u8; 32]> {
+pub fn secret_or_new(folder: &DataFolder, name: &str) -> Result<[u8; 32]> {
     let path = folder.keys().join(name);
     if !path.exists() {
         folder::write_once(&path, format!("{}\n", to_hex(&random()?)).as_bytes())?;
@@ -163,8 +163,8 @@ mod tests {
 
     #[test]
     fn concurrent_key_creation_yields_one_key() {
-        let place = tempfile::tempdir().expect("a folder");
-        let folder = Folder::new(place.path());
+        let temp_dir = tempfile::tempdir().expect("a folder");
+        let folder = DataFolder::new(temp_dir.path());
         folder.create().expect("made");
         let secrets: Vec<[u8; 32]> = std::thread::scope(|scope| {
             let makers: Vec<_> = (0..8).map(|_| scope.spawn(|| secret_or_new(&folder, "one.key"))).collect();

@@ -98,12 +98,12 @@ fn thousandths(weight: &str) -> u32 {
 }
 
 static ENGLISH: LazyLock<HashMap<String, Message>> =
-    LazyLock::new(|| read(include_str!("../../../core/messages/en.json")));
+    LazyLock::new(|| parse_catalogue(include_str!("../../../core/messages/en.json")));
 static CHINESE: LazyLock<HashMap<String, Message>> =
-    LazyLock::new(|| read(include_str!("../../../core/messages/zh-Hans.json")));
+    LazyLock::new(|| parse_catalogue(include_str!("../../../core/messages/zh-Hans.json")));
 
 /// Parses an embedded catalogue. A test checks both; if one were invalid, users would see bare codes.
-fn read(json: &str) -> HashMap<String, Message> {
+fn parse_catalogue(json: &str) -> HashMap<String, Message> {
     serde_json::from_str(json).unwrap_or_default()
 }
 

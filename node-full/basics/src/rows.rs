@@ -3,12 +3,12 @@
 use crate::error::Result;
 
 /// A key-value pair.
-pub type Pair = (Vec<u8>, Vec<u8>);
+pub type KeyValuePair = (Vec<u8>, Vec<u8>);
 
 /// A row to write, or to delete if it has no value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a row has exactly these fields")]
-pub struct Change {
+pub struct RowChange {
     /// The table.
     pub table: &'static str,
     /// The key; rows sort by it.
@@ -18,60 +18,60 @@ pub struct Change {
 }
 
 /// Durable storage for rows.
-pub trait Rows: Send + Sync + 'static {
+pub trait RowStore: Send + Sync + 'static {
     /// Returns the value at `key`.
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>>;
 
     /// Returns the first rows at or after `key`, up to the limit.
-    fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<Pair>>;
+    fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<KeyValuePair>>;
 
     /// Like [`Self::from`], but stops at the first key that does not start with `prefix`.
-    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], limit: usize) -> Result<Vec<Pair>> {
+    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], limit: usize) -> Result<Vec<KeyValuePair>> {
         Ok(self.from(table, key, limit)?.into_iter().take_while(|(key, _)| key.starts_with(prefix)).collect())
     }
 
     /// Returns the last rows in descending order, or the last ones before `end` if it is given.
-    fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<Pair>>;
+    fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<KeyValuePair>>;
 
     /// Writes `changes` atomically.
-    fn put(&self, changes: Vec<Change>) -> Result;
+    fn put(&self, changes: Vec<RowChange>) -> Result;
 }
 
 /// Rows in memory, for tests.
 #[cfg(any(test, feature = "test-support"))]
 #[derive(Debug, Default)]
-pub struct MemoryRows(std::sync::Mutex<Tables>);
+pub struct MemoryRows(std::sync::Mutex<RowMap>);
 
 /// Values by table and key.
 #[cfg(any(test, feature = "test-support"))]
-type Tables = std::collections::BTreeMap<(&'static str, Vec<u8>), Vec<u8>>;
+type RowMap = std::collections::BTreeMap<(&'static str, Vec<u8>), Vec<u8>>;
 
 #[cfg(any(test, feature = "test-support"))]
 impl MemoryRows {
-    fn pairs(&self, table: &'static str) -> Vec<Pair> {
+    fn pairs(&self, table: &'static str) -> Vec<KeyValuePair> {
         let rows = self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
         rows.iter().filter(|((of, _), _)| *of == table).map(|((_, key), value)| (key.clone(), value.clone())).collect()
     }
 }
 
 #[cfg(any(test, feature = "test-support"))]
-impl Rows for MemoryRows {
+impl RowStore for MemoryRows {
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
         Ok(self.pairs(table).into_iter().find(|(at, _)| at == key).map(|(_, value)| value))
     }
 
-    fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<Pair>> {
+    fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<KeyValuePair>> {
         Ok(self.pairs(table).into_iter().filter(|(at, _)| at.as_slice() >= key).take(limit).collect())
     }
 
-    fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<Pair>> {
+    fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<KeyValuePair>> {
         let before = |key: &[u8]| end.is_none_or(|end| key < end);
         Ok(self.pairs(table).into_iter().rev().filter(|(key, _)| before(key)).take(limit).collect())
     }
 
-    fn put(&self, changes: Vec<Change>) -> Result {
+    fn put(&self, changes: Vec<RowChange>) -> Result {
         let mut rows = self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
-        for Change { table, key, value } in changes {
+        for RowChange { table, key, value } in changes {
             match value {
                 Some(value) => rows.insert((table, key), value),
                 None => rows.remove(&(table, key)),

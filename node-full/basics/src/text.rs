@@ -17,7 +17,7 @@ pub use medproof_epcis::text::{is_unsafe_in_name, is_unsafe_in_text};
 
 /// Refuses a name with a control or bidirectional character. The refusal names `field`.
 pub fn check_name(field: &str, name: &str) -> Result {
-    name.chars().find(|c| is_unsafe_in_name(*c)).map_or(Ok(()), |c| Err(refusal(field, c)))
+    name.chars().find(|c| is_unsafe_in_name(*c)).map_or(Ok(()), |c| Err(unsafe_character_error(field, c)))
 }
 
 /// Replaces every character that is unsafe in a name with U+FFFD.
@@ -52,7 +52,7 @@ pub fn check_act(act: &Act) -> Result {
         Act::MemberChange(act) => unsafe_in_member(&act.info),
         _ => None,
     };
-    found.map_or(Ok(()), |(field, c)| Err(refusal(field, c)))
+    found.map_or(Ok(()), |(field, c)| Err(unsafe_character_error(field, c)))
 }
 
 /// Returns the first field of a product with an unsafe character, and that character.
@@ -74,7 +74,7 @@ pub fn unsafe_in_product(info: &ProductInfo) -> Option<(&'static str, char)> {
 /// Strings count as free text unless they are nested under one of the [`NAME_KEYS`].
 pub fn check_json(json: &str) -> Result {
     find_in_json(json.trim_start(), false, MAX_DEPTH)
-        .map_or(Ok(()), |(path, c)| Err(refusal(path.trim_start_matches('.'), c)))
+        .map_or(Ok(()), |(path, c)| Err(unsafe_character_error(path.trim_start_matches('.'), c)))
 }
 
 fn find_in_json(json: &str, is_name: bool, depth: usize) -> Option<(String, char)> {
@@ -110,7 +110,7 @@ fn first_unsafe<'t>(fields: impl IntoIterator<Item = (&'static str, &'t String)>
     fields.into_iter().find_map(|(field, text)| Some((field, text.chars().find(|c| is_unsafe_in_name(*c))?)))
 }
 
-fn refusal(field: &str, c: char) -> NodeError {
+fn unsafe_character_error(field: &str, c: char) -> NodeError {
     let field: String = field.chars().take(MAX_FIELD_CHARS).collect();
     NodeError::new(Code::RequestCharacter).with("name", printable_name(&field)).with("cause", code_point(c))
 }

@@ -2,17 +2,17 @@
 
 use crate::{
     client::{HttpClient, escaped, header},
-    results::{Results, Target},
+    results::{BenchResults, PerformanceTarget},
     running::NodeProcess,
-    scale::Scale,
-    world::World,
+    scale::WorkloadSize,
+    world::BenchData,
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{thread, time::Duration};
 
 /// Commissions new packs of the first product, 1,000 per event.
-pub(crate) fn measure(node: &NodeProcess, world: &World, scale: &Scale, results: &mut Results) {
+pub(crate) fn measure(node: &NodeProcess, world: &BenchData, scale: &WorkloadSize, results: &mut BenchResults) {
     let document = document(world, scale.captured);
     let mut client = node.client();
     let meter = node.meter();
@@ -28,7 +28,7 @@ pub(crate) fn measure(node: &NodeProcess, world: &World, scale: &Scale, results:
     let proof = client.get(&format!("/v1/proofs?code={}", escaped(&last)), "").expect(200).to_vec();
     node.check(&last, &proof);
     let rate = (scale.captured as f64 / timing.wall_s, "packs/s");
-    results.add("EPCIS capture, end to end", rate, Target::AtLeast(10_000.0), Some(timing));
+    results.add("EPCIS capture, end to end", rate, PerformanceTarget::AtLeast(10_000.0), Some(timing));
 }
 
 fn wait_for_job(client: &mut HttpClient, node: &NodeProcess, location: &str) -> Value {
@@ -41,7 +41,7 @@ fn wait_for_job(client: &mut HttpClient, node: &NodeProcess, location: &str) -> 
     }
 }
 
-fn document(world: &World, packs: u64) -> String {
+fn document(world: &BenchData, packs: u64) -> String {
     let gtin = world.gtin(0);
     let events = (0..packs.div_ceil(PACKS_PER_EVENT)).map(|number| {
         let serials = number * PACKS_PER_EVENT..packs.min((number + 1) * PACKS_PER_EVENT);
@@ -61,7 +61,7 @@ fn document(world: &World, packs: u64) -> String {
     .to_string()
 }
 
-fn scan(world: &World, serial: u64) -> String {
+fn scan(world: &BenchData, serial: u64) -> String {
     format!("]d201{}21{}", world.gtin(0), serial_text(serial))
 }
 

@@ -45,8 +45,8 @@ impl HttpClient {
         self.bytes.clear();
         let head_len = loop {
             self.read_more();
-            if let Some(place) = self.bytes.windows(4).position(|four| four == b"\r\n\r\n") {
-                break place + 4;
+            if let Some(position) = self.bytes.windows(4).position(|four| four == b"\r\n\r\n") {
+                break position + 4;
             }
         };
         let head = std::str::from_utf8(&self.bytes[..head_len]).unwrap();

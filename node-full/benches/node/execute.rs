@@ -2,10 +2,10 @@
 //! node's two cores: one executes a block while the other writes the previous one.
 
 use crate::{
-    meter::Meter,
-    results::{Results, Target},
-    scale::Scale,
-    world::{Rng, SITE, World},
+    meter::Stopwatch,
+    results::{BenchResults, PerformanceTarget},
+    scale::WorkloadSize,
+    world::{BenchData, SITE, SeededRng},
 };
 use medproof_basics::keyring;
 use medproof_core::{
@@ -20,10 +20,10 @@ use medproof_core::{
 };
 use medproof_ledger::{genesis_file::Role, node::store_key};
 use medproof_rules::{
-    Executor, ReadError, State,
-    body::{Act, Body, Capacity, EventSalt, Items, ItemsAtSite, Receive, Ship},
+    BlockExecutor, ReadError, State,
+    body::{Act, Capacity, EventBody, EventItems, EventSalt, ItemsAtSite, Receive, Ship},
 };
-use medproof_store::{LogTail, LoggedEvent, NewBlock, Options, StagedChanges, Store, View};
+use medproof_store::{LogTail, LoggedEvent, NewBlock, StagedChanges, Store, StoreOptions, StoreView};
 use std::{
     sync::mpsc,
     thread,
@@ -31,7 +31,7 @@ use std::{
 };
 
 /// A block that has been executed but not written.
-struct Executed {
+struct ExecutedBlock {
     staged: StagedChanges,
     events: Vec<LoggedEvent>,
     time: UnixMillis,
@@ -45,17 +45,17 @@ struct PhaseTimes {
     committing: Duration,
 }
 
-pub(crate) fn measure(scale: &Scale, results: &mut Results) {
+pub(crate) fn measure(scale: &WorkloadSize, results: &mut BenchResults) {
     // Use few members, so that each one's packs are spread over all products.
-    let world = World::new(scale, 2);
+    let world = BenchData::new(scale, 2);
     let dir = tempfile::tempdir().unwrap();
     let folder = world.create_folder(&dir.path().join("data"));
-    let options = Options { cache_bytes: 512 << 20, ..Options::default() };
+    let options = StoreOptions { cache_bytes: 512 << 20, ..StoreOptions::default() };
     let store = Store::open(&folder.store(), &store_key(&folder).unwrap(), &options).unwrap();
     let secret = keyring::read_secret(&folder.keys().join("validator.key")).unwrap();
     let signer = ed25519_dalek::SigningKey::from_bytes(&secret);
-    let mut traffic = Traffic::new(&world, &store.view());
-    let chain = Chain { store, signer };
+    let mut traffic = EventGenerator::new(&world, &store.view());
+    let chain = BenchChain { store, signer };
 
     let [products, lots] = world.catalogue();
     for acts in [products, lots] {
@@ -63,27 +63,31 @@ pub(crate) fn measure(scale: &Scale, results: &mut Results) {
         chain.run(vec![events]);
     }
     let registrations = world.registrations().map(|(sender, act)| vec![traffic.sign(sender, act)]).collect();
-    let meter = Meter::own();
+    let meter = Stopwatch::for_this_process();
     let times = chain.run(registrations);
     let timing = meter.elapsed();
     println!("registering {} packs: {}", world.packs, times.summary());
     let rate = world.packs as f64 / timing.wall_s;
-    results.add("packs registered: rules, state root, store", (rate, "packs/s"), Target::None, Some(timing));
+    results.add("packs registered: rules, state root, store", (rate, "packs/s"), PerformanceTarget::None, Some(timing));
 
     for (number, (events, blocks)) in scale.blocks.iter().enumerate() {
         let blocks: Vec<Vec<Event>> = (0..*blocks).map(|_| traffic.block(*events, scale.packs_per_event)).collect();
         let updates = blocks.len() as u64 * events * scale.packs_per_event;
-        let meter = Meter::own();
+        let meter = Stopwatch::for_this_process();
         let times = chain.run(blocks);
         let timing = meter.elapsed();
         let packs = events * scale.packs_per_event;
         println!("{updates} updates, {packs} a block: {}", times.summary());
         // A loaded node fills its blocks, so only the last and largest size has a target.
-        let target = if number + 1 == scale.blocks.len() { Target::AtLeast(50_000.0) } else { Target::None };
+        let target = if number + 1 == scale.blocks.len() {
+            PerformanceTarget::AtLeast(50_000.0)
+        } else {
+            PerformanceTarget::None
+        };
         let name = format!("pack updates: rules, state root, store; {packs} a block");
         results.add(&name, (updates as f64 / timing.wall_s, "packs/s"), target, Some(timing));
         let name = format!("the same, CPU a pack; {packs} a block");
-        results.add(&name, (timing.cpu_s * 1e6 / updates as f64, "µs"), Target::None, None);
+        results.add(&name, (timing.cpu_s * 1e6 / updates as f64, "µs"), PerformanceTarget::None, None);
     }
 }
 
@@ -94,16 +98,16 @@ impl PhaseTimes {
     }
 }
 
-struct Chain {
+struct BenchChain {
     store: Store,
     signer: ed25519_dalek::SigningKey,
 }
 
-impl Chain {
+impl BenchChain {
     /// Executes and writes blocks. The writing thread runs one block behind.
     fn run(&self, blocks: Vec<Vec<Event>>) -> PhaseTimes {
-        let (send, receive) = mpsc::sync_channel::<Executed>(0);
-        let (send_view, views) = mpsc::channel::<View>();
+        let (send, receive) = mpsc::sync_channel::<ExecutedBlock>(0);
+        let (send_view, views) = mpsc::channel::<StoreView>();
         let mut times = PhaseTimes::default();
         let first = self.store.view();
         let mut tail = first.log_tail().unwrap();
@@ -135,16 +139,16 @@ impl Chain {
 
     fn execute(
         &self,
-        view: &View,
+        view: &StoreView,
         below: Option<&StagedChanges>,
         events: &[Event],
         times: &mut PhaseTimes,
-    ) -> Executed {
+    ) -> ExecutedBlock {
         let start = Instant::now();
         let time = now();
         let below: Vec<&StagedChanges> = below.into_iter().collect();
-        let state = Pending { view, below: &below };
-        let mut executor = Executor::new(*view.tip().unwrap().chain_id(), &state, time);
+        let state = PendingState { view, below: &below };
+        let mut executor = BlockExecutor::new(*view.tip().unwrap().chain_id(), &state, time);
         let apply = |event: &Event| {
             let applied = executor.apply(event).expect("the event is accepted");
             LoggedEvent { event: event.to_bytes(), entry: applied.entry.to_wire() }
@@ -155,11 +159,11 @@ impl Chain {
         let start = Instant::now();
         let staged = self.store.stage_on(view, &below, &changes.leaves).unwrap();
         times.staging += start.elapsed();
-        Executed { staged, events, time }
+        ExecutedBlock { staged, events, time }
     }
 
-    fn commit(&self, executed: Executed, tail: &mut LogTail) -> View {
-        let Executed { staged, events, time } = executed;
+    fn commit(&self, executed: ExecutedBlock, tail: &mut LogTail) -> StoreView {
+        let ExecutedBlock { staged, events, time } = executed;
         *tail = tail.append(events.iter().map(|event| &event.entry[..])).unwrap();
         let view = self.store.view();
         let header = next_header(view.tip().unwrap(), tail, staged.state_root(), time);
@@ -198,12 +202,12 @@ fn now() -> UnixMillis {
 }
 
 /// The state including blocks that have not been written yet.
-struct Pending<'a> {
-    view: &'a View,
+struct PendingState<'a> {
+    view: &'a StoreView,
     below: &'a [&'a StagedChanges],
 }
 
-impl State for Pending<'_> {
+impl State for PendingState<'_> {
     fn value(&self, path: &Path) -> Result<Option<Vec<u8>>, ReadError> {
         let changed = self.below.iter().rev().find_map(|staged| staged.change(path));
         match changed {
@@ -214,27 +218,27 @@ impl State for Pending<'_> {
 }
 
 /// A generator of signed events that tracks who holds each pack.
-struct Traffic<'w> {
-    world: &'w World,
+struct EventGenerator<'w> {
+    world: &'w BenchData,
     chain_id: Digest,
     counters: Vec<u64>,
     signed: u64,
-    rng: Rng,
+    rng: SeededRng,
     /// The holder and custody salt of each pack.
-    held: Vec<(u16, EventSalt)>,
+    custody: Vec<(u16, EventSalt)>,
     /// The packs that each member holds.
-    holds: Vec<Vec<u32>>,
+    packs_by_member: Vec<Vec<u32>>,
     /// The consignee and packs of the shipment in transit.
     in_transit: Option<(usize, Vec<u32>)>,
 }
 
-impl<'w> Traffic<'w> {
-    fn new(world: &'w World, view: &View) -> Self {
+impl<'w> EventGenerator<'w> {
+    fn new(world: &'w BenchData, view: &StoreView) -> Self {
         let members = world.keys.len();
         let chain_id = *view.tip().unwrap().chain_id();
         let (counters, holds) = (vec![0; members], vec![Vec::new(); members]);
-        let (held, rng) = (Vec::with_capacity(world.packs as usize), Rng(1));
-        Self { world, chain_id, counters, signed: 0, rng, held, holds, in_transit: None }
+        let (held, rng) = (Vec::with_capacity(world.packs as usize), SeededRng(1));
+        Self { world, chain_id, counters, signed: 0, rng, custody: held, packs_by_member: holds, in_transit: None }
     }
 
     /// Signs an action for the member at index `sender`.
@@ -244,13 +248,13 @@ impl<'w> Traffic<'w> {
         let salt = sha256(&self.signed.to_be_bytes()).0;
         let role = if matches!(act, Act::PutAway(_) | Act::Receive(_)) { Role::Hospital } else { Role::Manufacturer };
         if let Act::PackRegister(register) = &act {
-            let first = self.held.len() as u32;
+            let first = self.custody.len() as u32;
             let packs = first..first + register.serials.len() as u32;
-            self.held.extend(packs.clone().map(|_| (sender as u16, EventSalt(salt))));
-            self.holds[sender].extend(packs);
+            self.custody.extend(packs.clone().map(|_| (sender as u16, EventSalt(salt))));
+            self.packs_by_member[sender].extend(packs);
         }
         let (key, now) = (&self.world.keys[sender], now());
-        let body = Body::new(Digest::ZERO, act);
+        let body = EventBody::new(Digest::ZERO, act);
         let (kind, body) = (body.kind(), body.to_bytes());
         let head = EventHead {
             chain_id: self.chain_id,
@@ -281,25 +285,26 @@ impl<'w> Traffic<'w> {
             let event = self.sign(to, receive);
             return self.record_receipt(to, packs, event);
         }
-        let sender = (0..self.holds.len()).max_by_key(|member| self.holds[*member].len()).unwrap_or(0);
+        let sender =
+            (0..self.packs_by_member.len()).max_by_key(|member| self.packs_by_member[*member].len()).unwrap_or(0);
         let chosen = self.choose(sender, packs);
         if self.signed.is_multiple_of(2) {
             let put_away = Act::PutAway(ItemsAtSite { site: SITE, items: self.items(&chosen) });
-            self.holds[sender].extend(chosen);
+            self.packs_by_member[sender].extend(chosen);
             return self.sign(sender, put_away);
         }
-        let to = (sender + 1) % self.holds.len();
+        let to = (sender + 1) % self.packs_by_member.len();
         let consignee = self.world.keys[to].member;
         let ship = Act::Ship(Ship { consignee, site: SITE, trade: None, items: self.items(&chosen) });
         let event = self.sign(sender, ship);
-        chosen.iter().for_each(|pack| self.held[*pack as usize] = (to as u16, EventSalt(event.head().salt)));
+        chosen.iter().for_each(|pack| self.custody[*pack as usize] = (to as u16, EventSalt(event.head().salt)));
         self.in_transit = Some((to, chosen));
         event
     }
 
     fn record_receipt(&mut self, holder: usize, packs: Vec<u32>, event: Event) -> Event {
-        packs.iter().for_each(|pack| self.held[*pack as usize] = (holder as u16, EventSalt(event.head().salt)));
-        self.holds[holder].extend(packs);
+        packs.iter().for_each(|pack| self.custody[*pack as usize] = (holder as u16, EventSalt(event.head().salt)));
+        self.packs_by_member[holder].extend(packs);
         event
     }
 
@@ -307,14 +312,16 @@ impl<'w> Traffic<'w> {
     fn choose(&mut self, sender: usize, packs: usize) -> Vec<u32> {
         let mut chosen = Vec::with_capacity(packs);
         while chosen.len() < packs {
-            let dir = self.rng.below(self.holds[sender].len() as u64) as usize;
-            chosen.push(self.holds[sender].swap_remove(dir));
+            let index = self.rng.below(self.packs_by_member[sender].len() as u64) as usize;
+            chosen.push(self.packs_by_member[sender].swap_remove(index));
         }
         chosen
     }
 
-    fn items(&self, packs: &[u32]) -> Items {
-        let add = |items: Items, pack: &u32| items.pack(self.world.pack(u64::from(*pack)), self.held[*pack as usize].1);
-        packs.iter().fold(Items::new(Capacity::Holder), add)
+    fn items(&self, packs: &[u32]) -> EventItems {
+        let add = |items: EventItems, pack: &u32| {
+            items.pack(self.world.pack(u64::from(*pack)), self.custody[*pack as usize].1)
+        };
+        packs.iter().fold(EventItems::new(Capacity::Holder), add)
     }
 }

@@ -1,80 +1,80 @@
 //! Fills a data folder through consensus with products, lots, packs and single-pack events.
 
 use crate::{
-    meter::Meter,
-    results::{Results, Target},
-    scale::Scale,
-    world::{SITE, World},
+    meter::Stopwatch,
+    results::{BenchResults, PerformanceTarget},
+    scale::WorkloadSize,
+    world::{BenchData, SITE},
 };
-use medproof_basics::{clock::Clock, config::Config, folder::Folder};
+use medproof_basics::{clock::Clock, config::Config, folder::DataFolder};
 use medproof_ledger::{
     genesis_file::Role,
-    index::Index,
-    items::{self, Subject},
+    index::LedgerIndex,
+    items::{self, ItemReference},
     node::Node,
 };
-use medproof_rules::body::{Act, Body, Capacity, Items, ItemsAtSite, Receive, Ship};
-use medproof_server::http::limits::Quotas;
+use medproof_rules::body::{Act, Capacity, EventBody, EventItems, ItemsAtSite, Receive, Ship};
+use medproof_server::http::limits::RateLimits;
 use std::{fs, path::Path, sync::Arc};
 use tokio::task::JoinSet;
 
 /// Returns true if the folder is already filled. Panics if it was filled at another scale.
-pub(crate) fn is_filled(folder: &Path, scale: &Scale) -> bool {
-    let Ok(found) = fs::read_to_string(folder.join(FILLED)) else { return false };
-    assert_eq!(found, contents(scale), "{} holds something else", folder.display());
+pub(crate) fn is_filled(folder: &Path, scale: &WorkloadSize) -> bool {
+    let Ok(found) = fs::read_to_string(folder.join(MARKER_FILE)) else { return false };
+    assert_eq!(found, marker_text(scale), "{} holds something else", folder.display());
     true
 }
 
 /// Creates and fills the folder.
-pub(crate) fn fill(folder: &Path, world: &Arc<World>, scale: &Scale, results: &mut Results) {
+pub(crate) fn fill(folder: &Path, world: &Arc<BenchData>, scale: &WorkloadSize, results: &mut BenchResults) {
     let folder = world.create_folder(folder);
     let mut config = Config::default();
     config.api.listen.set_port(0);
     config.consensus.listen.set_port(0);
     // Disable the rate limits, since one client sends a whole region's traffic.
     let max = u32::MAX;
-    config.api.limits = Quotas { light: max, query: max, change: max, report: max, exact: max };
+    config.api.limits = RateLimits { light: max, query: max, change: max, report: max, exact: max };
     config.save(&folder).unwrap();
     let runtime = tokio::runtime::Runtime::new().unwrap();
     runtime.block_on(async {
         let node = Arc::new(Node::open(folder.clone(), config, Clock::wall()).unwrap());
         let consensus = node.start().await.unwrap();
-        let filler = Filler { node, world: Arc::clone(world), events_per_pack: scale.events_per_pack };
+        let filler = LedgerFiller { node, world: Arc::clone(world), events_per_pack: scale.events_per_pack };
         filler.packs(&folder, results).await;
         filler.events(&folder, scale.moved_per_product(), results).await;
         drop(filler);
         consensus.stop().await.unwrap();
     });
-    fs::write(folder.path().join(FILLED), contents(scale)).unwrap();
+    fs::write(folder.path().join(MARKER_FILE), marker_text(scale)).unwrap();
 }
 
 #[derive(Clone)]
-struct Filler {
+struct LedgerFiller {
     node: Arc<Node>,
-    world: Arc<World>,
+    world: Arc<BenchData>,
     events_per_pack: u64,
 }
 
-impl Filler {
-    async fn packs(&self, folder: &Folder, results: &mut Results) {
+impl LedgerFiller {
+    async fn packs(&self, folder: &DataFolder, results: &mut BenchResults) {
         for acts in self.world.catalogue() {
             self.submit_all(acts).await;
         }
-        let meter = Meter::own();
+        let meter = Stopwatch::for_this_process();
         let mut registrations = self.world.registrations().peekable();
         while registrations.peek().is_some() {
             self.submit_all(registrations.by_ref().take(CONCURRENT_LOTS).collect()).await;
         }
         let (timing, packs) = (meter.elapsed(), self.world.packs as f64);
         let rate = (packs / timing.wall_s, "packs/s");
-        results.add("packs registered through the whole node", rate, Target::None, Some(timing));
-        results.add("file, a pack", (file_bytes(folder) / packs, "bytes"), Target::None, None);
+        results.add("packs registered through the whole node", rate, PerformanceTarget::None, Some(timing));
+        results.add("file, a pack", (file_bytes(folder) / packs, "bytes"), PerformanceTarget::None, None);
     }
 
     /// Each member puts its first packs away repeatedly, then ships each to the next member, which receives it.
-    async fn events(&self, folder: &Folder, packs: u64, results: &mut Results) {
+    async fn events(&self, folder: &DataFolder, packs: u64, results: &mut BenchResults) {
         let before = file_bytes(folder);
-        let (meter, mut running) = (Meter::own(), JoinSet::new());
+        let (meter, mut running) = (Stopwatch::for_this_process(), JoinSet::new());
         for product in 0..self.world.products.len() as u64 {
             for part in 0..CONCURRENT_PACKS {
                 let me = self.clone();
@@ -95,11 +95,16 @@ impl Filler {
         results.add(
             "events of one pack through the whole node",
             (count / timing.wall_s, "events/s"),
-            Target::None,
+            PerformanceTarget::None,
             Some(timing),
         );
-        results.add("the same, CPU an event", (timing.cpu_s * 1e6 / count, "µs"), Target::None, None);
-        results.add("file, an event of one pack", ((file_bytes(folder) - before) / count, "bytes"), Target::None, None);
+        results.add("the same, CPU an event", (timing.cpu_s * 1e6 / count, "µs"), PerformanceTarget::None, None);
+        results.add(
+            "file, an event of one pack",
+            ((file_bytes(folder) - before) / count, "bytes"),
+            PerformanceTarget::None,
+            None,
+        );
     }
 
     async fn move_pack(&self, pack: u64) {
@@ -116,10 +121,10 @@ impl Filler {
         self.submit(to, Role::Hospital, Act::Receive(receive)).await;
     }
 
-    fn items(&self, pack: u64) -> Items {
+    fn items(&self, pack: u64) -> EventItems {
         let view = self.node.view();
-        let subject = Subject::Pack(self.world.pack(pack));
-        items::resolve(&Index::new(&view), Capacity::Holder, &[subject]).unwrap().items
+        let subject = ItemReference::Pack(self.world.pack(pack));
+        items::resolve(&LedgerIndex::new(&view), Capacity::Holder, &[subject]).unwrap().items
     }
 
     async fn submit_all(&self, acts: Vec<(usize, Act)>) {
@@ -134,16 +139,16 @@ impl Filler {
     }
 
     async fn submit(&self, sender: usize, role: Role, act: Act) {
-        let body = Body::new(medproof_core::hash::Digest::ZERO, act);
+        let body = EventBody::new(medproof_core::hash::Digest::ZERO, act);
         self.node.act(self.world.keys[sender].member, role, &body).await.expect("accepted");
     }
 }
 
-fn contents(scale: &Scale) -> String {
+fn marker_text(scale: &WorkloadSize) -> String {
     format!("{} packs, {} events", scale.packs, scale.events)
 }
 
-fn file_bytes(folder: &Folder) -> f64 {
+fn file_bytes(folder: &DataFolder) -> f64 {
     fs::metadata(folder.store()).unwrap().len() as f64
 }
 
@@ -154,4 +159,4 @@ const CONCURRENT_LOTS: usize = 20;
 /// within a lane's window of open event numbers.
 const CONCURRENT_PACKS: usize = 50;
 
-const FILLED: &str = "filled";
+const MARKER_FILE: &str = "filled";

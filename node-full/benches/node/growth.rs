@@ -3,46 +3,47 @@
 use crate::{
     client::{HttpClient, escaped},
     producer::BlockProducer,
-    results::{Results, Target, quantile},
+    results::{BenchResults, PerformanceTarget, quantile},
     running::tokens,
-    scale::Scale,
-    servers::{PASSWORD, postgres::Postgres, s3::S3},
-    world::{Rng, World},
+    scale::WorkloadSize,
+    servers::{PASSWORD, postgres::PostgresServer, s3::S3Server},
+    world::{BenchData, SeededRng},
 };
 use medproof_basics::{
     clock::Clock,
-    config::{Config, Objects, Quotas, ServerRole},
+    config::{Config, ObjectStoreConfig, RateLimits, ServerRole},
 };
-use medproof_ledger::{node::Node, postgres::Writer};
+use medproof_ledger::{node::Node, postgres::PostgresWriter};
 use medproof_rules::body::Act;
 use medproof_server::http::{AppState, server::serve};
 use std::{net::SocketAddr, os::unix::fs::MetadataExt, sync::Arc, time::Instant};
 use tokio_postgres::{Client, NoTls};
 
 struct GrowthBench {
-    world: World,
+    world: BenchData,
     producer: BlockProducer,
     reader: Arc<Node>,
-    database_writer: Writer,
+    database_writer: PostgresWriter,
     reports: Client,
     /// Number of registered packs.
     packs: u64,
 }
 
 #[tokio::main]
-pub(crate) async fn measure(scale: &Scale, results: &mut Results) {
-    let (Some(postgres), Some(s3)) = (Postgres::start(&["--shared_buffers=2GB", "--max_wal_size=8GB"]), S3::start())
+pub(crate) async fn measure(scale: &WorkloadSize, results: &mut BenchResults) {
+    let (Some(postgres), Some(s3)) =
+        (PostgresServer::start(&["--shared_buffers=2GB", "--max_wal_size=8GB"]), S3Server::start())
     else {
         return;
     };
     let (lot, dir) = (scale.packs_per_event, tempfile::tempdir().unwrap());
     // Two lots of each product.
-    let world = || World::new(&Scale { products: scale.packs.div_ceil(2 * lot), ..scale.clone() }, 1);
+    let world = || BenchData::new(&WorkloadSize { products: scale.packs.div_ceil(2 * lot), ..scale.clone() }, 1);
     let config = |role| {
-        let objects = Some(Objects { keep_days: Some(0), ..s3.settings(role) });
+        let objects = Some(ObjectStoreConfig { keep_days: Some(0), ..s3.settings(role) });
         let mut config = Config { postgres: Some(postgres.settings(role)), objects, ..Config::default() };
         config.api.listen.set_port(0);
-        (config.store.cache_mib, config.api.limits) = (512, Quotas { query: u32::MAX, ..Quotas::default() });
+        (config.store.cache_mib, config.api.limits) = (512, RateLimits { query: u32::MAX, ..RateLimits::default() });
         config
     };
     let (producer, reading) =
@@ -91,7 +92,7 @@ impl GrowthBench {
     }
 
     /// Measures the median time per update on the writer, the reader and the database in turn.
-    async fn updates(&mut self, lot: u64, results: &mut Results) {
+    async fn updates(&mut self, lot: u64, results: &mut BenchResults) {
         // At a realistic pace, PostgreSQL would have done this automatically.
         self.reports.batch_execute("VACUUM ANALYZE").await.unwrap();
         for (count, blocks) in [(1, 51), (lot, 5)] {
@@ -116,14 +117,14 @@ impl GrowthBench {
                     results,
                     &format!("update, {count} a block, {who}"),
                     (quantile(&times, 0.5), "µs"),
-                    Target::None,
+                    PerformanceTarget::None,
                 );
             }
         }
     }
 
-    async fn queries(&self, address: SocketAddr, count: u64, results: &mut Results) {
-        let (world, token, mut rng) = (&self.world, tokens(self.reader.folder(), &self.world).remove(0), Rng(2));
+    async fn queries(&self, address: SocketAddr, count: u64, results: &mut BenchResults) {
+        let (world, token, mut rng) = (&self.world, tokens(self.reader.folder(), &self.world).remove(0), SeededRng(2));
         for (name, target_ms, query, expected) in QUERIES {
             let (mut client, mut times) = (HttpClient::new(address), Vec::new());
             for _ in 0..if target_ms < 1_000.0 { count } else { count.min(20) } {
@@ -141,22 +142,31 @@ impl GrowthBench {
                 assert!(response.contains(expected), "{query}: {response}");
             }
             times.sort_by(f64::total_cmp);
-            self.add(results, &format!("{name}, p95"), (quantile(&times, 0.95), "ms"), Target::AtMost(target_ms));
+            self.add(
+                results,
+                &format!("{name}, p95"),
+                (quantile(&times, 0.95), "ms"),
+                PerformanceTarget::AtMost(target_ms),
+            );
         }
     }
 
     /// Measures allocated disk blocks, because the ledger's file is sparse at its end.
-    async fn disks(&self, results: &mut Results) {
+    async fn disks(&self, results: &mut BenchResults) {
         let [reader, writer] =
             [&self.reader, &self.producer.node].map(|node| 512 * node.folder().store().metadata().unwrap().blocks());
         let database: i64 = self.reports.query_one("SELECT pg_database_size('medproof')", &[]).await.unwrap().get(0);
         for (who, bytes) in [("reader", reader), ("writer", writer), ("PostgreSQL", database as u64)] {
-            let target = if who == "reader" && self.packs >= 10_000_000 { Target::AtMost(300.0) } else { Target::None };
+            let target = if who == "reader" && self.packs >= 10_000_000 {
+                PerformanceTarget::AtMost(300.0)
+            } else {
+                PerformanceTarget::None
+            };
             self.add(results, &format!("disk a pack, {who}"), (bytes as f64 / self.packs as f64, "bytes"), target);
         }
     }
 
-    fn add(&self, results: &mut Results, name: &str, value: (f64, &'static str), target: Target) {
+    fn add(&self, results: &mut BenchResults, name: &str, value: (f64, &'static str), target: PerformanceTarget) {
         results.add(&format!("{} packs: {name}", self.packs), value, target, None);
     }
 }

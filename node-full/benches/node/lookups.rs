@@ -3,15 +3,15 @@
 use crate::{
     client::{HttpClient, escaped},
     meter::Timing,
-    results::{Results, Target, quantile},
+    results::{BenchResults, PerformanceTarget, quantile},
     running::NodeProcess,
-    scale::Scale,
-    world::{Rng, World},
+    scale::WorkloadSize,
+    world::{BenchData, SeededRng},
 };
 use std::{thread, time::Instant};
 
 /// Measures proofs for random packs.
-pub(crate) fn proofs(node: &NodeProcess, world: &World, scale: &Scale, results: &mut Results) {
+pub(crate) fn proofs(node: &NodeProcess, world: &BenchData, scale: &WorkloadSize, results: &mut BenchResults) {
     let request = |client: &mut HttpClient, pack: u64| {
         let scan = world.scan(pack);
         let path = format!("/v1/proofs?code={}", escaped(&scan));
@@ -28,7 +28,7 @@ pub(crate) fn proofs(node: &NodeProcess, world: &World, scale: &Scale, results: 
 }
 
 /// Measures timelines of random packs. By default, a tenth of the packs have many events.
-pub(crate) fn timelines(node: &NodeProcess, world: &World, scale: &Scale, results: &mut Results) {
+pub(crate) fn timelines(node: &NodeProcess, world: &BenchData, scale: &WorkloadSize, results: &mut BenchResults) {
     let moved = scale.moved_per_product();
     let request = |client: &mut HttpClient, pack: u64| {
         let path = format!("/v1/timeline?code={}", escaped(&world.scan(pack)));
@@ -40,12 +40,17 @@ pub(crate) fn timelines(node: &NodeProcess, world: &World, scale: &Scale, result
     };
     let load = load(node, world, scale, &request);
     let sorted = load.sorted();
-    results.add("custody timeline, p95", (quantile(&sorted, 0.95), "ms"), Target::AtMost(50.0), Some(load.timing));
-    results.add("custody timeline, p99", (quantile(&sorted, 0.99), "ms"), Target::None, None);
+    results.add(
+        "custody timeline, p95",
+        (quantile(&sorted, 0.95), "ms"),
+        PerformanceTarget::AtMost(50.0),
+        Some(load.timing),
+    );
+    results.add("custody timeline, p99", (quantile(&sorted, 0.99), "ms"), PerformanceTarget::None, None);
 }
 
 /// Measures the recall impact query for every product.
-pub(crate) fn impact(node: &NodeProcess, world: &World, results: &mut Results) {
+pub(crate) fn impact(node: &NodeProcess, world: &BenchData, results: &mut BenchResults) {
     let (meter, mut client, mut packs) = (node.meter(), node.client(), 0);
     let start = Instant::now();
     for product in 0..world.products.len() as u64 {
@@ -57,11 +62,11 @@ pub(crate) fn impact(node: &NodeProcess, world: &World, results: &mut Results) {
     let wall_ms = start.elapsed().as_secs_f64() * 1000.0;
     assert_eq!(packs, world.packs, "packs with somebody");
     let name = format!("recall impact over {packs} packs, {} products one by one", world.products.len());
-    results.add(&name, (wall_ms, "ms"), Target::None, Some(meter.elapsed()));
+    results.add(&name, (wall_ms, "ms"), PerformanceTarget::None, Some(meter.elapsed()));
 }
 
 /// The results of a load run.
-struct LoadResult {
+struct LoadTestResult {
     timing: Timing,
     /// The latency of each request, in ms.
     times: Vec<f64>,
@@ -70,12 +75,12 @@ struct LoadResult {
 /// Queries random packs back to back on each connection until the time is up.
 fn load(
     node: &NodeProcess,
-    world: &World,
-    scale: &Scale,
+    world: &BenchData,
+    scale: &WorkloadSize,
     request: &(dyn Fn(&mut HttpClient, u64) + Sync),
-) -> LoadResult {
+) -> LoadTestResult {
     let run = |seed: u64, until: Instant| {
-        let (mut client, mut rng, mut times) = (node.client(), Rng(seed), Vec::new());
+        let (mut client, mut rng, mut times) = (node.client(), SeededRng(seed), Vec::new());
         while Instant::now() < until {
             let (pack, start) = (rng.below(world.packs), Instant::now());
             request(&mut client, pack);
@@ -94,26 +99,26 @@ fn load(
     all(scale.load / 4, 1_000);
     let meter = node.meter();
     let times = all(scale.load, 1);
-    LoadResult { timing: meter.elapsed(), times }
+    LoadTestResult { timing: meter.elapsed(), times }
 }
 
-impl LoadResult {
-    fn rate(&self, name: &str, target: f64, results: &mut Results) {
+impl LoadTestResult {
+    fn rate(&self, name: &str, target: f64, results: &mut BenchResults) {
         let rate = self.times.len() as f64 / self.timing.wall_s;
-        results.add(name, (rate, "a second"), Target::AtLeast(target), Some(self.timing));
+        results.add(name, (rate, "a second"), PerformanceTarget::AtLeast(target), Some(self.timing));
     }
 
-    fn times(&self, name: &str, p99_ms: Option<f64>, results: &mut Results) {
+    fn times(&self, name: &str, p99_ms: Option<f64>, results: &mut BenchResults) {
         let sorted = self.sorted();
-        results.add(&format!("{name}, p50"), (quantile(&sorted, 0.5), "ms"), Target::None, None);
-        results.add(&format!("{name}, p95"), (quantile(&sorted, 0.95), "ms"), Target::None, None);
-        let bound = p99_ms.map_or(Target::None, Target::AtMost);
+        results.add(&format!("{name}, p50"), (quantile(&sorted, 0.5), "ms"), PerformanceTarget::None, None);
+        results.add(&format!("{name}, p95"), (quantile(&sorted, 0.95), "ms"), PerformanceTarget::None, None);
+        let bound = p99_ms.map_or(PerformanceTarget::None, PerformanceTarget::AtMost);
         results.add(&format!("{name}, p99"), (quantile(&sorted, 0.99), "ms"), bound, None);
     }
 
-    fn cpu(&self, name: &str, target_us: f64, results: &mut Results) {
+    fn cpu(&self, name: &str, target_us: f64, results: &mut BenchResults) {
         let each = self.timing.cpu_s * 1e6 / self.times.len() as f64;
-        results.add(name, (each, "µs"), Target::AtMost(target_us), None);
+        results.add(name, (each, "µs"), PerformanceTarget::AtMost(target_us), None);
     }
 
     fn sorted(&self) -> Vec<f64> {

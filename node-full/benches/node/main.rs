@@ -41,37 +41,37 @@ mod submit;
 mod world;
 
 use clap::Parser;
-use results::Results;
-use scale::{Arguments, Part, Scale};
+use results::BenchResults;
+use scale::{Arguments, BenchPart, WorkloadSize};
 use std::{process::ExitCode, sync::Arc};
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
-    let scale = Scale::of(&arguments);
-    let mut results = Results::new(!arguments.short);
-    if arguments.includes(Part::Execute) {
+    let scale = WorkloadSize::of(&arguments);
+    let mut results = BenchResults::new(!arguments.short);
+    if arguments.includes(BenchPart::Execute) {
         execute::measure(&scale, &mut results);
     }
-    if arguments.includes(Part::Serve) {
+    if arguments.includes(BenchPart::Serve) {
         serve(&arguments, &scale, &mut results);
     }
-    if arguments.includes(Part::Patients) {
+    if arguments.includes(BenchPart::Patients) {
         patients::measure(&scale, &mut results);
     }
-    if arguments.includes(Part::Growth) {
+    if arguments.includes(BenchPart::Growth) {
         growth::measure(&scale, &mut results);
     }
-    if arguments.includes(Part::Join) {
+    if arguments.includes(BenchPart::Join) {
         join::measure(&scale, &mut results);
     }
     results.print();
     if results.all_acceptable() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-fn serve(arguments: &Arguments, scale: &Scale, results: &mut Results) {
+fn serve(arguments: &Arguments, scale: &WorkloadSize, results: &mut BenchResults) {
     let dir = tempfile::tempdir().unwrap();
     let folder = arguments.data.clone().unwrap_or_else(|| dir.path().join("data"));
-    let world = Arc::new(world::World::new(scale, scale.members));
+    let world = Arc::new(world::BenchData::new(scale, scale.members));
     if fill::is_filled(&folder, scale) {
         println!("{} is filled already", folder.display());
     } else {

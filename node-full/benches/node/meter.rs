@@ -3,7 +3,7 @@
 use std::{fs, process, time::Instant};
 
 /// A stopwatch for wall and CPU time.
-pub(crate) struct Meter {
+pub(crate) struct Stopwatch {
     pid: u32,
     start: Instant,
     cpu_s: f64,
@@ -16,14 +16,14 @@ pub(crate) struct Timing {
     pub(crate) cpu_s: f64,
 }
 
-impl Meter {
+impl Stopwatch {
     /// Starts measuring this process.
-    pub(crate) fn own() -> Self {
-        Self::of(process::id())
+    pub(crate) fn for_this_process() -> Self {
+        Self::for_process(process::id())
     }
 
     /// Starts measuring the process `pid`.
-    pub(crate) fn of(pid: u32) -> Self {
+    pub(crate) fn for_process(pid: u32) -> Self {
         Self { pid, start: Instant::now(), cpu_s: cpu_seconds(pid) }
     }
 

@@ -3,7 +3,7 @@
 use crate::meter::{self, Timing};
 
 /// All measurements.
-pub(crate) struct Results {
+pub(crate) struct BenchResults {
     rows: Vec<Measurement>,
     has_targets: bool,
 }
@@ -11,7 +11,7 @@ pub(crate) struct Results {
 struct Measurement {
     name: String,
     unit: &'static str,
-    target: Target,
+    target: PerformanceTarget,
     value: f64,
     timing: Option<Timing>,
     load: String,
@@ -19,7 +19,7 @@ struct Measurement {
 
 /// The target for a measurement.
 #[derive(Clone, Copy)]
-pub(crate) enum Target {
+pub(crate) enum PerformanceTarget {
     /// Higher is better. The run fails below half of this value.
     AtLeast(f64),
     /// Lower is better. The run fails above twice this value.
@@ -28,7 +28,7 @@ pub(crate) enum Target {
     None,
 }
 
-impl Results {
+impl BenchResults {
     /// Creates an empty set. Disable targets for short runs, whose results are not meaningful.
     pub(crate) const fn new(has_targets: bool) -> Self {
         Self { rows: Vec::new(), has_targets }
@@ -38,12 +38,12 @@ impl Results {
         &mut self,
         name: &str,
         (value, unit): (f64, &'static str),
-        target: Target,
+        target: PerformanceTarget,
         timing: Option<Timing>,
     ) {
-        let target = if self.has_targets { target } else { Target::None };
+        let target = if self.has_targets { target } else { PerformanceTarget::None };
         let measurement = Measurement { name: name.to_owned(), unit, target, value, timing, load: meter::load() };
-        println!("{}: {} {unit}", measurement.name, number(value));
+        println!("{}: {} {unit}", measurement.name, format_number(value));
         self.rows.push(measurement);
     }
 
@@ -72,28 +72,28 @@ impl Results {
 impl Measurement {
     fn is_acceptable(&self) -> bool {
         match self.target {
-            Target::AtLeast(goal) => self.value >= goal / 2.0,
-            Target::AtMost(goal) => self.value <= goal * 2.0,
-            Target::None => true,
+            PerformanceTarget::AtLeast(goal) => self.value >= goal / 2.0,
+            PerformanceTarget::AtMost(goal) => self.value <= goal * 2.0,
+            PerformanceTarget::None => true,
         }
     }
 
     fn is_met(&self) -> bool {
         match self.target {
-            Target::AtLeast(goal) => self.value >= goal,
-            Target::AtMost(goal) => self.value <= goal,
-            Target::None => true,
+            PerformanceTarget::AtLeast(goal) => self.value >= goal,
+            PerformanceTarget::AtMost(goal) => self.value <= goal,
+            PerformanceTarget::None => true,
         }
     }
 
     fn row(&self) -> [String; 9] {
         let (goal, half) = match self.target {
-            Target::AtLeast(goal) => (format!("≥ {}", number(goal)), number(goal / 2.0)),
-            Target::AtMost(goal) => (format!("≤ {}", number(goal)), number(goal * 2.0)),
-            Target::None => Default::default(),
+            PerformanceTarget::AtLeast(goal) => (format!("≥ {}", format_number(goal)), format_number(goal / 2.0)),
+            PerformanceTarget::AtMost(goal) => (format!("≤ {}", format_number(goal)), format_number(goal * 2.0)),
+            PerformanceTarget::None => Default::default(),
         };
         let verdict = match self.target {
-            Target::None => "",
+            PerformanceTarget::None => "",
             _ if self.is_met() => "met",
             _ if self.is_acceptable() => "half",
             _ => "MISSED",
@@ -102,13 +102,13 @@ impl Measurement {
             self.timing.as_ref().map_or(String::new(), |timing| format!("{:.2}", pick(timing)))
         };
         let (wall_s, cpu_s) = (seconds(|timing| timing.wall_s), seconds(|timing| timing.cpu_s));
-        let (name, unit, value) = (self.name.clone(), self.unit.to_owned(), number(self.value));
+        let (name, unit, value) = (self.name.clone(), self.unit.to_owned(), format_number(self.value));
         [name, unit, goal, half, value, verdict.to_owned(), wall_s, cpu_s, self.load.clone()]
     }
 }
 
 /// Formats a value with at least three significant digits.
-fn number(value: f64) -> String {
+fn format_number(value: f64) -> String {
     match value {
         value if value >= 100.0 => format!("{value:.0}"),
         value if value >= 10.0 => format!("{value:.1}"),
@@ -118,6 +118,6 @@ fn number(value: f64) -> String {
 
 /// Returns a quantile of sorted values, such as 0.95 for p95.
 pub(crate) fn quantile(sorted: &[f64], part: f64) -> f64 {
-    let place = (sorted.len() as f64 * part) as usize;
-    sorted.get(place.min(sorted.len().saturating_sub(1))).copied().unwrap_or(f64::NAN)
+    let index = (sorted.len() as f64 * part) as usize;
+    sorted.get(index.min(sorted.len().saturating_sub(1))).copied().unwrap_or(f64::NAN)
 }

@@ -2,13 +2,13 @@
 
 use crate::{
     client::HttpClient,
-    meter::{self, Meter},
-    results::{Results, Target},
-    world::World,
+    meter::{self, Stopwatch},
+    results::{BenchResults, PerformanceTarget},
+    world::BenchData,
 };
 use medproof_basics::{
     clock::Clock,
-    folder::{self, Folder},
+    folder::{self, DataFolder},
 };
 use medproof_core::{
     encoding::Message,
@@ -16,7 +16,7 @@ use medproof_core::{
     plain::{Client, Policy},
 };
 use medproof_server::{
-    access::{Caller as Person, Purpose, Staff},
+    access::{Caller as Person, PurposeOfUse, StaffRole},
     auth::service::token::issuer_in,
 };
 use std::{
@@ -38,8 +38,8 @@ pub(crate) struct NodeProcess {
 
 impl NodeProcess {
     /// Starts the node and measures its idle memory.
-    pub(crate) fn start(folder: &Path, world: &World, results: &mut Results) -> Self {
-        let folder = Folder::new(folder);
+    pub(crate) fn start(folder: &Path, world: &BenchData, results: &mut BenchResults) -> Self {
+        let folder = DataFolder::new(folder);
         let _ = fs::remove_file(folder.run_file());
         let meter = Instant::now();
         let child = Command::new(env!("CARGO_BIN_EXE_medproof"))
@@ -54,29 +54,29 @@ impl NodeProcess {
             assert!(meter.elapsed() < Duration::from_secs(60), "the node does not start");
             std::thread::sleep(Duration::from_millis(5));
         }
-        results.add("start, until it listens", (meter.elapsed().as_secs_f64(), "s"), Target::None, None);
+        results.add("start, until it listens", (meter.elapsed().as_secs_f64(), "s"), PerformanceTarget::None, None);
         let address = address(&folder);
         let running =
             Self { child, address, anchor: folder::read(&folder.anchor()).unwrap(), tokens: tokens(&folder, world) };
         running.client().get("/health/live", "").expect(200);
         std::thread::sleep(Duration::from_secs(1));
         let (now, _) = meter::memory_mib(running.child.id());
-        results.add("memory, idle", (now, "MiB"), Target::AtMost(100.0), None);
+        results.add("memory, idle", (now, "MiB"), PerformanceTarget::AtMost(100.0), None);
         running
     }
 
     /// Records the peak memory so far.
-    pub(crate) fn memory(&self, results: &mut Results) {
+    pub(crate) fn memory(&self, results: &mut BenchResults) {
         let (_, peak) = meter::memory_mib(self.child.id());
-        results.add("memory, the most under these loads", (peak, "MiB"), Target::AtMost(256.0), None);
+        results.add("memory, the most under these loads", (peak, "MiB"), PerformanceTarget::AtMost(256.0), None);
     }
 
     pub(crate) fn client(&self) -> HttpClient {
         HttpClient::new(self.address)
     }
 
-    pub(crate) fn meter(&self) -> Meter {
-        Meter::of(self.child.id())
+    pub(crate) fn meter(&self) -> Stopwatch {
+        Stopwatch::for_process(self.child.id())
     }
 
     /// Returns the authorization header for the member at index `index`.
@@ -111,17 +111,17 @@ impl Drop for NodeProcess {
     }
 }
 
-fn address(folder: &Folder) -> SocketAddr {
+fn address(folder: &DataFolder) -> SocketAddr {
     let run: serde_json::Value = serde_json::from_slice(&fs::read(folder.run_file()).unwrap()).unwrap();
     run["api"].as_str().unwrap().trim_start_matches("http://").parse().unwrap()
 }
 
-pub(crate) fn tokens(folder: &Folder, world: &World) -> Vec<String> {
+pub(crate) fn tokens(folder: &DataFolder, world: &BenchData) -> Vec<String> {
     let genesis = Genesis::from_bytes(&fs::read(folder.genesis()).unwrap()).unwrap();
     let issuer = issuer_in(folder, &genesis).unwrap();
     let token = |member| {
-        let staff = vec![Staff::Machine, Staff::Regulator];
-        let person = Person { subject: "bench".into(), member, staff, purpose: Some(Purpose::Hoperat) };
+        let staff = vec![StaffRole::Machine, StaffRole::Regulator];
+        let person = Person { subject: "bench".into(), member, staff, purpose: Some(PurposeOfUse::Hoperat) };
         let token = issuer.issue(&person, Clock::wall().now(), 12).unwrap();
         format!("authorization: Bearer {token}\r\n")
     };

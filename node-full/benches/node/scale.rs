@@ -32,7 +32,7 @@ pub(crate) struct Arguments {
     pub(crate) data: Option<PathBuf>,
     /// Run only this part.
     #[arg(long)]
-    part: Option<Part>,
+    part: Option<BenchPart>,
     /// Passed by cargo to every benchmark.
     #[arg(long, hide = true)]
     bench: bool,
@@ -40,7 +40,7 @@ pub(crate) struct Arguments {
 
 /// A part of the benchmark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum Part {
+pub(crate) enum BenchPart {
     /// Rules, state tree and store only.
     Execute,
     /// The node with its HTTP API.
@@ -54,14 +54,14 @@ pub(crate) enum Part {
 }
 
 impl Arguments {
-    pub(crate) fn includes(&self, part: Part) -> bool {
-        self.part.map_or(self.short || !matches!(part, Part::Growth | Part::Join), |only| only == part)
+    pub(crate) fn includes(&self, part: BenchPart) -> bool {
+        self.part.map_or(self.short || !matches!(part, BenchPart::Growth | BenchPart::Join), |only| only == part)
     }
 }
 
 /// The workload sizes.
 #[derive(Clone, Debug)]
-pub(crate) struct Scale {
+pub(crate) struct WorkloadSize {
     /// Packs on the ledger.
     pub(crate) packs: u64,
     /// Number of products. Each has the same number of packs.
@@ -88,12 +88,12 @@ pub(crate) struct Scale {
     pub(crate) patients: u64,
 }
 
-impl Scale {
+impl WorkloadSize {
     pub(crate) fn of(arguments: &Arguments) -> Self {
         let mut scale = if arguments.short { Self::short() } else { Self::full() };
         match arguments.part.filter(|_| !arguments.short) {
-            Some(Part::Growth) => (scale.packs, scale.events) = (10_000_000, 0),
-            Some(Part::Join) => (scale.packs, scale.events) = (100_000, 100_000),
+            Some(BenchPart::Growth) => (scale.packs, scale.events) = (10_000_000, 0),
+            Some(BenchPart::Join) => (scale.packs, scale.events) = (100_000, 100_000),
             _ => {}
         }
         scale.packs = arguments.packs.unwrap_or(scale.packs);

@@ -2,16 +2,16 @@
 
 use crate::{
     client::escaped,
-    results::{Results, Target, quantile},
+    results::{BenchResults, PerformanceTarget, quantile},
     running::NodeProcess,
-    scale::Scale,
-    world::World,
+    scale::WorkloadSize,
+    world::BenchData,
 };
 use medproof_core::{encoding::Message, proof::Proof};
 use std::time::Instant;
 
 /// Puts packs away one at a time, and fetches a proof at or above the height in each response.
-pub(crate) fn measure(node: &NodeProcess, world: &World, scale: &Scale, results: &mut Results) {
+pub(crate) fn measure(node: &NodeProcess, world: &BenchData, scale: &WorkloadSize, results: &mut BenchResults) {
     let (meter, mut client) = (node.meter(), node.client());
     let mut times: Vec<f64> = (0..scale.submissions)
         .map(|number| {
@@ -31,7 +31,12 @@ pub(crate) fn measure(node: &NodeProcess, world: &World, scale: &Scale, results:
         .collect();
     times.sort_by(f64::total_cmp);
     let elapsed = meter.elapsed();
-    results.add("submission to proof, one validator, p50", (quantile(&times, 0.5), "ms"), Target::None, None);
+    results.add(
+        "submission to proof, one validator, p50",
+        (quantile(&times, 0.5), "ms"),
+        PerformanceTarget::None,
+        None,
+    );
     let p95 = (quantile(&times, 0.95), "ms");
-    results.add("submission to proof, one validator, p95", p95, Target::AtMost(100.0), Some(elapsed));
+    results.add("submission to proof, one validator, p95", p95, PerformanceTarget::AtMost(100.0), Some(elapsed));
 }

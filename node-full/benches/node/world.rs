@@ -1,8 +1,8 @@
 //! The benchmark's members, products and packs, addressed by number.
 
-use crate::scale::Scale;
+use crate::scale::WorkloadSize;
 use medproof_basics::{
-    folder::Folder,
+    folder::DataFolder,
     keyring::{self, MemberKey},
 };
 use medproof_core::{
@@ -16,12 +16,12 @@ use medproof_ledger::{
     genesis_file::{GenesisFile, MemberEntry, Role},
     node,
 };
-use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister, Site};
+use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister, SiteId};
 use medproof_tests::calendar;
 use std::{num::NonZero, path::Path};
 
 /// Members, products and packs.
-pub(crate) struct World {
+pub(crate) struct BenchData {
     pub(crate) keys: Vec<MemberKey>,
     pub(crate) products: Vec<ProductCode>,
     pub(crate) packs: u64,
@@ -29,8 +29,8 @@ pub(crate) struct World {
     packs_per_lot: u64,
 }
 
-impl World {
-    pub(crate) fn new(scale: &Scale, members: u64) -> Self {
+impl BenchData {
+    pub(crate) fn new(scale: &WorkloadSize, members: u64) -> Self {
         let key = |number: u64| {
             let secret = sha256(format!("bench member {number}").as_bytes()).0;
             MemberKey::new(MemberId(number as u32), KeyNumber(1), &secret)
@@ -47,8 +47,8 @@ impl World {
     }
 
     /// Creates a data folder whose genesis contains the members.
-    pub(crate) fn create_folder(&self, folder: &Path) -> Folder {
-        let folder = Folder::new(folder);
+    pub(crate) fn create_folder(&self, folder: &Path) -> DataFolder {
+        let folder = DataFolder::new(folder);
         folder.create().unwrap();
         let mut file = GenesisFile::new("bench", jiff::Timestamp::now());
         for key in &self.keys {
@@ -146,12 +146,12 @@ fn info(number: u64) -> ProductInfo {
 }
 
 /// A site without a GLN.
-pub(crate) const SITE: Site = Site(10_000_000_000_000);
+pub(crate) const SITE: SiteId = SiteId(10_000_000_000_000);
 
 /// A deterministic random number generator (SplitMix64).
-pub(crate) struct Rng(pub(crate) u64);
+pub(crate) struct SeededRng(pub(crate) u64);
 
-impl Rng {
+impl SeededRng {
     pub(crate) fn below(&mut self, end: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut z = self.0;

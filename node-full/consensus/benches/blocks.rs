@@ -66,9 +66,9 @@ async fn measure(validators: u8, body_bytes: usize, span: Duration) {
         handles.push(node.start().await);
     }
     let chain = nodes[0].chain.clone();
-    chain.reach(1, Duration::from_secs(60)).await;
+    chain.wait_for_height(1, Duration::from_secs(60)).await;
     let first = start.elapsed();
-    chain.reach(5, Duration::from_secs(60)).await;
+    chain.wait_for_height(5, Duration::from_secs(60)).await;
     let (from, since) = (chain.height(), Instant::now());
     tokio::time::sleep(span).await;
     let rate = (chain.height() - from) as f64 / since.elapsed().as_secs_f64();

@@ -5,7 +5,7 @@
 //! Each node tracks this independently. Timeouts do not affect safety, and only each validator's first round at a
 //! height is shortened, so a mistake costs one round.
 
-use crate::engine::context::{BlockHeight, LedgerContext, Validators};
+use crate::engine::context::{BlockHeight, EngineValidatorSet, LedgerContext};
 use arc_malachitebft_app::types::core::{self as engine, LinearTimeouts, Round, Timeout, TimeoutKind};
 use medproof_core::keys::PublicKey;
 use std::{collections::BTreeSet, time::Duration};
@@ -14,12 +14,12 @@ use std::{collections::BTreeSet, time::Duration};
 #[derive(Debug, Default)]
 pub(crate) struct AbsenceTracker {
     usual: LinearTimeouts,
-    away: BTreeSet<PublicKey>,
+    absent: BTreeSet<PublicKey>,
 }
 
 /// The timeouts of one height.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Timeouts {
+pub(crate) struct HeightTimeouts {
     usual: LinearTimeouts,
     /// Bit n is set if the proposer of round n is away.
     skipped: u32,
@@ -27,29 +27,29 @@ pub(crate) struct Timeouts {
 
 impl AbsenceTracker {
     pub(crate) const fn new(usual: LinearTimeouts) -> Self {
-        Self { usual, away: BTreeSet::new() }
+        Self { usual, absent: BTreeSet::new() }
     }
 
     /// Records that `height` was decided in `round`. `is_present` returns true for validators that supported the block.
     pub(crate) fn decided(
         &mut self,
-        validators: &Validators,
+        validators: &EngineValidatorSet,
         (height, round): (BlockHeight, Round),
         is_present: impl Fn(&PublicKey) -> bool,
     ) {
         let missed =
             first_rounds(validators, height).take_while(|(proposer_round, _)| Round::new(*proposer_round) < round);
-        self.away.extend(missed.map(|(_, key)| *key));
-        self.away.retain(|key| validators.contains(key) && !is_present(key));
+        self.absent.extend(missed.map(|(_, key)| *key));
+        self.absent.retain(|key| validators.contains(key) && !is_present(key));
     }
 
-    pub(crate) fn timeouts(&self, validators: &Validators, height: BlockHeight) -> Timeouts {
-        let skipped = first_rounds(validators, height).filter(|(_, key)| self.away.contains(key));
-        Timeouts { usual: self.usual, skipped: skipped.map(|(proposer_round, _)| 1_u32 << proposer_round).sum() }
+    pub(crate) fn timeouts(&self, validators: &EngineValidatorSet, height: BlockHeight) -> HeightTimeouts {
+        let skipped = first_rounds(validators, height).filter(|(_, key)| self.absent.contains(key));
+        HeightTimeouts { usual: self.usual, skipped: skipped.map(|(proposer_round, _)| 1_u32 << proposer_round).sum() }
     }
 }
 
-impl engine::Timeouts<LedgerContext> for Timeouts {
+impl engine::Timeouts<LedgerContext> for HeightTimeouts {
     fn duration_for(&self, timeout: Timeout) -> Duration {
         let bit = timeout.round.as_u32().and_then(|round| self.skipped.checked_shr(round));
         let is_step = matches!(timeout.kind, TimeoutKind::Propose | TimeoutKind::Prevote | TimeoutKind::Precommit);
@@ -62,7 +62,7 @@ impl engine::Timeouts<LedgerContext> for Timeouts {
 }
 
 /// Iterates over each validator's first round as proposer at `height`.
-fn first_rounds(validators: &Validators, height: BlockHeight) -> impl Iterator<Item = (u32, &PublicKey)> {
+fn first_rounds(validators: &EngineValidatorSet, height: BlockHeight) -> impl Iterator<Item = (u32, &PublicKey)> {
     let rounds = (0..u32::BITS).take(validators.set().validators().len());
     rounds.map(move |round| (round, validators.proposer(height, Round::new(round)).key()))
 }
@@ -79,7 +79,7 @@ mod tests {
     #[test]
     fn skips_an_absent_proposer_until_it_returns() {
         let set = (0..4).map(|key| Validator { key: PublicKey([key; 32]), power: 1 }).collect();
-        let validators: Validators = ValidatorSet::new(set).unwrap().into();
+        let validators: EngineValidatorSet = ValidatorSet::new(set).unwrap().into();
         let skipped = |absences: &AbsenceTracker, height| -> Vec<u32> {
             let timeouts = absences.timeouts(&validators, BlockHeight(height));
             (0..40)

@@ -6,12 +6,12 @@ use arc_malachitebft_app_channel::EngineHandle;
 use std::time::Duration;
 
 /// The actors of one engine. They are killed on drop.
-pub(crate) struct Actors {
+pub(crate) struct EngineActors {
     supervisor: EngineHandle,
     network: NetworkRef<LedgerContext>,
 }
 
-impl Actors {
+impl EngineActors {
     pub(crate) fn new(supervisor: EngineHandle) -> Result<Self, Error> {
         let mut children = supervisor.actor.get_children().into_iter();
         let Some(network) =
@@ -37,7 +37,7 @@ impl Actors {
     }
 }
 
-impl Drop for Actors {
+impl Drop for EngineActors {
     fn drop(&mut self) {
         self.supervisor.actor.kill();
         self.network.kill();

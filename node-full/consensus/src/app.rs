@@ -2,24 +2,24 @@
 
 use crate::{
     absences::AbsenceTracker,
-    candidates::Candidates,
-    chain::{Block, BlockValidity, Chain, ChainError, NextHeight, Origin, Round},
+    candidates::CandidateBlocks,
+    chain::{Block, BlockOrigin, BlockValidity, Chain, ChainError, NextHeight, Round},
     config::{Config, NodeName},
     engine::{
         certificate::{core_certificate, engine_certificate},
         codec::{decode, encode},
         context::{
-            Address, BlockHeight, HeaderHash, LedgerContext, Proposal, ProposalHead, StreamPart, Validators,
-            VoteSignature,
+            BlockHeight, EngineValidatorSet, HeaderHash, LedgerContext, Proposal, ProposalHead, StreamPart,
+            ValidatorAddress, VoteSignature,
         },
         crypto::{GuardedSigner, StrictVerifier},
-        messages::MAX_BATCH,
+        messages::MAX_SYNC_BLOCKS,
     },
     error::Error,
     gossip::GossipRateLimiter,
-    pace::{Pacer, PeerTips},
+    pace::{ClaimedPeerHeight, HeightPacer},
     signing::{Ballot, SignedVote, SigningError},
-    streams::{self, StreamedBlock, Streams},
+    streams::{self, StreamAssembler, StreamedBlock},
     witness::VerifiedVotes,
 };
 use arc_malachitebft_app::{
@@ -43,44 +43,44 @@ use std::{
 use tokio::{sync::mpsc, task::JoinSet};
 
 /// The application side of the consensus engine.
-pub(crate) struct App<C> {
+pub(crate) struct ConsensusApp<C> {
     pub(crate) chain: Arc<C>,
     pub(crate) verifier: StrictVerifier,
-    pub(crate) witness: Arc<Mutex<VerifiedVotes>>,
+    pub(crate) verified_votes: Arc<Mutex<VerifiedVotes>>,
     /// The validator key and its signing state; `None` on a follower.
     pub(crate) signer: Option<GuardedSigner>,
     pub(crate) absences: AbsenceTracker,
     pub(crate) max_body_bytes: usize,
     pub(crate) network: mpsc::Sender<NetworkMsg<LedgerContext>>,
     pub(crate) events: TxEvent<LedgerContext>,
-    pub(crate) tips: Arc<PeerTips>,
+    pub(crate) tips: Arc<ClaimedPeerHeight>,
     pub(crate) height: BlockHeight,
-    pub(crate) validators: Validators,
-    pub(crate) candidates: Candidates,
-    pub(crate) streams: Streams,
+    pub(crate) validators: EngineValidatorSet,
+    pub(crate) candidates: CandidateBlocks,
+    pub(crate) streams: StreamAssembler,
     pub(crate) gossip_limiter: GossipRateLimiter,
     /// Whether the last decided block was obtained through sync.
     pub(crate) synced: bool,
     /// The task that waits until the next height is due. It is aborted on drop so that it cannot hold the chain open.
-    pub(crate) pace: JoinSet<()>,
+    pub(crate) pacer_task: JoinSet<()>,
 }
 
 /// State shared between the application and the engine.
 pub(crate) struct SharedState {
     pub(crate) signer: Option<GuardedSigner>,
     pub(crate) verifier: StrictVerifier,
-    pub(crate) tips: Arc<PeerTips>,
+    pub(crate) tips: Arc<ClaimedPeerHeight>,
     pub(crate) network: mpsc::Sender<NetworkMsg<LedgerContext>>,
     pub(crate) events: TxEvent<LedgerContext>,
 }
 
-impl<C: Chain> App<C> {
+impl<C: Chain> ConsensusApp<C> {
     /// Creates the application at the chain's next height.
     pub(crate) async fn new(chain: Arc<C>, config: &Config, shared: SharedState) -> Result<Self, Error> {
         let (SharedState { signer, verifier, tips, network, events }, next) = (shared, chain.next().await?);
         let mut app = Self {
             chain,
-            witness: Arc::clone(&verifier.witness),
+            verified_votes: Arc::clone(&verifier.verified_votes),
             verifier,
             signer,
             absences: AbsenceTracker::new(config.timeouts()),
@@ -90,11 +90,11 @@ impl<C: Chain> App<C> {
             tips,
             height: next.height.into(),
             validators: next.set.clone().into(),
-            candidates: Candidates::default(),
-            streams: Streams::new(config.max_body_bytes),
+            candidates: CandidateBlocks::default(),
+            streams: StreamAssembler::new(config.max_body_bytes),
             gossip_limiter: GossipRateLimiter::new(),
             synced: false,
-            pace: JoinSet::new(),
+            pacer_task: JoinSet::new(),
         };
         app.begin(next).await?;
         Ok(app)
@@ -104,7 +104,7 @@ impl<C: Chain> App<C> {
     pub(crate) async fn begin(&mut self, next: NextHeight) -> Result<(), Error> {
         self.height = next.height.into();
         self.validators = next.set.into();
-        self.witness().begin(self.height);
+        self.verified_votes().begin(self.height);
         self.candidates.begin(self.height, self.chain.kept(next.height).await?);
         Ok(())
     }
@@ -132,7 +132,7 @@ impl<C: Chain> App<C> {
                 send_reply(reply, ());
             }
             AppMsg::Finalized { evidence, reply, .. } => {
-                self.report(&evidence).await;
+                self.report_equivocations(&evidence).await;
                 self.start_next(reply);
             }
             AppMsg::ProcessSyncedValue { height, round, proposer, value_bytes, reply } => {
@@ -183,7 +183,7 @@ impl<C: Chain> App<C> {
             return Ok(None);
         };
         let block = block?;
-        let (value, address) = (HeaderHash(block.header.hash()), Address(signer.public_key()));
+        let (value, address) = (HeaderHash(block.header.hash()), ValidatorAddress(signer.public_key()));
         let proposal = Proposal { height, round, value, lock_round: EngineRound::Nil, address };
         match signer.sign(Ballot::from(&proposal)).await {
             Ok(signature) => self.publish(&proposal, &block, signature).await,
@@ -212,7 +212,7 @@ impl<C: Chain> App<C> {
     async fn restream(&mut self, proposal: Proposal) -> Result<(), Error> {
         let Some(block) = self.candidates.get(proposal.value).cloned() else { return Ok(()) };
         let ours = self.signer.clone().filter(|signer| signer.public_key() == proposal.address.0);
-        let seen = self.witness().signature(&proposal);
+        let seen = self.verified_votes().signature(&proposal);
         let signature = match (seen, ours) {
             (Some(signature), _) => signature,
             (None, Some(signer)) => signer.sign(Ballot::from(&proposal)).await?,
@@ -271,14 +271,14 @@ impl<C: Chain> App<C> {
         if !self.candidates.may_validate(chain_round(round)) {
             return Ok(None);
         }
-        let locked = lock_round.is_defined() && self.witness().is_locked(lock_round, hash, &self.validators);
-        let origin = if locked { Origin::Locked } else { Origin::First };
+        let locked = lock_round.is_defined() && self.verified_votes().is_locked(lock_round, hash, &self.validators);
+        let origin = if locked { BlockOrigin::Locked } else { BlockOrigin::First };
         match (self.chain.check(&block, origin).await?, origin) {
             (BlockValidity::Valid, _) => {
                 self.store_candidate(chain_round(round), block).await?;
                 Ok(Some(self.valid_value(round, lock_round, hash)))
             }
-            (BlockValidity::Invalid, Origin::Locked | Origin::Synced) => Ok(None),
+            (BlockValidity::Invalid, BlockOrigin::Locked | BlockOrigin::Synced) => Ok(None),
             (BlockValidity::Invalid | BlockValidity::NotYet, _) => {
                 self.candidates.park(streamed);
                 Ok(None)
@@ -321,7 +321,7 @@ impl<C: Chain> App<C> {
     }
 
     fn update_absences(&mut self, certificate: &CommitCertificate<LedgerContext>) {
-        let witness = self.witness.lock().unwrap_or_else(PoisonError::into_inner);
+        let witness = self.verified_votes.lock().unwrap_or_else(PoisonError::into_inner);
         let own = self.signer.as_ref().map(GuardedSigner::public_key);
         // A certificate stops at the quorum, so it rarely includes the slowest validator.
         self.absences.decided(&self.validators, (certificate.height, certificate.round), |key| {
@@ -340,7 +340,7 @@ impl<C: Chain> App<C> {
         }
         let (round, header_hash) = (certificate.round.as_u32().unwrap_or(0), certificate.value_id.0);
         let vote = SignedVote { round, kind: VoteKind::Precommit, lock_round: -1, header_hash };
-        Ok(signer.witness(&Ballot { height: certificate.height.into(), vote })?)
+        Ok(signer.check_own_precommit(&Ballot { height: certificate.height.into(), vote })?)
     }
 
     /// Starts the next height when it is due. Followers and nodes that are catching up start it immediately.
@@ -352,9 +352,9 @@ impl<C: Chain> App<C> {
         let (chain, tips, verifier) = (Arc::clone(&self.chain), Arc::clone(&self.tips), self.verifier.clone());
         let (height, validators, events) = (self.height, self.validators.clone(), self.events.subscribe());
         // The previous wait has finished.
-        self.pace = JoinSet::new();
-        self.pace.spawn(async move {
-            Pacer { chain, tips, verifier }.wait(height, &validators, events).await;
+        self.pacer_task = JoinSet::new();
+        self.pacer_task.spawn(async move {
+            HeightPacer { chain, tips, verifier }.wait(height, &validators, events).await;
             send_reply(reply, next);
         });
     }
@@ -363,7 +363,7 @@ impl<C: Chain> App<C> {
         &mut self,
         height: BlockHeight,
         round: EngineRound,
-        proposer: Address,
+        proposer: ValidatorAddress,
         bytes: &[u8],
     ) -> Result<SyncedValueOutcome<LedgerContext>, Error> {
         if height != self.height {
@@ -371,14 +371,14 @@ impl<C: Chain> App<C> {
         }
         let Ok(block) = decode::<Block>(bytes) else { return Ok(SyncedValueOutcome::PeerFault) };
         let hash = HeaderHash(block.header.hash());
-        let judgement = if !self.matches_current_height(&block.header) {
+        let validity = if !self.matches_current_height(&block.header) {
             BlockValidity::Invalid
         } else if self.candidates.get(hash).is_some() {
             BlockValidity::Valid
         } else {
-            self.chain.check(&block, Origin::Synced).await?
+            self.chain.check(&block, BlockOrigin::Synced).await?
         };
-        match judgement {
+        match validity {
             BlockValidity::Invalid => Ok(SyncedValueOutcome::PeerFault),
             BlockValidity::NotYet => Ok(SyncedValueOutcome::LocalTransientError),
             BlockValidity::Valid => {
@@ -395,12 +395,12 @@ impl<C: Chain> App<C> {
         from: BlockHeight,
         to: BlockHeight,
     ) -> Result<Vec<RawDecidedValue<LedgerContext>>, Error> {
-        let to = BlockHeight(to.0.min(from.0.saturating_add(MAX_BATCH as u64 - 1)));
+        let to = BlockHeight(to.0.min(from.0.saturating_add(MAX_SYNC_BLOCKS as u64 - 1)));
         let blocks = self.chain.decided_range(from.into(), to.into()).await?;
-        let mut room = self.max_body_bytes;
+        let mut remaining_bytes = self.max_body_bytes;
         let fitting = blocks.iter().enumerate().take_while(|(place, decided)| {
-            let fits = *place == 0 || decided.block.body.len() <= room;
-            room = room.saturating_sub(decided.block.body.len());
+            let fits = *place == 0 || decided.block.body.len() <= remaining_bytes;
+            remaining_bytes = remaining_bytes.saturating_sub(decided.block.body.len());
             fits
         });
         let raw = |(_, decided): (usize, &crate::chain::DecidedBlock)| {
@@ -409,11 +409,11 @@ impl<C: Chain> App<C> {
         Ok(fitting.map(raw).collect())
     }
 
-    async fn report(&self, evidence: &MisbehaviorEvidence<LedgerContext>) {
+    async fn report_equivocations(&self, evidence: &MisbehaviorEvidence<LedgerContext>) {
         let proposers = evidence.proposals.iter().map(|(address, _)| address.0);
         let voters = evidence.votes.iter().map(|(address, _)| address.0);
         for key in proposers.chain(voters).collect::<BTreeSet<_>>() {
-            tracing::error!(validator = %Address(key), "signed two different votes of one kind for one round");
+            tracing::error!(validator = %ValidatorAddress(key), "signed two different votes of one kind for one round");
             self.chain.equivocated(key).await;
         }
     }
@@ -424,7 +424,7 @@ impl<C: Chain> App<C> {
         valid_round: EngineRound,
         value: HeaderHash,
     ) -> ProposedValue<LedgerContext> {
-        let proposer = Address(*self.validators.proposer(self.height, round).key());
+        let proposer = ValidatorAddress(*self.validators.proposer(self.height, round).key());
         ProposedValue { height: self.height, round, valid_round, proposer, value, validity: Validity::Valid }
     }
 
@@ -436,8 +436,8 @@ impl<C: Chain> App<C> {
         HeightParams::new(self.validators.clone(), self.absences.timeouts(&self.validators, self.height), None)
     }
 
-    fn witness(&self) -> MutexGuard<'_, VerifiedVotes> {
-        self.witness.lock().unwrap_or_else(PoisonError::into_inner)
+    fn verified_votes(&self) -> MutexGuard<'_, VerifiedVotes> {
+        self.verified_votes.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

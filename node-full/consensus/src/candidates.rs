@@ -9,16 +9,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Undecided blocks in memory. The chain also stores the valid ones durably.
 #[derive(Debug, Default)]
-pub(crate) struct Candidates {
+pub(crate) struct CandidateBlocks {
     valid: BTreeMap<HeaderHash, Block>,
     /// The rounds in which each block was proposed. A block may be proposed in several rounds.
     proposed: BTreeSet<(Round, HeaderHash)>,
     parked: Vec<StreamedBlock>,
     ahead: Vec<StreamedBlock>,
-    judged: BTreeMap<Round, usize>,
+    validation_counts: BTreeMap<Round, usize>,
 }
 
-impl Candidates {
+impl CandidateBlocks {
     /// Resets for a new height, loading the chain's stored proposals and queuing early streams for validation.
     pub(crate) fn begin(&mut self, height: BlockHeight, stored: Vec<StoredProposal>) {
         let (ahead, parked) = self.ahead.drain(..).partition(|streamed| streamed.head.height > height);
@@ -59,7 +59,7 @@ impl Candidates {
     /// Counts a validation attempt for `round` and returns true if it is within the limit. Executing a block is
     /// expensive, and a proposer can sign many.
     pub(crate) fn may_validate(&mut self, round: Round) -> bool {
-        let judged = self.judged.entry(round).or_default();
+        let judged = self.validation_counts.entry(round).or_default();
         *judged += 1;
         *judged <= MAX_VALIDATIONS_PER_ROUND
     }

@@ -59,7 +59,7 @@ pub struct DecidedBlock {
 
 /// The source of a block, which determines whether its timestamp is checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Origin {
+pub enum BlockOrigin {
     /// Proposed for the first time. Its timestamp must be within the allowed drift from this node's clock.
     First,
     /// Proposed again with proof that a quorum prevoted for it. Its timestamp is not checked, because an old lock would
@@ -83,7 +83,7 @@ pub enum BlockValidity {
 /// The chain interface used by consensus.
 ///
 /// Consensus calls one method at a time, except that [`Self::ready`] runs concurrently with the others. A call always
-/// runs to completion, unless the [`Handle`](crate::Handle) is dropped or the engine is
+/// runs to completion, unless the [`ConsensusHandle`](crate::Handle) is dropped or the engine is
 /// [restarted](crate::Link::restart).
 #[async_trait]
 pub trait Chain: Send + Sync + 'static {
@@ -106,7 +106,7 @@ pub trait Chain: Send + Sync + 'static {
     async fn propose(&self, height: Height, round: Round) -> Result<Block, ChainError>;
 
     /// Validates a block for the next height. The header's chain ID, height and signing set have already been checked.
-    async fn check(&self, block: &Block, origin: Origin) -> Result<BlockValidity, ChainError>;
+    async fn check(&self, block: &Block, origin: BlockOrigin) -> Result<BlockValidity, ChainError>;
 
     /// Durably stores an undecided block alongside any others for the same height and round. The node sends its vote
     /// for the block only after this returns.

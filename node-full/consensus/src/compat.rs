@@ -1,11 +1,16 @@
 //! Deprecated names from earlier releases. New code must not use them.
 
+pub use crate::BlockOrigin as Origin;
+pub use crate::ConsensusHandle as Handle;
+pub use crate::ConsensusLink as Link;
+pub use crate::PeerAddress as Peer;
+pub use crate::VotingRole as Role;
 pub use crate::{
-    BlockValidity as Judgement, ChainStatus as Standing, DecidedBlock as Decided, Link as Spread, NextHeight as Next,
-    StoredProposal as Kept, TimeoutConfig as Patience, predict_role as outlook,
+    BlockValidity as Judgement, ChainStatus as Standing, ConsensusLink as Spread, DecidedBlock as Decided,
+    NextHeight as Next, StoredProposal as Kept, TimeoutConfig as Patience, predict_role as outlook,
 };
 
-impl crate::Peer {
+impl crate::PeerAddress {
     /// Returns the peer's `host:port`.
     #[deprecated(note = "renamed to `host_port`")]
     pub fn place(&self) -> &str {
@@ -13,7 +18,7 @@ impl crate::Peer {
     }
 }
 
-impl crate::Link {
+impl crate::ConsensusLink {
     /// Sends `message` to all connected nodes.
     #[deprecated(note = "renamed to `broadcast`")]
     pub async fn spread(&self, message: bytes::Bytes) -> bool {
@@ -21,10 +26,10 @@ impl crate::Link {
     }
 }
 
-impl crate::Handle {
+impl crate::ConsensusHandle {
     /// Returns the link to the other nodes.
     #[deprecated(note = "renamed to `link`")]
-    pub fn spread(&self) -> crate::Link {
+    pub fn spread(&self) -> crate::ConsensusLink {
         self.link()
     }
 }

@@ -20,7 +20,7 @@ pub struct Config {
     /// The address to listen on for other nodes. Port 0 selects any free port.
     pub listen: SocketAddr,
     /// The nodes to stay connected with.
-    pub peers: Vec<Peer>,
+    pub peers: Vec<PeerAddress>,
     /// Whether nodes that are not in [`Self::peers`] may connect, such as followers with unknown addresses.
     pub open: bool,
     /// The folder for the signing state and write-ahead log. It must be excluded from backups.
@@ -44,7 +44,7 @@ pub struct ValidatorKey {
 
 /// A peer's address: `name@host:port` with the name in hex, or `host:port` if the name need not be verified.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Peer {
+pub struct PeerAddress {
     name: Option<NodeName>,
     host_port: String,
     address: Multiaddr,
@@ -156,7 +156,7 @@ impl fmt::Debug for Config {
     }
 }
 
-impl Peer {
+impl PeerAddress {
     /// Returns the name that the peer must prove, if any.
     pub const fn name(&self) -> Option<NodeName> {
         self.name
@@ -190,7 +190,7 @@ impl FromStr for NodeName {
     }
 }
 
-impl FromStr for Peer {
+impl FromStr for PeerAddress {
     type Err = Error;
 
     fn from_str(text: &str) -> Result<Self, Error> {
@@ -293,12 +293,12 @@ mod tests {
             ("[::1]:7411", "/ip6/::1/tcp/7411"),
             ("node.example:7411", "/dns/node.example/tcp/7411"),
         ] {
-            assert_eq!(text.parse::<Peer>().unwrap().address.to_string(), place);
-            let named = format!("{name}@{text}").parse::<Peer>().unwrap().address.to_string();
+            assert_eq!(text.parse::<PeerAddress>().unwrap().address.to_string(), place);
+            let named = format!("{name}@{text}").parse::<PeerAddress>().unwrap().address.to_string();
             assert!(named.starts_with(place) && named.contains("/p2p/12D3KooW"), "{named}");
         }
         for wrong in ["", "host", "host:port", "host:70000", "xy@host:1", &format!("{name}0@host:1"), "@host:1"] {
-            assert!(wrong.parse::<Peer>().is_err(), "{wrong}");
+            assert!(wrong.parse::<PeerAddress>().is_err(), "{wrong}");
         }
     }
 

@@ -18,12 +18,12 @@ impl GossipRateLimiter {
         Self { since: Instant::now(), delivered: BTreeMap::new() }
     }
 
-    /// Counts a message of `len_bytes` from `neighbour` and returns true if it is within the limits.
-    pub(crate) fn admits(&mut self, neighbour: PeerId, len_bytes: usize) -> bool {
+    /// Counts a message of `len_bytes` from `peer` and returns true if it is within the limits.
+    pub(crate) fn admits(&mut self, peer: PeerId, len_bytes: usize) -> bool {
         if self.since.elapsed() >= Duration::from_secs(1) {
             *self = Self::new();
         }
-        let (count, sum) = self.delivered.entry(neighbour).or_default();
+        let (count, sum) = self.delivered.entry(peer).or_default();
         *count += 1;
         *sum = sum.saturating_add(len_bytes);
         len_bytes <= MAX_MESSAGE_BYTES && *count <= MAX_PER_SECOND && *sum <= MAX_BYTES_PER_SECOND

@@ -50,16 +50,18 @@ mod start;
 mod streams;
 mod witness;
 
-pub use chain::{Block, BlockValidity, Chain, ChainError, DecidedBlock, NextHeight, Origin, Round, StoredProposal};
+pub use chain::{
+    Block, BlockOrigin, BlockValidity, Chain, ChainError, DecidedBlock, NextHeight, Round, StoredProposal,
+};
 #[doc(hidden)]
 pub use compat::*;
-pub use config::{Config, NodeName, Peer, TimeoutConfig, ValidatorKey};
+pub use config::{Config, NodeName, PeerAddress, TimeoutConfig, ValidatorKey};
 pub use error::Error;
 pub use gossip::MAX_MESSAGE_BYTES;
-pub use link::Link;
-pub use role::{ChainStatus, Role, enrol, predict_role};
+pub use link::ConsensusLink;
+pub use role::{ChainStatus, VotingRole, enrol, predict_role};
 pub use signing::{Ballot, SignedVote, SigningError, SigningState};
-pub use start::{Handle, start};
+pub use start::{ConsensusHandle, start};
 
 /// A `tracing` filter that hides the engine's routine logging, which is not meant for operators. It also silences the
 /// application channel, which only ever reports that we have stopped. Other parts of the engine may still log such a

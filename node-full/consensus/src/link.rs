@@ -4,7 +4,7 @@ use crate::{
     config::NodeName,
     engine::context::{LedgerContext, StreamPart},
     gossip::MAX_MESSAGE_BYTES,
-    role::Role,
+    role::VotingRole,
     streams::new_stream_id,
 };
 use arc_malachitebft_app::streaming::{StreamContent, StreamMessage};
@@ -15,18 +15,18 @@ use tokio::sync::{Notify, mpsc, watch};
 
 /// A handle for broadcasting messages and querying the connected peers and this node's role.
 #[derive(Clone, Debug)]
-pub struct Link(pub(crate) watch::Receiver<RunningEngine>);
+pub struct ConsensusLink(pub(crate) watch::Receiver<RunningEngine>);
 
 /// The channels and role of the current engine instance.
 #[derive(Debug)]
 pub(crate) struct RunningEngine {
-    pub(crate) role: Role,
+    pub(crate) role: VotingRole,
     pub(crate) network: mpsc::Sender<NetworkMsg<LedgerContext>>,
     pub(crate) requests: mpsc::Sender<NetworkRequest>,
     pub(crate) restart: Arc<Notify>,
 }
 
-impl Link {
+impl ConsensusLink {
     /// Sends `message` once to all currently connected nodes, without guaranteeing delivery. Returns false if it
     /// exceeds [`MAX_MESSAGE_BYTES`] or consensus has ended.
     pub async fn broadcast(&self, message: Bytes) -> bool {
@@ -54,7 +54,7 @@ impl Link {
     }
 
     /// Returns this node's current role.
-    pub fn role(&self) -> Role {
+    pub fn role(&self) -> VotingRole {
         self.0.borrow().role
     }
 

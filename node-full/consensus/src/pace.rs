@@ -6,7 +6,7 @@
 use crate::{
     chain::Chain,
     engine::{
-        context::{BlockHeight, LedgerContext, Validators},
+        context::{BlockHeight, EngineValidatorSet, LedgerContext},
         crypto::StrictVerifier,
     },
 };
@@ -30,13 +30,13 @@ use tokio::{
 /// The highest tip claimed by any peer. Claims are unsigned, so a claim only shortens the wait to `delay` instead of
 /// ending it. This limits how often a lying peer can trigger an empty block.
 #[derive(Debug)]
-pub(crate) struct PeerTips {
+pub(crate) struct ClaimedPeerHeight {
     delay: Duration,
     claimed: AtomicU64,
     changed: Notify,
 }
 
-impl PeerTips {
+impl ClaimedPeerHeight {
     pub(crate) fn new(delay: Duration) -> Self {
         Self { delay, claimed: AtomicU64::new(0), changed: Notify::new() }
     }
@@ -61,15 +61,20 @@ impl PeerTips {
 }
 
 /// The state needed to wait for the start of a height.
-pub(crate) struct Pacer<C> {
+pub(crate) struct HeightPacer<C> {
     pub(crate) chain: Arc<C>,
-    pub(crate) tips: Arc<PeerTips>,
+    pub(crate) tips: Arc<ClaimedPeerHeight>,
     pub(crate) verifier: StrictVerifier,
 }
 
-impl<C: Chain> Pacer<C> {
+impl<C: Chain> HeightPacer<C> {
     /// Waits until `height` should start under `validators`.
-    pub(crate) async fn wait(&self, height: BlockHeight, validators: &Validators, events: RxEvent<LedgerContext>) {
+    pub(crate) async fn wait(
+        &self,
+        height: BlockHeight,
+        validators: &EngineValidatorSet,
+        events: RxEvent<LedgerContext>,
+    ) {
         tokio::select! {
             () = self.chain.ready(height.into()) => {}
             () = self.begun_elsewhere(height, validators, events) => {}
@@ -78,7 +83,12 @@ impl<C: Chain> Pacer<C> {
     }
 
     /// Waits for a correctly signed vote or proposal from a validator for `height` or later.
-    async fn begun_elsewhere(&self, height: BlockHeight, validators: &Validators, mut events: RxEvent<LedgerContext>) {
+    async fn begun_elsewhere(
+        &self,
+        height: BlockHeight,
+        validators: &EngineValidatorSet,
+        mut events: RxEvent<LedgerContext>,
+    ) {
         use arc_malachitebft_app::engine::util::events::Event;
         loop {
             match events.recv().await {
@@ -95,7 +105,7 @@ impl<C: Chain> Pacer<C> {
         }
     }
 
-    async fn is_signed(&self, message: &SignedConsensusMsg<LedgerContext>, validators: &Validators) -> bool {
+    async fn is_signed(&self, message: &SignedConsensusMsg<LedgerContext>, validators: &EngineValidatorSet) -> bool {
         let result = match message {
             SignedConsensusMsg::Vote(vote) if validators.contains(&vote.address.0) => {
                 self.verifier.verify_signed_vote(&vote.message, &vote.signature, &vote.address.0).await
@@ -118,7 +128,7 @@ mod tests {
     #[tokio::test]
     async fn a_claim_shortens_a_wait_and_does_not_end_it() {
         let ms = Duration::from_millis;
-        let tips = Arc::new(PeerTips::new(ms(100)));
+        let tips = Arc::new(ClaimedPeerHeight::new(ms(100)));
         assert!(timeout(ms(150), tips.wait_for_claim(BlockHeight(5))).await.is_err(), "nobody claims");
         tips.note_claim(BlockHeight(4));
         assert!(timeout(ms(150), tips.wait_for_claim(BlockHeight(5))).await.is_err(), "nobody is further");

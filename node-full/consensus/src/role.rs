@@ -18,7 +18,7 @@ use std::{
 /// A node's voting status, with the reason if it does not vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Role {
+pub enum VotingRole {
     /// The node votes whenever its key is in the set.
     Validator,
     /// The node has no validator key.
@@ -51,8 +51,8 @@ pub struct ChainStatus {
 }
 
 /// Determines the node's role and returns it with the signer, if the node votes.
-pub(crate) fn choose_role(config: &Config, status: &ChainStatus) -> Result<(Role, Option<GuardedSigner>), Error> {
-    let Some(ValidatorKey { key, used_marker }) = &config.validator else { return Ok((Role::Follower, None)) };
+pub(crate) fn choose_role(config: &Config, status: &ChainStatus) -> Result<(VotingRole, Option<GuardedSigner>), Error> {
+    let Some(ValidatorKey { key, used_marker }) = &config.validator else { return Ok((VotingRole::Follower, None)) };
     let public = PublicKey(key.verifying_key().to_bytes());
     let path = state_path(config);
     let chain_id = status.chain_id;
@@ -65,33 +65,35 @@ pub(crate) fn choose_role(config: &Config, status: &ChainStatus) -> Result<(Role
             state
         }
         // The chain already has blocks or the key was used before, so a signing state should exist.
-        None if status.next.height > Height(1) || used_marker.exists() => return Ok((Role::LostSigningState, None)),
+        None if status.next.height > Height(1) || used_marker.exists() => {
+            return Ok((VotingRole::LostSigningState, None));
+        }
         None => create(&path, used_marker, &chain_id, &public)?,
     };
-    Ok((Role::Validator, Some(GuardedSigner::new(chain_id, key.clone(), state, wal_path(config, true)))))
+    Ok((VotingRole::Validator, Some(GuardedSigner::new(chain_id, key.clone(), state, wal_path(config, true)))))
 }
 
 /// Returns the role that a stopped node would have at its next start, without changing its state.
-pub fn predict_role(folder: &Path, validator: &ValidatorKey, status: &ChainStatus) -> Result<Role, Error> {
+pub fn predict_role(folder: &Path, validator: &ValidatorKey, status: &ChainStatus) -> Result<VotingRole, Error> {
     let public = PublicKey(validator.key.verifying_key().to_bytes());
     let Some(state) = SigningState::open(&folder.join(STATE_FILE), &status.chain_id, &public)? else {
         let is_used = status.next.height > Height(1) || validator.used_marker.exists();
-        return Ok(if is_used { Role::LostSigningState } else { Role::Validator });
+        return Ok(if is_used { VotingRole::LostSigningState } else { VotingRole::Validator });
     };
-    Ok(non_voting_role(&state, folder, status).map_err(Error::Disk)?.unwrap_or(Role::Validator))
+    Ok(non_voting_role(&state, folder, status).map_err(Error::Disk)?.unwrap_or(VotingRole::Validator))
 }
 
 /// Returns the role that prevents a key with this state from signing, if any.
-fn non_voting_role(state: &SigningState, folder: &Path, status: &ChainStatus) -> io::Result<Option<Role>> {
+fn non_voting_role(state: &SigningState, folder: &Path, status: &ChainStatus) -> io::Result<Option<VotingRole>> {
     let is_alone = status.next.set.validators().len() == 1;
     Ok(if state.is_spent() {
-        Some(Role::SpentKey)
+        Some(VotingRole::SpentKey)
     } else if folder_identity::is_copy(folder)? {
-        Some(Role::CopiedSigningState)
+        Some(VotingRole::CopiedSigningState)
     } else if is_alone && has_lost_blocks(state, status) {
-        Some(Role::LostBlocks(state.height()))
+        Some(VotingRole::LostBlocks(state.height()))
     } else if !is_alone && (has_lost_blocks(state, status) || has_lost_log(state, folder, status)) {
-        Some(Role::LostLog(state.height()))
+        Some(VotingRole::LostLog(state.height()))
     } else {
         None
     })

@@ -9,7 +9,7 @@
 //! A vote is signed only if it comes after everything signed at its height or is identical to an earlier vote.
 //! Conflicting votes are never signed. The file is replaced atomically, has mode 0600, and must be excluded from
 //! backups, because restoring an old copy would allow heights to be signed twice. For the same reason, a used key whose
-//! file is lost no longer signs: see [`Role::LostSigningState`](crate::Role::LostSigningState).
+//! file is lost no longer signs: see [`VotingRole::LostSigningState`](crate::Role::LostSigningState).
 
 use medproof_core::{
     certificate::VoteKind,

@@ -1,19 +1,19 @@
 //! Starting, supervising and stopping the engine.
 
 use crate::{
-    actors::Actors,
-    app::{App, SharedState},
+    actors::EngineActors,
+    app::{ConsensusApp, SharedState},
     chain::Chain,
     config::{Config, EngineConfig, NodeName},
     engine::{
         codec::{WireCodec, encode},
-        context::{Address, LedgerContext},
+        context::{LedgerContext, ValidatorAddress},
         crypto::{GuardedSigner, StrictVerifier},
     },
     error::Error,
-    link::{Link, RunningEngine},
-    pace::PeerTips,
-    role::{ChainStatus, Role, choose_role, predict_role, remove_wal, wal_path},
+    link::{ConsensusLink, RunningEngine},
+    pace::ClaimedPeerHeight,
+    role::{ChainStatus, VotingRole, choose_role, predict_role, remove_wal, wal_path},
 };
 use arc_malachitebft_app::types::Keypair;
 use arc_malachitebft_app_channel::{
@@ -34,9 +34,9 @@ use tokio::{
 
 /// A handle to running consensus. Dropping it without [`Self::stop`] aborts consensus, as a power cut would.
 #[derive(Debug)]
-pub struct Handle {
+pub struct ConsensusHandle {
     name: NodeName,
-    link: Link,
+    link: ConsensusLink,
     listen: SocketAddr,
     stop: Option<oneshot::Sender<()>>,
     task: JoinHandle<Result<(), Error>>,
@@ -44,7 +44,7 @@ pub struct Handle {
 }
 
 /// Starts consensus over `chain`.
-pub async fn start<C: Chain>(mut config: Config, chain: Arc<C>) -> Result<Handle, Error> {
+pub async fn start<C: Chain>(mut config: Config, chain: Arc<C>) -> Result<ConsensusHandle, Error> {
     crate::create_private_folder(&config.folder).map_err(Error::Disk)?;
     config.listen = probe_listen_address(config.listen).map_err(Error::Listen)?;
     let (engine, app) = launch(&config, chain).await?;
@@ -56,14 +56,14 @@ pub async fn start<C: Chain>(mut config: Config, chain: Arc<C>) -> Result<Handle
         wait_until_closed(&config, CLOSE_TIMEOUT).await;
         end
     });
-    Ok(Handle { name, link: Link(link), listen, stop: Some(stop), task, has_ended: false })
+    Ok(ConsensusHandle { name, link: ConsensusLink(link), listen, stop: Some(stop), task, has_ended: false })
 }
 
 /// Starts the engine in the role determined by the state in its folder.
-async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, App<C>), Error> {
+async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, ConsensusApp<C>), Error> {
     let (role, signer) = choose_role(config, &chain_status(&*chain).await?)?;
     let verifier = StrictVerifier::new(chain.chain_id(), Arc::default());
-    let tips = Arc::new(PeerTips::new(CLAIM_DELAY));
+    let tips = Arc::new(ClaimedPeerHeight::new(CLAIM_DELAY));
     let settings = config.engine(&chain.chain_id())?;
     let codec = WireCodec::new(Arc::clone(&tips));
     let engine = Engine::start(config, settings, (role, signer.clone()), verifier.clone(), codec).await?;
@@ -74,7 +74,7 @@ async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, App
         network: engine.channels.network.clone(),
         events: engine.channels.events.clone(),
     };
-    let app = App::new(chain, config, shared).await?;
+    let app = ConsensusApp::new(chain, config, shared).await?;
     Ok((engine, app))
 }
 
@@ -82,12 +82,12 @@ async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, App
 /// again. It is also restarted when its log refers to a block that a restored chain lacks.
 async fn supervise<C: Chain>(
     config: &Config,
-    (mut engine, mut app): (Engine, App<C>),
+    (mut engine, mut app): (Engine, ConsensusApp<C>),
     running: watch::Sender<RunningEngine>,
     mut stopped: oneshot::Receiver<()>,
 ) -> Result<(), Error> {
     let chain = Arc::clone(&app.chain);
-    let mut log_forgotten_at = None;
+    let mut log_removed_at = None;
     loop {
         match engine.run(app, config, &mut stopped).await {
             Ok(ExitReason::Restart) if !stopped.is_terminated() => {}
@@ -97,7 +97,7 @@ async fn supervise<C: Chain>(
                 remove_wal(&config.folder).map_err(Error::Disk)?;
                 // If this happens twice at the same height, the log was not the cause.
                 let height = chain.next().await?.height;
-                if log_forgotten_at.replace(height) == Some(height) || stopped.is_terminated() {
+                if log_removed_at.replace(height) == Some(height) || stopped.is_terminated() {
                     return Err(Error::MissingBlock);
                 }
                 tracing::warn!("the consensus log names a block that is not here: this node fetches it from its peers");
@@ -116,9 +116,9 @@ pub(crate) async fn chain_status(chain: &impl Chain) -> Result<ChainStatus, Erro
     Ok(ChainStatus { chain_id: chain.chain_id(), next, kept: stored })
 }
 
-impl Handle {
+impl ConsensusHandle {
     /// Returns this node's current role.
-    pub fn role(&self) -> Role {
+    pub fn role(&self) -> VotingRole {
         self.link.role()
     }
 
@@ -128,7 +128,7 @@ impl Handle {
     }
 
     /// Returns a handle for communicating with other nodes.
-    pub fn link(&self) -> Link {
+    pub fn link(&self) -> ConsensusLink {
         self.link.clone()
     }
 
@@ -159,7 +159,7 @@ impl Handle {
     }
 }
 
-impl Drop for Handle {
+impl Drop for ConsensusHandle {
     fn drop(&mut self) {
         self.task.abort();
     }
@@ -168,8 +168,8 @@ impl Drop for Handle {
 /// The engine's actors and channels. The actors are killed on drop.
 struct Engine {
     channels: Channels<LedgerContext>,
-    actors: Actors,
-    role: Role,
+    actors: EngineActors,
+    role: VotingRole,
     restart: Arc<Notify>,
     signer: Option<GuardedSigner>,
 }
@@ -184,21 +184,21 @@ impl Engine {
     async fn start(
         config: &Config,
         settings: EngineConfig,
-        (role, signer): (Role, Option<GuardedSigner>),
+        (role, signer): (VotingRole, Option<GuardedSigner>),
         verifier: StrictVerifier,
         codec: WireCodec,
     ) -> Result<Self, Error> {
         let keys = Keypair::ed25519_from_bytes(config.node_key).map_err(|error| Error::Config(error.to_string()))?;
         let (identity, context) = match &signer {
             Some(signer) => {
-                let address = Address(signer.public_key());
+                let address = ValidatorAddress(signer.public_key());
                 let identity = validator_identity(signer, keys).await?;
                 let signer = Box::new(signer.clone());
                 (identity, ConsensusContext::new_validator(address, Box::new(verifier), signer))
             }
             // Use an address that is in no validator set, so that the engine never proposes or votes.
             None => {
-                let address = Address(PublicKey(config.node_name().0));
+                let address = ValidatorAddress(PublicKey(config.node_name().0));
                 let identity = NetworkIdentity::new(config.node_name().to_string(), keys, None);
                 (identity, ConsensusContext::new_full_node(address, Box::new(verifier)))
             }
@@ -213,7 +213,7 @@ impl Engine {
             RequestContext::new(16),
         );
         let (channels, handle) = started.await.map_err(|error| Error::Engine(error.to_string()))?;
-        Ok(Self { channels, actors: Actors::new(handle)?, role, restart: Arc::default(), signer })
+        Ok(Self { channels, actors: EngineActors::new(handle)?, role, restart: Arc::default(), signer })
     }
 
     fn running(&self) -> RunningEngine {
@@ -228,7 +228,7 @@ impl Engine {
     /// Serves the engine's requests until it ends or is stopped. A request in progress is completed before stopping.
     async fn run<C: Chain>(
         mut self,
-        mut app: App<C>,
+        mut app: ConsensusApp<C>,
         config: &Config,
         stopped: &mut oneshot::Receiver<()>,
     ) -> Result<ExitReason, Error> {
@@ -245,7 +245,7 @@ impl Engine {
 
     async fn serve_requests<C: Chain>(
         &mut self,
-        app: &mut App<C>,
+        app: &mut ConsensusApp<C>,
         config: &Config,
         stopped: &mut oneshot::Receiver<()>,
     ) -> Result<ExitReason, Error> {
@@ -296,10 +296,10 @@ impl Engine {
 }
 
 /// Returns true if a validator that is following past its old votes would vote if restarted now.
-async fn may_vote_again(role: Role, config: &Config, chain: &impl Chain) -> Result<bool, Error> {
-    let (Role::LostLog(voted), Some(validator)) = (role, &config.validator) else { return Ok(false) };
+async fn may_vote_again(role: VotingRole, config: &Config, chain: &impl Chain) -> Result<bool, Error> {
+    let (VotingRole::LostLog(voted), Some(validator)) = (role, &config.validator) else { return Ok(false) };
     let status = chain_status(chain).await?;
-    Ok(status.next.height >= voted && predict_role(&config.folder, validator, &status)? == Role::Validator)
+    Ok(status.next.height >= voted && predict_role(&config.folder, validator, &status)? == VotingRole::Validator)
 }
 
 /// Waits until the old engine's resources are free for a new one.
@@ -330,7 +330,7 @@ async fn validator_identity(signer: &GuardedSigner, keys: Keypair) -> Result<Net
     let (key, peer_id) = (signer.public_key(), keys.public().to_peer_id());
     let proof = signer.sign_validator_proof(key.0.to_vec(), peer_id.to_bytes()).await;
     let proof = proof.map_err(|error| Error::Engine(error.to_string()))?;
-    let address = Address(key).to_string();
+    let address = ValidatorAddress(key).to_string();
     Ok(NetworkIdentity::new_validator(address.clone(), keys, address, encode(&proof)))
 }
 

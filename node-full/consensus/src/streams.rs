@@ -52,9 +52,9 @@ pub(crate) fn new_stream_id() -> StreamId {
 
 /// The incomplete incoming streams.
 #[derive(Debug)]
-pub(crate) struct Streams {
+pub(crate) struct StreamAssembler {
     max_body_bytes: usize,
-    open: BTreeMap<StreamKey, OpenStream>,
+    open: BTreeMap<StreamKey, PartialStream>,
     arrivals: u64,
 }
 
@@ -62,7 +62,7 @@ pub(crate) struct Streams {
 type StreamKey = (PeerId, Bytes);
 
 #[derive(Debug)]
-struct OpenStream {
+struct PartialStream {
     from: PeerId,
     arrival: u64,
     len_bytes: usize,
@@ -70,7 +70,7 @@ struct OpenStream {
     end: Option<u64>,
 }
 
-impl Streams {
+impl StreamAssembler {
     /// Creates a buffer for bodies of up to `max_body_bytes`. Each peer may have twice that amount in flight.
     pub(crate) fn new(max_body_bytes: usize) -> Self {
         Self { max_body_bytes, open: BTreeMap::new(), arrivals: 0 }
@@ -86,7 +86,7 @@ impl Streams {
         let key = (publisher, message.stream_id.to_bytes());
         self.arrivals += 1;
         let arrival = self.arrivals;
-        let new = || OpenStream { from, arrival, len_bytes: 0, parts: BTreeMap::new(), end: None };
+        let new = || PartialStream { from, arrival, len_bytes: 0, parts: BTreeMap::new(), end: None };
         let open = self.open.entry(key.clone()).or_insert_with(new);
         open.add(message.sequence, message.content);
         if open.len_bytes > self.max_body_bytes || open.parts.len() > self.max_body_bytes / PIECE_LEN_BYTES + 2 {
@@ -117,7 +117,7 @@ impl Streams {
     }
 }
 
-impl OpenStream {
+impl PartialStream {
     fn add(&mut self, sequence: u64, content: StreamContent<StreamPart>) {
         match content {
             StreamContent::Fin => self.end = self.end.or(Some(sequence)),
@@ -180,7 +180,7 @@ mod tests {
             let expected = Some(StreamedBlock { head: head(), body: body.clone() });
             let messages = split_block(&name(1), head(), &body);
             for rotation in 0..messages.len() {
-                let mut streams = Streams::new(len.max(1));
+                let mut streams = StreamAssembler::new(len.max(1));
                 let mut rotated = messages.clone();
                 rotated.rotate_left(rotation);
                 let last = rotated.pop().expect("at least a lead and an end");
@@ -197,7 +197,7 @@ mod tests {
     #[test]
     fn peer_cannot_exceed_its_quota() {
         let body = Bytes::from(vec![7; 4 * PIECE_LEN_BYTES]);
-        let mut streams = Streams::new(body.len());
+        let mut streams = StreamAssembler::new(body.len());
         let honest = split_block(&name(0), head(), &body);
         let (last, first) = honest.split_last().expect("some");
         for message in first {
@@ -218,7 +218,7 @@ mod tests {
     #[test]
     fn drops_oversized_or_malformed_streams() {
         let body = Bytes::from(vec![7; PIECE_LEN_BYTES + 1]);
-        let mut streams = Streams::new(PIECE_LEN_BYTES);
+        let mut streams = StreamAssembler::new(PIECE_LEN_BYTES);
         for message in split_block(&name(0), head(), &body) {
             assert_eq!(streams.add(peer(1), peer(1), message), None);
         }

@@ -4,7 +4,7 @@
 //! A block that is proposed again with a proof of lock counts as locked only if this node has verified a quorum of
 //! prevotes for it. A proposer therefore cannot bypass the timestamp check by claiming a lock.
 
-use crate::engine::context::{Address, BlockHeight, HeaderHash, Proposal, Validators, VoteSignature};
+use crate::engine::context::{BlockHeight, EngineValidatorSet, HeaderHash, Proposal, ValidatorAddress, VoteSignature};
 use arc_malachitebft_app::types::core::Round;
 use medproof_core::keys::PublicKey;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,7 +19,7 @@ pub(crate) struct VerifiedVotes {
 }
 
 /// The signed fields that identify a proposal.
-type ProposalKey = (Round, Round, HeaderHash, Address);
+type ProposalKey = (Round, Round, HeaderHash, ValidatorAddress);
 
 impl VerifiedVotes {
     /// Clears all records and starts `height`.
@@ -28,7 +28,7 @@ impl VerifiedVotes {
     }
 
     /// Records a verified prevote.
-    pub(crate) fn saw_prevote(&mut self, height: BlockHeight, round: Round, hash: HeaderHash, key: PublicKey) {
+    pub(crate) fn record_prevote(&mut self, height: BlockHeight, round: Round, hash: HeaderHash, key: PublicKey) {
         let count = self.counts.entry(key).or_default();
         if height != self.height || *count == MAX_PER_VALIDATOR {
             return;
@@ -39,7 +39,7 @@ impl VerifiedVotes {
     }
 
     /// Records a verified proposal.
-    pub(crate) fn saw_proposal(&mut self, proposal: &Proposal, signature: VoteSignature) {
+    pub(crate) fn record_proposal(&mut self, proposal: &Proposal, signature: VoteSignature) {
         if proposal.height == self.height && self.proposals.len() < MAX_PROPOSALS {
             let key = (proposal.round, proposal.lock_round, proposal.value, proposal.address);
             self.proposals.insert(key, signature);
@@ -47,7 +47,7 @@ impl VerifiedVotes {
     }
 
     /// Returns true if a quorum of `validators` prevoted for `hash` in `round`.
-    pub(crate) fn is_locked(&self, round: Round, hash: HeaderHash, validators: &Validators) -> bool {
+    pub(crate) fn is_locked(&self, round: Round, hash: HeaderHash, validators: &EngineValidatorSet) -> bool {
         let voters = self.prevotes.get(&(round, hash));
         let power = voters.map_or(0, |voters| voters.iter().map(|key| validators.power(key)).sum());
         validators.set().is_quorum(power)
@@ -76,7 +76,7 @@ mod tests {
         validators::{Validator, ValidatorSet},
     };
 
-    fn validators(powers: &[u32]) -> Validators {
+    fn validators(powers: &[u32]) -> EngineValidatorSet {
         let validators = (1..).zip(powers).map(|(key, power)| Validator { key: PublicKey([key; 32]), power: *power });
         ValidatorSet::new(validators.collect()).expect("ascending").into()
     }
@@ -88,12 +88,12 @@ mod tests {
         let mut witness = VerifiedVotes::default();
         witness.begin(height);
         for (key, locked) in [(1, false), (2, false), (2, false), (3, true)] {
-            witness.saw_prevote(height, round, hash, PublicKey([key; 32]));
+            witness.record_prevote(height, round, hash, PublicKey([key; 32]));
             assert_eq!(witness.is_locked(round, hash, &validators), locked, "{key}");
         }
         assert!(!witness.is_locked(Round::new(1), hash, &validators));
         assert!(!witness.is_locked(round, HeaderHash(Digest([8; 32])), &validators));
-        witness.saw_prevote(BlockHeight(6), Round::new(0), hash, PublicKey([1; 32]));
+        witness.record_prevote(BlockHeight(6), Round::new(0), hash, PublicKey([1; 32]));
         witness.begin(BlockHeight(6));
         assert!(!witness.is_locked(round, hash, &validators));
     }
@@ -104,11 +104,11 @@ mod tests {
         let mut witness = VerifiedVotes::default();
         witness.begin(height);
         let hash = |number: u16| HeaderHash(medproof_core::hash::sha256(&number.to_be_bytes()));
-        witness.saw_prevote(height, Round::new(0), hash(0), PublicKey([9; 32]));
+        witness.record_prevote(height, Round::new(0), hash(0), PublicKey([9; 32]));
         assert!(!witness.is_locked(Round::new(0), hash(0), &validators));
         for number in 0..1_000 {
-            witness.saw_prevote(height, Round::new(0), hash(number), PublicKey([1; 32]));
-            witness.saw_prevote(height, Round::new(0), hash(0), PublicKey([2; 32]));
+            witness.record_prevote(height, Round::new(0), hash(number), PublicKey([1; 32]));
+            witness.record_prevote(height, Round::new(0), hash(0), PublicKey([2; 32]));
         }
         assert_eq!(witness.prevotes.len(), MAX_PER_VALIDATOR);
         assert!(witness.is_locked(Round::new(0), hash(0), &validators));

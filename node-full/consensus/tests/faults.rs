@@ -2,8 +2,10 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
-use crate::memory::{MemoryChain, Node, network, set};
-use medproof_consensus::{Ballot, Chain, Error, Handle, Role, SignedVote, SigningError, SigningState, enrol, start};
+use crate::memory::{MemoryChain, TestNode, network, set};
+use medproof_consensus::{
+    Ballot, Chain, ConsensusHandle, Error, SignedVote, SigningError, SigningState, VotingRole, enrol, start,
+};
 use medproof_core::{certificate::VoteKind, hash::Digest, header::Height, keys::PublicKey};
 use std::{
     fs,
@@ -13,19 +15,19 @@ use std::{
 
 const TIMEOUT: Duration = Duration::from_secs(120);
 
-fn alone() -> Node {
-    Node::new(1, MemoryChain::new(vec![(1, set([1]))]))
+fn single_validator() -> TestNode {
+    TestNode::new(1, MemoryChain::new(vec![(1, set([1]))]))
 }
 
-async fn run_to(node: &Node, height: u64) {
+async fn run_to(node: &TestNode, height: u64) {
     let handle = node.start().await;
-    assert_eq!(handle.role(), Role::Validator);
-    node.chain.reach(height, TIMEOUT).await;
+    assert_eq!(handle.role(), VotingRole::Validator);
+    node.chain.wait_for_height(height, TIMEOUT).await;
     handle.stop().await.expect("stops");
 }
 
 /// Starts the node, asserts that it produces no block, and returns its role.
-async fn stays_silent(node: &Node) -> Role {
+async fn assert_no_new_blocks(node: &TestNode) -> VotingRole {
     let before = node.chain.height();
     let handle = node.start().await;
     tokio::time::sleep(Duration::from_millis(500)).await;
@@ -37,49 +39,49 @@ async fn stays_silent(node: &Node) -> Role {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn node_restored_without_signing_state_only_follows() {
-    let node = alone();
+    let node = single_validator();
     run_to(&node, 3).await;
     fs::remove_dir_all(&node.config.folder).unwrap();
-    assert_eq!(stays_silent(&node).await, Role::LostSigningState);
+    assert_eq!(assert_no_new_blocks(&node).await, VotingRole::LostSigningState);
     assert!(!node.config.folder.join("signing.state").exists());
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_used_key_on_an_empty_disk_follows() {
-    let mut node = alone();
+    let mut node = single_validator();
     run_to(&node, 2).await;
     fs::remove_dir_all(&node.config.folder).unwrap();
     // The key and its marker came from a backup, the chain did not.
     node.chain = MemoryChain::new(vec![(1, set([1]))]);
-    assert_eq!(stays_silent(&node).await, Role::LostSigningState);
+    assert_eq!(assert_no_new_blocks(&node).await, VotingRole::LostSigningState);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_new_key_is_enrolled_on_a_node_that_has_a_chain() {
-    let node = alone();
+    let node = single_validator();
     run_to(&node, 2).await;
     let validator = node.config.validator.clone().unwrap();
     let chain_id = Chain::chain_id(&*node.chain);
     let refused = enrol(&node.config.folder, &validator, &chain_id);
     assert!(matches!(refused, Err(Error::Signing(SigningError::Past))), "it is used");
 
-    let mut other = Node::new(2, Arc::clone(&node.chain));
+    let mut other = TestNode::new(2, Arc::clone(&node.chain));
     other.config.validator = None;
-    assert_eq!(stays_silent(&other).await, Role::Follower);
-    other.config.validator = Node::new(2, Arc::clone(&node.chain)).config.validator;
+    assert_eq!(assert_no_new_blocks(&other).await, VotingRole::Follower);
+    other.config.validator = TestNode::new(2, Arc::clone(&node.chain)).config.validator;
     other.config.validator.as_mut().unwrap().used_marker = other.folder.path().join("used");
-    assert_eq!(stays_silent(&other).await, Role::LostSigningState, "not told from one put back");
+    assert_eq!(assert_no_new_blocks(&other).await, VotingRole::LostSigningState, "not told from one put back");
     let validator = other.config.validator.clone().unwrap();
     enrol(&other.config.folder, &validator, &chain_id).expect("enrols");
-    assert_eq!(stays_silent(&other).await, Role::Validator, "though without a place in the set");
+    assert_eq!(assert_no_new_blocks(&other).await, VotingRole::Validator, "though without a place in the set");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn validator_without_its_log_does_not_vote_at_that_height() {
     // With only one of four validators running, it votes nil and nothing is decided.
-    let node = Node::new(1, MemoryChain::new(vec![(1, set([1, 2, 3, 4]))]));
+    let node = TestNode::new(1, MemoryChain::new(vec![(1, set([1, 2, 3, 4]))]));
     let handle = node.start().await;
-    assert_eq!(handle.role(), Role::Validator);
+    assert_eq!(handle.role(), VotingRole::Validator);
     let state = node.config.folder.join("signing.state");
     let empty = fs::metadata(&state).unwrap().len();
     for _ in 0..2_400 {
@@ -90,8 +92,12 @@ async fn validator_without_its_log_does_not_vote_at_that_height() {
     }
     handle.stop().await.expect("stops");
     fs::remove_file(node.config.folder.join("consensus.wal")).unwrap();
-    assert_eq!(stays_silent(&node).await, Role::LostLog(Height(1)));
-    assert_eq!(stays_silent(&node).await, Role::LostLog(Height(1)), "a log of following is none of the votes");
+    assert_eq!(assert_no_new_blocks(&node).await, VotingRole::LostLog(Height(1)));
+    assert_eq!(
+        assert_no_new_blocks(&node).await,
+        VotingRole::LostLog(Height(1)),
+        "a log of following is none of the votes"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -99,10 +105,10 @@ async fn a_validator_with_an_older_chain_follows_past_its_votes() {
     for lost in [1, 4] {
         let (mut nodes, first) = run_two_and_stop_second().await;
         let newest = nodes[1].chain.height();
-        nodes[1].chain = nodes[1].chain.older_by(lost);
+        nodes[1].chain = nodes[1].chain.without_last_blocks(lost);
         let second = nodes[1].start().await;
-        assert_eq!(second.role(), Role::LostLog(Height(newest)), "older by {lost}, and the log was kept");
-        nodes[1].chain.reach(newest, TIMEOUT).await;
+        assert_eq!(second.role(), VotingRole::LostLog(Height(newest)), "older by {lost}, and the log was kept");
+        nodes[1].chain.wait_for_height(newest, TIMEOUT).await;
         assert_votes_again(&nodes, first, second).await;
     }
 }
@@ -119,37 +125,37 @@ async fn discards_a_log_that_refers_to_a_lost_block() {
     let vote = SignedVote { round: 0, kind: VoteKind::Prevote, lock_round: -1, header_hash: Digest::ZERO };
     state.record(&Ballot { height: Height(newest), vote }).unwrap();
     drop(state);
-    nodes[1].chain = nodes[1].chain.older_by(1);
+    nodes[1].chain = nodes[1].chain.without_last_blocks(1);
     let mut second = nodes[1].start().await;
-    assert_eq!(second.role(), Role::Validator);
+    assert_eq!(second.role(), VotingRole::Validator);
     tokio::select! {
         ended = second.ended() => panic!("it has to go on by itself: {ended:?}"),
-        () = nodes[1].chain.reach(newest, TIMEOUT) => {}
+        () = nodes[1].chain.wait_for_height(newest, TIMEOUT) => {}
     }
     assert_votes_again(&nodes, first, second).await;
 }
 
 /// Runs two validators to the same height, with no vote on the next, and stops the second.
-async fn run_two_and_stop_second() -> (Vec<Node>, Handle) {
+async fn run_two_and_stop_second() -> (Vec<TestNode>, ConsensusHandle) {
     let nodes = network(2, 0, &vec![(1, set([1, 2]))]);
     nodes.iter().for_each(|node| node.chain.eager_to.store(4, Ordering::SeqCst));
     let (first, second) = (nodes[0].start().await, nodes[1].start().await);
     for node in &nodes {
-        node.chain.reach(4, TIMEOUT).await;
+        node.chain.wait_for_height(4, TIMEOUT).await;
     }
     second.stop().await.expect("stops");
     (nodes, first)
 }
 
 /// Asserts that the second validator, now caught up, votes again. New blocks need its vote.
-async fn assert_votes_again(nodes: &[Node], first: Handle, second: Handle) {
+async fn assert_votes_again(nodes: &[TestNode], first: ConsensusHandle, second: ConsensusHandle) {
     let newest = nodes[0].chain.height();
     for node in nodes {
         node.chain.eager_to.store(u64::MAX, Ordering::SeqCst);
         node.chain.work.notify_waiters();
     }
-    nodes[0].chain.reach(newest + 3, TIMEOUT).await;
-    assert_eq!(second.role(), Role::Validator, "without a restart");
+    nodes[0].chain.wait_for_height(newest + 3, TIMEOUT).await;
+    assert_eq!(second.role(), VotingRole::Validator, "without a restart");
     second.stop().await.expect("stops");
     first.stop().await.expect("stops");
 }
@@ -159,7 +165,7 @@ async fn a_key_seen_to_sign_elsewhere_is_spent() {
     let schedule = vec![(1, set([1, 2]))];
     let mut nodes = network(2, 0, &schedule);
     let (first, second) = (nodes[0].start().await, nodes[1].start().await);
-    nodes[1].chain.reach(4, TIMEOUT).await;
+    nodes[1].chain.wait_for_height(4, TIMEOUT).await;
     second.stop().await.expect("stops");
     // The second node loses everything but its key, including the used marker.
     fs::remove_dir_all(&nodes[1].config.folder).unwrap();
@@ -168,7 +174,7 @@ async fn a_key_seen_to_sign_elsewhere_is_spent() {
     let mut second = nodes[1].start().await;
     let ended = tokio::time::timeout(TIMEOUT, second.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::Signing(SigningError::Spent))), "{ended:?}");
-    assert_eq!(nodes[1].start().await.role(), Role::SpentKey);
+    assert_eq!(nodes[1].start().await.role(), VotingRole::SpentKey);
     first.stop().await.expect("stops");
 }
 
@@ -179,7 +185,7 @@ async fn killed_validator_never_double_signs() {
     for node in &nodes {
         handles.push(Some(node.start().await));
     }
-    nodes[0].chain.reach(2, TIMEOUT).await;
+    nodes[0].chain.wait_for_height(2, TIMEOUT).await;
     for kill in 0..8_u64 {
         let victim = (kill % 2) as usize + 2;
         // Drop the handle instead of stopping it, to abort whatever the node was doing.
@@ -190,7 +196,7 @@ async fn killed_validator_never_double_signs() {
     }
     let target = nodes[0].chain.height() + 3;
     for node in &nodes {
-        node.chain.reach(target, TIMEOUT).await;
+        node.chain.wait_for_height(target, TIMEOUT).await;
     }
     for handle in handles.into_iter().flatten() {
         handle.stop().await.expect("stops");
@@ -204,7 +210,7 @@ async fn killed_validator_never_double_signs() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn repeatedly_killed_sole_validator_reproposes_the_same_block() {
-    let node = alone();
+    let node = single_validator();
     for kill in 0..20_u64 {
         let handle = node.start().await;
         tokio::time::sleep(Duration::from_millis(7 * kill)).await;
@@ -220,9 +226,9 @@ async fn repeatedly_killed_sole_validator_reproposes_the_same_block() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_chain_that_fails_ends_consensus() {
-    let node = alone();
+    let node = single_validator();
     let mut handle = node.start().await;
-    node.chain.reach(2, TIMEOUT).await;
+    node.chain.wait_for_height(2, TIMEOUT).await;
     node.chain.broken.store(true, Ordering::SeqCst);
     let ended = tokio::time::timeout(TIMEOUT, handle.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::Chain(_))), "{ended:?}");
@@ -232,7 +238,7 @@ async fn a_chain_that_fails_ends_consensus() {
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
 async fn a_full_disk_under_the_write_ahead_log_ends_consensus() {
-    let node = alone();
+    let node = single_validator();
     run_to(&node, 2).await;
     let log = node.config.folder.join("consensus.wal");
     fs::remove_file(&log).unwrap();
@@ -258,7 +264,7 @@ async fn a_write_ahead_log_that_cannot_grow_ends_consensus() {
         assert!(String::from_utf8_lossy(&output.stdout).contains("it ended"));
         return;
     }
-    let node = alone();
+    let node = single_validator();
     let mut handle = node.start().await;
     let ended = tokio::time::timeout(TIMEOUT, handle.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::WriteAheadLog)), "{ended:?}");
@@ -267,7 +273,7 @@ async fn a_write_ahead_log_that_cannot_grow_ends_consensus() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn stopped_node_releases_its_log_and_port() {
-    let (validator, mut follower) = (alone(), alone());
+    let (validator, mut follower) = (single_validator(), single_validator());
     follower.config.validator = None;
     for (node, log) in [(validator, "consensus.wal"), (follower, "follower.wal")] {
         for round in 0..20 {
@@ -284,13 +290,13 @@ async fn stopped_node_releases_its_log_and_port() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn engine_restarts_without_peer_activity() {
-    let node = alone();
+    let node = single_validator();
     let handle = node.start().await;
     for _ in 0..3 {
-        node.chain.reach(node.chain.height() + 2, TIMEOUT).await;
+        node.chain.wait_for_height(node.chain.height() + 2, TIMEOUT).await;
         handle.link().restart();
         // The old engine may still finish a block.
-        node.chain.reach(node.chain.height() + 20, TIMEOUT).await;
+        node.chain.wait_for_height(node.chain.height() + 20, TIMEOUT).await;
     }
     handle.stop().await.expect("stops");
     node.chain.verify();
@@ -298,7 +304,7 @@ async fn engine_restarts_without_peer_activity() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn reports_listen_address_in_use() {
-    let mut node = alone();
+    let mut node = single_validator();
     let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     node.config.listen = taken.local_addr().unwrap();
     let error = start(node.config.clone(), Arc::clone(&node.chain)).await.expect_err("taken");
@@ -307,9 +313,9 @@ async fn reports_listen_address_in_use() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_signing_state_that_cannot_be_written_ends_consensus() {
-    let node = alone();
+    let node = single_validator();
     let mut handle = node.start().await;
-    node.chain.reach(2, TIMEOUT).await;
+    node.chain.wait_for_height(2, TIMEOUT).await;
     // Create a folder at the temporary file's path as soon as it is free, so that even root cannot write it.
     while fs::create_dir(node.config.folder.join("signing.next")).is_err() {}
     let ended = tokio::time::timeout(TIMEOUT, handle.ended()).await.expect("ends");

@@ -2,13 +2,13 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
-use crate::memory::{MemoryChain, Node, network, set};
-use medproof_consensus::{Handle, Origin, Role};
+use crate::memory::{MemoryChain, TestNode, network, set};
+use medproof_consensus::{BlockOrigin, ConsensusHandle, VotingRole};
 use std::{sync::atomic::Ordering, time::Duration};
 
 const TIMEOUT: Duration = Duration::from_secs(180);
 
-async fn start_all(nodes: &[Node]) -> Vec<Handle> {
+async fn start_all(nodes: &[TestNode]) -> Vec<ConsensusHandle> {
     let mut handles = Vec::new();
     for node in nodes {
         handles.push(node.start().await);
@@ -16,13 +16,13 @@ async fn start_all(nodes: &[Node]) -> Vec<Handle> {
     handles
 }
 
-async fn stop_all(handles: Vec<Handle>) {
+async fn stop_all(handles: Vec<ConsensusHandle>) {
     for handle in handles {
         handle.stop().await.expect("stops");
     }
 }
 
-fn assert_agreement(nodes: &[Node], heights: usize) {
+fn assert_agreement(nodes: &[TestNode], heights: usize) {
     for node in nodes {
         node.chain.verify();
         assert_eq!(node.chain.hashes()[..heights], nodes[0].chain.hashes()[..heights]);
@@ -33,22 +33,25 @@ fn assert_agreement(nodes: &[Node], heights: usize) {
 async fn four_validators_agree_one_is_away_and_catches_up_and_a_follower_follows() {
     let nodes = network(4, 1, &vec![(1, set([1, 2, 3, 4]))]);
     let mut handles = start_all(&nodes).await;
-    assert_eq!(handles.iter().map(|handle| handle.role()).collect::<Vec<_>>()[3..], [Role::Validator, Role::Follower]);
+    assert_eq!(
+        handles.iter().map(|handle| handle.role()).collect::<Vec<_>>()[3..],
+        [VotingRole::Validator, VotingRole::Follower]
+    );
     for node in &nodes {
-        node.chain.reach(3, TIMEOUT).await;
+        node.chain.wait_for_height(3, TIMEOUT).await;
     }
     handles.remove(3).stop().await.expect("stops");
     let away_at = nodes[3].chain.height();
-    nodes[0].chain.reach(away_at + 5, TIMEOUT).await;
+    nodes[0].chain.wait_for_height(away_at + 5, TIMEOUT).await;
     assert!(nodes[3].chain.height() <= away_at + 1);
     handles.push(nodes[3].start().await);
     let target = nodes[0].chain.height() + 3;
     for node in &nodes {
-        node.chain.reach(target, TIMEOUT).await;
+        node.chain.wait_for_height(target, TIMEOUT).await;
     }
     stop_all(handles).await;
     assert_agreement(&nodes, target as usize);
-    assert!(nodes[3].chain.checks.lock().unwrap().iter().any(|(_, origin)| *origin == Origin::Synced));
+    assert!(nodes[3].chain.checks.lock().unwrap().iter().any(|(_, origin)| *origin == BlockOrigin::Synced));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -57,7 +60,7 @@ async fn the_set_changes_at_a_height_and_the_new_one_signs() {
     let nodes = network(4, 0, &schedule);
     let handles = start_all(&nodes).await;
     for node in &nodes {
-        node.chain.reach(12, TIMEOUT).await;
+        node.chain.wait_for_height(12, TIMEOUT).await;
     }
     stop_all(handles).await;
     assert_agreement(&nodes, 12);
@@ -73,7 +76,7 @@ async fn delivers_large_blocks_and_gossip() {
     }
     let handles = start_all(&nodes).await;
     for node in &nodes {
-        node.chain.reach(4, TIMEOUT).await;
+        node.chain.wait_for_height(4, TIMEOUT).await;
     }
     assert!(handles[0].link().broadcast("an event".into()).await);
     for _ in 0..2_400 {
@@ -96,7 +99,7 @@ async fn work_on_one_node_wakes_idle_validators() {
     nodes.iter().for_each(|node| node.chain.eager_to.store(idle, Ordering::SeqCst));
     let handles = start_all(&nodes).await;
     for node in &nodes {
-        node.chain.reach(idle, TIMEOUT).await;
+        node.chain.wait_for_height(idle, TIMEOUT).await;
     }
     tokio::time::sleep(Duration::from_secs(3)).await;
     let heights: Vec<u64> = nodes.iter().map(|node| node.chain.height()).collect();
@@ -104,7 +107,7 @@ async fn work_on_one_node_wakes_idle_validators() {
     for step in 1..=4 {
         nodes[step as usize - 1].chain.work.notify_one();
         for node in &nodes {
-            node.chain.reach(idle + step, TIMEOUT).await;
+            node.chain.wait_for_height(idle + step, TIMEOUT).await;
         }
     }
     stop_all(handles).await;
@@ -118,14 +121,14 @@ async fn late_follower_syncs_from_an_open_validator() {
     nodes[0].config.peers.clear();
     nodes[0].config.open = true;
     let validator = nodes[0].start().await;
-    nodes[0].chain.reach(200, TIMEOUT).await;
+    nodes[0].chain.wait_for_height(200, TIMEOUT).await;
     nodes[0].chain.eager_to.store(0, Ordering::SeqCst);
     let follower = nodes[1].start().await;
     let height = nodes[0].chain.height();
-    nodes[1].chain.reach(height, TIMEOUT).await;
+    nodes[1].chain.wait_for_height(height, TIMEOUT).await;
     assert_eq!((validator.peers().await, follower.peers().await), (1, 1));
     nodes[0].chain.work.notify_one();
-    nodes[1].chain.reach(nodes[0].chain.height(), TIMEOUT).await;
+    nodes[1].chain.wait_for_height(nodes[0].chain.height(), TIMEOUT).await;
     stop_all(vec![validator, follower]).await;
     assert_agreement(&nodes, height as usize);
     assert!(medproof_consensus::metrics().contains("node_safety_failure"));
@@ -138,7 +141,7 @@ async fn rejects_unknown_peers() {
     let (mut one, two) = (closed.next().unwrap(), closed.next().unwrap());
     one.config.peers.clear();
     let (first, second) = (one.start().await, two.start().await);
-    one.chain.reach(20, TIMEOUT).await;
+    one.chain.wait_for_height(20, TIMEOUT).await;
     tokio::time::sleep(Duration::from_secs(2)).await;
     assert_eq!((two.chain.height(), first.peers().await), (0, 0));
     stop_all(vec![first, second]).await;
@@ -150,13 +153,13 @@ async fn rejects_unknown_peers() {
 async fn duplicate_key_causes_no_fork_and_is_detected() {
     let schedule = vec![(1, set([1, 2, 3, 4]))];
     let mut nodes = network(4, 1, &schedule);
-    let twin = Node::new(4, nodes[4].chain.clone()).config.validator;
+    let twin = TestNode::new(4, nodes[4].chain.clone()).config.validator;
     nodes[4].config.validator = twin;
     nodes[4].config.validator.as_mut().unwrap().used_marker = nodes[4].folder.path().join("used");
     let mut handles = start_all(&nodes).await;
     let noticed = async {
         loop {
-            let seen = |node: &Node| !node.chain.equivocations.lock().unwrap().is_empty();
+            let seen = |node: &TestNode| !node.chain.equivocations.lock().unwrap().is_empty();
             if nodes[..3].iter().any(seen) {
                 return;
             }
@@ -175,7 +178,7 @@ async fn duplicate_key_causes_no_fork_and_is_detected() {
     .expect("noticed in time");
     let target = nodes[0].chain.height() + 3;
     for node in &nodes[..3] {
-        node.chain.reach(target, TIMEOUT).await;
+        node.chain.wait_for_height(target, TIMEOUT).await;
     }
     drop(handles);
     assert_agreement(&nodes[..3], target as usize);

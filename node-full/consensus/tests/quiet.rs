@@ -4,7 +4,7 @@
 
 mod memory;
 
-use memory::{MemoryChain, Node, set};
+use memory::{MemoryChain, TestNode, set};
 use std::{
     io::{self, Write},
     sync::{Arc, Mutex},
@@ -14,9 +14,9 @@ use tracing_subscriber::EnvFilter;
 
 /// A writer that captures log output.
 #[derive(Clone, Default)]
-struct Log(Arc<Mutex<Vec<u8>>>);
+struct CapturedLog(Arc<Mutex<Vec<u8>>>);
 
-impl Write for Log {
+impl Write for CapturedLog {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.0.lock().unwrap().write(bytes)
     }
@@ -28,13 +28,13 @@ impl Write for Log {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn healthy_single_node_logs_nothing() {
-    let log = Log::default();
+    let log = CapturedLog::default();
     let (filter, writer) = (EnvFilter::new(format!("info,{}", medproof_consensus::QUIET_ALONE)), log.clone());
     let subscriber = tracing_subscriber::fmt().with_env_filter(filter).with_writer(move || writer.clone()).finish();
     tracing::subscriber::set_global_default(subscriber).unwrap();
-    let node = Node::new(1, MemoryChain::new(vec![(1, set([1]))]));
+    let node = TestNode::new(1, MemoryChain::new(vec![(1, set([1]))]));
     let handle = node.start().await;
-    node.chain.reach(20, Duration::from_secs(120)).await;
+    node.chain.wait_for_height(20, Duration::from_secs(120)).await;
     // Read the log before stopping, because the engine's actors may log messages during shutdown.
     let text = String::from_utf8(log.0.lock().unwrap().clone()).unwrap();
     handle.stop().await.expect("stops");

@@ -43,14 +43,14 @@ fn kinds() -> impl Strategy<Value = VoteKind> {
 
 /// A test step: a signing request or a crash.
 #[derive(Clone, Debug)]
-enum Step {
+enum TestStep {
     Sign(u64, u32, VoteKind, u8),
     Crash,
 }
 
-fn steps() -> impl Strategy<Value = Vec<Step>> {
-    let sign = (1..4_u64, 0..3_u32, kinds(), 0..3_u8).prop_map(|(h, r, k, v)| Step::Sign(h, r, k, v));
-    proptest::collection::vec(prop_oneof![6 => sign, 1 => Just(Step::Crash)], 1..60)
+fn steps() -> impl Strategy<Value = Vec<TestStep>> {
+    let sign = (1..4_u64, 0..3_u32, kinds(), 0..3_u8).prop_map(|(h, r, k, v)| TestStep::Sign(h, r, k, v));
+    proptest::collection::vec(prop_oneof![6 => sign, 1 => Just(TestStep::Crash)], 1..60)
 }
 
 proptest! {
@@ -63,7 +63,7 @@ proptest! {
         let mut state = SigningState::create(&path, &CHAIN, &KEY).unwrap();
         let (mut signed, mut newest) = (BTreeMap::new(), (0, 0, 0));
         for step in steps {
-            let Step::Sign(height, round, kind, value) = step else {
+            let TestStep::Sign(height, round, kind, value) = step else {
                 state = reopen(state, &path);
                 continue;
             };

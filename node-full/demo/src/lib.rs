@@ -11,7 +11,7 @@ use medproof_basics::{
     code::Code,
     config::Config,
     error::{NodeError, Result},
-    folder::Folder,
+    folder::DataFolder,
     keyring,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId, keys::KeyNumber};
@@ -24,14 +24,14 @@ pub const HOSPITAL: MemberId = MemberId(13);
 pub const AUTHORITY: MemberId = MemberId(1);
 
 /// Creates the data folder of a demo chain that starts one year ago.
-pub fn create(folder: &Folder, config: Config) -> Result {
+pub fn create(folder: &DataFolder, config: Config) -> Result {
     let now = jiff::Timestamp::now().as_millisecond();
     let begin = jiff::Timestamp::from_millisecond(now - YEAR_MS).map_err(|_| NodeError::new(Code::NodeDemoCode))?;
     create_at(folder, config, begin)
 }
 
 /// Creates the data folder of a chain that starts at `begin`, with all of the region's members and their keys.
-pub fn create_at(folder: &Folder, mut config: Config, begin: jiff::Timestamp) -> Result {
+pub fn create_at(folder: &DataFolder, mut config: Config, begin: jiff::Timestamp) -> Result {
     folder.create()?;
     config.member.number = HOSPITAL.0;
     // Disable the random delay, so that demo users do not have to wait.
@@ -47,7 +47,7 @@ pub fn create_at(folder: &Folder, mut config: Config, begin: jiff::Timestamp) ->
 }
 
 /// Opens a demo node with its clock set to the start of the chain.
-pub fn open(folder: Folder, config: Config) -> Result<Arc<Node>> {
+pub fn open(folder: DataFolder, config: Config) -> Result<Arc<Node>> {
     let clock = Clock::injected(UnixMillis(1));
     let node = Node::open(folder, config, clock.clone())?;
     clock.set(UnixMillis(node.genesis().time.0 + 60_000));

@@ -2,7 +2,7 @@
 
 use crate::{
     region::{self, SeededRng},
-    year::{Batch, Year},
+    year::{DemoLot, DemoYear},
 };
 use medproof_basics::{
     code::Code,
@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 
 /// A sample scan and its verdict.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
-pub struct Outcome {
+pub struct SampleVerdict {
     /// The text of the scan.
     pub scan: String,
     /// The verdict's audience: `holder`, `buyer`, `dispenser` or `receiver`.
@@ -49,7 +49,7 @@ const EXPECTED: [(&str, &str, &str); 10] = [
 ];
 
 /// Returns the sample scans with the light client's verdicts, computed from this node's proofs.
-pub fn outcomes(node: &Node, year: &Year) -> Result<BTreeMap<String, Outcome>> {
+pub fn outcomes(node: &Node, year: &DemoYear) -> Result<BTreeMap<String, SampleVerdict>> {
     let scans = scans(year)?;
     let mut outcomes = BTreeMap::new();
     for (name, purpose, expected) in EXPECTED {
@@ -62,7 +62,7 @@ pub fn outcomes(node: &Node, year: &Year) -> Result<BTreeMap<String, Outcome>> {
             return Err(error.with("cause", format!("{expected} was expected, {overall} {reasons:?} found")));
         }
         let (scan, purpose) = (scan.clone(), purpose.to_owned());
-        outcomes.insert(name.to_owned(), Outcome { scan, purpose, overall, reasons, packs: packs.clone() });
+        outcomes.insert(name.to_owned(), SampleVerdict { scan, purpose, overall, reasons, packs: packs.clone() });
     }
     Ok(outcomes)
 }
@@ -85,13 +85,13 @@ pub fn verdict(node: &Node, scan: &str, purpose: &str) -> Result<(String, Vec<St
 }
 
 /// A scan and the packs to check with it.
-type Sample = (String, Vec<String>);
+type SampleScan = (String, Vec<String>);
 
-fn scans(year: &Year) -> Result<BTreeMap<&'static str, Sample>> {
+fn scans(year: &DemoYear) -> Result<BTreeMap<&'static str, SampleScan>> {
     let batches = year.batches();
     let batch = |number: usize| batches.get(number).ok_or_else(|| NodeError::new(Code::NodeDemoCode));
     let last = |number: usize| batch(batches.len().saturating_sub(number));
-    let pack = |batch: &Batch, number: usize| {
+    let pack = |batch: &DemoLot, number: usize| {
         batch
             .packs
             .get(number)
@@ -100,15 +100,15 @@ fn scans(year: &Year) -> Result<BTreeMap<&'static str, Sample>> {
     };
     let usual = batch(3)?;
     let invented = PackId { product: usual.medicine.code.clone(), serial: SeededRng::new("absent").serial()? };
-    let wrong_lot = usual.packs.get(CLOSED).map(|pack| scan(usual, pack, OTHER_LOT)).unwrap_or_default();
+    let wrong_lot = usual.packs.get(SEALED_PACK_INDEX).map(|pack| scan(usual, pack, OTHER_LOT)).unwrap_or_default();
     let unknown = format!("]d201{}21ABC123", region::gtin(999_999));
     let pallet = last(1)?;
     let packs = pallet.packs.iter().map(|pack| scan(pallet, pack, pallet.lot.as_str())).collect();
     let one = |scan: String| (scan, Vec::new());
     Ok(BTreeMap::from([
-        ("ok", one(pack(usual, UNPACKED)?)),
-        ("recalled", one(pack(batch(0)?, UNPACKED)?)),
-        ("expired", one(pack(batch(1)?, UNPACKED)?)),
+        ("ok", one(pack(usual, UNPACKED_PACK_INDEX)?)),
+        ("recalled", one(pack(batch(0)?, UNPACKED_PACK_INDEX)?)),
+        ("expired", one(pack(batch(1)?, UNPACKED_PACK_INDEX)?)),
         ("dispensed", one(pack(batch(2)?, 0)?)),
         ("absent", one(scan(usual, &invented, usual.lot.as_str()))),
         ("unknown_product", one(unknown)),
@@ -120,7 +120,7 @@ fn scans(year: &Year) -> Result<BTreeMap<&'static str, Sample>> {
 }
 
 /// Builds the GS1 DataMatrix contents of a pack, with `lot` as its lot.
-pub fn scan(batch: &Batch, pack: &PackId, lot: &str) -> String {
+pub fn scan(batch: &DemoLot, pack: &PackId, lot: &str) -> String {
     let gtin = &batch.medicine.gtin;
     format!("]d201{gtin}21{}\u{1d}10{lot}\u{1d}17{}", pack.serial.as_str(), yymmdd(batch.expiry.0))
 }
@@ -131,10 +131,10 @@ fn yymmdd(day: u32) -> String {
 }
 
 /// The index of an undispensed pack from an unpacked case.
-const UNPACKED: usize = 120;
+const UNPACKED_PACK_INDEX: usize = 120;
 
 /// The index of a pack in a sealed case.
-pub(crate) const CLOSED: usize = 180;
+pub(crate) const SEALED_PACK_INDEX: usize = 180;
 
 /// The wrong lot number printed on that pack.
 pub(crate) const OTHER_LOT: &str = "D9999";

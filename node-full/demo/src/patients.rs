@@ -4,36 +4,36 @@
 use crate::{
     HOSPITAL,
     outcomes::scan,
-    year::{Batch, CASE, SHARE, Year},
+    year::{CASES_PER_CUSTOMER, DemoLot, DemoYear, PACKS_PER_CASE},
 };
 use medproof_basics::{
-    caller::{Caller, Purpose, Staff},
+    caller::{Caller, PurposeOfUse, StaffRole},
     error::Result,
-    rows::Rows,
+    rows::RowStore,
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::PackId, leaf::Leaf};
-use medproof_ledger::{index::Index, node::Node};
-use medproof_records::{AccessContext, DispensedPack, Kind, Records, Resource};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_records::{AccessContext, DispensedPack, FhirResource, FhirResourceType, PatientRecordStore};
 use serde_json::json;
 use std::sync::Arc;
 
 /// Creates the patients on `node`, with a record for each pack dispensed to them.
-pub fn enter(node: &Node, year: &Year) -> Result {
-    let rows: Arc<dyn Rows> = Arc::<medproof_ledger::chain::Ledger>::clone(node.ledger());
-    let records = Records::open(node.folder(), rows, node.config().records.clone());
+pub fn enter(node: &Node, year: &DemoYear) -> Result {
+    let rows: Arc<dyn RowStore> = Arc::<medproof_ledger::chain::Ledger>::clone(node.ledger());
+    let records = PatientRecordStore::open(node.folder(), rows, node.config().records.clone());
     let view = node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let caller = Caller {
         subject: "demo-pharmacist".into(),
         member: HOSPITAL,
-        staff: vec![Staff::Pharmacist],
-        purpose: Some(Purpose::Treat),
+        staff: vec![StaffRole::Pharmacist],
+        purpose: Some(PurposeOfUse::Treat),
     };
     let enter = |now, kind, document: serde_json::Value| {
         records.create(
             AccessContext { caller: &caller, now },
             &Digest::ZERO,
-            Resource::read(kind, &document.to_string())?,
+            FhirResource::read(kind, &document.to_string())?,
         )
     };
     let first = node.genesis().time;
@@ -43,7 +43,7 @@ pub fn enter(node: &Node, year: &Year) -> Result {
             "identifier": [{ "system": PATIENT_NUMBER_SYSTEM, "value": format!("{}", 10_001 + number) }],
             "name": [{ "family": family, "given": [given] }],
         });
-        let patient = enter(first, Kind::Patient, patient)?.id.to_string();
+        let patient = enter(first, FhirResourceType::Patient, patient)?.id.to_string();
         for batch in year.batches().iter().take(MAX_RECORDS) {
             let Some(pack) = dispensed_pack(batch, number) else { continue };
             let Some(Leaf::Pack(leaf)) = index.leaf(&index.paths().pack(pack))? else { continue };
@@ -52,33 +52,37 @@ pub fn enter(node: &Node, year: &Year) -> Result {
             let name = format!("{} {} {}", info.name_zh, info.name_en, info.strength);
             let (lot, expiry) = (Some(batch.lot.as_str()), Some(batch.expiry));
             let given = DispensedPack { patient: &patient, pack, name: &name, lot, expiry, time };
-            enter(time, Kind::MedicationDispense, given.to_fhir())?;
+            enter(time, FhirResourceType::MedicationDispense, given.to_fhir())?;
         }
     }
     Ok(())
 }
 
 /// Returns scans of unpacked packs in the hospital's stock, which staff can dispense.
-pub fn loose(year: &Year) -> Vec<String> {
-    let own = year.batches().iter().skip(1).filter_map(|batch| Some((batch, share(batch)?)));
+pub fn loose(year: &DemoYear) -> Vec<String> {
+    let own = year.batches().iter().skip(1).filter_map(|batch| Some((batch, hospital_packs(batch)?)));
     let loose = own.flat_map(|(batch, packs)| {
-        packs.iter().skip(CASE + CASE / 2).take(CASE / 2).map(move |pack| scan(batch, pack, batch.lot.as_str()))
+        packs
+            .iter()
+            .skip(PACKS_PER_CASE + PACKS_PER_CASE / 2)
+            .take(PACKS_PER_CASE / 2)
+            .map(move |pack| scan(batch, pack, batch.lot.as_str()))
     });
     loose.take(MAX_LOOSE).collect()
 }
 
 /// Returns the packs of a lot that the hospital bought.
-fn share(batch: &Batch) -> Option<&[PackId]> {
-    let place = batch.customers.iter().position(|party| party.member == HOSPITAL)?;
-    batch.packs.chunks(SHARE * CASE).nth(place)
+fn hospital_packs(batch: &DemoLot) -> Option<&[PackId]> {
+    let position = batch.customers.iter().position(|party| party.member == HOSPITAL)?;
+    batch.packs.chunks(CASES_PER_CUSTOMER * PACKS_PER_CASE).nth(position)
 }
 
 /// Returns the pack of this lot dispensed to `patient`, if any. Each patient gets a different pack.
-fn dispensed_pack(batch: &Batch, patient: usize) -> Option<&PackId> {
+fn dispensed_pack(batch: &DemoLot, patient: usize) -> Option<&PackId> {
     // Skip some combinations, so that patients' records differ.
     let last = batch.lot.as_str().bytes().last().map_or(0, usize::from);
     let is_given = !(patient + last).is_multiple_of(3);
-    share(batch)?.get(patient).filter(|_| is_given)
+    hospital_packs(batch)?.get(patient).filter(|_| is_given)
 }
 
 /// Family name, given name, gender and date of birth.

@@ -1,8 +1,8 @@
 //! The year's purchases: each customer's share of a lot, from order to delivery.
 
 use crate::{
-    region::Party,
-    year::{Batch, CASE, SHARE, Year},
+    region::DemoMember,
+    year::{CASES_PER_CUSTOMER, DemoLot, DemoYear, PACKS_PER_CASE},
 };
 use medproof_basics::{error::Result, keyring};
 use medproof_core::{
@@ -10,15 +10,15 @@ use medproof_core::{
     identity::{MemberId, Sscc},
 };
 use medproof_ledger::{documents, genesis_file::Role};
-use medproof_rules::body::{Act, Body, TradeId, TradeStep};
+use medproof_rules::body::{Act, EventBody, TradeId, TradeStep};
 use serde_json::{Value, json};
 
 /// A customer's purchase of a share of a lot.
 pub(crate) struct Purchase<'a> {
     /// The lot.
-    pub(crate) batch: &'a Batch,
+    pub(crate) batch: &'a DemoLot,
     /// The buyer.
-    pub(crate) customer: &'a Party,
+    pub(crate) customer: &'a DemoMember,
     /// The share, in cases.
     pub(crate) cases: &'a [Sscc],
     /// The newest step.
@@ -27,24 +27,24 @@ pub(crate) struct Purchase<'a> {
 
 /// The party that takes a step.
 #[derive(Clone, Copy)]
-pub(crate) enum Side {
+pub(crate) enum TradeSide {
     Buyer,
     Seller,
 }
 
 impl<'a> Purchase<'a> {
     /// Creates one purchase per customer and lot, in shipping order.
-    pub(crate) fn all(batches: &[&'a Batch]) -> Vec<Self> {
+    pub(crate) fn all(batches: &[&'a DemoLot]) -> Vec<Self> {
         let mut purchases = Vec::new();
         for batch in batches {
-            let shares = batch.customers.iter().zip(batch.cases.chunks(SHARE));
+            let shares = batch.customers.iter().zip(batch.cases.chunks(CASES_PER_CUSTOMER));
             purchases.extend(shares.map(|(customer, cases)| Self { batch, customer, cases, last: None }));
         }
         purchases
     }
 
     /// Returns true if this is a purchase from `batch`.
-    pub(crate) fn is_of(&self, batch: &Batch) -> bool {
+    pub(crate) fn is_of(&self, batch: &DemoLot) -> bool {
         std::ptr::eq(self.batch, batch)
     }
 
@@ -56,37 +56,46 @@ impl<'a> Purchase<'a> {
     fn document(&self) -> Value {
         json!({
             "product": self.batch.medicine.gtin, "lot": self.batch.lot.as_str(),
-            "cases": self.cases.len(), "packs": self.cases.len() * CASE,
+            "cases": self.cases.len(), "packs": self.cases.len() * PACKS_PER_CASE,
         })
     }
 
     /// Builds the event for the next step.
-    fn step(&mut self, year: &Year, (side, act): (Side, fn(TradeStep) -> Act)) -> Result<(MemberId, Role, Body)> {
+    fn step(
+        &mut self,
+        year: &DemoYear,
+        (side, act): (TradeSide, fn(TradeStep) -> Act),
+    ) -> Result<(MemberId, Role, EventBody)> {
         self.step_with(year, (side, act), &self.document())
     }
 
     fn step_with(
         &mut self,
-        year: &Year,
-        (side, act): (Side, fn(TradeStep) -> Act),
+        year: &DemoYear,
+        (side, act): (TradeSide, fn(TradeStep) -> Act),
         document: &Value,
-    ) -> Result<(MemberId, Role, Body)> {
+    ) -> Result<(MemberId, Role, EventBody)> {
         let (buyer, seller) = (self.customer.member, self.batch.wholesaler);
         let (member, role, counterparty) = match side {
-            Side::Buyer => (buyer, self.customer.role, seller),
-            Side::Seller => (seller, Role::Wholesaler, buyer),
+            TradeSide::Buyer => (buyer, self.customer.role, seller),
+            TradeSide::Seller => (seller, Role::Wholesaler, buyer),
         };
         let trade = TradeId(keyring::random()?);
         let follows = self.last.replace(trade);
         let commitment = documents::store(&**year.node.ledger(), document)?;
-        let body = Body::new(Digest::ZERO, act(TradeStep { trade, follows, counterparty }));
+        let body = EventBody::new(Digest::ZERO, act(TradeStep { trade, follows, counterparty }));
         Ok((member, role, body.with_documents(vec![commitment])))
     }
 }
 
-impl Year {
+impl DemoYear {
     /// Records the same step for all purchases concurrently.
-    pub(crate) async fn step(&self, purchases: &mut [Purchase<'_>], side: Side, act: fn(TradeStep) -> Act) -> Result {
+    pub(crate) async fn step(
+        &self,
+        purchases: &mut [Purchase<'_>],
+        side: TradeSide,
+        act: fn(TradeStep) -> Act,
+    ) -> Result {
         let events = purchases.iter_mut().map(|purchase| purchase.step(self, (side, act))).collect::<Result<_>>()?;
         self.submit_events(events).await
     }
@@ -94,7 +103,7 @@ impl Year {
     /// Records a customer's report of a pack with the wrong lot printed on it.
     pub(crate) async fn misprint(&self, purchase: &mut Purchase<'_>, serial: &str, lot: &str) -> Result {
         let document = json!({ "missing": [], "over": [], "misaligned": [{ "serial": serial, "lot_printed": lot }] });
-        let event = purchase.step_with(self, (Side::Buyer, Act::Discrepancy), &document)?;
+        let event = purchase.step_with(self, (TradeSide::Buyer, Act::Discrepancy), &document)?;
         self.submit_events(vec![event]).await
     }
 }

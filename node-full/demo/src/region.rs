@@ -50,7 +50,7 @@ const SYMBOLS: &[u8; 32] = b"23456789ABCDEFGHJKLMNPQRSTUVWXYZ";
 
 /// A member of the region.
 #[derive(Clone, Debug)]
-pub struct Party {
+pub struct DemoMember {
     /// Its number.
     pub member: MemberId,
     /// Its role.
@@ -62,7 +62,7 @@ pub struct Party {
 }
 
 /// Returns the 30 members: 1 regulator, 5 manufacturers, 6 wholesalers, 10 hospitals and 8 pharmacies.
-pub fn parties() -> Vec<Party> {
+pub fn parties() -> Vec<DemoMember> {
     let kinds = [
         (Role::Regulator, 1, "药品监督管理局", "Medicines Authority"),
         (Role::Manufacturer, 5, "制药厂", "Pharmaceuticals"),
@@ -74,7 +74,7 @@ pub fn parties() -> Vec<Party> {
     for (role, count, zh, en) in kinds {
         for number in 0..count {
             let (place_zh, place_en) = PLACES.get(number).copied().unwrap_or(("", ""));
-            parties.push(Party {
+            parties.push(DemoMember {
                 member: MemberId(parties.len() as u32 + 1),
                 role,
                 name_zh: format!("{place_zh}{zh}"),
@@ -123,7 +123,7 @@ pub fn genesis(time: jiff::Timestamp) -> GenesisFile {
 
 /// A product of the region.
 #[derive(Clone, Debug)]
-pub struct Medicine {
+pub struct DemoMedicine {
     /// Its code.
     pub code: ProductCode,
     /// Its GTIN-14.
@@ -133,7 +133,7 @@ pub struct Medicine {
 }
 
 /// Returns the first `count` of the region's products, at most 200. At least one needs cold storage.
-pub fn medicines(count: usize) -> Result<Vec<Medicine>> {
+pub fn medicines(count: usize) -> Result<Vec<DemoMedicine>> {
     let rows = include_str!("medicines.csv").lines().skip(1).take(MAX_MEDICINES).enumerate();
     let (mut chosen, rest): (Vec<_>, Vec<_>) = rows.partition(|(number, _)| *number < count);
     let is_cold = |row: &(usize, &str)| row.1.ends_with(",cold");
@@ -147,7 +147,7 @@ pub fn medicines(count: usize) -> Result<Vec<Medicine>> {
 /// Maximum number of products in the demo.
 pub const MAX_MEDICINES: usize = 200;
 
-fn medicine(number: usize, row: &str) -> Result<Medicine> {
+fn medicine(number: usize, row: &str) -> Result<DemoMedicine> {
     let [name_en, name_zh, atc, form, strength, pack_size, storage] = row.split(',').collect::<Vec<_>>()[..] else {
         return Err(NodeError::new(Code::NodeDemoCode));
     };
@@ -165,7 +165,7 @@ fn medicine(number: usize, row: &str) -> Result<Medicine> {
         limits: (storage == "cold").then_some(cold),
     };
     let code = ProductCode::from_gtin14(&gtin).map_err(|_| NodeError::new(Code::NodeDemoCode))?;
-    Ok(Medicine { code, gtin, info })
+    Ok(DemoMedicine { code, gtin, info })
 }
 
 /// Builds the GTIN-14 for `number`, with a company prefix that GS1 reserves for examples.

@@ -2,8 +2,8 @@
 
 use crate::{
     HOSPITAL,
-    purchase::{Purchase, Side},
-    region::{self, Medicine, Party, SeededRng},
+    purchase::{Purchase, TradeSide},
+    region::{self, DemoMedicine, DemoMember, SeededRng},
 };
 use medproof_basics::{
     code::Code,
@@ -17,16 +17,16 @@ use medproof_core::{
 };
 use medproof_ledger::{
     genesis_file::Role,
-    index::Index,
-    items::{self, Subject},
+    index::LedgerIndex,
+    items::{self, ItemReference},
     node::Node,
 };
 use medproof_rules::{
     Rule,
     body::{
-        Act, Aggregate, Body, Capacity, Dissolve, Items, ItemsAtSite, LotRecallReason, LotRelease, LotRestriction,
-        PackRegister, Packs, ProductRegister, Reading, RecallDepth, RecallReason, Receive, Severity, Ship, Site,
-        Suspicion, SuspicionReason, Temperature, TradeId,
+        Act, Aggregate, Capacity, Dissolve, EventBody, EventItems, ItemsAtSite, LotRecallReason, LotRelease,
+        LotRestriction, PackIdList, PackRegister, ProductRegister, Reading, RecallDepth, RecallReason, Receive,
+        Severity, Ship, SiteId, Suspicion, SuspicionReason, TemperatureSpan, TradeId,
     },
 };
 use std::{num::NonZero, sync::Arc};
@@ -34,14 +34,14 @@ use tokio::task::JoinSet;
 
 /// The size of the generated data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Scale {
+pub struct DemoSize {
     /// The number of lots of 1,000 packs. At least 8, because some play a special role.
     pub lots: usize,
     /// The number of products.
     pub products: usize,
 }
 
-impl Scale {
+impl DemoSize {
     /// 100,000 packs of 200 products.
     pub const FULL: Self = Self { lots: 100, products: 200 };
     /// A size suitable for tests: 10,000 packs of 20 products.
@@ -50,9 +50,9 @@ impl Scale {
 
 /// A lot of the region with its packs, cases and pallet.
 #[derive(Clone, Debug)]
-pub struct Batch {
+pub struct DemoLot {
     /// The medicine.
-    pub medicine: Medicine,
+    pub medicine: DemoMedicine,
     /// The lot number.
     pub lot: Lot,
     /// The expiry date.
@@ -67,20 +67,20 @@ pub struct Batch {
     /// The seller.
     pub(crate) wholesaler: MemberId,
     /// Four customers, five cases each.
-    pub(crate) customers: Vec<Party>,
+    pub(crate) customers: Vec<DemoMember>,
 }
 
 /// The generator for the demo year, and its state so far.
-pub struct Year {
+pub struct DemoYear {
     pub(crate) node: Arc<Node>,
     begin_ms: u64,
-    batches: Vec<Batch>,
-    parties: Vec<Party>,
+    batches: Vec<DemoLot>,
+    parties: Vec<DemoMember>,
 }
 
 /// The role that a lot plays in the demo.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum LotPlan {
+enum LotScenario {
     /// Sold and partly dispensed.
     Usual,
     /// Its pallet stays with the wholesaler.
@@ -91,9 +91,9 @@ enum LotPlan {
     Warm,
 }
 
-impl Year {
+impl DemoYear {
     /// Registers the products, at the current time of `node`'s clock.
-    pub async fn begin(node: Arc<Node>, scale: Scale) -> Result<Self> {
+    pub async fn begin(node: Arc<Node>, scale: DemoSize) -> Result<Self> {
         let begin_ms = node.clock().now().0;
         let parties = region::parties();
         let medicines = region::medicines(scale.products.max(1))?;
@@ -108,67 +108,69 @@ impl Year {
     }
 
     /// Returns the lots.
-    pub fn batches(&self) -> &[Batch] {
+    pub fn batches(&self) -> &[DemoLot] {
         &self.batches
     }
 
     /// Simulates the year, calling `progress` with the finished and total numbers of lots.
     pub async fn pass(&self, progress: &(dyn Fn(usize, usize) + Sync)) -> Result {
-        let numbered: Vec<(usize, &Batch)> = self.batches.iter().enumerate().collect();
-        let waves = numbered.chunks(WAVE);
+        let numbered: Vec<(usize, &DemoLot)> = self.batches.iter().enumerate().collect();
+        let waves = numbered.chunks(LOTS_PER_WAVE);
         let days = 300 / waves.len().max(1) as u64;
         for (wave, batches) in waves.enumerate() {
             self.wave(10 + wave as u64 * days, batches).await?;
-            progress(wave * WAVE + batches.len(), self.batches.len());
+            progress(wave * LOTS_PER_WAVE + batches.len(), self.batches.len());
         }
         self.recall().await?;
         self.suspicions().await?;
         self.node.clock().follow_wall();
-        self.today().await
+        self.record_event_today().await
     }
 
     /// Records one event today, so that the newest header is current.
-    async fn today(&self) -> Result {
+    async fn record_event_today(&self) -> Result {
         let Some(batch) = self.batches.get(3) else { return Ok(()) };
-        let (Some(customer), Some(pack)) = (batch.customers.first(), batch.packs.get(2 * CASE)) else { return Ok(()) };
-        let items = self.items(vec![Subject::Pack(pack.clone())])?;
+        let (Some(customer), Some(pack)) = (batch.customers.first(), batch.packs.get(2 * PACKS_PER_CASE)) else {
+            return Ok(());
+        };
+        let items = self.items(vec![ItemReference::Pack(pack.clone())])?;
         let act = Act::PutAway(ItemsAtSite { site: site(customer.member), items });
         self.submit_acts(vec![(customer.member, customer.role, act)]).await
     }
 
-    async fn wave(&self, day: u64, batches: &[(usize, &Batch)]) -> Result {
+    async fn wave(&self, day: u64, batches: &[(usize, &DemoLot)]) -> Result {
         self.set_day(day);
         self.make(batches).await?;
         self.set_day(day + 1);
         self.pack(batches).await?;
         self.set_day(day + 2);
         self.sell_pallets(batches).await?;
-        let sold: Vec<&Batch> = batches
+        let sold: Vec<&DemoLot> = batches
             .iter()
-            .filter(|(number, _)| self.lot_plan(*number) == LotPlan::Usual)
+            .filter(|(number, _)| self.lot_plan(*number) == LotScenario::Usual)
             .map(|(_, batch)| *batch)
             .collect();
         self.set_day(day + 3);
         let mut purchases = Purchase::all(&sold);
-        self.step(&mut purchases, Side::Buyer, Act::Order).await?;
-        self.step(&mut purchases, Side::Seller, Act::Confirmation).await?;
+        self.step(&mut purchases, TradeSide::Buyer, Act::Order).await?;
+        self.step(&mut purchases, TradeSide::Seller, Act::Confirmation).await?;
         self.set_day(day + 5);
-        self.step(&mut purchases, Side::Seller, Act::Sale).await?;
-        self.step(&mut purchases, Side::Seller, Act::DespatchAdvice).await?;
+        self.step(&mut purchases, TradeSide::Seller, Act::Sale).await?;
+        self.step(&mut purchases, TradeSide::Seller, Act::DespatchAdvice).await?;
         self.sell_cases(&sold, &purchases).await?;
-        self.step(&mut purchases, Side::Buyer, Act::Delivery).await?;
+        self.step(&mut purchases, TradeSide::Buyer, Act::Delivery).await?;
         self.report(&mut purchases).await?;
         self.set_day(day + 8);
         self.dispense(&sold).await
     }
 
-    async fn make(&self, batches: &[(usize, &Batch)]) -> Result {
-        let release = |batch: &Batch| {
+    async fn make(&self, batches: &[(usize, &DemoLot)]) -> Result {
+        let release = |batch: &DemoLot| {
             let (product, lot) = (batch.medicine.code.clone(), batch.lot.clone());
             (batch.maker, Role::Manufacturer, Act::LotRelease(LotRelease { product, lot, expiry: batch.expiry }))
         };
         self.submit_acts(batches.iter().map(|(_, batch)| release(batch)).collect()).await?;
-        let register = |batch: &Batch| {
+        let register = |batch: &DemoLot| {
             let (product, lot) = (batch.medicine.code.clone(), batch.lot.clone());
             let serials = batch.packs.iter().map(|pack| pack.serial.clone()).collect();
             let quantity = NonZero::<u16>::MIN;
@@ -177,24 +179,24 @@ impl Year {
         self.submit_acts(batches.iter().map(|(_, batch)| register(batch)).collect()).await
     }
 
-    async fn pack(&self, batches: &[(usize, &Batch)]) -> Result {
+    async fn pack(&self, batches: &[(usize, &DemoLot)]) -> Result {
         let mut acts = Vec::new();
         for (_, batch) in batches {
-            for (case, packs) in batch.cases.iter().zip(batch.packs.chunks(CASE)) {
-                let items = self.items(packs.iter().cloned().map(Subject::Pack).collect())?;
+            for (case, packs) in batch.cases.iter().zip(batch.packs.chunks(PACKS_PER_CASE)) {
+                let items = self.items(packs.iter().cloned().map(ItemReference::Pack).collect())?;
                 acts.push((batch.maker, Role::Manufacturer, aggregate(*case, items)));
             }
         }
         self.submit_acts(acts).await?;
         let mut acts = Vec::new();
         for (_, batch) in batches {
-            let items = self.items(batch.cases.iter().copied().map(Subject::Unit).collect())?;
+            let items = self.items(batch.cases.iter().copied().map(ItemReference::Unit).collect())?;
             acts.push((batch.maker, Role::Manufacturer, aggregate(batch.pallet, items)));
         }
         self.submit_acts(acts).await
     }
 
-    async fn sell_pallets(&self, batches: &[(usize, &Batch)]) -> Result {
+    async fn sell_pallets(&self, batches: &[(usize, &DemoLot)]) -> Result {
         let mut acts = Vec::new();
         for (_, batch) in batches {
             acts.push((
@@ -207,9 +209,11 @@ impl Year {
         let mut acts = Vec::new();
         for (number, batch) in batches {
             match self.lot_plan(*number) {
-                LotPlan::InTransit => {}
-                LotPlan::Warm => acts.push((batch.wholesaler, Role::Wholesaler, self.warm(batch)?)),
-                LotPlan::Usual | LotPlan::Pallet => {
+                LotScenario::InTransit => {}
+                LotScenario::Warm => {
+                    acts.push((batch.wholesaler, Role::Wholesaler, self.temperature_excursion(batch)?))
+                }
+                LotScenario::Usual | LotScenario::Pallet => {
                     acts.push((
                         batch.wholesaler,
                         Role::Wholesaler,
@@ -221,7 +225,7 @@ impl Year {
         self.submit_acts(acts).await
     }
 
-    async fn sell_cases(&self, batches: &[&Batch], purchases: &[Purchase<'_>]) -> Result {
+    async fn sell_cases(&self, batches: &[&DemoLot], purchases: &[Purchase<'_>]) -> Result {
         let unpack = batches.iter().map(|batch| Ok((batch.wholesaler, Role::Wholesaler, self.dissolve(batch.pallet)?)));
         self.submit_acts(unpack.collect::<Result<_>>()?).await?;
         let ship = purchases.iter().map(|purchase| {
@@ -230,7 +234,7 @@ impl Year {
         });
         self.submit_acts(ship.collect::<Result<_>>()?).await?;
         let receive = purchases.iter().map(|purchase| {
-            let Party { member, role, .. } = purchase.customer;
+            let DemoMember { member, role, .. } = purchase.customer;
             Ok((*member, *role, self.receive(*member, purchase.cases.to_vec(), purchase.trade())?))
         });
         self.submit_acts(receive.collect::<Result<_>>()?).await
@@ -238,17 +242,19 @@ impl Year {
 
     /// Has the customer that received the misprinted pack report it.
     async fn report(&self, purchases: &mut [Purchase<'_>]) -> Result {
-        let Some(batch) = self.batches.get(MISPRINTED) else { return Ok(()) };
+        let Some(batch) = self.batches.get(MISPRINTED_LOT_INDEX) else { return Ok(()) };
         let first = purchases.iter_mut().find(|purchase| purchase.is_of(batch));
-        let (Some(purchase), Some(pack)) = (first, batch.packs.get(crate::outcomes::CLOSED)) else { return Ok(()) };
+        let (Some(purchase), Some(pack)) = (first, batch.packs.get(crate::outcomes::SEALED_PACK_INDEX)) else {
+            return Ok(());
+        };
         self.misprint(purchase, pack.serial.as_str(), crate::outcomes::OTHER_LOT).await
     }
 
     /// Each customer unpacks three of its five cases and dispenses all of one and half of the next.
-    async fn dispense(&self, batches: &[&Batch]) -> Result {
+    async fn dispense(&self, batches: &[&DemoLot]) -> Result {
         let mut unpack = Vec::new();
         for batch in batches {
-            for (customer, cases) in batch.customers.iter().zip(batch.cases.chunks(SHARE)) {
+            for (customer, cases) in batch.customers.iter().zip(batch.cases.chunks(CASES_PER_CUSTOMER)) {
                 for case in cases.iter().take(3) {
                     unpack.push((customer.member, customer.role, self.dissolve(*case)?));
                 }
@@ -257,9 +263,10 @@ impl Year {
         self.submit_acts(unpack).await?;
         let mut acts = Vec::new();
         for batch in batches {
-            for (customer, packs) in batch.customers.iter().zip(batch.packs.chunks(SHARE * CASE)) {
-                for given in packs.get(..CASE + CASE / 2).unwrap_or_default().chunks(25) {
-                    let items = self.items(given.iter().cloned().map(Subject::Pack).collect())?;
+            for (customer, packs) in batch.customers.iter().zip(batch.packs.chunks(CASES_PER_CUSTOMER * PACKS_PER_CASE))
+            {
+                for given in packs.get(..PACKS_PER_CASE + PACKS_PER_CASE / 2).unwrap_or_default().chunks(25) {
+                    let items = self.items(given.iter().cloned().map(ItemReference::Pack).collect())?;
                     let act = Act::Dispense(ItemsAtSite { site: site(customer.member), items });
                     acts.push((customer.member, customer.role, act));
                 }
@@ -272,8 +279,8 @@ impl Year {
         self.set_day(340);
         let Some(batch) = self.batches.first() else { return Ok(()) };
         let (product, lot) = (batch.medicine.code.clone(), batch.lot.clone());
-        let measure = LotRestriction { product, lot, severity: Severity::One, depth: RecallDepth::Patients };
-        let recall = LotRecallReason { measure, reason: RecallReason::Contaminated };
+        let restriction = LotRestriction { product, lot, severity: Severity::One, depth: RecallDepth::Patients };
+        let recall = LotRecallReason { measure: restriction, reason: RecallReason::Contaminated };
         self.submit_acts(vec![(batch.maker, Role::Manufacturer, Act::LotRecallReason(recall))]).await
     }
 
@@ -281,7 +288,7 @@ impl Year {
     async fn suspicions(&self) -> Result {
         self.set_day(350);
         let Some(batch) = self.batches.get(2) else { return Ok(()) };
-        let pharmacies: Vec<&Party> = self.parties.iter().filter(|party| party.role == Role::Pharmacy).collect();
+        let pharmacies: Vec<&DemoMember> = self.parties.iter().filter(|party| party.role == Role::Pharmacy).collect();
         let (mut rng, mut acts) = (SeededRng::new("invented"), Vec::new());
         for (number, pharmacy) in pharmacies.iter().cycle().take(10).enumerate() {
             let cloned = batch.packs.get(number).cloned().into_iter().collect();
@@ -289,7 +296,7 @@ impl Year {
             for (reason, packs) in
                 [(SuspicionReason::DispensedTwice, cloned), (SuspicionReason::NotRegistered, invented)]
             {
-                let act = Act::Suspicion(Suspicion { reason, packs: Packs(packs) });
+                let act = Act::Suspicion(Suspicion { reason, packs: PackIdList(packs) });
                 acts.push((pharmacy.member, pharmacy.role, act));
             }
         }
@@ -297,47 +304,47 @@ impl Year {
     }
 
     /// Returns a lot's role. The last three lots are special.
-    fn lot_plan(&self, number: usize) -> LotPlan {
+    fn lot_plan(&self, number: usize) -> LotScenario {
         match self.batches.len() - number {
-            1 => LotPlan::Pallet,
-            2 => LotPlan::InTransit,
-            3 => LotPlan::Warm,
-            _ => LotPlan::Usual,
+            1 => LotScenario::Pallet,
+            2 => LotScenario::InTransit,
+            3 => LotScenario::Warm,
+            _ => LotScenario::Usual,
         }
     }
 
     fn ship(&self, from: MemberId, consignee: MemberId, units: Vec<Sscc>, trade: Option<TradeId>) -> Result<Act> {
-        let items = self.items(units.into_iter().map(Subject::Unit).collect())?;
+        let items = self.items(units.into_iter().map(ItemReference::Unit).collect())?;
         Ok(Act::Ship(Ship { consignee, site: site(from), trade, items }))
     }
 
     fn receive(&self, by: MemberId, units: Vec<Sscc>, trade: Option<TradeId>) -> Result<Act> {
-        let items = self.items(units.into_iter().map(Subject::Unit).collect())?;
+        let items = self.items(units.into_iter().map(ItemReference::Unit).collect())?;
         Ok(Act::Receive(Receive { site: site(by), trade, items }))
     }
 
     fn dissolve(&self, unit: Sscc) -> Result<Act> {
         let view = self.node.view();
-        let item = items::unit_item(&Index::new(&view), Capacity::Holder, unit)?;
+        let item = items::unit_item(&LedgerIndex::new(&view), Capacity::Holder, unit)?;
         let salt = item.salt.ok_or_else(|| NodeError::new(Rule::UnitAbsent))?;
         Ok(Act::Dissolve(Dissolve { unit: item.unit, salt }))
     }
 
     /// Builds a reading of eleven hours at 15 °C in the lorry.
-    fn warm(&self, batch: &Batch) -> Result<Act> {
+    fn temperature_excursion(&self, batch: &DemoLot) -> Result<Act> {
         let end = self.node.clock().now().0;
-        let temperatures = vec![Temperature {
+        let temperatures = vec![TemperatureSpan {
             start: UnixMillis(end - 11 * 3_600_000),
             end: UnixMillis(end),
             lowest_decicelsius: 148,
             highest_decicelsius: 152,
         }];
-        Ok(Act::Reading(Reading { items: self.items(vec![Subject::Unit(batch.pallet)])?, temperatures }))
+        Ok(Act::Reading(Reading { items: self.items(vec![ItemReference::Unit(batch.pallet)])?, temperatures }))
     }
 
-    fn items(&self, subjects: Vec<Subject>) -> Result<Items> {
+    fn items(&self, subjects: Vec<ItemReference>) -> Result<EventItems> {
         let view = self.node.view();
-        let named = items::resolve(&Index::new(&view), Capacity::Holder, &subjects)?;
+        let named = items::resolve(&LedgerIndex::new(&view), Capacity::Holder, &subjects)?;
         named.found.into_iter().collect::<Result<Vec<_>>>()?;
         Ok(named.items)
     }
@@ -349,12 +356,12 @@ impl Year {
 
     /// Submits independent acts concurrently.
     async fn submit_acts(&self, acts: Vec<(MemberId, Role, Act)>) -> Result {
-        let events = acts.into_iter().map(|(member, role, act)| (member, role, Body::new(Digest::ZERO, act)));
+        let events = acts.into_iter().map(|(member, role, act)| (member, role, EventBody::new(Digest::ZERO, act)));
         self.submit_events(events.collect()).await
     }
 
     /// Submits independent events concurrently.
-    pub(crate) async fn submit_events(&self, events: Vec<(MemberId, Role, Body)>) -> Result {
+    pub(crate) async fn submit_events(&self, events: Vec<(MemberId, Role, EventBody)>) -> Result {
         let mut running = JoinSet::new();
         for (member, role, body) in events {
             let node = Arc::clone(&self.node);
@@ -367,10 +374,10 @@ impl Year {
     }
 }
 
-fn batches(count: usize, medicines: &[Medicine], parties: &[Party], begin_ms: u64) -> Result<Vec<Batch>> {
+fn batches(count: usize, medicines: &[DemoMedicine], parties: &[DemoMember], begin_ms: u64) -> Result<Vec<DemoLot>> {
     let of = |role: Role| parties.iter().filter(move |party| party.role == role).cloned();
-    let wholesalers: Vec<Party> = of(Role::Wholesaler).collect();
-    let customers: Vec<Party> = of(Role::Hospital).chain(of(Role::Pharmacy)).collect();
+    let wholesalers: Vec<DemoMember> = of(Role::Wholesaler).collect();
+    let customers: Vec<DemoMember> = of(Role::Hospital).chain(of(Role::Pharmacy)).collect();
     let first_day = (begin_ms / DAY_MS) as u32;
     let cold = medicines.iter().position(|medicine| medicine.info.limits.is_some());
     let mut rng = SeededRng::new("serials");
@@ -381,15 +388,17 @@ fn batches(count: usize, medicines: &[Medicine], parties: &[Party], begin_ms: u6
             _ => number % medicines.len(),
         };
         let Some(chosen) = medicines.get(medicine) else { continue };
-        let serials = (0..PALLET).map(|_| rng.serial()).collect::<Result<Vec<_>>>()?;
+        let serials = (0..PACKS_PER_PALLET).map(|_| rng.serial()).collect::<Result<Vec<_>>>()?;
         let first_unit = number as u64 * 100 + 1;
-        batches.push(Batch {
+        batches.push(DemoLot {
             packs: serials.into_iter().map(|serial| PackId { product: chosen.code.clone(), serial }).collect(),
             medicine: chosen.clone(),
             lot: Lot::new(&format!("D{number:04}")).map_err(|_| NodeError::new(Code::NodeDemoCode))?,
             // The second lot has expired by the end of the year.
             expiry: Day(first_day + if number == 1 { 335 } else { 900 }),
-            cases: (0..PALLET / CASE).map(|case| region::sscc(first_unit + case as u64)).collect::<Result<_>>()?,
+            cases: (0..PACKS_PER_PALLET / PACKS_PER_CASE)
+                .map(|case| region::sscc(first_unit + case as u64))
+                .collect::<Result<_>>()?,
             pallet: region::sscc(first_unit + 99)?,
             maker: maker(medicine),
             wholesaler: wholesalers.get(number % wholesalers.len()).map_or(MemberId(0), |party| party.member),
@@ -400,8 +409,8 @@ fn batches(count: usize, medicines: &[Medicine], parties: &[Party], begin_ms: u6
 }
 
 /// Picks a lot's four buyers in rotation. The node's own hospital buys from every third lot.
-fn buyers(customers: &[Party], lot: usize) -> Vec<Party> {
-    let mut buyers: Vec<Party> = customers.iter().cycle().skip(lot * 4).take(4).cloned().collect();
+fn buyers(customers: &[DemoMember], lot: usize) -> Vec<DemoMember> {
+    let mut buyers: Vec<DemoMember> = customers.iter().cycle().skip(lot * 4).take(4).cloned().collect();
     let own = customers.iter().find(|party| party.member == HOSPITAL);
     let is_there = buyers.iter().any(|party| party.member == HOSPITAL);
     if let (Some(own), Some(first)) = (own.filter(|_| lot.is_multiple_of(3) && !is_there), buyers.first_mut()) {
@@ -416,24 +425,24 @@ fn maker(medicine: usize) -> MemberId {
 }
 
 /// Returns a member's site number, from a range that no GLN uses.
-fn site(member: MemberId) -> Site {
-    Site(10_000_000_000_000 + u64::from(member.0))
+fn site(member: MemberId) -> SiteId {
+    SiteId(10_000_000_000_000 + u64::from(member.0))
 }
 
-fn aggregate(sscc: Sscc, items: Items) -> Act {
+fn aggregate(sscc: Sscc, items: EventItems) -> Act {
     Act::Aggregate(Aggregate { unit: Parent { sscc, generation: 1 }, unit_salt: None, items })
 }
 
 const DAY_MS: u64 = 86_400_000;
 /// Packs in a case.
-pub(crate) const CASE: usize = 50;
+pub(crate) const PACKS_PER_CASE: usize = 50;
 /// Packs on a pallet.
-const PALLET: usize = 1_000;
+const PACKS_PER_PALLET: usize = 1_000;
 /// Cases that each customer gets.
-pub(crate) const SHARE: usize = 5;
+pub(crate) const CASES_PER_CUSTOMER: usize = 5;
 /// The index of the lot with one misprinted pack.
-const MISPRINTED: usize = 3;
+const MISPRINTED_LOT_INDEX: usize = 3;
 /// The number of lots made at a time.
-const WAVE: usize = 10;
+const LOTS_PER_WAVE: usize = 10;
 /// Minimum number of lots that the demo needs.
 const MIN_LOTS: usize = 8;

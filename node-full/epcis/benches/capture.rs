@@ -7,9 +7,9 @@
 
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Sscc};
 use medproof_epcis::{
-    document::{Document, Limits},
+    document::{Document, ParseLimits},
     event_hash::event_hash,
-    mapping::{LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, Place, Registry, map},
+    mapping::{LedgerLookup, LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, PartyOrLocation, map},
     query::index_keys,
 };
 use std::{convert::Infallible, fmt::Write, hint::black_box, time::Instant};
@@ -21,7 +21,7 @@ const ROUNDS: usize = 20;
 /// A registry in which every pack is registered and held by another member.
 struct StubRegistry;
 
-impl Registry for StubRegistry {
+impl LedgerLookup for StubRegistry {
     type Error = Infallible;
 
     fn sender(&self) -> MemberId {
@@ -55,7 +55,7 @@ impl Registry for StubRegistry {
         Ok(None)
     }
 
-    fn member(&self, _: &Place) -> Result<Option<MemberId>, Infallible> {
+    fn member(&self, _: &PartyOrLocation) -> Result<Option<MemberId>, Infallible> {
         Ok(None)
     }
 }
@@ -106,7 +106,7 @@ fn main() {
 }
 
 fn capture(bytes: &str, depth: usize) {
-    let document = Document::read(bytes.as_bytes(), &Limits::default()).unwrap();
+    let document = Document::read(bytes.as_bytes(), &ParseLimits::default()).unwrap();
     for received in &document.events {
         let event = received.event.as_ref().unwrap();
         let id = if depth > 0 { event_hash(event) } else { String::new() };

@@ -5,7 +5,7 @@
 //! new documents only: stored events are always readable.
 
 use crate::{
-    context::Context,
+    context::JsonLdContext,
     error::{DocumentError, Rule},
     json::Json,
     pointer::JsonPath,
@@ -13,11 +13,11 @@ use crate::{
 };
 
 /// The remaining number of bytes that a document may expand to.
-pub(crate) struct Budget {
+pub(crate) struct ExpansionBudget {
     left_bytes: usize,
 }
 
-impl Budget {
+impl ExpansionBudget {
     /// Returns the budget for `text`, or an error if its JSON tree alone would use too much memory.
     pub(crate) fn new(text: &str) -> Result<Self, DocumentError> {
         let (mut values, mut containers) = (0_usize, 0_usize);
@@ -39,7 +39,7 @@ impl Budget {
     }
 
     /// Charges for copying `context`, which an event with its own `@context` does.
-    pub(crate) fn charge_copy(&mut self, context: &Context, path: &JsonPath<'_>) -> Result<(), DocumentError> {
+    pub(crate) fn charge_copy(&mut self, context: &JsonLdContext, path: &JsonPath<'_>) -> Result<(), DocumentError> {
         self.charge(context.len_bytes() + context.entries() * ENTRY_BYTES, path)
     }
 
@@ -47,7 +47,7 @@ impl Budget {
     pub(crate) fn charge_event(
         &mut self,
         event: &Json<'_>,
-        context: &Context,
+        context: &JsonLdContext,
         path: &JsonPath<'_>,
     ) -> Result<(), DocumentError> {
         let len_bytes = expanded_len(event, 0, context);
@@ -86,7 +86,7 @@ pub(crate) fn require(count: usize, max: usize, subject: &str, path: &JsonPath<'
 }
 
 /// Returns an upper estimate of the bytes of `value` in the pre-hash string, under a key of `key_bytes`.
-fn expanded_len(value: &Json<'_>, key_bytes: usize, context: &Context) -> usize {
+fn expanded_len(value: &Json<'_>, key_bytes: usize, context: &JsonLdContext) -> usize {
     let full_len = |text: &str| {
         let namespace = text.split_once(':').and_then(|(prefix, _)| context.namespace(prefix));
         text.len() + namespace.map_or(0, str::len)

@@ -1,10 +1,13 @@
 //! Deprecated names from earlier releases. New code must not use them.
 
 pub(crate) mod in_document {
+    pub use crate::document::ParseLimits as Limits;
     pub use crate::document::ReceivedEvent as Received;
 }
 
 pub(crate) mod in_event {
+    pub use crate::event::ClassQuantity as Quantity;
+    pub use crate::event::EventAction as Action;
     pub use crate::event::TypedId as Typed;
 }
 
@@ -13,13 +16,20 @@ pub(crate) mod in_identifier {
 }
 
 pub(crate) mod in_mapping {
+    pub use crate::mapping::LedgerEventKind as Kind;
+    pub use crate::mapping::LedgerLookup as Registry;
+    pub use crate::mapping::PacksAndUnits as Items;
+    pub use crate::mapping::PartyOrLocation as Place;
+    pub use crate::mapping::StoredOnlyExplanation as StoredOnly;
+    pub use crate::mapping::TemperatureReading as Reading;
     pub use crate::mapping::{
-        Intent as Wish, IntentDetail as Detail, LedgerLot as LotStanding, LedgerPack as PackStanding,
+        IntentDetail as Detail, LedgerIntent as Wish, LedgerLot as LotStanding, LedgerPack as PackStanding,
         LedgerProduct as ProductStanding, LedgerUnit as UnitStanding, MappingResult as Answer,
     };
 }
 
 pub(crate) mod in_query {
+    pub use crate::query::EventQuery as Query;
     pub use crate::query::{IndexLookup as Lookup, RecordedEvent as Recorded};
 }
 
@@ -31,4 +41,21 @@ pub mod answer {
 /// The former name of [`crate::error`].
 pub mod fault {
     pub use crate::error::{DocumentError as Fault, *};
+}
+
+pub(crate) mod in_context {
+    pub use crate::context::ContextEdition as Edition;
+    pub use crate::context::JsonLdContext as Context;
+}
+
+pub(crate) mod in_problem {
+    pub use crate::problem::ProblemType as Problem;
+}
+
+pub(crate) mod in_time {
+    pub use crate::time::UnixMicros as Moment;
+}
+
+pub(crate) mod in_words {
+    pub use crate::words::VocabularyTerm as Word;
 }

@@ -9,6 +9,8 @@
 //!
 //! The contents of other remote contexts are unknown, so an extension's prefix must be declared inline.
 
+#[doc(hidden)]
+pub use crate::compat::in_context::*;
 use crate::{
     error::{DocumentError, Rule},
     json::Json,
@@ -21,7 +23,7 @@ use std::borrow::Cow;
 /// The edition of the standard context that a document declares.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub enum Edition {
+pub enum ContextEdition {
     /// The original edition from 2022.
     V2_0_0,
     /// The corrected edition, which the unversioned URL also refers to.
@@ -29,7 +31,7 @@ pub enum Edition {
     V2_0_1,
 }
 
-impl Edition {
+impl ContextEdition {
     /// All editions.
     pub const ALL: [Self; 2] = [Self::V2_0_0, Self::V2_0_1];
 
@@ -52,8 +54,8 @@ impl Edition {
 
 /// The effective context of an event: the document's context, overridden by the event's own.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Context {
-    edition: Edition,
+pub struct JsonLdContext {
+    edition: ContextEdition,
     prefixes: Vec<(String, String)>,
     terms: Vec<String>,
     remote: Vec<String>,
@@ -61,7 +63,7 @@ pub struct Context {
     ignored: Vec<String>,
 }
 
-impl Context {
+impl JsonLdContext {
     /// Parses a `@context` and applies it on top of this one.
     pub(crate) fn with(&self, value: &Json<'_>, path: &JsonPath<'_>) -> Result<Self, DocumentError> {
         let mut context = self.clone();
@@ -112,7 +114,7 @@ impl Context {
     }
 
     /// Returns the edition of the standard context.
-    pub const fn edition(&self) -> Edition {
+    pub const fn edition(&self) -> ContextEdition {
         self.edition
     }
 
@@ -210,9 +212,9 @@ impl Context {
         if !is_standard {
             self.remote.push(url.into());
         } else if url.contains("/2.0.0/") {
-            self.edition = Edition::V2_0_0;
+            self.edition = ContextEdition::V2_0_0;
         } else {
-            self.edition = Edition::V2_0_1;
+            self.edition = ContextEdition::V2_0_1;
         }
     }
 
@@ -246,8 +248,8 @@ const STANDARD: [(&str, &str); 7] = [
 mod tests {
     use super::*;
 
-    fn context(text: &str) -> Context {
-        Context::from_json(text).unwrap_or_default()
+    fn context(text: &str) -> JsonLdContext {
+        JsonLdContext::from_json(text).unwrap_or_default()
     }
 
     #[test]

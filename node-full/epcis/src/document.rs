@@ -6,22 +6,22 @@
 #[doc(hidden)]
 pub use crate::compat::in_document::*;
 use crate::{
-    budget::{Budget, check_declarations},
-    context::Context,
+    budget::{ExpansionBudget, check_declarations},
+    context::JsonLdContext,
     error::{DocumentError, Rule},
     event::{Event, EventType},
-    intake::{EventIntake, check_characters},
+    intake::{NewEventParser, check_characters},
     json::{Json, RawMembers, raw_elements, raw_members},
     pointer::JsonPath,
-    shape::{HEADER, SchemaChecker, Shape, is_version},
-    time::Moment,
+    shape::{HEADER, SchemaChecker, ValueSchema, is_version},
+    time::UnixMicros,
 };
 use std::{borrow::Cow, sync::Arc};
 
 /// Size limits for parsing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Limits {
+pub struct ParseLimits {
     /// Maximum document size, in bytes.
     pub bytes: usize,
     /// Maximum number of events in a document.
@@ -37,9 +37,9 @@ pub struct Document<'a> {
     /// The form of the document.
     pub form: DocumentForm,
     /// The context of the document.
-    pub context: Arc<Context>,
+    pub context: Arc<JsonLdContext>,
     /// The document's creation time.
-    pub creation_date: Option<Moment>,
+    pub creation_date: Option<UnixMicros>,
     /// All members except the type, context and body: version, date, senders, header and master data.
     pub header: Json<'a>,
     /// The events, in document order.
@@ -72,7 +72,7 @@ pub struct ReceivedEvent<'a> {
     pub event: Result<Event<'a>, Vec<DocumentError>>,
 }
 
-impl Default for Limits {
+impl Default for ParseLimits {
     /// Returns limits of 16 MiB, 10,000 events and 50,000 elements per event.
     fn default() -> Self {
         Self { bytes: 16 << 20, events: 10_000, elements: 50_000 }
@@ -81,7 +81,7 @@ impl Default for Limits {
 
 impl<'a> Document<'a> {
     /// Reads a document of any form.
-    pub fn read(bytes: &'a [u8], limits: &Limits) -> Result<Self, Vec<DocumentError>> {
+    pub fn read(bytes: &'a [u8], limits: &ParseLimits) -> Result<Self, Vec<DocumentError>> {
         let root = JsonPath::Root("");
         let reject = |rule, expected: String, found: String| vec![DocumentError::new(&root, rule, expected, &found)];
         if bytes.len() > limits.bytes {
@@ -94,7 +94,7 @@ impl<'a> Document<'a> {
         let text = std::str::from_utf8(bytes).map_err(|error| {
             reject(Rule::Syntax, "UTF-8".into(), format!("a fault at byte {}", error.valid_up_to()))
         })?;
-        let intake = EventIntake::new(Budget::new(text).map_err(|error| vec![error])?, limits.elements);
+        let intake = NewEventParser::new(ExpansionBudget::new(text).map_err(|error| vec![error])?, limits.elements);
         if text.trim_start().starts_with('[') {
             return Self::read_list(text, limits, intake);
         }
@@ -109,20 +109,20 @@ impl<'a> Document<'a> {
     /// Reads one stored event under the context that was stored with it.
     pub fn read_event(
         bytes: &'a str,
-        context: &Arc<Context>,
-        limits: &Limits,
+        context: &Arc<JsonLdContext>,
+        limits: &ParseLimits,
     ) -> Result<Event<'a>, Vec<DocumentError>> {
         Event::read(bytes, &JsonPath::Root(""), context, limits.elements)
     }
 
-    fn of_event(text: &'a str, mut intake: EventIntake) -> Result<Self, Vec<DocumentError>> {
+    fn of_event(text: &'a str, mut intake: NewEventParser) -> Result<Self, Vec<DocumentError>> {
         let event = read_bare(text, String::new(), &mut intake)?;
         let context = event.event.as_ref().map(|event| Arc::clone(&event.context)).unwrap_or_default();
         let events = vec![event];
         Ok(Self { form: DocumentForm::Event, context, creation_date: None, header: Json::Null, events })
     }
 
-    fn read_list(text: &'a str, limits: &Limits, mut intake: EventIntake) -> Result<Self, Vec<DocumentError>> {
+    fn read_list(text: &'a str, limits: &ParseLimits, mut intake: NewEventParser) -> Result<Self, Vec<DocumentError>> {
         let elements = raw_elements(text, &JsonPath::Root(""), limits.events).map_err(|error| vec![error])?;
         let events =
             elements.iter().enumerate().map(|(index, raw)| read_bare(raw.get(), format!("/{index}"), &mut intake));
@@ -134,8 +134,8 @@ impl<'a> Document<'a> {
     fn read_document(
         members: &RawMembers<'a>,
         form: DocumentForm,
-        limits: &Limits,
-        mut intake: EventIntake,
+        limits: &ParseLimits,
+        mut intake: NewEventParser,
     ) -> Result<Self, Vec<DocumentError>> {
         let envelope = read_envelope(members)?;
         let context = context_of(&envelope)?;
@@ -158,7 +158,7 @@ impl<'a> Document<'a> {
             Ok(ReceivedEvent { bytes: raw.get(), event, pointer })
         });
         let events = events.collect::<Result<_, Vec<DocumentError>>>()?;
-        let creation_date = envelope.text("creationDate").and_then(|date| Moment::read(date));
+        let creation_date = envelope.text("creationDate").and_then(|date| UnixMicros::read(date));
         Ok(Self { form, context, creation_date, header: header_of(envelope), events })
     }
 }
@@ -195,11 +195,11 @@ fn read_envelope<'a>(members: &RawMembers<'a>) -> Result<Json<'a>, Vec<DocumentE
     read.collect::<Result<_, DocumentError>>().map(Json::Object).map_err(|error| vec![error])
 }
 
-fn context_of(envelope: &Json<'_>) -> Result<Arc<Context>, Vec<DocumentError>> {
+fn context_of(envelope: &Json<'_>) -> Result<Arc<JsonLdContext>, Vec<DocumentError>> {
     let path = JsonPath::Root("").key("@context");
     let own = envelope.get("@context").ok_or_else(|| vec![missing(&path)])?;
     check_declarations(own, &path).map_err(|error| vec![error])?;
-    let context = Context::default().with(own, &path).map_err(|error| vec![error])?;
+    let context = JsonLdContext::default().with(own, &path).map_err(|error| vec![error])?;
     let Some((key, ignored)) = envelope.members().iter().find(|(key, _)| key.ends_with(IGNORE_FIELDS)) else {
         return Ok(Arc::new(context));
     };
@@ -215,7 +215,7 @@ fn header_of(envelope: Json<'_>) -> Json<'_> {
 }
 
 /// Validates a document's envelope and returns the errors.
-fn check_envelope(envelope: &Json<'_>, form: DocumentForm, context: &Context) -> Vec<DocumentError> {
+fn check_envelope(envelope: &Json<'_>, form: DocumentForm, context: &JsonLdContext) -> Vec<DocumentError> {
     let root = JsonPath::Root("");
     let mut errors = Vec::from_iter(check_characters(envelope, &root).err());
     let mut checker = SchemaChecker { context, errors: &mut errors, elements_left: usize::MAX };
@@ -223,14 +223,14 @@ fn check_envelope(envelope: &Json<'_>, form: DocumentForm, context: &Context) ->
         let path = root.key(key);
         match key.as_ref() {
             "@context" => {}
-            "id" => checker.check(&Shape::Uri, value, &path),
-            "type" | "instanceIdentifier" | "sender" | "receiver" => checker.check(&Shape::Text, value, &path),
-            "schemaVersion" => checker.check(&Shape::Form(is_version, "a version such as 2.0"), value, &path),
-            "creationDate" => checker.check(&Shape::Time, value, &path),
+            "id" => checker.check(&ValueSchema::Uri, value, &path),
+            "type" | "instanceIdentifier" | "sender" | "receiver" => checker.check(&ValueSchema::Text, value, &path),
+            "schemaVersion" => checker.check(&ValueSchema::Form(is_version, "a version such as 2.0"), value, &path),
+            "creationDate" => checker.check(&ValueSchema::Time, value, &path),
             // The UN/CEFACT header, which the standard only defines for XML.
-            "sbdh" => checker.check(&Shape::Any, value, &path),
-            "epcisHeader" => checker.check(&Shape::Object(&HEADER), value, &path),
-            key if context.declares(key) => checker.check(&Shape::Any, value, &path),
+            "sbdh" => checker.check(&ValueSchema::Any, value, &path),
+            "epcisHeader" => checker.check(&ValueSchema::Object(&HEADER), value, &path),
+            key if context.declares(key) => checker.check(&ValueSchema::Any, value, &path),
             key if key.contains(':') => checker.reject(&path, Rule::Prefix, "a prefix that `@context` declares", value),
             _ => checker.reject(&path, Rule::Unknown, "no such member", value),
         }
@@ -263,7 +263,7 @@ fn event_list(body: &str, form: DocumentForm) -> Result<(&'static str, &str), Do
 fn read_bare<'a>(
     text: &'a str,
     pointer: String,
-    intake: &mut EventIntake,
+    intake: &mut NewEventParser,
 ) -> Result<ReceivedEvent<'a>, Vec<DocumentError>> {
     let path = JsonPath::Root(&pointer);
     let mut event = intake.event(text, &path, &Arc::default()).map_err(|error| vec![error])?;

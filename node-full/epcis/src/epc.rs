@@ -41,14 +41,14 @@ fn instance_path(scheme: &str, body: &str) -> Option<String> {
             let (class, serial) = body.rsplit_once('.')?;
             Some(format!("{}/21/{}", itip_path(class)?, escaped(serial, 20)?))
         }
-        "sscc" => Some(format!("00/{}", key(body, 17, true)?)),
-        "gsrn" => Some(format!("8018/{}", key(body, 17, false)?)),
-        "gsrnp" => Some(format!("8017/{}", key(body, 17, false)?)),
-        "gsin" => Some(format!("402/{}", key(body, 16, false)?)),
-        "pgln" => Some(format!("417/{}", key(body, 12, false)?)),
+        "sscc" => Some(format!("00/{}", gs1_key(body, 17, true)?)),
+        "gsrn" => Some(format!("8018/{}", gs1_key(body, 17, false)?)),
+        "gsrnp" => Some(format!("8017/{}", gs1_key(body, 17, false)?)),
+        "gsin" => Some(format!("402/{}", gs1_key(body, 16, false)?)),
+        "pgln" => Some(format!("417/{}", gs1_key(body, 12, false)?)),
         "sgln" => {
             let (gln, extension) = split_value(body)?;
-            let gln = key(gln, 12, false)?;
+            let gln = gs1_key(gln, 12, false)?;
             Some(if extension == "0" {
                 format!("414/{gln}")
             } else {
@@ -70,11 +70,11 @@ fn instance_path(scheme: &str, body: &str) -> Option<String> {
 
 fn pattern_path(scheme: &str, body: &str) -> Option<String> {
     match scheme {
-        "sgtin" | "upui" => Some(format!("01/{}", key(body, 13, true)?)),
+        "sgtin" | "upui" => Some(format!("01/{}", gs1_key(body, 13, true)?)),
         "itip" => itip_path(body),
-        "grai" => Some(format!("8003/0{}", key(body, 12, false)?)),
-        "gdti" => Some(format!("253/{}", key(body, 12, false)?)),
-        "sgcn" => Some(format!("255/{}", key(body, 12, false)?)),
+        "grai" => Some(format!("8003/0{}", gs1_key(body, 12, false)?)),
+        "gdti" => Some(format!("253/{}", gs1_key(body, 12, false)?)),
+        "sgcn" => Some(format!("255/{}", gs1_key(body, 12, false)?)),
         "cpi" => Some(format!("8010/{}", joined(body, 30)?)),
         _ => None,
     }
@@ -84,7 +84,7 @@ fn pattern_path(scheme: &str, body: &str) -> Option<String> {
 fn qualified_gtin_path(body: &str, qualifier: &str) -> Option<String> {
     let (class, value) = split_value(body)?;
     let max = if qualifier == "235" { 28 } else { 20 };
-    Some(format!("01/{}/{qualifier}/{}", key(class, 13, true)?, escaped(value, max)?))
+    Some(format!("01/{}/{qualifier}/{}", gs1_key(class, 13, true)?, escaped(value, max)?))
 }
 
 /// Converts an ITIP of the form `prefix.item.piece.total`.
@@ -93,13 +93,13 @@ fn itip_path(body: &str) -> Option<String> {
     let (class, piece) = rest.rsplit_once('.')?;
     let is_two = |text: &str| text.len() == 2 && is_digits(text);
     (is_two(piece) && is_two(total)).then_some(())?;
-    Some(format!("8006/{}{piece}{total}", key(class, 13, true)?))
+    Some(format!("8006/{}{piece}{total}", gs1_key(class, 13, true)?))
 }
 
 /// Converts a 12-digit key, appending its check digit and then the serial without a separator.
 fn appended_serial_path(body: &str, start: &str, max: usize) -> Option<String> {
     let (class, serial) = split_value(body)?;
-    Some(format!("{start}{}{}", key(class, 12, false)?, escaped(serial, max)?))
+    Some(format!("{start}{}{}", gs1_key(class, 12, false)?, escaped(serial, max)?))
 }
 
 /// Splits `prefix.reference.value` at its second dot, since the value may contain dots.
@@ -111,7 +111,7 @@ fn split_value(body: &str) -> Option<(&str, &str)> {
 
 /// Joins `prefix.reference` and appends the check digit. `has_indicator` moves the reference's first digit to the
 /// front.
-fn key(class: &str, len: usize, has_indicator: bool) -> Option<String> {
+fn gs1_key(class: &str, len: usize, has_indicator: bool) -> Option<String> {
     let (prefix, reference) = class.split_once('.')?;
     if !(6..=12).contains(&prefix.len()) || prefix.len() + reference.len() != len {
         return None;

@@ -3,18 +3,18 @@
 #[doc(hidden)]
 pub use crate::compat::in_event::*;
 use crate::{
-    context::Context,
+    context::JsonLdContext,
     error::{DocumentError, Rule},
     identifier::Identifier,
     json::Json,
     pointer::JsonPath,
     sensor::SensorElement,
     shape::{
-        AGGREGATION_EVENT, ASSOCIATION_EVENT, OBJECT_EVENT, ObjectShape, SchemaChecker, Shape, TRANSACTION_EVENT,
-        TRANSFORMATION_EVENT,
+        AGGREGATION_EVENT, ASSOCIATION_EVENT, OBJECT_EVENT, ObjectSchema, SchemaChecker, TRANSACTION_EVENT,
+        TRANSFORMATION_EVENT, ValueSchema,
     },
-    time::Moment,
-    words::{BIZ_STEP, DISPOSITION, ERROR_REASON, PARTY_TYPE, TRANSACTION_TYPE, Vocabulary, Word},
+    time::UnixMicros,
+    words::{BIZ_STEP, DISPOSITION, ERROR_REASON, PARTY_TYPE, TRANSACTION_TYPE, Vocabulary, VocabularyTerm},
 };
 use std::{borrow::Cow, sync::Arc};
 
@@ -25,11 +25,11 @@ pub struct Event<'a> {
     /// The event type.
     pub kind: EventType,
     /// The event's action; `None` for a transformation.
-    pub action: Option<Action>,
+    pub action: Option<EventAction>,
     /// The time at which the event happened.
-    pub event_time: Moment,
+    pub event_time: UnixMicros,
     /// The time at which a previous repository recorded the event. This node sets its own.
-    pub record_time: Option<Moment>,
+    pub record_time: Option<UnixMicros>,
     /// The time zone offset at the event's location, as written.
     pub offset: Cow<'a, str>,
     /// The event ID supplied by the sender.
@@ -41,25 +41,25 @@ pub struct Event<'a> {
     /// `epcList` or `childEPCs`.
     pub epcs: Vec<Identifier<'a>>,
     /// `quantityList` or `childQuantityList`.
-    pub quantities: Vec<Quantity<'a>>,
+    pub quantities: Vec<ClassQuantity<'a>>,
     /// The inputs of a transformation.
     pub inputs: Vec<Identifier<'a>>,
     /// The inputs of a transformation, by class.
-    pub input_quantities: Vec<Quantity<'a>>,
+    pub input_quantities: Vec<ClassQuantity<'a>>,
     /// The outputs of a transformation.
     pub outputs: Vec<Identifier<'a>>,
     /// The outputs of a transformation, by class.
-    pub output_quantities: Vec<Quantity<'a>>,
+    pub output_quantities: Vec<ClassQuantity<'a>>,
     /// The ID that links the events of one transformation.
     pub transformation_id: Option<Cow<'a, str>>,
     /// The business step.
-    pub biz_step: Option<Word<'a>>,
+    pub biz_step: Option<VocabularyTerm<'a>>,
     /// The state after the event.
-    pub disposition: Option<Word<'a>>,
+    pub disposition: Option<VocabularyTerm<'a>>,
     /// Persistent dispositions that the event sets.
-    pub persistent_set: Vec<Word<'a>>,
+    pub persistent_set: Vec<VocabularyTerm<'a>>,
     /// Persistent dispositions that the event unsets.
-    pub persistent_unset: Vec<Word<'a>>,
+    pub persistent_unset: Vec<VocabularyTerm<'a>>,
     /// The location at which the event was captured.
     pub read_point: Option<Cow<'a, str>>,
     /// The location of the objects after the event.
@@ -75,7 +75,7 @@ pub struct Event<'a> {
     /// The complete event as JSON.
     pub json: Json<'a>,
     /// The event's effective context.
-    pub context: Arc<Context>,
+    pub context: Arc<JsonLdContext>,
 }
 
 /// The five kinds of event.
@@ -97,7 +97,7 @@ pub enum EventType {
 /// The effect of an event on the lifecycle of the entity that it describes (EPCIS 2.0 section 7.3.2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
-pub enum Action {
+pub enum EventAction {
     /// The entity was created or added to.
     Add,
     /// The entity is unchanged.
@@ -109,7 +109,7 @@ pub enum Action {
 /// A quantity of an object class.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
-pub struct Quantity<'a> {
+pub struct ClassQuantity<'a> {
     /// The class.
     pub class: Identifier<'a>,
     /// The amount.
@@ -123,7 +123,7 @@ pub struct Quantity<'a> {
 #[non_exhaustive]
 pub struct TypedId<'a> {
     /// The type.
-    pub kind: Option<Word<'a>>,
+    pub kind: Option<VocabularyTerm<'a>>,
     /// The identifier, as written.
     pub id: Cow<'a, str>,
 }
@@ -133,9 +133,9 @@ pub struct TypedId<'a> {
 #[non_exhaustive]
 pub struct ErrorDeclaration<'a> {
     /// The time of the declaration.
-    pub time: Option<Moment>,
+    pub time: Option<UnixMicros>,
     /// The reason for the declaration.
-    pub reason: Option<Word<'a>>,
+    pub reason: Option<VocabularyTerm<'a>>,
     /// The IDs of the corrective events.
     pub corrective_event_ids: Vec<Cow<'a, str>>,
 }
@@ -161,7 +161,7 @@ impl EventType {
         Self::ALL.into_iter().find(|kind| kind.name() == name)
     }
 
-    const fn shape(self) -> &'static ObjectShape {
+    const fn shape(self) -> &'static ObjectSchema {
         match self {
             Self::Object => &OBJECT_EVENT,
             Self::Aggregation => &AGGREGATION_EVENT,
@@ -172,7 +172,7 @@ impl EventType {
     }
 }
 
-impl Action {
+impl EventAction {
     /// All actions.
     pub const ALL: [Self; 3] = [Self::Add, Self::Observe, Self::Delete];
 
@@ -196,7 +196,7 @@ impl<'a> Event<'a> {
     pub(crate) fn read(
         text: &'a str,
         path: &JsonPath<'_>,
-        context: &Arc<Context>,
+        context: &Arc<JsonLdContext>,
         max_elements: usize,
     ) -> Result<Self, Vec<DocumentError>> {
         let json = Json::read(text, path, MAX_DEPTH).map_err(|error| vec![error])?;
@@ -208,18 +208,18 @@ impl<'a> Event<'a> {
     pub(crate) fn from_json(
         json: Json<'a>,
         path: &JsonPath<'_>,
-        context: Arc<Context>,
+        context: Arc<JsonLdContext>,
         max_elements: usize,
     ) -> Result<Self, Vec<DocumentError>> {
         let kind = kind_of(&json, path).map_err(|error| vec![error])?;
         let mut errors = Vec::new();
         let mut checker = SchemaChecker { context: &context, errors: &mut errors, elements_left: max_elements };
-        checker.check(&Shape::Object(kind.shape()), &json, path);
+        checker.check(&ValueSchema::Object(kind.shape()), &json, path);
         check_cross_field_rules(&mut checker, kind, &json, path);
         if !errors.is_empty() {
             return Err(errors);
         }
-        let mut reader = EventReader { json: &json, context: &context, trail: path, errors: &mut errors };
+        let mut reader = EventReader { json: &json, context: &context, path: path, errors: &mut errors };
         let event = reader.event(kind);
         match event {
             Some(event) if errors.is_empty() => Ok(Self { json, context, ..event }),
@@ -265,8 +265,8 @@ impl<'a> Event<'a> {
 pub(crate) fn own_context(
     json: &Json<'_>,
     path: &JsonPath<'_>,
-    outer: &Arc<Context>,
-) -> Result<Arc<Context>, DocumentError> {
+    outer: &Arc<JsonLdContext>,
+) -> Result<Arc<JsonLdContext>, DocumentError> {
     match json.get("@context") {
         Some(own) => outer.with(own, &path.key("@context")).map(Arc::new),
         None => Ok(Arc::clone(outer)),
@@ -331,8 +331,8 @@ const fn objects_of(kind: EventType) -> &'static str {
 /// A builder that extracts a typed event from validated JSON.
 struct EventReader<'r, 'a> {
     json: &'r Json<'a>,
-    context: &'r Arc<Context>,
-    trail: &'r JsonPath<'r>,
+    context: &'r Arc<JsonLdContext>,
+    path: &'r JsonPath<'r>,
     errors: &'r mut Vec<DocumentError>,
 }
 
@@ -346,9 +346,9 @@ impl<'a> EventReader<'_, 'a> {
         let persistent = |key| persistent.and_then(|value| value.get(key)).map_or(Vec::new(), |list| self.words(list));
         Some(Event {
             kind,
-            action: self.json.text("action").and_then(|action| Action::of_name(action)),
-            event_time: Moment::read(self.json.text("eventTime")?)?,
-            record_time: self.json.text("recordTime").and_then(|time| Moment::read(time)),
+            action: self.json.text("action").and_then(|action| EventAction::of_name(action)),
+            event_time: UnixMicros::read(self.json.text("eventTime")?)?,
+            record_time: self.json.text("recordTime").and_then(|time| UnixMicros::read(time)),
             offset: self.json.text("eventTimeZoneOffset")?.clone(),
             event_id: self.json.text("eventID").cloned(),
             error: self.json.get("errorDeclaration").map(|error| self.error(error)),
@@ -363,7 +363,7 @@ impl<'a> EventReader<'_, 'a> {
             destinations: self.typed("destinationList", "destination", &PARTY_TYPE),
             sensors: SensorElement::read_all(self.json.get("sensorElementList"), self.context),
             transformation_id: self.json.text("transformationID").cloned(),
-            parent: self.json.text("parentID").and_then(|text| self.identifier(text, &self.trail.key("parentID"))),
+            parent: self.json.text("parentID").and_then(|text| self.identifier(text, &self.path.key("parentID"))),
             epcs: self.identifiers(epcs),
             quantities: self.quantities(quantities),
             inputs: self.identifiers("inputEPCList"),
@@ -384,29 +384,29 @@ impl<'a> EventReader<'_, 'a> {
     }
 
     fn identifiers(&mut self, key: &str) -> Vec<Identifier<'a>> {
-        let list = self.trail.key(key);
+        let list = self.path.key(key);
         let elements = self.json.get(key).map(Json::elements).unwrap_or_default();
         let texts = elements.iter().enumerate().filter_map(|(index, element)| Some((index, element.as_text()?)));
         texts.filter_map(|(index, text)| self.identifier(text, &list.index(index))).collect()
     }
 
-    fn quantities(&mut self, key: &str) -> Vec<Quantity<'a>> {
-        let list = self.trail.key(key);
+    fn quantities(&mut self, key: &str) -> Vec<ClassQuantity<'a>> {
+        let list = self.path.key(key);
         let elements = self.json.get(key).map(Json::elements).unwrap_or_default().iter().enumerate();
         elements
             .filter_map(|(index, element)| {
                 let class = self.identifier(element.text("epcClass")?, &list.index(index).key("epcClass"))?;
                 let quantity = element.get("quantity").and_then(Json::as_number);
-                Some(Quantity { class, quantity, uom: element.text("uom").cloned() })
+                Some(ClassQuantity { class, quantity, uom: element.text("uom").cloned() })
             })
             .collect()
     }
 
-    fn word(&self, key: &str, vocabulary: &Vocabulary) -> Option<Word<'a>> {
+    fn word(&self, key: &str, vocabulary: &Vocabulary) -> Option<VocabularyTerm<'a>> {
         self.json.text(key).and_then(|text| vocabulary.read(text, self.context))
     }
 
-    fn words(&self, list: &Json<'a>) -> Vec<Word<'a>> {
+    fn words(&self, list: &Json<'a>) -> Vec<VocabularyTerm<'a>> {
         let texts = list.elements().iter().filter_map(Json::as_text);
         texts.filter_map(|text| DISPOSITION.read(text, self.context)).collect()
     }
@@ -423,7 +423,7 @@ impl<'a> EventReader<'_, 'a> {
     fn error(&self, error: &Json<'a>) -> ErrorDeclaration<'a> {
         let ids = error.get("correctiveEventIDs").map(Json::elements).unwrap_or_default();
         ErrorDeclaration {
-            time: error.text("declarationTime").and_then(|time| Moment::read(time)),
+            time: error.text("declarationTime").and_then(|time| UnixMicros::read(time)),
             reason: error.text("reason").and_then(|reason| ERROR_REASON.read(reason, self.context)),
             corrective_event_ids: ids.iter().filter_map(|id| id.as_text().cloned()).collect(),
         }

@@ -41,17 +41,17 @@ pub enum IdentifierTarget {
 
 /// The error for a patient identifier (AI 7250 to 7259, 8018). Events that contain one are rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct PatientData;
+pub(crate) struct PatientDataError;
 
 impl<'a> Identifier<'a> {
     /// Parses an identifier. Unrecognized ones become [`IdentifierTarget::Other`].
-    pub(crate) fn read(text: &Cow<'a, str>) -> Result<Self, PatientData> {
+    pub(crate) fn read(text: &Cow<'a, str>) -> Result<Self, PatientDataError> {
         if is_patient_data(text) {
-            return Err(PatientData);
+            return Err(PatientDataError);
         }
         let (named, lot, expiry) = match scan::parse(text, Mode::Strict) {
             Scan::Read(reading) => (of_target(reading.target), reading.lot, reading.expiry),
-            Scan::Unreadable(ScanError::PatientData) => return Err(PatientData),
+            Scan::Unreadable(ScanError::PatientData) => return Err(PatientDataError),
             _ => (IdentifierTarget::Other, None, None),
         };
         Ok(Self { text: text.clone(), named, lot, expiry })
@@ -112,7 +112,7 @@ mod tests {
 
     fn named(text: &str) -> String {
         match Identifier::read(&Cow::Borrowed(text)) {
-            Err(PatientData) => "patient".into(),
+            Err(PatientDataError) => "patient".into(),
             Ok(identifier) => match identifier.named {
                 IdentifierTarget::Pack(pack) => format!("pack {} {}", pack.product.code(), pack.serial.as_str()),
                 IdentifierTarget::Lot(product, lot) => format!("lot {} {}", product.code(), lot.as_str()),

@@ -1,8 +1,8 @@
 //! Reads the events of a new document, with the checks that stored events are exempt from.
 
 use crate::{
-    budget::{Budget, check_declarations},
-    context::Context,
+    budget::{ExpansionBudget, check_declarations},
+    context::JsonLdContext,
     error::{DocumentError, Rule},
     event::{Event, MAX_DEPTH, own_context},
     json::Json,
@@ -16,15 +16,15 @@ use std::sync::Arc;
 type EventResult<'a> = Result<Event<'a>, Vec<DocumentError>>;
 
 /// The parser state shared by the events of one document.
-pub(crate) struct EventIntake {
-    budget: Budget,
+pub(crate) struct NewEventParser {
+    budget: ExpansionBudget,
     max_elements: usize,
     /// Number of errors reported so far.
     error_count: usize,
 }
 
-impl EventIntake {
-    pub(crate) const fn new(budget: Budget, max_elements: usize) -> Self {
+impl NewEventParser {
+    pub(crate) const fn new(budget: ExpansionBudget, max_elements: usize) -> Self {
         Self { budget, max_elements, error_count: 0 }
     }
 
@@ -33,7 +33,7 @@ impl EventIntake {
         &mut self,
         text: &'a str,
         path: &JsonPath<'_>,
-        outer: &Arc<Context>,
+        outer: &Arc<JsonLdContext>,
     ) -> Result<EventResult<'a>, DocumentError> {
         let mut event = self.read(text, path, outer)?;
         if let Err(errors) = &mut event {
@@ -48,7 +48,7 @@ impl EventIntake {
         &mut self,
         text: &'a str,
         path: &JsonPath<'_>,
-        outer: &Arc<Context>,
+        outer: &Arc<JsonLdContext>,
     ) -> Result<EventResult<'a>, DocumentError> {
         let json = match Json::read(text, path, MAX_DEPTH) {
             Ok(json) => json,

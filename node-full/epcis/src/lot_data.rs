@@ -11,11 +11,11 @@
 
 use crate::{
     error::{DocumentError, Rule},
-    event::{Action, Event, EventType},
+    event::{Event, EventAction, EventType},
     identifier::IdentifierTarget,
     json::Json,
     pointer::JsonPath,
-    time::{Moment, offset_seconds},
+    time::{UnixMicros, offset_seconds},
 };
 use medproof_core::identity::{Day, Lot};
 
@@ -48,7 +48,7 @@ impl LotData {
 
 fn registers_packs(event: &Event<'_>) -> bool {
     event.kind == EventType::Object
-        && event.action == Some(Action::Add)
+        && event.action == Some(EventAction::Add)
         && event.biz_step.as_ref().is_some_and(|step| step.as_str() == "commissioning")
         && event.error.is_none()
         && event.epcs.iter().any(|epc| matches!(epc.named, IdentifierTarget::Pack(_)))
@@ -72,12 +72,12 @@ fn value<T>(
 /// Parses a date or timestamp as a day, for an event in the time zone `offset`.
 fn parse_day(text: &str, offset: &str) -> Option<Day> {
     let (date, time) = text.split_at_checked("2030-05-31".len())?;
-    let midnight = Moment::read(&[date, "T00:00:00Z"].concat())?.unix_micros();
+    let midnight = UnixMicros::read(&[date, "T00:00:00Z"].concat())?.unix_micros();
     if time.is_empty() {
         return day_from_micros(midnight);
     }
-    let written = Moment::read(text);
-    let moment = written.or_else(|| Moment::read(&[text, "Z"].concat()))?;
+    let written = UnixMicros::read(text);
+    let moment = written.or_else(|| UnixMicros::read(&[text, "Z"].concat()))?;
     if DAY_ENDS.iter().any(|end| time.starts_with(end)) {
         return day_from_micros(midnight);
     }

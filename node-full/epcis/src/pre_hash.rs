@@ -10,11 +10,11 @@
 //! * A value that parses as a number is always written as one, so the lot `00123` becomes `123`.
 
 use crate::{
-    context::Context,
+    context::JsonLdContext,
     epc::canonical,
     event::Event,
     json::Json,
-    time::Moment,
+    time::UnixMicros,
     words::{
         ALERT, BIZ_STEP, CBV_URN, CBV_WEB, COMPONENT, DISPOSITION, MEASUREMENT, PARTY_TYPE, RENAMED, TRANSACTION_TYPE,
         Vocabulary,
@@ -64,13 +64,13 @@ fn add_long_numbers(json: &Json<'_>, numbers: &mut Vec<f64>) {
 
 /// A member and its children.
 #[derive(Debug)]
-struct Node<'a> {
+struct FieldNode<'a> {
     name: Cow<'a, str>,
     text: Cow<'a, str>,
-    inner: Vec<Node<'a>>,
+    inner: Vec<FieldNode<'a>>,
 }
 
-impl Node<'_> {
+impl FieldNode<'_> {
     /// Formats `name=value` followed by the children named in `order`, which are removed. Returns an empty string if
     /// there is no content.
     fn take(&mut self, order: &'static [FieldOrder]) -> String {
@@ -78,7 +78,7 @@ impl Node<'_> {
         let text = match self.text.trim() {
             "" => Cow::Borrowed(""),
             text if is_time(&self.name) => {
-                Moment::read(text).map_or(Cow::Borrowed(text), |time| Cow::Owned(time.to_hash_text()))
+                UnixMicros::read(text).map_or(Cow::Borrowed(text), |time| Cow::Owned(time.to_hash_text()))
             }
             text => value(text),
         };
@@ -99,7 +99,7 @@ impl Node<'_> {
 }
 
 /// Formats the nodes named in `order` and removes them from `nodes`, except those that have children left.
-fn in_order(nodes: &mut Vec<Node<'_>>, order: &'static [FieldOrder]) -> String {
+fn in_order(nodes: &mut Vec<FieldNode<'_>>, order: &'static [FieldOrder]) -> String {
     let extensions = own_extensions(nodes);
     let mut out = String::new();
     for FieldOrder(name, inner) in order {
@@ -116,8 +116,8 @@ fn in_order(nodes: &mut Vec<Node<'_>>, order: &'static [FieldOrder]) -> String {
 }
 
 /// Removes and returns the extensions inside a member. The event's top-level extensions are left in place.
-fn own_extensions<'a>(nodes: &mut Vec<Node<'a>>) -> Vec<Node<'a>> {
-    let is_event = |node: &Node<'_>| node.name.contains("eventTime") || node.name.contains("action");
+fn own_extensions<'a>(nodes: &mut Vec<FieldNode<'a>>) -> Vec<FieldNode<'a>> {
+    let is_event = |node: &FieldNode<'_>| node.name.contains("eventTime") || node.name.contains("action");
     if nodes.len() <= 1 || nodes.iter().any(is_event) {
         return Vec::new();
     }
@@ -125,15 +125,15 @@ fn own_extensions<'a>(nodes: &mut Vec<Node<'a>>) -> Vec<Node<'a>> {
 }
 
 /// Formats all of `nodes`, sorted by their output.
-fn sorted(nodes: &[Node<'_>]) -> String {
+fn sorted(nodes: &[FieldNode<'_>]) -> String {
     let mut values: Vec<String> = nodes.iter().map(format_node).collect();
-    if !nodes.iter().any(Node::is_typed) {
+    if !nodes.iter().any(FieldNode::is_typed) {
         values.sort_unstable();
     }
     values.concat()
 }
 
-fn format_node(node: &Node<'_>) -> String {
+fn format_node(node: &FieldNode<'_>) -> String {
     let text = node.text.trim();
     let (equals, text) = if text.is_empty() { ("", Cow::Borrowed("")) } else { ("=", value(text)) };
     [&node.name, equals, &text, &sorted(&node.inner)].concat()
@@ -141,13 +141,13 @@ fn format_node(node: &Node<'_>) -> String {
 
 /// A converter from JSON to nodes that uses the XML element names.
 struct NodeBuilder<'c> {
-    context: &'c Context,
+    context: &'c JsonLdContext,
 }
 
 impl NodeBuilder<'_> {
-    fn members<'a>(&self, object: &'a Json<'_>, parent: &str, ignored: &[&str]) -> Vec<Node<'a>> {
+    fn members<'a>(&self, object: &'a Json<'_>, parent: &str, ignored: &[&str]) -> Vec<FieldNode<'a>> {
         let mut nodes = Vec::with_capacity(object.members().len());
-        let mut lists: Vec<Node<'a>> = Vec::new();
+        let mut lists: Vec<FieldNode<'a>> = Vec::new();
         for (key, member) in object.members() {
             if COMMENTS.contains(&key.as_ref()) || ignored.contains(&key.as_ref()) {
                 continue;
@@ -167,7 +167,7 @@ impl NodeBuilder<'_> {
                     let element = self.context.full_key(element);
                     let mut inner = Vec::new();
                     self.add(&mut inner, element, member, key, parent);
-                    lists.push(Node { name, text: Cow::Borrowed(""), inner });
+                    lists.push(FieldNode { name, text: Cow::Borrowed(""), inner });
                 }
             }
         }
@@ -177,7 +177,14 @@ impl NodeBuilder<'_> {
     }
 
     /// Adds `member` as one node, or as one for each of its elements.
-    fn add<'a>(&self, nodes: &mut Vec<Node<'a>>, name: Cow<'a, str>, member: &'a Json<'_>, key: &str, parent: &str) {
+    fn add<'a>(
+        &self,
+        nodes: &mut Vec<FieldNode<'a>>,
+        name: Cow<'a, str>,
+        member: &'a Json<'_>,
+        key: &str,
+        parent: &str,
+    ) {
         match member {
             Json::List(elements) => {
                 elements.iter().for_each(|element| self.add_one(nodes, name.clone(), element, key, parent))
@@ -186,28 +193,35 @@ impl NodeBuilder<'_> {
         }
     }
 
-    fn add_one<'a>(&self, nodes: &mut Vec<Node<'a>>, name: Cow<'a, str>, one: &'a Json<'_>, key: &str, parent: &str) {
+    fn add_one<'a>(
+        &self,
+        nodes: &mut Vec<FieldNode<'a>>,
+        name: Cow<'a, str>,
+        one: &'a Json<'_>,
+        key: &str,
+        parent: &str,
+    ) {
         let node = match one {
             Json::Object(_) if TYPED.contains(&key) => {
-                Node { name: "".into(), text: "".into(), inner: self.typed(one, key) }
+                FieldNode { name: "".into(), text: "".into(), inner: self.typed(one, key) }
             }
             Json::Object(_) => {
                 let text = one.text("#text").map_or(Cow::Borrowed(""), |text| Cow::Borrowed(text.as_ref()));
-                Node { name, text, inner: self.members(one, key, &[]) }
+                FieldNode { name, text, inner: self.members(one, key, &[]) }
             }
             Json::List(elements) => {
                 let mut inner = Vec::new();
                 elements.iter().for_each(|element| self.add_one(&mut inner, Cow::Borrowed(""), element, "", ""));
-                Node { name, text: "".into(), inner }
+                FieldNode { name, text: "".into(), inner }
             }
             Json::Null => return,
-            scalar => Node { name, text: self.scalar(scalar, key, parent), inner: Vec::new() },
+            scalar => FieldNode { name, text: self.scalar(scalar, key, parent), inner: Vec::new() },
         };
         nodes.push(node);
     }
 
     /// Builds the nodes of a transaction, source or destination, with its type first.
-    fn typed<'a>(&self, object: &'a Json<'_>, list: &str) -> Vec<Node<'a>> {
+    fn typed<'a>(&self, object: &'a Json<'_>, list: &str) -> Vec<FieldNode<'a>> {
         let mut inner = self.members(object, list, &[]);
         inner.sort_by_key(|node| node.name != "type");
         inner

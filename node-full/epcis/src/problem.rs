@@ -1,9 +1,11 @@
 //! The problem types of the standard's REST binding (EPCIS 2.0 section 12, RFC 7807), as data.
 
+#[doc(hidden)]
+pub use crate::compat::in_problem::*;
 /// A type of problem, with its HTTP status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub enum Problem {
+pub enum ProblemType {
     /// The document does not conform to the standard.
     Validation,
     /// A stored query does not conform to the standard.
@@ -38,7 +40,7 @@ pub enum Problem {
     NotImplemented,
 }
 
-impl Problem {
+impl ProblemType {
     /// All problem types.
     pub const ALL: [Self; 16] = [
         Self::Validation,
@@ -104,8 +106,8 @@ mod tests {
 
     #[test]
     fn each_problem_is_one_type_and_status() {
-        let pairs: BTreeSet<_> = Problem::ALL.iter().map(|problem| (problem.uri(), problem.status())).collect();
-        assert_eq!(pairs.len(), Problem::ALL.len());
-        assert!(Problem::ALL.iter().all(|problem| problem.uri().starts_with("epcisException:")));
+        let pairs: BTreeSet<_> = ProblemType::ALL.iter().map(|problem| (problem.uri(), problem.status())).collect();
+        assert_eq!(pairs.len(), ProblemType::ALL.len());
+        assert!(ProblemType::ALL.iter().all(|problem| problem.uri().starts_with("epcisException:")));
     }
 }

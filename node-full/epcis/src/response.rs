@@ -6,7 +6,7 @@
 //! identifiers are converted if Digital Links are requested.
 
 use crate::{
-    context::Context,
+    context::JsonLdContext,
     epc::canonical,
     error::DocumentError,
     json::{raw_elements, raw_members},
@@ -23,7 +23,7 @@ pub struct StoredEvent<'a> {
     /// The event's bytes, as received.
     pub bytes: &'a str,
     /// The context that applied to the event.
-    pub context: &'a Context,
+    pub context: &'a JsonLdContext,
     /// The time at which this node recorded the event, in RFC 3339 format.
     pub record_time: &'a str,
 }
@@ -105,7 +105,7 @@ fn document(
 }
 
 /// Merges the events' contexts, starting from the first.
-fn merge_contexts(events: &[StoredEvent<'_>]) -> Context {
+fn merge_contexts(events: &[StoredEvent<'_>]) -> JsonLdContext {
     let mut contexts = events.iter().map(|event| event.context);
     let first = contexts.next().cloned().unwrap_or_default();
     // An event whose context is left out carries its own.
@@ -118,7 +118,7 @@ const MAX_JOINED: usize = 256;
 /// Formats the event in the requested identifier format, with `context` as its own context.
 fn format_event(
     event: &StoredEvent<'_>,
-    context: Option<&Context>,
+    context: Option<&JsonLdContext>,
     format: EpcFormat,
 ) -> Result<String, DocumentError> {
     let received = with_record_time(event, context)?;
@@ -128,7 +128,7 @@ fn format_event(
 }
 
 /// Sets the event's record time and, if given, its context. The rest is copied unchanged.
-fn with_record_time(event: &StoredEvent<'_>, context: Option<&Context>) -> Result<String, DocumentError> {
+fn with_record_time(event: &StoredEvent<'_>, context: Option<&JsonLdContext>) -> Result<String, DocumentError> {
     let members = raw_members(event.bytes, &JsonPath::Root(""))?;
     let mut out = format!("{{\"recordTime\":{}", Value::from(event.record_time));
     if let Some(context) = context {
@@ -173,7 +173,7 @@ fn translate(text: &str, key: &str, format: EpcFormat, out: &mut String) -> Resu
                 translate(element.get(), key, format, &mut translated)?;
                 elements.push(translated);
             }
-            if IDENTIFIERS.contains(&key) {
+            if IDENTIFIER_KEYS.contains(&key) {
                 // Different spellings of one identifier are now duplicates.
                 let mut seen = HashSet::new();
                 elements.retain(|element| seen.insert(element.clone()));
@@ -182,10 +182,10 @@ fn translate(text: &str, key: &str, format: EpcFormat, out: &mut String) -> Resu
         }
         _ => {
             let value = serde_json::from_str::<String>(text).ok().and_then(|value| match format {
-                EpcFormat::DigitalLink if IDENTIFIERS.contains(&key) => {
+                EpcFormat::DigitalLink if IDENTIFIER_KEYS.contains(&key) => {
                     canonical(&value).filter(|_| value.starts_with(URN))
                 }
-                _ => words::bare(&value).filter(|_| WORDS.contains(&key)).map(str::to_owned),
+                _ => words::bare(&value).filter(|_| VOCABULARY_KEYS.contains(&key)).map(str::to_owned),
             });
             out.push_str(&value.map_or_else(|| text.to_owned(), |value| Value::from(value).to_string()));
         }
@@ -199,10 +199,11 @@ const URN: &str = "urn:epc:";
 const WORD_PARTS: [&str; 3] = [CBV_URN, CBV_WEB, "gs1.org/voc/"];
 
 /// Members that hold vocabulary terms.
-const WORDS: [&str; 8] = ["bizStep", "disposition", "set", "unset", "type", "reason", "component", "exception"];
+const VOCABULARY_KEYS: [&str; 8] =
+    ["bizStep", "disposition", "set", "unset", "type", "reason", "component", "exception"];
 
 /// Members that hold identifiers.
-const IDENTIFIERS: [&str; 15] = [
+const IDENTIFIER_KEYS: [&str; 15] = [
     "epcList",
     "childEPCs",
     "inputEPCList",
@@ -231,13 +232,13 @@ mod tests {
     #[test]
     fn record_time_replaces_that_of_another_repository() {
         let bytes = r#"{"recordTime":"2020-01-01T00:00:00Z","a:b":1.50}"#;
-        let event = StoredEvent { bytes, context: &Context::default(), record_time: TIME };
+        let event = StoredEvent { bytes, context: &JsonLdContext::default(), record_time: TIME };
         let answer = query_document(&[event], "SimpleEventQuery", TIME, EpcFormat::AsReceived).unwrap_or_default();
         assert!(answer.contains(TIME) && !answer.contains("2020") && answer.contains(",\"a:b\":1.50}"), "{answer}");
     }
 
-    fn context(text: &str) -> Context {
-        Context::from_json(text).unwrap_or_default()
+    fn context(text: &str) -> JsonLdContext {
+        JsonLdContext::from_json(text).unwrap_or_default()
     }
 
     #[test]
@@ -261,7 +262,7 @@ mod tests {
             r#""a:text":"urn:epc:id:sgtin:0614141.107346.2017","a:b":{"type":"urn:epcglobal:cbv:btt:po"},"#,
             r#""bizStep":"urn:epcglobal:cbv:bizstep:shipping","disposition":"https://ref.gs1.org/cbv/Disp-active"}"#,
         );
-        let event = StoredEvent { bytes, context: &Context::default(), record_time: TIME };
+        let event = StoredEvent { bytes, context: &JsonLdContext::default(), record_time: TIME };
         let answer = query_document(&[event], "SimpleEventQuery", TIME, EpcFormat::default()).unwrap_or_default();
         for expected in [
             r#""epcList":["https://id.gs1.org/01/10614141073464/21/2017","urn:epc:id:none:1"]"#,

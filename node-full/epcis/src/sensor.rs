@@ -1,10 +1,10 @@
 //! Sensor data (EPCIS 2.0 section 7.3.7).
 
 use crate::{
-    context::Context,
+    context::JsonLdContext,
     json::Json,
-    time::Moment,
-    words::{ALERT, MEASUREMENT, Word},
+    time::UnixMicros,
+    words::{ALERT, MEASUREMENT, VocabularyTerm},
 };
 use std::borrow::Cow;
 
@@ -13,11 +13,11 @@ use std::borrow::Cow;
 #[non_exhaustive]
 pub struct SensorElement<'a> {
     /// The time of measurement, if all reports share one.
-    pub time: Option<Moment>,
+    pub time: Option<UnixMicros>,
     /// The start of the measurement period.
-    pub start: Option<Moment>,
+    pub start: Option<UnixMicros>,
     /// The end of the measurement period.
-    pub end: Option<Moment>,
+    pub end: Option<UnixMicros>,
     /// The device.
     pub device: Option<Cow<'a, str>>,
     /// The reports; at least one.
@@ -29,11 +29,11 @@ pub struct SensorElement<'a> {
 #[non_exhaustive]
 pub struct SensorReport<'a> {
     /// The measurement type.
-    pub kind: Option<Word<'a>>,
+    pub kind: Option<VocabularyTerm<'a>>,
     /// The alarm or error condition reported by the sensor.
-    pub exception: Option<Word<'a>>,
+    pub exception: Option<VocabularyTerm<'a>>,
     /// The time of measurement, if it differs from the element's.
-    pub time: Option<Moment>,
+    pub time: Option<UnixMicros>,
     /// The value.
     pub value: Option<f64>,
     /// The lowest value.
@@ -49,12 +49,12 @@ pub struct SensorReport<'a> {
 }
 
 impl<'a> SensorElement<'a> {
-    pub(crate) fn read_all(list: Option<&Json<'a>>, context: &Context) -> Vec<Self> {
+    pub(crate) fn read_all(list: Option<&Json<'a>>, context: &JsonLdContext) -> Vec<Self> {
         let elements = list.map(Json::elements).unwrap_or_default();
         elements.iter().map(|element| Self::read(element, context)).collect()
     }
 
-    fn read(element: &Json<'a>, context: &Context) -> Self {
+    fn read(element: &Json<'a>, context: &JsonLdContext) -> Self {
         let shared = element.get("sensorMetadata").unwrap_or(&Json::Null);
         let reports = element.get("sensorReport").map(Json::elements).unwrap_or_default();
         Self {
@@ -68,7 +68,7 @@ impl<'a> SensorElement<'a> {
 }
 
 impl<'a> SensorReport<'a> {
-    fn read(report: &Json<'a>, context: &Context) -> Self {
+    fn read(report: &Json<'a>, context: &JsonLdContext) -> Self {
         let number = |key| report.get(key).and_then(Json::as_number);
         Self {
             kind: report.text("type").and_then(|kind| MEASUREMENT.read(kind, context)),
@@ -84,6 +84,6 @@ impl<'a> SensorReport<'a> {
     }
 }
 
-fn moment(json: &Json<'_>, key: &str) -> Option<Moment> {
-    json.text(key).and_then(|time| Moment::read(time))
+fn moment(json: &Json<'_>, key: &str) -> Option<UnixMicros> {
+    json.text(key).and_then(|time| UnixMicros::read(time))
 }

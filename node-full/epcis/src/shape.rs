@@ -4,12 +4,12 @@
 //! spellings of terms, `persistentDisposition` in any event), the more permissive rule applies.
 
 use crate::{
-    context::Context,
+    context::JsonLdContext,
     error::{DocumentError, Rule},
     identifier::is_patient_data,
     json::Json,
     pointer::JsonPath,
-    time::{Moment, is_offset},
+    time::{UnixMicros, is_offset},
     uri::is_uri,
     words::{
         ALERT, BIZ_STEP, COMPONENT, DISPOSITION, ERROR_REASON, MEASUREMENT, PARTY_TYPE, TRANSACTION_TYPE, Vocabulary,
@@ -18,7 +18,7 @@ use crate::{
 use std::{borrow::Cow, collections::HashSet};
 
 /// The schema of a value.
-pub(crate) enum Shape {
+pub(crate) enum ValueSchema {
     /// Anything.
     Any,
     /// A JSON-LD context, which has already been parsed.
@@ -33,35 +33,35 @@ pub(crate) enum Shape {
     Form(fn(&str) -> bool, &'static str),
     Enum(&'static [&'static str]),
     Word(&'static Vocabulary),
-    Object(&'static ObjectShape),
-    List(&'static ListShape),
+    Object(&'static ObjectSchema),
+    List(&'static ListSchema),
     /// One value, or a list of them.
-    OneOrMany(&'static ListShape),
+    OneOrMany(&'static ListSchema),
 }
 
 /// The schema of a list.
-pub(crate) struct ListShape {
-    element: Shape,
+pub(crate) struct ListSchema {
+    element: ValueSchema,
     min: usize,
     unique: bool,
 }
 
 /// The schema of an object.
-pub(crate) struct ObjectShape {
+pub(crate) struct ObjectSchema {
     /// The members defined by the standard, in groups.
-    pub(crate) fields: &'static [&'static [Field]],
+    pub(crate) fields: &'static [&'static [PropertySchema]],
     pub(crate) required: &'static [&'static str],
     /// Members of which at least one is required. An empty list imposes no requirement.
     pub(crate) one_of: &'static [&'static str],
-    pub(crate) others: AdditionalMembers,
+    pub(crate) others: AdditionalProperties,
 }
 
 /// A member defined by the standard.
-pub(crate) type Field = (&'static str, Shape);
+pub(crate) type PropertySchema = (&'static str, ValueSchema);
 
 /// The additional members that an object may have.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum AdditionalMembers {
+pub(crate) enum AdditionalProperties {
     /// None.
     None,
     /// Extensions whose prefix is declared.
@@ -72,7 +72,7 @@ pub(crate) enum AdditionalMembers {
 
 /// A validator that walks values and collects errors.
 pub(crate) struct SchemaChecker<'c> {
-    pub(crate) context: &'c Context,
+    pub(crate) context: &'c JsonLdContext,
     pub(crate) errors: &'c mut Vec<DocumentError>,
     /// Number of list elements still allowed.
     pub(crate) elements_left: usize,
@@ -80,18 +80,18 @@ pub(crate) struct SchemaChecker<'c> {
 
 impl SchemaChecker<'_> {
     /// Checks `value`.
-    pub(crate) fn check(&mut self, shape: &Shape, value: &Json<'_>, path: &JsonPath<'_>) {
+    pub(crate) fn check(&mut self, shape: &ValueSchema, value: &Json<'_>, path: &JsonPath<'_>) {
         match shape {
-            Shape::Context => {}
-            Shape::Any => self.check_other(value, path),
-            Shape::Number if value.as_number().is_some() => {}
-            Shape::Number => self.reject(path, Rule::Type, "a number", value),
-            Shape::Bool if matches!(value, Json::Bool(_)) => {}
-            Shape::Bool => self.reject(path, Rule::Type, "true or false", value),
-            Shape::Object(object) => self.check_object(object, value, path),
-            Shape::List(list) => self.check_list(list, value, path),
-            Shape::OneOrMany(list) if matches!(value, Json::List(_)) => self.check_list(list, value, path),
-            Shape::OneOrMany(list) => self.check(&list.element, value, path),
+            ValueSchema::Context => {}
+            ValueSchema::Any => self.check_other(value, path),
+            ValueSchema::Number if value.as_number().is_some() => {}
+            ValueSchema::Number => self.reject(path, Rule::Type, "a number", value),
+            ValueSchema::Bool if matches!(value, Json::Bool(_)) => {}
+            ValueSchema::Bool => self.reject(path, Rule::Type, "true or false", value),
+            ValueSchema::Object(object) => self.check_object(object, value, path),
+            ValueSchema::List(list) => self.check_list(list, value, path),
+            ValueSchema::OneOrMany(list) if matches!(value, Json::List(_)) => self.check_list(list, value, path),
+            ValueSchema::OneOrMany(list) => self.check(&list.element, value, path),
             _ => self.check_text(shape, value, path),
         }
     }
@@ -103,15 +103,15 @@ impl SchemaChecker<'_> {
         }
     }
 
-    fn check_text(&mut self, shape: &Shape, value: &Json<'_>, path: &JsonPath<'_>) {
+    fn check_text(&mut self, shape: &ValueSchema, value: &Json<'_>, path: &JsonPath<'_>) {
         let Some(text) = value.as_text() else { return self.reject(path, Rule::Type, describe(shape), value) };
         let (is_valid, rule) = match shape {
-            Shape::Uri => (is_uri(text), Rule::Uri),
-            Shape::Time => (Moment::read(text).is_some(), Rule::Time),
-            Shape::Offset => (is_offset(text), Rule::Form),
-            Shape::Form(test, _) => (test(text), Rule::Form),
-            Shape::Enum(words) => (words.contains(&text.as_ref()), Rule::Word),
-            Shape::Word(vocabulary) => (vocabulary.read(text, self.context).is_some(), Rule::Word),
+            ValueSchema::Uri => (is_uri(text), Rule::Uri),
+            ValueSchema::Time => (UnixMicros::read(text).is_some(), Rule::Time),
+            ValueSchema::Offset => (is_offset(text), Rule::Form),
+            ValueSchema::Form(test, _) => (test(text), Rule::Form),
+            ValueSchema::Enum(words) => (words.contains(&text.as_ref()), Rule::Word),
+            ValueSchema::Word(vocabulary) => (vocabulary.read(text, self.context).is_some(), Rule::Word),
             _ => (true, Rule::Form),
         };
         if !is_valid {
@@ -121,7 +121,7 @@ impl SchemaChecker<'_> {
         }
     }
 
-    fn check_list(&mut self, list: &ListShape, value: &Json<'_>, path: &JsonPath<'_>) {
+    fn check_list(&mut self, list: &ListSchema, value: &Json<'_>, path: &JsonPath<'_>) {
         let Json::List(elements) = value else { return self.reject(path, Rule::Type, "a list", value) };
         if elements.len() < list.min {
             self.reject(path, Rule::Empty, "at least one element", value);
@@ -140,7 +140,7 @@ impl SchemaChecker<'_> {
         }
     }
 
-    fn check_object(&mut self, object: &ObjectShape, value: &Json<'_>, path: &JsonPath<'_>) {
+    fn check_object(&mut self, object: &ObjectSchema, value: &Json<'_>, path: &JsonPath<'_>) {
         let Json::Object(members) = value else { return self.reject(path, Rule::Type, "an object", value) };
         for required in object.required {
             if value.get(required).is_none() {
@@ -159,13 +159,13 @@ impl SchemaChecker<'_> {
         }
     }
 
-    fn check_extra(&mut self, others: AdditionalMembers, key: &str, member: &Json<'_>, path: &JsonPath<'_>) {
+    fn check_extra(&mut self, others: AdditionalProperties, key: &str, member: &Json<'_>, path: &JsonPath<'_>) {
         let is_allowed = match others {
-            AdditionalMembers::None => false,
-            AdditionalMembers::Any => true,
-            AdditionalMembers::Extensions => self.context.declares(key),
+            AdditionalProperties::None => false,
+            AdditionalProperties::Any => true,
+            AdditionalProperties::Extensions => self.context.declares(key),
         };
-        match (is_allowed, others == AdditionalMembers::Extensions && key.contains(':')) {
+        match (is_allowed, others == AdditionalProperties::Extensions && key.contains(':')) {
             (true, _) => self.check_other(member, path),
             (false, true) => self.reject(path, Rule::Prefix, "a prefix that `@context` declares", member),
             (false, false) => self.reject(path, Rule::Unknown, "no such member", member),
@@ -187,21 +187,21 @@ impl SchemaChecker<'_> {
     }
 }
 
-impl ObjectShape {
-    fn shape_of(&self, key: &str) -> Option<&'static Shape> {
+impl ObjectSchema {
+    fn shape_of(&self, key: &str) -> Option<&'static ValueSchema> {
         self.fields.iter().copied().flatten().find(|(name, _)| *name == key).map(|(_, shape)| shape)
     }
 }
 
 /// Describes the expected value for error messages.
-fn describe(shape: &Shape) -> Cow<'static, str> {
+fn describe(shape: &ValueSchema) -> Cow<'static, str> {
     Cow::Borrowed(match shape {
-        Shape::Uri => "a URI",
-        Shape::Time => "a date and time with offset, such as 2026-01-31T09:30:00+01:00",
-        Shape::Offset => "an offset from -14:00 to +14:00",
-        Shape::Form(_, name) => name,
-        Shape::Word(vocabulary) => vocabulary.name,
-        Shape::Enum(words) => return Cow::Owned(format!("one of {}", words.join(", "))),
+        ValueSchema::Uri => "a URI",
+        ValueSchema::Time => "a date and time with offset, such as 2026-01-31T09:30:00+01:00",
+        ValueSchema::Offset => "an offset from -14:00 to +14:00",
+        ValueSchema::Form(_, name) => name,
+        ValueSchema::Word(vocabulary) => vocabulary.name,
+        ValueSchema::Enum(words) => return Cow::Owned(format!("one of {}", words.join(", "))),
         _ => "text",
     })
 }
@@ -224,190 +224,201 @@ const MAX_ERRORS: usize = 50;
 
 const NO_PATIENT: &str = "no identifier of a patient (AI 7250 to 7259, 8018)";
 
-const fn list(of: Shape, min: usize) -> ListShape {
-    ListShape { element: of, min, unique: false }
+const fn list(of: ValueSchema, min: usize) -> ListSchema {
+    ListSchema { element: of, min, unique: false }
 }
 
-static URIS: ListShape = list(Shape::Uri, 0);
-static EPCS: ListShape = ListShape { element: Shape::Uri, min: 0, unique: true };
-static QUANTITIES: ListShape = list(
-    Shape::Object(&ObjectShape {
+static URIS: ListSchema = list(ValueSchema::Uri, 0);
+static EPCS: ListSchema = ListSchema { element: ValueSchema::Uri, min: 0, unique: true };
+static QUANTITIES: ListSchema = list(
+    ValueSchema::Object(&ObjectSchema {
         fields: &[&[
-            ("epcClass", Shape::Uri),
-            ("quantity", Shape::Number),
-            ("uom", Shape::Form(is_uom, "two or three capital letters or digits (UN/ECE Recommendation 20)")),
+            ("epcClass", ValueSchema::Uri),
+            ("quantity", ValueSchema::Number),
+            ("uom", ValueSchema::Form(is_uom, "two or three capital letters or digits (UN/ECE Recommendation 20)")),
         ]],
         required: &["epcClass"],
         one_of: &[],
-        others: AdditionalMembers::None,
+        others: AdditionalProperties::None,
     }),
     0,
 );
-static TRANSACTIONS: ListShape = list(
-    Shape::Object(&ObjectShape {
-        fields: &[&[("type", Shape::Word(&TRANSACTION_TYPE)), ("bizTransaction", Shape::Uri)]],
+static TRANSACTIONS: ListSchema = list(
+    ValueSchema::Object(&ObjectSchema {
+        fields: &[&[("type", ValueSchema::Word(&TRANSACTION_TYPE)), ("bizTransaction", ValueSchema::Uri)]],
         required: &["bizTransaction"],
         one_of: &[],
-        others: AdditionalMembers::None,
+        others: AdditionalProperties::None,
     }),
     0,
 );
-static SOURCES: ListShape = list(
-    Shape::Object(&ObjectShape {
-        fields: &[&[("type", Shape::Word(&PARTY_TYPE)), ("source", Shape::Uri)]],
+static SOURCES: ListSchema = list(
+    ValueSchema::Object(&ObjectSchema {
+        fields: &[&[("type", ValueSchema::Word(&PARTY_TYPE)), ("source", ValueSchema::Uri)]],
         required: &["type", "source"],
         one_of: &[],
-        others: AdditionalMembers::None,
+        others: AdditionalProperties::None,
     }),
     0,
 );
-static DESTINATIONS: ListShape = list(
-    Shape::Object(&ObjectShape {
-        fields: &[&[("type", Shape::Word(&PARTY_TYPE)), ("destination", Shape::Uri)]],
+static DESTINATIONS: ListSchema = list(
+    ValueSchema::Object(&ObjectSchema {
+        fields: &[&[("type", ValueSchema::Word(&PARTY_TYPE)), ("destination", ValueSchema::Uri)]],
         required: &["type", "destination"],
         one_of: &[],
-        others: AdditionalMembers::None,
+        others: AdditionalProperties::None,
     }),
     0,
 );
-static DISPOSITIONS: ListShape = ListShape { element: Shape::Word(&DISPOSITION), min: 1, unique: true };
-static PLACE: ObjectShape =
-    ObjectShape { fields: &[&[("id", Shape::Uri)]], required: &["id"], one_of: &[], others: AdditionalMembers::Any };
-static DEVICE: [Field; 6] = [
-    ("time", Shape::Time),
-    ("deviceID", Shape::Uri),
-    ("deviceMetadata", Shape::Uri),
-    ("rawData", Shape::Uri),
-    ("dataProcessingMethod", Shape::Uri),
-    ("bizRules", Shape::Uri),
+static DISPOSITIONS: ListSchema = ListSchema { element: ValueSchema::Word(&DISPOSITION), min: 1, unique: true };
+static LOCATION: ObjectSchema = ObjectSchema {
+    fields: &[&[("id", ValueSchema::Uri)]],
+    required: &["id"],
+    one_of: &[],
+    others: AdditionalProperties::Any,
+};
+static DEVICE: [PropertySchema; 6] = [
+    ("time", ValueSchema::Time),
+    ("deviceID", ValueSchema::Uri),
+    ("deviceMetadata", ValueSchema::Uri),
+    ("rawData", ValueSchema::Uri),
+    ("dataProcessingMethod", ValueSchema::Uri),
+    ("bizRules", ValueSchema::Uri),
 ];
-static SENSORS: ListShape = list(
-    Shape::Object(&ObjectShape {
+static SENSORS: ListSchema = list(
+    ValueSchema::Object(&ObjectSchema {
         fields: &[&[
             (
                 "sensorMetadata",
-                Shape::Object(&ObjectShape {
-                    fields: &[&DEVICE, &[("startTime", Shape::Time), ("endTime", Shape::Time)]],
+                ValueSchema::Object(&ObjectSchema {
+                    fields: &[&DEVICE, &[("startTime", ValueSchema::Time), ("endTime", ValueSchema::Time)]],
                     required: &[],
                     one_of: &[],
-                    others: AdditionalMembers::Extensions,
+                    others: AdditionalProperties::Extensions,
                 }),
             ),
-            ("sensorReport", Shape::List(&REPORTS)),
+            ("sensorReport", ValueSchema::List(&REPORTS)),
         ]],
         required: &["sensorReport"],
         one_of: &[],
-        others: AdditionalMembers::Extensions,
+        others: AdditionalProperties::Extensions,
     }),
     0,
 );
-static REPORTS: ListShape = list(
-    Shape::Object(&ObjectShape {
-        fields: &[&DEVICE, &MEASURED],
+static REPORTS: ListSchema = list(
+    ValueSchema::Object(&ObjectSchema {
+        fields: &[&DEVICE, &MEASUREMENT_FIELDS],
         required: &[],
         one_of: &["type", "exception"],
-        others: AdditionalMembers::Extensions,
+        others: AdditionalProperties::Extensions,
     }),
     1,
 );
-static MEASURED: [Field; 18] = [
-    ("type", Shape::Word(&MEASUREMENT)),
-    ("exception", Shape::Word(&ALERT)),
-    ("microorganism", Shape::Uri),
-    ("chemicalSubstance", Shape::Uri),
-    ("coordinateReferenceSystem", Shape::Uri),
-    ("component", Shape::Word(&COMPONENT)),
-    ("value", Shape::Number),
-    ("minValue", Shape::Number),
-    ("maxValue", Shape::Number),
-    ("meanValue", Shape::Number),
-    ("sDev", Shape::Number),
-    ("percRank", Shape::Number),
-    ("percValue", Shape::Number),
-    ("uom", Shape::Text),
-    ("stringValue", Shape::Text),
-    ("booleanValue", Shape::Bool),
-    ("hexBinaryValue", Shape::Form(is_hex, "hexadecimal digits")),
-    ("uriValue", Shape::Uri),
+static MEASUREMENT_FIELDS: [PropertySchema; 18] = [
+    ("type", ValueSchema::Word(&MEASUREMENT)),
+    ("exception", ValueSchema::Word(&ALERT)),
+    ("microorganism", ValueSchema::Uri),
+    ("chemicalSubstance", ValueSchema::Uri),
+    ("coordinateReferenceSystem", ValueSchema::Uri),
+    ("component", ValueSchema::Word(&COMPONENT)),
+    ("value", ValueSchema::Number),
+    ("minValue", ValueSchema::Number),
+    ("maxValue", ValueSchema::Number),
+    ("meanValue", ValueSchema::Number),
+    ("sDev", ValueSchema::Number),
+    ("percRank", ValueSchema::Number),
+    ("percValue", ValueSchema::Number),
+    ("uom", ValueSchema::Text),
+    ("stringValue", ValueSchema::Text),
+    ("booleanValue", ValueSchema::Bool),
+    ("hexBinaryValue", ValueSchema::Form(is_hex, "hexadecimal digits")),
+    ("uriValue", ValueSchema::Uri),
 ];
 
 /// The members common to all event types.
-static COMMON: [Field; 13] = [
-    ("@context", Shape::Context),
-    ("type", Shape::Text),
-    ("eventTime", Shape::Time),
-    ("recordTime", Shape::Time),
-    ("eventTimeZoneOffset", Shape::Offset),
-    ("eventID", Shape::Uri),
-    ("certificationInfo", Shape::OneOrMany(&URIS)),
+static COMMON: [PropertySchema; 13] = [
+    ("@context", ValueSchema::Context),
+    ("type", ValueSchema::Text),
+    ("eventTime", ValueSchema::Time),
+    ("recordTime", ValueSchema::Time),
+    ("eventTimeZoneOffset", ValueSchema::Offset),
+    ("eventID", ValueSchema::Uri),
+    ("certificationInfo", ValueSchema::OneOrMany(&URIS)),
     (
         "errorDeclaration",
-        Shape::Object(&ObjectShape {
+        ValueSchema::Object(&ObjectSchema {
             fields: &[&[
-                ("declarationTime", Shape::Time),
-                ("reason", Shape::Word(&ERROR_REASON)),
-                ("correctiveEventIDs", Shape::List(&URIS)),
+                ("declarationTime", ValueSchema::Time),
+                ("reason", ValueSchema::Word(&ERROR_REASON)),
+                ("correctiveEventIDs", ValueSchema::List(&URIS)),
             ]],
             required: &["declarationTime"],
             one_of: &[],
-            others: AdditionalMembers::Extensions,
+            others: AdditionalProperties::Extensions,
         }),
     ),
-    ("bizStep", Shape::Word(&BIZ_STEP)),
-    ("disposition", Shape::Word(&DISPOSITION)),
+    ("bizStep", ValueSchema::Word(&BIZ_STEP)),
+    ("disposition", ValueSchema::Word(&DISPOSITION)),
     (
         "persistentDisposition",
-        Shape::Object(&ObjectShape {
-            fields: &[&[("set", Shape::List(&DISPOSITIONS)), ("unset", Shape::List(&DISPOSITIONS))]],
+        ValueSchema::Object(&ObjectSchema {
+            fields: &[&[("set", ValueSchema::List(&DISPOSITIONS)), ("unset", ValueSchema::List(&DISPOSITIONS))]],
             required: &[],
             one_of: &["set", "unset"],
-            others: AdditionalMembers::None,
+            others: AdditionalProperties::None,
         }),
     ),
-    ("readPoint", Shape::Object(&PLACE)),
-    ("bizLocation", Shape::Object(&PLACE)),
+    ("readPoint", ValueSchema::Object(&LOCATION)),
+    ("bizLocation", ValueSchema::Object(&LOCATION)),
 ];
-static LISTS: [Field; 4] = [
-    ("bizTransactionList", Shape::List(&TRANSACTIONS)),
-    ("sourceList", Shape::List(&SOURCES)),
-    ("destinationList", Shape::List(&DESTINATIONS)),
-    ("sensorElementList", Shape::List(&SENSORS)),
+static LISTS: [PropertySchema; 4] = [
+    ("bizTransactionList", ValueSchema::List(&TRANSACTIONS)),
+    ("sourceList", ValueSchema::List(&SOURCES)),
+    ("destinationList", ValueSchema::List(&DESTINATIONS)),
+    ("sensorElementList", ValueSchema::List(&SENSORS)),
 ];
-static ACTION: [Field; 1] = [("action", Shape::Enum(&["ADD", "OBSERVE", "DELETE"]))];
-static ILMD: [Field; 1] = [(
+static ACTION: [PropertySchema; 1] = [("action", ValueSchema::Enum(&["ADD", "OBSERVE", "DELETE"]))];
+static ILMD: [PropertySchema; 1] = [(
     "ilmd",
-    Shape::Object(&ObjectShape { fields: &[], required: &[], one_of: &[], others: AdditionalMembers::Extensions }),
+    ValueSchema::Object(&ObjectSchema {
+        fields: &[],
+        required: &[],
+        one_of: &[],
+        others: AdditionalProperties::Extensions,
+    }),
 )];
-static OBJECTS: [Field; 2] = [("epcList", Shape::List(&EPCS)), ("quantityList", Shape::List(&QUANTITIES))];
-static PARENT: [Field; 1] = [("parentID", Shape::Uri)];
-static CHILDREN: [Field; 2] = [("childEPCs", Shape::List(&URIS)), ("childQuantityList", Shape::List(&QUANTITIES))];
-static TRANSFORMED: [Field; 5] = [
-    ("inputEPCList", Shape::List(&EPCS)),
-    ("inputQuantityList", Shape::List(&QUANTITIES)),
-    ("outputEPCList", Shape::List(&EPCS)),
-    ("outputQuantityList", Shape::List(&QUANTITIES)),
-    ("transformationID", Shape::Uri),
+static OBJECTS: [PropertySchema; 2] =
+    [("epcList", ValueSchema::List(&EPCS)), ("quantityList", ValueSchema::List(&QUANTITIES))];
+static PARENT: [PropertySchema; 1] = [("parentID", ValueSchema::Uri)];
+static CHILDREN: [PropertySchema; 2] =
+    [("childEPCs", ValueSchema::List(&URIS)), ("childQuantityList", ValueSchema::List(&QUANTITIES))];
+static TRANSFORMATION_FIELDS: [PropertySchema; 5] = [
+    ("inputEPCList", ValueSchema::List(&EPCS)),
+    ("inputQuantityList", ValueSchema::List(&QUANTITIES)),
+    ("outputEPCList", ValueSchema::List(&EPCS)),
+    ("outputQuantityList", ValueSchema::List(&QUANTITIES)),
+    ("transformationID", ValueSchema::Uri),
 ];
 
-const fn event(fields: &'static [&'static [Field]], required: &'static [&'static str]) -> ObjectShape {
-    ObjectShape { fields, required, one_of: &[], others: AdditionalMembers::Extensions }
+const fn event(fields: &'static [&'static [PropertySchema]], required: &'static [&'static str]) -> ObjectSchema {
+    ObjectSchema { fields, required, one_of: &[], others: AdditionalProperties::Extensions }
 }
 
-pub(crate) static OBJECT_EVENT: ObjectShape =
+pub(crate) static OBJECT_EVENT: ObjectSchema =
     event(&[&COMMON, &ACTION, &OBJECTS, &LISTS, &ILMD], &["eventTime", "eventTimeZoneOffset", "action"]);
-pub(crate) static AGGREGATION_EVENT: ObjectShape =
+pub(crate) static AGGREGATION_EVENT: ObjectSchema =
     event(&[&COMMON, &ACTION, &PARENT, &CHILDREN, &LISTS], &["eventTime", "eventTimeZoneOffset", "action"]);
-pub(crate) static TRANSACTION_EVENT: ObjectShape = event(
+pub(crate) static TRANSACTION_EVENT: ObjectSchema = event(
     &[&COMMON, &ACTION, &PARENT, &OBJECTS, &LISTS],
     &["eventTime", "eventTimeZoneOffset", "action", "bizTransactionList"],
 );
-pub(crate) static TRANSFORMATION_EVENT: ObjectShape =
-    event(&[&COMMON, &TRANSFORMED, &LISTS, &ILMD], &["eventTime", "eventTimeZoneOffset"]);
-pub(crate) static ASSOCIATION_EVENT: ObjectShape =
+pub(crate) static TRANSFORMATION_EVENT: ObjectSchema =
+    event(&[&COMMON, &TRANSFORMATION_FIELDS, &LISTS, &ILMD], &["eventTime", "eventTimeZoneOffset"]);
+pub(crate) static ASSOCIATION_EVENT: ObjectSchema =
     event(&[&COMMON, &ACTION, &PARENT, &CHILDREN, &LISTS], &["eventTime", "eventTimeZoneOffset", "action", "parentID"]);
-pub(crate) static HEADER: ObjectShape = ObjectShape {
-    fields: &[&[("epcisMasterData", Shape::Any)]],
+pub(crate) static HEADER: ObjectSchema = ObjectSchema {
+    fields: &[&[("epcisMasterData", ValueSchema::Any)]],
     required: &[],
     one_of: &[],
-    others: AdditionalMembers::Extensions,
+    others: AdditionalProperties::Extensions,
 };

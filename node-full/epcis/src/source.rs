@@ -1,6 +1,6 @@
 //! Conversion of request bodies: JSON or XML, in any detectable encoding.
 
-use crate::{document::Limits, encoding, error::DocumentError, xml};
+use crate::{document::ParseLimits, encoding, error::DocumentError, xml};
 use std::borrow::Cow;
 
 /// Converts a document to UTF-8 JSON for [`Document::read`](crate::document::Document::read). `charset` comes from the
@@ -8,7 +8,7 @@ use std::borrow::Cow;
 pub fn to_json<'b>(
     bytes: &'b [u8],
     charset: Option<&str>,
-    limits: &Limits,
+    limits: &ParseLimits,
 ) -> Result<Cow<'b, [u8]>, Vec<DocumentError>> {
     if bytes.len() > limits.bytes {
         // The JSON parser will reject it as too large, whatever it contains.

@@ -1,12 +1,14 @@
 //! Timestamps in RFC 3339 format with an offset, as `xsd:dateTimeStamp` requires.
 
+#[doc(hidden)]
+pub use crate::compat::in_time::*;
 use jiff::{SignedDuration, Timestamp, civil, tz::Offset};
 
 /// A point in time, in microseconds since the Unix epoch. Finer precision is truncated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Moment(i64);
+pub struct UnixMicros(i64);
 
-impl Moment {
+impl UnixMicros {
     /// Creates a timestamp from microseconds since the Unix epoch.
     pub const fn from_unix_micros(unix_micros: i64) -> Self {
         Self(unix_micros)
@@ -25,8 +27,8 @@ impl Moment {
     /// Parses a timestamp such as `2005-04-03T20:33:31.116-06:00`. An offset or `Z` is required.
     pub fn read(text: &str) -> Option<Self> {
         let (date_time, rest) = text.split_at_checked(19)?;
-        let [year, month, day, hour, minute, mut second, _] = fields(date_time, b"dddd-dd-ddTdd:dd:dd")?;
-        let (micros, offset) = fraction(rest)?;
+        let [year, month, day, hour, minute, mut second, _] = parse_numbers(date_time, b"dddd-dd-ddTdd:dd:dd")?;
+        let (micros, offset) = parse_fraction(rest)?;
         if second == 60 {
             second = 59;
         }
@@ -63,12 +65,12 @@ impl Moment {
 
 /// Returns true if `text` is a valid `eventTimeZoneOffset`, from -14:00 to +14:00.
 pub(crate) fn is_offset(text: &str) -> bool {
-    let fits = matches!(fields(text, b"sdd:dd"), Some([hour, minute, ..]) if hour <= 13 && minute <= 59);
+    let fits = matches!(parse_numbers(text, b"sdd:dd"), Some([hour, minute, ..]) if hour <= 13 && minute <= 59);
     fits || matches!(text, "+14:00" | "-14:00")
 }
 
 /// Extracts the numbers from `text`, which must match `form`: `d` is a digit, `s` a sign, and `T` is case-insensitive.
-fn fields(text: &str, form: &[u8]) -> Option<[i64; 7]> {
+fn parse_numbers(text: &str, form: &[u8]) -> Option<[i64; 7]> {
     if text.len() != form.len() {
         return None;
     }
@@ -96,7 +98,7 @@ fn fields(text: &str, form: &[u8]) -> Option<[i64; 7]> {
 }
 
 /// Parses an optional fraction such as `.116` as microseconds, and returns it with the remaining text.
-fn fraction(text: &str) -> Option<(i64, &str)> {
+fn parse_fraction(text: &str) -> Option<(i64, &str)> {
     let Some(rest) = text.strip_prefix('.') else { return Some((0, text)) };
     let end = rest.bytes().position(|c| !c.is_ascii_digit())?;
     let (digits, offset) = rest.split_at_checked(end)?;
@@ -113,7 +115,7 @@ pub(crate) fn offset_seconds(text: &str) -> Option<i64> {
     if matches!(text, "Z" | "z") {
         return Some(0);
     }
-    let [hour, minute, ..] = fields(text, b"sdd:dd")?;
+    let [hour, minute, ..] = parse_numbers(text, b"sdd:dd")?;
     if hour > 23 || minute > 59 {
         return None;
     }
@@ -135,7 +137,7 @@ mod tests {
             ("2019-09-10T08:40:21.3142715Z", 1_568_104_821_314_271),
             ("2016-12-31T23:59:60Z", 1_483_228_799_000_000),
         ] {
-            assert_eq!(Moment::read(text).map(Moment::unix_micros), Some(micros), "{text}");
+            assert_eq!(UnixMicros::read(text).map(UnixMicros::unix_micros), Some(micros), "{text}");
         }
     }
 
@@ -156,7 +158,7 @@ mod tests {
             "20200-01-01T00:00:00Z",
             "2020-01-01T00:00:0\u{e9}Z",
         ] {
-            assert_eq!(Moment::read(text), None, "{text}");
+            assert_eq!(UnixMicros::read(text), None, "{text}");
         }
     }
 
@@ -170,7 +172,7 @@ mod tests {
             ("2019-04-02T15:00:00.000+01:00", "2019-04-02T14:00:00.000Z"),
             ("0001-01-01T00:00:00Z", "0001-01-01T00:00:00.000Z"),
         ] {
-            assert_eq!(Moment::read(text).map(Moment::to_hash_text).as_deref(), Some(written), "{text}");
+            assert_eq!(UnixMicros::read(text).map(UnixMicros::to_hash_text).as_deref(), Some(written), "{text}");
         }
     }
 

@@ -10,8 +10,10 @@
 //! Bare CBV terms are a closed list. The GS1 Web Vocabulary evolves independently of the standard, so any well-formed
 //! name is accepted. A URI outside these vocabularies is a custom term and is left unchanged.
 
+#[doc(hidden)]
+pub use crate::compat::in_words::*;
 use crate::{
-    context::{Context, Edition},
+    context::{ContextEdition, JsonLdContext},
     uri::is_uri,
 };
 use std::borrow::Cow;
@@ -19,14 +21,14 @@ use std::borrow::Cow;
 /// A standard vocabulary term or a custom one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub enum Word<'a> {
+pub enum VocabularyTerm<'a> {
     /// A standard term in its bare form.
     Known(&'static str),
     /// A URI outside the vocabulary.
     Other(Cow<'a, str>),
 }
 
-impl Word<'_> {
+impl VocabularyTerm<'_> {
     /// Returns the bare term or the URI.
     pub fn as_str(&self) -> &str {
         match self {
@@ -51,30 +53,30 @@ pub struct Vocabulary {
 
 impl Vocabulary {
     /// Parses a term in any spelling.
-    pub fn read<'a>(&self, text: &Cow<'a, str>, context: &Context) -> Option<Word<'a>> {
+    pub fn read<'a>(&self, text: &Cow<'a, str>, context: &JsonLdContext) -> Option<VocabularyTerm<'a>> {
         if !text.contains(':') {
-            let newer = || (self.web.is_empty() && is_name(text)).then(|| Word::Other(text.clone()));
-            return self.known(text).map(Word::Known).or_else(newer);
+            let newer = || (self.web.is_empty() && is_name(text)).then(|| VocabularyTerm::Other(text.clone()));
+            return self.find_term(text).map(VocabularyTerm::Known).or_else(newer);
         }
         let full = context.expanded(text);
         let text = full.map_or_else(|| text.clone(), Cow::Owned);
-        if let Some(word) = self.bare(&text) {
-            return match self.known(word) {
-                Some(word) => Some(Word::Known(word)),
+        if let Some(word) = self.strip_uri_prefix(&text) {
+            return match self.find_term(word) {
+                Some(word) => Some(VocabularyTerm::Known(word)),
                 // The GS1 Web Vocabulary evolves independently of the standard.
-                None if self.web.is_empty() => Some(Word::Other(text)),
+                None if self.web.is_empty() => Some(VocabularyTerm::Other(text)),
                 None => None,
             };
         }
-        (is_uri(&text) && !text.starts_with(CBV_URN) && !is_draft(&text)).then_some(Word::Other(text))
+        (is_uri(&text) && !text.starts_with(CBV_URN) && !is_draft(&text)).then_some(VocabularyTerm::Other(text))
     }
 
     /// Returns the term's full URI, as used in the event hash.
-    pub fn full<'w>(&self, word: &'w Word<'_>, edition: Edition) -> Cow<'w, str> {
+    pub fn full<'w>(&self, word: &'w VocabularyTerm<'_>, edition: ContextEdition) -> Cow<'w, str> {
         match word {
-            Word::Known(word) if self.web.is_empty() => Cow::Owned([edition.gs1_vocabulary(), word].concat()),
-            Word::Known(word) => Cow::Owned([CBV_WEB, self.web, word].concat()),
-            Word::Other(uri) => Cow::Borrowed(uri),
+            VocabularyTerm::Known(word) if self.web.is_empty() => Cow::Owned([edition.gs1_vocabulary(), word].concat()),
+            VocabularyTerm::Known(word) => Cow::Owned([CBV_WEB, self.web, word].concat()),
+            VocabularyTerm::Other(uri) => Cow::Borrowed(uri),
         }
     }
 
@@ -83,14 +85,14 @@ impl Vocabulary {
         self.words
     }
 
-    fn known(&self, word: &str) -> Option<&'static str> {
+    fn find_term(&self, word: &str) -> Option<&'static str> {
         self.words.iter().find(|known| **known == word).copied()
     }
 
     /// Strips this vocabulary's prefix from a URI.
-    fn bare<'t>(&self, uri: &'t str) -> Option<&'t str> {
+    fn strip_uri_prefix<'t>(&self, uri: &'t str) -> Option<&'t str> {
         if self.web.is_empty() {
-            return Edition::ALL.iter().find_map(|edition| uri.strip_prefix(edition.gs1_vocabulary()));
+            return ContextEdition::ALL.iter().find_map(|edition| uri.strip_prefix(edition.gs1_vocabulary()));
         }
         let old = || uri.strip_prefix(CBV_URN)?.strip_prefix(self.urn).filter(|_| !self.urn.is_empty());
         uri.strip_prefix(CBV_WEB).and_then(|rest| rest.strip_prefix(self.web)).or_else(old)
@@ -99,7 +101,7 @@ impl Vocabulary {
 
 /// Returns the bare term for a URI from any standard vocabulary.
 pub(crate) fn bare(uri: &str) -> Option<&'static str> {
-    VOCABULARIES.iter().find_map(|vocabulary| vocabulary.known(vocabulary.bare(uri)?))
+    VOCABULARIES.iter().find_map(|vocabulary| vocabulary.find_term(vocabulary.strip_uri_prefix(uri)?))
 }
 
 /// Returns true if `text` looks like a GS1 Web Vocabulary name, including past and future ones.
@@ -359,9 +361,9 @@ mod tests {
     use super::*;
 
     fn read(vocabulary: &Vocabulary, text: &str) -> Option<String> {
-        vocabulary.read(&Cow::Borrowed(text), &Context::default()).map(|word| match word {
-            Word::Known(word) => format!("known {word}"),
-            Word::Other(uri) => format!("other {uri}"),
+        vocabulary.read(&Cow::Borrowed(text), &JsonLdContext::default()).map(|word| match word {
+            VocabularyTerm::Known(word) => format!("known {word}"),
+            VocabularyTerm::Other(uri) => format!("other {uri}"),
         })
     }
 

@@ -4,8 +4,11 @@
 
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, Sscc};
 use medproof_epcis::{
-    document::{Document, Limits},
-    mapping::{IntentDetail, LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, MappingResult, Place, Registry, map},
+    document::{Document, ParseLimits},
+    mapping::{
+        IntentDetail, LedgerLookup, LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, MappingResult, PartyOrLocation,
+        map,
+    },
 };
 use serde_json::{Value, json};
 use std::convert::Infallible;
@@ -22,7 +25,7 @@ struct StubLedger {
     dispenses: bool,
 }
 
-impl Registry for StubLedger {
+impl LedgerLookup for StubLedger {
     type Error = Infallible;
 
     fn sender(&self) -> MemberId {
@@ -60,7 +63,7 @@ impl Registry for StubLedger {
         Ok((product.code() == GTIN).then_some(entry))
     }
 
-    fn member(&self, party: &Place) -> Result<Option<MemberId>, Infallible> {
+    fn member(&self, party: &PartyOrLocation) -> Result<Option<MemberId>, Infallible> {
         Ok(match party.gln {
             Some(4_012_345_000_009) => Some(SENDER),
             Some(4_023_333_000_000) => Some(OTHER),
@@ -97,7 +100,7 @@ fn event(kind: &str, action: &str, step: &str, more: Value) -> Value {
 
 fn map_event(ledger: &StubLedger, event: &Value) -> MappingResult {
     let bytes = event.to_string();
-    let document = Document::read(bytes.as_bytes(), &Limits::default()).unwrap();
+    let document = Document::read(bytes.as_bytes(), &ParseLimits::default()).unwrap();
     let event = document.events[0].event.as_ref().unwrap_or_else(|errors| panic!("{errors:?}"));
     map(event, ledger).unwrap()
 }

@@ -3,9 +3,9 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
 use medproof_epcis::{
-    document::{Document, Limits},
-    query::{IndexField, Query, RecordedEvent, index_keys},
-    time::Moment,
+    document::{Document, ParseLimits},
+    query::{EventQuery, IndexField, RecordedEvent, index_keys},
+    time::UnixMicros,
 };
 
 const EVENT: &str = r#"{
@@ -30,11 +30,11 @@ const EVENT: &str = r#"{
 }"#;
 
 fn event_matches(name: &str, value: &str) -> bool {
-    let query = Query::parse([(name, value)]).unwrap_or_else(|error| panic!("{error}"));
-    let document = Document::read(EVENT.as_bytes(), &Limits::default()).unwrap();
+    let query = EventQuery::parse([(name, value)]).unwrap_or_else(|error| panic!("{error}"));
+    let document = Document::read(EVENT.as_bytes(), &ParseLimits::default()).unwrap();
     let event = document.events[0].event.as_ref().unwrap_or_else(|errors| panic!("{errors:?}"));
     let recorded =
-        RecordedEvent { event, event_id: "urn:uuid:1", record_time: Moment::read("2026-01-05T00:00:00Z").unwrap() };
+        RecordedEvent { event, event_id: "urn:uuid:1", record_time: UnixMicros::read("2026-01-05T00:00:00Z").unwrap() };
     let keys = index_keys(event, "urn:uuid:1");
     let matches = query.matches(&recorded);
     if let (true, Some(lookup)) = (matches, query.lookup()) {
@@ -111,16 +111,16 @@ fn invalid_parameters_are_named_in_the_error() {
         ("GE_startTime", "2026-01-01T00:00:00Z"),
         ("EQ_ILMD_lotNumber", "L1"),
     ] {
-        let error = Query::parse([(name, value)]).expect_err(name);
+        let error = EventQuery::parse([(name, value)]).expect_err(name);
         assert_eq!((error.parameter.as_str(), error.problem.status()), (name, 400));
         assert_eq!(error.problem.uri(), "epcisException:QueryParameterException");
     }
-    assert!(Query::parse([("eventCountLimit", "1"), ("maxEventCount", "1")]).is_err());
+    assert!(EventQuery::parse([("eventCountLimit", "1"), ("maxEventCount", "1")]).is_err());
 }
 
 #[test]
 fn parses_ordering_and_pagination() {
-    let query = Query::parse([
+    let query = EventQuery::parse([
         ("orderBy", "recordTime"),
         ("orderDirection", "ASC"),
         ("perPage", "5000"),
@@ -131,19 +131,19 @@ fn parses_ordering_and_pagination() {
     ])
     .unwrap();
     assert!(!query.is_descending);
-    assert_eq!((query.per_page, query.event_count_limit), (Query::MAX_PER_PAGE, Some(7)));
+    assert_eq!((query.per_page, query.event_count_limit), (EventQuery::MAX_PER_PAGE, Some(7)));
     assert_eq!(query.next_page_token.as_deref(), Some("abc"));
-    assert_eq!(query.time_range(), (Moment::read("2026-01-02T00:00:00Z"), None));
-    assert_eq!(Query::default().per_page, 30);
+    assert_eq!(query.time_range(), (UnixMicros::read("2026-01-02T00:00:00Z"), None));
+    assert_eq!(EventQuery::default().per_page, 30);
 }
 
 #[test]
 fn a_narrower_key_is_looked_up_first() {
-    let query = Query::parse([("EQ_bizStep", "packing"), ("MATCH_epc", "urn:epc:id:sgtin:0614141.107346.2017")]);
+    let query = EventQuery::parse([("EQ_bizStep", "packing"), ("MATCH_epc", "urn:epc:id:sgtin:0614141.107346.2017")]);
     let lookup = query.unwrap().lookup().unwrap();
     assert_eq!(lookup.field, IndexField::Epc);
     assert_eq!(lookup.keys, ["https://id.gs1.org/01/10614141073464/21/2017"]);
-    assert_eq!(Query::parse([("GE_quantity", "1")]).unwrap().lookup(), None);
+    assert_eq!(EventQuery::parse([("GE_quantity", "1")]).unwrap().lookup(), None);
 }
 
 #[test]
@@ -155,11 +155,11 @@ fn events_are_found_by_the_lot_of_their_master_data() {
             "type": "ObjectEvent", "eventTime": "2026-01-02T00:00:00Z", "eventTimeZoneOffset": "+01:00", "action": "ADD",
             "epcList": ["urn:x:1"], "ilmd": {{"{key}": "E05A"}}}}"#
         );
-        let document = Document::read(event.as_bytes(), &Limits::default()).unwrap();
+        let document = Document::read(event.as_bytes(), &ParseLimits::default()).unwrap();
         let event = document.events[0].event.as_ref().unwrap_or_else(|errors| panic!("{errors:?}"));
-        let record_time = Moment::read("2026-01-05T00:00:00Z").unwrap();
+        let record_time = UnixMicros::read("2026-01-05T00:00:00Z").unwrap();
         let recorded = RecordedEvent { event, event_id: "urn:x:1", record_time };
-        let is_match = |name, value| Query::parse([(name, value)]).unwrap().matches(&recorded);
+        let is_match = |name, value| EventQuery::parse([(name, value)]).unwrap().matches(&recorded);
         assert!(
             is_match("EQ_ILMD_cbvmda:lotNumber", "L1|E05A")
                 && is_match("EQ_ILMD_urn:epcglobal:cbv:mda#lotNumber", "E05A")

@@ -2,7 +2,7 @@
 
 use encoding_rs::{Encoding, GB18030, WINDOWS_1252};
 use medproof_epcis::{
-    document::{Document, Limits},
+    document::{Document, ParseLimits},
     event_hash::event_hash,
     source,
 };
@@ -40,11 +40,11 @@ const XML: &str = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>
 ";
 
 /// Returns the hash of a document's event, or its first error as `pointer: expected`.
-fn read(bytes: &[u8], charset: Option<&str>) -> Result<String, String> {
+fn hash_or_error(bytes: &[u8], charset: Option<&str>) -> Result<String, String> {
     let describe =
         |errors: &[medproof_epcis::error::DocumentError]| format!("{}: {}", errors[0].pointer, errors[0].expected);
-    let json = source::to_json(bytes, charset, &Limits::default()).map_err(|errors| describe(&errors))?;
-    let document = Document::read(&json, &Limits::default()).map_err(|errors| describe(&errors))?;
+    let json = source::to_json(bytes, charset, &ParseLimits::default()).map_err(|errors| describe(&errors))?;
+    let document = Document::read(&json, &ParseLimits::default()).map_err(|errors| describe(&errors))?;
     document.events[0].event.as_ref().map(event_hash).map_err(|errors| describe(errors))
 }
 
@@ -59,7 +59,7 @@ fn utf_16(text: &str, to_bytes: fn(u16) -> [u8; 2]) -> Vec<u8> {
 #[test]
 fn an_event_is_the_same_however_its_file_was_saved() {
     let json = JSON();
-    let event = read(json.to_string().as_bytes(), None).expect("read");
+    let event = hash_or_error(json.to_string().as_bytes(), None).expect("read");
     let pretty = serde_json::to_string_pretty(&json).expect("JSON");
     let mut count = 0;
     for text in [json.to_string(), pretty, XML.to_owned()] {
@@ -75,15 +75,15 @@ fn an_event_is_the_same_however_its_file_was_saved() {
                 ("UTF-16 without a mark", utf_16(&text, u16::to_le_bytes), None),
                 ("GB18030", encoded(&chinese, GB18030), Some("gb18030")),
             ] {
-                assert_eq!(read(&bytes, charset).as_deref(), Ok(event.as_str()), "{saved}: {text}");
+                assert_eq!(hash_or_error(&bytes, charset).as_deref(), Ok(event.as_str()), "{saved}: {text}");
                 count += 1;
             }
             // Legacy encodings cannot be detected reliably, and only XML declares its encoding.
             let (plain, is_xml) = (text.replace("阿莫西林", "Ä"), text.starts_with("<?xml"));
-            let refused = read(&encoded(&plain, WINDOWS_1252), None).expect_err("not UTF-8");
+            let refused = hash_or_error(&encoded(&plain, WINDOWS_1252), None).expect_err("not UTF-8");
             assert!(refused.contains("UTF-8"), "{refused}");
             if is_xml {
-                assert_eq!(read(&encoded(&chinese, GB18030), None).as_deref(), Ok(event.as_str()));
+                assert_eq!(hash_or_error(&encoded(&chinese, GB18030), None).as_deref(), Ok(event.as_str()));
             }
             count += 1;
         }
@@ -127,13 +127,13 @@ const SPELLINGS: [(&str, &str, Option<&str>); 30] = [
 
 #[test]
 fn an_event_is_the_same_or_refused_however_it_is_spelt() {
-    let event = read(JSON().to_string().as_bytes(), None).expect("read");
+    let event = hash_or_error(JSON().to_string().as_bytes(), None).expect("read");
     let mut wrong = Vec::new();
     for (field, value, refused) in SPELLINGS {
         let mut document = JSON();
         // Substitute the value as text, so that numbers keep their exact digits.
         *document.pointer_mut(&format!("/epcisBody/eventList/0/{field}")).expect("there") = json!("HERE");
-        let found = read(document.to_string().replace("\"HERE\"", value).as_bytes(), None);
+        let found = hash_or_error(document.to_string().replace("\"HERE\"", value).as_bytes(), None);
         let is_right = match (&found, refused) {
             (Ok(hash), None) => *hash == event,
             (Err(message), Some(start)) => message.starts_with(start) && !message.ends_with(": "),

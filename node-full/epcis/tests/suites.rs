@@ -3,7 +3,7 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
 use medproof_epcis::{
-    document::{Document, Limits},
+    document::{Document, ParseLimits},
     event_hash::{event_hash, pre_hash_string},
     source,
 };
@@ -29,7 +29,7 @@ fn parses_every_valid_document_and_preserves_its_bytes() {
     for folder in ["json-documents", "json-events"] {
         for file in files(&capture.join(folder), "json") {
             let bytes = fs::read(&file).unwrap();
-            let document = Document::read(&bytes, &Limits::default())
+            let document = Document::read(&bytes, &ParseLimits::default())
                 .unwrap_or_else(|errors| panic!("{}: {errors:?}", file.display()));
             assert!(!document.events.is_empty(), "{}", file.display());
             for received in &document.events {
@@ -51,7 +51,7 @@ fn every_valid_document_in_xml_is_read() {
     let mut count = 0;
     for file in files(&folder, "xml") {
         let bytes = json_of(&file);
-        let document = Document::read(&bytes, &Limits::default())
+        let document = Document::read(&bytes, &ParseLimits::default())
             .unwrap_or_else(|errors| panic!("{}: {errors:?}", file.display()));
         assert!(!document.events.is_empty(), "{}", file.display());
         let errors = document.events.iter().filter_map(|received| received.event.as_ref().err()).flatten();
@@ -71,7 +71,7 @@ fn every_event_hash_and_pre_hash_string_is_that_of_the_vectors() {
     let (mut hashes, mut strings, mut stale) = (0, 0, 0);
     for file in [files(&folder, "jsonld"), files(&folder, "xml")].concat() {
         let bytes = json_of(&file);
-        let document = Document::read(&bytes, &Limits::default())
+        let document = Document::read(&bytes, &ParseLimits::default())
             .unwrap_or_else(|errors| panic!("{}: {errors:?}", file.display()));
         let expected = fs::read_to_string(file.with_extension("hashes")).unwrap();
         let expected: Vec<_> = expected.split_whitespace().collect();
@@ -82,7 +82,7 @@ fn every_event_hash_and_pre_hash_string_is_that_of_the_vectors() {
             let event = received.event.as_ref().unwrap();
             if let Some(text) = texts.next() {
                 // A line that does not hash to its own vector is an error in the suite.
-                if hash.contains(&hex(text)) {
+                if hash.contains(&sha256_hex(text)) {
                     assert_eq!(pre_hash_string(event), text, "{}", file.display());
                     strings += 1;
                 } else {
@@ -100,10 +100,10 @@ fn every_event_hash_and_pre_hash_string_is_that_of_the_vectors() {
 /// Reads a file and converts it to JSON.
 fn json_of(file: &Path) -> Vec<u8> {
     let bytes = fs::read(file).unwrap();
-    let json = source::to_json(&bytes, None, &Limits::default());
+    let json = source::to_json(&bytes, None, &ParseLimits::default());
     json.unwrap_or_else(|errors| panic!("{}: {errors:?}", file.display())).into_owned()
 }
 
-fn hex(text: &str) -> String {
+fn sha256_hex(text: &str) -> String {
     Sha256::digest(text.as_bytes()).iter().map(|byte| format!("{byte:02x}")).collect()
 }

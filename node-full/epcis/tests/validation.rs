@@ -2,9 +2,9 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::mutation::damaged;
+use crate::mutation::mutations;
 use medproof_epcis::{
-    document::{Document, Limits},
+    document::{Document, ParseLimits},
     error::DocumentError,
 };
 use serde_json::{Value, json};
@@ -75,7 +75,7 @@ fn valid_document() -> Value {
 }
 
 /// Returns all errors of a document, including those of its events.
-fn errors(bytes: &[u8], limits: &Limits) -> Vec<DocumentError> {
+fn errors(bytes: &[u8], limits: &ParseLimits) -> Vec<DocumentError> {
     match Document::read(bytes, limits) {
         Err(all_errors) => all_errors,
         Ok(document) => document.events.into_iter().filter_map(|received| received.event.err()).flatten().collect(),
@@ -83,13 +83,13 @@ fn errors(bytes: &[u8], limits: &Limits) -> Vec<DocumentError> {
 }
 
 /// A modification to the valid document.
-enum Change {
+enum DocumentEdit {
     Set(Value),
     Remove,
 }
-use Change::{Remove, Set};
+use DocumentEdit::{Remove, Set};
 
-fn changed(pointer: &str, change: Change) -> Value {
+fn changed(pointer: &str, change: DocumentEdit) -> Value {
     let mut document = valid_document();
     let (parent, key) = pointer.rsplit_once('/').unwrap();
     let key = key.replace("~1", "/");
@@ -104,7 +104,7 @@ fn changed(pointer: &str, change: Change) -> Value {
 }
 
 /// Returns the test cases: the pointer to change, the change, the error's pointer if different, and the rule.
-fn table() -> Vec<(String, Change, Option<&'static str>, &'static str)> {
+fn test_cases() -> Vec<(String, DocumentEdit, Option<&'static str>, &'static str)> {
     let mut rows = Vec::new();
     let mut row = |at: &str, change, error_pointer, rule| rows.push((at.to_owned(), change, error_pointer, rule));
     // The document.
@@ -216,16 +216,16 @@ fn table() -> Vec<(String, Change, Option<&'static str>, &'static str)> {
 #[test]
 fn valid_document_has_no_errors() {
     let bytes = valid_document().to_string();
-    assert_eq!(errors(bytes.as_bytes(), &Limits::default()), []);
+    assert_eq!(errors(bytes.as_bytes(), &ParseLimits::default()), []);
 }
 
 #[test]
 fn each_error_is_reported_once_at_its_pointer() {
-    let rows = table();
+    let rows = test_cases();
     assert!(rows.len() >= 60);
     for (at, change, error_pointer, rule) in rows {
         let bytes = changed(&at, change).to_string();
-        let found: Vec<_> = errors(bytes.as_bytes(), &Limits::default())
+        let found: Vec<_> = errors(bytes.as_bytes(), &ParseLimits::default())
             .into_iter()
             .map(|error| (error.pointer, error.rule.code()))
             .collect();
@@ -237,7 +237,7 @@ fn each_error_is_reported_once_at_its_pointer() {
 #[test]
 fn invalid_event_does_not_affect_the_others() {
     let bytes = changed("/epcisBody/eventList/2/action", Set(json!("NO"))).to_string();
-    let document = Document::read(bytes.as_bytes(), &Limits::default()).unwrap();
+    let document = Document::read(bytes.as_bytes(), &ParseLimits::default()).unwrap();
     let good: Vec<_> = document.events.iter().map(|received| received.event.is_ok()).collect();
     assert_eq!(good, [true, true, false, true, true]);
     assert_eq!(document.events[2].pointer, "/epcisBody/eventList/2");
@@ -246,17 +246,17 @@ fn invalid_event_does_not_affect_the_others() {
 #[test]
 fn rejects_oversized_or_malformed_documents() {
     let valid = valid_document().to_string();
-    let mut small = Limits::default();
+    let mut small = ParseLimits::default();
     small.bytes = valid.len() - 1;
-    let mut few = Limits::default();
+    let mut few = ParseLimits::default();
     few.events = 4;
-    let mut short = Limits::default();
+    let mut short = ParseLimits::default();
     short.elements = 1;
-    let one = |bytes: &[u8], limits: &Limits| {
+    let one = |bytes: &[u8], limits: &ParseLimits| {
         let error = errors(bytes, limits).remove(0);
         (error.pointer, error.rule.code())
     };
-    let standard = Limits::default();
+    let standard = ParseLimits::default();
     assert_eq!(one(valid.as_bytes(), &small), (String::new(), "epcis.limit.bytes"));
     assert_eq!(one(valid.as_bytes(), &few), ("/epcisBody/eventList".into(), "epcis.limit.events"));
     assert_eq!(one(valid.as_bytes(), &short).1, "epcis.limit.elements");
@@ -278,7 +278,7 @@ fn standalone_events_require_a_context() {
         }
         event
     };
-    let read = |value: Value| errors(value.to_string().as_bytes(), &Limits::default());
+    let read = |value: Value| errors(value.to_string().as_bytes(), &ParseLimits::default());
     assert_eq!(read(event(true)), []);
     assert_eq!(read(json!([event(true), event(true)])), []);
     assert_eq!(read(event(false))[0].pointer, "/@context");
@@ -288,9 +288,9 @@ fn standalone_events_require_a_context() {
 #[test]
 fn corrupted_input_never_panics() {
     let valid = valid_document().to_string().into_bytes();
-    let limits = Limits::default();
+    let limits = ParseLimits::default();
     let mut refused = 0;
-    for bytes in damaged(valid, b"\"{}[],:0e-\\%\xff z") {
+    for bytes in mutations(valid, b"\"{}[],:0e-\\%\xff z") {
         refused += usize::from(!errors(&bytes, &limits).is_empty());
     }
     assert!(refused > 4000, "{refused}");

@@ -2,9 +2,9 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::mutation::damaged;
+use crate::mutation::mutations;
 use medproof_epcis::{
-    document::{Document, Limits},
+    document::{Document, ParseLimits},
     error::DocumentError,
     event_hash::event_hash,
     source,
@@ -33,12 +33,13 @@ fn document(events: &str) -> String {
 }
 
 fn json_of(text: &str) -> Value {
-    let json = source::to_json(text.as_bytes(), None, &Limits::default()).unwrap_or_else(|errors| panic!("{errors:?}"));
+    let json =
+        source::to_json(text.as_bytes(), None, &ParseLimits::default()).unwrap_or_else(|errors| panic!("{errors:?}"));
     serde_json::from_slice(&json).unwrap()
 }
 
 /// Returns the first error in a document.
-fn first_error(text: &str, limits: &Limits) -> DocumentError {
+fn first_error(text: &str, limits: &ParseLimits) -> DocumentError {
     let json = match source::to_json(text.as_bytes(), None, limits) {
         Ok(json) => json,
         Err(errors) => return errors[0].clone(),
@@ -71,7 +72,7 @@ fn an_event_is_written_as_the_standards_json() {
 #[test]
 fn one_event_has_one_hash_in_both_forms() {
     let text = document(&EVENT.replace("A&amp;B", "AB"));
-    let of_xml = source::to_json(text.as_bytes(), None, &Limits::default()).unwrap();
+    let of_xml = source::to_json(text.as_bytes(), None, &ParseLimits::default()).unwrap();
     let sent = json!({
         "@context": ["https://ref.gs1.org/standards/epcis/epcis-context.jsonld",
             {"cbvmda": "urn:epcglobal:cbv:mda"}, {"mine": "https://own.example/"}],
@@ -88,7 +89,7 @@ fn one_event_has_one_hash_in_both_forms() {
     });
     let sent = sent.to_string();
     let hashes = [of_xml.as_ref(), sent.as_bytes()].map(|bytes| {
-        let document = Document::read(bytes, &Limits::default()).unwrap();
+        let document = Document::read(bytes, &ParseLimits::default()).unwrap();
         event_hash(document.events[0].event.as_ref().unwrap())
     });
     assert_eq!(hashes[0], hashes[1]);
@@ -102,8 +103,8 @@ fn preserves_the_header() {
         <attribute id='urn:epcglobal:cbv:mda#name'>N</attribute></VocabularyElement></VocabularyElementList></Vocabulary>\
         </VocabularyList></EPCISMasterData></extension></EPCISHeader>";
     let text = document(EVENT).replacen("<EPCISBody>", &format!("{header}<EPCISBody>"), 1);
-    let json = source::to_json(text.as_bytes(), None, &Limits::default()).unwrap();
-    let document = Document::read(&json, &Limits::default()).unwrap();
+    let json = source::to_json(text.as_bytes(), None, &ParseLimits::default()).unwrap();
+    let document = Document::read(&json, &ParseLimits::default()).unwrap();
     let header_json: Value = serde_json::from_str(&document.header.to_string()).unwrap();
     let element = json!({"id": "urn:x:1", "attributes": [{"id": "urn:epcglobal:cbv:mda#name", "attribute": "N"}]});
     assert_eq!(
@@ -120,7 +121,7 @@ fn preserves_the_header() {
 #[test]
 fn rejects_invalid_xml_with_its_location() {
     let entity = "<!DOCTYPE a [<!ENTITY x 'y'>]>";
-    let standard = Limits::default();
+    let standard = ParseLimits::default();
     for (text, rule, pointer, found) in [
         (document(EVENT).replacen("<!-- a comment -->", entity, 1), "epcis.json.syntax", "", "<!DOCTYPE"),
         (document("<a>&x;</a>"), "epcis.json.syntax", "/EPCISDocument/EPCISBody/EventList/a", "x in line 1"),
@@ -147,10 +148,10 @@ fn rejects_invalid_xml_with_its_location() {
 
 #[test]
 fn enforces_limits() {
-    let standard = Limits::default();
+    let standard = ParseLimits::default();
     let deep = document(&("<a>".repeat(100_000) + &"</a>".repeat(100_000)));
     assert_eq!(first_error(&deep, &standard).rule.code(), "epcis.json.depth");
-    let mut few = Limits::default();
+    let mut few = ParseLimits::default();
     (few.events, few.elements) = (2, 10);
     assert_eq!(first_error(&document(&EVENT.repeat(3)), &few).rule.code(), "epcis.limit.events");
     let long = format!("<ObjectEvent><epcList>{}</epcList></ObjectEvent>", "<epc>urn:x:1</epc>".repeat(60));
@@ -163,8 +164,8 @@ fn enforces_limits() {
 fn corrupted_input_never_panics() {
     let valid = document(EVENT).into_bytes();
     let mut refused = 0;
-    for bytes in damaged(valid, b"<>/&;'\"=:! \xff-x\0") {
-        let limits = Limits::default();
+    for bytes in mutations(valid, b"<>/&;'\"=:! \xff-x\0") {
+        let limits = ParseLimits::default();
         let is_read = source::to_json(&bytes, None, &limits).is_ok_and(|json| Document::read(&json, &limits).is_ok());
         refused += usize::from(!is_read);
     }

@@ -11,11 +11,11 @@
 //! Each anchor starts at the first header in the second half of its predecessor's period. This depends only on the
 //! ledger, so all nodes derive the same anchors and organisations can compare fingerprints.
 
-use crate::{chain::tip, index::Index};
+use crate::{chain::tip, index::LedgerIndex};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    folder::{self, Folder},
+    folder::{self, DataFolder},
 };
 use medproof_core::{
     anchor::Anchor,
@@ -23,13 +23,13 @@ use medproof_core::{
     header::{Header, Height, UnixMillis},
     log::LeafIndex,
 };
-use medproof_rules::body::{Act, Body, number};
-use medproof_store::View;
+use medproof_rules::body::{Act, EventBody, number};
+use medproof_store::StoreView;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// The currently valid anchors.
-pub struct Anchors {
-    folder: Folder,
+pub struct AnchorTracker {
+    folder: DataFolder,
     current: Mutex<CurrentAnchors>,
 }
 
@@ -39,9 +39,9 @@ struct CurrentAnchors {
     newest: Anchor,
 }
 
-impl Anchors {
+impl AnchorTracker {
     /// Resumes from the anchor in `folder` if the ledger has its header, and otherwise from the chain's `first` anchor.
-    pub(crate) fn open(folder: &Folder, first: &Anchor, view: &View) -> Self {
+    pub(crate) fn open(folder: &DataFolder, first: &Anchor, view: &StoreView) -> Self {
         let is_own = |saved: &Anchor| header(view, saved.header().height()).is_ok_and(|own| own == *saved.header());
         let in_use = stored(folder).ok().filter(is_own).unwrap_or_else(|| first.clone());
         Self { folder: folder.clone(), current: Mutex::new(CurrentAnchors { newest: in_use.clone(), in_use }) }
@@ -59,7 +59,7 @@ impl Anchors {
     }
 
     /// Advances the anchors to the newest header's time, and saves the one in use to the data folder.
-    pub fn renew(&self, view: &View) -> Result {
+    pub fn renew(&self, view: &StoreView) -> Result {
         let before = self.lock().clone();
         let in_use = latest(view, before.in_use.clone(), |anchor| end(anchor).0.saturating_sub(margin_ms(anchor)))?;
         if in_use != before.in_use {
@@ -69,7 +69,7 @@ impl Anchors {
             tracing::info!(fingerprint = in_use.fingerprint(), "pages and commands use the next anchor now");
             self.lock().in_use = in_use;
         }
-        let newest = latest(view, before.newest, |anchor| middle(anchor).0.saturating_add(margin_ms(anchor)))?;
+        let newest = latest(view, before.newest, |anchor| period_midpoint(anchor).0.saturating_add(margin_ms(anchor)))?;
         self.lock().newest = newest;
         Ok(())
     }
@@ -80,7 +80,7 @@ impl Anchors {
 }
 
 /// Reads the anchor in use from the data folder.
-pub fn stored(folder: &Folder) -> Result<Anchor> {
+pub fn stored(folder: &DataFolder) -> Result<Anchor> {
     Anchor::from_bytes(&folder::read(&folder.anchor())?)
         .map_err(|cause| NodeError::new(Code::CliAnchor).with("cause", cause.code()).with_source(cause))
 }
@@ -90,7 +90,7 @@ pub fn end(anchor: &Anchor) -> UnixMillis {
     UnixMillis(anchor.header().time().0.saturating_add(anchor.trusting_period_ms()))
 }
 
-fn middle(anchor: &Anchor) -> UnixMillis {
+fn period_midpoint(anchor: &Anchor) -> UnixMillis {
     UnixMillis(anchor.header().time().0.saturating_add(anchor.trusting_period_ms() / 2))
 }
 
@@ -101,7 +101,7 @@ fn margin_ms(anchor: &Anchor) -> u64 {
 }
 
 /// Advances from `anchor` to the first anchor whose `due_ms` the chain has not reached.
-fn latest(view: &View, mut anchor: Anchor, due_ms: fn(&Anchor) -> u64) -> Result<Anchor> {
+fn latest(view: &StoreView, mut anchor: Anchor, due_ms: fn(&Anchor) -> u64) -> Result<Anchor> {
     let tip = tip(view)?;
     while tip.height() > anchor.header().height() && tip.time().0 >= due_ms(&anchor) {
         anchor = next(view, &anchor)?;
@@ -110,11 +110,11 @@ fn latest(view: &View, mut anchor: Anchor, due_ms: fn(&Anchor) -> u64) -> Result
 }
 
 /// Derives the successor of `anchor`. The chain must be past the middle of its period.
-fn next(view: &View, anchor: &Anchor) -> Result<Anchor> {
+fn next(view: &StoreView, anchor: &Anchor) -> Result<Anchor> {
     let (mut low, mut high) = (anchor.header().height().0 + 1, tip(view)?.height().0);
     while low < high {
         let half = low.midpoint(high);
-        if header(view, Height(half))?.time() < middle(anchor) { low = half + 1 } else { high = half }
+        if header(view, Height(half))?.time() < period_midpoint(anchor) { low = half + 1 } else { high = half }
     }
     let header = header(view, Height(low))?;
     let set = view.set(header.next_set_hash())?.ok_or_else(damaged)?;
@@ -123,19 +123,19 @@ fn next(view: &View, anchor: &Anchor) -> Result<Anchor> {
 }
 
 /// Returns the trusting period in force at `header`, which comes after `anchor`.
-fn period_ms(view: &View, anchor: &Anchor, header: &Header) -> Result<u64> {
-    let (index, entries) = (Index::new(view), |header: &Header| header.log().map_or(0, |(size, _)| size.0));
+fn period_ms(view: &StoreView, anchor: &Anchor, header: &Header) -> Result<u64> {
+    let (index, entries) = (LedgerIndex::new(view), |header: &Header| header.log().map_or(0, |(size, _)| size.0));
     let changes = index.of_kinds_since(&[number::PARAMETERS], LeafIndex(entries(anchor.header())), usize::MAX)?;
     let Some(last) = changes.into_iter().rfind(|leaf_index| leaf_index.0 < entries(header)) else {
         return Ok(anchor.trusting_period_ms());
     };
-    match Body::decode(number::PARAMETERS, index.event(last)?.ok_or_else(damaged)?.body()) {
-        Ok(Body { act: Act::Parameters(change), .. }) => Ok(change.parameters.trusting_period_ms),
+    match EventBody::decode(number::PARAMETERS, index.event(last)?.ok_or_else(damaged)?.body()) {
+        Ok(EventBody { act: Act::Parameters(change), .. }) => Ok(change.parameters.trusting_period_ms),
         _ => Err(damaged()),
     }
 }
 
-fn header(view: &View, height: Height) -> Result<Header> {
+fn header(view: &StoreView, height: Height) -> Result<Header> {
     view.header(height)?.ok_or_else(damaged)
 }
 

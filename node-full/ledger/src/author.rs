@@ -25,7 +25,7 @@ use std::{
 
 /// The signer of members' events.
 #[derive(Debug)]
-pub struct Author {
+pub struct EventSigner {
     chain_id: Digest,
     lane: u16,
     clock: Clock,
@@ -43,7 +43,7 @@ struct LaneCounters {
 
 /// An event's member, role and kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Intent {
+pub struct SigningIntent {
     /// The acting member.
     pub member: MemberId,
     /// The role that it acts in.
@@ -71,7 +71,7 @@ impl EventSequence {
     }
 }
 
-impl Author {
+impl EventSigner {
     /// Creates an author that signs with `keys`, using `lane` of each.
     pub fn new(chain_id: Digest, lane: u16, clock: Clock, keys: Vec<MemberKey>) -> Self {
         Self { chain_id, lane, clock, keys: RwLock::new(keys), numbers: Mutex::default() }
@@ -110,9 +110,14 @@ impl Author {
     }
 
     /// Signs an event with `body`; `leaf` reads the newest state.
-    pub fn sign(&self, intent: Intent, body: Vec<u8>, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<Event> {
+    pub fn sign(
+        &self,
+        intent: SigningIntent,
+        body: Vec<u8>,
+        leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>,
+    ) -> Result<Event> {
         let key = self.key(intent.member, leaf)?;
-        let counter = self.take(&key, leaf)?;
+        let counter = self.take_counter(&key, leaf)?;
         self.sign_with(&key, EventSequence { key: key.number, lane: self.lane, counter }, None, intent, body)
     }
 
@@ -120,7 +125,7 @@ impl Author {
     /// take turns, since this assumes exclusive use of the lane.
     pub fn sign_next(
         &self,
-        intent: Intent,
+        intent: SigningIntent,
         body: Vec<u8>,
         leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>,
     ) -> Result<Event> {
@@ -139,7 +144,13 @@ impl Author {
     }
 
     /// Signs an event with a key, lane, counter and expiry time that were fixed earlier.
-    pub fn sign_at(&self, at: EventSequence, not_after: UnixMillis, intent: Intent, body: Vec<u8>) -> Result<Event> {
+    pub fn sign_at(
+        &self,
+        at: EventSequence,
+        not_after: UnixMillis,
+        intent: SigningIntent,
+        body: Vec<u8>,
+    ) -> Result<Event> {
         let key = self.keys().iter().find(|key| (key.member, key.number) == (intent.member, at.key)).cloned();
         let key = key.ok_or_else(|| NodeError::new(Code::NodeMemberNoKey).with("member", intent.member.0))?;
         self.sign_with(&key, at, Some(not_after), intent, body)
@@ -163,7 +174,7 @@ impl Author {
         key: &MemberKey,
         at: EventSequence,
         not_after: Option<UnixMillis>,
-        intent: Intent,
+        intent: SigningIntent,
         body: Vec<u8>,
     ) -> Result<Event> {
         let now = self.clock.now();
@@ -196,7 +207,7 @@ impl Author {
         }
     }
 
-    fn take(&self, key: &MemberKey, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<u64> {
+    fn take_counter(&self, key: &MemberKey, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<u64> {
         let path = Paths::new(&self.chain_id).counter(key.member, key.number, self.lane);
         let counter = match leaf(&path)? {
             Some(Leaf::Counter(counter)) => counter,
@@ -224,8 +235,9 @@ impl Author {
 /// Returns true if an event with this counter can still be committed.
 fn is_free(counter: &Counter, number: u64) -> bool {
     let Some(below) = counter.highest.checked_sub(number) else { return true };
-    let place = usize::try_from(below / 8).ok().and_then(|from_last| counter.used.len().checked_sub(from_last + 1));
-    let bits = place.and_then(|place| counter.used.get(place));
+    let byte_index =
+        usize::try_from(below / 8).ok().and_then(|from_last| counter.used.len().checked_sub(from_last + 1));
+    let bits = byte_index.and_then(|place| counter.used.get(place));
     bits.is_some_and(|bits| bits >> (below % 8) & 1 == 0)
 }
 
@@ -243,7 +255,7 @@ mod tests {
     fn key_is_used_from_its_validity_until_revoked() {
         let member = MemberId(1);
         let keys = [1, 2].map(|number| MemberKey::new(member, KeyNumber(number), &[number as u8; 32]));
-        let author = Author::new(Digest::ZERO, 0, Clock::injected(UnixMillis(1_000)), keys.to_vec());
+        let author = EventSigner::new(Digest::ZERO, 0, Clock::injected(UnixMillis(1_000)), keys.to_vec());
         let signs = |valid_from: [u64; 2], revoked_at: [Option<u64>; 2]| {
             let leaf = |path: &Path| {
                 let at = keys.iter().position(|key| Paths::new(&Digest::ZERO).key(member, key.number) == *path);

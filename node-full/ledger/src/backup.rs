@@ -5,10 +5,10 @@ use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     folder::folder_of,
-    rows::Rows,
+    rows::RowStore,
 };
 use medproof_core::header::UnixMillis;
-use medproof_store::{Manifest, Row, Store, StoreKey};
+use medproof_store::{BackupManifest, RowWrite, Store, StoreKey};
 use rustix::fs::Access;
 use std::path::Path;
 
@@ -19,7 +19,7 @@ pub fn create(
     key: &StoreKey,
     clock: &Clock,
     progress: &mut dyn FnMut(u64),
-) -> Result<Manifest> {
+) -> Result<BackupManifest> {
     require_writable_parent(to)?;
     let manifest = store.backup_to(to, key, progress)?;
     // The backup is complete even if its time cannot be recorded.
@@ -40,12 +40,12 @@ fn require_writable_parent(to: &Path) -> Result {
 
 /// Records that a backup finished at `time`. The backup itself lacks this record, so a restored node does not count it.
 pub fn record_time(store: &Store, time: UnixMillis) -> Result {
-    store.put_rows(&[Row { table: TABLE, key: KEY.to_vec(), value: Some(time.0.to_be_bytes().to_vec()) }])?;
+    store.put_rows(&[RowWrite { table: TABLE, key: KEY.to_vec(), value: Some(time.0.to_be_bytes().to_vec()) }])?;
     Ok(())
 }
 
 /// Returns the time of the last backup, if any.
-pub fn last(rows: &dyn Rows) -> Result<Option<UnixMillis>> {
+pub fn last(rows: &dyn RowStore) -> Result<Option<UnixMillis>> {
     let bytes = rows.get(TABLE, KEY)?;
     Ok(bytes.and_then(|bytes| bytes.try_into().ok()).map(|bytes| UnixMillis(u64::from_be_bytes(bytes))))
 }

@@ -2,7 +2,7 @@
 
 use crate::{
     genesis_file::Role,
-    index::Index,
+    index::LedgerIndex,
     proofs::{self, keys_for_scan},
 };
 use medproof_basics::{code::Code, error::Result};
@@ -17,16 +17,16 @@ use medproof_core::{
     proof::Key,
     state::Path,
 };
-use medproof_store::View;
+use medproof_store::StoreView;
 
-/// Builds the bundle for one scan, for a client whose newest header is at `have`.
+/// Builds the bundle for one scan, for a client whose newest header is at `known_height`.
 ///
 /// The timeline is omitted if it exceeds the format's limits or its database is unavailable. The verdict does not need
 /// it.
-pub fn bundle(view: &View, scan: &str, have: Option<Height>) -> Result<Bundle> {
-    let (index, keys) = (Index::new(view), keys_for_scan(scan)?);
-    let proof = proofs::prove(view, std::slice::from_ref(&keys), have)?.to_bytes();
-    let subject = Subject::find(&index, &keys)?;
+pub fn bundle(view: &StoreView, scan: &str, known_height: Option<Height>) -> Result<Bundle> {
+    let (index, keys) = (LedgerIndex::new(view), keys_for_scan(scan)?);
+    let proof = proofs::prove(view, std::slice::from_ref(&keys), known_height)?.to_bytes();
+    let subject = BundleSubject::find(&index, &keys)?;
     let info = subject.product.as_ref().map(|product| index.product_info(product)).transpose()?;
     let issuer = subject.issuer.map(|issuer| index.member(issuer)).transpose()?;
     let chains = match subject.item.map(|item| chains(&index, item)) {
@@ -39,8 +39,8 @@ pub fn bundle(view: &View, scan: &str, have: Option<Height>) -> Result<Bundle> {
 /// Builds the bundle for the member that claims `domain`. Returns `None` if no member does.
 ///
 /// If several do, prefers one that may dispense to patients. The client makes its own judgement either way.
-pub fn seller(view: &View, domain: &str, have: Option<Height>) -> Result<Option<Bundle>> {
-    let index = Index::new(view);
+pub fn seller(view: &StoreView, domain: &str, known_height: Option<Height>) -> Result<Option<Bundle>> {
+    let index = LedgerIndex::new(view);
     let mut best = None;
     for (member, info) in index.members()? {
         if !info.domains.iter().any(|known| known == domain) {
@@ -56,7 +56,7 @@ pub fn seller(view: &View, domain: &str, have: Option<Height>) -> Result<Option<
         }
     }
     let Some((member, info)) = best else { return Ok(None) };
-    let proof = proofs::prove(view, &[vec![Key::Member(member)]], have)?.to_bytes();
+    let proof = proofs::prove(view, &[vec![Key::Member(member)]], known_height)?.to_bytes();
     Ok(Some(Bundle { proof, product: None, issuer: Some(info), chains: Vec::new() }))
 }
 
@@ -66,7 +66,7 @@ fn may_dispense(leaf: &Member) -> bool {
 }
 
 /// Returns the leaf path of the first registered pack or unit among `keys`.
-pub fn item_path(index: &Index<'_>, keys: &[Key]) -> Result<Option<Path>> {
+pub fn item_path(index: &LedgerIndex<'_>, keys: &[Key]) -> Result<Option<Path>> {
     for key in keys {
         match key {
             Key::Pack(pack) => {
@@ -87,14 +87,14 @@ pub fn item_path(index: &Index<'_>, keys: &[Key]) -> Result<Option<Path>> {
 
 /// The product, issuer and item that a bundle describes.
 #[derive(Default)]
-struct Subject {
+struct BundleSubject {
     product: Option<ProductCode>,
     issuer: Option<MemberId>,
     item: Option<Path>,
 }
 
-impl Subject {
-    fn find(index: &Index<'_>, keys: &[Key]) -> Result<Self> {
+impl BundleSubject {
+    fn find(index: &LedgerIndex<'_>, keys: &[Key]) -> Result<Self> {
         let item = item_path(index, keys)?;
         let mut subject = Self { item, ..Self::default() };
         for key in keys {
@@ -114,14 +114,14 @@ impl Subject {
     }
 }
 
-fn lot_of(index: &Index<'_>, pack: Option<Path>) -> Result<Option<Lot>> {
+fn lot_of(index: &LedgerIndex<'_>, pack: Option<Path>) -> Result<Option<Lot>> {
     let Some(path) = pack else { return Ok(None) };
     let Some(Leaf::Pack(pack)) = index.leaf(&path)? else { return Ok(None) };
     let Some(Leaf::Lot(leaf)) = index.leaf(&pack.lot.path(&path))? else { return Ok(None) };
     Ok(Some(leaf.lot))
 }
 
-fn issuer(index: &Index<'_>, product: &ProductCode, lot: &Lot) -> Result<Option<MemberId>> {
+fn issuer(index: &LedgerIndex<'_>, product: &ProductCode, lot: &Lot) -> Result<Option<MemberId>> {
     Ok(match index.leaf(&index.paths().lot(product, lot))? {
         Some(Leaf::Lot(leaf)) => Some(leaf.issuer),
         _ => None,
@@ -129,7 +129,7 @@ fn issuer(index: &Index<'_>, product: &ProductCode, lot: &Lot) -> Result<Option<
 }
 
 /// Returns the custody chains of `item` and of every unit that contained it, or none if they exceed the limits.
-fn chains(index: &Index<'_>, item: Path) -> Result<Vec<(Path, Chain)>> {
+fn chains(index: &LedgerIndex<'_>, item: Path) -> Result<Vec<(Path, Chain)>> {
     let (mut found, mut chains): (Vec<Path>, Vec<(Path, Chain)>) = (vec![item], Vec::new());
     while let Some(path) = found.get(chains.len()).copied() {
         let chain = index.chain(&path)?;

@@ -1,15 +1,15 @@
 //! Deprecated names from earlier releases. New code must not use them.
 
 use crate::{
-    author::Author,
+    author::EventSigner,
     genesis_file::Role,
     health::Condition,
-    index::Index,
+    index::LedgerIndex,
     network_file::NetworkFile,
     node::Node,
-    pool::{Bundle, Outcome, Pool, Receipt},
+    pool::{BundleOutcome, EventBundle, EventPool, EventReceipt},
 };
-use medproof_basics::{error::Result, folder::Folder};
+use medproof_basics::{error::Result, folder::DataFolder};
 use medproof_core::{event::EventHead, hash::Digest, identity::MemberId, log::LeafIndex};
 use medproof_rules::body::Act;
 
@@ -22,7 +22,7 @@ impl Condition {
 }
 
 #[doc(hidden)]
-impl Author {
+impl EventSigner {
     #[deprecated(note = "renamed to `release_counter`")]
     pub fn give_back(&self, head: &EventHead) {
         self.release_counter(head)
@@ -30,7 +30,7 @@ impl Author {
 }
 
 #[doc(hidden)]
-impl<'a> Index<'a> {
+impl<'a> LedgerIndex<'a> {
     #[deprecated(note = "renamed to `find_by_request`")]
     pub fn of_call(&self, member: MemberId, call: &Digest) -> Result<Option<LeafIndex>> {
         self.find_by_request(member, call)
@@ -40,7 +40,7 @@ impl<'a> Index<'a> {
 #[doc(hidden)]
 impl NetworkFile {
     #[deprecated(note = "renamed to `load_from_folder`")]
-    pub fn kept(folder: &Folder) -> Result<Option<Self>> {
+    pub fn kept(folder: &DataFolder) -> Result<Option<Self>> {
         Self::load_from_folder(folder)
     }
 }
@@ -48,18 +48,18 @@ impl NetworkFile {
 #[doc(hidden)]
 impl Node {
     #[deprecated(note = "renamed to `submit_bundle`")]
-    pub async fn hand_in(&self, bundle: Bundle) -> Result<Outcome> {
+    pub async fn hand_in(&self, bundle: EventBundle) -> Result<BundleOutcome> {
         self.submit_bundle(bundle).await
     }
 
     #[deprecated(note = "renamed to `submit_act`")]
-    pub async fn deed(&self, member: MemberId, role: Role, act: Act) -> Result<Receipt> {
+    pub async fn deed(&self, member: MemberId, role: Role, act: Act) -> Result<EventReceipt> {
         self.submit_act(member, role, act).await
     }
 }
 
 #[doc(hidden)]
-impl Pool {
+impl EventPool {
     #[deprecated(note = "renamed to `wait_for_events`")]
     pub async fn some(&self) {
         self.wait_for_events().await

@@ -1,17 +1,17 @@
 //! User-facing errors that explain why the validator is not signing or why consensus stopped.
 
 use medproof_basics::{code::Code, error::NodeError};
-use medproof_consensus::{Error, Role, SigningError};
+use medproof_consensus::{Error, SigningError, VotingRole};
 use medproof_store::StoreError;
 
 /// Returns the reason why a node with a validator key does not vote in this role.
-pub fn from_role(role: &Role) -> Option<NodeError> {
+pub fn from_role(role: &VotingRole) -> Option<NodeError> {
     match role {
-        Role::LostSigningState => Some(NodeError::new(Code::NodeSigningLost)),
-        Role::CopiedSigningState => Some(NodeError::new(Code::NodeSigningCopied)),
-        Role::LostBlocks(height) => Some(NodeError::new(Code::NodeSigningBehind).with("height", height.0)),
-        Role::LostLog(height) => Some(NodeError::new(Code::NodeSigningLog).with("height", height.0)),
-        Role::SpentKey => Some(NodeError::new(Code::NodeSigningSpent)),
+        VotingRole::LostSigningState => Some(NodeError::new(Code::NodeSigningLost)),
+        VotingRole::CopiedSigningState => Some(NodeError::new(Code::NodeSigningCopied)),
+        VotingRole::LostBlocks(height) => Some(NodeError::new(Code::NodeSigningBehind).with("height", height.0)),
+        VotingRole::LostLog(height) => Some(NodeError::new(Code::NodeSigningLog).with("height", height.0)),
+        VotingRole::SpentKey => Some(NodeError::new(Code::NodeSigningSpent)),
         _ => None,
     }
 }

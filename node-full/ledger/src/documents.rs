@@ -3,30 +3,30 @@
 use medproof_basics::{
     error::Result,
     keyring,
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::hash::Digest;
 use medproof_rules::body;
 use serde_json::Value;
 
 /// Stores a document and returns its commitment.
-pub fn store(rows: &dyn Rows, document: &Value) -> Result<Digest> {
+pub fn store(rows: &dyn RowStore, document: &Value) -> Result<Digest> {
     let (salt, text): ([u8; 32], _) = (keyring::random()?, document.to_string());
     let commitment = body::document(&salt, text.as_bytes());
     let value = [&salt[..], text.as_bytes()].concat();
-    rows.put(vec![Change { table: TABLE, key: commitment.0.to_vec(), value: Some(value) }])?;
+    rows.put(vec![RowChange { table: TABLE, key: commitment.0.to_vec(), value: Some(value) }])?;
     Ok(commitment)
 }
 
 /// Returns the document for a commitment, if this node has it.
-pub fn find(rows: &dyn Rows, commitment: &Digest) -> Result<Option<Value>> {
+pub fn find(rows: &dyn RowStore, commitment: &Digest) -> Result<Option<Value>> {
     let row = rows.get(TABLE, &commitment.0)?;
     Ok(row.as_deref().and_then(|row| row.get(SALT_BYTES..)).and_then(|text| serde_json::from_slice(text).ok()))
 }
 
 /// Removes a document whose event was refused.
-pub fn remove(rows: &dyn Rows, commitment: &Digest) -> Result {
-    rows.put(vec![Change { table: TABLE, key: commitment.0.to_vec(), value: None }])
+pub fn remove(rows: &dyn RowStore, commitment: &Digest) -> Result {
+    rows.put(vec![RowChange { table: TABLE, key: commitment.0.to_vec(), value: None }])
 }
 
 /// Salt and document, by commitment.

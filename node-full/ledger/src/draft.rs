@@ -8,51 +8,55 @@
 //! A draft predicts the rules' result if no other event intervenes. The block is still executed from scratch.
 
 use crate::{
-    author::Intent,
+    author::SigningIntent,
     block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES},
     chain::{ViewState, chain_id, tip},
     genesis_file::Role,
-    index::{Index, Overlay, project::Projection},
+    index::{IndexOverlay, LedgerIndex, project::IndexProjection},
     node::Node,
-    pool::Bundle,
+    pool::EventBundle,
 };
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
 };
 use medproof_core::{event::Event, header::UnixMillis, identity::MemberId, leaf::Leaf, log::LeafIndex, state::Path};
-use medproof_rules::{AppliedEvent, ExecutionError as Refused, Executor, body::Body};
-use medproof_store::View;
+use medproof_rules::{AppliedEvent, BlockExecutor, ExecutionError as Refused, body::EventBody};
+use medproof_store::StoreView;
 use std::{cell::RefCell, mem};
 
 /// Events of one member, signed on top of a state.
-pub struct Draft<'a> {
+pub struct DraftBundle<'a> {
     node: &'a Node,
-    view: &'a View,
+    view: &'a StoreView,
     member: MemberId,
-    executor: RefCell<Executor<'a>>,
-    rows: RefCell<Rows<'a>>,
+    executor: RefCell<BlockExecutor<'a>>,
+    rows: RefCell<DraftIndexRows<'a>>,
     events: Vec<Event>,
     len_bytes: usize,
 }
 
 /// The draft's index rows. They are computed lazily, because most documents never need them.
-struct Rows<'a> {
-    projection: Projection<'a>,
+struct DraftIndexRows<'a> {
+    projection: IndexProjection<'a>,
     next: LeafIndex,
     waiting: Vec<(Event, AppliedEvent)>,
 }
 
-impl<'a> Draft<'a> {
+impl<'a> DraftBundle<'a> {
     /// Starts a draft on `view`, reading leaves through `state`.
-    pub fn new(node: &'a Node, view: &'a View, state: &'a ViewState<'a>, member: MemberId) -> Result<Self> {
+    pub fn new(node: &'a Node, view: &'a StoreView, state: &'a ViewState<'a>, member: MemberId) -> Result<Self> {
         let now = UnixMillis(node.clock().now().0.max(tip(view)?.time().0 + 1));
-        let rows = Rows { projection: Projection::new(view), next: LeafIndex(view.log_size().0), waiting: Vec::new() };
+        let rows = DraftIndexRows {
+            projection: IndexProjection::new(view),
+            next: LeafIndex(view.log_size().0),
+            waiting: Vec::new(),
+        };
         Ok(Self {
             node,
             view,
             member,
-            executor: RefCell::new(Executor::new(*chain_id(view), state, now)),
+            executor: RefCell::new(BlockExecutor::new(*chain_id(view), state, now)),
             rows: RefCell::new(rows),
             events: Vec::new(),
             len_bytes: 0,
@@ -60,14 +64,14 @@ impl<'a> Draft<'a> {
     }
 
     /// Returns the index with the draft's events applied.
-    pub fn index(&self) -> Index<'_> {
-        Index::with_overlay(self.view, self)
+    pub fn index(&self) -> LedgerIndex<'_> {
+        LedgerIndex::with_overlay(self.view, self)
     }
 
     /// Signs and appends an event, and returns its position. If the rules refuse it, the draft is unchanged.
-    pub fn add(&mut self, role: Role, body: &Body) -> Result<usize> {
-        let intent = Intent { member: self.member, role, kind: body.kind() };
-        let event = self.node.author().sign_next(intent, body.to_bytes(), &|path| Overlay::leaf(self, path))?;
+    pub fn add(&mut self, role: Role, body: &EventBody) -> Result<usize> {
+        let intent = SigningIntent { member: self.member, role, kind: body.kind() };
+        let event = self.node.author().sign_next(intent, body.to_bytes(), &|path| IndexOverlay::leaf(self, path))?;
         let applied = match self.executor.get_mut().apply(&event) {
             Ok(applied) => applied,
             Err(Refused::Refused(refusal)) => return Err(NodeError::new(refusal.rule)),
@@ -91,12 +95,12 @@ impl<'a> Draft<'a> {
     }
 
     /// Converts the draft to a bundle, whose events enter a block together.
-    pub fn into_bundle(self) -> Bundle {
-        Bundle::new(self.events)
+    pub fn into_bundle(self) -> EventBundle {
+        EventBundle::new(self.events)
     }
 }
 
-impl Overlay for Draft<'_> {
+impl IndexOverlay for DraftBundle<'_> {
     fn leaf(&self, path: &Path) -> Result<Option<Leaf>> {
         let mut executor = self.executor.borrow_mut();
         let leaf = executor.leaf(path).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?;
@@ -106,9 +110,9 @@ impl Overlay for Draft<'_> {
     fn row(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
         let mut rows = self.rows.borrow_mut();
         for (event, applied) in mem::take(&mut rows.waiting) {
-            let place = rows.next;
-            rows.projection.add(place, &event, &applied)?;
-            rows.next = LeafIndex(place.0 + 1);
+            let leaf_index = rows.next;
+            rows.projection.add(leaf_index, &event, &applied)?;
+            rows.next = LeafIndex(leaf_index.0 + 1);
         }
         rows.projection.get(table, key)
     }

@@ -50,7 +50,7 @@ pub struct GenesisFile {
     pub rules_version: u32,
     /// The first validators.
     #[serde(rename = "validator")]
-    pub validators: Vec<FirstValidator>,
+    pub validators: Vec<GenesisValidatorEntry>,
     /// The first members.
     #[serde(rename = "member")]
     pub members: Vec<MemberEntry>,
@@ -59,7 +59,7 @@ pub struct GenesisFile {
 /// A validator in the genesis.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct FirstValidator {
+pub struct GenesisValidatorEntry {
     /// Its public key, hexadecimal.
     pub key: String,
     /// Its voting power.
@@ -193,7 +193,7 @@ impl GenesisFile {
 }
 
 /// Reads the genesis of the chain in `folder`.
-pub fn stored(folder: &folder::Folder) -> Result<Genesis> {
+pub fn stored(folder: &folder::DataFolder) -> Result<Genesis> {
     let path = folder.genesis();
     Genesis::from_bytes(&folder::read(&path)?)
         .map_err(|cause| NodeError::contents(&path, cause.code()).with_source(cause))
@@ -248,7 +248,7 @@ mod tests {
         let key = MemberKey::new(MemberId(1), KeyNumber(1), &[7; 32]);
         let validator = MemberKey::new(MemberId(0), KeyNumber(0), &[8; 32]);
         let mut file = GenesisFile::new("chain", "2026-01-01T00:00:00Z".parse().expect("a time"));
-        file.validators.push(FirstValidator { key: to_hex(&validator.public().0), power: 1 });
+        file.validators.push(GenesisValidatorEntry { key: to_hex(&validator.public().0), power: 1 });
         file.members.push(MemberEntry::new(&key, &Role::ALL, "Hospital"));
         file
     }

@@ -1,6 +1,6 @@
 //! Resolves the packs and units of an event, and finds the salts that prove who holds them.
 
-use crate::index::{Index, Whereabouts};
+use crate::index::{HolderAndLocation, LedgerIndex};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -12,7 +12,7 @@ use medproof_core::{
 };
 use medproof_rules::{
     Rule,
-    body::{Act, Capacity, EventSalt, Items, UnitItem},
+    body::{Act, Capacity, EventItems, EventSalt, UnitItem},
 };
 use std::collections::HashSet;
 
@@ -21,7 +21,7 @@ pub type UnitAndSalt = (Parent, Option<EventSalt>);
 
 /// A pack or unit that an event refers to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Subject {
+pub enum ItemReference {
     /// A pack.
     Pack(PackId),
     /// The current generation of an SSCC.
@@ -32,30 +32,30 @@ pub enum Subject {
 #[derive(Debug)]
 pub struct ResolvedItems {
     /// The items for the event's body.
-    pub items: Items,
+    pub items: EventItems,
     /// For each subject, its canonical identity or the reason why it was left out.
-    pub found: Vec<Result<Canonical>>,
+    pub found: Vec<Result<CanonicalItem>>,
 }
 
 /// The canonical identity of a subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Canonical {
+pub enum CanonicalItem {
     /// A pack.
     Pack(PackId),
     /// A generation of a unit.
     Unit(Parent),
 }
 
-impl From<Canonical> for Subject {
-    fn from(item: Canonical) -> Self {
+impl From<CanonicalItem> for ItemReference {
+    fn from(item: CanonicalItem) -> Self {
         match item {
-            Canonical::Pack(pack) => Self::Pack(pack),
-            Canonical::Unit(unit) => Self::Unit(unit.sscc),
+            CanonicalItem::Pack(pack) => Self::Pack(pack),
+            CanonicalItem::Unit(unit) => Self::Unit(unit.sscc),
         }
     }
 }
 
-impl Canonical {
+impl CanonicalItem {
     /// Returns the path of its leaf.
     pub fn path(&self, paths: &Paths<'_>) -> Path {
         match self {
@@ -66,25 +66,25 @@ impl Canonical {
 }
 
 /// Returns the items that an act affects, in body order.
-pub fn affected_by(act: &Act) -> Vec<Canonical> {
+pub fn affected_by(act: &Act) -> Vec<CanonicalItem> {
     if let Act::DispensePartly(partly) = act {
-        return partly.portions.iter().map(|portion| Canonical::Pack(portion.pack.clone())).collect();
+        return partly.portions.iter().map(|portion| CanonicalItem::Pack(portion.pack.clone())).collect();
     }
     let Some(items) = act.items() else { return Vec::new() };
-    let units = items.units.iter().map(|item| Canonical::Unit(item.unit));
-    units.chain(items.packs.iter().map(|item| Canonical::Pack(item.pack.clone()))).collect()
+    let units = items.units.iter().map(|item| CanonicalItem::Unit(item.unit));
+    units.chain(items.packs.iter().map(|item| CanonicalItem::Pack(item.pack.clone()))).collect()
 }
 
 /// Resolves subjects and adds the salts that `capacity` requires.
 ///
 /// Unregistered and duplicate subjects are left out, with a reason. A wrong holder is left for the rules to refuse.
-pub fn resolve(index: &Index<'_>, capacity: Capacity, subjects: &[Subject]) -> Result<ResolvedItems> {
-    let mut named = ResolvedItems { items: Items::new(capacity), found: Vec::with_capacity(subjects.len()) };
+pub fn resolve(index: &LedgerIndex<'_>, capacity: Capacity, subjects: &[ItemReference]) -> Result<ResolvedItems> {
+    let mut named = ResolvedItems { items: EventItems::new(capacity), found: Vec::with_capacity(subjects.len()) };
     let mut seen = HashSet::with_capacity(subjects.len());
     for subject in subjects {
         let found = match subject {
-            Subject::Pack(pack) => resolve_pack(index, capacity, pack, &mut named.items, &mut seen)?,
-            Subject::Unit(sscc) => resolve_unit(index, capacity, *sscc, &mut named.items, &mut seen)?,
+            ItemReference::Pack(pack) => resolve_pack(index, capacity, pack, &mut named.items, &mut seen)?,
+            ItemReference::Unit(sscc) => resolve_unit(index, capacity, *sscc, &mut named.items, &mut seen)?,
         };
         named.found.push(found);
     }
@@ -92,15 +92,15 @@ pub fn resolve(index: &Index<'_>, capacity: Capacity, subjects: &[Subject]) -> R
 }
 
 /// Returns a unit with the salt that opens its holder commitment.
-pub fn unit_item(index: &Index<'_>, capacity: Capacity, sscc: Sscc) -> Result<UnitItem> {
-    let mut items = Items::new(capacity);
+pub fn unit_item(index: &LedgerIndex<'_>, capacity: Capacity, sscc: Sscc) -> Result<UnitItem> {
+    let mut items = EventItems::new(capacity);
     resolve_unit(index, capacity, sscc, &mut items, &mut HashSet::new())??;
     items.units.pop().ok_or_else(|| NodeError::new(Rule::UnitAbsent))
 }
 
 /// Returns the unit to pack into for `sscc`, with its holder's salt: the live generation, or the next one if the last
 /// was dissolved.
-pub fn unit_to_pack(index: &Index<'_>, sscc: Sscc) -> Result<UnitAndSalt> {
+pub fn unit_to_pack(index: &LedgerIndex<'_>, sscc: Sscc) -> Result<UnitAndSalt> {
     match index.unit(sscc)? {
         Some(live) if !is_dissolved(index, live)? => {
             let item = unit_item(index, Capacity::Holder, sscc)?;
@@ -113,24 +113,24 @@ pub fn unit_to_pack(index: &Index<'_>, sscc: Sscc) -> Result<UnitAndSalt> {
 
 /// Removes the items' salts. Items taken out of a unit are opened through the unit.
 #[must_use]
-pub fn without_salts(mut items: Items) -> Items {
+pub fn without_salts(mut items: EventItems) -> EventItems {
     items.units.iter_mut().for_each(|item| item.salt = None);
     items.packs.iter_mut().for_each(|item| item.salt = None);
     items
 }
 
-fn is_dissolved(index: &Index<'_>, unit: Parent) -> Result<bool> {
+fn is_dissolved(index: &LedgerIndex<'_>, unit: Parent) -> Result<bool> {
     let leaf = index.leaf(&index.paths().unit(unit))?;
     Ok(matches!(leaf, Some(Leaf::Unit(leaf)) if matches!(leaf.place, medproof_core::leaf::UnitPlace::Dissolved(_))))
 }
 
 fn resolve_pack(
-    index: &Index<'_>,
+    index: &LedgerIndex<'_>,
     capacity: Capacity,
     pack: &PackId,
-    items: &mut Items,
+    items: &mut EventItems,
     seen: &mut HashSet<Path>,
-) -> Result<Result<Canonical>> {
+) -> Result<Result<CanonicalItem>> {
     let Some(canonical) = index.canonical_pack(pack)? else {
         let is_known = index.product(&pack.product)?.is_some();
         return Ok(Err(NodeError::new(if is_known { Rule::PackAbsent } else { Rule::ProductAbsent })));
@@ -144,16 +144,16 @@ fn resolve_pack(
         _ => return Ok(Err(NodeError::new(Rule::PackRetired))),
     };
     items.packs.push(medproof_rules::body::PackItem { pack: canonical.clone(), salt });
-    Ok(Ok(Canonical::Pack(canonical)))
+    Ok(Ok(CanonicalItem::Pack(canonical)))
 }
 
 fn resolve_unit(
-    index: &Index<'_>,
+    index: &LedgerIndex<'_>,
     capacity: Capacity,
     sscc: Sscc,
-    items: &mut Items,
+    items: &mut EventItems,
     seen: &mut HashSet<Path>,
-) -> Result<Result<Canonical>> {
+) -> Result<Result<CanonicalItem>> {
     let Some(unit) = index.unit(sscc)? else { return Ok(Err(NodeError::new(Rule::UnitAbsent))) };
     let path = index.paths().unit(unit);
     if !seen.insert(path) {
@@ -164,13 +164,13 @@ fn resolve_unit(
         _ => return Ok(Err(NodeError::new(Rule::UnitAbsent))),
     };
     items.units.push(UnitItem { unit, salt });
-    Ok(Ok(Canonical::Unit(unit)))
+    Ok(Ok(CanonicalItem::Unit(unit)))
 }
 
 /// Returns the salt that a capacity must reveal: the holder's, or that of the change that can be undone.
 fn salt(
     capacity: Capacity,
-    held: impl FnOnce() -> Result<Whereabouts>,
+    held: impl FnOnce() -> Result<HolderAndLocation>,
     undo: impl FnOnce() -> Result<Option<(medproof_core::identity::MemberId, EventSalt)>>,
 ) -> Result<Option<EventSalt>> {
     match capacity {

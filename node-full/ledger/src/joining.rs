@@ -7,14 +7,14 @@ use crate::{
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    folder::Folder,
+    folder::DataFolder,
     keyring::{member_keys, public_key, to_hex},
 };
 use std::path::Path;
 
 /// Initialises `data` with the chain in the network file at `path`, unless it already is, and saves a copy of the file
 /// for its peer list.
-pub fn adopt(data: &Folder, path: &Path) -> Result {
+pub fn adopt(data: &DataFolder, path: &Path) -> Result {
     let (file, error) = (NetworkFile::load(path)?, |code| NodeError::new(code).with("path", path.display()));
     if file.missing() > 0 {
         return Err(error(Code::CliJoinIncomplete).with("count", file.missing()));
@@ -31,7 +31,7 @@ pub fn adopt(data: &Folder, path: &Path) -> Result {
 
 /// Returns true if the file lists this node and still has the keys that it added as a founder. Other members have
 /// edited the file since.
-fn has_own_keys(data: &Folder, file: &NetworkFile) -> Result<bool> {
+fn has_own_keys(data: &DataFolder, file: &NetworkFile) -> Result<bool> {
     let (keys, genesis) = (member_keys(&data.keys())?, &file.genesis);
     let is_listed = file.node(peer_name(data)?).is_some();
     let Ok(validator) = validator_key(data).map(|own| to_hex(&public_key(&own.key).0)) else { return Ok(is_listed) };

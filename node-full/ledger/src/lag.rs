@@ -8,30 +8,34 @@ use std::{
 };
 
 /// The result of the latest replication round with one server.
-pub struct Lag {
+pub struct ReplicationLag {
     /// Its section in the configuration.
     pub name: &'static str,
     interval: Duration,
-    last: Mutex<Round>,
+    last: Mutex<ReplicationRound>,
 }
 
-struct Round {
+struct ReplicationRound {
     at: Instant,
     height: Height,
     error: Option<NodeError>,
 }
 
-impl Lag {
+impl ReplicationLag {
     /// Creates a tracker for a server with `interval` between rounds.
     pub(crate) fn new(name: &'static str, interval: Duration) -> Self {
-        Self { name, interval, last: Mutex::new(Round { at: Instant::now(), height: Height(0), error: None }) }
+        Self {
+            name,
+            interval,
+            last: Mutex::new(ReplicationRound { at: Instant::now(), height: Height(0), error: None }),
+        }
     }
 
     /// Records the server's height or an error. A persistent error is logged only once.
     pub fn record(&self, result: &Result<Height>) {
         let mut last = self.last();
         match result {
-            Ok(height) => *last = Round { at: Instant::now(), height: *height, error: None },
+            Ok(height) => *last = ReplicationRound { at: Instant::now(), height: *height, error: None },
             Err(error) => {
                 if last.error.replace(error.clone()).is_none_or(|before| before.code() != error.code()) {
                     tracing::warn!(server = self.name, fault = %error, "the node will try again");
@@ -51,7 +55,7 @@ impl Lag {
         last.error.is_some() || last.at.elapsed() > self.interval + ROUND_TIMEOUT
     }
 
-    fn last(&self) -> MutexGuard<'_, Round> {
+    fn last(&self) -> MutexGuard<'_, ReplicationRound> {
         self.last.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -4,9 +4,9 @@ use crate::{consensus_errors, genesis_file::GenesisFile};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    folder::{self, Folder},
+    folder::{self, DataFolder},
 };
-use medproof_consensus::{NodeName, Peer};
+use medproof_consensus::{NodeName, PeerAddress};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
@@ -44,7 +44,7 @@ impl NetworkFile {
     }
 
     /// Loads the copy in a data folder, if there is one.
-    pub fn load_from_folder(folder: &Folder) -> Result<Option<Self>> {
+    pub fn load_from_folder(folder: &DataFolder) -> Result<Option<Self>> {
         folder.network().exists().then(|| Self::load(&folder.network())).transpose()
     }
 
@@ -67,7 +67,7 @@ impl NetworkFile {
     }
 
     /// Fails if `folder` already has a different chain. `path` is this file's path, for the error.
-    pub fn require_chain_of(&self, folder: &Folder, path: &Path) -> Result {
+    pub fn require_chain_of(&self, folder: &DataFolder, path: &Path) -> Result {
         if folder.genesis().exists()
             && crate::genesis_file::stored(folder)?.chain_id() != self.genesis.genesis()?.chain_id()
         {
@@ -79,7 +79,7 @@ impl NetworkFile {
 
 impl NodeEntry {
     /// Parses the node's name and address.
-    pub fn peer(&self) -> Result<Peer> {
+    pub fn peer(&self) -> Result<PeerAddress> {
         self.peer.parse().map_err(consensus_errors::from_error)
     }
 

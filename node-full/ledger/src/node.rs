@@ -1,18 +1,18 @@
 //! A node with its data folder, chain and keys.
 
 use crate::{
-    anchors::Anchors,
+    anchors::AnchorTracker,
     archive::Archive,
-    author::{Author, Intent},
+    author::{EventSigner, SigningIntent},
     block,
     chain::{self, Ledger},
     consensus_errors,
-    genesis_file::{self, FirstValidator, GenesisFile, MemberEntry, Role, first_anchor},
-    index::{Index, tables},
-    lag::Lag,
+    genesis_file::{self, GenesisFile, GenesisValidatorEntry, MemberEntry, Role, first_anchor},
+    index::{LedgerIndex, tables},
+    lag::ReplicationLag,
     network_file::NetworkFile,
-    pool::{Bundle, Outcome, Receipt},
-    postgres::Database,
+    pool::{BundleOutcome, EventBundle, EventReceipt},
+    postgres::PostgresDatabase,
     reindex,
 };
 use medproof_basics::{
@@ -20,12 +20,12 @@ use medproof_basics::{
     code::Code,
     config::{Config, ServerRole},
     error::{NodeError, Result},
-    folder::{self, Folder},
+    folder::{self, DataFolder},
     keyring::{self, MemberKey},
 };
 use medproof_consensus::{
-    ChainStatus, Error, Handle, Link, NodeName, Peer, Role as ConsensusRole, SigningError, ValidatorKey, enrol,
-    predict_role,
+    ChainStatus, ConsensusHandle, ConsensusLink, Error, NodeName, PeerAddress, SigningError, ValidatorKey,
+    VotingRole as ConsensusRole, enrol, predict_role,
 };
 use medproof_core::{
     anchor::Anchor,
@@ -41,9 +41,9 @@ use medproof_core::{
 };
 use medproof_rules::{
     Rule,
-    body::{Act, Body},
+    body::{Act, EventBody},
 };
-use medproof_store::{HeaderRef, Options, Remote, Row, Store, StoreKey, View, read_newest};
+use medproof_store::{HeaderRef, RemoteSources, RowWrite, Store, StoreKey, StoreOptions, StoreView, read_newest};
 use std::{
     fs,
     path::Path,
@@ -54,23 +54,23 @@ use tokio::{task::block_in_place, time::timeout};
 
 /// An open node, whose chain can be queried. [`Self::start`] joins consensus.
 pub struct Node {
-    folder: Folder,
+    folder: DataFolder,
     config: Config,
     genesis: Genesis,
     anchor: Anchor,
-    anchors: Anchors,
+    anchors: AnchorTracker,
     clock: Clock,
     ledger: Arc<Ledger>,
-    author: Author,
-    peers: Vec<Peer>,
-    database: Option<Arc<Database>>,
+    author: EventSigner,
+    peers: Vec<PeerAddress>,
+    database: Option<Arc<PostgresDatabase>>,
     archive: Option<Arc<Archive>>,
     /// None until the node is started.
-    link: Mutex<Option<Link>>,
+    link: Mutex<Option<ConsensusLink>>,
 }
 
 /// Creates the data folder of a new chain with one member, and this node as its only validator.
-pub fn init(folder: &Folder, name: &str, time: jiff::Timestamp) -> Result {
+pub fn init(folder: &DataFolder, name: &str, time: jiff::Timestamp) -> Result {
     require_new(folder)?;
     let (key, _) = founding_keys(folder, MemberId(1))?;
     let mut file = GenesisFile::new(name, time);
@@ -79,7 +79,7 @@ pub fn init(folder: &Folder, name: &str, time: jiff::Timestamp) -> Result {
 }
 
 /// Returns the first key of `member` and the node's public validator key in hexadecimal, generating them if needed.
-pub fn founding_keys(folder: &Folder, member: MemberId) -> Result<(MemberKey, String)> {
+pub fn founding_keys(folder: &DataFolder, member: MemberId) -> Result<(MemberKey, String)> {
     require_new(folder)?;
     folder.create()?;
     let name = keyring::member_file(Path::new(""), member, KeyNumber(1)).display().to_string();
@@ -88,7 +88,7 @@ pub fn founding_keys(folder: &Folder, member: MemberId) -> Result<(MemberKey, St
     Ok((key, keyring::to_hex(&keyring::public_key(&validator).0)))
 }
 
-fn require_new(folder: &Folder) -> Result {
+fn require_new(folder: &DataFolder) -> Result {
     if folder.genesis().exists() {
         return Err(NodeError::new(Code::NodeInitExists).with("path", folder.path().display()));
     }
@@ -96,7 +96,7 @@ fn require_new(folder: &Folder) -> Result {
 }
 
 /// Creates the data folder for the genesis in `file`. If the file lists no validators, this node becomes the only one.
-pub fn init_with(folder: &Folder, mut file: GenesisFile) -> Result {
+pub fn init_with(folder: &DataFolder, mut file: GenesisFile) -> Result {
     require_new(folder)?;
     folder.create()?;
     let validator = ed25519_dalek::SigningKey::from_bytes(&keyring::secret_or_new(folder, VALIDATOR_KEY)?);
@@ -104,14 +104,14 @@ pub fn init_with(folder: &Folder, mut file: GenesisFile) -> Result {
     keyring::secret_or_new(folder, NODE_KEY)?;
     if file.validators.is_empty() {
         let key = keyring::to_hex(&keyring::public_key(&validator).0);
-        file.validators.push(FirstValidator { key, power: 1 });
+        file.validators.push(GenesisValidatorEntry { key, power: 1 });
     }
     let genesis = file.genesis()?;
     let members = file.members.iter().map(|entry| (MemberId(entry.number), entry.info()));
     let rows = members.map(|(member, info)| member_row(member, &info)).collect();
     let key = store_key(folder)?;
     remove_unfinished(folder, &key)?;
-    chain::begin(&Store::create(&folder.store(), &key, &Options::default())?, &genesis, rows)?;
+    chain::begin(&Store::create(&folder.store(), &key, &StoreOptions::default())?, &genesis, rows)?;
     folder::write_public(&folder.path().join("genesis.toml"), file.to_toml()?.as_bytes())?;
     folder::write_public(&folder.anchor(), &first_anchor(&genesis)?.to_bytes())?;
     if !folder.config().exists() {
@@ -129,11 +129,11 @@ pub fn init_with(folder: &Folder, mut file: GenesisFile) -> Result {
 
 /// Removes the ledger left by an interrupted `init`, so that it can be rerun. A ledger with any blocks after genesis is
 /// left alone.
-fn remove_unfinished(folder: &Folder, key: &StoreKey) -> Result {
+fn remove_unfinished(folder: &DataFolder, key: &StoreKey) -> Result {
     if !folder.store().exists() {
         return Ok(());
     }
-    let begun = Store::open(&folder.store(), key, &Options::default())?.view().mark().map(|mark| mark.height);
+    let begun = Store::open(&folder.store(), key, &StoreOptions::default())?.view().mark().map(|mark| mark.height);
     if begun.is_some_and(|height| height > Height(0)) {
         return Ok(());
     }
@@ -145,34 +145,38 @@ fn remove_unfinished(folder: &Folder, key: &StoreKey) -> Result {
 #[expect(clippy::exhaustive_enums, reason = "an event is either committed or pending")]
 pub enum SubmitStatus {
     /// The event is in a block on disk.
-    Accepted(Receipt),
+    Accepted(EventReceipt),
     /// The event is still pending.
     Waiting(Event),
 }
 
 impl Node {
     /// Opens the node in `folder`.
-    pub fn open(folder: Folder, config: Config, clock: Clock) -> Result<Self> {
+    pub fn open(folder: DataFolder, config: Config, clock: Clock) -> Result<Self> {
         let newest = read_newest(&folder.newest())?;
         Self::open_at(folder, config, clock, newest)
     }
 
     /// Opens the node, requiring its ledger to contain the header `newest`. Only code that is catching a ledger up may
     /// pass `None`.
-    pub fn open_at(folder: Folder, config: Config, clock: Clock, newest: Option<HeaderRef>) -> Result<Self> {
+    pub fn open_at(folder: DataFolder, config: Config, clock: Clock, newest: Option<HeaderRef>) -> Result<Self> {
         let genesis = genesis_file::stored(&folder)?;
-        let options = Options { cache_bytes: (config.store.cache_mib as usize) << 20, newest };
+        let options = StoreOptions { cache_bytes: (config.store.cache_mib as usize) << 20, newest };
         let store = Store::open(&folder.store(), &store_key(&folder)?, &options)?;
         let (role, chain_id) = (config.postgres_role(), genesis.chain_id());
-        let database =
-            config.postgres.as_ref().map(|settings| Database::new(settings, chain_id)).transpose()?.map(Arc::new);
+        let database = config
+            .postgres
+            .as_ref()
+            .map(|settings| PostgresDatabase::new(settings, chain_id))
+            .transpose()?
+            .map(Arc::new);
         let archive = config
             .objects
             .as_ref()
             .map(|settings| Archive::new(settings, &folder, chain_id))
             .transpose()?
             .map(Arc::new);
-        let store = store.with_remote(Remote {
+        let store = store.with_remote(RemoteSources {
             rows: database.clone().filter(|_| role == Some(ServerRole::Read)).map(|rows| rows as _),
             events: archive.clone().map(|events| events as _),
         })?;
@@ -182,13 +186,13 @@ impl Node {
             keys.extend(keyring::member_keys(&folder.demo_keys())?);
         }
         let anchor = first_anchor(&genesis)?;
-        let author = Author::new(genesis.chain_id(), config.member.lane, clock.clone(), keys);
+        let author = EventSigner::new(genesis.chain_id(), config.member.lane, clock.clone(), keys);
         let ledger = Arc::new(Ledger::new(store, clock.clone(), role)?);
         chain::require_known_rules(chain::tip(&ledger.view())?.fields().map_or(0, |fields| fields.rules_version))?;
         let peers = peers(&folder, &config)?;
-        peers.iter().filter_map(Peer::name).for_each(|name| ledger.peers().add_listed(name));
+        peers.iter().filter_map(PeerAddress::name).for_each(|name| ledger.peers().add_listed(name));
         Ok(Self {
-            anchors: Anchors::open(&folder, &anchor, &ledger.view()),
+            anchors: AnchorTracker::open(&folder, &anchor, &ledger.view()),
             folder,
             config,
             genesis,
@@ -205,7 +209,7 @@ impl Node {
 
     /// Joins consensus until the handle is stopped or dropped. A validator that may not sign follows the others, or
     /// fails if it is the only one.
-    pub async fn start(&self) -> Result<Handle> {
+    pub async fn start(&self) -> Result<ConsensusHandle> {
         let validator = validator_key(&self.folder)?;
         let public = keyring::public_key(&validator.key);
         let node_key = keyring::secret_or_new(&self.folder, NODE_KEY)?;
@@ -227,7 +231,7 @@ impl Node {
     }
 
     /// Returns the data folder.
-    pub const fn folder(&self) -> &Folder {
+    pub const fn folder(&self) -> &DataFolder {
         &self.folder
     }
 
@@ -247,7 +251,7 @@ impl Node {
     }
 
     /// Returns the anchors that a new client can currently start from.
-    pub const fn anchors(&self) -> &Anchors {
+    pub const fn anchors(&self) -> &AnchorTracker {
         &self.anchors
     }
 
@@ -262,7 +266,7 @@ impl Node {
     }
 
     /// Returns the PostgreSQL database, if configured.
-    pub const fn database(&self) -> Option<&Arc<Database>> {
+    pub const fn database(&self) -> Option<&Arc<PostgresDatabase>> {
         self.database.as_ref()
     }
 
@@ -272,12 +276,12 @@ impl Node {
     }
 
     /// Returns the replication lag of the database and the object storage.
-    pub fn lags(&self) -> impl Iterator<Item = &Lag> {
+    pub fn lags(&self) -> impl Iterator<Item = &ReplicationLag> {
         self.database.iter().map(|database| &database.lag).chain(self.archive.iter().map(|archive| &archive.lag))
     }
 
     /// Returns the signer of this node's events.
-    pub const fn author(&self) -> &Author {
+    pub const fn author(&self) -> &EventSigner {
         &self.author
     }
 
@@ -287,42 +291,44 @@ impl Node {
     }
 
     /// Returns the link to the consensus engine, once the node has started.
-    pub fn link(&self) -> Option<Link> {
+    pub fn link(&self) -> Option<ConsensusLink> {
         self.link.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Returns a view of the committed state.
-    pub fn view(&self) -> View {
+    pub fn view(&self) -> StoreView {
         self.ledger.view()
     }
 
     /// Submits an event and waits until it is in a block on disk.
-    pub async fn submit(&self, event: Event) -> Result<Receipt> {
-        match self.submit_bundle(Bundle::new(vec![event])).await? {
-            Outcome::Accepted(receipts) => receipts.into_iter().next().ok_or_else(|| NodeError::new(Code::NodeStopped)),
-            Outcome::Refused(_, error) => Err(error),
+    pub async fn submit(&self, event: Event) -> Result<EventReceipt> {
+        match self.submit_bundle(EventBundle::new(vec![event])).await? {
+            BundleOutcome::Accepted(receipts) => {
+                receipts.into_iter().next().ok_or_else(|| NodeError::new(Code::NodeStopped))
+            }
+            BundleOutcome::Refused(_, error) => Err(error),
         }
     }
 
     /// Dry-runs an event with `body` against the newest state. Nothing is sent, and a later block may change the
     /// result.
-    pub fn check(&self, member: MemberId, role: Role, body: &Body) -> Result {
+    pub fn check(&self, member: MemberId, role: Role, body: &EventBody) -> Result {
         let view = self.view();
         // Use a counter that is free in this state, however many events are pending.
-        let intent = Intent { member, role, kind: body.kind() };
-        let event = self.author.sign_next(intent, body.to_bytes(), &|path| Index::new(&view).leaf(path))?;
+        let intent = SigningIntent { member, role, kind: body.kind() };
+        let event = self.author.sign_next(intent, body.to_bytes(), &|path| LedgerIndex::new(&view).leaf(path))?;
         self.refusal(&event)?.map_or(Ok(()), Err)
     }
 
     /// Returns the reason why the rules refuse an event in the newest state, if they do.
     pub fn refusal(&self, event: &Event) -> Result<Option<NodeError>> {
-        let refusal = self.ledger.refusal(&Bundle::new(vec![event.clone()]))?;
+        let refusal = self.ledger.refusal(&EventBundle::new(vec![event.clone()]))?;
         Ok(refusal.map(|(_, error)| error))
     }
 
     /// Submits a bundle to the pool and the other validators, and waits for the outcome: either all of its events are
     /// in a block on disk, or none is.
-    pub async fn submit_bundle(&self, bundle: Bundle) -> Result<Outcome> {
+    pub async fn submit_bundle(&self, bundle: EventBundle) -> Result<BundleOutcome> {
         let mut outcome = self.ledger.pool().add(bundle.clone())?;
         let stopped = |_| NodeError::new(Code::NodeStopped);
         let Some(link) = self.link().filter(|_| !self.is_alone()) else { return outcome.await.map_err(stopped) };
@@ -344,7 +350,7 @@ impl Node {
     }
 
     /// Signs and submits an event for `member` in `role`, and waits until it is committed.
-    pub async fn act(&self, member: MemberId, role: Role, body: &Body) -> Result<Receipt> {
+    pub async fn act(&self, member: MemberId, role: Role, body: &EventBody) -> Result<EventReceipt> {
         match self.act_within(member, role, body, Duration::MAX, &|_| Ok(())).await? {
             SubmitStatus::Accepted(receipt) => Ok(receipt),
             SubmitStatus::Waiting(_) => Err(NodeError::new(Code::NodeStopped)),
@@ -361,7 +367,7 @@ impl Node {
         &self,
         member: MemberId,
         role: Role,
-        body: &Body,
+        body: &EventBody,
         max_wait: Duration,
         on_signed: &(dyn Fn(&Event) -> Result + Sync),
     ) -> Result<SubmitStatus> {
@@ -381,7 +387,7 @@ impl Node {
                 }
                 Ok(Err(error)) if is_counter_error(&error) && tries < MAX_RETRIES => {
                     tries += 1;
-                    if is_ahead(&error) {
+                    if is_counter_ahead(&error) {
                         tokio::time::sleep(AHEAD_RETRY_DELAY).await;
                     }
                     // Other validators may have committed it in the meantime, or an equivalent event from before this
@@ -389,7 +395,7 @@ impl Node {
                     if let Some(receipt) = self.receipt_of_equivalent(&event)? {
                         return Ok(SubmitStatus::Accepted(receipt));
                     }
-                    if !is_ahead(&error) {
+                    if !is_counter_ahead(&error) {
                         event = self.sign(member, role, body)?;
                         on_signed(&event)?;
                     }
@@ -397,8 +403,8 @@ impl Node {
                 Ok(Err(error)) => {
                     self.author.release_counter(event.head());
                     let is_repeat = error.code() == Code::RequestKeyReused;
-                    let on_signed = if is_repeat { self.receipt_of_equivalent(&event)? } else { None };
-                    return on_signed.map(SubmitStatus::Accepted).ok_or(error);
+                    let existing_receipt = if is_repeat { self.receipt_of_equivalent(&event)? } else { None };
+                    return existing_receipt.map(SubmitStatus::Accepted).ok_or(error);
                 }
             }
         }
@@ -406,32 +412,32 @@ impl Node {
 
     /// Returns the receipt of the event, or of one with an identical body from the same request, if the ledger has
     /// either.
-    fn receipt_of_equivalent(&self, event: &Event) -> Result<Option<Receipt>> {
+    fn receipt_of_equivalent(&self, event: &Event) -> Result<Option<EventReceipt>> {
         if let Some(receipt) = self.receipt_of(event)? {
             return Ok(Some(receipt));
         }
         let (view, head) = (self.view(), event.head());
-        let index = Index::new(&view);
-        let Ok(body) = Body::decode(head.kind, event.body()) else { return Ok(None) };
-        let Some(place) = index.find_by_request(head.member, &body.idempotency)? else { return Ok(None) };
+        let index = LedgerIndex::new(&view);
+        let Ok(body) = EventBody::decode(head.kind, event.body()) else { return Ok(None) };
+        let Some(leaf_index) = index.find_by_request(head.member, &body.idempotency)? else { return Ok(None) };
         let duplicate = index
-            .event(place)?
+            .event(leaf_index)?
             .filter(|duplicate| duplicate.head().kind == head.kind && duplicate.body() == event.body());
         duplicate.map_or(Ok(None), |duplicate| self.receipt_of(&duplicate))
     }
 
     /// Returns the event's receipt if the ledger has it.
-    pub fn receipt_of(&self, event: &Event) -> Result<Option<Receipt>> {
+    pub fn receipt_of(&self, event: &Event) -> Result<Option<EventReceipt>> {
         let (view, id) = (self.view(), event.head().id());
-        let Some(index) = Index::new(&view).event_index(&id)? else { return Ok(None) };
+        let Some(index) = LedgerIndex::new(&view).event_index(&id)? else { return Ok(None) };
         let broken = || NodeError::new(Code::NodeIndex).with("table", "events");
         let height = view.height_of(index)?.ok_or_else(broken)?;
         let time = view.header(height)?.ok_or_else(broken)?.time();
-        Ok(Some(Receipt { id, height, time, index }))
+        Ok(Some(EventReceipt { id, height, time, index }))
     }
 
     /// Dry-runs each body separately against the newest state. Nothing is sent.
-    pub fn check_each(&self, member: MemberId, role: Role, bodies: &[Body]) -> Result<Vec<Result>> {
+    pub fn check_each(&self, member: MemberId, role: Role, bodies: &[EventBody]) -> Result<Vec<Result>> {
         let check = |body| match self.check(member, role, body) {
             Err(error) if !error.is_rule_refusal() => Err(error),
             checked => Ok(checked),
@@ -440,15 +446,15 @@ impl Node {
     }
 
     /// Calls [`Self::act`] for a single act without a request digest or documents.
-    pub async fn submit_act(&self, member: MemberId, role: Role, act: Act) -> Result<Receipt> {
-        self.act(member, role, &Body::new(Digest::ZERO, act)).await
+    pub async fn submit_act(&self, member: MemberId, role: Role, act: Act) -> Result<EventReceipt> {
+        self.act(member, role, &EventBody::new(Digest::ZERO, act)).await
     }
 
     /// Signs an event for `member` in `role`.
-    pub fn sign(&self, member: MemberId, role: Role, body: &Body) -> Result<Event> {
+    pub fn sign(&self, member: MemberId, role: Role, body: &EventBody) -> Result<Event> {
         let view = self.view();
-        let intent = Intent { member, role, kind: body.kind() };
-        self.author.sign(intent, body.to_bytes(), &|path| Index::new(&view).leaf(path))
+        let intent = SigningIntent { member, role, kind: body.kind() };
+        self.author.sign(intent, body.to_bytes(), &|path| LedgerIndex::new(&view).leaf(path))
     }
 
     /// Returns the number of the current signing key of `member`, and the member's next key.
@@ -457,7 +463,7 @@ impl Node {
     /// as soon as the ledger knows it.
     pub fn next_key(&self, member: MemberId) -> Result<(KeyNumber, MemberKey)> {
         let view = self.view();
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         let old = self.author.key(member, &|path| index.leaf(path))?.number;
         let Some(Leaf::Member(leaf)) = index.leaf(&index.paths().member(member))? else {
             return Err(NodeError::new(Rule::MemberAbsent));
@@ -473,7 +479,7 @@ impl Node {
     /// Returns a member's roles on the ledger.
     pub fn roles(&self, member: MemberId) -> Result<Vec<Role>> {
         let view = self.view();
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         match index.leaf(&index.paths().member(member))? {
             Some(Leaf::Member(leaf)) => Ok(Role::of_bits(leaf.roles)),
             _ => Err(NodeError::new(Rule::MemberAbsent)),
@@ -482,26 +488,26 @@ impl Node {
 }
 
 /// Reads the key of the store in `folder`.
-pub fn store_key(folder: &Folder) -> Result<StoreKey> {
+pub fn store_key(folder: &DataFolder) -> Result<StoreKey> {
     Ok(StoreKey::new(keyring::read_secret(&folder.keys().join(STORE_KEY))?))
 }
 
 /// Reads the validator key of the node in `folder`.
-pub fn validator_key(folder: &Folder) -> Result<ValidatorKey> {
+pub fn validator_key(folder: &DataFolder) -> Result<ValidatorKey> {
     let key = ed25519_dalek::SigningKey::from_bytes(&keyring::read_secret(&folder.keys().join(VALIDATOR_KEY))?);
     Ok(ValidatorKey { key, used_marker: folder.keys().join(USED_MARKER) })
 }
 
 /// Returns the peer name of the node in `folder`, generating its node key if needed.
-pub fn peer_name(folder: &Folder) -> Result<NodeName> {
+pub fn peer_name(folder: &DataFolder) -> Result<NodeName> {
     let key = ed25519_dalek::SigningKey::from_bytes(&keyring::secret_or_new(folder, NODE_KEY)?);
     Ok(NodeName(key.verifying_key().to_bytes()))
 }
 
 /// Returns the peers of the node in `folder`: those in its configuration, plus the other nodes in its network file.
-pub fn peers(folder: &Folder, config: &Config) -> Result<Vec<Peer>> {
+pub fn peers(folder: &DataFolder, config: &Config) -> Result<Vec<PeerAddress>> {
     let parsed = config.consensus.peers.iter().map(|peer| peer.parse().map_err(consensus_errors::from_error));
-    let mut peers = parsed.collect::<Result<Vec<Peer>>>()?;
+    let mut peers = parsed.collect::<Result<Vec<PeerAddress>>>()?;
     for entry in NetworkFile::load_from_folder(folder)?.iter().flat_map(|file| &file.nodes) {
         let peer = entry.peer()?;
         if peer.name() != Some(peer_name(folder)?) && peers.iter().all(|known| known.name() != peer.name()) {
@@ -516,17 +522,17 @@ pub fn peers(folder: &Folder, config: &Config) -> Result<Vec<Peer>> {
 ///
 /// Fails if the current key still signs, because the chain would lack its vote until the new one is admitted. Also
 /// fails if it is the only validator, because none would be left to admit the new key.
-pub fn new_validator_key(folder: &Folder) -> Result<PublicKey> {
-    let store = Store::open(&folder.store(), &store_key(folder)?, &Options::default())?;
-    let standing = chain::standing(&store.view())?;
+pub fn new_validator_key(folder: &DataFolder) -> Result<PublicKey> {
+    let store = Store::open(&folder.store(), &store_key(folder)?, &StoreOptions::default())?;
+    let status = chain::chain_status(&store.view())?;
     let path = folder.keys().join(VALIDATOR_KEY);
     let mut name = keyring::random()?;
     if path.exists() {
         let present = validator_key(folder)?;
         let public = keyring::public_key(&present.key);
-        let validators = standing.next.set.validators();
+        let validators = status.next.set.validators();
         if validators.iter().any(|validator| validator.key == public) {
-            let silent = why_silent(folder, &present, &standing)?;
+            let silent = permanent_signing_error(folder, &present, &status)?;
             let silent = silent.ok_or_else(|| NodeError::new(Code::CliValidatorInForce))?;
             if validators.len() == 1 {
                 return Err(silent);
@@ -536,19 +542,23 @@ pub fn new_validator_key(folder: &Folder) -> Result<PublicKey> {
     }
     // Move the key first: after a crash here nothing can sign, and a retry resumes.
     let name = keyring::to_hex(name.first_chunk::<4>().unwrap_or(&[0; 4]));
-    for place in [path.clone(), folder.keys().join(USED_MARKER), folder.signing()] {
-        rename_with_suffix(&place, &name)?;
+    for file in [path.clone(), folder.keys().join(USED_MARKER), folder.signing()] {
+        rename_with_suffix(&file, &name)?;
     }
     folder.create()?;
     keyring::write_secret(&path, &keyring::random()?)?;
     let new = validator_key(folder)?;
-    enrol(&folder.signing(), &new, &standing.chain_id).map_err(consensus_errors::from_error)?;
+    enrol(&folder.signing(), &new, &status.chain_id).map_err(consensus_errors::from_error)?;
     Ok(keyring::public_key(&new.key))
 }
 
 /// Returns the reason why the validator in `folder` can never sign again, if there is one.
-fn why_silent(folder: &Folder, validator: &ValidatorKey, standing: &ChainStatus) -> Result<Option<NodeError>> {
-    match predict_role(&folder.signing(), validator, standing) {
+fn permanent_signing_error(
+    folder: &DataFolder,
+    validator: &ValidatorKey,
+    status: &ChainStatus,
+) -> Result<Option<NodeError>> {
+    match predict_role(&folder.signing(), validator, status) {
         // It only follows for now, and signs again later.
         Ok(ConsensusRole::LostLog(_)) => Ok(None),
         Ok(role) => Ok(consensus_errors::from_role(&role)),
@@ -569,17 +579,17 @@ fn rename_with_suffix(path: &Path, name: &str) -> Result {
     fs::rename(path, &renamed).map_err(|cause| NodeError::file(path, &cause))
 }
 
-fn member_row(member: MemberId, info: &MemberInfo) -> Row {
-    Row { table: tables::MEMBER, key: member.0.to_be_bytes().to_vec(), value: Some(info.to_wire()) }
+fn member_row(member: MemberId, info: &MemberInfo) -> RowWrite {
+    RowWrite { table: tables::MEMBER, key: member.0.to_be_bytes().to_vec(), value: Some(info.to_wire()) }
 }
 
 /// Returns true if an event was refused only because of its counter.
 pub fn is_counter_error(error: &NodeError) -> bool {
-    is_ahead(error) || [Rule::EventNumberUsed, Rule::EventNumberOld].map(Code::Rule).contains(&error.code())
+    is_counter_ahead(error) || [Rule::EventNumberUsed, Rule::EventNumberOld].map(Code::Rule).contains(&error.code())
 }
 
 /// Returns true if an event was refused because its predecessors are not committed yet.
-pub fn is_ahead(error: &NodeError) -> bool {
+pub fn is_counter_ahead(error: &NodeError) -> bool {
     error.code() == Code::Rule(Rule::EventNumberAhead)
 }
 

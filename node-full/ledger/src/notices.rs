@@ -1,6 +1,6 @@
 //! Recall notices: who recalled or withdrew a lot or product, when and why, with the proof.
 
-use crate::{index::Index, proofs};
+use crate::{index::LedgerIndex, proofs};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -16,12 +16,17 @@ use medproof_core::{
     proof::Key,
 };
 use medproof_rules::body::number;
-use medproof_store::View;
+use medproof_store::StoreView;
 
-/// Builds the notice for a lot or a whole product, for a client whose newest header is at `have`. Returns `None` unless
+/// Builds the notice for a lot or a whole product, for a client whose newest header is at `known_height`. Returns `None` unless
 /// it is recalled or withdrawn.
-pub fn notice(view: &View, code: ProductCode, lot: Option<Lot>, have: Option<Height>) -> Result<Option<Notice>> {
-    let index = Index::new(view);
+pub fn notice(
+    view: &StoreView,
+    code: ProductCode,
+    lot: Option<Lot>,
+    known_height: Option<Height>,
+) -> Result<Option<Notice>> {
+    let index = LedgerIndex::new(view);
     let Some((product, leaf)) = index.product(&code)? else { return Ok(None) };
     let state = match &lot {
         None => leaf.state,
@@ -30,9 +35,9 @@ pub fn notice(view: &View, code: ProductCode, lot: Option<Lot>, have: Option<Hei
             _ => return Ok(None),
         },
     };
-    let Some((log_index, event)) = find_order(&index, &product, lot.as_ref(), state)? else { return Ok(None) };
+    let Some((log_index, event)) = find_recall_event(&index, &product, lot.as_ref(), state)? else { return Ok(None) };
     let (sender, key) = (event.head().member, lot.map_or(Key::Product(code.clone()), |lot| Key::Lot(code, lot)));
-    let proof = proofs::prove(view, &[vec![key], vec![Key::Member(sender)]], have)?;
+    let proof = proofs::prove(view, &[vec![key], vec![Key::Member(sender)]], known_height)?;
     Ok(Some(Notice {
         proof: proof.to_bytes(),
         sender: index.member(sender)?,
@@ -43,8 +48,8 @@ pub fn notice(view: &View, code: ProductCode, lot: Option<Lot>, have: Option<Hei
 }
 
 /// Returns the newest event that put the lot or product into `state`.
-fn find_order(
-    index: &Index<'_>,
+fn find_recall_event(
+    index: &LedgerIndex<'_>,
     product: &ProductCode,
     lot: Option<&Lot>,
     state: StateCode,
@@ -57,8 +62,8 @@ fn find_order(
     log_indexes.sort_unstable();
     for log_index in log_indexes.into_iter().rev() {
         let event = index.event(log_index)?.ok_or_else(|| NodeError::new(Code::NodeIndex))?;
-        let measure = Measure::read(event.head().kind, event.body()).ok().flatten();
-        if measure.is_some_and(|measure| {
+        let restriction = Measure::read(event.head().kind, event.body()).ok().flatten();
+        if restriction.is_some_and(|measure| {
             measure.product == *product && measure.lot.as_ref() == lot && StateCode::from(measure.state) == state
         }) {
             return Ok(Some((log_index, event)));

@@ -2,7 +2,7 @@
 
 use crate::{
     health::Condition,
-    report::{Owner, Report, Signing},
+    report::{NodeOwner, SigningStatus, StatusReport},
 };
 use medproof_basics::keyring::to_hex;
 use medproof_consensus::NodeName;
@@ -14,19 +14,19 @@ use std::{
 
 /// The other nodes.
 #[derive(Debug, Default)]
-pub struct Peers {
-    known: BTreeMap<NodeName, Peer>,
+pub struct PeerTracker {
+    known: BTreeMap<NodeName, PeerState>,
     /// The chain's height in each of the last seconds, the oldest first.
     heights: VecDeque<u64>,
 }
 
 #[derive(Debug, Default)]
-struct Peer {
-    owner: Owner,
+struct PeerState {
+    owner: NodeOwner,
     /// Whether the configuration lists it. Other nodes are known only through gossip.
     is_listed: bool,
     is_connected: bool,
-    newest: Option<(Instant, Report)>,
+    newest: Option<(Instant, StatusReport)>,
     /// Its clock minus ours in its last report.
     sample_ms: Option<i64>,
     /// The last sample that agreed with its predecessor. This filters out delayed reports, such as those after a pause.
@@ -50,35 +50,35 @@ pub struct NodeStatus {
     /// The node's name, if it is known.
     pub name: Option<NodeName>,
     /// The member that runs the node.
-    pub owner: Owner,
+    pub owner: NodeOwner,
     /// The node's voting power.
     pub power: u32,
     /// The node's health.
     pub condition: Condition,
     /// Its report, if that is fresh.
-    pub report: Option<Report>,
+    pub report: Option<StatusReport>,
     /// Its clock minus the validators' median; only meaningful with a report.
     pub clock_ms: i64,
 }
 
-impl Peers {
+impl PeerTracker {
     /// Records a node from the configuration.
     pub(crate) fn add_listed(&mut self, name: NodeName) {
         self.known.entry(name).or_default().is_listed = true;
     }
 
     /// Records the owner of node `name`, unless the node has reported it itself.
-    pub fn set_initial_owner(&mut self, name: NodeName, owner: Owner) {
+    pub fn set_initial_owner(&mut self, name: NodeName, owner: NodeOwner) {
         if let Some(peer) = self.entry(name).filter(|peer| peer.newest.is_none()) {
             peer.owner = owner;
         }
     }
 
     /// Returns the nodes' owners, keyed by hexadecimal node name.
-    pub fn owners(&self) -> BTreeMap<String, Owner> {
+    pub fn owners(&self) -> BTreeMap<String, NodeOwner> {
         self.known
             .iter()
-            .filter(|(_, peer)| peer.owner != Owner::default())
+            .filter(|(_, peer)| peer.owner != NodeOwner::default())
             .map(|(name, peer)| (name.to_string(), peer.owner.clone()))
             .collect()
     }
@@ -87,8 +87,8 @@ impl Peers {
     pub(crate) fn record_report(
         &mut self,
         name: NodeName,
-        owner: Owner,
-        report: Report,
+        owner: NodeOwner,
+        report: StatusReport,
         (at, time): (Instant, UnixMillis),
     ) {
         let Some(peer) = self.entry(name) else { return };
@@ -112,14 +112,14 @@ impl Peers {
     /// Computes the status of all nodes, given the `set` that signs the next block.
     pub fn survey(
         &self,
-        (name, owner, report): (NodeName, Owner, Report),
+        (name, owner, report): (NodeName, NodeOwner, StatusReport),
         set: &ValidatorSet,
         now: Instant,
     ) -> NetworkStatus {
         let powers: BTreeMap<String, u32> =
             set.validators().iter().map(|one| (to_hex(&one.key.0), one.power)).collect();
         let own_height = report.height;
-        let own = Peer { owner, newest: Some((now, report)), ..Peer::default() };
+        let own = PeerState { owner, newest: Some((now, report)), ..PeerState::default() };
         let shown = self.known.iter().filter(|(_, peer)| peer.is_listed || peer.fresh(now).is_some());
         let mut nodes: Vec<NodeStatus> =
             [(&name, &own)].into_iter().chain(shown).map(|(name, peer)| peer.status(*name, &powers, now)).collect();
@@ -135,7 +135,7 @@ impl Peers {
         let height = medians(reporting().map(|(_, height)| height)).fold(own_height, u64::max);
         let due = self.heights.front().copied().filter(|_| self.heights.len() == BEHIND_TICKS).unwrap_or(0);
         nodes.iter_mut().for_each(|node| node.classify(clock_ms, due));
-        nodes.extend(self.without_node(&powers, &nodes));
+        nodes.extend(self.unclaimed_validators(&powers, &nodes));
         let voting = powers
             .iter()
             .filter(|(key, _)| nodes.iter().any(|node| node.owner.validator.as_ref() == Some(key) && node.votes()));
@@ -143,7 +143,7 @@ impl Peers {
     }
 
     /// Returns the validators that none of `nodes` claims. They may be among the nodes that have never reported.
-    fn without_node(&self, powers: &BTreeMap<String, u32>, nodes: &[NodeStatus]) -> Vec<NodeStatus> {
+    fn unclaimed_validators(&self, powers: &BTreeMap<String, u32>, nodes: &[NodeStatus]) -> Vec<NodeStatus> {
         let may_be_there =
             nodes.iter().any(|node| node.condition == Condition::Unreported && node.owner.validator.is_none());
         let condition = if may_be_there { Condition::Unreported } else { Condition::Unreachable };
@@ -151,19 +151,19 @@ impl Peers {
             powers.iter().filter(|(key, _)| nodes.iter().all(|node| node.owner.validator.as_ref() != Some(key)));
         let surveyed = |(key, power): (&String, &u32)| {
             let known = self.known.values().find(|peer| peer.owner.validator.as_ref() == Some(key));
-            let owner = Owner { member: known.and_then(|peer| peer.owner.member), validator: Some(key.clone()) };
+            let owner = NodeOwner { member: known.and_then(|peer| peer.owner.member), validator: Some(key.clone()) };
             NodeStatus { name: None, owner, power: *power, condition, report: None, clock_ms: 0 }
         };
         unclaimed.map(surveyed).collect()
     }
 
-    fn entry(&mut self, name: NodeName) -> Option<&mut Peer> {
+    fn entry(&mut self, name: NodeName) -> Option<&mut PeerState> {
         (self.known.len() < MAX_NODES || self.known.contains_key(&name)).then(|| self.known.entry(name).or_default())
     }
 }
 
-impl Peer {
-    fn fresh(&self, now: Instant) -> Option<&Report> {
+impl PeerState {
+    fn fresh(&self, now: Instant) -> Option<&StatusReport> {
         self.newest.as_ref().filter(|(at, _)| now.duration_since(*at) < REPORT_TIMEOUT).map(|(_, report)| report)
     }
 
@@ -196,7 +196,9 @@ impl NodeStatus {
     /// Returns true if the node counts towards the quorum. A lagging node does, because it catches up while the chain
     /// waits.
     pub fn votes(&self) -> bool {
-        let signs = |report: &Report| report.signing == Signing::Yes && self.clock_ms.unsigned_abs() <= CLOCK_BOUND_MS;
+        let signs = |report: &StatusReport| {
+            report.signing == SigningStatus::Yes && self.clock_ms.unsigned_abs() <= CLOCK_BOUND_MS
+        };
         self.power > 0 && self.report.as_ref().map_or(self.condition == Condition::Unreported, signs)
     }
 
@@ -206,8 +208,8 @@ impl NodeStatus {
         self.condition = match report.signing {
             _ if self.clock_ms > CLOCK_WARNING_MS => Condition::ClockFast,
             _ if self.clock_ms < -CLOCK_WARNING_MS => Condition::ClockSlow,
-            Signing::Later if self.power > 0 => Condition::Restored,
-            Signing::No if self.power > 0 => Condition::NotSigning,
+            SigningStatus::Later if self.power > 0 => Condition::Restored,
+            SigningStatus::No if self.power > 0 => Condition::NotSigning,
             _ if report.height < due_height => Condition::Behind,
             _ if self.power > 0 => Condition::Votes,
             _ => Condition::Follows,
@@ -249,15 +251,20 @@ mod tests {
 
     const NOW_MS: u64 = 1_800_000_000_000;
 
-    fn node(number: u8, ahead_s: i64) -> (NodeName, Owner, Report) {
+    fn node(number: u8, ahead_s: i64) -> (NodeName, NodeOwner, StatusReport) {
         let time_ms = NOW_MS.saturating_add_signed(ahead_s * 1_000);
-        let report = Report { height: 9, time_ms, signing: Signing::Yes, version: String::new(), rules_version: 1 };
-        (NodeName([number; 32]), Owner { member: None, validator: Some(to_hex(&[number; 32])) }, report)
+        let report =
+            StatusReport { height: 9, time_ms, signing: SigningStatus::Yes, version: String::new(), rules_version: 1 };
+        (NodeName([number; 32]), NodeOwner { member: None, validator: Some(to_hex(&[number; 32])) }, report)
     }
 
     /// Returns the status that node 0 of four validators computes `later` after receiving `reports`.
-    fn seen(reports: &[(NodeName, Owner, Report)], connected: &[u8], later: Duration) -> (Vec<Condition>, bool) {
-        let (mut peers, start) = (Peers::default(), Instant::now());
+    fn observed_status(
+        reports: &[(NodeName, NodeOwner, StatusReport)],
+        connected: &[u8],
+        later: Duration,
+    ) -> (Vec<Condition>, bool) {
+        let (mut peers, start) = (PeerTracker::default(), Instant::now());
         for (name, owner, report) in reports.iter().cloned() {
             peers.add_listed(name);
             peers.record_report(name, owner, report, (start, UnixMillis(NOW_MS)));
@@ -271,31 +278,37 @@ mod tests {
 
     #[test]
     fn clock_that_differs_from_the_majority_is_flagged() {
-        let clocks = |[a, b, c]: [i64; 3]| seen(&[node(1, a), node(2, b), node(3, c)], &[], Duration::ZERO);
+        let clocks = |[a, b, c]: [i64; 3]| observed_status(&[node(1, a), node(2, b), node(3, c)], &[], Duration::ZERO);
         assert_eq!(clocks([0, 600, 1]), (vec![Votes, Votes, ClockFast, Votes], true));
         assert_eq!(clocks([600, 601, 600]), (vec![ClockSlow, Votes, Votes, Votes], true));
         assert_eq!(clocks([0, -600, -600]), (vec![Votes, Votes, ClockSlow, ClockSlow], false));
         assert_eq!(clocks([0, 7, 7]), (vec![Votes, Votes, ClockFast, ClockFast], true), "a warning before votes fail");
         let delayed = [node(1, 0), node(1, -20), node(1, -19), node(1, -18), node(2, 0), node(3, 0)];
-        assert_eq!(seen(&delayed, &[], Duration::ZERO), (vec![Votes; 4], true));
+        assert_eq!(observed_status(&delayed, &[], Duration::ZERO), (vec![Votes; 4], true));
     }
 
     #[test]
     fn each_reason_for_a_missing_vote_has_its_own_condition() {
         let mut all = [1, 2, 3, 4].map(|number| node(number, 0));
         assert_eq!(
-            seen(&all, &[1], REPORT_TIMEOUT),
+            observed_status(&all, &[1], REPORT_TIMEOUT),
             (vec![Votes, Silent, Unreachable, Unreachable, Unreachable], false)
         );
-        (all[0].2.signing, all[1].2.signing, all[2].2.height) = (Signing::Later, Signing::No, 8);
-        assert_eq!(seen(&all, &[], Duration::ZERO), (vec![Votes, Restored, NotSigning, Behind, Follows], false));
-        assert_eq!(seen(&[], &[], REPORT_TIMEOUT), (vec![Votes, Unreachable, Unreachable, Unreachable], false));
-        assert!(seen(&[], &[1, 2, 3], REPORT_TIMEOUT).1, "older programs vote without reporting");
+        (all[0].2.signing, all[1].2.signing, all[2].2.height) = (SigningStatus::Later, SigningStatus::No, 8);
+        assert_eq!(
+            observed_status(&all, &[], Duration::ZERO),
+            (vec![Votes, Restored, NotSigning, Behind, Follows], false)
+        );
+        assert_eq!(
+            observed_status(&[], &[], REPORT_TIMEOUT),
+            (vec![Votes, Unreachable, Unreachable, Unreachable], false)
+        );
+        assert!(observed_status(&[], &[1, 2, 3], REPORT_TIMEOUT).1, "older programs vote without reporting");
     }
 
     #[test]
     fn a_key_counts_once_however_many_nodes_claim_it() {
         let (_, owner, report) = node(1, 0);
-        assert!(!seen(&[node(1, 0), (NodeName([9; 32]), owner, report)], &[], Duration::ZERO).1);
+        assert!(!observed_status(&[node(1, 0), (NodeName([9; 32]), owner, report)], &[], Duration::ZERO).1);
     }
 }

@@ -24,16 +24,16 @@ use tokio::sync::{Notify, oneshot};
 
 /// The outcome of a bundle.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum BundleOutcome {
     /// All its events are in certified blocks on disk. Holds their receipts, in bundle order.
-    Accepted(Vec<Receipt>),
+    Accepted(Vec<EventReceipt>),
     /// The rules refused the event at this index; none of the events is in a block.
     Refused(usize, NodeError),
 }
 
 /// The position of a committed event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Receipt {
+pub struct EventReceipt {
     /// The event's id.
     pub id: Digest,
     /// The block.
@@ -46,7 +46,7 @@ pub struct Receipt {
 
 /// Events that must enter a block together, identified by the hash of their ids.
 #[derive(Clone, Debug)]
-pub struct Bundle {
+pub struct EventBundle {
     name: Digest,
     events: Arc<[Event]>,
     len_bytes: usize,
@@ -54,29 +54,29 @@ pub struct Bundle {
 
 /// The bundles waiting for a block, in arrival order.
 #[derive(Debug, Default)]
-pub struct Pool {
-    waiting: Mutex<Waiting>,
+pub struct EventPool {
+    waiting: Mutex<PoolState>,
     arrived: Notify,
 }
 
 #[derive(Debug, Default)]
-struct Waiting {
+struct PoolState {
     /// Bundle names in arrival order. Those that have left the pool are skipped.
     order: VecDeque<Digest>,
-    entries: HashMap<Digest, Entry>,
+    entries: HashMap<Digest, PoolEntry>,
     /// The bundles that contain each event, by event id.
     bundles_by_event: HashMap<Digest, Vec<Digest>>,
     len_bytes: usize,
 }
 
 #[derive(Debug)]
-struct Entry {
-    bundle: Bundle,
-    receipts: Vec<Receipt>,
-    waiters: Vec<oneshot::Sender<Outcome>>,
+struct PoolEntry {
+    bundle: EventBundle,
+    receipts: Vec<EventReceipt>,
+    waiters: Vec<oneshot::Sender<BundleOutcome>>,
 }
 
-impl Bundle {
+impl EventBundle {
     /// Creates a bundle, preserving the order of `events`.
     pub fn new(events: Vec<Event>) -> Self {
         let len_bytes =
@@ -96,13 +96,13 @@ impl Bundle {
     }
 }
 
-impl Pool {
+impl EventPool {
     /// Adds a bundle and returns a receiver for its outcome. Adding the same bundle twice gives both callers the same
     /// outcome.
     ///
     /// Fails with `node.busy` if the pool is full, and with `node.capture.block` if the bundle is too large for any
     /// block, since it would block everything queued after it.
-    pub fn add(&self, bundle: Bundle) -> Result<oneshot::Receiver<Outcome>> {
+    pub fn add(&self, bundle: EventBundle) -> Result<oneshot::Receiver<BundleOutcome>> {
         if bundle.len_bytes > MAX_PROPOSED_BYTES || bundle.events.len() > MAX_BLOCK_EVENTS {
             return Err(NodeError::new(Code::NodeCaptureBlock));
         }
@@ -124,7 +124,7 @@ impl Pool {
             waiting.bundles_by_event.entry(event.head().id()).or_default().push(bundle.name);
         }
         let receipts = Vec::with_capacity(bundle.events.len());
-        waiting.entries.insert(bundle.name, Entry { bundle, receipts, waiters: vec![waiter] });
+        waiting.entries.insert(bundle.name, PoolEntry { bundle, receipts, waiters: vec![waiter] });
         drop(waiting);
         self.arrived.notify_waiters();
         self.arrived.notify_one();
@@ -132,7 +132,7 @@ impl Pool {
     }
 
     /// Returns true if the bundle is already in the pool.
-    pub fn holds(&self, bundle: &Bundle) -> bool {
+    pub fn holds(&self, bundle: &EventBundle) -> bool {
         self.lock().entries.contains_key(&bundle.name)
     }
 
@@ -140,18 +140,19 @@ impl Pool {
     pub fn event(&self, id: &Digest) -> Option<Event> {
         let waiting = self.lock();
         let bundles = waiting.bundles_by_event.get(id)?.iter().filter_map(|name| waiting.entries.get(name));
-        let mut alone =
+        let mut single_events =
             bundles.filter_map(|entry| if let [event] = entry.bundle.events() { Some(event) } else { None });
-        alone.next().cloned()
+        single_events.next().cloned()
     }
 
     /// Returns the oldest bundles that fit in `max_bytes` and `max_events`, skipping any that exceed the limits
     /// alone.
-    pub fn first(&self, max_bytes: usize, max_events: usize) -> Vec<Bundle> {
+    pub fn first(&self, max_bytes: usize, max_events: usize) -> Vec<EventBundle> {
         let waiting = self.lock();
         let (mut len_bytes, mut events) = (0, 0);
         let entries = waiting.order.iter().filter_map(|name| waiting.entries.get(name));
-        let is_small = |entry: &&Entry| entry.bundle.len_bytes <= max_bytes && entry.bundle.events.len() <= max_events;
+        let is_small =
+            |entry: &&PoolEntry| entry.bundle.len_bytes <= max_bytes && entry.bundle.events.len() <= max_events;
         let fitting = entries.filter(is_small).take_while(|entry| {
             len_bytes += entry.bundle.len_bytes;
             events += entry.bundle.events.len();
@@ -161,7 +162,7 @@ impl Pool {
     }
 
     /// Records that an event is in a block. A bundle's waiters are notified once all its events are.
-    pub fn accept(&self, receipt: Receipt) {
+    pub fn accept(&self, receipt: EventReceipt) {
         let mut waiting = self.lock();
         for name in waiting.bundles_by_event.get(&receipt.id).cloned().unwrap_or_default() {
             let Some(entry) = waiting.entries.get_mut(&name) else { continue };
@@ -179,7 +180,7 @@ impl Pool {
         let entry = self.lock().remove(name);
         for waiter in entry.into_iter().flat_map(|entry| entry.waiters) {
             // The waiter may be gone, which does not change the outcome.
-            let _ = waiter.send(Outcome::Refused(position, refusal.clone()));
+            let _ = waiter.send(BundleOutcome::Refused(position, refusal.clone()));
         }
     }
 
@@ -204,13 +205,13 @@ impl Pool {
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, Waiting> {
+    fn lock(&self) -> MutexGuard<'_, PoolState> {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Waiting {
-    fn remove(&mut self, name: &Digest) -> Option<Entry> {
+impl PoolState {
+    fn remove(&mut self, name: &Digest) -> Option<PoolEntry> {
         let entry = self.entries.remove(name)?;
         self.len_bytes -= entry.bundle.len_bytes;
         for event in entry.bundle.events.iter() {
@@ -229,14 +230,14 @@ impl Waiting {
     }
 }
 
-impl Entry {
+impl PoolEntry {
     fn notify_accepted(mut self) {
         let positions: HashMap<Digest, usize> =
             self.bundle.events.iter().zip(0..).map(|(event, position)| (event.head().id(), position)).collect();
         self.receipts.sort_by_key(|receipt| positions.get(&receipt.id).copied());
         for waiter in self.waiters {
             // The waiter may be gone, which does not change the outcome.
-            let _ = waiter.send(Outcome::Accepted(self.receipts.clone()));
+            let _ = waiter.send(BundleOutcome::Accepted(self.receipts.clone()));
         }
     }
 }
@@ -279,22 +280,27 @@ mod tests {
         Event::new(head, body, Signature([0; 64])).expect("an event")
     }
 
-    fn bundle(counters: &[u64]) -> Bundle {
-        Bundle::new(counters.iter().copied().map(event).collect())
+    fn bundle(counters: &[u64]) -> EventBundle {
+        EventBundle::new(counters.iter().copied().map(event).collect())
     }
 
-    fn receipt(counter: u64) -> Receipt {
-        Receipt { id: event(counter).head().id(), height: Height(1), time: UnixMillis(1), index: LeafIndex(counter) }
+    fn receipt(counter: u64) -> EventReceipt {
+        EventReceipt {
+            id: event(counter).head().id(),
+            height: Height(1),
+            time: UnixMillis(1),
+            index: LeafIndex(counter),
+        }
     }
 
-    fn counters(bundles: &[Bundle]) -> Vec<Vec<u64>> {
-        let of = |bundle: &Bundle| bundle.events().iter().map(|event| event.head().counter).collect();
+    fn counters(bundles: &[EventBundle]) -> Vec<Vec<u64>> {
+        let of = |bundle: &EventBundle| bundle.events().iter().map(|event| event.head().counter).collect();
         bundles.iter().map(of).collect()
     }
 
     #[tokio::test]
     async fn every_waiter_is_notified_once() {
-        let pool = Pool::default();
+        let pool = EventPool::default();
         let first = pool.add(bundle(&[1])).expect("room");
         let again = pool.add(bundle(&[1])).expect("room");
         let other = pool.add(bundle(&[2])).expect("room");
@@ -304,7 +310,7 @@ mod tests {
         assert_eq!(pool.first(400, 10).len(), 1);
         let refusal = NodeError::new(medproof_rules::Rule::EventKind);
         pool.refuse(bundle(&[1]).name(), 0, refusal.clone());
-        let refused = Outcome::Refused(0, refusal);
+        let refused = BundleOutcome::Refused(0, refusal);
         assert_eq!((first.await.ok(), again.await.ok()), (Some(refused.clone()), Some(refused)));
         assert_eq!(pool.len(), 1);
         drop(other);
@@ -314,7 +320,7 @@ mod tests {
 
     #[tokio::test]
     async fn oversized_bundle_is_rejected_and_blocks_nothing() {
-        let pool = Pool::default();
+        let pool = EventPool::default();
         let refused = pool.add(bundle(&(1..=MAX_BLOCK_EVENTS as u64 + 1).collect::<Vec<_>>()));
         assert_eq!(refused.err().map(|error| error.code()), Some(Code::NodeCaptureBlock));
         let _single = pool.add(bundle(&[1])).expect("room");
@@ -323,7 +329,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_bundle_waits_for_its_last_event_and_does_not_go_in_parts() {
-        let pool = Pool::default();
+        let pool = EventPool::default();
         let whole = pool.add(bundle(&[1, 2, 3])).expect("room");
         let single = pool.add(bundle(&[4])).expect("room");
         // A bundle that exceeds the limit alone does not block later ones.
@@ -333,8 +339,8 @@ mod tests {
         for counter in [2, 1, 4, 3] {
             pool.accept(receipt(counter));
         }
-        assert_eq!(whole.await.ok(), Some(Outcome::Accepted(vec![receipt(1), receipt(2), receipt(3)])));
-        assert_eq!(single.await.ok(), Some(Outcome::Accepted(vec![receipt(4)])));
+        assert_eq!(whole.await.ok(), Some(BundleOutcome::Accepted(vec![receipt(1), receipt(2), receipt(3)])));
+        assert_eq!(single.await.ok(), Some(BundleOutcome::Accepted(vec![receipt(4)])));
         assert!(pool.is_empty() && pool.first(usize::MAX, 10).is_empty());
     }
 }

@@ -20,7 +20,7 @@ use medproof_core::{
     scan::{Mode, Scan, parse},
     state::{BucketProof, Path, Prefix},
 };
-use medproof_store::{StoreError, View};
+use medproof_store::{StoreError, StoreView};
 use std::collections::BTreeSet;
 use typed_arena::Arena;
 
@@ -46,7 +46,7 @@ pub fn check_scan_count(count: usize) -> Result {
 }
 
 /// Builds the proof for `questions` (the keys of each scan) for a client whose newest header is at `have`.
-pub fn prove(view: &View, key_sets: &[Vec<Key>], have: Option<Height>) -> Result<Proof> {
+pub fn prove(view: &StoreView, key_sets: &[Vec<Key>], known_height: Option<Height>) -> Result<Proof> {
     let keys: BTreeSet<Key> = key_sets.iter().flatten().cloned().collect();
     if keys.is_empty() || keys.len() > MAX_KEYS {
         return Err(NodeError::new(Code::ProofKeys).with("most", MAX_KEYS));
@@ -59,12 +59,12 @@ pub fn prove(view: &View, key_sets: &[Vec<Key>], have: Option<Height>) -> Result
     }
     let proof_paths: Vec<Path> = proof_paths.paths.into_iter().collect();
     let state = view.prove(&proof_paths)?.ok_or_else(|| NodeError::new(Code::ProofSize))?;
-    let (hand_overs, (header, certificate)) = (hand_overs(view, have)?, newest(view)?);
+    let (hand_overs, (header, certificate)) = (hand_overs(view, known_height)?, newest(view)?);
     Proof::new(keys.into_iter().collect(), hand_overs, header, certificate, state).map_err(malformed)
 }
 
 /// Looks up the keys of one reading in the newest state.
-pub fn facts(view: &View, keys: &[Key]) -> Result<Facts> {
+pub fn facts(view: &StoreView, keys: &[Key]) -> Result<Facts> {
     let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
     let mut source = RecordingSource::new(view, &values);
     let derived = derive(&paths, keys, &mut source);
@@ -75,7 +75,7 @@ pub fn facts(view: &View, keys: &[Key]) -> Result<Facts> {
 ///
 /// Fails if the product's serials are guessable, or if the bucket has more packs than are needed to hide one. In that
 /// case the error gives the number of bits to use.
-pub fn bucket(view: &View, product: &ProductCode, prefix: Prefix, have: Option<Height>) -> Result<Bucket> {
+pub fn bucket(view: &StoreView, product: &ProductCode, prefix: Prefix, known_height: Option<Height>) -> Result<Bucket> {
     let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
     let mut proof_paths = RecordingSource::new(view, &values);
     let derived = derive(&paths, &[Key::Product(product.clone())], &mut proof_paths);
@@ -92,7 +92,7 @@ pub fn bucket(view: &View, product: &ProductCode, prefix: Prefix, have: Option<H
     Ok(Bucket {
         product: product.clone(),
         prefix,
-        hand_overs: hand_overs(view, have)?,
+        hand_overs: hand_overs(view, known_height)?,
         header,
         certificate,
         state: view
@@ -103,7 +103,7 @@ pub fn bucket(view: &View, product: &ProductCode, prefix: Prefix, have: Option<H
 
 /// Builds the update that brings a client to the newest header. The client's newest header is at `from` and its log has
 /// `size` entries.
-pub fn update(view: &View, from: Height, size: Option<TreeSize>) -> Result<Update> {
+pub fn update(view: &StoreView, from: Height, size: Option<TreeSize>) -> Result<Update> {
     let (header, certificate) = newest(view)?;
     let size = match size {
         Some(size) => Some(size),
@@ -120,12 +120,13 @@ pub fn update(view: &View, from: Height, size: Option<TreeSize>) -> Result<Updat
 }
 
 /// Returns the validator set changes after `have`, or none if the client sent no height.
-fn hand_overs(view: &View, have: Option<Height>) -> Result<Vec<HandOver>> {
-    have.map_or_else(|| Ok(Vec::new()), |have| Ok(view.hand_overs(Height(have.0.saturating_add(1)), MAX_HAND_OVERS)?))
+fn hand_overs(view: &StoreView, known_height: Option<Height>) -> Result<Vec<HandOver>> {
+    known_height
+        .map_or_else(|| Ok(Vec::new()), |have| Ok(view.hand_overs(Height(have.0.saturating_add(1)), MAX_HAND_OVERS)?))
 }
 
 /// Returns the newest header and its certificate. Fails before the first block.
-fn newest(view: &View) -> Result<(Header, Certificate)> {
+fn newest(view: &StoreView) -> Result<(Header, Certificate)> {
     let header = tip(view)?.clone();
     let certificate = view.certificate(header.height())?;
     Ok((header, certificate.ok_or_else(|| NodeError::new(Code::ProofNoBlock))?))
@@ -137,7 +138,7 @@ fn too_large(fitting_bits: u8) -> NodeError {
 
 /// Estimates the prefix length that selects about [`ANONYMITY_SET_SIZE`] packs, so a client needs only one retry however
 /// large the product is.
-fn suggested_bits(view: &View, prefix: &Prefix) -> Result<u8> {
+fn suggested_bits(view: &StoreView, prefix: &Prefix) -> Result<u8> {
     let mut bits = prefix.len_bits();
     while bits < MAX_BITS {
         // Paths are hashes, so packs are spread evenly under the prefix.
@@ -165,14 +166,14 @@ fn malformed(cause: DecodeError) -> NodeError {
 
 /// A leaf source that reads from the store and records every path it reads.
 struct RecordingSource<'a> {
-    view: &'a View,
+    view: &'a StoreView,
     values: &'a Arena<Vec<u8>>,
     paths: BTreeSet<Path>,
     failed: Option<StoreError>,
 }
 
 impl<'a> RecordingSource<'a> {
-    const fn new(view: &'a View, values: &'a Arena<Vec<u8>>) -> Self {
+    const fn new(view: &'a StoreView, values: &'a Arena<Vec<u8>>) -> Self {
         Self { view, values, paths: BTreeSet::new(), failed: None }
     }
 

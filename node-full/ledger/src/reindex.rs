@@ -10,13 +10,13 @@ use medproof_basics::{
     code::Code,
     config::ServerRole,
     error::{NodeError, Result},
-    folder::{Folder, Scratch},
+    folder::{DataFolder, TaskTempDir},
 };
 use medproof_core::{genesis::Genesis, header::Height};
-use medproof_store::{Options, Row, RowRange, Store, StoreKey};
+use medproof_store::{RowRange, RowWrite, Store, StoreKey, StoreOptions};
 
 /// Drops the item index on a reader. On any other node, rebuilds a missing item index by replaying all blocks.
-pub(crate) fn adapt_to_role(store: &Store, role: Option<ServerRole>, folder: &Folder, genesis: &Genesis) -> Result {
+pub(crate) fn adapt_to_role(store: &Store, role: Option<ServerRole>, folder: &DataFolder, genesis: &Genesis) -> Result {
     let has_rows = |table| store.view().rows(table, &RowRange::prefix(&[], 1)).map(|rows| !rows.is_empty());
     if role != Some(ServerRole::Write) && has_rows(feed::TABLE)? {
         store.replace_rows(&[feed::TABLE], &[])?;
@@ -32,16 +32,16 @@ pub(crate) fn adapt_to_role(store: &Store, role: Option<ServerRole>, folder: &Fo
 pub(crate) fn drop_items(store: &Store) -> Result {
     store.replace_rows(
         &tables::ITEM_TABLES,
-        &[Row { table: tables::WITHOUT_ITEMS, key: vec![0], value: Some(Vec::new()) }],
+        &[RowWrite { table: tables::WITHOUT_ITEMS, key: vec![0], value: Some(Vec::new()) }],
     )?;
     Ok(())
 }
 
-fn replay(store: &Store, folder: &Folder, genesis: &Genesis) -> Result {
-    let (view, scratch) = (store.view(), Scratch::new(folder, "reindex")?);
+fn replay(store: &Store, folder: &DataFolder, genesis: &Genesis) -> Result {
+    let (view, scratch) = (store.view(), TaskTempDir::new(folder, "reindex")?);
     let blocks = chain::tip(&view)?.height().0;
     tracing::warn!(blocks, "the node executes all blocks again, to make its own index of packs");
-    let rebuilt = Store::create(&scratch.file("ledger"), &StoreKey::generate()?, &Options::default())?;
+    let rebuilt = Store::create(&scratch.file("ledger"), &StoreKey::generate()?, &StoreOptions::default())?;
     chain::begin(&rebuilt, genesis, Vec::new())?;
     let rebuilt = Ledger::new(rebuilt, Clock::wall(), None)?;
     for height in 1..=blocks {

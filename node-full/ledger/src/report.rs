@@ -8,7 +8,7 @@
 //! The network authenticates the sending node, and the claims prove who owns it. Older versions read the first four
 //! bytes as an oversized event count and drop the message.
 
-use crate::index::Index;
+use crate::index::LedgerIndex;
 use ed25519_dalek::{Signer, SigningKey};
 use medproof_basics::keyring::{MemberKey, from_hex, public_key, to_hex};
 use medproof_consensus::NodeName;
@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 /// A report with its claims.
 #[derive(Debug, Deserialize, Serialize)]
 pub struct SignedReport {
-    pub(crate) report: Report,
+    pub(crate) report: StatusReport,
     /// The validator key, and its claim.
     validator: (String, String),
     /// The member, the number of its key, and that key's claim.
@@ -32,13 +32,13 @@ pub struct SignedReport {
 
 /// A node's self-reported status.
 #[derive(Clone, Debug, Deserialize, Serialize)]
-pub struct Report {
+pub struct StatusReport {
     /// The height of the newest block.
     pub height: u64,
     /// The node's clock, in Unix ms.
     pub time_ms: u64,
     /// The state of the validator.
-    pub signing: Signing,
+    pub signing: SigningStatus,
     /// The version of the program.
     pub version: String,
     /// The newest rules version that the program implements.
@@ -48,7 +48,7 @@ pub struct Report {
 /// Signing state of the node's validator key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Signing {
+pub enum SigningStatus {
     /// The validator is signing.
     Yes,
     /// The key will sign once the chain has passed its earlier votes.
@@ -60,7 +60,7 @@ pub enum Signing {
 
 /// The owner of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
-pub struct Owner {
+pub struct NodeOwner {
     /// The member that the node belongs to.
     pub member: Option<u32>,
     /// The validator key in hex, whether or not it is in the active set.
@@ -69,7 +69,7 @@ pub struct Owner {
 
 impl SignedReport {
     /// Attaches signatures over `claim`, which prove who owns the node, to a report.
-    pub fn new(report: Report, claim: &[u8], validator: &SigningKey, member: Option<&MemberKey>) -> Self {
+    pub fn new(report: StatusReport, claim: &[u8], validator: &SigningKey, member: Option<&MemberKey>) -> Self {
         Self {
             report,
             validator: (to_hex(&public_key(validator).0), to_hex(&validator.sign(claim).to_bytes())),
@@ -92,12 +92,12 @@ impl SignedReport {
     }
 
     /// Returns the validator and the member that signed `claim`.
-    pub(crate) fn owner(&self, claim: &[u8], index: &Index<'_>) -> Owner {
+    pub(crate) fn owner(&self, claim: &[u8], index: &LedgerIndex<'_>) -> NodeOwner {
         let member = self.member.as_ref().filter(|(member, number, signature)| {
             let leaf = index.leaf(&index.paths().key(MemberId(*member), KeyNumber(*number)));
             matches!(leaf, Ok(Some(Leaf::Key(key))) if key.revoked_at.is_none() && is_signed(&key.key, claim, signature))
         });
-        Owner { member: member.map(|(member, ..)| *member), validator: self.validator(claim) }
+        NodeOwner { member: member.map(|(member, ..)| *member), validator: self.validator(claim) }
     }
 
     fn validator(&self, claim: &[u8]) -> Option<String> {
@@ -127,8 +127,13 @@ mod tests {
     fn claim_is_bound_to_node_and_chain() {
         let (key, own) = (SigningKey::from_bytes(&[1; 32]), claim(&Digest::ZERO, NodeName([2; 32])));
         let sent = |version: &str| {
-            let report =
-                Report { height: 1, time_ms: 1, signing: Signing::Yes, version: version.into(), rules_version: 1 };
+            let report = StatusReport {
+                height: 1,
+                time_ms: 1,
+                signing: SigningStatus::Yes,
+                version: version.into(),
+                rules_version: 1,
+            };
             SignedReport::new(report, &own, &key, None).to_bytes()
         };
         let read = SignedReport::from_bytes(&sent("0.1.0")).expect("a report");

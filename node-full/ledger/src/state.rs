@@ -6,10 +6,10 @@ use medproof_basics::{
 };
 use medproof_core::{hash::Digest, header::Header, state::Path};
 use medproof_rules::{ReadError, State};
-use medproof_store::View;
+use medproof_store::StoreView;
 
 /// The leaf values before a block.
-pub struct ViewState<'a>(pub &'a View);
+pub struct ViewState<'a>(pub &'a StoreView);
 
 impl State for ViewState<'_> {
     fn value(&self, path: &Path) -> std::result::Result<Option<Vec<u8>>, ReadError> {
@@ -18,11 +18,11 @@ impl State for ViewState<'_> {
 }
 
 /// Returns the newest header. Fails if the chain has no genesis yet.
-pub fn tip(view: &View) -> Result<&Header> {
+pub fn tip(view: &StoreView) -> Result<&Header> {
     view.tip().ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "genesis"))
 }
 
 /// Returns the chain ID, or zero before genesis.
-pub fn chain_id(view: &View) -> &Digest {
+pub fn chain_id(view: &StoreView) -> &Digest {
     view.tip().map_or(&Digest::ZERO, Header::chain_id)
 }

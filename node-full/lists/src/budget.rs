@@ -7,12 +7,12 @@ use crate::{
 
 /// The cells and text that a file has produced so far.
 #[derive(Default)]
-pub(crate) struct Budget {
+pub(crate) struct TableSizeBudget {
     cells: usize,
     text_bytes: usize,
 }
 
-impl Budget {
+impl TableSizeBudget {
     /// Counts more cells and text, and rejects the file once it exceeds a limit.
     pub(crate) fn charge(&mut self, cells: usize, text_bytes: usize) -> Result {
         self.cells += cells;

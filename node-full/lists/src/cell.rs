@@ -18,15 +18,15 @@ pub(crate) enum Cell {
 
 /// A row and its spreadsheet row number.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Record {
+pub(crate) struct RawRow {
     pub(crate) number: u32,
     pub(crate) cells: Vec<Cell>,
 }
 
 /// The non-empty rows of a file.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Table {
-    pub(crate) records: Vec<Record>,
+pub(crate) struct RawTable {
+    pub(crate) records: Vec<RawRow>,
     /// Whether cells have explicit types, so that text that looks like a number was meant as text.
     pub(crate) is_typed: bool,
     /// Whether the file has one value per line, with no column separator.
@@ -61,12 +61,12 @@ impl Cell {
         match self {
             Self::Text(text) | Self::Invalid(text) => text.to_string(),
             Self::Number(number) => format!("{number}"),
-            Self::Day(day) => crate::date::written(*day),
+            Self::Day(day) => crate::date::format_day(*day),
         }
     }
 }
 
-impl Record {
+impl RawRow {
     /// Returns true if all cells are empty.
     pub(crate) fn is_empty(&self) -> bool {
         self.cells.iter().all(Cell::is_empty)

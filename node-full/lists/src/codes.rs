@@ -2,12 +2,12 @@
 
 use crate::{
     cell::Cell,
-    columns::Columns,
-    date::written,
+    columns::ColumnLayout,
+    date::format_day,
     error::{Code, ListError, Result},
-    heading::Field,
-    list::{List, ListedPack},
-    options::Options,
+    heading::ColumnField,
+    list::{ListedPack, ParsedList},
+    options::ListReadOptions,
     table,
     value::code_text,
 };
@@ -18,23 +18,26 @@ use medproof_core::{
 
 /// Returns each row's number and code, in the form that a scanner produces. Codes come from a code column, or are built
 /// from the product, lot and serial columns.
-pub fn codes(bytes: &[u8], options: &Options) -> Result<Vec<(u32, String)>> {
+pub fn codes(bytes: &[u8], options: &ListReadOptions) -> Result<Vec<(u32, String)>> {
     let table = table(bytes, options)?;
     if table.records.is_empty() {
         return Err(ListError::new(Code::Empty));
     }
-    let columns = Columns::detect(&table, options)?;
-    let (code, serial) = (columns.find(Field::Code), columns.find(Field::Serial));
-    if code.is_none() && columns.find(Field::Product).or(columns.find(Field::Pzn)).is_some() && serial.is_some() {
-        let list = List::from_table(&table, options)?;
+    let columns = ColumnLayout::detect(&table, options)?;
+    let (code, serial) = (columns.find(ColumnField::Code), columns.find(ColumnField::Serial));
+    if code.is_none()
+        && columns.find(ColumnField::Product).or(columns.find(ColumnField::Pzn)).is_some()
+        && serial.is_some()
+    {
+        let list = ParsedList::from_table(&table, options)?;
         return match list.faults.first() {
             Some(error) => Err(error.clone()),
             None => list.packs.iter().map(|pack| Ok((pack.row, scan_of(&list, pack)?))).collect(),
         };
     }
     let (index, field) = match (code, serial) {
-        (Some(index), _) => (index, Field::Code),
-        (None, Some(index)) => (index, Field::Serial),
+        (Some(index), _) => (index, ColumnField::Code),
+        (None, Some(index)) => (index, ColumnField::Serial),
         _ => return Err(ListError::new(Code::NoCodes)),
     };
     let rows = table.records.iter().skip(columns.heading.map_or(0, |index| index + 1));
@@ -48,14 +51,14 @@ pub fn codes(bytes: &[u8], options: &Options) -> Result<Vec<(u32, String)>> {
 }
 
 /// Builds the code that a scanner would read from this pack.
-fn scan_of(list: &List, pack: &ListedPack) -> Result<String> {
+fn scan_of(list: &ParsedList, pack: &ListedPack) -> Result<String> {
     let product = list.products.get(pack.product).map(|product| &product.code);
     if let Some(china) = product.filter(|product| product.scheme() == Scheme::China) {
         return Ok(format!("{}{}", china.code(), pack.serial.as_str()));
     }
     let gtin = product.and_then(gtin).ok_or_else(|| ListError::new(Code::NoProduct).in_row(pack.row))?;
     let lot = pack.lot.and_then(|index| list.lots.get(index));
-    let expiry = lot.and_then(|lot| lot.expiry).map(|day| written(day).replace('-', ""));
+    let expiry = lot.and_then(|lot| lot.expiry).map(|day| format_day(day).replace('-', ""));
     let expiry = expiry.and_then(|digits| digits.get(2..).map(|day| format!("17{day}"))).unwrap_or_default();
     let lot = lot.map(|lot| format!("10{}\u{1d}", lot.lot.as_str())).unwrap_or_default();
     Ok(format!("]d201{gtin}{expiry}{lot}21{}", pack.serial.as_str()))

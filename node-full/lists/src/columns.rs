@@ -1,19 +1,19 @@
 //! Identifies each column's field from its heading or its contents.
 
 use crate::{
-    cell::{Cell, Record, Table},
+    cell::{Cell, RawRow, RawTable},
     content,
     error::{Code, ListError, Result},
-    heading::Field,
-    options::Options,
+    heading::ColumnField,
+    options::ListReadOptions,
     value,
 };
 
 /// The columns of a table.
 #[derive(Debug)]
-pub(crate) struct Columns {
+pub(crate) struct ColumnLayout {
     /// The field of each column.
-    pub(crate) fields: Vec<Field>,
+    pub(crate) fields: Vec<ColumnField>,
     /// Each column's name in messages: its heading or its letter.
     pub(crate) names: Vec<String>,
     /// The index of the heading row, if there is one.
@@ -22,9 +22,9 @@ pub(crate) struct Columns {
     pub(crate) unknown: Vec<String>,
 }
 
-impl Columns {
+impl ColumnLayout {
     /// Identifies the columns of a table.
-    pub(crate) fn detect(table: &Table, options: &Options) -> Result<Self> {
+    pub(crate) fn detect(table: &RawTable, options: &ListReadOptions) -> Result<Self> {
         let Some(index) = find_heading_row(&table.records) else {
             let fields = content::fields(&table.records, options)?;
             let names = (0..fields.len()).map(letter).collect();
@@ -36,35 +36,35 @@ impl Columns {
             return Err(ListError::new(Code::Above).in_row(data.number).with("heading", heading.number));
         }
         let names: Vec<String> = heading.cells.iter().zip(0..).map(|(cell, at)| name(cell, at)).collect();
-        let known = heading.cells.iter().map(|cell| Field::from_heading(&cell.display_text()));
+        let known = heading.cells.iter().map(|cell| ColumnField::from_heading(&cell.display_text()));
         let unknown = known.clone().zip(&heading.cells).filter(|(field, cell)| field.is_none() && !cell.is_empty());
         let unknown = unknown.map(|(_, cell)| cell.display_text()).collect();
-        let mut fields: Vec<Field> = known.map(|field| field.unwrap_or(Field::Other)).collect();
+        let mut fields: Vec<ColumnField> = known.map(|field| field.unwrap_or(ColumnField::Other)).collect();
         resolve_duplicates(&mut fields, &names, rows)?;
         Ok(Self { fields, names, heading: Some(index), unknown })
     }
 
     /// Returns the index of the column for `field`.
-    pub(crate) fn find(&self, field: Field) -> Option<usize> {
+    pub(crate) fn find(&self, field: ColumnField) -> Option<usize> {
         self.fields.iter().position(|known| *known == field)
     }
 
     /// Returns the name of the column for `field`, for use in messages.
-    pub(crate) fn name(&self, field: Field) -> &str {
+    pub(crate) fn name(&self, field: ColumnField) -> &str {
         self.find(field).and_then(|index| self.names.get(index)).map_or("", String::as_str)
     }
 }
 
 /// Finds the first row with the most known headings, at least one of which must be a field that we import.
-fn find_heading_row(records: &[Record]) -> Option<usize> {
+fn find_heading_row(records: &[RawRow]) -> Option<usize> {
     let mut best = (0, None);
     for (record, index) in records.iter().take(HEADING_SEARCH_ROWS).zip(0..) {
         let texts = record
             .cells
             .iter()
-            .filter_map(|cell| if let Cell::Text(text) = cell { Field::from_heading(text) } else { None });
-        let known: Vec<Field> = texts.collect();
-        if known.len() > best.0 && known.iter().any(|field| *field != Field::Other) {
+            .filter_map(|cell| if let Cell::Text(text) = cell { ColumnField::from_heading(text) } else { None });
+        let known: Vec<ColumnField> = texts.collect();
+        if known.len() > best.0 && known.iter().any(|field| *field != ColumnField::Other) {
             best = (known.len(), Some(index));
         }
     }
@@ -72,8 +72,8 @@ fn find_heading_row(records: &[Record]) -> Option<usize> {
 }
 
 /// Returns true if a row above the headings holds data instead of a title.
-fn is_data(record: &Record, heading: &Record) -> bool {
-    let filled = |record: &Record| record.cells.iter().filter(|cell| !cell.is_empty()).count();
+fn is_data(record: &RawRow, heading: &RawRow) -> bool {
+    let filled = |record: &RawRow| record.cells.iter().filter(|cell| !cell.is_empty()).count();
     match (filled(heading), filled(record)) {
         (1, 1) => record.cells.iter().any(|cell| {
             let text = cell.display_text();
@@ -85,15 +85,22 @@ fn is_data(record: &Record, heading: &Record) -> bool {
 
 /// Resolves columns with the same field. For products, the column with the most valid codes wins, and for names the
 /// first. Other duplicates are errors, because we would have to guess.
-fn resolve_duplicates(fields: &mut [Field], names: &[String], rows: &[Record]) -> Result {
-    for field in [Field::Product, Field::Code, Field::Pzn, Field::Lot, Field::Expiry, Field::Serial] {
+fn resolve_duplicates(fields: &mut [ColumnField], names: &[String], rows: &[RawRow]) -> Result {
+    for field in [
+        ColumnField::Product,
+        ColumnField::Code,
+        ColumnField::Pzn,
+        ColumnField::Lot,
+        ColumnField::Expiry,
+        ColumnField::Serial,
+    ] {
         let indexes: Vec<usize> =
             fields.iter().zip(0..).filter(|(known, _)| **known == field).map(|(_, at)| at).collect();
         let [_, second, ..] = indexes.as_slice() else { continue };
         let codes = |index: usize| rows.iter().take(HEADING_SEARCH_ROWS).filter(|row| is_product(row, index)).count();
         let counts: Vec<usize> = indexes.iter().map(|index| codes(*index)).collect();
         let max_count = counts.iter().copied().max().unwrap_or_default();
-        if field != Field::Product || counts.iter().filter(|count| **count == max_count).count() > 1 {
+        if field != ColumnField::Product || counts.iter().filter(|count| **count == max_count).count() > 1 {
             let name = |index: Option<&usize>| index.and_then(|index| names.get(*index)).cloned().unwrap_or_default();
             return Err(ListError::new(Code::HeadingTwice)
                 .with("column", name(indexes.first()))
@@ -101,14 +108,14 @@ fn resolve_duplicates(fields: &mut [Field], names: &[String], rows: &[Record]) -
         }
         for (index, count) in indexes.iter().zip(counts) {
             if let Some(field) = fields.get_mut(*index).filter(|_| count < max_count) {
-                *field = Field::Other;
+                *field = ColumnField::Other;
             }
         }
     }
     Ok(())
 }
 
-fn is_product(record: &Record, index: usize) -> bool {
+fn is_product(record: &RawRow, index: usize) -> bool {
     record.cells.get(index).is_some_and(|cell| value::product(cell).is_ok())
 }
 

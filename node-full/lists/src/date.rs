@@ -97,7 +97,7 @@ pub(crate) fn of_excel_number(number: u32) -> Option<Day> {
 }
 
 /// Formats a day as `YYYY-MM-DD`.
-pub fn written(day: Day) -> String {
+pub fn format_day(day: Day) -> String {
     let date = jiff::civil::date(1970, 1, 1).checked_add(jiff::Span::new().days(i64::from(day.0)));
     date.map_or_else(|_| day.0.to_string(), |date| date.to_string())
 }
@@ -273,8 +273,8 @@ mod tests {
     fn days(text: &str) -> Vec<String> {
         let mut found = match read(text) {
             None => Vec::new(),
-            Some(ParsedDate::Day(day)) => vec![written(day)],
-            Some(ParsedDate::ByOrder(days)) => days.into_iter().flatten().map(written).collect(),
+            Some(ParsedDate::Day(day)) => vec![format_day(day)],
+            Some(ParsedDate::ByOrder(days)) => days.into_iter().flatten().map(format_day).collect(),
         };
         found.dedup();
         found
@@ -369,7 +369,7 @@ mod tests {
     #[test]
     fn formatted_dates_round_trip() {
         for number in (0..73_000).step_by(17) {
-            let text = written(Day(number));
+            let text = format_day(Day(number));
             assert_eq!(read(&text), Some(ParsedDate::Day(Day(number))), "{text}");
         }
         assert_eq!(read("2100-02-28").expect("a day"), ParsedDate::Day(Day::from_date(2100, 2, 28).expect("a day")));

@@ -1,8 +1,8 @@
 //! Infers the date order of a column. One unambiguous row can determine it for all.
 
 use crate::{
-    cell::{Cell, Record},
-    date::{self, DateOrder, ParsedDate, written},
+    cell::{Cell, RawRow},
+    date::{self, DateOrder, ParsedDate, format_day},
     error::{Code, ListError, Result},
 };
 use medproof_core::identity::Day;
@@ -17,7 +17,7 @@ pub(crate) struct DateParser {
 impl DateParser {
     /// Infers the date order from the column at `index`. Fails if a date remains ambiguous, so that the user can
     /// choose.
-    pub(crate) fn detect(records: &[Record], index: usize, heading: &str, stated: Option<DateOrder>) -> Result<Self> {
+    pub(crate) fn detect(records: &[RawRow], index: usize, heading: &str, stated: Option<DateOrder>) -> Result<Self> {
         let stated = stated.or_else(|| order_of_heading(heading));
         let only = |order: DateOrder| DateOrder::ALL.map(|known| known == order);
         let mut dates = Self { possible: stated.map_or([true; 3], only) };
@@ -40,7 +40,7 @@ impl DateParser {
             if let [first, second, ..] = dates.candidates(days).as_slice() {
                 let ambiguous_error =
                     ListError::new(Code::Dates).in_row(row).with("column", heading).with("found", cell.display_text());
-                return Err(ambiguous_error.with("first", written(*first)).with("second", written(*second)));
+                return Err(ambiguous_error.with("first", format_day(*first)).with("second", format_day(*second)));
             }
         }
         // Excel leaves dates that it cannot parse as text, so the ones that it did parse may have day and month

@@ -41,23 +41,23 @@ mod write;
 pub use codes::codes;
 #[doc(hidden)]
 pub use compat::*;
-pub use date::{DateOrder, day, written as written_day};
+pub use date::{DateOrder, day, format_day as written_day};
 pub use error::{Code, ListError, Result};
 pub use limits::{MAX_FILE_BYTES, MAX_ROWS};
-pub use list::{List, ListedLot, ListedPack, ListedProduct};
-pub use options::Options;
+pub use list::{ListedLot, ListedPack, ListedProduct, ParsedList};
+pub use options::ListReadOptions;
 pub use value::{product_code, product_text};
-pub use write::{Format, Value, write};
+pub use write::{CellValue, ListFileFormat, write};
 
-use cell::Table;
+use cell::RawTable;
 
 /// Reads a list of medicines, lots or packs.
-pub fn read(bytes: &[u8], options: &Options) -> Result<List> {
-    List::from_table(&table(bytes, options)?, options)
+pub fn read(bytes: &[u8], options: &ListReadOptions) -> Result<ParsedList> {
+    ParsedList::from_table(&table(bytes, options)?, options)
 }
 
 /// Reads the rows of a file, detecting its format from its first bytes.
-fn table(bytes: &[u8], options: &Options) -> Result<Table> {
+fn table(bytes: &[u8], options: &ListReadOptions) -> Result<RawTable> {
     if bytes.len() > MAX_FILE_BYTES {
         return Err(ListError::new(Code::Large).with("most", MAX_FILE_BYTES >> 20));
     }
@@ -74,7 +74,7 @@ fn table(bytes: &[u8], options: &Options) -> Result<Table> {
             if ["<!doctype", "<html", "<?xml", "<table", "{\\rtf"].iter().any(|tag| start.starts_with(tag)) {
                 return Err(ListError::new(Code::Kind));
             }
-            Ok(Table { encoding, ..separated::table(&text)? })
+            Ok(RawTable { encoding, ..separated::table(&text)? })
         }
     }
 }

@@ -1,15 +1,15 @@
 //! The parsed list: products, lots and packs, each with its row number.
 
 use crate::{
-    cell::{Cell, Record, Table},
-    columns::Columns,
-    date::written,
+    cell::{Cell, RawRow, RawTable},
+    columns::ColumnLayout,
+    date::format_day,
     error::{Code, ListError, Result},
     expiry::DateParser,
-    heading::Field,
+    heading::ColumnField,
     numbers,
-    options::Options,
-    row::{Row, RowParser},
+    options::ListReadOptions,
+    row::{ParsedRow, RowParser},
 };
 use medproof_core::{
     identity::{Day, Lot, ProductCode, Serial},
@@ -20,7 +20,7 @@ use std::collections::HashMap;
 /// The contents of a parsed list.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
-pub struct List {
+pub struct ParsedList {
     /// The distinct products.
     pub products: Vec<ListedProduct>,
     /// The distinct lots.
@@ -82,20 +82,20 @@ struct ListIndex {
     lots: HashMap<(usize, Lot), usize>,
 }
 
-impl List {
+impl ParsedList {
     /// Parses the rows of a table.
-    pub(crate) fn from_table(table: &Table, options: &Options) -> Result<Self> {
+    pub(crate) fn from_table(table: &RawTable, options: &ListReadOptions) -> Result<Self> {
         if table.records.is_empty() {
             return Err(ListError::new(Code::Empty));
         }
-        let columns = Columns::detect(table, options)?;
+        let columns = ColumnLayout::detect(table, options)?;
         let rows = table.records.get(columns.heading.map_or(0, |index| index + 1)..).unwrap_or_default();
         if rows.is_empty() {
             return Err(ListError::new(Code::Empty));
         }
         let zeros = numbers::check(&columns, rows, table.is_typed)?;
-        let expiry = columns.find(Field::Expiry);
-        let name = columns.name(Field::Expiry);
+        let expiry = columns.find(ColumnField::Expiry);
+        let name = columns.name(ColumnField::Expiry);
         let dates = expiry.map(|index| DateParser::detect(rows, index, name, options.dates)).transpose()?;
         let heading = columns.heading.and_then(|index| table.records.get(index)).map(|record| &record.cells);
         let mut list = Self { notes: notes(table, &columns), ..Self::default() };
@@ -118,7 +118,7 @@ impl List {
         }
     }
 
-    fn add(&mut self, number: u32, row: Row, indexes: &mut ListIndex) -> Result {
+    fn add(&mut self, number: u32, row: ParsedRow, indexes: &mut ListIndex) -> Result {
         let product = *indexes.products.entry(row.product).or_insert_with_key(|code| {
             self.products.push(ListedProduct { row: number, code: code.clone(), info: None });
             self.products.len() - 1
@@ -152,7 +152,7 @@ impl List {
             (Some(known), Some(expiry)) if known != expiry => {
                 let error =
                     ListError::new(Code::ExpiryDiffers).with("lot", listed.lot.as_str()).with("other", listed.row);
-                return Err(error.with("first", written(known)).with("second", written(expiry)));
+                return Err(error.with("first", format_day(known)).with("second", format_day(expiry)));
             }
             (None, Some(_)) => listed.expiry = expiry,
             _ => {}
@@ -195,7 +195,7 @@ impl List {
 }
 
 /// Builds notes about ignored sheets and columns, and an uncertain encoding.
-fn notes(table: &Table, columns: &Columns) -> Vec<ListError> {
+fn notes(table: &RawTable, columns: &ColumnLayout) -> Vec<ListError> {
     let mut notes = Vec::new();
     if let Some((sheet, others)) = table.sheet.as_ref().filter(|(_, others)| *others > 0) {
         notes.push(ListError::new(Code::NoteSheet).with("found", sheet).with("count", others));
@@ -206,14 +206,16 @@ fn notes(table: &Table, columns: &Columns) -> Vec<ListError> {
     if !columns.unknown.is_empty() {
         notes.push(ListError::new(Code::NoteColumns).with("found", columns.unknown.join(", ")));
     }
-    if columns.find(Field::Expiry).is_some() && columns.find(Field::Lot).or(columns.find(Field::Code)).is_none() {
-        notes.push(ListError::new(Code::NoteNoLot).with("found", columns.name(Field::Expiry)));
+    if columns.find(ColumnField::Expiry).is_some()
+        && columns.find(ColumnField::Lot).or(columns.find(ColumnField::Code)).is_none()
+    {
+        notes.push(ListError::new(Code::NoteNoLot).with("found", columns.name(ColumnField::Expiry)));
     }
     notes
 }
 
 /// Returns true for a totals row.
-fn is_total(record: &Record) -> bool {
+fn is_total(record: &RawRow) -> bool {
     let first =
         record.cells.iter().find(|cell| !cell.is_empty()).map(Cell::display_text).unwrap_or_default().to_lowercase();
     record.cells.len() > 1 && TOTALS.contains(&first.trim_end_matches([':', '：']))

@@ -2,27 +2,27 @@
 //! column.
 
 use crate::{
-    cell::{Cell, Record},
-    columns::Columns,
+    cell::{Cell, RawRow},
+    columns::ColumnLayout,
     error::{Code, ListError, Result},
-    heading::Field,
+    heading::ColumnField,
 };
 
 /// The non-empty cells of a column, with their row numbers.
-type Column<'a> = Vec<(u32, &'a Cell)>;
+type ColumnCells<'a> = Vec<(u32, &'a Cell)>;
 
 /// Rejects code columns that have, or may have, lost digits. Returns only a note if length is the only evidence.
-pub(crate) fn check(columns: &Columns, rows: &[Record], is_typed: bool) -> Result<Option<ListError>> {
+pub(crate) fn check(columns: &ColumnLayout, rows: &[RawRow], is_typed: bool) -> Result<Option<ListError>> {
     let mut note = None;
-    for field in [Field::Code, Field::Serial, Field::Lot] {
+    for field in [ColumnField::Code, ColumnField::Serial, ColumnField::Lot] {
         let Some(index) = columns.find(field) else { continue };
         let cells = rows.iter().filter_map(|record| Some((record.number, record.cells.get(index)?)));
-        let column: Column<'_> = cells.filter(|(_, cell)| !cell.is_empty()).collect();
+        let column: ColumnCells<'_> = cells.filter(|(_, cell)| !cell.is_empty()).collect();
         let cell_error = |code, (row, cell): (u32, &Cell)| {
             ListError::new(code).in_row(row).with("column", columns.name(field)).with("found", cell.display_text())
         };
-        let shorter = shorter(&column).filter(|_| field == Field::Serial);
-        let lost = rounded(&column).or_else(|| formatted(&column).filter(|_| !is_typed));
+        let shorter = first_too_short(&column).filter(|_| field == ColumnField::Serial);
+        let lost = first_rounded(&column).or_else(|| first_formatted(&column).filter(|_| !is_typed));
         let lost = lost.or(shorter.filter(|(_, cell)| matches!(cell, Cell::Number(_))));
         if let Some(cell) = lost {
             return Err(cell_error(Code::Rounded, cell));
@@ -33,7 +33,7 @@ pub(crate) fn check(columns: &Columns, rows: &[Record], is_typed: bool) -> Resul
 }
 
 /// Returns the first long number if all of them have only zeros after 15 digits, the precision of a spreadsheet.
-fn rounded<'a>(column: &Column<'a>) -> Option<(u32, &'a Cell)> {
+fn first_rounded<'a>(column: &ColumnCells<'a>) -> Option<(u32, &'a Cell)> {
     let tail = |cell: &Cell| digits(cell).and_then(|digits| digits.get(15..).map(str::to_owned)).unwrap_or_default();
     let long = || column.iter().map(|(_, cell)| tail(cell)).filter(|tail| !tail.is_empty());
     let is_rounded = long().all(|tail| tail.bytes().all(|digit| digit == b'0'));
@@ -43,7 +43,7 @@ fn rounded<'a>(column: &Column<'a>) -> Option<(u32, &'a Cell)> {
 
 /// Returns the first number with a fraction (`1007.0`) or thousands separators (`1,007`), if the whole column fits that
 /// format.
-fn formatted<'a>(column: &Column<'a>) -> Option<(u32, &'a Cell)> {
+fn first_formatted<'a>(column: &ColumnCells<'a>) -> Option<(u32, &'a Cell)> {
     let text = |cell: &'a Cell| if let Cell::Text(text) = cell { &**text } else { "" };
     let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|c| c.is_ascii_digit());
     let has_fraction = |cell: &'a Cell| {
@@ -59,7 +59,7 @@ fn formatted<'a>(column: &Column<'a>) -> Option<(u32, &'a Cell)> {
 }
 
 /// Returns the first number that is slightly shorter than most others, which suggests lost leading zeros.
-fn shorter<'a>(column: &Column<'a>) -> Option<(u32, &'a Cell)> {
+fn first_too_short<'a>(column: &ColumnCells<'a>) -> Option<(u32, &'a Cell)> {
     let lengths: Vec<usize> =
         column.iter().map(|(_, cell)| digits(cell).map(|digits| digits.len())).collect::<Option<_>>()?;
     let longest = lengths.iter().copied().max()?;
@@ -88,7 +88,7 @@ const MAX_LOST_ZEROS: usize = 4;
 mod tests {
     use super::*;
 
-    fn found(column: &[Cell], look: for<'a> fn(&Column<'a>) -> Option<(u32, &'a Cell)>) -> Option<u32> {
+    fn found(column: &[Cell], look: for<'a> fn(&ColumnCells<'a>) -> Option<(u32, &'a Cell)>) -> Option<u32> {
         look(&(1..).zip(column).collect()).map(|(row, _)| row)
     }
 
@@ -98,15 +98,18 @@ mod tests {
 
     #[test]
     fn detects_corrupted_numbers_across_a_column() {
-        assert_eq!(found(&texts(["1007.0", "18.0"]), formatted), Some(1));
-        assert_eq!(found(&texts(["18", "1,007"]), formatted), Some(2));
+        assert_eq!(found(&texts(["1007.0", "18.0"]), first_formatted), Some(1));
+        assert_eq!(found(&texts(["18", "1,007"]), first_formatted), Some(2));
         for genuine in [["18", "1007"], ["10.0", "10A"], ["1,007", "2,1"], ["1.5", "2.0"]] {
-            assert_eq!(found(&texts(genuine), formatted), None, "{genuine:?}");
+            assert_eq!(found(&texts(genuine), first_formatted), None, "{genuine:?}");
         }
-        assert_eq!(found(&texts(["812345678901", "012345678901", "12345678901", "912345678901"]), shorter), Some(3));
-        assert_eq!(found(&texts(["1", "2", "10"]), shorter), None);
-        assert_eq!(found(&texts(["812345678901", "A2345678901"]), shorter), None);
-        assert_eq!(found(&texts(["81234567890123400000", "81234567890123500000"]), rounded), Some(1));
-        assert_eq!(found(&texts(["81234567890123400000", "81234567890123500001"]), rounded), None);
+        assert_eq!(
+            found(&texts(["812345678901", "012345678901", "12345678901", "912345678901"]), first_too_short),
+            Some(3)
+        );
+        assert_eq!(found(&texts(["1", "2", "10"]), first_too_short), None);
+        assert_eq!(found(&texts(["812345678901", "A2345678901"]), first_too_short), None);
+        assert_eq!(found(&texts(["81234567890123400000", "81234567890123500000"]), first_rounded), Some(1));
+        assert_eq!(found(&texts(["81234567890123400000", "81234567890123500001"]), first_rounded), None);
     }
 }

@@ -6,7 +6,7 @@ use medproof_core::identity::{Day, Lot, ProductCode};
 /// Defaults and hints for information that the list does not contain.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "callers fill in what they know")]
-pub struct Options {
+pub struct ListReadOptions {
     /// The product for rows that do not specify one.
     pub product: Option<ProductCode>,
     /// The lot for rows that do not specify one.

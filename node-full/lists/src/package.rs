@@ -5,7 +5,7 @@
 //! chooses the names of its parts, so every part is measured, whatever it is called.
 
 use crate::{
-    budget::{Budget, require},
+    budget::{TableSizeBudget, require},
     error::{Code, ListError, Result},
     limits::MAX_UNPACKED_BYTES,
 };
@@ -33,14 +33,14 @@ pub(crate) fn check(bytes: &[u8]) -> Result {
         left =
             left.checked_sub(len).ok_or_else(|| ListError::new(Code::Large).with("most", MAX_UNPACKED_BYTES >> 20))?;
     }
-    let mut totals = Totals::default();
+    let mut totals = WorkbookTotals::default();
     (0..archive.len()).try_for_each(|index| totals.add_part(archive.by_index(index).map_err(damaged)?))
 }
 
 /// Running totals over all parts.
 #[derive(Default)]
-struct Totals {
-    text: Budget,
+struct WorkbookTotals {
+    text: TableSizeBudget,
     shared_strings: usize,
     definitions: usize,
     styles: usize,
@@ -50,7 +50,7 @@ struct Totals {
     sheet_files: HashSet<String>,
 }
 
-impl Totals {
+impl WorkbookTotals {
     fn add_part(&mut self, part: impl Read) -> Result {
         let mut reader = Reader::from_reader(BufReader::new(part).take(0));
         // Match calamine's setting, so that this pass does not stop where calamine would continue.

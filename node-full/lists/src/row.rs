@@ -1,13 +1,13 @@
 //! Parses the cells of one row.
 
 use crate::{
-    cell::{Cell, Record},
-    columns::Columns,
-    date::written,
+    cell::{Cell, RawRow},
+    columns::ColumnLayout,
+    date::format_day,
     error::{Code, ListError, Result},
     expiry::DateParser,
-    heading::Field,
-    options::Options,
+    heading::ColumnField,
+    options::ListReadOptions,
     scan::{self, ScannedCode},
     value::{self, product_text},
 };
@@ -19,7 +19,7 @@ use medproof_core::{
 
 /// The parsed values of one row.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Row {
+pub(crate) struct ParsedRow {
     pub(crate) product: ProductCode,
     pub(crate) info: Option<ProductInfo>,
     pub(crate) lot: Option<Lot>,
@@ -29,71 +29,71 @@ pub(crate) struct Row {
 
 /// A parser for the rows of one table.
 pub(crate) struct RowParser<'a> {
-    pub(crate) columns: &'a Columns,
-    pub(crate) options: &'a Options,
+    pub(crate) columns: &'a ColumnLayout,
+    pub(crate) options: &'a ListReadOptions,
     pub(crate) dates: Option<DateParser>,
 }
 
 impl RowParser<'_> {
     /// Parses a row. Errors include the column.
-    pub(crate) fn read(&self, record: &Record) -> Result<Row> {
+    pub(crate) fn read(&self, record: &RawRow) -> Result<ParsedRow> {
         if let Some(extra) = record.cells.iter().skip(self.columns.fields.len()).find(|cell| !cell.is_empty()) {
             return Err(ListError::new(Code::Cells).with("found", extra.display_text()));
         }
         let code = self.code(record)?;
         let product = self.product(record, code.as_ref())?;
-        let lot = self.value(record, Field::Lot, value::lot)?;
-        let expiry = self.value(record, Field::Expiry, |cell| match self.dates {
+        let lot = self.value(record, ColumnField::Lot, value::lot)?;
+        let expiry = self.value(record, ColumnField::Expiry, |cell| match self.dates {
             Some(dates) => dates.read(cell),
             None => Err(ListError::new(Code::Date).with("found", cell.display_text())),
         })?;
         let (code_lot, code_expiry, code_serial) =
             code.map(|code| (code.lot, code.expiry, code.serial)).unwrap_or_default();
         let serial = self.serial(record, code_serial)?;
-        let lot = reconcile(self.columns.name(Field::Lot), lot, code_lot, |lot| lot.as_str().to_owned())?;
-        let expiry = reconcile(self.columns.name(Field::Expiry), expiry, code_expiry, |day| written(*day))?;
+        let lot = reconcile(self.columns.name(ColumnField::Lot), lot, code_lot, |lot| lot.as_str().to_owned())?;
+        let expiry = reconcile(self.columns.name(ColumnField::Expiry), expiry, code_expiry, |day| format_day(*day))?;
         let lot = lot.or_else(|| self.options.lot.clone());
         let expiry = expiry.or(self.options.expiry);
-        Ok(Row { product, info: self.info(record)?, lot, expiry, serial })
+        Ok(ParsedRow { product, info: self.info(record)?, lot, expiry, serial })
     }
 
     /// Parses the row's complete pack code, from the code column or else the serial column.
-    fn code(&self, record: &Record) -> Result<Option<ScannedCode>> {
-        let own = self.value(record, Field::Code, |cell| scan::read(&value::code_text(cell)?))?;
-        let in_serial_column = self.value(record, Field::Serial, |cell| {
+    fn code(&self, record: &RawRow) -> Result<Option<ScannedCode>> {
+        let own = self.value(record, ColumnField::Code, |cell| scan::read(&value::code_text(cell)?))?;
+        let in_serial_column = self.value(record, ColumnField::Serial, |cell| {
             let text = value::code_text(cell)?;
             if scan::is_whole_code(&text) { scan::read(&text).map(Some) } else { Ok(None) }
         })?;
         Ok(own.or(in_serial_column.flatten()))
     }
 
-    fn serial(&self, record: &Record, from_code: Option<Serial>) -> Result<Option<Serial>> {
-        let own = self.value(record, Field::Serial, |cell| {
+    fn serial(&self, record: &RawRow, from_code: Option<Serial>) -> Result<Option<Serial>> {
+        let own = self.value(record, ColumnField::Serial, |cell| {
             let text = value::code_text(cell)?;
             if scan::is_whole_code(&text) { Ok(None) } else { value::serial(&text).map(Some) }
         })?;
-        reconcile(self.columns.name(Field::Serial), own.flatten(), from_code, |serial| serial.as_str().to_owned())
+        reconcile(self.columns.name(ColumnField::Serial), own.flatten(), from_code, |serial| serial.as_str().to_owned())
     }
 
-    fn product(&self, record: &Record, code: Option<&ScannedCode>) -> Result<ProductCode> {
-        let gtin = self.value(record, Field::Product, value::product)?;
-        let pzn = self.value(record, Field::Pzn, value::pzn)?;
+    fn product(&self, record: &RawRow, code: Option<&ScannedCode>) -> Result<ProductCode> {
+        let gtin = self.value(record, ColumnField::Product, value::product)?;
+        let pzn = self.value(record, ColumnField::Pzn, value::pzn)?;
         let from_code = code.map(|code| code.product.clone());
         // A Chinese trace code has its own product code, which differs from the retail barcode.
         let own = match (gtin.or(pzn), &from_code) {
             (Some(_), Some(code)) if code.scheme() == Scheme::China => None,
             (own, _) => own,
         };
-        let found = reconcile(self.columns.name(Field::Product), own, from_code, product_text)?;
+        let found = reconcile(self.columns.name(ColumnField::Product), own, from_code, product_text)?;
         found.or_else(|| self.options.product.clone()).ok_or_else(|| ListError::new(Code::NoProduct))
     }
 
     /// Parses the product's names and details, if the row has a name.
-    fn info(&self, record: &Record) -> Result<Option<ProductInfo>> {
+    fn info(&self, record: &RawRow) -> Result<Option<ProductInfo>> {
         let text = |field| Ok(self.value(record, field, text)?.unwrap_or_default());
-        let name: String = text(Field::Name)?;
+        let name: String = text(ColumnField::Name)?;
         let is_chinese = name.chars().any(|c| ('\u{3400}'..='\u{9fff}').contains(&c));
-        let (mut name_zh, mut name_en): (String, String) = (text(Field::NameZh)?, text(Field::NameEn)?);
+        let (mut name_zh, mut name_en): (String, String) = (text(ColumnField::NameZh)?, text(ColumnField::NameEn)?);
         let target = if is_chinese { &mut name_zh } else { &mut name_en };
         if target.is_empty() {
             *target = name;
@@ -106,22 +106,22 @@ impl RowParser<'_> {
         Ok(Some(ProductInfo {
             name_zh: if zh.is_empty() { en.clone() } else { zh.clone() },
             name_en: if en.is_empty() { zh } else { en },
-            holder: text(Field::Holder)?,
-            form: text(Field::Form)?,
-            strength: text(Field::Strength)?,
-            pack_size: text(Field::PackSize)?,
-            approval_number: text(Field::ApprovalNumber)?,
-            atc: text(Field::Atc)?,
+            holder: text(ColumnField::Holder)?,
+            form: text(ColumnField::Form)?,
+            strength: text(ColumnField::Strength)?,
+            pack_size: text(ColumnField::PackSize)?,
+            approval_number: text(ColumnField::ApprovalNumber)?,
+            atc: text(ColumnField::Atc)?,
             limits: self.limits(record)?,
         }))
     }
 
-    fn limits(&self, record: &Record) -> Result<Option<StorageLimits>> {
+    fn limits(&self, record: &RawRow) -> Result<Option<StorageLimits>> {
         let celsius = |field| self.value(record, field, decicelsius);
-        let minutes = self.value(record, Field::OutsideMinutes, |cell| {
+        let minutes = self.value(record, ColumnField::OutsideMinutes, |cell| {
             cell.display_text().parse().map_err(|_| ListError::new(Code::Number).with("found", cell.display_text()))
         })?;
-        let (min, max) = (celsius(Field::MinCelsius)?, celsius(Field::MaxCelsius)?);
+        let (min, max) = (celsius(ColumnField::MinCelsius)?, celsius(ColumnField::MaxCelsius)?);
         Ok(min.zip(max).map(|(min_decicelsius, max_decicelsius)| StorageLimits {
             min_decicelsius,
             max_decicelsius,
@@ -130,7 +130,7 @@ impl RowParser<'_> {
     }
 
     /// Parses the cell for `field`. Returns `None` if there is no such column or the cell is empty.
-    fn value<T>(&self, record: &Record, field: Field, read: impl Fn(&Cell) -> Result<T>) -> Result<Option<T>> {
+    fn value<T>(&self, record: &RawRow, field: ColumnField, read: impl Fn(&Cell) -> Result<T>) -> Result<Option<T>> {
         let cell = self.columns.find(field).and_then(|index| record.cells.get(index)).filter(|cell| !cell.is_empty());
         cell.map(|cell| read(cell).map_err(|error| error.with("column", self.columns.name(field)))).transpose()
     }

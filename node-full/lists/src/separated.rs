@@ -1,8 +1,8 @@
 //! Parses text separated by tabs, semicolons, commas or vertical bars, with or without quotes.
 
 use crate::{
-    budget::Budget,
-    cell::{Cell, Record, Table, is_blank},
+    budget::TableSizeBudget,
+    cell::{Cell, RawRow, RawTable, is_blank},
     error::{Code, ListError, Result},
     heading,
     limits::{MAX_CELL_BYTES, MAX_COLUMNS, MAX_ROWS},
@@ -10,10 +10,10 @@ use crate::{
 use csv::{ReaderBuilder, StringRecord};
 
 /// Parses text into a table.
-pub(crate) fn table(text: &str) -> Result<Table> {
+pub(crate) fn table(text: &str) -> Result<RawTable> {
     let (stated, text) = stated_separator(text);
     match stated.or_else(|| separator(text)) {
-        Some(separator) => Ok(Table { records: records(text, separator)?, ..Table::default() }),
+        Some(separator) => Ok(RawTable { records: records(text, separator)?, ..RawTable::default() }),
         None => plain(text),
     }
 }
@@ -56,10 +56,10 @@ fn common_len(records: &[StringRecord]) -> usize {
     (2..=widest.min(MAX_COLUMNS)).rev().find(|len| alike(*len) * 10 >= all * 8).unwrap_or_default()
 }
 
-fn records(text: &str, separator: u8) -> Result<Vec<Record>> {
+fn records(text: &str, separator: u8) -> Result<Vec<RawRow>> {
     let mut reader = reader(text, separator);
     let (mut records, mut record, mut inner_lines) = (Vec::new(), StringRecord::new(), 0);
-    let mut budget = Budget::default();
+    let mut budget = TableSizeBudget::default();
     while reader.read_record(&mut record).map_err(|_| ListError::new(Code::Kind))? {
         // A spreadsheet counts a multi-line cell as one row. The reader is already past this row's line ending.
         inner_lines += record.iter().map(|cell| cell.matches('\n').count() as u64).sum::<u64>();
@@ -79,13 +79,13 @@ fn records(text: &str, separator: u8) -> Result<Vec<Record>> {
             return Err(ListError::new(Code::Wide).with("most", MAX_COLUMNS).in_row(number));
         }
         budget.charge(record.len(), record.as_slice().len())?;
-        push(&mut records, Record { number, cells: record.iter().map(Cell::text).collect() })?;
+        push(&mut records, RawRow { number, cells: record.iter().map(Cell::text).collect() })?;
     }
     Ok(records)
 }
 
 /// Parses one value per line, without separators, because a code may contain any character.
-fn plain(text: &str) -> Result<Table> {
+fn plain(text: &str) -> Result<RawTable> {
     let mut records = Vec::new();
     for (line, number) in text.split('\n').zip(1..) {
         let quoted = line.trim().strip_prefix('"').and_then(|line| line.strip_suffix('"'));
@@ -96,13 +96,13 @@ fn plain(text: &str) -> Result<Table> {
         if line.len() > MAX_CELL_BYTES {
             return Err(ListError::new(Code::Quote).in_row(number));
         }
-        push(&mut records, Record { number, cells: vec![cell] })?;
+        push(&mut records, RawRow { number, cells: vec![cell] })?;
     }
-    Ok(Table { records, is_plain: true, ..Table::default() })
+    Ok(RawTable { records, is_plain: true, ..RawTable::default() })
 }
 
 /// Adds a row, unless it is empty.
-pub(crate) fn push(records: &mut Vec<Record>, record: Record) -> Result {
+pub(crate) fn push(records: &mut Vec<RawRow>, record: RawRow) -> Result {
     if record.is_empty() {
         return Ok(());
     }

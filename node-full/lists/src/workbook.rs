@@ -1,8 +1,8 @@
 //! Reads sheets of Excel workbooks.
 
 use crate::{
-    budget::Budget,
-    cell::{Cell, Record, Table},
+    budget::TableSizeBudget,
+    cell::{Cell, RawRow, RawTable},
     date::end_of_month,
     error::{Code, ListError, Result},
     heading,
@@ -17,9 +17,9 @@ use std::{collections::HashSet, io::Cursor, mem};
 type Workbook<'a> = Xlsx<Cursor<&'a [u8]>>;
 
 /// Reads the named sheet, or else the visible sheet with the most known headings.
-pub(crate) fn table(bytes: &[u8], sheet: Option<&str>) -> Result<Table> {
+pub(crate) fn table(bytes: &[u8], sheet: Option<&str>) -> Result<RawTable> {
     package::check(bytes)?;
-    let mut budget = Budget::default();
+    let mut budget = TableSizeBudget::default();
     let mut workbook: Workbook<'_> = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
     let visible = workbook.sheets_metadata().iter();
     let visible = visible.filter(|sheet| sheet.typ == SheetType::WorkSheet && sheet.visible == SheetVisible::Visible);
@@ -33,7 +33,7 @@ pub(crate) fn table(bytes: &[u8], sheet: Option<&str>) -> Result<Table> {
         let known =
             known.ok_or_else(|| ListError::new(Code::Sheet).with("found", name).with("sheets", all.join(", ")))?;
         let records = records(&mut workbook, known, &mut budget)?;
-        return Ok(Table { records, is_typed: true, ..Table::default() });
+        return Ok(RawTable { records, is_typed: true, ..RawTable::default() });
     }
     let (mut best, mut filled) = (None, 0);
     for name in names {
@@ -47,8 +47,8 @@ pub(crate) fn table(bytes: &[u8], sheet: Option<&str>) -> Result<Table> {
             best = Some((headings, name, records));
         }
     }
-    let Some((_, name, records)) = best else { return Ok(Table::default()) };
-    Ok(Table { records, is_typed: true, sheet: Some((name, filled - 1)), ..Table::default() })
+    let Some((_, name, records)) = best else { return Ok(RawTable::default()) };
+    Ok(RawTable { records, is_typed: true, sheet: Some((name, filled - 1)), ..RawTable::default() })
 }
 
 fn damaged(cause: XlsxError) -> ListError {
@@ -58,15 +58,15 @@ fn damaged(cause: XlsxError) -> ListError {
     }
 }
 
-fn known_headings(record: &Record) -> usize {
+fn known_headings(record: &RawRow) -> usize {
     let texts = record.cells.iter().filter_map(|cell| if let Cell::Text(text) = cell { Some(&**text) } else { None });
     heading::count(texts)
 }
 
-fn records(workbook: &mut Workbook<'_>, sheet: &str, budget: &mut Budget) -> Result<Vec<Record>> {
+fn records(workbook: &mut Workbook<'_>, sheet: &str, budget: &mut TableSizeBudget) -> Result<Vec<RawRow>> {
     let mut merged = MergedCells::new(workbook.merge_cells_by_sheet_name(sheet).unwrap_or_default());
     let mut reader = workbook.worksheet_cells_reader(sheet).map_err(damaged)?;
-    let (mut records, mut open) = (Vec::new(), Record { number: 0, cells: Vec::new() });
+    let (mut records, mut open) = (Vec::new(), RawRow { number: 0, cells: Vec::new() });
     while let Some((cell, style)) = reader.next_cell_with_style_id().map_err(damaged)? {
         let (row, column) = cell.get_position();
         let format = number_format(reader.styles().get(style));
@@ -77,7 +77,7 @@ fn records(workbook: &mut Workbook<'_>, sheet: &str, budget: &mut Budget) -> Res
             continue;
         }
         if row + 1 != open.number {
-            let next = Record { number: row + 1, cells: Vec::new() };
+            let next = RawRow { number: row + 1, cells: Vec::new() };
             finish(&mut records, mem::replace(&mut open, next), &mut merged, budget)?;
         }
         if column as usize >= MAX_COLUMNS {
@@ -89,7 +89,12 @@ fn records(workbook: &mut Workbook<'_>, sheet: &str, budget: &mut Budget) -> Res
     Ok(records)
 }
 
-fn finish(records: &mut Vec<Record>, mut record: Record, merged: &mut MergedCells, budget: &mut Budget) -> Result {
+fn finish(
+    records: &mut Vec<RawRow>,
+    mut record: RawRow,
+    merged: &mut MergedCells,
+    budget: &mut TableSizeBudget,
+) -> Result {
     if record.number > 0 {
         merged.fill(&mut record, budget)?;
         record.cells.shrink_to_fit();
@@ -98,7 +103,7 @@ fn finish(records: &mut Vec<Record>, mut record: Record, merged: &mut MergedCell
     Ok(())
 }
 
-fn put(cells: &mut Vec<Cell>, column: usize, value: Cell, budget: &mut Budget) -> Result {
+fn put(cells: &mut Vec<Cell>, column: usize, value: Cell, budget: &mut TableSizeBudget) -> Result {
     budget.charge(column.saturating_sub(cells.len()) + 1, 0)?;
     if cells.len() <= column {
         cells.resize(column + 1, Cell::Text("".into()));
@@ -123,7 +128,7 @@ impl MergedCells {
         Self { regions, values: Vec::new() }
     }
 
-    fn fill(&mut self, record: &mut Record, budget: &mut Budget) -> Result {
+    fn fill(&mut self, record: &mut RawRow, budget: &mut TableSizeBudget) -> Result {
         let row = record.number - 1;
         self.values.retain(|(region, _)| region.end.0 >= row);
         for (region, value) in &self.values {

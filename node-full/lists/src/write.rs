@@ -2,7 +2,7 @@
 
 use crate::{
     cell::escape_formula,
-    date::written,
+    date::format_day,
     error::{Code, ListError, Result},
 };
 use csv::{Terminator, WriterBuilder};
@@ -12,7 +12,7 @@ use rust_xlsxwriter::{ExcelDateTime, Format as Style, Workbook, Worksheet, XlsxE
 /// An output file format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Format {
+pub enum ListFileFormat {
     /// Comma-separated UTF-8 text with a byte-order mark, which Excel needs to display Chinese.
     Csv,
     /// An Excel workbook.
@@ -22,7 +22,7 @@ pub enum Format {
 /// The value of a cell in an exported list.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::exhaustive_enums, reason = "these are all the cell types")]
-pub enum Value {
+pub enum CellValue {
     /// Text, including all codes.
     Text(String),
     /// A numeric value.
@@ -31,7 +31,7 @@ pub enum Value {
     Day(Day),
 }
 
-impl Format {
+impl ListFileFormat {
     /// Returns the format for a file name's extension.
     pub fn of_name(name: &str) -> Option<Self> {
         let ending = name.rsplit('.').next().unwrap_or_default().to_ascii_lowercase();
@@ -44,28 +44,32 @@ impl Format {
 }
 
 /// Encodes headings and rows as a file.
-pub fn write(format: Format, headings: &[&str], rows: &[Vec<Value>]) -> Result<Vec<u8>> {
+pub fn write(format: ListFileFormat, headings: &[&str], rows: &[Vec<CellValue>]) -> Result<Vec<u8>> {
     match format {
-        Format::Csv => separated(headings, rows).map_err(|cause| ListError::new(Code::Write).with("cause", cause)),
-        Format::Xlsx => workbook(headings, rows).map_err(|cause| ListError::new(Code::Write).with("cause", cause)),
+        ListFileFormat::Csv => {
+            separated(headings, rows).map_err(|cause| ListError::new(Code::Write).with("cause", cause))
+        }
+        ListFileFormat::Xlsx => {
+            workbook(headings, rows).map_err(|cause| ListError::new(Code::Write).with("cause", cause))
+        }
     }
 }
 
-fn separated(headings: &[&str], rows: &[Vec<Value>]) -> csv::Result<Vec<u8>> {
+fn separated(headings: &[&str], rows: &[Vec<CellValue>]) -> csv::Result<Vec<u8>> {
     let bytes = "\u{feff}".as_bytes().to_vec();
     let mut writer = WriterBuilder::new().terminator(Terminator::CRLF).flexible(true).from_writer(bytes);
     writer.write_record(headings)?;
     for row in rows {
         writer.write_record(row.iter().map(|value| match value {
-            Value::Text(text) => escape_formula(text),
-            Value::Number(number) => number.to_string(),
-            Value::Day(day) => written(*day),
+            CellValue::Text(text) => escape_formula(text),
+            CellValue::Number(number) => number.to_string(),
+            CellValue::Day(day) => format_day(*day),
         }))?;
     }
     writer.into_inner().map_err(|cause| cause.into_error().into())
 }
 
-fn workbook(headings: &[&str], rows: &[Vec<Value>]) -> std::result::Result<Vec<u8>, XlsxError> {
+fn workbook(headings: &[&str], rows: &[Vec<CellValue>]) -> std::result::Result<Vec<u8>, XlsxError> {
     let mut workbook = Workbook::new();
     let sheet = workbook.add_worksheet();
     let (text, day) = (Style::new().set_num_format("@"), Style::new().set_num_format("yyyy-mm-dd"));
@@ -87,14 +91,14 @@ fn workbook(headings: &[&str], rows: &[Vec<Value>]) -> std::result::Result<Vec<u
 fn put(
     sheet: &mut Worksheet,
     (row, column): (u32, u16),
-    value: &Value,
+    value: &CellValue,
     (text_style, day_style): (&Style, &Style),
 ) -> std::result::Result<(), XlsxError> {
     match value {
-        Value::Text(text) if text.is_empty() => return Ok(()),
-        Value::Text(text) => sheet.write_string_with_format(row, column, text, text_style)?,
-        Value::Number(number) => sheet.write_number(row, column, *number)?,
-        Value::Day(day) => {
+        CellValue::Text(text) if text.is_empty() => return Ok(()),
+        CellValue::Text(text) => sheet.write_string_with_format(row, column, text, text_style)?,
+        CellValue::Number(number) => sheet.write_number(row, column, *number)?,
+        CellValue::Day(day) => {
             let date = ExcelDateTime::from_serial_datetime(f64::from(day.0) + DAYS_BEFORE_1970)?;
             sheet.write_datetime_with_format(row, column, &date, day_style)?
         }
@@ -103,9 +107,9 @@ fn put(
 }
 
 /// Estimates a value's display width, in characters.
-fn width(value: &Value) -> usize {
+fn width(value: &CellValue) -> usize {
     match value {
-        Value::Text(text) => text.chars().map(|c| if c.is_ascii() { 1 } else { 2 }).sum(),
+        CellValue::Text(text) => text.chars().map(|c| if c.is_ascii() { 1 } else { 2 }).sum(),
         _ => 10,
     }
 }

@@ -3,18 +3,18 @@
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
 use medproof_core::identity::{Lot, ProductCode};
-use medproof_lists::{DateOrder, List, ListError, Options, codes, product_text, read, written_day};
+use medproof_lists::{DateOrder, ListError, ListReadOptions, ParsedList, codes, product_text, read, written_day};
 use medproof_tests::{report, suites};
 use std::fs;
 
 /// Returns options with the default product and lot for a file of serials.
-fn serial_options() -> Options {
+fn serial_options() -> ListReadOptions {
     let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
-    Options { product: Some(product), lot: Some(Lot::new("L1").expect("a lot")), ..Options::default() }
+    ListReadOptions { product: Some(product), lot: Some(Lot::new("L1").expect("a lot")), ..ListReadOptions::default() }
 }
 
 /// Formats packs as `product lot expiry serial`, with a dash for missing values.
-fn packs(list: &List) -> Vec<String> {
+fn packs(list: &ParsedList) -> Vec<String> {
     let pack = |pack: &medproof_lists::ListedPack| {
         let lot = pack.lot.map(|index| &list.lots[index]);
         let expiry = lot.and_then(|lot| lot.expiry).map_or_else(|| "-".into(), written_day);
@@ -25,7 +25,7 @@ fn packs(list: &List) -> Vec<String> {
     list.packs.iter().map(pack).collect()
 }
 
-fn first_error(text: &str, options: &Options) -> ListError {
+fn first_error(text: &str, options: &ListReadOptions) -> ListError {
     match read(text.as_bytes(), options) {
         Ok(list) => list.faults.into_iter().next().unwrap_or_else(|| panic!("{text} is read")),
         Err(error) => error,
@@ -60,7 +60,7 @@ fn finds_serials_in_various_layouts() {
 #[test]
 fn one_row_may_name_medicine_lot_and_pack() {
     let text = "药品清单,,,,,\n商品条码,药品名称,规格,批号,有效期至,序列号\n9504000059101,阿莫西林,500 mg,L1,2030年5月,A1\n9504000059101,阿莫西林,500 mg,L1,2030-05-31,A2\n";
-    let list = read(text.as_bytes(), &Options::default()).expect("a list");
+    let list = read(text.as_bytes(), &ListReadOptions::default()).expect("a list");
     assert_eq!(packs(&list), ["09504000059101 L1 2030-05-31 A1", "09504000059101 L1 2030-05-31 A2"]);
     let info = list.products[0].info.as_ref().expect("a name");
     assert_eq!((info.name_zh.as_str(), info.strength.as_str(), list.packs[0].row), ("阿莫西林", "500 mg", 3));
@@ -68,7 +68,7 @@ fn one_row_may_name_medicine_lot_and_pack() {
 
 #[test]
 fn errors_include_row_column_and_value() {
-    let none = Options::default();
+    let none = ListReadOptions::default();
     let row = |text: &str| {
         let error = first_error(text, &none);
         let value = |name| error.value(name).unwrap_or("-").to_owned();
@@ -107,12 +107,12 @@ fn errors_include_row_column_and_value() {
 fn ambiguous_date_is_resolved_by_another_row_or_the_user() {
     let text = "GTIN;Lot;EXP\n09504000059101;L1;05/06/2030\n09504000059101;L2;31/07/2030\n";
     let expiry = |text: &str, dates| {
-        let list = read(text.as_bytes(), &Options { dates, ..Options::default() }).expect("a list");
+        let list = read(text.as_bytes(), &ListReadOptions { dates, ..ListReadOptions::default() }).expect("a list");
         written_day(list.lots[0].expiry.expect("a day"))
     };
     assert_eq!(expiry(text, None), "2030-06-05");
     let open = text.replace("31/07", "01/07");
-    let error = first_error(&open, &Options::default());
+    let error = first_error(&open, &ListReadOptions::default());
     assert_eq!((error.value("first"), error.value("second")), (Some("2030-05-06"), Some("2030-06-05")));
     assert_eq!(expiry(&open, Some(DateOrder::Dmy)), "2030-06-05");
     assert_eq!(expiry(&open, Some(DateOrder::Mdy)), "2030-05-06");
@@ -122,7 +122,7 @@ fn ambiguous_date_is_resolved_by_another_row_or_the_user() {
 #[test]
 fn code_list_yields_scanner_format() {
     let scans = |text: &str| -> Vec<String> {
-        let codes = codes(text.as_bytes(), &Options::default()).expect("codes");
+        let codes = codes(text.as_bytes(), &ListReadOptions::default()).expect("codes");
         codes.into_iter().map(|(_, code)| code).collect()
     };
     assert_eq!(
@@ -150,7 +150,7 @@ fn lists_of_bug_reports_come_out_right() {
         let mut files = fs::read_dir(&folder).expect("the folder").filter_map(Result::ok);
         let file = files.find(|file| file.file_name().to_string_lossy().starts_with(start)).expect(start);
         let bytes = fs::read(file.path()).expect(start);
-        let options = if start == "h10" { Options::default() } else { serial_options() };
+        let options = if start == "h10" { ListReadOptions::default() } else { serial_options() };
         let list = read(&bytes, &options).unwrap_or_else(|error| panic!("{start}: {error}"));
         let expected: Vec<String> = expected.iter().map(|pack| format!("09504000059101 L1 {pack}")).collect();
         assert_eq!(packs(&list), expected, "{start}");

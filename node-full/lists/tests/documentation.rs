@@ -2,7 +2,7 @@
 
 #![expect(clippy::expect_used, reason = "tests")]
 
-use medproof_lists::{Options, day, product_code, product_text, read, written_day};
+use medproof_lists::{ListReadOptions, day, product_code, product_text, read, written_day};
 
 const PAGES: [&str; 2] = [include_str!("../../../docs/lists.en.md"), include_str!("../../../docs/lists.zh.md")];
 
@@ -25,7 +25,7 @@ fn documented_date_and_code_examples_are_correct() {
                     assert_eq!(as_date.as_deref(), Some("2030-05-31"), "{spelling}");
                     days += 1;
                 } else if result.contains("--dates") {
-                    let error = read(list.as_bytes(), &Options::default()).expect_err(spelling);
+                    let error = read(list.as_bytes(), &ListReadOptions::default()).expect_err(spelling);
                     assert_eq!(error.code().as_str(), "list.dates", "{spelling}");
                     ambiguous += 1;
                 } else if let Some(code) = result.split([' ', '：', '|']).find(|word| word.starts_with("0950")) {

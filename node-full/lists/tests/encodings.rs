@@ -1,7 +1,7 @@
 //! Tests encoding detection on one-row lists in Chinese and Western encodings, which offer little evidence.
 
 use encoding_rs::{GB18030, UTF_8, WINDOWS_1252};
-use medproof_lists::{List, Options, read};
+use medproof_lists::{ListReadOptions, ParsedList, read};
 use medproof_tests::report;
 
 /// Returns the demo medicines: English name, Chinese name, code and form.
@@ -27,7 +27,7 @@ const WESTERN: [&str; 12] = [
 ];
 
 fn name(bytes: &[u8]) -> String {
-    let list: List = read(bytes, &Options::default()).expect("a list");
+    let list: ParsedList = read(bytes, &ListReadOptions::default()).expect("a list");
     assert_eq!((list.faults, list.packs.len()), (Vec::new(), 1));
     list.products[0].info.as_ref().expect("a name").name_zh.clone()
 }

@@ -1,6 +1,6 @@
 //! Tests that dates in Excel's built-in formats are read as they are displayed.
 
-use medproof_lists::{Options, read, written_day};
+use medproof_lists::{ListReadOptions, read, written_day};
 use rust_xlsxwriter::{Format, Workbook};
 
 /// Returns the expiry date parsed from a cell holding 1 May 2035 in this built-in format.
@@ -9,7 +9,7 @@ fn expiry(format_id: u8) -> String {
     let sheet = workbook.add_worksheet();
     sheet.write_row(0, 0, ["GTIN", "批号", "有效期至"]).unwrap().write_row(1, 0, ["09504000059101", "L1"]).unwrap();
     sheet.write_number_with_format(1, 2, 49_430, &Format::new().set_num_format_index(format_id)).unwrap();
-    let list = read(&workbook.save_to_buffer().unwrap(), &Options::default()).expect("a list");
+    let list = read(&workbook.save_to_buffer().unwrap(), &ListReadOptions::default()).expect("a list");
     written_day(list.lots[0].expiry.expect("an expiry"))
 }
 

@@ -1,7 +1,7 @@
 //! Tests that exported lists display correctly in LibreOffice.
 
 use medproof_core::identity::Day;
-use medproof_lists::{Format, Value, write};
+use medproof_lists::{CellValue, ListFileFormat, write};
 use medproof_tests::report;
 use std::{fs, path::Path, process::Command};
 
@@ -15,11 +15,11 @@ const TEXTS: [[&str; 3]; 3] = [
 ];
 
 /// Returns the lines that LibreOffice displays for a list, or `None` if it is not installed.
-fn shown(format: Format, name: &str) -> Option<Vec<String>> {
+fn displayed_lines(format: ListFileFormat, name: &str) -> Option<Vec<String>> {
     let folder = tempfile::tempdir().expect("a folder");
-    let day = Value::Day(Day::from_date(2030, 5, 31).expect("a day"));
-    let rows =
-        TEXTS.map(|texts| texts.map(|text| Value::Text(text.to_owned())).into_iter().chain([day.clone()]).collect());
+    let day = CellValue::Day(Day::from_date(2030, 5, 31).expect("a day"));
+    let rows = TEXTS
+        .map(|texts| texts.map(|text| CellValue::Text(text.to_owned())).into_iter().chain([day.clone()]).collect());
     fs::write(folder.path().join(name), write(format, &HEADINGS, &rows).expect("a list")).expect("written");
     convert(folder.path(), name)?;
     let text = fs::read_to_string(folder.path().join("out/list.csv")).expect("what LibreOffice shows");
@@ -45,7 +45,7 @@ fn convert(folder: &Path, name: &str) -> Option<()> {
 
 #[test]
 fn a_workbook_is_the_same_in_libre_office() {
-    let Some(lines) = shown(Format::Xlsx, "list.xlsx") else { return };
+    let Some(lines) = displayed_lines(ListFileFormat::Xlsx, "list.xlsx") else { return };
     let expected = [
         "GTIN,名称,Lot,Expiry",
         "09504000059101,阿莫西林胶囊,0007,2030-05-31",
@@ -58,7 +58,7 @@ fn a_workbook_is_the_same_in_libre_office() {
 
 #[test]
 fn text_in_a_csv_file_is_no_formula_in_libre_office() {
-    let Some(lines) = shown(Format::Csv, "list.csv") else { return };
+    let Some(lines) = displayed_lines(ListFileFormat::Csv, "list.csv") else { return };
     // As documented, codes lose their leading zeros, and formula-like text is escaped with an apostrophe.
     let expected = [
         "GTIN,名称,Lot,Expiry",

@@ -4,12 +4,12 @@
 
 use encoding_rs::{GB18030, WINDOWS_1252};
 use medproof_core::{identity::Day, scan::write::with_check_digit};
-use medproof_lists::{Format, List, Options, Value, product_text, read, write, written_day};
+use medproof_lists::{CellValue, ListFileFormat, ListReadOptions, ParsedList, product_text, read, write, written_day};
 use medproof_tests::rng::Rng;
 
 /// The expected values of a pack, with its medicine's name.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Pack {
+pub(crate) struct ExpectedPack {
     pub(crate) gtin: String,
     pub(crate) name: String,
     pub(crate) lot: String,
@@ -51,7 +51,7 @@ pub(crate) fn pick<T: Copy>(rng: &mut Rng, from: &[T]) -> T {
     from[rng.below(from.len() as u64) as usize]
 }
 
-pub(crate) fn table(rng: &mut Rng, names: &[&str]) -> Vec<Pack> {
+pub(crate) fn table(rng: &mut Rng, names: &[&str]) -> Vec<ExpectedPack> {
     let products: Vec<(String, String)> = (0..3)
         .map(|_| {
             let digits = format!("{:013}", 9_504_000_000_000_u64 / 10 + rng.below(9_999_999));
@@ -63,7 +63,13 @@ pub(crate) fn table(rng: &mut Rng, names: &[&str]) -> Vec<Pack> {
             let (gtin, name) = products[rng.below(3) as usize].clone();
             let lot = rng.below(4);
             let expiry = Day(22_000 + (lot as u32 * 97 + gtin.as_bytes()[12] as u32 * 31));
-            Pack { gtin, name, lot: format!("L-0{lot}"), expiry, serial: format!("{}{row:02}", &rng.serial()[..9]) }
+            ExpectedPack {
+                gtin,
+                name,
+                lot: format!("L-0{lot}"),
+                expiry,
+                serial: format!("{}{row:02}", &rng.serial()[..9]),
+            }
         })
         .collect()
 }
@@ -89,7 +95,7 @@ pub(crate) fn date(day: Day, spelling: usize) -> String {
     }
 }
 
-fn text(packs: &[Pack], layout: TextLayout) -> String {
+fn text(packs: &[ExpectedPack], layout: TextLayout) -> String {
     let headings = HEADINGS[layout.headings].map(String::from);
     let rows = packs.iter().map(|pack| {
         let gtin = match layout.gtin {
@@ -129,11 +135,11 @@ fn encoded(text: &str, encoding: usize) -> Vec<u8> {
     }
 }
 
-pub(crate) fn found(list: &List) -> Vec<Pack> {
+pub(crate) fn parsed_packs(list: &ParsedList) -> Vec<ExpectedPack> {
     let pack = |pack: &medproof_lists::ListedPack| {
         let (product, lot) = (&list.products[pack.product], &list.lots[pack.lot.expect("a lot")]);
         let info = product.info.as_ref().expect("a name");
-        Pack {
+        ExpectedPack {
             gtin: product_text(&product.code),
             name: info.name_zh.clone(),
             lot: lot.lot.as_str().into(),
@@ -145,14 +151,15 @@ pub(crate) fn found(list: &List) -> Vec<Pack> {
 }
 
 /// Asserts that a file parses to `packs` or is rejected for an ambiguous date. Returns true if it parsed.
-fn check(bytes: &[u8], packs: &[Pack], layout: &dyn std::fmt::Debug) -> bool {
+fn check(bytes: &[u8], packs: &[ExpectedPack], layout: &dyn std::fmt::Debug) -> bool {
     // A product takes its name from its first row.
     let name = |gtin: &str| packs.iter().find(|pack| pack.gtin == gtin).expect("a pack").name.clone();
-    let packs: Vec<Pack> = packs.iter().map(|pack| Pack { name: name(&pack.gtin), ..pack.clone() }).collect();
-    match read(bytes, &Options::default()) {
+    let packs: Vec<ExpectedPack> =
+        packs.iter().map(|pack| ExpectedPack { name: name(&pack.gtin), ..pack.clone() }).collect();
+    match read(bytes, &ListReadOptions::default()) {
         Ok(list) => {
             assert_eq!(list.faults, [], "{layout:?}");
-            assert_eq!(found(&list), packs, "{layout:?}");
+            assert_eq!(parsed_packs(&list), packs, "{layout:?}");
             true
         }
         Err(error) => {
@@ -197,18 +204,18 @@ fn exported_lists_round_trip() {
     for round in 0..200 {
         let packs = table(&mut rng, &NAMES);
         let headings = HEADINGS[round % HEADINGS.len()];
-        let row = |pack: &Pack| {
-            let text = [&pack.gtin, &pack.name, &pack.lot].map(|text| Value::Text(text.clone()));
-            text.into_iter().chain([Value::Day(pack.expiry), Value::Text(pack.serial.clone())]).collect()
+        let row = |pack: &ExpectedPack| {
+            let text = [&pack.gtin, &pack.name, &pack.lot].map(|text| CellValue::Text(text.clone()));
+            text.into_iter().chain([CellValue::Day(pack.expiry), CellValue::Text(pack.serial.clone())]).collect()
         };
-        let rows: Vec<Vec<Value>> = packs.iter().map(row).collect();
-        for format in [Format::Csv, Format::Xlsx] {
+        let rows: Vec<Vec<CellValue>> = packs.iter().map(row).collect();
+        for format in [ListFileFormat::Csv, ListFileFormat::Xlsx] {
             let bytes = write(format, &headings, &rows).expect("written");
             assert!(check(&bytes, &packs, &format));
             // No cell may start like a formula.
             let text = String::from_utf8_lossy(&bytes);
             assert!(
-                format == Format::Xlsx
+                format == ListFileFormat::Xlsx
                     || text.lines().flat_map(|line| line.split(',')).all(|cell| !cell.starts_with('='))
             );
         }

@@ -1,9 +1,9 @@
 //! Tests that a table in any common workbook layout is either parsed identically or rejected with its row, column and
 //! cause.
 
-use crate::spellings::{HEADINGS, NAMES, Pack, date, found, pick, table};
+use crate::spellings::{ExpectedPack, HEADINGS, NAMES, date, parsed_packs, pick, table};
 use medproof_core::identity::Day;
-use medproof_lists::{List, Options, read, written_day};
+use medproof_lists::{ListReadOptions, ParsedList, read, written_day};
 use medproof_tests::{report, rng::Rng};
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, Worksheet};
 use std::collections::BTreeMap;
@@ -103,7 +103,7 @@ impl WorkbookLayout {
         }
     }
 
-    fn write(self, packs: &[Pack]) -> Vec<u8> {
+    fn write(self, packs: &[ExpectedPack]) -> Vec<u8> {
         let mut workbook = Workbook::new();
         if self.has_notes {
             workbook.add_worksheet().write(0, 0, "Call the maker on Monday").expect("written");
@@ -134,7 +134,7 @@ impl WorkbookLayout {
         self.corner.1 + ((at + self.column_rotation) % 5) as u16
     }
 
-    fn write_row(self, sheet: &mut Worksheet, row: u32, pack: &Pack) {
+    fn write_row(self, sheet: &mut Worksheet, row: u32, pack: &ExpectedPack) {
         let code = self.column(0);
         let number = || pack.gtin.parse::<f64>().expect("digits");
         match self.code {
@@ -166,7 +166,7 @@ impl WorkbookLayout {
     }
 
     /// Returns the values expected when `pack` is read back.
-    fn expected(self, pack: &Pack, names: &BTreeMap<&str, &str>) -> Pack {
+    fn expected(self, pack: &ExpectedPack, names: &BTreeMap<&str, &str>) -> ExpectedPack {
         let expiry = match self.date {
             DateStyle::Month(_) => {
                 let day = written_day(pack.expiry);
@@ -176,7 +176,7 @@ impl WorkbookLayout {
             _ => pack.expiry,
         };
         // A product takes its name from its first row.
-        Pack { expiry, name: names[&*pack.gtin].to_owned(), ..pack.clone() }
+        ExpectedPack { expiry, name: names[&*pack.gtin].to_owned(), ..pack.clone() }
     }
 }
 
@@ -185,8 +185,8 @@ fn workbook_is_parsed_the_same_in_any_layout() {
     let (mut rng, mut counts) = (Rng(18), BTreeMap::new());
     for _ in 0..600 {
         let (layout, packs) = (WorkbookLayout::any(&mut rng), table(&mut rng, &NAMES));
-        let list =
-            read(&layout.write(&packs), &Options::default()).unwrap_or_else(|error| panic!("{layout:?}: {error}"));
+        let list = read(&layout.write(&packs), &ListReadOptions::default())
+            .unwrap_or_else(|error| panic!("{layout:?}: {error}"));
         *counts.entry(check(&list, &packs, layout)).or_insert(0) += 1;
     }
     println!("workbooks: {counts:?}");
@@ -194,13 +194,13 @@ fn workbook_is_parsed_the_same_in_any_layout() {
     report::ran("workbooks saved in other ways", counts.values().sum());
 }
 
-fn check(list: &List, packs: &[Pack], layout: WorkbookLayout) -> &'static str {
+fn check(list: &ParsedList, packs: &[ExpectedPack], layout: WorkbookLayout) -> &'static str {
     let Some(code) = layout.refusal() else {
         let mut names = BTreeMap::new();
         packs.iter().for_each(|pack| _ = names.entry(&*pack.gtin).or_insert(&*pack.name));
         assert_eq!(list.faults, [], "{layout:?}");
         assert_eq!(
-            found(list),
+            parsed_packs(list),
             packs.iter().map(|pack| layout.expected(pack, &names)).collect::<Vec<_>>(),
             "{layout:?}"
         );

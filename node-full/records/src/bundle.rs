@@ -4,8 +4,8 @@
 //! order, and the references are rewritten to this node's IDs.
 
 use crate::{
-    AccessContext, Id, Kind, Records, Resource, Search, WriteResult, element, reference::rewrite_references,
-    resource::expected_format, storage::Storage,
+    AccessContext, FhirResource, FhirResourceType, FhirSearch, PatientRecordStore, ResourceId, WriteResult, element,
+    reference::rewrite_references, resource::expected_format, storage::RecordStoreState,
 };
 use medproof_basics::{
     code::Code,
@@ -19,24 +19,24 @@ use std::collections::BTreeMap;
 
 /// Several resources in one request.
 #[derive(Debug)]
-pub struct Bundle {
-    entries: Vec<Entry>,
+pub struct FhirBundle {
+    entries: Vec<FhirBundleEntry>,
     is_batch: bool,
 }
 
 /// One resource and the operation to perform on it.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Entry {
+struct FhirBundleEntry {
     #[serde(default)]
     full_url: String,
     resource: Option<Box<RawValue>>,
-    request: Request,
+    request: EntryRequest,
 }
 
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Request {
+struct EntryRequest {
     method: String,
     url: String,
     if_match: Option<String>,
@@ -46,8 +46,8 @@ struct Request {
 /// A map from the caller's references to this node's.
 type ReferenceMap = BTreeMap<String, String>;
 
-impl Bundle {
-    /// Reads a `Bundle` of type `transaction` or `batch`.
+impl FhirBundle {
+    /// Reads a `FhirBundle` of type `transaction` or `batch`.
     pub fn read(text: &str) -> Result<Self> {
         let members = element::members(text)?;
         let find = |name: &str| members.iter().find(|(member, _)| member == name).map(|(_, value)| value.get());
@@ -95,61 +95,66 @@ impl Bundle {
     }
 
     /// Returns the entries with their indexes, ordered so that each follows those it may reference.
-    fn in_order(&self) -> Vec<(usize, &Entry)> {
+    fn in_order(&self) -> Vec<(usize, &FhirBundleEntry)> {
         let mut entries: Vec<_> = self.entries.iter().enumerate().collect();
         entries.sort_by_key(|(_, entry)| match entry.kind() {
-            Some(Kind::Patient) => 0,
-            Some(Kind::Medication) => 1,
+            Some(FhirResourceType::Patient) => 0,
+            Some(FhirResourceType::Medication) => 1,
             _ => 2,
         });
         entries
     }
 }
 
-impl Records {
+impl PatientRecordStore {
     /// Writes all resources of a transaction atomically, and returns them in the bundle's order.
-    pub fn transact(&self, context: AccessContext<'_>, call: &Digest, bundle: &Bundle) -> Result<Vec<WriteResult>> {
-        self.perform(context, call, bundle.in_order())
+    pub fn transact(
+        &self,
+        context: AccessContext<'_>,
+        request_id: &Digest,
+        bundle: &FhirBundle,
+    ) -> Result<Vec<WriteResult>> {
+        self.write_atomically(context, request_id, bundle.in_order())
     }
 
     /// Writes the resource of one entry.
     pub fn write_one(
         &self,
         context: AccessContext<'_>,
-        call: &Digest,
-        bundle: &Bundle,
+        request_id: &Digest,
+        bundle: &FhirBundle,
         at: usize,
     ) -> Result<WriteResult> {
         let entry = bundle.entries.get(at).map(|entry| (at, entry));
-        let written = self.perform(context, call, entry.into_iter().collect())?;
+        let written = self.write_atomically(context, request_id, entry.into_iter().collect())?;
         written.into_iter().next().ok_or_else(|| invalid_element("entry"))
     }
 
-    fn perform(
+    fn write_atomically(
         &self,
         context: AccessContext<'_>,
-        call: &Digest,
-        entries: Vec<(usize, &Entry)>,
+        request_id: &Digest,
+        entries: Vec<(usize, &FhirBundleEntry)>,
     ) -> Result<Vec<WriteResult>> {
         let mut storage = self.lock()?;
         let staged = self.rows.begin();
         storage.begin();
-        let done = self.steps(&mut storage, context, call, entries);
+        let done = self.write_entries(&mut storage, context, request_id, entries);
         let done = done.and_then(|done| staged.commit().map(|()| done));
         storage.end(done.is_ok());
         done
     }
 
-    fn steps(
+    fn write_entries(
         &self,
-        storage: &mut Storage,
+        storage: &mut RecordStoreState,
         context: AccessContext<'_>,
-        call: &Digest,
-        entries: Vec<(usize, &Entry)>,
+        request_id: &Digest,
+        entries: Vec<(usize, &FhirBundleEntry)>,
     ) -> Result<Vec<WriteResult>> {
         let (mut names, mut done) = (ReferenceMap::new(), BTreeMap::new());
         for (at, entry) in entries {
-            let written = self.step(storage, context, &entry_request_id(call, at), entry, &names);
+            let written = self.write_entry(storage, context, &entry_request_id(request_id, at), entry, &names);
             let written = written.map_err(|error| in_entry(at, &error))?;
             let stored = &written.kept;
             let name = format!("{}/{}", stored.resource.kind().name(), stored.id);
@@ -160,17 +165,18 @@ impl Records {
         Ok(done.into_values().collect())
     }
 
-    fn step(
+    fn write_entry(
         &self,
-        storage: &mut Storage,
+        storage: &mut RecordStoreState,
         context: AccessContext<'_>,
-        call: &Digest,
-        entry: &Entry,
+        request_id: &Digest,
+        entry: &FhirBundleEntry,
         names: &ReferenceMap,
     ) -> Result<WriteResult> {
-        let kind =
-            entry.kind().ok_or_else(|| expected_format("request.url", &Kind::ALL.map(Kind::name).join(" | ")))?;
-        let resource = Resource::read(kind, &entry.resolve_references(names)?)
+        let kind = entry.kind().ok_or_else(|| {
+            expected_format("request.url", &FhirResourceType::ALL.map(FhirResourceType::name).join(" | "))
+        })?;
+        let resource = FhirResource::read(kind, &entry.resolve_references(names)?)
             .map_err(|error| with_path_prefix("resource", &error))?;
         match (&*entry.request.method, entry.request.url.split_once('/')) {
             ("POST", None) => {
@@ -178,14 +184,14 @@ impl Records {
                     .request
                     .if_none_exist
                     .as_deref()
-                    .map(|search| Search::if_none_exist(kind, search))
+                    .map(|search| FhirSearch::if_none_exist(kind, search))
                     .transpose();
-                self.create_unless_in(storage, context, call, (unless?.as_ref(), resource))
+                self.create_unless_in(storage, context, request_id, (unless?.as_ref(), resource))
             }
             ("PUT", Some((_, id))) if resource.own_id() == Some(id) => {
                 let seen = entry.request.if_match.as_deref().map_or_else(|| resource.version_seen(), parse_etag);
                 let version = seen.ok_or_else(|| expected_format("request.ifMatch", "W/\"1\""))?;
-                let stored = self.update_in(storage, context, (id.parse::<Id>()?, version), resource)?;
+                let stored = self.update_in(storage, context, (id.parse::<ResourceId>()?, version), resource)?;
                 Ok(WriteResult { kept: stored, is_new: false })
             }
             ("PUT", Some(_)) => Err(invalid_element("resource.id")),
@@ -194,9 +200,9 @@ impl Records {
     }
 }
 
-impl Entry {
-    fn kind(&self) -> Option<Kind> {
-        Kind::find(self.request.url.split('/').next()?)
+impl FhirBundleEntry {
+    fn kind(&self) -> Option<FhirResourceType> {
+        FhirResourceType::find(self.request.url.split('/').next()?)
     }
 
     /// Returns the resource with its references to earlier entries rewritten.
@@ -220,11 +226,11 @@ pub fn parse_etag(tag: &str) -> Option<u32> {
 }
 
 /// Derives the idempotency value for one entry of a request.
-fn entry_request_id(call: &Digest, at: usize) -> Digest {
-    if *call == Digest::ZERO {
+fn entry_request_id(request_id: &Digest, at: usize) -> Digest {
+    if *request_id == Digest::ZERO {
         return Digest::ZERO;
     }
-    Digest(Sha256::new().chain_update(call.0).chain_update(at.to_be_bytes()).finalize().into())
+    Digest(Sha256::new().chain_update(request_id.0).chain_update(at.to_be_bytes()).finalize().into())
 }
 
 fn invalid_element(name: &str) -> NodeError {

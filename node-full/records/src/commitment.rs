@@ -4,7 +4,7 @@
 //! SHA-256("medproof record salt" ‖ secret 32 ‖ index u16)`. Undisclosed fields therefore cannot be guessed, and the
 //! ledger reveals neither the patient nor the pack.
 
-use crate::resource::Resource;
+use crate::resource::FhirResource;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -27,7 +27,7 @@ pub(crate) struct CommitmentKey {
 
 impl CommitmentKey {
     /// Generates an ID and a secret. Fails if a field is too large to commit to.
-    pub(crate) fn new(resource: &Resource) -> Result<Self> {
+    pub(crate) fn new(resource: &FhirResource) -> Result<Self> {
         if let Some(element) = resource.elements().find(|element| element.value.len() > MAX_VALUE_BYTES) {
             let error = NodeError::new(Code::RecordElementSize).with("name", crate::element::shortened(&element.path));
             return Err(error.with("most", MAX_VALUE_BYTES));
@@ -41,13 +41,13 @@ impl CommitmentKey {
     }
 
     /// Computes the commitment that goes on the ledger.
-    pub(crate) fn digest(&self, resource: &Resource) -> Digest {
+    pub(crate) fn digest(&self, resource: &FhirResource) -> Digest {
         let log = self.log(resource);
         disclosure::commitment(&self.record, count(&log), &log.root())
     }
 
     /// Returns the fields at or below any path in `names`, with their inclusion proofs.
-    pub(crate) fn disclose(&self, resource: &Resource, names: &[&str]) -> Result<Disclosure> {
+    pub(crate) fn disclose(&self, resource: &FhirResource, names: &[&str]) -> Result<Disclosure> {
         let log = self.log(resource);
         let is_under = |path: &str, name: &str| {
             path.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
@@ -72,7 +72,7 @@ impl CommitmentKey {
         disclosure.ok_or_else(|| NodeError::new(Code::RecordDamaged))
     }
 
-    fn log(&self, resource: &Resource) -> MemoryLog {
+    fn log(&self, resource: &FhirResource) -> MemoryLog {
         let mut log = MemoryLog::new();
         for (index, element) in (0..).zip(resource.elements()) {
             log.append(disclosure::field_leaf(&self.salt(index), &element.path, element.value.as_bytes()));
@@ -97,15 +97,15 @@ const SALT: &str = "medproof record salt";
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::*;
-    use crate::Kind;
+    use crate::FhirResourceType;
 
-    fn resource(note: &str) -> Resource {
+    fn resource(note: &str) -> FhirResource {
         let text = format!(
             r#"{{"resourceType":"MedicationDispense","id":"x","meta":{{"versionId":"7"}},"status":"completed",
             "medicationCodeableConcept":{{"text":"Amoxicillin","coding":[{{"code":"J01CA04"}}]}},"note":[{{"text":"{note}"}}],
             "subject":{{"reference":"Patient/000102030405060708090a0b0c0d0e0f"}}}}"#
         );
-        Resource::read(Kind::MedicationDispense, &text).expect("a resource")
+        FhirResource::read(FhirResourceType::MedicationDispense, &text).expect("a resource")
     }
 
     #[test]

@@ -1,10 +1,10 @@
 //! Deprecated names from earlier releases. New code must not use them.
 
-use crate::{Kind, Records, bundle::Bundle, search::Search};
+use crate::{FhirResourceType, PatientRecordStore, bundle::FhirBundle, search::FhirSearch};
 use medproof_basics::error::Result;
 
 #[doc(hidden)]
-impl Bundle {
+impl FhirBundle {
     #[deprecated(note = "renamed to `query_url`")]
     pub fn question(&self, at: usize) -> Option<&str> {
         self.query_url(at)
@@ -12,7 +12,7 @@ impl Bundle {
 }
 
 #[doc(hidden)]
-impl Records {
+impl PatientRecordStore {
     #[deprecated(note = "renamed to `remove_unreadable`")]
     pub fn give_up_lost(&self) -> Result<usize> {
         self.remove_unreadable()
@@ -20,9 +20,9 @@ impl Records {
 }
 
 #[doc(hidden)]
-impl Search {
+impl FhirSearch {
     #[deprecated(note = "renamed to `if_none_exist`")]
-    pub fn unless(kind: Kind, search: &str) -> Result<Self> {
+    pub fn unless(kind: FhirResourceType, search: &str) -> Result<Self> {
         Self::if_none_exist(kind, search)
     }
 }

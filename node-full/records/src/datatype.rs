@@ -2,11 +2,11 @@
 //!
 //! An element's type is inferred from the end of its path, because FHIR uses the same names in all resources.
 
-use crate::element::Element;
+use crate::element::ScalarElement;
 
 /// The required type of a value. It is enforced because input such as `01.02.2026` is ambiguous.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum DataType {
+pub(crate) enum FhirDataType {
     /// A day, a month or a year.
     Date,
     /// A date, or a timestamp with a time zone.
@@ -21,7 +21,7 @@ pub(crate) enum DataType {
     Text,
 }
 
-impl DataType {
+impl FhirDataType {
     /// Returns the type of the element at `path`, if it is one of these.
     pub(crate) fn of(path: &str) -> Option<Self> {
         let mut names = path.rsplit('.').map(|name| name.split('[').next().unwrap_or_default());
@@ -55,7 +55,7 @@ impl DataType {
     }
 
     /// Returns true if the value has this type.
-    pub(crate) fn fits(self, Element { value, is_text, .. }: &Element) -> bool {
+    pub(crate) fn fits(self, ScalarElement { value, is_text, .. }: &ScalarElement) -> bool {
         match self {
             Self::Date => *is_text && is_date(value),
             Self::DateTime => *is_text && (is_date(value) || is_timestamp(value)),
@@ -108,8 +108,8 @@ mod tests {
     use super::*;
 
     fn is_right(path: &str, value: &str, is_text: bool) -> bool {
-        let element = Element { path: path.into(), value: value.into(), is_text };
-        DataType::of(path).is_none_or(|form| form.fits(&element))
+        let element = ScalarElement { path: path.into(), value: value.into(), is_text };
+        FhirDataType::of(path).is_none_or(|form| form.fits(&element))
     }
 
     #[test]

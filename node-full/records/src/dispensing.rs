@@ -5,17 +5,17 @@
 //!
 //! | table | key | value |
 //! |---|---|---|
-//! | record-dispensing | [`DispensingKey`] | epoch u32 ‖ sealed (units returned u16 ‖ record [`Id`] 32) |
+//! | record-dispensing | [`DispensingKey`] | epoch u32 ‖ sealed (units returned u16 ‖ record [`ResourceId`] 32) |
 
 use crate::{
-    AccessAction, AccessContext, Id, Kind, PAGE, Records, Resource, damaged,
-    seal::Secret,
-    storage::{ResourceMeta, Storage},
+    AccessAction, AccessContext, FhirResource, FhirResourceType, PAGE, PatientRecordStore, ResourceId, damaged,
+    seal::RowSecret,
+    storage::{RecordStoreState, ResourceMeta},
 };
 use medproof_basics::{
     code::Code,
     error::Result,
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::{hash::Digest, identity::MemberId, state::Path};
 use serde_json::{Value, json};
@@ -24,8 +24,8 @@ use serde_json::{Value, json};
 #[derive(Debug)]
 pub struct DispensingKey(Vec<u8>);
 
-struct Link {
-    record: Id,
+struct DispensingLink {
+    record: ResourceId,
     /// Returned units that the record already accounts for.
     returned: u16,
 }
@@ -37,7 +37,7 @@ impl DispensingKey {
     }
 }
 
-impl Records {
+impl PatientRecordStore {
     /// Returns true if any dispensing has a link.
     pub fn has_links(&self) -> Result<bool> {
         Ok(!self.rows.committed().from(TABLE, &[], 1)?.is_empty())
@@ -49,13 +49,13 @@ impl Records {
     }
 
     /// Links a dispensing to `patient`, unless an earlier attempt did. Refuses an unknown patient.
-    pub fn link(&self, context: AccessContext<'_>, key: &DispensingKey, patient: Id) -> Result {
+    pub fn link(&self, context: AccessContext<'_>, key: &DispensingKey, patient: ResourceId) -> Result {
         let mut storage = self.lock()?;
         self.require_patient(&storage, context, patient)?;
         if self.is_linked(key)? {
             return Ok(());
         }
-        let link = Link { record: patient.new_record(&Digest::ZERO)?, returned: 0 };
+        let link = DispensingLink { record: patient.new_record(&Digest::ZERO)?, returned: 0 };
         self.rows.put(vec![link.row(&mut storage, &key.0)?])
     }
 
@@ -64,13 +64,13 @@ impl Records {
         &self,
         context: AccessContext<'_>,
         key: &DispensingKey,
-        build: impl FnOnce(Id) -> Result<Value>,
-    ) -> Result<Option<Id>> {
+        build: impl FnOnce(ResourceId) -> Result<Value>,
+    ) -> Result<Option<ResourceId>> {
         let mut storage = self.lock()?;
-        let Some(Link { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
+        let Some(DispensingLink { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
         if storage.metadata(&self.rows, record)?.is_none() {
-            let resource = Resource::stored(KIND, &build(record.patient())?.to_string())?;
-            let (secret, member) = (Secret::generate()?, context.caller.member);
+            let resource = FhirResource::stored(KIND, &build(record.patient())?.to_string())?;
+            let (secret, member) = (RowSecret::generate()?, context.caller.member);
             let meta = ResourceMeta { secret, kind: KIND, version: 1, member, since: context.now, lots: 0 };
             self.write(&mut storage, context, (record, meta), resource)?;
         }
@@ -94,14 +94,14 @@ impl Records {
         let resource = with_outstanding(&newest.resource, outstanding)?;
         let staged = self.rows.begin();
         self.write(&mut storage, context, (link.record, ResourceMeta { version: meta.version + 1, ..meta }), resource)?;
-        self.rows.put(vec![Link { returned, ..link }.row(&mut storage, &key.0)?])?;
+        self.rows.put(vec![DispensingLink { returned, ..link }.row(&mut storage, &key.0)?])?;
         staged.commit()
     }
 
     /// Returns the ID of a dispensing's record. The ID identifies the patient, so this is logged as a read.
-    pub fn linked_record(&self, context: AccessContext<'_>, key: &DispensingKey) -> Result<Option<Id>> {
+    pub fn linked_record(&self, context: AccessContext<'_>, key: &DispensingKey) -> Result<Option<ResourceId>> {
         let storage = self.lock()?;
-        let Some(Link { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
+        let Some(DispensingLink { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
         let Some(meta) = storage.metadata(&self.rows, record)? else { return Ok(None) };
         self.rows.put(self.access_log_rows(&storage, context, &[(record, &meta)], AccessAction::Read)?)?;
         Ok(Some(record))
@@ -116,32 +116,34 @@ impl Records {
         for (key, value) in page {
             changes.push(match self.open_link(&storage, &key, &value)? {
                 Some(link) => link.row(&mut storage, &key)?,
-                None => Change { table: TABLE, key, value: None },
+                None => RowChange { table: TABLE, key, value: None },
             });
         }
         self.rows.put(changes)?;
         Ok(Some(next))
     }
 
-    fn read_link(&self, storage: &Storage, key: &DispensingKey) -> Result<Option<Link>> {
+    fn read_link(&self, storage: &RecordStoreState, key: &DispensingKey) -> Result<Option<DispensingLink>> {
         self.rows.get(TABLE, &key.0)?.map_or(Ok(None), |value| self.open_link(storage, &key.0, &value))
     }
 
     /// Opens a link. Returns `None` if its patient was erased, or its key file was given up as lost.
-    fn open_link(&self, storage: &Storage, key: &[u8], value: &[u8]) -> Result<Option<Link>> {
+    fn open_link(&self, storage: &RecordStoreState, key: &[u8], value: &[u8]) -> Result<Option<DispensingLink>> {
         let text = match storage.unseal(TABLE, key, value) {
             Err(error) if error.code() == Code::RecordSealed => return Ok(None),
             text => text?,
         };
         let (returned, record) = text.split_first_chunk().ok_or_else(damaged)?;
-        let link =
-            Link { record: Id::from_bytes(record).ok_or_else(damaged)?, returned: u16::from_be_bytes(*returned) };
+        let link = DispensingLink {
+            record: ResourceId::from_bytes(record).ok_or_else(damaged)?,
+            returned: u16::from_be_bytes(*returned),
+        };
         Ok(storage.metadata(&self.rows, link.record.patient())?.map(|_| link))
     }
 }
 
-impl Link {
-    fn row(&self, storage: &mut Storage, key: &[u8]) -> Result<Change> {
+impl DispensingLink {
+    fn row(&self, storage: &mut RecordStoreState, key: &[u8]) -> Result<RowChange> {
         storage.seal(TABLE, key, &[&self.returned.to_be_bytes()[..], &self.record.to_bytes()].concat())
     }
 }
@@ -149,15 +151,15 @@ impl Link {
 /// Sets the quantity that the patient still has, or marks the record as an error. Other elements stay.
 ///
 /// A record with the quantity 0 stays on recall lists, because the patient did have the medicine.
-fn with_outstanding(record: &Resource, outstanding: Option<u16>) -> Result<Resource> {
+fn with_outstanding(record: &FhirResource, outstanding: Option<u16>) -> Result<FhirResource> {
     let Ok(Value::Object(mut members)) = serde_json::from_str(record.text()) else { return Err(damaged()) };
     if outstanding.is_none() {
         members.insert("status".into(), "entered-in-error".into());
     } else if let Value::Object(quantity) = members.entry("quantity").or_insert_with(|| json!({})) {
         quantity.insert("value".into(), outstanding.into());
     }
-    Resource::stored(KIND, &Value::Object(members).to_string())
+    FhirResource::stored(KIND, &Value::Object(members).to_string())
 }
 
 const TABLE: &str = "record-dispensing";
-const KIND: Kind = Kind::MedicationDispense;
+const KIND: FhirResourceType = FhirResourceType::MedicationDispense;

@@ -1,8 +1,8 @@
 //! The queue of commitments for the ledger. Each is sent at a random time within a window, so that it cannot be
 //! correlated with a dispensed pack.
 
-use crate::{AccessContext, Records, commitment::CommitmentKey, resource::Resource};
-use medproof_basics::{error::Result, keyring, rows::Change};
+use crate::{AccessContext, PatientRecordStore, commitment::CommitmentKey, resource::FhirResource};
+use medproof_basics::{error::Result, keyring, rows::RowChange};
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
 
 /// A commitment that is waiting to be sent to the ledger.
@@ -17,7 +17,7 @@ pub struct PendingCommitment {
     key: Vec<u8>,
 }
 
-impl Records {
+impl PatientRecordStore {
     /// Returns a page of commitments that are due at `now`, starting after `after`.
     pub fn due(&self, now: UnixMillis, after: Option<&PendingCommitment>) -> Result<Vec<PendingCommitment>> {
         let from = after.map_or_else(Vec::new, |due| [&due.key[..], &[0]].concat());
@@ -38,7 +38,7 @@ impl Records {
 
     /// Removes a commitment that has reached the ledger.
     pub fn committed(&self, due: PendingCommitment) -> Result {
-        self.rows.committed().put(vec![Change { table: TABLE, key: due.key, value: None }])
+        self.rows.committed().put(vec![RowChange { table: TABLE, key: due.key, value: None }])
     }
 }
 
@@ -46,15 +46,15 @@ impl Records {
 pub(crate) fn row(
     context: AccessContext<'_>,
     commitment_key: &CommitmentKey,
-    resource: &Resource,
+    resource: &FhirResource,
     window_minutes: u32,
-) -> Result<Change> {
+) -> Result<RowChange> {
     let random = u64::from_be_bytes(*keyring::random()?.first_chunk().unwrap_or(&[0; 8]));
     let window_ms = u64::from(window_minutes) * 60_000;
     let time = context.now.0.saturating_add(random % (window_ms + 1));
     let key = [&time.to_be_bytes()[..], commitment_key.record()].concat();
     let value = [&context.caller.member.0.to_be_bytes()[..], &commitment_key.digest(resource).0].concat();
-    Ok(Change { table: TABLE, key, value: Some(value) })
+    Ok(RowChange { table: TABLE, key, value: Some(value) })
 }
 
 /// Extracts the record's ledger ID from a row key.

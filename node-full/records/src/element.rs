@@ -16,7 +16,7 @@ use std::{collections::BTreeSet, fmt};
 
 /// One scalar value.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Element {
+pub(crate) struct ScalarElement {
     /// The FHIR path within the resource.
     pub(crate) path: String,
     /// The unescaped string, or a number or boolean exactly as written.
@@ -26,16 +26,16 @@ pub(crate) struct Element {
 }
 
 /// The members of an object, in their original order and form.
-pub(crate) type Members = Vec<(String, Box<RawValue>)>;
+pub(crate) type JsonProperties = Vec<(String, Box<RawValue>)>;
 
 /// Parses the top-level members of `text`.
-pub(crate) fn members(text: &str) -> Result<Members> {
-    let Object(members) = read(text, "")?;
+pub(crate) fn members(text: &str) -> Result<JsonProperties> {
+    let StrictJsonObject(members) = read(text, "")?;
     Ok(members)
 }
 
 /// Returns all scalar values in these members.
-pub(crate) fn elements(members: &Members) -> Result<Vec<Element>> {
+pub(crate) fn elements(members: &JsonProperties) -> Result<Vec<ScalarElement>> {
     let mut found = Vec::new();
     for (name, value) in members {
         walk(name, value, MAX_DEPTH, &mut found)?;
@@ -43,7 +43,7 @@ pub(crate) fn elements(members: &Members) -> Result<Vec<Element>> {
     Ok(found)
 }
 
-fn walk(path: &str, value: &RawValue, depth: usize, found: &mut Vec<Element>) -> Result {
+fn walk(path: &str, value: &RawValue, depth: usize, found: &mut Vec<ScalarElement>) -> Result {
     let text = value.get();
     if found.len() >= MAX_ELEMENTS {
         return Err(NodeError::new(Code::RecordFields).with("most", MAX_ELEMENTS));
@@ -52,7 +52,7 @@ fn walk(path: &str, value: &RawValue, depth: usize, found: &mut Vec<Element>) ->
     let depth = depth.checked_sub(1).filter(|_| path.len() <= MAX_PATH_BYTES).ok_or_else(invalid)?;
     match text.as_bytes().first() {
         Some(b'{') => {
-            let Object(members) = read(text, path)?;
+            let StrictJsonObject(members) = read(text, path)?;
             if members.is_empty() {
                 return Err(invalid());
             }
@@ -73,11 +73,11 @@ fn walk(path: &str, value: &RawValue, depth: usize, found: &mut Vec<Element>) ->
             if value.trim().is_empty() {
                 return Err(invalid());
             }
-            found.push(Element { path: path.to_owned(), value, is_text: true });
+            found.push(ScalarElement { path: path.to_owned(), value, is_text: true });
             Ok(())
         }
         Some(_) => {
-            found.push(Element { path: path.to_owned(), value: text.to_owned(), is_text: false });
+            found.push(ScalarElement { path: path.to_owned(), value: text.to_owned(), is_text: false });
             Ok(())
         }
     }
@@ -97,19 +97,19 @@ pub(crate) fn shortened(path: &str) -> String {
 }
 
 /// A JSON object without duplicate names.
-struct Object(Members);
+struct StrictJsonObject(JsonProperties);
 
-impl<'de> Deserialize<'de> for Object {
+impl<'de> Deserialize<'de> for StrictJsonObject {
     fn deserialize<D: Deserializer<'de>>(decoder: D) -> std::result::Result<Self, D::Error> {
-        struct InOrder;
-        impl<'de> Visitor<'de> for InOrder {
-            type Value = Object;
+        struct OrderedObjectVisitor;
+        impl<'de> Visitor<'de> for OrderedObjectVisitor {
+            type Value = StrictJsonObject;
 
             fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
                 formatter.write_str("an object")
             }
 
-            fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> std::result::Result<Object, A::Error> {
+            fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> std::result::Result<StrictJsonObject, A::Error> {
                 let (mut members, mut names) = (Vec::new(), BTreeSet::new());
                 while let Some((name, value)) = map.next_entry::<String, Box<RawValue>>()? {
                     if !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_') {
@@ -120,10 +120,10 @@ impl<'de> Deserialize<'de> for Object {
                     }
                     members.push((name, value));
                 }
-                Ok(Object(members))
+                Ok(StrictJsonObject(members))
             }
         }
-        decoder.deserialize_map(InOrder)
+        decoder.deserialize_map(OrderedObjectVisitor)
     }
 }
 

@@ -4,10 +4,10 @@
 //! deleted. Backups do not include these files, so copies of the erased keys in freed ledger pages or backups can no
 //! longer be decrypted.
 
-use crate::seal::Secret;
+use crate::seal::RowSecret;
 use medproof_basics::{
     error::{NodeError, Result},
-    folder::Folder,
+    folder::DataFolder,
     keyring,
 };
 use std::{
@@ -20,14 +20,14 @@ use std::{
 
 /// The epochs whose key files exist.
 #[derive(Debug)]
-pub(crate) struct Epochs {
-    folder: Folder,
-    secrets: BTreeMap<u32, Secret>,
+pub(crate) struct EpochSecrets {
+    folder: DataFolder,
+    secrets: BTreeMap<u32, RowSecret>,
 }
 
-impl Epochs {
+impl EpochSecrets {
     /// Creates an empty set. Call [`Self::read`] to load it.
-    pub(crate) fn new(folder: &Folder) -> Self {
+    pub(crate) fn new(folder: &DataFolder) -> Self {
         Self { folder: folder.clone(), secrets: BTreeMap::new() }
     }
 
@@ -38,8 +38,8 @@ impl Epochs {
         let mut found = BTreeMap::new();
         for entry in fs::read_dir(&keys).map_err(|cause| NodeError::file(&keys, &cause))? {
             let path = entry.map_err(|cause| NodeError::file(&keys, &cause))?.path();
-            if let Some(epoch) = path.file_name().and_then(|name| number(name.to_str()?)) {
-                found.insert(epoch, Secret::new(keyring::read_secret(&path)?));
+            if let Some(epoch) = path.file_name().and_then(|name| epoch_in_file_name(name.to_str()?)) {
+                found.insert(epoch, RowSecret::new(keyring::read_secret(&path)?));
             }
         }
         for (epoch, secret) in self.secrets.iter().filter(|(epoch, _)| !found.contains_key(epoch)) {
@@ -52,7 +52,7 @@ impl Epochs {
     }
 
     /// Returns the secret of an epoch, if its file was found.
-    pub(crate) fn secret(&self, epoch: u32) -> Option<&Secret> {
+    pub(crate) fn secret(&self, epoch: u32) -> Option<&RowSecret> {
         self.secrets.get(&epoch)
     }
 
@@ -62,7 +62,7 @@ impl Epochs {
     }
 
     /// Returns the newest epoch, creating the first one if needed.
-    pub(crate) fn newest(&mut self) -> Result<(u32, Secret)> {
+    pub(crate) fn newest(&mut self) -> Result<(u32, RowSecret)> {
         match self.secrets.last_key_value() {
             Some((epoch, secret)) => Ok((*epoch, secret.clone())),
             None => self.begin(0),
@@ -70,9 +70,9 @@ impl Epochs {
     }
 
     /// Starts the next epoch, with a number above `min`. Its file is on disk when this returns.
-    pub(crate) fn begin(&mut self, min: u32) -> Result<(u32, Secret)> {
+    pub(crate) fn begin(&mut self, min: u32) -> Result<(u32, RowSecret)> {
         let epoch = self.secrets.last_key_value().map_or(min, |(epoch, _)| min.max(*epoch)) + 1;
-        let secret = Secret::generate()?;
+        let secret = RowSecret::generate()?;
         keyring::write_secret(&self.file(epoch), secret.as_bytes())?;
         tracing::warn!(file = %self.file(epoch).display(), "a new key for patients' records: copy it, no backup has it");
         self.secrets.insert(epoch, secret.clone());
@@ -114,7 +114,7 @@ fn destroy(path: &Path) -> Result {
     destroyed().map_err(|cause| NodeError::file(path, &cause))
 }
 
-fn number(name: &str) -> Option<u32> {
+fn epoch_in_file_name(name: &str) -> Option<u32> {
     name.strip_prefix(FILE_PREFIX)?.strip_suffix(FILE_SUFFIX)?.parse().ok()
 }
 

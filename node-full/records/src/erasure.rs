@@ -7,27 +7,27 @@
 //! Afterwards neither the ledger's freed pages nor its backups reveal the erased data. Older backups can be decrypted
 //! only with a copy of the old file. An erasure that is interrupted after the first step resumes at the next start.
 
-use crate::{ACCESS, AccessContext, Id, Kind, PAGE, RECORD, Records, due, storage};
+use crate::{ACCESS, AccessContext, FhirResourceType, PAGE, PatientRecordStore, RECORD, ResourceId, due, storage};
 use medproof_basics::{
     clock,
     code::Code,
     error::{NodeError, Result},
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::header::UnixMillis;
 use std::collections::BTreeSet;
 
-impl Records {
+impl PatientRecordStore {
     /// Erases a patient and all their data. Fails while a record is within its retention period.
-    pub fn erase(&self, context: AccessContext<'_>, patient: Id) -> Result {
+    pub fn erase(&self, context: AccessContext<'_>, patient: ResourceId) -> Result {
         let mut storage = self.lock()?;
         if !self.was_erased(patient)? {
             let changes = self.erasure_changes(&mut storage, context, patient)?;
-            let meta = self.metadata(&storage, context, Kind::Patient, patient)?;
-            let facts = self.version(patient, &meta, meta.version)?.0.resource.search_terms();
+            let meta = self.metadata(&storage, context, FhirResourceType::Patient, patient)?;
+            let terms = self.version(patient, &meta, meta.version)?.0.resource.search_terms();
             storage.begin_epoch(0)?;
             self.rows.put(changes)?;
-            storage.remove_terms(context.caller.member, patient, facts);
+            storage.remove_terms(context.caller.member, patient, terms);
         }
         drop(storage);
         self.finish_erasure()
@@ -51,11 +51,11 @@ impl Records {
     /// Returns the changes that erase a patient.
     fn erasure_changes(
         &self,
-        storage: &mut storage::Storage,
+        storage: &mut storage::RecordStoreState,
         context: AccessContext<'_>,
-        patient: Id,
-    ) -> Result<Vec<Change>> {
-        self.metadata(storage, context, Kind::Patient, patient)?;
+        patient: ResourceId,
+    ) -> Result<Vec<RowChange>> {
+        self.metadata(storage, context, FhirResourceType::Patient, patient)?;
         let erased = self.all_about(storage, patient)?;
         let records = erased.iter().filter(|(id, _)| !id.is_patient());
         if let Some(newest) = records.map(|(_, meta)| meta.since.0).max() {
@@ -76,7 +76,7 @@ impl Records {
         for table in [storage::TABLE, RECORD, ACCESS] {
             changes.extend(self.removals(table, &patient.to_bytes())?);
         }
-        changes.push(Change {
+        changes.push(RowChange {
             table: ERASED,
             key: patient.to_bytes(),
             value: Some(context.now.0.to_be_bytes().into()),
@@ -85,25 +85,25 @@ impl Records {
     }
 
     /// Returns true if a patient with this ID was erased.
-    pub(crate) fn was_erased(&self, patient: Id) -> Result<bool> {
+    pub(crate) fn was_erased(&self, patient: ResourceId) -> Result<bool> {
         Ok(self.erased_at(patient)?.is_some())
     }
 
     /// Returns the time at which a patient was erased.
-    pub(crate) fn erased_at(&self, patient: Id) -> Result<Option<UnixMillis>> {
+    pub(crate) fn erased_at(&self, patient: ResourceId) -> Result<Option<UnixMillis>> {
         let time = |bytes: Vec<u8>| UnixMillis(bytes.try_into().map_or(u64::MAX, u64::from_be_bytes));
         Ok(self.rows.get(ERASED, &patient.to_bytes())?.map(time))
     }
 
     /// Returns the changes that delete all rows under `prefix`.
-    pub(crate) fn removals(&self, table: &'static str, prefix: &[u8]) -> Result<Vec<Change>> {
+    pub(crate) fn removals(&self, table: &'static str, prefix: &[u8]) -> Result<Vec<RowChange>> {
         let (mut from, mut changes) = (prefix.to_vec(), Vec::new());
         loop {
             let mut page = self.rows.from(table, &from, PAGE)?;
             page.retain(|(key, _)| key.starts_with(prefix));
             let Some((last, _)) = page.last() else { return Ok(changes) };
             from = [&last[..], &[0]].concat();
-            changes.extend(page.into_iter().map(|(key, _)| Change { table, key, value: None }));
+            changes.extend(page.into_iter().map(|(key, _)| RowChange { table, key, value: None }));
         }
     }
 }

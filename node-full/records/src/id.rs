@@ -1,6 +1,6 @@
 //! Resource IDs on this node.
 
-use crate::kind::Kind;
+use crate::kind::FhirResourceType;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -13,28 +13,28 @@ use std::{fmt, str::FromStr};
 /// A resource ID: 16 random bytes for a patient, followed by 16 more for a record about that patient. A patient's rows
 /// are therefore adjacent. For a standalone medication, the patient bytes are zero.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Id {
+pub struct ResourceId {
     patient: [u8; 16],
     record: Option<[u8; 16]>,
 }
 
-impl Id {
+impl ResourceId {
     /// Sorts before all others.
     pub(crate) const MIN: Self = Self { patient: [0; 16], record: None };
 
     /// Derives the ID of a new patient. A retried request gets the same ID.
-    pub(crate) fn new_patient(call: &Digest) -> Result<Self> {
-        Ok(Self { patient: derive_bytes(call)?, record: None })
+    pub(crate) fn new_patient(request_id: &Digest) -> Result<Self> {
+        Ok(Self { patient: derive_bytes(request_id)?, record: None })
     }
 
     /// Derives the ID of a new record about this patient.
-    pub(crate) fn new_record(self, call: &Digest) -> Result<Self> {
-        Ok(Self { record: Some(derive_bytes(call)?), ..self })
+    pub(crate) fn new_record(self, request_id: &Digest) -> Result<Self> {
+        Ok(Self { record: Some(derive_bytes(request_id)?), ..self })
     }
 
     /// Derives the ID of a new standalone medication.
-    pub(crate) fn new_medicine(call: &Digest) -> Result<Self> {
-        Self::MIN.new_record(call)
+    pub(crate) fn new_medicine(request_id: &Digest) -> Result<Self> {
+        Self::MIN.new_record(request_id)
     }
 
     /// Returns the ID of the patient that the resource belongs to. For a patient, this is the ID itself.
@@ -58,11 +58,13 @@ impl Id {
     }
 
     /// Returns true if a resource of `kind` can have this ID.
-    pub(crate) fn fits(self, kind: Kind) -> bool {
+    pub(crate) fn fits(self, kind: FhirResourceType) -> bool {
         match kind {
-            Kind::Patient => self.is_patient(),
-            Kind::Medication => self.is_medicine(),
-            Kind::MedicationDispense | Kind::Immunization | Kind::Communication => self.is_record(),
+            FhirResourceType::Patient => self.is_patient(),
+            FhirResourceType::Medication => self.is_medicine(),
+            FhirResourceType::MedicationDispense | FhirResourceType::Immunization | FhirResourceType::Communication => {
+                self.is_record()
+            }
         }
     }
 
@@ -80,12 +82,12 @@ impl Id {
 }
 
 /// Derives 16 bytes from the idempotency value, or returns random bytes if there is none.
-fn derive_bytes(call: &Digest) -> Result<[u8; 16]> {
-    let bytes = if *call == Digest::ZERO { keyring::random()? } else { Sha256::digest(call.0).into() };
+fn derive_bytes(request_id: &Digest) -> Result<[u8; 16]> {
+    let bytes = if *request_id == Digest::ZERO { keyring::random()? } else { Sha256::digest(request_id.0).into() };
     Ok(*bytes.first_chunk().unwrap_or(&[0; 16]))
 }
 
-impl FromStr for Id {
+impl FromStr for ResourceId {
     type Err = NodeError;
 
     fn from_str(text: &str) -> Result<Self> {
@@ -94,13 +96,13 @@ impl FromStr for Id {
     }
 }
 
-impl fmt::Display for Id {
+impl fmt::Display for ResourceId {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(&keyring::to_hex(&self.to_bytes()))
     }
 }
 
-impl fmt::Debug for Id {
+impl fmt::Debug for ResourceId {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, formatter)
     }

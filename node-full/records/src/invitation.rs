@@ -2,13 +2,13 @@
 //!
 //! Codes are held in memory only, so a restart invalidates them.
 
-use crate::{AccessAction, AccessContext, Id, Kind, Records};
+use crate::{AccessAction, AccessContext, FhirResourceType, PatientRecordStore, ResourceId};
 use medproof_basics::{
-    caller::{Caller, Purpose, Staff},
+    caller::{Caller, PurposeOfUse, StaffRole},
     code::Code,
     error::{NodeError, Result},
     keyring,
-    rows::Rows,
+    rows::RowStore,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use sha2::{Digest, Sha256};
@@ -19,7 +19,7 @@ use std::{
 
 /// The unused codes. They are keyed by hash, so lookup timing reveals nothing about a code.
 #[derive(Default)]
-pub(crate) struct Invitations(Mutex<HashMap<[u8; 32], PendingInvitation>>);
+pub(crate) struct InvitationStore(Mutex<HashMap<[u8; 32], PendingInvitation>>);
 
 /// A code for a patient.
 #[derive(Clone, Debug)]
@@ -33,17 +33,17 @@ pub struct Invitation {
 
 struct PendingInvitation {
     member: MemberId,
-    patient: Id,
+    patient: ResourceId,
     until: UnixMillis,
 }
 
-impl Records {
+impl PatientRecordStore {
     /// Creates an access code for `patient` and records this in the patient's access log.
-    pub fn invite(&self, context: AccessContext<'_>, patient: Id) -> Result<Invitation> {
+    pub fn invite(&self, context: AccessContext<'_>, patient: ResourceId) -> Result<Invitation> {
         let storage = self.lock()?;
-        let meta = self.metadata(&storage, context, Kind::Patient, patient)?;
+        let meta = self.metadata(&storage, context, FhirResourceType::Patient, patient)?;
         self.rows.put(self.access_log_rows(&storage, context, &[(patient, &meta)], AccessAction::Disclose)?)?;
-        let (code, until) = (keyring::readable(CODE_LEN)?, UnixMillis(context.now.0 + LIFETIME_MS));
+        let (code, until) = (keyring::random_readable_text(CODE_LEN)?, UnixMillis(context.now.0 + LIFETIME_MS));
         let invited = PendingInvitation { member: context.caller.member, patient, until };
         let mut open = self.invitations.lock_valid(context.now);
         open.insert(hash(&code), invited);
@@ -57,11 +57,16 @@ impl Records {
         let invited = self.invitations.lock_valid(now).remove(&hash(&code.to_ascii_lowercase()));
         let PendingInvitation { member, patient, .. } =
             invited.ok_or_else(|| NodeError::new(Code::RecordInvitation))?;
-        Ok(Caller { subject: patient.to_string(), member, staff: vec![Staff::Patient], purpose: Some(Purpose::Patrqt) })
+        Ok(Caller {
+            subject: patient.to_string(),
+            member,
+            staff: vec![StaffRole::Patient],
+            purpose: Some(PurposeOfUse::Patrqt),
+        })
     }
 }
 
-impl Invitations {
+impl InvitationStore {
     /// Locks the invitations and removes those that have expired.
     fn lock_valid(&self, now: UnixMillis) -> MutexGuard<'_, HashMap<[u8; 32], PendingInvitation>> {
         let mut open = self.0.lock().unwrap_or_else(PoisonError::into_inner);

@@ -2,7 +2,7 @@
 
 /// A FHIR resource type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Kind {
+pub enum FhirResourceType {
     /// A patient.
     Patient = 1,
     /// A medicine that was dispensed to a patient.
@@ -15,7 +15,7 @@ pub enum Kind {
     Communication = 5,
 }
 
-impl Kind {
+impl FhirResourceType {
     /// All kinds.
     pub const ALL: [Self; 5] =
         [Self::Patient, Self::MedicationDispense, Self::Immunization, Self::Medication, Self::Communication];

@@ -2,8 +2,8 @@
 //!
 //! | table | key | value |
 //! |---|---|---|
-//! | record-key | [`Id`] | epoch u32 ‖ metadata, sealed by the epoch's secret |
-//! | record | [`Id`] ‖ version u32 | content, sealed by the resource's secret |
+//! | record-key | [`ResourceId`] | epoch u32 ‖ metadata, sealed by the epoch's secret |
+//! | record | [`ResourceId`] ‖ version u32 | content, sealed by the resource's secret |
 //! | record-access | patient 16 ‖ time, ms, u64 ‖ random 8 | [`AccessLogEntry`], sealed by the patient's secret |
 //! | record-due | time, ms, u64 ‖ ledger ID 32 | member u32 ‖ commitment 32 |
 //! | record-erased | patient 16 | time, ms, u64 |
@@ -46,55 +46,55 @@ mod stored;
 mod tests;
 mod write;
 
-pub use bundle::{Bundle, parse_etag};
+pub use bundle::{FhirBundle, parse_etag};
 pub use dispensed::DispensedPack;
 pub use dispensing::DispensingKey;
 pub use due::PendingCommitment;
-pub use id::Id;
+pub use id::ResourceId;
 pub use invitation::Invitation;
-pub use kind::Kind;
+pub use kind::FhirResourceType;
 pub use link::PAGE_PARAMETER;
-pub use lot::Batch;
+pub use lot::LotQuery;
 pub use order::SortOrder;
 pub use reference::rewrite_references;
-pub use resource::Resource;
-pub use search::{Search, codes};
-pub use search_terms::Parameter;
+pub use resource::FhirResource;
+pub use search::{FhirSearch, codes};
+pub use search_terms::SearchParameter;
 pub use search_value::SearchValue;
 pub use stored::StoredResource;
 pub use write::WriteResult;
 
 use commitment::CommitmentKey;
-use invitation::Invitations;
+use invitation::InvitationStore;
 use link::PageLinkKey;
 use medproof_basics::{
     alert::storage::Alert,
-    caller::{Caller, Purpose},
+    caller::{Caller, PurposeOfUse},
     code::Code,
     config,
     error::{NodeError, Result},
     keyring,
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::{disclosure::Disclosure, header::UnixMillis};
 use seal::RowLocation;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use staged::Staging;
+use staged::StagedRows;
 use std::{
     cmp::Reverse,
     collections::BTreeSet,
     sync::{Mutex, MutexGuard},
 };
-use storage::{ResourceMeta, Storage};
+use storage::{RecordStoreState, ResourceMeta};
 
 /// The patients and records of one node.
-pub struct Records {
-    rows: Staging,
-    config: config::Records,
+pub struct PatientRecordStore {
+    rows: StagedRows,
+    config: config::RecordsConfig,
     /// Held for every read and write, so that a response and its access log entry stay consistent.
-    storage: Mutex<Storage>,
-    invitations: Invitations,
+    storage: Mutex<RecordStoreState>,
+    invitations: InvitationStore,
     links: PageLinkKey,
 }
 
@@ -111,7 +111,7 @@ pub struct AccessContext<'a> {
 /// The paging and sort order of a search.
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "paging has exactly these fields")]
-pub struct Paging {
+pub struct PagingOptions {
     /// Number of results to skip.
     pub from: usize,
     /// Maximum number of results.
@@ -129,7 +129,7 @@ pub struct SearchResults {
     /// The requested page, truncated to the response size limit.
     pub kept: Vec<StoredResource>,
     /// The cursor for the next request, in searches that have no total.
-    pub behind: Option<Id>,
+    pub behind: Option<ResourceId>,
 }
 
 /// An entry in a patient's access log.
@@ -164,7 +164,7 @@ pub enum AccessAction {
 
 /// One version of a resource.
 #[derive(Debug, Deserialize, Serialize)]
-struct Version {
+struct ResourceVersion {
     time_ms: u64,
     /// The document as received.
     text: String,
@@ -172,7 +172,7 @@ struct Version {
     committed: Option<CommitmentKey>,
 }
 
-impl Paging {
+impl PagingOptions {
     /// Returns true if sorting is requested and `total` is small enough. Sorting must read every result.
     pub(crate) const fn is_sorted(&self, total: usize) -> bool {
         !self.order.is_empty() && total <= MAX_SORTED
@@ -182,14 +182,20 @@ impl Paging {
 impl AccessContext<'_> {
     /// Returns true if the caller may see `id`. Patients see only their own data and standalone medications. Other
     /// callers see all of their member's data.
-    fn may_see(&self, id: Id) -> bool {
+    fn may_see(&self, id: ResourceId) -> bool {
         id.is_medicine() || self.caller.own_patient().is_none_or(|own| own == id.patient().to_string())
     }
 }
 
-impl Records {
+impl PatientRecordStore {
     /// Reads the newest or a specific version of a resource.
-    pub fn read(&self, context: AccessContext<'_>, kind: Kind, id: Id, version: Option<u32>) -> Result<StoredResource> {
+    pub fn read(
+        &self,
+        context: AccessContext<'_>,
+        kind: FhirResourceType,
+        id: ResourceId,
+        version: Option<u32>,
+    ) -> Result<StoredResource> {
         let storage = self.lock()?;
         let meta = self.metadata(&storage, context, kind, id)?;
         let version = version.unwrap_or(meta.version);
@@ -205,15 +211,15 @@ impl Records {
     pub fn find(
         &self,
         context: AccessContext<'_>,
-        kind: Kind,
+        kind: FhirResourceType,
         criteria: &[Vec<SearchValue>],
-        paging: &Paging,
+        paging: &PagingOptions,
     ) -> Result<SearchResults> {
         let storage = self.lock()?;
         let mut found = storage.find(context.caller.member, kind, criteria);
         found.retain(|id| context.may_see(*id));
         let total = found.len();
-        let meta = |id: Id| Ok((id, self.metadata(&storage, context, kind, id)?));
+        let meta = |id: ResourceId| Ok((id, self.metadata(&storage, context, kind, id)?));
         let chosen: Vec<_> = if paging.is_sorted(total) {
             let all = found.into_iter().map(meta).collect::<Result<Vec<_>>>()?;
             self.sorted(all, &paging.order)?.into_iter().skip(paging.from).take(paging.most).collect()
@@ -224,9 +230,15 @@ impl Records {
     }
 
     /// Returns the records of `kind` about a patient, newest first by default.
-    pub fn about(&self, context: AccessContext<'_>, patient: Id, kind: Kind, paging: &Paging) -> Result<SearchResults> {
+    pub fn about(
+        &self,
+        context: AccessContext<'_>,
+        patient: ResourceId,
+        kind: FhirResourceType,
+        paging: &PagingOptions,
+    ) -> Result<SearchResults> {
         let mut storage = self.lock()?;
-        self.metadata(&storage, context, Kind::Patient, patient)?;
+        self.metadata(&storage, context, FhirResourceType::Patient, patient)?;
         let mut found = self.all_about(&mut storage, patient)?;
         found.retain(|(_, meta)| meta.kind == kind);
         found.sort_by_key(|(_, meta)| Reverse(meta.since));
@@ -239,7 +251,13 @@ impl Records {
     }
 
     /// Returns selected fields of a record, with proofs against its ledger commitment.
-    pub fn disclose(&self, context: AccessContext<'_>, kind: Kind, id: Id, names: &[&str]) -> Result<Disclosure> {
+    pub fn disclose(
+        &self,
+        context: AccessContext<'_>,
+        kind: FhirResourceType,
+        id: ResourceId,
+        names: &[&str],
+    ) -> Result<Disclosure> {
         let storage = self.lock()?;
         let meta = self.metadata(&storage, context, kind, id)?;
         let (stored, committed) = self.version(id, &meta, meta.version)?;
@@ -250,9 +268,14 @@ impl Records {
     }
 
     /// Returns a patient's access log, newest first.
-    pub fn accesses(&self, context: AccessContext<'_>, patient: Id, paging: &Paging) -> Result<Vec<AccessLogEntry>> {
+    pub fn accesses(
+        &self,
+        context: AccessContext<'_>,
+        patient: ResourceId,
+        paging: &PagingOptions,
+    ) -> Result<Vec<AccessLogEntry>> {
         let storage = self.lock()?;
-        let meta = self.metadata(&storage, context, Kind::Patient, patient)?;
+        let meta = self.metadata(&storage, context, FhirResourceType::Patient, patient)?;
         let prefix = patient.to_bytes();
         let (mut end, mut passed, mut found) = ([&prefix[..], &[u8::MAX; 17]].concat(), 0, Vec::new());
         while found.len() < paging.most {
@@ -273,14 +296,24 @@ impl Records {
     }
 
     /// Returns the metadata of a resource that the caller may see.
-    fn metadata(&self, storage: &Storage, context: AccessContext<'_>, kind: Kind, id: Id) -> Result<ResourceMeta> {
+    fn metadata(
+        &self,
+        storage: &RecordStoreState,
+        context: AccessContext<'_>,
+        kind: FhirResourceType,
+        id: ResourceId,
+    ) -> Result<ResourceMeta> {
         let meta = storage.metadata(&self.rows, id)?;
         let meta = meta.filter(|meta| (meta.kind, meta.member) == (kind, context.caller.member) && context.may_see(id));
         meta.ok_or_else(|| NodeError::new(Code::RequestNotFound))
     }
 
     /// Returns the metadata of a patient and all their records.
-    fn all_about(&self, storage: &mut Storage, patient: Id) -> Result<Vec<(Id, ResourceMeta)>> {
+    fn all_about(
+        &self,
+        storage: &mut RecordStoreState,
+        patient: ResourceId,
+    ) -> Result<Vec<(ResourceId, ResourceMeta)>> {
         let mut found = Vec::new();
         storage.each(&self.rows, &patient.to_bytes(), |_, id, meta| {
             found.push((id, meta));
@@ -290,22 +323,27 @@ impl Records {
     }
 
     /// Reads one version of a resource, with its commitment's ID and secret.
-    fn version(&self, id: Id, meta: &ResourceMeta, version: u32) -> Result<(StoredResource, Option<CommitmentKey>)> {
+    fn version(
+        &self,
+        id: ResourceId,
+        meta: &ResourceMeta,
+        version: u32,
+    ) -> Result<(StoredResource, Option<CommitmentKey>)> {
         let key = version_key(id, version);
         let sealed = self.rows.get(RECORD, &key)?.ok_or_else(damaged)?;
         let text = meta.secret.open(RowLocation { table: RECORD, key: &key }, &sealed).ok_or_else(damaged)?;
-        let Version { time_ms, text, committed } = serde_json::from_slice(&text).map_err(|_| damaged())?;
-        let resource = Resource::stored(meta.kind, &text)?;
+        let ResourceVersion { time_ms, text, committed } = serde_json::from_slice(&text).map_err(|_| damaged())?;
+        let resource = FhirResource::stored(meta.kind, &text)?;
         Ok((StoredResource { id, version, time: UnixMillis(time_ms), resource }, committed))
     }
 
     /// Reads the newest versions of as many resources as fit into one response, and logs each access.
     fn read_all(
         &self,
-        storage: &Storage,
+        storage: &RecordStoreState,
         context: AccessContext<'_>,
         total: usize,
-        chosen: &[(Id, ResourceMeta)],
+        chosen: &[(ResourceId, ResourceMeta)],
     ) -> Result<SearchResults> {
         let (mut stored, mut len_bytes) = (Vec::new(), 0);
         for (id, meta) in chosen {
@@ -326,7 +364,11 @@ impl Records {
     }
 
     /// Sorts resources in the requested order.
-    fn sorted(&self, found: Vec<(Id, ResourceMeta)>, order: &[SortOrder]) -> Result<Vec<(Id, ResourceMeta)>> {
+    fn sorted(
+        &self,
+        found: Vec<(ResourceId, ResourceMeta)>,
+        order: &[SortOrder],
+    ) -> Result<Vec<(ResourceId, ResourceMeta)>> {
         let mut keyed = Vec::with_capacity(found.len());
         for (id, meta) in found {
             let (stored, _) = self.version(id, &meta, meta.version)?;
@@ -339,17 +381,17 @@ impl Records {
     /// Builds the access log rows. Emergency access also raises an alert for review, at most once per hour and patient.
     fn access_log_rows(
         &self,
-        storage: &Storage,
+        storage: &RecordStoreState,
         context: AccessContext<'_>,
-        seen: &[(Id, &ResourceMeta)],
+        seen: &[(ResourceId, &ResourceMeta)],
         action: AccessAction,
-    ) -> Result<Vec<Change>> {
+    ) -> Result<Vec<RowChange>> {
         // A standalone medication contains no patient data.
         let seen: Vec<_> = seen.iter().filter(|(id, _)| !id.is_medicine()).collect();
         let entries = seen.iter().map(|(id, meta)| self.access_log_row(storage, context, (*id, meta), action));
         let mut changes = entries.collect::<Result<Vec<_>>>()?;
-        if context.caller.purpose == Some(Purpose::Etreat) {
-            let patients: BTreeSet<Id> = seen.iter().map(|(id, _)| id.patient()).collect();
+        if context.caller.purpose == Some(PurposeOfUse::Etreat) {
+            let patients: BTreeSet<ResourceId> = seen.iter().map(|(id, _)| id.patient()).collect();
             for patient in patients {
                 let details = json!({ "subject": context.caller.subject, "patient": patient.to_string() });
                 let alert = Alert::new("emergency", "access.emergency", context.now, details)?
@@ -363,15 +405,15 @@ impl Records {
     /// Builds one access log row, encrypted with the patient's secret.
     fn access_log_row(
         &self,
-        storage: &Storage,
+        storage: &RecordStoreState,
         context: AccessContext<'_>,
-        (id, meta): (Id, &ResourceMeta),
+        (id, meta): (ResourceId, &ResourceMeta),
         action: AccessAction,
-    ) -> Result<Change> {
+    ) -> Result<RowChange> {
         let access = AccessLogEntry {
             time_ms: context.now.0,
             subject: context.caller.subject.clone(),
-            purpose: context.caller.purpose.map_or("", Purpose::name).to_owned(),
+            purpose: context.caller.purpose.map_or("", PurposeOfUse::name).to_owned(),
             deed: action,
             resource: format!("{}/{id}", meta.kind.name()),
         };
@@ -382,17 +424,17 @@ impl Records {
         let patient = if id.is_patient() { None } else { storage.metadata(&self.rows, id.patient())? };
         let secret = &patient.as_ref().unwrap_or(meta).secret;
         let value = secret.seal(RowLocation { table: ACCESS, key: &key }, &text)?;
-        Ok(Change { table: ACCESS, key, value: Some(value) })
+        Ok(RowChange { table: ACCESS, key, value: Some(value) })
     }
 
-    fn lock(&self) -> Result<MutexGuard<'_, Storage>> {
+    fn lock(&self) -> Result<MutexGuard<'_, RecordStoreState>> {
         let storage = self.guard();
         storage.check()?;
         Ok(storage)
     }
 }
 
-fn version_key(id: Id, version: u32) -> Vec<u8> {
+fn version_key(id: ResourceId, version: u32) -> Vec<u8> {
     [&id.to_bytes()[..], &version.to_be_bytes()].concat()
 }
 

@@ -2,8 +2,8 @@
 //! Links are valid until the node restarts.
 
 use crate::{
-    Records,
-    seal::{RowLocation, Secret},
+    PatientRecordStore,
+    seal::{RowLocation, RowSecret},
 };
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use medproof_basics::{
@@ -14,35 +14,35 @@ use std::sync::OnceLock;
 
 /// The key that encrypts paging links.
 #[derive(Debug, Default)]
-pub(crate) struct PageLinkKey(OnceLock<Secret>);
+pub(crate) struct PageLinkKey(OnceLock<RowSecret>);
 
-impl Records {
+impl PatientRecordStore {
     /// Encrypts a search at `path` for use in a link.
     pub fn seal_search(&self, path: &str, search: &str) -> Result<String> {
-        let sealed = self.links.secret()?.seal(place(path), search.as_bytes())?;
+        let sealed = self.links.secret()?.seal(location_for(path), search.as_bytes())?;
         Ok(URL_SAFE_NO_PAD.encode(sealed))
     }
 
     /// Decrypts the search in a link to `path`.
     pub fn open_search(&self, path: &str, sealed: &str) -> Result<String> {
         let sealed = URL_SAFE_NO_PAD.decode(sealed).unwrap_or_default();
-        let text = self.links.secret()?.open(place(path), &sealed);
+        let text = self.links.secret()?.open(location_for(path), &sealed);
         let text = text.and_then(|text| String::from_utf8(text.to_vec()).ok());
         text.ok_or_else(|| NodeError::new(Code::RequestParameter).with("name", PAGE_PARAMETER))
     }
 }
 
 impl PageLinkKey {
-    fn secret(&self) -> Result<&Secret> {
+    fn secret(&self) -> Result<&RowSecret> {
         if self.0.get().is_none() {
             // If two threads race, both use the first secret.
-            let _ = self.0.set(Secret::generate()?);
+            let _ = self.0.set(RowSecret::generate()?);
         }
         self.0.get().ok_or_else(|| NodeError::new(Code::NodeRandom).with("cause", "no secret"))
     }
 }
 
-fn place(path: &str) -> RowLocation<'_> {
+fn location_for(path: &str) -> RowLocation<'_> {
     RowLocation { table: "search", key: path.as_bytes() }
 }
 
@@ -58,9 +58,10 @@ mod tests {
     fn link_is_encrypted_and_bound_to_path_and_key() {
         let (links, other) = (PageLinkKey::default(), PageLinkKey::default());
         let secret = links.secret().expect("a secret");
-        let sealed = secret.seal(place("/fhir/Patient"), b"name=ada").expect("sealed");
+        let sealed = secret.seal(location_for("/fhir/Patient"), b"name=ada").expect("sealed");
         assert!(!sealed.windows(3).any(|part| part == b"ada"));
-        let open = |links: &PageLinkKey, path| links.secret().expect("a secret").open(place(path), &sealed).is_some();
+        let open =
+            |links: &PageLinkKey, path| links.secret().expect("a secret").open(location_for(path), &sealed).is_some();
         assert!(open(&links, "/fhir/Patient") && !open(&links, "/fhir/Medication") && !open(&other, "/fhir/Patient"));
     }
 }

@@ -4,14 +4,14 @@
 //! the key rows, which is fast, and then only the few records whose filter matches.
 
 use crate::{
-    AccessAction, AccessContext, Id, Kind, MAX_RESPONSE_BYTES, Parameter, Records, Resource, SearchResults,
-    SearchValue,
-    storage::{Storage, after},
+    AccessAction, AccessContext, FhirResource, FhirResourceType, MAX_RESPONSE_BYTES, PatientRecordStore, ResourceId,
+    SearchParameter, SearchResults, SearchValue,
+    storage::{RecordStoreState, after},
 };
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    rows::Rows,
+    rows::RowStore,
 };
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
@@ -19,7 +19,7 @@ use std::collections::BTreeSet;
 /// The lot to search for.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "a lot belongs to a product")]
-pub struct Batch<'a> {
+pub struct LotQuery<'a> {
     /// The product's codes, any of which a record may use. If empty, the lot number matches for all products.
     pub codes: &'a [String],
     /// The lot's number.
@@ -28,21 +28,21 @@ pub struct Batch<'a> {
 
 /// A lot to search for, with its standalone medications.
 struct LotMatcher<'a> {
-    batch: Batch<'a>,
-    medicines: BTreeSet<Id>,
+    batch: LotQuery<'a>,
+    medicines: BTreeSet<ResourceId>,
     /// The filter bits of the lot and of each medication.
     masks: Vec<u64>,
 }
 
-impl Records {
+impl PatientRecordStore {
     /// Finds up to `limit` records of `kind` about a lot, starting after `from`. One request scans a limited number of
     /// rows, so the result includes a cursor for the next.
     pub fn with_lot(
         &self,
         context: AccessContext<'_>,
-        kind: Kind,
-        batch: Batch<'_>,
-        from: Option<Id>,
+        kind: FhirResourceType,
+        batch: LotQuery<'_>,
+        from: Option<ResourceId>,
         limit: usize,
     ) -> Result<SearchResults> {
         if context.caller.own_patient().is_some() {
@@ -84,11 +84,16 @@ impl Records {
     }
 
     /// Returns the standalone medications of a lot. Records may reference these instead of stating the lot.
-    fn medicines(&self, storage: &Storage, context: AccessContext<'_>, batch: Batch<'_>) -> Result<BTreeSet<Id>> {
-        let criteria = [vec![SearchValue::whole(Parameter::LotNumber, batch.lot.trim())]];
+    fn medicines(
+        &self,
+        storage: &RecordStoreState,
+        context: AccessContext<'_>,
+        batch: LotQuery<'_>,
+    ) -> Result<BTreeSet<ResourceId>> {
+        let criteria = [vec![SearchValue::whole(SearchParameter::LotNumber, batch.lot.trim())]];
         let mut found = BTreeSet::new();
-        for id in storage.find(context.caller.member, Kind::Medication, &criteria) {
-            let meta = self.metadata(storage, context, Kind::Medication, id)?;
+        for id in storage.find(context.caller.member, FhirResourceType::Medication, &criteria) {
+            let meta = self.metadata(storage, context, FhirResourceType::Medication, id)?;
             if self.version(id, &meta, meta.version)?.0.resource.mentions_lot(batch) {
                 found.insert(id);
             }
@@ -98,7 +103,7 @@ impl Records {
 }
 
 impl<'a> LotMatcher<'a> {
-    fn new(batch: Batch<'a>, medicines: BTreeSet<Id>) -> Self {
+    fn new(batch: LotQuery<'a>, medicines: BTreeSet<ResourceId>) -> Self {
         let masks = medicines.iter().map(|id| filter_bits(&id.to_string())).chain([filter_bits(batch.lot)]).collect();
         Self { batch, medicines, masks }
     }
@@ -109,13 +114,13 @@ impl<'a> LotMatcher<'a> {
     }
 
     /// Returns true if the patient received something from the lot.
-    fn matches(&self, record: &Resource) -> bool {
+    fn matches(&self, record: &FhirResource) -> bool {
         let has_medicine = record.medicine().is_some_and(|medicine| self.medicines.contains(&medicine));
         record.was_given() && (has_medicine || record.mentions_lot(self.batch))
     }
 }
 
-impl Resource {
+impl FhirResource {
     /// Builds the filter of the record's lots and its standalone medication. The medication's ID is used because its
     /// lot may be corrected later.
     pub(crate) fn lot_filter(&self) -> u64 {
@@ -126,7 +131,7 @@ impl Resource {
 
     /// Returns true if the resource refers to the lot. A resource without a pack code, such as a vaccine given by name
     /// or national code, matches any product: contacting one patient too many is safer than missing one.
-    fn mentions_lot(&self, batch: Batch<'_>) -> bool {
+    fn mentions_lot(&self, batch: LotQuery<'_>) -> bool {
         let has_lot = self.elements().any(|element| is_lot(&element.path) && same(&element.value, batch.lot));
         // The same GTIN is written with 13 and with 14 digits.
         let is_known = |code: &str| {
@@ -175,9 +180,9 @@ mod tests {
                 "medicationReference":{{"reference":"#pack"}},
                 "subject":{{"reference":"Patient/000102030405060708090a0b0c0d0e0f"}}}}"##
             );
-            Resource::read(Kind::MedicationDispense, &text).expect("a record")
+            FhirResource::read(FhirResourceType::MedicationDispense, &text).expect("a record")
         };
-        fn is_of(record: &Resource, batch: Batch<'_>) -> bool {
+        fn is_of(record: &FhirResource, batch: LotQuery<'_>) -> bool {
             LotMatcher::new(batch, BTreeSet::new()).matches(record)
         }
         let given = record("completed", "https://id.gs1.org/01");
@@ -189,12 +194,12 @@ mod tests {
             (&["09504000059101"], "L2", false),
         ] {
             let codes: Vec<String> = codes.iter().map(ToString::to_string).collect();
-            assert_eq!(is_of(&given, Batch { codes: &codes, lot }), is_found, "{codes:?} {lot}");
+            assert_eq!(is_of(&given, LotQuery { codes: &codes, lot }), is_found, "{codes:?} {lot}");
             assert!(!is_found || given.lot_filter() & filter_bits(lot) == filter_bits(lot));
         }
         assert_ne!(given.lot_filter(), 0);
-        let other = Batch { codes: &["09504000059118".to_owned()], lot: "L1" };
+        let other = LotQuery { codes: &["09504000059118".to_owned()], lot: "L1" };
         assert!(is_of(&record("completed", "http://hl7.org/fhir/sid/cvx"), other), "no code of a pack");
-        assert!(!is_of(&record("entered-in-error", "https://id.gs1.org/01"), Batch { codes: &[], lot: "L1" }));
+        assert!(!is_of(&record("entered-in-error", "https://id.gs1.org/01"), LotQuery { codes: &[], lot: "L1" }));
     }
 }

@@ -1,6 +1,6 @@
 //! The sort order of search results, such as `_sort=-birthdate,family`.
 
-use crate::{kind::Kind, stored::StoredResource};
+use crate::{kind::FhirResourceType, stored::StoredResource};
 use medproof_basics::search::initials::pinyin_spellings;
 use std::cmp::Ordering;
 
@@ -22,7 +22,7 @@ enum SortField {
 
 impl SortOrder {
     /// Parses a `_sort` value. Returns `None` if `kind` does not support one of its keys.
-    pub(crate) fn read(kind: Kind, text: &str) -> Option<Vec<Self>> {
+    pub(crate) fn read(kind: FhirResourceType, text: &str) -> Option<Vec<Self>> {
         let one = |name: &str| {
             let (is_descending, name) = name.strip_prefix('-').map_or((false, name), |name| (true, name));
             Some(Self { field: sort_field(kind, name)?, is_descending })
@@ -53,21 +53,24 @@ pub(crate) fn compare(orders: &[SortOrder], left: &[String], right: &[String]) -
     compared.fold(Ordering::Equal, Ordering::then)
 }
 
-fn sort_field(kind: Kind, name: &str) -> Option<SortField> {
+fn sort_field(kind: FhirResourceType, name: &str) -> Option<SortField> {
     let elements: &[&str] = match (kind, name) {
         (_, "_lastUpdated") => return Some(SortField::Updated),
-        (Kind::Patient, "family") => &["name[0].family", "name[0].text"],
-        (Kind::Patient, "name") => &["name[0].text", "name[0].family"],
-        (Kind::Patient, "given") => &["name[0].given[0]"],
-        (Kind::Patient, "birthdate") => &["birthDate"],
-        (Kind::Patient, "gender") => &["gender"],
-        (Kind::Patient | Kind::Medication, "identifier") => &["identifier[0].value"],
-        (Kind::Medication, "lot-number") => &["batch.lotNumber"],
-        (Kind::MedicationDispense, "whenhandedover") => &["whenHandedOver"],
-        (Kind::MedicationDispense, "whenprepared") => &["whenPrepared"],
-        (Kind::Immunization, "date") => &["occurrenceDateTime"],
-        (Kind::Communication, "sent") => &["sent"],
-        (Kind::MedicationDispense | Kind::Immunization | Kind::Communication, "status") => &["status"],
+        (FhirResourceType::Patient, "family") => &["name[0].family", "name[0].text"],
+        (FhirResourceType::Patient, "name") => &["name[0].text", "name[0].family"],
+        (FhirResourceType::Patient, "given") => &["name[0].given[0]"],
+        (FhirResourceType::Patient, "birthdate") => &["birthDate"],
+        (FhirResourceType::Patient, "gender") => &["gender"],
+        (FhirResourceType::Patient | FhirResourceType::Medication, "identifier") => &["identifier[0].value"],
+        (FhirResourceType::Medication, "lot-number") => &["batch.lotNumber"],
+        (FhirResourceType::MedicationDispense, "whenhandedover") => &["whenHandedOver"],
+        (FhirResourceType::MedicationDispense, "whenprepared") => &["whenPrepared"],
+        (FhirResourceType::Immunization, "date") => &["occurrenceDateTime"],
+        (FhirResourceType::Communication, "sent") => &["sent"],
+        (
+            FhirResourceType::MedicationDispense | FhirResourceType::Immunization | FhirResourceType::Communication,
+            "status",
+        ) => &["status"],
         _ => return None,
     };
     Some(SortField::Elements(elements))
@@ -80,12 +83,16 @@ mod tests {
 
     #[test]
     fn earlier_sort_keys_take_precedence() {
-        let orders = SortOrder::read(Kind::Patient, "-birthdate, family").expect("an order");
+        let orders = SortOrder::read(FhirResourceType::Patient, "-birthdate, family").expect("an order");
         let key = |born: &str, family: &str| [born.to_owned(), family.to_owned()];
         let compare = |left: [String; 2], right: [String; 2]| compare(&orders, &left, &right);
         assert_eq!(compare(key("1950", "b"), key("1960", "a")), Ordering::Greater);
         assert_eq!(compare(key("1950", "a"), key("1950", "b")), Ordering::Less);
-        for (kind, name) in [(Kind::Patient, "whenhandedover"), (Kind::Immunization, "family"), (Kind::Patient, "")] {
+        for (kind, name) in [
+            (FhirResourceType::Patient, "whenhandedover"),
+            (FhirResourceType::Immunization, "family"),
+            (FhirResourceType::Patient, ""),
+        ] {
             assert_eq!(SortOrder::read(kind, name), None, "{name}");
         }
     }

@@ -1,12 +1,12 @@
 //! References from one resource to another: `Patient/ID`.
 
-use crate::{id::Id, kind::Kind};
+use crate::{id::ResourceId, kind::FhirResourceType};
 use serde_json::Value;
 
 /// Parses a reference to a resource of `kind` on this node, ignoring any version suffix.
-pub(crate) fn parse(reference: &str, kind: Kind) -> Option<Id> {
+pub(crate) fn parse(reference: &str, kind: FhirResourceType) -> Option<ResourceId> {
     let name = reference.strip_prefix(kind.name())?.strip_prefix('/')?;
-    let id: Id = name.split("/_history/").next()?.parse().ok()?;
+    let id: ResourceId = name.split("/_history/").next()?.parse().ok()?;
     id.fits(kind).then_some(id)
 }
 
@@ -56,7 +56,7 @@ mod tests {
     #[test]
     fn a_reference_names_one_resource_of_this_node() {
         let id = "000102030405060708090a0b0c0d0e0f";
-        let is_patient = |reference: &str| parse(reference, Kind::Patient).is_some();
+        let is_patient = |reference: &str| parse(reference, FhirResourceType::Patient).is_some();
         assert!(is_patient(&format!("Patient/{id}")) && is_patient(&format!("Patient/{id}/_history/2")));
         for other in [id.to_owned(), format!("Group/{id}"), format!("Patient/{id}{id}"), format!("x/Patient/{id}")] {
             assert!(!is_patient(&other), "{other}");

@@ -1,12 +1,12 @@
 //! Parses and validates FHIR R4 resources from clients and from the store.
 
 use crate::{
-    datatype::DataType,
-    element::{self, Element, Members, shortened},
-    id::Id,
-    kind::{COMMON_ELEMENTS, Kind},
+    datatype::FhirDataType,
+    element::{self, JsonProperties, ScalarElement, shortened},
+    id::ResourceId,
+    kind::{COMMON_ELEMENTS, FhirResourceType},
     reference,
-    search_terms::Parameter,
+    search_terms::SearchParameter,
 };
 use medproof_basics::{
     code::Code,
@@ -15,27 +15,27 @@ use medproof_basics::{
 
 /// A validated FHIR resource.
 #[derive(Debug)]
-pub struct Resource {
-    kind: Kind,
+pub struct FhirResource {
+    kind: FhirResourceType,
     text: String,
-    elements: Vec<Element>,
+    elements: Vec<ScalarElement>,
 }
 
-impl Resource {
+impl FhirResource {
     /// Parses and validates a resource of `kind` from a client.
-    pub fn read(kind: Kind, text: &str) -> Result<Self> {
+    pub fn read(kind: FhirResourceType, text: &str) -> Result<Self> {
         let resource = Self::stored(kind, text)?;
         resource.check(&element::members(text)?)?;
         Ok(resource)
     }
 
     /// Parses a stored resource without validation, since the rules may have changed since it was accepted.
-    pub(crate) fn stored(kind: Kind, text: &str) -> Result<Self> {
+    pub(crate) fn stored(kind: FhirResourceType, text: &str) -> Result<Self> {
         Ok(Self { kind, text: text.to_owned(), elements: element::elements(&element::members(text)?)? })
     }
 
     /// Returns the resource type.
-    pub const fn kind(&self) -> Kind {
+    pub const fn kind(&self) -> FhirResourceType {
         self.kind
     }
 
@@ -45,7 +45,7 @@ impl Resource {
     }
 
     /// Returns the scalar values, except those that the node sets and the narrative, which duplicates the rest.
-    pub(crate) fn elements(&self) -> impl Iterator<Item = &Element> {
+    pub(crate) fn elements(&self) -> impl Iterator<Item = &ScalarElement> {
         let is_excluded = |path: &str| path == "id" || path.starts_with("meta.") || path.starts_with("text.");
         self.elements.iter().filter(move |element| !is_excluded(&element.path))
     }
@@ -56,13 +56,13 @@ impl Resource {
     }
 
     /// Returns the patient that the record is about.
-    pub(crate) fn subject(&self) -> Option<Id> {
-        reference::parse(self.value(self.kind.subject()?)?, Kind::Patient)
+    pub(crate) fn subject(&self) -> Option<ResourceId> {
+        reference::parse(self.value(self.kind.subject()?)?, FhirResourceType::Patient)
     }
 
     /// Returns the standalone medication that the record references.
-    pub(crate) fn medicine(&self) -> Option<Id> {
-        reference::parse(self.value(MEDICINE)?, Kind::Medication)
+    pub(crate) fn medicine(&self) -> Option<ResourceId> {
+        reference::parse(self.value(MEDICINE)?, FhirResourceType::Medication)
     }
 
     /// Returns true if the patient received the medicine.
@@ -81,19 +81,19 @@ impl Resource {
         element.is_text.then_some(element.value.as_str())
     }
 
-    fn check(&self, members: &Members) -> Result {
+    fn check(&self, members: &JsonProperties) -> Result {
         self.check_names(members)?;
         self.elements.iter().try_for_each(|element| self.check_value(element))?;
         match self.kind.subject() {
             Some(subject) if self.subject().is_none() => Err(expected_format(subject, "Patient/ID")),
             Some(_) => self.check_medicine(),
-            None if self.kind == Kind::Patient && !self.is_findable() => Err(invalid_element("name")),
+            None if self.kind == FhirResourceType::Patient && !self.is_findable() => Err(invalid_element("name")),
             None => Ok(()),
         }
     }
 
     /// Checks that all elements belong to the resource type and that the required ones are present.
-    fn check_names(&self, members: &Members) -> Result {
+    fn check_names(&self, members: &JsonProperties) -> Result {
         if self.value("resourceType") != Some(self.kind.name()) {
             return Err(expected_format("resourceType", self.kind.name()));
         }
@@ -110,8 +110,8 @@ impl Resource {
         missing.map_or(Ok(()), |name| Err(invalid_element(name)))
     }
 
-    fn check_value(&self, element: &Element) -> Result {
-        let Element { path, value, is_text } = element;
+    fn check_value(&self, element: &ScalarElement) -> Result {
+        let ScalarElement { path, value, is_text } = element;
         if let Some(list) = missing_list(path) {
             return Err(expected_format(list, "[…]"));
         }
@@ -125,7 +125,7 @@ impl Resource {
         {
             return Err(expected_format(path, &words.join(" | ")));
         }
-        match DataType::of(path).filter(|form| !form.fits(element)) {
+        match FhirDataType::of(path).filter(|form| !form.fits(element)) {
             Some(form) => Err(expected_format(path, form.example())),
             None => Ok(()),
         }
@@ -141,8 +141,8 @@ impl Resource {
     }
 
     fn is_findable(&self) -> bool {
-        let facts = self.search_terms();
-        IDENTIFYING_PARAMETERS.into_iter().any(|parameter| facts.has(parameter))
+        let terms = self.search_terms();
+        IDENTIFYING_PARAMETERS.into_iter().any(|parameter| terms.has(parameter))
     }
 }
 
@@ -173,7 +173,7 @@ const MEDICINE: &str = "medicationReference.reference";
 const NOT_GIVEN: [&str; 4] = ["entered-in-error", "not-done", "cancelled", "declined"];
 
 /// A patient needs at least one of these, or the entry could never be found.
-const IDENTIFYING_PARAMETERS: [Parameter; 2] = [Parameter::Identifier, Parameter::Name];
+const IDENTIFYING_PARAMETERS: [SearchParameter; 2] = [SearchParameter::Identifier, SearchParameter::Name];
 
 /// Indexed patient elements. Their values are limited to [`MAX_TERM_BYTES`].
 const INDEXED_ELEMENTS: [&str; 2] = ["name[", "identifier["];
@@ -190,8 +190,8 @@ mod tests {
     const ID: &str = "000102030405060708090a0b0c0d0e0f";
     const BIRTH_DATE: &str = "birthDate (YYYY-MM-DD, YYYY-MM, YYYY)";
 
-    fn read_error(kind: Kind, text: &str) -> Option<String> {
-        Resource::read(kind, text).err().map(|error| error.to_string())
+    fn read_error(kind: FhirResourceType, text: &str) -> Option<String> {
+        FhirResource::read(kind, text).err().map(|error| error.to_string())
     }
 
     #[test]
@@ -208,7 +208,11 @@ mod tests {
             (r#"{"resourceType":"Patient","name":[{"text":"A"}],"implicitRules":"urn:x"}"#, "implicitRules"),
             (r#"{"resourceType":"Patient","birthDate":"1950"}"#, "name"),
         ] {
-            assert_eq!(read_error(Kind::Patient, text), Some(format!("record.element name=`{name}`")), "{text}");
+            assert_eq!(
+                read_error(FhirResourceType::Patient, text),
+                Some(format!("record.element name=`{name}`")),
+                "{text}"
+            );
         }
         let dispense = |rest: &str| {
             format!(
@@ -217,24 +221,33 @@ mod tests {
         };
         let named = |name: &str| Some(format!("record.element name=`{name}`"));
         let medicine = r#""medicationCodeableConcept":{"text":"Amoxicillin"},"#;
-        assert_eq!(read_error(Kind::MedicationDispense, &dispense(medicine)), None);
-        assert_eq!(read_error(Kind::MedicationDispense, &dispense("")), named("medicationCodeableConcept"));
+        assert_eq!(read_error(FhirResourceType::MedicationDispense, &dispense(medicine)), None);
+        assert_eq!(read_error(FhirResourceType::MedicationDispense, &dispense("")), named("medicationCodeableConcept"));
         let two = format!(r#"{medicine}"medicationReference":{{"display":"x"}},"#);
-        assert_eq!(read_error(Kind::MedicationDispense, &dispense(&two)), named("medicationCodeableConcept"));
+        assert_eq!(
+            read_error(FhirResourceType::MedicationDispense, &dispense(&two)),
+            named("medicationCodeableConcept")
+        );
         let elsewhere = dispense(medicine).replace("Patient/", "https://x.example/Patient/");
-        assert_eq!(read_error(Kind::MedicationDispense, &elsewhere), named("subject.reference (Patient/ID)"));
+        assert_eq!(
+            read_error(FhirResourceType::MedicationDispense, &elsewhere),
+            named("subject.reference (Patient/ID)")
+        );
         let vaccine = format!(
             r#"{{"resourceType":"Immunization","status":"completed","vaccineCode":{{"text":"MMR"}},"occurrenceDateTime":"2026-12-18","patient":{{"reference":"Patient/{ID}"}}}}"#
         );
-        let read = Resource::read(Kind::Immunization, &vaccine).expect("an immunization");
+        let read = FhirResource::read(FhirResourceType::Immunization, &vaccine).expect("an immunization");
         assert_eq!(read.subject().map(|id| id.to_string()).as_deref(), Some(ID));
         assert_eq!(
-            read_error(Kind::Immunization, &vaccine.replace("completed", "done")),
+            read_error(FhirResourceType::Immunization, &vaccine.replace("completed", "done")),
             named("status (completed | entered-in-error | not-done)")
         );
         let expired = vaccine.replace("\"status\"", "\"expirationDate\":\"12/2027\",\"status\"");
-        assert_eq!(read_error(Kind::Immunization, &expired), named("expirationDate (YYYY-MM-DD, YYYY-MM, YYYY)"));
-        assert!(Resource::stored(Kind::Immunization, &expired).is_ok(), "an older program took it in");
+        assert_eq!(
+            read_error(FhirResourceType::Immunization, &expired),
+            named("expirationDate (YYYY-MM-DD, YYYY-MM, YYYY)")
+        );
+        assert!(FhirResource::stored(FhirResourceType::Immunization, &expired).is_ok(), "an older program took it in");
     }
 
     #[test]
@@ -248,14 +261,22 @@ mod tests {
         let within = r##"{"reference":"#pack"}"##;
         let entered = format!(r#"{{"reference":"Medication/{}{ID}"}}"#, "0".repeat(32));
         for reference in [within, &entered, r#"{"display":"Amoxicillin"}"#] {
-            assert_eq!(read_error(Kind::MedicationDispense, &record("completed", reference)), None, "{reference}");
+            assert_eq!(
+                read_error(FhirResourceType::MedicationDispense, &record("completed", reference)),
+                None,
+                "{reference}"
+            );
         }
         let named = Some("record.element name=`medicationReference.reference (Medication/ID)`".to_owned());
         for reference in [r##"{"reference":"#box"}"##, r#"{"reference":"Medication/med-1"}"#] {
-            assert_eq!(read_error(Kind::MedicationDispense, &record("completed", reference)), named, "{reference}");
+            assert_eq!(
+                read_error(FhirResourceType::MedicationDispense, &record("completed", reference)),
+                named,
+                "{reference}"
+            );
             // A record accepted by an older version can still be marked as an error.
             assert_eq!(
-                read_error(Kind::MedicationDispense, &record("entered-in-error", reference)),
+                read_error(FhirResourceType::MedicationDispense, &record("entered-in-error", reference)),
                 None,
                 "{reference}"
             );

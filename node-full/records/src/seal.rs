@@ -26,9 +26,9 @@ pub(crate) struct RowLocation<'a> {
 
 /// A row encryption key. It is wiped from memory when dropped.
 #[derive(Clone)]
-pub(crate) struct Secret(Zeroizing<[u8; 32]>);
+pub(crate) struct RowSecret(Zeroizing<[u8; 32]>);
 
-impl Secret {
+impl RowSecret {
     /// Wraps an existing key.
     pub(crate) fn new(bytes: [u8; 32]) -> Self {
         Self(Zeroizing::new(bytes))
@@ -65,7 +65,7 @@ impl Secret {
     }
 }
 
-impl std::fmt::Debug for Secret {
+impl std::fmt::Debug for RowSecret {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         formatter.write_str("Secret")
     }
@@ -86,7 +86,7 @@ mod tests {
 
     #[test]
     fn decryption_needs_the_same_row_key_and_ciphertext() {
-        let (mine, other) = (Secret::generate().expect("random"), Secret::generate().expect("random"));
+        let (mine, other) = (RowSecret::generate().expect("random"), RowSecret::generate().expect("random"));
         let location = RowLocation { table: "records", key: b"1" };
         let sealed = mine.seal(location, b"text").expect("sealed");
         assert_eq!(mine.open(location, &sealed).as_deref().map(Vec::as_slice), Some(&b"text"[..]));

@@ -1,40 +1,41 @@
 //! Parses and runs FHIR R4 searches (<https://hl7.org/fhir/R4/search.html>).
 
 use crate::{
-    AccessContext, Batch, Id, Kind, Paging, Parameter, Records, SearchResults, SearchValue, SortOrder, reference,
+    AccessContext, FhirResourceType, LotQuery, PagingOptions, PatientRecordStore, ResourceId, SearchParameter,
+    SearchResults, SearchValue, SortOrder, reference,
 };
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     identifiers,
 };
-use medproof_ledger::index::Index;
+use medproof_ledger::index::LedgerIndex;
 use std::collections::BTreeSet;
 
 /// A parsed search.
 #[derive(Debug)]
-pub struct Search {
+pub struct FhirSearch {
     /// The resource type, or `None` for the access log.
-    kind: Option<Kind>,
+    kind: Option<FhirResourceType>,
     criteria: Vec<Vec<SearchValue>>,
-    patient: Option<Id>,
+    patient: Option<ResourceId>,
     /// The product's code and the lot's number.
     code: Option<String>,
     lot: Option<String>,
     /// The cursor of a lot search.
-    after: Option<Id>,
-    paging: Paging,
+    after: Option<ResourceId>,
+    paging: PagingOptions,
     /// Whether only the count is requested.
     is_count: bool,
     /// The parameters that were recognized.
     used: BTreeSet<String>,
 }
 
-impl Search {
+impl FhirSearch {
     /// Parses a search for resources of `kind`, or of the access log if `kind` is `None`. As FHIR specifies, unknown
     /// parameters are ignored unless `is_strict` is set.
-    pub fn read(kind: Option<Kind>, pairs: &[(String, String)], is_strict: bool) -> Result<Self> {
-        let paging = Paging { from: 0, most: max_page_size(kind), order: Vec::new() };
+    pub fn read(kind: Option<FhirResourceType>, pairs: &[(String, String)], is_strict: bool) -> Result<Self> {
+        let paging = PagingOptions { from: 0, most: max_page_size(kind), order: Vec::new() };
         let (criteria, used) = (Vec::new(), BTreeSet::new());
         let mut search =
             Self { kind, criteria, patient: None, code: None, lot: None, after: None, paging, is_count: false, used };
@@ -54,7 +55,7 @@ impl Search {
 
     /// Parses the condition of a conditional create, such as `identifier=SYSTEM|NUMBER`. Parsing is strict, because
     /// ignoring a parameter could match the wrong patient.
-    pub fn if_none_exist(kind: Kind, search: &str) -> Result<Self> {
+    pub fn if_none_exist(kind: FhirResourceType, search: &str) -> Result<Self> {
         let pairs = form_urlencoded::parse(search.rsplit('?').next().unwrap_or_default().as_bytes()).into_owned();
         let search = Self::read(Some(kind), &pairs.collect::<Vec<_>>(), true)?;
         if search.criteria.is_empty() { Err(invalid_parameter("If-None-Exist")) } else { Ok(search) }
@@ -67,7 +68,7 @@ impl Search {
 
     /// Applies one parameter. Returns false if it is not recognized.
     fn apply_parameter(&mut self, name: &str, value: &str) -> Result<bool> {
-        let is_record = self.kind.is_none_or(|kind| Parameter::of(kind).is_empty());
+        let is_record = self.kind.is_none_or(|kind| SearchParameter::of(kind).is_empty());
         // Limit the count, because each value needs a lookup and each sort key is held for every result.
         let max_values = if name == "_sort" { MAX_SORT_KEYS } else { MAX_VALUES };
         if value.split(',').count() > max_values {
@@ -101,7 +102,7 @@ impl Search {
     /// Adds a search criterion. Returns false if the resource type has no such parameter.
     fn add_criterion(&mut self, name: &str, value: &str) -> Result<bool> {
         let (name, modifier) = name.split_once(':').map_or((name, None), |(name, rest)| (name, Some(rest)));
-        let known = self.kind.map(Parameter::of).unwrap_or_default();
+        let known = self.kind.map(SearchParameter::of).unwrap_or_default();
         let Some(parameter) = known.iter().find(|parameter| parameter.name() == name) else { return Ok(false) };
         self.criteria.extend(SearchValue::read(*parameter, modifier, value)?);
         Ok(true)
@@ -127,21 +128,26 @@ impl Search {
     }
 
     /// Returns the patient and paging of an access log search.
-    pub fn accesses(&self) -> Result<(Id, &Paging)> {
+    pub fn accesses(&self) -> Result<(ResourceId, &PagingOptions)> {
         self.patient.map(|patient| (patient, &self.paging)).ok_or_else(|| invalid_parameter("patient"))
     }
 
     /// Runs the search. `codes` are all codes of the product.
-    pub fn perform(&self, records: &Records, context: AccessContext<'_>, codes: &[String]) -> Result<SearchResults> {
+    pub fn perform(
+        &self,
+        records: &PatientRecordStore,
+        context: AccessContext<'_>,
+        codes: &[String],
+    ) -> Result<SearchResults> {
         let kind = self.kind.ok_or_else(|| invalid_parameter("patient"))?;
         let mut found = match (&self.lot, self.patient) {
-            (Some(lot), _) => self.of_lot(records, context, kind, Batch { codes, lot })?,
+            (Some(lot), _) => self.of_lot(records, context, kind, LotQuery { codes, lot })?,
             _ if self.code.is_some() || self.after.is_some() => return Err(invalid_parameter("lot-number")),
             (None, Some(patient)) => records.about(context, patient, kind, &self.paging)?,
             // Listing all patients is not allowed.
             (None, None) if self.criteria.is_empty() => return Err(invalid_parameter(required_parameter(kind))),
             // Patients may read a medication by ID, but may not search those of other patients.
-            (None, None) if kind == Kind::Medication && context.caller.own_patient().is_some() => {
+            (None, None) if kind == FhirResourceType::Medication && context.caller.own_patient().is_some() => {
                 return Err(NodeError::new(Code::AccessStaffRole));
             }
             (None, None) => records.find(context, kind, &self.criteria, &self.paging)?,
@@ -154,10 +160,10 @@ impl Search {
 
     fn of_lot(
         &self,
-        records: &Records,
+        records: &PatientRecordStore,
         context: AccessContext<'_>,
-        kind: Kind,
-        batch: Batch<'_>,
+        kind: FhirResourceType,
+        batch: LotQuery<'_>,
     ) -> Result<SearchResults> {
         // Lot searches scan the records and have no total.
         if self.is_count {
@@ -171,7 +177,7 @@ impl Search {
 }
 
 /// Returns the searched code and all other codes of its product, since a pack may be scanned by any of them.
-pub fn codes(index: &Index<'_>, searched: &str) -> Result<Vec<String>> {
+pub fn codes(index: &LedgerIndex<'_>, searched: &str) -> Result<Vec<String>> {
     // FHIR writes `system|code`.
     let code = searched.rsplit('|').next().unwrap_or_default().trim();
     let mut codes = vec![code.rsplit(':').next().unwrap_or_default().to_owned()];
@@ -184,16 +190,18 @@ pub fn codes(index: &Index<'_>, searched: &str) -> Result<Vec<String>> {
 }
 
 /// Parses the patient in a parameter.
-fn patient_in(value: &str) -> Result<Id> {
-    let id = reference::parse(value, Kind::Patient).or_else(|| value.parse().ok());
+fn patient_in(value: &str) -> Result<ResourceId> {
+    let id = reference::parse(value, FhirResourceType::Patient).or_else(|| value.parse().ok());
     id.filter(|id| id.is_patient()).ok_or_else(|| invalid_parameter("patient"))
 }
 
 /// Returns the parameter to suggest when a search for `kind` has no criteria.
-const fn required_parameter(kind: Kind) -> &'static str {
+const fn required_parameter(kind: FhirResourceType) -> &'static str {
     match kind {
-        Kind::Patient | Kind::Medication => "identifier",
-        Kind::MedicationDispense | Kind::Immunization | Kind::Communication => "patient",
+        FhirResourceType::Patient | FhirResourceType::Medication => "identifier",
+        FhirResourceType::MedicationDispense | FhirResourceType::Immunization | FhirResourceType::Communication => {
+            "patient"
+        }
     }
 }
 
@@ -202,7 +210,7 @@ fn invalid_parameter(name: &str) -> NodeError {
 }
 
 /// Returns the maximum page size for resources or access log entries.
-const fn max_page_size(kind: Option<Kind>) -> usize {
+const fn max_page_size(kind: Option<FhirResourceType>) -> usize {
     if kind.is_some() { 50 } else { 1_000 }
 }
 

@@ -1,6 +1,6 @@
 //! Search terms for patients and standalone medications.
 
-use crate::{element::Element, kind::Kind, resource::Resource};
+use crate::{element::ScalarElement, kind::FhirResourceType, resource::FhirResource};
 use medproof_basics::search::{
     initials::{initials, pinyin_spellings, split_name},
     spelling::spellings,
@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 /// A FHIR search parameter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
-pub enum Parameter {
+pub enum SearchParameter {
     /// An external identifier: `value`, `system|value` or `system|`.
     Identifier,
     /// Any part of a name. Chinese names also match their initials and pinyin.
@@ -33,7 +33,7 @@ pub enum Parameter {
 
 /// An indexed search term.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Term {
+pub(crate) enum IndexedTerm {
     /// Normalized for case and spelling.
     Normalized(String),
     /// Exactly as it appears in the document.
@@ -42,18 +42,20 @@ pub(crate) enum Term {
 
 /// The search terms of one resource.
 #[derive(Debug, Default)]
-pub(crate) struct SearchTerms(pub(super) BTreeSet<(Parameter, Term)>);
+pub(crate) struct SearchTerms(pub(super) BTreeSet<(SearchParameter, IndexedTerm)>);
 
-impl Parameter {
+impl SearchParameter {
     /// Returns the search parameters for `kind`. Records about patients have none, because they are found through the
     /// patient.
-    pub const fn of(kind: Kind) -> &'static [Self] {
+    pub const fn of(kind: FhirResourceType) -> &'static [Self] {
         match kind {
-            Kind::Patient => {
+            FhirResourceType::Patient => {
                 &[Self::Identifier, Self::Name, Self::Family, Self::Given, Self::Birthdate, Self::Gender, Self::Id]
             }
-            Kind::Medication => &[Self::Identifier, Self::Code, Self::LotNumber, Self::Id],
-            Kind::MedicationDispense | Kind::Immunization | Kind::Communication => &[],
+            FhirResourceType::Medication => &[Self::Identifier, Self::Code, Self::LotNumber, Self::Id],
+            FhirResourceType::MedicationDispense | FhirResourceType::Immunization | FhirResourceType::Communication => {
+                &[]
+            }
         }
     }
 
@@ -73,22 +75,24 @@ impl Parameter {
     }
 }
 
-impl Resource {
+impl FhirResource {
     /// Extracts the search terms of a patient or medication.
     pub(crate) fn search_terms(&self) -> SearchTerms {
         let mut terms = SearchTerms::default();
-        for Element { path, value, .. } in self.elements() {
-            let (place, last) = path.rsplit_once('.').unwrap_or(("", path));
+        for ScalarElement { path, value, .. } in self.elements() {
+            let (parent_path, last) = path.rsplit_once('.').unwrap_or(("", path));
             let last = last.split('[').next().unwrap_or_default();
-            let system = || self.value(&format!("{place}.system")).unwrap_or_default();
-            match (place.split('[').next().unwrap_or_default(), last) {
-                ("", "birthDate") => terms.put(Parameter::Birthdate, value),
-                ("", "gender") => terms.put(Parameter::Gender, value),
-                ("identifier", "value") if !place.contains('.') => terms.code(Parameter::Identifier, system(), value),
-                ("code.coding", "code") => terms.code(Parameter::Code, system(), value),
-                ("batch", "lotNumber") => terms.put(Parameter::LotNumber, value),
-                ("name", "family" | "given" | "text") if !place.contains('.') => {
-                    terms.name(last, value, self.value(&format!("{place}.family")));
+            let system = || self.value(&format!("{parent_path}.system")).unwrap_or_default();
+            match (parent_path.split('[').next().unwrap_or_default(), last) {
+                ("", "birthDate") => terms.put(SearchParameter::Birthdate, value),
+                ("", "gender") => terms.put(SearchParameter::Gender, value),
+                ("identifier", "value") if !parent_path.contains('.') => {
+                    terms.code(SearchParameter::Identifier, system(), value)
+                }
+                ("code.coding", "code") => terms.code(SearchParameter::Code, system(), value),
+                ("batch", "lotNumber") => terms.put(SearchParameter::LotNumber, value),
+                ("name", "family" | "given" | "text") if !parent_path.contains('.') => {
+                    terms.name(last, value, self.value(&format!("{parent_path}.family")));
                 }
                 _ => {}
             }
@@ -100,7 +104,7 @@ impl Resource {
     pub(crate) fn unique_identifiers(&self) -> impl Iterator<Item = String> {
         let is_own = |value: &str| value.find('|').is_some_and(|at| at > 0) && !value.ends_with('|');
         self.search_terms().0.into_iter().filter_map(move |term| match term {
-            (Parameter::Identifier, Term::Normalized(value)) if is_own(&value) => Some(value),
+            (SearchParameter::Identifier, IndexedTerm::Normalized(value)) if is_own(&value) => Some(value),
             _ => None,
         })
     }
@@ -108,16 +112,16 @@ impl Resource {
 
 impl SearchTerms {
     /// Returns true if there is a term for `parameter`.
-    pub(crate) fn has(&self, parameter: Parameter) -> bool {
+    pub(crate) fn has(&self, parameter: SearchParameter) -> bool {
         self.0.iter().any(|(known, _)| *known == parameter)
     }
 
-    fn put(&mut self, parameter: Parameter, value: &str) {
-        self.0.insert((parameter, Term::Normalized(value.trim().to_lowercase())));
+    fn put(&mut self, parameter: SearchParameter, value: &str) {
+        self.0.insert((parameter, IndexedTerm::Normalized(value.trim().to_lowercase())));
     }
 
     /// Adds an identifier or code, searchable alone, with its system, or by its system only.
-    fn code(&mut self, parameter: Parameter, system: &str, value: &str) {
+    fn code(&mut self, parameter: SearchParameter, system: &str, value: &str) {
         self.put(parameter, value);
         self.put(parameter, &format!("{system}|{value}"));
         if !system.is_empty() {
@@ -128,20 +132,20 @@ impl SearchTerms {
     /// Adds a part of a name. `family` is the name's separate family part, if it has one.
     fn name(&mut self, part: &str, value: &str, family: Option<&str>) {
         let parameter = match part {
-            "family" => Parameter::Family,
-            "given" => Parameter::Given,
-            _ => Parameter::Name,
+            "family" => SearchParameter::Family,
+            "given" => SearchParameter::Given,
+            _ => SearchParameter::Name,
         };
         self.add_spellings(parameter, value);
-        self.add_spellings(Parameter::Name, value);
+        self.add_spellings(SearchParameter::Name, value);
         value.split_whitespace().for_each(|word| self.add_name_word(word));
         match (part, family) {
             // People type a Chinese name as one word, the family name first.
             ("given", Some(family)) => self.add_name_word(&format!("{family}{value}")),
             ("text", None) => {
                 if let Some((family, given)) = split_name(value.trim()) {
-                    self.add_spellings(Parameter::Family, family);
-                    self.add_spellings(Parameter::Given, given);
+                    self.add_spellings(SearchParameter::Family, family);
+                    self.add_spellings(SearchParameter::Given, given);
                     self.add_name_word(given);
                 }
             }
@@ -150,15 +154,15 @@ impl SearchTerms {
     }
 
     /// Adds all spellings of a name, including the exact one.
-    fn add_spellings(&mut self, parameter: Parameter, name: &str) {
-        let typed = spellings(name).into_iter().chain(pinyin_spellings(name)).map(Term::Normalized);
-        self.0.extend(typed.chain([Term::Exact(name.to_owned())]).map(|word| (parameter, word)));
+    fn add_spellings(&mut self, parameter: SearchParameter, name: &str) {
+        let typed = spellings(name).into_iter().chain(pinyin_spellings(name)).map(IndexedTerm::Normalized);
+        self.0.extend(typed.chain([IndexedTerm::Exact(name.to_owned())]).map(|word| (parameter, word)));
     }
 
     /// Adds the spellings, pinyin and initials of one word of a name.
     fn add_name_word(&mut self, word: &str) {
         let typed = spellings(word).into_iter().chain(pinyin_spellings(word)).chain(initials(word));
-        self.0.extend(typed.map(|word| (Parameter::Name, Term::Normalized(word))));
+        self.0.extend(typed.map(|word| (SearchParameter::Name, IndexedTerm::Normalized(word))));
     }
 }
 
@@ -172,28 +176,28 @@ mod tests {
         let text = r#"{"resourceType":"Patient","identifier":[{"system":"urn:ward","value":"A-7"}],"gender":"male",
             "name":[{"family":"张","given":["伟"]},{"text":"Zhang Wei"},{"text":"欧阳丽华"}],"birthDate":"1950-03-01",
             "contact":[{"name":{"family":"Li"}}]}"#;
-        let resource = Resource::read(Kind::Patient, text).expect("a patient");
+        let resource = FhirResource::read(FhirResourceType::Patient, text).expect("a patient");
         let SearchTerms(terms) = resource.search_terms();
-        let has = |parameter, value: &str| terms.contains(&(parameter, Term::Normalized(value.into())));
+        let has = |parameter, value: &str| terms.contains(&(parameter, IndexedTerm::Normalized(value.into())));
         for (parameter, value) in [
-            (Parameter::Identifier, "a-7"),
-            (Parameter::Identifier, "urn:ward|a-7"),
-            (Parameter::Identifier, "urn:ward|"),
-            (Parameter::Family, "张"),
-            (Parameter::Family, "zhang"),
-            (Parameter::Given, "伟"),
-            (Parameter::Name, "张伟"),
-            (Parameter::Name, "zw"),
-            (Parameter::Name, "wei"),
-            (Parameter::Given, "丽华"),
-            (Parameter::Name, "ouyanglihua"),
-            (Parameter::Name, "lihua"),
-            (Parameter::Birthdate, "1950-03-01"),
-            (Parameter::Gender, "male"),
+            (SearchParameter::Identifier, "a-7"),
+            (SearchParameter::Identifier, "urn:ward|a-7"),
+            (SearchParameter::Identifier, "urn:ward|"),
+            (SearchParameter::Family, "张"),
+            (SearchParameter::Family, "zhang"),
+            (SearchParameter::Given, "伟"),
+            (SearchParameter::Name, "张伟"),
+            (SearchParameter::Name, "zw"),
+            (SearchParameter::Name, "wei"),
+            (SearchParameter::Given, "丽华"),
+            (SearchParameter::Name, "ouyanglihua"),
+            (SearchParameter::Name, "lihua"),
+            (SearchParameter::Birthdate, "1950-03-01"),
+            (SearchParameter::Gender, "male"),
         ] {
             assert!(has(parameter, value), "{parameter:?} {value} {terms:?}");
         }
-        assert!(!has(Parameter::Name, "li"), "a relative is not the patient");
+        assert!(!has(SearchParameter::Name, "li"), "a relative is not the patient");
         assert_eq!(resource.unique_identifiers().collect::<Vec<_>>(), ["urn:ward|a-7"]);
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::{
     datatype::is_date,
-    search_terms::{Parameter, Term},
+    search_terms::{IndexedTerm, SearchParameter},
 };
 use medproof_basics::{
     code::Code,
@@ -13,14 +13,14 @@ use medproof_basics::{
 /// One value to search for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SearchValue {
-    parameter: Parameter,
-    modifier: Modifier,
+    parameter: SearchParameter,
+    modifier: MatchMode,
     value: String,
 }
 
 /// The way in which terms are compared with the value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Modifier {
+enum MatchMode {
     /// The term starts with the value.
     StartsWith,
     /// The term contains the value.
@@ -30,12 +30,12 @@ enum Modifier {
     /// The term equals the value exactly.
     Exact,
     /// The term is a date, compared using a FHIR prefix.
-    Date(Prefix),
+    Date(DateComparator),
 }
 
 /// A FHIR comparison prefix for dates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Prefix {
+enum DateComparator {
     Ne,
     Gt,
     Lt,
@@ -46,19 +46,19 @@ enum Prefix {
 }
 
 /// Groups of values. Each group must match through at least one of its values.
-pub(crate) type AllOf = Vec<Vec<SearchValue>>;
+pub(crate) type SearchCriteria = Vec<Vec<SearchValue>>;
 
 impl SearchValue {
     /// Parses the value of `parameter` with an optional FHIR `modifier`.
-    pub(crate) fn read(parameter: Parameter, modifier: Option<&str>, value: &str) -> Result<AllOf> {
+    pub(crate) fn read(parameter: SearchParameter, modifier: Option<&str>, value: &str) -> Result<SearchCriteria> {
         let name = [Some(parameter.name()), modifier].into_iter().flatten().collect::<Vec<_>>().join(":");
         let invalid = || NodeError::new(Code::RequestParameter).with("name", &name);
-        let is_name = matches!(parameter, Parameter::Name | Parameter::Family | Parameter::Given);
+        let is_name = matches!(parameter, SearchParameter::Name | SearchParameter::Family | SearchParameter::Given);
         let comparison = match modifier {
-            None if is_name => Modifier::StartsWith,
-            None => Modifier::EqualsIgnoreCase,
-            Some("exact") if is_name => Modifier::Exact,
-            Some("contains") if is_name => Modifier::Contains,
+            None if is_name => MatchMode::StartsWith,
+            None => MatchMode::EqualsIgnoreCase,
+            Some("exact") if is_name => MatchMode::Exact,
+            Some("contains") if is_name => MatchMode::Contains,
             Some(_) => return Err(invalid()),
         };
         let values = values(value);
@@ -66,10 +66,10 @@ impl SearchValue {
             return Err(invalid());
         }
         // The words of a name match independently, in any order.
-        if let ([name], Parameter::Name, Modifier::StartsWith) = (&values[..], parameter, comparison) {
+        if let ([name], SearchParameter::Name, MatchMode::StartsWith) = (&values[..], parameter, comparison) {
             return Ok(name.split_whitespace().map(|word| Self::variants(parameter, comparison, word)).collect());
         }
-        if parameter == Parameter::Birthdate {
+        if parameter == SearchParameter::Birthdate {
             let days = values.iter().map(|day| Self::day(day).ok_or_else(invalid)).collect::<Result<_>>()?;
             return Ok(vec![days]);
         }
@@ -77,16 +77,16 @@ impl SearchValue {
     }
 
     /// Matches a whole identifier or code, ignoring case.
-    pub(crate) fn whole(parameter: Parameter, value: &str) -> Self {
-        Self { parameter, modifier: Modifier::EqualsIgnoreCase, value: value.to_lowercase() }
+    pub(crate) fn whole(parameter: SearchParameter, value: &str) -> Self {
+        Self { parameter, modifier: MatchMode::EqualsIgnoreCase, value: value.to_lowercase() }
     }
 
     /// Returns a search value for each spelling of `value`.
-    fn variants(parameter: Parameter, comparison: Modifier, value: &str) -> Vec<Self> {
+    fn variants(parameter: SearchParameter, comparison: MatchMode, value: &str) -> Vec<Self> {
         let values = match comparison {
-            Modifier::StartsWith | Modifier::Contains => spellings(value).into_iter().collect(),
-            Modifier::Exact => vec![value.to_owned()],
-            Modifier::EqualsIgnoreCase | Modifier::Date(_) => vec![value.to_lowercase()],
+            MatchMode::StartsWith | MatchMode::Contains => spellings(value).into_iter().collect(),
+            MatchMode::Exact => vec![value.to_owned()],
+            MatchMode::EqualsIgnoreCase | MatchMode::Date(_) => vec![value.to_lowercase()],
         };
         values.into_iter().map(|value| Self { parameter, modifier: comparison, value }).collect()
     }
@@ -94,50 +94,48 @@ impl SearchValue {
     /// Parses a day, month or year with an optional comparison prefix.
     fn day(text: &str) -> Option<Self> {
         let (comparison, day) = match text.split_at_checked(2)? {
-            ("eq", day) => (Modifier::StartsWith, day),
-            (word, day) => {
-                Prefix::find(word).map_or((Modifier::StartsWith, text), |prefix| (Modifier::Date(prefix), day))
-            }
+            ("eq", day) => (MatchMode::StartsWith, day),
+            (word, day) => DateComparator::find(word)
+                .map_or((MatchMode::StartsWith, text), |prefix| (MatchMode::Date(prefix), day)),
         };
         // Some clients send a timestamp for the start of the day.
         let day = day.split('T').next().filter(|day| is_date(day))?;
-        Some(Self { parameter: Parameter::Birthdate, modifier: comparison, value: day.to_owned() })
+        Some(Self { parameter: SearchParameter::Birthdate, modifier: comparison, value: day.to_owned() })
     }
 
     /// Returns the search parameter.
-    pub(crate) const fn parameter(&self) -> Parameter {
+    pub(crate) const fn parameter(&self) -> SearchParameter {
         self.parameter
     }
 
     /// Returns the lowest term that can match.
-    pub(crate) fn first(&self) -> Term {
+    pub(crate) fn first(&self) -> IndexedTerm {
         match self.modifier {
-            Modifier::StartsWith | Modifier::EqualsIgnoreCase => Term::Normalized(self.value.clone()),
-            Modifier::Exact => Term::Exact(self.value.clone()),
-            Modifier::Contains | Modifier::Date(_) => Term::Normalized(String::new()),
+            MatchMode::StartsWith | MatchMode::EqualsIgnoreCase => IndexedTerm::Normalized(self.value.clone()),
+            MatchMode::Exact => IndexedTerm::Exact(self.value.clone()),
+            MatchMode::Contains | MatchMode::Date(_) => IndexedTerm::Normalized(String::new()),
         }
     }
 
     /// Returns true if all matching terms are adjacent in the index.
     pub(crate) const fn is_contiguous(&self) -> bool {
-        matches!(self.modifier, Modifier::StartsWith | Modifier::EqualsIgnoreCase | Modifier::Exact)
+        matches!(self.modifier, MatchMode::StartsWith | MatchMode::EqualsIgnoreCase | MatchMode::Exact)
     }
 
     /// Returns true if the term matches.
-    pub(crate) fn matches(&self, word: &Term) -> bool {
+    pub(crate) fn matches(&self, word: &IndexedTerm) -> bool {
         match (self.modifier, word) {
-            (Modifier::StartsWith, Term::Normalized(word)) => word.starts_with(&self.value),
-            (Modifier::Contains, Term::Normalized(word)) => word.contains(&self.value),
-            (Modifier::EqualsIgnoreCase, Term::Normalized(word)) | (Modifier::Exact, Term::Exact(word)) => {
-                *word == self.value
-            }
-            (Modifier::Date(prefix), Term::Normalized(day)) => prefix.matches(&self.value, day),
+            (MatchMode::StartsWith, IndexedTerm::Normalized(word)) => word.starts_with(&self.value),
+            (MatchMode::Contains, IndexedTerm::Normalized(word)) => word.contains(&self.value),
+            (MatchMode::EqualsIgnoreCase, IndexedTerm::Normalized(word))
+            | (MatchMode::Exact, IndexedTerm::Exact(word)) => *word == self.value,
+            (MatchMode::Date(prefix), IndexedTerm::Normalized(day)) => prefix.matches(&self.value, day),
             _ => false,
         }
     }
 }
 
-impl Prefix {
+impl DateComparator {
     fn find(word: &str) -> Option<Self> {
         Some(match word {
             "ne" => Self::Ne,
@@ -191,14 +189,16 @@ fn values(text: &str) -> Vec<String> {
 mod tests {
     use super::*;
 
-    fn finds(parameter: Parameter, modifier: Option<&str>, value: &str, word: &Term) -> bool {
+    fn finds(parameter: SearchParameter, modifier: Option<&str>, value: &str, word: &IndexedTerm) -> bool {
         let criteria = SearchValue::read(parameter, modifier, value).expect(value);
         criteria.iter().all(|any| any.iter().any(|criteria| criteria.matches(word)))
     }
 
     #[test]
     fn dates_are_compared_by_prefix() {
-        let born = |query: &str, day: &str| finds(Parameter::Birthdate, None, query, &Term::Normalized(day.into()));
+        let born = |query: &str, day: &str| {
+            finds(SearchParameter::Birthdate, None, query, &IndexedTerm::Normalized(day.into()))
+        };
         for (query, day, is_found) in [
             ("1950-03", "1950-03-01", true),
             ("eq1950", "1950-03-01", true),
@@ -216,20 +216,20 @@ mod tests {
             assert_eq!(born(query, day), is_found, "{query} {day}");
         }
         for invalid in ["", "x", "ap1950", "01.03.1950", "ge", "1950-13"] {
-            assert!(SearchValue::read(Parameter::Birthdate, None, invalid).is_err(), "{invalid}");
+            assert!(SearchValue::read(SearchParameter::Birthdate, None, invalid).is_err(), "{invalid}");
         }
     }
 
     #[test]
     fn names_match_by_prefix_substring_or_exactly() {
-        let typed = |word: &str| Term::Normalized(word.into());
-        let written = Term::Exact("Müller, Anna".into());
-        assert!(finds(Parameter::Family, None, "MÜLL", &typed("mueller")));
-        assert!(finds(Parameter::Family, None, "Mull", &typed("muller")));
-        assert!(finds(Parameter::Family, Some("contains"), "lle", &typed("muller")));
-        assert!(finds(Parameter::Name, Some("exact"), "Müller\\, Anna", &written));
-        assert!(!finds(Parameter::Name, Some("exact"), "müller\\, anna", &written));
-        for (parameter, modifier) in [(Parameter::Family, "soundex"), (Parameter::Gender, "exact")] {
+        let typed = |word: &str| IndexedTerm::Normalized(word.into());
+        let written = IndexedTerm::Exact("Müller, Anna".into());
+        assert!(finds(SearchParameter::Family, None, "MÜLL", &typed("mueller")));
+        assert!(finds(SearchParameter::Family, None, "Mull", &typed("muller")));
+        assert!(finds(SearchParameter::Family, Some("contains"), "lle", &typed("muller")));
+        assert!(finds(SearchParameter::Name, Some("exact"), "Müller\\, Anna", &written));
+        assert!(!finds(SearchParameter::Name, Some("exact"), "müller\\, anna", &written));
+        for (parameter, modifier) in [(SearchParameter::Family, "soundex"), (SearchParameter::Gender, "exact")] {
             let error = SearchValue::read(parameter, Some(modifier), "x").expect_err(modifier);
             assert_eq!(error.to_string(), format!("request.parameter name=`{}:{modifier}`", parameter.name()));
         }

@@ -2,28 +2,28 @@
 
 use medproof_basics::{
     error::Result,
-    rows::{Change, Pair, Rows},
+    rows::{KeyValuePair, RowChange, RowStore},
 };
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// Stored rows, overlaid with the writes of the current transaction.
-pub(crate) struct Staging {
-    committed: Arc<dyn Rows>,
+pub(crate) struct StagedRows {
+    committed: Arc<dyn RowStore>,
     /// `None` outside a transaction. A transaction's owner holds the storage lock, so there are no concurrent writers.
-    staged: Mutex<Option<Vec<Change>>>,
+    staged: Mutex<Option<Vec<RowChange>>>,
 }
 
 /// A transaction. Dropping it without committing discards its writes.
-pub(crate) struct Transaction<'a>(&'a Staging);
+pub(crate) struct Transaction<'a>(&'a StagedRows);
 
-impl Staging {
+impl StagedRows {
     /// Wraps the rows, with no open transaction.
-    pub(crate) fn new(committed: Arc<dyn Rows>) -> Self {
+    pub(crate) fn new(committed: Arc<dyn RowStore>) -> Self {
         Self { committed, staged: Mutex::default() }
     }
 
     /// Returns the committed rows, for access outside a transaction.
-    pub(crate) fn committed(&self) -> &dyn Rows {
+    pub(crate) fn committed(&self) -> &dyn RowStore {
         &*self.committed
     }
 
@@ -33,7 +33,7 @@ impl Staging {
         Transaction(self)
     }
 
-    fn lock(&self) -> MutexGuard<'_, Option<Vec<Change>>> {
+    fn lock(&self) -> MutexGuard<'_, Option<Vec<RowChange>>> {
         self.staged.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -53,22 +53,22 @@ impl Drop for Transaction<'_> {
 }
 
 /// Point reads see the transaction's writes. Range reads see only committed rows.
-impl Rows for Staging {
+impl RowStore for StagedRows {
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
         let staged = self.lock();
         let newest = staged.iter().flatten().rev().find(|change| (change.table, &change.key[..]) == (table, key));
         newest.map_or_else(|| self.committed.get(table, key), |change| Ok(change.value.clone()))
     }
 
-    fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<Pair>> {
+    fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<KeyValuePair>> {
         self.committed.from(table, key, limit)
     }
 
-    fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<Pair>> {
+    fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<KeyValuePair>> {
         self.committed.last(table, end, limit)
     }
 
-    fn put(&self, changes: Vec<Change>) -> Result {
+    fn put(&self, changes: Vec<RowChange>) -> Result {
         match &mut *self.lock() {
             Some(staged) => {
                 staged.extend(changes);
@@ -87,9 +87,9 @@ mod tests {
 
     #[test]
     fn uncommitted_writes_are_discarded() {
-        let rows = Staging::new(Arc::new(MemoryRows::default()));
-        let put = |value: u8| rows.put(vec![Change { table: "t", key: vec![1], value: Some(vec![value]) }]);
-        let get = |rows: &dyn Rows| rows.get("t", &[1]).expect("read");
+        let rows = StagedRows::new(Arc::new(MemoryRows::default()));
+        let put = |value: u8| rows.put(vec![RowChange { table: "t", key: vec![1], value: Some(vec![value]) }]);
+        let get = |rows: &dyn RowStore| rows.get("t", &[1]).expect("read");
         put(1).expect("written");
         let staged = rows.begin();
         put(2).expect("staged");

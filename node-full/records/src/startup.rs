@@ -1,30 +1,30 @@
 //! Loads the records at startup, and recovers from a lost key file.
 
 use crate::{
-    ACCESS, RECORD, Records,
-    epoch::Epochs,
-    invitation::Invitations,
+    ACCESS, PatientRecordStore, RECORD,
+    epoch::EpochSecrets,
+    invitation::InvitationStore,
     link::PageLinkKey,
-    staged::Staging,
-    storage::{self, Storage},
+    staged::StagedRows,
+    storage::{self, RecordStoreState},
 };
-use medproof_basics::{code::Code, config, error::Result, folder::Folder, rows::Rows};
+use medproof_basics::{code::Code, config, error::Result, folder::DataFolder, rows::RowStore};
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError, mpsc},
     thread,
 };
 
-impl Records {
+impl PatientRecordStore {
     /// Opens the records in `rows`, with the secrets in `folder`. The search index is built in the background, and
     /// patient requests wait for it. If loading fails, those requests get the error and the rest of the node keeps
     /// running.
-    pub fn open(folder: &Folder, rows: Arc<dyn Rows>, config: config::Records) -> Arc<Self> {
-        let storage = Mutex::new(Storage::new(Epochs::new(folder)));
+    pub fn open(folder: &DataFolder, rows: Arc<dyn RowStore>, config: config::RecordsConfig) -> Arc<Self> {
+        let storage = Mutex::new(RecordStoreState::new(EpochSecrets::new(folder)));
         let records = Arc::new(Self {
-            rows: Staging::new(rows),
+            rows: StagedRows::new(rows),
             config,
             storage,
-            invitations: Invitations::default(),
+            invitations: InvitationStore::default(),
             links: PageLinkKey::default(),
         });
         let (loader, (locked_sender, locked_receiver)) = (Arc::clone(&records), mpsc::channel());
@@ -71,7 +71,7 @@ impl Records {
     }
 
     /// Loads the key files and builds the search index. Requests fail until both succeed.
-    fn load(&self, storage: &mut Storage) -> Result {
+    fn load(&self, storage: &mut RecordStoreState) -> Result {
         storage.clear_index();
         let read = storage.read_files().and_then(|()| {
             storage.each(&self.rows, &[], |storage, id, meta| {
@@ -87,7 +87,7 @@ impl Records {
     }
 
     /// Locks the storage even if it failed to load.
-    pub(crate) fn guard(&self) -> MutexGuard<'_, Storage> {
+    pub(crate) fn guard(&self) -> MutexGuard<'_, RecordStoreState> {
         self.storage.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -1,17 +1,17 @@
 //! The records' keys and metadata, and the in-memory search index.
 
 use crate::{
-    epoch::Epochs,
-    id::Id,
-    kind::Kind,
-    seal::{RowLocation, Secret},
-    search_terms::{Parameter, SearchTerms, Term},
+    epoch::EpochSecrets,
+    id::ResourceId,
+    kind::FhirResourceType,
+    seal::{RowLocation, RowSecret},
+    search_terms::{IndexedTerm, SearchParameter, SearchTerms},
     search_value::SearchValue,
 };
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use std::collections::BTreeSet;
@@ -21,9 +21,9 @@ use zeroize::Zeroizing;
 #[derive(Clone, Debug)]
 pub(crate) struct ResourceMeta {
     /// Encrypts the resource's versions. A patient's secret also encrypts their access log.
-    pub(crate) secret: Secret,
+    pub(crate) secret: RowSecret,
     /// The resource type.
-    pub(crate) kind: Kind,
+    pub(crate) kind: FhirResourceType,
     /// The newest version number.
     pub(crate) version: u32,
     /// The member that owns the resource.
@@ -37,18 +37,18 @@ pub(crate) struct ResourceMeta {
 /// One page of resources that can no longer be decrypted.
 pub(crate) struct LostResources {
     /// Each resource, with the epoch that encrypts it.
-    pub(crate) lost: Vec<(Id, u32)>,
+    pub(crate) lost: Vec<(ResourceId, u32)>,
     /// The key at which the next page starts.
     pub(crate) next: Option<Vec<u8>>,
 }
 
 /// An entry of the search index.
-type IndexEntry = (MemberId, Parameter, Term, Id);
+type IndexEntry = (MemberId, SearchParameter, IndexedTerm, ResourceId);
 
 /// The epochs, and the search index of all patients and medications.
 #[derive(Debug)]
-pub(crate) struct Storage {
-    epochs: Epochs,
+pub(crate) struct RecordStoreState {
+    epochs: EpochSecrets,
     index: BTreeSet<IndexEntry>,
     /// The index entries that the current transaction added (true) or removed.
     journal: Option<Vec<(bool, IndexEntry)>>,
@@ -56,9 +56,9 @@ pub(crate) struct Storage {
     load_error: Option<NodeError>,
 }
 
-impl Storage {
+impl RecordStoreState {
     /// Creates a storage with an empty index. [`Self::add_terms`] fills it.
-    pub(crate) const fn new(epochs: Epochs) -> Self {
+    pub(crate) const fn new(epochs: EpochSecrets) -> Self {
         Self { epochs, index: BTreeSet::new(), journal: None, load_error: None }
     }
 
@@ -83,21 +83,21 @@ impl Storage {
     }
 
     /// Returns the metadata of a resource, if it exists.
-    pub(crate) fn metadata(&self, rows: &dyn Rows, id: Id) -> Result<Option<ResourceMeta>> {
+    pub(crate) fn metadata(&self, rows: &dyn RowStore, id: ResourceId) -> Result<Option<ResourceMeta>> {
         let row = rows.get(TABLE, &id.to_bytes())?;
         row.map(|value| self.open(id, &value)).transpose()
     }
 
     /// Builds the row that stores a resource's metadata.
-    pub(crate) fn row(&mut self, id: Id, meta: &ResourceMeta) -> Result<Change> {
+    pub(crate) fn row(&mut self, id: ResourceId, meta: &ResourceMeta) -> Result<RowChange> {
         self.seal(TABLE, &id.to_bytes(), &meta.to_bytes())
     }
 
     /// Builds a row whose value is `text`, sealed by the newest epoch's secret.
-    pub(crate) fn seal(&mut self, table: &'static str, key: &[u8], text: &[u8]) -> Result<Change> {
+    pub(crate) fn seal(&mut self, table: &'static str, key: &[u8], text: &[u8]) -> Result<RowChange> {
         let (epoch, secret) = self.epochs.newest()?;
         let sealed = secret.seal(RowLocation { table, key }, text)?;
-        Ok(Change { table, key: key.to_vec(), value: Some([&epoch.to_be_bytes()[..], &sealed].concat()) })
+        Ok(RowChange { table, key: key.to_vec(), value: Some([&epoch.to_be_bytes()[..], &sealed].concat()) })
     }
 
     /// Opens the value of a row that [`Self::seal`] built.
@@ -110,9 +110,9 @@ impl Storage {
     /// Calls `visit` with the metadata of every resource under `prefix`.
     pub(crate) fn each(
         &mut self,
-        rows: &dyn Rows,
+        rows: &dyn RowStore,
         prefix: &[u8],
-        mut visit: impl FnMut(&mut Self, Id, ResourceMeta) -> Result,
+        mut visit: impl FnMut(&mut Self, ResourceId, ResourceMeta) -> Result,
     ) -> Result {
         let mut from = prefix.to_vec();
         loop {
@@ -124,10 +124,15 @@ impl Storage {
     }
 
     /// Returns one page of resource metadata under `prefix`, starting at the key `from`.
-    pub(crate) fn page(&self, rows: &dyn Rows, prefix: &[u8], from: &[u8]) -> Result<Vec<(Id, ResourceMeta)>> {
+    pub(crate) fn page(
+        &self,
+        rows: &dyn RowStore,
+        prefix: &[u8],
+        from: &[u8],
+    ) -> Result<Vec<(ResourceId, ResourceMeta)>> {
         let page = rows.from(TABLE, from, PAGE)?.into_iter().take_while(|(key, _)| key.starts_with(prefix));
         page.map(|(key, value)| {
-            let id = Id::from_bytes(&key).ok_or_else(damaged)?;
+            let id = ResourceId::from_bytes(&key).ok_or_else(damaged)?;
             Ok((id, self.open(id, &value)?))
         })
         .collect()
@@ -144,12 +149,12 @@ impl Storage {
     }
 
     /// Re-encrypts one page of secrets under the newest epoch, starting at `from`. Returns the start of the next page.
-    pub(crate) fn renew(&mut self, rows: &dyn Rows, from: &[u8]) -> Result<Option<Vec<u8>>> {
+    pub(crate) fn renew(&mut self, rows: &dyn RowStore, from: &[u8]) -> Result<Option<Vec<u8>>> {
         let page = rows.from(TABLE, from, PAGE)?;
         let Some((last, _)) = page.last() else { return Ok(None) };
         let next = [&last[..], &[0]].concat();
         let renew = |(key, value): &(Vec<u8>, Vec<u8>)| {
-            let id = Id::from_bytes(key).ok_or_else(damaged)?;
+            let id = ResourceId::from_bytes(key).ok_or_else(damaged)?;
             let meta = self.open(id, value)?;
             self.row(id, &meta)
         };
@@ -163,23 +168,28 @@ impl Storage {
     }
 
     /// Returns one page of resources whose epoch file is missing, starting at `from`.
-    pub(crate) fn lost(&self, rows: &dyn Rows, from: &[u8]) -> Result<LostResources> {
+    pub(crate) fn lost(&self, rows: &dyn RowStore, from: &[u8]) -> Result<LostResources> {
         let page = rows.from(TABLE, from, PAGE)?;
         let next = page.last().map(|(last, _)| [&last[..], &[0]].concat());
-        let lost = page.iter().filter_map(|(key, value)| Some((Id::from_bytes(key)?, epoch_of(value)?.0)));
+        let lost = page.iter().filter_map(|(key, value)| Some((ResourceId::from_bytes(key)?, epoch_of(value)?.0)));
         Ok(LostResources { lost: lost.filter(|(_, epoch)| self.epochs.secret(*epoch).is_none()).collect(), next })
     }
 
     /// Finds the member's resources of `kind` that match at least one value in each group.
-    pub(crate) fn find(&self, member: MemberId, kind: Kind, search: &[Vec<SearchValue>]) -> BTreeSet<Id> {
+    pub(crate) fn find(
+        &self,
+        member: MemberId,
+        kind: FhirResourceType,
+        search: &[Vec<SearchValue>],
+    ) -> BTreeSet<ResourceId> {
         let having = |one: &SearchValue| self.having(member, kind, one);
-        let mut sets = search.iter().map(|any| any.iter().flat_map(having).collect::<BTreeSet<Id>>());
+        let mut sets = search.iter().map(|any| any.iter().flat_map(having).collect::<BTreeSet<ResourceId>>());
         let first = sets.next().unwrap_or_default();
         sets.fold(first, |found, set| found.intersection(&set).copied().collect())
     }
 
-    fn having(&self, member: MemberId, kind: Kind, search: &SearchValue) -> Vec<Id> {
-        let from = (member, search.parameter(), search.first(), Id::MIN);
+    fn having(&self, member: MemberId, kind: FhirResourceType, search: &SearchValue) -> Vec<ResourceId> {
+        let from = (member, search.parameter(), search.first(), ResourceId::MIN);
         let is_near = |entry: &&IndexEntry| {
             (entry.0, entry.1) == (member, search.parameter()) && (!search.is_contiguous() || search.matches(&entry.2))
         };
@@ -188,7 +198,7 @@ impl Storage {
     }
 
     /// Adds a resource's search terms to the index.
-    pub(crate) fn add_terms(&mut self, member: MemberId, id: Id, terms: SearchTerms) {
+    pub(crate) fn add_terms(&mut self, member: MemberId, id: ResourceId, terms: SearchTerms) {
         for entry in index_entries(member, id, terms) {
             if self.index.insert(entry.clone()) {
                 self.journal.iter_mut().for_each(|journal| journal.push((true, entry.clone())));
@@ -197,7 +207,7 @@ impl Storage {
     }
 
     /// Removes a resource's search terms from the index.
-    pub(crate) fn remove_terms(&mut self, member: MemberId, id: Id, terms: SearchTerms) {
+    pub(crate) fn remove_terms(&mut self, member: MemberId, id: ResourceId, terms: SearchTerms) {
         for entry in index_entries(member, id, terms) {
             if self.index.remove(&entry) {
                 self.journal.iter_mut().for_each(|journal| journal.push((false, entry.clone())));
@@ -222,7 +232,7 @@ impl Storage {
         }
     }
 
-    fn open(&self, id: Id, value: &[u8]) -> Result<ResourceMeta> {
+    fn open(&self, id: ResourceId, value: &[u8]) -> Result<ResourceMeta> {
         ResourceMeta::from_bytes(&self.unseal(TABLE, &id.to_bytes(), value)?).ok_or_else(damaged)
     }
 }
@@ -241,8 +251,8 @@ impl ResourceMeta {
         let (member, rest) = rest.split_first_chunk()?;
         let (since, lots) = rest.split_first_chunk()?;
         Some(Self {
-            secret: Secret::new(*secret),
-            kind: Kind::ALL.into_iter().find(|known| *known as u8 == kind)?,
+            secret: RowSecret::new(*secret),
+            kind: FhirResourceType::ALL.into_iter().find(|known| *known as u8 == kind)?,
             version: u32::from_be_bytes(*version),
             member: MemberId(u32::from_be_bytes(*member)),
             since: UnixMillis(u64::from_be_bytes(*since)),
@@ -252,13 +262,17 @@ impl ResourceMeta {
 }
 
 /// Returns the index entries for a resource, including one for its ID.
-fn index_entries(member: MemberId, id: Id, SearchTerms(terms): SearchTerms) -> impl Iterator<Item = IndexEntry> {
-    let own = (Parameter::Id, Term::Normalized(id.to_string()));
+fn index_entries(
+    member: MemberId,
+    id: ResourceId,
+    SearchTerms(terms): SearchTerms,
+) -> impl Iterator<Item = IndexEntry> {
+    let own = (SearchParameter::Id, IndexedTerm::Normalized(id.to_string()));
     terms.into_iter().chain([own]).map(move |(parameter, word)| (member, parameter, word, id))
 }
 
 /// Returns the first key after a resource's row.
-pub(crate) fn after(id: Id) -> Vec<u8> {
+pub(crate) fn after(id: ResourceId) -> Vec<u8> {
     [&id.to_bytes()[..], &[0]].concat()
 }
 

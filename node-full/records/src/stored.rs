@@ -1,6 +1,6 @@
 //! A stored resource and its FHIR form: the received document plus the ID and version that the node assigns.
 
-use crate::{element, id::Id, resource::Resource};
+use crate::{element, id::ResourceId, resource::FhirResource};
 use medproof_basics::clock;
 use medproof_core::header::UnixMillis;
 use serde::ser::{Error, Serialize, SerializeMap, Serializer};
@@ -11,13 +11,13 @@ use serde_json::{Map, Value, json};
 #[expect(clippy::exhaustive_structs, reason = "a stored resource has exactly these fields")]
 pub struct StoredResource {
     /// The resource ID.
-    pub id: Id,
+    pub id: ResourceId,
     /// The version number, starting at 1.
     pub version: u32,
     /// The time at which this version was written.
     pub time: UnixMillis,
     /// The content.
-    pub resource: Resource,
+    pub resource: FhirResource,
 }
 
 impl Serialize for StoredResource {

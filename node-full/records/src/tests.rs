@@ -4,8 +4,8 @@
 
 use super::*;
 use medproof_basics::{
-    caller::Purpose,
-    folder::{self, Folder},
+    caller::PurposeOfUse,
+    folder::{self, DataFolder},
     rows::MemoryRows,
 };
 use medproof_core::{hash::Digest, identity::MemberId};
@@ -18,24 +18,24 @@ use std::{
 };
 
 const NOW: UnixMillis = UnixMillis(1_800_000_000_000);
-const CONFIG: config::Records = config::Records { window_minutes: 15, keep_days: 0 };
+const CONFIG: config::RecordsConfig = config::RecordsConfig { window_minutes: 15, keep_days: 0 };
 const TABLES: [&str; 4] = [storage::TABLE, RECORD, ACCESS, due::TABLE];
 
 struct Fixture {
     dir: tempfile::TempDir,
-    rows: Arc<dyn Rows>,
-    records: Arc<Records>,
+    rows: Arc<dyn RowStore>,
+    records: Arc<PatientRecordStore>,
 }
 
 impl Fixture {
     fn new() -> Self {
         let dir = tempfile::tempdir().expect("a folder");
-        Folder::new(dir.path()).create().expect("made");
+        DataFolder::new(dir.path()).create().expect("made");
         Self::on(dir, Arc::new(MemoryRows::default()))
     }
 
-    fn on(dir: tempfile::TempDir, rows: Arc<dyn Rows>) -> Self {
-        let records = Records::open(&Folder::new(dir.path()), Arc::clone(&rows), CONFIG);
+    fn on(dir: tempfile::TempDir, rows: Arc<dyn RowStore>) -> Self {
+        let records = PatientRecordStore::open(&DataFolder::new(dir.path()), Arc::clone(&rows), CONFIG);
         Self { dir, rows, records }
     }
 
@@ -50,54 +50,54 @@ impl Fixture {
     }
 
     fn keys(&self) -> Vec<String> {
-        let entries = fs::read_dir(Folder::new(self.dir.path()).keys()).expect("read");
+        let entries = fs::read_dir(DataFolder::new(self.dir.path()).keys()).expect("read");
         let mut names: Vec<String> =
             entries.map(|entry| entry.expect("an entry").file_name().to_string_lossy().into_owned()).collect();
         names.sort();
         names
     }
 
-    fn enter(&self, kind: Kind, text: &str) -> Id {
-        let resource = Resource::read(kind, text).expect("a resource");
+    fn enter(&self, kind: FhirResourceType, text: &str) -> ResourceId {
+        let resource = FhirResource::read(kind, text).expect("a resource");
         self.records.create(context(&nurse()), &Digest::ZERO, resource).expect("entered").id
     }
 
-    fn patient(&self, name: &str) -> Id {
-        self.enter(Kind::Patient, &format!(r#"{{"resourceType":"Patient","name":[{{"text":"{name}"}}]}}"#))
+    fn patient(&self, name: &str) -> ResourceId {
+        self.enter(FhirResourceType::Patient, &format!(r#"{{"resourceType":"Patient","name":[{{"text":"{name}"}}]}}"#))
     }
 
-    fn vaccine(&self, patient: Id) -> Id {
+    fn vaccine(&self, patient: ResourceId) -> ResourceId {
         let text = format!(
             r#"{{"resourceType":"Immunization","status":"completed","vaccineCode":{{"text":"MMR"}},
             "occurrenceDateTime":"2026-12-18","patient":{{"reference":"Patient/{patient}"}}}}"#
         );
-        self.enter(Kind::Immunization, &text)
+        self.enter(FhirResourceType::Immunization, &text)
     }
 
-    fn read(&self, kind: Kind, id: Id) -> std::result::Result<String, &'static str> {
+    fn read(&self, kind: FhirResourceType, id: ResourceId) -> std::result::Result<String, &'static str> {
         let stored = self.records.read(context(&nurse()), kind, id, None);
         stored.map(|stored| stored.resource.text().to_owned()).map_err(|error| error.code().as_str())
     }
 
     fn create_error(&self) -> &'static str {
         let text = r#"{"resourceType":"Patient","name":[{"text":"New"}]}"#;
-        let resource = Resource::read(Kind::Patient, text).expect("a resource");
+        let resource = FhirResource::read(FhirResourceType::Patient, text).expect("a resource");
         self.records
             .create(context(&nurse()), &Digest::ZERO, resource)
             .map_or_else(|error| error.code().as_str(), |_| "")
     }
 
-    fn copy_of_rows(&self) -> Arc<dyn Rows> {
+    fn copy_of_rows(&self) -> Arc<dyn RowStore> {
         let copy = MemoryRows::default();
         copy.put(self.all_rows()).expect("written");
         Arc::new(copy)
     }
 
-    fn all_rows(&self) -> Vec<Change> {
+    fn all_rows(&self) -> Vec<RowChange> {
         let rows =
             |table| self.rows.from(table, &[], usize::MAX).expect("read").into_iter().map(move |row| (table, row));
         let rows = TABLES.into_iter().flat_map(rows);
-        rows.map(|(table, (key, value))| Change { table, key, value: Some(value) }).collect()
+        rows.map(|(table, (key, value))| RowChange { table, key, value: Some(value) }).collect()
     }
 }
 
@@ -106,7 +106,7 @@ fn context(caller: &Caller) -> AccessContext<'_> {
 }
 
 fn nurse() -> Caller {
-    Caller { subject: "nurse".into(), member: MemberId(1), staff: Vec::new(), purpose: Some(Purpose::Treat) }
+    Caller { subject: "nurse".into(), member: MemberId(1), staff: Vec::new(), purpose: Some(PurposeOfUse::Treat) }
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn rows_contain_no_plaintext() {
     let fixture = Fixture::new();
     let ada = fixture.patient("Lovelace");
     fixture.vaccine(ada);
-    for Change { table, value, .. } in fixture.all_rows() {
+    for RowChange { table, value, .. } in fixture.all_rows() {
         let value = value.unwrap_or_default();
         for word in [&b"Lovelace"[..], b"MMR", b"nurse", b"Immunization"] {
             assert!(!value.windows(word.len()).any(|window| window == word), "{table}");
@@ -130,25 +130,25 @@ fn old_backup_cannot_restore_an_erased_patient() {
     let backup = fixture.copy_of_rows();
     fixture.records.erase(context(&nurse()), ada).expect("erased");
     assert_eq!(fixture.records.erase(context(&nurse()), ada), Ok(()), "the same call again");
-    for (kind, id) in [(Kind::Patient, ada), (Kind::Immunization, vaccine)] {
+    for (kind, id) in [(FhirResourceType::Patient, ada), (FhirResourceType::Immunization, vaccine)] {
         assert_eq!(fixture.read(kind, id), Err("request.not-found"));
     }
-    assert!(fixture.read(Kind::Patient, eve).is_ok());
+    assert!(fixture.read(FhirResourceType::Patient, eve).is_ok());
     let left: Vec<_> = fixture.all_rows().into_iter().filter(|row| row.key.starts_with(&ada.to_bytes())).collect();
     assert!(left.is_empty() && fixture.records.due(UnixMillis(u64::MAX), None).expect("read").is_empty());
     assert_eq!(fixture.keys(), ["records-2.key"]);
 
     // The backup is unreadable even with all remaining keys.
     let fixture = Fixture::on(fixture.dir, backup);
-    assert_eq!(fixture.read(Kind::Patient, ada), Err("record.sealed"));
-    let (nurse, paging) = (nurse(), Paging { from: 0, most: 9, order: Vec::new() });
-    let criteria = SearchValue::read(Parameter::Name, None, "money").expect("a name");
-    let found = fixture.records.find(context(&nurse), Kind::Patient, &criteria, &paging);
+    assert_eq!(fixture.read(FhirResourceType::Patient, ada), Err("record.sealed"));
+    let (nurse, paging) = (nurse(), PagingOptions { from: 0, most: 9, order: Vec::new() });
+    let criteria = SearchValue::read(SearchParameter::Name, None, "money").expect("a name");
+    let found = fixture.records.find(context(&nurse), FhirResourceType::Patient, &criteria, &paging);
     assert_eq!(found.map(drop).map_err(|error| error.code().as_str()), Err("record.sealed"));
     assert_eq!(fixture.create_error(), "record.sealed");
 
     // A key file with unsafe permissions is reported instead of being treated as lost, so no readable data is deleted.
-    let keys = Folder::new(fixture.dir.path()).keys();
+    let keys = DataFolder::new(fixture.dir.path()).keys();
     let put_back = keys.join("records-1.key");
     folder::write_public(&put_back, b"").expect("written");
     assert_eq!(fixture.records.remove_unreadable().map_err(|error| error.code().as_str()), Err("node.key.mode"));
@@ -158,8 +158,8 @@ fn old_backup_cannot_restore_an_erased_patient() {
     assert_eq!(fixture.records.remove_unreadable(), Ok(3));
     assert_eq!(fixture.keys(), ["records-2.key", "records-3.key"], "a lost number is not used again");
     let again = fixture.patient("Lovelace");
-    assert!(fixture.read(Kind::Patient, again).is_ok());
-    assert_eq!(fixture.read(Kind::Patient, eve), Err("request.not-found"));
+    assert!(fixture.read(FhirResourceType::Patient, again).is_ok());
+    assert_eq!(fixture.read(FhirResourceType::Patient, eve), Err("request.not-found"));
 }
 
 #[test]
@@ -170,34 +170,36 @@ fn interrupted_erasure_finishes_at_the_next_start() {
     assert_eq!(fixture.keys(), ["records-1.key", "records-2.key"]);
     let fixture = Fixture::on(fixture.dir, fixture.rows).settled();
     assert_eq!(fixture.keys(), ["records-2.key"]);
-    assert!(fixture.read(Kind::Patient, ada).is_ok() && fixture.read(Kind::Patient, eve).is_ok());
+    assert!(
+        fixture.read(FhirResourceType::Patient, ada).is_ok() && fixture.read(FhirResourceType::Patient, eve).is_ok()
+    );
 
     // Simulate a crash while the old file was being overwritten. The remains decrypt nothing and block nothing.
-    let zeros = Folder::new(fixture.dir.path()).keys().join("records-1.key");
+    let zeros = DataFolder::new(fixture.dir.path()).keys().join("records-1.key");
     folder::write_private(&zeros, format!("{}\n", "0".repeat(64)).as_bytes()).expect("written");
     fs::set_permissions(&zeros, fs::Permissions::from_mode(0o400)).expect("changed");
     let fixture = Fixture::on(fixture.dir, fixture.rows).settled();
     assert_eq!(fixture.keys(), ["records-2.key"]);
-    assert!(fixture.read(Kind::Patient, ada).is_ok());
+    assert!(fixture.read(FhirResourceType::Patient, ada).is_ok());
 }
 
 #[test]
 fn restoring_a_key_file_restores_access() {
     let fixture = Fixture::new();
     let ada = fixture.patient("Lovelace");
-    let file = Folder::new(fixture.dir.path()).keys().join("records-1.key");
+    let file = DataFolder::new(fixture.dir.path()).keys().join("records-1.key");
     let away = fixture.dir.path().join("away");
     fs::rename(&file, &away).expect("moved");
     let fixture = Fixture::on(fixture.dir, fixture.rows);
-    assert_eq!(fixture.read(Kind::Patient, ada), Err("record.sealed"));
+    assert_eq!(fixture.read(FhirResourceType::Patient, ada), Err("record.sealed"));
     fs::rename(&away, &file).expect("moved");
     assert_eq!(fixture.records.remove_unreadable(), Ok(0));
-    assert!(fixture.read(Kind::Patient, ada).is_ok());
+    assert!(fixture.read(FhirResourceType::Patient, ada).is_ok());
 
     // If the file is deleted while the node runs, the node rewrites it from memory.
     fs::remove_file(&file).expect("removed");
     assert_eq!(fixture.records.remove_unreadable(), Ok(0));
-    assert!(file.exists() && fixture.read(Kind::Patient, ada).is_ok());
+    assert!(file.exists() && fixture.read(FhirResourceType::Patient, ada).is_ok());
 }
 
 #[test]
@@ -205,20 +207,20 @@ fn swapped_rows_fail_to_decrypt() {
     let fixture = Fixture::new();
     let (ada, eve) = (fixture.patient("Lovelace"), fixture.patient("Moneypenny"));
     for table in [storage::TABLE, RECORD] {
-        let row = |id: Id| if table == RECORD { version_key(id, 1) } else { id.to_bytes() };
+        let row = |id: ResourceId| if table == RECORD { version_key(id, 1) } else { id.to_bytes() };
         let mine = fixture.rows.get(table, &row(ada)).expect("read");
         let others = fixture.rows.get(table, &row(eve)).expect("read");
-        fixture.rows.put(vec![Change { table, key: row(ada), value: others }]).expect("written");
-        assert_eq!(fixture.read(Kind::Patient, ada), Err("record.damaged"), "{table}");
+        fixture.rows.put(vec![RowChange { table, key: row(ada), value: others }]).expect("written");
+        assert_eq!(fixture.read(FhirResourceType::Patient, ada), Err("record.damaged"), "{table}");
         // Neither a restart nor removing unreadable records may hide the missing patient.
-        let folder = Folder::new(fixture.dir.path());
-        let started = Records::open(&folder, Arc::clone(&fixture.rows), CONFIG);
+        let folder = DataFolder::new(fixture.dir.path());
+        let started = PatientRecordStore::open(&folder, Arc::clone(&fixture.rows), CONFIG);
         for _ in 0..2 {
             assert_eq!(started.lock().map(drop).map_err(|error| error.code().as_str()), Err("record.damaged"));
             assert_eq!(started.remove_unreadable().map_err(|error| error.code().as_str()), Err("record.damaged"));
         }
-        fixture.rows.put(vec![Change { table, key: row(ada), value: mine }]).expect("written");
-        assert!(fixture.read(Kind::Patient, ada).is_ok());
+        fixture.rows.put(vec![RowChange { table, key: row(ada), value: mine }]).expect("written");
+        assert!(fixture.read(FhirResourceType::Patient, ada).is_ok());
     }
 }
 

@@ -1,18 +1,18 @@
 //! Creates and updates resources. Each version is written atomically with its related rows.
 
 use crate::{
-    AccessAction, AccessContext, Id, Kind, Parameter, RECORD, Records, Resource, Search, SearchValue, StoredResource,
-    Version,
+    AccessAction, AccessContext, FhirResource, FhirResourceType, FhirSearch, PatientRecordStore, RECORD, ResourceId,
+    ResourceVersion, SearchParameter, SearchValue, StoredResource,
     commitment::CommitmentKey,
     damaged, due, resource,
-    seal::{RowLocation, Secret},
-    storage::{ResourceMeta, Storage},
+    seal::{RowLocation, RowSecret},
+    storage::{RecordStoreState, ResourceMeta},
     version_key,
 };
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::hash::Digest;
 use zeroize::Zeroizing;
@@ -27,32 +27,37 @@ pub struct WriteResult {
     pub is_new: bool,
 }
 
-impl Records {
+impl PatientRecordStore {
     /// Creates a resource unless the search matches an existing one, which is then returned.
     pub fn create_unless(
         &self,
         context: AccessContext<'_>,
-        call: &Digest,
-        new: (Option<&Search>, Resource),
+        request_id: &Digest,
+        new: (Option<&FhirSearch>, FhirResource),
     ) -> Result<WriteResult> {
         let mut storage = self.lock()?;
-        self.create_unless_in(&mut storage, context, call, new)
+        self.create_unless_in(&mut storage, context, request_id, new)
     }
 
     /// Creates a resource. `call` is the request's idempotency value: a retry within 30 days returns the original
     /// resource.
-    pub fn create(&self, context: AccessContext<'_>, call: &Digest, resource: Resource) -> Result<StoredResource> {
+    pub fn create(
+        &self,
+        context: AccessContext<'_>,
+        request_id: &Digest,
+        resource: FhirResource,
+    ) -> Result<StoredResource> {
         let mut storage = self.lock()?;
-        self.create_in(&mut storage, context, call, resource)
+        self.create_in(&mut storage, context, request_id, resource)
     }
 
     /// Writes a new version of a resource. `version` must be the current one.
     pub fn update(
         &self,
         context: AccessContext<'_>,
-        id: Id,
+        id: ResourceId,
         version: u32,
-        resource: Resource,
+        resource: FhirResource,
     ) -> Result<StoredResource> {
         let mut storage = self.lock()?;
         self.update_in(&mut storage, context, (id, version), resource)
@@ -60,17 +65,17 @@ impl Records {
 
     pub(crate) fn create_unless_in(
         &self,
-        storage: &mut Storage,
+        storage: &mut RecordStoreState,
         context: AccessContext<'_>,
-        call: &Digest,
-        (unless, resource): (Option<&Search>, Resource),
+        request_id: &Digest,
+        (unless, resource): (Option<&FhirSearch>, FhirResource),
     ) -> Result<WriteResult> {
         let kind = resource.kind();
         let found =
             unless.map(|search| storage.find(context.caller.member, kind, search.criteria())).unwrap_or_default();
         let mut found = found.into_iter();
         let Some(id) = found.next() else {
-            return Ok(WriteResult { kept: self.create_in(storage, context, call, resource)?, is_new: true });
+            return Ok(WriteResult { kept: self.create_in(storage, context, request_id, resource)?, is_new: true });
         };
         if found.next().is_some() {
             return Err(NodeError::new(Code::RecordSeveral));
@@ -78,8 +83,12 @@ impl Records {
         let meta = self.metadata(storage, context, kind, id)?;
         let (stored, _) = self.version(id, &meta, meta.version)?;
         let mut changes = self.access_log_rows(storage, context, &[(id, &meta)], AccessAction::Read)?;
-        if kind == Kind::Patient && *call != Digest::ZERO {
-            changes.push(Change { table: FOUND, key: Id::new_patient(call)?.to_bytes(), value: Some(id.to_bytes()) });
+        if kind == FhirResourceType::Patient && *request_id != Digest::ZERO {
+            changes.push(RowChange {
+                table: FOUND,
+                key: ResourceId::new_patient(request_id)?.to_bytes(),
+                value: Some(id.to_bytes()),
+            });
         }
         self.rows.put(changes)?;
         Ok(WriteResult { kept: stored, is_new: false })
@@ -87,10 +96,10 @@ impl Records {
 
     pub(crate) fn create_in(
         &self,
-        storage: &mut Storage,
+        storage: &mut RecordStoreState,
         context: AccessContext<'_>,
-        call: &Digest,
-        resource: Resource,
+        request_id: &Digest,
+        resource: FhirResource,
     ) -> Result<StoredResource> {
         let patient = resource.subject();
         if let Some(patient) = patient {
@@ -98,10 +107,10 @@ impl Records {
         }
         let name = |call| match patient {
             Some(patient) => patient.new_record(call),
-            None if resource.kind() == Kind::Medication => Id::new_medicine(call),
-            None => Id::new_patient(call),
+            None if resource.kind() == FhirResourceType::Medication => ResourceId::new_medicine(call),
+            None => ResourceId::new_patient(call),
         };
-        let mut id = name(call)?;
+        let mut id = name(request_id)?;
         self.refuse_repeat_after_erasure(context, id)?;
         if let Some(meta) = storage.metadata(&self.rows, id)? {
             if context.now.0 < meta.since.0.saturating_add(IDEMPOTENCY_TTL_MS) {
@@ -111,7 +120,7 @@ impl Records {
         } else if self.was_erased(id)? {
             id = name(&Digest::ZERO)?;
         }
-        let (secret, kind) = (Secret::generate()?, resource.kind());
+        let (secret, kind) = (RowSecret::generate()?, resource.kind());
         let meta =
             ResourceMeta { secret, kind, version: 1, member: context.caller.member, since: context.now, lots: 0 };
         let stored = self.write(storage, context, (id, meta), resource)?;
@@ -123,10 +132,10 @@ impl Records {
 
     pub(crate) fn update_in(
         &self,
-        storage: &mut Storage,
+        storage: &mut RecordStoreState,
         context: AccessContext<'_>,
-        (id, version): (Id, u32),
-        resource: Resource,
+        (id, version): (ResourceId, u32),
+        resource: FhirResource,
     ) -> Result<StoredResource> {
         let meta = self.metadata(storage, context, resource.kind(), id)?;
         if resource.subject().is_some_and(|patient| patient != id.patient()) {
@@ -151,14 +160,19 @@ impl Records {
     }
 
     /// Refuses an id that names no patient of the caller's member.
-    pub(crate) fn require_patient(&self, storage: &Storage, context: AccessContext<'_>, patient: Id) -> Result {
-        let meta = self.metadata(storage, context, Kind::Patient, patient);
+    pub(crate) fn require_patient(
+        &self,
+        storage: &RecordStoreState,
+        context: AccessContext<'_>,
+        patient: ResourceId,
+    ) -> Result {
+        let meta = self.metadata(storage, context, FhirResourceType::Patient, patient);
         meta.map(drop).map_err(|error| map_not_found(error, || NodeError::new(Code::RecordPatient)))
     }
 
     /// Refuses to create `id` if the same request created or found a patient who was erased in the last 30 days.
-    fn refuse_repeat_after_erasure(&self, context: AccessContext<'_>, id: Id) -> Result {
-        let found = self.rows.get(FOUND, &id.to_bytes())?.and_then(|bytes| Id::from_bytes(&bytes));
+    fn refuse_repeat_after_erasure(&self, context: AccessContext<'_>, id: ResourceId) -> Result {
+        let found = self.rows.get(FOUND, &id.to_bytes())?.and_then(|bytes| ResourceId::from_bytes(&bytes));
         for patient in [id].into_iter().chain(found) {
             if self.erased_at(patient)?.is_some_and(|time| context.now.0 < time.0.saturating_add(IDEMPOTENCY_TTL_MS)) {
                 return Err(NodeError::new(Code::RecordErased));
@@ -170,21 +184,21 @@ impl Records {
     /// Atomically writes a version and its related rows. Fails if another patient has one of its identifiers.
     pub(crate) fn write(
         &self,
-        storage: &mut Storage,
+        storage: &mut RecordStoreState,
         context: AccessContext<'_>,
-        (id, meta): (Id, ResourceMeta),
-        resource: Resource,
+        (id, meta): (ResourceId, ResourceMeta),
+        resource: FhirResource,
     ) -> Result<StoredResource> {
         let meta = ResourceMeta { lots: resource.lot_filter(), ..meta };
         for identifier in resource.unique_identifiers().filter(|_| id.is_patient()) {
-            let criteria = [vec![SearchValue::whole(Parameter::Identifier, &identifier)]];
-            let same = storage.find(context.caller.member, Kind::Patient, &criteria);
+            let criteria = [vec![SearchValue::whole(SearchParameter::Identifier, &identifier)]];
+            let same = storage.find(context.caller.member, FhirResourceType::Patient, &criteria);
             if let Some(other) = same.into_iter().find(|other| *other != id) {
                 return Err(NodeError::new(Code::RecordIdentifier).with("patient", other));
             }
         }
         if let Some(medicine) = resource.medicine().filter(|_| resource.was_given()) {
-            self.metadata(storage, context, Kind::Medication, medicine)
+            self.metadata(storage, context, FhirResourceType::Medication, medicine)
                 .map_err(|error| map_not_found(error, resource::no_medicine))?;
         }
         let committed = if id.is_record() { Some(CommitmentKey::new(&resource)?) } else { None };
@@ -192,11 +206,11 @@ impl Records {
         if let Some(committed) = &committed {
             changes.push(due::row(context, committed, &resource, self.config.window_minutes)?);
         }
-        let version = Version { time_ms: context.now.0, text: resource.text().to_owned(), committed };
+        let version = ResourceVersion { time_ms: context.now.0, text: resource.text().to_owned(), committed };
         let text = Zeroizing::new(serde_json::to_vec(&version).map_err(|_| damaged())?);
         let key = version_key(id, meta.version);
         let value = meta.secret.seal(RowLocation { table: RECORD, key: &key }, &text)?;
-        changes.push(Change { table: RECORD, key, value: Some(value) });
+        changes.push(RowChange { table: RECORD, key, value: Some(value) });
         changes.push(storage.row(id, &meta)?);
         let action = if meta.version == 1 { AccessAction::Create } else { AccessAction::Update };
         changes.extend(self.access_log_rows(storage, context, &[(id, &meta)], action)?);

@@ -7,17 +7,17 @@
 #[path = "../tests/ledger/mod.rs"]
 mod ledger;
 
-use ledger::{HOSPITAL, Ledger, MANUFACTURER, at_site, receive, register_packs, ship_to};
+use ledger::{HOSPITAL, MANUFACTURER, TestLedger, at_site, receive, register_packs, ship_to};
 use medproof_core::{header::UnixMillis, leaf::Parent};
-use medproof_rules::body::{Act, Aggregate, Reading, Release, Temperature};
+use medproof_rules::body::{Act, Aggregate, Reading, Release, TemperatureSpan};
 use std::time::Instant;
 
 const PACKS: usize = 10_000;
 const EVENTS: u32 = 5;
 
 /// Builds the maximum number of disjoint out-of-range intervals for one event.
-fn temperatures(round: u64) -> Vec<Temperature> {
-    let span = |n: u64| Temperature {
+fn temperatures(round: u64) -> Vec<TemperatureSpan> {
+    let span = |n: u64| TemperatureSpan {
         start: UnixMillis(n * 100_000 + round),
         end: UnixMillis(n * 100_000 + 50_000 + n),
         lowest_decicelsius: 90,
@@ -28,12 +28,12 @@ fn temperatures(round: u64) -> Vec<Temperature> {
 
 fn main() {
     println!("{:<28} {:>12} {:>16}", "10,000 packs an event", "ms an event", "packs a second");
-    let mut ledger = Ledger::stocked(&[]);
+    let mut ledger = TestLedger::stocked(&[]);
     for round in 0..EVENTS {
         let serials: Vec<String> = (0..PACKS).map(|n| format!("{round}S{n:011}")).collect();
         let serials: Vec<&str> = serials.iter().map(String::as_str).collect();
         let is_last = round + 1 == EVENTS;
-        let mut run = |name: &str, packs: usize, member: u32, act: &dyn Fn(&Ledger) -> Act| {
+        let mut run = |name: &str, packs: usize, member: u32, act: &dyn Fn(&TestLedger) -> Act| {
             let act = act(&ledger);
             let (event, body_bytes) = ledger.prepare(member, act);
             let started = Instant::now();

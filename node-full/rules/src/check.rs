@@ -3,13 +3,13 @@
 //! They run in this order: existence, location, state, lot and product, and the sender's capacity.
 
 use crate::{
-    body::{Capacity, EventSalt, Items, Site},
+    body::{Capacity, EventItems, EventSalt, SiteId},
     context::ExecutionContext,
     hold,
-    item::{Item, ItemLeaf, ParentUnit},
+    item::{ItemLeaf, ParentUnit, WorkingItem},
     overlay::ReadError,
     refusal::{ExecutionError, Level, Rule, refuse, require},
-    table::{Cell, Column, goes_forward},
+    table::{ItemColumn, TableCell, goes_forward},
 };
 use medproof_core::{
     custody,
@@ -22,21 +22,21 @@ use medproof_core::{
 
 /// The requirements that an event kind places on its items.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct ItemCheck {
-    pub(crate) column: Column,
+pub(crate) struct ItemRequirements {
+    pub(crate) column: ItemColumn,
     pub(crate) capacity: Capacity,
     /// The site, for actions that are only allowed at the site of the last change.
-    pub(crate) site: Option<Site>,
+    pub(crate) site: Option<SiteId>,
     /// The kind of event being undone.
     pub(crate) undone: Option<EventKind>,
 }
 
-impl ItemCheck {
-    pub(crate) const fn new(column: Column, capacity: Capacity) -> Self {
+impl ItemRequirements {
+    pub(crate) const fn new(column: ItemColumn, capacity: Capacity) -> Self {
         Self { column, capacity, site: None, undone: None }
     }
 
-    pub(crate) const fn at(self, site: Site) -> Self {
+    pub(crate) const fn at(self, site: SiteId) -> Self {
         Self { site: Some(site), ..self }
     }
 
@@ -46,7 +46,10 @@ impl ItemCheck {
 
     /// Returns true if the kind may act on an item that is inside a live unit.
     const fn acts_in_place(self) -> bool {
-        matches!(self.column, Column::Lock | Column::Unlock | Column::Quarantine | Column::Release | Column::Stolen)
+        matches!(
+            self.column,
+            ItemColumn::Lock | ItemColumn::Unlock | ItemColumn::Quarantine | ItemColumn::Release | ItemColumn::Stolen
+        )
     }
 }
 
@@ -73,9 +76,9 @@ impl ExecutionContext<'_, '_> {
     /// Checks each item, applies `act` to it, appends this event to its chain and writes it.
     pub(crate) fn update_items(
         &mut self,
-        items: &Items,
-        check: ItemCheck,
-        mut act: impl FnMut(&mut Self, &mut Item) -> Result<(), ExecutionError>,
+        items: &EventItems,
+        check: ItemRequirements,
+        mut act: impl FnMut(&mut Self, &mut WorkingItem) -> Result<(), ExecutionError>,
     ) -> Result<(), ExecutionError> {
         self.for_each_checked(items, check, |context, mut item| {
             context.leave_dissolved_unit(&mut item)?;
@@ -88,45 +91,45 @@ impl ExecutionContext<'_, '_> {
     /// Checks each item and passes it to `act`.
     pub(crate) fn for_each_checked(
         &mut self,
-        items: &Items,
-        check: ItemCheck,
-        mut act: impl FnMut(&mut Self, Item) -> Result<(), ExecutionError>,
+        items: &EventItems,
+        check: ItemRequirements,
+        mut act: impl FnMut(&mut Self, WorkingItem) -> Result<(), ExecutionError>,
     ) -> Result<(), ExecutionError> {
         for (index, item) in items.units.iter().enumerate() {
-            let opened = self.open_unit(item.unit, item.salt, &check);
+            let opened = self.load_checked_unit(item.unit, item.salt, &check);
             opened.and_then(|item| act(self, item)).map_err(|error| error.at_item(index))?;
         }
         for (index, item) in (items.units.len()..).zip(&items.packs) {
-            let opened = self.open_pack(&item.pack, item.salt, &check);
+            let opened = self.load_checked_pack(&item.pack, item.salt, &check);
             opened.and_then(|item| act(self, item)).map_err(|error| error.at_item(index))?;
         }
         Ok(())
     }
 
     /// Loads a pack and runs all checks on it.
-    pub(crate) fn open_pack(
+    pub(crate) fn load_checked_pack(
         &mut self,
         pack: &PackId,
         salt: Option<EventSalt>,
-        check: &ItemCheck,
-    ) -> Result<Item, ExecutionError> {
+        check: &ItemRequirements,
+    ) -> Result<WorkingItem, ExecutionError> {
         let item = self.find_pack(pack)?;
         self.check(item, salt, check)
     }
 
     /// Loads a unit and runs all checks on it.
-    pub(crate) fn open_unit(
+    pub(crate) fn load_checked_unit(
         &mut self,
         unit: Parent,
         salt: Option<EventSalt>,
-        check: &ItemCheck,
-    ) -> Result<Item, ExecutionError> {
+        check: &ItemRequirements,
+    ) -> Result<WorkingItem, ExecutionError> {
         let item = self.find_unit(unit)?;
         self.check(item, salt, check)
     }
 
     /// Loads a registered pack by its canonical identity.
-    pub(crate) fn find_pack(&mut self, pack: &PackId) -> Result<Item, ExecutionError> {
+    pub(crate) fn find_pack(&mut self, pack: &PackId) -> Result<WorkingItem, ExecutionError> {
         let path = self.paths.pack(pack);
         let leaf = match self.leaves.leaf(&path)? {
             Some(Leaf::Pack(leaf)) => leaf.clone(),
@@ -140,22 +143,22 @@ impl ExecutionContext<'_, '_> {
         };
         let lot_path = leaf.lot.path(&path);
         match self.leaves.leaf(&lot_path)? {
-            Some(Leaf::Lot(lot)) => Ok(Item::of_pack(pack.clone(), path, leaf, lot.lot.clone())),
+            Some(Leaf::Lot(lot)) => Ok(WorkingItem::of_pack(pack.clone(), path, leaf, lot.lot.clone())),
             _ => Err(ReadError::Tree(lot_path).into()),
         }
     }
 
     /// Loads a unit, which must be the current generation and not dissolved.
-    pub(crate) fn find_unit(&mut self, unit: Parent) -> Result<Item, ExecutionError> {
+    pub(crate) fn find_unit(&mut self, unit: Parent) -> Result<WorkingItem, ExecutionError> {
         let Some(generation) = self.unit_head(unit.sscc)? else { return refuse(Rule::UnitAbsent) };
         require(generation == unit.generation, Rule::UnitGeneration)?;
         let (path, leaf) = self.referenced_unit(unit)?;
         require(!matches!(leaf.place, UnitPlace::Dissolved(_)), Rule::UnitDissolved)?;
-        Ok(Item::of_unit(unit, path, leaf.clone(), Some(leaf)))
+        Ok(WorkingItem::of_unit(unit, path, leaf.clone(), Some(leaf)))
     }
 
     /// Walks up the enclosing units until it finds the holder.
-    pub(crate) fn locate(&mut self, item: &Item) -> Result<ItemLocation, ExecutionError> {
+    pub(crate) fn locate(&mut self, item: &WorkingItem) -> Result<ItemLocation, ExecutionError> {
         let (mut parent, mut lost, mut holder_path, mut place) = (None, None, item.path, item.place);
         for _ in 0..=MAX_UNIT_DEPTH {
             let unit = match place {
@@ -173,7 +176,12 @@ impl ExecutionContext<'_, '_> {
     }
 
     /// Runs checks 2 to 5 of section 4.
-    fn check(&mut self, mut item: Item, salt: Option<EventSalt>, check: &ItemCheck) -> Result<Item, ExecutionError> {
+    fn check(
+        &mut self,
+        mut item: WorkingItem,
+        salt: Option<EventSalt>,
+        check: &ItemRequirements,
+    ) -> Result<WorkingItem, ExecutionError> {
         let location = self.locate(&item)?;
         let inside = match item.level() {
             Level::Unit => Rule::UnitInsideUnit,
@@ -198,30 +206,30 @@ impl ExecutionContext<'_, '_> {
     }
 
     /// Rejects actions that would bypass a lock by the issuer or a regulator.
-    fn check_authorities(&self, item: &Item) -> Result<(), ExecutionError> {
+    fn check_authorities(&self, item: &WorkingItem) -> Result<(), ExecutionError> {
         let is_free = hold::bits(item.prior) & hold::AUTHORITIES == 0 || self.is_regulator();
         match item.cell {
-            Cell::StaysByAuthority | Cell::BecomesByAuthority(_) => require(is_free, Rule::HoldAuthority),
+            TableCell::StaysByAuthority | TableCell::BecomesByAuthority(_) => require(is_free, Rule::HoldAuthority),
             _ => Ok(()),
         }
     }
 
-    fn check_undo(&mut self, item: &Item, check: &ItemCheck) -> Result<(), ExecutionError> {
-        let (Cell::Prior, Some(undone)) = (item.cell, check.undone) else { return Ok(()) };
+    fn check_undo(&mut self, item: &WorkingItem, check: &ItemRequirements) -> Result<(), ExecutionError> {
+        let (TableCell::Prior, Some(undone)) = (item.cell, check.undone) else { return Ok(()) };
         require(matches!(item.prior, Some(Prior::Undo { .. })), Rule::UndoNothing)?;
-        require(kind_that_made(item.known_state()?) == Some(undone.0), Rule::UndoKind)?;
-        self.require_undo_days(item)
+        require(undoable_kind_for(item.known_state()?) == Some(undone.0), Rule::UndoKind)?;
+        self.require_within_undo_period(item)
     }
 
     /// Rejects the event if the item's last change is older than the chain's undo period.
-    pub(crate) fn require_undo_days(&mut self, item: &Item) -> Result<(), ExecutionError> {
+    pub(crate) fn require_within_undo_period(&mut self, item: &WorkingItem) -> Result<(), ExecutionError> {
         let last = item.since.0.saturating_add(self.parameters()?.undo_days.into());
         require(self.today.0 <= last, Rule::UndoDays)
     }
 
     /// Blocks forward movement of restricted or expired goods (section 6.5). They may still be returned, counted and
     /// destroyed.
-    fn check_market(&mut self, item: &Item, column: Column) -> Result<(), ExecutionError> {
+    fn check_market(&mut self, item: &WorkingItem, column: ItemColumn) -> Result<(), ExecutionError> {
         let ItemLeaf::Pack { leaf, pack, .. } = &item.leaf else { return Ok(()) };
         if !goes_forward(column) {
             return Ok(());
@@ -236,10 +244,10 @@ impl ExecutionContext<'_, '_> {
 
     fn check_capacity(
         &mut self,
-        item: &Item,
+        item: &WorkingItem,
         location: &ItemLocation,
         salt: Option<EventSalt>,
-        check: &ItemCheck,
+        check: &ItemRequirements,
     ) -> Result<(), ExecutionError> {
         match check.capacity {
             Capacity::Holder => require(self.opens_holder(location, salt), Rule::HolderOther),
@@ -259,18 +267,18 @@ impl ExecutionContext<'_, '_> {
         salt.is_some_and(opens)
     }
 
-    fn opens_place(&self, item: &Item, salt: Option<EventSalt>, check: &ItemCheck) -> bool {
+    fn opens_place(&self, item: &WorkingItem, salt: Option<EventSalt>, check: &ItemRequirements) -> bool {
         let (Some(Prior::Undo { place, .. }), Some(EventSalt(salt)), Some(site)) = (item.prior, salt, check.site)
         else {
             return false;
         };
         // A shipper may report only goods in transit as stolen. A dispense, sample or export must be undone instead.
-        let is_applicable = check.column != Column::Stolen || item.state == State::InTransit.into();
+        let is_applicable = check.column != ItemColumn::Stolen || item.state == State::InTransit.into();
         is_applicable && custody::place(&custody::holder_salt(&salt, &item.path), self.sender(), site.0) == place
     }
 
     /// Returns the issuers of a pack's lot and product.
-    pub(crate) fn issuers(&mut self, item: &Item) -> Result<Vec<MemberId>, ExecutionError> {
+    pub(crate) fn issuers(&mut self, item: &WorkingItem) -> Result<Vec<MemberId>, ExecutionError> {
         let ItemLeaf::Pack { leaf, pack, .. } = &item.leaf else {
             return Ok(Vec::new());
         };
@@ -281,7 +289,7 @@ impl ExecutionContext<'_, '_> {
 }
 
 /// Returns the event kind that leads to an undoable state.
-const fn kind_that_made(state: State) -> Option<u16> {
+const fn undoable_kind_for(state: State) -> Option<u16> {
     match state {
         State::PartlyDispensed => Some(1001),
         State::Dispensed => Some(1000),

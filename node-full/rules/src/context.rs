@@ -1,10 +1,10 @@
 //! The execution context of one event: its access to the state and the effects it has produced.
 
 use crate::{
-    body::{EventSalt, Site},
-    effect::{Effect, ItemName, NewHolder},
+    body::{EventSalt, SiteId},
+    effect::{Effect, ItemId, NewHolder},
     item::ItemLeaf,
-    overlay::{Overlay, ReadError},
+    overlay::{ReadError, StateOverlay},
     refusal::{ExecutionError, Rule, refuse, require},
 };
 use medproof_core::{
@@ -30,7 +30,7 @@ pub(crate) struct ExecutionContext<'t, 's> {
     /// The header's time.
     pub(crate) now: UnixMillis,
     pub(crate) today: Day,
-    pub(crate) leaves: &'t mut Overlay<'s>,
+    pub(crate) leaves: &'t mut StateOverlay<'s>,
     pub(crate) effects: Vec<Effect>,
     /// The cached path of the last product looked up. Items are sorted by product, so it usually hits.
     last_product: Option<(ProductCode, Path)>,
@@ -56,7 +56,7 @@ impl<'t, 's> ExecutionContext<'t, 's> {
         now: UnixMillis,
         head: &'t EventHead,
         entry: LogEntry,
-        leaves: &'t mut Overlay<'s>,
+        leaves: &'t mut StateOverlay<'s>,
     ) -> Self {
         let (paths, today) = (Paths::new(chain_id), day_of(now));
         Self { chain_id, paths, head, entry, now, today, leaves, effects: Vec::new(), last_product: None }
@@ -80,7 +80,7 @@ impl<'t, 's> ExecutionContext<'t, 's> {
     }
 
     /// Decodes a state code. Fails if these rules do not know it.
-    pub(crate) fn known(&self, state: StateCode) -> Result<State, ExecutionError> {
+    pub(crate) fn decode_state(&self, state: StateCode) -> Result<State, ExecutionError> {
         state.known().ok_or_else(|| ReadError::State(state).into())
     }
 
@@ -95,12 +95,12 @@ impl<'t, 's> ExecutionContext<'t, 's> {
     }
 
     /// Computes the holder commitment for `member` at `path`, using this event's salt.
-    pub(crate) fn holder(&self, path: &Path, member: MemberId) -> Digest {
+    pub(crate) fn holder_commitment(&self, path: &Path, member: MemberId) -> Digest {
         custody::holder(&custody::holder_salt(&self.head.salt, path), member)
     }
 
     /// Computes the place commitment for the sender at `site` and `path`, using this event's salt.
-    pub(crate) fn place(&self, path: &Path, site: Site) -> Digest {
+    pub(crate) fn place_commitment(&self, path: &Path, site: SiteId) -> Digest {
         custody::place(&custody::holder_salt(&self.head.salt, path), self.sender(), site.0)
     }
 
@@ -126,7 +126,7 @@ impl<'t, 's> ExecutionContext<'t, 's> {
     }
 
     /// Loads a member, which must be admitted.
-    pub(crate) fn admitted(&mut self, member: MemberId) -> Result<leaf::Member, ExecutionError> {
+    pub(crate) fn admitted_member(&mut self, member: MemberId) -> Result<leaf::Member, ExecutionError> {
         let leaf = self.member_at(&self.paths.member(member))?;
         let admitted = leaf.filter(|leaf| leaf.known_state() == Some(MemberState::Admitted));
         admitted.map_or_else(|| refuse(Rule::MemberAbsent), Ok)
@@ -198,7 +198,7 @@ impl<'t, 's> ExecutionContext<'t, 's> {
     }
 
     /// Writes an exposure leaf and records the effect.
-    pub(crate) fn put_exposure(&mut self, item: ItemName, path: Path, after: Exposure) {
+    pub(crate) fn put_exposure(&mut self, item: ItemId, path: Path, after: Exposure) {
         self.put(path, Leaf::Exposure(after.clone()));
         self.effects.push(Effect::Exposure { item, after });
     }

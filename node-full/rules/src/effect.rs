@@ -85,7 +85,7 @@ pub enum Effect {
     /// The out-of-range periods of a pack or unit changed.
     Exposure {
         /// The pack or unit.
-        item: ItemName,
+        item: ItemId,
         /// The leaf now.
         after: Exposure,
     },
@@ -101,7 +101,7 @@ pub enum Effect {
 /// A pack or a unit.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_enums, reason = "items are packs or units")]
-pub enum ItemName {
+pub enum ItemId {
     /// A pack by its canonical identity.
     Pack(PackId),
     /// One generation of a unit.

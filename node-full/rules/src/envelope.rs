@@ -1,7 +1,7 @@
 //! Envelope checks, which run on every event before its body is decoded (`docs/events.md` section 2).
 
 use crate::{
-    body::{Body, Capacity, approval_of},
+    body::{Capacity, EventBody, approval_of},
     context::ExecutionContext,
     event_numbers, kind,
     refusal::{ExecutionError, Rule, refuse, require},
@@ -43,11 +43,11 @@ impl<'e> VerifiedEvent<'e> {
 }
 
 /// Checks the envelope, marks the event number as used and decodes the body.
-pub(crate) fn open(
+pub(crate) fn check_and_decode(
     context: &mut ExecutionContext<'_, '_>,
     event: &Event,
     signed: Option<PublicKey>,
-) -> Result<Body, ExecutionError> {
+) -> Result<EventBody, ExecutionError> {
     let head = context.head;
     require(head.chain_id == *context.chain_id, Rule::EventChain)?;
     let member = acting_member(context)?;
@@ -59,11 +59,11 @@ pub(crate) fn open(
     let is_near =
         head.day.0 <= context.today.0.saturating_add(1) && head.day.0 >= context.today.0.saturating_sub(WEEK_DAYS);
     require(is_near, Rule::EventDay)?;
-    take_number(context)?;
+    consume_event_number(context)?;
     let Some(kind) = kind::find(head.kind) else { return refuse(Rule::EventKind) };
     require(kind.rules_version <= context.rules_version()?, Rule::EventKind)?;
     require(!kind.senders_of(head.role).is_empty(), Rule::EventSender)?;
-    let mut body = Body::decode(head.kind, event.body()).or_else(|_| refuse(Rule::EventBody))?;
+    let mut body = EventBody::decode(head.kind, event.body()).or_else(|_| refuse(Rule::EventBody))?;
     // A stolen regulator key could suspend every other member, so suspended members may still submit events that the
     // validators approved.
     let is_approved = approval_of(&mut body.act).is_some_and(|approval| approval.is_some());
@@ -88,7 +88,7 @@ fn acting_key(context: &mut ExecutionContext<'_, '_>) -> Result<PublicKey, Execu
     valid.map_or_else(|| refuse(Rule::EventKey), |key| Ok(key.key))
 }
 
-fn take_number(context: &mut ExecutionContext<'_, '_>) -> Result<(), ExecutionError> {
+fn consume_event_number(context: &mut ExecutionContext<'_, '_>) -> Result<(), ExecutionError> {
     let path: Path = context.paths.counter(context.sender(), context.head.key_number, context.head.lane);
     let counter = context.counter_at(&path)?;
     let counter = event_numbers::mark_used(counter, context.head.counter)?;

@@ -1,7 +1,7 @@
 //! Block execution: applies events in sequence, each to the state left by the previous one.
 
 use crate::{
-    body::{Act, Body},
+    body::{Act, EventBody},
     context::ExecutionContext,
     effect::Effect,
     envelope::{self, VerifiedEvent},
@@ -9,7 +9,7 @@ use crate::{
         cold_chain, governance, holds, keys, lots, members, movement, outcome, packs, products, records, returns,
         trade, units,
     },
-    overlay::{Overlay, ReadError, State},
+    overlay::{ReadError, State, StateOverlay},
     refusal::ExecutionError,
     table::LotColumn,
 };
@@ -37,10 +37,10 @@ use std::collections::BTreeMap;
 /// let block = Executor::new(Digest::ZERO, &Empty, UnixMillis(1));
 /// assert!(block.finish().leaves.is_empty());
 /// ```
-pub struct Executor<'s> {
+pub struct BlockExecutor<'s> {
     chain_id: Digest,
     now: UnixMillis,
-    leaves: Overlay<'s>,
+    leaves: StateOverlay<'s>,
 }
 
 /// The result of an accepted event.
@@ -50,7 +50,7 @@ pub struct AppliedEvent {
     /// The event's entry in the log.
     pub entry: LogEntry,
     /// The decoded body.
-    pub body: Body,
+    pub body: EventBody,
     /// The changes, in the order they were made.
     pub effects: Vec<Effect>,
 }
@@ -58,15 +58,15 @@ pub struct AppliedEvent {
 /// The state changes of a block.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Changes {
+pub struct StateChanges {
     /// New values by path. `None` removes a leaf, which no version of the rules does yet.
     pub leaves: BTreeMap<Path, Option<Vec<u8>>>,
 }
 
-impl<'s> Executor<'s> {
+impl<'s> BlockExecutor<'s> {
     /// Starts a block on `state` for the chain `chain_id`, with header time `now`.
     pub fn new(chain_id: Digest, state: &'s dyn State, now: UnixMillis) -> Self {
-        Self { chain_id, now, leaves: Overlay::new(state) }
+        Self { chain_id, now, leaves: StateOverlay::new(state) }
     }
 
     /// Applies an event atomically.
@@ -120,8 +120,8 @@ impl<'s> Executor<'s> {
     }
 
     /// Returns the block's changes.
-    pub fn finish(self) -> Changes {
-        Changes { leaves: self.leaves.into_changes() }
+    pub fn finish(self) -> StateChanges {
+        StateChanges { leaves: self.leaves.into_changes() }
     }
 
     fn apply_with(&mut self, event: &Event, key: Option<PublicKey>) -> Result<AppliedEvent, ExecutionError> {
@@ -138,14 +138,14 @@ impl<'s> Executor<'s> {
     fn run_one(&mut self, event: &Event, key: Option<PublicKey>) -> Result<AppliedEvent, ExecutionError> {
         let entry = event.log_entry();
         let mut context = ExecutionContext::new(&self.chain_id, self.now, event.head(), entry, &mut self.leaves);
-        let body = envelope::open(&mut context, event, key)?;
+        let body = envelope::check_and_decode(&mut context, event, key)?;
         run(&mut context, &body)?;
         Ok(AppliedEvent { entry, body, effects: std::mem::take(&mut context.effects) })
     }
 }
 
 /// Dispatches the event to the rules for its kind.
-fn run(context: &mut ExecutionContext<'_, '_>, body: &Body) -> Result<(), ExecutionError> {
+fn run(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<(), ExecutionError> {
     match &body.act {
         Act::MemberAdmit(fields) => members::admit(context, body, fields),
         Act::MemberChange(fields) => members::change(context, fields),

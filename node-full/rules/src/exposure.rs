@@ -14,7 +14,7 @@ pub(crate) fn merge(left: Option<&Exposure>, right: Option<&Exposure>) -> Option
 
 /// Returns a unit's exposure after adding a child. The smaller number of accepted minutes applies, because a decision
 /// about one item does not cover the others. The first child passes its own to a unit that has none.
-pub(crate) fn joined(unit: Option<&Exposure>, child: Option<&Exposure>, is_first: bool) -> Option<Exposure> {
+pub(crate) fn with_child(unit: Option<&Exposure>, child: Option<&Exposure>, is_first: bool) -> Option<Exposure> {
     let merged = merge(unit, child)?;
     let accepted = |of: Option<&Exposure>| of.map_or(0, Exposure::accepted_minutes);
     let accepted_min = if is_first { accepted(child) } else { accepted(unit).min(accepted(child)) };
@@ -38,7 +38,7 @@ pub(crate) fn accept(exposure: &Exposure, allowance_minutes: u16) -> Option<Expo
 }
 
 /// Returns true if the exposure exceeds both `limits` and the accepted minutes.
-pub(crate) fn is_over(exposure: &Exposure, limits: &StorageLimits) -> bool {
+pub(crate) fn exceeds_limits(exposure: &Exposure, limits: &StorageLimits) -> bool {
     let allowed_minutes = u64::from(exposure.accepted_minutes().max(limits.cumulative_minutes.into()));
     total_ms(exposure) > allowed_minutes * MS_PER_MINUTE
 }
@@ -144,8 +144,9 @@ mod tests {
     #[test]
     fn limit_is_exact_to_the_millisecond() {
         let limits = StorageLimits { min_decicelsius: 20, max_decicelsius: 80, cumulative_minutes: 600 };
-        let over =
-            |ms: u64, accepted| exposure(accepted, &[(5, 5 + ms)]).is_some_and(|exposure| is_over(&exposure, &limits));
+        let over = |ms: u64, accepted| {
+            exposure(accepted, &[(5, 5 + ms)]).is_some_and(|exposure| exceeds_limits(&exposure, &limits))
+        };
         assert!(!over(36_000_000, 0));
         assert!(over(36_000_001, 0));
         assert!(!over(36_000_001, 601));

@@ -2,11 +2,11 @@
 
 use crate::{
     body::EventSalt,
-    effect::{ItemName, NewHolder},
+    effect::{ItemId, NewHolder},
     hold,
     overlay::ReadError,
     refusal::{ExecutionError, Level, Rule, refuse},
-    table::{Cell, Column, pack_cell, unit_cell},
+    table::{ItemColumn, TableCell, pack_cell, unit_cell},
 };
 use medproof_core::{
     custody::{Custody, Step},
@@ -35,14 +35,14 @@ pub(crate) enum ItemLeaf {
     Pack {
         pack: PackId,
         lot: identity::Lot,
-        /// The current leaf, except for the fields tracked in [`Item`].
+        /// The current leaf, except for the fields tracked in [`WorkingItem`].
         leaf: Pack,
         /// The leaf before this event.
         before: Pack,
     },
     Unit {
         unit: Parent,
-        /// The current leaf, except for the fields tracked in [`Item`].
+        /// The current leaf, except for the fields tracked in [`WorkingItem`].
         leaf: Unit,
         /// The leaf before this event, or `None` if the event creates the generation.
         before: Option<Unit>,
@@ -50,17 +50,17 @@ pub(crate) enum ItemLeaf {
 }
 
 impl ItemLeaf {
-    pub(crate) fn name(&self) -> ItemName {
+    pub(crate) fn name(&self) -> ItemId {
         match self {
-            Self::Pack { pack, .. } => ItemName::Pack(pack.clone()),
-            Self::Unit { unit, .. } => ItemName::Unit(*unit),
+            Self::Pack { pack, .. } => ItemId::Pack(pack.clone()),
+            Self::Unit { unit, .. } => ItemId::Unit(*unit),
         }
     }
 }
 
 /// A pack or unit that an event touches.
 #[derive(Clone, Debug)]
-pub(crate) struct Item {
+pub(crate) struct WorkingItem {
     pub(crate) path: Path,
     pub(crate) leaf: ItemLeaf,
     pub(crate) state: StateCode,
@@ -69,7 +69,7 @@ pub(crate) struct Item {
     pub(crate) place: UnitPlace,
     pub(crate) custody: Custody,
     /// The state table's cell for this item and event.
-    pub(crate) cell: Cell,
+    pub(crate) cell: TableCell,
     /// The dissolved unit that the item has yet to leave.
     pub(crate) dissolved_parent: Option<ParentUnit>,
     pub(crate) held: Option<NewHolder>,
@@ -77,7 +77,7 @@ pub(crate) struct Item {
     pub(crate) steps: Vec<Step>,
 }
 
-impl Item {
+impl WorkingItem {
     pub(crate) fn of_pack(pack: PackId, path: Path, leaf: Pack, lot: identity::Lot) -> Self {
         let place = match leaf.place {
             Place::Holder(holder) => UnitPlace::Holder(holder),
@@ -90,7 +90,7 @@ impl Item {
             since: leaf.since,
             place,
             custody: Custody { events: leaf.events, hash: leaf.custody },
-            cell: Cell::Refused,
+            cell: TableCell::Refused,
             dissolved_parent: None,
             held: None,
             undo: None,
@@ -108,7 +108,7 @@ impl Item {
             since: leaf.since,
             place: leaf.place,
             custody: Custody { events: leaf.events, hash: leaf.custody },
-            cell: Cell::Refused,
+            cell: TableCell::Refused,
             dissolved_parent: None,
             held: None,
             undo: None,
@@ -210,17 +210,19 @@ impl Item {
         }
     }
 
-    pub(crate) fn check_state(&mut self, column: Column) -> Result<(), ExecutionError> {
+    pub(crate) fn check_state(&mut self, column: ItemColumn) -> Result<(), ExecutionError> {
         let state = self.known_state()?;
         self.cell = match self.level() {
             Level::Unit => unit_cell(state, column),
             _ => pack_cell(state, column),
         };
         match self.cell {
-            Cell::Refused => self.refuse_state(state),
-            Cell::NothingToUndo => refuse(Rule::UndoNothing),
-            Cell::NoHold => refuse(Rule::HoldNone),
-            Cell::StaysUnlessInTransit if hold::underlying_state(self.state, self.prior) == State::InTransit.into() => {
+            TableCell::Refused => self.refuse_state(state),
+            TableCell::NothingToUndo => refuse(Rule::UndoNothing),
+            TableCell::NoHold => refuse(Rule::HoldNone),
+            TableCell::StaysUnlessInTransit
+                if hold::underlying_state(self.state, self.prior) == State::InTransit.into() =>
+            {
                 self.refuse_state(State::InTransit)
             }
             _ => Ok(()),

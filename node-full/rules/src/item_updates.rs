@@ -1,11 +1,11 @@
 //! Updates to an item: leaving a dissolved unit, changing its holder, extending its custody chain and writing its leaf.
 
 use crate::{
-    body::Site,
+    body::SiteId,
     context::ExecutionContext,
     effect::{Effect, PackEffect, UnitEffect},
     exposure,
-    item::{Item, ItemLeaf},
+    item::{ItemLeaf, WorkingItem},
     refusal::ExecutionError,
 };
 use medproof_core::{
@@ -18,17 +18,17 @@ use std::mem;
 
 impl ExecutionContext<'_, '_> {
     /// Detaches an item from its dissolved unit on the holder's first action. The item inherits the unit's exposure.
-    pub(crate) fn leave_dissolved_unit(&mut self, item: &mut Item) -> Result<(), ExecutionError> {
+    pub(crate) fn leave_dissolved_unit(&mut self, item: &mut WorkingItem) -> Result<(), ExecutionError> {
         let Some(parent) = item.dissolved_parent.take() else { return Ok(()) };
         self.inherit_exposure(item, parent.unit)?;
         self.set_holder(item, self.sender());
         let unit = Custody { events: parent.leaf.events, hash: parent.leaf.custody };
-        self.append_through(item, &parent.path, unit);
+        self.append_unit_step(item, &parent.path, unit);
         Ok(())
     }
 
     /// Merges the exposure of the unit that the item is leaving into its own.
-    pub(crate) fn inherit_exposure(&mut self, item: &Item, unit: Parent) -> Result<(), ExecutionError> {
+    pub(crate) fn inherit_exposure(&mut self, item: &WorkingItem, unit: Parent) -> Result<(), ExecutionError> {
         let of_unit = self.exposure_at(&self.paths.exposure(unit))?;
         if of_unit.is_none() {
             return Ok(());
@@ -43,7 +43,7 @@ impl ExecutionContext<'_, '_> {
     }
 
     /// Returns the item's exposure, merged with that of the dissolved unit it has yet to leave.
-    pub(crate) fn exposure_with_inherited(&mut self, item: &Item) -> Result<Option<Exposure>, ExecutionError> {
+    pub(crate) fn exposure_with_inherited(&mut self, item: &WorkingItem) -> Result<Option<Exposure>, ExecutionError> {
         let own = self.exposure_at(&self.exposure_path(&item.leaf))?;
         let Some(parent) = &item.dissolved_parent else { return Ok(own) };
         let of_unit = self.exposure_at(&self.paths.exposure(parent.unit))?;
@@ -51,56 +51,56 @@ impl ExecutionContext<'_, '_> {
     }
 
     /// Makes `member` the item's holder.
-    pub(crate) fn set_holder(&self, item: &mut Item, member: MemberId) {
-        item.place = UnitPlace::Holder(self.holder(&item.path, member));
+    pub(crate) fn set_holder(&self, item: &mut WorkingItem, member: MemberId) {
+        item.place = UnitPlace::Holder(self.holder_commitment(&item.path, member));
         item.held = Some(self.held_by(member));
     }
 
     /// Marks the unit as dissolved, with the sender as the holder of its contents.
-    pub(crate) fn mark_dissolved(&self, item: &mut Item) {
-        item.place = UnitPlace::Dissolved(self.holder(&item.path, self.sender()));
+    pub(crate) fn mark_dissolved(&self, item: &mut WorkingItem) {
+        item.place = UnitPlace::Dissolved(self.holder_commitment(&item.path, self.sender()));
         item.held = Some(self.held_by(self.sender()));
     }
 
     /// Places the item inside `unit`.
-    pub(crate) const fn put_inside(&self, item: &mut Item, unit: Parent) {
+    pub(crate) const fn put_inside(&self, item: &mut WorkingItem, unit: Parent) {
         item.place = UnitPlace::Inside(unit);
         item.held = None;
     }
 
     /// Saves the item's current state, so that the event can be undone at `site`.
-    pub(crate) fn save_undo(&self, item: &mut Item, site: Site) {
+    pub(crate) fn save_undo(&self, item: &mut WorkingItem, site: SiteId) {
         let (state, quantity) = (item.state, item.quantity());
         self.save_undo_as(item, state, quantity, site);
     }
 
     /// Like [`Self::save_undo`], but with an explicit state and quantity to restore.
-    pub(crate) fn save_undo_as(&self, item: &mut Item, state: StateCode, quantity: u16, site: Site) {
-        item.prior = Some(Prior::Undo { state, quantity, place: self.place(&item.path, site) });
+    pub(crate) fn save_undo_as(&self, item: &mut WorkingItem, state: StateCode, quantity: u16, site: SiteId) {
+        item.prior = Some(Prior::Undo { state, quantity, place: self.place_commitment(&item.path, site) });
         item.undo = Some(self.salt());
     }
 
     /// Appends the event to the item's own chain.
-    pub(crate) fn append(&self, item: &mut Item) {
+    pub(crate) fn append(&self, item: &mut WorkingItem) {
         item.custody = item.custody.after(&self.entry);
         item.steps.push(Step::Own(self.entry));
     }
 
     /// Appends the event as a step that joins or leaves a unit.
-    pub(crate) fn append_through(&self, item: &mut Item, unit_path: &Path, unit: Custody) {
+    pub(crate) fn append_unit_step(&self, item: &mut WorkingItem, unit_path: &Path, unit: Custody) {
         item.custody = item.custody.after_unit(unit_path, &unit, &self.entry);
         item.steps.push(Step::Unit(*unit_path, unit, self.entry));
     }
 
     /// Appends the event to the item's chain, unless it has already been appended.
-    pub(crate) fn append_once(&self, item: &mut Item) {
+    pub(crate) fn append_once(&self, item: &mut WorkingItem) {
         if item.steps.is_empty() {
             self.append(item);
         }
     }
 
     /// Appends the event if necessary, writes the item's leaf and records the effect.
-    pub(crate) fn write_item(&mut self, mut item: Item) {
+    pub(crate) fn write_item(&mut self, mut item: WorkingItem) {
         self.append_once(&mut item);
         let undo = item.undo.filter(|_| matches!(item.prior, Some(Prior::Undo { .. })));
         let (path, held, steps) = (item.path, item.held, mem::take(&mut item.steps));

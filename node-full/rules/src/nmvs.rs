@@ -33,7 +33,7 @@ const fn row(rules: &'static [Rule], kinds: &'static [EventKind], alert: &'stati
     AlertMapping { rules, kinds, alert: Some(alert), own_alert: None, return_code: None }
 }
 
-const fn quiet(rules: &'static [Rule], kinds: &'static [EventKind]) -> AlertMapping {
+const fn row_without_alert(rules: &'static [Rule], kinds: &'static [EventKind]) -> AlertMapping {
     AlertMapping { rules, kinds, alert: None, own_alert: None, return_code: None }
 }
 
@@ -111,8 +111,8 @@ pub const ROWS: [AlertMapping; 17] = [
         "A24",
     )
     .returns("NMVS_NC_PCK_22"),
-    quiet(&[pack(State::InTransit), Rule::PackInsideUnit, Rule::HolderOther], ALL),
-    quiet(
+    row_without_alert(&[pack(State::InTransit), Rule::PackInsideUnit, Rule::HolderOther], ALL),
+    row_without_alert(
         &[
             lot(State::Locked),
             lot(State::Quarantined),

@@ -52,20 +52,20 @@ impl core::error::Error for ReadError {
 }
 
 /// The leaves, including the changes made by the block so far.
-pub(crate) struct Overlay<'s> {
+pub(crate) struct StateOverlay<'s> {
     state: &'s dyn State,
-    slots: HashMap<Path, Slot>,
+    slots: HashMap<Path, CachedLeaf>,
     /// The undo log of the current event.
-    overwritten: Vec<(Path, Option<Slot>)>,
+    overwritten: Vec<(Path, Option<CachedLeaf>)>,
 }
 
 #[derive(Clone, Debug)]
-struct Slot {
+struct CachedLeaf {
     leaf: Option<Leaf>,
     is_changed: bool,
 }
 
-impl<'s> Overlay<'s> {
+impl<'s> StateOverlay<'s> {
     pub(crate) fn new(state: &'s dyn State) -> Self {
         Self { state, slots: HashMap::new(), overwritten: Vec::new() }
     }
@@ -81,7 +81,7 @@ impl<'s> Overlay<'s> {
 
     /// Writes the leaf at `path`.
     pub(crate) fn put(&mut self, path: Path, leaf: Leaf) {
-        let before = self.slots.insert(path, Slot { leaf: Some(leaf), is_changed: true });
+        let before = self.slots.insert(path, CachedLeaf { leaf: Some(leaf), is_changed: true });
         self.overwritten.push((path, before));
     }
 
@@ -112,9 +112,9 @@ impl<'s> Overlay<'s> {
     }
 }
 
-fn read(state: &dyn State, path: &Path) -> Result<Slot, ReadError> {
+fn read(state: &dyn State, path: &Path) -> Result<CachedLeaf, ReadError> {
     let leaf = state.value(path)?.map(|value| Leaf::from_value(&value)).transpose();
-    Ok(Slot { leaf: leaf.map_err(|error| ReadError::Leaf(*path, error))?, is_changed: false })
+    Ok(CachedLeaf { leaf: leaf.map_err(|error| ReadError::Leaf(*path, error))?, is_changed: false })
 }
 
 #[cfg(test)]
@@ -133,7 +133,7 @@ mod tests {
     #[test]
     fn rollback_restores_committed_values() {
         let (path, other) = (Path::new([1; 32]), Path::new([2; 32]));
-        let mut leaves = Overlay::new(&Empty);
+        let mut leaves = StateOverlay::new(&Empty);
         leaves.put(path, Leaf::Rules(1));
         leaves.commit();
         for number in 2..5 {

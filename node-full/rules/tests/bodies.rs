@@ -3,7 +3,7 @@
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
 use crate::ledger::{
-    HOSPITAL, LIMITS, Ledger, SITE, lot_name, member_info, pack, product, product_info, public_key, set_of,
+    HOSPITAL, LIMITS, SITE, TestLedger, lot_name, member_info, pack, product, product_info, public_key, set_of,
     signing_key, unit,
 };
 use medproof_core::{
@@ -16,15 +16,15 @@ use medproof_core::{
 };
 use medproof_rules::{
     body::{
-        Act, Aggregate, AliasPair, Approval, AuditAnchor, Body, Capacity, Country, Destroy, DestroyReason,
-        Disaggregate, DispensePartly, DispenseReturn, Dissolve, DocumentStore, EventSalt, Export, HoldReason, Items,
-        ItemsAtSite, KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, Lock, LotHold, LotRecallReason, LotRelease,
-        LotRestriction, MemberAdmit, MemberChange, MemberReason, MemberRoles, MemberStatusChange, NewKey, PackAlias,
-        PackHoldReason, PackRegister, Packs, ParametersChange, Portion, ProductAlias, ProductChange, ProductLift,
-        ProductRecallReason, ProductRegister, ProductRestriction, Quarantine, Reading, RecallDepth, RecallReason,
-        Receive, RecordCommit, Release, Return, ReturnReason, RulesVersion, Severity, Ship, Site, Suspicion,
-        SuspicionReason, TakeBack, Temperature, TradeId, TradeStep, Undo, Unlock, ValidatorsChange, idempotency,
-        number,
+        Act, Aggregate, AliasPair, Approval, AuditAnchor, Capacity, CountryCode, Destroy, DestroyReason, Disaggregate,
+        DispensePartly, DispenseReturn, DispensedPortion, Dissolve, DocumentStore, EventBody, EventItems, EventSalt,
+        Export, HoldReason, ItemsAtSite, KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, Lock, LotHold,
+        LotRecallReason, LotRelease, LotRestriction, MemberAdmit, MemberChange, MemberReason, MemberRoles,
+        MemberStatusChange, NewKey, PackAlias, PackHoldReason, PackIdList, PackRegister, ParametersChange,
+        ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister, ProductRestriction, Quarantine,
+        Reading, RecallDepth, RecallReason, Receive, RecordCommit, Release, Return, ReturnReason, RulesVersion,
+        Severity, Ship, SiteId, Suspicion, SuspicionReason, TakeBack, TemperatureSpan, TradeId, TradeStep, Undo,
+        Unlock, ValidatorsChange, idempotency, number,
     },
     kind::KINDS,
 };
@@ -48,17 +48,17 @@ fn pack_of(product: &ProductCode, serial: &str) -> PackId {
 }
 
 /// Builds unsorted units and packs of three products, with two salts.
-fn items(capacity: Capacity) -> Items {
+fn items(capacity: Capacity) -> EventItems {
     let salts = matches!(capacity, Capacity::Holder | Capacity::Shipper);
     let (a, b) = (salts.then_some(salt(7)), salts.then_some(salt(3)));
     let packs = packs(capacity);
-    Items { packs: packs.packs, ..Items::new(capacity).unit(unit(2, 1), a).unit(unit(1, 9), b) }
+    EventItems { packs: packs.packs, ..EventItems::new(capacity).unit(unit(2, 1), a).unit(unit(1, 9), b) }
 }
 
-fn packs(capacity: Capacity) -> Items {
+fn packs(capacity: Capacity) -> EventItems {
     let salts = matches!(capacity, Capacity::Holder | Capacity::Shipper);
     let (a, b) = (salts.then_some(salt(7)), salts.then_some(salt(3)));
-    Items::new(capacity)
+    EventItems::new(capacity)
         .pack(pack_of(&long_code(), "1"), a)
         .pack(pack(1, "ZZ"), b)
         .pack(pack(1, "100"), a)
@@ -68,7 +68,7 @@ fn packs(capacity: Capacity) -> Items {
 
 fn approval() -> Option<Approval> {
     let signers = Signers::new(4, &[(0, Signature([1; 64])), (2, Signature([2; 64]))]).expect("ascending places");
-    Some(Approval { set: Ledger::new().set, signers })
+    Some(Approval { set: TestLedger::new().set, signers })
 }
 
 fn new_key() -> NewKey {
@@ -81,9 +81,9 @@ fn new_key() -> NewKey {
 }
 
 /// Returns at least one body of every kind.
-fn samples() -> Vec<Body> {
+fn samples() -> Vec<EventBody> {
     let member = MemberId(7);
-    let standing = |approval| MemberStatusChange { member, reason: MemberReason::KeyIncident, approval };
+    let status_change = |approval| MemberStatusChange { member, reason: MemberReason::KeyIncident, approval };
     let admit = |approval| MemberAdmit {
         member,
         roles: 9,
@@ -93,7 +93,7 @@ fn samples() -> Vec<Body> {
         approval,
     };
     let parameters = Parameters { heartbeat_ms: 1_000, undo_days: 30, trusting_period_ms: 1 };
-    let mut keys = Ledger::new().validators;
+    let mut keys = TestLedger::new().validators;
     keys.push(signing_key("new"));
     keys.sort_by_key(public_key);
     let validators =
@@ -108,20 +108,21 @@ fn samples() -> Vec<Body> {
     let aliases = ["2", "1"].map(|serial| AliasPair { alias: pack(5, serial), canonical: pack(1, serial) }).into();
     let trade = TradeStep { trade: TradeId([1; 32]), follows: Some(TradeId([2; 32])), counterparty: member };
     let (site, consignee) = (SITE, MemberId(HOSPITAL));
-    let at = |items| ItemsAtSite { site: Site(u64::MAX), items };
-    let portion = |serial, byte, amount| Portion {
+    let at = |items| ItemsAtSite { site: SiteId(u64::MAX), items };
+    let portion = |serial, byte, amount| DispensedPortion {
         pack: pack(1, serial),
         salt: salt(byte),
         amount: NonZeroU16::new(amount).expect("not 0"),
     };
-    let span = |start, end, lowest| Temperature {
+    let span = |start, end, lowest| TemperatureSpan {
         start: UnixMillis(start),
         end: UnixMillis(end),
         lowest_decicelsius: lowest,
         highest_decicelsius: 80,
     };
     let loose = |byte| Some(salt(byte));
-    let inside = Items::new(Capacity::Holder).pack(pack(1, "2"), None).pack(pack(1, "1"), None).unit(unit(3, 1), None);
+    let inside =
+        EventItems::new(Capacity::Holder).pack(pack(1, "2"), None).pack(pack(1, "1"), None).unit(unit(3, 1), None);
     let reason = PackHoldReason::Inspection;
     let (trade_id, holder) = (Some(TradeId([3; 32])), Capacity::Holder);
     let acts = vec![
@@ -129,9 +130,9 @@ fn samples() -> Vec<Body> {
         Act::MemberAdmit(admit(approval())),
         Act::MemberChange(MemberChange { member, info: member_info("y") }),
         Act::MemberRoles(MemberRoles { member, roles: 3, approval: approval() }),
-        Act::MemberSuspend(standing(None)),
-        Act::MemberResume(standing(approval())),
-        Act::MemberExclude(standing(None)),
+        Act::MemberSuspend(status_change(None)),
+        Act::MemberResume(status_change(approval())),
+        Act::MemberExclude(status_change(None)),
         Act::KeyRegister(KeyRegister { new: new_key(), approval: None }),
         Act::KeyRotate(KeyRotate { new: new_key(), old: KeyNumber(3) }),
         Act::KeyRevoke(KeyRevoke { member, number: KeyNumber(2), approval: approval() }),
@@ -186,7 +187,7 @@ fn samples() -> Vec<Body> {
         Act::Dispense(at(packs(holder))),
         Act::DispensePartly(DispensePartly { site, portions: vec![portion("22", 1, 3), portion("9", 2, 1)] }),
         Act::Sample(at(packs(Capacity::Regulator))),
-        Act::Export(Export { country: Country::new(*b"CN").expect("letters"), site, items: items(holder) }),
+        Act::Export(Export { country: CountryCode::new(*b"CN").expect("letters"), site, items: items(holder) }),
         Act::Destroy(Destroy { reason: DestroyReason::Order, site, items: items(Capacity::Regulator) }),
         Act::Stolen(at(packs(Capacity::Issuer))),
         Act::Undo(Undo { undone: number::SAMPLE, site, items: items(Capacity::Shipper) }),
@@ -212,11 +213,11 @@ fn samples() -> Vec<Body> {
         Act::AuditAnchor(AuditAnchor { first: 5, last: 5, head: Digest([3; 32]) }),
         Act::Suspicion(Suspicion {
             reason: SuspicionReason::LooksFalsified,
-            packs: Packs(vec![pack(1, "B"), pack(1, "A")]),
+            packs: PackIdList(vec![pack(1, "B"), pack(1, "A")]),
         }),
     ];
     let documents = vec![Digest([9; 32]), Digest([8; 32])];
-    let body = |act| Body::new(idempotency(MemberId(1), &[7; 32], b"key"), act).with_documents(documents.clone());
+    let body = |act| EventBody::new(idempotency(MemberId(1), &[7; 32], b"key"), act).with_documents(documents.clone());
     acts.into_iter().map(body).collect()
 }
 
@@ -225,10 +226,10 @@ fn every_body_round_trips() {
     let mut kinds = BTreeSet::new();
     for body in samples() {
         let bytes = body.to_bytes();
-        let read = Body::decode(body.kind(), &bytes).unwrap_or_else(|error| panic!("{:?}: {error}", body.kind()));
+        let read = EventBody::decode(body.kind(), &bytes).unwrap_or_else(|error| panic!("{:?}: {error}", body.kind()));
         assert_eq!(read.to_bytes(), bytes, "{:?}", body.kind());
         // A decoded body is already sorted, so it round-trips exactly.
-        assert_eq!(Body::decode(body.kind(), &bytes), Ok(read));
+        assert_eq!(EventBody::decode(body.kind(), &bytes), Ok(read));
         kinds.insert(body.kind());
     }
     assert_eq!(kinds, KINDS.iter().map(|kind| kind.number).collect());
@@ -238,9 +239,9 @@ fn every_body_round_trips() {
 fn rejects_truncated_and_trailing_bytes() {
     for body in samples() {
         let (kind, bytes) = (body.kind(), body.to_bytes());
-        assert!((0..bytes.len()).all(|len| Body::decode(kind, &bytes[..len]).is_err()), "{kind:?}");
+        assert!((0..bytes.len()).all(|len| EventBody::decode(kind, &bytes[..len]).is_err()), "{kind:?}");
         let longer = [&bytes[..], &[0]].concat();
-        assert!(Body::decode(kind, &longer).is_err(), "{kind:?}");
+        assert!(EventBody::decode(kind, &longer).is_err(), "{kind:?}");
     }
 }
 
@@ -253,7 +254,7 @@ fn encoding_is_canonical_under_byte_flips() {
             for flip in [1, 0x80, 0xff] {
                 let mut changed = bytes.clone();
                 changed[at] ^= flip;
-                match Body::decode(kind, &changed) {
+                match EventBody::decode(kind, &changed) {
                     Ok(read) => {
                         assert_eq!(read.to_bytes(), changed, "{kind:?}: byte {at} has two encodings");
                         other += 1;
@@ -269,32 +270,35 @@ fn encoding_is_canonical_under_byte_flips() {
 #[test]
 fn enforces_documented_item_limits() {
     let refuses = |act: Act| {
-        let body = Body::new(Digest::ZERO, act);
-        Body::decode(body.kind(), &body.to_bytes()).is_err()
+        let body = EventBody::new(Digest::ZERO, act);
+        EventBody::decode(body.kind(), &body.to_bytes()).is_err()
     };
     let at = |items| ItemsAtSite { site: SITE, items };
-    let held = |serial: &str| Items::new(Capacity::Holder).pack(pack(1, serial), salt(1));
+    let held = |serial: &str| EventItems::new(Capacity::Holder).pack(pack(1, serial), salt(1));
     assert!(!refuses(Act::Dispense(at(held("1")))));
-    let no_items = Items::new(Capacity::Holder);
+    let no_items = EventItems::new(Capacity::Holder);
     assert!(refuses(Act::Dispense(at(no_items))), "at least one");
     assert!(refuses(Act::Dispense(at(held("1").pack(pack(1, "1"), salt(1))))), "each once");
     assert!(refuses(Act::Dispense(at(held("1").pack(pack(1, "2"), None)))), "each with its salt");
-    assert!(refuses(Act::Dispense(at(Items::new(Capacity::Regulator).pack(pack(1, "1"), None)))), "by its capacities");
+    assert!(
+        refuses(Act::Dispense(at(EventItems::new(Capacity::Regulator).pack(pack(1, "1"), None)))),
+        "by its capacities"
+    );
     assert!(refuses(Act::Dispense(at(held("1").unit(unit(1, 1), salt(1))))), "packs only");
-    assert!(refuses(Act::Stolen(at(Items::new(Capacity::Issuer).unit(unit(1, 1), None)))), "issuers name packs");
+    assert!(refuses(Act::Stolen(at(EventItems::new(Capacity::Issuer).unit(unit(1, 1), None)))), "issuers name packs");
     assert!(refuses(Act::Lock(Lock {
         reason: PackHoldReason::Quality,
-        items: Items::new(Capacity::Issuer).pack(pack(1, "1"), salt(1)),
+        items: EventItems::new(Capacity::Issuer).pack(pack(1, "1"), salt(1)),
     })));
     let many = |count: usize| {
-        (0..count).fold(Items::new(Capacity::Holder), |items, n| items.pack(pack(1, &n.to_string()), salt(1)))
+        (0..count).fold(EventItems::new(Capacity::Holder), |items, n| items.pack(pack(1, &n.to_string()), salt(1)))
     };
     assert!(!refuses(Act::Dispense(at(many(10_000)))));
     assert!(refuses(Act::Dispense(at(many(10_001)))));
     let documents = |count: u8| (0..count).map(|n| Digest([n; 32])).collect::<Vec<_>>();
-    let body = |count| Body::new(Digest::ZERO, Act::Dispense(at(held("1")))).with_documents(documents(count));
-    assert!(Body::decode(number::DISPENSE, &body(16).to_bytes()).is_ok());
-    assert!(Body::decode(number::DISPENSE, &body(17).to_bytes()).is_err());
+    let body = |count| EventBody::new(Digest::ZERO, Act::Dispense(at(held("1")))).with_documents(documents(count));
+    assert!(EventBody::decode(number::DISPENSE, &body(16).to_bytes()).is_ok());
+    assert!(EventBody::decode(number::DISPENSE, &body(17).to_bytes()).is_err());
 }
 
 /// Checks the sizes given in `docs/events.md` section 1.
@@ -302,18 +306,18 @@ fn enforces_documented_item_limits() {
 fn ten_thousand_packs_fit_an_event() {
     let serial = |n: usize| Serial::new(&format!("{n:020}")).expect("a serial");
     let salt = |n: usize| EventSalt(medproof_core::hash::sha256(&n.to_be_bytes()).0);
-    let of_one = (0..10_000).fold(Items::new(Capacity::Holder), |items, n| {
+    let of_one = (0..10_000).fold(EventItems::new(Capacity::Holder), |items, n| {
         items.pack(PackId { product: product(1), serial: serial(n) }, salt(n))
     });
-    let of_many = (0..10_000).fold(Items::new(Capacity::Holder), |items, n| {
+    let of_many = (0..10_000).fold(EventItems::new(Capacity::Holder), |items, n| {
         let product = ProductCode::new(Scheme::National, &format!("DE{n:020}")).expect("a code");
         items.pack(PackId { product, serial: serial(n) }, salt(n))
     });
     for (items, limit) in [(of_one, 560_000), (of_many, 820_000)] {
-        let body = Body::new(Digest::ZERO, Act::Dispense(ItemsAtSite { site: SITE, items }));
+        let body = EventBody::new(Digest::ZERO, Act::Dispense(ItemsAtSite { site: SITE, items }));
         let bytes = body.to_bytes();
         assert!(bytes.len() <= limit, "{}", bytes.len());
-        assert!(Body::decode(number::DISPENSE, &bytes).is_ok());
+        assert!(EventBody::decode(number::DISPENSE, &bytes).is_ok());
     }
 }
 
@@ -321,7 +325,7 @@ proptest! {
     #[test]
     fn decoding_arbitrary_bytes_is_safe(kind in 0..KINDS.len(), bytes in proptest::collection::vec(any::<u8>(), 0..400)) {
         let kind = KINDS[kind].number;
-        if let Ok(body) = Body::decode(kind, &bytes) {
+        if let Ok(body) = EventBody::decode(kind, &bytes) {
             prop_assert_eq!(body.to_bytes(), bytes);
         }
     }
@@ -331,14 +335,14 @@ proptest! {
         let mut serials: Vec<String> = serials.into_iter().collect();
         let middle = rotation % serials.len();
         serials.rotate_left(middle);
-        let build = |serials: &[String]| serials.iter().fold(Items::new(Capacity::Holder), |items, serial| {
+        let build = |serials: &[String]| serials.iter().fold(EventItems::new(Capacity::Holder), |items, serial| {
             items.pack(pack(1, serial), EventSalt([serial.len() as u8; 32]))
         });
-        let body = |items| Body::new(Digest::ZERO, Act::PutAway(ItemsAtSite { site: SITE, items }));
+        let body = |items| EventBody::new(Digest::ZERO, Act::PutAway(ItemsAtSite { site: SITE, items }));
         let bytes = body(build(&serials)).to_bytes();
         serials.reverse();
         prop_assert_eq!(&body(build(&serials)).to_bytes(), &bytes);
-        let read = Body::decode(number::PUT_AWAY, &bytes).expect("well-formed");
+        let read = EventBody::decode(number::PUT_AWAY, &bytes).expect("well-formed");
         let items = read.act.items().expect("items");
         prop_assert_eq!(items.packs.len(), serials.len());
         prop_assert!(items.packs.iter().all(|item| item.salt == Some(EventSalt([item.pack.serial.as_str().len() as u8; 32]))));

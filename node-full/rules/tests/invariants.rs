@@ -3,8 +3,8 @@
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
 use crate::ledger::{
-    CLINIC, DAY_MS, HOSPITAL, Ledger, MANUFACTURER, REGULATOR, SITE, WHOLESALER, at_site, pack, receive, ship_to, sign,
-    signing_key, unit,
+    CLINIC, DAY_MS, HOSPITAL, MANUFACTURER, REGULATOR, SITE, TestLedger, WHOLESALER, at_site, pack, receive, ship_to,
+    sign, signing_key, unit,
 };
 use medproof_core::{
     custody::{holder, holder_salt},
@@ -16,10 +16,11 @@ use medproof_core::{
     state::{MemoryTree, Path},
 };
 use medproof_rules::{
-    Executor, ItemName,
+    BlockExecutor, ItemId,
     body::{
-        Act, Aggregate, Body, Capacity, Destroy, DestroyReason, Disaggregate, DispensePartly, Dissolve, Items, Lock,
-        PackHoldReason, Portion, Quarantine, Reading, Release, Return, ReturnReason, Temperature, Undo, Unlock, number,
+        Act, Aggregate, Capacity, Destroy, DestroyReason, Disaggregate, DispensePartly, DispensedPortion, Dissolve,
+        EventBody, EventItems, Lock, PackHoldReason, Quarantine, Reading, Release, Return, ReturnReason,
+        TemperatureSpan, Undo, Unlock, number,
     },
 };
 use std::{
@@ -50,7 +51,7 @@ impl Rng {
 }
 
 /// Returns the leaves of all packs and units.
-fn leaves(ledger: &Ledger) -> (BTreeMap<Path, Pack>, BTreeMap<Parent, Unit>) {
+fn leaves(ledger: &TestLedger) -> (BTreeMap<Path, Pack>, BTreeMap<Parent, Unit>) {
     let packs = ledger.values.iter().filter_map(|(path, value)| match Leaf::from_value(value) {
         Ok(Leaf::Pack(leaf)) => Some((*path, leaf)),
         _ => None,
@@ -59,7 +60,7 @@ fn leaves(ledger: &Ledger) -> (BTreeMap<Path, Pack>, BTreeMap<Parent, Unit>) {
     (packs.collect(), units.collect())
 }
 
-fn check(ledger: &Ledger, before: &BTreeMap<Path, Pack>) {
+fn check(ledger: &TestLedger, before: &BTreeMap<Path, Pack>) {
     let (packs, units) = leaves(ledger);
     assert_eq!(packs.len(), SERIALS.len(), "packs are conserved");
     for (path, leaf) in &packs {
@@ -84,11 +85,11 @@ fn check(ledger: &Ledger, before: &BTreeMap<Path, Pack>) {
     ledger.check_chains();
 }
 
-trait IntoUnit {
+trait IntoParentUnit {
     fn into_unit(self) -> Option<Parent>;
 }
 
-impl IntoUnit for Place {
+impl IntoParentUnit for Place {
     fn into_unit(self) -> Option<Parent> {
         match self {
             Self::Inside(unit) => Some(unit),
@@ -122,17 +123,17 @@ fn check_holds(state: StateCode, prior: Option<Prior>) {
 }
 
 /// Checks that the holders and salts reported in effects open the commitments in the leaves.
-fn check_holders(ledger: &Ledger) {
+fn check_holders(ledger: &TestLedger) {
     for (name, (member, salt)) in &ledger.index.held {
         let (path, commitment) = match name {
-            ItemName::Pack(pack) => {
+            ItemId::Pack(pack) => {
                 let path = ledger.paths().pack(pack);
                 match ledger.index.packs[pack].1.place {
                     Place::Holder(commitment) => (path, commitment),
                     Place::Inside(_) => continue,
                 }
             }
-            ItemName::Unit(unit) => match ledger.unit(*unit).place {
+            ItemId::Unit(unit) => match ledger.unit(*unit).place {
                 UnitPlace::Holder(commitment) | UnitPlace::Dissolved(commitment) => {
                     (ledger.paths().unit(*unit), commitment)
                 }
@@ -144,30 +145,30 @@ fn check_holders(ledger: &Ledger) {
 }
 
 /// Returns an item's holder according to the index.
-fn holder_of(ledger: &Ledger, item: &ItemName) -> Option<u32> {
+fn holder_of(ledger: &TestLedger, item: &ItemId) -> Option<u32> {
     let inside = match item {
-        ItemName::Pack(pack) => ledger.index.packs[pack].1.place.into_unit(),
-        ItemName::Unit(unit) => match ledger.index.units.get(unit)?.place {
+        ItemId::Pack(pack) => ledger.index.packs[pack].1.place.into_unit(),
+        ItemId::Unit(unit) => match ledger.index.units.get(unit)?.place {
             UnitPlace::Inside(above) => Some(above),
             _ => None,
         },
     };
     match inside {
-        Some(above) => holder_of(ledger, &ItemName::Unit(above)),
+        Some(above) => holder_of(ledger, &ItemId::Unit(above)),
         None => ledger.index.held.get(item).map(|(member, _)| member.0),
     }
 }
 
 /// Picks a random item with its salt: usually a pack, sometimes a unit.
-fn any_item(ledger: &Ledger, rng: &mut Rng, capacity: Capacity, packs_only: bool) -> (ItemName, Items) {
+fn random_item(ledger: &TestLedger, rng: &mut Rng, capacity: Capacity, packs_only: bool) -> (ItemId, EventItems) {
     let units: Vec<Parent> = ledger.index.units.keys().copied().collect();
     let name = if packs_only || units.is_empty() || rng.below(3) > 0 {
-        ItemName::Pack(pack(1, rng.choose(&SERIALS)))
+        ItemId::Pack(pack(1, rng.choose(&SERIALS)))
     } else {
-        ItemName::Unit(rng.choose(&units))
+        ItemId::Unit(rng.choose(&units))
     };
     // For a shipper, prefer an item with a pending undo.
-    let undoable: Vec<&ItemName> = ledger.index.undo.keys().filter(|name| can_be_undone(ledger, name)).collect();
+    let undoable: Vec<&ItemId> = ledger.index.undo.keys().filter(|name| can_be_undone(ledger, name)).collect();
     let name = match (capacity, undoable.is_empty()) {
         (Capacity::Shipper, false) => rng.choose(&undoable).clone(),
         _ => name,
@@ -177,24 +178,24 @@ fn any_item(ledger: &Ledger, rng: &mut Rng, capacity: Capacity, packs_only: bool
         Capacity::Shipper => Some(ledger.index.undo.get(&name).copied().unwrap_or(ledger.salt(&name))),
         _ => None,
     };
-    let items = Items::new(capacity);
+    let items = EventItems::new(capacity);
     let items = match &name {
-        ItemName::Pack(pack) => items.pack(pack.clone(), salt),
-        ItemName::Unit(unit) => items.unit(*unit, salt),
+        ItemId::Pack(pack) => items.pack(pack.clone(), salt),
+        ItemId::Unit(unit) => items.unit(*unit, salt),
     };
     (name, items)
 }
 
-fn can_be_undone(ledger: &Ledger, name: &ItemName) -> bool {
+fn can_be_undone(ledger: &TestLedger, name: &ItemId) -> bool {
     let prior = match name {
-        ItemName::Pack(pack) => ledger.index.packs[pack].1.prior,
-        ItemName::Unit(unit) => ledger.index.units[unit].prior,
+        ItemId::Pack(pack) => ledger.index.packs[pack].1.prior,
+        ItemId::Unit(unit) => ledger.index.units[unit].prior,
     };
     matches!(prior, Some(Prior::Undo { .. }))
 }
 
 /// Generates a random action with its sender and role.
-fn any_act(ledger: &Ledger, rng: &mut Rng) -> (u32, u8, Act) {
+fn random_action(ledger: &TestLedger, rng: &mut Rng) -> (u32, u8, Act) {
     // The choices are weighted so that the walks reach every state.
     let choice =
         rng.choose(&[0, 1, 2, 3, 2, 3, 4, 5, 6, 6, 6, 7, 7, 7, 8, 8, 8, 9, 10, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19]);
@@ -205,7 +206,7 @@ fn any_act(ledger: &Ledger, rng: &mut Rng) -> (u32, u8, Act) {
         _ => Capacity::Holder,
     };
     let packs_only = matches!(choice, 6..=9) || capacity == Capacity::Issuer;
-    let (name, items) = any_item(ledger, rng, capacity, packs_only);
+    let (name, items) = random_item(ledger, rng, capacity, packs_only);
     let honest = match capacity {
         Capacity::Issuer => Some(MANUFACTURER),
         Capacity::Regulator => Some(REGULATOR),
@@ -231,7 +232,7 @@ fn any_act(ledger: &Ledger, rng: &mut Rng) -> (u32, u8, Act) {
         8 => {
             let amount = NonZeroU16::new(1 + rng.below(12) as u16).expect("not 0");
             let item = items.packs[0].clone();
-            let portion = Portion { pack: item.pack, salt: item.salt.expect("a salt"), amount };
+            let portion = DispensedPortion { pack: item.pack, salt: item.salt.expect("a salt"), amount };
             Act::DispensePartly(DispensePartly { site, portions: vec![portion] })
         }
         9 => Act::Sample(at_site(items)),
@@ -241,7 +242,7 @@ fn any_act(ledger: &Ledger, rng: &mut Rng) -> (u32, u8, Act) {
         11 => Act::Quarantine(Quarantine { reason: hold, items }),
         12 => {
             let start = ledger.now.0 - DAY_MS + rng.below(20) * 3_600_000;
-            let span = Temperature {
+            let span = TemperatureSpan {
                 start: UnixMillis(start),
                 end: UnixMillis(start + (1 + rng.below(8)) * 600_000),
                 lowest_decicelsius: 50,
@@ -260,7 +261,7 @@ fn any_act(ledger: &Ledger, rng: &mut Rng) -> (u32, u8, Act) {
             });
             let unit = unit(sscc, generation.expect("one is free"));
             let is_there = ledger.index.units.contains_key(&unit);
-            let unit_salt = is_there.then(|| ledger.salt(&ItemName::Unit(unit)));
+            let unit_salt = is_there.then(|| ledger.salt(&ItemId::Unit(unit)));
             Act::Aggregate(Aggregate { unit, unit_salt, items })
         }
         18 => {
@@ -268,18 +269,18 @@ fn any_act(ledger: &Ledger, rng: &mut Rng) -> (u32, u8, Act) {
             let unit = around.unwrap_or(unit(1, 1));
             let inside = |leaf: &Pack| leaf.place == Place::Inside(unit);
             let packs = ledger.index.packs.iter().filter(|(_, (_, leaf))| inside(leaf)).map(|(pack, _)| pack.clone());
-            let items = packs.take(2).fold(Items::new(Capacity::Holder), |items, pack| items.pack(pack, None));
-            Act::Disaggregate(Disaggregate { unit, unit_salt: ledger.salt(&ItemName::Unit(unit)), items })
+            let items = packs.take(2).fold(EventItems::new(Capacity::Holder), |items, pack| items.pack(pack, None));
+            Act::Disaggregate(Disaggregate { unit, unit_salt: ledger.salt(&ItemId::Unit(unit)), items })
         }
         _ => {
             let units: Vec<Parent> = ledger.index.units.keys().copied().collect();
             let unit = if units.is_empty() { unit(1, 1) } else { rng.choose(&units) };
-            Act::Dissolve(Dissolve { unit, salt: ledger.salt(&ItemName::Unit(unit)) })
+            Act::Dissolve(Dissolve { unit, salt: ledger.salt(&ItemId::Unit(unit)) })
         }
     };
     let sender_of_unit = match &act {
         Act::Disaggregate(Disaggregate { unit, .. }) | Act::Dissolve(Dissolve { unit, .. }) => {
-            holder_of(ledger, &ItemName::Unit(*unit))
+            holder_of(ledger, &ItemId::Unit(*unit))
         }
         _ => None,
     };
@@ -303,16 +304,16 @@ fn invariants_hold_on_random_walks_and_replay_gives_the_same_root() {
     let mut refusals: BTreeSet<&'static str> = BTreeSet::new();
     for seed in 0..60 {
         let mut rng = Rng(seed);
-        let mut ledger = Ledger::stocked(&SERIALS);
+        let mut ledger = TestLedger::stocked(&SERIALS);
         ledger.now.0 += DAY_MS;
         let start = ledger.clone();
         let mut events: Vec<Event> = Vec::new();
         for _ in 0..150 {
             let (before, _) = leaves(&ledger);
-            let (member, role, act) = any_act(&ledger, &mut rng);
+            let (member, role, act) = random_action(&ledger, &mut rng);
             let kind = act.kind();
             let head = ledger.head(member, role, &act);
-            let body = Body::new(Digest::ZERO, act).to_bytes();
+            let body = EventBody::new(Digest::ZERO, act).to_bytes();
             let event = sign(head, body, &signing_key(&format!("member {member}")));
             let values = ledger.values.clone();
             match ledger.apply(&event) {
@@ -328,7 +329,7 @@ fn invariants_hold_on_random_walks_and_replay_gives_the_same_root() {
             }
         }
         // Replay all events in one block.
-        let mut executor = Executor::new(start.chain_id, &start, start.now);
+        let mut executor = BlockExecutor::new(start.chain_id, &start, start.now);
         for event in &events {
             executor.apply(event).expect("what was accepted is accepted again");
         }
@@ -365,12 +366,12 @@ fn permutations<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
 
 #[test]
 fn no_order_of_concurrent_events_dispenses_a_pack_twice() {
-    let mut ledger = Ledger::stocked_at(HOSPITAL, &["P0"]);
+    let mut ledger = TestLedger::stocked_at(HOSPITAL, &["P0"]);
     let mut events = Vec::new();
-    let mut add = |ledger: &mut Ledger, member: u32, act: Act| {
+    let mut add = |ledger: &mut TestLedger, member: u32, act: Act| {
         let head = ledger.head(member, 4, &act);
         let kind = act.kind();
-        let body = Body::new(Digest::ZERO, act).to_bytes();
+        let body = EventBody::new(Digest::ZERO, act).to_bytes();
         events.push((kind, sign(head, body, &signing_key(&format!("member {member}")))));
     };
     // Concurrent events: three dispenses at the hospital, one at the clinic, a put-away and a sample.
@@ -387,7 +388,7 @@ fn no_order_of_concurrent_events_dispenses_a_pack_twice() {
     let orders = permutations(&events);
     assert_eq!(orders.len(), 720);
     for order in orders {
-        let mut executor = Executor::new(ledger.chain_id, &ledger, ledger.now);
+        let mut executor = BlockExecutor::new(ledger.chain_id, &ledger, ledger.now);
         let accepted: Vec<_> =
             order.iter().filter(|(_, event)| executor.apply(event).is_ok()).map(|(kind, _)| *kind).collect();
         let ends = accepted.iter().filter(|kind| **kind != number::PUT_AWAY).count();
@@ -397,23 +398,23 @@ fn no_order_of_concurrent_events_dispenses_a_pack_twice() {
 
 #[test]
 fn an_undo_lets_a_pack_be_dispensed_once_more_and_not_twice() {
-    let mut ledger = Ledger::stocked_at(HOSPITAL, &["P0"]);
+    let mut ledger = TestLedger::stocked_at(HOSPITAL, &["P0"]);
     for _ in 0..4 {
         let items = ledger.held(&["P0"]);
-        ledger.ok(HOSPITAL, Act::Dispense(at_site(items.clone())));
-        assert_eq!(ledger.refused(HOSPITAL, Act::Dispense(at_site(items))), "rules.state.dispensed-pack");
+        ledger.apply_ok(HOSPITAL, Act::Dispense(at_site(items.clone())));
+        assert_eq!(ledger.refusal_code(HOSPITAL, Act::Dispense(at_site(items))), "rules.state.dispensed-pack");
         let items = ledger.undoable(&["P0"]);
-        ledger.ok(HOSPITAL, Act::Undo(Undo { undone: number::DISPENSE, site: SITE, items }));
+        ledger.apply_ok(HOSPITAL, Act::Undo(Undo { undone: number::DISPENSE, site: SITE, items }));
     }
 }
 
 #[test]
 fn rejects_duplicate_event() {
-    let mut ledger = Ledger::stocked_at(HOSPITAL, &["P0"]);
+    let mut ledger = TestLedger::stocked_at(HOSPITAL, &["P0"]);
     let act = Act::PutAway(at_site(ledger.held(&["P0"])));
     let head = ledger.head(HOSPITAL, 4, &act);
-    let event = sign(head, Body::new(Digest::ZERO, act).to_bytes(), &signing_key("member 4"));
-    let mut executor = Executor::new(ledger.chain_id, &ledger, ledger.now);
+    let event = sign(head, EventBody::new(Digest::ZERO, act).to_bytes(), &signing_key("member 4"));
+    let mut executor = BlockExecutor::new(ledger.chain_id, &ledger, ledger.now);
     assert!(executor.apply(&event).is_ok());
     assert!(executor.apply(&event).is_err_and(|error| error.to_string() == "rules.event.number-used"));
     drop(executor);
@@ -423,21 +424,21 @@ fn rejects_duplicate_event() {
 
 #[test]
 fn interrupted_batch_changes_nothing() {
-    let mut ledger = Ledger::stocked_at(HOSPITAL, &["P0", "P1"]);
+    let mut ledger = TestLedger::stocked_at(HOSPITAL, &["P0", "P1"]);
     let mut events = Vec::new();
     for serial in ["P0", "P1"] {
         let act = Act::Dispense(at_site(ledger.held(&[serial])));
         let head = ledger.head(HOSPITAL, 4, &act);
-        events.push(sign(head, Body::new(Digest::ZERO, act).to_bytes(), &signing_key("member 4")));
+        events.push(sign(head, EventBody::new(Digest::ZERO, act).to_bytes(), &signing_key("member 4")));
     }
     let calls = Cell::new(0);
     let should_continue = || {
         calls.set(calls.get() + 1);
         calls.get() < 2
     };
-    let mut executor = Executor::new(ledger.chain_id, &ledger, ledger.now);
+    let mut executor = BlockExecutor::new(ledger.chain_id, &ledger, ledger.now);
     assert!(executor.apply_all_while(&events, should_continue).is_ok_and(|applied| applied.is_none()));
     assert!(executor.finish().leaves.is_empty());
-    let mut executor = Executor::new(ledger.chain_id, &ledger, ledger.now);
+    let mut executor = BlockExecutor::new(ledger.chain_id, &ledger, ledger.now);
     assert!(executor.apply_all(&events).is_ok_and(|applied| applied.len() == 2));
 }

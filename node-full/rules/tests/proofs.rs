@@ -4,7 +4,7 @@
 
 use crate::ledger;
 use crate::ledger::{
-    GENESIS_MS, HOSPITAL, Ledger, MANUFACTURER, at_site, product, public_key, ship_to, signature, unit,
+    GENESIS_MS, HOSPITAL, MANUFACTURER, TestLedger, at_site, product, public_key, ship_to, signature, unit,
 };
 use medproof_core::{
     anchor::Anchor,
@@ -20,12 +20,12 @@ use medproof_core::{
     verdict::{Mode, Overall, Policy, Purpose, Trust, Verdict},
 };
 use medproof_rules::{
-    ItemName,
+    ItemId,
     body::{Act, Aggregate, Dissolve, LotRestriction, ProductRestriction, RecallDepth, Severity},
 };
 
 /// Builds a state tree from the ledger's leaves.
-fn tree(ledger: &Ledger) -> MemoryTree {
+fn tree(ledger: &TestLedger) -> MemoryTree {
     let mut tree = MemoryTree::new();
     let leaves = ledger.values.iter().map(|(path, value)| (*path, Some(value.clone()))).collect();
     tree.update(leaves).expect("values are short enough");
@@ -33,7 +33,7 @@ fn tree(ledger: &Ledger) -> MemoryTree {
 }
 
 /// Builds an anchor and a certified header for the current state.
-fn seal(ledger: &Ledger, tree: &MemoryTree) -> (Anchor, Header, Certificate) {
+fn certify_state(ledger: &TestLedger, tree: &MemoryTree) -> (Anchor, Header, Certificate) {
     let mut log = MemoryLog::new();
     for entry in &ledger.log {
         log.append(LogHash::leaf(&entry.to_wire()));
@@ -64,11 +64,11 @@ fn seal(ledger: &Ledger, tree: &MemoryTree) -> (Anchor, Header, Certificate) {
 }
 
 /// Proves a scan and verifies it with a fresh client for the given purpose.
-fn verify_scan(ledger: &Ledger, scan: &str, purpose: Purpose) -> Verdict {
+fn verify_scan(ledger: &TestLedger, scan: &str, purpose: Purpose) -> Verdict {
     let scan = parse(scan, Reading::Tolerant);
     let Scan::Read(reading) = &scan else { panic!("{scan:?}") };
     let tree = tree(ledger);
-    let (anchor, header, certificate) = seal(ledger, &tree);
+    let (anchor, header, certificate) = certify_state(ledger, &tree);
     let proof =
         prove(&tree, &[scan_keys(reading)], Vec::new(), &header, &certificate).expect("the leaves hang together");
     let verdict = Client::new(anchor).verify(&scan, &proof.to_bytes(), ledger.now, &Policy::new(purpose, Mode::Online));
@@ -76,14 +76,14 @@ fn verify_scan(ledger: &Ledger, scan: &str, purpose: Purpose) -> Verdict {
     verdict
 }
 
-fn dispensing(ledger: &Ledger, serial: &str) -> Verdict {
+fn dispenser_verdict(ledger: &TestLedger, serial: &str) -> Verdict {
     verify_scan(ledger, &format!("]d201{}21{serial}", product(1).code()), Purpose::Dispenser)
 }
 
 /// Creates packs `D0` to `D4`, where `D{n}` is nested n units deep. Its unit numbers start at `10 n`.
-fn nested() -> Ledger {
+fn nested() -> TestLedger {
     let serials = ["D0", "D1", "D2", "D3", "D4"];
-    let mut ledger = Ledger::stocked(&serials);
+    let mut ledger = TestLedger::stocked(&serials);
     for (depth, serial) in (0_u64..).zip(serials) {
         for level in 0..depth {
             let items = match level {
@@ -91,7 +91,7 @@ fn nested() -> Ledger {
                 _ => ledger.held_unit(unit(depth * 10 + level - 1, 1)),
             };
             let unit = unit(depth * 10 + level, 1);
-            ledger.ok(MANUFACTURER, Act::Aggregate(Aggregate { unit, unit_salt: None, items }));
+            ledger.apply_ok(MANUFACTURER, Act::Aggregate(Aggregate { unit, unit_salt: None, items }));
         }
     }
     ledger
@@ -101,13 +101,13 @@ fn nested() -> Ledger {
 fn packs_nested_up_to_four_deep_have_proofs() {
     let ledger = nested();
     for depth in 0..=4 {
-        let verdict = dispensing(&ledger, &format!("D{depth}"));
+        let verdict = dispenser_verdict(&ledger, &format!("D{depth}"));
         assert_eq!((verdict.overall, verdict.states.effective), (Overall::Ok, Some(State::Active)), "{depth}");
         assert_eq!(verdict.states.unit.is_some(), depth > 0);
         assert_eq!(verdict.ledger_lot.map(|lot| lot.as_str().to_string()).as_deref(), Some("L1"));
         assert_eq!(verdict.pack.map(|pack| pack.quantity_left), Some(30));
     }
-    let absent = dispensing(&ledger, "D9");
+    let absent = dispenser_verdict(&ledger, "D9");
     assert_eq!(absent.overall, Overall::DoNotUse);
     let unknown = verify_scan(&ledger, &format!("]d201{}21D0", product(2).code()), Purpose::Dispenser);
     assert_eq!(unknown.overall, Overall::Unknown);
@@ -119,13 +119,13 @@ fn outermost_unit_state_appears_in_pack_verdict() {
     for depth in 1..=4_u64 {
         let top = unit(depth * 10 + depth - 1, 1);
         let items = ledger.held_unit(top);
-        ledger.ok(MANUFACTURER, ship_to(HOSPITAL, items));
-        let verdict = dispensing(&ledger, &format!("D{depth}"));
+        ledger.apply_ok(MANUFACTURER, ship_to(HOSPITAL, items));
+        let verdict = dispenser_verdict(&ledger, &format!("D{depth}"));
         assert_eq!((verdict.overall, verdict.states.effective), (Overall::Warn, Some(State::InTransit)), "{depth}");
         let mut stolen = ledger.clone();
         let items = stolen.held_unit(top);
-        stolen.ok(HOSPITAL, Act::Stolen(at_site(items)));
-        let verdict = dispensing(&stolen, &format!("D{depth}"));
+        stolen.apply_ok(HOSPITAL, Act::Stolen(at_site(items)));
+        let verdict = dispenser_verdict(&stolen, &format!("D{depth}"));
         assert_eq!((verdict.overall, verdict.states.effective), (Overall::DoNotUse, Some(State::Stolen)), "{depth}");
     }
 }
@@ -136,11 +136,11 @@ fn a_recall_reaches_every_pack_of_the_lot_or_product() {
     let (severity, depth) = (Severity::One, RecallDepth::Patients);
     let lot = LotRestriction { product: product(1), lot: ledger::lot_name("L1"), severity, depth };
     let mut by_product = ledger.clone();
-    by_product.ok(MANUFACTURER, Act::ProductRecall(ProductRestriction { product: product(1), severity, depth }));
-    ledger.ok(MANUFACTURER, Act::LotRecall(lot));
+    by_product.apply_ok(MANUFACTURER, Act::ProductRecall(ProductRestriction { product: product(1), severity, depth }));
+    ledger.apply_ok(MANUFACTURER, Act::LotRecall(lot));
     for depth in 0..=4 {
         for (ledger, reason) in [(&ledger, "state.recalled-lot"), (&by_product, "state.recalled-product")] {
-            let verdict = dispensing(ledger, &format!("D{depth}"));
+            let verdict = dispenser_verdict(ledger, &format!("D{depth}"));
             assert_eq!(verdict.overall, Overall::DoNotUse);
             assert!(verdict.reasons.contains(&reason), "{:?}", verdict.reasons);
         }
@@ -149,9 +149,9 @@ fn a_recall_reaches_every_pack_of_the_lot_or_product() {
 
 #[test]
 fn dispensed_pack_is_ok_only_for_its_holder() {
-    let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1"]);
+    let mut ledger = TestLedger::stocked_at(HOSPITAL, &["S1"]);
     let items = ledger.held(&["S1"]);
-    ledger.ok(HOSPITAL, Act::Dispense(at_site(items)));
+    ledger.apply_ok(HOSPITAL, Act::Dispense(at_site(items)));
     let scan = format!("]d201{}21S1", product(1).code());
     assert_eq!(verify_scan(&ledger, &scan, Purpose::Holder).overall, Overall::Ok);
     for purpose in [Purpose::Dispenser, Purpose::Buyer, Purpose::Receiver] {
@@ -163,12 +163,12 @@ fn dispensed_pack_is_ok_only_for_its_holder() {
 fn packs_of_a_dissolved_unit_and_the_unit_itself_have_proofs() {
     let mut ledger = nested();
     let case = unit(10, 1);
-    let salt = ledger.salt(&ItemName::Unit(case));
-    ledger.ok(MANUFACTURER, Act::Dissolve(Dissolve { unit: case, salt }));
-    assert_eq!(dispensing(&ledger, "D1").overall, Overall::Ok);
+    let salt = ledger.salt(&ItemId::Unit(case));
+    ledger.apply_ok(MANUFACTURER, Act::Dissolve(Dissolve { unit: case, salt }));
+    assert_eq!(dispenser_verdict(&ledger, "D1").overall, Overall::Ok);
     let items = ledger.held(&["D1"]);
-    ledger.ok(MANUFACTURER, Act::Aggregate(Aggregate { unit: unit(10, 2), unit_salt: None, items }));
-    assert_eq!(dispensing(&ledger, "D1").overall, Overall::Ok);
+    ledger.apply_ok(MANUFACTURER, Act::Aggregate(Aggregate { unit: unit(10, 2), unit_salt: None, items }));
+    assert_eq!(dispenser_verdict(&ledger, "D1").overall, Overall::Ok);
     let scan = format!("]C100{}", unit(43, 1).sscc.digits());
     assert_eq!(verify_scan(&ledger, &scan, Purpose::Receiver).overall, Overall::Ok);
     let head = ledger.leaf(ledger.paths().unit_head(case.sscc));

@@ -6,9 +6,9 @@ mod governance;
 
 use crate::ledger;
 use crate::ledger::{
-    ALL_ROLES, CLINIC, DAY_MS, HOSPITAL, LIMITS, Ledger, MANUFACTURER, PHARMACY, REGULATOR, SITE, WHOLESALER, at_site,
-    lot_name, pack, product, product_info, receive, register_packs, register_product, release_lot, ship_to, sign,
-    signing_key, unit,
+    ALL_ROLES, CLINIC, DAY_MS, HOSPITAL, LIMITS, MANUFACTURER, PHARMACY, REGULATOR, SITE, TestLedger, WHOLESALER,
+    at_site, lot_name, pack, product, product_info, receive, register_packs, register_product, release_lot, ship_to,
+    sign, signing_key, unit,
 };
 use governance::{approval_expiry, approvals, governance, keys, members, stolen_key_recovery};
 use medproof_core::{
@@ -21,13 +21,13 @@ use medproof_core::{
     state::Path,
 };
 use medproof_rules::{
-    AppliedEvent, CODES, ItemName, Refusal,
+    AppliedEvent, CODES, ItemId, Refusal,
     body::{
-        Act, Aggregate, AliasPair, Body, Capacity, Destroy, DestroyReason, Disaggregate, DispensePartly, Dissolve,
-        EventSalt, Export, HoldReason, Items, ItemsAtSite, Lock, LotHold, LotRestriction, MemberReason,
-        MemberStatusChange, PackAlias, PackHoldReason, Portion, ProductAlias, ProductChange, ProductLift,
+        Act, Aggregate, AliasPair, Capacity, Destroy, DestroyReason, Disaggregate, DispensePartly, DispensedPortion,
+        Dissolve, EventBody, EventItems, EventSalt, Export, HoldReason, ItemsAtSite, Lock, LotHold, LotRestriction,
+        MemberReason, MemberStatusChange, PackAlias, PackHoldReason, ProductAlias, ProductChange, ProductLift,
         ProductRestriction, Quarantine, Reading, RecallDepth, RecordCommit, Release, Return, ReturnReason, Severity,
-        Site, TakeBack, Temperature, TradeId, TradeStep, Undo, Unlock, approval_of, number,
+        SiteId, TakeBack, TemperatureSpan, TradeId, TradeStep, Undo, Unlock, approval_of, number,
     },
 };
 use std::{collections::BTreeSet, num::NonZeroU16};
@@ -79,18 +79,18 @@ fn every_code_is_reached() {
 }
 
 /// Applies the hospital's receipt of pack S1 after modifying its head.
-fn with_head(ledger: &mut Ledger, change: impl FnOnce(&mut EventHead)) -> Result<AppliedEvent, Refusal> {
+fn with_head(ledger: &mut TestLedger, change: impl FnOnce(&mut EventHead)) -> Result<AppliedEvent, Refusal> {
     let act = receive(ledger.held(&["S1"]));
     let mut head = ledger.head(HOSPITAL, 4, &act);
     change(&mut head);
     let key = signing_key(&format!("member {HOSPITAL}"));
-    ledger.clone().apply(&sign(head, Body::new(Digest::ZERO, act).to_bytes(), &key))
+    ledger.clone().apply(&sign(head, EventBody::new(Digest::ZERO, act).to_bytes(), &key))
 }
 
-fn shipped() -> Ledger {
-    let mut ledger = Ledger::stocked(&["S1"]);
+fn shipped() -> TestLedger {
+    let mut ledger = TestLedger::stocked(&["S1"]);
     let items = ledger.held(&["S1"]);
-    ledger.ok(MANUFACTURER, ship_to(HOSPITAL, items));
+    ledger.apply_ok(MANUFACTURER, ship_to(HOSPITAL, items));
     ledger
 }
 
@@ -121,10 +121,11 @@ fn envelope(coverage: &mut CodeCoverage) {
     coverage.expect_refusal("rules.event.sender", with_head(&mut ledger, |head| head.kind = number::EXPORT));
     coverage.expect_refusal("rules.event.body", with_head(&mut ledger, |head| head.kind = number::SHIP));
 
-    let standing = MemberStatusChange { member: MemberId(HOSPITAL), reason: MemberReason::KeyIncident, approval: None };
-    ledger.ok(REGULATOR, Act::MemberSuspend(standing.clone()));
+    let status_change =
+        MemberStatusChange { member: MemberId(HOSPITAL), reason: MemberReason::KeyIncident, approval: None };
+    ledger.apply_ok(REGULATOR, Act::MemberSuspend(status_change.clone()));
     coverage.expect_refusal("rules.event.suspended", with_head(&mut ledger, |_| ()));
-    let excluded = ledger.approved(REGULATOR, 1, Act::MemberExclude(standing), 3, |act, approval, _| {
+    let excluded = ledger.apply_approved(REGULATOR, 1, Act::MemberExclude(status_change), 3, |act, approval, _| {
         *approval_of(act).expect("a kind that validators approve") = Some(approval);
     });
     excluded.expect("approved");
@@ -136,7 +137,7 @@ fn numbers(coverage: &mut CodeCoverage) {
     let mut number = |counter| {
         let act = Act::DocumentStore(medproof_rules::body::DocumentStore { documents: vec![Digest::ZERO] });
         let head = EventHead { counter, ..ledger.head(HOSPITAL, 4, &act) };
-        ledger.apply(&sign(head, Body::new(Digest::ZERO, act).to_bytes(), &signing_key("member 4")))
+        ledger.apply(&sign(head, EventBody::new(Digest::ZERO, act).to_bytes(), &signing_key("member 4")))
     };
     coverage.expect_refusal("rules.event.number-ahead", number(257));
     number(256).expect("the window");
@@ -148,76 +149,77 @@ fn numbers(coverage: &mut CodeCoverage) {
 }
 
 fn products(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::stocked(&[]);
-    coverage.expect_code("rules.product.present", ledger.refused(WHOLESALER, register_product(1, None)));
-    coverage.expect_code("rules.product.absent", ledger.refused(MANUFACTURER, release_lot(2, "L1", 40_000)));
+    let mut ledger = TestLedger::stocked(&[]);
+    coverage.expect_code("rules.product.present", ledger.refusal_code(WHOLESALER, register_product(1, None)));
+    coverage.expect_code("rules.product.absent", ledger.refusal_code(MANUFACTURER, release_lot(2, "L1", 40_000)));
     let alias =
         |alias, canonical| Act::ProductAlias(ProductAlias { alias: product(alias), canonical: product(canonical) });
-    coverage.expect_code("rules.issuer.other", ledger.refused(WHOLESALER, alias(5, 1)));
-    coverage.expect_code("rules.product.present", ledger.refused(MANUFACTURER, alias(1, 1)));
-    ledger.ok(MANUFACTURER, alias(5, 1));
-    coverage.expect_code("rules.alias.present", ledger.refused(MANUFACTURER, alias(5, 1)));
-    coverage.expect_code("rules.alias.present", ledger.refused(MANUFACTURER, register_product(5, None)));
-    coverage.expect_code("rules.alias.of-alias", ledger.refused(MANUFACTURER, alias(6, 5)));
-    coverage.expect_code("rules.alias.not-canonical", ledger.refused(MANUFACTURER, release_lot(5, "L2", 40_000)));
+    coverage.expect_code("rules.issuer.other", ledger.refusal_code(WHOLESALER, alias(5, 1)));
+    coverage.expect_code("rules.product.present", ledger.refusal_code(MANUFACTURER, alias(1, 1)));
+    ledger.apply_ok(MANUFACTURER, alias(5, 1));
+    coverage.expect_code("rules.alias.present", ledger.refusal_code(MANUFACTURER, alias(5, 1)));
+    coverage.expect_code("rules.alias.present", ledger.refusal_code(MANUFACTURER, register_product(5, None)));
+    coverage.expect_code("rules.alias.of-alias", ledger.refusal_code(MANUFACTURER, alias(6, 5)));
+    coverage.expect_code("rules.alias.not-canonical", ledger.refusal_code(MANUFACTURER, release_lot(5, "L2", 40_000)));
     let change = |random_serials, new_issuer: Option<u32>| {
         let (product, info) = (product(1), product_info(None));
         Act::ProductChange(ProductChange { product, info, random_serials, new_issuer: new_issuer.map(MemberId) })
     };
-    coverage.expect_code("rules.member.absent", ledger.refused(MANUFACTURER, change(false, Some(99))));
-    ledger.ok(MANUFACTURER, change(false, None));
-    coverage.expect_code("rules.product.random-serials", ledger.refused(MANUFACTURER, change(true, None)));
-    ledger.ok(REGULATOR, change(false, Some(WHOLESALER)));
-    coverage.expect_code("rules.issuer.other", ledger.refused(MANUFACTURER, change(false, None)));
+    coverage.expect_code("rules.member.absent", ledger.refusal_code(MANUFACTURER, change(false, Some(99))));
+    ledger.apply_ok(MANUFACTURER, change(false, None));
+    coverage.expect_code("rules.product.random-serials", ledger.refusal_code(MANUFACTURER, change(true, None)));
+    ledger.apply_ok(REGULATOR, change(false, Some(WHOLESALER)));
+    coverage.expect_code("rules.issuer.other", ledger.refusal_code(MANUFACTURER, change(false, None)));
     let measure = ProductRestriction { product: product(1), severity: Severity::One, depth: RecallDepth::Patients };
-    coverage.expect_code("rules.issuer.other", ledger.refused(MANUFACTURER, Act::ProductWithdraw(measure.clone())));
-    ledger.ok(WHOLESALER, Act::ProductWithdraw(measure.clone()));
-    ledger.ok(REGULATOR, Act::ProductRecall(measure));
+    coverage
+        .expect_code("rules.issuer.other", ledger.refusal_code(MANUFACTURER, Act::ProductWithdraw(measure.clone())));
+    ledger.apply_ok(WHOLESALER, Act::ProductWithdraw(measure.clone()));
+    ledger.apply_ok(REGULATOR, Act::ProductRecall(measure));
     let lift = ProductLift { product: product(1), reason: HoldReason::Mistake };
-    coverage.expect_code("rules.event.sender", ledger.refused(WHOLESALER, Act::ProductLift(lift.clone())));
-    ledger.ok(REGULATOR, Act::ProductLift(lift));
+    coverage.expect_code("rules.event.sender", ledger.refusal_code(WHOLESALER, Act::ProductLift(lift.clone())));
+    ledger.apply_ok(REGULATOR, Act::ProductLift(lift));
 }
 
 fn lots(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::stocked(&[]);
+    let mut ledger = TestLedger::stocked(&[]);
     let today = ledger.today().0;
-    coverage.expect_code("rules.lot.present", ledger.refused(MANUFACTURER, release_lot(1, "L1", today)));
-    coverage.expect_code("rules.expired", ledger.refused(MANUFACTURER, release_lot(1, "L2", today - 1)));
-    coverage.expect_code("rules.issuer.other", ledger.refused(WHOLESALER, release_lot(1, "L2", today)));
-    ledger.ok(MANUFACTURER, release_lot(1, "L2", today));
+    coverage.expect_code("rules.lot.present", ledger.refusal_code(MANUFACTURER, release_lot(1, "L1", today)));
+    coverage.expect_code("rules.expired", ledger.refusal_code(MANUFACTURER, release_lot(1, "L2", today - 1)));
+    coverage.expect_code("rules.issuer.other", ledger.refusal_code(WHOLESALER, release_lot(1, "L2", today)));
+    ledger.apply_ok(MANUFACTURER, release_lot(1, "L2", today));
     let hold = |lot| LotHold { product: product(1), lot: lot_name(lot), reason: HoldReason::Quality };
-    coverage.expect_code("rules.lot.absent", ledger.refused(MANUFACTURER, Act::LotQuarantine(hold("L9"))));
-    coverage.expect_code("rules.issuer.other", ledger.refused(WHOLESALER, Act::LotQuarantine(hold("L2"))));
+    coverage.expect_code("rules.lot.absent", ledger.refusal_code(MANUFACTURER, Act::LotQuarantine(hold("L9"))));
+    coverage.expect_code("rules.issuer.other", ledger.refusal_code(WHOLESALER, Act::LotQuarantine(hold("L2"))));
     let measure = LotRestriction {
         product: product(1),
         lot: lot_name("L2"),
         severity: Severity::Two,
         depth: RecallDepth::Dispensers,
     };
-    ledger.ok(REGULATOR, Act::LotWithdraw(measure.clone()));
-    ledger.ok(MANUFACTURER, Act::LotRecall(measure));
+    ledger.apply_ok(REGULATOR, Act::LotWithdraw(measure.clone()));
+    ledger.apply_ok(MANUFACTURER, Act::LotRecall(measure));
     // A lot is valid until 24:00 UTC on its expiry day.
-    coverage.expect_code("rules.lot.absent", ledger.refused(MANUFACTURER, register_packs(1, "L9", &["S1"])));
-    ledger.ok(MANUFACTURER, release_lot(1, "L3", today));
+    coverage.expect_code("rules.lot.absent", ledger.refusal_code(MANUFACTURER, register_packs(1, "L9", &["S1"])));
+    ledger.apply_ok(MANUFACTURER, release_lot(1, "L3", today));
     ledger.now.0 = u64::from(today + 1) * DAY_MS - 1;
-    ledger.ok(MANUFACTURER, register_packs(1, "L3", &["S1"]));
+    ledger.apply_ok(MANUFACTURER, register_packs(1, "L3", &["S1"]));
     ledger.now.0 += 1;
-    coverage.expect_code("rules.expired", ledger.refused(MANUFACTURER, register_packs(1, "L3", &["S2"])));
+    coverage.expect_code("rules.expired", ledger.refusal_code(MANUFACTURER, register_packs(1, "L3", &["S2"])));
     let items = ledger.held(&["S1"]);
-    coverage.expect_code("rules.expired", ledger.refused(MANUFACTURER, ship_to(HOSPITAL, items)));
+    coverage.expect_code("rules.expired", ledger.refusal_code(MANUFACTURER, ship_to(HOSPITAL, items)));
 }
 
 fn packs(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1", "S2"]);
-    coverage.expect_code("rules.pack.present", ledger.refused(MANUFACTURER, register_packs(1, "L1", &["S1"])));
-    coverage.expect_code("rules.issuer.other", ledger.refused(WHOLESALER, register_packs(1, "L1", &["S9"])));
-    let dispense = |ledger: &Ledger, serial| Act::Dispense(at_site(ledger.held(&[serial])));
+    let mut ledger = TestLedger::stocked_at(HOSPITAL, &["S1", "S2"]);
+    coverage.expect_code("rules.pack.present", ledger.refusal_code(MANUFACTURER, register_packs(1, "L1", &["S1"])));
+    coverage.expect_code("rules.issuer.other", ledger.refusal_code(WHOLESALER, register_packs(1, "L1", &["S9"])));
+    let dispense = |ledger: &TestLedger, serial| Act::Dispense(at_site(ledger.held(&[serial])));
     let act = dispense(&ledger, "S9");
-    coverage.expect_code("rules.pack.absent", ledger.refused(HOSPITAL, act));
-    let unknown = Items::new(Capacity::Holder).pack(pack(2, "S1"), EventSalt([1; 32]));
-    coverage.expect_code("rules.product.absent", ledger.refused(HOSPITAL, Act::Dispense(at_site(unknown))));
+    coverage.expect_code("rules.pack.absent", ledger.refusal_code(HOSPITAL, act));
+    let unknown = EventItems::new(Capacity::Holder).pack(pack(2, "S1"), EventSalt([1; 32]));
+    coverage.expect_code("rules.product.absent", ledger.refusal_code(HOSPITAL, Act::Dispense(at_site(unknown))));
     let act = dispense(&ledger, "S1");
-    coverage.expect_code("rules.holder.other", ledger.refused(PHARMACY, act));
+    coverage.expect_code("rules.holder.other", ledger.refusal_code(PHARMACY, act));
     let retired = leaf::RetiredPack {
         state: leaf::State::Active.into(),
         lot: ledger.pack("S2").lot,
@@ -228,155 +230,156 @@ fn packs(coverage: &mut CodeCoverage) {
     let path: Path = ledger.paths().pack(&pack(1, "S2"));
     ledger.values.insert(path, Leaf::RetiredPack(retired).to_value());
     let act = dispense(&ledger, "S2");
-    coverage.expect_code("rules.pack.retired", ledger.refused(HOSPITAL, act));
+    coverage.expect_code("rules.pack.retired", ledger.refusal_code(HOSPITAL, act));
 }
 
 fn aliases(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::stocked(&["S1", "S2", "S3"]);
+    let mut ledger = TestLedger::stocked(&["S1", "S2", "S3"]);
     let alias = |from, to| {
         let pair = AliasPair { alias: pack(5, from), canonical: pack(1, to) };
         Act::PackAlias(PackAlias { aliases: vec![pair] })
     };
-    coverage.expect_code("rules.alias.product", ledger.refused(MANUFACTURER, alias("A1", "S1")));
-    ledger.ok(MANUFACTURER, Act::ProductAlias(ProductAlias { alias: product(5), canonical: product(1) }));
-    coverage.expect_code("rules.pack.absent", ledger.refused(MANUFACTURER, alias("A1", "S9")));
-    coverage.expect_code("rules.issuer.other", ledger.refused(WHOLESALER, alias("A1", "S1")));
-    ledger.ok(MANUFACTURER, alias("A1", "S1"));
-    coverage.expect_code("rules.alias.present", ledger.refused(MANUFACTURER, alias("A1", "S2")));
+    coverage.expect_code("rules.alias.product", ledger.refusal_code(MANUFACTURER, alias("A1", "S1")));
+    ledger.apply_ok(MANUFACTURER, Act::ProductAlias(ProductAlias { alias: product(5), canonical: product(1) }));
+    coverage.expect_code("rules.pack.absent", ledger.refusal_code(MANUFACTURER, alias("A1", "S9")));
+    coverage.expect_code("rules.issuer.other", ledger.refusal_code(WHOLESALER, alias("A1", "S1")));
+    ledger.apply_ok(MANUFACTURER, alias("A1", "S1"));
+    coverage.expect_code("rules.alias.present", ledger.refusal_code(MANUFACTURER, alias("A1", "S2")));
     let pair = AliasPair { alias: pack(5, "A2"), canonical: pack(5, "A1") };
     let act = Act::PackAlias(PackAlias { aliases: vec![pair] });
-    coverage.expect_code("rules.alias.of-alias", ledger.refused(MANUFACTURER, act));
-    let by_alias = Items::new(Capacity::Holder).pack(pack(5, "A1"), EventSalt([1; 32]));
-    coverage.expect_code("rules.alias.not-canonical", ledger.refused(MANUFACTURER, ship_to(HOSPITAL, by_alias)));
-    let unregistered = Items::new(Capacity::Holder).pack(pack(5, "A7"), EventSalt([1; 32]));
-    coverage.expect_code("rules.alias.not-canonical", ledger.refused(MANUFACTURER, ship_to(HOSPITAL, unregistered)));
+    coverage.expect_code("rules.alias.of-alias", ledger.refusal_code(MANUFACTURER, act));
+    let by_alias = EventItems::new(Capacity::Holder).pack(pack(5, "A1"), EventSalt([1; 32]));
+    coverage.expect_code("rules.alias.not-canonical", ledger.refusal_code(MANUFACTURER, ship_to(HOSPITAL, by_alias)));
+    let unregistered = EventItems::new(Capacity::Holder).pack(pack(5, "A7"), EventSalt([1; 32]));
+    coverage
+        .expect_code("rules.alias.not-canonical", ledger.refusal_code(MANUFACTURER, ship_to(HOSPITAL, unregistered)));
     // A product's new issuer is not the issuer of earlier lots, but may put them on hold.
     let mut moved = ledger.clone();
     moved.force_product(|leaf| leaf.issuer = MemberId(WHOLESALER));
-    coverage.expect_code("rules.issuer.other", moved.refused(WHOLESALER, alias("A3", "S3")));
-    coverage.expect_code("rules.issuer.other", moved.refused(WHOLESALER, register_packs(1, "L1", &["S9"])));
+    coverage.expect_code("rules.issuer.other", moved.refusal_code(WHOLESALER, alias("A3", "S3")));
+    coverage.expect_code("rules.issuer.other", moved.refusal_code(WHOLESALER, register_packs(1, "L1", &["S9"])));
     let hold = LotHold { product: product(1), lot: lot_name("L1"), reason: HoldReason::Quality };
-    moved.ok(WHOLESALER, Act::LotQuarantine(hold.clone()));
-    moved.ok(MANUFACTURER, Act::LotReleaseQuarantine(hold));
-    moved.ok(WHOLESALER, Act::Stolen(at_site(moved.unsalted(Capacity::Issuer, &["S3"]))));
+    moved.apply_ok(WHOLESALER, Act::LotQuarantine(hold.clone()));
+    moved.apply_ok(MANUFACTURER, Act::LotReleaseQuarantine(hold));
+    moved.apply_ok(WHOLESALER, Act::Stolen(at_site(moved.unsalted(Capacity::Issuer, &["S3"]))));
     let items = ledger.held(&["S2"]);
-    ledger.ok(MANUFACTURER, Act::PutAway(at_site(items)));
-    coverage.expect_code("rules.alias.late", ledger.refused(MANUFACTURER, alias("A2", "S2")));
+    ledger.apply_ok(MANUFACTURER, Act::PutAway(at_site(items)));
+    coverage.expect_code("rules.alias.late", ledger.refusal_code(MANUFACTURER, alias("A2", "S2")));
     ledger.force_rules(1);
     let act = Act::TakeBack(TakeBack { items: ledger.held(&["S2"]) });
-    coverage.expect_code("rules.pack.moved", ledger.refused(MANUFACTURER, act));
+    coverage.expect_code("rules.pack.moved", ledger.refusal_code(MANUFACTURER, act));
 }
 
 fn returns(coverage: &mut CodeCoverage) {
     use crate::returns::{dispense, put_back, stocked};
     let mut ledger = stocked();
     dispense(&mut ledger, 6);
-    coverage.expect_code("rules.quantity.over", ledger.refused(HOSPITAL, put_back(&ledger, 7)));
+    coverage.expect_code("rules.quantity.over", ledger.refusal_code(HOSPITAL, put_back(&ledger, 7)));
     let act = put_back(&ledger, 2);
-    ledger.ok(HOSPITAL, act.clone());
-    coverage.expect_code("rules.undo.changed", ledger.refused(HOSPITAL, act));
+    ledger.apply_ok(HOSPITAL, act.clone());
+    coverage.expect_code("rules.undo.changed", ledger.refusal_code(HOSPITAL, act));
 }
 
 /// Aggregates items into a new unit.
-fn fill(ledger: &mut Ledger, member: u32, into: Parent, items: Items) {
-    ledger.ok(member, Act::Aggregate(Aggregate { unit: into, unit_salt: None, items }));
+fn aggregate_new_unit(ledger: &mut TestLedger, member: u32, into: Parent, items: EventItems) {
+    ledger.apply_ok(member, Act::Aggregate(Aggregate { unit: into, unit_salt: None, items }));
 }
 
-fn dissolve(ledger: &Ledger, unit: Parent) -> Act {
-    Act::Dissolve(Dissolve { unit, salt: ledger.salt(&ItemName::Unit(unit)) })
+fn dissolve(ledger: &TestLedger, unit: Parent) -> Act {
+    Act::Dissolve(Dissolve { unit, salt: ledger.salt(&ItemId::Unit(unit)) })
 }
 
 fn units(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::stocked(&["S1", "S2", "S3"]);
+    let mut ledger = TestLedger::stocked(&["S1", "S2", "S3"]);
     let (case, next) = (unit(1, 1), unit(1, 2));
-    let into = |ledger: &Ledger, unit: Parent, serial: &str| {
+    let into = |ledger: &TestLedger, unit: Parent, serial: &str| {
         Act::Aggregate(Aggregate { unit, unit_salt: None, items: ledger.held(&[serial]) })
     };
     let act = into(&ledger, next, "S1");
-    coverage.expect_code("rules.unit.generation", ledger.refused(MANUFACTURER, act));
+    coverage.expect_code("rules.unit.generation", ledger.refusal_code(MANUFACTURER, act));
     let salted = Aggregate { unit: case, unit_salt: Some(EventSalt([1; 32])), items: ledger.held(&["S1"]) };
-    coverage.expect_code("rules.event.body", ledger.refused(MANUFACTURER, Act::Aggregate(salted)));
+    coverage.expect_code("rules.event.body", ledger.refusal_code(MANUFACTURER, Act::Aggregate(salted)));
     let act = into(&ledger, case, "S1");
-    ledger.ok(MANUFACTURER, act);
+    ledger.apply_ok(MANUFACTURER, act);
     let act = into(&ledger, case, "S2");
-    coverage.expect_code("rules.holder.other", ledger.refused(MANUFACTURER, act));
+    coverage.expect_code("rules.holder.other", ledger.refusal_code(MANUFACTURER, act));
     let act = into(&ledger, next, "S2");
-    coverage.expect_code("rules.unit.live", ledger.refused(MANUFACTURER, act));
+    coverage.expect_code("rules.unit.live", ledger.refusal_code(MANUFACTURER, act));
     let items = ledger.held(&["S1"]);
-    coverage.expect_code("rules.pack.inside-unit", ledger.refused(MANUFACTURER, ship_to(HOSPITAL, items)));
-    let absent = Items::new(Capacity::Holder).unit(unit(9, 1), EventSalt([1; 32]));
-    coverage.expect_code("rules.unit.absent", ledger.refused(MANUFACTURER, ship_to(HOSPITAL, absent)));
-    let other = Items::new(Capacity::Holder).unit(unit(1, 7), EventSalt([1; 32]));
-    coverage.expect_code("rules.unit.generation", ledger.refused(MANUFACTURER, ship_to(HOSPITAL, other)));
+    coverage.expect_code("rules.pack.inside-unit", ledger.refusal_code(MANUFACTURER, ship_to(HOSPITAL, items)));
+    let absent = EventItems::new(Capacity::Holder).unit(unit(9, 1), EventSalt([1; 32]));
+    coverage.expect_code("rules.unit.absent", ledger.refusal_code(MANUFACTURER, ship_to(HOSPITAL, absent)));
+    let other = EventItems::new(Capacity::Holder).unit(unit(1, 7), EventSalt([1; 32]));
+    coverage.expect_code("rules.unit.generation", ledger.refusal_code(MANUFACTURER, ship_to(HOSPITAL, other)));
 
     let mut lost = ledger.clone();
     let items = lost.held_unit(case);
-    lost.ok(MANUFACTURER, Act::Stolen(at_site(items)));
+    lost.apply_ok(MANUFACTURER, Act::Stolen(at_site(items)));
     let act = into(&lost, next, "S2");
-    coverage.expect_code("rules.unit.final", lost.refused(MANUFACTURER, act));
+    coverage.expect_code("rules.unit.final", lost.refusal_code(MANUFACTURER, act));
 
     let act = dissolve(&ledger, case);
-    ledger.ok(MANUFACTURER, act);
+    ledger.apply_ok(MANUFACTURER, act);
     let act = into(&ledger, case, "S2");
-    coverage.expect_code("rules.unit.dissolved", ledger.refused(MANUFACTURER, act));
+    coverage.expect_code("rules.unit.dissolved", ledger.refusal_code(MANUFACTURER, act));
     let act = into(&ledger, next, "S2");
-    ledger.ok(MANUFACTURER, act);
+    ledger.apply_ok(MANUFACTURER, act);
 }
 
 fn contents(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::stocked(&["S1", "S2", "S3", "S4"]);
+    let mut ledger = TestLedger::stocked(&["S1", "S2", "S3", "S4"]);
     let (case, pallet) = (unit(1, 1), unit(2, 1));
     let items = ledger.held(&["S1"]);
-    fill(&mut ledger, MANUFACTURER, case, items);
+    aggregate_new_unit(&mut ledger, MANUFACTURER, case, items);
     let itself =
-        Aggregate { unit: case, unit_salt: Some(ledger.salt(&ItemName::Unit(case))), items: ledger.held_unit(case) };
-    coverage.expect_code("rules.unit.self", ledger.refused(MANUFACTURER, Act::Aggregate(itself)));
-    let out = |ledger: &Ledger, unit: Parent, items| {
-        Act::Disaggregate(Disaggregate { unit, unit_salt: ledger.salt(&ItemName::Unit(unit)), items })
+        Aggregate { unit: case, unit_salt: Some(ledger.salt(&ItemId::Unit(case))), items: ledger.held_unit(case) };
+    coverage.expect_code("rules.unit.self", ledger.refusal_code(MANUFACTURER, Act::Aggregate(itself)));
+    let out = |ledger: &TestLedger, unit: Parent, items| {
+        Act::Disaggregate(Disaggregate { unit, unit_salt: ledger.salt(&ItemId::Unit(unit)), items })
     };
     let act = out(&ledger, case, ledger.unsalted(Capacity::Holder, &["S2"]));
-    coverage.expect_code("rules.unit.not-child", ledger.refused(MANUFACTURER, act));
+    coverage.expect_code("rules.unit.not-child", ledger.refusal_code(MANUFACTURER, act));
     let items = ledger.held_unit(case);
-    fill(&mut ledger, MANUFACTURER, pallet, items);
+    aggregate_new_unit(&mut ledger, MANUFACTURER, pallet, items);
     let items = ledger.held_unit(case);
-    coverage.expect_code("rules.unit.inside-unit", ledger.refused(MANUFACTURER, ship_to(HOSPITAL, items)));
+    coverage.expect_code("rules.unit.inside-unit", ledger.refusal_code(MANUFACTURER, ship_to(HOSPITAL, items)));
     let mut full = ledger.clone();
     full.force_unit(pallet, |leaf| leaf.children = u32::MAX);
-    let more = |ledger: &Ledger, serial| {
-        let unit_salt = Some(ledger.salt(&ItemName::Unit(pallet)));
+    let more = |ledger: &TestLedger, serial| {
+        let unit_salt = Some(ledger.salt(&ItemId::Unit(pallet)));
         Act::Aggregate(Aggregate { unit: pallet, unit_salt, items: ledger.held(&[serial]) })
     };
     let act = more(&full, "S2");
-    coverage.expect_code("rules.unit.full", full.refused(MANUFACTURER, act));
+    coverage.expect_code("rules.unit.full", full.refusal_code(MANUFACTURER, act));
     let act = more(&ledger, "S2");
-    ledger.ok(MANUFACTURER, act);
+    ledger.apply_ok(MANUFACTURER, act);
 
     // Units may nest four deep, but not five.
     for level in 3..=5 {
         let items = ledger.held_unit(unit(level - 1, 1));
         let act = Act::Aggregate(Aggregate { unit: unit(level, 1), unit_salt: None, items });
         if level < 5 {
-            ledger.ok(MANUFACTURER, act);
+            ledger.apply_ok(MANUFACTURER, act);
         } else {
-            coverage.expect_code("rules.unit.too-deep", ledger.refused(MANUFACTURER, act));
+            coverage.expect_code("rules.unit.too-deep", ledger.refusal_code(MANUFACTURER, act));
         }
     }
 
     // The temperature ranges do not overlap.
     let warm = StorageLimits { min_decicelsius: 150, max_decicelsius: 250, ..LIMITS };
-    ledger.ok(MANUFACTURER, register_product(3, Some(warm)));
+    ledger.apply_ok(MANUFACTURER, register_product(3, Some(warm)));
     let expiry = ledger.today().0 + 9;
-    ledger.ok(MANUFACTURER, release_lot(3, "L1", expiry));
-    ledger.ok(MANUFACTURER, register_packs(3, "L1", &["W1"]));
-    let salt = ledger.salt(&ItemName::Pack(pack(3, "W1")));
+    ledger.apply_ok(MANUFACTURER, release_lot(3, "L1", expiry));
+    ledger.apply_ok(MANUFACTURER, register_packs(3, "L1", &["W1"]));
+    let salt = ledger.salt(&ItemId::Pack(pack(3, "W1")));
     let items = ledger.held(&["S3"]).pack(pack(3, "W1"), salt);
     let act = Act::Aggregate(Aggregate { unit: unit(9, 1), unit_salt: None, items });
-    coverage.expect_code("rules.unit.limits", ledger.refused(MANUFACTURER, act));
+    coverage.expect_code("rules.unit.limits", ledger.refusal_code(MANUFACTURER, act));
     // The combined exposure of two packs exceeds the limit.
     ledger.now.0 += DAY_MS;
     let hours = |first: u64, count: u64| {
         let start = first * 3_600_000 + ledger::GENESIS_MS;
-        Temperature {
+        TemperatureSpan {
             start: UnixMillis(start),
             end: UnixMillis(start + count * 3_600_000),
             lowest_decicelsius: 90,
@@ -385,118 +388,119 @@ fn contents(coverage: &mut CodeCoverage) {
     };
     for (serial, span) in [("S3", hours(0, 6)), ("S4", hours(10, 6))] {
         let items = ledger.held(&[serial]);
-        ledger.ok(MANUFACTURER, Act::Reading(Reading { items, temperatures: vec![span] }));
+        ledger.apply_ok(MANUFACTURER, Act::Reading(Reading { items, temperatures: vec![span] }));
     }
     let items = ledger.held(&["S3", "S4"]);
     let act = Act::Aggregate(Aggregate { unit: unit(9, 1), unit_salt: None, items });
-    coverage.expect_code("rules.unit.exposure", ledger.refused(MANUFACTURER, act));
+    coverage.expect_code("rules.unit.exposure", ledger.refusal_code(MANUFACTURER, act));
 }
 
 fn movement_and_outcome(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::stocked(&["S1", "S2"]);
+    let mut ledger = TestLedger::stocked(&["S1", "S2"]);
     let items = ledger.held(&["S1"]);
-    coverage.expect_code("rules.consignee.role", ledger.refused(MANUFACTURER, ship_to(REGULATOR, items.clone())));
-    coverage.expect_code("rules.member.absent", ledger.refused(MANUFACTURER, ship_to(99, items)));
+    coverage.expect_code("rules.consignee.role", ledger.refusal_code(MANUFACTURER, ship_to(REGULATOR, items.clone())));
+    coverage.expect_code("rules.member.absent", ledger.refusal_code(MANUFACTURER, ship_to(99, items)));
     ledger.deliver(HOSPITAL, &["S1", "S2"]);
     for (consignee, code) in [(99, "rules.member.absent"), (REGULATOR, "rules.consignee.role")] {
         let (reason, consignee, items) = (ReturnReason::Recall, MemberId(consignee), ledger.held(&["S1"]));
         let act = Act::Return(Return { reason, consignee, site: SITE, trade: None, items });
-        coverage.expect_code(code, ledger.refused(HOSPITAL, act));
+        coverage.expect_code(code, ledger.refusal_code(HOSPITAL, act));
     }
     let amount = NonZeroU16::new(30).expect("not 0");
-    let portion = Portion { pack: pack(1, "S1"), salt: ledger.salt(&ItemName::Pack(pack(1, "S1"))), amount };
+    let portion = DispensedPortion { pack: pack(1, "S1"), salt: ledger.salt(&ItemId::Pack(pack(1, "S1"))), amount };
     let all = Act::DispensePartly(DispensePartly { site: SITE, portions: vec![portion] });
-    coverage.expect_code("rules.quantity.short", ledger.refused(HOSPITAL, all));
-    let undo = |ledger: &Ledger, undone, site| Act::Undo(Undo { undone, site, items: ledger.undoable(&["S1"]) });
+    coverage.expect_code("rules.quantity.short", ledger.refusal_code(HOSPITAL, all));
+    let undo = |ledger: &TestLedger, undone, site| Act::Undo(Undo { undone, site, items: ledger.undoable(&["S1"]) });
     let act = undo(&ledger, number::DISPENSE, SITE);
-    coverage.expect_code("rules.undo.nothing", ledger.refused(HOSPITAL, act));
+    coverage.expect_code("rules.undo.nothing", ledger.refusal_code(HOSPITAL, act));
     let items = ledger.held(&["S1"]);
-    ledger.ok(HOSPITAL, Act::Sample(at_site(items)));
+    ledger.apply_ok(HOSPITAL, Act::Sample(at_site(items)));
     let act = undo(&ledger, number::DISPENSE, SITE);
-    coverage.expect_code("rules.undo.kind", ledger.refused(HOSPITAL, act));
-    let act = undo(&ledger, number::SAMPLE, Site(3));
-    coverage.expect_code("rules.undo.place", ledger.refused(HOSPITAL, act));
+    coverage.expect_code("rules.undo.kind", ledger.refusal_code(HOSPITAL, act));
+    let act = undo(&ledger, number::SAMPLE, SiteId(3));
+    coverage.expect_code("rules.undo.place", ledger.refusal_code(HOSPITAL, act));
     ledger.pass_days(11);
     let act = undo(&ledger, number::SAMPLE, SITE);
-    coverage.expect_code("rules.undo.days", ledger.refused(HOSPITAL, act));
+    coverage.expect_code("rules.undo.days", ledger.refusal_code(HOSPITAL, act));
     // Only goods in transit can be reported stolen in the shipper capacity.
     let items = ledger.held(&["S2"]);
-    ledger.ok(HOSPITAL, Act::PutAway(at_site(items)));
+    ledger.apply_ok(HOSPITAL, Act::PutAway(at_site(items)));
     let export = Export {
-        country: medproof_rules::body::Country::new(*b"DE").expect("letters"),
+        country: medproof_rules::body::CountryCode::new(*b"DE").expect("letters"),
         site: SITE,
         items: ledger.held(&["S2"]),
     };
-    coverage.expect_code("rules.event.sender", ledger.refused(HOSPITAL, Act::Export(export)));
+    coverage.expect_code("rules.event.sender", ledger.refusal_code(HOSPITAL, Act::Export(export)));
     let by_place = ItemsAtSite { site: SITE, items: ledger.undoable(&["S2"]) };
-    coverage.expect_code("rules.undo.place", ledger.refused(HOSPITAL, Act::Stolen(by_place)));
+    coverage.expect_code("rules.undo.place", ledger.refusal_code(HOSPITAL, Act::Stolen(by_place)));
     let issuer = Act::Stolen(at_site(ledger.unsalted(Capacity::Issuer, &["S2"])));
-    coverage.expect_code("rules.event.sender", ledger.refused(PHARMACY, issuer.clone()));
-    coverage.expect_code("rules.issuer.other", ledger.refused(HOSPITAL, issuer));
+    coverage.expect_code("rules.event.sender", ledger.refusal_code(PHARMACY, issuer.clone()));
+    coverage.expect_code("rules.issuer.other", ledger.refusal_code(HOSPITAL, issuer));
     let regulator = Act::Stolen(at_site(ledger.unsalted(Capacity::Regulator, &["S2"])));
-    coverage.expect_code("rules.regulator.only", ledger.refused(HOSPITAL, regulator));
+    coverage.expect_code("rules.regulator.only", ledger.refusal_code(HOSPITAL, regulator));
     coverage.expect_refusal("rules.regulator.only", {
         let act = Act::Stolen(at_site(ledger.unsalted(Capacity::Regulator, &["S2"])));
         ledger.act_as(ALL_ROLES, 4, act)
     });
     let destroy =
         Destroy { reason: DestroyReason::Order, site: SITE, items: ledger.unsalted(Capacity::Regulator, &["S2"]) };
-    ledger.ok(REGULATOR, Act::Destroy(destroy));
+    ledger.apply_ok(REGULATOR, Act::Destroy(destroy));
 }
 
 fn holds_and_readings(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1"]);
+    let mut ledger = TestLedger::stocked_at(HOSPITAL, &["S1"]);
     let lock = |items| Act::Lock(Lock { reason: PackHoldReason::Quality, items });
     let unlock = |items| Act::Unlock(Unlock { items });
     let mine = ledger.held(&["S1"]);
-    coverage.expect_code("rules.hold.none", ledger.refused(HOSPITAL, unlock(mine.clone())));
+    coverage.expect_code("rules.hold.none", ledger.refusal_code(HOSPITAL, unlock(mine.clone())));
     let issuers = ledger.unsalted(Capacity::Issuer, &["S1"]);
-    ledger.ok(MANUFACTURER, lock(issuers.clone()));
-    coverage.expect_code("rules.hold.already", ledger.refused(MANUFACTURER, lock(issuers.clone())));
-    coverage.expect_code("rules.hold.none", ledger.refused(HOSPITAL, unlock(mine.clone())));
+    ledger.apply_ok(MANUFACTURER, lock(issuers.clone()));
+    coverage.expect_code("rules.hold.already", ledger.refusal_code(MANUFACTURER, lock(issuers.clone())));
+    coverage.expect_code("rules.hold.none", ledger.refusal_code(HOSPITAL, unlock(mine.clone())));
     let destroy = |items| Act::Destroy(Destroy { reason: DestroyReason::Damaged, site: SITE, items });
-    coverage.expect_code("rules.hold.authority", ledger.refused(HOSPITAL, destroy(mine.clone())));
-    ledger.ok(HOSPITAL, Act::Quarantine(Quarantine { reason: PackHoldReason::Temperature, items: mine.clone() }));
+    coverage.expect_code("rules.hold.authority", ledger.refusal_code(HOSPITAL, destroy(mine.clone())));
+    ledger.apply_ok(HOSPITAL, Act::Quarantine(Quarantine { reason: PackHoldReason::Temperature, items: mine.clone() }));
     let release = |items| Act::Release(Release { allowance_minutes: 0, items });
-    ledger.ok(HOSPITAL, release(mine.clone()));
-    coverage.expect_code("rules.hold.none", ledger.refused(HOSPITAL, release(mine.clone())));
-    ledger.ok(MANUFACTURER, unlock(issuers));
+    ledger.apply_ok(HOSPITAL, release(mine.clone()));
+    coverage.expect_code("rules.hold.none", ledger.refusal_code(HOSPITAL, release(mine.clone())));
+    ledger.apply_ok(MANUFACTURER, unlock(issuers));
 
     let now = ledger.now;
-    let span = |start: u64, end: u64| Temperature {
+    let span = |start: u64, end: u64| TemperatureSpan {
         start: UnixMillis(start),
         end: UnixMillis(end),
         lowest_decicelsius: 90,
         highest_decicelsius: 90,
     };
     let read = |items, span| Act::Reading(Reading { items, temperatures: vec![span] });
-    coverage.expect_code("rules.reading.future", ledger.refused(HOSPITAL, read(mine.clone(), span(now.0, now.0 + 1))));
-    ledger.ok(MANUFACTURER, register_product(3, None));
+    coverage
+        .expect_code("rules.reading.future", ledger.refusal_code(HOSPITAL, read(mine.clone(), span(now.0, now.0 + 1))));
+    ledger.apply_ok(MANUFACTURER, register_product(3, None));
     let expiry = ledger.today().0;
-    ledger.ok(MANUFACTURER, release_lot(3, "L1", expiry));
-    ledger.ok(MANUFACTURER, register_packs(3, "L1", &["W1"]));
-    let salt = ledger.salt(&ItemName::Pack(pack(3, "W1")));
-    let items = Items::new(Capacity::Holder).pack(pack(3, "W1"), salt);
-    coverage.expect_code("rules.reading.no-limits", ledger.refused(MANUFACTURER, read(items, span(1, 2))));
+    ledger.apply_ok(MANUFACTURER, release_lot(3, "L1", expiry));
+    ledger.apply_ok(MANUFACTURER, register_packs(3, "L1", &["W1"]));
+    let salt = ledger.salt(&ItemId::Pack(pack(3, "W1")));
+    let items = EventItems::new(Capacity::Holder).pack(pack(3, "W1"), salt);
+    coverage.expect_code("rules.reading.no-limits", ledger.refusal_code(MANUFACTURER, read(items, span(1, 2))));
 }
 
 fn trade_and_records(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::new();
+    let mut ledger = TestLedger::new();
     let order = |counterparty| {
         let (trade, counterparty) = (TradeId([1; 32]), MemberId(counterparty));
         Act::Order(TradeStep { trade, follows: None, counterparty })
     };
-    coverage.expect_code("rules.trade.document", ledger.refused(HOSPITAL, order(WHOLESALER)));
+    coverage.expect_code("rules.trade.document", ledger.refusal_code(HOSPITAL, order(WHOLESALER)));
     let mut send = |counterparty| {
-        let body = Body::new(Digest::ZERO, order(counterparty)).with_documents(vec![Digest([2; 32])]);
+        let body = EventBody::new(Digest::ZERO, order(counterparty)).with_documents(vec![Digest([2; 32])]);
         ledger.send(HOSPITAL, 4, body)
     };
     coverage.expect_refusal("rules.trade.self", send(HOSPITAL));
     coverage.expect_refusal("rules.member.absent", send(99));
     send(WHOLESALER).expect("accepted");
     let record = Act::RecordCommit(RecordCommit { record: [3; 32], commitment: Digest([4; 32]) });
-    let with_document = Body::new(Digest::ZERO, record.clone()).with_documents(vec![Digest([2; 32])]);
+    let with_document = EventBody::new(Digest::ZERO, record.clone()).with_documents(vec![Digest([2; 32])]);
     coverage.expect_refusal("rules.record.document", ledger.send(HOSPITAL, 4, with_document));
-    ledger.ok(HOSPITAL, record.clone());
-    coverage.expect_code("rules.record.present", ledger.refused(PHARMACY, record));
+    ledger.apply_ok(HOSPITAL, record.clone());
+    coverage.expect_code("rules.record.present", ledger.refusal_code(PHARMACY, record));
 }

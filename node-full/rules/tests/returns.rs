@@ -1,30 +1,30 @@
 //! Returns of dispensed units (kind 1008).
 
-use crate::ledger::{CLINIC, HOSPITAL, Ledger, SITE, at_site, pack};
+use crate::ledger::{CLINIC, HOSPITAL, SITE, TestLedger, at_site, pack};
 use medproof_core::{hash::Digest, leaf::State};
 use medproof_rules::{
-    ItemName,
-    body::{Act, DispensePartly, DispenseReturn, Portion, Undo, number},
+    ItemId,
+    body::{Act, DispensePartly, DispenseReturn, DispensedPortion, Undo, number},
 };
 use std::num::NonZeroU16;
 
 /// Creates a hospital with packs S1 and S2 of 30 units each, under rules version 3.
-pub(crate) fn stocked() -> Ledger {
-    let mut ledger = Ledger::stocked_at(HOSPITAL, &["S1", "S2"]);
+pub(crate) fn stocked() -> TestLedger {
+    let mut ledger = TestLedger::stocked_at(HOSPITAL, &["S1", "S2"]);
     ledger.force_rules(3);
     ledger
 }
 
-pub(crate) fn dispense(ledger: &mut Ledger, amount: u16) {
+pub(crate) fn dispense(ledger: &mut TestLedger, amount: u16) {
     let (pack, amount) = (pack(1, "S1"), NonZeroU16::new(amount).unwrap());
-    let salt = ledger.salt(&ItemName::Pack(pack.clone()));
-    ledger.ok(
+    let salt = ledger.salt(&ItemId::Pack(pack.clone()));
+    ledger.apply_ok(
         HOSPITAL,
-        Act::DispensePartly(DispensePartly { site: SITE, portions: vec![Portion { pack, salt, amount }] }),
+        Act::DispensePartly(DispensePartly { site: SITE, portions: vec![DispensedPortion { pack, salt, amount }] }),
     );
 }
 
-fn fields(ledger: &Ledger, amount: u16) -> DispenseReturn {
+fn fields(ledger: &TestLedger, amount: u16) -> DispenseReturn {
     let leaf = ledger.pack("S1");
     DispenseReturn {
         site: SITE,
@@ -36,7 +36,7 @@ fn fields(ledger: &Ledger, amount: u16) -> DispenseReturn {
     }
 }
 
-pub(crate) fn put_back(ledger: &Ledger, amount: u16) -> Act {
+pub(crate) fn put_back(ledger: &TestLedger, amount: u16) -> Act {
     Act::DispenseReturn(fields(ledger, amount))
 }
 
@@ -46,21 +46,21 @@ fn an_earlier_dispensing_is_returned_and_the_later_one_stays() {
     dispense(&mut ledger, 2);
     dispense(&mut ledger, 5);
     let undo = Act::Undo(Undo { undone: number::DISPENSE_PARTLY, site: SITE, items: ledger.undoable(&["S1"]) });
-    ledger.ok(HOSPITAL, put_back(&ledger, 2));
+    ledger.apply_ok(HOSPITAL, put_back(&ledger, 2));
     assert_eq!((ledger.pack("S1").state, ledger.pack("S1").quantity_left), (State::PartlyDispensed.into(), 25));
-    assert_eq!(ledger.refused(HOSPITAL, undo), "rules.undo.nothing", "an undo would drop the return");
+    assert_eq!(ledger.refusal_code(HOSPITAL, undo), "rules.undo.nothing", "an undo would drop the return");
     ledger.check_chains();
 }
 
 #[test]
 fn a_return_never_makes_a_pack_whole() {
     let mut ledger = stocked();
-    ledger.ok(HOSPITAL, Act::Dispense(at_site(ledger.held(&["S1"]))));
-    assert_eq!(ledger.refused(HOSPITAL, put_back(&ledger, 30)), "rules.quantity.over");
-    ledger.ok(HOSPITAL, put_back(&ledger, 2));
-    ledger.ok(HOSPITAL, put_back(&ledger, 28));
+    ledger.apply_ok(HOSPITAL, Act::Dispense(at_site(ledger.held(&["S1"]))));
+    assert_eq!(ledger.refusal_code(HOSPITAL, put_back(&ledger, 30)), "rules.quantity.over");
+    ledger.apply_ok(HOSPITAL, put_back(&ledger, 2));
+    ledger.apply_ok(HOSPITAL, put_back(&ledger, 28));
     assert_eq!((ledger.pack("S1").state, ledger.pack("S1").quantity_left), (State::PartlyDispensed.into(), 30));
-    assert_eq!(ledger.refused(HOSPITAL, put_back(&ledger, u16::MAX)), "rules.quantity.over");
+    assert_eq!(ledger.refusal_code(HOSPITAL, put_back(&ledger, u16::MAX)), "rules.quantity.over");
 }
 
 #[test]
@@ -68,32 +68,32 @@ fn a_return_counts_once_even_if_the_quantity_is_the_same_again() {
     let mut ledger = stocked();
     dispense(&mut ledger, 6);
     let act = put_back(&ledger, 2);
-    ledger.ok(HOSPITAL, act.clone());
+    ledger.apply_ok(HOSPITAL, act.clone());
     dispense(&mut ledger, 2);
-    assert_eq!(ledger.refused(HOSPITAL, act), "rules.undo.changed");
+    assert_eq!(ledger.refusal_code(HOSPITAL, act), "rules.undo.changed");
 }
 
 #[test]
 fn a_return_does_not_extend_the_undo_days() {
     let mut ledger = stocked();
-    ledger.ok(HOSPITAL, Act::Dispense(at_site(ledger.held(&["S1"]))));
+    ledger.apply_ok(HOSPITAL, Act::Dispense(at_site(ledger.held(&["S1"]))));
     ledger.pass_days(10);
-    ledger.ok(HOSPITAL, put_back(&ledger, 1));
+    ledger.apply_ok(HOSPITAL, put_back(&ledger, 1));
     ledger.pass_days(1);
-    assert_eq!(ledger.refused(HOSPITAL, put_back(&ledger, 1)), "rules.undo.days");
+    assert_eq!(ledger.refusal_code(HOSPITAL, put_back(&ledger, 1)), "rules.undo.days");
 }
 
 #[test]
 fn a_return_needs_version_3_the_holder_and_one_dispensed_pack() {
     let mut ledger = stocked();
-    assert_eq!(ledger.refused(HOSPITAL, put_back(&ledger, 1)), "rules.undo.nothing");
+    assert_eq!(ledger.refusal_code(HOSPITAL, put_back(&ledger, 1)), "rules.undo.nothing");
     dispense(&mut ledger, 6);
-    assert_eq!(ledger.refused(CLINIC, put_back(&ledger, 1)), "rules.holder.other");
+    assert_eq!(ledger.refusal_code(CLINIC, put_back(&ledger, 1)), "rules.holder.other");
     let two = DispenseReturn { items: ledger.held(&["S1", "S2"]), ..fields(&ledger, 1) };
-    assert_eq!(ledger.refused(HOSPITAL, Act::DispenseReturn(two)), "rules.event.body");
+    assert_eq!(ledger.refusal_code(HOSPITAL, Act::DispenseReturn(two)), "rules.event.body");
     ledger.force_rules(2);
-    assert_eq!(ledger.refused(HOSPITAL, put_back(&ledger, 1)), "rules.event.kind");
+    assert_eq!(ledger.refusal_code(HOSPITAL, put_back(&ledger, 1)), "rules.event.kind");
     ledger.force_rules(3);
-    ledger.ok(HOSPITAL, Act::Sample(at_site(ledger.held(&["S1"]))));
-    assert_eq!(ledger.refused(HOSPITAL, put_back(&ledger, 1)), "rules.undo.kind");
+    ledger.apply_ok(HOSPITAL, Act::Sample(at_site(ledger.held(&["S1"]))));
+    assert_eq!(ledger.refusal_code(HOSPITAL, put_back(&ledger, 1)), "rules.undo.kind");
 }

@@ -10,7 +10,7 @@ use medproof_rules::{
     body::{Capacity, number},
     kind::KINDS,
     nmvs,
-    table::{Cell, Column, LOT, MARKET, PACK, PRODUCT, UNIT, pack_cell, unit_cell},
+    table::{ItemColumn, LOT, MARKET, PACK, PRODUCT, TableCell, UNIT, pack_cell, unit_cell},
 };
 use std::collections::BTreeSet;
 
@@ -67,7 +67,11 @@ fn permitted_senders_match_spec() {
 }
 
 /// Compares the cells under the headings that `column` knows.
-fn compare(section: &str, columns: &dyn Fn(&str) -> Option<Column>, cell: &dyn Fn(State, Column) -> Cell) -> usize {
+fn compare(
+    section: &str,
+    columns: &dyn Fn(&str) -> Option<ItemColumn>,
+    cell: &dyn Fn(State, ItemColumn) -> TableCell,
+) -> usize {
     let mut count = 0;
     for table in tables(&section_text(section)) {
         for row in &table[1..] {
@@ -98,7 +102,7 @@ fn unit_table_matches_spec() {
 }
 
 /// Compares a table whose columns are in the same order as in the spec, by cell notation.
-fn compare_rows<const N: usize>(section: &str, rows: &[(State, [Cell; N])]) {
+fn compare_rows<const N: usize>(section: &str, rows: &[(State, [TableCell; N])]) {
     let table = &tables(&section_text(section))[0];
     let mut seen = 0;
     for row in &table[1..] {
@@ -123,19 +127,19 @@ fn forward_kinds_match_spec() {
     let table = &tables(&section_text("### 6.5"))[0];
     for (row, ours) in table[1..].iter().zip(MARKET) {
         let words = row[0].split([' ', ',', '·']).filter(|word| word.starts_with(|first: char| first.is_ascii_digit()));
-        let mut in_spec: Vec<Column> = Vec::new();
+        let mut in_spec: Vec<ItemColumn> = Vec::new();
         for word in words {
             match (word.split_once('–'), word) {
                 (Some((first, last)), _) => {
                     let range = first.parse::<u16>().expect("a kind")..=last.parse().expect("a kind");
                     in_spec.extend(range.filter_map(|number| column(&number.to_string())));
                 }
-                (None, "700") => in_spec.push(Column::AggregateChild),
-                (None, "701") => in_spec.push(Column::DisaggregateChild),
+                (None, "700") => in_spec.push(ItemColumn::AggregateChild),
+                (None, "701") => in_spec.push(ItemColumn::DisaggregateChild),
                 (None, word) => in_spec.extend(column(word)),
             }
         }
-        let sorted = |columns: &[Column]| {
+        let sorted = |columns: &[ItemColumn]| {
             let mut columns: Vec<usize> = columns.iter().map(|column| *column as usize).collect();
             columns.sort_unstable();
             columns

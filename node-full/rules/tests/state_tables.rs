@@ -3,7 +3,7 @@
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, clippy::type_complexity, reason = "tests")]
 
 use crate::ledger::{
-    ALL_ROLES, DAY_MS, GENESIS_MS, HOSPITAL, LIMITS, Ledger, SITE, at_site, lot_name, pack, product, product_info,
+    ALL_ROLES, DAY_MS, GENESIS_MS, HOSPITAL, LIMITS, SITE, TestLedger, at_site, lot_name, pack, product, product_info,
     receive, register_packs, register_product, release_lot, ship_to, unit,
 };
 use crate::spec::{column, section_text, states, tables};
@@ -17,12 +17,12 @@ use medproof_core::{
 use medproof_rules::{
     CODES,
     body::{
-        Act, Aggregate, AliasPair, Capacity, Country, Destroy, DestroyReason, Disaggregate, DispensePartly, Dissolve,
-        EventSalt, Export, HoldReason, Items, Lock, LotHold, LotRestriction, PackAlias, PackHoldReason, Portion,
-        ProductAlias, ProductChange, ProductLift, ProductRestriction, Quarantine, Reading, RecallDepth, Release,
-        Return, ReturnReason, Severity, Temperature, Undo, Unlock, number,
+        Act, Aggregate, AliasPair, Capacity, CountryCode, Destroy, DestroyReason, Disaggregate, DispensePartly,
+        DispensedPortion, Dissolve, EventItems, EventSalt, Export, HoldReason, Lock, LotHold, LotRestriction,
+        PackAlias, PackHoldReason, ProductAlias, ProductChange, ProductLift, ProductRestriction, Quarantine, Reading,
+        RecallDepth, Release, Return, ReturnReason, Severity, TemperatureSpan, Undo, Unlock, number,
     },
-    table::Column,
+    table::ItemColumn,
 };
 use std::{collections::BTreeSet, num::NonZeroU16};
 
@@ -34,7 +34,7 @@ const PALLET: u64 = 2;
 
 /// The outcome of an event, as specified by a cell or as observed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Outcome {
+enum CellOutcome {
     Becomes(State),
     Refuses(String),
 }
@@ -43,7 +43,7 @@ enum Outcome {
 struct CellCase {
     prior: Option<Prior>,
     as_regulator: bool,
-    expected: Outcome,
+    expected: CellOutcome,
 }
 
 fn held(state: State, bits: u8) -> Option<Prior> {
@@ -55,14 +55,14 @@ fn undoable(place: medproof_core::hash::Digest, quantity: u16) -> Option<Prior> 
 }
 
 /// Returns the usual `prior` of a leaf in `state`.
-fn default_prior(state: State, column: Column, place: medproof_core::hash::Digest, quantity: u16) -> Option<Prior> {
+fn default_prior(state: State, column: ItemColumn, place: medproof_core::hash::Digest, quantity: u16) -> Option<Prior> {
     match (state, column) {
         (State::InTransit | State::PartlyDispensed | State::Dispensed | State::Sample | State::Exported, _) => {
             undoable(place, quantity)
         }
-        (State::Locked, Column::Destroy) => held(State::Active, Holds::HOLDER),
+        (State::Locked, ItemColumn::Destroy) => held(State::Active, Holds::HOLDER),
         (State::Locked, _) => held(State::Active, Holds::ISSUER),
-        (State::Quarantined, Column::Release | Column::Return | Column::Destroy) => {
+        (State::Quarantined, ItemColumn::Release | ItemColumn::Return | ItemColumn::Destroy) => {
             held(State::Active, Holds::EXCURSION)
         }
         (State::Quarantined, _) => held(State::Active, Holds::EXCURSION | Holds::ISSUER),
@@ -74,15 +74,15 @@ fn default_prior(state: State, column: Column, place: medproof_core::hash::Diges
 fn cell_cases(
     cell: &str,
     state: State,
-    column: Column,
+    column: ItemColumn,
     level: &str,
     place: medproof_core::hash::Digest,
 ) -> Vec<CellCase> {
     let quantity = if level == "pack" { 30 } else { 0 };
     let prior = default_prior(state, column, place, quantity);
-    let refuses = |code: &str| Outcome::Refuses(code.to_string());
+    let refuses = |code: &str| CellOutcome::Refuses(code.to_string());
     let in_state = |name: &str| refuses(&format!("rules.state.{name}-{level}"));
-    let as_regulator = matches!(column, Column::Unlock);
+    let as_regulator = matches!(column, ItemColumn::Unlock);
     let one = |expected| vec![CellCase { prior, as_regulator, expected }];
     let next = |text: &str| match text {
         "" => state,
@@ -95,7 +95,7 @@ fn cell_cases(
             let holds = if state == State::Locked { Holds::HOLDER } else { Holds::QUARANTINE };
             let in_transit =
                 CellCase { prior: held(State::InTransit, holds), as_regulator, expected: in_state("in-transit") };
-            one(Outcome::Becomes(state)).into_iter().chain([in_transit]).collect()
+            one(CellOutcome::Becomes(state)).into_iter().chain([in_transit]).collect()
         }
         ("=", "a") | ("12", "a") => {
             let to = if cell.starts_with('=') { state } else { State::Destroyed };
@@ -105,57 +105,57 @@ fn cell_cases(
                 as_regulator: false,
                 expected: refuses("rules.hold.authority"),
             };
-            let mut trials = one(Outcome::Becomes(to));
+            let mut trials = one(CellOutcome::Becomes(to));
             trials.extend([authority(Holds::ISSUER), authority(Holds::REGULATOR)]);
-            if column == Column::Destroy {
-                let expected = Outcome::Becomes(to);
+            if column == ItemColumn::Destroy {
+                let expected = CellOutcome::Becomes(to);
                 let prior = held(State::Active, others | Holds::REGULATOR);
                 trials.push(CellCase { prior, as_regulator: true, expected });
             }
             trials
         }
-        ("=", "") => one(Outcome::Becomes(state)),
-        ("p", "") => one(Outcome::Becomes(State::Active)),
+        ("=", "") => one(CellOutcome::Becomes(state)),
+        ("p", "") => one(CellOutcome::Becomes(State::Active)),
         ("u", "") => one(refuses("rules.undo.nothing")),
         ("h", "") => one(refuses("rules.hold.none")),
-        ("H", to) => one(Outcome::Becomes(next(to))),
-        (number, "") => one(Outcome::Becomes(next(number))),
+        ("H", to) => one(CellOutcome::Becomes(next(to))),
+        (number, "") => one(CellOutcome::Becomes(next(number))),
         _ => panic!("{cell} is no cell"),
     }
 }
 
 /// The item that a test case acts on, with the column and capacity to use.
-struct Target<'a> {
+struct TestTarget<'a> {
     serial: Option<&'a str>,
     unit: Parent,
-    column: Column,
+    column: ItemColumn,
     as_regulator: bool,
 }
 
-impl Target<'_> {
-    fn items(&self) -> Items {
+impl TestTarget<'_> {
+    fn items(&self) -> EventItems {
         let (capacity, salt) = match self.column {
             _ if self.as_regulator => (Capacity::Regulator, None),
-            Column::ShipCancel | Column::Undo => (Capacity::Shipper, Some(PLACE_SALT)),
+            ItemColumn::ShipCancel | ItemColumn::Undo => (Capacity::Shipper, Some(PLACE_SALT)),
             _ => (Capacity::Holder, Some(HOLDER_SALT)),
         };
-        let items = Items::new(capacity);
+        let items = EventItems::new(capacity);
         match self.serial {
             Some(serial) => items.pack(pack(1, serial), salt),
             None => items.unit(self.unit, salt),
         }
     }
 
-    fn items_without_salt(&self) -> Items {
+    fn items_without_salt(&self) -> EventItems {
         match self.serial {
-            Some(serial) => Items::new(Capacity::Holder).pack(pack(1, serial), None),
-            None => Items::new(Capacity::Holder).unit(self.unit, None),
+            Some(serial) => EventItems::new(Capacity::Holder).pack(pack(1, serial), None),
+            None => EventItems::new(Capacity::Holder).unit(self.unit, None),
         }
     }
 }
 
 /// Builds the column's event for the target and returns it with the sender's role.
-fn event(ledger: &Ledger, target: &Target<'_>, state: State) -> (u8, Act) {
+fn event(ledger: &TestLedger, target: &TestTarget<'_>, state: State) -> (u8, Act) {
     let items = target.items();
     let reason = PackHoldReason::NotStated;
     let undone = match state {
@@ -166,70 +166,73 @@ fn event(ledger: &Ledger, target: &Target<'_>, state: State) -> (u8, Act) {
     };
     let (site, consignee) = (SITE, MemberId(HOSPITAL));
     let act = match target.column {
-        Column::Alias => {
+        ItemColumn::Alias => {
             let pair = AliasPair { alias: pack(5, "ALIAS"), canonical: pack(1, target.serial.expect("a pack")) };
             Act::PackAlias(PackAlias { aliases: vec![pair] })
         }
-        Column::AggregateParent => {
+        ItemColumn::AggregateParent => {
             let items = ledger.held(&["LOOSE"]);
             Act::Aggregate(Aggregate { unit: target.unit, unit_salt: Some(HOLDER_SALT), items })
         }
-        Column::AggregateChild => Act::Aggregate(Aggregate { unit: unit(9, 1), unit_salt: None, items }),
-        Column::DisaggregateParent => {
-            let items = Items::new(Capacity::Holder).pack(pack(1, "INNER"), None);
+        ItemColumn::AggregateChild => Act::Aggregate(Aggregate { unit: unit(9, 1), unit_salt: None, items }),
+        ItemColumn::DisaggregateParent => {
+            let items = EventItems::new(Capacity::Holder).pack(pack(1, "INNER"), None);
             Act::Disaggregate(Disaggregate { unit: target.unit, unit_salt: HOLDER_SALT, items })
         }
-        Column::DisaggregateChild => {
+        ItemColumn::DisaggregateChild => {
             let parent = if target.serial.is_some() { unit(CASE, 1) } else { unit(PALLET, 1) };
-            let unit_salt = ledger.salt(&medproof_rules::ItemName::Unit(parent));
+            let unit_salt = ledger.salt(&medproof_rules::ItemId::Unit(parent));
             Act::Disaggregate(Disaggregate { unit: parent, unit_salt, items: target.items_without_salt() })
         }
-        Column::Dissolve => Act::Dissolve(Dissolve { unit: target.unit, salt: HOLDER_SALT }),
-        Column::Ship => ship_to(HOSPITAL, items),
-        Column::ShipCancel => Act::ShipCancel(at_site(items)),
-        Column::Return => Act::Return(Return { reason: ReturnReason::Recall, consignee, site, trade: None, items }),
-        Column::Receive => receive(items),
-        Column::PutAway => Act::PutAway(at_site(items)),
-        Column::WardIssue => Act::WardIssue(at_site(items)),
-        Column::Dispense => Act::Dispense(at_site(items)),
-        Column::DispensePartly => {
+        ItemColumn::Dissolve => Act::Dissolve(Dissolve { unit: target.unit, salt: HOLDER_SALT }),
+        ItemColumn::Ship => ship_to(HOSPITAL, items),
+        ItemColumn::ShipCancel => Act::ShipCancel(at_site(items)),
+        ItemColumn::Return => Act::Return(Return { reason: ReturnReason::Recall, consignee, site, trade: None, items }),
+        ItemColumn::Receive => receive(items),
+        ItemColumn::PutAway => Act::PutAway(at_site(items)),
+        ItemColumn::WardIssue => Act::WardIssue(at_site(items)),
+        ItemColumn::Dispense => Act::Dispense(at_site(items)),
+        ItemColumn::DispensePartly => {
             let (pack, amount) = (pack(1, target.serial.expect("a pack")), NonZeroU16::MIN);
-            Act::DispensePartly(DispensePartly { site, portions: vec![Portion { pack, salt: HOLDER_SALT, amount }] })
+            Act::DispensePartly(DispensePartly {
+                site,
+                portions: vec![DispensedPortion { pack, salt: HOLDER_SALT, amount }],
+            })
         }
-        Column::Sample => Act::Sample(at_site(items)),
-        Column::Export => Act::Export(Export { country: Country::new(*b"CN").expect("letters"), site, items }),
-        Column::Destroy => Act::Destroy(Destroy { reason: DestroyReason::NotStated, site, items }),
-        Column::Stolen => Act::Stolen(at_site(items)),
-        Column::Undo => Act::Undo(Undo { undone, site, items }),
-        Column::Lock => Act::Lock(Lock { reason, items }),
-        Column::Unlock => Act::Unlock(Unlock { items }),
-        Column::Quarantine => Act::Quarantine(Quarantine { reason, items }),
-        Column::Release => Act::Release(Release { allowance_minutes: 0, items }),
+        ItemColumn::Sample => Act::Sample(at_site(items)),
+        ItemColumn::Export => Act::Export(Export { country: CountryCode::new(*b"CN").expect("letters"), site, items }),
+        ItemColumn::Destroy => Act::Destroy(Destroy { reason: DestroyReason::NotStated, site, items }),
+        ItemColumn::Stolen => Act::Stolen(at_site(items)),
+        ItemColumn::Undo => Act::Undo(Undo { undone, site, items }),
+        ItemColumn::Lock => Act::Lock(Lock { reason, items }),
+        ItemColumn::Unlock => Act::Unlock(Unlock { items }),
+        ItemColumn::Quarantine => Act::Quarantine(Quarantine { reason, items }),
+        ItemColumn::Release => Act::Release(Release { allowance_minutes: 0, items }),
         _ => {
             let (start, end) = (UnixMillis(GENESIS_MS), UnixMillis(GENESIS_MS + 11 * 3_600_000));
-            let span = Temperature { start, end, lowest_decicelsius: 81, highest_decicelsius: 90 };
+            let span = TemperatureSpan { start, end, lowest_decicelsius: 81, highest_decicelsius: 90 };
             Act::Reading(Reading { items, temperatures: vec![span] })
         }
     };
     let role = match target.column {
         _ if target.as_regulator => 1,
-        Column::Alias => 2,
-        Column::Export => 3,
+        ItemColumn::Alias => 2,
+        ItemColumn::Export => 3,
         _ => 4,
     };
     (role, act)
 }
 
 /// Builds a ledger with packs and a unit created by a member that has every role.
-fn stock() -> Ledger {
-    let mut ledger = Ledger::new();
+fn stock() -> TestLedger {
+    let mut ledger = TestLedger::new();
     ledger.now.0 += DAY_MS;
     let mut ok = |role, act| ledger.act_as(ALL_ROLES, role, act).expect("accepted");
     ok(2, register_product(1, Some(LIMITS)));
     ok(2, Act::ProductAlias(ProductAlias { alias: product(5), canonical: product(1) }));
     ok(2, release_lot(1, "L1", 30_000));
     ok(2, register_packs(1, "L1", &["LOOSE", "INNER", "TRIED"]));
-    let fill = |ledger: &mut Ledger, unit, items| {
+    let fill = |ledger: &mut TestLedger, unit, items| {
         let act = Act::Aggregate(Aggregate { unit, unit_salt: None, items });
         ledger.act_as(ALL_ROLES, 4, act).expect("accepted");
     };
@@ -241,10 +244,10 @@ fn stock() -> Ledger {
 fn outcome_of(
     result: Result<medproof_rules::AppliedEvent, medproof_rules::Refusal>,
     state: impl Fn() -> State,
-) -> Outcome {
+) -> CellOutcome {
     match result {
-        Ok(_) => Outcome::Becomes(state()),
-        Err(refusal) => Outcome::Refuses(refusal.code().to_string()),
+        Ok(_) => CellOutcome::Becomes(state()),
+        Err(refusal) => CellOutcome::Refuses(refusal.code().to_string()),
     }
 }
 
@@ -257,7 +260,7 @@ fn commitments(path: &Path) -> (medproof_core::hash::Digest, medproof_core::hash
 fn try_all(
     section: &str,
     cells: usize,
-    try_one: &dyn Fn(&str, State, Column) -> Vec<(Outcome, Outcome)>,
+    try_one: &dyn Fn(&str, State, ItemColumn) -> Vec<(CellOutcome, CellOutcome)>,
 ) -> BTreeSet<String> {
     let (mut codes, mut tried) = (BTreeSet::new(), 0);
     for table in tables(&section_text(section)) {
@@ -270,7 +273,7 @@ fn try_all(
                     tried += 1;
                     for (expected, found) in try_one(cell, state, column) {
                         assert_eq!(found, expected, "{section}: {state:?} × {heading}: {cell}");
-                        if let Outcome::Refuses(code) = found {
+                        if let CellOutcome::Refuses(code) = found {
                             codes.insert(code);
                         }
                     }
@@ -300,14 +303,14 @@ fn pack_transitions_match_the_table() {
     let seen_codes = try_all("### 6.1", 10 * 21, &|cell, state, column| {
         let attempt = |cell_case: CellCase| {
             let mut ledger = stock.clone();
-            let is_inside = column == Column::DisaggregateChild;
+            let is_inside = column == ItemColumn::DisaggregateChild;
             ledger.force_pack("TRIED", |leaf| {
                 (leaf.state, leaf.prior) = (state.into(), cell_case.prior);
                 leaf.place = if is_inside { Place::Inside(unit(CASE, 1)) } else { Place::Holder(holder) };
             });
             ledger.force_unit(unit(CASE, 1), |leaf| leaf.children = 2);
             let target =
-                Target { serial: Some("TRIED"), unit: unit(CASE, 1), column, as_regulator: cell_case.as_regulator };
+                TestTarget { serial: Some("TRIED"), unit: unit(CASE, 1), column, as_regulator: cell_case.as_regulator };
             let (role, act) = event(&ledger, &target, state);
             let result = ledger.act_as(ALL_ROLES, role, act);
             (cell_case.expected, outcome_of(result, || ledger.pack("TRIED").state.known().expect("a state")))
@@ -326,17 +329,17 @@ fn unit_transitions_match_the_table() {
     let seen_codes = try_all("### 6.2", 7 * 20, &|cell, state, column| {
         let attempt = |cell_case: CellCase| {
             let mut ledger = stock.clone();
-            if column == Column::DisaggregateChild {
+            if column == ItemColumn::DisaggregateChild {
                 let items = ledger.held_unit(case);
                 let act = Act::Aggregate(Aggregate { unit: unit(PALLET, 1), unit_salt: None, items });
                 ledger.act_as(ALL_ROLES, 4, act).expect("accepted");
             }
-            let is_inside = column == Column::DisaggregateChild;
+            let is_inside = column == ItemColumn::DisaggregateChild;
             ledger.force_unit(case, |leaf| {
                 (leaf.state, leaf.prior) = (state.into(), cell_case.prior);
                 leaf.place = if is_inside { UnitPlace::Inside(unit(PALLET, 1)) } else { UnitPlace::Holder(holder) };
             });
-            let target = Target { serial: None, unit: case, column, as_regulator: cell_case.as_regulator };
+            let target = TestTarget { serial: None, unit: case, column, as_regulator: cell_case.as_regulator };
             let (role, act) = event(&ledger, &target, state);
             let result = ledger.act_as(ALL_ROLES, role, act);
             (cell_case.expected, outcome_of(result, || ledger.unit(case).state.known().expect("a state")))
@@ -363,13 +366,13 @@ fn lot_transitions_match_the_table() {
                     other => panic!("{other:?}"),
                 };
                 let expected = match cell.as_str() {
-                    "×" => Outcome::Refuses(format!("rules.state.{}-lot", state.name())),
-                    "yes" => Outcome::Becomes(state),
-                    number => Outcome::Becomes(State::ALL[number.parse::<usize>().expect("a state") - 1]),
+                    "×" => CellOutcome::Refuses(format!("rules.state.{}-lot", state.name())),
+                    "yes" => CellOutcome::Becomes(state),
+                    number => CellOutcome::Becomes(State::ALL[number.parse::<usize>().expect("a state") - 1]),
                 };
                 let found = outcome_of(result, state_after);
                 assert_eq!(found, expected, "{state:?} × {heading}");
-                if let Outcome::Refuses(code) = found {
+                if let CellOutcome::Refuses(code) = found {
                     seen_codes.insert(code);
                 }
             }
@@ -429,13 +432,13 @@ fn product_transitions_match_the_table() {
                     other => panic!("{other:?}"),
                 };
                 let expected = match cell.as_str() {
-                    "×" => Outcome::Refuses(format!("rules.state.{}-product", state.name())),
-                    "yes" | "=" => Outcome::Becomes(state),
-                    number => Outcome::Becomes(State::ALL[number.parse::<usize>().expect("a state") - 1]),
+                    "×" => CellOutcome::Refuses(format!("rules.state.{}-product", state.name())),
+                    "yes" | "=" => CellOutcome::Becomes(state),
+                    number => CellOutcome::Becomes(State::ALL[number.parse::<usize>().expect("a state") - 1]),
                 };
                 let found = outcome_of(result, state_after);
                 assert_eq!(found, expected, "{state:?} × {heading}");
-                if let Outcome::Refuses(code) = found {
+                if let CellOutcome::Refuses(code) = found {
                     seen_codes.insert(code);
                 }
             }
@@ -450,7 +453,7 @@ fn lot_and_product_state_block_forward_movement() {
     let stock = stock();
     let path = stock.paths().pack(&pack(1, "TRIED"));
     let (holder, place) = commitments(&path);
-    let changes: [(&str, &dyn Fn(&mut Ledger)); 7] = [
+    let changes: [(&str, &dyn Fn(&mut TestLedger)); 7] = [
         ("rules.state.locked-lot", &|ledger| ledger.force_lot("L1", |leaf| leaf.state = State::Locked.into())),
         ("rules.state.quarantined-lot", &|ledger| {
             ledger.force_lot("L1", |leaf| leaf.state = State::Quarantined.into())
@@ -467,23 +470,23 @@ fn lot_and_product_state_block_forward_movement() {
     for row in medproof_rules::table::MARKET {
         for &column in row.columns {
             let state = match column {
-                Column::ShipCancel | Column::Receive => State::InTransit,
-                Column::Undo => State::Dispensed,
-                Column::Unlock => State::Locked,
-                Column::Release => State::Quarantined,
+                ItemColumn::ShipCancel | ItemColumn::Receive => State::InTransit,
+                ItemColumn::Undo => State::Dispensed,
+                ItemColumn::Unlock => State::Locked,
+                ItemColumn::Release => State::Quarantined,
                 _ => State::Active,
             };
             for (code, change) in changes {
                 let mut ledger = stock.clone();
-                let is_inside = column == Column::DisaggregateChild;
+                let is_inside = column == ItemColumn::DisaggregateChild;
                 ledger.force_pack("TRIED", |leaf| {
                     (leaf.state, leaf.prior) = (state.into(), default_prior(state, column, place, 30));
                     leaf.place = if is_inside { Place::Inside(unit(CASE, 1)) } else { Place::Holder(holder) };
                 });
                 ledger.force_unit(unit(CASE, 1), |leaf| leaf.children = 2);
                 change(&mut ledger);
-                let as_regulator = column == Column::Unlock;
-                let target = Target { serial: Some("TRIED"), unit: unit(CASE, 1), column, as_regulator };
+                let as_regulator = column == ItemColumn::Unlock;
+                let target = TestTarget { serial: Some("TRIED"), unit: unit(CASE, 1), column, as_regulator };
                 let (role, act) = event(&ledger, &target, state);
                 let refused = ledger.act_as(ALL_ROLES, role, act).err().map(|refusal| refusal.code());
                 assert_eq!(refused, row.is_forward.then_some(code), "{column:?}");

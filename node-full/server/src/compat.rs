@@ -2,19 +2,19 @@
 
 use crate::{
     epcis::service::{
-        capture::{AnchoringProof, CapturedEvent, Captures},
-        subscriptions::{SubscribedQuery, SubscriptionCursor, Subscriptions},
+        capture::{AnchoringProof, CaptureService, CapturedEvent},
+        subscriptions::{SubscribedQuery, SubscriptionCursor, SubscriptionService},
     },
     events::service::outbox::{ItemGuard, Outbox},
-    http::{IdempotencyStore, android_app::AndroidApp, middleware::AuthMiddleware, pages::Pages},
-    medicines::{service::import::Plan, types::import::RowOutcome},
-    members::service::approval::{ApprovalProgress, DecodedRequest, Request},
-    public::service::witnesses::Witnesses,
+    http::{IdempotencyStore, android_app::AndroidApp, middleware::AuthMiddleware, pages::StaticPages},
+    medicines::{service::import::ImportPlan, types::import::RowOutcome},
+    members::service::approval::{ApprovalProgress, ApprovalRequest, DecodedRequest},
+    public::service::witnesses::WitnessClient,
     services::Services,
 };
 use medproof_basics::{
     error::{NodeError, Result},
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::{
     anchor::Anchor,
@@ -25,8 +25,8 @@ use medproof_core::{
 };
 use medproof_epcis::document::{Document, ReceivedEvent};
 use medproof_ledger::{genesis_file::Role, node::SubmitStatus};
-use medproof_rules::body::{Body, number};
-use medproof_store::View;
+use medproof_rules::body::{EventBody, number};
+use medproof_store::StoreView;
 use std::{sync::Arc, time::Duration};
 
 #[doc(hidden)]
@@ -38,7 +38,7 @@ impl AuthMiddleware {
 }
 
 #[doc(hidden)]
-impl Pages {
+impl StaticPages {
     #[deprecated(note = "renamed to `with_android_app`")]
     pub fn offering(self, app: AndroidApp) -> Self {
         self.with_android_app(app)
@@ -54,7 +54,7 @@ impl IdempotencyStore {
 }
 
 #[doc(hidden)]
-impl Request {
+impl ApprovalRequest {
     #[deprecated(note = "renamed to `check_not_expired`")]
     pub fn require_in_time(&self, now: UnixMillis) -> Result {
         self.check_not_expired(now)
@@ -69,13 +69,13 @@ impl Request {
 #[doc(hidden)]
 impl AnchoringProof {
     #[deprecated(note = "renamed to `build`")]
-    pub fn draw(view: &View, anchor: &Anchor, stored: &CapturedEvent) -> Result<Option<Self>> {
+    pub fn draw(view: &StoreView, anchor: &Anchor, stored: &CapturedEvent) -> Result<Option<Self>> {
         Self::build(view, anchor, stored)
     }
 }
 
 #[doc(hidden)]
-impl Captures {
+impl CaptureService {
     #[deprecated(note = "renamed to `conflicting_events`")]
     pub fn taken<'d>(&self, member: MemberId, document: &'d Document<'d>) -> Result<Vec<&'d ReceivedEvent<'d>>> {
         self.conflicting_events(member, document)
@@ -83,7 +83,7 @@ impl Captures {
 }
 
 #[doc(hidden)]
-impl Plan {
+impl ImportPlan {
     #[deprecated(note = "renamed to `row_outcomes`")]
     pub fn fates(&self) -> [&[RowOutcome]; 2] {
         self.row_outcomes()
@@ -97,7 +97,7 @@ impl Outbox {
         &self,
         guard: &ItemGuard<'_>,
         actor: (MemberId, Role),
-        body: &Body,
+        body: &EventBody,
         commit_timeout: Duration,
     ) -> Result<SubmitStatus> {
         self.submit(guard, actor, body, commit_timeout).await
@@ -111,7 +111,7 @@ impl Outbox {
     #[deprecated(note = "renamed to `retry_all`")]
     pub async fn tend(
         &self,
-        on_refusal: impl Fn(&Event, &NodeError) -> Result<Vec<Change>>,
+        on_refusal: impl Fn(&Event, &NodeError) -> Result<Vec<RowChange>>,
     ) -> Result<Vec<(Event, NodeError)>> {
         self.retry_all(on_refusal).await
     }
@@ -140,7 +140,7 @@ impl SubscriptionCursor {
     #[deprecated(note = "renamed to `deliver`")]
     pub fn tell<E: From<NodeError>>(
         &mut self,
-        rows: &dyn Rows,
+        rows: &dyn RowStore,
         subscribed: SubscribedQuery<'_>,
         now: UnixMillis,
         send: impl FnMut(String) -> std::result::Result<(), E>,
@@ -151,7 +151,7 @@ impl SubscriptionCursor {
 }
 
 #[doc(hidden)]
-impl Subscriptions {
+impl SubscriptionService {
     #[deprecated(note = "renamed to `run`")]
     pub async fn keep(self: Arc<Self>) {
         self.run().await
@@ -159,7 +159,7 @@ impl Subscriptions {
 }
 
 #[doc(hidden)]
-impl Witnesses {
+impl WitnessClient {
     #[deprecated(note = "renamed to `run`")]
     pub async fn keep(self: Arc<Self>) {
         self.run().await

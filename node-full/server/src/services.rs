@@ -1,20 +1,20 @@
 //! The node's services and their background tasks.
 
 use crate::{
-    audit::service::{Audit, anchor},
-    auth::service::accounts::{Accounts, openid::OpenId},
-    epcis::service::{capture::Captures, subscriptions::Subscriptions},
+    audit::service::{AuditLog, anchor},
+    auth::service::accounts::{AccountStore, openid::OpenIdClient},
+    epcis::service::{capture::CaptureService, subscriptions::SubscriptionService},
     events::service::{in_flight::InFlightEvents, outbox::Outbox, queued},
     fhir::service::commitments,
     inventory::service::Inventory,
-    public::service::witnesses::Witnesses,
+    public::service::witnesses::WitnessClient,
     replication,
     trade::service::parties::TradeIndex,
 };
-use medproof_basics::{error::Result, rows::Rows};
+use medproof_basics::{error::Result, rows::RowStore};
 use medproof_core::header::UnixMillis;
-use medproof_ledger::{chain::Ledger, index::Index, node::Node, pool::Receipt};
-use medproof_records::Records;
+use medproof_ledger::{chain::Ledger, index::LedgerIndex, node::Node, pool::EventReceipt};
+use medproof_records::PatientRecordStore;
 use std::{sync::Arc, time::Duration};
 use tokio::{
     task::block_in_place,
@@ -26,17 +26,17 @@ pub struct Services {
     /// The node.
     pub node: Arc<Node>,
     /// Rows stored outside blocks.
-    pub rows: Arc<dyn Rows>,
+    pub rows: Arc<dyn RowStore>,
     /// The rows in which queries look up EPCIS events.
-    pub events: Arc<dyn Rows>,
+    pub events: Arc<dyn RowStore>,
     /// Staff accounts and API keys.
-    pub accounts: Accounts,
+    pub accounts: AccountStore,
     /// The client for the member's own OpenID provider.
-    pub openid: OpenId,
+    pub openid: OpenIdClient,
     /// The audit log.
-    pub audit: Arc<Audit>,
+    pub audit: Arc<AuditLog>,
     /// The EPCIS capture service.
-    pub captures: Arc<Captures>,
+    pub captures: Arc<CaptureService>,
     /// Wards, reorder levels and dispensing totals.
     pub house: Inventory,
     /// Dispensings and holds that are waiting for a quorum.
@@ -46,30 +46,30 @@ pub struct Services {
     /// Trade steps by member.
     pub parties: TradeIndex,
     /// Patients and their records.
-    pub records: Arc<Records>,
+    pub records: Arc<PatientRecordStore>,
     /// Subscriptions of other systems to new events.
-    pub subscriptions: Arc<Subscriptions>,
+    pub subscriptions: Arc<SubscriptionService>,
     /// The witnesses that cosign the log.
-    pub witnesses: Arc<Witnesses>,
+    pub witnesses: Arc<WitnessClient>,
 }
 
 impl Services {
     /// Creates the services for `node`.
     pub fn new(node: Arc<Node>) -> Result<Self> {
-        let rows: Arc<dyn Rows> = Arc::<Ledger>::clone(node.ledger());
+        let rows: Arc<dyn RowStore> = Arc::<Ledger>::clone(node.ledger());
         Ok(Self {
             events: replication::events(&node),
-            accounts: Accounts::new(Arc::clone(&rows)).with_failure_quota(node.config().api.limits.report),
-            openid: OpenId::new(node.config().login.clone()),
-            audit: Arc::new(Audit::open(Arc::clone(&rows))?),
-            captures: Arc::new(Captures::new(Arc::clone(&node), Arc::clone(&rows))),
+            accounts: AccountStore::new(Arc::clone(&rows)).with_failure_quota(node.config().api.limits.report),
+            openid: OpenIdClient::new(node.config().login.clone()),
+            audit: Arc::new(AuditLog::open(Arc::clone(&rows))?),
+            captures: Arc::new(CaptureService::new(Arc::clone(&node), Arc::clone(&rows))),
             house: Inventory::new(Arc::clone(&rows)),
             outbox: Outbox::new(Arc::clone(&node), Arc::clone(&rows)),
             sent: InFlightEvents::default(),
             parties: TradeIndex::default(),
-            subscriptions: Arc::new(Subscriptions::new(Arc::clone(&node), Arc::clone(&rows))),
-            records: Records::open(node.folder(), Arc::clone(&rows), node.config().records.clone()),
-            witnesses: Arc::new(Witnesses::new(Arc::clone(&node))?),
+            subscriptions: Arc::new(SubscriptionService::new(Arc::clone(&node), Arc::clone(&rows))),
+            records: PatientRecordStore::open(node.folder(), Arc::clone(&rows), node.config().records.clone()),
+            witnesses: Arc::new(WitnessClient::new(Arc::clone(&node))?),
             rows,
             node,
         })
@@ -86,7 +86,7 @@ impl Services {
             tick.tick().await;
             let now = self.node.clock().now();
             let mut done = self.audit.flush(now).and(queued::retry_outbox(&self.outbox, self.node.clock()).await);
-            done = done.and(block_in_place(|| self.house.refresh(&Index::new(&self.node.view()))));
+            done = done.and(block_in_place(|| self.house.refresh(&LedgerIndex::new(&self.node.view()))));
             if round % ANCHOR_ROUNDS == 0 && anchor::is_due(&*self.rows, now) {
                 // Time out so that the outbox is not delayed. Without a quorum, this is retried in an hour.
                 let anchored = timeout(ANCHOR_TIMEOUT, self.anchor()).await;
@@ -129,7 +129,7 @@ impl Services {
     }
 
     /// Anchors the audit log's newest hash on the ledger. Does nothing if there are no new entries.
-    pub async fn anchor(&self) -> Result<Option<Receipt>> {
+    pub async fn anchor(&self) -> Result<Option<EventReceipt>> {
         anchor::anchor(&self.node, &self.audit, &*self.rows).await
     }
 }

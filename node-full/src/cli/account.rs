@@ -1,15 +1,15 @@
 //! `medproof account`.
 
 use super::{
-    Context,
-    confirm::Confirmation,
+    CommandContext,
+    confirm::ConfirmationArgs,
     node_client::{NodeClient, typed},
-    output::{CommandOutput, Output, Result},
+    output::{CommandOutput, Printer, Result},
     table::table,
 };
 use clap::Subcommand;
 use medproof_server::{
-    access::Staff,
+    access::StaffRole,
     auth::types::account::{Account as Known, AccountUpdate, AccountWithCredentials, Accounts, NewAccount},
     http::path_segment,
 };
@@ -17,14 +17,14 @@ use serde_json::{Value, json};
 
 /// Manage console accounts.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Account {
+pub(crate) enum AccountCommand {
     /// Create an account, and print its first password.
     Add {
         /// The name for the audit log.
         name: String,
         /// Their staff role; may be given more than once.
         #[arg(long = "staff", required = true)]
-        staff: Vec<Staff>,
+        staff: Vec<StaffRole>,
     },
     /// List the accounts.
     List,
@@ -43,12 +43,12 @@ pub(crate) enum Account {
         /// The account's name.
         name: String,
         #[command(flatten)]
-        confirmation: Confirmation,
+        confirmation: ConfirmationArgs,
     },
 }
 
-impl Account {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl AccountCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let output = &context.output;
         let change = |done: &str, name: &str, update: AccountUpdate| {
@@ -85,16 +85,16 @@ impl Account {
 }
 
 /// Says what was done to the account. A new password follows on a line of its own.
-fn account_output(output: &Output, done: &str, response: Value) -> Result<CommandOutput> {
+fn account_output(output: &Printer, done: &str, response: Value) -> Result<CommandOutput> {
     let AccountWithCredentials { account, password, .. } = typed(&response)?;
     let done = output.phrase(done, &[("name", &account.name), ("roles", &account.staff.join(", "))]);
     Ok(CommandOutput::lines([Some(done), password].into_iter().flatten().collect(), response))
 }
 
-pub(super) fn names(staff: &[Staff]) -> Vec<String> {
+pub(super) fn names(staff: &[StaffRole]) -> Vec<String> {
     staff.iter().map(|role| role.name().to_owned()).collect()
 }
 
-fn cells(output: &Output, Known { name, staff, is_closed, .. }: &Known) -> [String; 3] {
+fn cells(output: &Printer, Known { name, staff, is_closed, .. }: &Known) -> [String; 3] {
     [name.clone(), staff.join(" "), output.phrase(if *is_closed { "word.closed" } else { "word.open" }, &[])]
 }

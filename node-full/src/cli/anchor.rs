@@ -1,7 +1,7 @@
 //! `medproof anchor`: shows the fingerprints to publish and exports the anchor to ship.
 
 use super::{
-    Context,
+    CommandContext,
     node_client::NodeClient,
     output::{CommandOutput, OutputMessage, Result},
 };
@@ -19,14 +19,14 @@ use std::path::PathBuf;
 
 /// Show the current anchors with their fingerprints and expiry dates.
 #[derive(Debug, Args)]
-pub(crate) struct Anchors {
+pub(crate) struct AnchorCommand {
     /// Save the newest anchor in this file, to ship it with an app or a page.
     #[arg(short, long, value_name = "FILE")]
     out: Option<PathBuf>,
 }
 
-impl Anchors {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl AnchorCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let (in_use, newest) = (fetch_anchor(&node, &[])?, fetch_anchor(&node, &[("newest", "true")])?);
         let mut all = vec![anchor_message("cli.anchor.in-use", &in_use), anchor_message("cli.anchor.newest", &newest)];

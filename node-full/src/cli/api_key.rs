@@ -1,9 +1,9 @@
 //! `medproof api-key`.
 
 use super::{
-    Context,
+    CommandContext,
     account::names,
-    confirm::Confirmation,
+    confirm::ConfirmationArgs,
     node_client::{NodeClient, typed},
     output::{CommandOutput, Result},
     table::table,
@@ -12,7 +12,7 @@ use clap::Subcommand;
 use medproof_basics::clock::format_time;
 use medproof_core::header::UnixMillis;
 use medproof_server::{
-    access::{Purpose, Staff},
+    access::{PurposeOfUse, StaffRole},
     auth::types::api_key::{self, ApiKeys, CreatedApiKey, KeyEvent, NewApiKey},
     http::path_segment,
 };
@@ -20,17 +20,17 @@ use serde_json::json;
 
 /// API keys for programs.
 #[derive(Debug, Subcommand)]
-pub(crate) enum ApiKey {
+pub(crate) enum ApiKeyCommand {
     /// Create an API key, and print it once.
     Add {
         /// The program's name.
         name: String,
         /// The program's staff role; may be given more than once.
         #[arg(long = "staff", default_value = "machine")]
-        staff: Vec<Staff>,
+        staff: Vec<StaffRole>,
         /// The purpose of use for requests made with this key.
         #[arg(long)]
-        purpose: Option<Purpose>,
+        purpose: Option<PurposeOfUse>,
     },
     /// List the API keys, with who created and revoked each.
     List,
@@ -39,12 +39,12 @@ pub(crate) enum ApiKey {
         /// The program's name.
         name: String,
         #[command(flatten)]
-        confirmation: Confirmation,
+        confirmation: ConfirmationArgs,
     },
 }
 
-impl ApiKey {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl ApiKeyCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let output = &context.output;
         match self {

@@ -1,10 +1,10 @@
 //! `medproof approval`: shows, signs and sends requests for the validators' approval.
 
 use super::{
-    Context,
-    confirm::Confirmation,
+    CommandContext,
+    confirm::ConfirmationArgs,
     doctor,
-    labels::Labels,
+    labels::LabelResolver,
     node_client::NodeClient,
     output::{CommandOutput, OutputMessage, Result},
     proposal::describe,
@@ -17,19 +17,19 @@ use medproof_basics::{
     clock::{self, Clock},
     code::Code,
     error::{self, NodeError},
-    folder::{self, Folder},
+    folder::{self, DataFolder},
     keyring::{public_key, to_hex},
 };
 use medproof_core::{encoding::Message, genesis::Genesis, hash::Digest};
 use medproof_ledger::{genesis_file::Role, node::validator_key};
-use medproof_server::members::service::approval::{ApprovalProgress, DecodedRequest, Request};
+use medproof_server::members::service::approval::{ApprovalProgress, ApprovalRequest, DecodedRequest};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
 /// Show, sign and send requests that need the validators' approval.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Approval {
+pub(crate) enum ApprovalCommand {
     /// Show a request's contents and who has signed it.
     Show {
         /// The request.
@@ -40,7 +40,7 @@ pub(crate) enum Approval {
         /// The request; the signature is written into it.
         file: PathBuf,
         #[command(flatten)]
-        confirmation: Confirmation,
+        confirmation: ConfirmationArgs,
     },
     /// Send an approved request; run this on the requesting member's node.
     Send {
@@ -48,7 +48,7 @@ pub(crate) enum Approval {
         #[arg(required = true)]
         files: Vec<PathBuf>,
         #[command(flatten)]
-        confirmation: Confirmation,
+        confirmation: ConfirmationArgs,
     },
 }
 
@@ -60,11 +60,11 @@ pub(crate) struct ApprovalArgs {
     file: Option<PathBuf>,
 }
 
-impl Approval {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl ApprovalCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let chain_id = chain_id(&context.folder)?;
         let output = &context.output;
-        let read = |file: &Path| read_json::<Request>(context, file);
+        let read = |file: &Path| read_json::<ApprovalRequest>(context, file);
         match self {
             Self::Show { file } => {
                 let request = read(&file)?;
@@ -135,13 +135,17 @@ pub(super) fn save_request(file: &Path, request: Value) -> Result<CommandOutput>
     Ok(CommandOutput::message(OutputMessage::new("cli.approval.request").with("path", file.display()), request))
 }
 
-fn request_output(context: &Context, request: &Request, proposal: &DecodedRequest) -> Result<CommandOutput> {
+fn request_output(
+    context: &CommandContext,
+    request: &ApprovalRequest,
+    proposal: &DecodedRequest,
+) -> Result<CommandOutput> {
     let ApprovalProgress { signed_power, total_power, new_missing, is_complete } = request.progress(proposal)?;
     let code = if is_complete { "cli.approval.complete" } else { "cli.approval.open" };
     let message =
         OutputMessage::new(code).with("found", signed_power).with("known", total_power).with("missing", new_missing);
     let mut view = request.view(proposal);
-    let labels = Labels::new(context);
+    let labels = LabelResolver::new(context);
     let (member, role) = (labels.member(request.member().0), labels.roles(&[request.role()]));
     let time = clock::format_time(request.not_after());
     let mut lines = describe(context, proposal);
@@ -159,7 +163,12 @@ fn request_output(context: &Context, request: &Request, proposal: &DecodedReques
 }
 
 /// Lists the current validators, and whether each has signed.
-fn signers(context: &Context, labels: &Labels<'_>, request: &Request, proposal: &DecodedRequest) -> Vec<String> {
+fn signers(
+    context: &CommandContext,
+    labels: &LabelResolver<'_>,
+    request: &ApprovalRequest,
+    proposal: &DecodedRequest,
+) -> Vec<String> {
     let rows = proposal.set.validators().iter().map(|validator| {
         let key = to_hex(&validator.key.0);
         let signed =
@@ -171,7 +180,7 @@ fn signers(context: &Context, labels: &Labels<'_>, request: &Request, proposal: 
 
 /// Fails if the node in `folder` would not vote with `key`. Once admitted, such a validator would count towards the
 /// total but never sign, halting a chain of two or three validators permanently.
-fn require_vote(folder: &Folder, key: &str) -> error::Result {
+fn require_vote(folder: &DataFolder, key: &str) -> error::Result {
     match RunFile::find(folder)? {
         None => doctor::signing(folder),
         // The running node has locked its signing record and decided at startup whether to vote.
@@ -180,7 +189,7 @@ fn require_vote(folder: &Folder, key: &str) -> error::Result {
     }
 }
 
-fn chain_id(folder: &Folder) -> error::Result<Digest> {
+fn chain_id(folder: &DataFolder) -> error::Result<Digest> {
     let path = folder.genesis();
     let genesis = Genesis::from_bytes(&folder::read(&path)?)
         .map_err(|cause| NodeError::contents(&path, cause.code()).with_source(cause))?;

@@ -19,7 +19,7 @@ use std::{
 };
 
 /// One run of a command.
-pub(super) struct Attempt {
+pub(super) struct CommandAttempt {
     path: PathBuf,
     /// None until the command changes something.
     state: Mutex<Option<AttemptState>>,
@@ -36,7 +36,7 @@ struct AttemptState {
     has_changed: bool,
 }
 
-impl Attempt {
+impl CommandAttempt {
     /// Creates an attempt. `command` must fully describe the command line.
     pub(super) fn new(data: &Path, command: &str) -> Self {
         Self { path: data.join("unfinished").join(to_hex(&sha256(command.as_bytes()).0)), state: Mutex::default() }
@@ -134,7 +134,7 @@ mod tests {
 
     /// Runs a single-request command and returns its key.
     fn run(data: &Path, command: &str, is_answered: bool) -> String {
-        let attempt = Attempt::new(data, command);
+        let attempt = CommandAttempt::new(data, command);
         let key = attempt.key(b"A1").unwrap();
         if is_answered {
             attempt.answered(true).unwrap();
@@ -160,7 +160,7 @@ mod tests {
         run(data, "unlock", true);
         let second = run(data, "lock", false);
         assert_ne!(first, second);
-        let attempt = Attempt::new(data, "lock");
+        let attempt = CommandAttempt::new(data, "lock");
         let (seed, time) = read(&attempt.path).unwrap();
         fs::write(&attempt.path, [&seed[..], &(time.0 - SEED_LIFETIME_MS).to_be_bytes()].concat()).unwrap();
         let third = attempt.key(b"A1").unwrap();

@@ -1,7 +1,7 @@
 //! `medproof audit`.
 
 use super::{
-    Context,
+    CommandContext,
     node_client::NodeClient,
     output::{CommandOutput, OutputMessage, Result},
 };
@@ -13,7 +13,7 @@ use std::path::PathBuf;
 
 /// Export and verify the audit log.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Audit {
+pub(crate) enum AuditCommand {
     /// Save the running node's log.
     Export {
         /// The file to write.
@@ -30,8 +30,8 @@ pub(crate) enum Audit {
     },
 }
 
-impl Audit {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl AuditCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         match self {
             Self::Export { out, from } => export(context, out, from),
             Self::Verify { file } => check(&file),
@@ -39,7 +39,7 @@ impl Audit {
     }
 }
 
-fn export(context: &Context, out: PathBuf, from: u64) -> Result<CommandOutput> {
+fn export(context: &CommandContext, out: PathBuf, from: u64) -> Result<CommandOutput> {
     let node = NodeClient::as_operator(context)?;
     let page = |from: u64| node.get_bytes("/v1/audit", &[("from", &from.to_string())], "text/plain");
     let (mut log, mut next) = (page(from)?, from);

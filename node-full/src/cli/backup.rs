@@ -2,9 +2,9 @@
 //! backup.
 
 use super::{
-    Context,
-    control::{self, Request},
-    output::{CommandOutput, Failure, OutputMessage, Result},
+    CommandContext,
+    control::{self, ControlRequest},
+    output::{CommandError, CommandOutput, OutputMessage, Result},
     progress,
     run_file::RunFile,
 };
@@ -13,13 +13,13 @@ use medproof_basics::{
     code::Code,
     config::{self, Config},
     error::NodeError,
-    folder::{Folder, Scratch},
+    folder::{DataFolder, TaskTempDir},
 };
 use medproof_ledger::{
     node::store_key,
-    objects::{self, Objects},
+    objects::{self, ObjectStorageClient},
 };
-use medproof_store::{Manifest, Progress, STORE_VERSION, Section, Store, StoreError};
+use medproof_store::{BackupManifest, CheckProgress, CheckSection, STORE_VERSION, Store, StoreError};
 use serde_json::{Value, json};
 use std::{
     fs,
@@ -28,31 +28,31 @@ use std::{
 
 /// Copy the ledger into a new folder; the node may be running.
 #[derive(Debug, Args)]
-pub(crate) struct Backup {
+pub(crate) struct BackupCommand {
     /// The new folder, or s3://BUCKET/NAME. Keys are not included; back them up separately.
     to: PathBuf,
 }
 
 /// Restore a backup into a data folder that has the keys but no ledger.
 #[derive(Debug, Args)]
-pub(crate) struct Restore {
+pub(crate) struct RestoreCommand {
     /// The folder of the backup, or s3://BUCKET/NAME.
     from: PathBuf,
 }
 
-impl Backup {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl BackupCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let data = &context.folder;
         let absolute = |path: &Path| std::path::absolute(path).map_err(|cause| NodeError::file(path, &cause));
         let manifest = match bucket(data, &self.to)? {
             None => into_folder(context, absolute(&self.to)?)?,
             Some(bucket) => {
                 objects::backup::require_free(&bucket)?;
-                let scratch = Scratch::new(data, "backup")?;
+                let scratch = TaskTempDir::new(data, "backup")?;
                 let copy = absolute(&scratch.file("copy"))?;
-                let manifest = control::perform(data, &Request::Copy(copy.clone()))?;
+                let manifest = control::perform(data, &ControlRequest::Copy(copy.clone()))?;
                 objects::backup::send(&bucket, &copy)?;
-                control::perform(data, &Request::Sent)?;
+                control::perform(data, &ControlRequest::Sent)?;
                 manifest
             }
         };
@@ -60,8 +60,8 @@ impl Backup {
     }
 }
 
-impl Restore {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl RestoreCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let data = &context.folder;
         RunFile::require_stopped(data)?;
         let key = store_key(data)?;
@@ -78,7 +78,7 @@ impl Restore {
             }
             Some(_) if data.store().exists() => return Err(NodeError::from(StoreError::Exists).into()),
             Some(bucket) => {
-                let scratch = Scratch::new(data, "restore")?;
+                let scratch = TaskTempDir::new(data, "restore")?;
                 objects::backup::fetch(&bucket, &scratch.file("copy"))?;
                 restore(&scratch.file("copy"))?
             }
@@ -92,14 +92,17 @@ impl Restore {
 
 /// Copies the ledger to a folder. Scripts rely on a single error code for all failures of a running node; `cause` has
 /// the details.
-fn into_folder(context: &Context, to: PathBuf) -> Result<Value> {
+fn into_folder(context: &CommandContext, to: PathBuf) -> Result<Value> {
     let is_running = RunFile::find(&context.folder)?.is_some();
-    let result = control::perform(&context.folder, &Request::Backup(to.clone())).map_err(|failure| match failure {
-        Failure::Local(fault) if fault.code() == Code::from(&StoreError::Exists) => with_path(fault, &to).into(),
-        other => other,
-    });
+    let result =
+        control::perform(&context.folder, &ControlRequest::Backup(to.clone())).map_err(|failure| match failure {
+            CommandError::Local(fault) if fault.code() == Code::from(&StoreError::Exists) => {
+                with_path(fault, &to).into()
+            }
+            other => other,
+        });
     match result {
-        Err(Failure::Local(error)) if is_running && error.code() != Code::CliBackupFailed => {
+        Err(CommandError::Local(error)) if is_running && error.code() != Code::CliBackupFailed => {
             let rendered = context.output.message(&(&with_path(error, &context.folder.store())).into());
             let cause = format!("{} ({})", rendered.title, rendered.detail.trim_end_matches(['.', '。']));
             Err(NodeError::new(Code::CliBackupFailed).with("cause", cause).into())
@@ -115,13 +118,16 @@ pub(super) fn with_path(fault: NodeError, path: &Path) -> NodeError {
 }
 
 /// Returns the bucket named by `location`, using the server and key from `[objects]`, or `None` for a folder.
-fn bucket(data: &Folder, location: &Path) -> Result<Option<Objects>> {
+fn bucket(data: &DataFolder, location: &Path) -> Result<Option<ObjectStorageClient>> {
     let Some(url) = location.to_str().filter(|location| location.contains("://")) else { return Ok(None) };
-    Ok(Some(Objects::new(&config::Objects { url: url.into(), ..Config::load(data)?.objects.unwrap_or_default() })?))
+    Ok(Some(ObjectStorageClient::new(&config::ObjectStoreConfig {
+        url: url.into(),
+        ..Config::load(data)?.objects.unwrap_or_default()
+    })?))
 }
 
 /// Migrates the ledger to this program's version and retains the old file as a backup.
-pub(crate) fn migrate(context: &Context) -> Result<CommandOutput> {
+pub(crate) fn migrate(context: &CommandContext) -> Result<CommandOutput> {
     let data = &context.folder;
     RunFile::require_stopped(data)?;
     let bar = progress::counter();
@@ -144,11 +150,11 @@ pub(crate) fn migrate(context: &Context) -> Result<CommandOutput> {
 }
 
 /// Recomputes and checks every hash in the ledger.
-pub(crate) fn fsck(context: &Context) -> Result<CommandOutput> {
+pub(crate) fn fsck(context: &CommandContext) -> Result<CommandOutput> {
     let data = &context.folder;
     RunFile::require_stopped(data)?;
     let bar = progress::bar(0);
-    let mut show = |progress: Progress| {
+    let mut show = |progress: CheckProgress| {
         bar.set_message(name(progress.section));
         bar.set_length(progress.total);
         bar.set_position(progress.done);
@@ -165,7 +171,7 @@ pub(crate) fn fsck(context: &Context) -> Result<CommandOutput> {
 }
 
 /// Converts a manifest to JSON.
-pub(super) fn view(manifest: &Manifest) -> Value {
+pub(super) fn view(manifest: &BackupManifest) -> Value {
     json!({
         "height": manifest.newest.map(|mark| mark.height.0),
         "entries": manifest.entries,
@@ -174,12 +180,12 @@ pub(super) fn view(manifest: &Manifest) -> Value {
     })
 }
 
-const fn name(section: Section) -> &'static str {
+const fn name(section: CheckSection) -> &'static str {
     match section {
-        Section::Chain => "chain",
-        Section::Log => "log",
-        Section::State => "state",
-        Section::Rows => "rows",
+        CheckSection::Chain => "chain",
+        CheckSection::Log => "log",
+        CheckSection::State => "state",
+        CheckSection::Rows => "rows",
         _ => "",
     }
 }

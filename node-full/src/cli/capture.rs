@@ -1,9 +1,9 @@
 //! `medproof capture`: sends EPCIS documents to the running node and reports the result of each event.
 
 use super::{
-    Context,
+    CommandContext,
     node_client::NodeClient,
-    output::{CommandOutput, Failure, Output, OutputMessage, Result},
+    output::{CommandError, CommandOutput, OutputMessage, Printer, Result},
     progress,
 };
 use clap::Args;
@@ -21,7 +21,7 @@ use std::{
 /// Without `--proceed`, a document is stored entirely or not at all: one unreadable or refused event rejects it. An
 /// event about items that are not on the ledger is still stored. It changes no state and is shown as "stored only".
 #[derive(Debug, Args)]
-pub(crate) struct Capture {
+pub(crate) struct CaptureCommand {
     /// The documents: EPCIS in JSON or XML.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
@@ -34,7 +34,7 @@ pub(crate) struct Capture {
 }
 
 /// The result of capturing one document.
-struct Outcome {
+struct DocumentOutcome {
     view: Value,
     lines: Vec<String>,
     stored: usize,
@@ -42,8 +42,8 @@ struct Outcome {
     is_success: bool,
 }
 
-impl Capture {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl CaptureCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::for_member(context, self.member)?;
         let bar = progress::bar(self.files.len() as u64);
         let mut outcomes = Vec::with_capacity(self.files.len());
@@ -56,12 +56,12 @@ impl Capture {
         Ok(summary(outcomes))
     }
 
-    fn send(&self, node: &NodeClient, file: &Path, output: &Output) -> Result<Outcome> {
+    fn send(&self, node: &NodeClient, file: &Path, output: &Printer) -> Result<DocumentOutcome> {
         let bytes = folder::read(file)?;
         let behaviour = if self.proceed { "proceed" } else { "rollback" };
         match node.post_document("/epcis/capture", &[("gs1-capture-error-behaviour", behaviour)], &bytes) {
             Ok(location) => Ok(job_outcome(file, wait(node, &location)?, output)),
-            Err(Failure::Refused(problem)) => Ok(refused(file, problem, output)),
+            Err(CommandError::Refused(problem)) => Ok(refused(file, problem, output)),
             Err(failure) => Err(failure),
         }
     }
@@ -80,7 +80,7 @@ fn wait(node: &NodeClient, location: &str) -> Result<Value> {
     }
 }
 
-fn job_outcome(file: &Path, job: Value, output: &Output) -> Outcome {
+fn job_outcome(file: &Path, job: Value, output: &Printer) -> DocumentOutcome {
     let list = |name| job.get(name).and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     let (events, errors) = (list("events"), list("errors"));
     let is_success = job.get("success") == Some(&Value::Bool(true));
@@ -89,20 +89,26 @@ fn job_outcome(file: &Path, job: Value, output: &Output) -> Outcome {
     let (stored, wrong) = (events.len(), errors.iter().filter_map(|error| pointer_of_event(error)).collect::<Vec<_>>());
     let not_stored = wrong.iter().filter(|wrong| !events.iter().any(|event| pointer(event) == **wrong));
     let count = stored + not_stored.collect::<std::collections::BTreeSet<_>>().len();
-    Outcome { lines, stored, count, is_success, view: json!({ "file": file.display().to_string(), "job": job }) }
+    DocumentOutcome {
+        lines,
+        stored,
+        count,
+        is_success,
+        view: json!({ "file": file.display().to_string(), "job": job }),
+    }
 }
 
-fn refused(file: &Path, problem: Value, output: &Output) -> Outcome {
+fn refused(file: &Path, problem: Value, output: &Printer) -> DocumentOutcome {
     let title = problem.get("title").and_then(Value::as_str).unwrap_or_default();
     let mut lines = vec![format!("{}: {title}", file.display())];
     let errors = problem.get("errors").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     lines.extend(errors.iter().map(|error| error_line(file, error, output)));
     let view = json!({ "file": file.display().to_string(), "problem": problem });
-    Outcome { lines, stored: 0, count: 0, is_success: false, view }
+    DocumentOutcome { lines, stored: 0, count: 0, is_success: false, view }
 }
 
 /// Formats one error with its location, description and expected value.
-fn error_line(file: &Path, error: &Value, output: &Output) -> String {
+fn error_line(file: &Path, error: &Value, output: &Printer) -> String {
     let text = |name: &str| error.get(name).and_then(Value::as_str).unwrap_or_default();
     let subject = output.title(&OutputMessage::new(text("code")));
     let line = format!("{} {}: {subject}", file.display(), text("pointer"));
@@ -115,7 +121,7 @@ fn error_line(file: &Path, error: &Value, output: &Output) -> String {
 }
 
 /// Formats one stored event with its ledger event kinds, or the reason why it is only stored.
-fn event_line(file: &Path, event: &Value, output: &Output) -> String {
+fn event_line(file: &Path, event: &Value, output: &Printer) -> String {
     let accepted = event.get("accepted").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     let kinds: Vec<String> = accepted.iter().filter_map(|action| action.get("kind")?.as_u64()).map(kind_text).collect();
     let subject =
@@ -145,7 +151,7 @@ fn kind_text(number: u64) -> String {
     known.map_or_else(|| number.to_string(), |kind| format!("{number} {}", kind.name))
 }
 
-fn summary(outcomes: Vec<Outcome>) -> CommandOutput {
+fn summary(outcomes: Vec<DocumentOutcome>) -> CommandOutput {
     let (stored, count) =
         outcomes.iter().fold((0, 0), |(stored, count), outcome| (stored + outcome.stored, count + outcome.count));
     let is_success = outcomes.iter().all(|outcome| outcome.is_success);

@@ -1,9 +1,9 @@
 //! `medproof query`, `prove` and `verify`. Verdicts are computed locally from proof bytes by the core crate.
 
 use super::{
-    Context,
+    CommandContext,
     node_client::{NodeClient, typed},
-    output::{CommandOutput, Failure, INPUT_FILE, Output, OutputMessage, Result},
+    output::{CommandError, CommandOutput, INPUT_FILE, OutputMessage, Printer, Result},
     patient,
     serials::read_json,
 };
@@ -31,17 +31,17 @@ use std::path::{Path, PathBuf};
 
 /// Query the running node about a scan, and verify its proof locally.
 #[derive(Debug, Args)]
-pub(crate) struct Query {
+pub(crate) struct QueryCommand {
     /// The code, as a scanner reads it or as printed on the pack.
     scan: String,
     /// Who the verdict is for.
-    #[arg(long, value_enum, default_value_t = Audience::Dispenser)]
-    purpose: Audience,
+    #[arg(long, value_enum, default_value_t = VerdictAudience::Dispenser)]
+    purpose: VerdictAudience,
 }
 
 /// Save the proof for a scan or an EPCIS event.
 #[derive(Debug, Args)]
-pub(crate) struct Prove {
+pub(crate) struct ProveCommand {
     /// The code, as a scanner reads it or as printed on the pack; with `--event` the event's identifier.
     scan: String,
     /// Prove that a captured EPCIS event is on the ledger; the file also holds the event.
@@ -57,7 +57,7 @@ pub(crate) struct Prove {
 
 /// Check a saved proof, offline.
 #[derive(Debug, Args)]
-pub(crate) struct Verify {
+pub(crate) struct VerifyCommand {
     /// The anchor file; check its fingerprint first.
     #[arg(long, value_name = "FILE")]
     anchor: PathBuf,
@@ -74,8 +74,8 @@ pub(crate) struct Verify {
     #[arg(long, value_name = "FILE", conflicts_with_all = ["scan", "event", "purpose", "carried"])]
     record: Option<PathBuf>,
     /// Who the verdict is for.
-    #[arg(long, value_enum, default_value_t = Audience::Dispenser)]
-    purpose: Audience,
+    #[arg(long, value_enum, default_value_t = VerdictAudience::Dispenser)]
+    purpose: VerdictAudience,
     /// Accept an older proof, for use offline.
     #[arg(long)]
     carried: bool,
@@ -83,7 +83,7 @@ pub(crate) struct Verify {
 
 /// The audience of a verdict.
 #[derive(Clone, Copy, Debug, ValueEnum)]
-pub(super) enum Audience {
+pub(super) enum VerdictAudience {
     /// A person who has been given the pack.
     Holder,
     /// A person about to buy the pack.
@@ -94,12 +94,12 @@ pub(super) enum Audience {
     Receiver,
 }
 
-impl Query {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl QueryCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let anchor = anchors::stored(&context.folder)?;
         // Check the outbox first: an event that leaves it in the meantime is then covered by the proof.
-        let waiting = waiting(&node, &self.scan)?;
+        let waiting = outbox_refusal(&node, &self.scan)?;
         let (codes, have) = (scan_codes(&self.scan), anchor.header().height().0);
         let combined_proof = match codes.as_slice() {
             [] | [_] => proof(&node, &anchor, ("code", &self.scan))?,
@@ -118,7 +118,7 @@ impl Query {
         if let Some(waiting) = waiting {
             settled.verdict.reasons.insert(0, waiting.as_str());
             // For its holder, a dispensed pack is in the expected state.
-            if !matches!((self.purpose, waiting), (Audience::Holder, Code::NodeOutboxWaiting)) {
+            if !matches!((self.purpose, waiting), (VerdictAudience::Holder, Code::NodeOutboxWaiting)) {
                 settled.verdict.overall = "do-not-use";
             }
         }
@@ -141,8 +141,8 @@ impl Query {
     }
 }
 
-impl Prove {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl ProveCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::for_member(context, self.member)?;
         let proof = if self.event {
             fetch_event_proof(&node, &self.scan)?
@@ -155,17 +155,17 @@ impl Prove {
     }
 }
 
-impl Verify {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl VerifyCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         self.check(context).map_err(|failure| match failure {
-            Failure::Local(fault) if fault.code() == Code::CliAnchor => {
+            CommandError::Local(fault) if fault.code() == Code::CliAnchor => {
                 fault.with(INPUT_FILE, self.anchor.display()).into()
             }
             other => other,
         })
     }
 
-    fn check(&self, context: &Context) -> Result<CommandOutput> {
+    fn check(&self, context: &CommandContext) -> Result<CommandOutput> {
         let anchor = folder::read(&self.anchor)?;
         if let Some(record) = &self.record {
             return patient::verify(&context.output, &anchor, record, &read_proof(&self.proof)?);
@@ -176,7 +176,7 @@ impl Verify {
     }
 }
 
-impl Audience {
+impl VerdictAudience {
     pub(super) const fn name(self) -> &'static str {
         match self {
             Self::Holder => "holder",
@@ -188,10 +188,10 @@ impl Audience {
 }
 
 /// Returns the code for an event on this item that is still in the outbox, and so not covered by any proof.
-fn waiting(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
+fn outbox_refusal(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
     let verdicts = match node.post("/v1/packs/verify", &[], &[scan]) {
         // The node belongs to no member, so it has dispensed nothing.
-        Err(Failure::Refused(problem)) if problem.get("status") == Some(&json!(403)) => return Ok(None),
+        Err(CommandError::Refused(problem)) if problem.get("status") == Some(&json!(403)) => return Ok(None),
         answer => typed::<Verdicts>(&answer?)?.verdicts,
     };
     Ok(verdicts.first().and_then(|verdict| verdict.waiting).map(|kind| outbox::refusal(EventKind(kind)).code()))
@@ -214,7 +214,7 @@ fn fetch_event_proof(node: &NodeClient, id: &str) -> Result<Vec<u8>> {
 }
 
 /// Verifies from a proof file that an EPCIS event is anchored.
-fn verify_event_proof(context: &Context, anchor: &[u8], file: &Path) -> Result<CommandOutput> {
+fn verify_event_proof(context: &CommandContext, anchor: &[u8], file: &Path) -> Result<CommandOutput> {
     let anchor = Anchor::from_bytes(anchor)
         .map_err(|cause| NodeError::new(Code::CliAnchor).with("cause", cause.code()).with_source(cause))?;
     let anchored: AnchoringProof = read_json(context, file)?;
@@ -235,17 +235,22 @@ fn read_proof(path: &Path) -> Result<Vec<u8>> {
 
 /// Verifies a proof and formats the verdict.
 fn verify_and_format(
-    output: &Output,
+    output: &Printer,
     anchor: &[u8],
     scan: &str,
     proof: &[u8],
-    (purpose, mode): (Audience, &str),
+    (purpose, mode): (VerdictAudience, &str),
 ) -> Result<CommandOutput> {
     Ok(verdict_output(output, &verdict(anchor, scan, proof, (purpose, mode))?, purpose))
 }
 
 /// Computes the verdict for a purpose, in online or carried mode.
-pub(super) fn verdict(anchor: &[u8], scan: &str, proof: &[u8], (purpose, mode): (Audience, &str)) -> Result<Verdict> {
+pub(super) fn verdict(
+    anchor: &[u8],
+    scan: &str,
+    proof: &[u8],
+    (purpose, mode): (VerdictAudience, &str),
+) -> Result<Verdict> {
     Ok(client(anchor)?.verify(scan, proof, Clock::wall().now().0, &policy(purpose, mode)).map_err(refused)?)
 }
 
@@ -257,7 +262,7 @@ fn refused(cause: medproof_core::plain::Problem) -> NodeError {
     NodeError::new(Code::CliAnchor).with("cause", cause.code)
 }
 
-fn policy(purpose: Audience, mode: &str) -> Policy {
+fn policy(purpose: VerdictAudience, mode: &str) -> Policy {
     Policy {
         purpose: purpose.name().into(),
         mode: mode.into(),
@@ -276,18 +281,18 @@ fn read_as(reading: &Reading) -> String {
     format!("  {}", parts.into_iter().filter_map(text).collect::<Vec<_>>().join(" "))
 }
 
-fn verdict_output(output: &Output, verdict: &Verdict, purpose: Audience) -> CommandOutput {
+fn verdict_output(output: &Printer, verdict: &Verdict, purpose: VerdictAudience) -> CommandOutput {
     let message = OutputMessage::new(format!("overall.{}.{}", verdict.overall, purpose.name()));
     let reasons = verdict.reasons.iter().map(|reason| format!("- {}", output.title(&OutputMessage::new(*reason))));
     CommandOutput {
         view: json!(verdict),
         lines: reasons.collect(),
         message: Some(message),
-        exit: exit(verdict.overall),
+        exit: exit_code(verdict.overall),
     }
 }
 
-fn exit(overall: &str) -> u8 {
+fn exit_code(overall: &str) -> u8 {
     match overall {
         "ok" => 0,
         "warn" => 3,

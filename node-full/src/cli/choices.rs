@@ -1,6 +1,6 @@
 //! Names for the numeric codes of `docs/events.md`. Options accept the name or the number.
 
-use super::output::Output;
+use super::output::Printer;
 use clap::{
     Arg, Command,
     builder::{PossibleValue, PossibleValuesParser, TypedValueParser},
@@ -9,18 +9,20 @@ use std::{ffi::OsStr, str::FromStr};
 
 /// The names of consecutive codes, usable as the value parser of an option.
 #[derive(Clone, Copy)]
-pub(super) struct Choices<T> {
+pub(super) struct NamedCodes<T> {
     first: T,
     names: &'static [&'static str],
 }
 
-pub(super) const MEMBER_REASON: Choices<u8> =
-    Choices { first: 1, names: &["own-wish", "licence-ended", "key-incident", "authority-order"] };
-pub(super) const RETURN_REASON: Choices<u8> =
-    Choices { first: 1, names: &["wrong-goods", "recall", "expired", "damaged", "surplus", "quality"] };
-pub(super) const DESTROY_REASON: Choices<u8> =
-    Choices { first: 1, names: &["expired", "damaged", "recalled", "patient-return", "excursion", "authority-order"] };
-pub(super) const PACK_HOLD_REASON: Choices<u8> = Choices {
+pub(super) const MEMBER_REASON: NamedCodes<u8> =
+    NamedCodes { first: 1, names: &["own-wish", "licence-ended", "key-incident", "authority-order"] };
+pub(super) const RETURN_REASON: NamedCodes<u8> =
+    NamedCodes { first: 1, names: &["wrong-goods", "recall", "expired", "damaged", "surplus", "quality"] };
+pub(super) const DESTROY_REASON: NamedCodes<u8> = NamedCodes {
+    first: 1,
+    names: &["expired", "damaged", "recalled", "patient-return", "excursion", "authority-order"],
+};
+pub(super) const PACK_HOLD_REASON: NamedCodes<u8> = NamedCodes {
     first: 1,
     names: &[
         "quality",
@@ -32,18 +34,18 @@ pub(super) const PACK_HOLD_REASON: Choices<u8> = Choices {
         "inspection",
     ],
 };
-pub(super) const LOT_HOLD_REASON: Choices<u8> = Choices {
+pub(super) const LOT_HOLD_REASON: NamedCodes<u8> = NamedCodes {
     first: 1,
     names: &["quality", "inspection", "suspected-falsification", "documents", "cleared", "mistake"],
 };
-pub(super) const SEVERITY: Choices<u8> = Choices { first: 1, names: &["high", "medium", "low"] };
-pub(super) const DEPTH: Choices<u8> = Choices { first: 1, names: &["wholesalers", "dispensers", "patients"] };
-pub(super) const UNDO_KIND: Choices<u16> =
-    Choices { first: 1000, names: &["dispensing", "partial-dispensing", "sample", "export"] };
+pub(super) const SEVERITY: NamedCodes<u8> = NamedCodes { first: 1, names: &["high", "medium", "low"] };
+pub(super) const DEPTH: NamedCodes<u8> = NamedCodes { first: 1, names: &["wholesalers", "dispensers", "patients"] };
+pub(super) const UNDO_KIND: NamedCodes<u16> =
+    NamedCodes { first: 1000, names: &["dispensing", "partial-dispensing", "sample", "export"] };
 
-impl<T: Copy + Into<u16>> Choices<T> {
+impl<T: Copy + Into<u16>> NamedCodes<T> {
     /// Lists the choices if `code` is none of them. The node still decides: it may be newer than this program.
-    pub(super) fn warn_if_unknown(self, output: &Output, option: &str, code: Option<T>) {
+    pub(super) fn warn_if_unknown(self, output: &Printer, option: &str, code: Option<T>) {
         // 0 means "not stated".
         let Some(code) = code.map(Into::into).filter(|code| *code != 0) else { return };
         if self.codes().all(|(known, _)| known != code) {
@@ -59,7 +61,7 @@ impl<T: Copy + Into<u16>> Choices<T> {
     }
 }
 
-impl<T: Copy + Into<u16> + TryFrom<u16> + FromStr + Send + Sync + 'static> TypedValueParser for Choices<T> {
+impl<T: Copy + Into<u16> + TryFrom<u16> + FromStr + Send + Sync + 'static> TypedValueParser for NamedCodes<T> {
     type Value = T;
 
     fn parse_ref(&self, command: &Command, arg: Option<&Arg>, value: &OsStr) -> Result<T, clap::Error> {

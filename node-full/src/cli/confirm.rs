@@ -1,6 +1,6 @@
 //! Asks before a change that is hard to reverse. Scripts, which have no terminal, are never asked.
 
-use super::output::{Output, Result};
+use super::output::{Printer, Result};
 use clap::Args;
 use medproof_basics::{code::Code, error::NodeError, text::printable};
 use std::{
@@ -10,13 +10,13 @@ use std::{
 
 /// The `--yes` option.
 #[derive(Args)]
-pub(crate) struct Confirmation {
+pub(crate) struct ConfirmationArgs {
     /// Do not ask for confirmation.
     #[arg(long)]
     yes: bool,
 }
 
-impl Confirmation {
+impl ConfirmationArgs {
     /// Asks `question` on a terminal, and fails unless the user agrees.
     pub(super) fn require(&self, question: impl FnOnce() -> String) -> Result<()> {
         if self.yes || !is_interactive() || ask(&question()) {
@@ -27,13 +27,13 @@ impl Confirmation {
     }
 
     /// Asks the phrase `key`, whose `{target}` is only computed when there is somebody to ask.
-    pub(super) fn require_for(&self, output: &Output, key: &str, target: impl FnOnce() -> String) -> Result<()> {
+    pub(super) fn require_for(&self, output: &Printer, key: &str, target: impl FnOnce() -> String) -> Result<()> {
         self.require(|| output.phrase(key, &[("target", &target())]))
     }
 }
 
 /// Hides the flag: a command's `Debug` text identifies its retries, and a retry with `--yes` is the same command.
-impl fmt::Debug for Confirmation {
+impl fmt::Debug for ConfirmationArgs {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str("Confirmation")
     }

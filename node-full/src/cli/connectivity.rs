@@ -1,15 +1,15 @@
 //! The network checks of `medproof doctor`: a matching genesis, and a connection to each peer.
 
-use super::{Context, output::Failure, run_file::RunFile, status};
+use super::{CommandContext, output::CommandError, run_file::RunFile, status};
 use medproof_basics::{
     clock::{Clock, format_time},
     code::Code,
     config::Config,
     error::{NodeError, Result},
-    folder::Folder,
+    folder::DataFolder,
     keyring::public_key,
 };
-use medproof_consensus::Peer;
+use medproof_consensus::PeerAddress;
 use medproof_ledger::{
     chain,
     genesis_file::{self, GenesisFile, first_anchor},
@@ -17,7 +17,7 @@ use medproof_ledger::{
     network_file::NetworkFile,
     node::{peer_name, peers, store_key, validator_key},
 };
-use medproof_store::{Options, Store};
+use medproof_store::{Store, StoreOptions};
 use std::{
     io,
     net::{SocketAddr, TcpStream, ToSocketAddrs},
@@ -26,13 +26,13 @@ use std::{
 
 /// Runs the checks and returns each result with its name. Returns nothing if the folder or configuration is unreadable,
 /// which other checks report.
-pub(super) fn checks(context: &Context, run: Option<&RunFile>) -> Vec<(&'static str, Result)> {
+pub(super) fn checks(context: &CommandContext, run: Option<&RunFile>) -> Vec<(&'static str, Result)> {
     let data = &context.folder;
     let (Ok(config), Ok(_)) = (Config::load(data), genesis_file::stored(data)) else { return Vec::new() };
     let mut checks = vec![("genesis", genesis(data))];
     let network = match run.map(|_| status::network(context)) {
         // A running node that does not respond is unhealthy.
-        Some(Err(Failure::Local(error))) if error.code() == Code::CliUnreachable => {
+        Some(Err(CommandError::Local(error))) if error.code() == Code::CliUnreachable => {
             checks.push(("api", Err(error)));
             None
         }
@@ -50,7 +50,7 @@ pub(super) fn checks(context: &Context, run: Option<&RunFile>) -> Vec<(&'static 
 }
 
 /// Checks that the genesis time has passed and that the shared files describe this chain.
-fn genesis(data: &Folder) -> Result {
+fn genesis(data: &DataFolder) -> Result {
     let (genesis, path) = (genesis_file::stored(data)?, data.path().join("genesis.toml"));
     if genesis.time > Clock::wall().now() {
         return Err(NodeError::new(Code::CliDoctorFuture).with("found", format_time(genesis.time)));
@@ -62,9 +62,9 @@ fn genesis(data: &Folder) -> Result {
 }
 
 /// Checks that a node without peers is the chain's only validator.
-fn require_sole_validator(data: &Folder, network: Option<&NetworkHealth>) -> Result {
+fn require_sole_validator(data: &DataFolder, network: Option<&NetworkHealth>) -> Result {
     let in_ledger = || -> Result<bool> {
-        let store = Store::open(&data.store(), &store_key(data)?, &Options::default())?;
+        let store = Store::open(&data.store(), &store_key(data)?, &StoreOptions::default())?;
         let own = public_key(&validator_key(data)?.key);
         Ok(chain::signing_set(&store.view())?.validators().iter().any(|validator| validator.key != own))
     };
@@ -73,8 +73,8 @@ fn require_sole_validator(data: &Folder, network: Option<&NetworkHealth>) -> Res
 }
 
 /// Checks that other machines can reach the listen address, and that the advertised address accepts connections.
-fn own_address(data: &Folder, listen: SocketAddr, peers: &[Peer], is_running: bool) -> Result {
-    if is_hidden(listen, peers) {
+fn own_address(data: &DataFolder, listen: SocketAddr, peers: &[PeerAddress], is_running: bool) -> Result {
+    if is_unreachable_for_peers(listen, peers) {
         return Err(NodeError::new(Code::CliDoctorLoopback).with("address", listen));
     }
     let (file, name) = (NetworkFile::load_from_folder(data)?.filter(|_| is_running), peer_name(data)?);
@@ -82,7 +82,7 @@ fn own_address(data: &Folder, listen: SocketAddr, peers: &[Peer], is_running: bo
     check_connection(&own.peer()?, Code::CliDoctorOwnAddress)
 }
 
-fn is_hidden(listen: SocketAddr, peers: &[Peer]) -> bool {
+fn is_unreachable_for_peers(listen: SocketAddr, peers: &[PeerAddress]) -> bool {
     let is_here = |place: &str| {
         place.rsplit_once(':').is_some_and(|(host, _)| host == "localhost")
             || place.parse::<SocketAddr>().is_ok_and(|place| place.ip().is_loopback())
@@ -90,7 +90,7 @@ fn is_hidden(listen: SocketAddr, peers: &[Peer]) -> bool {
     listen.ip().is_loopback() && !peers.iter().all(|peer| is_here(peer.host_port()))
 }
 
-fn check_peer(data: &Folder, peer: &Peer, network: Option<&NetworkHealth>) -> Result {
+fn check_peer(data: &DataFolder, peer: &PeerAddress, network: Option<&NetworkHealth>) -> Result {
     check_connection(peer, Code::CliDoctorUnreachable)?;
     let (Some(network), Some(name)) = (network, peer.name().map(|name| name.to_string())) else { return Ok(()) };
     if network.nodes.iter().any(|node| name.starts_with(&node.id) && node.condition == Condition::Unreachable) {
@@ -102,7 +102,7 @@ fn check_peer(data: &Folder, peer: &Peer, network: Option<&NetworkHealth>) -> Re
 }
 
 /// Checks that the peer's address accepts a TCP connection.
-fn check_connection(peer: &Peer, otherwise: Code) -> Result {
+fn check_connection(peer: &PeerAddress, error_code: Code) -> Result {
     let connect = || {
         let mut last = io::Error::from(io::ErrorKind::AddrNotAvailable);
         for address in peer.host_port().to_socket_addrs()? {
@@ -111,7 +111,7 @@ fn check_connection(peer: &Peer, otherwise: Code) -> Result {
         }
         Err(last)
     };
-    connect().map_err(|cause| NodeError::new(otherwise).with("address", peer.host_port()).caused_by(cause))
+    connect().map_err(|cause| NodeError::new(error_code).with("address", peer.host_port()).caused_by(cause))
 }
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
@@ -121,7 +121,9 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 mod tests {
     #[test]
     fn a_node_on_loopback_is_hidden_from_other_machines_only() {
-        let is_hidden = |listen: &str, peer: &str| super::is_hidden(listen.parse().unwrap(), &[peer.parse().unwrap()]);
+        let is_hidden = |listen: &str, peer: &str| {
+            super::is_unreachable_for_peers(listen.parse().unwrap(), &[peer.parse().unwrap()])
+        };
         assert!(is_hidden("127.0.0.1:1", "east.example:1") && is_hidden("[::1]:1", "192.0.2.1:1"));
         assert!(!is_hidden("0.0.0.0:1", "east.example:1") && !is_hidden("127.0.0.1:1", "127.0.0.1:2"));
     }

@@ -13,14 +13,14 @@ use medproof_basics::{
     code::Code,
     config::Config,
     error::{self, NodeError},
-    folder::Folder,
+    folder::DataFolder,
 };
 use medproof_ledger::{
     backup,
     node::{Node, store_key},
 };
 use medproof_server::replication;
-use medproof_store::{Options, Store, read_newest};
+use medproof_store::{Store, StoreOptions, read_newest};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::{
@@ -36,7 +36,7 @@ use tokio::{net::UnixListener, task::JoinHandle};
 /// A request to the running node.
 #[derive(Debug, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum Request {
+pub(crate) enum ControlRequest {
     /// Back up the ledger to this new folder.
     Backup(PathBuf),
     /// Copy the ledger without recording a backup, because the copy still has to be uploaded.
@@ -52,7 +52,7 @@ pub(crate) enum Request {
 /// A progress update or final result from the node.
 #[derive(Debug, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
-enum Reply {
+enum ControlReply {
     Rows(u64),
     Manifest(Value),
     /// The cause of a failed backup, as sent by older nodes.
@@ -62,12 +62,12 @@ enum Reply {
 }
 
 /// The socket's listener. Dropping it stops the listener.
-pub(crate) struct Control {
+pub(crate) struct ControlListener {
     path: PathBuf,
     task: JoinHandle<()>,
 }
 
-impl Control {
+impl ControlListener {
     /// Listens in the node's folder. On failure, logs a warning and lets the node run without the socket.
     pub(crate) fn listen(node: Arc<Node>) -> Option<Self> {
         let path = path(node.folder());
@@ -88,7 +88,7 @@ impl Control {
     }
 }
 
-impl Drop for Control {
+impl Drop for ControlListener {
     fn drop(&mut self) {
         self.task.abort();
         // The file may already be gone.
@@ -97,18 +97,20 @@ impl Drop for Control {
 }
 
 /// Sends a request to the running node, or executes it locally if none is running.
-pub(crate) fn perform(folder: &Folder, request: &Request) -> Result<Value> {
+pub(crate) fn perform(folder: &DataFolder, request: &ControlRequest) -> Result<Value> {
     let bar = progress::counter();
     let mut progress = |count| bar.set_position(count);
     let done = match (RunFile::find(folder)?, request) {
         (Some(_), _) => send_request(folder, request, progress)?,
-        (None, Request::Snapshot | Request::Rebuild) => {
+        (None, ControlRequest::Snapshot | ControlRequest::Rebuild) => {
             on_node(&Node::open(folder.clone(), Config::load(folder)?, Clock::wall())?, request, &mut progress)?
         }
         // Open only the store, so that a backup works even if the rest of the node is broken.
         (None, _) => {
-            let options =
-                Options { newest: read_newest(&folder.newest()).map_err(NodeError::from)?, ..Options::default() };
+            let options = StoreOptions {
+                newest: read_newest(&folder.newest()).map_err(NodeError::from)?,
+                ..StoreOptions::default()
+            };
             let store = Store::open(&folder.store(), &store_key(folder)?, &options).map_err(NodeError::from)?;
             on_store(folder, &store, &Clock::wall(), request, &mut progress)?
         }
@@ -117,29 +119,29 @@ pub(crate) fn perform(folder: &Folder, request: &Request) -> Result<Value> {
     Ok(done)
 }
 
-fn on_node(node: &Node, request: &Request, progress: &mut dyn FnMut(u64)) -> error::Result<Value> {
+fn on_node(node: &Node, request: &ControlRequest, progress: &mut dyn FnMut(u64)) -> error::Result<Value> {
     match request {
-        Request::Snapshot => Ok(json!({ "height": replication::objects::snapshot(node, progress)?.0 })),
-        Request::Rebuild => Ok(json!({ "height": replication::postgres::rebuild(node)?.0 })),
+        ControlRequest::Snapshot => Ok(json!({ "height": replication::objects::snapshot(node, progress)?.0 })),
+        ControlRequest::Rebuild => Ok(json!({ "height": replication::postgres::rebuild(node)?.0 })),
         _ => on_store(node.folder(), node.ledger().store(), node.clock(), request, progress),
     }
 }
 
 fn on_store(
-    folder: &Folder,
+    folder: &DataFolder,
     store: &Store,
     clock: &Clock,
-    request: &Request,
+    request: &ControlRequest,
     progress: &mut dyn FnMut(u64),
 ) -> error::Result<Value> {
     match request {
-        Request::Backup(to) => Ok(view(&backup::create(store, to, &store_key(folder)?, clock, progress)?)),
-        Request::Copy(to) => Ok(view(&store.backup_to(to, &store_key(folder)?, progress)?)),
+        ControlRequest::Backup(to) => Ok(view(&backup::create(store, to, &store_key(folder)?, clock, progress)?)),
+        ControlRequest::Copy(to) => Ok(view(&store.backup_to(to, &store_key(folder)?, progress)?)),
         _ => backup::record_time(store, clock.now()).map(|()| Value::Null),
     }
 }
 
-fn send_request(folder: &Folder, request: &Request, mut progress: impl FnMut(u64)) -> Result<Value> {
+fn send_request(folder: &DataFolder, request: &ControlRequest, mut progress: impl FnMut(u64)) -> Result<Value> {
     let socket = path(folder);
     let lost = |cause: &std::io::Error| NodeError::file(&socket, cause);
     let mut stream = UnixStream::connect(&socket).map_err(|cause| lost(&cause))?;
@@ -147,9 +149,9 @@ fn send_request(folder: &Folder, request: &Request, mut progress: impl FnMut(u64
     for line in BufReader::new(stream).lines() {
         let line = line.map_err(|cause| lost(&cause))?;
         match serde_json::from_str(&line).map_err(|cause| NodeError::new(Code::CliAnswer).caused_by(cause))? {
-            Reply::Rows(rows) => progress(rows),
-            Reply::Manifest(manifest) => return Ok(manifest),
-            Reply::Fault(code, values) => {
+            ControlReply::Rows(rows) => progress(rows),
+            ControlReply::Manifest(manifest) => return Ok(manifest),
+            ControlReply::Fault(code, values) => {
                 // Leaking the names is harmless because the command exits next.
                 let error = NodeError::new(Code::find(&code).unwrap_or_else(|| Code::Store(code.leak())));
                 return Err(values
@@ -157,10 +159,12 @@ fn send_request(folder: &Folder, request: &Request, mut progress: impl FnMut(u64
                     .fold(error, |error, (name, value)| error.with(name.leak(), value))
                     .into());
             }
-            Reply::Cause(cause) => return Err(NodeError::new(Code::CliBackupFailed).with("cause", cause).into()),
+            ControlReply::Cause(cause) => {
+                return Err(NodeError::new(Code::CliBackupFailed).with("cause", cause).into());
+            }
         }
     }
-    let code = if matches!(request, Request::Backup(_)) { Code::CliBackupFailed } else { Code::NodeStopped };
+    let code = if matches!(request, ControlRequest::Backup(_)) { Code::CliBackupFailed } else { Code::NodeStopped };
     Err(NodeError::new(code).with("cause", "the node stopped").into())
 }
 
@@ -170,18 +174,18 @@ fn handle_connection(node: &Node, stream: &UnixStream) -> std::io::Result<()> {
     stream.set_write_timeout(Some(SOCKET_TIMEOUT))?;
     let (mut line, mut writer) = (String::new(), stream);
     BufReader::new(stream).read_line(&mut line)?;
-    let request: Request = serde_json::from_str(&line)?;
+    let request: ControlRequest = serde_json::from_str(&line)?;
     let mut last_update = Instant::now();
     let mut progress = |rows| {
         if last_update.elapsed() > PROGRESS_INTERVAL {
             last_update = Instant::now();
             // Finish the copy even if the client has disconnected.
-            let _ = send(&mut writer, &Reply::Rows(rows));
+            let _ = send(&mut writer, &ControlReply::Rows(rows));
         }
     };
     let reply = match on_node(node, &request, &mut progress) {
-        Ok(done) => Reply::Manifest(done),
-        Err(error) => Reply::Fault(
+        Ok(done) => ControlReply::Manifest(done),
+        Err(error) => ControlReply::Fault(
             error.code().as_str().into(),
             error.values().iter().map(|(name, value)| ((*name).into(), value.clone())).collect(),
         ),
@@ -195,7 +199,7 @@ fn send(mut writer: impl Write, message: &impl Serialize) -> std::io::Result<()>
     writer.write_all(&line)
 }
 
-fn path(folder: &Folder) -> PathBuf {
+fn path(folder: &DataFolder) -> PathBuf {
     folder.path().join("control.sock")
 }
 

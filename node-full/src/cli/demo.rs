@@ -1,7 +1,7 @@
 //! `medproof demo`: generates a year of a region's activity on a new chain and serves it.
 
 use super::{
-    Context, lan,
+    CommandContext, lan,
     output::{CommandOutput, OutputMessage, Result},
     progress,
     run::{block_on, ended_early, init_logging, serve_until_stopped},
@@ -20,13 +20,13 @@ use medproof_core::encoding::Message;
 use medproof_demo::{
     outcomes::outcomes,
     patients,
-    year::{Scale, Year},
+    year::{DemoSize, DemoYear},
 };
 use medproof_ledger::node::Node;
 use medproof_server::{
-    access::{Caller, Purpose, Staff},
+    access::{Caller, PurposeOfUse, StaffRole},
     auth::service::token::issuer_in,
-    http::{android_app::AndroidApp, pages::Pages},
+    http::{android_app::AndroidApp, pages::StaticPages},
 };
 use serde_json::{Map, Value, json};
 use std::{
@@ -37,12 +37,12 @@ use std::{
 
 /// Generate a year of a region's activity on a new chain, and run it.
 #[derive(Debug, Args)]
-pub(crate) struct Demo {
+pub(crate) struct DemoCommand {
     /// The number of lots, with 1,000 packs each.
-    #[arg(long, default_value_t = Scale::FULL.lots)]
+    #[arg(long, default_value_t = DemoSize::FULL.lots)]
     lots: usize,
     /// The number of products.
-    #[arg(long, default_value_t = Scale::FULL.products)]
+    #[arg(long, default_value_t = DemoSize::FULL.products)]
     products: usize,
     /// The API's listen address.
     #[arg(long, default_value = "127.0.0.1:7410", value_name = "ADDRESS")]
@@ -61,8 +61,8 @@ pub(crate) struct Demo {
     lan: bool,
 }
 
-impl Demo {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl DemoCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         RunFile::require_stopped(&context.folder)?;
         let listen = with_port(self.listen)?;
         let is_new = !context.folder.path().join(DEMO_FILE).exists();
@@ -92,11 +92,11 @@ impl Demo {
             let mut consensus = node.start().await?;
             if is_new {
                 let year = tokio::select! {
-                    year = self.year(&node) => year?,
+                    year = self.simulate_year(&node) => year?,
                     ended = consensus.ended() => return Err(ended_early(ended).into()),
                 };
                 patients::enter(&node, &year)?;
-                write(&node, &year)?;
+                write_demo_file(&node, &year)?;
             }
             update_connection_details(&node, &urls)?;
             print_instructions(context, &node, &urls, certificate.as_deref())?;
@@ -104,10 +104,10 @@ impl Demo {
         })
     }
 
-    async fn year(&self, node: &Arc<Node>) -> error::Result<Year> {
-        let scale = Scale { lots: self.lots, products: self.products };
+    async fn simulate_year(&self, node: &Arc<Node>) -> error::Result<DemoYear> {
+        let scale = DemoSize { lots: self.lots, products: self.products };
         let bar = progress::bar(scale.lots as u64);
-        let year = Year::begin(Arc::clone(node), scale).await?;
+        let year = DemoYear::begin(Arc::clone(node), scale).await?;
         year.pass(&|done, all| {
             bar.set_length(all as u64);
             bar.set_position(done as u64);
@@ -129,11 +129,11 @@ fn with_port(listen: SocketAddr) -> error::Result<SocketAddr> {
 }
 
 /// Writes `demo.json` with access tokens and sample scans.
-fn write(node: &Node, year: &Year) -> error::Result<()> {
+fn write_demo_file(node: &Node, year: &DemoYear) -> error::Result<()> {
     let found = outcomes(node, year)?;
     let issuer = issuer_in(node.folder(), node.genesis())?;
     let mut tokens = Map::new();
-    for role in Staff::ALL {
+    for role in StaffRole::ALL {
         let token = issuer.issue(&staff(role), Clock::wall().now(), MAX_TOKEN_HOURS)?;
         tokens.insert(role.name().into(), Value::String(token));
     }
@@ -166,18 +166,23 @@ fn save(node: &Node, demo: &Value) -> error::Result<()> {
 }
 
 /// Prints usage hints and a QR code for phones. `certificate` is the hash of the TLS certificate that they will see.
-fn print_instructions(context: &Context, node: &Node, urls: &[String], certificate: Option<&str>) -> error::Result<()> {
+fn print_instructions(
+    context: &CommandContext,
+    node: &Node,
+    urls: &[String],
+    certificate: Option<&str>,
+) -> error::Result<()> {
     let Some(url) = urls.first().filter(|_| !context.output.is_json()) else { return Ok(()) };
     let path = node.folder().path().join(DEMO_FILE);
     // Issue a new token at each start, because those in the file expire.
     let token = issuer_in(node.folder(), node.genesis())?.issue(
-        &staff(Staff::Pharmacist),
+        &staff(StaffRole::Pharmacist),
         Clock::wall().now(),
         MAX_TOKEN_HOURS,
     )?;
     let message = OutputMessage::new("cli.demo").with("path", path.display()).with("address", url);
     println!("{}", context.output.render(&message.with("console", format!("{url}/console/#token={token}"))));
-    if node.config().api.web_dir.is_none() && !Pages::are_built_in() {
+    if node.config().api.web_dir.is_none() && !StaticPages::are_built_in() {
         println!("{}", context.output.render(&OutputMessage::new("cli.demo.no-pages")));
     }
     if let Some(certificate) = certificate {
@@ -191,9 +196,9 @@ fn print_instructions(context: &Context, node: &Node, urls: &[String], certifica
 }
 
 /// Builds a staff identity at the demo's hospital or regulator.
-fn staff(role: Staff) -> Caller {
-    let member = if role == Staff::Regulator { medproof_demo::AUTHORITY } else { medproof_demo::HOSPITAL };
-    Caller { subject: format!("demo-{}", role.name()), member, staff: vec![role], purpose: Some(Purpose::Treat) }
+fn staff(role: StaffRole) -> Caller {
+    let member = if role == StaffRole::Regulator { medproof_demo::AUTHORITY } else { medproof_demo::HOSPITAL };
+    Caller { subject: format!("demo-{}", role.name()), member, staff: vec![role], purpose: Some(PurposeOfUse::Treat) }
 }
 
 const DEMO_FILE: &str = "demo.json";

@@ -2,7 +2,7 @@
 
 use super::{
     node_client::{NodeClient, typed},
-    output::{CommandOutput, Output, OutputMessage, Result},
+    output::{CommandOutput, OutputMessage, Printer, Result},
     table::table,
 };
 use jiff::{Timestamp, tz::TimeZone};
@@ -10,7 +10,7 @@ use medproof_server::dispensing::types::{Dispensing, Dispensings, NewDispensing,
 use serde_json::json;
 
 /// Dispenses to a patient, and prints the name of the record.
-pub(super) fn dispense(output: &Output, node: &NodeClient, request: &NewDispensing) -> Result<CommandOutput> {
+pub(super) fn dispense(output: &Printer, node: &NodeClient, request: &NewDispensing) -> Result<CommandOutput> {
     let response = node.post("/v1/dispensings", &[], request)?;
     let Dispensing { record, ledger, amount, .. } = typed(&response)?;
     let NewDispensing { code, patient, .. } = request;
@@ -24,7 +24,7 @@ pub(super) fn dispense(output: &Output, node: &NodeClient, request: &NewDispensi
 }
 
 /// Prints a pack's dispensings, one per line.
-pub(super) fn list(output: &Output, node: &NodeClient, scan: &str) -> Result<CommandOutput> {
+pub(super) fn list(output: &Printer, node: &NodeClient, scan: &str) -> Result<CommandOutput> {
     let response = node.get("/v1/dispensings", &[("code", scan)])?;
     let Dispensings { left, dispensings, .. } = typed(&response)?;
     let message = OutputMessage::new("cli.dispensings").with("count", dispensings.len()).with("left", left);

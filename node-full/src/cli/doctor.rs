@@ -1,7 +1,7 @@
 //! `medproof doctor`: checks for problems that would prevent the node from running.
 
 use super::{
-    Context, backup, connectivity,
+    CommandContext, backup, connectivity,
     output::{CommandOutput, OutputMessage, Result},
     run_file::RunFile,
 };
@@ -10,7 +10,7 @@ use medproof_basics::{
     code::Code,
     config::{Config, ServerRole},
     error::{self, NodeError},
-    folder::Folder,
+    folder::DataFolder,
     keyring,
 };
 use medproof_consensus::predict_role;
@@ -18,16 +18,16 @@ use medproof_ledger::{
     archive::Archive,
     chain, consensus_errors, genesis_file,
     node::{store_key, validator_key},
-    postgres::Database,
+    postgres::PostgresDatabase,
 };
-use medproof_store::{Options, Store, read_newest};
+use medproof_store::{Store, StoreOptions, read_newest};
 use serde_json::{Value, json};
 use std::{
     fs,
     net::{SocketAddr, TcpListener},
 };
 
-pub(crate) fn perform(context: &Context) -> Result<CommandOutput> {
+pub(crate) fn perform(context: &CommandContext) -> Result<CommandOutput> {
     let data = &context.folder;
     let run = RunFile::find(data)?;
     let is_running = run.is_some();
@@ -42,8 +42,8 @@ pub(crate) fn perform(context: &Context) -> Result<CommandOutput> {
         let config = Config::load(data).unwrap_or_default();
         checks.push(("ledger", ledger(data)));
         checks.push(("signing", signing(data)));
-        checks.push(("api", is_free(config.api.listen)));
-        checks.push(("consensus", is_free(config.consensus.listen)));
+        checks.push(("api", check_port_free(config.api.listen)));
+        checks.push(("consensus", check_port_free(config.consensus.listen)));
     }
     checks.extend(servers(data));
     checks.extend(connectivity::checks(context, run.as_ref()));
@@ -58,7 +58,7 @@ pub(crate) fn perform(context: &Context) -> Result<CommandOutput> {
     Ok(CommandOutput { lines, exit: u8::from(!is_healthy), ..CommandOutput::message(message, view) })
 }
 
-fn line(context: &Context, name: &str, found: &error::Result) -> String {
+fn line(context: &CommandContext, name: &str, found: &error::Result) -> String {
     match found {
         Ok(()) => format!("+ {name}"),
         Err(error) => {
@@ -70,12 +70,13 @@ fn line(context: &Context, name: &str, found: &error::Result) -> String {
 
 /// Checks that PostgreSQL and the object storage respond and belong to this chain. Other checks report an unusable
 /// folder or configuration.
-fn servers(data: &Folder) -> Vec<(&'static str, error::Result)> {
+fn servers(data: &DataFolder) -> Vec<(&'static str, error::Result)> {
     let (Ok(config), Ok(genesis)) = (Config::load(data), genesis_file::stored(data)) else { return Vec::new() };
-    let postgres = config.postgres.map(|settings| match Database::new(&settings, genesis.chain_id())?.height()? {
-        None if settings.role == ServerRole::Read => Err(NodeError::new(Code::NodePostgresBehind)),
-        _ => Ok(()),
-    });
+    let postgres =
+        config.postgres.map(|settings| match PostgresDatabase::new(&settings, genesis.chain_id())?.height()? {
+            None if settings.role == ServerRole::Read => Err(NodeError::new(Code::NodePostgresBehind)),
+            _ => Ok(()),
+        });
     let objects = config.objects.map(|settings| Archive::new(&settings, data, genesis.chain_id())?.id().map(drop));
     [("postgres", postgres), ("objects", objects)]
         .into_iter()
@@ -84,7 +85,7 @@ fn servers(data: &Folder) -> Vec<(&'static str, error::Result)> {
 }
 
 /// Checks that every key is readable by its owner only.
-fn keys(data: &Folder) -> error::Result {
+fn keys(data: &DataFolder) -> error::Result {
     let keys = data.keys();
     for entry in fs::read_dir(&keys).map_err(|cause| NodeError::file(&keys, &cause))? {
         let path = entry.map_err(|cause| NodeError::file(&keys, &cause))?.path();
@@ -96,14 +97,14 @@ fn keys(data: &Folder) -> error::Result {
 }
 
 /// Checks that the disk has space for new events and for a copy of the ledger.
-fn disk_space(data: &Folder) -> error::Result {
+fn disk_space(data: &DataFolder) -> error::Result {
     let path = data.path();
     let disk = rustix::fs::statvfs(path).map_err(|cause| NodeError::file(path, &cause.into()))?;
     let ledger = fs::metadata(data.store()).map_or(0, |file| file.len());
     require_free_space(data, disk.f_bavail.saturating_mul(disk.f_frsize), ledger)
 }
 
-fn require_free_space(data: &Folder, free_bytes: u64, ledger_bytes: u64) -> error::Result {
+fn require_free_space(data: &DataFolder, free_bytes: u64, ledger_bytes: u64) -> error::Result {
     let required = MIN_FREE_BYTES.saturating_add(ledger_bytes);
     if free_bytes >= required {
         return Ok(());
@@ -113,8 +114,8 @@ fn require_free_space(data: &Folder, free_bytes: u64, ledger_bytes: u64) -> erro
 }
 
 /// Checks that the ledger opens, has not been rolled back and is not ahead of the clock.
-fn ledger(data: &Folder) -> error::Result {
-    let options = Options { newest: read_newest(&data.newest())?, ..Options::default() };
+fn ledger(data: &DataFolder) -> error::Result {
+    let options = StoreOptions { newest: read_newest(&data.newest())?, ..StoreOptions::default() };
     let store = Store::open(&data.store(), &store_key(data)?, &options)?;
     let (time, now) = (chain::tip(&store.view())?.time(), Clock::wall().now());
     if time > now {
@@ -125,14 +126,14 @@ fn ledger(data: &Folder) -> error::Result {
 }
 
 /// Checks the signing record and the ledger to see whether the validator key may sign.
-pub(super) fn signing(data: &Folder) -> error::Result {
-    let store = Store::open(&data.store(), &store_key(data)?, &Options::default())?;
-    let standing = chain::standing(&store.view())?;
+pub(super) fn signing(data: &DataFolder) -> error::Result {
+    let store = Store::open(&data.store(), &store_key(data)?, &StoreOptions::default())?;
+    let standing = chain::chain_status(&store.view())?;
     let role = predict_role(&data.signing(), &validator_key(data)?, &standing).map_err(consensus_errors::from_error)?;
     consensus_errors::from_role(&role).map_or(Ok(()), Err)
 }
 
-fn is_free(address: SocketAddr) -> error::Result {
+fn check_port_free(address: SocketAddr) -> error::Result {
     let bound = TcpListener::bind(address);
     bound.map(|_| ()).map_err(|cause| NodeError::new(Code::NodeHttpListen).with("address", address).caused_by(cause))
 }
@@ -150,7 +151,7 @@ mod tests {
     #[test]
     fn a_disk_with_room_for_a_copy_of_the_ledger_suffices() {
         let place = tempfile::tempdir().expect("a folder");
-        let data = Folder::new(place.path());
+        let data = DataFolder::new(place.path());
         for (free, ledger, suffices) in [
             (MIN_FREE_BYTES, 0, true),
             (MIN_FREE_BYTES - 1, 0, false),
@@ -163,7 +164,7 @@ mod tests {
         let error = super::require_free_space(&data, 5 * MIB + 1, MIB + 1).expect_err("too little");
         assert_eq!(error.code().as_str(), "cli.disk");
         assert!(error.to_string().ends_with("found=`5` known=`1026`"), "{error}");
-        let absent = Folder::new(place.path().join("absent"));
+        let absent = DataFolder::new(place.path().join("absent"));
         assert_eq!(disk_space(&absent).map_err(|error| error.code().as_str()), Err("node.file"));
     }
 }

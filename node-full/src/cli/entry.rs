@@ -1,15 +1,15 @@
 //! `medproof entry`: prints a founder's entry for a chain's `genesis.toml`.
 
 use super::{
-    Context,
-    member::Names,
+    CommandContext,
+    member::MemberInfoArgs,
     output::{CommandOutput, Result},
 };
 use clap::Args;
 use medproof_basics::{code::Code, error::NodeError, text::check_name};
 use medproof_core::identity::MemberId;
 use medproof_ledger::{
-    genesis_file::{FirstValidator, MemberEntry},
+    genesis_file::{GenesisValidatorEntry, MemberEntry},
     node::founding_keys,
 };
 use medproof_server::members::types::Role;
@@ -18,32 +18,33 @@ use serde_json::json;
 
 /// Generate a founder's keys, and print its entry for the `genesis.toml` of a new chain.
 #[derive(Debug, Args)]
-pub(crate) struct Entry {
+pub(crate) struct EntryCommand {
     /// The member's number, different for each founder.
     member: u32,
     /// A role of the member; may be given more than once.
     #[arg(long = "role", value_enum, required = true)]
     roles: Vec<Role>,
     #[command(flatten)]
-    names: Names,
+    names: MemberInfoArgs,
 }
 
 /// The entry, with fields named after the tables of `genesis.toml`.
 #[derive(Serialize)]
-struct Tables {
-    validator: [FirstValidator; 1],
+struct GenesisTables {
+    validator: [GenesisValidatorEntry; 1],
     member: [MemberEntry; 1],
 }
 
-impl Entry {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl EntryCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         check_name("--name-zh", &self.names.name_zh)?;
         check_name("--name-en", &self.names.name_en)?;
         let (key, validator) = founding_keys(&context.folder, MemberId(self.member))?;
         let member = MemberEntry { domains: self.names.domains, ..MemberEntry::new(&key, &self.roles, "") };
         let member =
             MemberEntry { name_zh: self.names.name_zh, name_en: self.names.name_en, gln: self.names.gln, ..member };
-        let tables = Tables { validator: [FirstValidator { key: validator, power: 1 }], member: [member] };
+        let tables =
+            GenesisTables { validator: [GenesisValidatorEntry { key: validator, power: 1 }], member: [member] };
         let text = toml::to_string(&tables).map_err(|cause| NodeError::new(Code::NodeGenesis).caused_by(cause))?;
         let view = json!({ "validator": tables.validator, "member": tables.member });
         Ok(CommandOutput::lines(text.lines().map(str::to_owned).collect(), view))

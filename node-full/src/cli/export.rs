@@ -1,45 +1,45 @@
 //! `medproof export`: lists for spreadsheets.
 
 use super::{
-    Context,
+    CommandContext,
     node_client::NodeClient,
     output::{CommandOutput, OutputMessage, Result},
 };
 use clap::{Args, ValueEnum};
 use medproof_basics::{code::Code, error::NodeError, folder};
-use medproof_lists::Format;
+use medproof_lists::ListFileFormat;
 use medproof_server::medicines::service::export;
 use serde_json::json;
 use std::path::PathBuf;
 
 /// Save a list for spreadsheets: medicines, lots or the stock.
 #[derive(Debug, Args)]
-pub(crate) struct Export {
+pub(crate) struct ExportCommand {
     /// The list to export.
     #[arg(value_enum)]
-    list: List,
+    list: ExportList,
     /// The output file, ending in `.xlsx` or `.csv`.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum List {
+enum ExportList {
     Medicines,
     Lots,
     Stock,
 }
 
-impl Export {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl ExportCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let list = match self.list {
-            List::Medicines => export::Export::Medicines,
-            List::Lots => export::Export::Lots,
-            List::Stock => export::Export::Stock,
+            ExportList::Medicines => export::ExportKind::Medicines,
+            ExportList::Lots => export::ExportKind::Lots,
+            ExportList::Stock => export::ExportKind::Stock,
         };
-        let format = match Format::of_name(&self.out.display().to_string()) {
-            Some(Format::Csv) => "csv",
-            Some(Format::Xlsx) => "xlsx",
+        let format = match ListFileFormat::of_name(&self.out.display().to_string()) {
+            Some(ListFileFormat::Csv) => "csv",
+            Some(ListFileFormat::Xlsx) => "xlsx",
             _ => {
                 let cause = context.output.phrase("invalid.export-name", &[("path", &self.out.display())]);
                 return Err(NodeError::new(Code::CliArguments).with("cause", cause).into());

@@ -1,18 +1,18 @@
 //! `medproof lot` and `medproof unit`.
 
 use super::{
-    Context,
-    labels::Labels,
+    CommandContext,
+    labels::LabelResolver,
     node_client::NodeClient,
     output::{CommandOutput, Result},
-    serials::Source,
+    serials::CodeSource,
 };
 use clap::Subcommand;
 use medproof_server::packs::types::goods::{NewLot, UnitContents};
 
 /// Release lots.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Lot {
+pub(crate) enum LotCommand {
     /// Release a lot of a medicine.
     Add {
         /// The medicine's code.
@@ -29,14 +29,14 @@ pub(crate) enum Lot {
 
 /// Pack into cases and pallets, and unpack.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Unit {
+pub(crate) enum UnitCommand {
     /// Put packs and units into a unit, creating it if needed.
     Pack {
         /// The unit's SSCC.
         #[arg(long)]
         sscc: String,
         #[command(flatten)]
-        scans: Source,
+        scans: CodeSource,
     },
     /// Take packs and units out of a unit; everything if none is named.
     Unpack {
@@ -44,22 +44,22 @@ pub(crate) enum Unit {
         #[arg(long)]
         sscc: String,
         #[command(flatten)]
-        scans: Source,
+        scans: CodeSource,
     },
 }
 
-impl Lot {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl LotCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let Self::Add { product, lot, expiry } = self;
         let new = NewLot { product, lot, expiry };
         let receipt = NodeClient::new(context)?.post("/v1/lots", &[], &new)?;
-        let lot = Labels::new(context).lot(&new.product, Some(&new.lot));
+        let lot = LabelResolver::new(context).lot(&new.product, Some(&new.lot));
         Ok(context.output.recorded("done.lot-add", &[("lot", &lot), ("expiry", &new.expiry)], receipt))
     }
 }
 
-impl Unit {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl UnitCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let (path, done, sscc, items) = match self {
             Self::Pack { sscc, scans } => ("/v1/units/pack", "done.unit-pack", sscc, scans.required()?),
             Self::Unpack { sscc, scans } => ("/v1/units/unpack", "done.unit-unpack", sscc, scans.read()?),

@@ -4,8 +4,8 @@
 //! Chinese, and a test keeps the two in sync.
 
 use super::{
-    Arguments,
-    output::{Output, OutputMessage},
+    CliArgs,
+    output::{OutputMessage, Printer},
 };
 use clap::{
     Arg, ArgAction, Command, CommandFactory,
@@ -39,11 +39,11 @@ pub(super) fn explain(error: &clap::Error, language: Language) -> ExitCode {
         // Ignore the error: the pipe may be closed.
         let _ = error.print();
     } else if error.kind() == ErrorKind::MissingSubcommand {
-        eprintln!("{}", localised(Arguments::command(), language).render_help());
+        eprintln!("{}", localised(CliArgs::command(), language).render_help());
     } else {
         let contexts = [ContextKind::InvalidArg, ContextKind::InvalidSubcommand, ContextKind::InvalidValue];
         let found: Vec<String> = contexts.iter().filter_map(|kind| Some(error.get(*kind)?.to_string())).collect();
-        let output = Output::new(false, language);
+        let output = Printer::new(false, language);
         let mut cause = found.join(" ");
         if let Some(choices) =
             error.get(ContextKind::ValidValue).map(ToString::to_string).filter(|text| !text.is_empty())
@@ -131,7 +131,7 @@ mod tests {
     #[test]
     fn every_command_and_argument_is_explained_in_both_languages() {
         let mut english = BTreeMap::new();
-        collect_help(&Arguments::command(), "medproof", &mut english);
+        collect_help(&CliArgs::command(), "medproof", &mut english);
         for (place, text) in &english {
             assert!(text.len() >= 4, "`{place}` has no English help");
         }
@@ -147,7 +147,7 @@ mod tests {
 
     #[test]
     fn chinese_help_has_no_english_sentence() {
-        let mut command = localised(Arguments::command(), Language::Chinese);
+        let mut command = localised(CliArgs::command(), Language::Chinese);
         let mut pages = Vec::new();
         let names: BTreeSet<String> = command.get_subcommands().map(|sub| sub.get_name().to_owned()).collect();
         pages.push(command.render_long_help().to_string());
@@ -171,7 +171,7 @@ mod tests {
             &["medproof", "nonsense"],
         ];
         for line in lines {
-            let read = |language| localised(Arguments::command(), language).try_get_matches_from(line).map(|_| ());
+            let read = |language| localised(CliArgs::command(), language).try_get_matches_from(line).map(|_| ());
             let (english, chinese) = (read(Language::English), read(Language::Chinese));
             assert_eq!(english.map_err(|error| error.kind()), chinese.map_err(|error| error.kind()), "{line:?}");
         }

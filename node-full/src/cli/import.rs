@@ -1,19 +1,19 @@
 //! `medproof import`: previews and then registers a list of medicines, lots and packs.
 
 use super::{
-    Context, confirm,
+    CommandContext, confirm,
     node_client::NodeClient,
-    output::{CommandOutput, INPUT_FILE, Output, OutputMessage, Result},
+    output::{CommandOutput, INPUT_FILE, OutputMessage, Printer, Result},
     progress,
     serials::read_file,
     table::table,
 };
 use clap::Args;
 use medproof_basics::{code::Code, error::NodeError};
-use medproof_lists::{DateOrder, List, Options, day, product_code};
+use medproof_lists::{DateOrder, ListReadOptions, ParsedList, day, product_code};
 use medproof_server::{
     api::{names, problem::Problem},
-    medicines::service::import::{self, Count, ListPart, RowOutcome, parts},
+    medicines::service::import::{self, ListPart, OutcomeCounts, RowOutcome, parts},
 };
 use serde_json::{Value, json};
 use std::{
@@ -27,7 +27,7 @@ use std::{
 /// Serial, in English or Chinese, in any order. A preview is shown first. Importing the same list again changes
 /// nothing.
 #[derive(Debug, Args)]
-pub(crate) struct Import {
+pub(crate) struct ImportCommand {
     /// The list; `-` is standard input.
     file: PathBuf,
     #[command(flatten)]
@@ -65,20 +65,20 @@ pub(crate) struct ImportDefaults {
 
 /// The node's results, summed over all parts of a list.
 #[derive(Debug, Default)]
-struct Total {
-    products: Count,
-    lots: Count,
-    packs: Count,
+struct ImportTotals {
+    products: OutcomeCounts,
+    lots: OutcomeCounts,
+    packs: OutcomeCounts,
     rows: Vec<Value>,
     refused: Vec<Value>,
     refused_rows: usize,
 }
 
-impl Import {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl ImportCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let list = read(&self.file, &self.defaults.options(&context.output)?)?;
         let (node, parts) = (NodeClient::new(context)?, parts(&list));
-        let mut total = Total::from_list(&list, &context.output);
+        let mut total = ImportTotals::from_list(&list, &context.output);
         for_each_part(&parts, |part| {
             let answer = node.post("/v1/import/preview", &[("most", &MAX_LINES.to_string())], part)?;
             total.add(part, &answer);
@@ -88,7 +88,7 @@ impl Import {
         let can_proceed = total.refused_rows == 0 || self.proceed;
         if self.dry_run || !has_new || !can_proceed {
             let exit = u8::from(!can_proceed);
-            return Ok(CommandOutput { exit, ..total.answer("cli.import.preview", &list, &context.output) });
+            return Ok(CommandOutput { exit, ..total.to_output("cli.import.preview", &list, &context.output) });
         }
         if !self.yes && !is_confirmed(&total, &list, &context.output) {
             return Err(NodeError::new(Code::CliImportNotConfirmed).into());
@@ -103,13 +103,13 @@ impl Import {
         total.refused_rows += failed.len();
         let exit = u8::from(!failed.is_empty());
         total.refused.extend(failed);
-        Ok(CommandOutput { exit, ..total.answer("cli.import.done", &list, &context.output) })
+        Ok(CommandOutput { exit, ..total.to_output("cli.import.done", &list, &context.output) })
     }
 }
 
 impl ImportDefaults {
     /// Converts the arguments to the list reader's options.
-    pub(crate) fn options(&self, output: &Output) -> Result<Options> {
+    pub(crate) fn options(&self, output: &Printer) -> Result<ListReadOptions> {
         let wrong =
             |name: &str, cause: &str| NodeError::new(Code::CliArguments).with("cause", format!("--{name}: {cause}"));
         // The API's parsers say why a value is invalid.
@@ -127,11 +127,17 @@ impl ImportDefaults {
         let orders = output.phrase("invalid.choice", &[("name", &"dates"), ("expected", &"dmy, mdy, ymd")]);
         let dates = self.dates.as_deref().map(|name| DateOrder::from_name(name).ok_or_else(|| wrong("dates", &orders)));
         let (product, lot) = (product.transpose()?, lot.transpose()?);
-        Ok(Options { product, lot, expiry: expiry.transpose()?, dates: dates.transpose()?, sheet: self.sheet.clone() })
+        Ok(ListReadOptions {
+            product,
+            lot,
+            expiry: expiry.transpose()?,
+            dates: dates.transpose()?,
+            sheet: self.sheet.clone(),
+        })
     }
 }
 
-fn read(file: &std::path::Path, options: &Options) -> Result<List> {
+fn read(file: &std::path::Path, options: &ListReadOptions) -> Result<ParsedList> {
     Ok(medproof_lists::read(&read_file(file)?, options)
         .map_err(|error| import::to_node_error(&error).with(INPUT_FILE, file.display()))?)
 }
@@ -147,9 +153,9 @@ fn for_each_part(parts: &[ListPart], mut act: impl FnMut(&ListPart) -> Result<()
     Ok(())
 }
 
-impl Total {
+impl ImportTotals {
     /// Starts with the errors found while parsing the list.
-    fn from_list(list: &List, output: &Output) -> Self {
+    fn from_list(list: &ParsedList, output: &Printer) -> Self {
         let refused = list.faults.iter().map(|error| import::view(error, output.language())).collect();
         Self { refused, refused_rows: list.refused_rows, ..Self::default() }
     }
@@ -160,7 +166,7 @@ impl Total {
         let [products, lots] = part.counts(&outcomes("/fates/products"), &outcomes("/fates/lots"));
         self.products += products;
         self.lots += lots;
-        self.packs += serde_json::from_value::<Count>(read("/packs")).unwrap_or_default();
+        self.packs += serde_json::from_value::<OutcomeCounts>(read("/packs")).unwrap_or_default();
         let list = |place| read(place).as_array().cloned().unwrap_or_default();
         let room = MAX_LINES.saturating_sub(self.rows.len());
         self.rows.extend(list("/rows").into_iter().take(room));
@@ -170,7 +176,7 @@ impl Total {
         self.refused.extend(new);
     }
 
-    fn answer(&self, code: &str, list: &List, output: &Output) -> CommandOutput {
+    fn to_output(&self, code: &str, list: &ParsedList, output: &Printer) -> CommandOutput {
         let notes: Vec<Value> = list.notes.iter().map(|note| import::view(note, output.language())).collect();
         let mut lines: Vec<String> = Vec::new();
         if !self.rows.is_empty() {
@@ -199,16 +205,16 @@ impl Total {
 }
 
 /// Shows the preview and prompts for confirmation. Returns false if not interactive.
-fn is_confirmed(total: &Total, list: &List, output: &Output) -> bool {
+fn is_confirmed(total: &ImportTotals, list: &ParsedList, output: &Printer) -> bool {
     if !io::stdin().is_terminal() || output.is_json() {
         return false;
     }
-    output.show(&total.answer("cli.import.preview", list, output));
+    output.show(&total.to_output("cli.import.preview", list, output));
     confirm::ask(&output.title(&OutputMessage::new("cli.import.question")))
 }
 
 /// Formats one row with its outcome.
-fn row_cells(row: &Value, output: &Output) -> [String; 7] {
+fn row_cells(row: &Value, output: &Printer) -> [String; 7] {
     let text = |name: &str| row.get(name).and_then(Value::as_str).unwrap_or_default();
     let outcome = output.title(&OutputMessage::new(match text("fate") {
         "new" => "cli.import.new",

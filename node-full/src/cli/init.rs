@@ -1,7 +1,7 @@
 //! `medproof init`.
 
 use super::{
-    Context,
+    CommandContext,
     output::{CommandOutput, OutputMessage, Result},
 };
 use clap::Args;
@@ -16,7 +16,7 @@ use std::path::PathBuf;
 
 /// Create the data folder for a new node.
 #[derive(Debug, Args)]
-pub(crate) struct Init {
+pub(crate) struct InitCommand {
     /// The name of the chain and of its one member.
     #[arg(long, default_value = "MedProof")]
     name: String,
@@ -25,8 +25,8 @@ pub(crate) struct Init {
     genesis: Option<PathBuf>,
 }
 
-impl Init {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl InitCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let data = &context.folder;
         check_name("--name", &self.name)?;
         match self.genesis {

@@ -2,22 +2,22 @@
 //! that file.
 
 use super::{
-    Context,
+    CommandContext,
     output::{CommandOutput, OutputMessage, Result},
-    run::Run,
+    run::RunArgs,
 };
 use clap::Args;
 use medproof_basics::{
     code::Code,
     config::Config,
     error::{self, NodeError},
-    folder::Folder,
+    folder::DataFolder,
     text::check_name,
 };
-use medproof_consensus::Peer;
+use medproof_consensus::PeerAddress;
 use medproof_core::identity::MemberId;
 use medproof_ledger::{
-    genesis_file::{FirstValidator, GenesisFile, MemberEntry, first_anchor},
+    genesis_file::{GenesisFile, GenesisValidatorEntry, MemberEntry, first_anchor},
     network_file::{NetworkFile, NodeEntry},
     node::{founding_keys, peer_name},
 };
@@ -30,7 +30,7 @@ use std::{
 
 /// Add this node to a network file: as a founder, or later as a follower.
 #[derive(Debug, Args)]
-pub(crate) struct Join {
+pub(crate) struct JoinCommand {
     /// The network file that the members share.
     file: PathBuf,
     /// The address at which other nodes reach this one.
@@ -62,8 +62,8 @@ pub(crate) struct Join {
     run: bool,
 }
 
-impl Join {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl JoinCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         self.require_usable_names()?;
         let (data, mut file) = (&context.folder, self.read()?);
         let mut config = Config::load(data)?;
@@ -92,7 +92,7 @@ impl Join {
             return Ok(answer);
         }
         context.output.show(&answer);
-        Run { network: Some(self.file), clock_shift: 0 }.perform(context)
+        RunArgs { network: Some(self.file), clock_shift: 0 }.perform(context)
     }
 
     /// Validates the names now, because the genesis cannot be corrected later.
@@ -135,7 +135,7 @@ impl Join {
     }
 
     /// Adds the node to `file`, or updates its existing entry.
-    fn add_node(&self, data: &Folder, file: &mut NetworkFile) -> error::Result<NodeEntry> {
+    fn add_node(&self, data: &DataFolder, file: &mut NetworkFile) -> error::Result<NodeEntry> {
         let name = peer_name(data)?;
         let before = file.node(name).cloned();
         file.nodes.retain(|node| node.name() != Some(name));
@@ -161,14 +161,14 @@ impl Join {
         Ok(entry)
     }
 
-    fn add_founder(&self, data: &Folder, genesis: &mut GenesisFile, entry: &mut NodeEntry) -> error::Result {
+    fn add_founder(&self, data: &DataFolder, genesis: &mut GenesisFile, entry: &mut NodeEntry) -> error::Result {
         let highest = genesis.members.iter().map(|member| member.number).max().unwrap_or(0);
         let number = *entry.member.get_or_insert(highest.saturating_add(1));
         let (key, validator) = founding_keys(data, MemberId(number))?;
         genesis.members.retain(|member| member.number != number);
         genesis.members.push(self.named(MemberEntry::new(&key, &[], "")));
         if entry.validator.replace(validator.clone()).is_none() {
-            genesis.validators.push(FirstValidator { key: validator, power: 1 });
+            genesis.validators.push(GenesisValidatorEntry { key: validator, power: 1 });
         }
         Ok(())
     }
@@ -191,7 +191,7 @@ fn fingerprint(file: &NetworkFile) -> error::Result<String> {
 /// node may be behind a router.
 fn listen_for(address: &str) -> error::Result<SocketAddr> {
     let wrong = || NodeError::new(Code::CliJoinAddress).with("address", address);
-    let (host, port) = address.rsplit_once(':').filter(|_| address.parse::<Peer>().is_ok()).ok_or_else(wrong)?;
+    let (host, port) = address.rsplit_once(':').filter(|_| address.parse::<PeerAddress>().is_ok()).ok_or_else(wrong)?;
     let is_name = !host.is_empty() && host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte));
     let ip: IpAddr = match address.parse::<SocketAddr>().map(|address| address.ip()) {
         Ok(ip) if ip.is_unspecified() => return Err(wrong()),

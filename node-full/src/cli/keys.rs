@@ -1,10 +1,10 @@
 //! `medproof keys`: manages member keys in the data folder and on the ledger.
 
 use super::{
-    Context,
+    CommandContext,
     approval::ApprovalArgs,
-    confirm::Confirmation,
-    labels::Labels,
+    confirm::ConfirmationArgs,
+    labels::LabelResolver,
     node_client::NodeClient,
     output::{CommandOutput, Result},
     table::table,
@@ -22,7 +22,7 @@ use serde_json::{Value, json};
 
 /// Manage member keys in the data folder and on the ledger.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Keys {
+pub(crate) enum KeysCommand {
     /// List the public keys in the data folder; secrets are never shown.
     List,
     /// Generate a key in the data folder, and print the values needed to register it.
@@ -35,7 +35,7 @@ pub(crate) enum Keys {
         number: u16,
     },
     /// Generate the member's next key on the running node, switch to it, and revoke the old one.
-    Rotate(Confirmation),
+    Rotate(ConfirmationArgs),
     /// Register a key held by another program.
     Register {
         /// The key, as printed by `medproof keys new`.
@@ -54,7 +54,7 @@ pub(crate) enum Keys {
         #[command(flatten)]
         owner: KeyOwnerArgs,
         #[command(flatten)]
-        confirmation: Confirmation,
+        confirmation: ConfirmationArgs,
     },
     /// Mark a key as compromised: packs that it registered since then must not be used.
     Compromised {
@@ -67,7 +67,7 @@ pub(crate) enum Keys {
         #[command(flatten)]
         owner: KeyOwnerArgs,
         #[command(flatten)]
-        confirmation: Confirmation,
+        confirmation: ConfirmationArgs,
     },
 }
 
@@ -81,9 +81,9 @@ pub(crate) struct KeyOwnerArgs {
     for_approval: ApprovalArgs,
 }
 
-impl Keys {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
-        let (output, labels) = (&context.output, Labels::new(context));
+impl KeysCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
+        let (output, labels) = (&context.output, LabelResolver::new(context));
         let (owner, body, done, question) = match self {
             Self::List => return list(context),
             Self::New { member, number } => return new(context, member, KeyNumber(number)),
@@ -127,9 +127,9 @@ fn path(member: u32) -> String {
     format!("/v1/members/{member}/keys")
 }
 
-fn list(context: &Context) -> Result<CommandOutput> {
+fn list(context: &CommandContext) -> Result<CommandOutput> {
     let keys = member_keys(&context.folder.keys())?;
-    let labels = Labels::new(context);
+    let labels = LabelResolver::new(context);
     let cells = |(member, number, public): (u32, u32, String)| [labels.member(member), number.to_string(), public];
     let rows = || keys.iter().map(|key| (key.member.0, u32::from(key.number.0), to_hex(&key.public().0)));
     let views: Vec<Value> =
@@ -138,7 +138,7 @@ fn list(context: &Context) -> Result<CommandOutput> {
 }
 
 /// Generates a key and prints the public key and its registration signature.
-fn new(context: &Context, member: Option<u32>, number: KeyNumber) -> Result<CommandOutput> {
+fn new(context: &CommandContext, member: Option<u32>, number: KeyNumber) -> Result<CommandOutput> {
     let member = member.map_or_else(|| own_member(&context.folder), |number| Ok(MemberId(number)))?;
     let path = context.folder.genesis();
     let genesis = Genesis::from_bytes(&folder::read(&path)?)
@@ -148,7 +148,7 @@ fn new(context: &Context, member: Option<u32>, number: KeyNumber) -> Result<Comm
     keyring::write_secret(&member_file(&context.folder.keys(), member, number), &key.secret())?;
     let public = to_hex(&key.public().0);
     let path = member_file(&context.folder.keys(), member, number);
-    let target = Labels::new(context).member(member.0);
+    let target = LabelResolver::new(context).member(member.0);
     context.output.note(
         &context
             .output

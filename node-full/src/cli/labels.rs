@@ -3,7 +3,7 @@
 //! Lookups are best effort: a command never fails for want of a name, and shows the number or code alone.
 
 use super::{
-    Context, confirm,
+    CommandContext, confirm,
     node_client::{NodeClient, typed},
     output::OutputMessage,
     token::own_member,
@@ -15,15 +15,15 @@ use medproof_basics::{
 };
 use medproof_ledger::{genesis_file::GenesisFile, network_file::NetworkFile, node::validator_key};
 use medproof_server::{
-    medicines::types::Medicines,
-    members::types::{Members, Role},
+    medicines::types::MedicineSearchResults,
+    members::types::{MemberList, Role},
 };
 use serde::{Deserialize, de::DeserializeOwned};
 use std::{cell::OnceCell, collections::BTreeMap};
 
 /// Looks up names in the user's language.
-pub(super) struct Labels<'a> {
-    context: &'a Context,
+pub(super) struct LabelResolver<'a> {
+    context: &'a CommandContext,
     members: OnceCell<BTreeMap<u32, String>>,
 }
 
@@ -34,8 +34,8 @@ struct KnownPeer {
     validator: Option<String>,
 }
 
-impl<'a> Labels<'a> {
-    pub(super) const fn new(context: &'a Context) -> Self {
+impl<'a> LabelResolver<'a> {
+    pub(super) const fn new(context: &'a CommandContext) -> Self {
         Self { context, members: OnceCell::new() }
     }
 
@@ -52,7 +52,7 @@ impl<'a> Labels<'a> {
     pub(super) fn product(&self, product: &str) -> String {
         let name = || {
             let code = product.rsplit(':').next()?;
-            let found: Medicines = self.get("/v1/medicines", &[("q", code)])?;
+            let found: MedicineSearchResults = self.get("/v1/medicines", &[("q", code)])?;
             let is_code = |text: &String| {
                 text.rsplit(':').next().is_some_and(|own| own.trim_start_matches('0') == code.trim_start_matches('0'))
             };
@@ -101,7 +101,7 @@ impl<'a> Labels<'a> {
 
     /// Asks the running node, or falls back to the founders in `genesis.toml`.
     fn member_names(&self) -> BTreeMap<u32, String> {
-        if let Some(Members { members }) = self.get("/v1/members", &[]) {
+        if let Some(MemberList { members }) = self.get("/v1/members", &[]) {
             return members.into_iter().map(|one| (one.member, self.pick(one.name_zh, one.name_en))).collect();
         }
         let genesis = GenesisFile::load(&self.context.folder.path().join("genesis.toml"));

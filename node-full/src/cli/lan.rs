@@ -5,9 +5,9 @@
 
 use medproof_basics::{
     code::Code,
-    config::Api,
+    config::ApiConfig,
     error::{NodeError, Result},
-    folder::{self, Folder},
+    folder::{self, DataFolder},
     keyring::to_hex,
 };
 use qrcode::{QrCode, render::unicode::Dense1x2};
@@ -18,7 +18,7 @@ use std::{
 };
 
 /// Exposes the API to the local network with a certificate for `addresses`. Returns the certificate's SHA-256.
-pub(super) fn open(folder: &Folder, api: &mut Api, addresses: &[IpAddr]) -> Result<String> {
+pub(super) fn open(folder: &DataFolder, api: &mut ApiConfig, addresses: &[IpAddr]) -> Result<String> {
     let names = addresses.iter().map(ToString::to_string).chain(["localhost".to_owned()]).collect::<Vec<_>>();
     let generated = rcgen::generate_simple_self_signed(names);
     let generated = generated.map_err(|cause| NodeError::new(Code::CliLanCertificate).caused_by(cause))?;
@@ -79,9 +79,9 @@ mod tests {
     #[test]
     fn serves_tls_with_the_generated_certificate() {
         let place = tempfile::tempdir().expect("a folder");
-        let folder = Folder::new(place.path().join("data"));
+        let folder = DataFolder::new(place.path().join("data"));
         folder.create().expect("made");
-        let mut api = Api { listen: SocketAddr::from(([127, 0, 0, 1], 7)), ..Api::default() };
+        let mut api = ApiConfig { listen: SocketAddr::from(([127, 0, 0, 1], 7)), ..ApiConfig::default() };
         let certificate = open(&folder, &mut api, &[IpAddr::from([192, 168, 1, 7])]).expect("opened");
         assert_eq!(api.listen, SocketAddr::from(([0, 0, 0, 0], 7)));
         let key = api.tls_key.expect("a key");

@@ -1,24 +1,24 @@
 //! `medproof medicine`.
 
 use super::{
-    Context,
-    labels::Labels,
+    CommandContext,
+    labels::LabelResolver,
     node_client::{NodeClient, typed},
-    output::{CommandOutput, Failure, Output, Result},
+    output::{CommandError, CommandOutput, Printer, Result},
     table::table,
 };
 use clap::{Args, Subcommand};
 use medproof_basics::error::NodeError;
 use medproof_rules::Rule;
 use medproof_server::medicines::types::{
-    Limits, Medicine as Found, MedicineInfo, Medicines, NewMedicine, NewProductAlias,
+    Limits, Medicine as Found, MedicineInfo, MedicineSearchResults, NewMedicine, NewProductAlias,
 };
 
 /// Add and find medicines.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Medicine {
+pub(crate) enum MedicineCommand {
     /// Register a medicine.
-    Add(Box<Add>),
+    Add(Box<AddMedicineArgs>),
     /// Register another code of a medicine.
     Alias {
         /// The medicine's code.
@@ -42,7 +42,7 @@ pub(crate) enum Medicine {
 
 /// The details of a new medicine.
 #[derive(Debug, Args)]
-pub(crate) struct Add {
+pub(crate) struct AddMedicineArgs {
     /// Its code: a GTIN-14, or scheme and code as in `2:12345678`.
     #[arg(long)]
     product: String,
@@ -84,10 +84,10 @@ pub(crate) struct Add {
     cumulative_minutes: u16,
 }
 
-impl Medicine {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl MedicineCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
-        let (output, labels) = (&context.output, Labels::new(context));
+        let (output, labels) = (&context.output, LabelResolver::new(context));
         match self {
             Self::Add(add) => {
                 let medicine = add.into_medicine();
@@ -102,14 +102,17 @@ impl Medicine {
             }
             Self::List { words } => {
                 let found = node.get("/v1/medicines", &[("q", &words.join(" "))])?;
-                Ok(CommandOutput::lines(medicine_table(output, &typed::<Medicines>(&found)?.medicines), found))
+                Ok(CommandOutput::lines(
+                    medicine_table(output, &typed::<MedicineSearchResults>(&found)?.medicines),
+                    found,
+                ))
             }
             Self::Show { product } => show(output, &node, &product),
         }
     }
 }
 
-impl Add {
+impl AddMedicineArgs {
     fn into_medicine(self) -> NewMedicine {
         let limits = self.min_celsius.zip(self.max_celsius).map(|(min, max)| Limits {
             min_decicelsius: decicelsius(min),
@@ -133,15 +136,15 @@ impl Add {
     }
 }
 
-fn show(output: &Output, node: &NodeClient, product: &str) -> Result<CommandOutput> {
+fn show(output: &Printer, node: &NodeClient, product: &str) -> Result<CommandOutput> {
     let code = product.rsplit(':').next().unwrap_or_default();
     let found = node.get("/v1/medicines", &[("q", code)])?;
-    let medicines = typed::<Medicines>(&found)?.medicines;
+    let medicines = typed::<MedicineSearchResults>(&found)?.medicines;
     // The search also matches names and holders that contain these digits.
     let is_code = |text: &String| text.rsplit(':').next() == Some(code);
     let is_match = |Found { product, .. }: &Found| is_code(&product.product) || product.aliases.iter().any(is_code);
     let index =
-        medicines.iter().position(is_match).ok_or_else(|| Failure::from(NodeError::new(Rule::ProductAbsent)))?;
+        medicines.iter().position(is_match).ok_or_else(|| CommandError::from(NodeError::new(Rule::ProductAbsent)))?;
     let view = found.pointer(&format!("/medicines/{index}")).cloned().unwrap_or_default();
     let medicine = medicines.get(index).into_iter();
     let lots = medicine.clone().flat_map(|medicine| &medicine.lots);
@@ -150,11 +153,11 @@ fn show(output: &Output, node: &NodeClient, product: &str) -> Result<CommandOutp
     Ok(CommandOutput::lines(lines, view))
 }
 
-fn medicine_table<'a>(output: &Output, medicines: impl IntoIterator<Item = &'a Found>) -> Vec<String> {
+fn medicine_table<'a>(output: &Printer, medicines: impl IntoIterator<Item = &'a Found>) -> Vec<String> {
     table(output, "columns.medicines", medicines.into_iter().map(|medicine| cells(output, medicine)))
 }
 
-fn cells(output: &Output, Found { product, .. }: &Found) -> [String; 6] {
+fn cells(output: &Printer, Found { product, .. }: &Found) -> [String; 6] {
     let info = product.info.as_ref();
     let text = |of: fn(&MedicineInfo) -> &String| info.map(of).cloned().unwrap_or_default();
     [

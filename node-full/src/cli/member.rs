@@ -1,31 +1,31 @@
 //! `medproof member`.
 
 use super::{
-    Context,
+    CommandContext,
     approval::ApprovalArgs,
     choices::MEMBER_REASON,
-    confirm::Confirmation,
-    labels::Labels,
+    confirm::ConfirmationArgs,
+    labels::LabelResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result},
     table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_server::members::types::{MemberUpdate, Members, NewMember, Role};
+use medproof_server::members::types::{MemberList, MemberUpdate, NewMember, Role};
 
 /// Manage the chain's members.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Member {
+pub(crate) enum MemberCommand {
     /// List all members by number.
     List,
     /// Admit a member with its first key; regulator only.
-    Add(Box<Add>),
+    Add(Box<AddMemberArgs>),
     /// Replace all of a member's names.
     Rename {
         /// The member's number.
         member: u32,
         #[command(flatten)]
-        names: Names,
+        names: MemberInfoArgs,
     },
     /// Change a member's roles; regulator only.
     Roles {
@@ -42,7 +42,7 @@ pub(crate) enum Member {
         #[command(flatten)]
         standing: StatusChangeArgs,
         #[command(flatten)]
-        confirmation: Confirmation,
+        confirmation: ConfirmationArgs,
     },
     /// Lift a member's suspension; regulator only.
     Resume(StatusChangeArgs),
@@ -52,14 +52,14 @@ pub(crate) enum Member {
 
 /// A new member.
 #[derive(Debug, Args)]
-pub(crate) struct Add {
+pub(crate) struct AddMemberArgs {
     /// The member number, which must be unused.
     member: u32,
     /// A role of the member; may be given more than once.
     #[arg(long = "role", value_enum, required = true)]
     roles: Vec<Role>,
     #[command(flatten)]
-    names: Names,
+    names: MemberInfoArgs,
     /// Its first key, as printed by `medproof keys new`.
     #[arg(long)]
     key: String,
@@ -72,7 +72,7 @@ pub(crate) struct Add {
 
 /// A member's names and identifiers.
 #[derive(Clone, Debug, Args)]
-pub(crate) struct Names {
+pub(crate) struct MemberInfoArgs {
     /// The name in Chinese.
     #[arg(long)]
     pub(super) name_zh: String,
@@ -99,11 +99,11 @@ pub(crate) struct StatusChangeArgs {
     for_approval: ApprovalArgs,
 }
 
-impl Member {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl MemberCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::as_regulator(context)?;
         let path = |member: u32| format!("/v1/members/{member}");
-        let (output, labels) = (&context.output, Labels::new(context));
+        let (output, labels) = (&context.output, LabelResolver::new(context));
         match self {
             Self::List => list(context, &node),
             Self::Add(add) => add.for_approval.post(&node, "/v1/members", &add.member(), |receipt| {
@@ -111,7 +111,7 @@ impl Member {
                 output.recorded("done.member-add", &[("member", &member), ("roles", &roles)], receipt)
             }),
             Self::Rename { member, names } => {
-                let Names { name_zh, name_en, gln, domains } = names;
+                let MemberInfoArgs { name_zh, name_en, gln, domains } = names;
                 let (old, new) = (labels.member(member), labels.pick(name_zh.clone(), name_en.clone()));
                 let receipt = node.post(&path(member), &[], &MemberUpdate::Info { name_zh, name_en, gln, domains })?;
                 Ok(output.recorded("done.member-rename", &[("member", &old), ("name", &new)], receipt))
@@ -146,29 +146,29 @@ impl Member {
 impl StatusChangeArgs {
     fn post(
         &self,
-        context: &Context,
+        context: &CommandContext,
         node: &NodeClient,
         done: &str,
         change: fn(u8) -> MemberUpdate,
     ) -> Result<CommandOutput> {
         MEMBER_REASON.warn_if_unknown(&context.output, "--reason", Some(self.reason));
         self.for_approval.post(node, &format!("/v1/members/{}", self.member), &change(self.reason), |receipt| {
-            context.output.recorded(done, &[("member", &Labels::new(context).member(self.member))], receipt)
+            context.output.recorded(done, &[("member", &LabelResolver::new(context).member(self.member))], receipt)
         })
     }
 }
 
-impl Add {
+impl AddMemberArgs {
     fn member(&self) -> NewMember {
-        let Names { name_zh, name_en, gln, domains } = self.names.clone();
+        let MemberInfoArgs { name_zh, name_en, gln, domains } = self.names.clone();
         let (key, signature) = (self.key.clone(), self.signature.clone());
         NewMember { member: self.member, roles: self.roles.clone(), name_zh, name_en, gln, domains, key, signature }
     }
 }
 
-fn list(context: &Context, node: &NodeClient) -> Result<CommandOutput> {
-    let (found, labels) = (node.get("/v1/members", &[])?, Labels::new(context));
-    let rows = typed::<Members>(&found)?.members.into_iter().map(|member| {
+fn list(context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+    let (found, labels) = (node.get("/v1/members", &[])?, LabelResolver::new(context));
+    let rows = typed::<MemberList>(&found)?.members.into_iter().map(|member| {
         let state = context.output.title(&OutputMessage::new(format!("axis.issuer.member.{}", member.state)));
         [member.member.to_string(), member.name_zh, member.name_en, labels.roles(&member.roles), state]
     });

@@ -69,10 +69,10 @@ mod token;
 mod trade;
 mod validator;
 
-use attempt::Attempt;
+use attempt::CommandAttempt;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
-use medproof_basics::{folder::Folder, messages::Language};
-use output::{CommandOutput, Failure, Output};
+use medproof_basics::{folder::DataFolder, messages::Language};
+use output::{CommandError, CommandOutput, Printer};
 use std::{path::PathBuf, process::ExitCode, sync::Arc};
 
 /// A ledger of medicine packs that answers with proofs.
@@ -81,7 +81,7 @@ use std::{path::PathBuf, process::ExitCode, sync::Arc};
 /// verify: 3 warn, 4 do not use, 5 unknown, 6 cannot tell.
 #[derive(Debug, Parser)]
 #[command(name = "medproof", version)]
-struct Arguments {
+struct CliArgs {
     /// The node's data folder.
     #[arg(long, global = true, env = "MEDPROOF_DATA", default_value = "./medproof-data", value_name = "DIR")]
     data: PathBuf,
@@ -98,88 +98,88 @@ struct Arguments {
 #[derive(Debug, Subcommand)]
 enum Command {
     /// Create the data folder for a new node.
-    Init(init::Init),
-    Entry(entry::Entry),
-    Join(join::Join),
-    Run(run::Run),
+    Init(init::InitCommand),
+    Entry(entry::EntryCommand),
+    Join(join::JoinCommand),
+    Run(run::RunArgs),
     /// Show every node of the chain and any problems.
     Status,
-    Testnet(testnet::Testnet),
+    Testnet(testnet::TestnetArgs),
     /// Generate a year of a region's activity on a new chain, and run it.
-    Demo(demo::Demo),
+    Demo(demo::DemoCommand),
     /// Run a scenario on its own node, with a proof at each step.
     #[command(subcommand)]
-    Scenario(scenario::Scenario),
+    Scenario(scenario::ScenarioCommand),
     /// Add and find medicines.
     #[command(subcommand)]
-    Medicine(medicine::Medicine),
+    Medicine(medicine::MedicineCommand),
     /// Release lots.
     #[command(subcommand)]
-    Lot(goods::Lot),
+    Lot(goods::LotCommand),
     /// Register packs, and record what happens to packs and units.
     #[command(subcommand)]
-    Pack(pack::Pack),
+    Pack(pack::PackCommand),
     /// Pack into cases and pallets, and unpack.
     #[command(subcommand)]
-    Unit(goods::Unit),
-    Capture(capture::Capture),
-    Import(import::Import),
-    Export(export::Export),
+    Unit(goods::UnitCommand),
+    Capture(capture::CaptureCommand),
+    Import(import::ImportCommand),
+    Export(export::ExportCommand),
     /// Manage patients and their records, which never leave the hospital.
     #[command(subcommand)]
-    Patient(patient::Patient),
+    Patient(patient::PatientCommand),
     /// Manage the chain's members.
     #[command(subcommand)]
-    Member(member::Member),
+    Member(member::MemberCommand),
     /// The steps of a trade, from the order to the discrepancy report.
     #[command(subcommand)]
-    Order(trade::Order),
+    Order(trade::OrderCommand),
     /// Compare a delivery with what was sent.
     #[command(subcommand)]
-    Delivery(trade::Delivery),
+    Delivery(trade::DeliveryCommand),
     /// Recall, withdraw or hold a lot or a product, and see who is affected.
     #[command(subcommand)]
-    Recall(recall::Recall),
+    Recall(recall::RecallCommand),
     /// Query the running node about a scan, and verify its proof locally.
-    Query(check::Query),
+    Query(check::QueryCommand),
     /// Save the proof for a scan or an EPCIS event.
-    Prove(check::Prove),
+    Prove(check::ProveCommand),
     /// Check a saved proof, offline.
-    Verify(check::Verify),
-    Anchor(anchor::Anchors),
+    Verify(check::VerifyCommand),
+    Anchor(anchor::AnchorCommand),
     /// Issue a token for a person or a program.
-    Token(token::Token),
+    Token(token::TokenArgs),
     /// Manage console accounts.
     #[command(subcommand)]
-    Account(account::Account),
+    Account(account::AccountCommand),
     /// API keys for programs.
     #[command(subcommand)]
-    ApiKey(api_key::ApiKey),
+    ApiKey(api_key::ApiKeyCommand),
     /// Manage member keys in the data folder and on the ledger.
     #[command(subcommand)]
-    Keys(keys::Keys),
+    Keys(keys::KeysCommand),
     /// Manage the validators, which sign the blocks.
     #[command(subcommand)]
-    Validator(validator::Validator),
+    Validator(validator::ValidatorCommand),
     /// The chain's parameters.
     #[command(subcommand)]
-    Parameters(parameters::Parameters),
+    Parameters(parameters::ParametersCommand),
     /// Show, sign and send requests that need the validators' approval.
     #[command(subcommand)]
-    Approval(approval::Approval),
+    Approval(approval::ApprovalCommand),
     /// Export and verify the audit log.
     #[command(subcommand)]
-    Audit(audit::Audit),
+    Audit(audit::AuditCommand),
     /// Copy the ledger into a new folder; the node may be running.
-    Backup(backup::Backup),
+    Backup(backup::BackupCommand),
     /// Restore a backup into the data folder.
-    Restore(backup::Restore),
+    Restore(backup::RestoreCommand),
     /// The ledger's tables in PostgreSQL.
     #[command(subcommand)]
-    Postgres(postgres::Postgres),
+    Postgres(postgres::PostgresCommand),
     /// Snapshots and blocks in object storage.
     #[command(subcommand)]
-    Objects(objects::Objects),
+    Objects(objects::ObjectsCommand),
     /// Upgrade a ledger that an older program wrote. The old ledger stays as a backup.
     Migrate,
     /// Recompute and check every hash in the ledger.
@@ -189,25 +189,27 @@ enum Command {
 }
 
 /// State shared by all commands.
-struct Context {
-    folder: Folder,
-    output: Output,
-    attempt: Arc<Attempt>,
+struct CommandContext {
+    folder: DataFolder,
+    output: Printer,
+    attempt: Arc<CommandAttempt>,
 }
 
 pub(crate) fn main() -> ExitCode {
     let language = help::language();
-    let read = help::localised(Arguments::command(), language).try_get_matches();
-    let Arguments { data, json, language, command } = match read.and_then(|read| Arguments::from_arg_matches(&read)) {
+    let read = help::localised(CliArgs::command(), language).try_get_matches();
+    let CliArgs { data, json, language, command } = match read.and_then(|read| CliArgs::from_arg_matches(&read)) {
         Ok(arguments) => arguments,
         Err(error) => return help::explain(&error, language),
     };
-    let output = Output::new(json, Language::of_locale(&language));
-    let attempt = Arc::new(Attempt::new(&data, &format!("{command:?}")));
-    let context = Context { folder: Folder::new(data), output, attempt };
+    let output = Printer::new(json, Language::of_locale(&language));
+    let attempt = Arc::new(CommandAttempt::new(&data, &format!("{command:?}")));
+    let context = CommandContext { folder: DataFolder::new(data), output, attempt };
     let exit = match command.perform(&context) {
         Ok(answer) => context.output.show(&answer),
-        Err(Failure::Local(fault)) => context.output.fail(&backup::with_path(fault, &context.folder.store()).into()),
+        Err(CommandError::Local(fault)) => {
+            context.output.fail(&backup::with_path(fault, &context.folder.store()).into())
+        }
         Err(failure) => context.output.fail(&failure),
     };
     if let Some(message) = context.attempt.end().filter(|_| !json) {
@@ -217,7 +219,7 @@ pub(crate) fn main() -> ExitCode {
 }
 
 impl Command {
-    fn perform(self, context: &Context) -> output::Result<CommandOutput> {
+    fn perform(self, context: &CommandContext) -> output::Result<CommandOutput> {
         match self {
             Self::Init(init) => init.perform(context),
             Self::Entry(entry) => entry.perform(context),

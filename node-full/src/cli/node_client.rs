@@ -1,16 +1,16 @@
 //! HTTP client for the running node, with a token issued on demand.
 
 use super::{
-    Context,
-    attempt::Attempt,
-    output::{Failure, Result},
+    CommandContext,
+    attempt::CommandAttempt,
+    output::{CommandError, Result},
     run_file::RunFile,
     token,
 };
 use medproof_basics::{code::Code, error::NodeError, messages::Language};
 use medproof_core::identity::MemberId;
 use medproof_server::{
-    access::{Endpoint, Verb},
+    access::{Endpoint, HttpMethod},
     http::find_endpoint,
 };
 use serde::{Serialize, de::DeserializeOwned};
@@ -25,35 +25,35 @@ pub(crate) struct NodeClient {
     token: String,
     language: &'static str,
     /// The source of idempotency keys; `None` for a node that exits with the command.
-    attempt: Option<Arc<Attempt>>,
+    attempt: Option<Arc<CommandAttempt>>,
 }
 
 impl NodeClient {
     /// Connects to the node running on the data folder.
-    pub(crate) fn new(context: &Context) -> Result<Self> {
+    pub(crate) fn new(context: &CommandContext) -> Result<Self> {
         Self::for_member(context, None)
     }
 
     /// Connects on behalf of `member`, or of the node's own member if `None`.
-    pub(crate) fn for_member(context: &Context, member: Option<u32>) -> Result<Self> {
+    pub(crate) fn for_member(context: &CommandContext, member: Option<u32>) -> Result<Self> {
         let run = RunFile::required(&context.folder)?;
-        let token = token::own(&context.folder, member.map(MemberId))?;
+        let token = token::for_cli(&context.folder, member.map(MemberId))?;
         Ok(Self::for_command(context, run, token))
     }
 
     /// Connects with regulator permissions.
-    pub(crate) fn as_regulator(context: &Context) -> Result<Self> {
+    pub(crate) fn as_regulator(context: &CommandContext) -> Result<Self> {
         let run = RunFile::required(&context.folder)?;
         Ok(Self::for_command(context, run, token::for_regulator(&context.folder)?))
     }
 
     /// Connects as the node's operator, who reads the whole audit log.
-    pub(crate) fn as_operator(context: &Context) -> Result<Self> {
+    pub(crate) fn as_operator(context: &CommandContext) -> Result<Self> {
         let run = RunFile::required(&context.folder)?;
         Ok(Self::for_command(context, run, token::for_operator(&context.folder)?))
     }
 
-    fn for_command(context: &Context, run: RunFile, token: String) -> Self {
+    fn for_command(context: &CommandContext, run: RunFile, token: String) -> Self {
         Self { attempt: Some(Arc::clone(&context.attempt)), ..Self::with(run.local, token, context.output.language()) }
     }
 
@@ -127,7 +127,8 @@ impl NodeClient {
         mut request: RequestBuilder<WithBody>,
         body: &[u8],
     ) -> Result<(Vec<u8>, Option<String>)> {
-        let attempt = self.attempt.as_ref().filter(|_| find_endpoint(Verb::Post, path).is_none_or(Endpoint::is_change));
+        let attempt =
+            self.attempt.as_ref().filter(|_| find_endpoint(HttpMethod::Post, path).is_none_or(Endpoint::is_change));
         if let Some(attempt) = attempt {
             request = request.header("idempotency-key", attempt.key(body)?);
         }
@@ -135,7 +136,7 @@ impl NodeClient {
         let header = |name| Some(sent.as_ref().ok()?.headers().get(name)?.to_str().ok()?.to_owned());
         let (location, is_final) = (header("location"), sent.as_ref().is_ok_and(is_final));
         let result = self.read(sent);
-        if let Some(attempt) = attempt.filter(|_| is_final && !matches!(result, Err(Failure::Local(_)))) {
+        if let Some(attempt) = attempt.filter(|_| is_final && !matches!(result, Err(CommandError::Local(_)))) {
             attempt.answered(result.is_ok())?;
         }
         Ok((result?, location))
@@ -158,7 +159,7 @@ impl NodeClient {
         let mut response = response.map_err(unreachable_error)?;
         let bytes =
             response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec().map_err(unreachable_error)?;
-        if response.status().is_success() { Ok(bytes) } else { Err(Failure::Refused(read_json(&bytes)?)) }
+        if response.status().is_success() { Ok(bytes) } else { Err(CommandError::Refused(read_json(&bytes)?)) }
     }
 }
 

@@ -1,8 +1,8 @@
 //! `medproof objects`: snapshots and blocks in object storage.
 
 use super::{
-    Context,
-    control::{self, Request},
+    CommandContext,
+    control::{self, ControlRequest},
     output::{CommandOutput, OutputMessage, Result},
     progress,
     run_file::RunFile,
@@ -13,7 +13,7 @@ use medproof_server::replication;
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
-pub(crate) enum Objects {
+pub(crate) enum ObjectsCommand {
     /// Store a snapshot for new nodes; the node may be running.
     Snapshot,
     /// Bring a stopped node's ledger up to date. A new one begins from the newest snapshot.
@@ -27,11 +27,11 @@ pub(crate) enum Objects {
     },
 }
 
-impl Objects {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl ObjectsCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let data = &context.folder;
         let (code, done) = match self {
-            Self::Snapshot => ("cli.objects.snapshot", control::perform(data, &Request::Snapshot)?),
+            Self::Snapshot => ("cli.objects.snapshot", control::perform(data, &ControlRequest::Snapshot)?),
             Self::Fetch { network, replay } => {
                 RunFile::require_stopped(data)?;
                 network.map(|path| adopt(data, &path)).transpose()?;

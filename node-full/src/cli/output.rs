@@ -17,7 +17,7 @@ use std::{
 
 /// The output format and language.
 #[derive(Clone, Copy)]
-pub(crate) struct Output {
+pub(crate) struct Printer {
     is_json: bool,
     language: Language,
 }
@@ -44,7 +44,7 @@ pub(crate) struct OutputMessage {
 
 /// The reason a command failed.
 #[derive(Debug)]
-pub(crate) enum Failure {
+pub(crate) enum CommandError {
     /// An error in this process.
     Local(NodeError),
     /// The node refused the request with an RFC 9457 problem, in the caller's language.
@@ -52,9 +52,9 @@ pub(crate) enum Failure {
 }
 
 /// The result type of commands.
-pub(crate) type Result<T> = std::result::Result<T, Failure>;
+pub(crate) type Result<T> = std::result::Result<T, CommandError>;
 
-impl Output {
+impl Printer {
     pub(crate) const fn new(is_json: bool, language: Language) -> Self {
         Self { is_json, language }
     }
@@ -89,12 +89,12 @@ impl Output {
     }
 
     /// Prints a failure to standard error.
-    pub(crate) fn fail(&self, failure: &Failure) -> ExitCode {
+    pub(crate) fn fail(&self, failure: &CommandError) -> ExitCode {
         let text = match (failure, self.is_json) {
-            (Failure::Local(error), true) => self.view(&error.into()).to_string(),
-            (Failure::Local(error), false) => self.tell_with_file(error),
-            (Failure::Refused(problem), true) => problem.to_string(),
-            (Failure::Refused(problem), false) => refused_lines(problem).join("\n"),
+            (CommandError::Local(error), true) => self.view(&error.into()).to_string(),
+            (CommandError::Local(error), false) => self.render_with_file(error),
+            (CommandError::Refused(problem), true) => problem.to_string(),
+            (CommandError::Refused(problem), false) => refused_lines(problem).join("\n"),
         };
         eprintln!("{}", if self.is_json { printable_json(&text) } else { printable(&text) });
         ExitCode::FAILURE
@@ -107,7 +107,7 @@ impl Output {
     }
 
     /// Describes an error, and names the input file at fault if it has one.
-    fn tell_with_file(&self, fault: &NodeError) -> String {
+    fn render_with_file(&self, fault: &NodeError) -> String {
         let files = fault.values().iter().filter(|(name, _)| *name == INPUT_FILE);
         let files = files.map(|(_, path)| self.phrase("label.file", &[("path", path)]));
         [self.render(&fault.into())].into_iter().chain(files).collect::<Vec<_>>().join("\n")
@@ -192,7 +192,7 @@ impl CommandOutput {
     }
 }
 
-impl From<NodeError> for Failure {
+impl From<NodeError> for CommandError {
     fn from(error: NodeError) -> Self {
         Self::Local(error)
     }

@@ -1,15 +1,15 @@
 //! `medproof pack`.
 
 use super::{
-    Context,
+    CommandContext,
     choices::{DESTROY_REASON, PACK_HOLD_REASON, RETURN_REASON, UNDO_KIND},
-    confirm::Confirmation,
+    confirm::ConfirmationArgs,
     dispensing,
-    labels::Labels,
+    labels::LabelResolver,
     node_client::NodeClient,
-    output::{CommandOutput, Output, OutputMessage, Result, is_done, item_lines},
+    output::{CommandOutput, OutputMessage, Printer, Result, is_done, item_lines},
     progress,
-    serials::{self, Source},
+    serials::{self, CodeSource},
 };
 use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, error::NodeError, folder};
@@ -19,9 +19,9 @@ use std::{num::NonZeroU16, path::PathBuf};
 
 /// Register packs, and record what happens to packs and units.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Pack {
+pub(crate) enum PackCommand {
     /// Register serials of a lot.
-    Register(Register),
+    Register(RegisterPacksArgs),
     /// Send to another member.
     Ship {
         /// The receiving member's number.
@@ -86,14 +86,14 @@ pub(crate) enum Pack {
         #[command(flatten)]
         args: PackActionArgs,
         #[command(flatten)]
-        confirmation: Confirmation,
+        confirmation: ConfirmationArgs,
     },
     /// Report as stolen; cannot be undone.
     Stolen {
         #[command(flatten)]
         args: PackActionArgs,
         #[command(flatten)]
-        confirmation: Confirmation,
+        confirmation: ConfirmationArgs,
     },
     /// Undo the last change.
     Undo {
@@ -123,7 +123,7 @@ pub(crate) enum Pack {
 
 /// Serials to register.
 #[derive(Debug, Args)]
-pub(crate) struct Register {
+pub(crate) struct RegisterPacksArgs {
     /// The medicine's code.
     #[arg(long)]
     product: String,
@@ -140,14 +140,14 @@ pub(crate) struct Register {
     #[arg(long, value_name = "FILE", requires = "count")]
     out: Option<PathBuf>,
     #[command(flatten)]
-    serials: Source,
+    serials: CodeSource,
 }
 
 /// The arguments shared by all pack actions.
 #[derive(Debug, Args)]
 pub(crate) struct PackActionArgs {
     #[command(flatten)]
-    scans: Source,
+    scans: CodeSource,
     /// The site, as a GLN or the member's own number for it; defaults to the node's.
     #[arg(long)]
     site: Option<u64>,
@@ -167,8 +167,8 @@ pub(crate) struct ActionWithReasonArgs {
     args: PackActionArgs,
 }
 
-impl Pack {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl PackCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         self.warn_of_unknown_codes(&context.output);
         let mut question = None;
         let (path, extra, args) = match self {
@@ -208,7 +208,7 @@ impl Pack {
         args.perform(context, path, extra, question)
     }
 
-    fn warn_of_unknown_codes(&self, output: &Output) {
+    fn warn_of_unknown_codes(&self, output: &Printer) {
         match self {
             Self::Return { reason, .. } => RETURN_REASON.warn_if_unknown(output, "--reason", *reason),
             Self::Destroy { reason, .. } => DESTROY_REASON.warn_if_unknown(output, "--reason", *reason),
@@ -224,7 +224,7 @@ impl Pack {
 impl PackActionArgs {
     fn undo_dispensing(
         self,
-        context: &Context,
+        context: &CommandContext,
         dispensing: String,
         amount: Option<NonZeroU16>,
     ) -> Result<CommandOutput> {
@@ -238,10 +238,10 @@ impl PackActionArgs {
 
     fn perform(
         self,
-        context: &Context,
+        context: &CommandContext,
         action: &str,
         mut query: Vec<(&'static str, String)>,
-        question: Option<(Confirmation, &str)>,
+        question: Option<(ConfirmationArgs, &str)>,
     ) -> Result<CommandOutput> {
         let scans = self.scans.required()?;
         query.extend(optional_param("site", self.site));
@@ -260,7 +260,7 @@ impl PackActionArgs {
         }
         bar.finish_and_clear();
         let consignee = query.iter().find(|(name, _)| *name == "consignee").and_then(|(_, number)| number.parse().ok());
-        let member = consignee.map(|number| Labels::new(context).member(number)).unwrap_or_default();
+        let member = consignee.map(|number| LabelResolver::new(context).member(number)).unwrap_or_default();
         Ok(summary(responses, |done| {
             output.phrase(
                 &format!("done.{action}"),
@@ -270,8 +270,8 @@ impl PackActionArgs {
     }
 }
 
-impl Register {
-    fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl RegisterPacksArgs {
+    fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let serials = match self.count {
             Some(count) => serials::random(&context.attempt.stable_random()?, count),
             None => self.serials.serials(&self.product, &self.lot)?,
@@ -295,7 +295,7 @@ impl Register {
         }
         bar.finish_and_clear();
         let message = OutputMessage::new("cli.registered").with("count", serials.len());
-        let message = message.with("name", Labels::new(context).lot(&self.product, Some(&self.lot)));
+        let message = message.with("name", LabelResolver::new(context).lot(&self.product, Some(&self.lot)));
         let mut view = json!({ "count": serials.len(), "receipts": receipts });
         if let (Some(_), None, Value::Object(members)) = (self.count, &self.out, &mut view) {
             members.insert("serials".into(), json!(serials));
@@ -318,7 +318,7 @@ fn summary(responses: Vec<Value>, describe: impl FnOnce(usize) -> String) -> Com
 }
 
 /// Names a single item by its code, and several by their number.
-fn items_label(output: &Output, scans: &[String], done: usize) -> String {
+fn items_label(output: &Printer, scans: &[String], done: usize) -> String {
     match scans {
         // Scanners separate fields with this control character.
         [scan] if done == 1 => scan.replace('\u{1d}', " "),

@@ -1,10 +1,10 @@
 //! `medproof parameters`: shows and changes the chain's agreed parameters.
 
 use super::{
-    Context,
+    CommandContext,
     approval::save_request,
     node_client::{NodeClient, typed},
-    output::{CommandOutput, Output, Result},
+    output::{CommandOutput, Printer, Result},
     table::table,
 };
 use clap::{Args, Subcommand};
@@ -13,16 +13,16 @@ use std::path::PathBuf;
 
 /// The chain's parameters.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Parameters {
+pub(crate) enum ParametersCommand {
     /// Show the current parameters.
     Show,
     /// Ask the validators to approve new values; the other parameters stay as they are.
-    Change(Change),
+    Change(ChangeParametersArgs),
 }
 
 /// New parameter values.
 #[derive(Debug, Args)]
-pub(crate) struct Change {
+pub(crate) struct ChangeParametersArgs {
     /// Seconds without events after which the node makes an empty block, 1 to 3,600.
     #[arg(long)]
     heartbeat_seconds: Option<u32>,
@@ -40,8 +40,8 @@ pub(crate) struct Change {
     file: PathBuf,
 }
 
-impl Parameters {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl ParametersCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         match self {
             Self::Show => {
@@ -56,7 +56,7 @@ impl Parameters {
     }
 }
 
-impl Change {
+impl ChangeParametersArgs {
     fn parameters(&self) -> NewParameters {
         NewParameters {
             heartbeat_ms: self.heartbeat_seconds.map(|seconds| seconds.saturating_mul(1_000)),
@@ -68,7 +68,7 @@ impl Change {
 }
 
 /// Returns the name and value of each parameter, in the units of `parameters change`.
-pub(super) fn rows(output: &Output, parameters: &ParametersView) -> [[String; 2]; 3] {
+pub(super) fn rows(output: &Printer, parameters: &ParametersView) -> [[String; 2]; 3] {
     [
         ("parameter.heartbeat", f64::from(parameters.heartbeat_ms) / 1_000.0),
         ("parameter.undo", f64::from(parameters.undo_days)),

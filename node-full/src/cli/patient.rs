@@ -1,11 +1,11 @@
 //! `medproof patient`: patients and their records, which never leave the hospital.
 
 use super::{
-    Context, check,
-    confirm::Confirmation,
+    CommandContext, check,
+    confirm::ConfirmationArgs,
     dispensing, lan,
     node_client::NodeClient,
-    output::{CommandOutput, Output, OutputMessage, Result},
+    output::{CommandOutput, OutputMessage, Printer, Result},
     run_file::RunFile,
     table::table,
 };
@@ -28,11 +28,11 @@ use std::{
 
 /// Manage patients and their records, which never leave the hospital.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Patient {
+pub(crate) enum PatientCommand {
     /// Add a patient.
-    Add(Add),
+    Add(AddPatientArgs),
     /// Find patients by name prefix, identifier or date of birth.
-    Find(Find),
+    Find(FindPatientArgs),
     /// Show a patient and their records.
     Show {
         /// The patient.
@@ -54,7 +54,7 @@ pub(crate) enum Patient {
         file: PathBuf,
     },
     /// Save chosen fields of a record in one file, and their proof in another.
-    Disclose(Disclose),
+    Disclose(DiscloseArgs),
     /// Let a patient open their records: prints an address and a code that work once, for 15 minutes.
     Invite {
         /// The patient.
@@ -77,15 +77,15 @@ pub(crate) enum Patient {
         /// The patient.
         patient: String,
         #[command(flatten)]
-        confirmation: Confirmation,
+        confirmation: ConfirmationArgs,
     },
     /// Remove the records whose key file is lost, so that the others can be read; cannot be undone.
-    GiveUpLost(Confirmation),
+    GiveUpLost(ConfirmationArgs),
 }
 
 /// The details of a new patient.
 #[derive(Debug, Args)]
-pub(crate) struct Add {
+pub(crate) struct AddPatientArgs {
     /// The family name.
     #[arg(long)]
     family: Option<String>,
@@ -108,7 +108,7 @@ pub(crate) struct Add {
 
 /// Patient search criteria.
 #[derive(Debug, Args)]
-pub(crate) struct Find {
+pub(crate) struct FindPatientArgs {
     /// Name prefixes, or the initials of a Chinese name.
     name: Vec<String>,
     /// A patient identifier: `VALUE` or `SYSTEM|VALUE`.
@@ -121,7 +121,7 @@ pub(crate) struct Find {
 
 /// The record and fields to disclose.
 #[derive(Debug, Args)]
-pub(crate) struct Disclose {
+pub(crate) struct DiscloseArgs {
     /// The record, as listed by `show`.
     record: String,
     /// Elements, such as `status` or `whenHandedOver`, with everything inside them.
@@ -135,8 +135,8 @@ pub(crate) struct Disclose {
     proof: PathBuf,
 }
 
-impl Patient {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl PatientCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let output = &context.output;
         match self {
@@ -185,7 +185,7 @@ impl Patient {
     }
 }
 
-impl Add {
+impl AddPatientArgs {
     /// Reads the document from the file, or builds it from the arguments.
     fn document(self) -> Result<Vec<u8>> {
         if let Some(file) = &self.file {
@@ -203,8 +203,8 @@ impl Add {
     }
 }
 
-impl Find {
-    fn perform(self, output: &Output, node: &NodeClient) -> Result<CommandOutput> {
+impl FindPatientArgs {
+    fn perform(self, output: &Printer, node: &NodeClient) -> Result<CommandOutput> {
         let name = self.name.join(" ");
         let mut form = vec![("name", name.as_str())];
         form.extend(self.identifier.as_deref().map(|text| ("identifier", text)));
@@ -217,8 +217,8 @@ impl Find {
     }
 }
 
-impl Disclose {
-    fn perform(self, context: &Context, node: &NodeClient) -> Result<CommandOutput> {
+impl DiscloseArgs {
+    fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
         let path = format!("/fhir/{}/$disclose", self.record);
         let bytes =
             node.get_bytes(&path, &[("fields", &self.fields.join(","))], "application/vnd.medproof.disclosure")?;
@@ -235,7 +235,7 @@ impl Disclose {
 }
 
 /// Verifies disclosed fields against the record's commitment on the ledger.
-pub(super) fn verify(output: &Output, anchor: &[u8], record: &Path, proof: &[u8]) -> Result<CommandOutput> {
+pub(super) fn verify(output: &Printer, anchor: &[u8], record: &Path, proof: &[u8]) -> Result<CommandOutput> {
     let bytes = folder::read(record)?;
     let disclosure =
         Disclosure::from_bytes(&bytes).map_err(|cause| NodeError::contents(record, cause.code()).with_source(cause))?;
@@ -259,9 +259,9 @@ pub(super) fn verify(output: &Output, anchor: &[u8], record: &Path, proof: &[u8]
 }
 
 /// Creates a resource and prints its reference.
-fn create_resource(output: &Output, node: &NodeClient, kind: &str, document: &[u8]) -> Result<CommandOutput> {
-    let place = node.post_document(&format!("/fhir/{kind}"), &[], document)?;
-    let mut words = place.trim_start_matches("/fhir/").split('/');
+fn create_resource(output: &Printer, node: &NodeClient, kind: &str, document: &[u8]) -> Result<CommandOutput> {
+    let location = node.post_document(&format!("/fhir/{kind}"), &[], document)?;
+    let mut words = location.trim_start_matches("/fhir/").split('/');
     let (kind, id) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
     // Commands take a patient's bare id, but a record's type and id.
     let name = if kind == "Patient" { id.to_owned() } else { format!("{kind}/{id}") };
@@ -272,7 +272,7 @@ fn create_resource(output: &Output, node: &NodeClient, kind: &str, document: &[u
     Ok(CommandOutput::lines(vec![name], json!({ "resourceType": kind, "id": id })))
 }
 
-fn show(output: &Output, node: &NodeClient, patient: &str) -> Result<CommandOutput> {
+fn show(output: &Printer, node: &NodeClient, patient: &str) -> Result<CommandOutput> {
     let found = node.get(&format!("/fhir/Patient/{patient}"), &[])?;
     let mut lines = table(output, "columns.patients", [patient_cells(&found)]);
     let mut records = search_all(node, "MedicationDispense", &[("patient", patient)])?;
@@ -299,7 +299,7 @@ fn next_page_url(bundle: &Value) -> Option<&str> {
 }
 
 /// Lists the patients affected by a recall and what each received.
-fn with_lot(output: &Output, node: &NodeClient, product: &str, lot: &str) -> Result<CommandOutput> {
+fn with_lot(output: &Printer, node: &NodeClient, product: &str, lot: &str) -> Result<CommandOutput> {
     let mut records =
         search_all(node, "MedicationDispense", &[("medication.code", product), ("medication.lot-number", lot)])?;
     records.extend(search_all(node, "Immunization", &[("vaccine-code", product), ("lot-number", lot)])?);
@@ -323,7 +323,7 @@ fn with_lot(output: &Output, node: &NodeClient, product: &str, lot: &str) -> Res
     Ok(CommandOutput { lines, ..CommandOutput::message(message, json!({ "patients": patients })) })
 }
 
-fn invite(context: &Context, node: &NodeClient, patient: &str) -> Result<CommandOutput> {
+fn invite(context: &CommandContext, node: &NodeClient, patient: &str) -> Result<CommandOutput> {
     let invitation = node.post(&format!("/fhir/Patient/{patient}/$invite"), &[], &json!({}))?;
     // Browsers do not send the URL fragment, so the code stays on the phone.
     let link = format!("{}/my/#code={}", RunFile::required(&context.folder)?.api, text(&invitation, "/code"));
@@ -383,14 +383,14 @@ fn patient_cells(patient: &Value) -> [String; 5] {
 
 fn record_cells(record: &Value) -> [String; 5] {
     let name = format!("{}/{}", text(record, "/resourceType"), text(record, "/id"));
-    let places = [
+    let pointers = [
         "/contained/0/code/text",
         "/medicationCodeableConcept/text",
         "/medicationReference/display",
         "/vaccineCode/text",
         "/vaccineCode/coding/0/code",
     ];
-    let subject = places.iter().map(|place| text(record, place)).find(|text| !text.is_empty()).unwrap_or_default();
+    let subject = pointers.iter().map(|place| text(record, place)).find(|text| !text.is_empty()).unwrap_or_default();
     let when = [text(record, "/whenHandedOver"), text(record, "/occurrenceDateTime")].concat();
     let quantity = record.pointer("/quantity/value").map(ToString::to_string).unwrap_or_default();
     [name, local_date(&when), subject.to_owned(), quantity, text(record, "/status").to_owned()]
@@ -413,7 +413,7 @@ fn access_cells(event: &Value) -> [String; 5] {
     parts.map(|place| text(event, place).to_owned())
 }
 
-fn field_lines(output: &Output, disclosure: &Disclosure) -> Vec<String> {
+fn field_lines(output: &Printer, disclosure: &Disclosure) -> Vec<String> {
     let fields = disclosure.fields().iter();
     table(
         output,

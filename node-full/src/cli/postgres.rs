@@ -1,22 +1,22 @@
 //! `medproof postgres`: the ledger's tables in PostgreSQL.
 
 use super::{
-    Context,
-    control::{self, Request},
+    CommandContext,
+    control::{self, ControlRequest},
     output::{CommandOutput, OutputMessage, Result},
 };
 use clap::Subcommand;
 
 #[derive(Debug, Subcommand)]
-pub(crate) enum Postgres {
+pub(crate) enum PostgresCommand {
     /// Rebuild all rows from the ledger; the node may be running.
     Rebuild,
 }
 
-impl Postgres {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl PostgresCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let done = match self {
-            Self::Rebuild => control::perform(&context.folder, &Request::Rebuild)?,
+            Self::Rebuild => control::perform(&context.folder, &ControlRequest::Rebuild)?,
         };
         Ok(CommandOutput::message(
             OutputMessage::new("cli.postgres.rebuilt").with("height", done.get("height").unwrap_or(&done)),

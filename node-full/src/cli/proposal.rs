@@ -2,7 +2,7 @@
 //!
 //! Every fact comes from the signed bytes. Names are added for reading only, always next to their number or key.
 
-use super::{Context, labels::Labels, parameters};
+use super::{CommandContext, labels::LabelResolver, parameters};
 use medproof_basics::{clock::format_time, keyring::to_hex, text::printable_name};
 use medproof_core::validators::Validator;
 use medproof_rules::body::{Act, MemberStatusChange};
@@ -13,13 +13,13 @@ use medproof_server::{
 use std::fmt::Display;
 
 /// Returns one line for each part of the change.
-pub(super) fn describe(context: &Context, request: &DecodedRequest) -> Vec<String> {
-    let (output, labels) = (&context.output, Labels::new(context));
+pub(super) fn describe(context: &CommandContext, request: &DecodedRequest) -> Vec<String> {
+    let (output, labels) = (&context.output, LabelResolver::new(context));
     let about = |key: &str, member: u32, more: &[(&str, &dyn Display)]| {
         let member = labels.member(member);
         vec![output.phrase(key, &[&[("member", &member as &dyn Display)], more].concat())]
     };
-    let standing = |key, fields: &MemberStatusChange| {
+    let status_change = |key, fields: &MemberStatusChange| {
         let reason = output.phrase(&format!("member-reason.{}", fields.reason as u8), &[]);
         about(key, fields.member.0, &[("reason", &reason)])
     };
@@ -39,9 +39,9 @@ pub(super) fn describe(context: &Context, request: &DecodedRequest) -> Vec<Strin
         Act::MemberRoles(fields) => {
             about("change.member-roles", fields.member.0, &[("roles", &labels.roles(&Role::of_bits(fields.roles)))])
         }
-        Act::MemberSuspend(fields) => standing("change.member-suspend", fields),
-        Act::MemberResume(fields) => standing("change.member-resume", fields),
-        Act::MemberExclude(fields) => standing("change.member-exclude", fields),
+        Act::MemberSuspend(fields) => status_change("change.member-suspend", fields),
+        Act::MemberResume(fields) => status_change("change.member-resume", fields),
+        Act::MemberExclude(fields) => status_change("change.member-exclude", fields),
         Act::KeyRegister(fields) => {
             let (key, time) = (to_hex(&fields.new.key.0), format_time(fields.new.valid_from));
             about("change.key-register", fields.new.member.0, &[("key", &key), ("time", &time)])
@@ -65,7 +65,12 @@ pub(super) fn describe(context: &Context, request: &DecodedRequest) -> Vec<Strin
     lines.iter().map(|line| printable_name(line)).collect()
 }
 
-fn validators(context: &Context, labels: &Labels<'_>, old: &[Validator], new: &[Validator]) -> Vec<String> {
+fn validators(
+    context: &CommandContext,
+    labels: &LabelResolver<'_>,
+    old: &[Validator],
+    new: &[Validator],
+) -> Vec<String> {
     let line = |phrase: &str, validator: &Validator, old_power: u32| {
         let key = to_hex(&validator.key.0);
         let member = labels.validator_owner(&key);

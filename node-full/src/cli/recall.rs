@@ -1,10 +1,10 @@
 //! `medproof recall`: recalls and other restrictions on lots and products, and their impact.
 
 use super::{
-    Context,
+    CommandContext,
     choices::{DEPTH, LOT_HOLD_REASON, SEVERITY},
-    confirm::Confirmation,
-    labels::Labels,
+    confirm::ConfirmationArgs,
+    labels::LabelResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result},
     table::table,
@@ -12,15 +12,15 @@ use super::{
 use clap::{Args, Subcommand, ValueEnum};
 use medproof_server::{
     inventory::types::stock::StockRow,
-    medicines::types::Names,
-    members::types::{Me, Role},
-    recalls::types::{Impact, NewRestriction, RecordedRestriction, RestrictionAction, Restrictions},
+    medicines::types::BilingualNames,
+    members::types::{CallerInfo, Role},
+    recalls::types::{NewRestriction, RecallImpact, RecordedRestriction, RestrictionAction, Restrictions},
 };
 use serde_json::{Value, json};
 
 /// Recall, withdraw or hold a lot or a product, and see who is affected.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Recall {
+pub(crate) enum RecallCommand {
     /// List the recalls, withdrawals and holds in force.
     List,
     /// Show who has how many packs of a product or lot.
@@ -44,12 +44,12 @@ pub(crate) enum Recall {
         reason: u8,
         /// The cause of the recall, shown to anyone who scans an affected pack.
         #[arg(long, value_enum)]
-        cause: Option<Cause>,
+        cause: Option<RecallCause>,
         /// The role to act in, such as `hospital`; defaults to the first permitted role.
         #[arg(long = "as", value_name = "ROLE")]
         role: Option<String>,
         #[command(flatten)]
-        confirmation: Confirmation,
+        confirmation: ConfirmationArgs,
     },
 }
 
@@ -66,7 +66,7 @@ pub(crate) struct TargetArgs {
 
 /// The cause of a recall, as numbered in `docs/events.md`.
 #[derive(Clone, Copy, Debug, ValueEnum)]
-pub(crate) enum Cause {
+pub(crate) enum RecallCause {
     /// Another quality defect.
     Quality = 1,
     /// Contaminated, or not sterile.
@@ -85,11 +85,12 @@ pub(crate) enum Cause {
     SideEffects,
 }
 
-impl Recall {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl RecallCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
-        let is_named = matches!(&self, Self::Add { role: Some(role), .. } if role == "regulator");
-        let is_authority = is_named || typed::<Me>(&node.get("/v1/me", &[])?)?.member_roles == [Role::Regulator];
+        let is_regulator_requested = matches!(&self, Self::Add { role: Some(role), .. } if role == "regulator");
+        let is_authority =
+            is_regulator_requested || typed::<CallerInfo>(&node.get("/v1/me", &[])?)?.member_roles == [Role::Regulator];
         let node = if is_authority { NodeClient::as_regulator(context)? } else { node };
         match self {
             Self::List => list(context, node.get("/v1/recalls", &[])?),
@@ -99,8 +100,8 @@ impl Recall {
                 SEVERITY.warn_if_unknown(output, "--severity", Some(severity));
                 DEPTH.warn_if_unknown(output, "--depth", Some(depth));
                 LOT_HOLD_REASON.warn_if_unknown(output, "--reason", Some(reason));
-                let label = Labels::new(context).lot(&target.product, target.lot.as_deref());
-                let (done, question) = phrases(measure);
+                let label = LabelResolver::new(context).lot(&target.product, target.lot.as_deref());
+                let (done, question) = phrase_keys(measure);
                 if let Some(question) = question {
                     confirmation.require_for(output, question, || label.clone())?;
                 }
@@ -134,7 +135,7 @@ impl TargetArgs {
 }
 
 /// Returns the phrase that reports a measure, and the question for one that is hard to reverse.
-const fn phrases(measure: RestrictionAction) -> (&'static str, Option<&'static str>) {
+const fn phrase_keys(measure: RestrictionAction) -> (&'static str, Option<&'static str>) {
     match measure {
         RestrictionAction::Recall => ("done.recall", Some("ask.recall")),
         RestrictionAction::Withdraw => ("done.withdraw", Some("ask.withdraw")),
@@ -150,9 +151,9 @@ const fn is_regulator_only(measure: RestrictionAction) -> bool {
     matches!(measure, RestrictionAction::Lock | RestrictionAction::Unlock | RestrictionAction::Lift)
 }
 
-fn list(context: &Context, found: Value) -> Result<CommandOutput> {
+fn list(context: &CommandContext, found: Value) -> Result<CommandOutput> {
     let Restrictions { products, lots } = typed(&found)?;
-    let line = |product: &str, names: &Names, lot: &str, state: &str| {
+    let line = |product: &str, names: &BilingualNames, lot: &str, state: &str| {
         [product, &names.name_zh, &names.name_en, lot, &context.output.state(state)].map(String::from)
     };
     let products = products.iter().map(|target| line(&target.product, &target.names, "", &target.state));
@@ -161,8 +162,8 @@ fn list(context: &Context, found: Value) -> Result<CommandOutput> {
 }
 
 /// Formats one line per member and status.
-fn impact(context: &Context, found: Value) -> Result<CommandOutput> {
-    let (affected, labels): (Impact, _) = (typed(&found)?, Labels::new(context));
+fn impact(context: &CommandContext, found: Value) -> Result<CommandOutput> {
+    let (affected, labels): (RecallImpact, _) = (typed(&found)?, LabelResolver::new(context));
     let line = |StockRow { product, lot, member, standing, packs, .. }: &StockRow| {
         let standing = match standing.as_str() {
             "held" => "cli.standing.held",

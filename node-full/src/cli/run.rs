@@ -1,8 +1,8 @@
 //! `medproof run`: opens the node, joins consensus and serves the API until stopped.
 
 use super::{
-    Context,
-    control::Control,
+    CommandContext,
+    control::ControlListener,
     output::{CommandOutput, OutputMessage, Result},
     run_file::RunFile,
 };
@@ -10,11 +10,11 @@ use clap::Args;
 use medproof_basics::{
     clock::Clock,
     code::Code,
-    config::{Api, Config},
+    config::{ApiConfig, Config},
     error::NodeError,
     keyring::{public_key, to_hex},
 };
-use medproof_consensus::{Handle, QUIET, QUIET_ALONE, Role};
+use medproof_consensus::{ConsensusHandle, QUIET, QUIET_ALONE, VotingRole};
 use medproof_ledger::{
     consensus_errors, genesis_file,
     joining::adopt,
@@ -23,7 +23,7 @@ use medproof_ledger::{
 use medproof_server::{
     dispensing::service as dispensing,
     http::{
-        AppState, Shared,
+        AppState, SharedState,
         server::{RunningServer, serve},
     },
     replication,
@@ -45,7 +45,7 @@ use tracing_subscriber::EnvFilter;
 
 /// Run the node until it is interrupted.
 #[derive(Debug, Args)]
-pub(crate) struct Run {
+pub(crate) struct RunArgs {
     /// Read the chain and peers from this file, written by `join`. The node saves a copy.
     #[arg(long, value_name = "FILE")]
     pub(super) network: Option<PathBuf>,
@@ -54,8 +54,8 @@ pub(crate) struct Run {
     pub(super) clock_shift: i32,
 }
 
-impl Run {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl RunArgs {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let data = &context.folder;
         RunFile::require_stopped(data)?;
         if let Some(path) = &self.network {
@@ -85,9 +85,9 @@ pub(super) fn block_on(work: impl Future<Output = Result<CommandOutput>>) -> Res
 
 /// Serves the API of a started node until a stop signal arrives or consensus ends.
 pub(super) async fn serve_until_stopped(
-    context: &Context,
+    context: &CommandContext,
     node: Arc<Node>,
-    mut consensus: Handle,
+    mut consensus: ConsensusHandle,
 ) -> Result<CommandOutput> {
     let app = AppState::new(Arc::clone(&node))?;
     let serving = serve(app.router(), &node.config().api).await?;
@@ -105,7 +105,7 @@ pub(super) async fn serve_until_stopped(
         tokio::spawn(save_mark_on_each_block(Arc::clone(&node))),
         tokio::spawn(Arc::clone(&app.services).run_anchor_renewal()),
     ];
-    let control = Control::listen(Arc::clone(&node));
+    let control = ControlListener::listen(Arc::clone(&node));
     // Install the handlers before announcing the process, so that an immediate signal stops it cleanly.
     let signals = StopSignals::listen().map_err(|cause| NodeError::new(Code::CliRuntime).caused_by(cause))?;
     announce(context, &node, &consensus, (&serving, local.as_ref()))?;
@@ -128,11 +128,12 @@ pub(super) async fn serve_until_stopped(
 
 /// Starts a plain loopback listener for the CLI if the main API is public or uses TLS, so that the CLI needs no
 /// certificate.
-async fn serve_locally(app: &Shared, config: &Api) -> Result<Option<RunningServer>> {
+async fn serve_locally(app: &SharedState, config: &ApiConfig) -> Result<Option<RunningServer>> {
     if config.listen.ip().is_loopback() && config.tls_certificate.is_none() {
         return Ok(None);
     }
-    let local = Api { listen: (Ipv4Addr::LOCALHOST, 0).into(), timeouts: config.timeouts, ..Api::default() };
+    let local =
+        ApiConfig { listen: (Ipv4Addr::LOCALHOST, 0).into(), timeouts: config.timeouts, ..ApiConfig::default() };
     Ok(Some(serve(app.router(), &local).await?))
 }
 
@@ -140,13 +141,20 @@ async fn serve_locally(app: &Shared, config: &Api) -> Result<Option<RunningServe
 type Listeners<'a> = (&'a RunningServer, Option<&'a RunningServer>);
 
 /// Prints the node's address and writes it to the run file for other commands.
-fn announce(context: &Context, node: &Node, consensus: &Handle, (serving, local): Listeners<'_>) -> Result<()> {
+fn announce(
+    context: &CommandContext,
+    node: &Node,
+    consensus: &ConsensusHandle,
+    (serving, local): Listeners<'_>,
+) -> Result<()> {
     let is_tls = node.config().api.tls_certificate.is_some() && node.config().api.tls_key.is_some();
     let api = format!("{}://{}", if is_tls { "https" } else { "http" }, serving.address());
     let local = local.map_or_else(|| api.clone(), |local| format!("http://{}", local.address()));
     let chain_id = to_hex(&node.genesis().chain_id().0);
     let votes_with = match consensus.role() {
-        Role::Validator | Role::LostLog(_) => Some(to_hex(&public_key(&validator_key(&context.folder)?.key).0)),
+        VotingRole::Validator | VotingRole::LostLog(_) => {
+            Some(to_hex(&public_key(&validator_key(&context.folder)?.key).0))
+        }
         _ => None,
     };
     let run = RunFile { api, local, p2p: consensus.listen(), pid: std::process::id(), chain_id, votes_with };
@@ -223,7 +231,7 @@ fn height(node: &Node) -> Option<u64> {
 }
 
 /// Sets up logging to standard error, filtered by `MEDPROOF_LOG`.
-pub(super) fn init_logging(context: &Context, config: &Config) {
+pub(super) fn init_logging(context: &CommandContext, config: &Config) {
     let quiet_filter =
         if peers(&context.folder, config).is_ok_and(|peers| peers.is_empty()) { QUIET_ALONE } else { QUIET };
     let requested = std::env::var("MEDPROOF_LOG").unwrap_or_else(|_| "info".into());
@@ -231,7 +239,7 @@ pub(super) fn init_logging(context: &Context, config: &Config) {
     let filter = match requested.to_ascii_lowercase().as_str() {
         "info" | "warn" => format!("{requested},{quiet_filter}"),
         "error" => format!("{requested},{}", quiet_filter.replace("=warn", "=error")),
-        _ => with_current_targets(&requested),
+        _ => expand_legacy_targets(&requested),
     };
     let log = tracing_subscriber::fmt().with_env_filter(EnvFilter::new(filter)).with_writer(std::io::stderr);
     let log = log.with_ansi(std::io::stderr().is_terminal());
@@ -243,7 +251,7 @@ pub(super) fn init_logging(context: &Context, config: &Config) {
 }
 
 /// Applies each directive for `medproof_node`, the only crate of earlier releases, to all of the node's crates.
-fn with_current_targets(filter: &str) -> String {
+fn expand_legacy_targets(filter: &str) -> String {
     let expand = |directive: &str| {
         if !directive.starts_with("medproof_node") {
             return directive.to_owned();
@@ -257,14 +265,14 @@ fn with_current_targets(filter: &str) -> String {
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
-    use super::{super::output::Output, listening_message};
+    use super::{super::output::Printer, listening_message};
     use medproof_basics::messages::Language;
 
     #[test]
     fn unspecified_address_is_not_shown_as_a_url() {
         let message = |address: &str| {
             let message = listening_message(&format!("https://{address}"), address.parse().expect("an address"));
-            Output::new(false, Language::English).detail(&message)
+            Printer::new(false, Language::English).detail(&message)
         };
         assert_eq!(message("127.0.0.1:7410"), "Its interface is at https://127.0.0.1:7410.");
         for address in ["0.0.0.0:7410", "[::]:7410"] {
@@ -274,9 +282,9 @@ mod tests {
 
     #[test]
     fn log_filters_of_earlier_releases_reach_the_current_crates() {
-        assert_eq!(super::with_current_targets("warn,libp2p=debug"), "warn,libp2p=debug");
+        assert_eq!(super::expand_legacy_targets("warn,libp2p=debug"), "warn,libp2p=debug");
         assert_eq!(
-            super::with_current_targets("warn,medproof_node::ledger=debug"),
+            super::expand_legacy_targets("warn,medproof_node::ledger=debug"),
             "warn,medproof_basics=debug,medproof_ledger=debug,medproof_records=debug,medproof_server=debug,\
              medproof_demo=debug"
         );

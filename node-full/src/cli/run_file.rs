@@ -3,7 +3,7 @@
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    folder::{self, Folder},
+    folder::{self, DataFolder},
 };
 use serde::{Deserialize, Serialize};
 use std::{fs, net::SocketAddr, path::Path};
@@ -28,12 +28,12 @@ pub(crate) struct RunFile {
 
 impl RunFile {
     /// Returns the run file if a node is running on `folder`.
-    pub(crate) fn find(folder: &Folder) -> Result<Option<Self>> {
+    pub(crate) fn find(folder: &DataFolder) -> Result<Option<Self>> {
         Ok(Self::read(folder)?.filter(Self::is_alive))
     }
 
     /// Reads the file, even if its node has exited.
-    pub(crate) fn read(folder: &Folder) -> Result<Option<Self>> {
+    pub(crate) fn read(folder: &DataFolder) -> Result<Option<Self>> {
         let path = folder.run_file();
         if !path.exists() {
             return Ok(None);
@@ -52,12 +52,12 @@ impl RunFile {
     }
 
     /// Returns the run file, or an error if no node is running on `folder`.
-    pub(crate) fn required(folder: &Folder) -> Result<Self> {
+    pub(crate) fn required(folder: &DataFolder) -> Result<Self> {
         Self::find(folder)?.ok_or_else(|| NodeError::new(Code::CliNotRunning).with("path", folder.path().display()))
     }
 
     /// Fails if a node is running on `folder`.
-    pub(crate) fn require_stopped(folder: &Folder) -> Result {
+    pub(crate) fn require_stopped(folder: &DataFolder) -> Result {
         match Self::find(folder)? {
             None => Ok(()),
             Some(run) => Err(NodeError::new(Code::CliRunning).with("pid", run.pid)),
@@ -65,14 +65,14 @@ impl RunFile {
     }
 
     /// Writes the file.
-    pub(crate) fn write(&self, folder: &Folder) -> Result {
+    pub(crate) fn write(&self, folder: &DataFolder) -> Result {
         let path = folder.run_file();
         let text = serde_json::to_vec(self).map_err(|cause| NodeError::invalid_file(&path, cause))?;
         folder::write_public(&path, &text)
     }
 
     /// Removes the file, ignoring errors.
-    pub(crate) fn remove(folder: &Folder) {
+    pub(crate) fn remove(folder: &DataFolder) {
         let _ = fs::remove_file(folder.run_file());
     }
 }

@@ -1,6 +1,6 @@
 //! Reads codes from arguments, files and standard input, and generates random serials.
 
-use super::{Context, output::INPUT_FILE};
+use super::{CommandContext, output::INPUT_FILE};
 use clap::Args;
 use medproof_basics::{
     code::Code,
@@ -8,7 +8,7 @@ use medproof_basics::{
     folder, json,
 };
 use medproof_core::{hash::sha256, identity::Lot};
-use medproof_lists::{Code as ListCode, Options, product_text};
+use medproof_lists::{Code as ListCode, ListReadOptions, product_text};
 use medproof_server::medicines::service::import;
 use serde::de::DeserializeOwned;
 use std::{
@@ -18,7 +18,7 @@ use std::{
 
 /// Codes given as arguments or in a file.
 #[derive(Debug, Args)]
-pub(crate) struct Source {
+pub(crate) struct CodeSource {
     /// Codes, as a scanner reads them or as printed on the pack.
     codes: Vec<String>,
     /// A list of codes: a workbook (.xlsx) or text, one code per line or with headings; `-` is standard input.
@@ -26,12 +26,12 @@ pub(crate) struct Source {
     file: Option<PathBuf>,
 }
 
-impl Source {
+impl CodeSource {
     /// Returns the codes from the arguments, followed by those from the file.
     pub(crate) fn read(&self) -> Result<Vec<String>> {
         let mut codes = self.codes.clone();
         if let Some(path) = &self.file {
-            let listed = medproof_lists::codes(&read_file(path)?, &Options::default());
+            let listed = medproof_lists::codes(&read_file(path)?, &ListReadOptions::default());
             codes.extend(
                 listed
                     .map_err(|error| import::to_node_error(&error).with(INPUT_FILE, path.display()))?
@@ -72,14 +72,15 @@ pub(crate) fn read_file(path: &Path) -> Result<Vec<u8>> {
 }
 
 /// Reads a JSON file. An error names the file and the field at fault.
-pub(super) fn read_json<T: DeserializeOwned>(context: &Context, path: &Path) -> Result<T> {
+pub(super) fn read_json<T: DeserializeOwned>(context: &CommandContext, path: &Path) -> Result<T> {
     json::parse(&folder::read(path)?)
         .map_err(|error| NodeError::contents(path, error.describe(context.output.language())))
 }
 
 fn serials_of(bytes: &[u8], product: &str, lot: &str) -> medproof_lists::Result<Vec<String>> {
     let product = medproof_lists::product_code(product)?;
-    let options = Options { product: Some(product.clone()), lot: Lot::new(lot).ok(), ..Options::default() };
+    let options =
+        ListReadOptions { product: Some(product.clone()), lot: Lot::new(lot).ok(), ..ListReadOptions::default() };
     let list = medproof_lists::read(bytes, &options)?;
     if let Some(error) = list.faults.into_iter().next() {
         return Err(error);
@@ -131,7 +132,7 @@ mod tests {
         let place = tempfile::tempdir().expect("a folder");
         let path = place.path().join("codes");
         folder::write_public(&path, b"A1\r\n\n B2\n").expect("written");
-        let source = Source { codes: vec!["C3".into()], file: Some(path.clone()) };
+        let source = CodeSource { codes: vec!["C3".into()], file: Some(path.clone()) };
         assert_eq!(source.required(), Ok(vec!["C3".into(), "A1".into(), "B2".into()]));
         let refused = |text: &[u8]| {
             folder::write_public(&path, text).expect("written");
@@ -140,7 +141,7 @@ mod tests {
         assert_eq!(refused(b"No;Serial;Lot\n1;A1;L1\n"), Ok(vec!["C3".into(), "A1".into()]));
         assert_eq!(refused(b"Serial;Lot\nA1;L2\n"), Err("list.other-lot"));
         assert_eq!(refused(b"(01)09504000059125(21)A1\n"), Err("list.other-lot"));
-        let none = Source { codes: Vec::new(), file: None };
+        let none = CodeSource { codes: Vec::new(), file: None };
         assert_eq!(none.required().map_err(|error| error.code().as_str()), Err("cli.no-codes"));
     }
 }

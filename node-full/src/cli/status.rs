@@ -1,15 +1,15 @@
 //! `medproof status`: the chain's nodes, as seen by the running node.
 
 use super::{
-    Context,
+    CommandContext,
     node_client::{NodeClient, typed},
-    output::{CommandOutput, Failure, Output, OutputMessage, Result},
+    output::{CommandError, CommandOutput, OutputMessage, Printer, Result},
     table::align,
 };
 use medproof_ledger::health::{Finding, NetworkHealth, PeerHealth};
 use serde_json::{Value, json};
 
-pub(super) fn perform(context: &Context) -> Result<CommandOutput> {
+pub(super) fn perform(context: &CommandContext) -> Result<CommandOutput> {
     let (network, output) = (network(context)?, &context.output);
     let is_healthy = network.findings.is_empty();
     let mut lines =
@@ -21,17 +21,17 @@ pub(super) fn perform(context: &Context) -> Result<CommandOutput> {
 }
 
 /// Fetches the network health from the running node, whether it is ready or not.
-pub(super) fn network(context: &Context) -> Result<NetworkHealth> {
+pub(super) fn network(context: &CommandContext) -> Result<NetworkHealth> {
     match NodeClient::new(context)?.get("/health/ready", &[]) {
         Ok(answer) => typed(answer.get("network").unwrap_or(&answer)),
-        Err(Failure::Refused(problem)) => of_unready_node(problem),
+        Err(CommandError::Refused(problem)) => health_from_error(problem),
         Err(failure) => Err(failure),
     }
 }
 
 /// Reads the network from the refusal of a node that is not ready. Such a node always has a finding.
-fn of_unready_node(problem: Value) -> Result<NetworkHealth> {
-    let Some(network) = problem.get("network") else { return Err(Failure::Refused(problem)) };
+fn health_from_error(problem: Value) -> Result<NetworkHealth> {
+    let Some(network) = problem.get("network") else { return Err(CommandError::Refused(problem)) };
     let mut network: NetworkHealth = typed(network)?;
     if network.findings.is_empty() {
         let text = |name| problem.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
@@ -41,7 +41,7 @@ fn of_unready_node(problem: Value) -> Result<NetworkHealth> {
     Ok(network)
 }
 
-fn table(output: &Output, nodes: &[PeerHealth]) -> Vec<String> {
+fn table(output: &Printer, nodes: &[PeerHealth]) -> Vec<String> {
     let legend = output.message(&OutputMessage::new("cli.status.columns"));
     let head = legend.title.split(", ").map(String::from).collect();
     let rows: Vec<Vec<String>> = [head].into_iter().chain(nodes.iter().map(cells)).collect();
@@ -68,7 +68,7 @@ mod tests {
     #[test]
     fn unready_node_always_has_a_finding() {
         let network = json!({ "quorum": true, "nodes": [], "findings": [] });
-        let found = of_unready_node(json!({ "type": "node.not-ready", "title": "Not ready", "network": network }));
+        let found = health_from_error(json!({ "type": "node.not-ready", "title": "Not ready", "network": network }));
         let codes = found.ok().map(|network| network.findings.into_iter().map(|finding| finding.code).collect());
         assert_eq!(codes, Some(vec!["node.not-ready".to_owned()]));
     }

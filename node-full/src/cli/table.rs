@@ -1,12 +1,12 @@
 //! Tables with headings and aligned columns.
 
-use super::output::Output;
+use super::output::Printer;
 use medproof_basics::text::printable_name;
 use unicode_width::UnicodeWidthStr;
 
 /// Lays out `rows` under the headings in the phrase `headings`, which separates them with `|`.
 pub(super) fn table<const N: usize>(
-    output: &Output,
+    output: &Printer,
     headings: &str,
     rows: impl IntoIterator<Item = [String; N]>,
 ) -> Vec<String> {

@@ -1,31 +1,33 @@
 //! `medproof order` and `medproof delivery`: records trade steps and compares deliveries with despatch advices.
 
 use super::{
-    Context,
-    labels::Labels,
+    CommandContext,
+    labels::LabelResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result, item_text},
-    serials::{Source, read_json},
+    serials::{CodeSource, read_json},
     table::table,
 };
 use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, error::NodeError};
-use medproof_server::trade::types::{Delivery as Found, NewTradeStep, RecordedStep, Step, TradeStep, Trades};
+use medproof_server::trade::types::{
+    DeliveryReport as Found, NewTradeStep, RecordedStep, TradeStep, TradeStepKind, TradeStepPage,
+};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
 /// The steps of a trade, from the order to the discrepancy report.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Order {
+pub(crate) enum OrderCommand {
     /// List the member's trade steps, newest first.
     List,
     /// Record a step. Its document stays with the two parties; the ledger holds a commitment to it.
-    Add(NewStep),
+    Add(NewStepArgs),
 }
 
 /// Compare a delivery with what was sent.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Delivery {
+pub(crate) enum DeliveryCommand {
     /// List missing, extra and mismatched packs; do this before you unpack the cases.
     Check(DeliveryArgs),
     /// Compare, and send the result to the sender as a discrepancy report.
@@ -40,10 +42,10 @@ pub(crate) enum Delivery {
 
 /// A step of a trade.
 #[derive(Debug, Args)]
-pub(crate) struct NewStep {
+pub(crate) struct NewStepArgs {
     /// The kind of step.
     #[arg(value_enum)]
-    step: Step,
+    step: TradeStepKind,
     /// The other member's number.
     #[arg(long)]
     with: u32,
@@ -62,29 +64,29 @@ pub(crate) struct DeliveryArgs {
     #[arg(long)]
     advice: String,
     #[command(flatten)]
-    scans: Source,
+    scans: CodeSource,
 }
 
-impl Order {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl OrderCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         match self {
             Self::List => {
                 let found = node.get("/v1/orders", &[])?;
-                let (Trades { steps, .. }, labels) = (typed(&found)?, Labels::new(context));
+                let (TradeStepPage { steps, .. }, labels) = (typed(&found)?, LabelResolver::new(context));
                 let lines =
                     table(&context.output, "columns.orders", steps.iter().map(|step| cells(context, &labels, step)));
                 Ok(CommandOutput::lines(lines, found))
             }
-            Self::Add(NewStep { step, with, follows, document }) => {
+            Self::Add(NewStepArgs { step, with, follows, document }) => {
                 record_step(context, &node, (step, with, follows), read_json(context, &document)?)
             }
         }
     }
 }
 
-impl Delivery {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl DeliveryCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         match self {
             Self::Check(count) => report_output(count.check(&node)?),
@@ -92,7 +94,8 @@ impl Delivery {
                 let report = count.check(&node)?;
                 let sender = typed::<Found>(&report)?.from.first().copied();
                 let sender = sender.ok_or_else(|| NodeError::new(Code::CliDeliveryNobody))?;
-                let taken = record_step(context, &node, (Step::Discrepancy, sender, Some(follows)), report.clone())?;
+                let taken =
+                    record_step(context, &node, (TradeStepKind::Discrepancy, sender, Some(follows)), report.clone())?;
                 let checked = report_output(report)?;
                 let lines = taken.lines.into_iter().chain(checked.lines).collect();
                 let view = json!({ "receipt": taken.view, "report": checked.view });
@@ -110,15 +113,15 @@ impl DeliveryArgs {
 
 /// Records a step and prints its id, which the next step refers to.
 fn record_step(
-    context: &Context,
+    context: &CommandContext,
     node: &NodeClient,
-    (step, with, follows): (Step, u32, Option<String>),
+    (step, with, follows): (TradeStepKind, u32, Option<String>),
     document: Value,
 ) -> Result<CommandOutput> {
     let receipt =
         node.post("/v1/orders", &[], &NewTradeStep { step, counterparty: with, follows, trade: None, document })?;
     let RecordedStep { trade, .. } = typed(&receipt)?;
-    let (step, member) = (step_name(context, json!(step).as_str()), Labels::new(context).member(with));
+    let (step, member) = (step_name(context, json!(step).as_str()), LabelResolver::new(context).member(with));
     let mut answer = context.output.recorded("done.order", &[("step", &step), ("member", &member)], receipt);
     answer.lines.extend([context.output.phrase("done.order-id", &[]), trade]);
     Ok(answer)
@@ -140,11 +143,11 @@ fn report_output(report: Value) -> Result<CommandOutput> {
     Ok(CommandOutput { lines, exit: u8::from(differ > 0), ..CommandOutput::message(message, report) })
 }
 
-fn cells(context: &Context, labels: &Labels<'_>, step: &TradeStep) -> [String; 5] {
+fn cells(context: &CommandContext, labels: &LabelResolver<'_>, step: &TradeStep) -> [String; 5] {
     let name = step_name(context, step.step.as_deref());
     [step.day.clone(), name, labels.member(step.member), labels.member(step.counterparty), step.trade.clone()]
 }
 
-fn step_name(context: &Context, step: Option<&str>) -> String {
+fn step_name(context: &CommandContext, step: Option<&str>) -> String {
     step.map(|step| context.output.phrase(&format!("step.{step}"), &[])).unwrap_or_default()
 }

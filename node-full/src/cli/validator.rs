@@ -1,17 +1,17 @@
 //! `medproof validator`: the validator set and this node's validator key.
 
 use super::{
-    Context,
+    CommandContext,
     approval::save_request,
-    confirm::Confirmation,
-    labels::Labels,
+    confirm::ConfirmationArgs,
+    labels::LabelResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result},
     run_file::RunFile,
     table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_basics::{code::Code, config::Config, error::NodeError, folder::Folder, keyring};
+use medproof_basics::{code::Code, config::Config, error::NodeError, folder::DataFolder, keyring};
 use medproof_ledger::node;
 use medproof_server::public::types::chain::{NewValidators, SigningSet, ValidatorView};
 use serde_json::{Value, json};
@@ -19,20 +19,20 @@ use std::{collections::BTreeMap, path::PathBuf};
 
 /// Manage the validators, which sign the blocks.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Validator {
+pub(crate) enum ValidatorCommand {
     /// List the validators of the next block, with their voting power.
     List,
     /// Show this node's validator key and peer address.
     Own,
     /// Replace a validator key that may no longer sign; stop the node first.
-    New(Confirmation),
+    New(ConfirmationArgs),
     /// Ask the validators to approve adding or removing validators.
-    Change(Change),
+    Change(ValidatorChangeArgs),
 }
 
 /// Changes to the validator set.
 #[derive(Debug, Args)]
-pub(crate) struct Change {
+pub(crate) struct ValidatorChangeArgs {
     /// A validator key to add, with its voting power, as `KEY=1`; may be given more than once.
     #[arg(long = "add", value_name = "KEY=POWER", value_parser = parse_power)]
     added: Vec<(String, u32)>,
@@ -44,8 +44,8 @@ pub(crate) struct Change {
     file: PathBuf,
 }
 
-impl Validator {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl ValidatorCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         match self {
             Self::List => list(context),
             Self::Own => own(context),
@@ -55,8 +55,8 @@ impl Validator {
     }
 }
 
-impl Change {
-    fn request_approval(&self, context: &Context) -> Result<CommandOutput> {
+impl ValidatorChangeArgs {
+    fn request_approval(&self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let mut powers = voting_powers(&node.get("/v1/validators", &[])?)?;
         for key in &self.removed {
@@ -70,7 +70,7 @@ impl Change {
     }
 }
 
-fn own(context: &Context) -> Result<CommandOutput> {
+fn own(context: &CommandContext) -> Result<CommandOutput> {
     let key = own_key(&context.folder)?;
     let listen = match RunFile::find(&context.folder)? {
         Some(run) => run.p2p,
@@ -81,14 +81,14 @@ fn own(context: &Context) -> Result<CommandOutput> {
     Ok(CommandOutput::lines(lines, json!({ "key": key, "peer": peer })))
 }
 
-fn own_key(folder: &Folder) -> Result<String> {
+fn own_key(folder: &DataFolder) -> Result<String> {
     Ok(keyring::to_hex(&keyring::public_key(&node::validator_key(folder)?.key).0))
 }
 
-fn list(context: &Context) -> Result<CommandOutput> {
+fn list(context: &CommandContext) -> Result<CommandOutput> {
     let found = NodeClient::new(context)?.get("/v1/validators", &[])?;
     let own = own_key(&context.folder)?;
-    let labels = Labels::new(context);
+    let labels = LabelResolver::new(context);
     let rows = voting_powers(&found)?.into_iter().map(|(key, power)| {
         let member = labels.validator_owner(&key) + if key == own { " *" } else { "" };
         [key, power.to_string(), member]
@@ -100,7 +100,7 @@ fn list(context: &Context) -> Result<CommandOutput> {
     ))
 }
 
-fn new(context: &Context, confirmation: &Confirmation) -> Result<CommandOutput> {
+fn new(context: &CommandContext, confirmation: &ConfirmationArgs) -> Result<CommandOutput> {
     RunFile::require_stopped(&context.folder)?;
     confirmation.require_for(&context.output, "ask.validator-new", || context.folder.path().display().to_string())?;
     let key = keyring::to_hex(&node::new_validator_key(&context.folder)?.0);

@@ -12,9 +12,9 @@ use medproof_core::{
     header::{Header, HeaderFields, Height, UnixMillis},
     state::Path,
 };
-use medproof_store::{LeafChanges, LogTail, LoggedEvent, NewBlock, Options, StagedChanges, Store, View};
+use medproof_store::{LeafChanges, LogTail, LoggedEvent, NewBlock, StagedChanges, Store, StoreOptions, StoreView};
 use std::{env, fs, sync::mpsc, thread, time::Instant};
-use support::{Chain, Rng, certify, key, logged};
+use support::{ReferenceChain, Rng, certify, key, logged_event};
 
 fn main() {
     if env::args().any(|arg| arg == "--test") {
@@ -23,15 +23,16 @@ fn main() {
     let packs: u64 = env::var("MEDPROOF_BENCH_PACKS").map_or(1_000_000, |packs| packs.parse().unwrap());
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("store");
-    let options = Options { cache_bytes: 512 << 20, ..Options::default() };
+    let options = StoreOptions { cache_bytes: 512 << 20, ..StoreOptions::default() };
     print_machine_info();
     let store = Store::create(&path, &key(), &options).unwrap();
-    let mut bench = Bench { chain: Chain::new(), known: Vec::new(), rng: Rng(1), tail: LogTail::empty() };
+    let mut bench =
+        StoreBenchmark { chain: ReferenceChain::new(), known: Vec::new(), rng: Rng(1), tail: LogTail::empty() };
     let rows = [
-        bench.packs(&store, "insert, blocks of 10,000", 10_000, packs / 10_000, false),
-        bench.packs(&store, "update, blocks of 10,000", 10_000, 20, true),
-        bench.packs(&store, "update, blocks of 50,000", 50_000, 8, true),
-        bench.packs(&store, "update, blocks of 100", 100, 100, true),
+        bench.measure_commits(&store, "insert, blocks of 10,000", 10_000, packs / 10_000, false),
+        bench.measure_commits(&store, "update, blocks of 10,000", 10_000, 20, true),
+        bench.measure_commits(&store, "update, blocks of 50,000", 50_000, 8, true),
+        bench.measure_commits(&store, "update, blocks of 100", 100, 100, true),
     ];
     drop(store);
     println!("\n| packs in one block | per second | stage ms | commit ms | CPU µs a pack |");
@@ -69,25 +70,25 @@ fn main() {
     );
 }
 
-struct Bench {
-    chain: Chain,
+struct StoreBenchmark {
+    chain: ReferenceChain,
     known: Vec<Path>,
     rng: Rng,
     tail: LogTail,
 }
 
-impl Bench {
+impl StoreBenchmark {
     /// Commits blocks while the next one is staged on another thread, as a node does.
-    fn packs(&mut self, store: &Store, name: &str, size: u64, blocks: u64, update: bool) -> String {
+    fn measure_commits(&mut self, store: &Store, name: &str, size: u64, blocks: u64, update: bool) -> String {
         let batches: Vec<LeafChanges> = (0..blocks).map(|_| self.batch(size, update)).collect();
         let (start, cpu) = (Instant::now(), cpu_seconds());
         let (send, receive) = mpsc::sync_channel::<StagedChanges>(0);
-        let (send_view, views) = mpsc::channel::<View>();
+        let (send_view, views) = mpsc::channel::<StoreView>();
         let (mut staging, mut committing) = (0.0, 0.0);
         let first = store.view();
         thread::scope(|scope| {
             let stager = scope.spawn(move || {
-                let (mut time, mut view, mut below): (f64, View, Option<StagedChanges>) = (0.0, first, None);
+                let (mut time, mut view, mut below): (f64, StoreView, Option<StagedChanges>) = (0.0, first, None);
                 for (number, batch) in batches.into_iter().enumerate() {
                     // The second-to-last block is committed, but the last one may not be yet.
                     if number >= 2 {
@@ -145,7 +146,7 @@ impl Bench {
     fn block(&mut self, staged: StagedChanges) -> NewBlock {
         let chain = &mut self.chain;
         let height = chain.headers.len() as u64;
-        let events: Vec<LoggedEvent> = vec![logged(height, 0)];
+        let events: Vec<LoggedEvent> = vec![logged_event(height, 0)];
         self.tail = self.tail.append(events.iter().map(|event| &event.entry[..])).unwrap();
         let header = Header::from(&HeaderFields {
             chain_id: medproof_core::hash::sha256(b"chain"),
@@ -164,7 +165,7 @@ impl Bench {
         NewBlock { header, certificate, next_set: Some(chain.set.clone()), events, staged, rows: Vec::new() }
     }
 
-    fn proofs(&mut self, view: &View) {
+    fn proofs(&mut self, view: &StoreView) {
         println!("\n| proof | µs of CPU | bytes |\n|---|---|---|");
         let mut one = |name: &str, paths: usize, known: bool| {
             let rounds = 2000;

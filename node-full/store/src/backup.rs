@@ -13,8 +13,8 @@ use crate::{
     error::{HeaderRef, StoreError, StoreVersion},
     migrate::migrate,
     sealed::StoreKey,
-    store::{Options, STORE_VERSION, Store},
-    view::View,
+    store::{STORE_VERSION, Store, StoreOptions},
+    view::StoreView,
 };
 use medproof_core::{hash::Digest, header::Height};
 use serde::{Deserialize, Serialize};
@@ -29,7 +29,7 @@ use std::{
 /// A summary of a backup's contents.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Manifest {
+pub struct BackupManifest {
     /// The version of the store file.
     pub version: StoreVersion,
     /// The newest header; `None` in a store without blocks.
@@ -55,20 +55,20 @@ impl Store {
         folder: &Path,
         key: &StoreKey,
         progress: &mut dyn FnMut(u64),
-    ) -> Result<Manifest, StoreError> {
+    ) -> Result<BackupManifest, StoreError> {
         let view = self.view();
         fs::create_dir(folder)?;
         let file = folder.join(STORE_FILE);
         copy(&view, &file, key, progress)?;
         let (file_bytes, file_hash) = hash_file(&file)?;
-        let manifest = Manifest::from_view(&view, file_bytes, file_hash)?;
+        let manifest = BackupManifest::from_view(&view, file_bytes, file_hash)?;
         write_atomically(&folder.join(MANIFEST_FILE), manifest.to_json().as_bytes())?;
         Ok(manifest)
     }
 
     /// Verifies a backup and restores it to a new store at `path`.
-    pub fn restore(folder: &Path, path: &Path, key: &StoreKey) -> Result<Manifest, StoreError> {
-        let manifest = Manifest::read(folder)?;
+    pub fn restore(folder: &Path, path: &Path, key: &StoreKey) -> Result<BackupManifest, StoreError> {
+        let manifest = BackupManifest::read(folder)?;
         if !folder.join(STORE_FILE).try_exists()? {
             return Err(StoreError::Manifest);
         }
@@ -93,7 +93,7 @@ impl Store {
         if let Some(migrated) = migrate(&unfinished, key, &mut |_| {})? {
             fs::remove_file(migrated.backup)?;
         }
-        let store = Self::open_on(Arc::new(FileDisk::open(&unfinished)?), key, &Options::default())?;
+        let store = Self::open_on(Arc::new(FileDisk::open(&unfinished)?), key, &StoreOptions::default())?;
         if store.view().mark() != manifest.newest {
             return Err(StoreError::Manifest);
         }
@@ -105,7 +105,7 @@ impl Store {
     }
 }
 
-impl Manifest {
+impl BackupManifest {
     /// Reads the manifest of a backup.
     pub fn read(folder: &Path) -> Result<Self, StoreError> {
         let text = match fs::read(folder.join(MANIFEST_FILE)) {
@@ -116,7 +116,7 @@ impl Manifest {
         json.parse().ok_or(StoreError::Manifest)
     }
 
-    fn from_view(view: &View, file_bytes: u64, file_hash: Digest) -> Result<Self, StoreError> {
+    fn from_view(view: &StoreView, file_bytes: u64, file_hash: Digest) -> Result<Self, StoreError> {
         let counts = view.counts()?;
         Ok(Self {
             version: STORE_VERSION,
@@ -160,7 +160,7 @@ struct ManifestJson {
 }
 
 impl ManifestJson {
-    fn parse(self) -> Option<Manifest> {
+    fn parse(self) -> Option<BackupManifest> {
         let newest = match (self.height, &self.header_hash) {
             (Some(height), Some(hash)) => Some(HeaderRef { height: Height(height), hash: digest(hash)? }),
             (None, None) => None,
@@ -170,7 +170,7 @@ impl ManifestJson {
             Some(id) => Some(digest(id)?),
             None => None,
         };
-        (self.format == FORMAT).then_some(Manifest {
+        (self.format == FORMAT).then_some(BackupManifest {
             version: StoreVersion(self.version),
             newest,
             chain_id,
@@ -183,8 +183,8 @@ impl ManifestJson {
 }
 
 /// Copies every table of a view into a new store at `path`.
-fn copy(view: &View, path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Result<(), StoreError> {
-    let copy = Store::create(path, key, &Options::default())?;
+fn copy(view: &StoreView, path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Result<(), StoreError> {
+    let copy = Store::create(path, key, &StoreOptions::default())?;
     let mut rows = 0;
     for table in view.source().table_names()? {
         copy.copy_table(view.source(), &table, &mut || {
@@ -238,28 +238,28 @@ const RESTORE_TEMP_FILE: &str = "restoring.redb";
 #[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use super::*;
-    use crate::{Row, downgrade::downgrade_store, migrate::PREVIOUS_VERSION};
+    use crate::{RowWrite, downgrade::downgrade_store, migrate::PREVIOUS_VERSION};
 
     #[test]
     fn restore_migrates_an_older_backup() {
         let folder = tempfile::tempdir().unwrap();
         let at = |name: &str| folder.path().join(name);
         let (path, backup, key) = (at("ledger.redb"), at("backup"), StoreKey::new([5; 32]));
-        let store = Store::create(&path, &key, &Options::default()).unwrap();
-        store.put_rows(&[Row { table: "a", key: vec![1], value: Some(vec![2]) }]).unwrap();
+        let store = Store::create(&path, &key, &StoreOptions::default()).unwrap();
+        store.put_rows(&[RowWrite { table: "a", key: vec![1], value: Some(vec![2]) }]).unwrap();
         let manifest = store.backup_to(&backup, &key, &mut |_| {}).unwrap();
         drop(store);
         let file = backup.join(STORE_FILE);
         downgrade_store(&file, &key).unwrap();
         let (file_bytes, file_hash) = hash_file(&file).unwrap();
-        let older = Manifest { version: PREVIOUS_VERSION, file_bytes, file_hash, ..manifest };
+        let older = BackupManifest { version: PREVIOUS_VERSION, file_bytes, file_hash, ..manifest };
         fs::write(backup.join(MANIFEST_FILE), older.to_json()).unwrap();
         fs::remove_file(&path).unwrap();
         // A safety copy from `migrate`, and a leftover from an interrupted restore.
         fs::write(at("ledger.v1"), b"kept").unwrap();
         fs::write(at("restoring.v1"), b"left").unwrap();
         assert_eq!(Store::restore(&backup, &path, &key), Ok(older));
-        let store = Store::open(&path, &key, &Options::default()).unwrap();
+        let store = Store::open(&path, &key, &StoreOptions::default()).unwrap();
         assert_eq!(store.view().row("a", &[1]).unwrap(), Some(vec![2]));
         let mut names: Vec<_> = fs::read_dir(folder.path()).unwrap().map(|entry| entry.unwrap().file_name()).collect();
         names.sort();

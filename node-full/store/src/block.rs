@@ -3,9 +3,9 @@
 use crate::{
     error::{BlockError, StoreError},
     log::TileRow,
-    rows::Row,
+    rows::RowWrite,
     tree::StagedChanges,
-    view::View,
+    view::StoreView,
 };
 use medproof_core::{
     certificate::Certificate,
@@ -29,7 +29,7 @@ pub struct NewBlock {
     /// The staged state changes.
     pub staged: StagedChanges,
     /// Rows to write to the caller's own tables.
-    pub rows: Vec<Row>,
+    pub rows: Vec<RowWrite>,
 }
 
 /// An event and its log entry.
@@ -45,7 +45,7 @@ pub struct LoggedEvent {
 /// A proposal that is not decided yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
-pub struct Undecided {
+pub struct UndecidedProposal {
     /// The round in which it was proposed.
     pub round: u32,
     /// The hash of its header.
@@ -62,7 +62,7 @@ pub(crate) struct CheckedBlock {
 
 impl NewBlock {
     /// Validates the block against its header and verifies its certificate.
-    pub(crate) fn check(&self, view: &View) -> Result<CheckedBlock, StoreError> {
+    pub(crate) fn check(&self, view: &StoreView) -> Result<CheckedBlock, StoreError> {
         let fields = self.header.fields().ok_or(StoreError::Block(BlockError::Version))?;
         self.check_parent(view, &fields)?;
         self.check_certificate(view)?;
@@ -83,7 +83,7 @@ impl NewBlock {
         Ok(CheckedBlock { fields, tiles })
     }
 
-    fn check_parent(&self, view: &View, fields: &HeaderFields) -> Result<(), StoreError> {
+    fn check_parent(&self, view: &StoreView, fields: &HeaderFields) -> Result<(), StoreError> {
         let expected = view.tip().map_or(Height(0), |tip| Height(tip.height().0 + 1));
         if fields.height != expected {
             return Err(StoreError::Block(BlockError::Height { expected, found: fields.height }));
@@ -97,7 +97,7 @@ impl NewBlock {
         if follows { Ok(()) } else { Err(StoreError::Block(BlockError::Parent)) }
     }
 
-    fn check_certificate(&self, view: &View) -> Result<(), StoreError> {
+    fn check_certificate(&self, view: &StoreView) -> Result<(), StoreError> {
         match (&self.certificate, view.tip()) {
             (None, None) => Ok(()),
             (Some(certificate), Some(_)) => {

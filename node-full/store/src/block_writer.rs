@@ -5,7 +5,7 @@ use crate::{
     dense,
     error::StoreError,
     log::{TILE_WIDTH, put_entry},
-    record::Record,
+    record::RecordId,
     rows,
     sealed::DamageTracker,
     tables::{self, BytesTable},
@@ -37,16 +37,16 @@ impl BlockWriter<'_> {
     fn write_chain(&self) -> Result<(), StoreError> {
         let fields = &self.checked.fields;
         let height = fields.height.0.to_be_bytes();
-        self.put(tables::HEADER, &height, self.block.header.raw(), Record::Header(fields.height))?;
+        self.put(tables::HEADER, &height, self.block.header.raw(), RecordId::Header(fields.height))?;
         if let Some(certificate) = &self.block.certificate {
             let bytes = certificate.to_wire();
-            self.put(tables::CERTIFICATE, &height, &bytes, Record::Certificate(fields.height))?;
+            self.put(tables::CERTIFICATE, &height, &bytes, RecordId::Certificate(fields.height))?;
         }
         if let Some(set) = &self.block.next_set {
-            self.put(tables::SET, &set.hash().0, &set.to_wire(), Record::Set(*set.hash()))?;
+            self.put(tables::SET, &set.hash().0, &set.to_wire(), RecordId::Set(*set.hash()))?;
         }
         if fields.set_hash != fields.next_set_hash {
-            self.put(tables::HANDOVER, &height, &[], Record::HandOver(fields.height))?;
+            self.put(tables::HANDOVER, &height, &[], RecordId::HandOver(fields.height))?;
         }
         Ok(())
     }
@@ -55,7 +55,7 @@ impl BlockWriter<'_> {
         let events = &self.block.events;
         if !events.is_empty() {
             let height = self.checked.fields.height.0.to_be_bytes();
-            self.put(tables::START, &first.to_be_bytes(), &height, Record::Engine)?;
+            self.put(tables::START, &first.to_be_bytes(), &height, RecordId::Engine)?;
         }
         let position = |offset: usize| (first + offset as u64).to_be_bytes();
         let events = || events.iter().enumerate();
@@ -66,7 +66,7 @@ impl BlockWriter<'_> {
 
     /// Appends the entries to the last bundle, starting new bundles as needed.
     fn write_bundles(&self, first: u64) -> Result<(), StoreError> {
-        let to_error = |e: redb::Error| self.health.to_error(e, Record::Entry(LeafIndex(first)));
+        let to_error = |e: redb::Error| self.health.to_error(e, RecordId::Entry(LeafIndex(first)));
         let mut table = self.txn.open_table(tables::BUNDLE).map_err(|e| to_error(e.into()))?;
         let mut rest = self.block.events.as_slice();
         let mut position = first;
@@ -88,14 +88,14 @@ impl BlockWriter<'_> {
 
     fn write_tree(&self) -> Result<(), StoreError> {
         let staged = &self.block.staged;
-        let to_error = |e: redb::Error| self.health.to_error(e, Record::Engine);
+        let to_error = |e: redb::Error| self.health.to_error(e, RecordId::Engine);
         let mut leaves = self.txn.open_table(tables::LEAF).map_err(|e| to_error(e.into()))?;
         for &(path, value) in dense::order(&Vec::from_iter(&staged.leaves)) {
             let done = match value {
                 Some(value) => leaves.insert(path.as_bytes(), &value[..]).map(drop),
                 None => leaves.remove(path.as_bytes()).map(drop),
             };
-            done.map_err(|e| self.health.to_error(e, Record::Leaf(*path)))?;
+            done.map_err(|e| self.health.to_error(e, RecordId::Leaf(*path)))?;
         }
         let mut nodes = self.txn.open_table(tables::NODE).map_err(|e| to_error(e.into()))?;
         for (key, node) in &staged.nodes {
@@ -107,18 +107,18 @@ impl BlockWriter<'_> {
         }
         match staged.root.leaves {
             0 => self.remove(tables::META, tables::META_ROOT),
-            _ => self.put(tables::META, tables::META_ROOT, &staged.root.to_bytes(), Record::Meta),
+            _ => self.put(tables::META, tables::META_ROOT, &staged.root.to_bytes(), RecordId::Meta),
         }
     }
 
     fn prune_undecided(&self) -> Result<(), StoreError> {
         let end = (self.checked.fields.height.0 + 1).to_be_bytes();
-        let to_error = |e: redb::Error| self.health.to_error(e, Record::Undecided(self.checked.fields.height));
+        let to_error = |e: redb::Error| self.health.to_error(e, RecordId::Undecided(self.checked.fields.height));
         let mut table = self.txn.open_table(tables::UNDECIDED).map_err(|e| to_error(e.into()))?;
         table.retain_in::<&[u8], _>(..&end[..], |_, _| false).map_err(|e| to_error(e.into()))
     }
 
-    fn put(&self, table: BytesTable<'_>, key: &[u8], value: &[u8], record: Record) -> Result<(), StoreError> {
+    fn put(&self, table: BytesTable<'_>, key: &[u8], value: &[u8], record: RecordId) -> Result<(), StoreError> {
         let mut table = self.txn.open_table(table).map_err(|e| self.health.to_error(e, record.clone()))?;
         table.insert(key, value).map_err(|e| self.health.to_error(e, record))?;
         Ok(())
@@ -129,7 +129,7 @@ impl BlockWriter<'_> {
         table: BytesTable<'_>,
         rows: impl Iterator<Item = ([u8; N], &'a [u8])>,
     ) -> Result<(), StoreError> {
-        let to_error = |e: redb::Error| self.health.to_error(e, Record::Engine);
+        let to_error = |e: redb::Error| self.health.to_error(e, RecordId::Engine);
         let mut table = self.txn.open_table(table).map_err(|e| to_error(e.into()))?;
         for (key, value) in rows {
             table.insert(&key[..], value).map_err(|e| to_error(e.into()))?;
@@ -138,7 +138,7 @@ impl BlockWriter<'_> {
     }
 
     fn remove(&self, table: BytesTable<'_>, key: &[u8]) -> Result<(), StoreError> {
-        let to_error = |e: redb::Error| self.health.to_error(e, Record::Engine);
+        let to_error = |e: redb::Error| self.health.to_error(e, RecordId::Engine);
         let mut table = self.txn.open_table(table).map_err(|e| to_error(e.into()))?;
         table.remove(key).map_err(|e| to_error(e.into()))?;
         Ok(())

@@ -7,11 +7,11 @@
 use crate::{
     error::{DamageKind, StoreError},
     log::{LogTail, decode_tile},
-    record::Record,
+    record::RecordId,
     tables::{self, ROW_PREFIX},
     tip::check_certificate,
     tree::{BUCKET_LEAVES, NodeKey, SubtreeSummary, TreeRead, recompute_summary},
-    view::View,
+    view::StoreView,
 };
 use medproof_core::{
     header::{Header, Height},
@@ -21,7 +21,7 @@ use medproof_core::{
 /// A part of the store that is checked separately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
-pub enum Section {
+pub enum CheckSection {
     /// Headers, certificates, validator sets.
     Chain,
     /// Entries, events, tiles.
@@ -35,9 +35,9 @@ pub enum Section {
 /// The progress of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a report of two numbers")]
-pub struct Progress {
+pub struct CheckProgress {
     /// The section being checked.
-    pub section: Section,
+    pub section: CheckSection,
     /// Number of records checked so far.
     pub done: u64,
     /// Total number of records in the section.
@@ -47,14 +47,14 @@ pub struct Progress {
 /// The result of a check.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Report {
+pub struct CheckReport {
     /// Number of records checked.
     pub checked: u64,
     /// The damage found. Checking a section stops at its first error, so there is at most one per section.
     pub damage: Vec<StoreError>,
 }
 
-impl Report {
+impl CheckReport {
     /// Records the result of checking one section.
     pub(crate) fn record(&mut self, result: Result<u64, StoreError>) {
         match result {
@@ -70,30 +70,31 @@ impl Report {
 }
 
 /// Every section, in the order in which they are checked.
-pub(crate) const SECTIONS: [Section; 4] = [Section::Chain, Section::Log, Section::State, Section::Rows];
+pub(crate) const SECTIONS: [CheckSection; 4] =
+    [CheckSection::Chain, CheckSection::Log, CheckSection::State, CheckSection::Rows];
 
 /// A check in progress.
-pub(crate) struct Check<'a> {
-    view: &'a View,
-    section: Section,
+pub(crate) struct SectionChecker<'a> {
+    view: &'a StoreView,
+    section: CheckSection,
     done: u64,
     total: u64,
-    progress: &'a mut dyn FnMut(Progress),
+    progress: &'a mut dyn FnMut(CheckProgress),
 }
 
-impl<'a> Check<'a> {
+impl<'a> SectionChecker<'a> {
     /// Checks one section and returns the number of records in it.
     pub(crate) fn run(
-        view: &'a View,
-        section: Section,
-        progress: &'a mut dyn FnMut(Progress),
+        view: &'a StoreView,
+        section: CheckSection,
+        progress: &'a mut dyn FnMut(CheckProgress),
     ) -> Result<u64, StoreError> {
         let mut check = Self { view, section, done: 0, total: 0, progress };
         match section {
-            Section::Chain => check.chain()?,
-            Section::Log => check.log()?,
-            Section::State => check.state()?,
-            Section::Rows => check.rows()?,
+            CheckSection::Chain => check.chain()?,
+            CheckSection::Log => check.log()?,
+            CheckSection::State => check.state()?,
+            CheckSection::Rows => check.rows()?,
         }
         check.report();
         Ok(check.done)
@@ -107,36 +108,36 @@ impl<'a> Check<'a> {
     }
 
     fn report(&mut self) {
-        (self.progress)(Progress { section: self.section, done: self.done, total: self.total });
+        (self.progress)(CheckProgress { section: self.section, done: self.done, total: self.total });
     }
 
     fn chain(&mut self) -> Result<(), StoreError> {
         let mut previous: Option<Header> = None;
         self.total = self.view.tip().map_or(0, |tip| tip.height().0 + 1);
         for height in (0..self.total).map(Height) {
-            let header = self.view.header(height)?.ok_or(absent(Record::Header(height)))?;
+            let header = self.view.header(height)?.ok_or(absent(RecordId::Header(height)))?;
             let follows =
                 header.height() == height && previous.as_ref().is_none_or(|previous| follows(previous, &header));
-            ensure(follows, Record::Header(height))?;
+            ensure(follows, RecordId::Header(height))?;
             check_certificate(self.view, &header)?;
             for hash in [header.set_hash(), header.next_set_hash()] {
-                let set = self.view.set(hash)?.ok_or(absent(Record::Set(*hash)))?;
-                ensure(set.hash() == hash, Record::Set(*hash))?;
+                let set = self.view.set(hash)?.ok_or(absent(RecordId::Set(*hash)))?;
+                ensure(set.hash() == hash, RecordId::Set(*hash))?;
             }
             previous = Some(header);
             self.step();
         }
         let changes = self.view.hand_overs(Height(0), usize::MAX)?;
         let wrong = changes.iter().find(|change| change.header.set_hash() == change.header.next_set_hash());
-        wrong.map_or(Ok(()), |change| ensure(false, Record::HandOver(change.header.height())))
+        wrong.map_or(Ok(()), |change| ensure(false, RecordId::HandOver(change.header.height())))
     }
 
     fn log(&mut self) -> Result<(), StoreError> {
         self.total = self.view.log_size().0;
         let mut tail = LogTail::empty();
         for height in (0..self.view.tip().map_or(0, |tip| tip.height().0 + 1)).map(Height) {
-            let range = self.view.block_entries(height)?.ok_or(absent(Record::Header(height)))?;
-            ensure(range.start == tail.size().0 && range.start <= range.end, Record::Header(height))?;
+            let range = self.view.block_entries(height)?.ok_or(absent(RecordId::Header(height)))?;
+            ensure(range.start == tail.size().0 && range.start <= range.end, RecordId::Header(height))?;
             let entries: Result<Vec<_>, _> = range.map(|index| self.entry(LeafIndex(index), height)).collect();
             let (next, tiles) = tail.append_rows(entries?.iter().map(Vec::as_slice))?;
             for (key, hashes) in tiles {
@@ -144,7 +145,7 @@ impl<'a> Check<'a> {
             }
             tail = next;
             let log = self.view.header(height)?.and_then(|header| header.log());
-            ensure(log == Some((tail.size(), tail.root())), Record::Header(height))?;
+            ensure(log == Some((tail.size(), tail.root())), RecordId::Header(height))?;
         }
         Ok(())
     }
@@ -152,10 +153,12 @@ impl<'a> Check<'a> {
     fn entry(&mut self, index: LeafIndex, height: Height) -> Result<Vec<u8>, StoreError> {
         let entry = match self.view.own_event(index)? {
             Some(event) => self.view.check_event(index, &event)?,
-            None if index < self.view.moved_before() => self.view.entry(index)?.ok_or(absent(Record::Entry(index)))?,
-            None => return Err(absent(Record::Event(index))),
+            None if index < self.view.moved_before() => {
+                self.view.entry(index)?.ok_or(absent(RecordId::Entry(index)))?
+            }
+            None => return Err(absent(RecordId::Event(index))),
         };
-        ensure(self.view.height_of(index)? == Some(height), Record::Start(index))?;
+        ensure(self.view.height_of(index)? == Some(height), RecordId::Start(index))?;
         self.step();
         Ok(entry)
     }
@@ -165,7 +168,7 @@ impl<'a> Check<'a> {
         let [level, index @ ..] = key;
         let (level, index) = (*level, u64::from_be_bytes(*index));
         let width = u16::try_from(decode_tile(hashes).map_or(0, |hashes| hashes.len())).unwrap_or(u16::MAX);
-        ensure(self.view.tile(level, index, width)?.as_deref() == Some(hashes), Record::Tile { level, index })
+        ensure(self.view.tile(level, index, width)?.as_deref() == Some(hashes), RecordId::Tile { level, index })
     }
 
     fn state(&mut self) -> Result<(), StoreError> {
@@ -215,11 +218,11 @@ fn follows(previous: &Header, header: &Header) -> bool {
         && header.fields().is_some_and(|fields| fields.parent_hash == previous.hash())
 }
 
-fn ensure(condition: bool, record: Record) -> Result<(), StoreError> {
+fn ensure(condition: bool, record: RecordId) -> Result<(), StoreError> {
     if condition { Ok(()) } else { Err(StoreError::damaged(record, DamageKind::Contradicts)) }
 }
 
-const fn absent(record: Record) -> StoreError {
+const fn absent(record: RecordId) -> StoreError {
     StoreError::damaged(record, DamageKind::Absent)
 }
 

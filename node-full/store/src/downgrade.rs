@@ -5,10 +5,10 @@ use crate::{
     error::StoreError,
     log::entries_of,
     migrate::{ENTRY_ROWS, PREVIOUS_VERSION},
-    record::Record,
+    record::RecordId,
     sealed::{FileHeader, StoreKey},
     source::{RowSource, snapshot},
-    store::{Options, Store},
+    store::{Store, StoreOptions},
     tables::{self, BytesTable},
 };
 use std::{path::Path, sync::Arc};
@@ -16,8 +16,8 @@ use std::{path::Path, sync::Arc};
 /// Converts a closed store to the previous version, which has one row per log entry.
 pub fn downgrade_store(path: &Path, key: &StoreKey) -> Result<(), StoreError> {
     let disk: Arc<dyn Disk> = Arc::new(FileDisk::open(path)?);
-    let (db, health) = Store::open_engine(Arc::clone(&disk), key, &Options::default())?;
-    let (from, to_error) = (snapshot(&db, &health)?, |e: redb::Error| health.to_error(e, Record::Engine));
+    let (db, health) = Store::open_engine(Arc::clone(&disk), key, &StoreOptions::default())?;
+    let (from, to_error) = (snapshot(&db, &health)?, |e: redb::Error| health.to_error(e, RecordId::Engine));
     let write = db.begin_write().map_err(|e| to_error(e.into()))?;
     let mut rows = write.open_table(BytesTable::new(ENTRY_ROWS)).map_err(|e| to_error(e.into()))?;
     let mut index = 0_u64;

@@ -1,6 +1,6 @@
 //! Error types of the store.
 
-use crate::record::Record;
+use crate::record::RecordId;
 use medproof_core::{certificate::CertificateError, hash::Digest, header::Height, log::TreeSize};
 use std::{fmt, io};
 
@@ -50,7 +50,7 @@ pub enum StoreError {
     /// The data on disk is corrupted.
     Damaged {
         /// The record that could not be read.
-        record: Record,
+        record: RecordId,
         /// The kind of damage.
         fault: DamageKind,
     },
@@ -185,7 +185,7 @@ impl StoreError {
     }
 
     /// Builds the error for a damaged record.
-    pub(crate) const fn damaged(record: Record, reason: DamageKind) -> Self {
+    pub(crate) const fn damaged(record: RecordId, reason: DamageKind) -> Self {
         Self::Damaged { record, fault: reason }
     }
 }

@@ -1,13 +1,13 @@
 //! Offline integrity check that also works on damaged stores.
 
 use crate::{
-    check::{Check, Progress, Report, SECTIONS, Section},
+    check::{CheckProgress, CheckReport, CheckSection, SECTIONS, SectionChecker},
     disk::FileDisk,
     error::{DamageKind, StoreError},
-    record::Record,
-    scratch::ScratchDisk,
+    record::RecordId,
+    scratch::CopyOnWriteDisk,
     sealed::{FileHeader, HEADER_BYTES, StoreKey},
-    store::{Options, Store},
+    store::{Store, StoreOptions},
 };
 use std::{
     panic::{AssertUnwindSafe, catch_unwind},
@@ -18,15 +18,15 @@ use std::{
 /// Checks the store at `path` section by section, without modifying it.
 ///
 /// The engine fails every operation after the first damaged page, so the store is reopened for each section.
-pub fn fsck(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(Progress)) -> Result<Report, StoreError> {
-    let mut report = Report::default();
+pub fn fsck(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(CheckProgress)) -> Result<CheckReport, StoreError> {
+    let mut report = CheckReport::default();
     for copy in [0, 1] {
         report.record(FileHeader::read_copy(&FileDisk::open(path)?, copy * HEADER_BYTES).map(|_| 1));
     }
     for section in SECTIONS {
         match check_section(path, key, section, progress) {
-            Err(StoreError::Damaged { record: Record::Engine, fault: kind }) => {
-                report.record(Err(StoreError::damaged(Record::Engine, kind)));
+            Err(StoreError::Damaged { record: RecordId::Engine, fault: kind }) => {
+                report.record(Err(StoreError::damaged(RecordId::Engine, kind)));
                 break;
             }
             found @ (Ok(_) | Err(StoreError::Damaged { .. })) => report.record(found),
@@ -39,15 +39,15 @@ pub fn fsck(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(Progress)) -> 
 fn check_section(
     path: &Path,
     key: &StoreKey,
-    section: Section,
-    progress: &mut dyn FnMut(Progress),
+    section: CheckSection,
+    progress: &mut dyn FnMut(CheckProgress),
 ) -> Result<u64, StoreError> {
-    let disk = Arc::new(ScratchDisk::over(FileDisk::open(path)?)?);
+    let disk = Arc::new(CopyOnWriteDisk::over(FileDisk::open(path)?)?);
     // If the file mixes old and new pages, each page still authenticates, but the engine may panic on a state that it
     // considers impossible.
     let checked = catch_unwind(AssertUnwindSafe(|| {
-        let store = Store::open_unchecked(disk, key, &Options::default())?;
-        Check::run(&store.view(), section, progress)
+        let store = Store::open_unchecked(disk, key, &StoreOptions::default())?;
+        SectionChecker::run(&store.view(), section, progress)
     }));
-    checked.unwrap_or(Err(StoreError::damaged(Record::Engine, DamageKind::Contradicts)))
+    checked.unwrap_or(Err(StoreError::damaged(RecordId::Engine, DamageKind::Contradicts)))
 }

@@ -1,7 +1,7 @@
 //! Blocks, event log, state tree and documents in one encrypted file.
 //!
 //! A [`Store`] is a single `redb` database file in which every page is encrypted. Each block is committed in one
-//! durable transaction. A [`View`] is an immutable snapshot of the store after a block. A view either returns a proof
+//! durable transaction. A [`StoreView`] is an immutable snapshot of the store after a block. A view either returns a proof
 //! that core's verifiers accept or reports which record is damaged.
 //!
 //! ```text
@@ -54,9 +54,9 @@ mod transfer;
 mod tree;
 mod view;
 
-pub use backup::{BACKUP_FILES, Manifest};
-pub use block::{LoggedEvent, NewBlock, Undecided};
-pub use check::{Progress, Report, Section};
+pub use backup::{BACKUP_FILES, BackupManifest};
+pub use block::{LoggedEvent, NewBlock, UndecidedProposal};
+pub use check::{CheckProgress, CheckReport, CheckSection};
 #[doc(hidden)]
 pub use compat::*;
 pub use disk::{Disk, FileDisk};
@@ -67,11 +67,11 @@ pub use fsck::fsck;
 pub use log::LogTail;
 pub use migrate::{MigrationReport, migrate};
 pub use newest::{read_newest, write_newest};
-pub use record::Record;
-pub use remote::{Remote, RemoteEvents, RemoteRows};
-pub use rows::{KeyValue, Row, RowRange};
+pub use record::RecordId;
+pub use remote::{RemoteEvents, RemoteRows, RemoteSources};
+pub use rows::{KeyValue, RowRange, RowWrite};
 pub use sealed::StoreKey;
-pub use store::{LeafChanges, Options, STORE_VERSION, Store};
+pub use store::{LeafChanges, STORE_VERSION, Store, StoreOptions};
 pub use transfer::{field, named_table, put_field};
 pub use tree::StagedChanges;
-pub use view::{Counts, PlacedEvent, View};
+pub use view::{EventWithPosition, RecordCounts, StoreView};

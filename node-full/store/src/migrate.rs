@@ -12,10 +12,10 @@ use crate::{
     disk::{FileDisk, sync_folder_of},
     error::{DamageKind, StoreError, StoreVersion},
     log::{TILE_WIDTH, put_entry},
-    record::Record,
+    record::RecordId,
     sealed::{FileHeader, StoreKey},
     source::{RowSource, snapshot},
-    store::{Options, STORE_VERSION, Store},
+    store::{STORE_VERSION, Store, StoreOptions},
     tables,
 };
 use std::{
@@ -78,10 +78,10 @@ pub fn migrate(
 }
 
 fn copy(disk: Arc<FileDisk>, path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Result<(), StoreError> {
-    let (db, health) = Store::open_engine(disk, key, &Options::default())?;
+    let (db, health) = Store::open_engine(disk, key, &StoreOptions::default())?;
     let txn = snapshot(&db, &health)?;
     let source = RowSource { txn: &txn, health: &health };
-    let new = Store::create(path, key, &Options::default())?;
+    let new = Store::create(path, key, &StoreOptions::default())?;
     let mut rows = 0;
     let mut step = || {
         rows += 1;
@@ -96,7 +96,7 @@ fn copy(disk: Arc<FileDisk>, path: &Path, key: &StoreKey, progress: &mut dyn FnM
     }
     drop(new);
     // Reopen the new store to verify its newest block before it replaces the old one.
-    Store::open(path, key, &Options::default()).map(drop)
+    Store::open(path, key, &StoreOptions::default()).map(drop)
 }
 
 /// Groups version 1's per-entry rows into bundles.
@@ -107,7 +107,7 @@ fn bundles(
 ) -> Result<(), StoreError> {
     let mut bundle: (u64, Vec<u8>) = (0, Vec::new());
     source.each_row(ENTRY_ROWS, &mut |key, entry| {
-        let malformed = StoreError::damaged(Record::Engine, DamageKind::Malformed);
+        let malformed = StoreError::damaged(RecordId::Engine, DamageKind::Malformed);
         let number = key.try_into().map(u64::from_be_bytes).map_err(|_| malformed)? / TILE_WIDTH;
         if number != bundle.0 {
             put(&bundle.0.to_be_bytes(), &bundle.1)?;
@@ -130,14 +130,14 @@ pub(crate) const PREVIOUS_VERSION: StoreVersion = StoreVersion(1);
 #[expect(clippy::unwrap_used, reason = "tests")]
 mod tests {
     use super::*;
-    use crate::{Row, downgrade::downgrade_store};
+    use crate::{RowWrite, downgrade::downgrade_store};
 
     #[test]
     fn version_1_becomes_version_2_and_stays_as_a_backup() {
         let folder = tempfile::tempdir().unwrap();
         let (path, key) = (folder.path().join("store"), StoreKey::new([5; 32]));
-        let store = Store::create(&path, &key, &Options::default()).unwrap();
-        store.put_rows(&[Row { table: "a", key: vec![1], value: Some(vec![2]) }]).unwrap();
+        let store = Store::create(&path, &key, &StoreOptions::default()).unwrap();
+        store.put_rows(&[RowWrite { table: "a", key: vec![1], value: Some(vec![2]) }]).unwrap();
         let entries: Vec<Vec<u8>> = (0..700_u16).map(|number| number.to_be_bytes().to_vec()).collect();
         store
             .fill(tables::BUNDLE, &mut |put| {
@@ -155,7 +155,7 @@ mod tests {
         assert_eq!(migrate(&path, &key, &mut |_| {}), Ok(None));
         downgrade_store(&path, &key).unwrap();
         let (found, known) = (PREVIOUS_VERSION, STORE_VERSION);
-        let open = || Store::open(&path, &key, &Options::default());
+        let open = || Store::open(&path, &key, &StoreOptions::default());
         assert_eq!(open().err(), Some(StoreError::OlderVersion { found, known }));
         // Simulate a file left behind by a crashed attempt.
         fs::write(path.with_extension("migrating"), b"half").unwrap();
@@ -167,7 +167,7 @@ mod tests {
         let again = folder.path().join("again");
         fs::copy(&done.backup, &again).unwrap();
         assert!(migrate(&again, &key, &mut |_| {}).unwrap().is_some());
-        assert!(bundles_of(&Store::open(&again, &key, &Options::default()).unwrap()) == before);
+        assert!(bundles_of(&Store::open(&again, &key, &StoreOptions::default()).unwrap()) == before);
         let store = open().unwrap();
         assert!(bundles_of(&store) == before);
         assert_eq!(store.view().row("a", &[1]).unwrap(), Some(vec![2]));

@@ -1,7 +1,7 @@
 //! The newest header seen, stored in a separate file that is excluded from backups.
 //!
 //! An old copy of a store is still intact and correctly signed, so a rollback can only be detected with a record
-//! outside the store. [`Options::newest`](crate::Options) is compared with the store when it is opened.
+//! outside the store. [`Options::newest_event`](crate::Options) is compared with the store when it is opened.
 //!
 //! ```text
 //! file = "MPRFNEW1" ‖ height u64 ‖ header hash 32 ‖ SHA-256 of these
@@ -10,7 +10,7 @@
 use crate::{
     disk::sync_folder_of,
     error::{DamageKind, HeaderRef, StoreError},
-    record::Record,
+    record::RecordId,
 };
 use medproof_core::{
     hash::{Digest, sha256},
@@ -25,7 +25,7 @@ use std::{
 /// Reads the newest header seen. Returns `None` if none has been saved yet.
 pub fn read_newest(path: &Path) -> Result<Option<HeaderRef>, StoreError> {
     match fs::read(path) {
-        Ok(bytes) => decode(&bytes).map(Some).ok_or(StoreError::damaged(Record::Newest, DamageKind::Malformed)),
+        Ok(bytes) => decode(&bytes).map(Some).ok_or(StoreError::damaged(RecordId::Newest, DamageKind::Malformed)),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
         Err(error) => Err(error.into()),
     }

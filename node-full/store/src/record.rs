@@ -6,7 +6,7 @@ use std::fmt;
 /// Identifier of a record in the store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Record {
+pub enum RecordId {
     /// The file's first pages: version and wrapped key.
     FileHeader,
     /// The storage engine's own pages, which locate its trees.
@@ -56,7 +56,7 @@ pub enum Record {
     },
 }
 
-impl Record {
+impl RecordId {
     /// Returns the stable error code for damage to this kind of record.
     pub(crate) const fn damage_code(&self) -> &'static str {
         match self {
@@ -98,7 +98,7 @@ impl Record {
     }
 }
 
-impl fmt::Display for Record {
+impl fmt::Display for RecordId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::FileHeader => f.write_str("the file header"),

@@ -1,13 +1,13 @@
 //! Access to data that is held on remote servers instead of in the store file.
 
-use crate::{error::StoreError, rows::KeyValue, view::View};
+use crate::{error::StoreError, rows::KeyValue, view::StoreView};
 use medproof_core::header::Height;
 use std::sync::Arc;
 
 /// The remote servers used by a store.
 #[derive(Clone, Default)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
-pub struct Remote {
+pub struct RemoteSources {
     /// The server that holds some of the named tables.
     pub rows: Option<Arc<dyn RemoteRows>>,
     /// The server that holds events moved out of the file.
@@ -20,11 +20,11 @@ pub trait RemoteRows: Send + Sync {
     fn holds(&self, table: &str) -> bool;
 
     /// Returns the rows whose keys start with `prefix`, in ascending order, as of `view`'s newest block.
-    fn under(&self, view: &View, table: &str, prefix: &[u8]) -> Result<Vec<KeyValue>, StoreError>;
+    fn under(&self, view: &StoreView, table: &str, prefix: &[u8]) -> Result<Vec<KeyValue>, StoreError>;
 }
 
 /// Events on another server. The store verifies each one against its own log.
 pub trait RemoteEvents: Send + Sync {
     /// Returns the event at index `place` in the block at `height`.
-    fn event(&self, view: &View, height: Height, place: u32) -> Result<Vec<u8>, StoreError>;
+    fn event(&self, view: &StoreView, height: Height, place: u32) -> Result<Vec<u8>, StoreError>;
 }

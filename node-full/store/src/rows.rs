@@ -2,7 +2,7 @@
 
 use crate::{
     error::StoreError,
-    record::Record,
+    record::RecordId,
     sealed::DamageTracker,
     tables::{BytesTable, row_table},
 };
@@ -12,7 +12,7 @@ use std::ops::Bound;
 /// A row to write or remove.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
-pub struct Row {
+pub struct RowWrite {
     /// The table's name.
     pub table: &'static str,
     /// The key; rows sort by it.
@@ -65,12 +65,12 @@ impl RowRange {
 }
 
 /// Writes rows, one table after another.
-pub(crate) fn write(txn: &WriteTransaction, rows: &[Row], health: &DamageTracker) -> Result<(), StoreError> {
-    let mut sorted: Vec<&Row> = rows.iter().collect();
+pub(crate) fn write(txn: &WriteTransaction, rows: &[RowWrite], health: &DamageTracker) -> Result<(), StoreError> {
+    let mut sorted: Vec<&RowWrite> = rows.iter().collect();
     sorted.sort_by(|a, b| (a.table, &a.key).cmp(&(b.table, &b.key)));
     for group in sorted.chunk_by(|a, b| a.table == b.table) {
         let Some(first) = group.first() else { continue };
-        let record = |key: &[u8]| Record::Row { table: first.table.into(), key: key.to_vec() };
+        let record = |key: &[u8]| RecordId::Row { table: first.table.into(), key: key.to_vec() };
         let name = row_table(first.table);
         let mut table = txn.open_table(BytesTable::new(&name)).map_err(|e| health.to_error(e, record(&first.key)))?;
         for row in group {

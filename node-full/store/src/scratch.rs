@@ -11,25 +11,25 @@ use std::{
 
 /// A read-only disk with an in-memory overlay for writes.
 #[derive(Debug)]
-pub(crate) struct ScratchDisk<D> {
+pub(crate) struct CopyOnWriteDisk<D> {
     below: D,
-    written: Mutex<Overlay>,
+    written: Mutex<WriteOverlay>,
 }
 
 #[derive(Debug)]
-struct Overlay {
+struct WriteOverlay {
     len_bytes: u64,
     /// Blocks that were written, by number.
     blocks: BTreeMap<u64, Vec<u8>>,
 }
 
-impl<D: Disk> ScratchDisk<D> {
+impl<D: Disk> CopyOnWriteDisk<D> {
     pub(crate) fn over(below: D) -> io::Result<Self> {
         let len_bytes = below.len_bytes()?;
-        Ok(Self { below, written: Mutex::new(Overlay { len_bytes, blocks: BTreeMap::new() }) })
+        Ok(Self { below, written: Mutex::new(WriteOverlay { len_bytes, blocks: BTreeMap::new() }) })
     }
 
-    fn written(&self) -> MutexGuard<'_, Overlay> {
+    fn written(&self) -> MutexGuard<'_, WriteOverlay> {
         self.written.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -44,7 +44,7 @@ impl<D: Disk> ScratchDisk<D> {
     }
 }
 
-impl<D: Disk> Disk for ScratchDisk<D> {
+impl<D: Disk> Disk for CopyOnWriteDisk<D> {
     fn len_bytes(&self) -> io::Result<u64> {
         Ok(self.written().len_bytes)
     }

@@ -2,7 +2,7 @@
 
 use crate::{
     error::StoreError,
-    record::Record,
+    record::RecordId,
     sealed::DamageTracker,
     tables::{self, BytesTable},
 };
@@ -21,7 +21,7 @@ pub(crate) struct RowSource<'a> {
 impl RowSource<'_> {
     /// Returns the engine-level names of all tables.
     pub(crate) fn table_names(self) -> Result<Vec<String>, StoreError> {
-        let names = self.txn.list_tables().map_err(|e| self.health.to_error(e, Record::Engine))?;
+        let names = self.txn.list_tables().map_err(|e| self.health.to_error(e, RecordId::Engine))?;
         Ok(names.map(|table| table.name().to_string()).collect())
     }
 
@@ -35,7 +35,7 @@ impl RowSource<'_> {
         };
         // Report the last key read, which is the closest known location of the error.
         done.map_err(|error| match error {
-            ScanError::Engine(error) => self.health.to_error(error, Record::Row { table: table.into(), key: last }),
+            ScanError::Engine(error) => self.health.to_error(error, RecordId::Row { table: table.into(), key: last }),
             ScanError::Visit(error) => error,
         })
     }
@@ -61,7 +61,7 @@ impl RowSource<'_> {
 
 /// Opens a read snapshot of a database for copying.
 pub(crate) fn snapshot(db: &Database, health: &DamageTracker) -> Result<ReadTransaction, StoreError> {
-    db.begin_read().map_err(|e| health.to_error(e, Record::Engine))
+    db.begin_read().map_err(|e| health.to_error(e, RecordId::Engine))
 }
 
 /// An error from the engine or the visitor that ends a row scan.

@@ -1,20 +1,20 @@
 //! Opening a store, committing blocks and taking views.
 
 use crate::{
-    block::{NewBlock, Undecided},
+    block::{NewBlock, UndecidedProposal},
     block_writer::BlockWriter,
-    check::{Check, Progress, Report, SECTIONS},
+    check::{CheckProgress, CheckReport, SECTIONS, SectionChecker},
     disk::{Disk, FileDisk, sync_folder_of},
     error::{DamageKind, HeaderRef, StoreError, StoreVersion},
-    record::Record,
-    remote::Remote,
-    rows::{self, Row},
-    sealed::{DamageTracker, FileHeader, SealedDisk, StoreKey},
+    record::RecordId,
+    remote::RemoteSources,
+    rows::{self, RowWrite},
+    sealed::{DamageTracker, EncryptedDisk, FileHeader, StoreKey},
     source::{RowSource, RowVisitor},
     tables::{self, BytesTable},
     tip::{check_newest, check_tip},
     tree::{self, NodeCache, StagedChanges},
-    view::View,
+    view::StoreView,
 };
 use medproof_core::{header::Height, log::LeafIndex, state::Path as LeafPath};
 use redb::{Database, WriteTransaction};
@@ -37,14 +37,14 @@ pub(crate) type RowProducer<'a> = dyn FnMut(&mut RowVisitor<'_>) -> Result<(), S
 /// Options for opening a store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
-pub struct Options {
+pub struct StoreOptions {
     /// Maximum size of the page cache, in bytes.
     pub cache_bytes: usize,
     /// The newest header recorded outside the store, used to detect rollbacks.
     pub newest: Option<HeaderRef>,
 }
 
-impl Default for Options {
+impl Default for StoreOptions {
     fn default() -> Self {
         Self { cache_bytes: 128 << 20, newest: None }
     }
@@ -56,15 +56,15 @@ pub struct Store {
     health: Arc<DamageTracker>,
     cache: Arc<NodeCache>,
     disk: Arc<dyn Disk>,
-    remote: Remote,
-    current: RwLock<View>,
+    remote: RemoteSources,
+    current: RwLock<StoreView>,
 }
 
 impl Store {
     /// Creates an empty store.
     ///
     /// The file appears at `path` only once it is fully initialized.
-    pub fn create(path: &Path, key: &StoreKey, options: &Options) -> Result<Self, StoreError> {
+    pub fn create(path: &Path, key: &StoreKey, options: &StoreOptions) -> Result<Self, StoreError> {
         if path.try_exists()? {
             return Err(StoreError::Exists);
         }
@@ -80,27 +80,27 @@ impl Store {
     }
 
     /// Opens a store and checks its newest block.
-    pub fn open(path: &Path, key: &StoreKey, options: &Options) -> Result<Self, StoreError> {
+    pub fn open(path: &Path, key: &StoreKey, options: &StoreOptions) -> Result<Self, StoreError> {
         Self::open_on(Arc::new(FileDisk::open(path)?), key, options)
     }
 
     /// Like [`create`](Self::create), but on any empty disk.
-    pub fn create_on(disk: Arc<dyn Disk>, key: &StoreKey, options: &Options) -> Result<Self, StoreError> {
+    pub fn create_on(disk: Arc<dyn Disk>, key: &StoreKey, options: &StoreOptions) -> Result<Self, StoreError> {
         let header = FileHeader::generate(STORE_VERSION, key)?;
-        let sealed = SealedDisk::create(Arc::clone(&disk), &header, key)?;
+        let sealed = EncryptedDisk::create(Arc::clone(&disk), &header, key)?;
         let store = Self::start(disk, sealed, options)?;
         store.write(|txn| {
-            for table in tables::FIXED {
-                txn.open_table(table).map_err(|e| store.health.to_error(e, Record::Engine))?;
+            for table in tables::BUILT_IN {
+                txn.open_table(table).map_err(|e| store.health.to_error(e, RecordId::Engine))?;
             }
-            txn.open_table(tables::LEAF).map_err(|e| store.health.to_error(e, Record::Engine))?;
+            txn.open_table(tables::LEAF).map_err(|e| store.health.to_error(e, RecordId::Engine))?;
             Ok(())
         })?;
         store.load()
     }
 
     /// Like [`open`](Self::open), but on any disk.
-    pub fn open_on(disk: Arc<dyn Disk>, key: &StoreKey, options: &Options) -> Result<Self, StoreError> {
+    pub fn open_on(disk: Arc<dyn Disk>, key: &StoreKey, options: &StoreOptions) -> Result<Self, StoreError> {
         let store = Self::open_unchecked(disk, key, options)?;
         let view = store.view();
         check_tip(&view)?;
@@ -108,7 +108,11 @@ impl Store {
         Ok(store)
     }
 
-    pub(crate) fn open_unchecked(disk: Arc<dyn Disk>, key: &StoreKey, options: &Options) -> Result<Self, StoreError> {
+    pub(crate) fn open_unchecked(
+        disk: Arc<dyn Disk>,
+        key: &StoreKey,
+        options: &StoreOptions,
+    ) -> Result<Self, StoreError> {
         let header = FileHeader::read(&*disk)?;
         let (found, known) = (header.version, STORE_VERSION);
         if found > known {
@@ -117,31 +121,31 @@ impl Store {
         if found < known {
             return Err(StoreError::OlderVersion { found, known });
         }
-        let sealed = SealedDisk::open(Arc::clone(&disk), &header, key)?;
+        let sealed = EncryptedDisk::open(Arc::clone(&disk), &header, key)?;
         Self::start(disk, sealed, options)?.load()
     }
 
     /// Makes the store use `remote` for data that is not in its file.
-    pub fn with_remote(mut self, remote: Remote) -> Result<Self, StoreError> {
+    pub fn with_remote(mut self, remote: RemoteSources) -> Result<Self, StoreError> {
         self.remote = remote;
         self.refresh()?;
         Ok(self)
     }
 
     /// Returns a snapshot of the current state.
-    pub fn view(&self) -> View {
+    pub fn view(&self) -> StoreView {
         self.current.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Computes the state that results from applying `changes` to `view`, without writing it.
-    pub fn stage(&self, view: &View, changes: &LeafChanges) -> Result<StagedChanges, StoreError> {
+    pub fn stage(&self, view: &StoreView, changes: &LeafChanges) -> Result<StagedChanges, StoreError> {
         tree::stage(view, changes)
     }
 
     /// Like [`stage`](Self::stage), but on top of the uncommitted blocks in `below`, oldest first.
     pub fn stage_on(
         &self,
-        view: &View,
+        view: &StoreView,
         below: &[&StagedChanges],
         changes: &LeafChanges,
     ) -> Result<StagedChanges, StoreError> {
@@ -149,7 +153,7 @@ impl Store {
     }
 
     /// Validates a block against its header and writes it atomically and durably.
-    pub fn commit(&self, block: &NewBlock) -> Result<View, StoreError> {
+    pub fn commit(&self, block: &NewBlock) -> Result<StoreView, StoreError> {
         let view = self.view();
         let checked = block.check(&view)?;
         self.write(|txn| BlockWriter { txn, health: &self.health, block, checked: &checked }.write(view.log_size()))?;
@@ -157,17 +161,17 @@ impl Store {
     }
 
     /// Durably writes rows that are not part of a block.
-    pub fn put_rows(&self, rows: &[Row]) -> Result<View, StoreError> {
+    pub fn put_rows(&self, rows: &[RowWrite]) -> Result<StoreView, StoreError> {
         self.write(|txn| rows::write(txn, rows, &self.health))?;
         self.refresh()
     }
 
     /// Clears the given named tables and writes `rows`, in one durable transaction.
-    pub fn replace_rows(&self, emptied: &[&str], rows: &[Row]) -> Result<View, StoreError> {
+    pub fn replace_rows(&self, emptied: &[&str], rows: &[RowWrite]) -> Result<StoreView, StoreError> {
         self.write(|txn| {
             for table in emptied {
                 txn.delete_table(BytesTable::new(&tables::row_table(table)))
-                    .map_err(|e| self.health.to_error(e, Record::Engine))?;
+                    .map_err(|e| self.health.to_error(e, RecordId::Engine))?;
             }
             rows::write(txn, rows, &self.health)
         })?;
@@ -176,8 +180,8 @@ impl Store {
 
     /// Removes `events`, which are now held remotely, and records that any event before `end` may be remote. Log
     /// entries are not removed.
-    pub fn move_events(&self, events: &[LeafIndex], end: LeafIndex) -> Result<View, StoreError> {
-        let to_error = |e: redb::Error| self.health.to_error(e, Record::Event(end));
+    pub fn move_events(&self, events: &[LeafIndex], end: LeafIndex) -> Result<StoreView, StoreError> {
+        let to_error = |e: redb::Error| self.health.to_error(e, RecordId::Event(end));
         let end = end.max(self.view().moved_before());
         self.write(|txn| {
             let mut table = txn.open_table(tables::EVENT).map_err(|e| to_error(e.into()))?;
@@ -192,8 +196,8 @@ impl Store {
 
     /// Durably stores an undecided proposal alongside any others for the same height and round. Committing the block at
     /// that height removes it.
-    pub fn put_undecided(&self, height: Height, proposal: &Undecided) -> Result<(), StoreError> {
-        let to_error = |e: redb::Error| self.health.to_error(e, Record::Undecided(height));
+    pub fn put_undecided(&self, height: Height, proposal: &UndecidedProposal) -> Result<(), StoreError> {
+        let to_error = |e: redb::Error| self.health.to_error(e, RecordId::Undecided(height));
         self.write(|txn| {
             let mut table = txn.open_table(tables::UNDECIDED).map_err(|e| to_error(e.into()))?;
             let key = tables::undecided_key(height.0, proposal.round, &proposal.header_hash);
@@ -209,11 +213,11 @@ impl Store {
     }
 
     /// Recomputes everything in the store and reports any inconsistencies.
-    pub fn check(&self, progress: &mut dyn FnMut(Progress)) -> Report {
-        let mut report = Report::default();
+    pub fn check(&self, progress: &mut dyn FnMut(CheckProgress)) -> CheckReport {
+        let mut report = CheckReport::default();
         let view = self.view();
         for section in SECTIONS {
-            report.record(Check::run(&view, section, progress));
+            report.record(SectionChecker::run(&view, section, progress));
         }
         report
     }
@@ -242,20 +246,20 @@ impl Store {
     /// Inserts all rows produced by `rows` into a table, in one transaction.
     pub(crate) fn fill(&self, table: BytesTable<'_>, rows: &mut RowProducer<'_>) -> Result<(), StoreError> {
         self.write(|txn| {
-            let mut open = txn.open_table(table).map_err(|e| self.health.to_error(e, Record::Engine))?;
+            let mut open = txn.open_table(table).map_err(|e| self.health.to_error(e, RecordId::Engine))?;
             rows(&mut |key, value| {
-                open.insert(key, value).map(drop).map_err(|e| self.health.to_error(e, Record::Engine))
+                open.insert(key, value).map(drop).map_err(|e| self.health.to_error(e, RecordId::Engine))
             })
         })
     }
 
     fn fill_leaves(&self, rows: &mut RowProducer<'_>) -> Result<(), StoreError> {
         self.write(|txn| {
-            let mut open = txn.open_table(tables::LEAF).map_err(|e| self.health.to_error(e, Record::Engine))?;
+            let mut open = txn.open_table(tables::LEAF).map_err(|e| self.health.to_error(e, RecordId::Engine))?;
             rows(&mut |path, value| {
                 let path: &[u8; 32] =
-                    path.try_into().map_err(|_| StoreError::damaged(Record::Engine, DamageKind::Malformed))?;
-                open.insert(path, value).map(drop).map_err(|e| self.health.to_error(e, Record::Engine))
+                    path.try_into().map_err(|_| StoreError::damaged(RecordId::Engine, DamageKind::Malformed))?;
+                open.insert(path, value).map(drop).map_err(|e| self.health.to_error(e, RecordId::Engine))
             })
         })
     }
@@ -264,17 +268,17 @@ impl Store {
     pub(crate) fn open_engine(
         disk: Arc<dyn Disk>,
         key: &StoreKey,
-        options: &Options,
+        options: &StoreOptions,
     ) -> Result<(Database, Arc<DamageTracker>), StoreError> {
-        let sealed = SealedDisk::open(Arc::clone(&disk), &FileHeader::read(&*disk)?, key)?;
+        let sealed = EncryptedDisk::open(Arc::clone(&disk), &FileHeader::read(&*disk)?, key)?;
         let started = Self::start(disk, sealed, options)?;
         Ok((started.db, started.health))
     }
 
-    fn start(disk: Arc<dyn Disk>, sealed: SealedDisk, options: &Options) -> Result<UnloadedStore, StoreError> {
+    fn start(disk: Arc<dyn Disk>, sealed: EncryptedDisk, options: &StoreOptions) -> Result<UnloadedStore, StoreError> {
         let health = sealed.health();
         let db = Database::builder().set_cache_size(options.cache_bytes).create_with_backend(sealed);
-        let db = db.map_err(|e| health.to_error(e, Record::Engine))?;
+        let db = db.map_err(|e| health.to_error(e, RecordId::Engine))?;
         Ok(UnloadedStore { db, health, disk })
     }
 
@@ -283,9 +287,9 @@ impl Store {
     }
 
     /// Updates the current view to include the latest writes.
-    pub(crate) fn refresh(&self) -> Result<View, StoreError> {
+    pub(crate) fn refresh(&self) -> Result<StoreView, StoreError> {
         let mut current = self.current.write().unwrap_or_else(PoisonError::into_inner);
-        *current = View::open(&self.db, &self.health, &self.cache, &self.remote)?;
+        *current = StoreView::open(&self.db, &self.health, &self.cache, &self.remote)?;
         Ok(current.clone())
     }
 }
@@ -309,8 +313,8 @@ impl UnloadedStore {
     }
 
     fn load(self) -> Result<Store, StoreError> {
-        let (cache, remote) = (Arc::default(), Remote::default());
-        let current = RwLock::new(View::open(&self.db, &self.health, &cache, &remote)?);
+        let (cache, remote) = (Arc::default(), RemoteSources::default());
+        let current = RwLock::new(StoreView::open(&self.db, &self.health, &cache, &remote)?);
         Ok(Store { db: self.db, health: self.health, cache, disk: self.disk, remote, current })
     }
 }
@@ -321,8 +325,8 @@ fn write(
     health: &DamageTracker,
     fill: impl FnOnce(&WriteTransaction) -> Result<(), StoreError>,
 ) -> Result<(), StoreError> {
-    let mut txn = db.begin_write().map_err(|e| health.to_error(e, Record::Engine))?;
+    let mut txn = db.begin_write().map_err(|e| health.to_error(e, RecordId::Engine))?;
     txn.set_quick_repair(true);
     fill(&txn)?;
-    txn.commit().map_err(|e| health.to_error(e, Record::Engine))
+    txn.commit().map_err(|e| health.to_error(e, RecordId::Engine))
 }

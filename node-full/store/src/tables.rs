@@ -44,7 +44,7 @@ pub(crate) const UNDECIDED_NAME: &str = "undecided";
 pub(crate) const LEAF_NAME: &str = "leaf";
 
 /// All tables created with a new store, except `leaf`.
-pub(crate) const FIXED: [BytesTable<'_>; 11] =
+pub(crate) const BUILT_IN: [BytesTable<'_>; 11] =
     [META, HEADER, CERTIFICATE, SET, HANDOVER, BUNDLE, EVENT, START, TILE, NODE, UNDECIDED];
 
 /// The `meta` key for the state tree's root hash and leaf count.

@@ -6,10 +6,10 @@
 
 use crate::{
     error::{DamageKind, StoreError},
-    record::Record,
+    record::RecordId,
     store::Store,
     tables::{self, ROW_PREFIX},
-    view::View,
+    view::StoreView,
 };
 use medproof_core::{
     encoding::{DecodeError, Reader},
@@ -17,12 +17,12 @@ use medproof_core::{
 };
 use redb::TableHandle;
 
-/// Maps a table name from [`View::export`] to the caller's name for it. Returns `None` for internal tables.
+/// Maps a table name from [`StoreView::export`] to the caller's name for it. Returns `None` for internal tables.
 pub fn named_table(table: &str) -> Option<&str> {
     table.strip_prefix(ROW_PREFIX)
 }
 
-impl View {
+impl StoreView {
     /// Passes the chain, log, state, `named` tables and selected events to `take`, in parts of about 4 MiB.
     pub fn export<E: From<StoreError>>(
         &self,
@@ -56,16 +56,16 @@ impl View {
 }
 
 impl Store {
-    /// Writes a part without validating it. After the last part, reopen the store and [`check`](Self::check) it.
+    /// Writes a part without validating it. After the last part, reopen the store and [`check_omitted_path`](Self::check) it.
     pub fn import(&self, table: &str, part: &[u8]) -> Result<(), StoreError> {
         if table == tables::UNDECIDED_NAME {
-            return Err(StoreError::damaged(Record::Engine, DamageKind::Malformed));
+            return Err(StoreError::damaged(RecordId::Engine, DamageKind::Malformed));
         }
         self.fill_table(table, &mut |put| {
             let mut reader = Reader::new(part);
             while !reader.rest().is_empty() {
                 let mut next =
-                    || field(&mut reader).map_err(|_| StoreError::damaged(Record::Engine, DamageKind::Malformed));
+                    || field(&mut reader).map_err(|_| StoreError::damaged(RecordId::Engine, DamageKind::Malformed));
                 put(next()?, next()?)?;
             }
             Ok(())
@@ -73,7 +73,7 @@ impl Store {
     }
 
     /// Copies the named tables selected by `wants` from another store.
-    pub fn copy_rows(&self, from: &View, wants: impl Fn(&str) -> bool) -> Result<(), StoreError> {
+    pub fn copy_rows(&self, from: &StoreView, wants: impl Fn(&str) -> bool) -> Result<(), StoreError> {
         for table in from.source().table_names()?.iter().filter(|table| named_table(table).is_some_and(&wants)) {
             self.copy_table(from.source(), table, &mut || {})?;
         }

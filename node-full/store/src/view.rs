@@ -1,16 +1,16 @@
 //! Read-only snapshots of the store.
 
 use crate::{
-    block::Undecided,
+    block::UndecidedProposal,
     error::{DamageKind, HeaderRef, StoreError},
     log::{LogTail, TILE_WIDTH, decode_tile, entries_of, merkle_root, put_entry},
-    record::Record,
-    remote::{Remote, RemoteRows},
+    record::RecordId,
+    remote::{RemoteRows, RemoteSources},
     rows::{KeyValue, RowRange},
     sealed::DamageTracker,
     source::RowSource,
     tables::{self, BytesTable, LeafTable, tile_key},
-    tree::{self, HashedNode, LeafRow, Node, NodeCache, NodeKey, StoredSubtree, SubtreeSummary, TreeRead},
+    tree::{self, HashedNode, LeafRow, NodeCache, NodeKey, StoredSubtree, SubtreeSummary, TreeNode, TreeRead},
 };
 use medproof_core::{
     certificate::Certificate,
@@ -28,43 +28,43 @@ use std::sync::Arc;
 
 /// An immutable snapshot of the store. It is cheap to clone and can be shared between threads.
 #[derive(Clone)]
-pub struct View(Arc<Snapshot>);
+pub struct StoreView(Arc<Snapshot>);
 
 struct Snapshot {
     txn: ReadTransaction,
     health: Arc<DamageTracker>,
     cache: Arc<NodeCache>,
-    remote: Remote,
+    remote: RemoteSources,
     moved_before: LeafIndex,
-    fixed: FixedTables,
+    fixed: BuiltInTables,
     leaf: ReadOnlyTable<&'static [u8; 32], &'static [u8]>,
     root: SubtreeSummary,
     tip: Option<Header>,
 }
 
 /// A table of byte strings, for reading.
-type Table = ReadOnlyTable<&'static [u8], &'static [u8]>;
+type ReadOnlyBytesTable = ReadOnlyTable<&'static [u8], &'static [u8]>;
 
 /// A value, borrowed from the engine.
 type ValueGuard = AccessGuard<'static, &'static [u8]>;
 
-struct FixedTables {
-    header: Table,
-    certificate: Table,
-    set: Table,
-    handover: Table,
-    bundle: Table,
-    event: Table,
-    start: Table,
-    tile: Table,
-    node: Table,
-    undecided: Table,
+struct BuiltInTables {
+    header: ReadOnlyBytesTable,
+    certificate: ReadOnlyBytesTable,
+    set: ReadOnlyBytesTable,
+    handover: ReadOnlyBytesTable,
+    bundle: ReadOnlyBytesTable,
+    event: ReadOnlyBytesTable,
+    start: ReadOnlyBytesTable,
+    tile: ReadOnlyBytesTable,
+    node: ReadOnlyBytesTable,
+    undecided: ReadOnlyBytesTable,
 }
 
 /// An event and its position in its block.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "plain data")]
-pub struct PlacedEvent {
+pub struct EventWithPosition {
     /// The block's height.
     pub height: Height,
     /// The event's zero-based index in the block.
@@ -76,7 +76,7 @@ pub struct PlacedEvent {
 /// Record counts of a store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Counts {
+pub struct RecordCounts {
     /// Number of blocks, including the genesis block.
     pub blocks: u64,
     /// Number of log entries.
@@ -89,24 +89,25 @@ pub struct Counts {
     pub undecided: u64,
 }
 
-impl View {
+impl StoreView {
     pub(crate) fn open(
         db: &redb::Database,
         health: &Arc<DamageTracker>,
         cache: &Arc<NodeCache>,
-        remote: &Remote,
+        remote: &RemoteSources,
     ) -> Result<Self, StoreError> {
-        let txn = db.begin_read().map_err(|e| health.to_error(e, Record::Engine))?;
-        let open = |table: BytesTable<'_>| txn.open_table(table).map_err(|e| health.to_error(e, Record::Engine));
+        let txn = db.begin_read().map_err(|e| health.to_error(e, RecordId::Engine))?;
+        let open = |table: BytesTable<'_>| txn.open_table(table).map_err(|e| health.to_error(e, RecordId::Engine));
         let meta = open(tables::META)?;
-        let root = meta.get(tables::META_ROOT).map_err(|e| health.to_error(e, Record::Meta))?;
+        let root = meta.get(tables::META_ROOT).map_err(|e| health.to_error(e, RecordId::Meta))?;
         let root = match root {
-            Some(root) => SubtreeSummary::from_bytes(root.value()).ok_or(malformed(Record::Meta))?,
+            Some(root) => SubtreeSummary::from_bytes(root.value()).ok_or(malformed(RecordId::Meta))?,
             None => SubtreeSummary::EMPTY,
         };
-        let moved = meta.get(tables::META_MOVED).map_err(|e| health.to_error(e, Record::Meta))?;
-        let moved = moved.map_or(Ok([0; 8]), |moved| moved.value().try_into()).map_err(|_| malformed(Record::Meta))?;
-        let fixed = FixedTables {
+        let moved = meta.get(tables::META_MOVED).map_err(|e| health.to_error(e, RecordId::Meta))?;
+        let moved =
+            moved.map_or(Ok([0; 8]), |moved| moved.value().try_into()).map_err(|_| malformed(RecordId::Meta))?;
+        let fixed = BuiltInTables {
             header: open(tables::HEADER)?,
             certificate: open(tables::CERTIFICATE)?,
             set: open(tables::SET)?,
@@ -119,7 +120,7 @@ impl View {
             undecided: open(tables::UNDECIDED)?,
         };
         let leaf =
-            txn.open_table::<_, &[u8]>(tables::LEAF as LeafTable).map_err(|e| health.to_error(e, Record::Engine))?;
+            txn.open_table::<_, &[u8]>(tables::LEAF as LeafTable).map_err(|e| health.to_error(e, RecordId::Engine))?;
         let tip = last_header(&fixed.header, health)?;
         Ok(Self(Arc::new(Snapshot {
             txn,
@@ -146,24 +147,24 @@ impl View {
 
     /// Returns the header at `height`.
     pub fn header(&self, height: Height) -> Result<Option<Header>, StoreError> {
-        let record = || Record::Header(height);
+        let record = || RecordId::Header(height);
         let bytes = self.get(&self.0.fixed.header, &height.0.to_be_bytes(), record)?;
         bytes.map(|bytes| Header::from_bytes(bytes.value()).map_err(|_| malformed(record()))).transpose()
     }
 
     /// Returns the certificate at `height`. Height 0 has none.
     pub fn certificate(&self, height: Height) -> Result<Option<Certificate>, StoreError> {
-        self.decoded(&self.0.fixed.certificate, &height.0.to_be_bytes(), || Record::Certificate(height))
+        self.decoded(&self.0.fixed.certificate, &height.0.to_be_bytes(), || RecordId::Certificate(height))
     }
 
     /// Looks up a validator set by its hash.
     pub fn set(&self, hash: &Digest) -> Result<Option<ValidatorSet>, StoreError> {
-        self.decoded(&self.0.fixed.set, &hash.0, || Record::Set(*hash))
+        self.decoded(&self.0.fixed.set, &hash.0, || RecordId::Set(*hash))
     }
 
     /// Returns up to `limit` validator set changes at or above height `from`, in ascending order.
     pub fn hand_overs(&self, from: Height, limit: usize) -> Result<Vec<HandOver>, StoreError> {
-        let record = || Record::HandOver(from);
+        let record = || RecordId::HandOver(from);
         let range = self.0.fixed.handover.range::<&[u8]>(&from.0.to_be_bytes()[..]..);
         let range = range.map_err(|e| self.0.health.to_error(e, record()))?;
         let mut found = Vec::new();
@@ -176,10 +177,10 @@ impl View {
     }
 
     fn hand_over(&self, height: Height) -> Result<HandOver, StoreError> {
-        let header = self.header(height)?.ok_or(absent(Record::Header(height)))?;
-        let certificate = self.certificate(height)?.ok_or(absent(Record::Certificate(height)))?;
+        let header = self.header(height)?.ok_or(absent(RecordId::Header(height)))?;
+        let certificate = self.certificate(height)?.ok_or(absent(RecordId::Certificate(height)))?;
         let hash = *header.next_set_hash();
-        let new_set = self.set(&hash)?.ok_or(absent(Record::Set(hash)))?;
+        let new_set = self.set(&hash)?.ok_or(absent(RecordId::Set(hash)))?;
         Ok(HandOver { header, certificate, new_set })
     }
 
@@ -191,7 +192,7 @@ impl View {
     /// Returns the value of a leaf.
     pub fn leaf(&self, path: &Path) -> Result<Option<Vec<u8>>, StoreError> {
         let value = self.0.leaf.get(path.as_bytes());
-        let value = value.map_err(|e| self.0.health.to_error(e, Record::Leaf(*path)))?;
+        let value = value.map_err(|e| self.0.health.to_error(e, RecordId::Leaf(*path)))?;
         Ok(value.map(|value| value.value().to_vec()))
     }
 
@@ -263,7 +264,7 @@ impl View {
 
     /// Returns the first `width` (1 to 256) hashes of a tile, or `None` if it has fewer.
     pub fn tile(&self, level: u8, index: u64, width: u16) -> Result<Option<Vec<u8>>, StoreError> {
-        let record = || Record::Tile { level, index };
+        let record = || RecordId::Tile { level, index };
         let tile = self.get(&self.0.fixed.tile, &tile_key(level, index), record)?;
         let part = tile.and_then(|tile| Some(tile.value().get(..usize::from(width) * 32)?.to_vec()));
         Ok(part.filter(|part| !part.is_empty()))
@@ -289,25 +290,25 @@ impl View {
     }
 
     fn bundle(&self, number: u64) -> Result<Option<ValueGuard>, StoreError> {
-        let record = || Record::Entry(LeafIndex(number.saturating_mul(TILE_WIDTH)));
+        let record = || RecordId::Entry(LeafIndex(number.saturating_mul(TILE_WIDTH)));
         self.get(&self.0.fixed.bundle, &number.to_be_bytes(), record)
     }
 
     /// Returns the event at a log index.
-    pub fn event(&self, index: LeafIndex) -> Result<Option<PlacedEvent>, StoreError> {
+    pub fn event(&self, index: LeafIndex) -> Result<Option<EventWithPosition>, StoreError> {
         let own = self.own_event(index)?;
         if own.is_none() && index >= self.moved_before() {
             return Ok(None);
         }
         let (first, height) = self.block_of(index)?;
-        let place = u32::try_from(index.0 - first).map_err(|_| malformed(Record::Start(index)))?;
+        let place = u32::try_from(index.0 - first).map_err(|_| malformed(RecordId::Start(index)))?;
         let event = own.map_or_else(|| self.moved_event(index, height, place), Ok)?;
-        Ok(Some(PlacedEvent { height, place, event }))
+        Ok(Some(EventWithPosition { height, place, event }))
     }
 
     /// Returns an event's bytes if they are in the local file.
     pub fn own_event(&self, index: LeafIndex) -> Result<Option<Vec<u8>>, StoreError> {
-        let event = self.get(&self.0.fixed.event, &index.0.to_be_bytes(), || Record::Event(index))?;
+        let event = self.get(&self.0.fixed.event, &index.0.to_be_bytes(), || RecordId::Event(index))?;
         Ok(event.map(|event| event.value().to_vec()))
     }
 
@@ -323,9 +324,13 @@ impl View {
 
     /// Verifies `event` against the log entry at `index` and returns the entry.
     pub(crate) fn check_event(&self, index: LeafIndex, event: &[u8]) -> Result<Vec<u8>, StoreError> {
-        let entry = self.entry(index)?.ok_or(absent(Record::Entry(index)))?;
-        let found = Event::from_bytes(event).map_err(|_| malformed(Record::Event(index)))?.log_entry().to_wire();
-        if found == entry { Ok(entry) } else { Err(StoreError::damaged(Record::Event(index), DamageKind::Contradicts)) }
+        let entry = self.entry(index)?.ok_or(absent(RecordId::Entry(index)))?;
+        let found = Event::from_bytes(event).map_err(|_| malformed(RecordId::Event(index)))?.log_entry().to_wire();
+        if found == entry {
+            Ok(entry)
+        } else {
+            Err(StoreError::damaged(RecordId::Event(index), DamageKind::Contradicts))
+        }
     }
 
     /// Returns the height of the block that contains an entry, without reading its event.
@@ -341,7 +346,7 @@ impl View {
         let size = |height| Ok::<_, StoreError>(self.header(height)?.and_then(|header| header.log()));
         let Some((end, _)) = size(height)? else { return Ok(None) };
         let first = match height.0.checked_sub(1) {
-            Some(before) => size(Height(before))?.ok_or(absent(Record::Header(Height(before))))?.0.0,
+            Some(before) => size(Height(before))?.ok_or(absent(RecordId::Header(Height(before))))?.0.0,
             None => 0,
         };
         Ok(Some(first..end.0))
@@ -349,7 +354,7 @@ impl View {
 
     /// Finds the block that contains an entry and returns its first log index and its height.
     fn block_of(&self, index: LeafIndex) -> Result<(u64, Height), StoreError> {
-        let record = || Record::Start(index);
+        let record = || RecordId::Start(index);
         let range = self.0.fixed.start.range::<&[u8]>(..=&index.0.to_be_bytes()[..]);
         let last = range.map_err(|e| self.0.health.to_error(e, record()))?.next_back();
         let (first, height) = last.ok_or(absent(record()))?.map_err(|e| self.0.health.to_error(e, record()))?;
@@ -358,16 +363,16 @@ impl View {
     }
 
     /// Returns the undecided proposals at `height`, ordered by round and hash.
-    pub fn undecided(&self, height: Height) -> Result<Vec<Undecided>, StoreError> {
+    pub fn undecided(&self, height: Height) -> Result<Vec<UndecidedProposal>, StoreError> {
         let (from, to) = (height.0.to_be_bytes(), (height.0 + 1).to_be_bytes());
-        let to_error = |e| self.0.health.to_error(e, Record::Undecided(height));
+        let to_error = |e| self.0.health.to_error(e, RecordId::Undecided(height));
         let mut found = Vec::new();
         for row in self.0.fixed.undecided.range::<&[u8]>(&from[..]..&to[..]).map_err(to_error)? {
             let (key, value) = row.map_err(to_error)?;
             let parts = key.value().split_last_chunk().and_then(|(key, hash)| Some((key.last_chunk()?, *hash)));
-            let (round, hash) = parts.ok_or(malformed(Record::Undecided(height)))?;
+            let (round, hash) = parts.ok_or(malformed(RecordId::Undecided(height)))?;
             let (round, header_hash) = (u32::from_be_bytes(*round), Digest(hash));
-            found.push(Undecided { round, header_hash, bytes: value.value().to_vec() });
+            found.push(UndecidedProposal { round, header_hash, bytes: value.value().to_vec() });
         }
         Ok(found)
     }
@@ -382,7 +387,7 @@ impl View {
                 .map(|(_, value)| value));
         }
         let Some(rows) = self.row_table(table)? else { return Ok(None) };
-        let value = self.get(&rows, key, || Record::Row { table: table.into(), key: key.to_vec() })?;
+        let value = self.get(&rows, key, || RecordId::Row { table: table.into(), key: key.to_vec() })?;
         Ok(value.map(|value| value.value().to_vec()))
     }
 
@@ -400,7 +405,7 @@ impl View {
 
     /// Returns keys and values from a named table in the local file.
     pub fn rows(&self, table: &str, range: &RowRange) -> Result<Vec<KeyValue>, StoreError> {
-        let to_error = |e| self.0.health.to_error(e, Record::Row { table: table.into(), key: Vec::new() });
+        let to_error = |e| self.0.health.to_error(e, RecordId::Row { table: table.into(), key: Vec::new() });
         let Some(rows) = self.row_table(table)?.filter(|_| !range.is_empty()) else { return Ok(Vec::new()) };
         let bounds = (range.from.as_ref().map(Vec::as_slice), range.to.as_ref().map(Vec::as_slice));
         let mut found = rows.range::<&[u8]>(bounds).map_err(to_error)?;
@@ -413,18 +418,18 @@ impl View {
         Ok(out)
     }
 
-    fn row_table(&self, table: &str) -> Result<Option<Table>, StoreError> {
+    fn row_table(&self, table: &str) -> Result<Option<ReadOnlyBytesTable>, StoreError> {
         match self.0.txn.open_table(BytesTable::new(&tables::row_table(table))) {
             Ok(table) => Ok(Some(table)),
             Err(TableError::TableDoesNotExist(_)) => Ok(None),
-            Err(error) => Err(self.0.health.to_error(error, Record::Row { table: table.into(), key: Vec::new() })),
+            Err(error) => Err(self.0.health.to_error(error, RecordId::Row { table: table.into(), key: Vec::new() })),
         }
     }
 
     /// Returns the store's record counts.
-    pub fn counts(&self) -> Result<Counts, StoreError> {
-        let len = |table: &Table| table.len().map_err(|e| self.0.health.to_error(e, Record::Engine));
-        Ok(Counts {
+    pub fn counts(&self) -> Result<RecordCounts, StoreError> {
+        let len = |table: &ReadOnlyBytesTable| table.len().map_err(|e| self.0.health.to_error(e, RecordId::Engine));
+        Ok(RecordCounts {
             blocks: len(&self.0.fixed.header)?,
             entries: self.log_size().0,
             leaves: self.0.root.leaves,
@@ -443,13 +448,13 @@ impl View {
     }
 
     /// Returns the record that identifies the tree's top row.
-    pub(crate) fn root_record(&self) -> Record {
+    pub(crate) fn root_record(&self) -> RecordId {
         NodeKey::ROOT.record()
     }
 
     /// Returns the number of rows in the leaf table.
     pub(crate) fn leaf_rows(&self) -> Result<u64, StoreError> {
-        self.0.leaf.len().map_err(|e| self.0.health.to_error(e, Record::Engine))
+        self.0.leaf.len().map_err(|e| self.0.health.to_error(e, RecordId::Engine))
     }
 
     /// Returns a row source for copying.
@@ -457,22 +462,27 @@ impl View {
         RowSource { txn: &self.0.txn, health: &self.0.health }
     }
 
-    fn get(&self, table: &Table, key: &[u8], record: impl Fn() -> Record) -> Result<Option<ValueGuard>, StoreError> {
+    fn get(
+        &self,
+        table: &ReadOnlyBytesTable,
+        key: &[u8],
+        record: impl Fn() -> RecordId,
+    ) -> Result<Option<ValueGuard>, StoreError> {
         table.get(key).map_err(|e| self.0.health.to_error(e, record()))
     }
 
     fn decoded<T: Wire>(
         &self,
-        table: &Table,
+        table: &ReadOnlyBytesTable,
         key: &[u8],
-        record: impl Fn() -> Record,
+        record: impl Fn() -> RecordId,
     ) -> Result<Option<T>, StoreError> {
         let bytes = self.get(table, key, &record)?;
         bytes.map(|bytes| T::from_wire(bytes.value()).map_err(|_| malformed(record()))).transpose()
     }
 
     fn scan(&self, from: &Path, to: &Path, limit: usize) -> Result<Vec<LeafRow>, StoreError> {
-        let to_error = |e| self.0.health.to_error(e, Record::Leaf(*from));
+        let to_error = |e| self.0.health.to_error(e, RecordId::Leaf(*from));
         let mut leaves = Vec::new();
         for row in self.0.leaf.range::<&[u8; 32]>(from.as_bytes()..=to.as_bytes()).map_err(to_error)?.take(limit) {
             let (path, value) = row.map_err(to_error)?;
@@ -482,20 +492,20 @@ impl View {
     }
 
     fn tile_hashes(&self, level: u8, index: u64) -> Result<Vec<LogHash>, StoreError> {
-        let record = || Record::Tile { level, index };
+        let record = || RecordId::Tile { level, index };
         let tile = self.get(&self.0.fixed.tile, &tile_key(level, index), record)?.ok_or(absent(record()))?;
         decode_tile(tile.value()).ok_or(malformed(record()))
     }
 }
 
-impl TreeRead for View {
+impl TreeRead for StoreView {
     fn root(&self) -> SubtreeSummary {
         self.0.root
     }
 
-    fn node(&self, key: &NodeKey) -> Result<Node, StoreError> {
+    fn node(&self, key: &NodeKey) -> Result<TreeNode, StoreError> {
         let row = self.get(&self.0.fixed.node, &key.to_bytes(), || key.record())?.ok_or(absent(key.record()))?;
-        Node::from_bytes(row.value()).ok_or(malformed(key.record()))
+        TreeNode::from_bytes(row.value()).ok_or(malformed(key.record()))
     }
 
     fn hashed(&self, key: &NodeKey, expected: &SubtreeSummary) -> Result<Arc<HashedNode>, StoreError> {
@@ -507,7 +517,7 @@ impl TreeRead for View {
     }
 }
 
-impl LogNodes for View {
+impl LogNodes for StoreView {
     type Error = StoreError;
 
     fn size(&self) -> TreeSize {
@@ -517,7 +527,7 @@ impl LogNodes for View {
     fn node(&self, level: u32, index: u64) -> Result<LogHash, StoreError> {
         let (tile_level, height) = ((level / 8) as u8, level % 8);
         let first = index << height;
-        let record = Record::Tile { level: tile_level, index: first / TILE_WIDTH };
+        let record = RecordId::Tile { level: tile_level, index: first / TILE_WIDTH };
         let hashes = self.tile_hashes(tile_level, first / TILE_WIDTH)?;
         let offset = (first % TILE_WIDTH) as usize;
         let part = hashes.get(offset..offset + (1 << height));
@@ -525,19 +535,19 @@ impl LogNodes for View {
     }
 }
 
-fn last_header(table: &Table, health: &DamageTracker) -> Result<Option<Header>, StoreError> {
+fn last_header(table: &ReadOnlyBytesTable, health: &DamageTracker) -> Result<Option<Header>, StoreError> {
     use redb::ReadableTable;
-    let last = table.last().map_err(|e| health.to_error(e, Record::Engine))?;
+    let last = table.last().map_err(|e| health.to_error(e, RecordId::Engine))?;
     let Some((key, bytes)) = last else { return Ok(None) };
-    let height = key.value().try_into().map(u64::from_be_bytes).map_err(|_| malformed(Record::Engine))?;
+    let height = key.value().try_into().map(u64::from_be_bytes).map_err(|_| malformed(RecordId::Engine))?;
     let header = Header::from_bytes(bytes.value()).ok().filter(|header| header.height().0 == height);
-    header.map(Some).ok_or(malformed(Record::Header(Height(height))))
+    header.map(Some).ok_or(malformed(RecordId::Header(Height(height))))
 }
 
-const fn malformed(record: Record) -> StoreError {
+const fn malformed(record: RecordId) -> StoreError {
     StoreError::damaged(record, DamageKind::Malformed)
 }
 
-const fn absent(record: Record) -> StoreError {
+const fn absent(record: RecordId) -> StoreError {
     StoreError::damaged(record, DamageKind::Absent)
 }

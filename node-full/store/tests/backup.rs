@@ -2,24 +2,25 @@
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
-use crate::support::{Chain, Rng, changes, key};
-use medproof_store::{Manifest, Options, Row, Store, StoreError, StoreKey, Undecided, fsck};
+use crate::support::{ReferenceChain, Rng, changes, key};
+use medproof_store::{BackupManifest, RowWrite, Store, StoreError, StoreKey, StoreOptions, UndecidedProposal, fsck};
 use std::{fs, thread};
 
 #[test]
 fn backup_is_consistent_and_restorable() {
     let folder = tempfile::tempdir().unwrap();
     let at = |name: &str| folder.path().join(name);
-    let store = Store::create(&at("store"), &key(), &Options::default()).unwrap();
-    let (mut chain, mut rng, mut known) = (Chain::new(), Rng(8), Vec::new());
+    let store = Store::create(&at("store"), &key(), &StoreOptions::default()).unwrap();
+    let (mut chain, mut rng, mut known) = (ReferenceChain::new(), Rng(8), Vec::new());
     for _ in 0..4 {
         let changes = changes(&mut rng, &mut known, 500, 10);
-        let rows = vec![Row { table: "index", key: vec![1], value: Some(vec![2]) }];
+        let rows = vec![RowWrite { table: "index", key: vec![1], value: Some(vec![2]) }];
         let block = chain.block(&store, changes, 20, rows, None);
         store.commit(&block).unwrap();
     }
     let height = medproof_core::header::Height(9);
-    let proposal = Undecided { round: 0, header_hash: medproof_core::hash::Digest([9; 32]), bytes: b"kept".to_vec() };
+    let proposal =
+        UndecidedProposal { round: 0, header_hash: medproof_core::hash::Digest([9; 32]), bytes: b"kept".to_vec() };
     store.put_undecided(height, &proposal).unwrap();
     let mut rows = 0;
     // Commit more blocks while the backup runs.
@@ -33,15 +34,15 @@ fn backup_is_consistent_and_restorable() {
     let mark = manifest.newest.unwrap();
     assert_eq!(chain.headers[mark.height.0 as usize].hash(), mark.hash);
     assert!(rows > manifest.leaves + manifest.entries);
-    assert_eq!(Manifest::read(&at("backup")).unwrap(), manifest);
+    assert_eq!(BackupManifest::read(&at("backup")).unwrap(), manifest);
     assert_eq!(Store::restore(&at("backup"), &at("restored"), &key()).unwrap(), manifest);
     assert_eq!(Store::restore(&at("backup"), &at("restored"), &key()).err(), Some(StoreError::Exists));
     assert!(fsck(&at("restored"), &key(), &mut |_| {}).unwrap().is_clean());
-    let restored = Store::open(&at("restored"), &key(), &Options::default()).unwrap();
+    let restored = Store::open(&at("restored"), &key(), &StoreOptions::default()).unwrap();
     assert_eq!(restored.view().mark(), Some(mark));
     assert_eq!(restored.view().row("index", &[1]).unwrap(), Some(vec![2]));
     assert_eq!(restored.view().undecided(height).unwrap(), [proposal]);
-    let mut resumed = Chain::resume(&restored.view());
+    let mut resumed = ReferenceChain::resume(&restored.view());
     resumed.commit(&restored, changes(&mut rng, &mut known, 50, 0), 2);
 }
 
@@ -49,8 +50,8 @@ fn backup_is_consistent_and_restorable() {
 fn rejects_tampered_backup() {
     let folder = tempfile::tempdir().unwrap();
     let at = |name: &str| folder.path().join(name);
-    let store = Store::create(&at("store"), &key(), &Options::default()).unwrap();
-    let mut chain = Chain::new();
+    let store = Store::create(&at("store"), &key(), &StoreOptions::default()).unwrap();
+    let mut chain = ReferenceChain::new();
     chain.commit(&store, [(Rng(1).path(), Some(vec![1]))].into(), 1);
     store.backup_to(&at("backup"), &key(), &mut |_| {}).unwrap();
     assert_eq!(store.backup_to(&at("backup"), &key(), &mut |_| {}).err(), Some(StoreError::Exists));

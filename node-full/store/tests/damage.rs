@@ -2,11 +2,11 @@
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
-use crate::support::{Chain, MARKER, Rng, changes, key};
+use crate::support::{MARKER, ReferenceChain, Rng, changes, key};
 use medproof_core::{header::Height, log::LeafIndex, state::Path};
 use medproof_store::{
-    DamageKind, HeaderRef, Options, Record, Row, Store, StoreError, StoreKey, StoreVersion, View, fsck, read_newest,
-    write_newest,
+    DamageKind, HeaderRef, RecordId, RowWrite, Store, StoreError, StoreKey, StoreOptions, StoreVersion, StoreView,
+    fsck, read_newest, write_newest,
 };
 use std::{
     fs,
@@ -15,12 +15,12 @@ use std::{
 };
 
 /// Creates a store with a few blocks at `path` and closes it.
-fn create_filled(path: &FilePath, blocks: u64) -> (Chain, Vec<Path>) {
-    let store = Store::create(path, &key(), &Options::default()).unwrap();
-    let (mut chain, mut rng, mut known) = (Chain::new(), Rng(3), Vec::new());
+fn create_filled(path: &FilePath, blocks: u64) -> (ReferenceChain, Vec<Path>) {
+    let store = Store::create(path, &key(), &StoreOptions::default()).unwrap();
+    let (mut chain, mut rng, mut known) = (ReferenceChain::new(), Rng(3), Vec::new());
     for number in 0..blocks {
         let changes = changes(&mut rng, &mut known, 400, 20);
-        let rows = vec![Row { table: "document", key: number.to_be_bytes().into(), value: Some(MARKER.into()) }];
+        let rows = vec![RowWrite { table: "document", key: number.to_be_bytes().into(), value: Some(MARKER.into()) }];
         let block = chain.block(&store, changes, 30, rows, None);
         store.commit(&block).unwrap();
     }
@@ -28,7 +28,7 @@ fn create_filled(path: &FilePath, blocks: u64) -> (Chain, Vec<Path>) {
 }
 
 fn open(path: &FilePath) -> Result<Store, StoreError> {
-    Store::open(path, &key(), &Options::default())
+    Store::open(path, &key(), &StoreOptions::default())
 }
 
 /// Asserts that a result is either correct or a damage error. Returns true if it is correct.
@@ -44,7 +44,7 @@ fn is_correct<T: PartialEq + std::fmt::Debug>(answer: Result<T, StoreError>, exp
 }
 
 /// Runs random queries and returns true if none of them hit damage.
-fn run_queries(view: &View, chain: &Chain, known: &[Path], rng: &mut Rng) -> bool {
+fn run_queries(view: &StoreView, chain: &ReferenceChain, known: &[Path], rng: &mut Rng) -> bool {
     let mut all_ok = true;
     for _ in 0..12 {
         let path = known[rng.below(known.len() as u64) as usize];
@@ -154,7 +154,7 @@ fn one_copy_of_the_file_header_is_enough() {
         fs::write(&path, &bad).unwrap();
         assert!(open(&path).is_ok());
         let report = fsck(&path, &key(), &mut |_| {}).unwrap();
-        let named = StoreError::Damaged { record: Record::FileHeader, fault: DamageKind::Contradicts };
+        let named = StoreError::Damaged { record: RecordId::FileHeader, fault: DamageKind::Contradicts };
         assert_eq!(report.damage, [named]);
     }
 }
@@ -179,11 +179,11 @@ fn open_and_create_return_specific_errors() {
     let path = folder.path().join("store");
     assert_eq!(open(&path).err(), Some(StoreError::Missing));
     create_filled(&path, 1);
-    let wrong = Store::open(&path, &StoreKey::new([8; 32]), &Options::default());
+    let wrong = Store::open(&path, &StoreKey::new([8; 32]), &StoreOptions::default());
     assert_eq!(wrong.err(), Some(StoreError::WrongKey));
     let store = open(&path).unwrap();
     assert_eq!(open(&path).err(), Some(StoreError::InUse));
-    assert_eq!(Store::create(&path, &key(), &Options::default()).err(), Some(StoreError::Exists));
+    assert_eq!(Store::create(&path, &key(), &StoreOptions::default()).err(), Some(StoreError::Exists));
     drop(store);
     fs::write(folder.path().join("other"), vec![0; 10_000]).unwrap();
     assert_eq!(open(&folder.path().join("other")).err(), Some(StoreError::NotAStore));
@@ -235,7 +235,9 @@ fn detects_rollback_to_an_older_file() {
     let mark = chain.commit(&store, [(Path::new([9; 32]), Some(vec![9]))].into(), 1).mark().unwrap();
     write_newest(&newest, &mark).unwrap();
     drop(store);
-    let open = || Store::open(&path, &key(), &Options { newest: read_newest(&newest).unwrap(), ..Options::default() });
+    let open = || {
+        Store::open(&path, &key(), &StoreOptions { newest: read_newest(&newest).unwrap(), ..StoreOptions::default() })
+    };
     assert!(open().is_ok());
     fs::write(&path, yesterday).unwrap();
     assert_eq!(open().err(), Some(StoreError::RolledBack { newest: mark, found: Some(old) }));
@@ -244,7 +246,7 @@ fn detects_rollback_to_an_older_file() {
     write_newest(&newest, &other).unwrap();
     assert_eq!(open().err(), Some(StoreError::RolledBack { newest: other, found: Some(old) }));
     fs::write(&newest, b"nonsense").unwrap();
-    assert!(matches!(read_newest(&newest), Err(StoreError::Damaged { record: Record::Newest, .. })));
+    assert!(matches!(read_newest(&newest), Err(StoreError::Damaged { record: RecordId::Newest, .. })));
 }
 
 #[test]
@@ -260,14 +262,14 @@ fn stale_page_never_yields_a_wrong_proof() {
     drop(store);
     let new = fs::read(&path).unwrap();
     let pages: Vec<usize> = (0..)
-        .map(|page| PAGES_AT + page * SEALED)
-        .take_while(|at| at + SEALED <= old.len())
-        .filter(|at| old[*at..at + SEALED] != new[*at..at + SEALED])
+        .map(|page| PAGE_1_OFFSET + page * SEALED_PAGE_BYTES)
+        .take_while(|at| at + SEALED_PAGE_BYTES <= old.len())
+        .filter(|at| old[*at..at + SEALED_PAGE_BYTES] != new[*at..at + SEALED_PAGE_BYTES])
         .collect();
     let (mut noticed, mut found, mut wrong) = (0, 0, 0);
     for at in &pages {
         let mut mixed = new.clone();
-        mixed[*at..at + SEALED].copy_from_slice(&old[*at..at + SEALED]);
+        mixed[*at..at + SEALED_PAGE_BYTES].copy_from_slice(&old[*at..at + SEALED_PAGE_BYTES]);
         fs::write(&path, &mixed).unwrap();
         found += u64::from(!fsck(&path, &key(), &mut |_| {}).unwrap().is_clean());
         assert!(fs::read(&path).unwrap() == mixed, "a check changes nothing");
@@ -291,7 +293,7 @@ fn stale_page_never_yields_a_wrong_proof() {
 }
 
 /// Length of a sealed page.
-const SEALED: usize = 24 + 4096 + 16;
+const SEALED_PAGE_BYTES: usize = 24 + 4096 + 16;
 
 /// Offset of page 1, after two file headers and four copies of page 0.
-const PAGES_AT: usize = 2 * 4096 + 4 * SEALED;
+const PAGE_1_OFFSET: usize = 2 * 4096 + 4 * SEALED_PAGE_BYTES;

@@ -4,8 +4,8 @@
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::print_stdout, reason = "tests")]
 
-use crate::support::{Chain, Rng, changes, key};
-use medproof_store::{Options, Store};
+use crate::support::{ReferenceChain, Rng, changes, key};
+use medproof_store::{Store, StoreOptions};
 use std::{
     env,
     io::{BufRead, BufReader, Write},
@@ -26,7 +26,7 @@ fn acknowledged_blocks_survive_a_kill() {
     let (mut rng, mut last) = (Rng(12), 0);
     for _ in 0..kills {
         let acknowledged = run_and_kill(&path, Duration::from_millis(rng.below(300)), last);
-        let store = Store::open(&path, &key(), &Options::default()).unwrap();
+        let store = Store::open(&path, &key(), &StoreOptions::default()).unwrap();
         let tip = store.view().mark().unwrap().height.0;
         assert!(tip == acknowledged || tip == acknowledged + 1, "{acknowledged} acknowledged, {tip} there");
         assert_eq!(store.check(&mut |_| {}).damage, []);
@@ -57,9 +57,9 @@ fn run_and_kill(path: &Path, after: Duration, before: u64) -> u64 {
 
 fn commit_for_ever(path: &Path) {
     let create = !path.exists();
-    let (key, options) = (key(), Options::default());
+    let (key, options) = (key(), StoreOptions::default());
     let store = if create { Store::create(path, &key, &options) } else { Store::open(path, &key, &options) }.unwrap();
-    let mut chain = Chain::resume(&store.view());
+    let mut chain = ReferenceChain::resume(&store.view());
     let (mut rng, mut known) = (Rng(chain.headers.len() as u64), Vec::new());
     let mut out = std::io::stdout();
     loop {

@@ -3,18 +3,20 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
 use crate::support;
-use crate::support::{Chain, Rng, changes, key};
+use crate::support::{ReferenceChain, Rng, changes, key};
 use ed25519_dalek::SigningKey;
 use medproof_core::{
     header::Height,
     log::{LeafIndex, LogHash, TreeSize, verify_consistency, verify_inclusion},
     state::{Path, Prefix},
 };
-use medproof_store::{BlockError, LeafChanges, Options, Row, RowRange, Store, StoreError, Undecided, View};
+use medproof_store::{
+    BlockError, LeafChanges, RowRange, RowWrite, Store, StoreError, StoreOptions, StoreView, UndecidedProposal,
+};
 use std::ops::Bound;
 
 fn new_store(folder: &tempfile::TempDir) -> Store {
-    Store::create(&folder.path().join("store"), &key(), &Options::default()).unwrap()
+    Store::create(&folder.path().join("store"), &key(), &StoreOptions::default()).unwrap()
 }
 
 fn random_paths(rng: &mut Rng, known: &[Path]) -> Vec<Path> {
@@ -28,7 +30,7 @@ fn random_paths(rng: &mut Rng, known: &[Path]) -> Vec<Path> {
     (0..count).map(|_| one(rng)).collect()
 }
 
-fn compare_proofs(view: &View, chain: &Chain, rng: &mut Rng, known: &[Path]) {
+fn compare_proofs(view: &StoreView, chain: &ReferenceChain, rng: &mut Rng, known: &[Path]) {
     for _ in 0..20 {
         let paths = random_paths(rng, known);
         assert_eq!(view.prove(&paths).unwrap(), chain.tree.prove(&paths));
@@ -47,7 +49,7 @@ fn state_and_proofs_match_the_in_memory_tree() {
     for (seed, steps) in [(1, 12), (2, 12), (3, 12)] {
         rng.0 += seed;
         let folder = tempfile::tempdir().unwrap();
-        let (store, mut chain, mut known) = (new_store(&folder), Chain::new(), Vec::new());
+        let (store, mut chain, mut known) = (new_store(&folder), ReferenceChain::new(), Vec::new());
         for step in 0..steps {
             let writes = [1, 5, 40, 300, 2500][rng.below(5) as usize];
             let removals = if step % 4 == 3 { known.len() as u64 * 9 / 10 } else { rng.below(60) };
@@ -66,7 +68,7 @@ fn state_and_proofs_match_the_in_memory_tree() {
 #[test]
 fn paths_that_share_all_but_the_last_bits_are_proved() {
     let folder = tempfile::tempdir().unwrap();
-    let (store, mut chain) = (new_store(&folder), Chain::new());
+    let (store, mut chain) = (new_store(&folder), ReferenceChain::new());
     let near = |last: u8| {
         let mut bytes = [0x5a; 32];
         bytes[31] = last;
@@ -83,7 +85,7 @@ fn paths_that_share_all_but_the_last_bits_are_proved() {
 #[test]
 fn log_proofs_match_the_in_memory_log() {
     let folder = tempfile::tempdir().unwrap();
-    let (store, mut chain, mut rng) = (new_store(&folder), Chain::new(), Rng(5));
+    let (store, mut chain, mut rng) = (new_store(&folder), ReferenceChain::new(), Rng(5));
     for events in [0, 1, 2, 0, 253, 1, 255, 700, 3] {
         let view = chain.commit(&store, LeafChanges::new(), events);
         assert_eq!((view.log_size(), view.log_root()), (chain.log.size(), chain.log.root()));
@@ -110,7 +112,7 @@ fn log_proofs_match_the_in_memory_log() {
 #[test]
 fn tiles_and_bundles_follow_the_standard() {
     let folder = tempfile::tempdir().unwrap();
-    let (store, mut chain) = (new_store(&folder), Chain::new());
+    let (store, mut chain) = (new_store(&folder), ReferenceChain::new());
     for events in [200, 300, 500] {
         chain.commit(&store, LeafChanges::new(), events);
     }
@@ -143,7 +145,7 @@ fn tiles_and_bundles_follow_the_standard() {
 #[test]
 fn blocks_and_events_are_found() {
     let folder = tempfile::tempdir().unwrap();
-    let (store, mut chain) = (new_store(&folder), Chain::new());
+    let (store, mut chain) = (new_store(&folder), ReferenceChain::new());
     for events in [0, 3, 0, 2] {
         chain.commit(&store, LeafChanges::new(), events);
     }
@@ -172,7 +174,7 @@ fn blocks_and_events_are_found() {
 #[test]
 fn a_change_of_the_set_is_handed_over() {
     let folder = tempfile::tempdir().unwrap();
-    let (store, mut chain) = (new_store(&folder), Chain::new());
+    let (store, mut chain) = (new_store(&folder), ReferenceChain::new());
     for height in 0..6_u8 {
         let next = height.is_multiple_of(2).then(|| SigningKey::from_bytes(&[10 + height; 32])).filter(|_| height > 0);
         let block = chain.block(&store, LeafChanges::new(), 0, Vec::new(), next);
@@ -193,7 +195,7 @@ fn a_change_of_the_set_is_handed_over() {
 #[test]
 fn rejects_invalid_blocks_atomically() {
     let folder = tempfile::tempdir().unwrap();
-    let (store, mut chain) = (new_store(&folder), Chain::new());
+    let (store, mut chain) = (new_store(&folder), ReferenceChain::new());
     chain.commit(&store, [(Path::new([1; 32]), Some(vec![1]))].into(), 1);
     let good = chain.block(&store, [(Path::new([2; 32]), Some(vec![2]))].into(), 2, Vec::new(), None);
     let before = store.view().mark();
@@ -237,7 +239,7 @@ fn rejects_invalid_blocks_atomically() {
 #[test]
 fn layered_staging_matches_sequential_commits() {
     let folder = tempfile::tempdir().unwrap();
-    let (store, mut chain, mut rng, mut known) = (new_store(&folder), Chain::new(), Rng(9), Vec::new());
+    let (store, mut chain, mut rng, mut known) = (new_store(&folder), ReferenceChain::new(), Rng(9), Vec::new());
     chain.commit(&store, changes(&mut rng, &mut known, 3000, 0), 0);
     for _ in 0..5 {
         let view = store.view();
@@ -262,8 +264,9 @@ fn layered_staging_matches_sequential_commits() {
 #[test]
 fn rows_are_sorted_and_committed_with_their_block() {
     let folder = tempfile::tempdir().unwrap();
-    let (store, mut chain) = (new_store(&folder), Chain::new());
-    let row = |table, key: &[u8], value: Option<&[u8]>| Row { table, key: key.into(), value: value.map(Into::into) };
+    let (store, mut chain) = (new_store(&folder), ReferenceChain::new());
+    let row =
+        |table, key: &[u8], value: Option<&[u8]>| RowWrite { table, key: key.into(), value: value.map(Into::into) };
     let rows = vec![row("a", b"2", Some(b"two")), row("b", b"", Some(b"")), row("a", b"1", Some(b"one"))];
     let block = chain.block(&store, LeafChanges::new(), 0, rows, None);
     let before = store.view();
@@ -288,9 +291,9 @@ fn rows_are_sorted_and_committed_with_their_block() {
 #[test]
 fn proposals_persist_until_their_height_is_decided() {
     let folder = tempfile::tempdir().unwrap();
-    let (store, mut chain) = (new_store(&folder), Chain::new());
+    let (store, mut chain) = (new_store(&folder), ReferenceChain::new());
     chain.commit(&store, LeafChanges::new(), 0);
-    let proposal = |round: u32, text: &str| Undecided {
+    let proposal = |round: u32, text: &str| UndecidedProposal {
         round,
         header_hash: medproof_core::hash::sha256(text.as_bytes()),
         bytes: text.into(),
@@ -301,7 +304,7 @@ fn proposals_persist_until_their_height_is_decided() {
     store.put_undecided(Height(2), &proposal(0, "early")).unwrap();
     assert_eq!(store.view().undecided(Height(1)).unwrap(), proposals);
     drop(store);
-    let store = Store::open(&folder.path().join("store"), &key(), &Options::default()).unwrap();
+    let store = Store::open(&folder.path().join("store"), &key(), &StoreOptions::default()).unwrap();
     assert_eq!(store.view().undecided(Height(1)).unwrap(), proposals);
     let view = chain.commit(&store, LeafChanges::new(), 0);
     assert_eq!(view.undecided(Height(1)).unwrap(), []);

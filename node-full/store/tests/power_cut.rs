@@ -2,8 +2,8 @@
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
-use crate::support::{Chain, Rng, changes, key};
-use medproof_store::{Disk, NewBlock, Options, Store};
+use crate::support::{ReferenceChain, Rng, changes, key};
+use medproof_store::{Disk, NewBlock, Store, StoreOptions};
 use std::{
     io,
     sync::{Arc, Mutex},
@@ -17,7 +17,7 @@ struct PowerCutDisk(Mutex<DiskState>);
 struct DiskState {
     durable: Vec<u8>,
     now: Vec<u8>,
-    pending: Vec<Op>,
+    pending: Vec<DiskOperation>,
     /// Operations left before the power is cut; `None` for never.
     left: Option<u64>,
     count: u64,
@@ -26,12 +26,12 @@ struct DiskState {
 }
 
 #[derive(Clone, Debug)]
-enum Op {
+enum DiskOperation {
     Write(u64, Vec<u8>),
     SetLen(u64),
 }
 
-impl Op {
+impl DiskOperation {
     /// Applies the operation, cutting a write short after `torn_at` bytes.
     fn apply(&self, bytes: &mut Vec<u8>, torn_at: usize) {
         match self {
@@ -57,7 +57,7 @@ impl PowerCutDisk {
         })))
     }
 
-    fn step(&self, op: Option<Op>) -> io::Result<()> {
+    fn step(&self, op: Option<DiskOperation>) -> io::Result<()> {
         let mut state = self.0.lock().unwrap();
         let state = &mut *state;
         state.count += 1;
@@ -109,11 +109,11 @@ impl Disk for PowerCutDisk {
     }
 
     fn write_at(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
-        self.step(Some(Op::Write(offset, bytes.to_vec())))
+        self.step(Some(DiskOperation::Write(offset, bytes.to_vec())))
     }
 
     fn set_len(&self, len: u64) -> io::Result<()> {
-        self.step(Some(Op::SetLen(len)))
+        self.step(Some(DiskOperation::SetLen(len)))
     }
 
     fn sync(&self) -> io::Result<()> {
@@ -121,15 +121,15 @@ impl Disk for PowerCutDisk {
     }
 }
 
-fn options() -> Options {
-    Options { cache_bytes: 4 << 20, ..Options::default() }
+fn options() -> StoreOptions {
+    StoreOptions { cache_bytes: 4 << 20, ..StoreOptions::default() }
 }
 
 /// Returns the image of a cleanly closed store with a few blocks, and the next block to commit.
 fn prepared() -> (Vec<u8>, NewBlock) {
     let disk = PowerCutDisk::new(Vec::new(), None);
     let store = Store::create_on(Arc::<PowerCutDisk>::clone(&disk), &key(), &options()).unwrap();
-    let (mut chain, mut rng, mut known) = (Chain::new(), Rng(2), Vec::new());
+    let (mut chain, mut rng, mut known) = (ReferenceChain::new(), Rng(2), Vec::new());
     for _ in 0..4 {
         chain.commit(&store, changes(&mut rng, &mut known, 200, 20), 5);
     }

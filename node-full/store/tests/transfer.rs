@@ -1,12 +1,13 @@
 //! Tests that imported and remote data is accepted only if it matches the store's headers.
 
-use crate::support::{Chain, Rng, changes, key, logged};
+use crate::support::{ReferenceChain, Rng, changes, key, logged_event};
 use medproof_core::{header::Height, log::LeafIndex};
-use medproof_store::{DamageKind, Options, Record, Remote, RemoteEvents, Store, StoreError, View};
+use medproof_store::{DamageKind, RecordId, RemoteEvents, RemoteSources, Store, StoreError, StoreOptions, StoreView};
 use std::{path::Path, sync::Arc};
 
 fn filled(path: &Path) -> Store {
-    let (store, mut chain, mut rng) = (Store::create(path, &key(), &Options::default()).unwrap(), Chain::new(), Rng(1));
+    let (store, mut chain, mut rng) =
+        (Store::create(path, &key(), &StoreOptions::default()).unwrap(), ReferenceChain::new(), Rng(1));
     for events in [0, 3, 3] {
         chain.commit(&store, changes(&mut rng, &mut Vec::new(), 20, 0), events);
     }
@@ -25,10 +26,10 @@ fn modified_or_truncated_part_fails_the_check() {
     let passes = |parts: &[(String, Vec<u8>)]| {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("new");
-        let new = Store::create(&path, &key(), &Options::default()).unwrap();
+        let new = Store::create(&path, &key(), &StoreOptions::default()).unwrap();
         let imported = parts.iter().try_for_each(|(table, part)| new.import(table, part));
         drop(new);
-        let opened = imported.and_then(|()| Store::open(&path, &key(), &Options::default()));
+        let opened = imported.and_then(|()| Store::open(&path, &key(), &StoreOptions::default()));
         opened.is_ok_and(|new| new.check(&mut |_| {}).is_clean())
     };
     assert!(passes(&parts));
@@ -46,11 +47,11 @@ fn modified_or_truncated_part_fails_the_check() {
 }
 
 /// A remote that always returns the block's first event.
-struct AlwaysFirst;
+struct FirstEventRemote;
 
-impl RemoteEvents for AlwaysFirst {
-    fn event(&self, _: &View, height: Height, _: u32) -> Result<Vec<u8>, StoreError> {
-        Ok(logged(height.0, 0).event)
+impl RemoteEvents for FirstEventRemote {
+    fn event(&self, _: &StoreView, height: Height, _: u32) -> Result<Vec<u8>, StoreError> {
+        Ok(logged_event(height.0, 0).event)
     }
 }
 
@@ -61,10 +62,10 @@ fn remote_events_are_verified_against_the_log() {
     let before = store.view();
     assert_eq!(store.move_events(&moved, LeafIndex(3)).unwrap().event(moved[0]), Err(StoreError::Away("objects")));
     assert!(store.check(&mut |_| {}).is_clean());
-    let store = store.with_remote(Remote { rows: None, events: Some(Arc::new(AlwaysFirst)) }).unwrap();
+    let store = store.with_remote(RemoteSources { rows: None, events: Some(Arc::new(FirstEventRemote)) }).unwrap();
     assert_eq!(store.view().event(moved[0]), before.event(moved[0]));
     assert_eq!(
         store.view().event(moved[1]),
-        Err(StoreError::Damaged { record: Record::Event(moved[1]), fault: DamageKind::Contradicts })
+        Err(StoreError::Damaged { record: RecordId::Event(moved[1]), fault: DamageKind::Contradicts })
     );
 }

@@ -5,13 +5,13 @@ use serde_json::Value;
 use std::fs;
 
 /// A client that authenticates to the running node with a machine token.
-pub(super) struct Api {
+pub(super) struct ApiClient {
     agent: ureq::Agent,
     url: String,
     token: String,
 }
 
-impl Api {
+impl ApiClient {
     pub(super) fn new(fixture: &ReleaseFixture) -> Self {
         let run: Value =
             serde_json::from_slice(&fs::read(fixture.data().join("run.json")).expect("read")).expect("JSON");

@@ -1,6 +1,6 @@
 //! Checks that every released command, option and value still exists and has no new requirements.
 
-use super::{first, interface::Interface, read, releases};
+use super::{first_release, interface::InterfaceSummary, read, releases};
 use std::{
     iter::Peekable,
     process::{Command, Stdio},
@@ -21,7 +21,7 @@ fn commands_and_options_are_still_there() {
 /// Makes one change to the help text at a time and checks that it is reported by name.
 #[test]
 fn reports_breaking_command_changes() {
-    let text = read(&first(), "cli-help.txt");
+    let text = read(&first_release(), "cli-help.txt");
     let released = commands(&text);
     let broken = |from: &str, to: &str| {
         assert!(text.contains(from), "{from}");
@@ -69,22 +69,22 @@ fn subcommands(help: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Parses a help transcript into an interface.
-fn commands(transcript: &str) -> Interface {
-    let mut found = Interface::default();
+fn commands(transcript: &str) -> InterfaceSummary {
+    let mut found = InterfaceSummary::default();
     for page in transcript.split("$ medproof").skip(1) {
         let (rest, help) = page.split_once(" --help\n").expect("a line that asks for help");
         let command = format!("medproof{rest}");
-        subcommands(help).for_each(|name| found.offer(format!("{command} {name}")));
+        subcommands(help).for_each(|name| found.add_feature(format!("{command} {name}")));
         let usage = help.lines().find_map(|line| line.strip_prefix("Usage: ")).expect("a usage");
-        required_arguments(usage).for_each(|demand| found.demand(&command, demand));
+        required_arguments(usage).for_each(|demand| found.add_requirement(&command, demand));
         let mut lines = help.lines().peekable();
         while let Some(line) = lines.next() {
-            if let Some(item) = item(line) {
+            if let Some(item) = option_names(line) {
                 offer(&mut found, &command, item, &description(line, &mut lines));
             }
         }
         if rest.is_empty() {
-            found.offer(command);
+            found.add_feature(command);
         }
     }
     found
@@ -104,7 +104,7 @@ fn required_arguments(usage: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Returns the names at the start of a line that describes an option or an argument.
-fn item(line: &str) -> Option<&str> {
+fn option_names(line: &str) -> Option<&str> {
     let names = line.strip_prefix("      --").map(|_| &line[6..]).or_else(|| {
         let line = line.strip_prefix("  ")?;
         line.starts_with(['-', '<', '[']).then_some(line)
@@ -121,33 +121,33 @@ fn description(line: &str, lines: &mut Peekable<Lines<'_>>) -> Vec<String> {
     about
 }
 
-fn offer(found: &mut Interface, command: &str, item: &str, about: &[String]) {
+fn offer(found: &mut InterfaceSummary, command: &str, item: &str, about: &[String]) {
     let names: Vec<&str> = item.split([' ', ',']).filter(|word| word.starts_with('-')).collect();
-    names.iter().for_each(|name| found.offer(format!("{command} {name}")));
+    names.iter().for_each(|name| found.add_feature(format!("{command} {name}")));
     let Some(name) = names.last().map(|name| format!("{command} {name}")) else {
         return offer_argument(found, command, item);
     };
     let value = item.split_once(" <").map_or("alone", |(_, value)| value.trim_end_matches('>'));
-    found.offer(format!("{name} {value}"));
+    found.add_feature(format!("{name} {value}"));
     for line in about {
         if let Some((value, _)) = line.strip_prefix("- ").and_then(|value| value.split_once(':')) {
-            found.offer(format!("{name} {value}"));
+            found.add_feature(format!("{name} {value}"));
         }
         if let Some(value) = bracketed(line, "default: ") {
-            found.offer(format!("{name} is {value} if left out"));
+            found.add_feature(format!("{name} is {value} if left out"));
         }
         if let Some(value) = bracketed(line, "env: ").and_then(|value| value.split('=').next()) {
-            found.offer(format!("{name} is taken from {value}"));
+            found.add_feature(format!("{name} is taken from {value}"));
         }
     }
 }
 
 /// Records a positional argument. The usage line shows whether it is required.
-fn offer_argument(found: &mut Interface, command: &str, item: &str) {
+fn offer_argument(found: &mut InterfaceSummary, command: &str, item: &str) {
     let name = item.trim_end_matches("...").trim_matches(['<', '>', '[', ']']);
-    found.offer(format!("{command} {name}"));
+    found.add_feature(format!("{command} {name}"));
     if item.ends_with("...") {
-        found.offer(format!("{command} {name}, several"));
+        found.add_feature(format!("{command} {name}, several"));
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::{
     answers::{differences, without, without_volatile_fields},
-    api::Api,
+    api::ApiClient,
     external_releases, read, releases,
 };
 use medproof_core::{
@@ -150,7 +150,7 @@ impl ReleaseFixture {
 
     fn assert_proofs(&self) {
         let anchor = fs::read(self.data().join("anchor.mpanchor")).expect("an anchor");
-        for (scan, purpose, expected) in expected(&self.release) {
+        for (scan, purpose, expected) in expected_verdicts(&self.release) {
             let serial = scan.rsplit(')').next().expect("a serial");
             let bytes = fs::read(self.release.join("proofs").join(format!("{serial}.mproof"))).expect("a proof");
             let proof = Proof::from_bytes(&bytes).expect("a proof");
@@ -207,7 +207,7 @@ impl ReleaseFixture {
     }
 
     fn assert_verdicts(&self) {
-        let expected = expected(&self.release);
+        let expected = expected_verdicts(&self.release);
         let (scan, purpose, _) = expected.first().expect("a question");
         // The newest block and the anchor are as old as the release until the node has made its next block.
         let deadline = Instant::now() + Duration::from_secs(120);
@@ -249,7 +249,7 @@ impl ReleaseFixture {
     /// Repeats the requests of `answers/calls.tsv`, where the release has that file.
     fn assert_routes(&self) {
         let Ok(calls) = fs::read_to_string(self.release.join("answers/calls.tsv")) else { return };
-        let api = Api::new(self);
+        let api = ApiClient::new(self);
         for (file, path) in calls.lines().map(|line| line.split_once('\t').expect("two cells")) {
             let before = without_volatile_fields(
                 serde_json::from_str(&read(&self.release, &format!("answers/{file}"))).expect("JSON"),
@@ -265,7 +265,7 @@ impl ReleaseFixture {
     fn assert_login(&self) {
         let Ok(account) = fs::read(self.release.join("account.json")) else { return };
         let account: Value = serde_json::from_slice(&account).expect("JSON");
-        let session = Api::new(self).login(&json!({ "name": account["name"], "password": account["password"] }));
+        let session = ApiClient::new(self).login(&json!({ "name": account["name"], "password": account["password"] }));
         assert!(session["token"].is_string(), "{session}");
     }
 
@@ -302,7 +302,7 @@ impl Drop for RunningNode {
 }
 
 /// Returns the rows of `expected.tsv`: scan, purpose, and the verdict with its reasons.
-fn expected(release: &Path) -> Vec<(String, String, String)> {
+fn expected_verdicts(release: &Path) -> Vec<(String, String, String)> {
     let table = read(release, "expected.tsv");
     let rows = table.lines().map(|line| {
         let cells: Vec<&str> = line.split('\t').collect();

@@ -2,7 +2,7 @@
 
 use super::{
     answers::without_volatile_fields,
-    api::Api,
+    api::ApiClient,
     commands,
     data::{GTIN, PURPOSES, ReleaseFixture, query, scan, text},
 };
@@ -101,7 +101,7 @@ fn answers(fixture: &ReleaseFixture) -> String {
 /// Saves the responses of [`ROUTES`] and lists them in `calls.tsv`.
 fn record_routes(fixture: &ReleaseFixture, folder: &Path) {
     fs::create_dir_all(folder).expect("made");
-    let (api, mut calls) = (Api::new(fixture), String::new());
+    let (api, mut calls) = (ApiClient::new(fixture), String::new());
     for route in ROUTES {
         let file = format!("{}.json", route.split('?').next().unwrap_or(route)[1..].replace('/', "-"));
         let answer = serde_json::to_string_pretty(&without_volatile_fields(api.get(route))).expect("JSON");
@@ -135,7 +135,7 @@ fn fill(fixture: &ReleaseFixture) {
 
 /// Adds boxes of ten: opened, opened and undone, dispensed and undone, on a ward, taken back; and an imported pack.
 fn fill_boxes(fixture: &ReleaseFixture) {
-    let api = Api::new(fixture);
+    let api = ApiClient::new(fixture);
     let boxes = json!({ "product": GTIN, "lot": "L1", "quantity": 10, "serials": ["C1", "C2", "C3", "C4", "C5"] });
     api.post("/v1/packs/register", "boxes", &boxes);
     for (key, serial, amount) in [("first", "C1", 2), ("second", "C1", 5), ("third", "C2", 3)] {
@@ -154,7 +154,7 @@ fn fill_boxes(fixture: &ReleaseFixture) {
 
 /// Adds a reorder level, a closed account, and a named query with a subscription.
 fn fill_settings(fixture: &ReleaseFixture) {
-    let api = Api::new(fixture);
+    let api = ApiClient::new(fixture);
     api.post("/v1/stock/levels", "level", &json!({ "product": GTIN, "level": 10 }));
     fixture.json(&["account", "add", "--staff", "pharmacist", "Former Pharmacist"]);
     fixture.json(&["account", "close", "Former Pharmacist"]);

@@ -1,6 +1,6 @@
 //! Checks that every released route, parameter and field is still described and has no new requirements.
 
-use super::{first, interface::Interface, read, releases};
+use super::{first_release, interface::InterfaceSummary, read, releases};
 use medproof_server::http::openapi;
 use serde_json::{Map, Value, json};
 use std::{collections::BTreeSet, slice};
@@ -27,7 +27,7 @@ fn routes_and_fields_are_still_there() {
 /// a later description.
 #[test]
 fn response_fields_are_still_there() {
-    let released = responses(&parse_document(&read(&first(), "answer-types.json")));
+    let released = responses(&parse_document(&read(&first_release(), "answer-types.json")));
     assert!(released.len() > 1_000, "{} are too few", released.len());
     let mut today = openapi::document();
     assert_eq!(released.breaking_changes_in(&responses(&today)), [""; 0]);
@@ -40,7 +40,7 @@ fn response_fields_are_still_there() {
 /// Makes one change to the document at a time and checks that it is reported by name.
 #[test]
 fn reports_breaking_route_changes() {
-    let document = parse_document(&read(&first(), "openapi.json"));
+    let document = parse_document(&read(&first_release(), "openapi.json"));
     let released = routes(&document);
     let broken = |change: &dyn Fn(&mut Value)| {
         let mut changed = document.clone();
@@ -84,69 +84,69 @@ fn parse_document(text: &str) -> Value {
 }
 
 /// Extracts the interface of an OpenAPI document.
-fn routes(document: &Value) -> Interface {
-    offered(document, Routes::operation)
+fn routes(document: &Value) -> InterfaceSummary {
+    offered(document, InterfaceExtractor::operation)
 }
 
 /// Extracts only the responses of an OpenAPI document.
-fn responses(document: &Value) -> Interface {
-    offered(document, Routes::responses)
+fn responses(document: &Value) -> InterfaceSummary {
+    offered(document, InterfaceExtractor::responses)
 }
 
-fn offered<'a>(document: &'a Value, note: fn(&mut Routes<'a>, &str, &Value)) -> Interface {
-    let mut routes = Routes { document, found: Interface::default() };
-    for (path, item) in members(&document["paths"]) {
-        for (method, operation) in members(item).filter(|(method, _)| METHODS.contains(&method.as_str())) {
+fn offered<'a>(document: &'a Value, note: fn(&mut InterfaceExtractor<'a>, &str, &Value)) -> InterfaceSummary {
+    let mut routes = InterfaceExtractor { document, found: InterfaceSummary::default() };
+    for (path, item) in properties(&document["paths"]) {
+        for (method, operation) in properties(item).filter(|(method, _)| METHODS.contains(&method.as_str())) {
             note(&mut routes, &format!("{} {path}", method.to_uppercase()), operation);
         }
     }
     routes.found
 }
 
-struct Routes<'a> {
+struct InterfaceExtractor<'a> {
     document: &'a Value,
-    found: Interface,
+    found: InterfaceSummary,
 }
 
 /// The direction of a value. Callers rely on the response fields they get, and on not having to send more.
 #[derive(Clone, Copy, PartialEq)]
-enum Direction {
+enum MessageDirection {
     Request,
     Response,
 }
 
-impl Routes<'_> {
+impl InterfaceExtractor<'_> {
     fn operation(&mut self, route: &str, operation: &Value) {
-        self.found.offer(route);
+        self.found.add_feature(route);
         // Generated clients use this as the method name.
-        self.found.offer(format!("{route} as {}", operation["operationId"]));
+        self.found.add_feature(format!("{route} as {}", operation["operationId"]));
         for (name, kind) in [("x-staff-roles", "staff"), ("x-member-roles", "member"), ("x-purposes", "purpose")] {
             for caller in self.callers(operation, name) {
-                self.found.offer(format!("{route} for {kind} {caller}"));
+                self.found.add_feature(format!("{route} for {kind} {caller}"));
             }
         }
         if operation["security"].as_array().is_some_and(Vec::is_empty) {
-            self.found.offer(format!("{route} without a token"));
+            self.found.add_feature(format!("{route} without a token"));
         }
         for parameter in items(&operation["parameters"]) {
             let name = format!("{} {}", text(&parameter["in"]), text(&parameter["name"]));
             if parameter["required"] == true {
-                self.found.demand(route, &name);
+                self.found.add_requirement(route, &name);
             }
-            self.found.offer(format!("{route} {name}"));
-            self.value(&format!("{route} {name}"), &parameter["schema"], Direction::Request);
+            self.found.add_feature(format!("{route} {name}"));
+            self.value(&format!("{route} {name}"), &parameter["schema"], MessageDirection::Request);
         }
         if operation["requestBody"]["required"] == true {
-            self.found.demand(route, "a body");
+            self.found.add_requirement(route, "a body");
         }
-        self.bodies(&format!("{route} takes"), &operation["requestBody"], Direction::Request);
+        self.bodies(&format!("{route} takes"), &operation["requestBody"], MessageDirection::Request);
         self.responses(route, operation);
     }
 
     fn responses(&mut self, route: &str, operation: &Value) {
-        for (status, response) in members(&operation["responses"]) {
-            self.found.offer(format!("{route} answers {status}"));
-            self.bodies(&format!("{route} answers {status}"), response, Direction::Response);
+        for (status, response) in properties(&operation["responses"]) {
+            self.found.add_feature(format!("{route} answers {status}"));
+            self.bodies(&format!("{route} answers {status}"), response, MessageDirection::Response);
         }
     }
 
@@ -154,34 +154,36 @@ impl Routes<'_> {
     fn callers(&self, operation: &Value, name: &str) -> BTreeSet<String> {
         let listed = |operation: &Value| items(&operation[name]).map(text).collect::<BTreeSet<_>>();
         let own = listed(operation);
-        let all = members(&self.document["paths"]).flat_map(|(_, item)| members(item));
+        let all = properties(&self.document["paths"]).flat_map(|(_, item)| properties(item));
         if own.is_empty() { all.flat_map(|(_, operation)| listed(operation)).collect() } else { own }
     }
 
-    fn bodies(&mut self, path: &str, body: &Value, direction: Direction) {
-        for (media_type, content) in members(&self.resolved(body)["content"]) {
+    fn bodies(&mut self, path: &str, body: &Value, direction: MessageDirection) {
+        for (media_type, content) in properties(&self.resolved(body)["content"]) {
             let path = format!("{path} {media_type}");
-            self.found.offer(&path);
+            self.found.add_feature(&path);
             self.value(&path, &content["schema"], direction);
         }
     }
 
-    fn value(&mut self, path: &str, schema: &Value, direction: Direction) {
+    fn value(&mut self, path: &str, schema: &Value, direction: MessageDirection) {
         let schema = self.resolved(schema);
-        for (keyword, value) in members(&schema) {
+        for (keyword, value) in properties(&schema) {
             match (keyword.as_str(), direction) {
                 ("description" | "title" | "example" | "examples" | "default", _) => {}
                 ("type" | "format" | "enum", _) => {
                     let values = value.as_array().map_or(slice::from_ref(value), Vec::as_slice);
-                    values.iter().for_each(|value| self.found.offer(format!("{path} is {}", text(value))));
+                    values.iter().for_each(|value| self.found.add_feature(format!("{path} is {}", text(value))));
                 }
-                ("properties", _) => members(value).for_each(|(name, schema)| {
-                    self.found.offer(format!("{path} /{name}"));
+                ("properties", _) => properties(value).for_each(|(name, schema)| {
+                    self.found.add_feature(format!("{path} /{name}"));
                     self.value(&format!("{path} /{name}"), schema, direction);
                 }),
-                ("required", Direction::Request) => items(value).for_each(|name| self.found.demand(path, text(name))),
-                ("required", Direction::Response) => {
-                    items(value).for_each(|name| self.found.offer(format!("{path} /{} always", text(name))));
+                ("required", MessageDirection::Request) => {
+                    items(value).for_each(|name| self.found.add_requirement(path, text(name)))
+                }
+                ("required", MessageDirection::Response) => {
+                    items(value).for_each(|name| self.found.add_feature(format!("{path} /{} always", text(name))));
                 }
                 ("items", _) => self.value(&format!("{path} /*"), value, direction),
                 ("additionalProperties", _) if value.is_object() => self.value(&format!("{path} /*"), value, direction),
@@ -189,14 +191,14 @@ impl Routes<'_> {
                     let variants = items(value).map(|one| self.variant(path, one, direction)).collect();
                     self.found.add_any(path, variants);
                 }
-                (_, Direction::Request) => self.found.demand(path, format!("{keyword} {value}")),
-                (_, Direction::Response) => {}
+                (_, MessageDirection::Request) => self.found.add_requirement(path, format!("{keyword} {value}")),
+                (_, MessageDirection::Response) => {}
             }
         }
     }
 
     /// Returns the features and requirements of one variant of a value.
-    fn variant(&mut self, path: &str, one: &Value, direction: Direction) -> Interface {
+    fn variant(&mut self, path: &str, one: &Value, direction: MessageDirection) -> InterfaceSummary {
         let others = std::mem::take(&mut self.found);
         self.value(path, one, direction);
         std::mem::replace(&mut self.found, others)
@@ -208,7 +210,7 @@ impl Routes<'_> {
     }
 }
 
-fn members(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
+fn properties(value: &Value) -> impl Iterator<Item = (&String, &Value)> {
     value.as_object().into_iter().flatten()
 }
 

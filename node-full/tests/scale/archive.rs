@@ -1,41 +1,42 @@
 //! Directory archives: damaged, missing or forged objects are rejected and never harm a ledger.
 
 use super::cluster::create_cluster;
-use crate::testnet::Member;
-use medproof_basics::config::{Objects, Postgres, ServerRole};
+use crate::testnet::NodeHandle;
+use medproof_basics::config::{ObjectStoreConfig, PostgresConfig, ServerRole};
 use medproof_core::{log::LeafIndex, state::Path};
-use medproof_ledger::index::Index;
+use medproof_ledger::index::LedgerIndex;
 use medproof_server::replication;
 use medproof_store::{StoreError, put_field};
 use std::{fs, path::PathBuf};
 
 /// Two stopped nodes. The first has stored a snapshot and later blocks; the second has no block yet.
-struct Pair {
-    old: Member,
-    new: Member,
+struct ArchiveFixture {
+    old: NodeHandle,
+    new: NodeHandle,
     archive: PathBuf,
     _temp_dir: tempfile::TempDir,
 }
 
-impl Pair {
+impl ArchiveFixture {
     fn new() -> Self {
         let temp_dir = tempfile::tempdir().unwrap();
         let ([old, new], archive) = (create_cluster(temp_dir.path()), temp_dir.path().join("档案 1"));
         fs::create_dir(&archive).unwrap();
         for (node, role) in [(&old, ServerRole::Write), (&new, ServerRole::Read)] {
             node.configure(|config| {
-                config.objects = Some(Objects { url: archive.display().to_string(), role, ..Objects::default() })
+                config.objects =
+                    Some(ObjectStoreConfig { url: archive.display().to_string(), role, ..ObjectStoreConfig::default() })
             });
         }
         let running = old.serve();
         old.stock();
-        old.work(0);
+        old.run_workload(0);
         old.json("objects snapshot");
-        old.work(1);
+        old.run_workload(1);
         drop(running);
         let node = old.open();
         node.archive().unwrap().catch_up(node.ledger().store()).unwrap();
-        assert_eq!(new.refusal("objects fetch --network network.toml"), "node.objects.sealed");
+        assert_eq!(new.error_code("objects fetch --network network.toml"), "node.objects.sealed");
         new.copy_key(&old, "objects.key");
         Self { old, new, archive, _temp_dir: temp_dir }
     }
@@ -61,16 +62,16 @@ impl Pair {
 
 #[test]
 fn new_node_rejects_damaged_objects_and_preserves_local_rows() {
-    let pair = Pair::new();
-    let Pair { old, new, .. } = &pair;
-    let own = medproof_store::Row { table: "own", key: vec![1], value: Some(vec![2]) };
+    let pair = ArchiveFixture::new();
+    let ArchiveFixture { old, new, .. } = &pair;
+    let own = medproof_store::RowWrite { table: "own", key: vec![1], value: Some(vec![2]) };
     new.open().ledger().store().put_rows(&[own]).unwrap();
     for (folder, line) in [("parts", "objects fetch"), ("blocks", "objects fetch --replay")] {
         assert_eq!(
-            pair.with_corrupted_file(folder, |bytes| Some(bytes[..bytes.len() - 1].to_vec()), || new.refusal(line)),
+            pair.with_corrupted_file(folder, |bytes| Some(bytes[..bytes.len() - 1].to_vec()), || new.error_code(line)),
             "node.objects.sealed"
         );
-        assert_eq!(pair.with_corrupted_file(folder, |_| None, || new.refusal(line)), "node.objects.absent");
+        assert_eq!(pair.with_corrupted_file(folder, |_| None, || new.error_code(line)), "node.objects.absent");
     }
     let fetched = new.json("objects fetch");
     assert!(fetched["snapshot"].as_u64().unwrap() < fetched["height"].as_u64().unwrap());
@@ -78,13 +79,13 @@ fn new_node_rejects_damaged_objects_and_preserves_local_rows() {
     new.json("fsck");
     let (old, new) = (old.open(), new.open());
     assert_eq!((new.view().mark(), new.view().row("own", &[1])), (old.view().mark(), Ok(Some(vec![2]))));
-    assert_eq!(Index::new(&new.view()).stock(None, None), Index::new(&old.view()).stock(None, None));
+    assert_eq!(LedgerIndex::new(&new.view()).stock(None, None), LedgerIndex::new(&old.view()).stock(None, None));
     assert_eq!(new.view().rows_under("epcis-event", &[]), Ok(Vec::new()));
 }
 
 #[test]
 fn archive_key_holder_cannot_forge_the_state() {
-    let pair = Pair::new();
+    let pair = ArchiveFixture::new();
     let node = pair.old.open();
     let (mut part, (path, mut value)) =
         (Vec::new(), node.view().leaves_from(&Path::new([9; 32]), 1).unwrap().remove(0));
@@ -93,13 +94,13 @@ fn archive_key_holder_cannot_forge_the_state() {
     node.ledger().store().import("leaf", &part).unwrap();
     node.ledger().store().put_rows(&[]).unwrap();
     replication::objects::snapshot(&node, &mut |_| {}).unwrap();
-    assert_eq!(pair.new.refusal("objects fetch"), "node.objects.differs");
+    assert_eq!(pair.new.error_code("objects fetch"), "node.objects.differs");
     assert_eq!(pair.new.open().view().log_size().0, 0);
 }
 
 #[test]
 fn events_are_evicted_only_once_archived_and_index_is_rebuilt() {
-    let pair = Pair::new();
+    let pair = ArchiveFixture::new();
     pair.old.configure(|config| config.objects.as_mut().unwrap().keep_days = Some(1));
     let node = pair.old.open();
     let (before, archive, store, mut now) =
@@ -123,18 +124,27 @@ fn events_are_evicted_only_once_archived_and_index_is_rebuilt() {
     drop((before, node));
 
     // Opening a node does not connect to the database.
-    let reader =
-        Postgres { url: format!("host='{}'", pair.archive.display()), role: ServerRole::Read, ..Postgres::default() };
+    let reader = PostgresConfig {
+        url: format!("host='{}'", pair.archive.display()),
+        role: ServerRole::Read,
+        ..PostgresConfig::default()
+    };
     pair.old.configure(|config| config.postgres = Some(reader));
     assert_eq!(pair.old.open().view().rows("step", &medproof_store::RowRange::prefix(&[], 1)), Ok(Vec::new()));
     pair.old.configure(|config| config.postgres = None);
     assert_eq!(pair.old.open().view().rows_under("step", &[]), Ok(steps));
 
     pair.old.configure(|config| config.objects.as_mut().unwrap().url += "/aside");
-    assert_eq!(pair.old.refusal("objects snapshot"), "node.objects.differs", "another archive lacks the moved events");
+    assert_eq!(
+        pair.old.error_code("objects snapshot"),
+        "node.objects.differs",
+        "another archive lacks the moved events"
+    );
     pair.old.configure(|config| config.objects.as_mut().unwrap().url = "bucket/prefix".into());
-    assert_eq!(pair.old.refusal("run"), "node.objects.url");
-    assert_eq!(pair.old.refusal("backup gs://bucket/name"), "node.objects.url");
-    pair.old.configure(|config| config.postgres = Some(Postgres { url: "mysql://db".into(), ..Postgres::default() }));
+    assert_eq!(pair.old.error_code("run"), "node.objects.url");
+    assert_eq!(pair.old.error_code("backup gs://bucket/name"), "node.objects.url");
+    pair.old.configure(|config| {
+        config.postgres = Some(PostgresConfig { url: "mysql://db".into(), ..PostgresConfig::default() })
+    });
     assert!(pair.old.output("run").contains("invalid connection string"));
 }

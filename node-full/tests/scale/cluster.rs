@@ -2,18 +2,18 @@
 
 use crate::{
     capture::object,
-    servers::{Server, free_port},
-    testnet::{Member, until},
+    servers::{ServerProcess, free_port},
+    testnet::{NodeHandle, wait_until},
 };
-use medproof_basics::{clock::Clock, config::Config, folder::Folder};
+use medproof_basics::{clock::Clock, config::Config, folder::DataFolder};
 use medproof_ledger::node::Node;
 use serde_json::json;
 use std::path::Path;
 
 /// Creates the data directories of a validator and its followers with `join`.
-pub(super) fn create_cluster<const N: usize>(dir: &Path) -> [Member; N] {
+pub(super) fn create_cluster<const N: usize>(dir: &Path) -> [NodeHandle; N] {
     std::array::from_fn(|at| {
-        let node = Member::new(dir, at + 1);
+        let node = NodeHandle::new(dir, at + 1);
         let more = if at == 0 {
             " --chain Region --founders 1 --role regulator --role manufacturer --role hospital --name-zh 医院 --name-en Hospital"
         } else {
@@ -24,35 +24,35 @@ pub(super) fn create_cluster<const N: usize>(dir: &Path) -> [Member; N] {
     })
 }
 
-impl Member {
+impl NodeHandle {
     pub(super) fn configure(&self, change: impl FnOnce(&mut Config)) {
-        let folder = Folder::new(&self.data);
+        let folder = DataFolder::new(&self.data);
         let mut config = Config::load(&folder).unwrap();
         change(&mut config);
         config.save(&folder).unwrap();
     }
 
-    pub(super) fn serve(&self) -> Server {
-        let mut server = Server::spawn(self.command("run --network ../network.toml"), &self.data);
+    pub(super) fn serve(&self) -> ServerProcess {
+        let mut server = ServerProcess::spawn(self.command("run --network ../network.toml"), &self.data);
         server.run_until(|| self.running().is_some());
         server
     }
 
     /// Opens the stopped node in this process.
     pub(super) fn open(&self) -> Node {
-        let folder = Folder::new(&self.data);
+        let folder = DataFolder::new(&self.data);
         Node::open(folder.clone(), Config::load(&folder).unwrap(), Clock::wall()).unwrap()
     }
 
     pub(super) fn copy_key(&self, from: &Self, name: &str) {
-        until("the key is made", || {
+        wait_until("the key is made", || {
             std::fs::copy(from.data.join("keys").join(name), self.data.join("keys").join(name)).is_ok()
         });
     }
 
     /// Waits until `gauge` has reached `height`.
     pub(super) fn wait_for_gauge(&self, gauge: &str, height: u64) {
-        until(&format!("{gauge} of node {} is {height}", self.number), || {
+        wait_until(&format!("{gauge} of node {} is {height}", self.number), || {
             let metrics = String::from_utf8(self.get("/metrics").unwrap().1).unwrap();
             metrics.lines().find_map(|line| line.strip_prefix(&format!("medproof_{gauge} "))?.parse().ok())
                 >= Some(height)
@@ -60,7 +60,7 @@ impl Member {
     }
 
     /// Registers 20 packs, captures an EPCIS event, and dispenses 3 of the packs.
-    pub(super) fn work(&self, round: usize) {
+    pub(super) fn run_workload(&self, round: usize) {
         let serials: Vec<String> = (0..20).map(|pack| format!("S{round}X{pack}")).collect();
         self.record("/v1/packs/register", &format!("r{round}"), &self.packs(&serials));
         let mut event = object("OBSERVE", "inspecting", "in_progress", &[format!("urn:example:secret{round}")]);
@@ -71,7 +71,7 @@ impl Member {
     }
 
     /// Runs a command that must fail and returns its error code.
-    pub(super) fn refusal(&self, line: &str) -> String {
+    pub(super) fn error_code(&self, line: &str) -> String {
         let output = self.output(&format!("{line} --json"));
         serde_json::from_str::<serde_json::Value>(&output).expect(&output)["type"].as_str().expect(&output).to_owned()
     }

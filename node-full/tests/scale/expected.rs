@@ -1,6 +1,6 @@
 //! Assertions that PostgreSQL and the bucket hold the same data as a ledger.
 
-use crate::servers::postgres::Postgres;
+use crate::servers::postgres::PostgresServer;
 use medproof_basics::{clock::format_day, keyring::to_hex};
 use medproof_core::{
     identity::ProductCode,
@@ -8,13 +8,13 @@ use medproof_core::{
     log::LeafIndex,
     state::Path,
 };
-use medproof_ledger::index::Index;
-use medproof_rules::{ItemName, kind};
-use medproof_store::View;
+use medproof_ledger::index::LedgerIndex;
+use medproof_rules::{ItemId, kind};
+use medproof_store::StoreView;
 use std::fs;
 
 /// Asserts that every row exists exactly once and that the views match the ledger. Returns the number of rows.
-pub(super) fn rows(postgres: &Postgres, view: &View) -> usize {
+pub(super) fn rows(postgres: &PostgresServer, view: &StoreView) -> usize {
     let mut count = 0;
     for table in ["item", "step", "inside", "contents", "stock", "product", "lot", "member", "kind", "trade"] {
         let rows = view.rows_under(table, &[]).unwrap();
@@ -23,10 +23,10 @@ pub(super) fn rows(postgres: &Postgres, view: &View) -> usize {
         assert_rows(postgres, &sql, rows.iter().map(|(key, value)| format!("{}|{}", to_hex(key), to_hex(value))));
     }
     packs(postgres, view);
-    catalogue(postgres, &Index::new(view));
+    catalogue(postgres, &LedgerIndex::new(view));
     let event = |position| {
         let (event, height) = (
-            Index::new(view).event(LeafIndex(position)).unwrap().unwrap(),
+            LedgerIndex::new(view).event(LeafIndex(position)).unwrap().unwrap(),
             view.height_of(LeafIndex(position)).unwrap().unwrap(),
         );
         let (head, time) = (event.head(), view.header(height).unwrap().unwrap().time());
@@ -40,12 +40,12 @@ pub(super) fn rows(postgres: &Postgres, view: &View) -> usize {
     count
 }
 
-fn packs(postgres: &Postgres, view: &View) {
-    let (index, mut packs, mut steps) = (Index::new(view), Vec::new(), Vec::new());
+fn packs(postgres: &PostgresServer, view: &StoreView) {
+    let (index, mut packs, mut steps) = (LedgerIndex::new(view), Vec::new(), Vec::new());
     for (path, value) in view.leaves_from(&Path::new([0; 32]), usize::MAX).unwrap() {
         let Ok(Leaf::Pack(leaf)) = Leaf::from_value(&value) else { continue };
         let (row, holder) = (index.item(&path).unwrap().unwrap(), index.pack_whereabouts(&path, &leaf).unwrap().member);
-        let ItemName::Pack(pack) = row.name else { panic!() };
+        let ItemId::Pack(pack) = row.name else { panic!() };
         let name = format!("{}|{}", code(&pack.product), pack.serial.as_str());
         packs.push(format!(
             "{name}|{}|{}|{}|{}",
@@ -73,7 +73,7 @@ fn packs(postgres: &Postgres, view: &View) {
     assert_rows(postgres, "product, lot, member, standing, count(*) FROM medproof.packs GROUP BY 1, 2, 3, 4", stock);
 }
 
-fn catalogue(postgres: &Postgres, index: &Index<'_>) {
+fn catalogue(postgres: &PostgresServer, index: &LedgerIndex<'_>) {
     let (mut products, mut lots) = (Vec::new(), Vec::new());
     for (product, info) in index.products().unwrap() {
         let (leaf, name) = (index.product(&product).unwrap().unwrap().1, code(&product));
@@ -93,7 +93,7 @@ fn catalogue(postgres: &Postgres, index: &Index<'_>) {
 }
 
 /// Asserts that the published log matches `view`, which must have fewer than 65,536 entries.
-pub(super) fn tiles(archive: &std::path::Path, view: &View) {
+pub(super) fn tiles(archive: &std::path::Path, view: &StoreView) {
     let (size, file) = (view.log_size().0, |name: String| fs::read(archive.join("log").join(&name)).expect(&name));
     assert_eq!(String::from_utf8(file("checkpoint".into())).unwrap().lines().nth(1), Some(&*size.to_string()));
     for (level, hashes) in [(0, size), (1, size / 256)] {
@@ -108,7 +108,7 @@ pub(super) fn tiles(archive: &std::path::Path, view: &View) {
     }
 }
 
-fn assert_rows(postgres: &Postgres, sql: &str, expected: impl IntoIterator<Item = String>) {
+fn assert_rows(postgres: &PostgresServer, sql: &str, expected: impl IntoIterator<Item = String>) {
     let (mut found, mut expected) = (postgres.rows(&format!("SELECT {sql}")), Vec::from_iter(expected));
     found.sort();
     expected.sort();

@@ -2,31 +2,31 @@
 //!
 //! `cargo xtask faults servers` kills 100 times.
 
-use super::{cluster::create_cluster, expected, split};
+use super::{cluster::create_cluster, expected, move_partition};
 use crate::{
     rng::{SeededRng, env_or, report_count},
-    servers::{postgres::Postgres, s3::S3},
-    testnet::until,
+    servers::{postgres::PostgresServer, s3::S3Server},
+    testnet::wait_until,
 };
 use medproof_basics::config::{
     self,
     ServerRole::{Read, Write},
 };
 use medproof_core::log::LeafIndex;
-use medproof_ledger::objects::Objects;
+use medproof_ledger::objects::ObjectStorageClient;
 use std::{sync::Arc, thread, time::Duration};
 
 #[test]
 fn rows_objects_and_ledger_agree_after_kills() {
     let ([Some(mut first), Some(mut second)], Some(mut s3)) =
-        ([(); 2].map(|()| Postgres::start(&["--jit=off"])), S3::start())
+        ([(); 2].map(|()| PostgresServer::start(&["--jit=off"])), S3Server::start())
     else {
         return;
     };
     let (index, mut rng, kills) =
         (tempfile::tempdir().unwrap(), SeededRng::new("servers"), env_or("MEDPROOF_SERVER_KILLS", 5));
     let [validator, writer, auditor] = create_cluster(index.path());
-    let moving = config::Objects { keep_days: Some(0), ..s3.settings(Read) };
+    let moving = config::ObjectStoreConfig { keep_days: Some(0), ..s3.settings(Read) };
     validator.configure(|config| (config.postgres, config.objects) = (Some(first.settings(Read)), Some(moving)));
     writer.configure(|config| {
         (config.postgres, config.objects) = (Some(first.settings(Write)), Some(s3.settings(Write)))
@@ -36,12 +36,12 @@ fn rows_objects_and_ledger_agree_after_kills() {
     [&validator, &auditor].iter().for_each(|node| node.copy_key(&writer, "objects.key"));
     validator.stock();
     writer.wait_for_gauge("postgres_height", validator.height());
-    split(&first, &second);
+    move_partition(&first, &second);
 
     let alive = Arc::new(());
     let (node, watched) = (validator.clone(), Arc::downgrade(&alive));
     let load = thread::spawn(move || {
-        (0..10_000).take_while(|_| watched.strong_count() > 0).inspect(|round| node.work(*round)).count()
+        (0..10_000).take_while(|_| watched.strong_count() > 0).inspect(|round| node.run_workload(*round)).count()
     });
     for kill in 0..kills as usize {
         // Wait for progress, so that each kill interrupts work.
@@ -60,14 +60,14 @@ fn rows_objects_and_ledger_agree_after_kills() {
     }
     drop(alive);
     let (rounds, height, objects) =
-        (load.join().unwrap(), validator.height(), Objects::new(&s3.settings(Read)).unwrap());
+        (load.join().unwrap(), validator.height(), ObjectStorageClient::new(&s3.settings(Read)).unwrap());
     ["postgres_height", "objects_height"].iter().for_each(|gauge| writer.wait_for_gauge(gauge, height));
-    until("each EPCIS event is stored once", || {
+    wait_until("each EPCIS event is stored once", || {
         objects.list("epcis", "").unwrap().len() == rounds
             && first.rows("SELECT count(*) FROM medproof.epcis_events") == [rounds.to_string()]
     });
     validator.wait_for_gauge("objects_height", height);
-    until("the checkpoint is the newest", || {
+    wait_until("the checkpoint is the newest", || {
         objects.get("log/checkpoint").unwrap().unwrap() == writer.get("/checkpoint").unwrap().1
     });
     nodes.iter_mut().for_each(|node| node.stop());

@@ -1,9 +1,11 @@
 //! Runs the commands and the proxy configuration of `docs/scale.en.md` verbatim.
 
-use super::{block, cluster::create_cluster, expected};
+use super::{cluster::create_cluster, code_block, expected};
 use crate::{
-    servers::{self, PASSWORD, Server, free_port, postgres::Postgres, program, s3::S3, stdout_of},
-    testnet::{Member, PROGRAM, until},
+    servers::{
+        self, PASSWORD, ServerProcess, find_executable, free_port, postgres::PostgresServer, s3::S3Server, stdout_of,
+    },
+    testnet::{NodeHandle, PROGRAM, wait_until},
 };
 use medproof_basics::config::{
     Config,
@@ -11,7 +13,7 @@ use medproof_basics::config::{
 };
 use std::{fs, net::TcpStream, path::Path, process::Command};
 
-fn run_commands(dir: &Path, commands: &str, words: &[(&str, &Member)]) {
+fn run_commands(dir: &Path, commands: &str, words: &[(&str, &NodeHandle)]) {
     let commands = words
         .iter()
         .fold(commands.to_owned(), |text, (word, node)| text.replace(word, &format!("node-{}", node.number)));
@@ -24,11 +26,12 @@ fn run_commands(dir: &Path, commands: &str, words: &[(&str, &Member)]) {
 
 #[test]
 fn three_followers_begin_from_a_snapshot_and_serve_behind_a_proxy() {
-    let (Some(mut postgres), Some(s3), Some(nginx)) = (Postgres::start(&["--jit=off"]), S3::start(), program("nginx"))
+    let (Some(mut postgres), Some(s3), Some(nginx)) =
+        (PostgresServer::start(&["--jit=off"]), S3Server::start(), find_executable("nginx"))
     else {
         return;
     };
-    let example: Config = toml::from_str(&[block("[postgres]"), block("[objects]")].concat()).unwrap();
+    let example: Config = toml::from_str(&[code_block("[postgres]"), code_block("[objects]")].concat()).unwrap();
     assert_eq!(example.objects.unwrap().url, s3.settings(Write).url);
     let folder = servers::credentials_dir();
     let (dir, [writer, followers @ ..]) = (folder.path(), create_cluster::<4>(folder.path()));
@@ -39,22 +42,22 @@ fn three_followers_begin_from_a_snapshot_and_serve_behind_a_proxy() {
     writer.stock();
     writer.json("patient add --family Examplepatient --given Mei");
     let (mut nodes, port) = (Vec::new(), free_port());
-    let mut proxy = block("upstream").replace("443", &format!("127.0.0.1:{port}")).replace("/etc/medproof/", "");
+    let mut proxy = code_block("upstream").replace("443", &format!("127.0.0.1:{port}")).replace("/etc/medproof/", "");
     for (follower, number) in followers.iter().zip(1..) {
-        writer.work(number);
+        writer.run_workload(number);
         follower.configure(|config| {
             (config.postgres, config.objects, config.api.behind_proxy) =
                 (Some(postgres.settings(Read)), Some(s3.settings(Read)), true);
         });
         follower.copy_key(&writer, "token.key");
-        run_commands(dir, block("objects snapshot"), &[("WRITER", &writer), ("NEW", follower)]);
+        run_commands(dir, code_block("objects snapshot"), &[("WRITER", &writer), ("NEW", follower)]);
         assert!(follower.open().view().rows_under("record", &[]).unwrap().is_empty());
         nodes.push(follower.serve());
         proxy = proxy
             .replace(&format!("f{number}.example:7410"), &follower.running().unwrap()["api"].as_str().unwrap()[7..]);
     }
-    run_commands(dir, block("postgres rebuild"), &[("WRITER", &writer)]);
-    assert_eq!(followers[0].refusal("postgres rebuild"), "cli.postgres.reader");
+    run_commands(dir, code_block("postgres rebuild"), &[("WRITER", &writer)]);
+    assert_eq!(followers[0].error_code("postgres rebuild"), "cli.postgres.reader");
     let dump = stdout_of(Command::new("pg_dump").arg(postgres.url()).env("PGPASSWORD", PASSWORD));
     assert!(dump.contains("S3X19") && !dump.contains("Examplepatient"));
     followers.iter().for_each(|follower| follower.wait_for_gauge("height", writer.height()));
@@ -68,7 +71,7 @@ fn three_followers_begin_from_a_snapshot_and_serve_behind_a_proxy() {
     .unwrap();
     let mut command = Command::new(nginx);
     command.args(["-e", "stderr", "-c", "nginx.conf", "-p"]).arg(dir);
-    let mut proxy = Server::spawn(command, dir);
+    let mut proxy = ServerProcess::spawn(command, dir);
     proxy.run_until(|| TcpStream::connect(("127.0.0.1", port)).is_ok());
     let token = format!("authorization: Bearer {}", writer.output("token --subject his --staff machine").trim());
     let curl = |path: &str| {
@@ -97,7 +100,7 @@ fn three_followers_begin_from_a_snapshot_and_serve_behind_a_proxy() {
     }
 
     postgres.server.stop();
-    writer.work(4);
+    writer.run_workload(4);
     writer.wait_for_output("status", "The server in [postgres] does not keep up");
     writer.wait_for_output("doctor --language zh", "节点无法使用 PostgreSQL");
     assert_eq!(writer.get("/health/ready").unwrap().0, 200);
@@ -107,7 +110,7 @@ fn three_followers_begin_from_a_snapshot_and_serve_behind_a_proxy() {
 
 #[test]
 fn backup_and_archive_restore_a_lost_ledger() {
-    let (Some(postgres), Some(s3)) = (Postgres::start(&["--jit=off"]), S3::start()) else { return };
+    let (Some(postgres), Some(s3)) = (PostgresServer::start(&["--jit=off"]), S3Server::start()) else { return };
     let dir = tempfile::tempdir().unwrap();
     let [node] = create_cluster(dir.path());
     node.configure(|config| {
@@ -115,14 +118,14 @@ fn backup_and_archive_restore_a_lost_ledger() {
     });
     let running = node.serve();
     node.stock();
-    node.work(0);
-    let (backup, restore) = block("backup s3").split_once('\n').unwrap();
+    node.run_workload(0);
+    let (backup, restore) = code_block("backup s3").split_once('\n').unwrap();
     run_commands(dir.path(), backup, &[("WRITER", &node)]);
-    assert_eq!(node.refusal("backup s3://medproof/backups/2026-12-25"), "node.objects.taken");
-    assert_eq!(node.refusal("backup s3://no-such-bucket/a"), "node.objects");
-    node.work(1);
+    assert_eq!(node.error_code("backup s3://medproof/backups/2026-12-25"), "node.objects.taken");
+    assert_eq!(node.error_code("backup s3://no-such-bucket/a"), "node.objects");
+    node.run_workload(1);
     ["postgres_height", "objects_height"].iter().for_each(|gauge| node.wait_for_gauge(gauge, node.height()));
-    until("both EPCIS events are stored", || {
+    wait_until("both EPCIS events are stored", || {
         stdout_of(Command::new("find").arg(s3.files()).args(["-type", "f", "-path", "*/epcis/*"])).lines().count() == 2
     });
     drop(running);
@@ -132,12 +135,12 @@ fn backup_and_archive_restore_a_lost_ledger() {
     assert_eq!(plain.status.code(), Some(1), "{plain:?}");
 
     fs::remove_file(node.data.join("ledger.redb")).unwrap();
-    assert_eq!(node.refusal("restore s3://medproof/backups/other"), "node.objects.absent");
+    assert_eq!(node.error_code("restore s3://medproof/backups/other"), "node.objects.absent");
     run_commands(dir.path(), restore, &[("RESTORED", &node)]);
     // Produce blocks while PostgreSQL is not configured, so that the database misses them.
     node.configure(|config| config.postgres = None);
     let running = node.serve();
-    node.work(2);
+    node.run_workload(2);
     assert_eq!(String::from_utf8(node.get("/epcis/events").unwrap().1).unwrap().matches("example:secret").count(), 3);
     drop(running);
     node.configure(|config| config.postgres = Some(postgres.settings(Write)));
@@ -146,14 +149,14 @@ fn backup_and_archive_restore_a_lost_ledger() {
     drop(running);
     expected::rows(&postgres, &node.open().view());
 
-    let stranger = Member::new(dir.path(), 2);
+    let stranger = NodeHandle::new(dir.path(), 2);
     stranger.json("init");
-    assert_eq!(stranger.refusal("postgres rebuild"), "cli.not-set");
+    assert_eq!(stranger.error_code("postgres rebuild"), "cli.not-set");
     stranger.configure(|config| {
         (config.postgres, config.objects) = (Some(postgres.settings(Write)), Some(s3.settings(Write)))
     });
-    assert_eq!(stranger.refusal("postgres rebuild"), "node.postgres.other");
-    assert_eq!(stranger.refusal("objects snapshot"), "node.objects.sealed");
+    assert_eq!(stranger.error_code("postgres rebuild"), "node.postgres.other");
+    assert_eq!(stranger.error_code("objects snapshot"), "node.objects.sealed");
     stranger.configure(|config| config.postgres.as_mut().unwrap().authorities = None);
     assert!(stranger.output("doctor").contains("invalid peer certificate"));
 }

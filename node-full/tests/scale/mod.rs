@@ -8,22 +8,22 @@ mod manual;
 mod postgres_reader;
 mod random;
 
-use crate::servers::{PASSWORD, postgres::Postgres, stdout_of};
+use crate::servers::{PASSWORD, postgres::PostgresServer, stdout_of};
 use std::process::Command;
 
 const PAGE: &str = include_str!("../../../docs/scale.en.md");
 
 /// Returns the page's code block that contains `text`.
-fn block(text: &str) -> &'static str {
+fn code_block(text: &str) -> &'static str {
     let block = PAGE.split("```").skip(1).step_by(2).find(|block| block.contains(text)).expect(text);
     assert!(include_str!("../../../docs/scale.zh.md").contains(&block.replace("name_en", "name_zh")), "{block}");
     block.split_once('\n').unwrap().1
 }
 
 /// Moves a partition to `second` using the documented commands.
-fn split(first: &Postgres, second: &Postgres) {
+fn move_partition(first: &PostgresServer, second: &PostgresServer) {
     let variables = [("FIRST", first.url()), ("SECOND", second.url()), ("PGPASSWORD", PASSWORD.into())];
-    stdout_of(Command::new("bash").args(["-eo", "pipefail", "-c", block("pg_dump")]).envs(variables));
-    let sql = block("postgres_fdw").replace("db2.example", "127.0.0.1").replace("5432", &second.port.to_string());
+    stdout_of(Command::new("bash").args(["-eo", "pipefail", "-c", code_block("pg_dump")]).envs(variables));
+    let sql = code_block("postgres_fdw").replace("db2.example", "127.0.0.1").replace("5432", &second.port.to_string());
     first.rows(&sql.replace("PASSWORD", PASSWORD));
 }

@@ -1,29 +1,28 @@
 //! A PostgreSQL reader and a node with a local index get the same blocks and must return the same responses.
 
 use super::{
-    PAGE, block, expected,
-    random::{self, Random},
-    split,
+    PAGE, code_block, expected, move_partition,
+    random::{self, RandomWorkload},
 };
 use crate::{
     capture::{document, object},
     rng::env_or,
-    servers::{postgres::Postgres, stdout_of},
+    servers::{postgres::PostgresServer, stdout_of},
     test_node::TestNode,
 };
 use medproof_basics::{
-    config::{Config, Quotas, ServerRole},
-    folder::Folder,
+    config::{Config, RateLimits, ServerRole},
+    folder::DataFolder,
 };
 use medproof_consensus::Chain;
 use medproof_core::{header::Height, identity::MemberId};
 use medproof_demo::{
     AUTHORITY, HOSPITAL,
-    year::{Scale, Year},
+    year::{DemoSize, DemoYear},
 };
-use medproof_ledger::postgres::Writer;
+use medproof_ledger::postgres::PostgresWriter;
 use medproof_server::{
-    access::{Purpose, Staff, Verb},
+    access::{HttpMethod, PurposeOfUse, StaffRole},
     http::ENDPOINTS,
     replication,
 };
@@ -34,30 +33,30 @@ struct NodeTrio {
     writer: TestNode,
     reader: TestNode,
     plain: TestNode,
-    replicator: Writer,
+    replicator: PostgresWriter,
     scans: Vec<String>,
     lots: Vec<String>,
 }
 
 impl NodeTrio {
-    async fn after_a_year(postgres: &Postgres) -> Self {
+    async fn after_a_year(postgres: &PostgresServer) -> Self {
         let (first, mut config) = (tempfile::tempdir().unwrap(), Config::default());
-        medproof_demo::create(&Folder::new(first.path().join("data")), config.clone()).unwrap();
+        medproof_demo::create(&DataFolder::new(first.path().join("data")), config.clone()).unwrap();
         config.consensus.listen.set_port(0);
         config.member.number = HOSPITAL.0;
         config.api.limits =
-            Quotas { light: u32::MAX, query: u32::MAX, change: u32::MAX, report: u32::MAX, exact: u32::MAX };
+            RateLimits { light: u32::MAX, query: u32::MAX, change: u32::MAX, report: u32::MAX, exact: u32::MAX };
         let [mut writer, reader, plain] = [Some(ServerRole::Write), Some(ServerRole::Read), None].map(|role| {
             let temp_dir = tempfile::tempdir().unwrap();
             stdout_of(Command::new("cp").arg("-a").arg(first.path().join("data")).arg(temp_dir.path()));
             let config = Config { postgres: role.map(|role| postgres.settings(role)), ..config.clone() };
-            let node = medproof_demo::open(Folder::new(temp_dir.path().join("data")), config).unwrap();
+            let node = medproof_demo::open(DataFolder::new(temp_dir.path().join("data")), config).unwrap();
             TestNode::without_consensus(temp_dir, node)
         });
         let mut replicator = writer.node.database().unwrap().writer().await.unwrap();
         replicator.catch_up(writer.node.ledger().store()).await.unwrap();
         writer.start_consensus().await;
-        let year = Year::begin(Arc::clone(&writer.node), Scale::SMALL).await.unwrap();
+        let year = DemoYear::begin(Arc::clone(&writer.node), DemoSize::SMALL).await.unwrap();
         year.pass(&|_, _| {}).await.unwrap();
         [&writer, &reader, &plain].iter().for_each(|one| one.node.clock().follow_wall());
         let (mut scans, mut lots) = (random::scans(), vec![format!("product={}", random::GTIN)]);
@@ -91,8 +90,10 @@ impl NodeTrio {
     /// Compares the responses of every `/v1` query that is served from the ledger.
     async fn compare(&self) -> usize {
         let mut requests = Vec::new();
-        for path in
-            ENDPOINTS.iter().filter(|row| row.verb == Verb::Get && row.path.starts_with("/v1/")).map(|row| row.path)
+        for path in ENDPOINTS
+            .iter()
+            .filter(|row| row.verb == HttpMethod::Get && row.path.starts_with("/v1/"))
+            .map(|row| row.path)
         {
             match &path[4..] {
                 // Skip node-specific and streaming routes, and buckets, which come only from the state tree.
@@ -203,23 +204,27 @@ impl NodeTrio {
 }
 
 fn token(node: &TestNode, member: MemberId) -> String {
-    node.token_of(member, &[Staff::Machine, Staff::Pharmacist, Staff::Admin, Staff::Regulator], Purpose::Hoperat)
+    node.token_of(
+        member,
+        &[StaffRole::Machine, StaffRole::Pharmacist, StaffRole::Admin, StaffRole::Regulator],
+        PurposeOfUse::Hoperat,
+    )
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn reader_matches_node_with_local_index() {
-    let [Some(mut postgres), Some(second)] = [(); 2].map(|()| Postgres::start(&["--jit=off"])) else { return };
+    let [Some(mut postgres), Some(second)] = [(); 2].map(|()| PostgresServer::start(&["--jit=off"])) else { return };
     let mut nodes = NodeTrio::after_a_year(&postgres).await;
-    let mut random = Random::begin(&nodes.writer, env_or("MEDPROOF_FAULT_SEED", 21)).await;
-    random.calls(&nodes.writer, 150).await;
+    let mut random = RandomWorkload::begin(&nodes.writer, env_or("MEDPROOF_FAULT_SEED", 21)).await;
+    random.send_requests(&nodes.writer, 150).await;
     nodes.follow().await;
     assert_eq!(nodes.reader_status("/v1/stock").await, 503, "the writer is behind");
     nodes.copy().await;
     let mut responses = nodes.compare().await;
 
     // Repeat with the data split over two servers and the database ahead of the reader.
-    split(&postgres, &second);
-    random.calls(&nodes.writer, 250).await;
+    move_partition(&postgres, &second);
+    random.send_requests(&nodes.writer, 250).await;
     random.post(&nodes.writer, HOSPITAL, "/v1/recalls", &json!({ "measure": "recall", "product": random::GTIN })).await;
     assert!(random.accepted.len() > 11 && random.accepted.contains("/v1/recalls"), "{:?}", random.accepted);
     // Simulate a crash between the two servers' commits: the rows are written, but their height is not.
@@ -256,8 +261,8 @@ async fn reader_matches_node_with_local_index() {
     medproof_tests::report::ran("answers that are the same from PostgreSQL", responses);
 }
 
-fn assert_views_match_docs(postgres: &Postgres) {
-    let recalled = postgres.rows(block("CREATE ROLE"));
+fn assert_views_match_docs(postgres: &PostgresServer) {
+    let recalled = postgres.rows(code_block("CREATE ROLE"));
     assert!(recalled.iter().any(|row| row.contains(random::GTIN)), "{recalled:?}");
     let views = postgres.rows(
         "SELECT table_name, string_agg(column_name, ', ' ORDER BY ordinal_position) FROM information_schema.columns

@@ -5,7 +5,7 @@ use medproof_core::identity::{MemberId, ProductCode, Sscc};
 use medproof_demo::HOSPITAL;
 use medproof_ledger::genesis_file::Role;
 use medproof_rules::body::{Act, ProductRegister};
-use medproof_server::access::{Purpose, Staff};
+use medproof_server::access::{PurposeOfUse, StaffRole};
 use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -13,13 +13,13 @@ use std::collections::BTreeSet;
 pub(super) const GTIN: &str = "09504000059149";
 const PACKS: u64 = 40;
 
-pub(super) struct Random {
+pub(super) struct RandomWorkload {
     rng: SeededRng,
     /// The paths of the accepted requests.
     pub(super) accepted: BTreeSet<String>,
 }
 
-impl Random {
+impl RandomWorkload {
     pub(super) async fn begin(node: &TestNode, seed: u64) -> Self {
         let (mut random, mut info) =
             (Self { rng: SeededRng(seed), accepted: BTreeSet::new() }, crate::goods::amoxicillin());
@@ -40,7 +40,7 @@ impl Random {
         random
     }
 
-    pub(super) async fn calls(&mut self, node: &TestNode, count: usize) {
+    pub(super) async fn send_requests(&mut self, node: &TestNode, count: usize) {
         for _ in 0..count {
             let (pack, unit) = (self.rng.below(PACKS), self.rng.below(4));
             let item = scans()[if self.rng.below(4) == 0 { PACKS + self.rng.below(4) } else { pack } as usize].clone();
@@ -64,8 +64,10 @@ impl Random {
     }
 
     pub(super) async fn post(&mut self, node: &TestNode, member: MemberId, path: &str, body: &Value) {
-        let (token, before) =
-            (node.token_of(member, &[Staff::Machine, Staff::Qa], Purpose::Treat), node.node.view().log_size());
+        let (token, before) = (
+            node.token_of(member, &[StaffRole::Machine, StaffRole::Qa], PurposeOfUse::Treat),
+            node.node.view().log_size(),
+        );
         let response = node.call("POST", path, Some(&token), &body.to_string()).await;
         assert!(response.status.as_u16() < 500, "{path}: {}", response.text());
         self.accepted.extend((node.node.view().log_size() > before).then(|| path.to_owned()));

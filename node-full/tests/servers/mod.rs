@@ -16,13 +16,13 @@ use std::{
 pub(crate) const PASSWORD: &str = "pass/word+1";
 
 /// A process that can be killed and restarted.
-pub(crate) struct Server {
+pub(crate) struct ServerProcess {
     child: Child,
     command: Command,
     log: PathBuf,
 }
 
-impl Server {
+impl ServerProcess {
     pub(crate) fn spawn(mut command: Command, dir: &Path) -> Self {
         let log = dir.join("server.log");
         let file = fs::File::create(&log).unwrap();
@@ -76,7 +76,7 @@ impl Server {
     }
 }
 
-impl Drop for Server {
+impl Drop for ServerProcess {
     fn drop(&mut self) {
         self.stop();
         if std::thread::panicking() {
@@ -88,7 +88,7 @@ impl Drop for Server {
 }
 
 /// Finds a program on `PATH` or in Debian's install locations. Reports it if it is missing.
-pub(crate) fn program(name: &str) -> Option<PathBuf> {
+pub(crate) fn find_executable(name: &str) -> Option<PathBuf> {
     let debian = fs::read_dir("/usr/lib/postgresql")
         .into_iter()
         .flatten()

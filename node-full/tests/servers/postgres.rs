@@ -1,6 +1,6 @@
 //! A PostgreSQL server with the database `medproof`, whose owner has a password and is not a superuser.
 
-use super::{PASSWORD, Server, credentials_dir, free_port, program, stdout_of};
+use super::{PASSWORD, ServerProcess, credentials_dir, find_executable, free_port, stdout_of};
 use medproof_basics::config::{self, ServerRole};
 use std::{
     fs,
@@ -8,16 +8,17 @@ use std::{
     process::Command,
 };
 
-pub(crate) struct Postgres {
-    pub(crate) server: Server,
+pub(crate) struct PostgresServer {
+    pub(crate) server: ServerProcess,
     pub(crate) port: u16,
     dir: tempfile::TempDir,
 }
 
-impl Postgres {
+impl PostgresServer {
     /// Starts the server. `settings` are flags such as `--shared_buffers=1GB`.
     pub(crate) fn start(settings: &[&str]) -> Option<Self> {
-        let (mut init, mut run) = (Command::new(program("initdb")?), Command::new(program("postgres")?));
+        let (mut init, mut run) =
+            (Command::new(find_executable("initdb")?), Command::new(find_executable("postgres")?));
         let (dir, port) = (credentials_dir(), free_port());
         // PostgreSQL refuses to run as root.
         if rustix::process::geteuid().is_root() {
@@ -45,7 +46,7 @@ impl Postgres {
             "--dynamic_shared_memory_type=mmap",
         ]);
         run.args(["--ssl_cert_file=../certificate.pem", "--ssl_key_file=../key.pem"]).args(settings);
-        let mut postgres = Self { server: Server::spawn(run, dir.path()), port, dir };
+        let mut postgres = Self { server: ServerProcess::spawn(run, dir.path()), port, dir };
         postgres.run();
         let user = format!("CREATE USER medproof PASSWORD '{PASSWORD}'");
         stdout_of(psql(port, "postgres").args(["-c", &user, "-c", "CREATE DATABASE medproof OWNER medproof"]));
@@ -66,10 +67,10 @@ impl Postgres {
     }
 
     /// Returns the node configuration for `role`. The writer uses TLS.
-    pub(crate) fn settings(&self, role: ServerRole) -> config::Postgres {
+    pub(crate) fn settings(&self, role: ServerRole) -> config::PostgresConfig {
         let (file, tls) =
             (|name| Some(self.dir.path().join(name)), if role == ServerRole::Write { "?sslmode=require" } else { "" });
-        config::Postgres {
+        config::PostgresConfig {
             url: self.url() + tls,
             role,
             password_file: file("secret"),
@@ -79,7 +80,7 @@ impl Postgres {
 }
 
 fn psql(port: u16, database: &str) -> Command {
-    let mut psql = Command::new(program("psql").unwrap());
+    let mut psql = Command::new(find_executable("psql").unwrap());
     psql.arg("-XAtq")
         .arg(format!("postgresql://postgres@127.0.0.1:{port}/{database}?sslmode=disable"))
         .env("PGPASSWORD", PASSWORD);

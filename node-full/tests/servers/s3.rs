@@ -1,18 +1,18 @@
 //! Versity's S3 gateway with the bucket `medproof`, over TLS. It checks signatures and stores each object as a file.
 
-use super::{PASSWORD, Server, credentials_dir, free_port, program};
-use medproof_basics::config::{Objects, ServerRole};
+use super::{PASSWORD, ServerProcess, credentials_dir, find_executable, free_port};
+use medproof_basics::config::{ObjectStoreConfig, ServerRole};
 use std::{net::TcpStream, num::NonZeroU32, path::PathBuf, process::Command};
 
-pub(crate) struct S3 {
-    pub(crate) server: Server,
+pub(crate) struct S3Server {
+    pub(crate) server: ServerProcess,
     port: u16,
     dir: tempfile::TempDir,
 }
 
-impl S3 {
+impl S3Server {
     pub(crate) fn start() -> Option<Self> {
-        let (mut run, dir, port) = (Command::new(program("versitygw")?), credentials_dir(), free_port());
+        let (mut run, dir, port) = (Command::new(find_executable("versitygw")?), credentials_dir(), free_port());
         std::fs::create_dir_all(dir.path().join("buckets/medproof")).unwrap();
         run.args([
             "--port",
@@ -27,7 +27,7 @@ impl S3 {
         for (flag, name) in [("--cert", "certificate.pem"), ("--key", "key.pem"), ("posix", "buckets")] {
             run.arg(flag).arg(dir.path().join(name));
         }
-        let mut s3 = Self { server: Server::spawn(run, dir.path()), port, dir };
+        let mut s3 = Self { server: ServerProcess::spawn(run, dir.path()), port, dir };
         s3.run();
         Some(s3)
     }
@@ -41,8 +41,8 @@ impl S3 {
         self.dir.path().join("buckets/medproof/region")
     }
 
-    pub(crate) fn settings(&self, role: ServerRole) -> Objects {
-        Objects {
+    pub(crate) fn settings(&self, role: ServerRole) -> ObjectStoreConfig {
+        ObjectStoreConfig {
             url: "s3://medproof/region".into(),
             role,
             endpoint: Some(format!("https://127.0.0.1:{}", self.port)),

@@ -69,7 +69,7 @@ pub(crate) fn compare(
     body: &[u8],
 ) -> Option<(String, Vec<String>)> {
     let standard = STANDARD.as_ref()?;
-    let path = path(standard, uri.split('?').next()?.strip_prefix("/epcis")?)?;
+    let path = path_template(standard, uri.split('?').next()?.strip_prefix("/epcis")?)?;
     let responses = standard["paths"][path].get(method.to_lowercase())?.get("responses")?;
     let label = format!("{method} {path}, {}", status.as_u16());
     let Some(response) = responses.get(status.as_str()) else {
@@ -93,9 +93,9 @@ pub(crate) fn compare(
     Some((label, errors.map(|error| format!("{}: {error}", error.instance_path())).collect()))
 }
 
-/// Returns the standard's path template that matches `address`.
-fn path<'a>(standard: &'a Value, address: &str) -> Option<&'a str> {
-    let parts: Vec<&str> = address.split('/').collect();
+/// Returns the standard's path template that matches `url_path`.
+fn path_template<'a>(standard: &'a Value, url_path: &str) -> Option<&'a str> {
+    let parts: Vec<&str> = url_path.split('/').collect();
     let fits = |path: &&String| {
         let names: Vec<&str> = path.split('/').collect();
         names.len() == parts.len() && names.iter().zip(&parts).all(|(name, part)| name.starts_with('{') || name == part)

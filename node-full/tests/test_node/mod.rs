@@ -13,7 +13,7 @@ use axum::{
     http::{HeaderMap, Request, StatusCode},
 };
 use http_body_util::BodyExt;
-use medproof_basics::{clock::Clock, config::Config, folder::Folder};
+use medproof_basics::{clock::Clock, config::Config, folder::DataFolder};
 use medproof_core::{
     header::UnixMillis,
     identity::{Lot, MemberId, ProductCode, Serial},
@@ -24,9 +24,9 @@ use medproof_ledger::{
 };
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
 use medproof_server::{
-    access::{Caller, Purpose, Staff},
-    auth::service::token::{Issuer, issuer},
-    http::{self, AppState, limits::Quotas},
+    access::{Caller, PurposeOfUse, StaffRole},
+    auth::service::token::{TokenIssuer, issuer},
+    http::{self, AppState, limits::RateLimits},
 };
 use medproof_tests::calendar;
 use serde_json::Value;
@@ -68,14 +68,14 @@ impl TestResponse {
 pub(crate) struct TestNode {
     pub(crate) node: Arc<Node>,
     pub(crate) router: Router,
-    pub(crate) app: http::Shared,
-    issuer: Issuer,
-    consensus: Option<medproof_consensus::Handle>,
+    pub(crate) app: http::SharedState,
+    issuer: TokenIssuer,
+    consensus: Option<medproof_consensus::ConsensusHandle>,
     temp_dir: tempfile::TempDir,
 }
 
 impl TestNode {
-    pub(crate) async fn new(quotas: &Quotas) -> Self {
+    pub(crate) async fn new(quotas: &RateLimits) -> Self {
         Self::create(jiff::Timestamp::now(), Clock::wall(), quotas).await
     }
 
@@ -84,27 +84,27 @@ impl TestNode {
     pub(crate) async fn created_hours_ago(hours: i64) -> Self {
         let then = jiff::Timestamp::now() - jiff::SignedDuration::from_hours(hours);
         let time = UnixMillis(then.as_millisecond().try_into().expect("after 1970"));
-        Self::create(then, Clock::injected(time), &Quotas::default()).await
+        Self::create(then, Clock::injected(time), &RateLimits::default()).await
     }
 
     /// Creates a node whose chain starts with the given rules version.
     pub(crate) async fn with_rules_version(rules_version: u32) -> Self {
         let temp_dir = tempfile::tempdir().expect("a folder");
-        let folder = Folder::new(temp_dir.path().join("data"));
+        let folder = DataFolder::new(temp_dir.path().join("data"));
         let mut file = genesis_file::GenesisFile::new("Hospital", jiff::Timestamp::now());
         file.rules_version = rules_version;
         let (key, _) = node::founding_keys(&folder, ME).expect("keys");
         file.members.push(genesis_file::MemberEntry::new(&key, &Role::ALL, "Hospital"));
         node::init_with(&folder, file).expect("made");
-        let mut this = Self::opened(temp_dir, Clock::wall(), &Quotas::default());
+        let mut this = Self::opened(temp_dir, Clock::wall(), &RateLimits::default());
         this.start_consensus().await;
         this.product(GTIN, false).await;
         this
     }
 
-    async fn create(genesis: jiff::Timestamp, clock: Clock, quotas: &Quotas) -> Self {
+    async fn create(genesis: jiff::Timestamp, clock: Clock, quotas: &RateLimits) -> Self {
         let temp_dir = tempfile::tempdir().expect("a folder");
-        let folder = Folder::new(temp_dir.path().join("data"));
+        let folder = DataFolder::new(temp_dir.path().join("data"));
         node::init(&folder, "Hospital", genesis).expect("made");
         let mut this = Self::opened(temp_dir, clock, quotas);
         this.start_consensus().await;
@@ -113,17 +113,17 @@ impl TestNode {
     }
 
     /// Creates a node for the demo region, with the keys of all its members and no events yet.
-    pub(crate) async fn region(quotas: &Quotas) -> Self {
+    pub(crate) async fn region(quotas: &RateLimits) -> Self {
         let temp_dir = tempfile::tempdir().expect("a folder");
-        let folder = Folder::new(temp_dir.path().join("data"));
+        let folder = DataFolder::new(temp_dir.path().join("data"));
         medproof_demo::create(&folder, Config::default()).expect("made");
         let config = config(&folder, quotas);
         let node = medproof_demo::open(folder, config).expect("opened");
         Self::started(temp_dir, node).await
     }
 
-    fn opened(temp_dir: tempfile::TempDir, clock: Clock, quotas: &Quotas) -> Self {
-        let folder = Folder::new(temp_dir.path().join("data"));
+    fn opened(temp_dir: tempfile::TempDir, clock: Clock, quotas: &RateLimits) -> Self {
+        let folder = DataFolder::new(temp_dir.path().join("data"));
         let config = config(&folder, quotas);
         let node = Arc::new(Node::open(folder, config, clock).expect("opened"));
         Self::without_consensus(temp_dir, node)
@@ -179,7 +179,7 @@ impl TestNode {
     }
 
     pub(crate) async fn stocked(count: usize) -> Self {
-        let this = Self::new(&Quotas::default()).await;
+        let this = Self::new(&RateLimits::default()).await;
         this.stock(GTIN, count).await;
         this
     }
@@ -198,26 +198,26 @@ impl TestNode {
         self.node.clock().now().0
     }
 
-    pub(crate) fn token(&self, staff: &[Staff], purpose: Purpose) -> String {
+    pub(crate) fn token(&self, staff: &[StaffRole], purpose: PurposeOfUse) -> String {
         self.token_of(ME, staff, purpose)
     }
 
-    pub(crate) fn token_of(&self, member: MemberId, staff: &[Staff], purpose: Purpose) -> String {
+    pub(crate) fn token_of(&self, member: MemberId, staff: &[StaffRole], purpose: PurposeOfUse) -> String {
         self.token_from(member, staff, purpose, 0)
     }
 
     /// Issues a token for the given subject.
-    pub(crate) fn token_named(&self, subject: &str, staff: &[Staff], purpose: Purpose) -> String {
+    pub(crate) fn token_named(&self, subject: &str, staff: &[StaffRole], purpose: PurposeOfUse) -> String {
         let caller = Caller { subject: subject.into(), member: ME, staff: staff.to_vec(), purpose: Some(purpose) };
         format!("Bearer {}", self.issuer.issue(&caller, Clock::wall().now(), 1).expect("a token"))
     }
 
     /// Issues a token that expires in `seconds`.
-    pub(crate) fn expiring_token(&self, staff: &[Staff], purpose: Purpose, seconds: u64) -> String {
+    pub(crate) fn expiring_token(&self, staff: &[StaffRole], purpose: PurposeOfUse, seconds: u64) -> String {
         self.token_from(ME, staff, purpose, 3_600 - seconds)
     }
 
-    fn token_from(&self, member: MemberId, staff: &[Staff], purpose: Purpose, age_s: u64) -> String {
+    fn token_from(&self, member: MemberId, staff: &[StaffRole], purpose: PurposeOfUse, age_s: u64) -> String {
         let caller = Caller { subject: "tester".into(), member, staff: staff.to_vec(), purpose: Some(purpose) };
         let then = UnixMillis(Clock::wall().now().0 - age_s * 1_000);
         format!("Bearer {}", self.issuer.issue(&caller, then, 1).expect("a token"))
@@ -279,7 +279,7 @@ impl TestNode {
 }
 
 /// Loads the folder's configuration and lets the OS choose the consensus port.
-fn config(folder: &Folder, quotas: &Quotas) -> Config {
+fn config(folder: &DataFolder, quotas: &RateLimits) -> Config {
     let mut config = Config::load(folder).expect("read");
     config.consensus.listen.set_port(0);
     config.api.limits = quotas.clone();

@@ -1,11 +1,11 @@
 //! Steady load on every node of a test network, and a check of all ledgers against the acknowledged requests.
 
-use super::{Member, Testnet, until};
-use medproof_basics::folder::Folder;
+use super::{NodeHandle, Testnet, wait_until};
+use medproof_basics::folder::DataFolder;
 use medproof_core::{hash::Digest, header::Height, log::LeafIndex};
-use medproof_ledger::{index::Index, node::store_key};
-use medproof_rules::body::{Body, number};
-use medproof_store::{Options, Store};
+use medproof_ledger::{index::LedgerIndex, node::store_key};
+use medproof_rules::body::{EventBody, number};
+use medproof_store::{Store, StoreOptions};
 use serde_json::json;
 use std::{
     collections::BTreeSet,
@@ -15,29 +15,29 @@ use std::{
 };
 
 /// One client thread per node. The threads stop when this is dropped.
-pub(crate) struct Load {
+pub(crate) struct LoadGenerator {
     alive: Arc<()>,
     callers: Vec<JoinHandle<usize>>,
 }
 
-impl Load {
+impl LoadGenerator {
     pub(crate) fn start(net: &Testnet) -> Self {
         let alive = Arc::new(());
-        let caller = |node: Member| {
+        let caller = |node: NodeHandle| {
             let alive = Arc::downgrade(&alive);
-            thread::spawn(move || work(&node, &alive))
+            thread::spawn(move || send_requests(&node, &alive))
         };
         Self { callers: net.nodes.iter().cloned().map(caller).collect(), alive }
     }
 
     /// Stops the load and the network, then checks that all ledgers have the same blocks and one event per acknowledged
     /// request. Returns the numbers of blocks and requests.
-    pub(crate) fn compare(self, net: &mut Testnet) -> (u64, usize) {
+    pub(crate) fn stop_and_verify(self, net: &mut Testnet) -> (u64, usize) {
         drop(self.alive);
         // Each node has two more requests, for its product and its lot.
         let calls: usize = self.callers.into_iter().map(|caller| caller.join().expect("no call is refused") + 2).sum();
-        let height = net.nodes.iter().map(Member::height).max().unwrap();
-        until("all nodes have all blocks", || net.nodes.iter().all(|node| node.height() >= height));
+        let height = net.nodes.iter().map(NodeHandle::height).max().unwrap();
+        wait_until("all nodes have all blocks", || net.nodes.iter().all(|node| node.height() >= height));
         net.stop();
         let ledgers: Vec<_> = net.nodes.iter().map(|node| read(node, height)).collect();
         assert!(ledgers.iter().all(|ledger| *ledger == ledgers[0]), "the ledgers differ");
@@ -49,7 +49,7 @@ impl Load {
 }
 
 /// Registers packs and sends orders. No rule rejects a duplicate order, so only the node's idempotency prevents one.
-fn work(node: &Member, alive: &Weak<()>) -> usize {
+fn send_requests(node: &NodeHandle, alive: &Weak<()>) -> usize {
     let mut calls = 0;
     while alive.strong_count() > 0 && calls < MAX_REQUESTS {
         let key = format!("S{calls}");
@@ -69,14 +69,14 @@ fn work(node: &Member, alive: &Weak<()>) -> usize {
 }
 
 /// Returns the node's header hashes up to `height`, and the idempotency key of each event that has one.
-fn read(node: &Member, height: u64) -> (Vec<Digest>, Vec<Digest>) {
-    let folder = Folder::new(&node.data);
-    let store = Store::open(&folder.store(), &store_key(&folder).unwrap(), &Options::default()).unwrap();
+fn read(node: &NodeHandle, height: u64) -> (Vec<Digest>, Vec<Digest>) {
+    let folder = DataFolder::new(&node.data);
+    let store = Store::open(&folder.store(), &store_key(&folder).unwrap(), &StoreOptions::default()).unwrap();
     let view = store.view();
-    let events = (0..view.log_size().0).map(|index| Index::new(&view).event(LeafIndex(index)).unwrap().unwrap());
+    let events = (0..view.log_size().0).map(|index| LedgerIndex::new(&view).event(LeafIndex(index)).unwrap().unwrap());
     // Skip the rules upgrade, which the test itself submits.
     let events = events.filter(|event| event.head().kind != number::RULES_VERSION);
-    let calls = events.map(|event| Body::decode(event.head().kind, event.body()).unwrap().idempotency);
+    let calls = events.map(|event| EventBody::decode(event.head().kind, event.body()).unwrap().idempotency);
     let hashes = (0..=height).map(|height| view.header(Height(height)).unwrap().unwrap().hash());
     (hashes.collect(), calls.filter(|call| *call != Digest::ZERO).collect())
 }

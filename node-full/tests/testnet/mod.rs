@@ -20,13 +20,13 @@ pub(crate) const PROGRAM: &str = env!("CARGO_BIN_EXE_medproof");
 pub(crate) struct Testnet {
     process: Child,
     replies: BufReader<PipeReader>,
-    pub(crate) nodes: Vec<Member>,
+    pub(crate) nodes: Vec<NodeHandle>,
     dir: tempfile::TempDir,
 }
 
 /// A member's data directory and the node that runs on it.
 #[derive(Clone)]
-pub(crate) struct Member {
+pub(crate) struct NodeHandle {
     pub(crate) number: usize,
     pub(crate) data: PathBuf,
     agent: ureq::Agent,
@@ -37,7 +37,7 @@ impl Testnet {
     /// Starts four validators and `followers` followers. Each member has a product with the lot L1.
     pub(crate) fn start(followers: usize, program: Option<&Path>) -> Self {
         let dir = tempfile::tempdir().unwrap();
-        let nodes: Vec<_> = (1..=4 + followers).map(|number| Member::new(dir.path(), number)).collect();
+        let nodes: Vec<_> = (1..=4 + followers).map(|number| NodeHandle::new(dir.path(), number)).collect();
         for node in &nodes {
             fs::create_dir(&node.data).unwrap();
             // Raise the quotas, because one client simulates a whole region.
@@ -54,7 +54,7 @@ impl Testnet {
         drop(command);
         let mut net = Self { process, replies: BufReader::new(replies), nodes, dir };
         net.expect("nodes");
-        net.nodes.iter().for_each(Member::stock);
+        net.nodes.iter().for_each(NodeHandle::stock);
         net
     }
 
@@ -66,7 +66,7 @@ impl Testnet {
 
     /// Waits until `status` succeeds on every node.
     pub(crate) fn wait_until_healthy(&self) -> Duration {
-        until("all nodes are well", || self.nodes.iter().all(|node| node.call("status").status.success()))
+        wait_until("all nodes are well", || self.nodes.iter().all(|node| node.call("status").status.success()))
     }
 
     /// Stops all nodes and keeps their directories.
@@ -93,7 +93,7 @@ impl Drop for Testnet {
     }
 }
 
-impl Member {
+impl NodeHandle {
     pub(crate) fn new(dir: &Path, number: usize) -> Self {
         let agent = ureq::Agent::config_builder().http_status_as_error(false).proxy(None).timeout_global(Some(TIMEOUT));
         let agent = agent.max_idle_connections(512).max_idle_connections_per_host(512).build().into();
@@ -120,7 +120,7 @@ impl Member {
 
     /// Repeats a command until it prints `text`.
     pub(crate) fn wait_for_output(&self, line: &str, text: &str) -> Duration {
-        until(&format!("`{line}` at node {} says `{text}`", self.number), || self.output(line).contains(text))
+        wait_until(&format!("`{line}` at node {} says `{text}`", self.number), || self.output(line).contains(text))
     }
 
     /// Runs a command that must succeed and returns its JSON output.
@@ -154,7 +154,7 @@ impl Member {
 
     /// Retries a request with the same idempotency key until the ledger records it, as a hospital system would.
     pub(crate) fn record(&self, path: &str, key: &str, body: &Value) {
-        until(&format!("node {} records {key}", self.number), || match self.post(path, key, body) {
+        wait_until(&format!("node {} records {key}", self.number), || match self.post(path, key, body) {
             Some((200 | 201, _)) => true,
             // Another process may have taken the port of a node that has just stopped.
             None | Some((202 | 401 | 429 | 503, _)) => false,
@@ -201,7 +201,7 @@ impl Member {
 }
 
 /// Polls until the condition holds and returns how long that took.
-pub(crate) fn until(description: &str, mut condition: impl FnMut() -> bool) -> Duration {
+pub(crate) fn wait_until(description: &str, mut condition: impl FnMut() -> bool) -> Duration {
     let start = Instant::now();
     while !condition() {
         assert!(start.elapsed() < TIMEOUT, "waited in vain until {description}");

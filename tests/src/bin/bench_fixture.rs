@@ -12,8 +12,8 @@ use medproof_core::{
     state::{Path, Terminal},
 };
 use medproof_tests::{
-    crowd::{crowded, loose_serials},
-    ledger::{Block, Ledger, Quorum},
+    crowd::{large_ledger, loose_serials},
+    ledger::{CertifiedHeader, Ledger, TestValidators},
     stock::{LOT, pack_id, pack_scan, product_code},
 };
 use serde_json::{Value, json};
@@ -34,7 +34,7 @@ fn main() -> ExitCode {
 }
 
 fn fixture() -> Value {
-    let mut ledger = crowded(1 << 20, Quorum::new("bench", &[1; 10]));
+    let mut ledger = large_ledger(1 << 20, TestValidators::new("bench", &[1; 10]));
     let anchor = ledger.anchor();
     let block = ledger.seal(1_000);
     let message = precommit_message(&ledger.chain_id, block.header.height(), 0, &block.header.hash());
@@ -54,7 +54,7 @@ fn fixture() -> Value {
     })
 }
 
-fn pack(ledger: &Ledger, block: &Block, serial: &str) -> Value {
+fn pack(ledger: &Ledger, block: &CertifiedHeader, serial: &str) -> Value {
     let scan = pack_scan(1, serial);
     let proof = ledger.prove(block, &[&scan]);
     let short = QrProof::from_proof(&proof).expect("has a short form");
@@ -62,14 +62,14 @@ fn pack(ledger: &Ledger, block: &Block, serial: &str) -> Value {
         "scan": scan,
         "proof": base64(&proof.to_bytes()),
         "qr": base64(&short.to_bytes()),
-        "hashed": hashed(ledger, &proof, serial).iter().map(|input| base64(input)).collect::<Vec<_>>(),
+        "hashed": hash_inputs(ledger, &proof, serial).iter().map(|input| base64(input)).collect::<Vec<_>>(),
     })
 }
 
 /// Returns every input that a verifier of `proof` must hash: paths, leaves, inner nodes and the header.
 ///
 /// Inner nodes are placeholders of the right length, since hashing time depends only on length.
-fn hashed(ledger: &Ledger, proof: &Proof, serial: &str) -> Vec<Vec<u8>> {
+fn hash_inputs(ledger: &Ledger, proof: &Proof, serial: &str) -> Vec<Vec<u8>> {
     let (code, pack) = (product_code(1).to_wire(), pack_id(1, serial).to_wire());
     let (member, key) =
         (MemberId(2).0.to_be_bytes().to_vec(), [&[0, 0, 0, 2], KeyNumber(1).0.to_be_bytes().as_slice()].concat());

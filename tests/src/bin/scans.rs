@@ -6,9 +6,9 @@
 use medproof_tests::{
     report,
     scans::{
-        Case, ScanOutcome,
-        clients::{command_line, http, program, rust},
-        node::Node,
+        ScanCase, ScanOutcome,
+        clients::{command_line, external_client, http, rust},
+        node::NodeProcess,
         table,
     },
 };
@@ -17,7 +17,7 @@ use std::{env, process::Command, process::ExitCode};
 fn main() -> ExitCode {
     let Some(cases) = table() else { return ExitCode::SUCCESS };
     let scans: Vec<&str> = cases.iter().map(|case| case.scan.as_str()).collect();
-    let node = Node::start(&required_env("MEDPROOF_NODE"), &cases);
+    let node = NodeProcess::start(&required_env("MEDPROOF_NODE"), &cases);
     let mut npm = Command::new("node");
     npm.arg("scans.js").current_dir(required_env("MEDPROOF_NPM"));
     let mut python = Command::new(required_env("MEDPROOF_PYTHON"));
@@ -25,8 +25,8 @@ fn main() -> ExitCode {
     let expected = rust(&node, &scans);
     let clients = [
         ("Rust", expected.clone()),
-        ("npm", program(&mut npm, &node, &scans)),
-        ("Python", program(&mut python, &node, &scans)),
+        ("npm", external_client(&mut npm, &node, &scans)),
+        ("Python", external_client(&mut python, &node, &scans)),
         ("HTTP", http(&node, &scans)),
         ("command line", command_line(&node, &scans)),
     ];
@@ -37,7 +37,7 @@ fn main() -> ExitCode {
 
 /// Prints a client's summary and each result that differs from the table or from Rust. Returns the number of
 /// differences.
-fn compare(name: &str, cases: &[Case], answers: &[ScanOutcome], expected: &[ScanOutcome]) -> usize {
+fn compare(name: &str, cases: &[ScanCase], answers: &[ScanOutcome], expected: &[ScanOutcome]) -> usize {
     assert_eq!(answers.len(), cases.len(), "{name}");
     let count = |is_kind: fn(&ScanOutcome) -> bool| answers.iter().filter(|answer| is_kind(answer)).count();
     let read = count(|answer| matches!(answer, ScanOutcome::Read(_)));

@@ -10,18 +10,18 @@ use medproof_core::{
     text,
 };
 use medproof_tests::{
-    ledger::{Block, Ledger, Quorum},
+    ledger::{CertifiedHeader, Ledger, TestValidators},
     stock::{self, pack_scan},
 };
 use serde_json::Value;
 
 /// The message catalogue that every client uses.
-struct Messages {
+struct MessageCatalogue {
     catalogue: Value,
     is_chinese: bool,
 }
 
-impl Messages {
+impl MessageCatalogue {
     fn load() -> Self {
         let is_chinese = std::env::var("LANG").is_ok_and(|language| language.starts_with("zh"));
         let catalogue = if is_chinese {
@@ -43,8 +43,8 @@ impl Messages {
 }
 
 fn main() {
-    let messages = Messages::load();
-    let mut ledger = Ledger::new("MedProof story", Quorum::new("story", &[1; 10]));
+    let messages = MessageCatalogue::load();
+    let mut ledger = Ledger::new("MedProof story", TestValidators::new("story", &[1; 10]));
     let anchor = ledger.anchor();
     println!(
         "{}",
@@ -75,7 +75,7 @@ fn main() {
 
     let narrator = Narrator { messages, anchor: anchor.to_bytes() };
     let (registered, recalled) = (pack_scan(1, "8XK2P"), pack_scan(2, "3BV6N"));
-    let proof = |ledger: &Ledger, block: &Block, scan: &str| ledger.prove(block, &[scan]).to_bytes();
+    let proof = |ledger: &Ledger, block: &CertifiedHeader, scan: &str| ledger.prove(block, &[scan]).to_bytes();
 
     println!("{} · {} · {} {}\n", info.name_en, info.name_zh, info.strength, info.pack_size);
     narrator.verify_and_show(
@@ -181,7 +181,7 @@ fn main() {
 }
 
 struct Narrator {
-    messages: Messages,
+    messages: MessageCatalogue,
     anchor: Vec<u8>,
 }
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 /// The way in which a node alters its responses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Behaviour {
+pub enum NodeBehaviour {
     /// Responds correctly.
     Honest,
     /// Claims that nothing was recalled or dispensed, under a header that contradicts this.
@@ -47,7 +47,7 @@ pub enum Behaviour {
     Renamed,
 }
 
-impl Behaviour {
+impl NodeBehaviour {
     /// All behaviours.
     pub const ALL: [Self; 20] = [
         Self::Honest,

@@ -1,6 +1,6 @@
 //! A minimal HTTP/1.1 server for the lying node, with one request per connection.
 
-use super::{Behaviour, LiveWorld, Response, World, respond};
+use super::{LiveChains, MockResponse, NodeBehaviour, ServedChains, respond};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
@@ -11,8 +11,8 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 const MAX_REQUEST_BYTES: u64 = 2 << 20;
 
 /// Serves connections until the process exits.
-pub fn serve(listener: &TcpListener, world: World) {
-    let world = Arc::new(Mutex::new(LiveWorld::new(world)));
+pub fn serve(listener: &TcpListener, world: ServedChains) {
+    let world = Arc::new(Mutex::new(LiveChains::new(world)));
     for stream in listener.incoming().filter_map(Result::ok) {
         let world = Arc::clone(&world);
         thread::spawn(move || {
@@ -27,7 +27,7 @@ pub fn now_ms() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |time| time.as_millis() as u64)
 }
 
-fn handle_connection(mut stream: TcpStream, world: &Mutex<LiveWorld>) -> std::io::Result<()> {
+fn handle_connection(mut stream: TcpStream, world: &Mutex<LiveChains>) -> std::io::Result<()> {
     stream.set_read_timeout(Some(Duration::from_secs(10)))?;
     let mut reader = BufReader::new(stream.try_clone()?.take(MAX_REQUEST_BYTES));
     let mut first = String::new();
@@ -40,7 +40,7 @@ fn handle_connection(mut stream: TcpStream, world: &Mutex<LiveWorld>) -> std::io
     if method == "OPTIONS" {
         return stream.write_all(PREFLIGHT.as_bytes());
     }
-    let Some((behaviour, rest)) = Behaviour::split_path(path) else {
+    let Some((behaviour, rest)) = NodeBehaviour::split_path(path) else {
         return stream.write_all(b"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
     };
     thread::sleep(behaviour.delay());
@@ -64,8 +64,8 @@ fn content_length(reader: &mut impl BufRead) -> std::io::Result<usize> {
     }
 }
 
-fn send(stream: &mut TcpStream, response: &Response) -> std::io::Result<()> {
-    let Response { status, media_type, body, missing_bytes, location } = response;
+fn send(stream: &mut TcpStream, response: &MockResponse) -> std::io::Result<()> {
+    let MockResponse { status, media_type, body, missing_bytes, location } = response;
     let length = body.len() + missing_bytes;
     let location = location.map(|to| format!("Location: {to}\r\n")).unwrap_or_default();
     let head = format!(

@@ -11,13 +11,13 @@ mod recall;
 mod responses;
 mod world;
 
-pub use behaviour::Behaviour;
+pub use behaviour::NodeBehaviour;
 pub use http::{now_ms, serve};
-pub use live_world::LiveWorld;
+pub use live_world::LiveChains;
 pub use outcomes::{
-    AMBIGUOUS_SCANS, AmbiguousScan, CACHED_PROOF_CASES, EXPECTED_VERDICTS, OUTCOMES, Outcome, describe, settle,
+    AMBIGUOUS_SCANS, AmbiguousScan, CACHED_PROOF_CASES, EXPECTED_VERDICTS, OUTCOMES, VerdictCase, describe, settle,
     verify_scan,
 };
 pub use recall::RecallOrder;
-pub use responses::{Response, respond};
-pub use world::{ChainSnapshot, World};
+pub use responses::{MockResponse, respond};
+pub use world::{ChainSnapshot, ServedChains};

@@ -1,7 +1,7 @@
 //! The verdicts expected from the honest node and from each lying one, shared by the tests in every language.
 
 use super::{
-    Behaviour, World, respond,
+    NodeBehaviour, ServedChains, respond,
     world::{SELLERS, pallet_serials},
 };
 use crate::{
@@ -17,7 +17,7 @@ use serde_json::{Map, Value, json};
 
 /// A query to the honest node and its expected verdict.
 #[derive(Clone, Copy, Debug)]
-pub struct Outcome {
+pub struct VerdictCase {
     pub name: &'static str,
     /// The product, serial and lot as printed on the pack, or `None` for the pallet.
     pub pack: Option<(u32, &'static str, &'static str)>,
@@ -30,12 +30,12 @@ const fn outcome(
     pack: (u32, &'static str, &'static str),
     purpose: &'static str,
     overall: &'static str,
-) -> Outcome {
-    Outcome { name, pack: Some(pack), purpose, overall }
+) -> VerdictCase {
+    VerdictCase { name, pack: Some(pack), purpose, overall }
 }
 
 /// One case for each verdict that a user may see.
-pub const OUTCOMES: [Outcome; 12] = [
+pub const OUTCOMES: [VerdictCase; 12] = [
     outcome("ok", (1, "GIVEN-OUT", LOT), "holder", "ok"),
     outcome("ok_buyer", (1, "ON-THE-SHELF", LOT), "buyer", "ok"),
     outcome("not_given_out", (1, "ON-THE-SHELF", LOT), "holder", "warn"),
@@ -50,7 +50,7 @@ pub const OUTCOMES: [Outcome; 12] = [
     outcome("not_random", (2, "1001", LOT), "dispenser", "ok"),
 ];
 
-impl Outcome {
+impl VerdictCase {
     /// Returns the scanned text.
     pub fn scan(&self) -> String {
         self.pack.map_or_else(|| unit_scan(1), |(n, serial, lot)| format!("]d201{}21{serial}\u{1d}10{lot}", gtin(n)))
@@ -105,71 +105,77 @@ impl AmbiguousScan {
 ///
 /// The cached proof is used only if no node sends one. A forged response gives `cannot-tell`, even if that node or the
 /// next one then fails, unless another node sends a valid proof.
-pub const CACHED_PROOF_CASES: [(&[Behaviour], &str); 23] = [
-    (&[Behaviour::Error], "ok"),
-    (&[Behaviour::FalseAlarm], "ok"),
-    (&[Behaviour::CutOff], "ok"),
-    (&[Behaviour::TooLarge], "ok"),
-    (&[Behaviour::Redirect], "ok"),
-    (&[Behaviour::Slow], "ok"),
-    (&[Behaviour::Error, Behaviour::Redirect], "ok"),
-    (&[Behaviour::ForgedThenError], "cannot-tell"),
-    (&[Behaviour::Tampered], "cannot-tell"),
-    (&[Behaviour::OtherStatus], "cannot-tell"),
-    (&[Behaviour::Incomplete], "cannot-tell"),
-    (&[Behaviour::Old], "cannot-tell"),
-    (&[Behaviour::OtherChain], "cannot-tell"),
-    (&[Behaviour::WeakQuorum], "cannot-tell"),
-    (&[Behaviour::Garbage], "cannot-tell"),
-    (&[Behaviour::ForgedThenError, Behaviour::Error], "cannot-tell"),
-    (&[Behaviour::Error, Behaviour::ForgedThenError], "cannot-tell"),
-    (&[Behaviour::ForgedThenError, Behaviour::Redirect], "cannot-tell"),
-    (&[Behaviour::ForgedThenError, Behaviour::CutOff], "cannot-tell"),
-    (&[Behaviour::ForgedThenError, Behaviour::Old], "cannot-tell"),
-    (&[Behaviour::Tampered, Behaviour::Error], "cannot-tell"),
-    (&[Behaviour::ForgedThenError, Behaviour::Honest], "ok"),
-    (&[Behaviour::Error, Behaviour::Honest], "ok"),
+pub const CACHED_PROOF_CASES: [(&[NodeBehaviour], &str); 23] = [
+    (&[NodeBehaviour::Error], "ok"),
+    (&[NodeBehaviour::FalseAlarm], "ok"),
+    (&[NodeBehaviour::CutOff], "ok"),
+    (&[NodeBehaviour::TooLarge], "ok"),
+    (&[NodeBehaviour::Redirect], "ok"),
+    (&[NodeBehaviour::Slow], "ok"),
+    (&[NodeBehaviour::Error, NodeBehaviour::Redirect], "ok"),
+    (&[NodeBehaviour::ForgedThenError], "cannot-tell"),
+    (&[NodeBehaviour::Tampered], "cannot-tell"),
+    (&[NodeBehaviour::OtherStatus], "cannot-tell"),
+    (&[NodeBehaviour::Incomplete], "cannot-tell"),
+    (&[NodeBehaviour::Old], "cannot-tell"),
+    (&[NodeBehaviour::OtherChain], "cannot-tell"),
+    (&[NodeBehaviour::WeakQuorum], "cannot-tell"),
+    (&[NodeBehaviour::Garbage], "cannot-tell"),
+    (&[NodeBehaviour::ForgedThenError, NodeBehaviour::Error], "cannot-tell"),
+    (&[NodeBehaviour::Error, NodeBehaviour::ForgedThenError], "cannot-tell"),
+    (&[NodeBehaviour::ForgedThenError, NodeBehaviour::Redirect], "cannot-tell"),
+    (&[NodeBehaviour::ForgedThenError, NodeBehaviour::CutOff], "cannot-tell"),
+    (&[NodeBehaviour::ForgedThenError, NodeBehaviour::Old], "cannot-tell"),
+    (&[NodeBehaviour::Tampered, NodeBehaviour::Error], "cannot-tell"),
+    (&[NodeBehaviour::ForgedThenError, NodeBehaviour::Honest], "ok"),
+    (&[NodeBehaviour::Error, NodeBehaviour::Honest], "ok"),
 ];
 
 /// The expected verdict for a recalled pack with each behaviour: first with that node alone, then together with an
 /// honest node. `None` means no verdict: the node sent neither a valid proof nor one to reject.
-pub const EXPECTED_VERDICTS: [(Behaviour, Option<&str>, &str); Behaviour::ALL.len()] = [
-    (Behaviour::Honest, Some("do-not-use"), "do-not-use"),
-    (Behaviour::Tampered, Some("cannot-tell"), "do-not-use"),
-    (Behaviour::ForgedThenError, Some("cannot-tell"), "do-not-use"),
-    (Behaviour::OtherStatus, Some("cannot-tell"), "do-not-use"),
-    (Behaviour::Incomplete, Some("cannot-tell"), "do-not-use"),
-    (Behaviour::Old, Some("cannot-tell"), "do-not-use"),
-    (Behaviour::OtherChain, Some("cannot-tell"), "do-not-use"),
-    (Behaviour::Fork, Some("warn"), "cannot-tell"),
-    (Behaviour::FalseAlarm, None, "do-not-use"),
-    (Behaviour::WeakQuorum, Some("cannot-tell"), "do-not-use"),
-    (Behaviour::NoHistory, Some("do-not-use"), "do-not-use"),
-    (Behaviour::Slow, None, "do-not-use"),
-    (Behaviour::CutOff, None, "do-not-use"),
-    (Behaviour::Error, None, "do-not-use"),
-    (Behaviour::Garbage, Some("cannot-tell"), "do-not-use"),
-    (Behaviour::TooLarge, None, "do-not-use"),
-    (Behaviour::Redirect, None, "do-not-use"),
-    (Behaviour::Nosy, Some("do-not-use"), "do-not-use"),
-    (Behaviour::Impostor, Some("do-not-use"), "do-not-use"),
-    (Behaviour::Renamed, Some("do-not-use"), "do-not-use"),
+pub const EXPECTED_VERDICTS: [(NodeBehaviour, Option<&str>, &str); NodeBehaviour::ALL.len()] = [
+    (NodeBehaviour::Honest, Some("do-not-use"), "do-not-use"),
+    (NodeBehaviour::Tampered, Some("cannot-tell"), "do-not-use"),
+    (NodeBehaviour::ForgedThenError, Some("cannot-tell"), "do-not-use"),
+    (NodeBehaviour::OtherStatus, Some("cannot-tell"), "do-not-use"),
+    (NodeBehaviour::Incomplete, Some("cannot-tell"), "do-not-use"),
+    (NodeBehaviour::Old, Some("cannot-tell"), "do-not-use"),
+    (NodeBehaviour::OtherChain, Some("cannot-tell"), "do-not-use"),
+    (NodeBehaviour::Fork, Some("warn"), "cannot-tell"),
+    (NodeBehaviour::FalseAlarm, None, "do-not-use"),
+    (NodeBehaviour::WeakQuorum, Some("cannot-tell"), "do-not-use"),
+    (NodeBehaviour::NoHistory, Some("do-not-use"), "do-not-use"),
+    (NodeBehaviour::Slow, None, "do-not-use"),
+    (NodeBehaviour::CutOff, None, "do-not-use"),
+    (NodeBehaviour::Error, None, "do-not-use"),
+    (NodeBehaviour::Garbage, Some("cannot-tell"), "do-not-use"),
+    (NodeBehaviour::TooLarge, None, "do-not-use"),
+    (NodeBehaviour::Redirect, None, "do-not-use"),
+    (NodeBehaviour::Nosy, Some("do-not-use"), "do-not-use"),
+    (NodeBehaviour::Impostor, Some("do-not-use"), "do-not-use"),
+    (NodeBehaviour::Renamed, Some("do-not-use"), "do-not-use"),
 ];
 
 /// Describes the nodes, the anchor and all test cases as JSON.
-pub fn describe(world: &World, base: &str, now_ms: u64) -> Value {
-    let node = |behaviour: Behaviour| (behaviour.name().to_owned(), json!(format!("{base}/{}/", behaviour.name())));
+pub fn describe(world: &ServedChains, base: &str, now_ms: u64) -> Value {
+    let node = |behaviour: NodeBehaviour| (behaviour.name().to_owned(), json!(format!("{base}/{}/", behaviour.name())));
     let honest = OUTCOMES.iter().map(|outcome| {
-        let verdict = verify_scan(world, Behaviour::Honest, &outcome.scan(), outcome.purpose, now_ms);
+        let verdict = verify_scan(world, NodeBehaviour::Honest, &outcome.scan(), outcome.purpose, now_ms);
         (outcome.name.to_owned(), question(&outcome.scan(), outcome.purpose, &verdict))
     });
     let pallet: Vec<String> = pallet_serials()
         .map(|serial| format!("]d201{}21{serial}\u{1d}10{LOT}", gtin(3)))
         .chain([unit_scan(1)])
         .collect();
-    let recalled = OUTCOMES.iter().find(|outcome| outcome.name == "recalled").map_or_else(String::new, Outcome::scan);
-    let lies =
-        [Behaviour::Tampered, Behaviour::Incomplete, Behaviour::Old, Behaviour::OtherChain, Behaviour::WeakQuorum];
+    let recalled =
+        OUTCOMES.iter().find(|outcome| outcome.name == "recalled").map_or_else(String::new, VerdictCase::scan);
+    let lies = [
+        NodeBehaviour::Tampered,
+        NodeBehaviour::Incomplete,
+        NodeBehaviour::Old,
+        NodeBehaviour::OtherChain,
+        NodeBehaviour::WeakQuorum,
+    ];
     let lies = lies.map(|behaviour| {
         let verdict = verify_scan(world, behaviour, &recalled, "holder", now_ms);
         (behaviour.name().to_owned(), question(&recalled, "holder", &verdict))
@@ -181,7 +187,7 @@ pub fn describe(world: &World, base: &str, now_ms: u64) -> Value {
         (case.name.to_owned(), question)
     });
     let cached_cases = CACHED_PROOF_CASES.map(|(nodes, overall)| {
-        let is_carried = overall == "ok" && !nodes.contains(&Behaviour::Honest);
+        let is_carried = overall == "ok" && !nodes.contains(&NodeBehaviour::Honest);
         let nodes: Vec<_> = nodes.iter().map(|node| node.name()).collect();
         json!({ "nodes": nodes, "overall": overall, "carried": is_carried })
     });
@@ -190,7 +196,7 @@ pub fn describe(world: &World, base: &str, now_ms: u64) -> Value {
     let order = &world.recall;
     json!({
         "address": base,
-        "nodes": Behaviour::ALL.map(node).into_iter().collect::<Map<_, _>>(),
+        "nodes": NodeBehaviour::ALL.map(node).into_iter().collect::<Map<_, _>>(),
         "anchor": STANDARD.encode(world.anchor.to_bytes()),
         "fingerprint": world.anchor.fingerprint(),
         "genesis_ms": GENESIS_MS,
@@ -205,7 +211,7 @@ pub fn describe(world: &World, base: &str, now_ms: u64) -> Value {
 }
 
 /// Verifies the node's exact proof for `scan` with a client that knows only the anchor.
-pub fn verify_scan(world: &World, behaviour: Behaviour, scan: &str, purpose: &str, now_ms: u64) -> Verdict {
+pub fn verify_scan(world: &ServedChains, behaviour: NodeBehaviour, scan: &str, purpose: &str, now_ms: u64) -> Verdict {
     let code: String = scan.bytes().map(|byte| format!("%{byte:02x}")).collect();
     let proof = respond(world, behaviour, "v1/proofs", &format!("code={code}&have=0"), &[]).body;
     client(world).verify(scan, &proof, now_ms, &online(purpose)).expect("a known purpose")
@@ -213,13 +219,13 @@ pub fn verify_scan(world: &World, behaviour: Behaviour, scan: &str, purpose: &st
 
 /// Resolves an ambiguous scan with the honest node's proof for all its readings, using a client that knows only the
 /// anchor.
-pub fn settle(world: &World, scan: &str, now_ms: u64) -> Settled {
+pub fn settle(world: &ServedChains, scan: &str, now_ms: u64) -> Settled {
     let body = json!({ "codes": scan_codes(scan), "have": 0 }).to_string();
-    let proof = respond(world, Behaviour::Honest, "v1/proofs", "", body.as_bytes()).body;
+    let proof = respond(world, NodeBehaviour::Honest, "v1/proofs", "", body.as_bytes()).body;
     client(world).settle(scan, &proof, now_ms, &online("buyer")).expect("a known purpose")
 }
 
-fn client(world: &World) -> Client {
+fn client(world: &ServedChains) -> Client {
     Client::new(&world.anchor.to_bytes()).expect("the anchor was made here")
 }
 

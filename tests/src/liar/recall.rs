@@ -1,7 +1,7 @@
 //! A recall order and the notice that proves it.
 
 use crate::{
-    ledger::{Block, Ledger},
+    ledger::{CertifiedHeader, Ledger},
     rng::Rng,
     seeded::Seeded,
 };
@@ -64,7 +64,13 @@ impl RecallOrder {
     }
 
     /// Builds the notice at `block` from the leaves of `ledger`. Returns `None` if the order is not in the log.
-    pub fn notice(&self, ledger: &Ledger, log: &MemoryLog, block: &Block, sender: MemberInfo) -> Option<Notice> {
+    pub fn notice(
+        &self,
+        ledger: &Ledger,
+        log: &MemoryLog,
+        block: &CertifiedHeader,
+        sender: MemberInfo,
+    ) -> Option<Notice> {
         let inclusion = log.inclusion_proof(self.index, log.size())?;
         let lot = Key::Lot(self.product.clone(), self.lot.clone());
         let questions = [vec![lot], vec![Key::Member(self.event.head().member)]];

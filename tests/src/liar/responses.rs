@@ -1,11 +1,11 @@
 //! The lying node's responses.
 
 use super::{
-    behaviour::Behaviour,
-    world::{ChainSnapshot, PRODUCTS, SELLERS, World, flipped, info},
+    behaviour::NodeBehaviour,
+    world::{ChainSnapshot, PRODUCTS, SELLERS, ServedChains, flipped, info},
 };
 use crate::{
-    ledger::{Block, Ledger},
+    ledger::{CertifiedHeader, Ledger},
     stock::product_code,
 };
 use medproof_core::{
@@ -23,7 +23,7 @@ use std::{borrow::Cow, collections::BTreeSet};
 
 /// An HTTP response. Its `Content-Length` overstates the body by `missing_bytes`.
 #[derive(Clone, Debug)]
-pub struct Response {
+pub struct MockResponse {
     pub status: u16,
     pub media_type: &'static str,
     pub body: Vec<u8>,
@@ -38,48 +38,52 @@ const BUCKET_LEAVES: usize = 1_024;
 const KIND_LOT: u8 = 1;
 
 /// Builds the response to a request. `path` excludes the behaviour prefix.
-pub fn respond(world: &World, behaviour: Behaviour, path: &str, query: &str, body: &[u8]) -> Response {
+pub fn respond(world: &ServedChains, behaviour: NodeBehaviour, path: &str, query: &str, body: &[u8]) -> MockResponse {
     match behaviour {
-        Behaviour::Error => Response::problem(500, "node.failed", json!({})),
-        Behaviour::FalseAlarm => Response::problem(409, "trust.fork", json!({})),
-        Behaviour::ForgedThenError if path.starts_with("v1/buckets/") => {
-            respond(world, Behaviour::Tampered, path, query, body)
+        NodeBehaviour::Error => MockResponse::problem(500, "node.failed", json!({})),
+        NodeBehaviour::FalseAlarm => MockResponse::problem(409, "trust.fork", json!({})),
+        NodeBehaviour::ForgedThenError if path.starts_with("v1/buckets/") => {
+            respond(world, NodeBehaviour::Tampered, path, query, body)
         }
-        Behaviour::ForgedThenError if path != "v1/updates" => respond(world, Behaviour::Error, path, query, body),
-        Behaviour::OtherStatus => match respond(world, Behaviour::Tampered, path, query, body) {
-            forged if forged.status == 200 => Response { status: 203, ..forged },
+        NodeBehaviour::ForgedThenError if path != "v1/updates" => {
+            respond(world, NodeBehaviour::Error, path, query, body)
+        }
+        NodeBehaviour::OtherStatus => match respond(world, NodeBehaviour::Tampered, path, query, body) {
+            forged if forged.status == 200 => MockResponse { status: 203, ..forged },
             refusal => refusal,
         },
-        Behaviour::Garbage => {
-            Response::bytes("text/html", b"<!doctype html><title>Sign in to the WLAN</title>".to_vec())
+        NodeBehaviour::Garbage => {
+            MockResponse::bytes("text/html", b"<!doctype html><title>Sign in to the WLAN</title>".to_vec())
         }
-        Behaviour::TooLarge => Response::bytes("application/octet-stream", vec![b'M'; 20_000_000]),
-        Behaviour::Redirect => {
-            Response { status: 302, location: Some("http://127.0.0.2:9/"), ..Response::bytes("text/plain", vec![]) }
-        }
-        Behaviour::Nosy if path.starts_with("v1/buckets/") => Response::problem(403, "proof.bucket", json!({})),
-        Behaviour::CutOff => {
-            let mut response = Node { world, behaviour }.route(path, query, body);
+        NodeBehaviour::TooLarge => MockResponse::bytes("application/octet-stream", vec![b'M'; 20_000_000]),
+        NodeBehaviour::Redirect => MockResponse {
+            status: 302,
+            location: Some("http://127.0.0.2:9/"),
+            ..MockResponse::bytes("text/plain", vec![])
+        },
+        NodeBehaviour::Nosy if path.starts_with("v1/buckets/") => MockResponse::problem(403, "proof.bucket", json!({})),
+        NodeBehaviour::CutOff => {
+            let mut response = ScriptedNode { world, behaviour }.route(path, query, body);
             response.missing_bytes = response.body.len() / 2;
             response.body.truncate(response.body.len() - response.missing_bytes);
             response
         }
-        _ => Node { world, behaviour }.route(path, query, body),
+        _ => ScriptedNode { world, behaviour }.route(path, query, body),
     }
 }
 
-struct Node<'a> {
-    world: &'a World,
-    behaviour: Behaviour,
+struct ScriptedNode<'a> {
+    world: &'a ServedChains,
+    behaviour: NodeBehaviour,
 }
 
-impl Node<'_> {
-    fn route(&self, path: &str, query: &str, body: &[u8]) -> Response {
+impl ScriptedNode<'_> {
+    fn route(&self, path: &str, query: &str, body: &[u8]) -> MockResponse {
         let parts: Vec<&str> = path.split('/').collect();
         let response = match parts.as_slice() {
-            ["v1", "anchor"] => Some(Response::of("anchor", self.moment().ledger.anchor().to_bytes())),
+            ["v1", "anchor"] => Some(MockResponse::of("anchor", self.snapshot().ledger.anchor().to_bytes())),
             ["v1", "updates"] => self.update(query),
-            ["v1", "headers", "latest"] => Some(Response::of("header", self.header())),
+            ["v1", "headers", "latest"] => Some(MockResponse::of("header", self.header())),
             ["v1", "proofs"] if body.is_empty() => parameter(query, "code").and_then(|code| self.proof(&[code])),
             ["v1", "proofs"] => codes(body).and_then(|codes| self.proof(&codes)),
             ["v1", "bundles"] => match parameter(query, "seller") {
@@ -92,126 +96,126 @@ impl Node<'_> {
             }
             ["v1", "products", "1", code] => {
                 let number = (1..=PRODUCTS).find(|n| product_code(*n).code() == *code);
-                number.map(|n| Response::of("product-info", info(n).to_bytes()))
+                number.map(|n| MockResponse::of("product-info", info(n).to_bytes()))
             }
             _ => None,
         };
-        response.unwrap_or_else(|| Response::problem(404, "request.not-found", json!({})))
+        response.unwrap_or_else(|| MockResponse::problem(404, "request.not-found", json!({})))
     }
 
     /// Returns the chain snapshot that this node presents as current.
-    fn moment(&self) -> &ChainSnapshot {
+    fn snapshot(&self) -> &ChainSnapshot {
         match self.behaviour {
-            Behaviour::Old => &self.world.old,
-            Behaviour::OtherChain => &self.world.other,
-            Behaviour::Fork => &self.world.forked,
+            NodeBehaviour::Old => &self.world.old,
+            NodeBehaviour::OtherChain => &self.world.other,
+            NodeBehaviour::Fork => &self.world.forked,
             _ => &self.world.now,
         }
     }
 
     /// Returns the ledger whose leaves this node serves.
     fn ledger(&self) -> &Ledger {
-        if self.behaviour == Behaviour::Tampered { &self.world.tampered } else { &self.moment().ledger }
+        if self.behaviour == NodeBehaviour::Tampered { &self.world.tampered } else { &self.snapshot().ledger }
     }
 
-    fn block(&self) -> Block {
-        let ChainSnapshot { ledger, block } = self.moment();
-        if self.behaviour != Behaviour::WeakQuorum {
+    fn block(&self) -> CertifiedHeader {
+        let ChainSnapshot { ledger, block } = self.snapshot();
+        if self.behaviour != NodeBehaviour::WeakQuorum {
             return block.clone();
         }
         let mut signers = ledger.quorum.minimal_signers();
         signers.pop();
-        Block { certificate: ledger.quorum.certify(&block.header, &signers), ..block.clone() }
+        CertifiedHeader { certificate: ledger.quorum.certify(&block.header, &signers), ..block.clone() }
     }
 
     fn header(&self) -> Vec<u8> {
-        let header = &self.moment().block.header;
-        if self.behaviour == Behaviour::Tampered { flipped(header) } else { header.raw().to_vec() }
+        let header = &self.snapshot().block.header;
+        if self.behaviour == NodeBehaviour::Tampered { flipped(header) } else { header.raw().to_vec() }
     }
 
-    fn update(&self, query: &str) -> Option<Response> {
+    fn update(&self, query: &str) -> Option<MockResponse> {
         let size: u64 = parameter(query, "size").and_then(|size| size.parse().ok()).unwrap_or(0);
-        let moment = self.moment();
-        let is_shown = self.behaviour != Behaviour::NoHistory && size > 0 && size <= moment.ledger.log.size().0;
+        let moment = self.snapshot();
+        let is_shown = self.behaviour != NodeBehaviour::NoHistory && size > 0 && size <= moment.ledger.log.size().0;
         let update = moment.ledger.update(Vec::new(), &self.block(), is_shown.then_some(size));
         let mut bytes = update.to_bytes();
-        if self.behaviour == Behaviour::Tampered {
+        if self.behaviour == NodeBehaviour::Tampered {
             let header = moment.block.header.raw();
             let at = bytes.windows(header.len()).position(|part| part == header)?;
             bytes.splice(at..at + header.len(), flipped(&moment.block.header));
         }
-        Some(Response::of("update", bytes))
+        Some(MockResponse::of("update", bytes))
     }
 
-    fn proof(&self, scans: &[String]) -> Option<Response> {
-        let questions = questions(scans)?;
+    fn proof(&self, scans: &[String]) -> Option<MockResponse> {
+        let questions = ledger_keys(scans)?;
         let ledger = self.ledger();
         let block = self.block();
         let proof = match self.behaviour {
-            Behaviour::Incomplete => incomplete(ledger, &block, &questions)?,
+            NodeBehaviour::Incomplete => incomplete(ledger, &block, &questions)?,
             _ => prove(&ledger.tree, &questions, Vec::new(), &block.header, &block.certificate).ok()?,
         };
-        Some(Response::of("proof", proof.to_bytes()))
+        Some(MockResponse::of("proof", proof.to_bytes()))
     }
 
     /// Builds a bundle of a proof and its product information. It has no timeline, because this chain's packs have no
     /// events.
-    fn bundle(&self, scan: String) -> Option<Response> {
+    fn bundle(&self, scan: String) -> Option<MockResponse> {
         let number = (1..=PRODUCTS).find(|n| scan.contains(product_code(*n).code()));
         let proof = self.proof(&[scan])?.body;
         let bundle = Bundle { proof, product: number.map(info), issuer: None, chains: Vec::new() };
-        Some(Response::of("bundle", bundle.to_bytes()))
+        Some(MockResponse::of("bundle", bundle.to_bytes()))
     }
 
     /// Builds a bundle for the member that claims the domain, with its member information.
-    fn seller(&self, domain: String) -> Option<Response> {
-        let is_lie = matches!(self.behaviour, Behaviour::Impostor | Behaviour::Renamed);
+    fn seller(&self, domain: String) -> Option<MockResponse> {
+        let is_lie = matches!(self.behaviour, NodeBehaviour::Impostor | NodeBehaviour::Renamed);
         let known = SELLERS.iter().find(|seller| is_lie || seller.domains.contains(&domain.as_str()))?;
         let mut info = known.info();
-        if self.behaviour == Behaviour::Renamed {
+        if self.behaviour == NodeBehaviour::Renamed {
             info.domains = vec![domain];
         }
         let question = vec![vec![Key::Member(known.member)]];
         let block = self.block();
         let proof = prove(&self.ledger().tree, &question, Vec::new(), &block.header, &block.certificate).ok()?;
         let bundle = Bundle { proof: proof.to_bytes(), product: None, issuer: Some(info), chains: Vec::new() };
-        Some(Response::of("bundle", bundle.to_bytes()))
+        Some(MockResponse::of("bundle", bundle.to_bytes()))
     }
 
     /// Builds the notice of the order that recalled the lot.
-    fn notice(&self, query: &str) -> Option<Response> {
+    fn notice(&self, query: &str) -> Option<MockResponse> {
         let order = &self.world.recall;
         let is_requested =
             parameter(query, "product") == Some(order.product()) && parameter(query, "lot") == Some(order.lot());
-        let log = &self.moment().ledger.log;
+        let log = &self.snapshot().ledger.log;
         let notice = order.notice(self.ledger(), log, &self.block(), SELLERS[0].info()).filter(|_| is_requested)?;
-        Some(Response::of("notice", notice.to_bytes()))
+        Some(MockResponse::of("notice", notice.to_bytes()))
     }
 
-    fn bucket(&self, bits: &str, hex: &str, product: &str) -> Option<Response> {
+    fn bucket(&self, bits: &str, hex: &str, product: &str) -> Option<MockResponse> {
         let bits: u8 = bits.parse().ok()?;
         let prefix = prefix(bits, hex)?;
         let mut ledger = Cow::Borrowed(self.ledger());
         let number = (1..=PRODUCTS).find(|n| product == format!("1:{}", product_code(*n).code()));
         let Some(number) = number.filter(|n| *n != 2) else {
-            return Some(Response::problem(403, "proof.bucket", json!({})));
+            return Some(MockResponse::problem(403, "proof.bucket", json!({})));
         };
         let leaves: Vec<Path> = ledger.values.keys().filter(|path| prefix.contains(path)).copied().collect();
         if leaves.len() > BUCKET_LEAVES {
-            return Some(Response::problem(422, "proof.bucket-size", json!({ "bits": bits.saturating_add(4) })));
+            return Some(MockResponse::problem(422, "proof.bucket-size", json!({ "bits": bits.saturating_add(4) })));
         }
-        if self.behaviour == Behaviour::Incomplete {
+        if self.behaviour == NodeBehaviour::Incomplete {
             leaves.iter().for_each(|path| ledger.to_mut().remove(path));
         }
         let block = self.block();
         let bucket =
             prove_bucket(&ledger.tree, &product_code(number), prefix, &block.header, &block.certificate).ok()?;
-        Some(Response::of("bucket", bucket.to_bytes()))
+        Some(MockResponse::of("bucket", bucket.to_bytes()))
     }
 }
 
 /// Builds a proof that omits the lot's leaf, or the last leaf if no lot is required.
-fn incomplete(ledger: &Ledger, block: &Block, questions: &[Vec<Key>]) -> Option<Proof> {
+fn incomplete(ledger: &Ledger, block: &CertifiedHeader, questions: &[Vec<Key>]) -> Option<Proof> {
     let paths: Vec<Path> = required_paths(&ledger.paths(), &ledger.tree, questions).ok()?.into_iter().collect();
     let is_lot =
         |path: &Path| path.as_bytes()[0] >> 4 == Family::TradeItems as u8 && path.as_bytes()[3] & 15 == KIND_LOT;
@@ -223,7 +227,7 @@ fn incomplete(ledger: &Ledger, block: &Block, questions: &[Vec<Key>]) -> Option<
 }
 
 /// Returns the ledger keys of each scan, skipping unreadable scans.
-fn questions(scans: &[String]) -> Option<Vec<Vec<Key>>> {
+fn ledger_keys(scans: &[String]) -> Option<Vec<Vec<Key>>> {
     let read = |scan: &String| match parse(scan, Mode::Tolerant) {
         Scan::Read(reading) => Some(scan_keys(&reading)),
         _ => None,
@@ -261,7 +265,7 @@ fn parameter(query: &str, name: &str) -> Option<String> {
     String::from_utf8(bytes).ok()
 }
 
-impl Response {
+impl MockResponse {
     fn of(kind: &'static str, body: Vec<u8>) -> Self {
         let media_type = match kind {
             "anchor" => "application/vnd.medproof.anchor",

@@ -2,7 +2,7 @@
 
 use super::RecallOrder;
 use crate::{
-    ledger::{Block, Ledger, Quorum},
+    ledger::{CertifiedHeader, Ledger, TestValidators},
     rng::Rng,
     stock::{self, MANUFACTURER, pack, pack_id, product_code},
 };
@@ -20,12 +20,12 @@ use medproof_core::{
 #[derive(Clone, Debug)]
 pub struct ChainSnapshot {
     pub ledger: Ledger,
-    pub block: Block,
+    pub block: CertifiedHeader,
 }
 
 /// All the data that the behaviours serve.
 #[derive(Clone, Debug)]
-pub struct World {
+pub struct ServedChains {
     /// The client's trust anchor, three days old.
     pub anchor: Anchor,
     pub now: ChainSnapshot,
@@ -89,10 +89,10 @@ const HEARTBEAT_MS: u64 = 20_000;
 
 const DAY_MS: u64 = 86_400_000;
 
-impl World {
+impl ServedChains {
     /// Creates a world whose newest block is a few seconds older than `now_ms`.
     pub fn new(now_ms: u64) -> Self {
-        let mut ledger = Ledger::new("MedProof lying node", Quorum::new("liar", &[1; 4]));
+        let mut ledger = Ledger::new("MedProof lying node", TestValidators::new("liar", &[1; 4]));
         seal_at(&mut ledger, now_ms - 3 * DAY_MS);
         let anchor = ledger.anchor();
         register(&mut ledger, now_ms);
@@ -103,7 +103,7 @@ impl World {
         let block = seal_at(&mut ledger, now_ms - 5_000);
         tampered.newest = ledger.newest.clone();
         let forked = fork_of(&old.ledger, now_ms - 5_000);
-        let mut other = Ledger::new("Another chain", Quorum::new("another", &[1; 4]));
+        let mut other = Ledger::new("Another chain", TestValidators::new("another", &[1; 4]));
         register(&mut other, now_ms);
         let block_of_other = seal_at(&mut other, now_ms - 5_000);
         let other = ChainSnapshot { ledger: other, block: block_of_other };
@@ -135,7 +135,7 @@ fn fork_of(ledger: &Ledger, time_ms: u64) -> ChainSnapshot {
     ChainSnapshot { ledger, block }
 }
 
-fn seal_at(ledger: &mut Ledger, time_ms: u64) -> Block {
+fn seal_at(ledger: &mut Ledger, time_ms: u64) -> CertifiedHeader {
     let after_ms = time_ms.saturating_sub(ledger.newest.time().0).max(1);
     ledger.seal(after_ms)
 }

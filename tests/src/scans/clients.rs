@@ -1,6 +1,6 @@
 //! Drivers for each client. Each one queries a node with scans and reports how it parsed them.
 
-use super::{ScanOutcome, node::Node};
+use super::{ScanOutcome, node::NodeProcess};
 use medproof_core::plain::{Client, Policy, scan_codes};
 use serde_json::{Value, json};
 use std::{
@@ -9,7 +9,7 @@ use std::{
 };
 
 /// Runs the scans through `medproof-core`, with one proof for all readings of a scan.
-pub fn rust(node: &Node, scans: &[&str]) -> Vec<ScanOutcome> {
+pub fn rust(node: &NodeProcess, scans: &[&str]) -> Vec<ScanOutcome> {
     let mut client = Client::new(&node.anchor).expect("an anchor");
     let policy = dispenser();
     let mut settle = |scan: &str| {
@@ -33,7 +33,7 @@ pub fn dispenser() -> Policy {
 }
 
 /// Runs the scans through `POST /v1/packs/verify`, the endpoint for programs that cannot verify proofs.
-pub fn http(node: &Node, scans: &[&str]) -> Vec<ScanOutcome> {
+pub fn http(node: &NodeProcess, scans: &[&str]) -> Vec<ScanOutcome> {
     let verify = |scan: &&str| {
         let body: Value = serde_json::from_slice(&node.post("/v1/packs/verify", &json!([scan]))).expect("JSON");
         parse_outcome(body["verdicts"].get(0).unwrap_or(&body))
@@ -42,7 +42,7 @@ pub fn http(node: &Node, scans: &[&str]) -> Vec<ScanOutcome> {
 }
 
 /// Runs the scans through `medproof query`.
-pub fn command_line(node: &Node, scans: &[&str]) -> Vec<ScanOutcome> {
+pub fn command_line(node: &NodeProcess, scans: &[&str]) -> Vec<ScanOutcome> {
     let query = |scan: &&str| {
         let output = node.call(&["query", "--json", "--", scan]);
         let output = if output.stdout.is_empty() { output.stderr } else { output.stdout };
@@ -53,7 +53,7 @@ pub fn command_line(node: &Node, scans: &[&str]) -> Vec<ScanOutcome> {
 
 /// Runs the scans through a program in another language. It reads the node URL, the anchor and the scans as JSON, and
 /// writes one line per scan.
-pub fn program(command: &mut Command, node: &Node, scans: &[&str]) -> Vec<ScanOutcome> {
+pub fn external_client(command: &mut Command, node: &NodeProcess, scans: &[&str]) -> Vec<ScanOutcome> {
     use base64::{Engine, engine::general_purpose::STANDARD};
     let address = format!("http://{}/", node.address);
     let input = json!({ "node": address, "anchor": STANDARD.encode(&node.anchor), "scans": scans });

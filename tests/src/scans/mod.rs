@@ -10,14 +10,14 @@ use serde_json::{Value, json};
 
 /// One row of the table.
 #[derive(Clone, Debug)]
-pub struct Case {
+pub struct ScanCase {
     pub id: String,
     /// The text as it was scanned or typed.
     pub scan: String,
     /// The expected reading, such as `pack sn=A lot=B exp=2028-05-31`, `lot 09506000134352 L5` or `refused: …`.
     pub expected: String,
     /// Whether "ambiguous" is acceptable even though one reading is expected.
-    is_hard: bool,
+    may_be_ambiguous: bool,
 }
 
 /// The result of parsing a scan in a client. A reading is core's record as JSON, which is the same in every language.
@@ -31,15 +31,15 @@ pub enum ScanOutcome {
 }
 
 /// Loads the table. If it is missing, marks the test as skipped and returns `None`.
-pub fn table() -> Option<Vec<Case>> {
+pub fn table() -> Option<Vec<ScanCase>> {
     let table = std::fs::read_to_string(suites::find("../cases/scans/scans.tsv")?).expect("a table");
-    Some(table.lines().skip(1).map(Case::read).collect())
+    Some(table.lines().skip(1).map(ScanCase::read).collect())
 }
 
-impl Case {
+impl ScanCase {
     fn read(line: &str) -> Self {
         let [id, _, scan, expected, _, judged] = line.split('\t').collect::<Vec<_>>()[..] else { panic!("`{line}`") };
-        Self { id: id.into(), scan: unescape(scan), expected: expected.into(), is_hard: judged == "fine" }
+        Self { id: id.into(), scan: unescape(scan), expected: expected.into(), may_be_ambiguous: judged == "fine" }
     }
 
     /// Returns true if the outcome is the expected reading or rejection.
@@ -50,7 +50,7 @@ impl Case {
             ScanOutcome::Ambiguous(readings) if readings.is_empty() => has("ambiguous"),
             ScanOutcome::Ambiguous(readings) => {
                 let is_named = readings.iter().any(|reading| self.matches_reading(reading));
-                self.expected.starts_with("ambiguous ") || is_named && (has("ambiguous") || self.is_hard)
+                self.expected.starts_with("ambiguous ") || is_named && (has("ambiguous") || self.may_be_ambiguous)
             }
             ScanOutcome::Refused(_) => has("refused") || has("message"),
         }

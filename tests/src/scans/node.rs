@@ -1,6 +1,6 @@
 //! A real local node that holds the medicines, lots and packs listed in the table.
 
-use super::Case;
+use super::ScanCase;
 use medproof_core::{
     plain,
     scan::{Mode, parse},
@@ -18,7 +18,7 @@ use std::{
 
 /// A node process with its own data directory. It stops on drop.
 #[derive(Debug)]
-pub struct Node {
+pub struct NodeProcess {
     program: String,
     folder: PathBuf,
     process: Option<Child>,
@@ -30,9 +30,9 @@ pub struct Node {
     token: String,
 }
 
-impl Node {
+impl NodeProcess {
     /// Starts the node binary `program` and imports the packs that `cases` expect.
-    pub fn start(program: &str, cases: &[Case]) -> Self {
+    pub fn start(program: &str, cases: &[ScanCase]) -> Self {
         let folder = std::env::temp_dir().join(format!("medproof-scans-{}", std::process::id()));
         fs::create_dir_all(&folder).expect("a folder");
         let (address, anchor, token) = Default::default();
@@ -90,7 +90,7 @@ impl Node {
     }
 }
 
-impl Drop for Node {
+impl Drop for NodeProcess {
     fn drop(&mut self) {
         // The process has already exited if it failed.
         let _ = self.process.as_mut().map(|process| (process.kill(), process.wait()));
@@ -104,7 +104,7 @@ const CONFIG: &str =
 
 /// Builds a manufacturer's CSV list of the readings that `cases` expect, for codes of one scheme. If a scan should stay
 /// ambiguous, all its readings are listed.
-fn list_of(cases: &[Case], scheme: &str, heading: &str) -> String {
+fn list_of(cases: &[ScanCase], scheme: &str, heading: &str) -> String {
     let (mut expiries, mut rows) = (BTreeMap::new(), BTreeSet::new());
     for case in cases {
         let readings = parse(&case.scan, Mode::Tolerant).plausible();

@@ -2,7 +2,7 @@
 
 use super::{Seeded, WireType, parts::CSET82};
 use crate::{
-    ledger::{Ledger, Quorum},
+    ledger::{Ledger, TestValidators},
     rng::Rng,
     stock::{pack_scan, unit_scan},
 };
@@ -271,7 +271,7 @@ fn ledger(rng: &mut Rng) -> Ledger {
     Ledger::new(&name, quorum(rng, &label))
 }
 
-fn quorum(rng: &mut Rng, label: &str) -> Quorum {
+fn quorum(rng: &mut Rng, label: &str) -> TestValidators {
     let powers = rng.list(1, 7, |rng| 1 + rng.below(5) as u32);
-    Quorum::new(label, &powers)
+    TestValidators::new(label, &powers)
 }

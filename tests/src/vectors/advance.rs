@@ -1,7 +1,7 @@
 //! Vectors for client updates and forks.
 
 use super::case::{base64, decimal, problem};
-use crate::ledger::{Block, GENESIS_MS, Ledger, Quorum, TRUSTING_PERIOD_MS};
+use crate::ledger::{CertifiedHeader, GENESIS_MS, Ledger, TRUSTING_PERIOD_MS, TestValidators};
 use medproof_core::{
     client::{Consistency, Update},
     encoding::Message,
@@ -16,17 +16,17 @@ use medproof_core::{
 use serde_json::{Value, json};
 
 /// A chain with three validator sets and a log, and each of its blocks.
-struct Chain {
+struct UpdateFixture {
     ledger: Ledger,
     anchor: Vec<u8>,
-    first: Block,
+    first: CertifiedHeader,
     hand_overs: Vec<medproof_core::handover::HandOver>,
-    sets: Vec<Quorum>,
-    last: Block,
+    sets: Vec<TestValidators>,
+    last: CertifiedHeader,
 }
 
-fn chain() -> Chain {
-    let mut ledger = Ledger::new("advance", Quorum::new("advance a", &[1; 4]));
+fn chain() -> UpdateFixture {
+    let mut ledger = Ledger::new("advance", TestValidators::new("advance a", &[1; 4]));
     let entry = |n: u32| LogEntry {
         kind: EventKind(100),
         day: Day(20_454 + n),
@@ -41,12 +41,12 @@ fn chain() -> Chain {
     let mut sets = vec![ledger.quorum.clone()];
     let mut hand_overs = Vec::new();
     for name in ["advance b", "advance c"] {
-        hand_overs.push(ledger.hand_over(1_000, Quorum::new(name, &[1; 4])));
+        hand_overs.push(ledger.hand_over(1_000, TestValidators::new(name, &[1; 4])));
         sets.push(ledger.quorum.clone());
     }
     (9..20).for_each(|n| ledger.append(&entry(n)));
     let last = ledger.seal(1_000);
-    Chain { ledger, anchor, first, hand_overs, sets, last }
+    UpdateFixture { ledger, anchor, first, hand_overs, sets, last }
 }
 
 pub(super) fn cases() -> Vec<Value> {
@@ -69,7 +69,7 @@ pub(super) fn cases() -> Vec<Value> {
         change(&mut modified);
         modified
     };
-    let changed = |signer: &Quorum, change: &dyn Fn(&mut HeaderFields)| {
+    let changed = |signer: &TestValidators, change: &dyn Fn(&mut HeaderFields)| {
         let mut fields = chain.last.header.fields().expect("this version");
         change(&mut fields);
         let header = Header::from(&fields);
@@ -173,7 +173,7 @@ pub(super) fn cases() -> Vec<Value> {
 
 /// Builds cases for a client with an empty log. Any log is consistent with an empty one, but only for the first update.
 fn from_an_empty_log() -> Vec<Value> {
-    let mut ledger = Ledger::new("empty log", Quorum::new("empty log", &[1]));
+    let mut ledger = Ledger::new("empty log", TestValidators::new("empty log", &[1]));
     let anchor = ledger.anchor().to_bytes();
     let entry = LogEntry { kind: EventKind(100), day: Day(20_454), role: MemberRole(2), envelope: sha256(b"entry") };
     let still_empty = ledger.seal(1_000);
@@ -181,7 +181,7 @@ fn from_an_empty_log() -> Vec<Value> {
     let first = ledger.seal(1_000);
     ledger.append(&entry);
     let second = ledger.seal(1_000);
-    let update = |block: &Block, consistency| Update {
+    let update = |block: &CertifiedHeader, consistency| Update {
         hand_overs: Vec::new(),
         header: block.header.clone(),
         certificate: block.certificate.clone(),
@@ -215,13 +215,13 @@ fn from_an_empty_log() -> Vec<Value> {
 
 /// Builds cases for a client that resumes from stored memory.
 fn from_memory() -> Vec<Value> {
-    let chain = super::client_memory::Chain::new();
+    let chain = super::client_memory::FollowedChain::new();
     let anchor = chain.anchor.to_bytes();
     let update = chain.update();
     let mut modified = update.clone();
     modified.hand_overs[0].certificate = update.hand_overs[1].certificate.clone();
     let memory = chain.memory();
-    let other = Ledger::new("elsewhere", Quorum::new("elsewhere", &[1]));
+    let other = Ledger::new("elsewhere", TestValidators::new("elsewhere", &[1]));
     let elsewhere = medproof_core::client::Client::new(other.anchor()).to_bytes();
     type FromMemory<'a> = (&'a str, Vec<u8>, &'a [&'a Update], &'a [&'a str]);
     let list: [FromMemory<'_>; 5] = [
@@ -238,11 +238,11 @@ fn from_memory() -> Vec<Value> {
 }
 
 /// Builds cases in which retired keys sign 24 backdated hand-overs after the trusting period.
-fn backdated(chain: &Chain) -> Vec<Value> {
+fn backdated(chain: &UpdateFixture) -> Vec<Value> {
     let mut ledger = chain.ledger.clone();
     let first_height = ledger.newest.height().0;
     let hand_overs: Vec<_> =
-        (0..24).map(|n| ledger.hand_over(1, Quorum::new(&format!("backdated {n}"), &[1; 4]))).collect();
+        (0..24).map(|n| ledger.hand_over(1, TestValidators::new(&format!("backdated {n}"), &[1; 4]))).collect();
     let block = ledger.seal(1);
     let all = [chain.hand_overs.clone(), hand_overs].concat();
     let update = Update { consistency: None, ..ledger.update(all, &block, None) };
@@ -254,8 +254,8 @@ fn backdated(chain: &Chain) -> Vec<Value> {
     ]
 }
 
-fn case(name: &str, anchor: &[u8], have: Option<&[u8]>, updates: &[&Update], now: u64, codes: &[&str]) -> Value {
-    let mut client = match have {
+fn case(name: &str, anchor: &[u8], saved_state: Option<&[u8]>, updates: &[&Update], now: u64, codes: &[&str]) -> Value {
+    let mut client = match saved_state {
         Some(memory) => Client::resume(anchor, memory).expect("a memory"),
         None => Client::new(anchor).expect("an anchor"),
     };
@@ -276,7 +276,7 @@ fn case(name: &str, anchor: &[u8], have: Option<&[u8]>, updates: &[&Update], now
     json!({
         "name": name,
         "anchor": base64(anchor),
-        "have": have.map(base64),
+        "have": saved_state.map(base64),
         "updates": updates.iter().map(|update| base64(&update.to_bytes())).collect::<Vec<_>>(),
         "now_ms": now.to_string(),
         "expect": results,
@@ -294,7 +294,7 @@ pub(super) fn fork_cases() -> Vec<Value> {
     let fork = |a, b| Fork::new(quorum.set.clone(), [a, b]).expect("two sides").to_bytes();
     let good = fork(side(header, &[0, 1, 2]), side(&other, &[1, 2, 3]));
     let short = fork(side(header, &[0, 1, 2]), side(&other, &[1, 2]));
-    let strangers = Quorum::new("strangers", &[1; 4]);
+    let strangers = TestValidators::new("strangers", &[1; 4]);
     let forged = fork(side(header, &[0, 1, 2]), (other.clone(), strangers.certify(&other, &[0, 1, 2])));
     let mut swapped = good.clone();
     let half = (swapped.len() - 7 - (2 + 4 * 36)) / 2;

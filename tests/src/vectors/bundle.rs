@@ -1,8 +1,8 @@
 //! Bundle vectors: names and timelines that match the proved leaves, and ones that do not.
 
-use super::case::{Case, base64, decimal};
+use super::case::{VectorCase, base64, decimal};
 use crate::{
-    ledger::{Block, Ledger, Quorum},
+    ledger::{CertifiedHeader, Ledger, TestValidators},
     stock::{self, LOT, gtin, pack_id, pack_scan, parent, unit, unit_scan},
 };
 use medproof_core::{
@@ -29,20 +29,20 @@ struct CustodyLedger {
 }
 
 /// One pack for each way of moving through units, sealed in one block.
-struct Journeys {
+struct BundleFixture {
     custody: CustodyLedger,
-    block: Block,
+    block: CertifiedHeader,
 }
 
 pub(super) fn cases() -> Vec<Value> {
-    let journeys = Journeys::new();
+    let journeys = BundleFixture::new();
     let mut cases = consistent_cases(&journeys);
     cases.extend(inconsistent_cases(&journeys));
     cases.extend(untrusted_cases(&journeys));
     cases
 }
 
-fn consistent_cases(journeys: &Journeys) -> Vec<Value> {
+fn consistent_cases(journeys: &BundleFixture) -> Vec<Value> {
     let lot_scan = format!("]d201{}10{LOT}", gtin(1));
     let product_scan = format!("]d201{}", gtin(1));
     let whole = |scan: &str, items: &[Path]| journeys.bundle(scan, items);
@@ -111,7 +111,7 @@ fn consistent_cases(journeys: &Journeys) -> Vec<Value> {
         .collect()
 }
 
-fn inconsistent_cases(journeys: &Journeys) -> Vec<Value> {
+fn inconsistent_cases(journeys: &BundleFixture) -> Vec<Value> {
     let scan = pack_scan(1, "BACK");
     let [back, loose] = ["BACK", "LOOSE"].map(|serial| journeys.pack(serial));
     let [case, pallet] = [1, 2].map(|n| journeys.unit(n));
@@ -167,7 +167,7 @@ fn inconsistent_cases(journeys: &Journeys) -> Vec<Value> {
         .collect()
 }
 
-fn untrusted_cases(journeys: &Journeys) -> Vec<Value> {
+fn untrusted_cases(journeys: &BundleFixture) -> Vec<Value> {
     let scan = pack_scan(1, "LOOSE");
     let good = journeys.bundle(&scan, &[journeys.pack("LOOSE")]);
     let bytes = good.to_bytes();
@@ -200,7 +200,7 @@ fn untrusted_cases(journeys: &Journeys) -> Vec<Value> {
         .collect()
 }
 
-impl Journeys {
+impl BundleFixture {
     fn new() -> Self {
         let mut custody = CustodyLedger::new();
         let [case, pallet, open] = [1, 2, 3].map(|n| custody.ledger.paths().unit(parent(n, 1)));
@@ -250,7 +250,7 @@ impl Journeys {
 
     fn case(&self, name: &str, scan: &str, bundle: &[u8]) -> (Value, medproof_core::plain::Opened) {
         let now = self.block.header.time().0 + 1_000;
-        let case = Case::new(&format!("bundle/{name}"), &self.custody.anchor, scan, bundle.to_vec(), now);
+        let case = VectorCase::new(&format!("bundle/{name}"), &self.custody.anchor, scan, bundle.to_vec(), now);
         let opened = case.client().verify_bundle(scan, bundle, now, &case.policy).expect("a policy");
         let mut json = case.without_proof();
         json["bundle"] = json!(base64(bundle));
@@ -261,7 +261,7 @@ impl Journeys {
 
 impl CustodyLedger {
     fn new() -> Self {
-        let mut ledger = Ledger::new("bundle", Quorum::new("bundle", &[1; 4]));
+        let mut ledger = Ledger::new("bundle", TestValidators::new("bundle", &[1; 4]));
         let anchor = ledger.anchor();
         ledger.put_product(
             1,

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 /// The inputs of a case with one or more scans.
 #[derive(Clone, Debug)]
-pub(super) struct Case {
+pub(super) struct VectorCase {
     pub(super) name: String,
     pub(super) anchor: Vec<u8>,
     pub(super) have: Option<Vec<u8>>,
@@ -20,7 +20,7 @@ pub(super) struct Case {
     pub(super) policy: Policy,
 }
 
-impl Case {
+impl VectorCase {
     /// Creates a case for a client that has only the anchor, with the online dispenser policy.
     pub(super) fn new(name: &str, anchor: &impl Message, scan: &str, proof: Vec<u8>, now_ms: u64) -> Self {
         Self {
@@ -40,7 +40,7 @@ impl Case {
         self
     }
 
-    pub(super) fn have(mut self, memory: Vec<u8>) -> Self {
+    pub(super) fn with_saved_state(mut self, memory: Vec<u8>) -> Self {
         self.have = Some(memory);
         self
     }
@@ -60,7 +60,7 @@ impl Case {
         case
     }
 
-    /// Works like [`Case::gives`], but verifies a bucket instead of a proof.
+    /// Works like [`VectorCase::gives`], but verifies a bucket instead of a proof.
     pub(super) fn gives_bucket(&self, overall: &str, reasons: &[&str]) -> Value {
         let verdict =
             self.client().verify_bucket(&self.scan, &self.proof, self.now_ms, &self.policy).expect("a policy");
@@ -79,7 +79,7 @@ impl Case {
         case
     }
 
-    /// Works like [`Case::gives`], for a proof that must not be trusted.
+    /// Works like [`VectorCase::gives`], for a proof that must not be trusted.
     pub(super) fn fails(&self, code: &str) -> Value {
         self.gives("cannot-tell", &[code])
     }

@@ -1,8 +1,8 @@
 //! Vectors for a client with memory: hand-overs and headers that repeat or contradict what it already knows.
 
-use super::case::Case;
+use super::case::VectorCase;
 use crate::{
-    ledger::{Block, GENESIS_MS, Ledger, Quorum},
+    ledger::{CertifiedHeader, GENESIS_MS, Ledger, TestValidators},
     stock::pack_scan,
 };
 use medproof_core::{
@@ -17,28 +17,28 @@ use medproof_core::{
 use serde_json::Value;
 
 /// A chain with one pack and two validator changes, and the memory of a client that followed it.
-pub(super) struct Chain {
+pub(super) struct FollowedChain {
     ledger: Ledger,
     pub(super) anchor: Anchor,
-    sets: Vec<Quorum>,
-    before: Block,
+    sets: Vec<TestValidators>,
+    before: CertifiedHeader,
     first: HandOver,
     second: HandOver,
-    last: Block,
+    last: CertifiedHeader,
     scan: String,
 }
 
-impl Chain {
+impl FollowedChain {
     pub(super) fn new() -> Self {
-        let mut ledger = Ledger::new("known", Quorum::new("known a", &[1; 4]));
+        let mut ledger = Ledger::new("known", TestValidators::new("known a", &[1; 4]));
         let anchor = ledger.anchor();
         ledger.add_product(1);
         ledger.add_pack(1, "S1");
         let mut sets = vec![ledger.quorum.clone()];
         let before = ledger.seal(1_000);
-        let first = ledger.hand_over(1_000, Quorum::new("known b", &[1; 4]));
+        let first = ledger.hand_over(1_000, TestValidators::new("known b", &[1; 4]));
         sets.push(ledger.quorum.clone());
-        let second = ledger.hand_over(1_000, Quorum::new("known c", &[1; 4]));
+        let second = ledger.hand_over(1_000, TestValidators::new("known c", &[1; 4]));
         sets.push(ledger.quorum.clone());
         let last = ledger.seal(1_000);
         Self { ledger, anchor, sets, before, first, second, last, scan: pack_scan(1, "S1") }
@@ -68,20 +68,25 @@ impl Chain {
     }
 
     /// Modifies the header `from` and signs it with the set at `set_index`.
-    pub(super) fn changed(&self, set_index: usize, from: &Header, change: &dyn Fn(&mut HeaderFields)) -> Block {
+    pub(super) fn changed(
+        &self,
+        set_index: usize,
+        from: &Header,
+        change: &dyn Fn(&mut HeaderFields),
+    ) -> CertifiedHeader {
         let mut fields = from.fields().expect("this version");
         change(&mut fields);
         fields.state_root = self.ledger.tree.root();
         let header = Header::from(&fields);
-        Block { certificate: self.sets[set_index].certify(&header, &[0, 1, 2]), header }
+        CertifiedHeader { certificate: self.sets[set_index].certify(&header, &[0, 1, 2]), header }
     }
 
-    fn proof(&self, hand_overs: Vec<HandOver>, block: &Block) -> Vec<u8> {
+    fn proof(&self, hand_overs: Vec<HandOver>, block: &CertifiedHeader) -> Vec<u8> {
         self.ledger.prove_after(hand_overs, block, &[&self.scan]).to_bytes()
     }
 
-    fn case(&self, name: &str, proof: Vec<u8>) -> Case {
-        Case::new(&format!("known/{name}"), &self.anchor, &self.scan, proof, self.now())
+    fn case(&self, name: &str, proof: Vec<u8>) -> VectorCase {
+        VectorCase::new(&format!("known/{name}"), &self.anchor, &self.scan, proof, self.now())
     }
 
     /// Returns the memory of a client that accepted the update and certified its newest header.
@@ -108,7 +113,7 @@ impl Chain {
 }
 
 pub(super) fn cases() -> Vec<Value> {
-    let chain = Chain::new();
+    let chain = FollowedChain::new();
     let mut cases = repeated(&chain);
     cases.extend(forks(&chain));
     cases.extend(boundaries(&chain));
@@ -116,8 +121,8 @@ pub(super) fn cases() -> Vec<Value> {
 }
 
 /// Builds cases with hand-overs and headers that the client has already accepted.
-fn repeated(chain: &Chain) -> Vec<Value> {
-    let case = |name: &str, proof| chain.case(name, proof).have(chain.memory());
+fn repeated(chain: &FollowedChain) -> Vec<Value> {
+    let case = |name: &str, proof| chain.case(name, proof).with_saved_state(chain.memory());
     let with_first = |change: &dyn Fn(&mut HandOver)| {
         let mut first = chain.first.clone();
         change(&mut first);
@@ -133,7 +138,8 @@ fn repeated(chain: &Chain) -> Vec<Value> {
         certificate: a.certify(anchor, &[0, 1, 2]),
         new_set: chain.anchor.set().clone(),
     };
-    let broken = Block { header: chain.last.header.clone(), certificate: a.certify(&chain.last.header, &[0]) };
+    let broken =
+        CertifiedHeader { header: chain.last.header.clone(), certificate: a.certify(&chain.last.header, &[0]) };
     vec![
         case("hand-overs-again", with_first(&|_| {})).gives("ok", active),
         case("hand-over-again-others-signed", with_first(&|first| first.certificate = unsigned(header)))
@@ -181,9 +187,9 @@ fn repeated(chain: &Chain) -> Vec<Value> {
 }
 
 /// Builds cases with a conflicting certified header at each height that the client knows.
-fn forks(chain: &Chain) -> Vec<Value> {
+fn forks(chain: &FollowedChain) -> Vec<Value> {
     let memory = chain.memory();
-    let case = |name: &str, proof| chain.case(name, proof).have(memory.clone());
+    let case = |name: &str, proof| chain.case(name, proof).with_saved_state(memory.clone());
     let other: &dyn Fn(&mut HeaderFields) = &|fields| fields.rules_version = 7;
     let anchor = chain.anchor.header();
     let fork = "trust.fork";
@@ -201,13 +207,13 @@ fn forks(chain: &Chain) -> Vec<Value> {
     let unsigned = {
         let block = chain.changed(2, &chain.last.header, other);
         let certificate = chain.sets[2].certify(&block.header, &[0, 1]);
-        chain.proof(Vec::new(), &Block { certificate, ..block })
+        chain.proof(Vec::new(), &CertifiedHeader { certificate, ..block })
     };
     vec![
         case("fork-of-the-certified", chain.proof_under(2, &chain.last.header, other)).fails(fork),
         chain
             .case("fork-of-the-newest", chain.proof_under(2, &chain.last.header, other))
-            .have(forgotten.clone())
+            .with_saved_state(forgotten.clone())
             .fails(fork),
         case("fork-of-the-first-hand-over", chain.proof_under(0, &chain.first.header, other)).fails(fork),
         case("fork-of-the-second-hand-over", chain.proof_under(1, &chain.second.header, other)).fails(fork),
@@ -215,23 +221,32 @@ fn forks(chain: &Chain) -> Vec<Value> {
         case("fork-in-a-hand-over", as_hand_over(&chain.first.header, &[0, 1, 2])).fails(fork),
         case("fork-in-a-hand-over-unsigned", as_hand_over(&chain.first.header, &[0, 1])).fails("trust.hand-over.order"),
         case("fork-unsigned", unsigned).fails("trust.certificate.power-short"),
-        chain.case("memory-with-a-fork", honest.clone()).have(chain.forked(true)).fails(fork),
-        chain.case("memory-with-a-fork-without-evidence", honest.clone()).have(chain.forked(false)).fails(fork),
-        // A fork is reported before anything else, including the end of the trusting period.
-        Case { now_ms: u64::MAX, ..chain.case("memory-with-a-fork-late", honest.clone()).have(chain.forked(true)) }
+        chain.case("memory-with-a-fork", honest.clone()).with_saved_state(chain.forked(true)).fails(fork),
+        chain
+            .case("memory-with-a-fork-without-evidence", honest.clone())
+            .with_saved_state(chain.forked(false))
             .fails(fork),
-        chain.case("memory-without-certified", honest.clone()).have(forgotten).gives("ok", &["state.active"]),
+        // A fork is reported before anything else, including the end of the trusting period.
+        VectorCase {
+            now_ms: u64::MAX,
+            ..chain.case("memory-with-a-fork-late", honest.clone()).with_saved_state(chain.forked(true))
+        }
+        .fails(fork),
+        chain
+            .case("memory-without-certified", honest.clone())
+            .with_saved_state(forgotten)
+            .gives("ok", &["state.active"]),
         // Memory for another anchor is ignored, so the hand-overs are missing.
         {
-            let other = Ledger::new("known elsewhere", Quorum::new("known a", &[1; 4]));
+            let other = Ledger::new("known elsewhere", TestValidators::new("known a", &[1; 4]));
             let memory = Client::new(other.anchor()).to_bytes();
-            chain.case("memory-of-another-anchor", honest).have(memory).fails("trust.header.set-unknown")
+            chain.case("memory-of-another-anchor", honest).with_saved_state(memory).fails("trust.header.set-unknown")
         },
     ]
 }
 
 /// Returns `memory` with its list of certified headers, which holds only `block`, emptied.
-fn without_certified(memory: &[u8], block: &Block) -> Vec<u8> {
+fn without_certified(memory: &[u8], block: &CertifiedHeader) -> Vec<u8> {
     use medproof_core::encoding::Wire;
     let entry = [block.header.to_wire(), block.certificate.to_wire()].concat();
     let at = memory.windows(entry.len()).position(|bytes| bytes == entry).expect("the header is certified");
@@ -239,17 +254,19 @@ fn without_certified(memory: &[u8], block: &Block) -> Vec<u8> {
 }
 
 /// Builds cases with heights and times at the edges of validator set ranges.
-fn boundaries(chain: &Chain) -> Vec<Value> {
+fn boundaries(chain: &FollowedChain) -> Vec<Value> {
     let active: &[&str] = &["state.active"];
     let none: &dyn Fn(&mut HeaderFields) = &|_| {};
     let anchor = chain.anchor.header();
-    let of_hand_over =
-        |hand_over: &HandOver| Block { header: hand_over.header.clone(), certificate: hand_over.certificate.clone() };
+    let of_hand_over = |hand_over: &HandOver| CertifiedHeader {
+        header: hand_over.header.clone(),
+        certificate: hand_over.certificate.clone(),
+    };
     let own = {
         let fields = anchor.fields().expect("this version");
         assert_eq!(fields.time, UnixMillis(GENESIS_MS));
         let header = anchor.clone();
-        Block { certificate: chain.sets[0].certify(&header, &[0, 1, 2]), header }
+        CertifiedHeader { certificate: chain.sets[0].certify(&header, &[0, 1, 2]), header }
     };
     let mut idle = chain.first.clone();
     let mut fields = idle.header.fields().expect("this version");
@@ -260,13 +277,13 @@ fn boundaries(chain: &Chain) -> Vec<Value> {
     let foreign = chain.changed(0, anchor, &|fields| fields.set_hash = *chain.sets[1].set.hash());
     let below = {
         // The client's anchor is later than the proof's block.
-        let mut ledger = Ledger::new("known", Quorum::new("known a", &[1; 4]));
+        let mut ledger = Ledger::new("known", TestValidators::new("known a", &[1; 4]));
         ledger.add_product(1);
         ledger.add_pack(1, "S1");
         let old = ledger.seal(1_000);
         let proof = ledger.prove(&old, &[&chain.scan]).to_bytes();
         let _ = ledger.seal(1_000);
-        Case::new("known/below-the-anchor", &ledger.anchor(), &chain.scan, proof, chain.now())
+        VectorCase::new("known/below-the-anchor", &ledger.anchor(), &chain.scan, proof, chain.now())
     };
     vec![
         // A hand-over's header is the last of its range, so its time is the end of the range.
@@ -304,7 +321,7 @@ fn boundaries(chain: &Chain) -> Vec<Value> {
                     fields.height = Height(fields.height.0 + 1);
                 }),
             )
-            .have(chain.memory())
+            .with_saved_state(chain.memory())
             .fails("trust.header.time-order"),
         chain
             .case(
@@ -327,29 +344,29 @@ fn boundaries(chain: &Chain) -> Vec<Value> {
                     fields.time = UnixMillis(fields.time.0 + 1);
                 }),
             )
-            .have(chain.memory())
+            .with_saved_state(chain.memory())
             .gives("ok", active),
         chain
             .case("unchanged", chain.proof_under(2, &chain.last.header, none))
-            .have(chain.memory())
+            .with_saved_state(chain.memory())
             .gives("ok", active),
     ]
 }
 
 /// Builds a proof under the header of the first hand-over, with the state of that block.
-fn proof_of_hand_over(chain: &Chain, hand_overs: Vec<HandOver>, block: &Block) -> Vec<u8> {
-    let mut ledger = Ledger::new("known", Quorum::new("known a", &[1; 4]));
+fn proof_of_hand_over(chain: &FollowedChain, hand_overs: Vec<HandOver>, block: &CertifiedHeader) -> Vec<u8> {
+    let mut ledger = Ledger::new("known", TestValidators::new("known a", &[1; 4]));
     ledger.add_product(1);
     ledger.add_pack(1, "S1");
     let _ = ledger.seal(1_000);
-    let again = ledger.hand_over(1_000, Quorum::new("known b", &[1; 4]));
+    let again = ledger.hand_over(1_000, TestValidators::new("known b", &[1; 4]));
     assert_eq!(again, chain.first, "the same chain");
     ledger.prove_after(hand_overs, block, &[&chain.scan]).to_bytes()
 }
 
-impl Chain {
+impl FollowedChain {
     /// Builds a proof under the anchor's header, with the genesis state.
-    fn proof_at_genesis(&self, block: &Block) -> Vec<u8> {
-        Ledger::new("known", Quorum::new("known a", &[1; 4])).prove(block, &[&self.scan]).to_bytes()
+    fn proof_at_genesis(&self, block: &CertifiedHeader) -> Vec<u8> {
+        Ledger::new("known", TestValidators::new("known a", &[1; 4])).prove(block, &[&self.scan]).to_bytes()
     }
 }

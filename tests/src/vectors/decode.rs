@@ -2,7 +2,7 @@
 
 use super::case::base64;
 use crate::{
-    ledger::{Ledger, Quorum},
+    ledger::{Ledger, TestValidators},
     stock::{self, pack_id, pack_scan, product_code},
 };
 use medproof_core::{
@@ -30,7 +30,7 @@ use medproof_core::{
 use serde_json::{Value, json};
 
 /// A message type with its name, a valid example and a round-trip decoder.
-struct Kind {
+struct MessageSample {
     name: &'static str,
     bytes: Vec<u8>,
     read: fn(&[u8]) -> Result<Vec<u8>, DecodeError>,
@@ -105,14 +105,14 @@ fn state_proofs() -> Vec<Value> {
     let kinds = kinds();
     let find_kind = |name: &str| kinds.iter().find(|kind| kind.name == name).expect("a kind");
     let (proof, bucket) = (find_kind("proof"), find_kind("bucket"));
-    let head_len_bytes = |kind: &Kind| {
+    let head_len_bytes = |kind: &MessageSample| {
         let state_len_bytes = match kind.name {
             "proof" => Proof::from_bytes(&kind.bytes).expect("a proof").state().len_bytes(),
             _ => Bucket::from_bytes(&kind.bytes).expect("a bucket").state.as_state_proof().len_bytes(),
         };
         kind.bytes.len() - state_len_bytes
     };
-    let with = |kind: &Kind, state: &[u8]| [&kind.bytes[..head_len_bytes(kind)], state].concat();
+    let with = |kind: &MessageSample, state: &[u8]| [&kind.bytes[..head_len_bytes(kind)], state].concat();
     let leaf = |path: u8| [[path; 32].as_slice(), &[0, 1, 9]].concat();
     let subtree = |prefix: u8, a: u8, b: u8| [&[3, 1, prefix, 0, 2], leaf(a).as_slice(), &leaf(b)].concat();
     let whole = [&[0, 1, 3, 0, 0, 2], leaf(1).as_slice(), &leaf(2)].concat();
@@ -153,7 +153,7 @@ fn state_proofs() -> Vec<Value> {
         ("deep-bucket", bucket, with(bucket, &empty_ends(1_096, 255)), "ok"),
         ("too-deep-bucket", bucket, with(bucket, &empty_ends(1_097, 255)), "trust.message.bounds"),
     ];
-    let case = |(name, kind, bytes, code): (&str, &Kind, Vec<u8>, &str)| {
+    let case = |(name, kind, bytes, code): (&str, &MessageSample, Vec<u8>, &str)| {
         let found = (kind.read)(&bytes).map_or_else(|error| error.code(), |_| "ok");
         assert_eq!(found, code, "{name}");
         json!({"name": format!("decode/{}/state-{name}", kind.name), "type": kind.name, "bytes": base64(&bytes), "expect": code})
@@ -184,7 +184,7 @@ fn empty_ends(count: u16, depth: u8) -> Vec<u8> {
 
 /// Builds client memories with a fork or with duplicate entries.
 fn memories() -> Vec<Value> {
-    let chain = super::client_memory::Chain::new();
+    let chain = super::client_memory::FollowedChain::new();
     let memory = chain.memory();
     let evidence = chain.forked(true);
     let twice = |at: usize, entry: &[u8]| {
@@ -228,8 +228,8 @@ fn memories() -> Vec<Value> {
     cases.into_iter().map(case).collect()
 }
 
-fn kinds() -> Vec<Kind> {
-    let mut ledger = Ledger::new("decode", Quorum::new("decode", &[2, 1, 1]));
+fn kinds() -> Vec<MessageSample> {
+    let mut ledger = Ledger::new("decode", TestValidators::new("decode", &[2, 1, 1]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     ledger.add_nested(1, "S1", 1, 2);
@@ -239,7 +239,7 @@ fn kinds() -> Vec<Kind> {
     let prefix = Prefix::new(&ledger.paths().pack(&pack_id(1, "S1")), 37);
     let bucket =
         prove_bucket(&ledger.tree, &product_code(1), prefix, &block.header, &block.certificate).expect("small");
-    let hand_over = ledger.hand_over(1_000, Quorum::new("decode next", &[1]));
+    let hand_over = ledger.hand_over(1_000, TestValidators::new("decode next", &[1]));
     let scan = pack_scan(1, "S1");
     let proof = ledger.prove(&block, &[&scan]);
     let after = ledger.seal(1_000);
@@ -248,12 +248,12 @@ fn kinds() -> Vec<Kind> {
     client.advance(&update, UnixMillis(after.header.time().0)).expect("an honest update");
     let mut fields = block.header.fields().expect("this version");
     fields.rules_version = 9;
-    let (other, old) = (Header::from(&fields), Quorum::new("decode", &[2, 1, 1]));
+    let (other, old) = (Header::from(&fields), TestValidators::new("decode", &[2, 1, 1]));
     let sides = [&block.header, &other].map(|header| (header.clone(), old.certify(header, &[0, 1, 2])));
     let fork = Fork::new(old.set.clone(), sides).expect("two sides");
     vec![
         kind::<Genesis>("genesis", &ledger.genesis),
-        Kind {
+        MessageSample {
             name: "header",
             bytes: block.header.raw().to_vec(),
             read: |bytes| Ok(Header::from_bytes(bytes)?.raw().to_vec()),
@@ -273,8 +273,8 @@ fn kinds() -> Vec<Kind> {
     ]
 }
 
-fn kind<T: Message>(name: &'static str, example: &T) -> Kind {
-    Kind { name, bytes: example.to_bytes(), read: |bytes| Ok(T::from_bytes(bytes)?.to_bytes()) }
+fn kind<T: Message>(name: &'static str, example: &T) -> MessageSample {
+    MessageSample { name, bytes: example.to_bytes(), read: |bytes| Ok(T::from_bytes(bytes)?.to_bytes()) }
 }
 
 fn bundle(event: &Event, proof: Vec<u8>) -> Bundle {

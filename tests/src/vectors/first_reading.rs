@@ -1,15 +1,15 @@
 //! Scans with several readings and a proof for only the first, as requested by clients that know no other reading.
 
-use super::case::Case;
+use super::case::VectorCase;
 use crate::{
-    ledger::{Ledger, Quorum},
+    ledger::{Ledger, TestValidators},
     stock::gtin,
 };
 use medproof_core::encoding::Message;
 use serde_json::Value;
 
 pub(super) fn cases() -> Vec<Value> {
-    let mut ledger = Ledger::new("settle", Quorum::new("settle", &[1; 4]));
+    let mut ledger = Ledger::new("settle", TestValidators::new("settle", &[1; 4]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     ledger.add_pack(1, "KZ47UM");
@@ -18,7 +18,7 @@ pub(super) fn cases() -> Vec<Value> {
     let case = |name: &str, serial: &str| {
         let scan = format!("01{}21{serial}\u{1d}17280531", gtin(1));
         let proof = ledger.prove(&block, &[&format!("]d2{scan}")]).to_bytes();
-        Case::new(&format!("several-readings/{name}"), &anchor, &scan, proof, now)
+        VectorCase::new(&format!("several-readings/{name}"), &anchor, &scan, proof, now)
     };
     vec![
         case("first-registered", "KZ47UM").gives("ok", &["state.active"]),

@@ -1,8 +1,8 @@
 //! Invalid proofs, each with the reason that it must be rejected for.
 
-use super::case::Case;
+use super::case::VectorCase;
 use crate::{
-    ledger::{Block, GENESIS_MS, Ledger, Quorum, read},
+    ledger::{CertifiedHeader, GENESIS_MS, Ledger, TestValidators, parse_unambiguous},
     naive::NaiveTree,
     stock::{self, LOT, gtin, pack_id, pack_scan, parent, product_code, unit, unit_scan},
 };
@@ -38,16 +38,16 @@ pub(super) fn cases() -> Vec<Value> {
 }
 
 /// A small honest ledger with one pack, and its block.
-struct Fixture {
+struct HonestLedger {
     ledger: Ledger,
     anchor: Anchor,
-    block: Block,
+    block: CertifiedHeader,
     scan: String,
 }
 
-impl Fixture {
+impl HonestLedger {
     fn new(name: &str, powers: &[u32]) -> Self {
-        let mut ledger = Ledger::new(name, Quorum::new(name, powers));
+        let mut ledger = Ledger::new(name, TestValidators::new(name, powers));
         let anchor = ledger.anchor();
         ledger.add_product(1);
         ledger.add_pack(1, "S1");
@@ -63,8 +63,8 @@ impl Fixture {
         self.ledger.prove(&self.block, &[&self.scan])
     }
 
-    fn case(&self, name: &str, proof: &Proof) -> Case {
-        Case::new(name, &self.anchor, &self.scan, proof.to_bytes(), self.now())
+    fn case(&self, name: &str, proof: &Proof) -> VectorCase {
+        VectorCase::new(name, &self.anchor, &self.scan, proof.to_bytes(), self.now())
     }
 
     /// Returns the honest proof with another header and certificate.
@@ -85,10 +85,10 @@ impl Fixture {
 }
 
 fn certificates() -> Vec<Value> {
-    let honest = Fixture::new("certificates", &[1; 4]);
+    let honest = HonestLedger::new("certificates", &[1; 4]);
     let (header, quorum) = (&honest.block.header, &honest.ledger.quorum);
     let hash = header.hash();
-    let stranger = Quorum::new("strangers", &[1; 4]);
+    let stranger = TestValidators::new("strangers", &[1; 4]);
     let signed_as = |kind, chain: &Digest, height, round, lock: i32, hash: &Digest| {
         let message = vote_message(kind, chain, height, round, lock, hash);
         let sign = |place: u16| (place, Signature(quorum.keys[usize::from(place)].sign(&message).to_bytes()));
@@ -140,7 +140,7 @@ fn certificates() -> Vec<Value> {
 /// Builds a case for every subset of four signers with powers 3, 1, 2, 1. A quorum needs more than two thirds of 7, so
 /// at least 5.
 fn bitmaps() -> Vec<Value> {
-    let honest = Fixture::new("bitmaps", &[3, 1, 2, 1]);
+    let honest = HonestLedger::new("bitmaps", &[3, 1, 2, 1]);
     let quorum = &honest.ledger.quorum;
     let powers: Vec<u32> = quorum.set.validators().iter().map(|validator| validator.power).collect();
     (0_u16..16)
@@ -155,7 +155,7 @@ fn bitmaps() -> Vec<Value> {
 }
 
 fn headers() -> Vec<Value> {
-    let honest = Fixture::new("headers", &[1; 4]);
+    let honest = HonestLedger::new("headers", &[1; 4]);
     let header = &honest.block.header;
     let mut cases = Vec::new();
     let mut add = |name: &str, proof: &Proof, code: &str| {
@@ -196,7 +196,7 @@ fn headers() -> Vec<Value> {
 }
 
 fn hand_overs() -> Vec<Value> {
-    let mut ledger = Ledger::new("hand-overs", Quorum::new("set a", &[1; 4]));
+    let mut ledger = Ledger::new("hand-overs", TestValidators::new("set a", &[1; 4]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     ledger.add_pack(1, "S1");
@@ -204,14 +204,15 @@ fn hand_overs() -> Vec<Value> {
     let a = ledger.quorum.clone();
     let before = ledger.seal(1_000);
     let early = ledger.prove(&before, &[&scan]);
-    let first = ledger.hand_over(1_000, Quorum::new("set b", &[1; 4]));
+    let first = ledger.hand_over(1_000, TestValidators::new("set b", &[1; 4]));
     let b = ledger.quorum.clone();
-    let second = ledger.hand_over(1_000, Quorum::new("set c", &[1; 4]));
+    let second = ledger.hand_over(1_000, TestValidators::new("set c", &[1; 4]));
     let block = ledger.seal(1_000);
     let now = block.header.time().0 + 1_000;
     let proof = |hand_overs: Vec<_>| ledger.prove_after(hand_overs, &block, &[&scan]);
-    let case =
-        |name: &str, proof: &Proof| Case::new(&format!("hand-over/{name}"), &anchor, &scan, proof.to_bytes(), now);
+    let case = |name: &str, proof: &Proof| {
+        VectorCase::new(&format!("hand-over/{name}"), &anchor, &scan, proof.to_bytes(), now)
+    };
     let (first, second) = (&first, &second);
     let both = || vec![first.clone(), second.clone()];
     let modified = |change: &dyn Fn(&mut medproof_core::handover::HandOver)| {
@@ -219,7 +220,7 @@ fn hand_overs() -> Vec<Value> {
         change(&mut modified);
         proof(vec![modified, second.clone()])
     };
-    let resigned = |signer: &Quorum, change: &dyn Fn(&mut HeaderFields)| {
+    let resigned = |signer: &TestValidators, change: &dyn Fn(&mut HeaderFields)| {
         let mut fields = first.header.fields().expect("this version");
         change(&mut fields);
         let header = Header::from(&fields);
@@ -231,13 +232,16 @@ fn hand_overs() -> Vec<Value> {
     // A header of the second range signed by the retired set, and one of the first range signed by the next set.
     let mut fields = block.header.fields().expect("this version");
     fields.set_hash = *a.set.hash();
-    let retired = Block { certificate: a.certify(&Header::from(&fields), &[0, 1, 2]), header: Header::from(&fields) };
+    let retired =
+        CertifiedHeader { certificate: a.certify(&Header::from(&fields), &[0, 1, 2]), header: Header::from(&fields) };
     let mut fields = before.header.fields().expect("this version");
     fields.set_hash = *b.set.hash();
-    let too_early = Block { certificate: b.certify(&Header::from(&fields), &[0, 1, 2]), header: Header::from(&fields) };
+    let too_early =
+        CertifiedHeader { certificate: b.certify(&Header::from(&fields), &[0, 1, 2]), header: Header::from(&fields) };
     let mut late = before.header.fields().expect("this version");
     late.time = UnixMillis(first.header.time().0 + 1);
-    let late = Block { certificate: a.certify(&Header::from(&late), &[0, 1, 2]), header: Header::from(&late) };
+    let late =
+        CertifiedHeader { certificate: a.certify(&Header::from(&late), &[0, 1, 2]), header: Header::from(&late) };
     vec![
         case("both", &proof(both())).gives("ok", &["state.active"]),
         case("before-the-first", &early).gives("ok", &["state.active"]),
@@ -260,16 +264,16 @@ fn hand_overs() -> Vec<Value> {
 }
 
 /// Builds a proof over exactly `paths`, regardless of which paths are required.
-fn proof_over(ledger: &Ledger, block: &Block, scan: &str, paths: &[Path]) -> Proof {
+fn proof_over(ledger: &Ledger, block: &CertifiedHeader, scan: &str, paths: &[Path]) -> Proof {
     let state = ledger.tree.prove(paths).expect("paths");
-    let mut keys = scan_keys(&read(scan));
+    let mut keys = scan_keys(&parse_unambiguous(scan));
     keys.sort();
     Proof::new(keys, Vec::new(), block.header.clone(), block.certificate.clone(), state).expect("parts of a proof")
 }
 
 /// For every shape of pack, builds cases that omit each required leaf, replace it with another, or add an extra one.
 fn leaves() -> Vec<Value> {
-    let mut ledger = Ledger::new("leaves", Quorum::new("leaves", &[1]));
+    let mut ledger = Ledger::new("leaves", TestValidators::new("leaves", &[1]));
     let anchor = ledger.anchor();
     for n in 1..=6 {
         ledger.add_product(n);
@@ -306,11 +310,12 @@ fn leaves() -> Vec<Value> {
     scans.extend((1..=4).map(|depth| (format!("depth-{depth}"), pack_scan(6, &format!("D{depth}")))));
     let mut cases = Vec::new();
     for (name, scan) in scans {
-        let required = required_paths(&paths, &ledger.tree, &[scan_keys(&read(&scan))]).expect("hang together");
+        let required =
+            required_paths(&paths, &ledger.tree, &[scan_keys(&parse_unambiguous(&scan))]).expect("hang together");
         let required: Vec<Path> = required.into_iter().collect();
         let case = |name: String, paths: &[Path]| {
             let proof = proof_over(&ledger, &block, &scan, paths);
-            Case::new(&name, &anchor, &scan, proof.to_bytes(), now)
+            VectorCase::new(&name, &anchor, &scan, proof.to_bytes(), now)
         };
         for index in 0..required.len() {
             let mut fewer = required.clone();
@@ -332,21 +337,21 @@ fn leaves() -> Vec<Value> {
 fn absence() -> Vec<Value> {
     let mut cases = Vec::new();
     for n in 0..12 {
-        let mut ledger = Ledger::new("absence", Quorum::new("absence", &[1]));
+        let mut ledger = Ledger::new("absence", TestValidators::new("absence", &[1]));
         let anchor = ledger.anchor();
         ledger.add_product(1);
         for serial in 0..=n * 3 {
             ledger.add_pack(1, &format!("S{serial}"));
         }
         let block = ledger.seal(60_000);
-        let honest = Fixture { ledger, anchor, block, scan: pack_scan(1, "S0") };
+        let honest = HonestLedger { ledger, anchor, block, scan: pack_scan(1, "S0") };
         let (pack, product) = {
             let paths = honest.ledger.paths();
             (paths.pack(&pack_id(1, "S0")), paths.product(&product_code(1)))
         };
         let state = StateProof::from_wire(&forged_absence(&honest.ledger, &product, &pack)).expect("well-formed");
         let block = &honest.block;
-        let keys = scan_keys(&read(&honest.scan));
+        let keys = scan_keys(&parse_unambiguous(&honest.scan));
         let proof =
             Proof::new(keys, Vec::new(), block.header.clone(), block.certificate.clone(), state).expect("parts");
         cases.push(honest.case(&format!("absence/forged-{n}"), &proof).fails("trust.state.forged"));
@@ -435,7 +440,7 @@ fn malformed_trees() -> Vec<Value> {
     ];
     let mut cases = Vec::new();
     for (name, level, code, change) in trees {
-        let mut honest = Fixture::new(name, &[1]);
+        let mut honest = HonestLedger::new(name, &[1]);
         change(&mut honest.ledger);
         honest.block = honest.ledger.seal(1_000);
         if level == "unit" {
@@ -458,23 +463,24 @@ fn paths_read_before_error(ledger: &Ledger, scan: &str) -> Vec<Path> {
         }
     }
     let mut queried = RecordingSource(ledger, Vec::new());
-    derive(&ledger.paths(), &scan_keys(&read(scan)), &mut queried).expect_err("a malformed tree");
+    derive(&ledger.paths(), &scan_keys(&parse_unambiguous(scan)), &mut queried).expect_err("a malformed tree");
     queried.1
 }
 
 /// Builds cases that corrupt the framing of a valid proof.
 fn envelopes() -> Vec<Value> {
-    let honest = Fixture::new("envelopes", &[1; 4]);
+    let honest = HonestLedger::new("envelopes", &[1; 4]);
     let bytes = honest.proof().to_bytes();
     let case = |name: &str, proof: Vec<u8>| {
-        Case::new(&format!("envelope/{name}"), &honest.anchor, &honest.scan, proof, honest.now())
+        VectorCase::new(&format!("envelope/{name}"), &honest.anchor, &honest.scan, proof, honest.now())
     };
     let modified = |offset: usize, value: u8| {
         let mut modified = bytes.clone();
         modified[offset] = value;
         modified
     };
-    let other = Case::new("envelope/other-scan", &honest.anchor, &pack_scan(1, "S2"), bytes.clone(), honest.now());
+    let other =
+        VectorCase::new("envelope/other-scan", &honest.anchor, &pack_scan(1, "S2"), bytes.clone(), honest.now());
     let two = honest.ledger.prove(&honest.block, &[&honest.scan, &pack_scan(1, "S2")]);
     let mut cases = vec![
         case("empty", Vec::new()).fails("trust.message.truncated"),
@@ -498,7 +504,7 @@ fn envelopes() -> Vec<Value> {
     for (name, scan) in
         [("unreadable", "hello"), ("check-digit", "]d2010950400000001021S1"), ("patient", "]d28018123456789012345675")]
     {
-        let verdict = Case::new(&format!("scan/{name}"), &honest.anchor, scan, bytes.clone(), honest.now());
+        let verdict = VectorCase::new(&format!("scan/{name}"), &honest.anchor, scan, bytes.clone(), honest.now());
         let code = match medproof_core::scan::parse(scan, medproof_core::scan::Mode::Tolerant) {
             medproof_core::scan::Scan::Unreadable(error) => error.code(),
             other => panic!("{scan} can be read: {other:?}"),
@@ -510,11 +516,11 @@ fn envelopes() -> Vec<Value> {
 
 /// Builds QR proofs with omitted, added and swapped answers.
 fn short_forms() -> Vec<Value> {
-    let honest = Fixture::new("short forms", &[1; 4]);
+    let honest = HonestLedger::new("short forms", &[1; 4]);
     let short = QrProof::from_proof(&honest.proof()).expect("has a short form").to_bytes();
     let answers_at = {
         // prelude 7, one key 1 + 1 + 1 + 1 + 14 + 1 + 2, fixed fields, flag, round, signers.
-        let key = 1 + Wire::to_wire(&scan_keys(&read(&honest.scan))[0]).len();
+        let key = 1 + Wire::to_wire(&scan_keys(&parse_unambiguous(&honest.scan))[0]).len();
         7 + key + 8 + 8 + 32 + 8 + 32 + 4 + 1 + 4 + (2 + 1 + 64 * 3)
     };
     let count = usize::from(short[answers_at]);
@@ -529,7 +535,7 @@ fn short_forms() -> Vec<Value> {
         |answers: &[Vec<u8>]| [&short[..answers_at], &[answers.len() as u8], &answers.concat(), &short[at..]].concat();
     assert_eq!(rebuilt(&answers), short, "the short form is taken apart rightly");
     let case = |name: &str, proof: Vec<u8>| {
-        Case::new(&format!("qr-bad/{name}"), &honest.anchor, &honest.scan, proof, honest.now())
+        VectorCase::new(&format!("qr-bad/{name}"), &honest.anchor, &honest.scan, proof, honest.now())
     };
     let mut cases = vec![
         case("one-answer-more", rebuilt(&[answers.as_slice(), &[vec![0, 0]]].concat()))
@@ -570,11 +576,11 @@ fn short_forms() -> Vec<Value> {
 }
 
 /// Builds a case for a QR proof that must be rejected, recording the reason that core gives.
-fn refused(honest: &Fixture, name: &str, proof: Vec<u8>) -> Value {
+fn refused(honest: &HonestLedger, name: &str, proof: Vec<u8>) -> Value {
     let policy = super::case::policy("dispenser", "online");
     let mut client = medproof_core::plain::Client::new(&honest.anchor.to_bytes()).expect("an anchor");
     let found = client.verify(&honest.scan, &proof, honest.now(), &policy).expect("a policy");
     assert_eq!(found.axes.trust, "invalid", "{name}");
-    let case = Case::new(&format!("qr-bad/{name}"), &honest.anchor, &honest.scan, proof, honest.now());
+    let case = VectorCase::new(&format!("qr-bad/{name}"), &honest.anchor, &honest.scan, proof, honest.now());
     case.fails(found.reasons[0])
 }

@@ -1,8 +1,8 @@
 //! Vectors for multi-scan proofs, record disclosures and buckets.
 
-use super::case::{Case, base64, problem};
+use super::case::{VectorCase, base64, problem};
 use crate::{
-    ledger::{Ledger, Quorum},
+    ledger::{Ledger, TestValidators},
     rng::Rng,
     stock::{gtin, pack_id, pack_scan, parent, product_code, unit, unit_scan},
 };
@@ -22,7 +22,7 @@ use medproof_core::{
 use serde_json::{Value, json};
 
 pub(super) fn cases() -> Vec<Value> {
-    let mut ledger = Ledger::new("many", Quorum::new("many", &[1; 4]));
+    let mut ledger = Ledger::new("many", TestValidators::new("many", &[1; 4]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     let mut rng = Rng(7);
@@ -83,22 +83,22 @@ pub(super) fn cases() -> Vec<Value> {
         let texts: Vec<&str> = scans.iter().map(String::as_str).collect();
         let proof = ledger.prove(&block, &texts).to_bytes();
         let (case, many) =
-            Case::new(&format!("many/{name}"), &anchor, "", proof, now).policy("receiver", "online").many(&scans);
+            VectorCase::new(&format!("many/{name}"), &anchor, "", proof, now).policy("receiver", "online").many(&scans);
         let found: Vec<bool> = many.contents.iter().map(|contents| contents.complete).collect();
         assert_eq!(found, complete, "{name}");
         cases.push(case);
     }
     let readable: Vec<&str> = mixed.iter().map(String::as_str).filter(|scan| *scan != "hello").collect();
     let proof = ledger.prove(&block, &readable).to_bytes();
-    let case = Case::new("many/mixed", &anchor, "", proof.clone(), now);
+    let case = VectorCase::new("many/mixed", &anchor, "", proof.clone(), now);
     let (value, many) = case.many(&mixed);
     let found: Vec<&str> = many.verdicts.iter().map(|verdict| verdict.overall).collect();
     assert_eq!(found, ["ok", "cannot-tell", "do-not-use", "unknown", "ok"]);
     cases.push(value);
-    let (value, many) = Case { name: "many/one-scan-less".to_string(), ..case }.many(&mixed[..3]);
+    let (value, many) = VectorCase { name: "many/one-scan-less".to_string(), ..case }.many(&mixed[..3]);
     assert_eq!(many.verdicts[0].reasons, ["trust.proof.other-scan"]);
     cases.push(value);
-    let (value, many) = Case::new("many/nothing-readable", &anchor, "", proof, now).many(&["hello".to_string()]);
+    let (value, many) = VectorCase::new("many/nothing-readable", &anchor, "", proof, now).many(&["hello".to_string()]);
     assert_eq!(many.verdicts[0].axes.trust, "not-checked");
     cases.push(value);
     cases
@@ -122,7 +122,7 @@ pub(super) fn disclosure_cases() -> Vec<Value> {
         salt: salts[index],
         proof: log.inclusion_proof(LeafIndex(index as u64), log.size()).expect("within the log"),
     };
-    let mut ledger = Ledger::new("records", Quorum::new("records", &[1; 4]));
+    let mut ledger = Ledger::new("records", TestValidators::new("records", &[1; 4]));
     let anchor = ledger.anchor();
     let path = ledger.paths().record(&id);
     ledger.put(
@@ -189,7 +189,7 @@ pub(super) fn disclosure_cases() -> Vec<Value> {
 
 /// Builds cases for buckets that hold packs, aliases or nothing, and for buckets that must be rejected.
 pub(super) fn bucket_cases() -> Vec<Value> {
-    let mut ledger = Ledger::new("buckets", Quorum::new("buckets", &[1; 4]));
+    let mut ledger = Ledger::new("buckets", TestValidators::new("buckets", &[1; 4]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     ledger.put_product(2, leaf::Product { random_serials: false, ..crate::stock::product() });
@@ -208,10 +208,10 @@ pub(super) fn bucket_cases() -> Vec<Value> {
         prove_bucket(&ledger.tree, &product_code(n), prefix, &block.header, &block.certificate).expect("a bucket")
     };
     let case = |name: &str, n: u32, serial: &str, bucket: &Bucket| {
-        Case::new(&format!("bucket/{name}"), &anchor, &pack_scan(n, serial), bucket.to_bytes(), now)
+        VectorCase::new(&format!("bucket/{name}"), &anchor, &pack_scan(n, serial), bucket.to_bytes(), now)
     };
     let mut cases = Vec::new();
-    let mut add = |case: Case, overall: &str, reasons: &[&str]| cases.push(case.gives_bucket(overall, reasons));
+    let mut add = |case: VectorCase, overall: &str, reasons: &[&str]| cases.push(case.gives_bucket(overall, reasons));
     for bits in [32, 33, 36, 40, 64] {
         let bucket = bucket_of(1, &serials[3], bits);
         add(case(&format!("present-{bits}-bits"), 1, &serials[3], &bucket), "ok", &["state.active"]);
@@ -262,7 +262,7 @@ pub(super) fn bucket_cases() -> Vec<Value> {
 
 /// Builds buckets for a product with one pack, and for one that also has a leaf that only a newer client can read.
 fn small_buckets() -> Vec<Value> {
-    let mut ledger = Ledger::new("small buckets", Quorum::new("small buckets", &[1]));
+    let mut ledger = Ledger::new("small buckets", TestValidators::new("small buckets", &[1]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     ledger.add_pack(1, "S1");
@@ -277,7 +277,7 @@ fn small_buckets() -> Vec<Value> {
         prove_bucket(&ledger.tree, &product_code(n), prefix, &block.header, &block.certificate).expect("a bucket")
     };
     let case = |name: &str, n: u32, serial: &str, bucket: &Bucket| {
-        Case::new(&format!("bucket/{name}"), &anchor, &pack_scan(n, serial), bucket.to_bytes(), now)
+        VectorCase::new(&format!("bucket/{name}"), &anchor, &pack_scan(n, serial), bucket.to_bytes(), now)
     };
     let one = bucket_of(1);
     // The only pack is represented by its hash instead of its value.

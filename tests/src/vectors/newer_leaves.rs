@@ -1,6 +1,6 @@
 //! Unknown states, and leaves that only a newer client can read, in every position where they may occur.
 
-use super::valid::changed;
+use super::valid::case_on_modified_ledger;
 use crate::{
     ledger::Ledger,
     stock::{self, LOT, gtin, pack_id, pack_scan, parent, product_code, unit, unit_scan},
@@ -33,34 +33,34 @@ pub(super) fn cases() -> Vec<Value> {
     let aliased = || PackId { product: china(), serial: Serial::new("0000000000123").expect("a serial") };
     let put_newer = |ledger: &mut Ledger, path| ledger.put_value(path, vec![1]);
     vec![
-        changed("newer/lot", &pack, |ledger| {
+        case_on_modified_ledger("newer/lot", &pack, |ledger| {
             let path = ledger.paths().lot(&product_code(1), &stock::lot().lot);
             put_newer(ledger, path);
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/lot-scan", &lot_scan, |ledger| {
+        case_on_modified_ledger("newer/lot-scan", &lot_scan, |ledger| {
             let path = ledger.paths().lot(&product_code(1), &stock::lot().lot);
             put_newer(ledger, path);
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/product-of-a-pack", &pack, |ledger| {
+        case_on_modified_ledger("newer/product-of-a-pack", &pack, |ledger| {
             let path = ledger.paths().product(&product_code(1));
             put_newer(ledger, path);
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/product-and-no-pack", &pack_scan(1, "NONE"), |ledger| {
+        case_on_modified_ledger("newer/product-and-no-pack", &pack_scan(1, "NONE"), |ledger| {
             let path = ledger.paths().product(&product_code(1));
             put_newer(ledger, path);
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/product-behind-an-alias", trace, |ledger| {
+        case_on_modified_ledger("newer/product-behind-an-alias", trace, |ledger| {
             let (at, product) = (ledger.paths().product(&china()), ledger.paths().product(&product_code(1)));
             ledger.put(at, &Leaf::ProductAlias(product_code(1)));
             put_newer(ledger, product);
             ledger.add_pack(1, "0000000000123");
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/pack-behind-an-alias", trace, |ledger| {
+        case_on_modified_ledger("newer/pack-behind-an-alias", trace, |ledger| {
             let (at, pack) = (ledger.paths().product(&china()), ledger.paths().pack(&aliased()));
             ledger.put(at, &Leaf::ProductAlias(product_code(1)));
             ledger.put(pack, &Leaf::PackAlias(pack_id(1, "S1")));
@@ -68,62 +68,62 @@ pub(super) fn cases() -> Vec<Value> {
             put_newer(ledger, target);
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/head", &unit_scan(1), |ledger| {
+        case_on_modified_ledger("newer/head", &unit_scan(1), |ledger| {
             let path = ledger.paths().unit_head(stock::sscc(1));
             put_newer(ledger, path);
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/unit", &unit_scan(1), |ledger| {
+        case_on_modified_ledger("newer/unit", &unit_scan(1), |ledger| {
             ledger.put_unit(1, 1, unit(1, UnitPlace::Holder(holder)));
             let path = ledger.paths().unit(parent(1, 1));
             put_newer(ledger, path);
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/unit-above-a-pack", &pack_scan(1, "D1"), |ledger| {
+        case_on_modified_ledger("newer/unit-above-a-pack", &pack_scan(1, "D1"), |ledger| {
             ledger.add_nested(1, "D1", 1, 2);
             let path = ledger.paths().unit(parent(2, 1));
             put_newer(ledger, path);
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/member", &pack, |ledger| {
+        case_on_modified_ledger("newer/member", &pack, |ledger| {
             let path = ledger.paths().member(MemberId(2));
             put_newer(ledger, path);
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/release-key", &pack, |ledger| {
+        case_on_modified_ledger("newer/release-key", &pack, |ledger| {
             let path = ledger.paths().key(MemberId(2), KeyNumber(1));
             put_newer(ledger, path);
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/registering-key", &pack, |ledger| {
+        case_on_modified_ledger("newer/registering-key", &pack, |ledger| {
             let path = ledger.paths().key(MemberId(2), KeyNumber(2));
             put_newer(ledger, path);
             with(ledger, |leaf| leaf.registering_key = KeyNumber(2));
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/member-state-0", &pack, |ledger| {
+        case_on_modified_ledger("newer/member-state-0", &pack, |ledger| {
             let path = ledger.paths().member(MemberId(2));
             ledger.put(path, &Leaf::Member(member(0)));
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/member-state-4", &pack, |ledger| {
+        case_on_modified_ledger("newer/member-state-4", &pack, |ledger| {
             let path = ledger.paths().member(MemberId(2));
             ledger.put(path, &Leaf::Member(member(4)));
         })
         .gives("cannot-tell", &[newer]),
-        changed("newer/lot-state", &pack, |ledger| {
+        case_on_modified_ledger("newer/lot-state", &pack, |ledger| {
             ledger.put_lot(1, leaf::Lot { state: StateCode(13), ..stock::lot() });
         })
         .gives("cannot-tell", &[newer]),
         // The state that an undo or a released hold would restore is not the pack's current state.
-        changed("newer/state-before-an-undo", &pack, |ledger| {
+        case_on_modified_ledger("newer/state-before-an-undo", &pack, |ledger| {
             with(ledger, |leaf| {
                 let place = stock::commitment(MemberId(3));
                 leaf.prior = Some(Prior::Undo { state: StateCode(13), quantity: 30, place });
             });
         })
         .gives("ok", &["state.active"]),
-        changed("newer/state-before-a-hold", &pack, |ledger| {
+        case_on_modified_ledger("newer/state-before-a-hold", &pack, |ledger| {
             with(ledger, |leaf| {
                 leaf.state = State::Locked.into();
                 leaf.prior = Some(Prior::Held { state: StateCode(13), holds: Holds::new(1).expect("a bit") });
@@ -131,21 +131,31 @@ pub(super) fn cases() -> Vec<Value> {
         })
         .gives("do-not-use", &["state.locked-pack"]),
         // An unreadable pack leaf next to a recalled pack may be another alias of that pack.
-        changed("newer/pack-beside-a-recalled-one", &format!("]d201{}21S1\u{1d}7113400930000001", gtin(1)), |ledger| {
-            ledger.add_pack_in(1, "S1", State::Recalled);
-            let france = ProductCode::new(Scheme::National, "FR3400930000001").expect("a code");
-            let path = ledger.paths().pack(&PackId { product: france, serial: Serial::new("S1").expect("a serial") });
-            put_newer(ledger, path);
-        })
+        case_on_modified_ledger(
+            "newer/pack-beside-a-recalled-one",
+            &format!("]d201{}21S1\u{1d}7113400930000001", gtin(1)),
+            |ledger| {
+                ledger.add_pack_in(1, "S1", State::Recalled);
+                let france = ProductCode::new(Scheme::National, "FR3400930000001").expect("a code");
+                let path =
+                    ledger.paths().pack(&PackId { product: france, serial: Serial::new("S1").expect("a serial") });
+                put_newer(ledger, path);
+            },
+        )
         .gives("do-not-use", &[newer, "state.recalled-pack"]),
-        changed("newer/states-of-two-packs", &format!("]d201{}21S1\u{1d}7113400930000001", gtin(1)), |ledger| {
-            ledger.add_pack_in(1, "S1", State::Recalled);
-            let france = ProductCode::new(Scheme::National, "FR3400930000001").expect("a code");
-            let path = ledger.paths().pack(&PackId { product: france, serial: Serial::new("S1").expect("a serial") });
-            ledger.put(path, &Leaf::PackAlias(pack_id(1, "S2")));
-            let leaf = Pack { state: StateCode(13), ..stock::pack(ledger, 1, MemberId(4)) };
-            ledger.put_pack(1, "S2", leaf);
-        })
+        case_on_modified_ledger(
+            "newer/states-of-two-packs",
+            &format!("]d201{}21S1\u{1d}7113400930000001", gtin(1)),
+            |ledger| {
+                ledger.add_pack_in(1, "S1", State::Recalled);
+                let france = ProductCode::new(Scheme::National, "FR3400930000001").expect("a code");
+                let path =
+                    ledger.paths().pack(&PackId { product: france, serial: Serial::new("S1").expect("a serial") });
+                ledger.put(path, &Leaf::PackAlias(pack_id(1, "S2")));
+                let leaf = Pack { state: StateCode(13), ..stock::pack(ledger, 1, MemberId(4)) };
+                ledger.put_pack(1, "S2", leaf);
+            },
+        )
         .gives("do-not-use", &[newer, "agreement.codes-differ", "state.recalled-pack"]),
     ]
 }

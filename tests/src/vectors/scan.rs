@@ -144,18 +144,23 @@ fn links_and_urns(g: &str) -> Vec<(&'static str, String, &'static str, &'static 
         ("envelope-record-end-only", format!("[)>{rs}05{gs}01{g}21A{rs}"), envelope, read),
         ("envelope-transmission-end-only", format!("[)>{rs}05{gs}01{g}21A\u{4}"), envelope, read),
         ("envelope-other-format", format!("[)>{rs}07{gs}01{g}{rs}\u{4}"), envelope, envelope),
-        ("envelope-gtin-check", fields(&format!("8P{}{gs}SA", wrong_check(g))), bad, bad),
-        ("envelope-field-twice", fields(&format!("8P{g}{gs}SA{gs}8P{g}")), read, read),
-        ("envelope-64-fields", fields(&format!("8P{g}{}", other_fields(63))), read, read),
-        ("envelope-65-fields", fields(&format!("8P{g}{}", other_fields(64))), too_long, too_long),
-        ("envelope-65-fields-and-a-broken-one", fields(&format!("8P{g}{}{gs}x", other_fields(64))), too_long, too_long),
+        ("envelope-gtin-check", format_06_envelope(&format!("8P{}{gs}SA", wrong_check(g))), bad, bad),
+        ("envelope-field-twice", format_06_envelope(&format!("8P{g}{gs}SA{gs}8P{g}")), read, read),
+        ("envelope-64-fields", format_06_envelope(&format!("8P{g}{}", other_fields(63))), read, read),
+        ("envelope-65-fields", format_06_envelope(&format!("8P{g}{}", other_fields(64))), too_long, too_long),
+        (
+            "envelope-65-fields-and-a-broken-one",
+            format_06_envelope(&format!("8P{g}{}{gs}x", other_fields(64))),
+            too_long,
+            too_long,
+        ),
         ("link-64-elements", format!("https://a/01/{g}?{}", attributes(63)), pairing, read),
         ("link-65-elements", format!("https://a/01/{g}?{}", attributes(64)), too_long, too_long),
     ]
 }
 
 /// Wraps `text` in a format 06 envelope.
-fn fields(text: &str) -> String {
+fn format_06_envelope(text: &str) -> String {
     format!("[)>\u{1e}06\u{1d}{text}\u{1e}\u{4}")
 }
 

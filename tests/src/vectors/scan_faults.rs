@@ -3,9 +3,9 @@
 use medproof_core::scan::write::with_check_digit;
 
 /// A name, the text, and the expected results in strict and tolerant mode.
-type Case = (&'static str, String, &'static str, &'static str);
+type ParseCase = (&'static str, String, &'static str, &'static str);
 
-pub(super) fn texts(g: &str) -> Vec<Case> {
+pub(super) fn texts(g: &str) -> Vec<ParseCase> {
     let mut texts = separators(g);
     texts.extend(keyboards(g));
     texts.extend(printed(g));
@@ -24,7 +24,7 @@ const TWO_SCANS: &str = "identifier.scan.two-scans";
 const KEYBOARD: &str = "identifier.scan.keyboard";
 const CODE_32: &str = "identifier.scan.code-32";
 
-fn separators(g: &str) -> Vec<Case> {
+fn separators(g: &str) -> Vec<ParseCase> {
     let with = |mark: &str| format!("]d201{g}21KT47UM3QWP52{mark}1729113010R8C4");
     let plain = |mark: &str| format!("01{g}21KT47UM3QWP52{mark}1729113010R8C4");
     vec![
@@ -47,7 +47,7 @@ fn separators(g: &str) -> Vec<Case> {
     ]
 }
 
-fn keyboards(g: &str) -> Vec<Case> {
+fn keyboards(g: &str) -> Vec<ParseCase> {
     vec![
         ("caps-lock-without-mark", format!("01{g}21kt47um{GS}10r8c4{GS}17291130"), NO_SYMBOLOGY, AMBIGUOUS),
         ("caps-lock-in-a-link", format!("HTTPS://ID.EXAMPLE/01/{g}/21/kt47"), READ, AMBIGUOUS),
@@ -67,7 +67,7 @@ fn keyboards(g: &str) -> Vec<Case> {
     ]
 }
 
-fn printed(g: &str) -> Vec<Case> {
+fn printed(g: &str) -> Vec<ParseCase> {
     let short = g.trim_start_matches('0');
     let full_width: String = format!("(01){g}(21)KT47UM(17)291130(10)R8C4")
         .chars()
@@ -103,7 +103,7 @@ fn printed(g: &str) -> Vec<Case> {
     ]
 }
 
-fn other_codes(g: &str) -> Vec<Case> {
+fn other_codes(g: &str) -> Vec<ParseCase> {
     let ean = &g[1..];
     let outer = with_check_digit(&format!("1{}", &g[1..13])).expect("13 digits");
     let pack = format!("01{g}21KT47UM{GS}1729113010R8C4");

@@ -1,8 +1,8 @@
 //! Seller vectors: a member whose proved information lists the domain, and every way in which that check can fail.
 
-use super::case::{Case, base64, decimal};
+use super::case::{VectorCase, base64, decimal};
 use crate::{
-    ledger::{Block, Ledger, Quorum},
+    ledger::{CertifiedHeader, Ledger, TestValidators},
     stock::pack_scan,
 };
 use medproof_core::{
@@ -24,10 +24,10 @@ const DOMAIN: &str = "shop.example";
 const PHARMACY: MemberId = MemberId(5);
 
 /// A chain whose pharmacy has a web shop.
-struct Fixture {
+struct SellerFixture {
     ledger: Ledger,
     anchor: Anchor,
-    block: Block,
+    block: CertifiedHeader,
 }
 
 pub(super) fn cases() -> Vec<Value> {
@@ -41,19 +41,20 @@ pub(super) fn cases() -> Vec<Value> {
 
 /// Builds cases that show a seller's proof is not valid for any scan.
 pub(super) fn scan_cases() -> Vec<Value> {
-    let fixture = Fixture::new(|_| {});
+    let fixture = SellerFixture::new(|_| {});
     let proof = fixture.prove(&[PHARMACY]);
     let short = QrProof::from_proof(&proof).expect("one member").to_bytes();
     [("full", proof.to_bytes()), ("qr", short)]
         .map(|(form, bytes)| {
             let name = format!("verify/invalid/other-scan/member-{form}");
-            Case::new(&name, &fixture.anchor, &pack_scan(1, "S1"), bytes, fixture.now()).fails("trust.proof.other-scan")
+            VectorCase::new(&name, &fixture.anchor, &pack_scan(1, "S1"), bytes, fixture.now())
+                .fails("trust.proof.other-scan")
         })
         .into()
 }
 
 fn proved() -> Vec<Value> {
-    let fixture = Fixture::new(|_| {});
+    let fixture = SellerFixture::new(|_| {});
     let bundle = fixture.bundle(PHARMACY);
     let short = QrProof::from_proof(&fixture.prove(&[PHARMACY])).expect("one member").to_bytes();
     let mut cases = vec![
@@ -62,7 +63,7 @@ fn proved() -> Vec<Value> {
         fixture.gives("qr-form", DOMAIN, &Bundle { proof: short, ..bundle.clone() }, None),
     ];
     for (name, roles) in [("hospital", 1 << 3), ("several-roles", 0b11111), ("newer-role-beside", 1 << 15 | 1 << 4)] {
-        let fixture = Fixture::new(|leaf| leaf.roles = roles);
+        let fixture = SellerFixture::new(|leaf| leaf.roles = roles);
         cases.push(fixture.gives(name, DOMAIN, &fixture.bundle(PHARMACY), None));
     }
     let carried = fixture.case("carried", DOMAIN, &bundle.to_bytes()).policy("buyer", "carried");
@@ -71,7 +72,7 @@ fn proved() -> Vec<Value> {
 }
 
 fn domain_cases() -> Vec<Value> {
-    let fixture = Fixture::new(|_| {});
+    let fixture = SellerFixture::new(|_| {});
     let bundle = fixture.bundle(PHARMACY);
     let malformed = [
         "",
@@ -99,7 +100,7 @@ fn domain_cases() -> Vec<Value> {
 }
 
 fn member_cases() -> Vec<Value> {
-    let fixture = Fixture::new(|_| {});
+    let fixture = SellerFixture::new(|_| {});
     let good = fixture.bundle(PHARMACY);
     let renamed = MemberInfo { name_en: String::from("Another shop"), ..info() };
     let taken = MemberInfo { domains: vec![String::from("other.example")], ..info() };
@@ -130,20 +131,20 @@ fn member_cases() -> Vec<Value> {
         ("suspended-wholesaler", |leaf| (leaf.state, leaf.roles) = (2, 1 << 2), "seller.suspended"),
     ];
     for (name, change, reason) in changes {
-        let fixture = Fixture::new(change);
+        let fixture = SellerFixture::new(change);
         cases.push(fixture.gives(&format!("member/{name}"), DOMAIN, &fixture.bundle(PHARMACY), Some(reason)));
     }
-    let suspended = Fixture::new(|leaf| leaf.state = 2);
+    let suspended = SellerFixture::new(|leaf| leaf.state = 2);
     let bundle = suspended.bundle(PHARMACY);
     cases.push(suspended.gives("other-domain-first", "b.example", &bundle, Some("seller.other-domain")));
     cases
 }
 
 fn freshness_cases() -> Vec<Value> {
-    let fixture = Fixture::new(|_| {});
+    let fixture = SellerFixture::new(|_| {});
     let bytes = fixture.bundle(PHARMACY).to_bytes();
     let time = fixture.block.header.time().0;
-    let at = |name: &str, now_ms: u64| Case { now_ms, ..fixture.case(name, DOMAIN, &bytes) };
+    let at = |name: &str, now_ms: u64| VectorCase { now_ms, ..fixture.case(name, DOMAIN, &bytes) };
     let mut cases = vec![
         gives(&at("fresh-to-the-last", time + 300_000), DOMAIN, None),
         gives(&at("stale", time + 300_001), DOMAIN, Some("seller.stale")),
@@ -153,7 +154,7 @@ fn freshness_cases() -> Vec<Value> {
         gives(&at("period-over", time + 8_000_000_000), DOMAIN, Some("trust.needs-new-anchor")),
     ];
     // Once the client has seen the later suspension, it rejects a proof from before it.
-    let mut later = Fixture::new(|_| {});
+    let mut later = SellerFixture::new(|_| {});
     let path = later.ledger.paths().member(PHARMACY);
     later.ledger.put(path, &Leaf::Member(Member { state: 2, ..pharmacy() }));
     later.block = later.ledger.seal(60_000);
@@ -162,14 +163,14 @@ fn freshness_cases() -> Vec<Value> {
     let policy = fixture.case("", DOMAIN, &bytes).policy;
     let seen = client.verify_seller(DOMAIN, &later.bundle(PHARMACY).to_bytes(), now, &policy).expect("a policy");
     assert_eq!(seen.reason, Some("seller.suspended"));
-    cases.push(gives(&at("seen-newer-before", now).have(client.memory()), DOMAIN, Some("seller.stale")));
+    cases.push(gives(&at("seen-newer-before", now).with_saved_state(client.memory()), DOMAIN, Some("seller.stale")));
     let update = later.ledger.update(Vec::new(), &later.block, None);
     cases.push(gives(&at("older-header", now).update(&update), DOMAIN, None));
     cases
 }
 
 fn untrusted_cases() -> Vec<Value> {
-    let fixture = Fixture::new(|_| {});
+    let fixture = SellerFixture::new(|_| {});
     let good = fixture.bundle(PHARMACY);
     let bytes = good.to_bytes();
     let with = |proof: Vec<u8>| Bundle { proof, ..good.clone() }.to_bytes();
@@ -177,7 +178,7 @@ fn untrusted_cases() -> Vec<Value> {
     *forged.last_mut().expect("bytes") ^= 1;
     let path = fixture.ledger.paths().member(PHARMACY);
     let odd = |value: Vec<u8>| {
-        let mut fixture = Fixture::new(|_| {});
+        let mut fixture = SellerFixture::new(|_| {});
         fixture.ledger.put_value(path, value);
         fixture.block = fixture.ledger.seal(60_000);
         let state = fixture.ledger.tree.prove(&[path]).expect("a path");
@@ -187,7 +188,7 @@ fn untrusted_cases() -> Vec<Value> {
     let product = Leaf::UnitHead(1).to_value();
     let of_paths = |paths: &[_]| {
         let state = fixture.ledger.tree.prove(paths).expect("paths");
-        let Block { header, certificate } = fixture.block.clone();
+        let CertifiedHeader { header, certificate } = fixture.block.clone();
         Proof::new(vec![Key::Member(PHARMACY)], vec![], header, certificate, state).expect("one key").to_bytes()
     };
     let hospital = fixture.ledger.paths().member(MemberId(4));
@@ -215,28 +216,28 @@ fn untrusted_cases() -> Vec<Value> {
         .into_iter()
         .map(|(name, bytes, reason)| {
             let case = fixture.case(&format!("no-trust/{name}"), DOMAIN, &bytes);
-            gives(&Case { now_ms: case.now_ms + 60_000, ..case }, DOMAIN, Some(reason))
+            gives(&VectorCase { now_ms: case.now_ms + 60_000, ..case }, DOMAIN, Some(reason))
         })
         .collect();
-    let other = Fixture::named("another street", |_| {});
+    let other = SellerFixture::named("another street", |_| {});
     let bytes = other.bundle(PHARMACY).to_bytes();
     cases.push(gives(&fixture.case("no-trust/other-chain", DOMAIN, &bytes), DOMAIN, Some("trust.header.other-chain")));
     let fields = HeaderFields { rules_version: 2, ..fixture.block.header.fields().expect("this version") };
     let rival = Header::from(&fields);
     let certificate = fixture.ledger.quorum.certify(&rival, &fixture.ledger.quorum.minimal_signers());
-    let update = fixture.ledger.update(Vec::new(), &Block { header: rival, certificate }, None);
+    let update = fixture.ledger.update(Vec::new(), &CertifiedHeader { header: rival, certificate }, None);
     let case = fixture.case("no-trust/fork", DOMAIN, &fixture.bundle(PHARMACY).to_bytes()).update(&update);
     cases.push(gives(&case, DOMAIN, Some("trust.fork")));
     cases
 }
 
-impl Fixture {
+impl SellerFixture {
     fn new(change: impl FnOnce(&mut Member)) -> Self {
         Self::named("street", change)
     }
 
     fn named(name: &str, change: impl FnOnce(&mut Member)) -> Self {
-        let mut ledger = Ledger::new(name, Quorum::new(name, &[1; 4]));
+        let mut ledger = Ledger::new(name, TestValidators::new(name, &[1; 4]));
         let anchor = ledger.anchor();
         ledger.add_product(1);
         ledger.add_pack(1, "S1");
@@ -263,9 +264,9 @@ impl Fixture {
     }
 
     /// Builds a case with the domain in place of the scan and the bundle in place of the proof.
-    fn case(&self, name: &str, domain: &str, bundle: &[u8]) -> Case {
+    fn case(&self, name: &str, domain: &str, bundle: &[u8]) -> VectorCase {
         let name = format!("seller/{name}");
-        Case::new(&name, &self.anchor, domain, bundle.to_vec(), self.now()).policy("buyer", "online")
+        VectorCase::new(&name, &self.anchor, domain, bundle.to_vec(), self.now()).policy("buyer", "online")
     }
 
     fn gives(&self, name: &str, domain: &str, bundle: &Bundle, reason: Option<&str>) -> Value {
@@ -274,7 +275,7 @@ impl Fixture {
 }
 
 /// Asserts that the seller is proved, or rejected for `reason`, and returns the case as JSON.
-fn gives(case: &Case, domain: &str, reason: Option<&str>) -> Value {
+fn gives(case: &VectorCase, domain: &str, reason: Option<&str>) -> Value {
     let seller: Seller = case.client().verify_seller(domain, &case.proof, case.now_ms, &case.policy).expect("a policy");
     assert_eq!((seller.proved, seller.reason), (reason.is_none(), reason), "{}: {seller:?}", case.name);
     assert!(seller.info.is_none() || seller.info.as_ref().is_some_and(|info| info.domains.iter().any(|d| d == domain)));

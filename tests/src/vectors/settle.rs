@@ -1,8 +1,8 @@
 //! Scans with several readings, one proof for all of them, and the verdict that the ledger resolves them to.
 
-use super::case::{Case, decimal};
+use super::case::{VectorCase, decimal};
 use crate::{
-    ledger::{Ledger, Quorum},
+    ledger::{Ledger, TestValidators},
     stock::{LOT, gtin},
 };
 use medproof_core::{encoding::Message, plain::scan_codes};
@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 const GS: &str = "\u{1d}";
 
 pub(super) fn cases() -> Vec<Value> {
-    let mut ledger = Ledger::new("settle", Quorum::new("settle", &[1; 4]));
+    let mut ledger = Ledger::new("settle", TestValidators::new("settle", &[1; 4]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     for serial in ["KZ47UM", "KY90TH", "KZ90TH", "R8", "RT55"] {
@@ -41,7 +41,7 @@ pub(super) fn cases() -> Vec<Value> {
         let codes = scan_codes(&scan);
         let texts: Vec<&str> = codes.iter().map(String::as_str).collect();
         let proof = if texts.is_empty() { Vec::new() } else { ledger.prove(&block, &texts).to_bytes() };
-        let case = Case::new(&format!("settle/{name}"), &anchor, &scan, proof, now);
+        let case = VectorCase::new(&format!("settle/{name}"), &anchor, &scan, proof, now);
         let settled = case.client().settle(&scan, &case.proof, now, &case.policy).expect("a policy");
         let found = settled.reading.as_ref().and_then(|reading| reading.serial.as_deref());
         assert_eq!((settled.verdict.overall, found), (overall, serial), "{name}: {settled:?}");

@@ -1,8 +1,8 @@
 //! State proofs that prove less than they appear to, in full and compact form.
 
-use super::case::Case;
+use super::case::VectorCase;
 use crate::{
-    ledger::{Block, Ledger, Quorum, read},
+    ledger::{CertifiedHeader, Ledger, TestValidators, parse_unambiguous},
     stock::{self, pack_id, pack_scan, product_code},
 };
 use medproof_core::{
@@ -17,7 +17,7 @@ use medproof_core::{
 use serde_json::Value;
 
 pub(super) fn cases() -> Vec<Value> {
-    let fixture = Fixture::new();
+    let fixture = StateProofFixture::new();
     let mut cases = hidden(&fixture);
     cases.extend(order(&fixture));
     cases.extend(compact(&fixture));
@@ -29,14 +29,14 @@ pub(super) fn cases() -> Vec<Value> {
 /// Builds proofs that contain a leaf that only a newer client can read. Extra leaves that such a client might need do
 /// not count as superfluous.
 fn newer() -> Vec<Value> {
-    let mut ledger = Ledger::new("newer beside", Quorum::new("newer beside", &[1]));
+    let mut ledger = Ledger::new("newer beside", TestValidators::new("newer beside", &[1]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     ledger.add_pack(1, "S5");
     let path = ledger.paths().pack(&pack_id(1, "N"));
     ledger.put_value(path, vec![0, 77]);
     let block = ledger.seal(60_000);
-    let fixture = Fixture { ledger, anchor, block };
+    let fixture = StateProofFixture { ledger, anchor, block };
     let scan = pack_scan(1, "N");
     let proof = fixture.proof(&scan);
     let queried: Vec<Path> = proof.state().leaves().map(|(path, _)| path).collect();
@@ -45,7 +45,7 @@ fn newer() -> Vec<Value> {
     let short = QrProof::from_proof(&proof).expect("has a short form").to_bytes();
     // Skip the prelude, the keys and the fields before the flag. The flag, the round and the single signer then precede
     // the answers.
-    let flag_at = 7 + 1 + scan_keys(&read(&scan))[0].to_wire().len() + 8 + 8 + 32 + 8 + 32 + 4;
+    let flag_at = 7 + 1 + scan_keys(&parse_unambiguous(&scan))[0].to_wire().len() + 8 + 8 + 32 + 8 + 32 + 4;
     let answers_at = flag_at + 1 + 4 + 2 + 1 + 64;
     let mut end = answers_at + 1;
     for _ in 0..short[answers_at] {
@@ -66,15 +66,15 @@ fn newer() -> Vec<Value> {
 }
 
 /// A sealed ledger with enough packs for proofs of several depths.
-struct Fixture {
+struct StateProofFixture {
     ledger: Ledger,
     anchor: Anchor,
-    block: Block,
+    block: CertifiedHeader,
 }
 
-impl Fixture {
+impl StateProofFixture {
     fn new() -> Self {
-        let mut ledger = Ledger::new("state proofs", Quorum::new("state proofs", &[1]));
+        let mut ledger = Ledger::new("state proofs", TestValidators::new("state proofs", &[1]));
         let anchor = ledger.anchor();
         ledger.add_product(1);
         (0..20).for_each(|n| ledger.add_pack(1, &format!("S{n}")));
@@ -86,13 +86,15 @@ impl Fixture {
         self.ledger.prove(&self.block, &[scan])
     }
 
-    fn case(&self, name: &str, scan: &str, proof: Vec<u8>) -> Case {
-        Case::new(name, &self.anchor, scan, proof, self.block.header.time().0 + 1_000)
+    fn case(&self, name: &str, scan: &str, proof: Vec<u8>) -> VectorCase {
+        VectorCase::new(name, &self.anchor, scan, proof, self.block.header.time().0 + 1_000)
     }
 
     fn with(&self, scan: &str, state: StateProof) -> Vec<u8> {
-        let Block { header, certificate } = self.block.clone();
-        Proof::new(scan_keys(&read(scan)), Vec::new(), header, certificate, state).expect("parts").to_bytes()
+        let CertifiedHeader { header, certificate } = self.block.clone();
+        Proof::new(scan_keys(&parse_unambiguous(scan)), Vec::new(), header, certificate, state)
+            .expect("parts")
+            .to_bytes()
     }
 }
 
@@ -128,7 +130,7 @@ fn other(depth_bits: u8, path: &Path, hash: &ValueHash) -> Vec<u8> {
 }
 
 /// Replaces each leaf in turn with its hash. The root still matches, but the value is withheld.
-fn hidden(fixture: &Fixture) -> Vec<Value> {
+fn hidden(fixture: &StateProofFixture) -> Vec<Value> {
     let scan = pack_scan(1, "S3");
     let proof = fixture.proof(&scan);
     let (ends, tail) = parts(proof.state());
@@ -147,7 +149,7 @@ fn hidden(fixture: &Fixture) -> Vec<Value> {
 
 /// Builds proofs with two defects each. A wrong root is reported before missing leaves, and missing leaves before
 /// superfluous ones.
-fn order(fixture: &Fixture) -> Vec<Value> {
+fn order(fixture: &StateProofFixture) -> Vec<Value> {
     let scan = pack_scan(1, "S3");
     let paths = fixture.ledger.paths();
     let queried: Vec<Path> = fixture.proof(&scan).state().leaves().map(|(path, _)| path).collect();
@@ -158,7 +160,7 @@ fn order(fixture: &Fixture) -> Vec<Value> {
     let header = medproof_core::header::Header::from(&fields);
     let certificate = fixture.ledger.quorum.certify(&header, &[0]);
     let rootless = |state: StateProof| {
-        let keys = scan_keys(&read(&scan));
+        let keys = scan_keys(&parse_unambiguous(&scan));
         Proof::new(keys, Vec::new(), header.clone(), certificate.clone(), state).expect("parts").to_bytes()
     };
     let both = [&queried[1..], &more[queried.len()..]].concat();
@@ -174,16 +176,16 @@ fn order(fixture: &Fixture) -> Vec<Value> {
 }
 
 /// An end of a compact proof: its depth, and the fields that follow if no queried path under it is present.
-type CompactEnd = (u8, Vec<u8>);
+type CompactTerminalNode = (u8, Vec<u8>);
 
 /// Builds compact proofs that assign the queried paths to their ends incorrectly.
-fn compact(fixture: &Fixture) -> Vec<Value> {
+fn compact(fixture: &StateProofFixture) -> Vec<Value> {
     let mut cases = Vec::new();
     for (label, scan) in [("present", pack_scan(1, "S3")), ("absent", pack_scan(1, "NONE"))] {
         let proof = fixture.proof(&scan);
         let (_, tail) = parts(proof.state());
         let queried: Vec<Path> = proof.state().leaves().map(|(path, _)| path).collect();
-        let ends: Vec<CompactEnd> = proof
+        let ends: Vec<CompactTerminalNode> = proof
             .state()
             .ends()
             .map(|end| match end.terminal {
@@ -202,7 +204,7 @@ fn compact(fixture: &Fixture) -> Vec<Value> {
             let case = fixture.case(&format!("compact/{label}-{name}"), &scan, [head, compact.as_slice()].concat());
             cases.push(case.fails(code));
         };
-        let modified = |index: usize, to: CompactEnd| {
+        let modified = |index: usize, to: CompactTerminalNode| {
             let mut modified = ends.clone();
             modified[index] = to;
             short_state(modified.len() as u8, &modified, &tail)
@@ -237,7 +239,7 @@ fn compact(fixture: &Fixture) -> Vec<Value> {
     cases
 }
 
-fn short_state(count: u8, ends: &[CompactEnd], tail: &[u8]) -> Vec<u8> {
+fn short_state(count: u8, ends: &[CompactTerminalNode], tail: &[u8]) -> Vec<u8> {
     let ends: Vec<u8> = ends.iter().flat_map(|(depth, fields)| [&[*depth], fields.as_slice()].concat()).collect();
     [&[count], ends.as_slice(), tail].concat()
 }
@@ -246,7 +248,7 @@ fn short_state(count: u8, ends: &[CompactEnd], tail: &[u8]) -> Vec<u8> {
 /// required too.
 fn aliases() -> Vec<Value> {
     let ledger_with = |recalled: bool| {
-        let mut ledger = Ledger::new("alias product", Quorum::new("alias product", &[1]));
+        let mut ledger = Ledger::new("alias product", TestValidators::new("alias product", &[1]));
         let anchor = ledger.anchor();
         ledger.add_product(1);
         ledger.add_product(2);
@@ -261,7 +263,7 @@ fn aliases() -> Vec<Value> {
         let alias = PackId { product: china, serial: Serial::new("0000000000123").expect("a serial") };
         ledger.put(paths.pack(&alias), &Leaf::PackAlias(pack_id(2, "S2")));
         let block = ledger.seal(60_000);
-        Fixture { ledger, anchor, block }
+        StateProofFixture { ledger, anchor, block }
     };
     let scan = "81000010000000000123";
     let mut cases = Vec::new();

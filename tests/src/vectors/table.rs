@@ -1,8 +1,8 @@
 //! One case for each cell of the verdict table, and one for each override.
 
-use super::case::Case;
+use super::case::VectorCase;
 use crate::{
-    ledger::{Ledger, Quorum},
+    ledger::{Ledger, TestValidators},
     stock::pack_scan,
 };
 use medproof_core::{
@@ -20,7 +20,7 @@ const MODES: [(&str, u64, Option<&str>); 3] = [
 
 /// Builds a case for every combination of state, purpose and freshness.
 pub(super) fn cases() -> Vec<Value> {
-    let mut ledger = Ledger::new("table", Quorum::new("table", &[1]));
+    let mut ledger = Ledger::new("table", TestValidators::new("table", &[1]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     for state in State::ALL {
@@ -44,7 +44,8 @@ pub(super) fn cases() -> Vec<Value> {
                     reasons.extend((purpose == Purpose::Holder).then_some(codes::NOT_DISPENSED));
                 }
                 let name = format!("table/{}/{}/{mode}-{}s", state.name(), purpose.name(), age / 1000);
-                let case = Case::new(&name, &anchor, &scan, proof.clone(), time + age).policy(purpose.name(), mode);
+                let case =
+                    VectorCase::new(&name, &anchor, &scan, proof.clone(), time + age).policy(purpose.name(), mode);
                 cases.push(case.gives(overall.name(), &reasons));
             }
         }

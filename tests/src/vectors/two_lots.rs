@@ -1,6 +1,6 @@
 //! Two codes on one box that identify packs of two lots from two issuers.
 
-use super::valid::changed;
+use super::valid::case_on_modified_ledger;
 use crate::stock::{self, LOT, gtin, pack_id, product_code};
 use medproof_core::{
     header::UnixMillis,
@@ -14,7 +14,7 @@ pub(super) fn cases() -> Vec<Value> {
     let france = || ProductCode::new(Scheme::National, "FR3400930000001").expect("a code");
     let scan = |lot: &str| format!("]d201{}21S1\u{1d}7113400930000001{lot}", gtin(1));
     let two = |name: &str, scan: &str, early: bool| {
-        changed(name, scan, |ledger| {
+        case_on_modified_ledger(name, scan, |ledger| {
             ledger.add_product(2);
             let number = MemberId(if early { 12 } else { 13 });
             let info_hash = medproof_core::hash::sha256(b"member");
@@ -39,7 +39,7 @@ pub(super) fn cases() -> Vec<Value> {
     };
     // Keys are sorted, so the PZN comes before the French code although it follows it in the scan.
     let order = format!("]d201{}21S1\u{1d}7113400930000001\u{1d}71012345684", gtin(1));
-    let ordered = changed("two-lots/order-of-the-keys", &order, |ledger| {
+    let ordered = case_on_modified_ledger("two-lots/order-of-the-keys", &order, |ledger| {
         let pzn = ProductCode::new(Scheme::Pzn, "12345684").expect("a code");
         for (product, serial, events) in [(france(), "A", 7), (pzn, "B", 9)] {
             let leaf = Pack { events, ..stock::pack(ledger, 1, MemberId(4)) };

@@ -1,8 +1,8 @@
 //! Valid proofs: every level, every override, aliases, units and ages.
 
-use super::case::Case;
+use super::case::VectorCase;
 use crate::{
-    ledger::{Block, Ledger, Quorum},
+    ledger::{CertifiedHeader, Ledger, TestValidators},
     stock::{self, LOT, gtin, pack_id, pack_scan, parent, product_code, unit, unit_scan},
 };
 use medproof_core::{
@@ -24,13 +24,13 @@ use serde_json::Value;
 struct Fixture {
     ledger: Ledger,
     anchor: Anchor,
-    block: Block,
+    block: CertifiedHeader,
 }
 
 impl Fixture {
-    fn case(&self, name: &str, scan: &str) -> Case {
+    fn case(&self, name: &str, scan: &str) -> VectorCase {
         let proof = self.ledger.prove(&self.block, &[scan]).to_bytes();
-        Case::new(name, &self.anchor, scan, proof, self.now())
+        VectorCase::new(name, &self.anchor, scan, proof, self.now())
     }
 
     fn now(&self) -> u64 {
@@ -47,13 +47,13 @@ pub(super) fn cases() -> Vec<Value> {
     cases.extend(newer(&fixture));
     cases.extend(ages(&fixture));
     cases.extend(short_forms(&fixture));
-    cases.extend(remembered());
+    cases.extend(client_memory_cases());
     cases
 }
 
 /// Builds a case on its own small ledger, modified by `change`.
-pub(super) fn changed(name: &str, scan: &str, change: impl Fn(&mut Ledger)) -> Case {
-    let mut ledger = Ledger::new(name, Quorum::new(name, &[1]));
+pub(super) fn case_on_modified_ledger(name: &str, scan: &str, change: impl Fn(&mut Ledger)) -> VectorCase {
+    let mut ledger = Ledger::new(name, TestValidators::new(name, &[1]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     ledger.add_pack(1, "S1");
@@ -63,7 +63,7 @@ pub(super) fn changed(name: &str, scan: &str, change: impl Fn(&mut Ledger)) -> C
 }
 
 fn build_fixture() -> Fixture {
-    let mut ledger = Ledger::new("shelf", Quorum::new("shelf", &[2, 1]));
+    let mut ledger = Ledger::new("shelf", TestValidators::new("shelf", &[2, 1]));
     let anchor = ledger.anchor();
     for n in 1..=9 {
         ledger.add_product(n);
@@ -246,7 +246,7 @@ fn overrides(fixture: &Fixture) -> Vec<Value> {
     let issuer = |n: u32| format!("]d201{}21I{n}\u{1d}10L{n}", gtin(5));
     let boxed = |lot: &str, expiry: &str| format!("]d201{}21S1\u{1d}10{lot}\u{1d}17{expiry}", gtin(1));
     let expired_day = stock::day((2028, 5, 31));
-    let at = |case: Case, now: u64| Case { now_ms: now, ..case };
+    let at = |case: VectorCase, now: u64| VectorCase { now_ms: now, ..case };
     let mut cases = vec![
         fixture.case("override/recalled-product", &pack_scan(2, "S2")).gives("do-not-use", &["state.recalled-product"]),
         fixture.case("override/recalled-lot", &pack_scan(3, "S3")).gives("do-not-use", &["state.recalled-lot"]),
@@ -276,7 +276,7 @@ fn overrides(fixture: &Fixture) -> Vec<Value> {
             .case("issuer/compromised-before-release", &issuer(11))
             .gives("do-not-use", &["state.active", "issuer.key-compromised"]),
         fixture.case("issuer/compromised-after-release", &issuer(12)).gives("ok", &["state.active"]),
-        Case {
+        VectorCase {
             now_ms: fixture.now() + 86_400_000,
             ..fixture.case("issuer/revoked-since", &issuer(16)).policy("buyer", "carried")
         }
@@ -298,13 +298,13 @@ fn overrides(fixture: &Fixture) -> Vec<Value> {
     assert!(expired_day.end_ms() > period_end, "the lot outlives the trusting period");
     cases.push(carried("period/last-ms", period_end).gives("ok", &["freshness.carried", "state.active"]));
     cases.push(carried("period/over", period_end + 1).fails("trust.needs-new-anchor"));
-    cases.extend(last_day());
+    cases.extend(expiry_day_cases());
     cases
 }
 
 /// Builds cases that show a lot is valid until 24:00 UTC on its expiry day.
-fn last_day() -> Vec<Value> {
-    let mut ledger = Ledger::new("last day", Quorum::new("last day", &[1]));
+fn expiry_day_cases() -> Vec<Value> {
+    let mut ledger = Ledger::new("last day", TestValidators::new("last day", &[1]));
     let anchor = ledger.anchor();
     let expiry = stock::day((2026, 1, 1));
     ledger.put_product(1, stock::product());
@@ -314,20 +314,20 @@ fn last_day() -> Vec<Value> {
     let block = ledger.seal(end - 1_000 - ledger.newest.time().0);
     let scan = format!("]d201{}21S1", gtin(1));
     let proof = ledger.prove(&block, &[&scan]).to_bytes();
-    let case = |name: &str, now| Case::new(name, &anchor, &scan, proof.clone(), now);
+    let case = |name: &str, now| VectorCase::new(name, &anchor, &scan, proof.clone(), now);
     let block_after = ledger.seal(2_000);
     let after = ledger.prove(&block_after, &[&scan]);
     // A client that lacks the hand-over does not advance, but still learns the time from the header.
-    let handed = ledger.hand_over(2_000, Quorum::new("next day", &[1]));
-    let last_block = Block { header: handed.header, certificate: handed.certificate };
+    let handed = ledger.hand_over(2_000, TestValidators::new("next day", &[1]));
+    let last_block = CertifiedHeader { header: handed.header, certificate: handed.certificate };
     let last = ledger.prove(&last_block, &[&scan]);
     vec![
         case("expiry/last-ms", end - 1).gives("ok", &["state.active"]),
         case("expiry/first-ms-after", end).gives("do-not-use", &["state.active", "expiry.expired"]),
         // A slow device clock cannot make a lot valid that has expired by the header's time.
-        Case::new("expiry/device-clock-behind", &anchor, &scan, after.to_bytes(), end - 1_000)
+        VectorCase::new("expiry/device-clock-behind", &anchor, &scan, after.to_bytes(), end - 1_000)
             .gives("do-not-use", &["state.active", "expiry.expired"]),
-        Case::new("expiry/device-clock-behind-new-set", &anchor, &scan, last.to_bytes(), end - 1_000)
+        VectorCase::new("expiry/device-clock-behind-new-set", &anchor, &scan, last.to_bytes(), end - 1_000)
             .gives("do-not-use", &["state.active", "expiry.expired"]),
     ]
 }
@@ -357,7 +357,7 @@ fn aliases(fixture: &Fixture) -> Vec<Value> {
 /// Builds a case for a box whose main code and French code belong to different products.
 fn foreign_code(name: &str, main: u32, french: u32) -> Value {
     let scan = format!("]d201{}21S1\u{1d}7113400930000001", gtin(main));
-    let case = changed(&format!("alias/{name}"), &scan, |ledger| {
+    let case = case_on_modified_ledger(&format!("alias/{name}"), &scan, |ledger| {
         ledger.add_product(1);
         ledger.add_product(2);
         ledger.add_pack(1, "S1");
@@ -458,7 +458,7 @@ fn ages(fixture: &Fixture) -> Vec<Value> {
             reasons.push("state.active");
             reasons.extend((purpose == "holder").then_some("state.not-dispensed"));
             let case = fixture.case(&format!("age/{purpose}-{mode}-{name}"), &pack_scan(1, "S1"));
-            cases.push(Case { now_ms: time + age, ..case }.policy(purpose, mode).gives(overall, &reasons));
+            cases.push(VectorCase { now_ms: time + age, ..case }.policy(purpose, mode).gives(overall, &reasons));
         }
     }
     for (name, ahead, overall, reasons) in [
@@ -466,15 +466,17 @@ fn ages(fixture: &Fixture) -> Vec<Value> {
         ("future", 30_001, "cannot-tell", vec!["freshness.future", "state.active"]),
     ] {
         let case = fixture.case(&format!("age/{name}"), &pack_scan(1, "S1"));
-        cases.push(Case { now_ms: time - ahead, ..case }.gives(overall, &reasons));
+        cases.push(VectorCase { now_ms: time - ahead, ..case }.gives(overall, &reasons));
     }
     let case = fixture.case("age/future-recalled", &pack_scan(2, "S2"));
     cases.push(
-        Case { now_ms: time - 40_000, ..case }.gives("do-not-use", &["freshness.future", "state.recalled-product"]),
+        VectorCase { now_ms: time - 40_000, ..case }
+            .gives("do-not-use", &["freshness.future", "state.recalled-product"]),
     );
     let case = fixture.case("age/stale-unknown", &pack_scan(999, "S1"));
     cases.push(
-        Case { now_ms: time + 400_000, ..case }.gives("unknown", &["freshness.stale", "identifier.unknown-product"]),
+        VectorCase { now_ms: time + 400_000, ..case }
+            .gives("unknown", &["freshness.stale", "identifier.unknown-product"]),
     );
     cases
 }
@@ -496,15 +498,15 @@ fn short_forms(fixture: &Fixture) -> Vec<Value> {
     ] {
         let full = fixture.ledger.prove(&fixture.block, &[&scan]);
         let short = QrProof::from_proof(&full).expect("has a short form");
-        let case = Case::new(&format!("qr/{name}"), &fixture.anchor, &scan, short.to_bytes(), fixture.now());
+        let case = VectorCase::new(&format!("qr/{name}"), &fixture.anchor, &scan, short.to_bytes(), fixture.now());
         cases.push(case.gives(overall, &reasons));
     }
     cases
 }
 
 /// Builds cases that depend on what the client has seen before.
-fn remembered() -> Vec<Value> {
-    let mut ledger = Ledger::new("memory", Quorum::new("memory", &[1; 4]));
+fn client_memory_cases() -> Vec<Value> {
+    let mut ledger = Ledger::new("memory", TestValidators::new("memory", &[1; 4]));
     let anchor = ledger.anchor();
     ledger.add_product(1);
     ledger.add_pack(1, "S1");
@@ -528,23 +530,25 @@ fn remembered() -> Vec<Value> {
     let update = ledger.update(Vec::new(), &later, None);
     client.advance(&update, UnixMillis(later.header.time().0 + 1_000)).expect("later");
     let later_memory = client.to_bytes();
-    let case = |name: &str, scan: &str, proof: Vec<u8>| Case::new(name, &anchor, scan, proof, now).have(memory.clone());
+    let case = |name: &str, scan: &str, proof: Vec<u8>| {
+        VectorCase::new(name, &anchor, scan, proof, now).with_saved_state(memory.clone())
+    };
     vec![
         case("memory/same-again", &scan, new_proof.to_bytes()).gives("do-not-use", &["state.dispensed-pack"]),
         case("memory/superseded", &scan, old_proof.to_bytes())
             .gives("cannot-tell", &["trust.older-header", "freshness.superseded", "state.active"]),
-        Case { now_ms: now + 400_000, ..case("memory/superseded-and-stale", &scan, old_proof.to_bytes()) }
+        VectorCase { now_ms: now + 400_000, ..case("memory/superseded-and-stale", &scan, old_proof.to_bytes()) }
             .gives("cannot-tell", &["trust.older-header", "freshness.superseded", "state.active"]),
-        Case { now_ms: now - 60_000, ..case("memory/superseded-and-future", &scan, old_proof.to_bytes()) }
+        VectorCase { now_ms: now - 60_000, ..case("memory/superseded-and-future", &scan, old_proof.to_bytes()) }
             .gives("cannot-tell", &["trust.older-header", "freshness.future", "state.active"]),
         case("memory/older-header", &other, old_other.to_bytes()).gives("ok", &["trust.older-header", "state.active"]),
-        Case::new("memory/older-without-memory", &anchor, &scan, old_proof.to_bytes(), now)
+        VectorCase::new("memory/older-without-memory", &anchor, &scan, old_proof.to_bytes(), now)
             .gives("ok", &["state.active"]),
         // The device clock was set back, and the client already knows a header from a day later.
-        Case::new("memory/clock-set-back", &anchor, &other, old_other.to_bytes(), old.header.time().0 + 1_000)
-            .have(later_memory.clone())
+        VectorCase::new("memory/clock-set-back", &anchor, &other, old_other.to_bytes(), old.header.time().0 + 1_000)
+            .with_saved_state(later_memory.clone())
             .gives("cannot-tell", &["trust.older-header", "freshness.stale", "state.active"]),
-        Case::new("memory/after-update", &anchor, &other, old_other.to_bytes(), now)
+        VectorCase::new("memory/after-update", &anchor, &other, old_other.to_bytes(), now)
             .update(&ledger.update(Vec::new(), &new, None))
             .gives("ok", &["trust.older-header", "state.active"]),
     ]

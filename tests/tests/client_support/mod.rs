@@ -17,22 +17,22 @@ use medproof_core::{
     state::{MemoryTree, Path},
     verdict::{Mode, Overall, Policy, Purpose, Trust, Verdict},
 };
-use medproof_tests::ledger::{Block, Ledger, Quorum, read};
+use medproof_tests::ledger::{CertifiedHeader, Ledger, TestValidators, parse_unambiguous};
 
 /// A chain with one block after the anchor.
-pub(crate) struct Scene {
+pub(crate) struct ChainFixture {
     pub(crate) ledger: Ledger,
     pub(crate) anchor: Anchor,
-    pub(crate) block: Block,
+    pub(crate) block: CertifiedHeader,
 }
 
-impl Scene {
+impl ChainFixture {
     /// Creates a chain with one validator, whose first block contains the changes made by `fill`.
     pub(crate) fn new(fill: impl FnOnce(&mut Ledger)) -> Self {
-        Self::signed_by(Quorum::new("v", &[1]), fill)
+        Self::signed_by(TestValidators::new("v", &[1]), fill)
     }
 
-    pub(crate) fn signed_by(quorum: Quorum, fill: impl FnOnce(&mut Ledger)) -> Self {
+    pub(crate) fn signed_by(quorum: TestValidators, fill: impl FnOnce(&mut Ledger)) -> Self {
         let mut ledger = Ledger::new("client", quorum);
         let anchor = ledger.anchor();
         fill(&mut ledger);
@@ -63,8 +63,8 @@ impl Scene {
     }
 
     /// Verifies a proof with a new client and the online dispenser policy.
-    pub(crate) fn ask(&self, text: &str, proof: &[u8]) -> Verdict {
-        ask(&mut self.client(), text, proof, self.now(), &policy(Purpose::Dispenser))
+    pub(crate) fn verify_scan(&self, text: &str, proof: &[u8]) -> Verdict {
+        verify_scan(&mut self.client(), text, proof, self.now(), &policy(Purpose::Dispenser))
     }
 
     /// Returns every path that a verifier requires for the scan.
@@ -80,20 +80,20 @@ impl Scene {
     }
 }
 
-/// Works like [`Scene::prove_paths`], for any tree and block.
-pub(crate) fn prove_paths(tree: &MemoryTree, block: &Block, text: &str, paths: &[Path]) -> Proof {
+/// Works like [`ChainFixture::prove_paths`], for any tree and block.
+pub(crate) fn prove_paths(tree: &MemoryTree, block: &CertifiedHeader, text: &str, paths: &[Path]) -> Proof {
     let state = tree.prove(paths).expect("some paths");
     Proof::new(keys(text), Vec::new(), block.header.clone(), block.certificate.clone(), state).expect("sorted keys")
 }
 
 /// Returns the keys of a scan, sorted.
 pub(crate) fn keys(text: &str) -> Vec<Key> {
-    let mut keys = scan_keys(&read(text));
+    let mut keys = scan_keys(&parse_unambiguous(text));
     keys.sort();
     keys
 }
 
-pub(crate) fn ask(client: &mut Client, text: &str, proof: &[u8], now: UnixMillis, policy: &Policy) -> Verdict {
+pub(crate) fn verify_scan(client: &mut Client, text: &str, proof: &[u8], now: UnixMillis, policy: &Policy) -> Verdict {
     client.verify(&scan(text), proof, now, policy)
 }
 
@@ -111,16 +111,20 @@ pub(crate) fn after(header: &Header, ms: u64) -> UnixMillis {
 }
 
 /// Returns a modified copy of `header`, certified by `quorum`.
-pub(crate) fn rival(quorum: &Quorum, header: &Header, change: impl FnOnce(&mut HeaderFields)) -> Block {
+pub(crate) fn modified_block(
+    quorum: &TestValidators,
+    header: &Header,
+    change: impl FnOnce(&mut HeaderFields),
+) -> CertifiedHeader {
     let mut fields = header.fields().expect("a header of this version");
     change(&mut fields);
     certified(quorum, Header::from(&fields))
 }
 
 /// Certifies `header` with a minimal quorum.
-pub(crate) fn certified(quorum: &Quorum, header: Header) -> Block {
+pub(crate) fn certified(quorum: &TestValidators, header: Header) -> CertifiedHeader {
     let certificate = quorum.certify(&header, &quorum.minimal_signers());
-    Block { header, certificate }
+    CertifiedHeader { header, certificate }
 }
 
 /// Encodes a proof in QR form.

@@ -9,15 +9,15 @@ use medproof_core::{
 
 /// One end of a state proof.
 #[derive(Clone, Debug)]
-pub(crate) struct End {
+pub(crate) struct TerminalNode {
     pub(crate) path: Path,
     pub(crate) depth: u8,
-    pub(crate) content: EndContent,
+    pub(crate) content: TerminalContent,
 }
 
 /// The content under an end.
 #[derive(Clone, Debug)]
-pub(crate) enum EndContent {
+pub(crate) enum TerminalContent {
     Nothing,
     Leaf(Vec<u8>),
     Other([u8; 32]),
@@ -26,24 +26,24 @@ pub(crate) enum EndContent {
 /// A state proof split into its parts.
 #[derive(Clone, Debug)]
 pub(crate) struct StateProofParts {
-    pub(crate) ends: Vec<End>,
+    pub(crate) ends: Vec<TerminalNode>,
     pub(crate) bits: Vec<bool>,
     pub(crate) siblings: Vec<[u8; 32]>,
 }
 
 impl StateProofParts {
     pub(crate) fn from_proof(proof: &StateProof) -> Self {
-        let end = |end: medproof_core::state::End<'_>| End {
+        let end = |end: medproof_core::state::End<'_>| TerminalNode {
             path: end.path,
             depth: end.depth_bits,
             content: match end.terminal {
-                Terminal::Nothing => EndContent::Nothing,
-                Terminal::Leaf(value) => EndContent::Leaf(value.to_vec()),
-                Terminal::Other(hash) => EndContent::Other(*hash.as_bytes()),
+                Terminal::Nothing => TerminalContent::Nothing,
+                Terminal::Leaf(value) => TerminalContent::Leaf(value.to_vec()),
+                Terminal::Other(hash) => TerminalContent::Other(*hash.as_bytes()),
                 _ => unreachable!("no subtree in a state proof"),
             },
         };
-        let ends: Vec<End> = proof.ends().map(end).collect();
+        let ends: Vec<TerminalNode> = proof.ends().map(end).collect();
         let wire = proof.to_wire();
         let tail = &wire[put_ends(&ends).len()..];
         let mut nodes = usize::from(ends[0].depth);
@@ -69,37 +69,37 @@ impl StateProofParts {
     /// Forges the absence of the last end's leaf: an empty end one level deeper, with the leaf as its sibling.
     pub(crate) fn forge_last(&mut self) {
         let end = self.ends.last_mut().expect("an end");
-        let EndContent::Leaf(value) = &end.content else { panic!("the last end is no leaf") };
+        let TerminalContent::Leaf(value) = &end.content else { panic!("the last end is no leaf") };
         let leaf = NodeHash::leaf(&end.path, &ValueHash::of(value));
-        *end = End { path: end.path, depth: end.depth + 1, content: EndContent::Nothing };
+        *end = TerminalNode { path: end.path, depth: end.depth + 1, content: TerminalContent::Nothing };
         self.bits.push(true);
         self.siblings.push(*leaf.as_bytes());
     }
 
     /// Returns the end at `path`.
-    pub(crate) fn end_mut(&mut self, path: &Path) -> Option<&mut End> {
+    pub(crate) fn end_mut(&mut self, path: &Path) -> Option<&mut TerminalNode> {
         self.ends.iter_mut().find(|end| end.path == *path)
     }
 }
 
-fn put_ends(ends: &[End]) -> Vec<u8> {
+fn put_ends(ends: &[TerminalNode]) -> Vec<u8> {
     let mut out = (ends.len() as u16).to_be_bytes().to_vec();
-    for End { path, depth, content } in ends {
+    for TerminalNode { path, depth, content } in ends {
         out.extend_from_slice(&[content.kind(), *depth]);
         match content {
-            EndContent::Nothing => {
+            TerminalContent::Nothing => {
                 let mut prefix = path.as_bytes()[..usize::from(depth.div_ceil(8))].to_vec();
                 if let (Some(last), 1..) = (prefix.last_mut(), depth % 8) {
                     *last &= 0xff << (8 - depth % 8);
                 }
                 out.extend_from_slice(&prefix);
             }
-            EndContent::Leaf(value) => {
+            TerminalContent::Leaf(value) => {
                 out.extend_from_slice(path.as_bytes());
                 out.extend_from_slice(&(value.len() as u16).to_be_bytes());
                 out.extend_from_slice(value);
             }
-            EndContent::Other(hash) => {
+            TerminalContent::Other(hash) => {
                 out.extend_from_slice(path.as_bytes());
                 out.extend_from_slice(hash);
             }
@@ -108,7 +108,7 @@ fn put_ends(ends: &[End]) -> Vec<u8> {
     out
 }
 
-impl EndContent {
+impl TerminalContent {
     const fn kind(&self) -> u8 {
         match self {
             Self::Nothing => 0,

@@ -1,6 +1,6 @@
 //! One ledger with every shape that a scan's required leaves can have.
 
-use super::Scene;
+use super::ChainFixture;
 use medproof_core::{
     header::UnixMillis,
     identity::{self, MemberId, PackId, ProductCode, Scheme, Serial},
@@ -18,7 +18,7 @@ use medproof_tests::{
 };
 
 /// A scan and the verdict that a dispenser gets from an honest node.
-pub(crate) struct Shape {
+pub(crate) struct ExampleScan {
     pub(crate) name: &'static str,
     pub(crate) scan: String,
     pub(crate) overall: Overall,
@@ -29,7 +29,7 @@ pub(crate) struct Shape {
 pub(crate) const ALIAS: u32 = 101;
 
 /// Returns the Spanish code that is another alias of product 1.
-pub(crate) fn national() -> ProductCode {
+pub(crate) fn spanish_code() -> ProductCode {
     ProductCode::new(Scheme::National, "ES7654321").expect("a national code")
 }
 
@@ -39,8 +39,8 @@ pub(crate) fn two_code_scan(serial: &str, code: &str) -> String {
 }
 
 /// Builds the ledger with all shapes and some unrelated leaves.
-pub(crate) fn scene() -> Scene {
-    Scene::new(fill)
+pub(crate) fn scene() -> ChainFixture {
+    ChainFixture::new(fill)
 }
 
 fn fill(ledger: &mut Ledger) {
@@ -61,7 +61,7 @@ fn fill(ledger: &mut Ledger) {
 }
 
 fn put_aliases(ledger: &mut Ledger) {
-    for code in [product_code(ALIAS), national()] {
+    for code in [product_code(ALIAS), spanish_code()] {
         let path = ledger.paths().product(&code);
         ledger.put(path, &Leaf::ProductAlias(product_code(1)));
     }
@@ -69,7 +69,7 @@ fn put_aliases(ledger: &mut Ledger) {
     ledger.add_pack(1, "OTHER");
     ledger.add_pack(1, "NAT");
     let other = PackId { product: product_code(ALIAS), serial: Serial::new("X-OTHER").expect("a serial") };
-    let national = PackId { product: national(), serial: Serial::new("NAT").expect("a serial") };
+    let national = PackId { product: spanish_code(), serial: Serial::new("NAT").expect("a serial") };
     for (alias, serial) in [(other, "OTHER"), (national, "NAT")] {
         let path = ledger.paths().pack(&alias);
         ledger.put(path, &Leaf::PackAlias(pack_id(1, serial)));
@@ -108,14 +108,14 @@ pub(crate) fn put_inside(ledger: &mut Ledger, serial: &str, n: u64) {
 }
 
 /// Returns all shapes of [`scene`].
-pub(crate) fn shapes() -> Vec<Shape> {
+pub(crate) fn shapes() -> Vec<ExampleScan> {
     use Overall::{DoNotUse, Ok, Unknown, Warn};
     const UNIT: &[&str] = &["identifier.unit-only"];
     const ACTIVE: &[&str] = &["state.active"];
     const NO_PACK: &[&str] = &["identifier.absent-pack"];
     const LOT_ONLY: &[&str] = &["identifier.lot-only"];
     const PRODUCT_ONLY: &[&str] = &["identifier.product-only"];
-    let shape = |name, scan, overall, reasons| Shape { name, scan, overall, reasons };
+    let shape = |name, scan, overall, reasons| ExampleScan { name, scan, overall, reasons };
     let lot_scan = |product, lot| format!("]d201{}10{lot}", gtin(product));
     let product_scan = |product| format!("]d201{}", gtin(product));
     vec![
@@ -153,7 +153,7 @@ pub(crate) fn shapes() -> Vec<Shape> {
 }
 
 /// Returns paths of existing leaves, most of which are unrelated to any one scan.
-pub(crate) fn present_paths(scene: &Scene) -> Vec<Path> {
+pub(crate) fn present_paths(scene: &ChainFixture) -> Vec<Path> {
     let mut all: Vec<Path> = shapes().iter().flat_map(|shape| scene.required(&shape.scan)).collect();
     let paths = scene.ledger.paths();
     all.push(paths.product(&product_code(2)));

@@ -2,7 +2,7 @@
 
 use super::options::AppOptions;
 use super::tools::{self, tool};
-use super::{apk_path, file, folder, sources};
+use super::{apk_path, find_file, folder, sources};
 use crate::bindings::{bindings, kotlin, recreate_dir};
 use crate::{Result, command, paths};
 use std::fs;
@@ -48,7 +48,7 @@ pub(super) fn assemble(options: &AppOptions) -> Result<PathBuf> {
         fs::copy(native.join("jni").join(&abi).join(jni), parts.join("lib").join(&abi).join(jni))?;
     }
     let apk = apk_path();
-    let (keys, password) = keys(options)?;
+    let (keys, password) = key_store(options)?;
     let mut make = tools::java("apksig")?;
     make.arg(bindings().join("android/MakeApk.java")).arg(folder().join("linked.apk")).arg(parts).arg(keys).arg(&apk);
     command::run(make.env("MEDPROOF_KEY_PASSWORD", password))?;
@@ -62,13 +62,13 @@ fn classes(jna: &Path, out: &Path) -> Result {
     let mut r8 = tools::java("r8")?;
     r8.args(["com.android.tools.r8.R8", "--release", "--no-data-resources", "--min-api", "26", "--lib"]).arg(java_home);
     r8.arg("--lib").arg(tools::android()?).arg("--pg-conf").arg(sources().join("keep.pro")).arg("--output").arg(out);
-    r8.arg(file(&folder().join("build"), "medproof-app", ".jar")?).arg(kotlin::jar()).arg(jna);
+    r8.arg(find_file(&folder().join("build"), "medproof-app", ".jar")?).arg(kotlin::jar()).arg(jna);
     command::run(r8.arg(tool("kotlin-stdlib")?))
 }
 
 /// Returns the publisher's key store and password, or a trial key store. The trial key is reused, because phones accept
 /// an update only with the same key.
-fn keys(options: &AppOptions) -> Result<(PathBuf, String)> {
+fn key_store(options: &AppOptions) -> Result<(PathBuf, String)> {
     if let Some(key) = &options.key {
         let password = std::env::var("MEDPROOF_KEY_PASSWORD")
             .map_err(|_| "set MEDPROOF_KEY_PASSWORD to the key store's password")?;

@@ -12,17 +12,17 @@ pub(crate) use photographs::bench as photographs;
 pub(crate) use screens::{build as build_tests, stage};
 
 use crate::bindings::{bindings, kotlin, recreate_dir};
-use crate::setup::{self, Part};
+use crate::setup::{self, Prerequisite};
 use crate::{Result, command, demonstration, maven, paths};
 use options::AppOptions;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The tools needed to build the app.
-pub(crate) const NEEDS: &[&Part] = &[&setup::JVM];
+pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::JVM];
 
 /// The tools needed to test the app.
-pub(crate) const TEST_NEEDS: &[&Part] = &[&setup::JVM, &setup::ICU];
+pub(crate) const TEST_NEEDS: &[&Prerequisite] = &[&setup::JVM, &setup::ICU];
 
 /// The maximum APK size, so that it downloads quickly over a mobile connection.
 const MAX_APK_BYTES: u64 = 8 << 20;
@@ -43,7 +43,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
         return Err("Maven's registry does not answer; the app's tools come from there".into());
     }
     tools::provide()?;
-    libraries(&options.abis)?;
+    build_native_libraries(&options.abis)?;
     kotlin::package()?;
     scanner::provide()?;
     command::run(maven().args(["--quiet", "package", "-Dmaven.test.skip=true"]))?;
@@ -66,7 +66,7 @@ fn demo_anchor() -> Result<PathBuf> {
 
 /// Builds the verifier and scanner libraries for phones. A separate script does the work, so that it can also be run on
 /// its own.
-fn libraries(abis: &[String]) -> Result {
+fn build_native_libraries(abis: &[String]) -> Result {
     recreate_dir(&folder().join("lib"))?;
     let script = bindings().join("android/build-library.sh");
     let mut sh = command::program("sh");
@@ -98,7 +98,7 @@ fn folder() -> PathBuf {
 }
 
 /// Finds the file in `folder` whose name has the given prefix and suffix.
-fn file(folder: &Path, begin: &str, end: &str) -> Result<PathBuf> {
+fn find_file(folder: &Path, begin: &str, end: &str) -> Result<PathBuf> {
     let mut paths = fs::read_dir(folder)?.filter_map(|entry| entry.ok().map(|entry| entry.path()));
     let fits = |path: &PathBuf| {
         path.file_name()

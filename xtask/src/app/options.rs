@@ -25,7 +25,7 @@ impl AppOptions {
             let [name, value] = pair else { return Err(format!("`{}` has no value", pair.join(" ")).into()) };
             match *name {
                 "--anchor" => options.anchor = Some(existing(value)?),
-                "--node" => options.nodes.push(address(value)?),
+                "--node" => options.nodes.push(parse_node_url(value)?),
                 "--key" => options.key = Some(existing(value)?),
                 "--release" => {
                     options.release = Some(value.parse().map_err(|_| format!("`{value}` is no number of a release"))?)
@@ -47,7 +47,7 @@ fn existing(path: &str) -> Result<PathBuf> {
 }
 
 /// Validates a node URL. It must have no path, because requests append their own.
-fn address(url: &str) -> Result<String> {
+fn parse_node_url(url: &str) -> Result<String> {
     let url = url.trim_end_matches('/');
     let host = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"));
     let is_host = |host: &str| {

@@ -5,7 +5,7 @@ use super::{apk, folder, lint, maven, scanner, tools};
 use crate::bindings::{kotlin, recreate_dir};
 use crate::demonstration::{self, DemoNode};
 use crate::maven::TEST_ONLY_GOALS;
-use crate::stage::{Outcome, TestRun};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, all_passed, build_cache, command};
 use std::{env, fs};
 
@@ -24,22 +24,22 @@ pub(crate) fn build() -> Result {
 const API_LEVELS: [u32; 2] = [26, 35];
 
 /// Runs the tests on each API level and the linters, even if some of them fail.
-pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
-        return Ok(Outcome::Skipped("the app's tools are for Linux with an x86-64 processor".into()));
+        return Ok(StageOutcome::Skipped("the app's tools are for Linux with an x86-64 processor".into()));
     }
     if !kotlin::is_maven_available() {
-        return Ok(Outcome::Skipped("Maven's registry does not answer; the app's tools come from there".into()));
+        return Ok(StageOutcome::Skipped("Maven's registry does not answer; the app's tools come from there".into()));
     }
     build()?;
     let tests = all_passed(API_LEVELS.map(|api_level| test(run, api_level)));
-    all_passed([tests, lint::android(), lint::kotlin()]).map(|()| Outcome::Passed)
+    all_passed([tests, lint::android(), lint::kotlin()]).map(|()| StageOutcome::Passed)
 }
 
 /// Links the app against a new node and runs its tests on one API level.
 fn test(run: &mut TestRun, api_level: u32) -> Result {
     let node = DemoNode::start()?;
-    let nodes = [node.address.clone()];
+    let nodes = [node.url.clone()];
     let linked = apk::link(&demonstration::data()?.join("anchor.mpanchor"), &nodes, &AppOptions::default())?;
     let resources = folder().join("test-resources/com/android/tools");
     recreate_dir(&resources)?;
@@ -55,7 +55,7 @@ fn test(run: &mut TestRun, api_level: u32) -> Result {
     )?;
     let pictures = env::var("MEDPROOF_PICTURES").unwrap_or_default();
     let mut test = maven();
-    test.args(TEST_ONLY_GOALS).arg(format!("-Dmedproof.node={}", node.address));
+    test.args(TEST_ONLY_GOALS).arg(format!("-Dmedproof.node={}", node.url));
     test.arg(format!("-Dmedproof.demo={}", node.demo_json().display()));
     test.arg(format!("-Dmedproof.api={api_level}"));
     if api_level != API_LEVELS[0] {

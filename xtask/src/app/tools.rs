@@ -1,6 +1,6 @@
 //! The tools and libraries needed for the APK. They come from Maven's registry and are pinned by `tools.sha256`.
 
-use super::{file, folder, maven, sources};
+use super::{find_file, folder, maven, sources};
 use crate::{Result, command};
 use std::path::PathBuf;
 use std::process::Command;
@@ -21,7 +21,7 @@ pub(super) fn android() -> Result<PathBuf> {
 
 /// Finds a tool by the prefix of its file name.
 pub(super) fn tool(name: &str) -> Result<PathBuf> {
-    file(&tools_dir(), name, "ar")
+    find_file(&tools_dir(), name, "ar")
 }
 
 /// Returns a `java` command with the tool on its class path.

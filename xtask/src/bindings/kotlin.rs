@@ -1,9 +1,10 @@
 //! The Kotlin/JVM bindings: builds the library and generated code for Maven, then runs the tests.
 
 use super::{
-    CATALOGUES, bindgen, bindings, catalogue, generate, kotlin_npm, library, recreate_dir, samples::Sample, stripped,
+    CATALOGUES, bindgen, bindings, catalogue, copy_stripped, generate, kotlin_npm, library, recreate_dir,
+    samples::LanguageSample,
 };
-use crate::stage::{Outcome, TestRun};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, build_cache, command, expect_no_arguments, install, maven, paths, programs, setup};
 use std::env;
 use std::env::consts::{ARCH, OS};
@@ -12,7 +13,7 @@ use std::process::Command;
 use std::sync::OnceLock;
 
 /// Runs all Kotlin tests: the shared vectors, malformed input, threads and the samples.
-pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let liar = programs::build(programs::LIAR)?;
     if !is_maven_available() {
         println!("Maven's registry does not answer; the compiler is npm's, the libraries are Debian's");
@@ -36,7 +37,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 }
 
 /// The command-line program in the samples jar.
-pub(crate) const SAMPLE: Sample = Sample { language: "Kotlin", build: package, program, first };
+pub(crate) const SAMPLE: LanguageSample = LanguageSample { language: "Kotlin", build: package, program, first };
 
 /// Builds the library and sample jars and their tests, once per run. [`jar`] returns the library's path.
 pub(crate) fn package() -> Result {
@@ -101,11 +102,11 @@ fn sample(name: &str) -> Command {
 }
 
 /// Builds the parts of the AAR that need no NDK.
-fn pack() -> Result<Outcome> {
+fn pack() -> Result<StageOutcome> {
     let script = bindings().join("android/build-aar.sh");
     let mut sh = command::program("sh");
     command::run(sh.arg(script).arg("--without-libraries").env("CARGO_TARGET_DIR", paths::target()))?;
-    Ok(Outcome::Passed)
+    Ok(StageOutcome::Passed)
 }
 
 /// Returns the command that times verdicts on `fixture`. It is not part of the tests.
@@ -123,7 +124,7 @@ fn prepare() -> Result {
     generate("kotlin", &library, &folder().join("generated"))?;
     let resources = folder().join("resources");
     recreate_dir(&resources)?;
-    stripped(&library, &resources.join(jna_platform()))?;
+    copy_stripped(&library, &resources.join(jna_platform()))?;
     let messages = resources.join("org/medproof");
     recreate_dir(&messages)?;
     CATALOGUES.iter().try_for_each(|language| write_properties(language, &messages))

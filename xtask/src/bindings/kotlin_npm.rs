@@ -3,7 +3,7 @@
 
 use super::{bindings, kotlin, recreate_dir};
 use crate::setup::{self, KOTLIN, debian_jar, kotlin_home};
-use crate::stage::{Outcome, TestRun};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, command, paths};
 use std::ffi::OsString;
 use std::fs;
@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 pub(super) fn package() -> Result {
     setup::provide(&[&KOTLIN])?;
     let (verify, samples) =
-        (Module::new("verify", "medproof-kotlin"), Module::new("samples", "medproof-kotlin-samples"));
+        (MavenModule::new("verify", "medproof-kotlin"), MavenModule::new("samples", "medproof-kotlin-samples"));
     let generated = kotlin::folder().join("generated");
     verify.compile("main", &[generated], &[debian_jar("jna")])?;
     let mut jar = command::program("jar");
@@ -34,8 +34,10 @@ pub(super) fn package() -> Result {
 }
 
 /// Compiles and runs all tests against the jars from [`package`].
-pub(super) fn test(run: &mut TestRun, liar: &Path) -> Result<Outcome> {
-    for module in [Module::new("verify", "medproof-kotlin"), Module::new("samples", "medproof-kotlin-samples")] {
+pub(super) fn test(run: &mut TestRun, liar: &Path) -> Result<StageOutcome> {
+    for module in
+        [MavenModule::new("verify", "medproof-kotlin"), MavenModule::new("samples", "medproof-kotlin-samples")]
+    {
         let mut libraries = vec![module.jar.clone()];
         libraries
             .extend(fs::read_dir(samples_libraries())?.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>>>()?);
@@ -51,16 +53,16 @@ pub(super) fn test(run: &mut TestRun, liar: &Path) -> Result<Outcome> {
         java.arg("--scan-classpath").arg(&tests).env("MEDPROOF_LIAR", liar).env_remove("LD_LIBRARY_PATH");
         run.check(&mut java)?;
     }
-    Ok(Outcome::Passed)
+    Ok(StageOutcome::Passed)
 }
 
 /// A module of the Maven project.
-struct Module {
+struct MavenModule {
     folder: PathBuf,
     jar: PathBuf,
 }
 
-impl Module {
+impl MavenModule {
     fn new(folder: &str, artifact: &str) -> Self {
         let jar = kotlin::folder().join(format!("build/{artifact}/{artifact}-0.1.0.jar"));
         Self { folder: bindings().join("kotlin").join(folder), jar }
@@ -85,7 +87,7 @@ impl Module {
 }
 
 fn samples_libraries() -> PathBuf {
-    Module::new("samples", "medproof-kotlin-samples").jar.with_file_name("libraries")
+    MavenModule::new("samples", "medproof-kotlin-samples").jar.with_file_name("libraries")
 }
 
 /// Returns the path of a library that ships with Kotlin.

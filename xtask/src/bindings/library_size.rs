@@ -1,16 +1,16 @@
 //! The size that the library adds to an application, and its limit.
 
-use super::{library, stripped};
-use crate::stage::{Outcome, TestRun};
+use super::{copy_stripped, library};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, paths, table};
 use std::fs;
 
 /// The maximum size of the stripped host library, in bytes.
 const MAX_BYTES: u64 = 1_500_000;
 
-pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
     let built = library()?;
-    let shipped = stripped(&built, &paths::target().join("mobile/stripped"))?;
+    let shipped = copy_stripped(&built, &paths::target().join("mobile/stripped"))?;
     let bytes = fs::metadata(&shipped)?.len();
     let rows = [("as built", fs::metadata(&built)?.len()), ("stripped", bytes)];
     let rows = rows.map(|(form, bytes)| vec![form.to_owned(), bytes.to_string()]);
@@ -18,5 +18,5 @@ pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
     if bytes > MAX_BYTES {
         return Err(format!("{bytes} bytes are more than {MAX_BYTES}").into());
     }
-    Ok(Outcome::Passed)
+    Ok(StageOutcome::Passed)
 }

@@ -33,7 +33,7 @@ pub(crate) fn library_name() -> String {
 
 /// Copies a library into `folder` without the symbols that only the generator and debuggers need, as an application
 /// would ship it.
-pub(crate) fn stripped(library: &Path, folder: &Path) -> Result<PathBuf> {
+pub(crate) fn copy_stripped(library: &Path, folder: &Path) -> Result<PathBuf> {
     fs::create_dir_all(folder)?;
     let result = folder.join(library.file_name().unwrap_or_default());
     let option = if cfg!(target_os = "macos") { "-x" } else { "--strip-all" };

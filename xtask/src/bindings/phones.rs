@@ -33,11 +33,11 @@ fn build(target: &str) -> Result<Vec<String>> {
         return Err(format!("{} is no archive", library.display()).into());
     }
     let shown = library.strip_prefix(paths::target()).unwrap_or(&library).display().to_string();
-    Ok(vec![target.to_owned(), bytes.len().to_string(), members(&bytes).to_string(), shown])
+    Ok(vec![target.to_owned(), bytes.len().to_string(), count_archive_files(&bytes).to_string(), shown])
 }
 
 /// Counts the members of an `ar` archive. Each has a 60-byte header that ends with its length and a marker.
-fn members(archive: &[u8]) -> usize {
+fn count_archive_files(archive: &[u8]) -> usize {
     const HEADER_LEN_BYTES: usize = 60;
     let (mut rest, mut count) = (archive.get(8..).unwrap_or_default(), 0);
     while let Some((header, after)) = rest.split_at_checked(HEADER_LEN_BYTES) {
@@ -51,13 +51,13 @@ fn members(archive: &[u8]) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use super::members;
+    use super::count_archive_files;
 
     #[test]
     fn counts_members_of_odd_and_even_length() {
         let header = |length: usize| format!("{:<16}{:<32}{length:<10}`\n", "a.o/", "0");
         let archive = format!("!<arch>\n{}abc\n{}abcd", header(3), header(4));
-        assert_eq!(members(archive.as_bytes()), 2);
-        assert_eq!(members(b"!<arch>\n"), 0);
+        assert_eq!(count_archive_files(archive.as_bytes()), 2);
+        assert_eq!(count_archive_files(b"!<arch>\n"), 0);
     }
 }

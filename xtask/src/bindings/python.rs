@@ -1,13 +1,13 @@
 //! The Python package: installs it from the checkout as a user would, then runs its tests.
 
-use super::{bindings, samples::Sample};
-use crate::stage::{Outcome, TestRun};
+use super::{bindings, samples::LanguageSample};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, build_cache, command, programs, setup};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Installs the wheel, runs all Python tests, and type-checks a program that uses it.
-pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     install()?;
     let tests = tests();
     // Check the stubs against the generated module, then type-check the package and the tests against them.
@@ -22,7 +22,7 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
 }
 
 /// The program behind `medproof-check`.
-pub(crate) const SAMPLE: Sample = Sample { language: "Python", build: install, program, first };
+pub(crate) const SAMPLE: LanguageSample = LanguageSample { language: "Python", build: install, program, first };
 
 fn program() -> Command {
     let mut python = setup::package_python();

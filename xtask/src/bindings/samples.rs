@@ -3,13 +3,13 @@
 use super::{kotlin, python, recreate_dir, swift};
 use crate::demonstration::{self, DemoNode};
 use crate::setup::SWIFT;
-use crate::stage::{Outcome, TestRun};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, command, paths};
 use std::fs;
 use std::process::Command;
 
 /// The sample program of one language.
-pub(crate) struct Sample {
+pub(crate) struct LanguageSample {
     pub(crate) language: &'static str,
     pub(crate) build: fn() -> Result,
     pub(crate) program: fn() -> Command,
@@ -18,7 +18,7 @@ pub(crate) struct Sample {
 }
 
 /// Runs the samples of every installed language.
-pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     if (SWIFT.present)() {
         return check(run, &[python::SAMPLE, kotlin::SAMPLE, swift::SAMPLE]);
     }
@@ -27,11 +27,11 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
 }
 
 /// Runs the samples against a local node, then stops the node and runs them against the saved proofs.
-pub(crate) fn check(run: &mut TestRun, samples: &[Sample]) -> Result<Outcome> {
+pub(crate) fn check(run: &mut TestRun, samples: &[LanguageSample]) -> Result<StageOutcome> {
     samples.iter().try_for_each(|sample| (sample.build)())?;
     let node = DemoNode::start()?;
-    let address = node.address.clone();
-    let saved = |sample: &Sample| paths::target().join("samples").join(sample.language);
+    let address = node.url.clone();
+    let saved = |sample: &LanguageSample| paths::target().join("samples").join(sample.language);
     check_quick_start(samples, &address)?;
     for sample in samples {
         recreate_dir(&saved(sample))?;
@@ -46,11 +46,11 @@ pub(crate) fn check(run: &mut TestRun, samples: &[Sample]) -> Result<Outcome> {
         offline.arg("--demo").arg(folder.join("demo.json")).args(["--node", &address, "--proof"]).arg(&folder);
         count(run, &mut offline, &format!("demo.json offline in {}", sample.language))?;
     }
-    Ok(Outcome::Passed)
+    Ok(StageOutcome::Passed)
 }
 
 /// Runs each language's quick-start program unchanged, in a directory with the demo's anchor.
-fn check_quick_start(samples: &[Sample], address: &str) -> Result {
+fn check_quick_start(samples: &[LanguageSample], address: &str) -> Result {
     let folder = paths::target().join("samples/first");
     recreate_dir(&folder.join("target/demo"))?;
     fs::copy(demonstration::data()?.join("anchor.mpanchor"), folder.join("target/demo/anchor.mpanchor"))?;
@@ -65,7 +65,7 @@ fn check_quick_start(samples: &[Sample], address: &str) -> Result {
 
 /// Runs a sample and counts each outcome that it confirms as a case of the suite.
 fn count(run: &mut TestRun, sample: &mut Command, suite: &str) -> Result {
-    match run.count(sample, suite, |line| line.starts_with("as stated"))? {
+    match run.count_cases(sample, suite, |line| line.starts_with("as stated"))? {
         0..MIN_OUTCOMES => Err(format!("{suite}: fewer than {MIN_OUTCOMES} outcomes were checked").into()),
         _ => Ok(()),
     }

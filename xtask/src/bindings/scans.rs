@@ -1,22 +1,22 @@
 //! Runs the scans from bug reports through Rust, npm, Python, HTTP and the command line.
 
 use super::python;
-use crate::setup::{self, Part};
-use crate::stage::{Outcome, TestRun};
+use crate::setup::{self, Prerequisite};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, command, npm, paths, programs};
 use std::env;
 use std::path::PathBuf;
 
 /// The tools that the clients need.
-pub(crate) const NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::PYTHON_PACKAGING];
+pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::PYTHON_PACKAGING];
 
 /// Fails if a client's reading of a scan differs from the table or from Rust.
-pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let tests = paths::root().join("tests");
     let suites = env::var_os("MEDPROOF_SUITES").map_or_else(|| "../../shared/suites".into(), PathBuf::from);
     let table = tests.join(suites).join("../cases/scans/scans.tsv");
     if !table.exists() {
-        return Ok(Outcome::Skipped(format!("{} is absent", table.display())));
+        return Ok(StageOutcome::Skipped(format!("{} is absent", table.display())));
     }
     python::install()?;
     let consumer = npm::test::install()?;

@@ -1,9 +1,9 @@
 //! The Swift package: assembles its sources with the built and generated files, then runs its tests.
 
-use super::samples::{self, Sample};
+use super::samples::{self, LanguageSample};
 use super::{CATALOGUES, bindings, catalogue, generate, library, recreate_dir};
 use crate::setup::{self, SWIFT};
-use crate::stage::{Outcome, TestRun};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, command, expect_no_arguments, paths, programs};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -14,17 +14,17 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     expect_no_arguments(arguments)?;
     let mut run = TestRun::begin()?;
     let end = run
-        .stage("set-up", |_| setup::provide(&[&SWIFT]).map(|()| Outcome::Passed))
+        .stage("set-up", |_| setup::provide(&[&SWIFT]).map(|()| StageOutcome::Passed))
         .and_then(|()| run.stage("swift", stage))
         .and_then(|()| run.stage("samples", |run| samples::check(run, &[SAMPLE])));
-    run.close()?;
+    run.print_summary()?;
     end
 }
 
 /// Runs the tests like [`task`], but skips them if Swift is not installed, because it is a large download.
-pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     if !(SWIFT.present)() {
-        return Ok(Outcome::Skipped("no Swift compiler; `cargo xtask swift` installs one (444 MB)".into()));
+        return Ok(StageOutcome::Skipped("no Swift compiler; `cargo xtask swift` installs one (444 MB)".into()));
     }
     // The script runs only on a Mac, so just check its syntax here.
     command::run(command::program("sh").arg("-n").arg(bindings().join("swift/build-xcframework.sh")))?;
@@ -35,7 +35,7 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
 }
 
 /// The package's command-line program.
-pub(crate) const SAMPLE: Sample = Sample { language: "Swift", build, program, first };
+pub(crate) const SAMPLE: LanguageSample = LanguageSample { language: "Swift", build, program, first };
 
 fn build() -> Result {
     let package = assemble()?;

@@ -1,15 +1,15 @@
 //! Builds and runs sample consumers of the package: bundlers, a page without a bundler, Node, React and Vue.
 
-use crate::setup::{self, Part};
-use crate::stage::{Outcome, TestRun};
+use crate::setup::{self, Prerequisite};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, bindings, command, demonstration, paths, programs, web};
 use std::path::Path;
 
 /// The tools needed to build and run the consumers.
-pub(crate) const NEEDS: &[&Part] =
+pub(crate) const NEEDS: &[&Prerequisite] =
     &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::CONSUMER_PACKAGES, &setup::BROWSER];
 
-pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let site = web::build()?;
     // Building the pages has already built the package.
     let package = paths::target().join("npm/verify");

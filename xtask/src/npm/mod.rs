@@ -10,16 +10,16 @@ pub(crate) mod wasm_pack;
 pub(crate) use package_size::{stage as weight, widget};
 pub(crate) use test::stage;
 
-use crate::setup::{self, Part};
+use crate::setup::{self, Prerequisite};
 use crate::{Result, bindings, build_cache, command, paths, programs, size};
 use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The tools needed to build the package.
-pub(crate) const NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES];
+pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES];
 
 /// The tools needed to benchmark the package in a browser.
-pub(crate) const BENCH_NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::BROWSER];
+pub(crate) const BENCH_NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::BROWSER];
 
 /// `cargo xtask npm`: builds the package and packs it as npm would publish it.
 pub(crate) fn task(arguments: &[&str]) -> Result {
@@ -35,7 +35,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
 /// Builds the package if it is out of date, and returns its directory, ready for packing.
 pub(crate) fn build() -> Result<PathBuf> {
     let package = paths::target().join("npm/verify");
-    build_cache::once(&package, &build_inputs(), || build_into(&package))?;
+    build_cache::build_if_changed(&package, &build_inputs(), || build_into(&package))?;
     Ok(package)
 }
 
@@ -60,12 +60,12 @@ fn build_into(package: &Path) -> Result {
     bindings::recreate_dir(package)?;
     paths::copy(&sources(), package)?;
     let glue = package.join("src/glue");
-    glue_into(&glue, SMALL, &[])?;
-    glue_into(&glue, FULL, &["--features", "full"])?;
+    glue_into(&glue, DEFAULT_MODULE, &[])?;
+    glue_into(&glue, FULL_MODULE, &["--features", "full"])?;
     fs::write(package.join("src/inline-wasm.ts"), inlined(&glue)?)?;
     command::run(command::program("node").arg(tool("typescript/bin/tsc")).arg("-p").arg(package))?;
     bundle(package)?;
-    for name in [SMALL, FULL] {
+    for name in [DEFAULT_MODULE, FULL_MODULE] {
         let wasm = format!("{name}_bg.wasm");
         fs::copy(glue.join(&wasm), package.join("dist").join(&wasm))?;
     }
@@ -131,10 +131,10 @@ const ENTRIES: &[&str] =
     &["src/index.ts", "src/full.ts", "src/node.js", "src/inline.ts", "src/flow/index.ts", "src/explain.ts"];
 
 /// The default build, which every consumer loads.
-pub(crate) const SMALL: &str = "medproof_wasm";
+pub(crate) const DEFAULT_MODULE: &str = "medproof_wasm";
 
 /// The file name that wasm-bindgen gives the default build.
 const WASM: &str = "medproof_wasm_bg.wasm";
 
 /// The build that also reads bundles and disclosed records.
-const FULL: &str = "medproof_wasm_full";
+const FULL_MODULE: &str = "medproof_wasm_full";

@@ -1,6 +1,6 @@
 //! The download size of the package, and its limit.
 
-use crate::stage::{Outcome, TestRun};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, paths, size, table};
 use std::fs;
 use std::path::Path;
@@ -13,13 +13,13 @@ const MAX_GZIP_BYTES: u64 = 150 * 1024;
 /// languages, because browsers check the integrity hash of a script but not of its imports.
 const MAX_WIDGET_GZIP_BYTES: u64 = 40 * 1024;
 
-pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
     let gzip = print(&super::build()?)?;
     if gzip > MAX_GZIP_BYTES {
         return Err(format!("{gzip} bytes by gzip are more than {MAX_GZIP_BYTES}").into());
     }
     println!("  by gzip {gzip} of at most {MAX_GZIP_BYTES} bytes");
-    Ok(Outcome::Passed)
+    Ok(StageOutcome::Passed)
 }
 
 /// Prints the widget's size, and checks how much it adds to the package.
@@ -47,7 +47,7 @@ pub(crate) fn widget(site: &Path) -> Result {
 pub(super) fn print(package: &Path) -> Result<u64> {
     let mut together = [0; 3];
     let mut rows = Vec::new();
-    for file in loaded(&package.join("dist"))? {
+    for file in files_loaded_by_page(&package.join("dist"))? {
         let sizes = size::measure(&package.join("dist").join(&file))?;
         rows.push(row(&file, sizes));
         together.iter_mut().zip(sizes).for_each(|(sum, size)| *sum += size);
@@ -60,7 +60,7 @@ pub(super) fn print(package: &Path) -> Result<u64> {
 
 /// Returns the files that a page loads for the verifier without the network flow: the wasm module, the script and its
 /// imports.
-fn loaded(dist: &Path) -> Result<Vec<String>> {
+fn files_loaded_by_page(dist: &Path) -> Result<Vec<String>> {
     let mut files = vec![super::WASM.to_owned(), "index.js".to_owned()];
     let script = fs::read_to_string(dist.join("index.js"))?;
     files.extend(

@@ -1,12 +1,12 @@
 //! Tests of the packed package as users install it: the shared vectors in Node and in a browser, and its types.
 
-use crate::stage::{Outcome, TestRun};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, bindings, build_cache, command, paths, programs};
 use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Installs the packed package into a consumer directory and runs all its tests there.
-pub(crate) fn stage(run: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let consumer = install()?;
     let messages = with_messages()?;
     let liar = programs::build(programs::LIAR)?;
@@ -26,7 +26,7 @@ pub(crate) fn with_messages() -> Result<PathBuf> {
     super::build()?;
     let folder = paths::target().join("npm/glue-messages");
     build_cache::once_per_run("the wasm with messages", || {
-        super::glue_into(&folder, super::SMALL, &["--features", "messages"])
+        super::glue_into(&folder, super::DEFAULT_MODULE, &["--features", "messages"])
     })?;
     Ok(folder)
 }

@@ -1,23 +1,23 @@
 //! Checks that `wasm-pack` produces the same files as our own build, so that others can use it instead.
 
-use super::{SMALL, glue};
+use super::{DEFAULT_MODULE, glue};
 use crate::bindings::recreate_dir;
-use crate::setup::{self, Part};
-use crate::stage::{Outcome, TestRun};
+use crate::setup::{self, Prerequisite};
+use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, command, paths, reproduce};
 use std::fs;
 
-pub(crate) const NEEDS: &[&Part] = &[&setup::WASM_TARGET, &setup::WASM_PACK, &setup::WASM_BINDGEN];
+pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::WASM_PACK, &setup::WASM_BINDGEN];
 
-pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
+pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
     let folder = paths::target().join("npm/compared");
     let (ours, theirs) = (folder.join("ours"), folder.join("theirs"));
     recreate_dir(&folder)?;
-    glue(&ours, SMALL, &[])?;
+    glue(&ours, DEFAULT_MODULE, &[])?;
     let mut wasm_pack = command::program("wasm-pack");
     wasm_pack.args(["build", "--target", "web", "--mode", "no-install", "--no-opt", "--no-pack", "--no-gitignore"]);
     wasm_pack
-        .args(["--profile", "wasm", "--out-name", SMALL, "--out-dir"])
+        .args(["--profile", "wasm", "--out-name", DEFAULT_MODULE, "--out-dir"])
         .arg(&theirs)
         .arg(paths::root().join("wasm"));
     wasm_pack.args(["--", "--locked"]).args(reproduce::path_remapping(setup::WASM)?);
@@ -33,5 +33,5 @@ pub(crate) fn stage(_: &mut TestRun) -> Result<Outcome> {
         files += 1;
     }
     println!("  {files} files came out the same");
-    Ok(Outcome::Passed)
+    Ok(StageOutcome::Passed)
 }

@@ -1,9 +1,9 @@
 //! Installation of Chromium with its driver, Firefox, a Chinese font, and Debian packages in general.
 
-use super::{Installed, Part};
+use super::{InstallOutcome, Prerequisite};
 use crate::{Result, command};
 
-pub(crate) const BROWSER: Part = Part {
+pub(crate) const BROWSER: Prerequisite = Prerequisite {
     name: "browser",
     about: "tests in a browser",
     // Firefox is optional: its tests are reported as skipped without it.
@@ -11,7 +11,7 @@ pub(crate) const BROWSER: Part = Part {
     install: || {
         let end = apt_install(&["chromium", "chromium-driver", "firefox-esr", "fontconfig", "fonts-wqy-microhei"])?;
         // The headless shell is faster, but not every Debian release has it. The tests fall back to the full browser.
-        if matches!(end, Installed::Done) && apt_install(&["chromium-headless-shell"]).is_err() {
+        if matches!(end, InstallOutcome::Done) && apt_install(&["chromium-headless-shell"]).is_err() {
             println!("  without chromium-headless-shell the tests in a browser take longer");
         }
         Ok(end)
@@ -19,10 +19,10 @@ pub(crate) const BROWSER: Part = Part {
 };
 
 /// Installs Debian packages if this user is allowed to. Otherwise returns the command to run by hand.
-pub(super) fn apt_install(packages: &[&str]) -> Result<Installed> {
+pub(super) fn apt_install(packages: &[&str]) -> Result<InstallOutcome> {
     if !command::is_root() || !has("apt-get") {
         let command = format!("sudo apt-get install --no-install-recommends {}", packages.join(" "));
-        return Ok(Installed::Manual(command));
+        return Ok(InstallOutcome::Manual(command));
     }
     let mut install = command::program("apt-get");
     install.env("DEBIAN_FRONTEND", "noninteractive");
@@ -32,7 +32,7 @@ pub(super) fn apt_install(packages: &[&str]) -> Result<Installed> {
         command::run(command::program("apt-get").args(["update", "--quiet"]))?;
         command::run(&mut install)?;
     }
-    Ok(Installed::Done)
+    Ok(InstallOutcome::Done)
 }
 
 /// Returns true if a Chinese font is installed. Without one, every character renders as the same small box, so

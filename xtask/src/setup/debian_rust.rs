@@ -1,6 +1,6 @@
 //! A fallback for when rustup cannot download: Debian's `rustc-web` builds the standard library from source.
 
-use super::Installed;
+use super::InstallOutcome;
 use super::browser::apt_install;
 use crate::{Result, command};
 use std::path::Path;
@@ -13,7 +13,7 @@ pub(super) fn is_installed() -> bool {
     command::succeeds(command::program("dpkg").arg("--status").args(PACKAGES))
 }
 
-pub(super) fn install() -> Result<Installed> {
+pub(super) fn install() -> Result<InstallOutcome> {
     apt_install(PACKAGES)
 }
 

@@ -1,12 +1,16 @@
 //! ICU4C, the library that Android uses to compile regular expressions.
 
-use super::Part;
+use super::Prerequisite;
 use super::browser::apt_install;
 use crate::command;
 
 /// Installs the development package, because its name contains no version.
-pub(crate) const ICU: Part =
-    Part { name: "icu", about: "the app's regular expressions", present, install: || apt_install(&["libicu-dev"]) };
+pub(crate) const ICU: Prerequisite = Prerequisite {
+    name: "icu",
+    about: "the app's regular expressions",
+    present,
+    install: || apt_install(&["libicu-dev"]),
+};
 
 fn present() -> bool {
     let libraries = command::stdout(command::program("/sbin/ldconfig").arg("--print-cache"));

@@ -1,10 +1,11 @@
 //! A JDK and Maven, which downloads the Kotlin compiler.
 
-use super::Part;
+use super::Prerequisite;
 use super::browser::apt_install;
 use crate::command;
 
-pub(crate) const JVM: Part = Part { name: "jvm", about: "Kotlin", present, install: || apt_install(PACKAGES) };
+pub(crate) const JVM: Prerequisite =
+    Prerequisite { name: "jvm", about: "Kotlin", present, install: || apt_install(PACKAGES) };
 
 const PACKAGES: &[&str] = &["default-jdk-headless", "maven"];
 

@@ -35,24 +35,24 @@ use crate::{Result, table};
 use std::time::Instant;
 
 /// A tool or package that set-up can install.
-pub(crate) struct Part {
+pub(crate) struct Prerequisite {
     pub(crate) name: &'static str,
     /// The purpose that the part is needed for.
     pub(crate) about: &'static str,
     /// Returns true if the right version is installed. It must be fast.
     pub(crate) present: fn() -> bool,
     /// Installs the part, with its output shown.
-    pub(crate) install: fn() -> Result<Installed>,
+    pub(crate) install: fn() -> Result<InstallOutcome>,
 }
 
 /// The outcome of an installation that did not fail.
-pub(crate) enum Installed {
+pub(crate) enum InstallOutcome {
     Done,
     /// The user lacks the permission to install it. Holds the command to run by hand.
     Manual(String),
 }
 
-const PARTS: &[&Part] = &[
+const PARTS: &[&Prerequisite] = &[
     &LINTERS,
     &WASM_TARGET,
     &BARE_TARGET,
@@ -86,17 +86,17 @@ pub(crate) fn task(names: &[&str]) -> Result {
         table::print("Parts", &["part", "needed for"], &rows);
         return Err(format!("there is no part `{unknown}`").into());
     }
-    let chosen: Vec<&Part> =
+    let chosen: Vec<&Prerequisite> =
         PARTS.iter().copied().filter(|part| names.is_empty() || names.contains(&part.name)).collect();
     provide(&chosen)
 }
 
 /// Installs any missing `parts`. Commands that need more privileges are collected and reported in one error.
-pub(crate) fn provide(parts: &[&Part]) -> Result {
+pub(crate) fn provide(parts: &[&Prerequisite]) -> Result {
     let mut by_hand = Vec::new();
     for (number, part) in parts.iter().enumerate() {
         println!("set-up {}/{}: {} ({})", number + 1, parts.len(), part.name, state(part));
-        if let Installed::Manual(command) = install_if_absent(part)? {
+        if let InstallOutcome::Manual(command) = install_if_absent(part)? {
             println!("  to be installed by hand: {command}");
             if !by_hand.contains(&command) {
                 by_hand.push(command);
@@ -109,17 +109,17 @@ pub(crate) fn provide(parts: &[&Part]) -> Result {
     Err(format!("run this, then the same task again: {}", by_hand.join(" && ")).into())
 }
 
-fn state(part: &Part) -> String {
+fn state(part: &Prerequisite) -> String {
     if (part.present)() { "is there".into() } else { format!("installing; needed for {}", part.about) }
 }
 
-fn install_if_absent(part: &Part) -> Result<Installed> {
+fn install_if_absent(part: &Prerequisite) -> Result<InstallOutcome> {
     if (part.present)() {
-        return Ok(Installed::Done);
+        return Ok(InstallOutcome::Done);
     }
     let begin = Instant::now();
     let end = (part.install)().map_err(|cause| format!("set-up of {}: {cause}", part.name))?;
-    if matches!(end, Installed::Done) {
+    if matches!(end, InstallOutcome::Done) {
         println!("  {} took {} s", part.name, begin.elapsed().as_secs());
     }
     Ok(end)

@@ -1,16 +1,16 @@
 //! Python environments: one with the `cryptography` package (the system's, or else one in the tools directory), and one
 //! to install the project's own package into.
 
-use super::{Installed, Part};
+use super::{InstallOutcome, Prerequisite};
 use crate::{Result, command, paths};
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-pub(crate) const PYTHON: Part =
-    Part { name: "python", about: "the second verifier", present: || python().is_ok(), install };
+pub(crate) const PYTHON: Prerequisite =
+    Prerequisite { name: "python", about: "the second verifier", present: || python().is_ok(), install };
 
-pub(crate) const PYTHON_PACKAGING: Part = Part {
+pub(crate) const PYTHON_PACKAGING: Prerequisite = Prerequisite {
     name: "python-packaging",
     about: "the Python package, and the checks of Python code",
     present: || {
@@ -35,20 +35,20 @@ pub(crate) fn python() -> Result<Command> {
     able.map(|path| command::program(&path)).ok_or_else(|| "no Python with the package `cryptography`".into())
 }
 
-fn install() -> Result<Installed> {
+fn install() -> Result<InstallOutcome> {
     command::run(command::program("python3").args(["-m", "venv"]).arg(venv_dir()))?;
     let pip = venv_dir().join("bin/pip").display().to_string();
     command::run(command::program(&pip).args(["install", "--quiet", "cryptography"]))?;
-    Ok(Installed::Done)
+    Ok(InstallOutcome::Done)
 }
 
-fn install_packaging() -> Result<Installed> {
+fn install_packaging() -> Result<InstallOutcome> {
     command::run(command::program("python3").args(["-m", "venv"]).arg(packaging()))?;
     let requirements = packaging().join("requirements.txt");
     fs::write(&requirements, PACKAGES)?;
     command::run(package_python().args(["-m", "pip", "install", "--quiet", "--requirement"]).arg(&requirements))?;
     fs::rename(requirements, packaging().join(INSTALLED))?;
-    Ok(Installed::Done)
+    Ok(InstallOutcome::Done)
 }
 
 fn packaging() -> PathBuf {

@@ -1,6 +1,6 @@
 //! The Rust targets for the web and for bare metal, installed with rustup or else through Debian's compiler.
 
-use super::{Installed, Part, debian_rust};
+use super::{InstallOutcome, Prerequisite, debian_rust};
 use crate::{Result, command};
 use std::process::Command;
 
@@ -9,10 +9,14 @@ pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 /// A target without a standard library.
 pub(crate) const BARE: &str = "wasm32v1-none";
 
-pub(crate) const WASM_TARGET: Part =
-    Part { name: "wasm-target", about: "the verifier for the web", present: || present(WASM), install: || add(WASM) };
+pub(crate) const WASM_TARGET: Prerequisite = Prerequisite {
+    name: "wasm-target",
+    about: "the verifier for the web",
+    present: || present(WASM),
+    install: || add(WASM),
+};
 
-pub(crate) const BARE_TARGET: Part = Part {
+pub(crate) const BARE_TARGET: Prerequisite = Prerequisite {
     name: "bare-target",
     about: "the check that core needs no standard library",
     present: || present(BARE),
@@ -38,10 +42,10 @@ pub(crate) fn has_library(target: &str) -> bool {
     folder.is_ok_and(|folder| std::path::Path::new(folder.trim()).is_dir())
 }
 
-fn add(target: &str) -> Result<Installed> {
+fn add(target: &str) -> Result<InstallOutcome> {
     let added = command::run(command::program("rustup").args(["target", "add", target]));
     match added {
-        Ok(()) => Ok(Installed::Done),
+        Ok(()) => Ok(InstallOutcome::Done),
         Err(cause) => {
             println!("  rustup cannot add the target ({cause}); using Debian's compiler for it");
             debian_rust::install()

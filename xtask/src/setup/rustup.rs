@@ -1,37 +1,37 @@
 //! Parts from rustup: the nightly compiler, and components of both toolchains.
 
-use super::{Installed, Part};
+use super::{InstallOutcome, Prerequisite};
 use crate::{Result, command};
 
-pub(crate) const LINTERS: Part = Part {
+pub(crate) const LINTERS: Prerequisite = Prerequisite {
     name: "linters",
     about: "the checks of format and lints",
     present: || ["fmt", "clippy"].iter().all(|name| command::succeeds(command::cargo().args([name, "--version"]))),
     install: || run(&["component", "add", "rustfmt", "clippy"]),
 };
 
-pub(crate) const NIGHTLY: Part = Part {
+pub(crate) const NIGHTLY: Prerequisite = Prerequisite {
     name: "nightly",
     about: "fuzzing and Miri",
     present: || command::succeeds(command::program("rustup").args(["run", "nightly", "rustc", "--version"])),
     install: || run(&["toolchain", "install", "nightly", "--profile", "minimal"]),
 };
 
-pub(crate) const RUST_SRC: Part = Part {
+pub(crate) const RUST_SRC: Prerequisite = Prerequisite {
     name: "rust-src",
     about: "Miri",
     present: || has_component("rust-src", NIGHTLY_ONLY),
     install: || run(&["component", "add", "rust-src", "--toolchain", "nightly"]),
 };
 
-pub(crate) const MIRI: Part = Part {
+pub(crate) const MIRI: Prerequisite = Prerequisite {
     name: "miri",
     about: "Miri",
     present: || has_component("miri", NIGHTLY_ONLY),
     install: || run(&["component", "add", "miri", "--toolchain", "nightly"]),
 };
 
-pub(crate) const LLVM_TOOLS: Part = Part {
+pub(crate) const LLVM_TOOLS: Prerequisite = Prerequisite {
     name: "llvm-tools",
     about: "line coverage",
     present: || has_component("llvm-tools", &[]),
@@ -46,7 +46,7 @@ fn has_component(name: &str, toolchain: &[&str]) -> bool {
     command::stdout(&mut list).is_ok_and(|list| list.lines().any(|line| line.starts_with(name)))
 }
 
-fn run(arguments: &[&str]) -> Result<Installed> {
+fn run(arguments: &[&str]) -> Result<InstallOutcome> {
     command::run(command::program("rustup").args(arguments))?;
-    Ok(Installed::Done)
+    Ok(InstallOutcome::Done)
 }

@@ -1,19 +1,19 @@
 //! PostgreSQL, nginx and an S3 server. Tests start their own instances, and report a skip if one is not installed.
 
-use super::{Installed, Part, browser::apt_install};
+use super::{InstallOutcome, Prerequisite, browser::apt_install};
 use crate::{Result, command, paths};
 use std::{fs, path::Path};
 
-pub(crate) const SERVERS: Part = Part {
+pub(crate) const SERVERS: Prerequisite = Prerequisite {
     name: "servers",
     about: "tests with PostgreSQL, object storage and a proxy",
     present: || missing_packages().is_empty() && has("versitygw", "--version"),
     install,
 };
 
-fn install() -> Result<Installed> {
+fn install() -> Result<InstallOutcome> {
     if !missing_packages().is_empty()
-        && let Installed::Manual(command) = apt_install(&missing_packages())?
+        && let InstallOutcome::Manual(command) = apt_install(&missing_packages())?
     {
         println!("  some tests are skipped until you run: {command}");
     }
@@ -24,7 +24,7 @@ fn install() -> Result<Installed> {
         go.args(["install", "-gcflags=all=-N -l -dwarf=false", "-ldflags=-s", S3_SERVER]);
         command::run(go.env("CGO_ENABLED", "0").env("GOBIN", paths::tools().join("bin")))?;
     }
-    Ok(Installed::Done)
+    Ok(InstallOutcome::Done)
 }
 
 /// Returns the missing Debian packages.

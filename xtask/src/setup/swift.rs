@@ -1,13 +1,13 @@
 //! Swift: the system's installation, or else Debian 13's in a chroot in the tools directory.
 
 use super::browser::apt_install;
-use super::{Installed, Part};
+use super::{InstallOutcome, Prerequisite};
 use crate::{Result, command, paths};
 use std::path::PathBuf;
 use std::process::Command;
 
-pub(crate) const SWIFT: Part =
-    Part { name: "swift", about: "Swift", present: || has_swift() || installed_marker().exists(), install };
+pub(crate) const SWIFT: Prerequisite =
+    Prerequisite { name: "swift", about: "Swift", present: || has_swift() || installed_marker().exists(), install };
 
 /// The Debian release whose `swiftlang` package is used.
 const RELEASE: &str = "trixie";
@@ -46,9 +46,9 @@ fn has_swift() -> bool {
     command::succeeds(command::program("swift").arg("--version"))
 }
 
-fn install() -> Result<Installed> {
+fn install() -> Result<InstallOutcome> {
     if !command::is_root() {
-        return Ok(Installed::Manual("sudo --preserve-env cargo xtask setup swift".into()));
+        return Ok(InstallOutcome::Manual("sudo --preserve-env cargo xtask setup swift".into()));
     }
     apt_install(&["debootstrap"])?;
     let system = chroot_dir();
@@ -60,7 +60,7 @@ fn install() -> Result<Installed> {
     command::run(&mut in_chroot(&["apt-get", "update", "--quiet"]))?;
     command::run(in_chroot(&["apt-get", "install", "--yes", "--quiet", "--no-install-recommends"]).args(PACKAGES))?;
     std::fs::write(installed_marker(), RELEASE)?;
-    Ok(Installed::Done)
+    Ok(InstallOutcome::Done)
 }
 
 fn in_chroot(line: &[&str]) -> Command {

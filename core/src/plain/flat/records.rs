@@ -15,11 +15,11 @@ use crate::{
 use alloc::{string::String, vec::Vec};
 
 /// A value that can be written to a response.
-pub(super) trait Put {
+pub(super) trait WriteResponse {
     fn put(&self, response: &mut Response);
 }
 
-impl<T: Put> Put for Option<T> {
+impl<T: WriteResponse> WriteResponse for Option<T> {
     fn put(&self, response: &mut Response) {
         self.is_some().put(response);
         if let Some(value) = self {
@@ -28,75 +28,75 @@ impl<T: Put> Put for Option<T> {
     }
 }
 
-impl<T: Put> Put for &[T] {
+impl<T: WriteResponse> WriteResponse for &[T] {
     fn put(&self, response: &mut Response) {
         (**self).put(response);
     }
 }
 
-impl<T: Put> Put for [T] {
+impl<T: WriteResponse> WriteResponse for [T] {
     fn put(&self, response: &mut Response) {
         response.len(self.len());
         self.iter().for_each(|value| value.put(response));
     }
 }
 
-impl Put for bool {
+impl WriteResponse for bool {
     fn put(&self, response: &mut Response) {
         response.byte(u8::from(*self));
     }
 }
 
-impl Put for u8 {
+impl WriteResponse for u8 {
     fn put(&self, response: &mut Response) {
         response.byte(*self);
     }
 }
 
 /// Encoded as 64 bits, like every number wider than a byte.
-impl Put for i16 {
+impl WriteResponse for i16 {
     fn put(&self, response: &mut Response) {
         response.number(i64::from(*self).cast_unsigned());
     }
 }
 
-impl Put for u16 {
+impl WriteResponse for u16 {
     fn put(&self, response: &mut Response) {
         response.number(u64::from(*self));
     }
 }
 
-impl Put for u32 {
+impl WriteResponse for u32 {
     fn put(&self, response: &mut Response) {
         response.number(u64::from(*self));
     }
 }
 
-impl Put for u64 {
+impl WriteResponse for u64 {
     fn put(&self, response: &mut Response) {
         response.number(*self);
     }
 }
 
-impl Put for &str {
+impl WriteResponse for &str {
     fn put(&self, response: &mut Response) {
         response.bytes(self.as_bytes());
     }
 }
 
-impl Put for String {
+impl WriteResponse for String {
     fn put(&self, response: &mut Response) {
         response.bytes(self.as_bytes());
     }
 }
 
-impl Put for Vec<u8> {
+impl WriteResponse for Vec<u8> {
     fn put(&self, response: &mut Response) {
         response.bytes(self);
     }
 }
 
-impl Put for Problem {
+impl WriteResponse for Problem {
     fn put(&self, response: &mut Response) {
         self.code.put(response);
         self.expected.put(response);
@@ -104,7 +104,7 @@ impl Put for Problem {
     }
 }
 
-impl Put for AnchorInfo {
+impl WriteResponse for AnchorInfo {
     fn put(&self, response: &mut Response) {
         self.name.put(response);
         self.demo.put(response);
@@ -114,7 +114,7 @@ impl Put for AnchorInfo {
     }
 }
 
-impl Put for Advanced {
+impl WriteResponse for Advanced {
     fn put(&self, response: &mut Response) {
         self.height.put(response);
         self.history_shown.put(response);
@@ -122,7 +122,7 @@ impl Put for Advanced {
     }
 }
 
-impl Put for Opened {
+impl WriteResponse for Opened {
     fn put(&self, response: &mut Response) {
         self.verdict.put(response);
         self.product.put(response);
@@ -133,7 +133,7 @@ impl Put for Opened {
     }
 }
 
-impl Put for ProductInfo {
+impl WriteResponse for ProductInfo {
     fn put(&self, response: &mut Response) {
         for text in self.texts() {
             text.put(response);
@@ -144,7 +144,7 @@ impl Put for ProductInfo {
     }
 }
 
-impl Put for MemberInfo {
+impl WriteResponse for MemberInfo {
     fn put(&self, response: &mut Response) {
         self.name_zh.put(response);
         self.name_en.put(response);
@@ -153,7 +153,7 @@ impl Put for MemberInfo {
     }
 }
 
-impl Put for LogEntry {
+impl WriteResponse for LogEntry {
     fn put(&self, response: &mut Response) {
         self.kind.0.put(response);
         self.day.0.put(response);
@@ -161,7 +161,7 @@ impl Put for LogEntry {
     }
 }
 
-impl Put for Verdict {
+impl WriteResponse for Verdict {
     fn put(&self, response: &mut Response) {
         self.overall.name().put(response);
         self.reasons.as_slice().put(response);
@@ -186,7 +186,7 @@ impl Put for Verdict {
     }
 }
 
-impl Put for Settled {
+impl WriteResponse for Settled {
     fn put(&self, response: &mut Response) {
         self.verdict.put(response);
         self.reading.put(response);
@@ -194,20 +194,20 @@ impl Put for Settled {
     }
 }
 
-impl Put for States {
+impl WriteResponse for States {
     fn put(&self, response: &mut Response) {
         [self.pack, self.unit, self.lot, self.product].iter().for_each(|state| state.put(response));
         self.effective.map(|state| state.name()).put(response);
     }
 }
 
-impl Put for StateCode {
+impl WriteResponse for StateCode {
     fn put(&self, response: &mut Response) {
         response.byte(self.0);
     }
 }
 
-impl Put for Issuer {
+impl WriteResponse for Issuer {
     fn put(&self, response: &mut Response) {
         self.member.0.put(response);
         self.role.0.put(response);
@@ -217,14 +217,14 @@ impl Put for Issuer {
     }
 }
 
-impl Put for Many {
+impl WriteResponse for Many {
     fn put(&self, response: &mut Response) {
         self.verdicts.as_slice().put(response);
         self.contents.as_slice().put(response);
     }
 }
 
-impl Put for Contents {
+impl WriteResponse for Contents {
     fn put(&self, response: &mut Response) {
         self.unit.sscc.digits().put(response);
         self.unit.generation.put(response);
@@ -234,7 +234,7 @@ impl Put for Contents {
     }
 }
 
-impl Put for Scan {
+impl WriteResponse for Scan {
     fn put(&self, response: &mut Response) {
         let (result, code, readings) = scan_parts(self);
         result.put(response);
@@ -243,7 +243,7 @@ impl Put for Scan {
     }
 }
 
-impl Put for Reading {
+impl WriteResponse for Reading {
     fn put(&self, response: &mut Response) {
         let names = ScanIdentifiers::of(&self.target);
         names.level.name().put(response);

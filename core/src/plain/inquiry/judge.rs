@@ -10,7 +10,7 @@ use alloc::string::String;
 
 /// The quality of a response. Certified ranks above rejected, and fresh above old.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Rank {
+pub(super) enum ResponseRank {
     /// The response proves nothing.
     Refused,
     /// Certified, but either too old or unable to resolve an ambiguous scan.
@@ -21,7 +21,7 @@ pub(super) enum Rank {
     Newest,
 }
 
-impl Rank {
+impl ResponseRank {
     pub(super) fn of(verdict: &verdict::Verdict) -> Self {
         let trust = verdict.trust.name();
         let is_signed = matches!(trust, "quorum" | "needs-newer-client");
@@ -42,18 +42,18 @@ impl Rank {
 
 /// Returns the reason code for trying another node, or `None` if no node can do better.
 pub(super) fn retry_reason(verdict: &verdict::Verdict) -> Option<&'static str> {
-    let is_open = Rank::of(verdict) < Rank::Newest;
+    let is_open = ResponseRank::of(verdict) < ResponseRank::Newest;
     is_open.then(|| verdict.reasons.first().copied().unwrap_or(verdict.trust.name()))
 }
 
 /// The evaluation of a node's response.
 #[derive(Debug)]
-pub(super) struct Evaluation {
-    pub(super) rank: Rank,
+pub(super) struct ResponseEvaluation {
+    pub(super) rank: ResponseRank,
     /// `None` if the response does not answer the query.
     pub(super) finding: Option<Finding>,
     /// The reason code for trying another node.
-    pub(super) doubt: Option<&'static str>,
+    pub(super) retry_reason: Option<&'static str>,
 }
 
 /// Verifies one scan against a proof, bucket or bundle, depending on the message type.

@@ -17,13 +17,13 @@ pub struct Question {
     pub url: String,
     /// The JSON body of a POST request, or `None` for a GET.
     pub body: Option<Vec<u8>>,
-    /// Maximum response size in bytes. Report a longer response as [`Reply::Broken`](super::Reply::Broken).
+    /// Maximum response size in bytes. Report a longer response as [`ControlReply::Broken`](super::Reply::Broken).
     pub most_bytes: u32,
 }
 
 /// A query to a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Query {
+pub(super) enum NodeQuery {
     /// An update to the node's newest header.
     Update,
     /// The packs that share the first `bits` path bits with the scanned pack. `step` counts bucket requests to this
@@ -41,7 +41,7 @@ pub(super) enum Query {
     Notice { product: String, lot: Option<String> },
 }
 
-impl Query {
+impl NodeQuery {
     /// The shortest prefix, which covers all packs of a product.
     pub(super) const MIN_BITS: u8 = 32;
 
@@ -51,7 +51,7 @@ impl Query {
     }
 
     /// Returns the same query with a longer prefix, if the node requested one and it still hides the pack.
-    pub(super) fn longer(&self, refusal: Option<&str>, wanted: Option<u32>) -> Option<Self> {
+    pub(super) fn with_longer_prefix(&self, refusal: Option<&str>, wanted: Option<u32>) -> Option<Self> {
         let Self::Bucket { scan, product, bits, step } = self else { return None };
         let wanted = wanted.map_or(Some(bits + STEP_BITS), |wanted| u8::try_from(wanted).ok())?;
         let is_hidden = (bits + 1..=MAX_PREFIX_BITS).contains(&wanted);
@@ -71,8 +71,8 @@ impl Query {
 
     /// Builds the HTTP request, based on the client's current height.
     pub(super) fn question(&self, client: &Client, node: &str) -> Question {
-        let have = client.height().to_string();
-        let have = ("have", have.as_str());
+        let known_height = client.height().to_string();
+        let have = ("have", known_height.as_str());
         match self {
             Self::Update => {
                 let size = client.history_size().to_string();
@@ -102,9 +102,9 @@ impl Question {
         Self { node: node.into(), url, body: None, most_bytes: MAX_RESPONSE_BYTES }
     }
 
-    fn post(node: &str, path: &str, codes: &[String], have: u64) -> Self {
+    fn post(node: &str, path: &str, codes: &[String], known_height: u64) -> Self {
         let codes: Vec<String> = codes.iter().map(|code| json_text(code)).collect();
-        let body = format!("{{\"codes\":[{}],\"have\":{have}}}", codes.join(","));
+        let body = format!("{{\"codes\":[{}],\"have\":{known_height}}}", codes.join(","));
         Self { body: Some(body.into_bytes()), ..Self::get(node, path, &[]) }
     }
 }
@@ -161,11 +161,11 @@ mod tests {
     #[test]
     fn a_longer_prefix_is_sent_while_it_hides_the_pack() {
         let bits = |wanted: Option<u32>| {
-            let mut query = Some(Query::bucket(String::new(), String::new()));
+            let mut query = Some(NodeQuery::bucket(String::new(), String::new()));
             let mut sent = Vec::new();
-            while let Some(Query::Bucket { bits, .. }) = &query {
+            while let Some(NodeQuery::Bucket { bits, .. }) = &query {
                 sent.push(*bits);
-                query = query.and_then(|query| query.longer(Some("proof.bucket-size"), wanted));
+                query = query.and_then(|query| query.with_longer_prefix(Some("proof.bucket-size"), wanted));
             }
             sent
         };
@@ -174,12 +174,15 @@ mod tests {
         for wanted in [0, 31, 32, 57, 64, 288, u32::MAX] {
             assert_eq!(bits(Some(wanted)), [32], "{wanted}");
         }
-        let mut query = Query::bucket(String::new(), String::new());
+        let mut query = NodeQuery::bucket(String::new(), String::new());
         for wanted in 33..=38 {
-            query = query.longer(Some("proof.bucket-size"), Some(wanted)).expect("a step");
+            query = query.with_longer_prefix(Some("proof.bucket-size"), Some(wanted)).expect("a step");
         }
-        assert_eq!(query.longer(Some("proof.bucket-size"), Some(39)), None);
-        assert_eq!(Query::Update.longer(Some("proof.bucket-size"), None), None);
-        assert_eq!(Query::bucket(String::new(), String::new()).longer(Some("proof.bucket"), Some(40)), None);
+        assert_eq!(query.with_longer_prefix(Some("proof.bucket-size"), Some(39)), None);
+        assert_eq!(NodeQuery::Update.with_longer_prefix(Some("proof.bucket-size"), None), None);
+        assert_eq!(
+            NodeQuery::bucket(String::new(), String::new()).with_longer_prefix(Some("proof.bucket"), Some(40)),
+            None
+        );
     }
 }

@@ -2,8 +2,8 @@
 
 use super::{
     Finding,
-    judge::{Evaluation, Rank, judge, retry_reason},
-    question::Query,
+    judge::{ResponseEvaluation, ResponseRank, judge, retry_reason},
+    question::NodeQuery,
 };
 use crate::{
     plain::{Client, Opened, Problem, Reading, policy, read_scan, scan_codes, scan_parts},
@@ -62,28 +62,28 @@ impl ScanLookup {
     }
 
     /// Returns the first query to send to a node.
-    pub(super) fn first_query(&self, client: &Client) -> Option<Query> {
-        let has_bucket = || client.bucket_prefix(&self.text, Query::MIN_BITS).is_some();
+    pub(super) fn first_query(&self, client: &Client) -> Option<NodeQuery> {
+        let has_bucket = || client.bucket_prefix(&self.text, NodeQuery::MIN_BITS).is_some();
         match self.lookup {
             LookupMode::Bucket | LookupMode::BucketOnly if has_bucket() => {
-                Some(Query::bucket(self.text.clone(), self.product()))
+                Some(NodeQuery::bucket(self.text.clone(), self.product()))
             }
-            LookupMode::Bundle if self.codes.len() == 1 => Some(Query::Bundle { code: self.text.clone() }),
+            LookupMode::Bundle if self.codes.len() == 1 => Some(NodeQuery::Bundle { code: self.text.clone() }),
             LookupMode::Bucket | LookupMode::Exact | LookupMode::Bundle => Some(self.exact()),
             LookupMode::BucketOnly | LookupMode::Carried => None,
         }
     }
 
     /// Returns the query to send if a node's bucket is unusable.
-    pub(super) fn fallback_query(&self, query: &Query) -> Option<Query> {
-        let is_allowed = self.lookup == LookupMode::Bucket && matches!(query, Query::Bucket { .. });
+    pub(super) fn fallback_query(&self, query: &NodeQuery) -> Option<NodeQuery> {
+        let is_allowed = self.lookup == LookupMode::Bucket && matches!(query, NodeQuery::Bucket { .. });
         is_allowed.then(|| self.exact())
     }
 
     /// Returns a follow-up query for the chosen reading's names, since a proof for several codes has none.
-    pub(super) fn names_query(&self, query: &Query, found: &Finding) -> Option<Query> {
-        let is_wanted = self.lookup == LookupMode::Bundle && matches!(query, Query::Proofs { .. });
-        found.code.clone().filter(|_| is_wanted).map(|code| Query::Names { code })
+    pub(super) fn names_query(&self, query: &NodeQuery, found: &Finding) -> Option<NodeQuery> {
+        let is_wanted = self.lookup == LookupMode::Bundle && matches!(query, NodeQuery::Proofs { .. });
+        found.code.clone().filter(|_| is_wanted).map(|code| NodeQuery::Names { code })
     }
 
     /// Verifies a node's bundle and returns its proved contents.
@@ -91,26 +91,36 @@ impl ScanLookup {
         judge(client, code, bundle, now_ms, &self.policy).1.opened
     }
 
-    pub(super) fn judge(&self, client: &mut Client, query: &Query, response: &[u8], now_ms: u64) -> Evaluation {
+    pub(super) fn judge(
+        &self,
+        client: &mut Client,
+        query: &NodeQuery,
+        response: &[u8],
+        now_ms: u64,
+    ) -> ResponseEvaluation {
         let (verdict, finding) = judge(client, &self.text, response, now_ms, &self.policy);
-        let rank = Rank::of(&verdict);
+        let rank = ResponseRank::of(&verdict);
         let lookup = match query {
-            Query::Bucket { .. } => "bucket",
-            Query::Bundle { .. } => "bundle",
+            NodeQuery::Bucket { .. } => "bucket",
+            NodeQuery::Bundle { .. } => "bundle",
             _ => "exact",
         };
         // A bucket covers only the code exactly as typed, but the pack may be registered in a different letter case.
-        let is_other = lookup == "bucket" && self.codes.len() > 1 && rank > Rank::Refused && !fits(&verdict);
+        let is_other = lookup == "bucket" && self.codes.len() > 1 && rank > ResponseRank::Refused && !fits(&verdict);
         if is_other {
-            return Evaluation { rank, finding: None, doubt: None };
+            return ResponseEvaluation { rank, finding: None, retry_reason: None };
         }
-        Evaluation { rank, finding: Some(Finding { lookup: Some(lookup), ..finding }), doubt: retry_reason(&verdict) }
+        ResponseEvaluation {
+            rank,
+            finding: Some(Finding { lookup: Some(lookup), ..finding }),
+            retry_reason: retry_reason(&verdict),
+        }
     }
 
     /// Returns the result from the carried proof or the scan alone. It is empty if a proof is needed and there is none.
     pub(super) fn without_nodes(&self, client: &mut Client, now_ms: u64) -> Finding {
-        let is_alone = !self.is_carried() && (self.codes.is_empty() || client.0.forked_at().is_some());
-        if is_alone {
+        let needs_no_proof = !self.is_carried() && (self.codes.is_empty() || client.0.forked_at().is_some());
+        if needs_no_proof {
             return judge(client, &self.text, &[], now_ms, &self.policy).1;
         }
         let Some(carried) = &self.carried else { return Finding::default() };
@@ -120,10 +130,10 @@ impl ScanLookup {
     }
 
     /// Builds the exact query. A scan with one reading is sent unchanged.
-    fn exact(&self) -> Query {
+    fn exact(&self) -> NodeQuery {
         match self.codes.as_slice() {
-            [_] => Query::Proof { code: self.text.clone() },
-            codes => Query::Proofs { codes: codes.to_vec() },
+            [_] => NodeQuery::Proof { code: self.text.clone() },
+            codes => NodeQuery::Proofs { codes: codes.to_vec() },
         }
     }
 

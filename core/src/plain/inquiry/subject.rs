@@ -2,8 +2,8 @@
 
 use super::{
     Finding,
-    judge::{Evaluation, Rank, retry_reason},
-    question::Query,
+    judge::{ResponseEvaluation, ResponseRank, retry_reason},
+    question::NodeQuery,
     scan_lookup::ScanLookup,
 };
 use crate::{
@@ -14,7 +14,7 @@ use alloc::{string::String, vec::Vec};
 
 /// The subject of an inquiry.
 #[derive(Clone, Debug)]
-pub(super) enum Subject {
+pub(super) enum InquiryTarget {
     /// One scan.
     Scan(ScanLookup),
     /// Several scans, and the codes of the readable ones.
@@ -23,7 +23,7 @@ pub(super) enum Subject {
     Recall { product: String, lot: Option<String> },
 }
 
-impl Subject {
+impl InquiryTarget {
     pub(super) fn scans(texts: &[String], purpose: &str) -> Result<Self, Problem> {
         let is_read = |text: &&String| scan_parts(&read_scan(text, false)).0 == "read";
         let codes = texts.iter().filter(is_read).cloned().collect();
@@ -57,24 +57,32 @@ impl Subject {
     }
 
     /// Returns the first query to send to a node, or `None` if the lookup mode allows none.
-    pub(super) fn first_query(&self, client: &Client) -> Option<Query> {
+    pub(super) fn first_query(&self, client: &Client) -> Option<NodeQuery> {
         match self {
             Self::Scan(scan) => scan.first_query(client),
-            Self::Scans { codes, .. } => Some(Query::Proofs { codes: codes.clone() }),
-            Self::Recall { product, lot } => Some(Query::Notice { product: product.clone(), lot: lot.clone() }),
+            Self::Scans { codes, .. } => Some(NodeQuery::Proofs { codes: codes.clone() }),
+            Self::Recall { product, lot } => Some(NodeQuery::Notice { product: product.clone(), lot: lot.clone() }),
         }
     }
 
-    pub(super) fn judge(&self, client: &mut Client, query: &Query, response: &[u8], now_ms: u64) -> Evaluation {
+    pub(super) fn judge(
+        &self,
+        client: &mut Client,
+        query: &NodeQuery,
+        response: &[u8],
+        now_ms: u64,
+    ) -> ResponseEvaluation {
         match self {
             Self::Scan(scan) => scan.judge(client, query, response, now_ms),
             Self::Scans { texts, policy, .. } => judge_many(client, texts, response, now_ms, policy),
             Self::Recall { product, lot } => match client.verify_notice(product, lot.as_deref(), response, now_ms) {
                 Ok(recalled) => {
                     let finding = Finding { recalled: Some(recalled), ..Finding::default() };
-                    Evaluation { rank: Rank::Newest, finding: Some(finding), doubt: None }
+                    ResponseEvaluation { rank: ResponseRank::Newest, finding: Some(finding), retry_reason: None }
                 }
-                Err(problem) => Evaluation { rank: Rank::Refused, finding: None, doubt: Some(problem.code) },
+                Err(problem) => {
+                    ResponseEvaluation { rank: ResponseRank::Refused, finding: None, retry_reason: Some(problem.code) }
+                }
             },
         }
     }
@@ -93,14 +101,14 @@ impl Subject {
 }
 
 /// Evaluates a proof for several scans. Its rank is that of its worst verdict.
-fn judge_many(client: &mut Client, scans: &[String], proof: &[u8], now_ms: u64, policy: &Policy) -> Evaluation {
+fn judge_many(client: &mut Client, scans: &[String], proof: &[u8], now_ms: u64, policy: &Policy) -> ResponseEvaluation {
     let many = client.judge_many(scans, proof, now_ms, policy);
     let checked = many.verdicts.iter().filter(|verdict| verdict.trust != Trust::NotChecked);
-    let worst = checked.min_by_key(|verdict| Rank::of(verdict));
+    let worst = checked.min_by_key(|verdict| ResponseRank::of(verdict));
     let finding = Finding { many: Some(Many::from(&many)), lookup: Some("exact"), ..Finding::default() };
-    Evaluation {
-        rank: worst.map_or(Rank::Newest, Rank::of),
+    ResponseEvaluation {
+        rank: worst.map_or(ResponseRank::Newest, ResponseRank::of),
         finding: Some(finding),
-        doubt: worst.and_then(retry_reason),
+        retry_reason: worst.and_then(retry_reason),
     }
 }

@@ -44,6 +44,7 @@ pub struct Outcome {
 /// The classification of an alert. As in EMVS, an alert is only a potential suspicion until it is classified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
+#[schemars(rename = "What")]
 pub enum AlertOutcomeKind {
     /// A handling error, such as a double scan or wrong data.
     Procedural,
@@ -67,6 +68,7 @@ pub struct Alerts {
 /// A request to record an alert's outcome.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "SettledAlert")]
 pub struct NewAlertOutcome {
     /// The kind of outcome.
     pub outcome: AlertOutcomeKind,

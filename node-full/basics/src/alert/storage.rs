@@ -16,7 +16,7 @@ use crate::{
     code::Code,
     error::{NodeError, Result},
     keyring,
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use serde_json::Value;
@@ -66,7 +66,7 @@ impl Alert {
     }
 
     /// Returns the rows that store the alert, or none if an identical one was raised within the last hour.
-    pub fn changes_unless_duplicate(&self, rows: &dyn Rows) -> Result<Vec<Change>> {
+    pub fn changes_unless_duplicate(&self, rows: &dyn RowStore) -> Result<Vec<RowChange>> {
         let digest = self.digest();
         let known = rows.get(DEDUP, &digest)?;
         let time = known.as_deref().and_then(<[u8]>::first_chunk).map_or(0, |time| u64::from_be_bytes(*time));
@@ -79,18 +79,18 @@ impl Alert {
     }
 
     /// Builds the row used to detect duplicates.
-    fn dedup_row(&self, digest: &[u8; 32]) -> Change {
+    fn dedup_row(&self, digest: &[u8; 32]) -> RowChange {
         let value = [&self.time_ms.to_be_bytes()[..], self.id.as_bytes()].concat();
-        Change { table: DEDUP, key: digest.to_vec(), value: Some(value) }
+        RowChange { table: DEDUP, key: digest.to_vec(), value: Some(value) }
     }
 
     /// Returns the rows that store the alert.
-    pub fn changes(&self) -> Result<Vec<Change>> {
+    pub fn changes(&self) -> Result<Vec<RowChange>> {
         let value = serde_json::to_vec(self).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?;
         let is_open = self.outcome.is_none();
         Ok(vec![
-            Change { table: TABLE, key: self.id.clone().into_bytes(), value: Some(value) },
-            Change { table: OPEN, key: open_key(&self.cause, &self.id), value: is_open.then(Vec::new) },
+            RowChange { table: TABLE, key: self.id.clone().into_bytes(), value: Some(value) },
+            RowChange { table: OPEN, key: open_key(&self.cause, &self.id), value: is_open.then(Vec::new) },
         ])
     }
 
@@ -101,18 +101,18 @@ impl Alert {
 }
 
 /// Returns the IDs of unresolved alerts, newest first.
-pub fn open(rows: &dyn Rows) -> Result<Vec<Vec<u8>>> {
+pub fn unresolved_ids(rows: &dyn RowStore) -> Result<Vec<Vec<u8>>> {
     let open = rows.from(OPEN, &[], usize::MAX)?;
     let name = |key: &[u8]| key.splitn(2, |byte| *byte == 0).nth(1).map(<[u8]>::to_vec);
-    let mut names: Vec<Vec<u8>> = open.iter().filter_map(|(key, _)| name(key)).collect();
-    names.sort_unstable_by(|one, other| other.cmp(one));
-    Ok(names)
+    let mut ids: Vec<Vec<u8>> = open.iter().filter_map(|(key, _)| name(key)).collect();
+    ids.sort_unstable_by(|one, other| other.cmp(one));
+    Ok(ids)
 }
 
 /// Adds a public submission to the inbox and returns its ID, or the ID of a recent duplicate. A later duplicate becomes
 /// a new alert, because several people may report the same copied code. Fails while too many alerts with this cause are
 /// unresolved, so that flooding cannot fill the disk.
-pub fn submit(rows: &dyn Rows, alert: &Alert) -> Result<String> {
+pub fn submit(rows: &dyn RowStore, alert: &Alert) -> Result<String> {
     let digest = alert.digest();
     let known = rows.get(DEDUP, &digest)?;
     if let Some((time, id)) = known.as_deref().and_then(<[u8]>::split_first_chunk::<8>)

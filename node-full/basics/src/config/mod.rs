@@ -3,13 +3,13 @@
 mod servers;
 mod timeouts;
 
-pub use servers::{Objects, Postgres, ServerRole};
-pub use timeouts::{Seconds, Timeouts};
+pub use servers::{ObjectStoreConfig, PostgresConfig, ServerRole};
+pub use timeouts::{TimeoutSeconds, Timeouts};
 
 use crate::{
     code::Code,
     error::{NodeError, Result},
-    folder::{self, Folder},
+    folder::{self, DataFolder},
 };
 use medproof_core::identity::MemberId;
 use serde::{Deserialize, Serialize};
@@ -20,31 +20,31 @@ use std::{net::SocketAddr, path::PathBuf};
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
     /// The member that the node signs events for.
-    pub member: Member,
+    pub member: MemberConfig,
     /// The HTTP API and web pages.
-    pub api: Api,
+    pub api: ApiConfig,
     /// The consensus network.
-    pub consensus: Consensus,
+    pub consensus: ConsensusConfig,
     /// The ledger file.
     pub store: Store,
     /// Patients' records.
-    pub records: Records,
+    pub records: RecordsConfig,
     /// The member's own login service.
     #[serde(skip_serializing_if = "Login::is_default")]
     pub login: Login,
     /// The witnesses that cosign the log's checkpoints.
     #[serde(rename = "witness", skip_serializing_if = "Vec::is_empty")]
-    pub witnesses: Vec<Witness>,
+    pub witnesses: Vec<WitnessConfig>,
     /// The database for reports and queries.
-    pub postgres: Option<Postgres>,
+    pub postgres: Option<PostgresConfig>,
     /// The object storage for blocks, tiles, snapshots and EPCIS events.
-    pub objects: Option<Objects>,
+    pub objects: Option<ObjectStoreConfig>,
 }
 
 /// A witness that implements C2SP tlog-witness.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct Witness {
+pub struct WitnessConfig {
     /// Its address, without `/add-checkpoint`.
     pub url: String,
     /// Its verifier key: `name+hash+base64`.
@@ -54,7 +54,7 @@ pub struct Witness {
 /// The member that the node signs events for.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Member {
+pub struct MemberConfig {
     /// The member's number on the ledger.
     pub number: u32,
     /// The lane of this system, below 16,384; two systems with one key need two lanes.
@@ -66,7 +66,7 @@ pub struct Member {
 /// Settings for the HTTP API and web pages.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Api {
+pub struct ApiConfig {
     /// The listen address.
     pub listen: SocketAddr,
     /// The certificate chain, PEM. Needed, with the key, for an address that is not loopback.
@@ -83,7 +83,7 @@ pub struct Api {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub webhook_hosts: Vec<String>,
     /// The rate limits.
-    pub limits: Quotas,
+    pub limits: RateLimits,
     /// The request timeouts.
     #[serde(skip_serializing_if = "Timeouts::is_default")]
     pub timeouts: Timeouts,
@@ -93,7 +93,7 @@ pub struct Api {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 #[expect(clippy::exhaustive_structs, reason = "a configuration has these fields")]
-pub struct Quotas {
+pub struct RateLimits {
     /// Pages, headers, health.
     pub light: u32,
     /// Proofs and queries.
@@ -109,7 +109,7 @@ pub struct Quotas {
 /// Settings for the consensus network.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Consensus {
+pub struct ConsensusConfig {
     /// The consensus engine's listen address.
     pub listen: SocketAddr,
     /// The other nodes: `name@host:port`.
@@ -127,7 +127,7 @@ pub struct Store {
 /// Patients' records.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Records {
+pub struct RecordsConfig {
     /// The window, in minutes, within which a record's commitment is sent to the ledger at a random time.
     pub window_minutes: u32,
     /// The retention period: the number of days after a patient's newest record during which their data cannot be
@@ -160,7 +160,7 @@ impl Login {
     }
 }
 
-impl Member {
+impl MemberConfig {
     /// Returns the member's ledger id.
     pub const fn id(&self) -> MemberId {
         MemberId(self.number)
@@ -179,7 +179,7 @@ impl Config {
     }
 
     /// Loads the configuration from the data folder, or the defaults if there is none.
-    pub fn load(folder: &Folder) -> Result<Self> {
+    pub fn load(folder: &DataFolder) -> Result<Self> {
         let path = folder.config();
         if !path.exists() {
             return Ok(Self::default());
@@ -193,20 +193,20 @@ impl Config {
     }
 
     /// Saves the configuration to the data folder.
-    pub fn save(&self, folder: &Folder) -> Result {
+    pub fn save(&self, folder: &DataFolder) -> Result {
         let path = folder.config();
         let text = toml::to_string(self).map_err(|cause| NodeError::invalid_file(&path, cause))?;
         folder::write_public(&path, text.as_bytes())
     }
 }
 
-impl Default for Member {
+impl Default for MemberConfig {
     fn default() -> Self {
         Self { number: 1, lane: 0, site: OWN_SITE }
     }
 }
 
-impl Default for Api {
+impl Default for ApiConfig {
     fn default() -> Self {
         let listen = SocketAddr::from(([127, 0, 0, 1], 7410));
         Self {
@@ -217,19 +217,19 @@ impl Default for Api {
             web_dir: None,
             android_app: None,
             webhook_hosts: Vec::new(),
-            limits: Quotas::default(),
+            limits: RateLimits::default(),
             timeouts: Timeouts::default(),
         }
     }
 }
 
-impl Default for Quotas {
+impl Default for RateLimits {
     fn default() -> Self {
         Self { light: 30_000, query: 12_000, change: 6_000, report: 60, exact: 60 }
     }
 }
 
-impl Default for Consensus {
+impl Default for ConsensusConfig {
     fn default() -> Self {
         Self { listen: SocketAddr::from(([127, 0, 0, 1], 7411)), peers: Vec::new() }
     }
@@ -241,7 +241,7 @@ impl Default for Store {
     }
 }
 
-impl Default for Records {
+impl Default for RecordsConfig {
     fn default() -> Self {
         Self { window_minutes: 15, keep_days: 3_650 }
     }
@@ -276,8 +276,8 @@ mod tests {
 
     #[test]
     fn round_trips_and_reports_unknown_fields() {
-        let place = tempfile::tempdir().expect("a folder");
-        let folder = Folder::new(place.path());
+        let temp_dir = tempfile::tempdir().expect("a folder");
+        let folder = DataFolder::new(temp_dir.path());
         assert_eq!(Config::load(&folder), Ok(Config::default()));
         let config = Config { store: Store { cache_mib: 7 }, ..Config::default() };
         config.save(&folder).expect("written");
@@ -290,8 +290,8 @@ mod tests {
 
     #[test]
     fn invalid_value_is_reported_with_its_line() {
-        let place = tempfile::tempdir().expect("a folder");
-        let folder = Folder::new(place.path());
+        let temp_dir = tempfile::tempdir().expect("a folder");
+        let folder = DataFolder::new(temp_dir.path());
         for (text, line) in [
             ("store = 1", 1),
             ("# 配置\r\n[store]\r\n\r\ncache_mib = \"64\"\r\n", 4),
@@ -305,8 +305,8 @@ mod tests {
 
     #[test]
     fn rejects_reserved_lanes() {
-        let place = tempfile::tempdir().expect("a folder");
-        let folder = Folder::new(place.path());
+        let temp_dir = tempfile::tempdir().expect("a folder");
+        let folder = DataFolder::new(temp_dir.path());
         for (lane, found) in
             [(0, None), (16_383, None), (16_384, Some("node.member.lane")), (32_768, Some("node.member.lane"))]
         {

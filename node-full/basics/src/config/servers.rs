@@ -17,7 +17,7 @@ pub enum ServerRole {
 /// A PostgreSQL database.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct Postgres {
+pub struct PostgresConfig {
     /// `postgresql://user@host:port/database`.
     pub url: String,
     /// A reader keeps no index of packs on its own disk.
@@ -32,7 +32,7 @@ pub struct Postgres {
 /// An S3 bucket, or a folder.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct Objects {
+pub struct ObjectStoreConfig {
     /// `s3://bucket/prefix`, or the full path of a folder.
     pub url: String,
     /// A reader stores nothing there but its own EPCIS events.
@@ -54,7 +54,7 @@ pub struct Objects {
     pub keep_days: Option<u32>,
 }
 
-impl Objects {
+impl ObjectStoreConfig {
     /// Returns the interval between uploads.
     pub fn pause(&self) -> Duration {
         Duration::from_secs(self.every_seconds.map_or(10, |seconds| seconds.get().into()))

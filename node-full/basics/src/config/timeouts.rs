@@ -8,20 +8,20 @@ use std::{num::NonZeroU8, time::Duration};
 #[serde(default, deny_unknown_fields)]
 pub struct Timeouts {
     /// The timeout for the TLS handshake, for request headers, and between requests.
-    pub header_s: Seconds,
+    pub header_s: TimeoutSeconds,
     /// The timeout for a request body.
-    pub body_s: Seconds,
+    pub body_s: TimeoutSeconds,
     /// The timeout for the client to read the next byte of a response.
-    pub write_s: Seconds,
+    pub write_s: TimeoutSeconds,
     /// The timeout for the ledger to record a change. Clients must wait longer than this.
-    pub change_s: Seconds,
+    pub change_s: TimeoutSeconds,
 }
 
 /// A timeout of 1 to 255 seconds. Zero would reject every request, and a much longer one would let slow clients hold
 /// all connections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(try_from = "i64")]
-pub struct Seconds(NonZeroU8);
+pub struct TimeoutSeconds(NonZeroU8);
 
 impl Timeouts {
     /// Returns true if nothing was set. The section is then not saved, so that older versions can still read the file.
@@ -30,7 +30,7 @@ impl Timeouts {
     }
 }
 
-impl Seconds {
+impl TimeoutSeconds {
     /// Converts to a `Duration`.
     pub const fn duration(self) -> Duration {
         Duration::from_secs(self.0.get() as u64)
@@ -43,12 +43,12 @@ impl Seconds {
 
 impl Default for Timeouts {
     fn default() -> Self {
-        let [header_s, body_s, write_s, change_s] = [10, 15, 20, 20].map(Seconds::saturating_new);
+        let [header_s, body_s, write_s, change_s] = [10, 15, 20, 20].map(TimeoutSeconds::saturating_new);
         Self { header_s, body_s, write_s, change_s }
     }
 }
 
-impl TryFrom<i64> for Seconds {
+impl TryFrom<i64> for TimeoutSeconds {
     type Error = &'static str;
 
     fn try_from(count: i64) -> Result<Self, Self::Error> {

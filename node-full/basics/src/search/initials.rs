@@ -34,8 +34,8 @@ fn romanize(name: &str, write: fn(Pinyin) -> &'static str) -> BTreeSet<String> {
         .map(|(sound, own)| sound.map_or_else(|| own.to_lowercase().to_string(), |sound| write(sound).to_owned()));
     let first = letters.next().unwrap_or_default();
     let rest: String = letters.collect();
-    let readings = name.chars().next().and_then(|first| first.to_pinyin_multi());
-    let others = readings.into_iter().flatten().map(|sound| write(sound).to_owned());
+    let pronunciations = name.chars().next().and_then(|first| first.to_pinyin_multi());
+    let others = pronunciations.into_iter().flatten().map(|sound| write(sound).to_owned());
     others.chain([first]).map(|first| first + &rest).collect()
 }
 

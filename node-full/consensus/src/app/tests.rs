@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::memory::{MemoryChain, key, now, set};
-use crate::{chain::StoredProposal, engine::context::Vote, pace::PeerTips};
+use crate::{chain::StoredProposal, engine::context::Vote, pace::ClaimedPeerHeight};
 use arc_malachitebft_app::types::core::{NilOrVal, VoteType};
 use arc_malachitebft_signing::Verifier;
 use ed25519_dalek::{Signer, SigningKey};
@@ -13,7 +13,7 @@ const ROUND_0: EngineRound = EngineRound::ZERO;
 const ROUND_1: EngineRound = EngineRound::Some(1);
 
 struct Fixture {
-    app: App<MemoryChain>,
+    app: ConsensusApp<MemoryChain>,
     chain: Arc<MemoryChain>,
     /// The validator keys, in the order of the set.
     keys: Vec<SigningKey>,
@@ -25,30 +25,30 @@ fn public(key: &SigningKey) -> PublicKey {
 }
 
 /// Builds a follower at height 1 of a chain with four validators.
-async fn case() -> Fixture {
+async fn fixture() -> Fixture {
     let chain = MemoryChain::new(vec![(1, set([1, 2, 3, 4]))]);
     let mut keys: Vec<_> = (1..=4).map(key).collect();
     keys.sort_by_key(public);
     let (network, _network) = mpsc::channel(64);
     let witness = Arc::new(Mutex::new(VerifiedVotes::default()));
     let next = chain.next().await.expect("a next height");
-    let mut app = App {
+    let mut app = ConsensusApp {
         chain: Arc::clone(&chain),
         verifier: StrictVerifier::new(chain.chain_id(), Arc::clone(&witness)),
-        witness,
+        verified_votes: witness,
         signer: None,
         absences: AbsenceTracker::default(),
         max_body_bytes: 1 << 20,
         network,
         events: TxEvent::new(),
-        tips: Arc::new(PeerTips::new(Duration::from_secs(10))),
+        tips: Arc::new(ClaimedPeerHeight::new(Duration::from_secs(10))),
         height: next.height.into(),
         validators: next.set.clone().into(),
-        candidates: Candidates::default(),
-        streams: Streams::new(1 << 20),
+        candidates: CandidateBlocks::default(),
+        streams: StreamAssembler::new(1 << 20),
         gossip_limiter: GossipRateLimiter::new(),
         synced: false,
-        pace: tokio::task::JoinSet::new(),
+        pacer_task: tokio::task::JoinSet::new(),
     };
     app.begin(next).await.expect("begins");
     Fixture { app, chain, keys, _network }
@@ -97,7 +97,7 @@ impl Fixture {
     async fn prevote(&mut self, count: usize, round: EngineRound, block: &Block) {
         for key in &self.keys[..count] {
             let value = NilOrVal::Val(HeaderHash(block.header.hash()));
-            let (kind, height, address) = (VoteType::Prevote, self.app.height, Address(public(key)));
+            let (kind, height, address) = (VoteType::Prevote, self.app.height, ValidatorAddress(public(key)));
             let signature = self.sign(key, VoteKind::Prevote, round, -1, block);
             let vote = Vote { kind, height, round, value, address };
             let result = self.app.verifier.verify_signed_vote(&vote, &signature, &address.0).await;
@@ -109,7 +109,7 @@ impl Fixture {
         self.app.on_round_started(self.app.height, round).await.expect("starts")
     }
 
-    fn origins(&self) -> Vec<Origin> {
+    fn origins(&self) -> Vec<BlockOrigin> {
         self.chain.checks.lock().unwrap().drain(..).map(|(_, origin)| origin).collect()
     }
 }
@@ -126,33 +126,33 @@ fn long_ago() -> UnixMillis {
 
 #[tokio::test]
 async fn a_lock_older_than_the_time_bound_is_voted_for() {
-    let mut case = case().await;
+    let mut case = fixture().await;
     let block = case.block(long_ago());
     assert_eq!(case.stream(&block, ROUND_0, EngineRound::Nil).await, None, "too old when it first comes");
-    assert_eq!(case.origins(), [Origin::First]);
+    assert_eq!(case.origins(), [BlockOrigin::First]);
     case.prevote(3, ROUND_0, &block).await;
     let answer = case.stream(&block, ROUND_1, ROUND_0).await.expect("voted for");
     assert_eq!((answer.round, answer.valid_round, answer.validity), (ROUND_1, ROUND_0, Validity::Valid));
-    assert_eq!(case.origins(), [Origin::Locked]);
+    assert_eq!(case.origins(), [BlockOrigin::Locked]);
 }
 
 #[tokio::test]
 async fn claimed_lock_without_prevote_quorum_does_not_skip_the_time_check() {
-    let mut case = case().await;
+    let mut case = fixture().await;
     let block = case.block(long_ago());
     case.prevote(2, ROUND_0, &block).await;
     assert_eq!(case.stream(&block, ROUND_1, ROUND_0).await, None);
-    assert_eq!(case.origins(), [Origin::First]);
+    assert_eq!(case.origins(), [BlockOrigin::First]);
     // The third prevote arrives late, so the parked block is voted for in the next round.
     case.prevote(3, ROUND_0, &block).await;
     let values = case.started(EngineRound::new(2)).await;
     assert_eq!(values.iter().map(|value| value.value.0).collect::<Vec<_>>(), [block.header.hash()]);
-    assert_eq!(case.origins(), [Origin::Locked]);
+    assert_eq!(case.origins(), [BlockOrigin::Locked]);
 }
 
 #[tokio::test]
 async fn an_altered_body_does_not_taint_the_header() {
-    let mut case = case().await;
+    let mut case = fixture().await;
     let block = case.block(now());
     let altered = Block { body: Bytes::from_static(b"another"), ..block.clone() };
     assert_eq!(case.stream(&altered, ROUND_0, EngineRound::Nil).await, None);
@@ -163,7 +163,7 @@ async fn an_altered_body_does_not_taint_the_header() {
 
 #[tokio::test]
 async fn ignores_blocks_not_signed_by_the_proposer() {
-    let mut case = case().await;
+    let mut case = fixture().await;
     let block = case.block(now());
     let proposer = *case.app.validators.proposer(case.app.height, ROUND_0).key();
     let strangers: Vec<_> = case.keys.iter().filter(|key| public(key) != proposer).cloned().chain([key(9)]).collect();
@@ -176,7 +176,7 @@ async fn ignores_blocks_not_signed_by_the_proposer() {
 
 #[tokio::test]
 async fn limits_validations_per_round() {
-    let mut case = case().await;
+    let mut case = fixture().await;
     for second in 0..40 {
         let block = case.block(UnixMillis(long_ago().0 + second));
         assert_eq!(case.stream(&block, ROUND_0, EngineRound::Nil).await, None);
@@ -187,7 +187,7 @@ async fn limits_validations_per_round() {
 
 #[tokio::test]
 async fn stored_block_is_offered_after_restart_without_a_time_check() {
-    let mut case = case().await;
+    let mut case = fixture().await;
     let block = case.block(long_ago());
     case.chain.keep(case.app.height.into(), Round(0), &block).await.expect("keeps");
     case.app.begin(case.chain.next().await.expect("next")).await.expect("begins");
@@ -198,13 +198,13 @@ async fn stored_block_is_offered_after_restart_without_a_time_check() {
 
 #[tokio::test]
 async fn synced_block_skips_the_time_check() {
-    let mut case = case().await;
+    let mut case = fixture().await;
     let block = case.block(long_ago());
-    let proposer = Address(*case.app.validators.proposer(case.app.height, ROUND_0).key());
+    let proposer = ValidatorAddress(*case.app.validators.proposer(case.app.height, ROUND_0).key());
     let bytes = encode(&block);
     let outcome = case.app.on_synced_value(case.app.height, ROUND_0, proposer, &bytes).await.expect("answers");
     assert!(matches!(outcome, SyncedValueOutcome::Verdict(value) if value.validity.is_valid()));
-    assert_eq!(case.origins(), [Origin::Synced]);
+    assert_eq!(case.origins(), [BlockOrigin::Synced]);
     let altered = encode(&Block { body: Bytes::from_static(b"another"), ..case.block(now()) });
     for bytes in [&altered[..], b"no block"] {
         let outcome = case.app.on_synced_value(case.app.height, ROUND_0, proposer, bytes).await.expect("answers");
@@ -214,7 +214,7 @@ async fn synced_block_skips_the_time_check() {
 
 #[tokio::test]
 async fn block_for_the_next_height_is_buffered() {
-    let mut case = case().await;
+    let mut case = fixture().await;
     let first = case.block(now());
     case.app.height = BlockHeight(2);
     let next = case.block(now());
@@ -240,15 +240,15 @@ async fn block_for_the_next_height_is_buffered() {
         .expect("begins");
     case.origins();
     case.started(ROUND_0).await;
-    assert_eq!(case.origins(), [Origin::First]);
+    assert_eq!(case.origins(), [BlockOrigin::First]);
 }
 
 #[tokio::test]
 async fn block_proposed_in_several_rounds_is_found_in_each_after_restart() {
-    let case = case().await;
+    let case = fixture().await;
     let block = case.block(now());
     let rounds = [Round(1), Round(3)];
-    let (mut added, mut restarted) = (Candidates::default(), Candidates::default());
+    let (mut added, mut restarted) = (CandidateBlocks::default(), CandidateBlocks::default());
     rounds.iter().for_each(|round| added.add(*round, block.clone()));
     restarted.begin(
         case.app.height,

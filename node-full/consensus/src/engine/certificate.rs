@@ -1,6 +1,6 @@
 //! Conversion between the engine's certificates (addresses and signatures) and core's (a bitmap over the set).
 
-use super::context::{Address, BlockHeight, HeaderHash, LedgerContext, Validators, VoteSignature};
+use super::context::{BlockHeight, EngineValidatorSet, HeaderHash, LedgerContext, ValidatorAddress, VoteSignature};
 use crate::chain::DecidedBlock;
 use arc_malachitebft_app::types::core::{
     CommitCertificate, CommitSignature, ExtendedCommitCertificate, ExtendedCommitSignature, Round,
@@ -15,7 +15,7 @@ use medproof_core::{
 pub(crate) fn core_certificate(
     found: &CommitCertificate<LedgerContext>,
     header: &Header,
-    validators: &Validators,
+    validators: &EngineValidatorSet,
 ) -> Result<Certificate, CertificateError> {
     let set_len = validators.set().validators().len() as u16;
     let index = |entry: &CommitSignature<LedgerContext>| {
@@ -35,7 +35,7 @@ pub(crate) fn engine_certificate(decided: &DecidedBlock) -> ExtendedCommitCertif
     let validators = decided.set.validators();
     let entry = |(index, signature): (u16, &Signature)| {
         let key = validators.get(usize::from(index))?.key;
-        Some(ExtendedCommitSignature::new(Address(key), VoteSignature::from(*signature), None))
+        Some(ExtendedCommitSignature::new(ValidatorAddress(key), VoteSignature::from(*signature), None))
     };
     ExtendedCommitCertificate {
         height: BlockHeight::from(decided.block.header.height()),

@@ -2,14 +2,14 @@
 //! encoding and trailing bytes are rejected. Both ends run the same version, so this is not part of the stable format.
 
 use super::context::BlockHeight;
-use crate::pace::PeerTips;
+use crate::pace::ClaimedPeerHeight;
 use arc_malachitebft_app::types::codec::{Codec, HasEncodedLen};
 use bytes::Bytes;
 use medproof_core::encoding::{DecodeError, Reader};
 use std::sync::Arc;
 
 /// An engine value with exactly one encoding. This is the equivalent of core's trait for foreign types.
-pub(crate) trait EngineWire: Sized {
+pub(crate) trait EngineEncoding: Sized {
     /// Appends the encoding.
     fn put(&self, out: &mut Vec<u8>);
 
@@ -25,32 +25,32 @@ pub(crate) trait EngineWire: Sized {
 /// The codec passed to the engine.
 #[derive(Clone, Debug)]
 pub(crate) struct WireCodec {
-    tips: Arc<PeerTips>,
+    tips: Arc<ClaimedPeerHeight>,
 }
 
 impl WireCodec {
     /// Creates a codec that records the heights claimed by peers.
-    pub(crate) fn new(tips: Arc<PeerTips>) -> Self {
+    pub(crate) fn new(tips: Arc<ClaimedPeerHeight>) -> Self {
         Self { tips }
     }
 }
 
 /// Encodes a value into a new buffer.
-pub(crate) fn encode(value: &impl EngineWire) -> Bytes {
+pub(crate) fn encode(value: &impl EngineEncoding) -> Bytes {
     let mut out = Vec::new();
     value.put(&mut out);
     out.into()
 }
 
 /// Reads a value that fills `bytes` exactly.
-pub(crate) fn decode<T: EngineWire>(bytes: &[u8]) -> Result<T, DecodeError> {
+pub(crate) fn decode<T: EngineEncoding>(bytes: &[u8]) -> Result<T, DecodeError> {
     let mut reader = Reader::new(bytes);
     let value = T::get(&mut reader)?;
     reader.finish()?;
     Ok(value)
 }
 
-impl<T: EngineWire> Codec<T> for WireCodec {
+impl<T: EngineEncoding> Codec<T> for WireCodec {
     type Error = DecodeError;
 
     fn decode(&self, bytes: Bytes) -> Result<T, DecodeError> {
@@ -66,7 +66,7 @@ impl<T: EngineWire> Codec<T> for WireCodec {
     }
 }
 
-impl<T: EngineWire> HasEncodedLen<T> for WireCodec {
+impl<T: EngineEncoding> HasEncodedLen<T> for WireCodec {
     fn encoded_len(&self, value: &T) -> Result<usize, DecodeError> {
         Ok(encode(value).len())
     }
@@ -85,7 +85,7 @@ pub(crate) fn get_bytes32(reader: &mut Reader<'_>) -> Result<Bytes, DecodeError>
 }
 
 /// Reads a two-byte count of up to `max`, then that many values of at least `entry_bytes` each.
-pub(crate) fn get_list<T: EngineWire>(
+pub(crate) fn get_list<T: EngineEncoding>(
     reader: &mut Reader<'_>,
     max: usize,
     entry_bytes: usize,
@@ -95,7 +95,7 @@ pub(crate) fn get_list<T: EngineWire>(
 }
 
 /// Appends values with a two-byte count prefix.
-pub(crate) fn put_list<T: EngineWire>(out: &mut Vec<u8>, values: &[T]) {
+pub(crate) fn put_list<T: EngineEncoding>(out: &mut Vec<u8>, values: &[T]) {
     medproof_core::encoding::put_count16(out, values.len());
     values.iter().for_each(|value| value.put(out));
 }

@@ -23,7 +23,7 @@ pub(crate) struct BlockHeight(pub(crate) u64);
 
 /// A validator's address: its public key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) struct Address(pub(crate) PublicKey);
+pub(crate) struct ValidatorAddress(pub(crate) PublicKey);
 
 /// The value that validators vote on: a header's hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -40,7 +40,7 @@ pub(crate) struct Vote {
     pub(crate) height: BlockHeight,
     pub(crate) round: Round,
     pub(crate) value: NilOrVal<HeaderHash>,
-    pub(crate) address: Address,
+    pub(crate) address: ValidatorAddress,
 }
 
 /// A proposal of a header.
@@ -50,7 +50,7 @@ pub(crate) struct Proposal {
     pub(crate) round: Round,
     pub(crate) value: HeaderHash,
     pub(crate) lock_round: Round,
-    pub(crate) address: Address,
+    pub(crate) address: ValidatorAddress,
 }
 
 /// One message of a streamed block, or a gossip message unrelated to blocks.
@@ -77,13 +77,13 @@ pub(crate) struct ProposalHead {
 /// A validator of a set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Validator {
-    address: Address,
+    address: ValidatorAddress,
     power: u32,
 }
 
 /// A validator set that is cheap to clone.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Validators {
+pub(crate) struct EngineValidatorSet {
     entries: Arc<[Validator]>,
     set: Arc<ValidatorSet>,
 }
@@ -100,17 +100,17 @@ impl From<BlockHeight> for Height {
     }
 }
 
-impl From<ValidatorSet> for Validators {
+impl From<ValidatorSet> for EngineValidatorSet {
     fn from(set: ValidatorSet) -> Self {
         let entry = |validator: &medproof_core::validators::Validator| Validator {
-            address: Address(validator.key),
+            address: ValidatorAddress(validator.key),
             power: validator.power,
         };
         Self { entries: set.validators().iter().map(entry).collect(), set: Arc::new(set) }
     }
 }
 
-impl Validators {
+impl EngineValidatorSet {
     /// Returns the underlying core set.
     pub(crate) fn set(&self) -> &ValidatorSet {
         &self.set
@@ -176,7 +176,7 @@ impl fmt::Display for BlockHeight {
     }
 }
 
-impl fmt::Display for Address {
+impl fmt::Display for ValidatorAddress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&hex::encode(self.0.0))
     }
@@ -205,7 +205,7 @@ impl engine::Height for BlockHeight {
     }
 }
 
-impl engine::Address for Address {}
+impl engine::Address for ValidatorAddress {}
 
 impl engine::Value for HeaderHash {
     type Id = Self;
@@ -226,7 +226,7 @@ impl engine::ProposalPart<LedgerContext> for StreamPart {
 }
 
 impl engine::Validator<LedgerContext> for Validator {
-    fn address(&self) -> &Address {
+    fn address(&self) -> &ValidatorAddress {
         &self.address
     }
 
@@ -239,7 +239,7 @@ impl engine::Validator<LedgerContext> for Validator {
     }
 }
 
-impl engine::ValidatorSet<LedgerContext> for Validators {
+impl engine::ValidatorSet<LedgerContext> for EngineValidatorSet {
     fn count(&self) -> usize {
         self.entries.len()
     }
@@ -248,7 +248,7 @@ impl engine::ValidatorSet<LedgerContext> for Validators {
         self.set.total_power()
     }
 
-    fn get_by_address(&self, address: &Address) -> Option<&Validator> {
+    fn get_by_address(&self, address: &ValidatorAddress) -> Option<&Validator> {
         self.entries.get(self.index_of(&address.0)?)
     }
 
@@ -278,7 +278,7 @@ impl engine::Vote<LedgerContext> for Vote {
         self.kind
     }
 
-    fn validator_address(&self) -> &Address {
+    fn validator_address(&self) -> &ValidatorAddress {
         &self.address
     }
 
@@ -316,7 +316,7 @@ impl engine::Proposal<LedgerContext> for Proposal {
         self.lock_round
     }
 
-    fn validator_address(&self) -> &Address {
+    fn validator_address(&self) -> &ValidatorAddress {
         &self.address
     }
 }
@@ -361,19 +361,19 @@ impl From<Signature> for VoteSignature {
 }
 
 impl engine::Context for LedgerContext {
-    type Address = Address;
+    type Address = ValidatorAddress;
     type Height = BlockHeight;
     type ProposalPart = StreamPart;
     type Proposal = Proposal;
     type Validator = Validator;
-    type ValidatorSet = Validators;
-    type Timeouts = crate::absences::Timeouts;
+    type ValidatorSet = EngineValidatorSet;
+    type Timeouts = crate::absences::HeightTimeouts;
     type Value = HeaderHash;
     type Vote = Vote;
     type Extension = ();
     type SigningScheme = StrictEd25519;
 
-    fn select_proposer<'a>(&self, set: &'a Validators, height: BlockHeight, round: Round) -> &'a Validator {
+    fn select_proposer<'a>(&self, set: &'a EngineValidatorSet, height: BlockHeight, round: Round) -> &'a Validator {
         set.proposer(height, round)
     }
 
@@ -383,16 +383,28 @@ impl engine::Context for LedgerContext {
         round: Round,
         value: HeaderHash,
         lock_round: Round,
-        address: Address,
+        address: ValidatorAddress,
     ) -> Proposal {
         Proposal { height, round, value, lock_round, address }
     }
 
-    fn new_prevote(&self, height: BlockHeight, round: Round, value: NilOrVal<HeaderHash>, address: Address) -> Vote {
+    fn new_prevote(
+        &self,
+        height: BlockHeight,
+        round: Round,
+        value: NilOrVal<HeaderHash>,
+        address: ValidatorAddress,
+    ) -> Vote {
         Vote { kind: VoteType::Prevote, height, round, value, address }
     }
 
-    fn new_precommit(&self, height: BlockHeight, round: Round, value: NilOrVal<HeaderHash>, address: Address) -> Vote {
+    fn new_precommit(
+        &self,
+        height: BlockHeight,
+        round: Round,
+        value: NilOrVal<HeaderHash>,
+        address: ValidatorAddress,
+    ) -> Vote {
         Vote { kind: VoteType::Precommit, height, round, value, address }
     }
 }

@@ -1,6 +1,8 @@
 //! Signing and verification for the engine, using core's message format and strict rule, guarded by the signing state.
 
-use super::context::{Address, HeaderHash, LedgerContext, Proposal, ProposalHead, Vote, VoteSignature, signed_round};
+use super::context::{
+    HeaderHash, LedgerContext, Proposal, ProposalHead, ValidatorAddress, Vote, VoteSignature, signed_round,
+};
 use crate::{
     signing::{Ballot, SignedVote, SigningError, SigningState},
     witness::VerifiedVotes,
@@ -36,7 +38,7 @@ struct SignerInner {
 
 impl std::fmt::Debug for GuardedSigner {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Guarded({})", Address(self.public_key()))
+        write!(f, "Guarded({})", ValidatorAddress(self.public_key()))
     }
 }
 
@@ -58,7 +60,7 @@ impl GuardedSigner {
     }
 
     /// Checks a precommit by this key, found in a certificate, against the signing state.
-    pub(crate) fn witness(&self, ballot: &Ballot) -> Result<(), SigningError> {
+    pub(crate) fn check_own_precommit(&self, ballot: &Ballot) -> Result<(), SigningError> {
         self.0.state.lock().unwrap_or_else(PoisonError::into_inner).witness(ballot)
     }
 
@@ -119,17 +121,17 @@ impl From<&Proposal> for Ballot {
 #[derive(Clone, Debug)]
 pub(crate) struct StrictVerifier {
     chain_id: Digest,
-    pub(crate) witness: Arc<Mutex<VerifiedVotes>>,
+    pub(crate) verified_votes: Arc<Mutex<VerifiedVotes>>,
 }
 
 impl StrictVerifier {
     pub(crate) fn new(chain_id: Digest, witness: Arc<Mutex<VerifiedVotes>>) -> Self {
-        Self { chain_id, witness }
+        Self { chain_id, verified_votes: witness }
     }
 
     /// Returns true if the head of a streamed block is signed by `proposer`.
     pub(crate) fn verify_head(&self, head: &ProposalHead, header_hash: Digest, proposer: &PublicKey) -> bool {
-        let address = Address(*proposer);
+        let address = ValidatorAddress(*proposer);
         let (height, round, lock_round) = (head.height, head.round, head.lock_round);
         let proposal = Proposal { height, round, value: HeaderHash(header_hash), lock_round, address };
         self.verify(&Ballot::from(&proposal), head.signature, proposer)
@@ -140,7 +142,7 @@ impl StrictVerifier {
     }
 
     fn remember(&self, remember: impl FnOnce(&mut VerifiedVotes)) {
-        remember(&mut self.witness.lock().unwrap_or_else(PoisonError::into_inner));
+        remember(&mut self.verified_votes.lock().unwrap_or_else(PoisonError::into_inner));
     }
 }
 
@@ -154,7 +156,7 @@ impl Verifier<LedgerContext> for StrictVerifier {
     ) -> Result<VerificationResult, Error> {
         let valid = self.verify(&Ballot::from(vote), *signature, key);
         if let (true, NilOrVal::Val(hash), VoteKind::Prevote) = (valid, &vote.value, vote.vote_kind()) {
-            self.remember(|witness| witness.saw_prevote(vote.height, vote.round, *hash, *key));
+            self.remember(|witness| witness.record_prevote(vote.height, vote.round, *hash, *key));
         }
         Ok(VerificationResult::from_bool(valid))
     }
@@ -167,7 +169,7 @@ impl Verifier<LedgerContext> for StrictVerifier {
     ) -> Result<VerificationResult, Error> {
         let valid = self.verify(&Ballot::from(proposal), *signature, key);
         if valid {
-            self.remember(|witness| witness.saw_proposal(proposal, *signature));
+            self.remember(|witness| witness.record_proposal(proposal, *signature));
         }
         Ok(VerificationResult::from_bool(valid))
     }
@@ -245,7 +247,7 @@ mod tests {
         // `/dev/null` can be opened but not synced.
         std::fs::remove_file(&log).unwrap();
         std::os::unix::fs::symlink("/dev/null", &log).unwrap();
-        let (height, round, address) = (BlockHeight(7), Round::ZERO, Address(public));
+        let (height, round, address) = (BlockHeight(7), Round::ZERO, ValidatorAddress(public));
         assert!(
             guarded
                 .sign_vote(Vote { kind: VoteType::Prevote, height, round, value: NilOrVal::Nil, address })
@@ -259,7 +261,7 @@ mod tests {
     async fn signs_cores_vote_message() {
         let folder = tempfile::tempdir().unwrap();
         let (guarded, public) = guarded(&folder);
-        let (height, round, address) = (BlockHeight(7), Round::new(2), Address(public));
+        let (height, round, address) = (BlockHeight(7), Round::new(2), ValidatorAddress(public));
         let hash = HeaderHash(Digest([5; 32]));
         let proposal = Proposal { height, round, value: hash, lock_round: Round::new(1), address };
         let signed = guarded.sign_proposal(proposal).await.unwrap();
@@ -284,7 +286,7 @@ mod tests {
             height: BlockHeight(7),
             round: Round::new(0),
             value,
-            address: Address(public),
+            address: ValidatorAddress(public),
         };
         guarded.sign_vote(vote(NilOrVal::Nil)).await.unwrap();
         assert!(guarded.take_failure().is_none());

@@ -1,9 +1,10 @@
 //! The encodings of the engine's messages.
 
 use super::{
-    codec::{EngineWire, get_bytes32, get_list, put_bytes32, put_list},
+    codec::{EngineEncoding, get_bytes32, get_list, put_bytes32, put_list},
     context::{
-        Address, BlockHeight, HeaderHash, LedgerContext, Proposal, ProposalHead, StreamPart, Vote, VoteSignature,
+        BlockHeight, HeaderHash, LedgerContext, Proposal, ProposalHead, StreamPart, ValidatorAddress, Vote,
+        VoteSignature,
     },
 };
 use crate::chain::Block;
@@ -30,14 +31,14 @@ use medproof_core::{
 };
 
 /// Maximum number of blocks in one sync response.
-pub(crate) const MAX_BATCH: usize = 32;
+pub(crate) const MAX_SYNC_BLOCKS: usize = 32;
 
 /// Minimum encoded sizes of an address with its signature, and of a block with its certificate.
 const SIGNER_LEN_BYTES: usize = 32 + 64;
 const DECIDED_LEN_BYTES: usize = 4 + 8 + 4 + 32 + 2;
 const MAX_NAME_LEN_BYTES: usize = 64;
 
-impl EngineWire for BlockHeight {
+impl EngineEncoding for BlockHeight {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.0.to_be_bytes());
     }
@@ -48,7 +49,7 @@ impl EngineWire for BlockHeight {
 }
 
 /// Encoded as an `i32` with −1 for none, matching core's signed messages.
-impl EngineWire for Round {
+impl EngineEncoding for Round {
     fn put(&self, out: &mut Vec<u8>) {
         let round = self.as_u32().map_or(-1, |round| i32::try_from(round).unwrap_or(i32::MAX));
         out.extend_from_slice(&round.to_be_bytes());
@@ -62,7 +63,7 @@ impl EngineWire for Round {
     }
 }
 
-impl EngineWire for Address {
+impl EngineEncoding for ValidatorAddress {
     fn put(&self, out: &mut Vec<u8>) {
         self.0.put(out);
     }
@@ -72,7 +73,7 @@ impl EngineWire for Address {
     }
 }
 
-impl EngineWire for HeaderHash {
+impl EngineEncoding for HeaderHash {
     fn put(&self, out: &mut Vec<u8>) {
         self.0.put(out);
     }
@@ -82,7 +83,7 @@ impl EngineWire for HeaderHash {
     }
 }
 
-impl EngineWire for VoteSignature {
+impl EngineEncoding for VoteSignature {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.0);
     }
@@ -92,7 +93,7 @@ impl EngineWire for VoteSignature {
     }
 }
 
-impl EngineWire for NilOrVal<HeaderHash> {
+impl EngineEncoding for NilOrVal<HeaderHash> {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(u8::from(self.is_val()));
         if let Self::Val(hash) = self {
@@ -105,7 +106,7 @@ impl EngineWire for NilOrVal<HeaderHash> {
     }
 }
 
-impl EngineWire for VoteType {
+impl EngineEncoding for VoteType {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(match self {
             Self::Prevote => 1,
@@ -122,7 +123,7 @@ impl EngineWire for VoteType {
     }
 }
 
-impl EngineWire for Vote {
+impl EngineEncoding for Vote {
     fn put(&self, out: &mut Vec<u8>) {
         self.kind.put(out);
         self.height.put(out);
@@ -133,16 +134,16 @@ impl EngineWire for Vote {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            kind: EngineWire::get(reader)?,
-            height: EngineWire::get(reader)?,
+            kind: EngineEncoding::get(reader)?,
+            height: EngineEncoding::get(reader)?,
             round: get_defined_round(reader)?,
-            value: EngineWire::get(reader)?,
-            address: EngineWire::get(reader)?,
+            value: EngineEncoding::get(reader)?,
+            address: EngineEncoding::get(reader)?,
         })
     }
 }
 
-impl EngineWire for Proposal {
+impl EngineEncoding for Proposal {
     fn put(&self, out: &mut Vec<u8>) {
         self.height.put(out);
         self.round.put(out);
@@ -153,11 +154,11 @@ impl EngineWire for Proposal {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            height: EngineWire::get(reader)?,
+            height: EngineEncoding::get(reader)?,
             round: get_defined_round(reader)?,
-            value: EngineWire::get(reader)?,
-            lock_round: EngineWire::get(reader)?,
-            address: EngineWire::get(reader)?,
+            value: EngineEncoding::get(reader)?,
+            lock_round: EngineEncoding::get(reader)?,
+            address: EngineEncoding::get(reader)?,
         })
     }
 }
@@ -168,7 +169,7 @@ fn get_defined_round(reader: &mut Reader<'_>) -> Result<Round, DecodeError> {
     if round.is_defined() { Ok(round) } else { Err(DecodeError::Value) }
 }
 
-impl<M: EngineWire> EngineWire for SignedMessage<LedgerContext, M> {
+impl<M: EngineEncoding> EngineEncoding for SignedMessage<LedgerContext, M> {
     fn put(&self, out: &mut Vec<u8>) {
         self.message.put(out);
         self.signature.put(out);
@@ -176,11 +177,11 @@ impl<M: EngineWire> EngineWire for SignedMessage<LedgerContext, M> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let message = M::get(reader)?;
-        Ok(Self { message, signature: EngineWire::get(reader)? })
+        Ok(Self { message, signature: EngineEncoding::get(reader)? })
     }
 }
 
-impl EngineWire for SignedConsensusMsg<LedgerContext> {
+impl EngineEncoding for SignedConsensusMsg<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         match self {
             Self::Vote(vote) => put_tagged(1, vote, out),
@@ -190,14 +191,14 @@ impl EngineWire for SignedConsensusMsg<LedgerContext> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         match reader.u8()? {
-            1 => EngineWire::get(reader).map(Self::Vote),
-            2 => EngineWire::get(reader).map(Self::Proposal),
+            1 => EngineEncoding::get(reader).map(Self::Vote),
+            2 => EngineEncoding::get(reader).map(Self::Proposal),
             _ => Err(DecodeError::Value),
         }
     }
 }
 
-impl EngineWire for LivenessMsg<LedgerContext> {
+impl EngineEncoding for LivenessMsg<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         match self {
             Self::Vote(vote) => put_tagged(1, vote, out),
@@ -208,31 +209,31 @@ impl EngineWire for LivenessMsg<LedgerContext> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         match reader.u8()? {
-            1 => EngineWire::get(reader).map(Self::Vote),
-            2 => EngineWire::get(reader).map(Self::PolkaCertificate),
-            3 => EngineWire::get(reader).map(Self::SkipRoundCertificate),
+            1 => EngineEncoding::get(reader).map(Self::Vote),
+            2 => EngineEncoding::get(reader).map(Self::PolkaCertificate),
+            3 => EngineEncoding::get(reader).map(Self::SkipRoundCertificate),
             _ => Err(DecodeError::Value),
         }
     }
 }
 
-fn put_tagged(tag: u8, value: &impl EngineWire, out: &mut Vec<u8>) {
+fn put_tagged(tag: u8, value: &impl EngineEncoding, out: &mut Vec<u8>) {
     out.push(tag);
     value.put(out);
 }
 
-impl EngineWire for PolkaSignature<LedgerContext> {
+impl EngineEncoding for PolkaSignature<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.address.put(out);
         self.signature.put(out);
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        Ok(Self { address: EngineWire::get(reader)?, signature: EngineWire::get(reader)? })
+        Ok(Self { address: EngineEncoding::get(reader)?, signature: EngineEncoding::get(reader)? })
     }
 }
 
-impl EngineWire for PolkaCertificate<LedgerContext> {
+impl EngineEncoding for PolkaCertificate<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.height.put(out);
         self.round.put(out);
@@ -242,15 +243,15 @@ impl EngineWire for PolkaCertificate<LedgerContext> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            height: EngineWire::get(reader)?,
+            height: EngineEncoding::get(reader)?,
             round: get_defined_round(reader)?,
-            value_id: EngineWire::get(reader)?,
+            value_id: EngineEncoding::get(reader)?,
             polka_signatures: get_list(reader, MAX_VALIDATORS, SIGNER_LEN_BYTES)?,
         })
     }
 }
 
-impl EngineWire for RoundSignature<LedgerContext> {
+impl EngineEncoding for RoundSignature<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.vote_type.put(out);
         self.value_id.put(out);
@@ -260,15 +261,15 @@ impl EngineWire for RoundSignature<LedgerContext> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            vote_type: EngineWire::get(reader)?,
-            value_id: EngineWire::get(reader)?,
-            address: EngineWire::get(reader)?,
-            signature: EngineWire::get(reader)?,
+            vote_type: EngineEncoding::get(reader)?,
+            value_id: EngineEncoding::get(reader)?,
+            address: EngineEncoding::get(reader)?,
+            signature: EngineEncoding::get(reader)?,
         })
     }
 }
 
-impl EngineWire for RoundCertificate<LedgerContext> {
+impl EngineEncoding for RoundCertificate<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.height.put(out);
         self.round.put(out);
@@ -277,7 +278,7 @@ impl EngineWire for RoundCertificate<LedgerContext> {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let (height, round) = (EngineWire::get(reader)?, get_defined_round(reader)?);
+        let (height, round) = (EngineEncoding::get(reader)?, get_defined_round(reader)?);
         let cert_type = if reader.flag()? { RoundCertificateType::Precommit } else { RoundCertificateType::Skip };
         // A validator may appear twice, once for each kind of vote.
         let round_signatures = get_list(reader, 2 * MAX_VALIDATORS, SIGNER_LEN_BYTES)?;
@@ -285,18 +286,18 @@ impl EngineWire for RoundCertificate<LedgerContext> {
     }
 }
 
-impl EngineWire for ExtendedCommitSignature<LedgerContext> {
+impl EngineEncoding for ExtendedCommitSignature<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.address.put(out);
         self.signature.put(out);
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        Ok(Self { address: EngineWire::get(reader)?, signature: EngineWire::get(reader)?, extension: None })
+        Ok(Self { address: EngineEncoding::get(reader)?, signature: EngineEncoding::get(reader)?, extension: None })
     }
 }
 
-impl EngineWire for ExtendedCommitCertificate<LedgerContext> {
+impl EngineEncoding for ExtendedCommitCertificate<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.height.put(out);
         self.round.put(out);
@@ -306,15 +307,15 @@ impl EngineWire for ExtendedCommitCertificate<LedgerContext> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            height: EngineWire::get(reader)?,
+            height: EngineEncoding::get(reader)?,
             round: get_defined_round(reader)?,
-            value_id: EngineWire::get(reader)?,
+            value_id: EngineEncoding::get(reader)?,
             commit_signatures: get_list(reader, MAX_VALIDATORS, SIGNER_LEN_BYTES)?,
         })
     }
 }
 
-impl EngineWire for ProposalHead {
+impl EngineEncoding for ProposalHead {
     fn put(&self, out: &mut Vec<u8>) {
         self.height.put(out);
         self.round.put(out);
@@ -325,16 +326,16 @@ impl EngineWire for ProposalHead {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            height: EngineWire::get(reader)?,
+            height: EngineEncoding::get(reader)?,
             round: get_defined_round(reader)?,
-            lock_round: EngineWire::get(reader)?,
+            lock_round: EngineEncoding::get(reader)?,
             header: Bytes::copy_from_slice(reader.bytes16(0..=HEADER_MAX_BYTES)?),
-            signature: EngineWire::get(reader)?,
+            signature: EngineEncoding::get(reader)?,
         })
     }
 }
 
-impl EngineWire for StreamPart {
+impl EngineEncoding for StreamPart {
     fn put(&self, out: &mut Vec<u8>) {
         match self {
             Self::Head(head) => put_tagged(1, head, out),
@@ -351,7 +352,7 @@ impl EngineWire for StreamPart {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         match reader.u8()? {
-            1 => EngineWire::get(reader).map(Self::Head),
+            1 => EngineEncoding::get(reader).map(Self::Head),
             2 => get_bytes32(reader).map(Self::Body),
             3 => get_bytes32(reader).map(Self::Gossip),
             _ => Err(DecodeError::Value),
@@ -359,7 +360,7 @@ impl EngineWire for StreamPart {
     }
 }
 
-impl EngineWire for StreamMessage<StreamPart> {
+impl EngineEncoding for StreamMessage<StreamPart> {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes8(out, &self.stream_id.to_bytes());
         out.extend_from_slice(&self.sequence.to_be_bytes());
@@ -377,7 +378,7 @@ impl EngineWire for StreamMessage<StreamPart> {
     }
 }
 
-impl EngineWire for ValidatorProof<LedgerContext> {
+impl EngineEncoding for ValidatorProof<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes8(out, &self.public_key);
         put_bytes8(out, &self.peer_id);
@@ -388,12 +389,12 @@ impl EngineWire for ValidatorProof<LedgerContext> {
         Ok(Self {
             public_key: reader.bytes8(0..=MAX_NAME_LEN_BYTES)?.to_vec(),
             peer_id: reader.bytes8(0..=MAX_NAME_LEN_BYTES)?.to_vec(),
-            signature: EngineWire::get(reader)?,
+            signature: EngineEncoding::get(reader)?,
         })
     }
 }
 
-impl EngineWire for Status<LedgerContext> {
+impl EngineEncoding for Status<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes8(out, &self.peer_id.to_bytes());
         self.tip_height.put(out);
@@ -402,7 +403,7 @@ impl EngineWire for Status<LedgerContext> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let peer_id = PeerId::from_bytes(reader.bytes8(1..=MAX_NAME_LEN_BYTES)?).map_err(|_| DecodeError::Value)?;
-        Ok(Self { peer_id, tip_height: EngineWire::get(reader)?, history_min_height: EngineWire::get(reader)? })
+        Ok(Self { peer_id, tip_height: EngineEncoding::get(reader)?, history_min_height: EngineEncoding::get(reader)? })
     }
 
     fn claimed_tip(&self) -> Option<BlockHeight> {
@@ -410,7 +411,7 @@ impl EngineWire for Status<LedgerContext> {
     }
 }
 
-impl EngineWire for Request<LedgerContext> {
+impl EngineEncoding for Request<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         let Self::ValueRequest(request) = self;
         request.range.start().put(out);
@@ -418,23 +419,23 @@ impl EngineWire for Request<LedgerContext> {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let (start, end) = (EngineWire::get(reader)?, EngineWire::get(reader)?);
+        let (start, end) = (EngineEncoding::get(reader)?, EngineEncoding::get(reader)?);
         Ok(Self::ValueRequest(ValueRequest::new(start..=end)))
     }
 }
 
-impl EngineWire for RawDecidedValue<LedgerContext> {
+impl EngineEncoding for RawDecidedValue<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes32(out, &self.value_bytes);
         self.certificate.put(out);
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        Ok(Self { value_bytes: get_bytes32(reader)?, certificate: EngineWire::get(reader)? })
+        Ok(Self { value_bytes: get_bytes32(reader)?, certificate: EngineEncoding::get(reader)? })
     }
 }
 
-impl EngineWire for Response<LedgerContext> {
+impl EngineEncoding for Response<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         let Self::ValueResponse(response) = self;
         response.start_height.put(out);
@@ -442,13 +443,13 @@ impl EngineWire for Response<LedgerContext> {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let start_height = EngineWire::get(reader)?;
-        let values = get_list(reader, MAX_BATCH, DECIDED_LEN_BYTES)?;
+        let start_height = EngineEncoding::get(reader)?;
+        let values = get_list(reader, MAX_SYNC_BLOCKS, DECIDED_LEN_BYTES)?;
         Ok(Self::ValueResponse(ValueResponse::new(start_height, values)))
     }
 }
 
-impl EngineWire for ProposedValue<LedgerContext> {
+impl EngineEncoding for ProposedValue<LedgerContext> {
     fn put(&self, out: &mut Vec<u8>) {
         self.height.put(out);
         self.round.put(out);
@@ -460,18 +461,18 @@ impl EngineWire for ProposedValue<LedgerContext> {
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self {
-            height: EngineWire::get(reader)?,
+            height: EngineEncoding::get(reader)?,
             round: get_defined_round(reader)?,
-            valid_round: EngineWire::get(reader)?,
-            proposer: EngineWire::get(reader)?,
-            value: EngineWire::get(reader)?,
+            valid_round: EngineEncoding::get(reader)?,
+            proposer: EngineEncoding::get(reader)?,
+            value: EngineEncoding::get(reader)?,
             validity: Validity::from_bool(reader.flag()?),
         })
     }
 }
 
 /// The encoding of a block in sync responses.
-impl EngineWire for Block {
+impl EngineEncoding for Block {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes16(out, self.header.raw());
         put_bytes32(out, &self.body);

@@ -11,7 +11,7 @@ mod replica;
 mod world;
 
 use std::ops::Range;
-use world::World;
+use world::Simulation;
 
 fn seeds() -> Range<u64> {
     let Ok(text) = std::env::var("MEDPROOF_SEEDS") else { return 0..50 };
@@ -25,7 +25,7 @@ async fn no_height_gets_two_certificates() {
     for seed in seeds() {
         // Printed so that a panic in a replica can be traced to its seed.
         println!("seed {seed}");
-        let world = World::run(seed, 1).await;
+        let world = Simulation::run(seed, 1).await;
         assert_eq!(world.forks(), 0, "seed {seed}");
         assert_eq!(world.double_votes(false), 0, "seed {seed}: an honest validator signed twice");
         assert!(world.has_recovered(), "seed {seed}: the chain stands still on a healthy network");
@@ -40,7 +40,7 @@ async fn no_height_gets_two_certificates() {
 
 #[tokio::test]
 async fn simulation_is_deterministic() {
-    let signed = async |seed| World::run(seed, 1).await.votes;
+    let signed = async |seed| Simulation::run(seed, 1).await.votes;
     let first = signed(7).await;
     assert!(first == signed(7).await && first != signed(8).await);
 }
@@ -49,7 +49,7 @@ async fn simulation_is_deterministic() {
 #[tokio::test]
 async fn two_validators_that_sign_twice_split_the_chain() {
     for seed in 0..50 {
-        if World::run(seed, 2).await.forks() > 0 {
+        if Simulation::run(seed, 2).await.forks() > 0 {
             return;
         }
     }

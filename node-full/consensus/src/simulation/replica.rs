@@ -2,15 +2,15 @@
 
 use crate::{
     Chain, Error,
-    absences::Timeouts,
-    app::{App, SharedState},
+    absences::HeightTimeouts,
+    app::{ConsensusApp, SharedState},
     candidates::HEIGHTS_AHEAD,
     engine::{
-        context::{Address, BlockHeight, LedgerContext, StreamPart, Vote},
+        context::{BlockHeight, LedgerContext, StreamPart, ValidatorAddress, Vote},
         crypto::StrictVerifier,
     },
-    memory::{MemoryChain, Node, set},
-    pace::PeerTips,
+    memory::{MemoryChain, TestNode, set},
+    pace::ClaimedPeerHeight,
     role::{choose_role, wal_path},
     start::chain_status,
 };
@@ -41,7 +41,7 @@ pub(super) enum Message {
 }
 
 pub(super) struct Replica {
-    node: Node,
+    node: TestNode,
     is_twin: bool,
     /// The write-ahead log, and how many of its entries survive a crash.
     log: Vec<(BlockHeight, Input<LedgerContext>)>,
@@ -55,10 +55,10 @@ pub(super) struct Replica {
 
 /// The state that is lost in a crash, apart from the state machine.
 struct VolatileState {
-    app: App<MemoryChain>,
+    app: ConsensusApp<MemoryChain>,
     parts: mpsc::Receiver<NetworkMsg<LedgerContext>>,
     inbox: VecDeque<Input<LedgerContext>>,
-    timeouts: Timeouts,
+    timeouts: HeightTimeouts,
     timers: Vec<(u64, Timeout)>,
     now_ms: u64,
     is_replaying: bool,
@@ -71,7 +71,7 @@ impl Replica {
     pub(super) fn new(index: u64, key: u8, is_twin: bool) -> Self {
         // Use a RAM disk if possible, because syncing to a real disk would dominate the run time.
         let folder = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir()).unwrap();
-        let node = Node::in_folder(key, MemoryChain::new(vec![(1, set(1..=4))]), folder);
+        let node = TestNode::in_folder(key, MemoryChain::new(vec![(1, set(1..=4))]), folder);
         // Twins propose different blocks.
         node.chain.time.set(UnixMillis(1)).unwrap();
         node.chain.proposed.store(1_000 * index as usize, std::sync::atomic::Ordering::SeqCst);
@@ -106,7 +106,7 @@ impl Replica {
     }
 
     pub(super) async fn start(&mut self, now_ms: u64) {
-        let Node { config, chain, .. } = &self.node;
+        let TestNode { config, chain, .. } = &self.node;
         if self.is_twin {
             // A twin forgets its votes and locks.
             let validator = config.validator.as_ref().unwrap();
@@ -115,16 +115,17 @@ impl Replica {
             self.flushed = 0;
         }
         let (role, signer) = choose_role(config, &chain_status(&**chain).await.unwrap()).unwrap();
-        let address = Address(signer.as_ref().unwrap_or_else(|| panic!("{role:?} after a crash")).public_key());
+        let address =
+            ValidatorAddress(signer.as_ref().unwrap_or_else(|| panic!("{role:?} after a crash")).public_key());
         let ((network, parts), verifier) = (mpsc::channel(64), StrictVerifier::new(chain.chain_id(), Arc::default()));
         let shared = SharedState {
             signer,
             verifier,
-            tips: Arc::new(PeerTips::new(Duration::MAX)),
+            tips: Arc::new(ClaimedPeerHeight::new(Duration::MAX)),
             network,
             events: TxEvent::new(),
         };
-        let app = App::new(Arc::clone(chain), config, shared).await.unwrap();
+        let app = ConsensusApp::new(Arc::clone(chain), config, shared).await.unwrap();
         let params = Params {
             address,
             threshold_params: Default::default(),
@@ -136,7 +137,7 @@ impl Replica {
             app,
             parts,
             inbox: VecDeque::new(),
-            timeouts: Timeouts::default(),
+            timeouts: HeightTimeouts::default(),
             timers: Vec::new(),
             now_ms,
             is_replaying: false,

@@ -2,7 +2,7 @@
 
 use super::replica::{Message, Replica};
 use crate::{
-    engine::context::{Address, Vote},
+    engine::context::{ValidatorAddress, Vote},
     memory::{key, set},
 };
 use medproof_core::{
@@ -11,7 +11,7 @@ use medproof_core::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-pub(super) struct World {
+pub(super) struct Simulation {
     seed: u64,
     draws: u64,
     now_ms: u64,
@@ -30,7 +30,7 @@ pub(super) struct World {
     pub(super) lost: usize,
 }
 
-impl World {
+impl Simulation {
     /// Runs with faults, then without faults until every honest validator has two more blocks.
     pub(super) async fn run(seed: u64, twins: usize) -> Self {
         let keys = (1..=4).chain((1..=4).take(twins));
@@ -66,7 +66,7 @@ impl World {
 
     /// Counts the conflicting blocks that could be certified from all votes, whether or not any node did so.
     pub(super) fn forks(&self) -> usize {
-        let mut signers: BTreeMap<_, BTreeSet<Address>> = BTreeMap::new();
+        let mut signers: BTreeMap<_, BTreeSet<ValidatorAddress>> = BTreeMap::new();
         for vote in self
             .votes
             .iter()
@@ -116,14 +116,14 @@ impl World {
     }
 
     fn inject_faults(&mut self) {
-        if self.draw(4) == 0 {
-            let is_split = self.draw(3) > 0;
-            self.sides = (0..4).map(|_| self.draw(2) == 0 && is_split).collect();
+        if self.random_below(4) == 0 {
+            let is_split = self.random_below(3) > 0;
+            self.sides = (0..4).map(|_| self.random_below(2) == 0 && is_split).collect();
             (0..self.twins).for_each(|twin| self.sides.push(self.sides[twin] != is_split));
-            self.loss_percent = self.draw(25);
+            self.loss_percent = self.random_below(25);
         }
-        if self.draw(3) == 0 {
-            let (index, effects) = (self.draw(self.replicas.len() as u64) as usize, self.draw(40));
+        if self.random_below(3) == 0 {
+            let (index, effects) = (self.random_below(self.replicas.len() as u64) as usize, self.random_below(40));
             self.replicas[index].crash_after(effects);
         }
     }
@@ -134,7 +134,7 @@ impl World {
             self.crashes += usize::from(self.now_ms > 0);
             self.replicas[index].start(self.now_ms).await;
         }
-        let (from, height) = (self.draw(self.replicas.len() as u64) as usize, self.replicas[index].height());
+        let (from, height) = (self.random_below(self.replicas.len() as u64) as usize, self.replicas[index].height());
         for message in self.replicas[from].blocks_after(height).await {
             self.send(from, index, &message);
         }
@@ -149,18 +149,18 @@ impl World {
     }
 
     fn send(&mut self, from: usize, to: usize, message: &Message) {
-        if self.sides[from] != self.sides[to] || self.draw(100) < self.loss_percent {
+        if self.sides[from] != self.sides[to] || self.random_below(100) < self.loss_percent {
             self.lost += 1;
             return;
         }
-        for _ in 0..=u8::from(self.draw(20) == 0) {
-            let max_delay_ms = if self.healed_at.is_none() && self.draw(10) == 0 { 4_000 } else { 300 };
-            let arrival = self.now_ms + self.draw(max_delay_ms);
+        for _ in 0..=u8::from(self.random_below(20) == 0) {
+            let max_delay_ms = if self.healed_at.is_none() && self.random_below(10) == 0 { 4_000 } else { 300 };
+            let arrival = self.now_ms + self.random_below(max_delay_ms);
             self.in_flight.insert((arrival, self.draws), (from, to, message.clone()));
         }
     }
 
-    fn draw(&mut self, below: u64) -> u64 {
+    fn random_below(&mut self, below: u64) -> u64 {
         self.draws += 1;
         let hash = sha256(&[self.seed.to_be_bytes(), self.draws.to_be_bytes()].concat());
         u64::from_be_bytes(*hash.0.first_chunk().unwrap()) % below

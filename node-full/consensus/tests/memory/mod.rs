@@ -5,8 +5,8 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use ed25519_dalek::SigningKey;
 use medproof_consensus::{
-    Block, BlockValidity, Chain, ChainError, Config, DecidedBlock, Handle, NextHeight, Origin, Peer, Round,
-    StoredProposal, TimeoutConfig, ValidatorKey, start,
+    Block, BlockOrigin, BlockValidity, Chain, ChainError, Config, ConsensusHandle, DecidedBlock, NextHeight,
+    PeerAddress, Round, StoredProposal, TimeoutConfig, ValidatorKey, start,
 };
 use medproof_core::{
     certificate::Certificate,
@@ -29,14 +29,14 @@ use tempfile::TempDir;
 use tokio::sync::Notify;
 
 /// Validator sets with the heights at which they take effect, in ascending order starting at 1.
-pub(crate) type Schedule = Vec<(u64, ValidatorSet)>;
+pub(crate) type ValidatorSchedule = Vec<(u64, ValidatorSet)>;
 
 pub(crate) struct MemoryChain {
-    schedule: Schedule,
+    schedule: ValidatorSchedule,
     pub(crate) blocks: Mutex<Vec<DecidedBlock>>,
     pub(crate) stored: Mutex<Vec<(Height, StoredProposal)>>,
     pub(crate) proposed: AtomicUsize,
-    pub(crate) checks: Mutex<Vec<(Height, Origin)>>,
+    pub(crate) checks: Mutex<Vec<(Height, BlockOrigin)>>,
     pub(crate) gossip: Mutex<Vec<Bytes>>,
     pub(crate) equivocations: Mutex<Vec<PublicKey>>,
     /// Heights up to this one start immediately. Later ones wait for `work` to be notified.
@@ -50,11 +50,11 @@ pub(crate) struct MemoryChain {
 }
 
 impl MemoryChain {
-    pub(crate) fn new(schedule: Schedule) -> Arc<Self> {
+    pub(crate) fn new(schedule: ValidatorSchedule) -> Arc<Self> {
         Self::with_bodies(schedule, 16)
     }
 
-    pub(crate) fn with_bodies(schedule: Schedule, body_len: usize) -> Arc<Self> {
+    pub(crate) fn with_bodies(schedule: ValidatorSchedule, body_len: usize) -> Arc<Self> {
         Arc::new(Self {
             schedule,
             blocks: Mutex::default(),
@@ -72,7 +72,7 @@ impl MemoryChain {
     }
 
     /// Returns a copy of this chain without its last `lost` blocks, as if restored from a backup.
-    pub(crate) fn older_by(&self, lost: usize) -> Arc<Self> {
+    pub(crate) fn without_last_blocks(&self, lost: usize) -> Arc<Self> {
         let older = Self::new(self.schedule.clone());
         let mut blocks = self.blocks.lock().unwrap().clone();
         blocks.truncate(blocks.len() - lost);
@@ -93,7 +93,7 @@ impl MemoryChain {
     }
 
     /// Waits until the chain has `height` blocks.
-    pub(crate) async fn reach(&self, height: u64, limit: Duration) {
+    pub(crate) async fn wait_for_height(&self, height: u64, limit: Duration) {
         let start = Instant::now();
         while self.height() < height {
             assert!(start.elapsed() < limit, "{} of {height} blocks after {limit:?}", self.height());
@@ -175,11 +175,11 @@ impl Chain for MemoryChain {
         Ok(self.block(height, body.into(), self.now()))
     }
 
-    async fn check(&self, block: &Block, origin: Origin) -> Result<BlockValidity, ChainError> {
+    async fn check(&self, block: &Block, origin: BlockOrigin) -> Result<BlockValidity, ChainError> {
         self.checks.lock().unwrap().push((block.header.height(), origin));
         let (parent, time) = self.parent();
         let fields = block.header.fields().expect("of this version");
-        if origin == Origin::First && fields.time.0.abs_diff(self.now().0) > 10_000 {
+        if origin == BlockOrigin::First && fields.time.0.abs_diff(self.now().0) > 10_000 {
             return Ok(BlockValidity::Invalid);
         }
         let follows = fields.parent_hash == parent && fields.time > time;
@@ -226,7 +226,7 @@ impl Chain for MemoryChain {
 }
 
 /// A node's files and keys; its chain outlives restarts.
-pub(crate) struct Node {
+pub(crate) struct TestNode {
     pub(crate) key: SigningKey,
     pub(crate) config: Config,
     pub(crate) chain: Arc<MemoryChain>,
@@ -244,7 +244,7 @@ pub(crate) fn set(keys: impl IntoIterator<Item = u8>) -> ValidatorSet {
     ValidatorSet::new(validators).unwrap()
 }
 
-impl Node {
+impl TestNode {
     pub(crate) fn new(number: u8, chain: Arc<MemoryChain>) -> Self {
         Self::in_folder(number, chain, tempfile::tempdir().unwrap())
     }
@@ -259,7 +259,7 @@ impl Node {
     }
 
     /// Starts the node, retrying while the system releases the port and files of a previous run.
-    pub(crate) async fn start(&self) -> Handle {
+    pub(crate) async fn start(&self) -> ConsensusHandle {
         let mut error = None;
         for _ in 0..600 {
             match start(self.config.clone(), Arc::clone(&self.chain)).await {
@@ -273,9 +273,10 @@ impl Node {
 }
 
 /// Builds nodes that are all peers of each other. The first `validators` of them have validator keys.
-pub(crate) fn network(validators: u8, followers: u8, schedule: &Schedule) -> Vec<Node> {
+pub(crate) fn network(validators: u8, followers: u8, schedule: &ValidatorSchedule) -> Vec<TestNode> {
     let total = validators + followers;
-    let mut nodes: Vec<_> = (1..=total).map(|number| Node::new(number, MemoryChain::new(schedule.clone()))).collect();
+    let mut nodes: Vec<_> =
+        (1..=total).map(|number| TestNode::new(number, MemoryChain::new(schedule.clone()))).collect();
     // Hold all listeners open at once so that the ports are distinct.
     let listeners: Vec<_> = nodes.iter().map(|_| TcpListener::bind("127.0.0.1:0").unwrap()).collect();
     let addresses: Vec<SocketAddr> = listeners.iter().map(|listener| listener.local_addr().unwrap()).collect();
@@ -291,6 +292,6 @@ pub(crate) fn network(validators: u8, followers: u8, schedule: &Schedule) -> Vec
     nodes
 }
 
-pub(crate) fn peer(name: &str, address: SocketAddr) -> Peer {
+pub(crate) fn peer(name: &str, address: SocketAddr) -> PeerAddress {
     format!("{name}@{address}").parse().unwrap()
 }

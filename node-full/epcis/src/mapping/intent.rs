@@ -6,11 +6,11 @@ use std::num::NonZeroU16;
 /// A ledger event to be submitted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Intent {
+pub struct LedgerIntent {
     /// Its kind.
-    pub kind: Kind,
+    pub kind: LedgerEventKind,
     /// The packs and units that it acts on, canonical and deduplicated.
-    pub items: Items,
+    pub items: PacksAndUnits,
     /// The data specific to its kind.
     pub detail: IntentDetail,
 }
@@ -18,7 +18,7 @@ pub struct Intent {
 /// Packs and units.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Items {
+pub struct PacksAndUnits {
     /// The units, ascending.
     pub units: Vec<Sscc>,
     /// The packs, ascending.
@@ -83,13 +83,13 @@ pub enum IntentDetail {
     /// Kinds 1004 and 1102: the reason code.
     Reason(u8),
     /// Kind 1200: up to 1,000 readings, sorted by start time.
-    Readings(Vec<Reading>),
+    Readings(Vec<TemperatureReading>),
 }
 
 /// A temperature range over a time span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Reading {
+pub struct TemperatureReading {
     /// The start time, in Unix milliseconds.
     pub start_ms: u64,
     /// The end time, which is after the start.
@@ -104,7 +104,7 @@ pub struct Reading {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 #[repr(u16)]
-pub enum Kind {
+pub enum LedgerEventKind {
     /// lot-release
     LotRelease = 500,
     /// lot-recall
@@ -163,7 +163,7 @@ pub enum Kind {
     Reading = 1200,
 }
 
-impl Kind {
+impl LedgerEventKind {
     /// Returns the kind's number on the ledger.
     pub const fn number(self) -> u16 {
         self as u16
@@ -173,13 +173,13 @@ impl Kind {
 /// An explanation of why an event is stored without changing any state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct StoredOnly {
+pub struct StoredOnlyExplanation {
     /// The reason.
     pub reason: Reason,
     /// The identifier concerned, as written in the event.
     pub identifier: Option<String>,
     /// For an error declaration, the kind that may still reverse the erroneous event.
-    pub take_back: Option<Kind>,
+    pub take_back: Option<LedgerEventKind>,
 }
 
 macro_rules! reasons {
@@ -248,12 +248,12 @@ reasons! {
 
 impl Reason {
     /// Builds a result with this reason and no identifier.
-    pub(crate) const fn without_identifier(self) -> StoredOnly {
-        StoredOnly { reason: self, identifier: None, take_back: None }
+    pub(crate) const fn without_identifier(self) -> StoredOnlyExplanation {
+        StoredOnlyExplanation { reason: self, identifier: None, take_back: None }
     }
 
     /// Builds a result with this reason for the given identifier.
-    pub(crate) fn with_identifier(self, identifier: &str) -> StoredOnly {
-        StoredOnly { reason: self, identifier: Some(identifier.into()), take_back: None }
+    pub(crate) fn with_identifier(self, identifier: &str) -> StoredOnlyExplanation {
+        StoredOnlyExplanation { reason: self, identifier: Some(identifier.into()), take_back: None }
     }
 }

@@ -10,35 +10,37 @@ mod table;
 
 #[doc(hidden)]
 pub use crate::compat::in_mapping::*;
-pub use intent::{Intent, IntentDetail, Items, Kind, Reading, Reason, StoredOnly};
-pub use registry::{LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, Place, Registry};
+pub use intent::{
+    IntentDetail, LedgerEventKind, LedgerIntent, PacksAndUnits, Reason, StoredOnlyExplanation, TemperatureReading,
+};
+pub use registry::{LedgerLookup, LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, PartyOrLocation};
 
 use crate::{
     case_number::case_number,
-    event::{Event, EventType, Quantity},
+    event::{ClassQuantity, Event, EventType},
     identifier::{Identifier, IdentifierTarget},
     lot_data::{LotData, MASTER_DATA},
     pointer::JsonPath,
 };
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, Sscc};
 use std::{borrow::Cow, cmp::Ordering, collections::BTreeMap, num::NonZeroU16};
-use table::{Effect, TABLE};
+use table::{MappedAction, TABLE};
 
 /// The result of mapping an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct MappingResult {
     /// The ledger events to submit, in order. Empty if the event is only stored.
-    pub wishes: Vec<Intent>,
+    pub wishes: Vec<LedgerIntent>,
     /// The event's site: its business location, or else its read point.
     pub site: Option<u64>,
     /// The reason that all or part of the event causes no state change.
-    pub stored_only: Option<StoredOnly>,
+    pub stored_only: Option<StoredOnlyExplanation>,
 }
 
 /// Maps `event` to ledger events.
-pub fn map<R: Registry>(event: &Event<'_>, registry: &R) -> Result<MappingResult, R::Error> {
-    let mapper = Mapper { event, registry };
+pub fn map<R: LedgerLookup>(event: &Event<'_>, registry: &R) -> Result<MappingResult, R::Error> {
+    let mapper = EventMapper { event, registry };
     let site = mapper.site()?;
     let (mut intents, mut stored_only) = match mapper.intents() {
         Ok(intents) => {
@@ -66,31 +68,31 @@ pub fn map<R: Registry>(event: &Event<'_>, registry: &R) -> Result<MappingResult
 
 /// The reason that mapping stops early.
 enum MappingError<E> {
-    StoredOnly(StoredOnly),
+    StoredOnly(StoredOnlyExplanation),
     Registry(E),
 }
 
-impl<E> From<StoredOnly> for MappingError<E> {
-    fn from(stored_only_reason: StoredOnly) -> Self {
+impl<E> From<StoredOnlyExplanation> for MappingError<E> {
+    fn from(stored_only_reason: StoredOnlyExplanation) -> Self {
         Self::StoredOnly(stored_only_reason)
     }
 }
 
-struct Mapper<'m, 'a, R> {
+struct EventMapper<'m, 'a, R> {
     event: &'m Event<'a>,
     registry: &'m R,
 }
 
 /// An event's items, resolved against the ledger.
 struct ResolvedItems {
-    items: Items,
+    items: PacksAndUnits,
     is_all_held: bool,
     is_all_quarantined: bool,
-    topmost: Items,
+    topmost: PacksAndUnits,
 }
 
-impl<'a, R: Registry> Mapper<'_, 'a, R> {
-    fn intents(&self) -> Result<Vec<Intent>, MappingError<R::Error>> {
+impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
+    fn intents(&self) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
         if self.event.error.is_some() {
             return Err(self.error_declaration().into());
         }
@@ -103,49 +105,55 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         Err(Reason::NoKind.without_identifier().into())
     }
 
-    fn error_declaration(&self) -> StoredOnly {
+    fn error_declaration(&self) -> StoredOnlyExplanation {
         let take_back = match self.event.biz_step.as_ref().map(|step| step.as_str()) {
-            Some("shipping") => Some(Kind::ShipCancel),
-            Some("dispensing" | "retail_selling" | "sampling" | "decommissioning") => Some(Kind::Undo),
+            Some("shipping") => Some(LedgerEventKind::ShipCancel),
+            Some("dispensing" | "retail_selling" | "sampling" | "decommissioning") => Some(LedgerEventKind::Undo),
             _ => None,
         };
-        StoredOnly { take_back, ..Reason::ErrorDeclaration.without_identifier() }
+        StoredOnlyExplanation { take_back, ..Reason::ErrorDeclaration.without_identifier() }
     }
 
-    fn effect(&self, effect: Effect) -> Result<Vec<Intent>, MappingError<R::Error>> {
-        let simple = |kind, detail| Ok(vec![Intent { kind, items: self.resolve_objects()?.items, detail }]);
+    fn effect(&self, effect: MappedAction) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
+        let simple = |kind, detail| Ok(vec![LedgerIntent { kind, items: self.resolve_objects()?.items, detail }]);
         match effect {
-            Effect::Register => self.register(),
-            Effect::Aggregate(kind) => self.aggregate(kind),
-            Effect::Trade => self.trade(),
-            Effect::Ship => simple(Kind::Ship, IntentDetail::Consignee(self.consignee()?)),
-            Effect::Return => {
+            MappedAction::Register => self.register(),
+            MappedAction::Aggregate(kind) => self.aggregate(kind),
+            MappedAction::Trade => self.trade(),
+            MappedAction::Ship => simple(LedgerEventKind::Ship, IntentDetail::Consignee(self.consignee()?)),
+            MappedAction::Return => {
                 let reason = self.return_reason();
-                simple(Kind::Return, IntentDetail::Return { consignee: self.consignee()?, reason })
+                simple(LedgerEventKind::Return, IntentDetail::Return { consignee: self.consignee()?, reason })
             }
-            Effect::Receive => {
+            MappedAction::Receive => {
                 let found = self.resolve_objects()?;
-                let kind = if found.is_all_held { Kind::PutAway } else { Kind::Receive };
-                Ok(vec![Intent { kind, items: found.items, detail: IntentDetail::None }])
+                let kind = if found.is_all_held { LedgerEventKind::PutAway } else { LedgerEventKind::Receive };
+                Ok(vec![LedgerIntent { kind, items: found.items, detail: IntentDetail::None }])
             }
-            Effect::WardIssue if !self.registry.sender_dispenses() => {
+            MappedAction::WardIssue if !self.registry.sender_dispenses() => {
                 Err(Reason::NotDispenser.without_identifier().into())
             }
-            Effect::WardIssue => simple(Kind::WardIssue, IntentDetail::None),
-            Effect::Dispense => simple(Kind::Dispense, IntentDetail::None),
-            Effect::DispensePartly => self.dispense_partly(),
-            Effect::Export => simple(Kind::Export, IntentDetail::Country(self.country()?)),
-            Effect::Destroy => simple(Kind::Destroy, IntentDetail::Reason(self.destroy_reason())),
-            Effect::Items(kind) => simple(kind, IntentDetail::None),
-            Effect::Quarantine => simple(Kind::Quarantine, IntentDetail::Reason(self.quarantine_reason())),
-            Effect::Release => {
+            MappedAction::WardIssue => simple(LedgerEventKind::WardIssue, IntentDetail::None),
+            MappedAction::Dispense => simple(LedgerEventKind::Dispense, IntentDetail::None),
+            MappedAction::DispensePartly => self.dispense_partly(),
+            MappedAction::Export => simple(LedgerEventKind::Export, IntentDetail::Country(self.country()?)),
+            MappedAction::Destroy => simple(LedgerEventKind::Destroy, IntentDetail::Reason(self.destroy_reason())),
+            MappedAction::Items(kind) => simple(kind, IntentDetail::None),
+            MappedAction::Quarantine => {
+                simple(LedgerEventKind::Quarantine, IntentDetail::Reason(self.quarantine_reason()))
+            }
+            MappedAction::Release => {
                 let found = self.resolve_objects()?;
                 if !found.is_all_quarantined {
                     return Err(Reason::NotQuarantined.without_identifier().into());
                 }
-                Ok(vec![Intent { kind: Kind::Release, items: found.items, detail: IntentDetail::None }])
+                Ok(vec![LedgerIntent {
+                    kind: LedgerEventKind::Release,
+                    items: found.items,
+                    detail: IntentDetail::None,
+                }])
             }
-            Effect::Lots(kind) => self.lots(kind),
+            MappedAction::Lots(kind) => self.lots(kind),
         }
     }
 
@@ -169,10 +177,10 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
             return Err(Reason::TooManyItems.without_identifier().into());
         }
         let mut found = ResolvedItems {
-            items: Items::default(),
+            items: PacksAndUnits::default(),
             is_all_held: true,
             is_all_quarantined: true,
-            topmost: Items::default(),
+            topmost: PacksAndUnits::default(),
         };
         for identifier in identifiers {
             self.add(&mut found, identifier)?;
@@ -229,7 +237,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         }
     }
 
-    fn register(&self) -> Result<Vec<Intent>, MappingError<R::Error>> {
+    fn register(&self) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
         // Invalid lot data is rejected on intake, so it only occurs in events accepted by an earlier version.
         let LotData { lot: ilmd_lot, expiry } = LotData::read(self.event, &JsonPath::Root("")).unwrap_or_default();
         let mut groups: BTreeMap<(&ProductCode, &Lot), Vec<Serial>> = BTreeMap::new();
@@ -256,7 +264,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         lot: &Lot,
         mut serials: Vec<Serial>,
         expiry: Option<Day>,
-        intents: &mut Vec<Intent>,
+        intents: &mut Vec<LedgerIntent>,
     ) -> Result<(), MappingError<R::Error>> {
         let registered = self.registry.product(product).map_err(MappingError::Registry)?;
         let registered = registered.ok_or_else(|| Reason::ProductAbsent.with_identifier(product.code()))?;
@@ -267,21 +275,22 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
                 return Err(Reason::ExpiryMismatch.with_identifier(lot.as_str()).into());
             }
             (Some(_), _) => {}
-            (None, Some(expiry)) if registered.is_issuer => intents.push(Intent {
-                kind: Kind::LotRelease,
-                items: Items::default(),
+            (None, Some(expiry)) if registered.is_issuer => intents.push(LedgerIntent {
+                kind: LedgerEventKind::LotRelease,
+                items: PacksAndUnits::default(),
                 detail: IntentDetail::Release { product: product.clone(), lot: lot.clone(), expiry },
             }),
             (None, _) => return Err(Reason::LotAbsent.with_identifier(lot.as_str()).into()),
         }
-        let pieces =
-            self.class_quantity(&product, is_counted)?.map(|quantity| quantity.quantity.and_then(whole_amount));
+        let pieces = self
+            .class_quantity(&product, counts_pack_contents)?
+            .map(|quantity| quantity.quantity.and_then(whole_amount));
         let quantity = pieces.unwrap_or(Some(NonZeroU16::MIN)).ok_or_else(|| Reason::NoAmount.without_identifier())?;
         serials.sort_by(|one, other| by_length(one.as_str(), other.as_str()));
         serials.dedup();
-        intents.extend(serials.chunks(MAX_ITEMS).map(|serials| Intent {
-            kind: Kind::PackRegister,
-            items: Items::default(),
+        intents.extend(serials.chunks(MAX_ITEMS).map(|serials| LedgerIntent {
+            kind: LedgerEventKind::PackRegister,
+            items: PacksAndUnits::default(),
             detail: IntentDetail::Register {
                 product: product.clone(),
                 lot: lot.clone(),
@@ -292,32 +301,40 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         Ok(())
     }
 
-    fn aggregate(&self, kind: Kind) -> Result<Vec<Intent>, MappingError<R::Error>> {
+    fn aggregate(&self, kind: LedgerEventKind) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
         let parent = self.event.parent.as_ref().ok_or_else(|| Reason::NoUnit.without_identifier())?;
         let unit = self.unit(parent)?.ok_or_else(|| Reason::NoUnit.with_identifier(&parent.text))?;
-        if kind != Kind::Aggregate && self.registry.unit(unit).map_err(MappingError::Registry)?.is_none() {
+        if kind != LedgerEventKind::Aggregate && self.registry.unit(unit).map_err(MappingError::Registry)?.is_none() {
             return Err(Reason::UnitAbsent.with_identifier(&parent.text).into());
         }
-        let items = if kind == Kind::Dissolve { Items::default() } else { self.resolve(&self.event.epcs)?.items };
-        Ok(vec![Intent { kind, items, detail: IntentDetail::Unit(unit) }])
+        let items = if kind == LedgerEventKind::Dissolve {
+            PacksAndUnits::default()
+        } else {
+            self.resolve(&self.event.epcs)?.items
+        };
+        Ok(vec![LedgerIntent { kind, items, detail: IntentDetail::Unit(unit) }])
     }
 
     /// Maps the most advanced business transaction, since a despatch advice also references its order.
-    fn trade(&self) -> Result<Vec<Intent>, MappingError<R::Error>> {
-        let of_type = |(word, kind): &(&str, Kind)| {
+    fn trade(&self) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
+        let of_type = |(word, kind): &(&str, LedgerEventKind)| {
             let is_match =
                 |typed: &&crate::event::TypedId<'_>| typed.kind.as_ref().is_some_and(|known| known.as_str() == *word);
             self.event.transactions.iter().find(is_match).map(|typed| (*kind, typed.id.as_ref().to_owned()))
         };
         let (kind, document) = TRADES.iter().find_map(of_type).ok_or_else(|| Reason::NoTrade.without_identifier())?;
         let counterparty = self.counterparty()?;
-        Ok(vec![Intent { kind, items: Items::default(), detail: IntentDetail::Trade { counterparty, document } }])
+        Ok(vec![LedgerIntent {
+            kind,
+            items: PacksAndUnits::default(),
+            detail: IntentDetail::Trade { counterparty, document },
+        }])
     }
 
     fn counterparty(&self) -> Result<MemberId, MappingError<R::Error>> {
         let mut others = Vec::new();
         for typed in self.event.sources.iter().chain(&self.event.destinations) {
-            let member = self.registry.member(&Place::read(&typed.id)).map_err(MappingError::Registry)?;
+            let member = self.registry.member(&PartyOrLocation::read(&typed.id)).map_err(MappingError::Registry)?;
             others.extend(member.filter(|member| *member != self.registry.sender()));
         }
         others.sort_unstable();
@@ -330,13 +347,13 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
 
     fn consignee(&self) -> Result<MemberId, MappingError<R::Error>> {
         let types = ["possessing_party", "owning_party"];
-        let party =
-            Place::of_type(&self.event.destinations, &types).ok_or_else(|| Reason::NoConsignee.without_identifier())?;
+        let party = PartyOrLocation::of_type(&self.event.destinations, &types)
+            .ok_or_else(|| Reason::NoConsignee.without_identifier())?;
         let member = self.registry.member(&party).map_err(MappingError::Registry)?;
         member.ok_or_else(|| Reason::NoConsignee.with_identifier(&party.id).into())
     }
 
-    fn dispense_partly(&self) -> Result<Vec<Intent>, MappingError<R::Error>> {
+    fn dispense_partly(&self) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
         let items = self.resolve_objects()?.items;
         let mut amounts = Vec::with_capacity(items.packs.len());
         for pack in &items.packs {
@@ -344,15 +361,15 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
             let amount = own.and_then(|quantity| quantity.quantity).and_then(whole_amount);
             amounts.push(amount.ok_or_else(|| Reason::NoAmount.without_identifier())?.get());
         }
-        Ok(vec![Intent { kind: Kind::DispensePartly, items, detail: IntentDetail::Amounts(amounts) }])
+        Ok(vec![LedgerIntent { kind: LedgerEventKind::DispensePartly, items, detail: IntentDetail::Amounts(amounts) }])
     }
 
     /// Returns the first quantity that passes `fits` and belongs to `product`, a canonical code.
     fn class_quantity(
         &self,
         product: &ProductCode,
-        fits: impl Fn(&Quantity<'_>) -> bool,
-    ) -> Result<Option<&Quantity<'a>>, MappingError<R::Error>> {
+        fits: impl Fn(&ClassQuantity<'_>) -> bool,
+    ) -> Result<Option<&ClassQuantity<'a>>, MappingError<R::Error>> {
         for quantity in self.event.quantities.iter().filter(|quantity| fits(quantity)) {
             let (IdentifierTarget::Lot(named, _) | IdentifierTarget::Product(named)) = &quantity.class.named else {
                 continue;
@@ -366,10 +383,10 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
     }
 
     /// Reports the first quantity class that is listed with the serials but not used by any intent.
-    fn unmapped_class(&self, intents: &[Intent]) -> Option<StoredOnly> {
-        let is_used = |quantity: &Quantity<'_>, intent: &Intent| match intent.kind {
-            Kind::DispensePartly => true,
-            Kind::PackRegister => is_counted(quantity),
+    fn unmapped_class(&self, intents: &[LedgerIntent]) -> Option<StoredOnlyExplanation> {
+        let is_used = |quantity: &ClassQuantity<'_>, intent: &LedgerIntent| match intent.kind {
+            LedgerEventKind::DispensePartly => true,
+            LedgerEventKind::PackRegister => counts_pack_contents(quantity),
             _ => intent.items.is_empty(),
         };
         let mut classes = self.event.quantities.iter();
@@ -385,7 +402,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
         }
     }
 
-    fn lots(&self, kind: Kind) -> Result<Vec<Intent>, MappingError<R::Error>> {
+    fn lots(&self, kind: LedgerEventKind) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
         let classes = self.event.quantities.iter().map(|quantity| &quantity.class).chain(&self.event.epcs);
         let mut intents = Vec::new();
         for identifier in classes {
@@ -393,19 +410,19 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
             let entry = self.registry.lot(product, lot).map_err(MappingError::Registry)?;
             let entry = entry.ok_or_else(|| Reason::LotAbsent.with_identifier(&identifier.text))?;
             let detail = IntentDetail::Lot { product: entry.product, lot: lot.clone() };
-            intents.push(Intent { kind, items: Items::default(), detail });
+            intents.push(LedgerIntent { kind, items: PacksAndUnits::default(), detail });
         }
         Ok(intents)
     }
 
-    fn readings(&self) -> Result<Vec<Intent>, MappingError<R::Error>> {
+    fn readings(&self) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
         let readings = readings::readings(self.event);
         if readings.is_empty() {
             return Ok(Vec::new());
         }
         let items = self.resolve_objects()?.topmost;
-        let intent = |readings: &[Reading]| Intent {
-            kind: Kind::Reading,
+        let intent = |readings: &[TemperatureReading]| LedgerIntent {
+            kind: LedgerEventKind::Reading,
             items: items.clone(),
             detail: IntentDetail::Readings(readings.to_vec()),
         };
@@ -414,7 +431,7 @@ impl<'a, R: Registry> Mapper<'_, 'a, R> {
 
     fn site(&self) -> Result<Option<u64>, R::Error> {
         match self.event.biz_location.as_ref().or(self.event.read_point.as_ref()) {
-            Some(place) => self.registry.site(&Place::from(place)),
+            Some(place) => self.registry.site(&PartyOrLocation::from(place)),
             None => Ok(None),
         }
     }
@@ -471,7 +488,7 @@ impl ResolvedItems {
     }
 }
 
-impl Items {
+impl PacksAndUnits {
     fn is_empty(&self) -> bool {
         self.units.is_empty() && self.packs.is_empty()
     }
@@ -485,7 +502,7 @@ impl Items {
 }
 
 /// Checks that the lot and expiry date in an identifier match the ledger.
-fn check_lot_and_expiry(identifier: &Identifier<'_>, entry: &LedgerPack) -> Result<(), StoredOnly> {
+fn check_lot_and_expiry(identifier: &Identifier<'_>, entry: &LedgerPack) -> Result<(), StoredOnlyExplanation> {
     if identifier.lot.as_ref().is_some_and(|lot| *lot != entry.lot) {
         return Err(Reason::LotMismatch.with_identifier(&identifier.text));
     }
@@ -513,12 +530,12 @@ fn whole_amount(quantity: f64) -> Option<NonZeroU16> {
 }
 
 /// Returns true if a quantity counts the contents of a pack. Without a unit of measure, it counts packs.
-fn is_counted(quantity: &Quantity<'_>) -> bool {
-    quantity.uom.as_deref().is_some_and(|uom| COUNTED.contains(&uom))
+fn counts_pack_contents(quantity: &ClassQuantity<'_>) -> bool {
+    quantity.uom.as_deref().is_some_and(|uom| COUNTING_UNITS.contains(&uom))
 }
 
 /// UN/ECE Recommendation 20: one, each, piece, tablet, capsule.
-const COUNTED: [&str; 5] = ["C62", "EA", "H87", "U2", "AV"];
+const COUNTING_UNITS: [&str; 5] = ["C62", "EA", "H87", "U2", "AV"];
 
 /// Maximum number of items in one ledger event.
 const MAX_ITEMS: usize = 10_000;
@@ -527,10 +544,10 @@ const MAX_ITEMS: usize = 10_000;
 const MAX_READINGS: usize = 1000;
 
 /// Business transaction types, from the latest stage of a trade to the earliest.
-const TRADES: [(&str, Kind); 5] = [
-    ("recadv", Kind::Delivery),
-    ("desadv", Kind::DespatchAdvice),
-    ("inv", Kind::Sale),
-    ("poc", Kind::Confirmation),
-    ("po", Kind::Order),
+const TRADES: [(&str, LedgerEventKind); 5] = [
+    ("recadv", LedgerEventKind::Delivery),
+    ("desadv", LedgerEventKind::DespatchAdvice),
+    ("inv", LedgerEventKind::Sale),
+    ("poc", LedgerEventKind::Confirmation),
+    ("po", LedgerEventKind::Order),
 ];

@@ -4,15 +4,15 @@
 //! that covers both temperatures, so an excursion is never understated. A single point-in-time report counts as one
 //! millisecond.
 
-use super::intent::Reading;
+use super::intent::TemperatureReading;
 use crate::{
     event::Event,
     sensor::{SensorElement, SensorReport},
-    time::Moment,
+    time::UnixMicros,
 };
 
 /// Returns the readings of `event`, sorted by start time.
-pub(crate) fn readings(event: &Event<'_>) -> Vec<Reading> {
+pub(crate) fn readings(event: &Event<'_>) -> Vec<TemperatureReading> {
     let mut spans = Vec::new();
     let mut moments = Vec::new();
     for element in &event.sensors {
@@ -24,7 +24,7 @@ pub(crate) fn readings(event: &Event<'_>) -> Vec<Reading> {
             }
         }
     }
-    spans.extend(joined(moments));
+    spans.extend(pair_point_reports(moments));
     spans.sort_by_key(|reading| (reading.start_ms, reading.end_ms));
     merged(spans)
 }
@@ -48,18 +48,18 @@ fn temperature(report: &SensorReport<'_>) -> Option<TemperatureRange> {
     Some(values.fold((first, first), |(low, high), value| (low.min(value), high.max(value))))
 }
 
-fn span(element: &SensorElement<'_>, report: &SensorReport<'_>) -> Option<(Moment, Moment)> {
+fn span(element: &SensorElement<'_>, report: &SensorReport<'_>) -> Option<(UnixMicros, UnixMicros)> {
     let (start, end) = (element.start?, element.end?);
     (report.time.is_none() && start < end).then_some((start, end))
 }
 
-fn reading(start: Moment, end: Moment, range: TemperatureRange) -> Reading {
+fn reading(start: UnixMicros, end: UnixMicros, range: TemperatureRange) -> TemperatureReading {
     between(start.unix_millis(), end.unix_millis(), range)
 }
 
-fn between(start_ms: u64, end_ms: u64, (low, high): TemperatureRange) -> Reading {
+fn between(start_ms: u64, end_ms: u64, (low, high): TemperatureRange) -> TemperatureReading {
     let end_ms = end_ms.max(start_ms.saturating_add(1));
-    Reading {
+    TemperatureReading {
         start_ms,
         end_ms,
         lowest_decicelsius: tenths(low, f64::floor),
@@ -76,7 +76,7 @@ fn tenths(celsius: f64, outwards: fn(f64) -> f64) -> i16 {
     rounded as i16
 }
 
-fn joined(mut moments: Vec<(u64, TemperatureRange)>) -> Vec<Reading> {
+fn pair_point_reports(mut moments: Vec<(u64, TemperatureRange)>) -> Vec<TemperatureReading> {
     moments.sort_by_key(|(time, _)| *time);
     if let [(time, range)] = *moments.as_slice() {
         return vec![between(time, time, range)];
@@ -89,8 +89,8 @@ fn joined(mut moments: Vec<(u64, TemperatureRange)>) -> Vec<Reading> {
 }
 
 /// Merges readings that have the same start time.
-fn merged(readings: Vec<Reading>) -> Vec<Reading> {
-    let mut out: Vec<Reading> = Vec::with_capacity(readings.len());
+fn merged(readings: Vec<TemperatureReading>) -> Vec<TemperatureReading> {
+    let mut out: Vec<TemperatureReading> = Vec::with_capacity(readings.len());
     for reading in readings {
         match out.last_mut() {
             Some(last) if last.start_ms == reading.start_ms => {
@@ -119,8 +119,8 @@ mod tests {
 
     #[test]
     fn moments_are_joined_to_the_wider_range() {
-        let joined = joined(vec![(600, (9.0, 9.0)), (0, (5.0, 5.0)), (1200, (4.0, 4.0))]);
+        let joined = pair_point_reports(vec![(600, (9.0, 9.0)), (0, (5.0, 5.0)), (1200, (4.0, 4.0))]);
         assert_eq!(joined, [between(0, 600, (5.0, 9.0)), between(600, 1200, (4.0, 9.0))]);
-        assert_eq!(super::joined(vec![(5, (2.0, 2.0))]), [between(5, 6, (2.0, 2.0))]);
+        assert_eq!(super::pair_point_reports(vec![(5, (2.0, 2.0))]), [between(5, 6, (2.0, 2.0))]);
     }
 }

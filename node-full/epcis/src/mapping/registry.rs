@@ -5,7 +5,7 @@ use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Sscc};
 use std::borrow::Cow;
 
 /// A view of the ledger from the perspective of the event's sender.
-pub trait Registry {
+pub trait LedgerLookup {
     /// The error returned when a lookup fails.
     type Error;
 
@@ -28,10 +28,10 @@ pub trait Registry {
     fn product(&self, product: &ProductCode) -> Result<Option<LedgerProduct>, Self::Error>;
 
     /// Looks up the member for a party.
-    fn member(&self, party: &Place) -> Result<Option<MemberId>, Self::Error>;
+    fn member(&self, party: &PartyOrLocation) -> Result<Option<MemberId>, Self::Error>;
 
     /// Returns the site number of a location: the sender's own number for it, or its GLN.
-    fn site(&self, place: &Place) -> Result<Option<u64>, Self::Error> {
+    fn site(&self, place: &PartyOrLocation) -> Result<Option<u64>, Self::Error> {
         Ok(place.gln)
     }
 }
@@ -89,14 +89,14 @@ pub struct LedgerProduct {
 /// A party or location in an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Place {
+pub struct PartyOrLocation {
     /// Its canonical identifier.
     pub id: String,
     /// Its Global Location Number, check digit included.
     pub gln: Option<u64>,
 }
 
-impl Place {
+impl PartyOrLocation {
     /// Parses an identifier in any spelling. AI 414 and 417, and their URNs, yield a GLN.
     pub fn read(text: &str) -> Self {
         let id = canonical(text).unwrap_or_else(|| text.into());
@@ -112,7 +112,7 @@ impl Place {
     }
 }
 
-impl From<&Cow<'_, str>> for Place {
+impl From<&Cow<'_, str>> for PartyOrLocation {
     fn from(text: &Cow<'_, str>) -> Self {
         Self::read(text)
     }

@@ -2,10 +2,10 @@
 //!
 //! The first matching row applies. An event that matches no row is only stored.
 
-use super::intent::Kind;
+use super::intent::LedgerEventKind;
 use crate::event::{
-    Action::{self, Add, Delete, Observe},
     Event,
+    EventAction::{self, Add, Delete, Observe},
     EventType::{self, Aggregation, Object, Transaction},
 };
 use crate::identifier::IdentifierTarget;
@@ -15,12 +15,12 @@ use crate::identifier::IdentifierTarget;
 pub(crate) struct MappingRow {
     pub(crate) types: &'static [EventType],
     /// The matching actions. An empty list matches any.
-    pub(crate) actions: &'static [Action],
+    pub(crate) actions: &'static [EventAction],
     /// The matching business steps. An empty list matches any.
     pub(crate) steps: &'static [&'static str],
     pub(crate) disposition: DispositionCondition,
     pub(crate) objects: ObjectCondition,
-    pub(crate) effect: Effect,
+    pub(crate) effect: MappedAction,
 }
 
 /// A row's condition on the event's dispositions.
@@ -49,9 +49,9 @@ pub(crate) enum ObjectCondition {
 
 /// The ledger action that a row maps to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Effect {
+pub(crate) enum MappedAction {
     Register,
-    Aggregate(Kind),
+    Aggregate(LedgerEventKind),
     Trade,
     Ship,
     Return,
@@ -63,10 +63,10 @@ pub(crate) enum Effect {
     Export,
     Destroy,
     /// A kind that needs nothing but its items.
-    Items(Kind),
+    Items(LedgerEventKind),
     Quarantine,
     Release,
-    Lots(Kind),
+    Lots(LedgerEventKind),
 }
 
 impl MappingRow {
@@ -82,7 +82,7 @@ impl MappingRow {
 
     /// Returns true if the row only matches this transaction event when its items are registered.
     pub(crate) fn needs_registered(&self, event: &Event<'_>) -> bool {
-        event.kind == Transaction && self.effect != Effect::Trade
+        event.kind == Transaction && self.effect != MappedAction::Trade
     }
 }
 
@@ -119,16 +119,16 @@ impl ObjectCondition {
 
 const fn row(
     types: &'static [EventType],
-    actions: &'static [Action],
+    actions: &'static [EventAction],
     steps: &'static [&'static str],
     state: DispositionCondition,
     on: ObjectCondition,
-    effect: Effect,
+    effect: MappedAction,
 ) -> MappingRow {
     MappingRow { types, actions, steps, disposition: state, objects: on, effect }
 }
 
-const MOVED: &[EventType] = &[Object, Aggregation, Transaction];
+const MOVEMENT_EVENT_TYPES: &[EventType] = &[Object, Aggregation, Transaction];
 
 /// The mapping table, in priority order.
 pub(crate) static TABLE: &[MappingRow] = &[
@@ -138,7 +138,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[],
         DispositionCondition::Marked("stolen"),
         ObjectCondition::Serials,
-        Effect::Items(Kind::Stolen),
+        MappedAction::Items(LedgerEventKind::Stolen),
     ),
     row(
         &[Object],
@@ -146,24 +146,24 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[],
         DispositionCondition::Unmarked("recalled"),
         ObjectCondition::Lots,
-        Effect::Lots(Kind::LotLift),
+        MappedAction::Lots(LedgerEventKind::LotLift),
     ),
-    row(&[Object], &[Add], &["commissioning"], DispositionCondition::Any, ObjectCondition::Any, Effect::Register),
+    row(&[Object], &[Add], &["commissioning"], DispositionCondition::Any, ObjectCondition::Any, MappedAction::Register),
     row(
-        MOVED,
+        MOVEMENT_EVENT_TYPES,
         &[Observe, Add],
         &["shipping"],
         DispositionCondition::OneOf(&["returned", "recalled"]),
         ObjectCondition::Any,
-        Effect::Return,
+        MappedAction::Return,
     ),
     row(
-        MOVED,
+        MOVEMENT_EVENT_TYPES,
         &[Observe, Add],
         &["shipping"],
         DispositionCondition::AnyBut(&["returned", "recalled"]),
         ObjectCondition::Any,
-        Effect::Ship,
+        MappedAction::Ship,
     ),
     row(
         &[Object],
@@ -171,15 +171,15 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &["void_shipping"],
         DispositionCondition::Any,
         ObjectCondition::Any,
-        Effect::Items(Kind::ShipCancel),
+        MappedAction::Items(LedgerEventKind::ShipCancel),
     ),
     row(
-        MOVED,
+        MOVEMENT_EVENT_TYPES,
         &[Observe, Add],
         &["receiving", "accepting"],
         DispositionCondition::Any,
         ObjectCondition::Any,
-        Effect::Receive,
+        MappedAction::Receive,
     ),
     row(
         &[Object, Aggregation],
@@ -187,16 +187,16 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &["storing", "stocking"],
         DispositionCondition::Any,
         ObjectCondition::Any,
-        Effect::Items(Kind::PutAway),
+        MappedAction::Items(LedgerEventKind::PutAway),
     ),
-    row(&[Object], &[Observe], &["picking"], DispositionCondition::Any, ObjectCondition::Any, Effect::WardIssue),
+    row(&[Object], &[Observe], &["picking"], DispositionCondition::Any, ObjectCondition::Any, MappedAction::WardIssue),
     row(
         &[Aggregation],
         &[Add],
         &[],
         DispositionCondition::Any,
         ObjectCondition::Children,
-        Effect::Aggregate(Kind::Aggregate),
+        MappedAction::Aggregate(LedgerEventKind::Aggregate),
     ),
     row(
         &[Aggregation],
@@ -204,7 +204,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[],
         DispositionCondition::Any,
         ObjectCondition::Children,
-        Effect::Aggregate(Kind::Disaggregate),
+        MappedAction::Aggregate(LedgerEventKind::Disaggregate),
     ),
     row(
         &[Aggregation],
@@ -212,7 +212,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[],
         DispositionCondition::Any,
         ObjectCondition::NoChildren,
-        Effect::Aggregate(Kind::Dissolve),
+        MappedAction::Aggregate(LedgerEventKind::Dissolve),
     ),
     row(
         &[Object],
@@ -220,7 +220,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &["dispensing"],
         DispositionCondition::OneOfOrNone(&["dispensed"]),
         ObjectCondition::Any,
-        Effect::Dispense,
+        MappedAction::Dispense,
     ),
     row(
         &[Object],
@@ -228,7 +228,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &["dispensing"],
         DispositionCondition::OneOf(&["partially_dispensed"]),
         ObjectCondition::Any,
-        Effect::DispensePartly,
+        MappedAction::DispensePartly,
     ),
     row(
         &[Object],
@@ -236,16 +236,23 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &["retail_selling"],
         DispositionCondition::OneOfOrNone(&["retail_sold"]),
         ObjectCondition::Any,
-        Effect::Dispense,
+        MappedAction::Dispense,
     ),
-    row(&[Object], &[], &["sampling"], DispositionCondition::Any, ObjectCondition::Any, Effect::Items(Kind::Sample)),
+    row(
+        &[Object],
+        &[],
+        &["sampling"],
+        DispositionCondition::Any,
+        ObjectCondition::Any,
+        MappedAction::Items(LedgerEventKind::Sample),
+    ),
     row(
         &[Object],
         &[Observe, Delete],
         &["decommissioning"],
         DispositionCondition::OneOf(&["inactive"]),
         ObjectCondition::Any,
-        Effect::Export,
+        MappedAction::Export,
     ),
     row(
         &[Object],
@@ -253,7 +260,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &["destroying"],
         DispositionCondition::OneOfOrNone(&["destroyed", "disposed"]),
         ObjectCondition::Any,
-        Effect::Destroy,
+        MappedAction::Destroy,
     ),
     row(
         &[Object],
@@ -261,7 +268,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &["holding"],
         DispositionCondition::Marked("recalled"),
         ObjectCondition::Lots,
-        Effect::Lots(Kind::LotRecall),
+        MappedAction::Lots(LedgerEventKind::LotRecall),
     ),
     row(
         &[Object],
@@ -269,15 +276,15 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &["holding"],
         DispositionCondition::Marked("recalled"),
         ObjectCondition::Serials,
-        Effect::Quarantine,
+        MappedAction::Quarantine,
     ),
     row(
         &[Object],
         &[Observe],
         &["holding"],
-        DispositionCondition::OneOf(HELD),
+        DispositionCondition::OneOf(QUARANTINE_DISPOSITIONS),
         ObjectCondition::Any,
-        Effect::Quarantine,
+        MappedAction::Quarantine,
     ),
     row(
         &[Object],
@@ -285,12 +292,12 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &["inspecting"],
         DispositionCondition::OneOf(&["conformant", "sellable_accessible"]),
         ObjectCondition::Any,
-        Effect::Release,
+        MappedAction::Release,
     ),
-    row(&[Transaction], &[Add], &[], DispositionCondition::Any, ObjectCondition::Any, Effect::Trade),
+    row(&[Transaction], &[Add], &[], DispositionCondition::Any, ObjectCondition::Any, MappedAction::Trade),
 ];
 
-const HELD: &[&str] = &[
+const QUARANTINE_DISPOSITIONS: &[&str] = &[
     "non_sellable_other",
     "damaged",
     "non_conformant",
@@ -312,7 +319,7 @@ mod tests {
 
     /// Formats a row like the first four columns of the documented table.
     fn format_row(row: &MappingRow) -> String {
-        let is_moved = !matches!(row.effect, Effect::Aggregate(_));
+        let is_moved = !matches!(row.effect, MappedAction::Aggregate(_));
         let types = joined(row.types.iter().map(|kind| {
             let name = kind.name().trim_end_matches("Event").to_owned();
             if *kind == Aggregation && is_moved { name + " (parent)" } else { name }
@@ -338,21 +345,21 @@ mod tests {
         format!("| {types} | {actions} | {steps} | {state}{on} |")
     }
 
-    fn kinds(effect: Effect) -> Vec<u16> {
+    fn kinds(effect: MappedAction) -> Vec<u16> {
         match effect {
-            Effect::Register => vec![600, 500],
-            Effect::Aggregate(kind) | Effect::Items(kind) | Effect::Lots(kind) => vec![kind.number()],
-            Effect::Trade => vec![804, 803, 802, 801, 800],
-            Effect::Ship => vec![900],
-            Effect::Return => vec![902],
-            Effect::Receive => vec![903, 904],
-            Effect::WardIssue => vec![905],
-            Effect::Dispense => vec![1000],
-            Effect::DispensePartly => vec![1001],
-            Effect::Export => vec![1003],
-            Effect::Destroy => vec![1004],
-            Effect::Quarantine => vec![1102],
-            Effect::Release => vec![1103],
+            MappedAction::Register => vec![600, 500],
+            MappedAction::Aggregate(kind) | MappedAction::Items(kind) | MappedAction::Lots(kind) => vec![kind.number()],
+            MappedAction::Trade => vec![804, 803, 802, 801, 800],
+            MappedAction::Ship => vec![900],
+            MappedAction::Return => vec![902],
+            MappedAction::Receive => vec![903, 904],
+            MappedAction::WardIssue => vec![905],
+            MappedAction::Dispense => vec![1000],
+            MappedAction::DispensePartly => vec![1001],
+            MappedAction::Export => vec![1003],
+            MappedAction::Destroy => vec![1004],
+            MappedAction::Quarantine => vec![1102],
+            MappedAction::Release => vec![1103],
         }
     }
 

@@ -4,27 +4,27 @@ use super::{
     RecordedEvent,
     index::{all_classes, all_epcs, normalize_id},
     master_data::MasterDataField,
-    pattern::Pattern,
+    pattern::EpcPattern,
 };
 use crate::{
-    event::{Action, EventType, Quantity, TypedId},
+    event::{ClassQuantity, EventAction, EventType, TypedId},
     identifier::Identifier,
-    time::Moment,
+    time::UnixMicros,
 };
 
 /// One condition of a query.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Filter {
+pub(crate) enum EventFilter {
     EventType(Vec<EventType>),
-    Action(Vec<Action>),
+    Action(Vec<EventAction>),
     /// A lower or upper bound on a timestamp.
-    Time(TimeField, TimeBound, Moment),
-    Word(WordField, Vec<String>),
+    Time(TimeField, TimeBound, UnixMicros),
+    Word(VocabularyField, Vec<String>),
     /// A list of locations, optionally including their sub-locations.
-    Place(PlaceField, Vec<String>, SubLocations),
+    Place(LocationField, Vec<String>, SubLocations),
     Text(TextField, Vec<String>),
-    Typed(TypedField, String, Vec<String>),
-    Match(MatchField, Vec<Pattern>),
+    Typed(TypedIdField, String, Vec<String>),
+    Match(MatchField, Vec<EpcPattern>),
     Quantity(Comparison, f64),
     HasError,
     MasterData(MasterDataField, Vec<String>),
@@ -44,7 +44,7 @@ pub(crate) enum TimeBound {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum WordField {
+pub(crate) enum VocabularyField {
     BizStep,
     Disposition,
     PersistentSet,
@@ -54,7 +54,7 @@ pub(crate) enum WordField {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum PlaceField {
+pub(crate) enum LocationField {
     ReadPoint,
     BizLocation,
 }
@@ -74,7 +74,7 @@ pub(crate) enum TextField {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum TypedField {
+pub(crate) enum TypedIdField {
     Transaction,
     Source,
     Destination,
@@ -102,7 +102,7 @@ pub(crate) enum Comparison {
     LessOrEqual,
 }
 
-impl Filter {
+impl EventFilter {
     /// Returns true if `recorded` meets the condition.
     pub(crate) fn matches(&self, recorded: &RecordedEvent<'_, '_>) -> bool {
         let event = recorded.event;
@@ -113,17 +113,17 @@ impl Filter {
             Self::Word(field, words) => field.any(recorded, |word| words.iter().any(|wanted| wanted == word)),
             Self::Place(field, places, parts) => {
                 let place = match field {
-                    PlaceField::ReadPoint => event.read_point.as_deref(),
-                    PlaceField::BizLocation => event.biz_location.as_deref(),
+                    LocationField::ReadPoint => event.read_point.as_deref(),
+                    LocationField::BizLocation => event.biz_location.as_deref(),
                 };
                 place.map(normalize_id).is_some_and(|place| places.iter().any(|wanted| parts.matches(&place, wanted)))
             }
             Self::Text(field, texts) => field.any(recorded, |text| texts.iter().any(|wanted| wanted == text)),
             Self::Typed(field, kind, ids) => {
                 let list = match field {
-                    TypedField::Transaction => &event.transactions,
-                    TypedField::Source => &event.sources,
-                    TypedField::Destination => &event.destinations,
+                    TypedIdField::Transaction => &event.transactions,
+                    TypedIdField::Source => &event.sources,
+                    TypedIdField::Destination => &event.destinations,
                 };
                 list.iter().any(|typed| has_kind(typed, kind) && ids.contains(&normalize_id(&typed.id)))
             }
@@ -142,7 +142,7 @@ fn has_kind(typed: &TypedId<'_>, kind: &str) -> bool {
 }
 
 impl TimeField {
-    fn value(self, recorded: &RecordedEvent<'_, '_>) -> Option<Moment> {
+    fn value(self, recorded: &RecordedEvent<'_, '_>) -> Option<UnixMicros> {
         match self {
             Self::Event => Some(recorded.event.event_time),
             Self::Record => Some(recorded.record_time),
@@ -152,7 +152,7 @@ impl TimeField {
 }
 
 impl TimeBound {
-    fn matches(self, time: Moment, bound: Moment) -> bool {
+    fn matches(self, time: UnixMicros, bound: UnixMicros) -> bool {
         match self {
             Self::From => time >= bound,
             Self::Before => time < bound,
@@ -160,7 +160,7 @@ impl TimeBound {
     }
 }
 
-impl WordField {
+impl VocabularyField {
     fn any(self, recorded: &RecordedEvent<'_, '_>, test: impl Fn(&str) -> bool) -> bool {
         let event = recorded.event;
         match self {
@@ -210,13 +210,13 @@ impl TextField {
 }
 
 impl MatchField {
-    fn any(self, recorded: &RecordedEvent<'_, '_>, patterns: &[Pattern]) -> bool {
+    fn any(self, recorded: &RecordedEvent<'_, '_>, patterns: &[EpcPattern]) -> bool {
         let event = recorded.event;
         let fits = |epc: &Identifier<'_>| {
             let id = epc.canonical();
             patterns.iter().any(|pattern| pattern.matches(&id))
         };
-        let class_fits = |quantity: &Quantity<'_>| fits(&quantity.class);
+        let class_fits = |quantity: &ClassQuantity<'_>| fits(&quantity.class);
         match self {
             Self::Epc => event.epcs.iter().any(fits),
             Self::Parent => event.parent.iter().any(fits),

@@ -1,6 +1,6 @@
 //! Lookup of `ilmd` members by name, accepting the spellings of all versions of the standard.
 
-use crate::{context::Context, event::Event, json::Json, lot_data::MASTER_DATA};
+use crate::{context::JsonLdContext, event::Event, json::Json, lot_data::MASTER_DATA};
 
 /// The name of a member of `ilmd`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -12,7 +12,7 @@ pub(crate) struct MasterDataField {
 impl MasterDataField {
     /// Parses `cbvmda:lotNumber`, `urn:epcglobal:cbv:mda#lotNumber` or any other full URI.
     pub(super) fn read(text: &str) -> Option<Self> {
-        let full = Context::default().expanded(text).unwrap_or_else(|| text.into());
+        let full = JsonLdContext::default().expanded(text).unwrap_or_else(|| text.into());
         let start = full.rfind([':', '/', '#'])? + 1;
         let (namespace, name) = full.split_at_checked(start)?;
         let namespace = namespace.trim_end_matches('#').to_owned();

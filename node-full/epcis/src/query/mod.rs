@@ -15,22 +15,22 @@ mod pattern;
 pub use crate::compat::in_query::*;
 pub use index::{IndexField, index_keys};
 
-use crate::{event::Event, problem::Problem, time::Moment};
-use filter::{Filter, MatchField, PlaceField, TextField, TypedField, WordField};
+use crate::{event::Event, problem::ProblemType, time::UnixMicros};
+use filter::{EventFilter, LocationField, MatchField, TextField, TypedIdField, VocabularyField};
 use std::fmt;
 
 /// An event query.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
-pub struct Query {
-    filters: Vec<Filter>,
+pub struct EventQuery {
+    filters: Vec<EventFilter>,
     /// The timestamp by which results are ordered.
     pub order_by: OrderBy,
     /// Whether the newest comes first.
     pub is_descending: bool,
     /// Number of events after which the results are truncated.
     pub event_count_limit: Option<usize>,
-    /// The result count above which the query fails with [`Problem::QueryTooLarge`].
+    /// The result count above which the query fails with [`ProblemType::QueryTooLarge`].
     pub max_event_count: Option<usize>,
     /// Number of events per page.
     pub per_page: usize,
@@ -57,7 +57,7 @@ pub struct RecordedEvent<'e, 'a> {
     /// Its identifier.
     pub event_id: &'e str,
     /// The time at which the node recorded the event.
-    pub record_time: Moment,
+    pub record_time: UnixMicros,
 }
 
 /// An error in a query parameter.
@@ -65,7 +65,7 @@ pub struct RecordedEvent<'e, 'a> {
 #[non_exhaustive]
 pub struct QueryError {
     /// The problem type.
-    pub problem: Problem,
+    pub problem: ProblemType,
     /// The parameter.
     pub parameter: String,
     /// A description of the expected value.
@@ -82,7 +82,7 @@ pub struct IndexLookup {
     pub keys: Vec<String>,
 }
 
-impl Query {
+impl EventQuery {
     /// Maximum page size.
     pub const MAX_PER_PAGE: usize = 1000;
 
@@ -116,14 +116,14 @@ impl Query {
     }
 
     /// Returns the inclusive start and exclusive end of the timestamp used for ordering.
-    pub fn time_range(&self) -> (Option<Moment>, Option<Moment>) {
+    pub fn time_range(&self) -> (Option<UnixMicros>, Option<UnixMicros>) {
         let field = match self.order_by {
             OrderBy::EventTime => filter::TimeField::Event,
             OrderBy::RecordTime => filter::TimeField::Record,
         };
         let bound = |wanted| {
             self.filters.iter().filter_map(move |filter| match filter {
-                Filter::Time(of, bound, moment) if *of == field && *bound == wanted => Some(*moment),
+                EventFilter::Time(of, bound, moment) if *of == field && *bound == wanted => Some(*moment),
                 _ => None,
             })
         };
@@ -131,7 +131,7 @@ impl Query {
     }
 }
 
-impl Default for Query {
+impl Default for EventQuery {
     /// Returns the standard's defaults: all events, newest first by event time, 30 per page.
     fn default() -> Self {
         Self {
@@ -148,7 +148,7 @@ impl Default for Query {
 
 impl QueryError {
     pub(crate) fn new(parameter: &str, expected: impl Into<String>) -> Self {
-        Self { problem: Problem::QueryParameter, parameter: parameter.into(), expected: expected.into() }
+        Self { problem: ProblemType::QueryParameter, parameter: parameter.into(), expected: expected.into() }
     }
 }
 
@@ -160,12 +160,12 @@ impl fmt::Display for QueryError {
 
 impl std::error::Error for QueryError {}
 
-fn lookup_of(filter: &Filter) -> Option<IndexLookup> {
+fn lookup_of(filter: &EventFilter) -> Option<IndexLookup> {
     let (field, keys) = match filter {
-        Filter::Text(TextField::EventId, ids) => (IndexField::EventId, ids.clone()),
-        Filter::Text(TextField::Transformation, ids) => (IndexField::Transformation, ids.clone()),
-        Filter::Typed(TypedField::Transaction, _, ids) => (IndexField::Transaction, ids.clone()),
-        Filter::Match(field, patterns) => {
+        EventFilter::Text(TextField::EventId, ids) => (IndexField::EventId, ids.clone()),
+        EventFilter::Text(TextField::Transformation, ids) => (IndexField::Transformation, ids.clone()),
+        EventFilter::Typed(TypedIdField::Transaction, _, ids) => (IndexField::Transaction, ids.clone()),
+        EventFilter::Match(field, patterns) => {
             let keys: Option<Vec<_>> = patterns.iter().map(|pattern| pattern.exact().map(String::from)).collect();
             let is_class = matches!(
                 field,
@@ -173,13 +173,13 @@ fn lookup_of(filter: &Filter) -> Option<IndexLookup> {
             );
             (if is_class { IndexField::Class } else { IndexField::Epc }, keys?)
         }
-        Filter::Place(field, places, filter::SubLocations::Excluded) => match field {
-            PlaceField::BizLocation => (IndexField::BizLocation, places.clone()),
-            PlaceField::ReadPoint => (IndexField::ReadPoint, places.clone()),
+        EventFilter::Place(field, places, filter::SubLocations::Excluded) => match field {
+            LocationField::BizLocation => (IndexField::BizLocation, places.clone()),
+            LocationField::ReadPoint => (IndexField::ReadPoint, places.clone()),
         },
-        Filter::Word(WordField::BizStep, words) => (IndexField::BizStep, words.clone()),
-        Filter::Word(WordField::Disposition, words) => (IndexField::Disposition, words.clone()),
-        Filter::EventType(kinds) => (IndexField::EventType, kinds.iter().map(|kind| kind.name().into()).collect()),
+        EventFilter::Word(VocabularyField::BizStep, words) => (IndexField::BizStep, words.clone()),
+        EventFilter::Word(VocabularyField::Disposition, words) => (IndexField::Disposition, words.clone()),
+        EventFilter::EventType(kinds) => (IndexField::EventType, kinds.iter().map(|kind| kind.name().into()).collect()),
         _ => return None,
     };
     Some(IndexLookup { field, keys })

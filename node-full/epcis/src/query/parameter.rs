@@ -1,25 +1,25 @@
 //! Parsing of query parameters.
 
 use super::{
-    OrderBy, Query, QueryError,
+    EventQuery, OrderBy, QueryError,
     filter::{
-        Comparison, Filter, MatchField, PlaceField, SubLocations, TextField, TimeBound, TimeField, TypedField,
-        WordField,
+        Comparison, EventFilter, LocationField, MatchField, SubLocations, TextField, TimeBound, TimeField,
+        TypedIdField, VocabularyField,
     },
     index::normalize_id,
     master_data::MasterDataField,
-    pattern::Pattern,
+    pattern::EpcPattern,
 };
 use crate::{
-    context::Context,
-    event::{Action, EventType},
-    time::Moment,
+    context::JsonLdContext,
+    event::{EventAction, EventType},
+    time::UnixMicros,
     uri::is_uri,
     words::{BIZ_STEP, DISPOSITION, ERROR_REASON, MEASUREMENT, PARTY_TYPE, TRANSACTION_TYPE, Vocabulary},
 };
 use std::borrow::Cow;
 
-impl Query {
+impl EventQuery {
     /// Applies one parameter to the query.
     pub(super) fn read(&mut self, name: &str, value: &str) -> Result<(), QueryError> {
         match name {
@@ -40,34 +40,35 @@ impl Query {
     }
 }
 
-fn filter_of(name: &str, value: &str) -> Result<Filter, QueryError> {
-    let time = |field, bound| Ok(Filter::Time(field, bound, moment(name, value)?));
-    let word = |field, vocabulary| Ok(Filter::Word(field, words(name, value, vocabulary)?));
-    let place = |field, parts| Ok(Filter::Place(field, ids(name, value)?, parts));
-    let matching = |field| Ok(Filter::Match(field, uris(name, value)?.into_iter().map(Pattern::read).collect()));
+fn filter_of(name: &str, value: &str) -> Result<EventFilter, QueryError> {
+    let time = |field, bound| Ok(EventFilter::Time(field, bound, moment(name, value)?));
+    let word = |field, vocabulary| Ok(EventFilter::Word(field, words(name, value, vocabulary)?));
+    let place = |field, parts| Ok(EventFilter::Place(field, ids(name, value)?, parts));
+    let matching =
+        |field| Ok(EventFilter::Match(field, uris(name, value)?.into_iter().map(EpcPattern::read).collect()));
     match name {
-        "eventType" => Ok(Filter::EventType(listed(name, value, EventType::of_name, "a type of event")?)),
-        "EQ_action" => Ok(Filter::Action(listed(name, value, Action::of_name, "ADD, OBSERVE or DELETE")?)),
+        "eventType" => Ok(EventFilter::EventType(listed(name, value, EventType::of_name, "a type of event")?)),
+        "EQ_action" => Ok(EventFilter::Action(listed(name, value, EventAction::of_name, "ADD, OBSERVE or DELETE")?)),
         "GE_eventTime" => time(TimeField::Event, TimeBound::From),
         "LT_eventTime" => time(TimeField::Event, TimeBound::Before),
         "GE_recordTime" => time(TimeField::Record, TimeBound::From),
         "LT_recordTime" => time(TimeField::Record, TimeBound::Before),
         "GE_errorDeclarationTime" => time(TimeField::ErrorDeclaration, TimeBound::From),
         "LT_errorDeclarationTime" => time(TimeField::ErrorDeclaration, TimeBound::Before),
-        "EQ_bizStep" => word(WordField::BizStep, &BIZ_STEP),
-        "EQ_disposition" => word(WordField::Disposition, &DISPOSITION),
-        "EQ_persistentDisposition_set" => word(WordField::PersistentSet, &DISPOSITION),
-        "EQ_persistentDisposition_unset" => word(WordField::PersistentUnset, &DISPOSITION),
-        "EQ_errorReason" => word(WordField::ErrorReason, &ERROR_REASON),
-        "EQ_type" => word(WordField::Measurement, &MEASUREMENT),
-        "EQ_readPoint" => place(PlaceField::ReadPoint, SubLocations::Excluded),
-        "WD_readPoint" => place(PlaceField::ReadPoint, SubLocations::Included),
-        "EQ_bizLocation" => place(PlaceField::BizLocation, SubLocations::Excluded),
-        "WD_bizLocation" => place(PlaceField::BizLocation, SubLocations::Included),
-        "EQ_transformationID" => Ok(Filter::Text(TextField::Transformation, ids(name, value)?)),
-        "EQ_deviceID" => Ok(Filter::Text(TextField::Device, ids(name, value)?)),
-        "EQ_eventID" => Ok(Filter::Text(TextField::EventId, plain(name, value)?)),
-        "EQ_correctiveEventID" => Ok(Filter::Text(TextField::CorrectiveEventId, plain(name, value)?)),
+        "EQ_bizStep" => word(VocabularyField::BizStep, &BIZ_STEP),
+        "EQ_disposition" => word(VocabularyField::Disposition, &DISPOSITION),
+        "EQ_persistentDisposition_set" => word(VocabularyField::PersistentSet, &DISPOSITION),
+        "EQ_persistentDisposition_unset" => word(VocabularyField::PersistentUnset, &DISPOSITION),
+        "EQ_errorReason" => word(VocabularyField::ErrorReason, &ERROR_REASON),
+        "EQ_type" => word(VocabularyField::Measurement, &MEASUREMENT),
+        "EQ_readPoint" => place(LocationField::ReadPoint, SubLocations::Excluded),
+        "WD_readPoint" => place(LocationField::ReadPoint, SubLocations::Included),
+        "EQ_bizLocation" => place(LocationField::BizLocation, SubLocations::Excluded),
+        "WD_bizLocation" => place(LocationField::BizLocation, SubLocations::Included),
+        "EQ_transformationID" => Ok(EventFilter::Text(TextField::Transformation, ids(name, value)?)),
+        "EQ_deviceID" => Ok(EventFilter::Text(TextField::Device, ids(name, value)?)),
+        "EQ_eventID" => Ok(EventFilter::Text(TextField::EventId, plain(name, value)?)),
+        "EQ_correctiveEventID" => Ok(EventFilter::Text(TextField::CorrectiveEventId, plain(name, value)?)),
         "MATCH_epc" => matching(MatchField::Epc),
         "MATCH_parentID" => matching(MatchField::Parent),
         "MATCH_inputEPC" => matching(MatchField::Input),
@@ -77,7 +78,7 @@ fn filter_of(name: &str, value: &str) -> Result<Filter, QueryError> {
         "MATCH_inputEPCClass" => matching(MatchField::InputClass),
         "MATCH_outputEPCClass" => matching(MatchField::OutputClass),
         "MATCH_anyEPCClass" => matching(MatchField::AnyClass),
-        "EXISTS_errorDeclaration" if value == "true" => Ok(Filter::HasError),
+        "EXISTS_errorDeclaration" if value == "true" => Ok(EventFilter::HasError),
         "EXISTS_errorDeclaration" => Err(QueryError::new(name, "true or false")),
         _ => quantity_filter(name, value)
             .or_else(|| typed_filter(name, value))
@@ -91,7 +92,7 @@ fn unknown(name: &str) -> QueryError {
 }
 
 /// Parses `EQ_quantity`, `GT_quantity` and the other quantity comparisons.
-fn quantity_filter(name: &str, value: &str) -> Option<Result<Filter, QueryError>> {
+fn quantity_filter(name: &str, value: &str) -> Option<Result<EventFilter, QueryError>> {
     let compare = match name.strip_suffix("_quantity")? {
         "EQ" => Comparison::Equal,
         "GT" => Comparison::Greater,
@@ -101,31 +102,31 @@ fn quantity_filter(name: &str, value: &str) -> Option<Result<Filter, QueryError>
         _ => return None,
     };
     let number = value.parse().ok().filter(|number: &f64| number.is_finite());
-    Some(number.map(|number| Filter::Quantity(compare, number)).ok_or_else(|| QueryError::new(name, "a number")))
+    Some(number.map(|number| EventFilter::Quantity(compare, number)).ok_or_else(|| QueryError::new(name, "a number")))
 }
 
 /// Parses `EQ_bizTransaction_<type>`, `EQ_source_<type>` and `EQ_destination_<type>`.
-fn typed_filter(name: &str, value: &str) -> Option<Result<Filter, QueryError>> {
-    let lists: [(&str, TypedField, &Vocabulary); 3] = [
-        ("EQ_bizTransaction_", TypedField::Transaction, &TRANSACTION_TYPE),
-        ("EQ_source_", TypedField::Source, &PARTY_TYPE),
-        ("EQ_destination_", TypedField::Destination, &PARTY_TYPE),
+fn typed_filter(name: &str, value: &str) -> Option<Result<EventFilter, QueryError>> {
+    let lists: [(&str, TypedIdField, &Vocabulary); 3] = [
+        ("EQ_bizTransaction_", TypedIdField::Transaction, &TRANSACTION_TYPE),
+        ("EQ_source_", TypedIdField::Source, &PARTY_TYPE),
+        ("EQ_destination_", TypedIdField::Destination, &PARTY_TYPE),
     ];
     lists.into_iter().find_map(|(start, field, vocabulary)| {
         let kind = name.strip_prefix(start)?;
         let kind =
             words(name, kind, vocabulary).and_then(|kinds| kinds.into_iter().next().ok_or_else(|| unknown(name)));
-        Some(kind.and_then(|kind| Ok(Filter::Typed(field, kind, ids(name, value)?))))
+        Some(kind.and_then(|kind| Ok(EventFilter::Typed(field, kind, ids(name, value)?))))
     })
 }
 
 /// Parses `EQ_ILMD_<name>`, such as `EQ_ILMD_cbvmda:lotNumber`.
-fn master_data(name: &str, value: &str) -> Option<Result<Filter, QueryError>> {
+fn master_data(name: &str, value: &str) -> Option<Result<EventFilter, QueryError>> {
     let wanted = name.strip_prefix("EQ_ILMD_")?;
     let values = split(name, value).map(|values| values.into_iter().map(String::from).collect());
     Some(values.and_then(|values| {
         let field = MasterDataField::read(wanted).ok_or_else(|| QueryError::new(name, "a name with its namespace"))?;
-        Ok(Filter::MasterData(field, values))
+        Ok(EventFilter::MasterData(field, values))
     }))
 }
 
@@ -151,8 +152,8 @@ fn count(name: &str, value: &str, max: usize) -> Result<usize, QueryError> {
 }
 
 /// Parses a timestamp. An unescaped `+` in the URL arrives as a space.
-fn moment(name: &str, value: &str) -> Result<Moment, QueryError> {
-    let moment = Moment::read(&value.replace(' ', "+"));
+fn moment(name: &str, value: &str) -> Result<UnixMicros, QueryError> {
+    let moment = UnixMicros::read(&value.replace(' ', "+"));
     moment.ok_or_else(|| QueryError::new(name, "a date and time with offset, such as 2026-01-31T09:30:00Z"))
 }
 
@@ -172,7 +173,7 @@ fn listed<T>(name: &str, value: &str, of_name: fn(&str) -> Option<T>, expected: 
 }
 
 fn words(name: &str, value: &str, vocabulary: &Vocabulary) -> Result<Vec<String>, QueryError> {
-    let context = Context::default();
+    let context = JsonLdContext::default();
     let read = |value| {
         let word = vocabulary.read(&Cow::Borrowed(value), &context);
         word.map(|word| word.as_str().to_owned()).ok_or_else(|| QueryError::new(name, vocabulary.name))

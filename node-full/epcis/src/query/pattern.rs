@@ -10,7 +10,7 @@ use crate::epc::canonical;
 
 /// One value of a `MATCH_…` parameter.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Pattern {
+pub(crate) enum EpcPattern {
     /// One identifier, in canonical form.
     Exact(String),
     /// All identifiers with this prefix.
@@ -19,7 +19,7 @@ pub(crate) enum Pattern {
     Company { start: &'static str, prefix: String },
 }
 
-impl Pattern {
+impl EpcPattern {
     pub(crate) fn read(text: &str) -> Self {
         Self::of_pattern(text).unwrap_or_else(|| Self::Exact(canonical(text).unwrap_or_else(|| text.into())))
     }
@@ -78,7 +78,7 @@ mod tests {
             ("urn:epc:idpat:sscc:0614141.*", false),
             ("https://id.gs1.org/01/10614141073464", false),
         ] {
-            assert_eq!(Pattern::read(pattern).matches(&id), fits, "{pattern}");
+            assert_eq!(EpcPattern::read(pattern).matches(&id), fits, "{pattern}");
         }
     }
 }

@@ -9,14 +9,14 @@
 //!
 //! Extensions have no schema, so all their values become strings, including `007` and `true`.
 
-use super::tree::{EXTENSION, Element};
+use super::tree::{EXTENSION, XmlElement};
 use crate::json::Json;
 use std::{borrow::Cow, collections::HashMap};
 
-type Value = Json<'static>;
+type OwnedJson = Json<'static>;
 
 /// Converts an event element, adding its type.
-pub(super) fn event(element: Element) -> Vec<(Cow<'static, str>, Value)> {
+pub(super) fn event(element: XmlElement) -> Vec<(Cow<'static, str>, OwnedJson)> {
     let mut members = ObjectBuilder::default();
     members.add("type".into(), text(element.key));
     // A standalone event also carries document attributes, which are dropped here.
@@ -27,7 +27,7 @@ pub(super) fn event(element: Element) -> Vec<(Cow<'static, str>, Value)> {
 }
 
 /// Converts an element defined by the standard.
-pub(super) fn standard(element: Element) -> Value {
+pub(super) fn standard(element: XmlElement) -> OwnedJson {
     let key = element.key.as_str();
     if let Some((_, item)) = LISTS.iter().find(|(list, _)| *list == key) {
         let is_list = element.text.is_empty() && element.children.iter().all(|child| child.key == *item);
@@ -54,7 +54,7 @@ pub(super) fn standard(element: Element) -> Value {
 }
 
 /// Converts an extension element.
-pub(super) fn custom(element: Element) -> Value {
+pub(super) fn custom(element: XmlElement) -> OwnedJson {
     if element.attributes.is_empty() && element.children.is_empty() {
         return text(element.text);
     }
@@ -70,14 +70,14 @@ pub(super) fn custom(element: Element) -> Value {
 /// The members of an object. Repeated members are collected into a list.
 #[derive(Default)]
 pub(super) struct ObjectBuilder {
-    pub(super) list: Vec<(Cow<'static, str>, Value)>,
+    pub(super) list: Vec<(Cow<'static, str>, OwnedJson)>,
     /// Each member's index, and whether it has been turned into a list.
     positions: HashMap<String, (usize, bool)>,
 }
 
 impl ObjectBuilder {
     /// Adds standard and custom elements, flattening `extension` wrappers.
-    pub(super) fn add_all(&mut self, elements: Vec<Element>) {
+    pub(super) fn add_all(&mut self, elements: Vec<XmlElement>) {
         for element in elements {
             match element.key.as_str() {
                 EXTENSION | "baseExtension" => self.add_all(element.children),
@@ -92,15 +92,15 @@ impl ObjectBuilder {
         }
     }
 
-    pub(super) fn add(&mut self, key: String, value: Value) {
-        let Some((place, is_list)) = self.positions.get_mut(&key) else {
+    pub(super) fn add(&mut self, key: String, value: OwnedJson) {
+        let Some((index, is_list)) = self.positions.get_mut(&key) else {
             let is_list = ALWAYS_LISTS.contains(&key.as_str());
             let value = if is_list { Json::List(vec![value]) } else { value };
             self.positions.insert(key.clone(), (self.list.len(), is_list));
             self.list.push((key.into(), value));
             return;
         };
-        let Some((_, known)) = self.list.get_mut(*place) else { return };
+        let Some((_, known)) = self.list.get_mut(*index) else { return };
         match known {
             Json::List(elements) if *is_list => elements.push(value),
             one => *one = Json::List(vec![std::mem::replace(one, Json::Null), value]),
@@ -109,12 +109,12 @@ impl ObjectBuilder {
     }
 }
 
-fn text(text: String) -> Value {
+fn text(text: String) -> OwnedJson {
     Json::Text(text.into())
 }
 
 /// Converts a value to its JSON type in the standard. An invalid value stays a string and is rejected by validation.
-fn scalar(key: &str, value: String) -> Value {
+fn scalar(key: &str, value: String) -> OwnedJson {
     let typed = match key {
         _ if NUMBERS.contains(&key) => number(&value).map(Json::Number),
         "booleanValue" => match value.as_str() {

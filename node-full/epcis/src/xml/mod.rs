@@ -13,7 +13,7 @@ mod names;
 mod tree;
 
 use crate::{
-    document::Limits,
+    document::ParseLimits,
     error::{DocumentError, Rule},
     event::EventType,
     json::Json,
@@ -21,12 +21,12 @@ use crate::{
 };
 use member::ObjectBuilder;
 use std::{borrow::Cow, fmt::Write};
-use tree::{EVENT_LIST, Element};
+use tree::{EVENT_LIST, XmlElement};
 
 /// Converts the XML document `text` to JSON.
-pub(crate) fn to_json(text: &str, limits: &Limits) -> Result<String, DocumentError> {
+pub(crate) fn to_json(text: &str, limits: &ParseLimits) -> Result<String, DocumentError> {
     let (mut events, mut count) = (String::new(), 0_usize);
-    let mut add = |event: Element| {
+    let mut add = |event: XmlElement| {
         if count == limits.events {
             return Err(DocumentError::new(
                 &JsonPath::Root(EVENTS),
@@ -55,7 +55,7 @@ pub(crate) fn to_json(text: &str, limits: &Limits) -> Result<String, DocumentErr
 }
 
 /// Builds the document envelope around the events.
-fn document(root: Element, context: (Cow<'static, str>, Json<'static>), events: &str) -> String {
+fn document(root: XmlElement, context: (Cow<'static, str>, Json<'static>), events: &str) -> String {
     let body = match (has_list(&root), root.key.as_str()) {
         (false, _) => "{}".into(),
         (true, "EPCISQueryDocument") => {
@@ -81,7 +81,7 @@ fn document(root: Element, context: (Cow<'static, str>, Json<'static>), events: 
     out
 }
 
-fn has_list(element: &Element) -> bool {
+fn has_list(element: &XmlElement) -> bool {
     element.key == EVENT_LIST || element.children.iter().any(has_list)
 }
 

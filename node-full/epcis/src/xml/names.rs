@@ -3,17 +3,17 @@
 //! XML does not interpret values, but JSON-LD expands `example:x` if the prefix `example` is declared. To preserve
 //! values, and thus the event hash, we never declare a prefix that some value starts with.
 
-use crate::{budget::MAX_NAMESPACE_BYTES, context::Edition, json::Json};
+use crate::{budget::MAX_NAMESPACE_BYTES, context::ContextEdition, json::Json};
 use quick_xml::name::{Namespace, QName, ResolveResult};
 use std::{borrow::Cow, collections::HashSet};
 
 /// The namespaces of a document.
-pub(super) struct Namespaces<'x> {
+pub(super) struct NamespaceTable<'x> {
     /// The prefixes that values start with, up to a colon.
     schemes: HashSet<&'x str>,
     /// Prefix and URI.
     declared: Vec<(String, String)>,
-    edition: Option<Edition>,
+    edition: Option<ContextEdition>,
 }
 
 /// An error converting an XML name to a JSON key.
@@ -27,7 +27,7 @@ pub(super) enum NameError {
     TooLong(usize),
 }
 
-impl<'x> Namespaces<'x> {
+impl<'x> NamespaceTable<'x> {
     pub(super) fn new(text: &'x str) -> Self {
         Self { schemes: schemes(text), declared: Vec::new(), edition: None }
     }
@@ -55,14 +55,14 @@ impl<'x> Namespaces<'x> {
 
     /// Records a namespace declaration, because the meaning of `gs1:` in values depends on the edition of the standard.
     pub(super) fn declare(&mut self, uri: &str) {
-        let of_uri = Edition::ALL.into_iter().find(|edition| edition.gs1_vocabulary() == uri);
+        let of_uri = ContextEdition::ALL.into_iter().find(|edition| edition.gs1_vocabulary() == uri);
         self.edition = self.edition.or(of_uri);
     }
 
     /// Builds the `@context` that declares all namespaces used.
     pub(super) fn context(&self) -> Json<'static> {
         // XML up to the first edition has only one meaning for `gs1:`.
-        let edition = self.edition.unwrap_or(Edition::V2_0_0);
+        let edition = self.edition.unwrap_or(ContextEdition::V2_0_0);
         let prefixes = self
             .declared
             .iter()
@@ -124,8 +124,9 @@ mod tests {
 
     #[test]
     fn a_prefix_that_a_value_begins_with_is_not_declared() {
-        let mut names = Namespaces::new("<x a='ext:1' b='ext1:2'/>");
-        let key = |names: &mut Namespaces<'_>, name, uri| names.key(QName(name), ResolveResult::Bound(Namespace(uri)));
+        let mut names = NamespaceTable::new("<x a='ext:1' b='ext1:2'/>");
+        let key =
+            |names: &mut NamespaceTable<'_>, name, uri| names.key(QName(name), ResolveResult::Bound(Namespace(uri)));
         assert_eq!(key(&mut names, "ext:a", "https://one/"), Ok(Some("ext2:a".into())));
         assert_eq!(key(&mut names, "other:a", "https://one/"), Ok(Some("ext2:a".into())));
         assert_eq!(key(&mut names, "a", "https://two/"), Ok(Some("ns:a".into())));

@@ -4,9 +4,9 @@
 //! predefined entities are allowed. Each event is passed to a callback as soon as it ends, so only one is in memory at
 //! a time.
 
-use super::names::{NameError, Namespaces};
+use super::names::{NameError, NamespaceTable};
 use crate::{
-    document::Limits,
+    document::ParseLimits,
     error::{DocumentError, Rule},
     pointer::JsonPath,
 };
@@ -18,7 +18,7 @@ use quick_xml::{
 
 /// An element.
 #[derive(Debug, Default)]
-pub(super) struct Element {
+pub(super) struct XmlElement {
     /// The element's name as a JSON key.
     pub(super) key: String,
     /// The keys and values of its attributes, excluding namespace declarations.
@@ -26,7 +26,7 @@ pub(super) struct Element {
     /// Its own text, trimmed.
     pub(super) text: String,
     /// Its child elements, in document order.
-    pub(super) children: Vec<Element>,
+    pub(super) children: Vec<XmlElement>,
     /// Whether the element has `xsi:nil` set, in which case it is treated as absent.
     is_nil: bool,
     /// The remaining node budget when the element started.
@@ -34,17 +34,17 @@ pub(super) struct Element {
 }
 
 /// A callback that receives each event element.
-pub(super) type EventCallback<'s> = &'s mut dyn FnMut(Element) -> Result<(), DocumentError>;
+pub(super) type EventCallback<'s> = &'s mut dyn FnMut(XmlElement) -> Result<(), DocumentError>;
 
 /// Parses a document and returns its root element, without the events, and its namespaces.
 pub(super) fn read<'x>(
     text: &'x str,
-    limits: &Limits,
+    limits: &ParseLimits,
     on_event: EventCallback<'_>,
-) -> Result<(Element, Namespaces<'x>), DocumentError> {
+) -> Result<(XmlElement, NamespaceTable<'x>), DocumentError> {
     let max_nodes = limits.elements.saturating_mul(NODES_PER_ELEMENT);
     let mut tree =
-        TreeBuilder { names: Namespaces::new(text), open: Vec::new(), root: None, left: max_nodes, on_event };
+        TreeBuilder { names: NamespaceTable::new(text), open: Vec::new(), root: None, nodes_left: max_nodes, on_event };
     let mut reader = NsReader::from_str(text);
     loop {
         let read = reader.read_event();
@@ -61,11 +61,11 @@ pub(super) fn read<'x>(
 }
 
 struct TreeBuilder<'x, 's> {
-    names: Namespaces<'x>,
-    open: Vec<Element>,
-    root: Option<Element>,
+    names: NamespaceTable<'x>,
+    open: Vec<XmlElement>,
+    root: Option<XmlElement>,
     /// Number of further elements and attributes that may be held in memory. An event's share is released when it ends.
-    left: usize,
+    nodes_left: usize,
     on_event: EventCallback<'s>,
 }
 
@@ -87,12 +87,12 @@ impl TreeBuilder<'_, '_> {
         if self.open.len() == MAX_DEPTH {
             return Err(self.error(Rule::Depth, "fewer levels", tag.name().0));
         }
-        let nodes_left = self.left;
+        let nodes_left = self.nodes_left;
         self.count()?;
         let space = reader.resolver().resolve_element(tag.name()).0;
         let key = self.names.key(tag.name(), space).map_err(|error| self.name_error(&error))?;
         let key = key.unwrap_or_else(|| tag.local_name().into_inner().into());
-        let mut element = Element { key, nodes_left, ..Element::default() };
+        let mut element = XmlElement { key, nodes_left, ..XmlElement::default() };
         for attribute in tag.attributes() {
             self.count()?;
             let attribute = attribute.map_err(|error| self.error(Rule::Syntax, WELL_FORMED, &error.to_string()))?;
@@ -116,7 +116,7 @@ impl TreeBuilder<'_, '_> {
         let Some(mut element) = self.open.pop() else { return Ok(()) };
         element.text.truncate(element.text.trim_end().len());
         if self.is_event(&element) {
-            self.left = element.nodes_left;
+            self.nodes_left = element.nodes_left;
             return (self.on_event)(element);
         }
         match self.open.last_mut() {
@@ -129,7 +129,7 @@ impl TreeBuilder<'_, '_> {
     }
 
     /// Returns true if the just-closed `element` is in the event list, ignoring EPCIS 1.x `extension` wrappers.
-    fn is_event(&self, element: &Element) -> bool {
+    fn is_event(&self, element: &XmlElement) -> bool {
         let list = self.open.iter().rev().find(|outer| outer.key != EXTENSION);
         element.key != EXTENSION && list.is_some_and(|list| list.key == EVENT_LIST)
     }
@@ -153,8 +153,8 @@ impl TreeBuilder<'_, '_> {
     }
 
     fn count(&mut self) -> Result<(), DocumentError> {
-        let left = self.left.checked_sub(1);
-        self.left = left.ok_or_else(|| self.error(Rule::Elements, "fewer elements in an event", ""))?;
+        let left = self.nodes_left.checked_sub(1);
+        self.nodes_left = left.ok_or_else(|| self.error(Rule::Elements, "fewer elements in an event", ""))?;
         Ok(())
     }
 

@@ -2,13 +2,13 @@
 
 use super::{
     Archive, SENT_TABLE,
-    segment::{self, Span},
+    segment::{self, SegmentRange},
 };
 use crate::chain::{self, Ledger, tip};
 use medproof_basics::{code::Code, error::Result};
 use medproof_consensus::Block;
 use medproof_core::{certificate::Certificate, header::Height};
-use medproof_store::{Row, Store, View};
+use medproof_store::{RowWrite, Store, StoreView};
 
 impl Archive {
     /// On a writer, stores the blocks and full tiles that the archive lacks; on a reader, records which blocks it has.
@@ -17,7 +17,7 @@ impl Archive {
         let newest = tip(&store.view())?.height().0;
         loop {
             let view = store.view();
-            let stored = segment::stored(&view)?;
+            let stored = segment::last_archived_height(&view)?;
             let next = if stored < newest { self.next_segment(&view, stored + 1)? } else { None };
             let Some(span) = next else { return Ok(Height(stored)) };
             self.record_segment(store, span)?;
@@ -27,7 +27,7 @@ impl Archive {
     /// Executes the archive's blocks that `ledger` lacks.
     pub fn replay(&self, ledger: &Ledger, progress: &mut dyn FnMut(u64)) -> Result {
         loop {
-            let first = segment::stored(&ledger.view())? + 1;
+            let first = segment::last_archived_height(&ledger.view())? + 1;
             let Some(blocks) = self.segment(first)? else { return self.require_end(first) };
             let span = self.verify_segment(&ledger.view(), first, &blocks)?;
             let own = tip(&ledger.view())?.height();
@@ -41,14 +41,14 @@ impl Archive {
 
     /// Forgets the last segments if the storage has lost them, so that they are stored again.
     pub(super) fn forget_lost(&self, store: &Store) -> Result {
-        while let Some(span) = Span::up_to(&store.view(), u64::MAX)? {
+        while let Some(span) = SegmentRange::up_to(&store.view(), u64::MAX)? {
             if self.segment(span.first)?.is_some_and(|blocks| blocks.len() as u64 == span.last + 1 - span.first) {
                 break;
             }
             if Height(span.first) < chain::first_local_height(&store.view())? {
                 return Err(self.objects.error(Code::NodeObjectsAbsent, &segment::name(span.first)));
             }
-            store.replace_rows(&[SENT_TABLE], &[Row { value: None, ..span.row() }])?;
+            store.replace_rows(&[SENT_TABLE], &[RowWrite { value: None, ..span.row() }])?;
         }
         Ok(())
     }
@@ -63,19 +63,24 @@ impl Archive {
 
     /// Checks a segment's blocks against those that `view` has, and returns its span. Certificates may have different
     /// signers.
-    pub(super) fn verify_segment(&self, view: &View, first: u64, blocks: &[(Block, Certificate)]) -> Result<Span> {
+    pub(super) fn verify_segment(
+        &self,
+        view: &StoreView,
+        first: u64,
+        blocks: &[(Block, Certificate)],
+    ) -> Result<SegmentRange> {
         for (block, _) in blocks {
             let own = chain::decided(view, block.header.height())?;
             if own.is_some_and(|own| own.block.header != block.header || own.block.body != block.body) {
                 return Err(self.objects.error(Code::NodeObjectsDiffers, &segment::name(first)));
             }
         }
-        Ok(Span { first, last: first + blocks.len() as u64 - 1 })
+        Ok(SegmentRange { first, last: first + blocks.len() as u64 - 1 })
     }
 
     /// Stores or reads the segment that starts at `first`. If it already exists, written by another node or before a
     /// crash, its end is kept.
-    fn next_segment(&self, view: &View, first: u64) -> Result<Option<Span>> {
+    fn next_segment(&self, view: &StoreView, first: u64) -> Result<Option<SegmentRange>> {
         if self.writes() {
             let (span, bytes) = segment::write(view, first)?;
             if self.create(&segment::name(first), &bytes)? {
@@ -87,7 +92,7 @@ impl Archive {
         Ok((span.last <= tip(view)?.height().0).then_some(span))
     }
 
-    fn record_segment(&self, store: &Store, span: Span) -> Result {
+    fn record_segment(&self, store: &Store, span: SegmentRange) -> Result {
         let view = store.view();
         if self.writes() {
             self.store_full_tiles(

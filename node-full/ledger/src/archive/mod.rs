@@ -17,29 +17,29 @@ mod snapshot;
 mod tiles;
 
 use crate::{
-    lag::Lag,
-    objects::{Objects, Seal},
+    lag::ReplicationLag,
+    objects::{ObjectCipher, ObjectStorageClient},
 };
 use medproof_basics::{
     code::Code,
     config::{self, ServerRole},
     error::Result,
-    folder::Folder,
+    folder::DataFolder,
     keyring,
 };
 use medproof_core::hash::Digest;
-use medproof_store::{Row, Store};
+use medproof_store::{RowWrite, Store};
 use std::sync::{Arc, Mutex};
 
 /// The archive of one chain.
 pub struct Archive {
     /// The object storage.
-    pub objects: Objects,
+    pub objects: ObjectStorageClient,
     /// The `[objects]` section of the configuration.
-    pub settings: config::Objects,
+    pub settings: config::ObjectStoreConfig,
     /// The replication lag of the object storage.
-    pub lag: Lag,
-    folder: Folder,
+    pub lag: ReplicationLag,
+    folder: DataFolder,
     chain_id: Digest,
     /// The most recently fetched segment, cached because most readers go through events in order.
     fetched: Mutex<Option<Arc<offload::CachedSegment>>>,
@@ -47,8 +47,8 @@ pub struct Archive {
 
 impl Archive {
     /// Validates the settings without contacting the server.
-    pub fn new(settings: &config::Objects, folder: &Folder, chain_id: Digest) -> Result<Self> {
-        let (objects, lag) = (Objects::new(settings)?, Lag::new(NAME, settings.pause()));
+    pub fn new(settings: &config::ObjectStoreConfig, folder: &DataFolder, chain_id: Digest) -> Result<Self> {
+        let (objects, lag) = (ObjectStorageClient::new(settings)?, ReplicationLag::new(NAME, settings.pause()));
         Ok(Self {
             objects,
             settings: settings.clone(),
@@ -87,7 +87,7 @@ impl Archive {
             }
             store.replace_rows(
                 &[segment::TABLE, SENT_TABLE],
-                &[Row { table: ID_TABLE, key: ID.into(), value: Some(id) }],
+                &[RowWrite { table: ID_TABLE, key: ID.into(), value: Some(id) }],
             )?;
         }
         self.forget_lost(store)
@@ -109,11 +109,11 @@ impl Archive {
     }
 
     fn create(&self, name: &str, bytes: &[u8]) -> Result<bool> {
-        self.objects.create(name, self.seal()?.close(name, bytes)?)
+        self.objects.create(name, self.seal()?.encrypt(name, bytes)?)
     }
 
-    fn seal(&self) -> Result<Seal> {
-        Ok(Seal::new(&keyring::read_secret(&self.folder.keys().join(KEY))?, &self.chain_id))
+    fn seal(&self) -> Result<ObjectCipher> {
+        Ok(ObjectCipher::new(&keyring::read_secret(&self.folder.keys().join(KEY))?, &self.chain_id))
     }
 }
 

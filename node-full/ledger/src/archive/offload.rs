@@ -2,7 +2,7 @@
 
 use super::{
     Archive, NAME,
-    segment::{self, Span},
+    segment::{self, SegmentRange},
 };
 use crate::block;
 use medproof_basics::{code::Code, error::Result};
@@ -13,7 +13,7 @@ use medproof_core::{
     log::LeafIndex,
 };
 use medproof_rules::{body::number, kind};
-use medproof_store::{RemoteEvents, Store, StoreError, View};
+use medproof_store::{RemoteEvents, Store, StoreError, StoreView};
 use std::sync::{Arc, PoisonError};
 
 /// The events of one segment, by block.
@@ -39,7 +39,7 @@ impl Archive {
         for _ in 0..MAX_SEGMENTS_PER_ROUND {
             let view = store.view();
             let Some(height) = view.height_of(view.moved_before())? else { break };
-            let Some(span) = Span::up_to(&view, height.0)?.filter(|span| span.last >= height.0) else { break };
+            let Some(span) = SegmentRange::up_to(&view, height.0)?.filter(|span| span.last >= height.0) else { break };
             if view.header(Height(span.last))?.is_none_or(|header| header.time().0 + u64::from(days) * DAY_MS > now.0) {
                 break;
             }
@@ -55,8 +55,8 @@ impl Archive {
         Ok(())
     }
 
-    fn fetch_event(&self, view: &View, height: Height, place: u32) -> Result<Vec<u8>> {
-        let first = Span::up_to(view, height.0)?.map_or(height.0, |span| span.first);
+    fn fetch_event(&self, view: &StoreView, height: Height, position: u32) -> Result<Vec<u8>> {
+        let first = SegmentRange::up_to(view, height.0)?.map_or(height.0, |span| span.first);
         let last = || self.fetched.lock().unwrap_or_else(PoisonError::into_inner);
         let known = last().clone().filter(|fetched| fetched.first == first);
         let fetched = match known {
@@ -69,7 +69,7 @@ impl Archive {
                 })
             }
         };
-        let event = fetched.blocks.get((height.0 - first) as usize).and_then(|events| events.get(place as usize));
+        let event = fetched.blocks.get((height.0 - first) as usize).and_then(|events| events.get(position as usize));
         let event = event.ok_or_else(|| self.objects.error(Code::NodeObjectsAbsent, &segment::name(first)))?.to_bytes();
         *last() = Some(fetched);
         Ok(event)
@@ -77,8 +77,8 @@ impl Archive {
 }
 
 impl RemoteEvents for Archive {
-    fn event(&self, view: &View, height: Height, place: u32) -> std::result::Result<Vec<u8>, StoreError> {
-        self.fetch_event(view, height, place).map_err(|error| {
+    fn event(&self, view: &StoreView, height: Height, position: u32) -> std::result::Result<Vec<u8>, StoreError> {
+        self.fetch_event(view, height, position).map_err(|error| {
             self.lag.record(&Err(error));
             StoreError::Away(NAME)
         })

@@ -13,19 +13,19 @@ use medproof_core::{
     encoding::{Reader, Wire},
     header::{Header, Height},
 };
-use medproof_store::{Row, RowRange, View, field, put_field};
+use medproof_store::{RowRange, RowWrite, StoreView, field, put_field};
 use std::ops::Bound;
 
 /// The heights in one segment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Span {
+pub(super) struct SegmentRange {
     pub(super) first: u64,
     pub(super) last: u64,
 }
 
-impl Span {
+impl SegmentRange {
     /// Returns the last known segment that starts at or before `height`.
-    pub(super) fn up_to(view: &View, height: u64) -> Result<Option<Self>> {
+    pub(super) fn up_to(view: &StoreView, height: u64) -> Result<Option<Self>> {
         let range = RowRange {
             from: Bound::Unbounded,
             to: Bound::Included(height.to_be_bytes().to_vec()),
@@ -39,18 +39,18 @@ impl Span {
             .transpose()
     }
 
-    pub(super) fn row(self) -> Row {
-        Row { table: TABLE, key: self.first.to_be_bytes().to_vec(), value: Some(self.last.to_be_bytes().to_vec()) }
+    pub(super) fn row(self) -> RowWrite {
+        RowWrite { table: TABLE, key: self.first.to_be_bytes().to_vec(), value: Some(self.last.to_be_bytes().to_vec()) }
     }
 }
 
 /// Returns the height of the last block known to be archived.
-pub(super) fn stored(view: &View) -> Result<u64> {
-    Ok(Span::up_to(view, u64::MAX)?.map_or(0, |span| span.last))
+pub(super) fn last_archived_height(view: &StoreView) -> Result<u64> {
+    Ok(SegmentRange::up_to(view, u64::MAX)?.map_or(0, |span| span.last))
 }
 
 /// Returns the size of the log after the block at `height`.
-pub(super) fn log_size(view: &View, height: u64) -> Result<u64> {
+pub(super) fn log_size(view: &StoreView, height: u64) -> Result<u64> {
     Ok(view.block_entries(Height(height))?.unwrap_or_default().end)
 }
 
@@ -59,7 +59,7 @@ pub(super) fn name(first: u64) -> String {
 }
 
 /// Encodes a segment that starts at block `first`, which `view` must have.
-pub(super) fn write(view: &View, first: u64) -> Result<(Span, Vec<u8>)> {
+pub(super) fn write(view: &StoreView, first: u64) -> Result<(SegmentRange, Vec<u8>)> {
     let (mut bytes, mut next) = (Vec::new(), first);
     while bytes.len() < FULL_BYTES
         && let Some(decided) = chain::decided(view, Height(next))?
@@ -69,7 +69,7 @@ pub(super) fn write(view: &View, first: u64) -> Result<(Span, Vec<u8>)> {
         }
         next += 1;
     }
-    Ok((Span { first, last: next - 1 }, bytes))
+    Ok((SegmentRange { first, last: next - 1 }, bytes))
 }
 
 /// Decodes a segment. Returns `None` unless `bytes` hold one or more consecutive blocks starting at `first`.

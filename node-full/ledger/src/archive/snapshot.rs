@@ -9,16 +9,16 @@ use crate::{chain::tip, index::tables, reindex};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    folder::{self, Scratch},
+    folder::{self, TaskTempDir},
     keyring,
 };
 use medproof_core::{header::Height, log::LeafIndex};
-use medproof_store::{Options, STORE_VERSION, Store, StoreError, StoreKey, StoreVersion, named_table};
+use medproof_store::{STORE_VERSION, Store, StoreError, StoreKey, StoreOptions, StoreVersion, named_table};
 use serde::{Deserialize, Serialize};
 
 /// The list of a snapshot's parts. It is written last, so a snapshot exists only once it is complete.
 #[derive(Deserialize, Serialize)]
-struct Manifest {
+struct SnapshotManifest {
     /// The version of the store whose tables the parts hold.
     version: u16,
     /// Pack events before this log index are stored only in the archive's blocks.
@@ -39,8 +39,8 @@ impl Archive {
             return Ok(height);
         }
         // Use a random suffix, because two attempts at one height can differ in their certificates and segment lists.
-        let prefix = format!("parts/{:020}-{}", height.0, keyring::readable(10)?);
-        let (moved_before, mut parts) = (segment::log_size(&view, segment::stored(&view)?)?, Vec::new());
+        let prefix = format!("parts/{:020}-{}", height.0, keyring::random_readable_text(10)?);
+        let (moved_before, mut parts) = (segment::log_size(&view, segment::last_archived_height(&view)?)?, Vec::new());
         let stays = |index: LeafIndex, event: &[u8]| index.0 >= moved_before || !can_offload(event);
         view.export(&shared_tables(), stays, |table, part| {
             let name = format!("{prefix}/{:08}", parts.len());
@@ -51,7 +51,9 @@ impl Archive {
         })?;
         self.create(
             &name,
-            serde_json::json!(Manifest { version: STORE_VERSION.0, moved_before, parts }).to_string().as_bytes(),
+            serde_json::json!(SnapshotManifest { version: STORE_VERSION.0, moved_before, parts })
+                .to_string()
+                .as_bytes(),
         )?;
         Ok(height)
     }
@@ -60,14 +62,14 @@ impl Archive {
     /// ledger unchanged.
     pub fn begin_from_snapshot(&self, key: &StoreKey, wants_items: bool) -> Result<Option<Height>> {
         // Hold the old store open until the end, so that no node can start on it in the meantime.
-        let old = Store::open(&self.folder.store(), key, &Options::default())?;
+        let old = Store::open(&self.folder.store(), key, &StoreOptions::default())?;
         let genesis = tip(&old.view())?.clone();
         let newest = self.objects.list(FOLDER, "")?.pop();
         let Some(name) = newest.filter(|_| genesis.height() == Height(0)) else { return Ok(None) };
-        let scratch = Scratch::new(&self.folder, "snapshot")?;
+        let scratch = TaskTempDir::new(&self.folder, "snapshot")?;
         let path = scratch.file("ledger");
-        self.import(&name, &Store::create(&path, key, &Options::default())?, wants_items)?;
-        let new = Store::open(&path, key, &Options::default()).map_err(|cause| match cause {
+        self.import(&name, &Store::create(&path, key, &StoreOptions::default())?, wants_items)?;
+        let new = Store::open(&path, key, &StoreOptions::default()).map_err(|cause| match cause {
             StoreError::Damaged { .. } => self.objects.error(Code::NodeObjectsDiffers, &name),
             cause => cause.into(),
         })?;
@@ -80,7 +82,7 @@ impl Archive {
     }
 
     fn import(&self, name: &str, store: &Store, wants_items: bool) -> Result {
-        let manifest: Manifest = serde_json::from_slice(&self.require(name)?)
+        let manifest: SnapshotManifest = serde_json::from_slice(&self.require(name)?)
             .map_err(|_| self.objects.error(Code::NodeObjectsSealed, name))?;
         if manifest.version > STORE_VERSION.0 {
             return Err(StoreError::NewerVersion { found: StoreVersion(manifest.version), known: STORE_VERSION }.into());

@@ -5,28 +5,29 @@ use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
 };
-use medproof_store::View;
+use medproof_store::StoreView;
 use std::ops::Range;
 
 impl Archive {
     /// Stores the partial tiles of a log of `size` entries, and then its checkpoint. Returns false if the full tiles
     /// are not stored yet.
-    pub fn publish(&self, view: &View, size: u64, checkpoint: String) -> Result<bool> {
-        if size > super::segment::log_size(view, super::segment::stored(view)?)? {
+    pub fn publish(&self, view: &StoreView, size: u64, checkpoint: String) -> Result<bool> {
+        if size > super::segment::log_size(view, super::segment::last_archived_height(view)?)? {
             return Ok(false);
         }
-        let edge = LEVELS.map(|level| (level, hashes(size, level) / WIDTH, (hashes(size, level) % WIDTH) as u16));
+        let edge =
+            LEVELS.map(|level| (level, hash_count(size, level) / WIDTH, (hash_count(size, level) % WIDTH) as u16));
         self.store_tiles(view, edge.filter(|(.., width)| *width > 0))?;
         self.objects.replace("log/checkpoint", checkpoint.into_bytes()).map(|()| true)
     }
 
     /// Stores the tiles that became full with these entries.
-    pub(super) fn store_full_tiles(&self, view: &View, entries: Range<u64>) -> Result {
-        let full = |level| hashes(entries.start, level) / WIDTH..hashes(entries.end, level) / WIDTH;
+    pub(super) fn store_full_tiles(&self, view: &StoreView, entries: Range<u64>) -> Result {
+        let full = |level| hash_count(entries.start, level) / WIDTH..hash_count(entries.end, level) / WIDTH;
         self.store_tiles(view, LEVELS.flat_map(|level| full(level).map(move |index| (level, index, WIDTH as u16))))
     }
 
-    fn store_tiles(&self, view: &View, tiles: impl Iterator<Item = (u8, u64, u16)>) -> Result {
+    fn store_tiles(&self, view: &StoreView, tiles: impl Iterator<Item = (u8, u64, u16)>) -> Result {
         let (mut objects, absent) = (Vec::new(), || NodeError::new(Code::NodeIndex).with("table", "tile"));
         for (level, index, width) in tiles {
             let path = tile_path(index, width);
@@ -41,7 +42,7 @@ impl Archive {
 }
 
 /// Returns the number of hashes at `level` in a log of `size` entries.
-const fn hashes(size: u64, level: u8) -> u64 {
+const fn hash_count(size: u64, level: u8) -> u64 {
     size >> (8 * level)
 }
 

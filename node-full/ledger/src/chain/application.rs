@@ -1,10 +1,10 @@
 //! The ledger's implementation of the consensus engine's `Chain` trait.
 
-use super::{Candidate, Ledger, require_known_rules, signing_set, tip};
+use super::{CandidateBlock, Ledger, require_known_rules, signing_set, tip};
 use crate::{
-    index::Index,
+    index::LedgerIndex,
     peers::CLOCK_BOUND_MS,
-    pool::Bundle,
+    pool::EventBundle,
     report::{SignedReport, claim},
 };
 use async_trait::async_trait;
@@ -14,7 +14,7 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_consensus::{
-    Block, BlockValidity, Chain, ChainError, DecidedBlock, NextHeight, NodeName, Origin, Round, StoredProposal,
+    Block, BlockOrigin, BlockValidity, Chain, ChainError, DecidedBlock, NextHeight, NodeName, Round, StoredProposal,
 };
 use medproof_core::{
     certificate::Certificate,
@@ -26,7 +26,7 @@ use medproof_core::{
     leaf::Leaf,
     log::LeafIndex,
 };
-use medproof_store::{Undecided, View};
+use medproof_store::{StoreView, UndecidedProposal};
 use std::time::{Duration, Instant};
 
 #[async_trait]
@@ -51,7 +51,7 @@ impl Chain for Ledger {
                 () = due => return,
                 () = self.pool().wait_for_events() => {}
             }
-            if tokio::task::block_in_place(|| self.has_work_for_several()) == Ok(true) {
+            if tokio::task::block_in_place(|| self.should_start_consensus()) == Ok(true) {
                 return;
             }
             match tokio::task::block_in_place(|| self.build(Round(0))) {
@@ -72,7 +72,7 @@ impl Chain for Ledger {
         // could finish.
         let now = self.clock.now().0;
         let is_fresh = |header: &Header| now.abs_diff(header.time().0) <= CLOCK_BOUND_MS / 2;
-        let is_known = |known: &&Candidate| known.header.height() == height && is_fresh(&known.header);
+        let is_known = |known: &&CandidateBlock| known.header.height() == height && is_fresh(&known.header);
         let known = self.lock().values().find(is_known).map(block_of);
         if let Some(block) = known {
             return Ok(block);
@@ -83,7 +83,7 @@ impl Chain for Ledger {
         Ok(block)
     }
 
-    async fn check(&self, block: &Block, origin: Origin) -> std::result::Result<BlockValidity, ChainError> {
+    async fn check(&self, block: &Block, origin: BlockOrigin) -> std::result::Result<BlockValidity, ChainError> {
         Ok(self.validate_block(&block.header, &block.body, origin)?)
     }
 
@@ -91,7 +91,7 @@ impl Chain for Ledger {
         let mut bytes = Vec::with_capacity(block.body.len() + 256);
         put_bytes16(&mut bytes, block.header.raw());
         bytes.extend_from_slice(&block.body);
-        let undecided = Undecided { round: round.0, header_hash: block.header.hash(), bytes };
+        let undecided = UndecidedProposal { round: round.0, header_hash: block.header.hash(), bytes };
         Ok(self.store().put_undecided(height, &undecided)?)
     }
 
@@ -122,11 +122,11 @@ impl Chain for Ledger {
 
     async fn gossiped(&self, publisher: NodeName, message: Bytes) {
         if let Some(signed) = SignedReport::from_bytes(&message) {
-            let owner = signed.owner(&claim(self.chain_id(), publisher), &Index::new(&self.view()));
+            let owner = signed.owner(&claim(self.chain_id(), publisher), &LedgerIndex::new(&self.view()));
             return self.peers().record_report(publisher, owner, signed.report, (Instant::now(), self.clock.now()));
         }
         let Ok(events) = crate::block::split(&message) else { return };
-        let bundle = Bundle::new(events);
+        let bundle = EventBundle::new(events);
         if !self.pool().holds(&bundle) && tokio::task::block_in_place(|| self.is_from_members(bundle.events())) {
             // A full pool drops gossiped events; the sender will broadcast them again.
             let _ = self.pool().add(bundle);
@@ -139,14 +139,14 @@ impl Chain for Ledger {
 }
 
 impl Ledger {
-    fn validate_block(&self, header: &Header, body: &[u8], origin: Origin) -> Result<BlockValidity> {
+    fn validate_block(&self, header: &Header, body: &[u8], origin: BlockOrigin) -> Result<BlockValidity> {
         let view = self.view();
         let parent = tip(&view)?;
         if header.height().0 > parent.height().0 + 1 {
             return Ok(BlockValidity::NotYet);
         }
         let follows = parent.fields().is_some() && header.time() > parent.time();
-        let is_late = origin == Origin::First && self.clock.now().0.abs_diff(header.time().0) > CLOCK_BOUND_MS;
+        let is_late = origin == BlockOrigin::First && self.clock.now().0.abs_diff(header.time().0) > CLOCK_BOUND_MS;
         if !follows || is_late {
             return Ok(BlockValidity::Invalid);
         }
@@ -154,13 +154,13 @@ impl Ledger {
         if self.lock().contains_key(&hash) {
             return Ok(BlockValidity::Valid);
         }
-        match tokio::task::block_in_place(|| Candidate::execute(self.store(), &view, header, body))? {
+        match tokio::task::block_in_place(|| CandidateBlock::execute(self.store(), &view, header, body))? {
             Some(candidate) => {
                 self.cache_candidate(candidate);
                 Ok(BlockValidity::Valid)
             }
-            None if origin == Origin::Synced => {
-                let approved = tokio::task::block_in_place(|| Candidate::approved_rules(&view, header, body))?;
+            None if origin == BlockOrigin::Synced => {
+                let approved = tokio::task::block_in_place(|| CandidateBlock::approved_rules(&view, header, body))?;
                 approved.map_or(Ok(()), require_known_rules).map(|()| BlockValidity::Invalid)
             }
             None => Ok(BlockValidity::Invalid),
@@ -171,7 +171,7 @@ impl Ledger {
     /// out of the pool.
     fn is_from_members(&self, events: &[Event]) -> bool {
         let view = self.view();
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         events.iter().all(|event| {
             let head = event.head();
             let key = index.leaf(&index.paths().key(head.member, head.key_number));
@@ -189,23 +189,23 @@ impl Ledger {
     }
 }
 
-fn block_of(candidate: &Candidate) -> Block {
+fn block_of(candidate: &CandidateBlock) -> Block {
     Block { header: candidate.header.clone(), body: candidate.body.clone().into() }
 }
 
 /// Returns the first height from which the local store has every event.
-pub(crate) fn first_local_height(view: &View) -> Result<Height> {
+pub(crate) fn first_local_height(view: &StoreView) -> Result<Height> {
     let Some(last) = view.moved_before().0.checked_sub(1) else { return Ok(Height(1)) };
     Ok(Height(view.height_of(LeafIndex(last))?.map_or(1, |height| height.0 + 1)))
 }
 
 /// Loads a decided block with its certificate and validator set.
-pub(crate) fn decided(view: &View, height: Height) -> Result<Option<DecidedBlock>> {
+pub(crate) fn decided(view: &StoreView, height: Height) -> Result<Option<DecidedBlock>> {
     let (Some(header), Some(certificate)) = (view.header(height)?, view.certificate(height)?) else { return Ok(None) };
     let Some(set) = view.set(header.set_hash())? else { return Ok(None) };
     let mut events = Vec::new();
-    for place in view.block_entries(height)?.unwrap_or_default() {
-        let event = view.event(LeafIndex(place))?;
+    for leaf_index in view.block_entries(height)?.unwrap_or_default() {
+        let event = view.event(LeafIndex(leaf_index))?;
         events.push(event.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", "events"))?.event);
     }
     let body = crate::block::join_bytes(&events);
@@ -213,7 +213,7 @@ pub(crate) fn decided(view: &View, height: Height) -> Result<Option<DecidedBlock
 }
 
 /// Decodes a block written by [`Ledger::keep`]: header ‖ body.
-fn decode_undecided(undecided: &Undecided) -> Option<StoredProposal> {
+fn decode_undecided(undecided: &UndecidedProposal) -> Option<StoredProposal> {
     let mut reader = Reader::new(&undecided.bytes);
     let header = Header::from_bytes(reader.bytes16(0..=1_024).ok()?).ok()?;
     Some(StoredProposal { round: Round(undecided.round), block: Block { header, body: reader.rest().to_vec().into() } })

@@ -3,7 +3,7 @@
 use super::signing_set;
 use crate::{
     block,
-    pool::Bundle,
+    pool::EventBundle,
     state::{ViewState, chain_id, tip},
 };
 use medproof_basics::{
@@ -19,15 +19,15 @@ use medproof_core::{
     state::Path,
 };
 use medproof_rules::{
-    AppliedEvent, Changes, ExecutionError as Refused, Executor, ReadError, Rule,
-    body::{Act, Body},
+    AppliedEvent, BlockExecutor, ExecutionError as Refused, ReadError, Rule, StateChanges,
+    body::{Act, EventBody},
 };
-use medproof_store::{LogTail, StagedChanges, Store, StoreError, View};
+use medproof_store::{LogTail, StagedChanges, Store, StoreError, StoreView};
 use std::time::{Duration, Instant};
 
 /// A block with everything needed to commit it.
 #[derive(Debug)]
-pub struct Candidate {
+pub struct CandidateBlock {
     pub(crate) header: Header,
     pub(crate) body: Vec<u8>,
     pub(crate) events: Vec<Event>,
@@ -41,31 +41,31 @@ pub struct Candidate {
 pub(crate) type RefusedBundle = (Digest, usize, NodeError);
 
 /// The result of executing events.
-struct Executed {
+struct ExecutionResult {
     events: Vec<Event>,
     applied: Vec<AppliedEvent>,
     refused: Vec<RefusedBundle>,
-    changes: Changes,
+    changes: StateChanges,
 }
 
-impl Candidate {
+impl CandidateBlock {
     /// Builds the next block from the bundles that the rules accept at `time`. It includes only as many as the other
     /// validators can execute before the round times out.
-    pub(crate) fn build(store: &Store, view: &View, bundles: &[Bundle], time: UnixMillis) -> Result<Self> {
-        let executed = execute(view, bundles, time, &Limits::of(view)?)?;
+    pub(crate) fn build(store: &Store, view: &StoreView, bundles: &[EventBundle], time: UnixMillis) -> Result<Self> {
+        let executed = execute(view, bundles, time, &BlockBuildLimits::of(view)?)?;
         Self::seal(store, view, executed, time)
     }
 
     /// Dry-runs a bundle on `view` at `time` and returns any refusal. With several validators, a bundle that is too
     /// slow to execute is also refused.
-    pub(crate) fn refused(view: &View, bundle: &Bundle, time: UnixMillis) -> Result<Vec<RefusedBundle>> {
-        execute(view, std::slice::from_ref(bundle), time, &Limits::of(view)?).map(|executed| executed.refused)
+    pub(crate) fn refused(view: &StoreView, bundle: &EventBundle, time: UnixMillis) -> Result<Vec<RefusedBundle>> {
+        execute(view, std::slice::from_ref(bundle), time, &BlockBuildLimits::of(view)?).map(|executed| executed.refused)
     }
 
     /// Executes another validator's block. Returns `None` if the result does not match its header.
-    pub(crate) fn execute(store: &Store, view: &View, header: &Header, body: &[u8]) -> Result<Option<Self>> {
+    pub(crate) fn execute(store: &Store, view: &StoreView, header: &Header, body: &[u8]) -> Result<Option<Self>> {
         let Ok(events) = block::split(body) else { return Ok(None) };
-        let executed = execute(view, &[Bundle::new(events)], header.time(), &Limits::NONE)?;
+        let executed = execute(view, &[EventBundle::new(events)], header.time(), &BlockBuildLimits::NONE)?;
         if !executed.refused.is_empty() {
             return Ok(None);
         }
@@ -75,18 +75,19 @@ impl Candidate {
 
     /// Returns the rules version that a block sets, if that version is the only reason why the rules refuse it. The
     /// rules check the validators' approval first, so a single node cannot forge this.
-    pub(crate) fn approved_rules(view: &View, header: &Header, body: &[u8]) -> Result<Option<u32>> {
-        let bundle = Bundle::new(block::split(body).unwrap_or_default());
-        let refused = execute(view, std::slice::from_ref(&bundle), header.time(), &Limits::NONE)?.refused.pop();
+    pub(crate) fn approved_rules(view: &StoreView, header: &Header, body: &[u8]) -> Result<Option<u32>> {
+        let bundle = EventBundle::new(block::split(body).unwrap_or_default());
+        let refused =
+            execute(view, std::slice::from_ref(&bundle), header.time(), &BlockBuildLimits::NONE)?.refused.pop();
         let refused = refused.filter(|(.., error)| error.code() == Code::Rule(Rule::GovernanceVersion));
         let event = refused.and_then(|(_, place, _)| bundle.events().get(place));
-        Ok(match event.map(|event| Body::decode(event.head().kind, event.body())) {
-            Some(Ok(Body { act: Act::RulesVersion(fields), .. })) => Some(fields.version),
+        Ok(match event.map(|event| EventBody::decode(event.head().kind, event.body())) {
+            Some(Ok(EventBody { act: Act::RulesVersion(fields), .. })) => Some(fields.version),
             _ => None,
         })
     }
 
-    fn seal(store: &Store, view: &View, executed: Executed, time: UnixMillis) -> Result<Self> {
+    fn seal(store: &Store, view: &StoreView, executed: ExecutionResult, time: UnixMillis) -> Result<Self> {
         let parent = tip(view)?;
         let staged = store.stage(view, &executed.changes.leaves)?;
         let log = appended(view, &executed.applied)?;
@@ -125,7 +126,7 @@ impl Candidate {
 }
 
 /// Limits on a block that this node builds.
-struct Limits {
+struct BlockBuildLimits {
     /// The deadline for starting any bundle but the first.
     start_deadline: Option<Instant>,
     /// The deadline for finishing a bundle. A slower one would always be too old for the other validators, and would
@@ -135,13 +136,13 @@ struct Limits {
     leaves: usize,
 }
 
-impl Limits {
+impl BlockBuildLimits {
     /// No limits, for other validators' blocks: their validity must not depend on this node's speed.
     const NONE: Self = Self { start_deadline: None, finish_deadline: None, leaves: usize::MAX };
 
-    fn of(view: &View) -> Result<Self> {
+    fn of(view: &StoreView) -> Result<Self> {
         let now = Instant::now();
-        if is_alone(view)? {
+        if has_single_validator(view)? {
             return Ok(Self { start_deadline: Some(now + SOLO_TIME_BUDGET), ..Self::NONE });
         }
         Ok(Self {
@@ -153,29 +154,34 @@ impl Limits {
 
     /// Returns true if no further bundle may start, given that `leaves` have been read or written.
     fn are_reached(&self, leaves: usize) -> bool {
-        leaves > self.leaves || is_over(self.start_deadline)
+        leaves > self.leaves || has_passed(self.start_deadline)
     }
 }
 
 /// Returns true if there is only one validator, so that no other node waits for its blocks.
-pub fn is_alone(view: &View) -> Result<bool> {
+pub fn has_single_validator(view: &StoreView) -> Result<bool> {
     Ok(signing_set(view)?.validators().len() == 1)
 }
 
-fn is_over(deadline: Option<Instant>) -> bool {
+fn has_passed(deadline: Option<Instant>) -> bool {
     deadline.is_some_and(|deadline| Instant::now() > deadline)
 }
 
 /// Executes bundles in order. A refused bundle changes nothing and does not affect the others.
-fn execute(view: &View, bundles: &[Bundle], time: UnixMillis, limits: &Limits) -> Result<Executed> {
+fn execute(
+    view: &StoreView,
+    bundles: &[EventBundle],
+    time: UnixMillis,
+    limits: &BlockBuildLimits,
+) -> Result<ExecutionResult> {
     let state = ViewState(view);
-    let mut executor = Executor::new(*chain_id(view), &state, time);
+    let mut executor = BlockExecutor::new(*chain_id(view), &state, time);
     let (mut events, mut applied, mut refused) = (Vec::new(), Vec::new(), Vec::new());
     for (number, bundle) in bundles.iter().enumerate() {
         if number > 0 && limits.are_reached(executor.touched()) {
             break;
         }
-        match executor.apply_all_while(bundle.events(), || !is_over(limits.finish_deadline)) {
+        match executor.apply_all_while(bundle.events(), || !has_passed(limits.finish_deadline)) {
             Ok(None) if number == 0 => refused.push((*bundle.name(), 0, NodeError::new(Code::NodeCaptureBlock))),
             // It can still be the first bundle of the next block.
             Ok(None) => break,
@@ -187,7 +193,7 @@ fn execute(view: &View, bundles: &[Bundle], time: UnixMillis, limits: &Limits) -
             Err((_, Refused::Read(cause))) => return Err(read_error(&cause)),
         }
     }
-    Ok(Executed { events, applied, refused, changes: executor.finish() })
+    Ok(ExecutionResult { events, applied, refused, changes: executor.finish() })
 }
 
 /// Converts a state read error, preserving the store's own error if there is one.
@@ -200,7 +206,7 @@ fn read_error(cause: &ReadError) -> NodeError {
 }
 
 /// Returns the log with a block's entries appended.
-fn appended(view: &View, applied: &[AppliedEvent]) -> Result<LogTail> {
+fn appended(view: &StoreView, applied: &[AppliedEvent]) -> Result<LogTail> {
     let entries: Vec<Vec<u8>> = applied.iter().map(|applied| applied.entry.to_wire()).collect();
     Ok(view.log_tail()?.append(entries.iter().map(Vec::as_slice))?)
 }

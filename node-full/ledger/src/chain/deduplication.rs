@@ -6,9 +6,9 @@
 //! so that old chains still replay.
 
 use crate::{
-    index::Index,
+    index::LedgerIndex,
     items,
-    pool::{Bundle, Pool},
+    pool::{EventBundle, EventPool},
 };
 use medproof_basics::{
     code::Code,
@@ -20,12 +20,12 @@ use medproof_core::{
     hash::Digest,
     identity::MemberId,
 };
-use medproof_rules::body::{Body, number};
-use medproof_store::View;
+use medproof_rules::body::{EventBody, number};
+use medproof_store::StoreView;
 use std::collections::HashSet;
 
 /// Returns `bundles` with at most one event per request. Duplicates of committed events are removed from `pool`.
-pub(super) fn deduplicate(view: &View, pool: &Pool, bundles: Vec<Bundle>) -> Result<Vec<Bundle>> {
+pub(super) fn deduplicate(view: &StoreView, pool: &EventPool, bundles: Vec<EventBundle>) -> Result<Vec<EventBundle>> {
     let (mut requests, mut unique) = (HashSet::new(), Vec::new());
     for bundle in bundles {
         if let Some(error) = refusal(view, &bundle)? {
@@ -38,12 +38,15 @@ pub(super) fn deduplicate(view: &View, pool: &Pool, bundles: Vec<Bundle>) -> Res
 }
 
 /// Refuses an event if the ledger has another that does the same for the same request.
-pub(super) fn refusal(view: &View, bundle: &Bundle) -> Result<Option<NodeError>> {
+pub(super) fn refusal(view: &StoreView, bundle: &EventBundle) -> Result<Option<NodeError>> {
     let (Some((member, request)), [event]) = (request(bundle), bundle.events()) else { return Ok(None) };
     // Consensus never waits for object storage. An event that exists only there is old, so the retry finds it before
     // signing.
-    let first =
-        Index::new(view).find_by_request(member, &request)?.map(|index| view.own_event(index)).transpose()?.flatten();
+    let first = LedgerIndex::new(view)
+        .find_by_request(member, &request)?
+        .map(|index| view.own_event(index))
+        .transpose()?
+        .flatten();
     let first = first.and_then(|bytes| Event::from_bytes(&bytes).ok());
     Ok(first.filter(|first| first != event && is_repeat(first, event)).map(|_| NodeError::new(Code::RequestKeyReused)))
 }
@@ -60,14 +63,17 @@ fn is_repeat(first: &Event, second: &Event) -> bool {
 
 fn shares_item(first: &Event, second: &Event) -> bool {
     let [first, second] = [first, second].map(|event| {
-        let body = Body::decode(event.head().kind, event.body());
-        body.iter().flat_map(|body| items::affected_by(&body.act)).map(items::Subject::from).collect::<HashSet<_>>()
+        let body = EventBody::decode(event.head().kind, event.body());
+        body.iter()
+            .flat_map(|body| items::affected_by(&body.act))
+            .map(items::ItemReference::from)
+            .collect::<HashSet<_>>()
     });
     !first.is_disjoint(&second)
 }
 
 /// Returns the sender and request id of a single event that has one.
-fn request(bundle: &Bundle) -> Option<(MemberId, Digest)> {
+fn request(bundle: &EventBundle) -> Option<(MemberId, Digest)> {
     let [event] = bundle.events() else { return None };
     let (head, (id, rest)) = (event.head(), event.body().split_first_chunk()?);
     // Events from EPCIS documents have their own lane, in which a retry gets the same counter.

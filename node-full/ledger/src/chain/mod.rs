@@ -11,13 +11,13 @@ mod own_rows;
 
 pub use crate::state::{ViewState, chain_id, tip};
 pub(crate) use application::{decided, first_local_height};
-pub use candidate::{Candidate, MAX_BLOCK_LEAVES, is_alone};
+pub use candidate::{CandidateBlock, MAX_BLOCK_LEAVES, has_single_validator};
 
 use crate::{
     block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES},
-    index::project::Projection,
-    peers::Peers,
-    pool::{Bundle, Pool, Receipt},
+    index::project::IndexProjection,
+    peers::PeerTracker,
+    pool::{EventBundle, EventPool, EventReceipt},
     postgres::feed,
 };
 use medproof_basics::{
@@ -38,7 +38,7 @@ use medproof_core::{
     validators::ValidatorSet,
 };
 use medproof_rules::{Effect, RULES_VERSION};
-use medproof_store::{LoggedEvent, NewBlock, Row, Store, View};
+use medproof_store::{LoggedEvent, NewBlock, RowWrite, Store, StoreView};
 use std::{
     collections::HashMap,
     sync::{Mutex, MutexGuard, PoisonError},
@@ -51,10 +51,10 @@ pub struct Ledger {
     chain_id: Digest,
     clock: Clock,
     postgres: Option<ServerRole>,
-    pool: Pool,
-    peers: Mutex<Peers>,
+    pool: EventPool,
+    peers: Mutex<PeerTracker>,
     /// The executed blocks for the next height, by header hash.
-    candidates: Mutex<HashMap<Digest, Candidate>>,
+    candidates: Mutex<HashMap<Digest, CandidateBlock>>,
     /// The newest header.
     tip: watch::Sender<Header>,
 }
@@ -69,7 +69,7 @@ impl Ledger {
             chain_id,
             clock,
             postgres,
-            pool: Pool::default(),
+            pool: EventPool::default(),
             peers: Mutex::default(),
             candidates: Mutex::default(),
             tip,
@@ -77,7 +77,7 @@ impl Ledger {
     }
 
     /// Returns a view of the committed state.
-    pub fn view(&self) -> View {
+    pub fn view(&self) -> StoreView {
         self.store.view()
     }
 
@@ -87,12 +87,12 @@ impl Ledger {
     }
 
     /// Returns the pool of pending events.
-    pub const fn pool(&self) -> &Pool {
+    pub const fn pool(&self) -> &EventPool {
         &self.pool
     }
 
     /// Returns the other nodes' latest reports.
-    pub fn peers(&self) -> MutexGuard<'_, Peers> {
+    pub fn peers(&self) -> MutexGuard<'_, PeerTracker> {
         self.peers.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -107,7 +107,7 @@ impl Ledger {
     }
 
     /// Returns the chain's parameters.
-    pub fn parameters(&self, view: &View) -> Result<Parameters> {
+    pub fn parameters(&self, view: &StoreView) -> Result<Parameters> {
         let value = view.leaf(&Paths::new(&self.chain_id).parameters())?;
         match value.map(|value| Leaf::from_value(&value)) {
             Some(Ok(Leaf::Parameters(parameters))) => Ok(parameters),
@@ -116,7 +116,7 @@ impl Ledger {
     }
 
     /// Returns the rules version for the next block.
-    pub fn rules_version(&self, view: &View) -> Result<u32> {
+    pub fn rules_version(&self, view: &StoreView) -> Result<u32> {
         let value = view.leaf(&Paths::new(&self.chain_id).rules())?;
         match value.map(|value| Leaf::from_value(&value)) {
             Some(Ok(Leaf::Rules(version))) => Ok(version),
@@ -128,14 +128,14 @@ impl Ledger {
     ///
     /// With several validators, the size limit halves in each further `round`. Oversized bundles are skipped and the
     /// block eventually becomes empty, so the chain advances even if the validators are too slow for a full block.
-    fn build(&self, round: Round) -> Result<Candidate> {
+    fn build(&self, round: Round) -> Result<CandidateBlock> {
         let view = self.view();
-        let halves = if is_alone(&view)? { 0 } else { round.0.min(usize::BITS - 1) };
+        let halves = if has_single_validator(&view)? { 0 } else { round.0.min(usize::BITS - 1) };
         let bundles = self.pool.first(MAX_PROPOSED_BYTES >> halves, MAX_BLOCK_EVENTS >> halves);
         let bundles = deduplication::deduplicate(&view, &self.pool, bundles)?;
         let parent = tip(&view)?.time();
         let time = UnixMillis(self.clock.now().0.max(parent.0 + 1));
-        let mut candidate = Candidate::build(&self.store, &view, &bundles, time)?;
+        let mut candidate = CandidateBlock::build(&self.store, &view, &bundles, time)?;
         if halves > 0 {
             // The refused bundles may depend on ones that were skipped.
             candidate.refused.clear();
@@ -150,25 +150,25 @@ impl Ledger {
 
     /// Returns true if there are several validators and the rules accept the oldest pending bundle. That is enough to
     /// start a height, so only the proposer has to build a block.
-    fn has_work_for_several(&self) -> Result<bool> {
+    fn should_start_consensus(&self) -> Result<bool> {
         let Some(oldest) = self.pool.first(MAX_PROPOSED_BYTES, 1).pop() else { return Ok(false) };
-        Ok(!is_alone(&self.view())? && self.refusal(&oldest)?.is_none())
+        Ok(!has_single_validator(&self.view())? && self.refusal(&oldest)?.is_none())
     }
 
     /// Checks a bundle against the newest state, and returns the index of the refused event and the reason. A later
     /// block may change the result.
-    pub fn refusal(&self, bundle: &Bundle) -> Result<Option<(usize, NodeError)>> {
+    pub fn refusal(&self, bundle: &EventBundle) -> Result<Option<(usize, NodeError)>> {
         let view = self.view();
         if let Some(error) = deduplication::refusal(&view, bundle)? {
             return Ok(Some((0, error)));
         }
         let time = UnixMillis(self.clock.now().0.max(tip(&view)?.time().0 + 1));
-        let refused = Candidate::refused(&view, bundle, time)?.pop();
+        let refused = CandidateBlock::refused(&view, bundle, time)?.pop();
         Ok(refused.map(|(_, position, refusal)| (position, refusal)))
     }
 
     /// Rechecks a bundle, and notifies its waiters if the newest state refuses it.
-    pub fn reconsider(&self, bundle: &Bundle) -> Result {
+    pub fn reconsider(&self, bundle: &EventBundle) -> Result {
         if let Some((position, refusal)) = self.refusal(bundle)? {
             self.pool.refuse(bundle.name(), position, refusal);
         }
@@ -177,7 +177,7 @@ impl Ledger {
 
     /// Caches an executed block until the height is decided, evicting the oldest when full. An evicted block is
     /// executed again if it is decided.
-    fn cache_candidate(&self, candidate: Candidate) {
+    fn cache_candidate(&self, candidate: CandidateBlock) {
         let mut known = self.lock();
         let oldest = known.iter().min_by_key(|(_, known)| known.header.time()).map(|(hash, _)| *hash);
         if let Some(oldest) = oldest.filter(|_| known.len() >= MAX_CANDIDATES) {
@@ -187,11 +187,12 @@ impl Ledger {
     }
 
     /// Writes a decided block and its derived rows, and notifies the waiters.
-    fn commit(&self, candidate: Candidate, certificate: Certificate) -> Result<ValidatorSet> {
+    fn commit(&self, candidate: CandidateBlock, certificate: Certificate) -> Result<ValidatorSet> {
         let view = self.view();
         let first = view.log_size().0;
         let is_reader = self.postgres == Some(ServerRole::Read);
-        let mut projection = if is_reader { Projection::without_items(&view) } else { Projection::new(&view) };
+        let mut projection =
+            if is_reader { IndexProjection::without_items(&view) } else { IndexProjection::new(&view) };
         let mut next_set = None;
         for ((position, event), applied) in (first..).zip(&candidate.events).zip(&candidate.applied) {
             projection.add(LeafIndex(position), event, applied)?;
@@ -221,7 +222,7 @@ impl Ledger {
         self.tip.send_replace(candidate.header);
         for (position, event) in (first..).zip(&candidate.events) {
             let id = event.head().id();
-            self.pool.accept(Receipt { id, height, time, index: LeafIndex(position) });
+            self.pool.accept(EventReceipt { id, height, time, index: LeafIndex(position) });
         }
         for (name, position, refusal) in candidate.refused {
             self.pool.refuse(&name, position, refusal);
@@ -232,27 +233,28 @@ impl Ledger {
     /// Executes and writes the next block, if its header and certificate are valid.
     pub fn apply(&self, block: &Block, certificate: Certificate) -> Result<ValidatorSet> {
         let Some(candidate) = self.executed(&block.header, &block.body)? else {
-            Candidate::approved_rules(&self.view(), &block.header, &block.body)?.map_or(Ok(()), require_known_rules)?;
+            CandidateBlock::approved_rules(&self.view(), &block.header, &block.body)?
+                .map_or(Ok(()), require_known_rules)?;
             return Err(NodeError::new(Code::NodeBlock).with("height", block.header.height().0));
         };
         self.commit(candidate, certificate)
     }
 
     /// Returns the executed block, from the cache if possible. Returns `None` if the result does not match its header.
-    fn executed(&self, header: &Header, body: &[u8]) -> Result<Option<Candidate>> {
+    fn executed(&self, header: &Header, body: &[u8]) -> Result<Option<CandidateBlock>> {
         if let Some(known) = self.lock().remove(&header.hash()) {
             return Ok(Some(known));
         }
-        Candidate::execute(&self.store, &self.view(), header, body)
+        CandidateBlock::execute(&self.store, &self.view(), header, body)
     }
 
-    fn lock(&self) -> MutexGuard<'_, HashMap<Digest, Candidate>> {
+    fn lock(&self) -> MutexGuard<'_, HashMap<Digest, CandidateBlock>> {
         self.candidates.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 /// Commits the genesis block with its initial leaves and `rows`.
-pub fn begin(store: &Store, genesis: &Genesis, rows: Vec<Row>) -> Result<View> {
+pub fn begin(store: &Store, genesis: &Genesis, rows: Vec<RowWrite>) -> Result<StoreView> {
     let leaves = genesis.leaves().into_iter().map(|(path, leaf)| (path, Some(leaf.to_value()))).collect();
     let staged = store.stage(&store.view(), &leaves)?;
     let header = Header::from(&genesis.header(staged.state_root()));
@@ -270,13 +272,13 @@ pub(crate) fn require_known_rules(version: u32) -> Result {
 }
 
 /// Returns the validator set that signs the next block.
-pub fn signing_set(view: &View) -> Result<ValidatorSet> {
+pub fn signing_set(view: &StoreView) -> Result<ValidatorSet> {
     let set = view.set(tip(view)?.next_set_hash())?;
     set.ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "validators"))
 }
 
 /// Returns the chain's progress, for checking a validator that is not running.
-pub fn standing(view: &View) -> Result<ChainStatus> {
+pub fn chain_status(view: &StoreView) -> Result<ChainStatus> {
     let tip = tip(view)?;
     let next = NextHeight { height: Height(tip.height().0 + 1), set: signing_set(view)? };
     let undecided = view.undecided(next.height)?.iter().map(|undecided| undecided.header_hash).collect();

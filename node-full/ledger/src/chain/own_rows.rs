@@ -3,13 +3,13 @@
 use super::Ledger;
 use medproof_basics::{
     error::Result,
-    rows::{Change, Pair, Rows},
+    rows::{KeyValuePair, RowChange, RowStore},
 };
 use medproof_store::RowRange;
 use std::ops::Bound;
 
-impl Rows for Ledger {
-    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], max: usize) -> Result<Vec<Pair>> {
+impl RowStore for Ledger {
+    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], max: usize) -> Result<Vec<KeyValuePair>> {
         Ok(self
             .view()
             .rows(table, &RowRange { from: Bound::Included(key.to_vec()), ..RowRange::prefix(prefix, max) })?)
@@ -19,19 +19,20 @@ impl Rows for Ledger {
         Ok(self.view().row(table, key)?)
     }
 
-    fn from(&self, table: &'static str, key: &[u8], max: usize) -> Result<Vec<Pair>> {
+    fn from(&self, table: &'static str, key: &[u8], max: usize) -> Result<Vec<KeyValuePair>> {
         let range = RowRange { from: Bound::Included(key.to_vec()), to: Bound::Unbounded, reverse: false, limit: max };
         Ok(self.view().rows(table, &range)?)
     }
 
-    fn last(&self, table: &'static str, end: Option<&[u8]>, max: usize) -> Result<Vec<Pair>> {
+    fn last(&self, table: &'static str, end: Option<&[u8]>, max: usize) -> Result<Vec<KeyValuePair>> {
         let to = end.map_or(Bound::Unbounded, |end| Bound::Excluded(end.to_vec()));
         let range = RowRange { from: Bound::Unbounded, to, reverse: true, limit: max };
         Ok(self.view().rows(table, &range)?)
     }
 
-    fn put(&self, changes: Vec<Change>) -> Result {
-        let rows = changes.into_iter().map(|Change { table, key, value }| medproof_store::Row { table, key, value });
+    fn put(&self, changes: Vec<RowChange>) -> Result {
+        let rows =
+            changes.into_iter().map(|RowChange { table, key, value }| medproof_store::RowWrite { table, key, value });
         self.store().put_rows(&rows.collect::<Vec<_>>())?;
         Ok(())
     }

@@ -7,9 +7,9 @@ pub mod project;
 mod read;
 pub(crate) mod tables;
 
-pub use read::{Index, Stock, Whereabouts};
-pub(crate) use read::{Overlay, stock_row};
-pub use tables::{ItemRow, Opening, Standing};
+pub use read::{HolderAndLocation, LedgerIndex, StockEntry};
+pub(crate) use read::{IndexOverlay, stock_row};
+pub use tables::{CommitmentOpening, ItemRow, StockStatus};
 
 use medproof_basics::{
     code::Code,

@@ -1,6 +1,6 @@
 //! Derives a block's index changes from the effects of its events.
 
-use super::tables::{self, ItemRow, LotCount, Opening, Standing, StepRow};
+use super::tables::{self, CommitmentOpening, ItemRow, LotCount, StepRow, StockStatus};
 use crate::state::chain_id;
 use medproof_basics::{
     code::Code,
@@ -16,15 +16,15 @@ use medproof_core::{
     state::Path,
 };
 use medproof_rules::{
-    AppliedEvent, Effect, ItemName, PackEffect, UnitEffect,
+    AppliedEvent, Effect, ItemId, PackEffect, UnitEffect,
     body::{Act, TradeId, TradeStep},
 };
-use medproof_store::{Row, View};
+use medproof_store::{RowWrite, StoreView};
 use std::collections::BTreeMap;
 
 /// The rows that a block writes, layered over the existing ones.
-pub(crate) struct Projection<'a> {
-    view: &'a View,
+pub(crate) struct IndexProjection<'a> {
+    view: &'a StoreView,
     paths: Paths<'a>,
     rows: BTreeMap<(&'static str, Vec<u8>), Option<Vec<u8>>>,
     /// The unit leaves after the events added so far.
@@ -33,30 +33,30 @@ pub(crate) struct Projection<'a> {
 }
 
 /// An item's holder and standing.
-type Holding = (MemberId, Standing);
+type HolderAndStatus = (MemberId, StockStatus);
 
 /// An item's parent unit, and its standing according to its own leaf.
 #[derive(Clone, Copy)]
-struct Placement {
+struct ItemPlacement {
     parent: Option<Parent>,
-    standing: Standing,
+    standing: StockStatus,
 }
 
-impl Placement {
+impl ItemPlacement {
     /// Returns the unit whose contents include this item. An item that has left circulation counts in none.
     fn counted_in(self) -> Option<Parent> {
-        self.parent.filter(|_| self.standing != Standing::Out)
+        self.parent.filter(|_| self.standing != StockStatus::Out)
     }
 }
 
-impl<'a> Projection<'a> {
-    pub(crate) fn new(view: &'a View) -> Self {
+impl<'a> IndexProjection<'a> {
+    pub(crate) fn new(view: &'a StoreView) -> Self {
         let paths = Paths::new(chain_id(view));
         Self { view, paths, rows: BTreeMap::new(), units: BTreeMap::new(), has_items: true }
     }
 
     /// Creates a projection that neither reads nor writes [`tables::ITEM_TABLES`].
-    pub(crate) fn without_items(view: &'a View) -> Self {
+    pub(crate) fn without_items(view: &'a StoreView) -> Self {
         Self { has_items: false, ..Self::new(view) }
     }
 
@@ -69,9 +69,9 @@ impl<'a> Projection<'a> {
         let kind = tables::pair_key(&head.kind.0.to_be_bytes(), &position);
         self.put(tables::KIND, &kind, head.member.0.to_be_bytes().to_vec());
         if applied.body.idempotency != Digest::ZERO {
-            let call = tables::request_key(head.member, &applied.body.idempotency);
-            if self.view.row(tables::IDEMPOTENCY, &call)?.is_none() {
-                self.rows.entry((tables::IDEMPOTENCY, call)).or_insert_with(|| Some(position.to_vec()));
+            let request_key = tables::request_key(head.member, &applied.body.idempotency);
+            if self.view.row(tables::IDEMPOTENCY, &request_key)?.is_none() {
+                self.rows.entry((tables::IDEMPOTENCY, request_key)).or_insert_with(|| Some(position.to_vec()));
             }
         }
         if let Some(TradeId(trade)) = trade_of(&applied.body.act) {
@@ -81,8 +81,8 @@ impl<'a> Projection<'a> {
     }
 
     /// Returns the rows to write.
-    pub(crate) fn into_rows(self) -> Vec<Row> {
-        self.rows.into_iter().map(|((table, key), value)| Row { table, key, value }).collect()
+    pub(crate) fn into_rows(self) -> Vec<RowWrite> {
+        self.rows.into_iter().map(|((table, key), value)| RowWrite { table, key, value }).collect()
     }
 
     /// Applies an event's effects in three passes: previous holders, item rows, then contents and stock. The order
@@ -92,19 +92,19 @@ impl<'a> Projection<'a> {
             let mut others = effects.iter().filter(|effect| !matches!(effect, Effect::Pack(_) | Effect::Unit(_)));
             return others.try_for_each(|effect| self.effect(index, sender, effect));
         }
-        let before = effects.iter().map(|effect| self.before(effect)).collect::<Result<Vec<_>>>()?;
+        let before = effects.iter().map(|effect| self.holding_before(effect)).collect::<Result<Vec<_>>>()?;
         effects.iter().try_for_each(|effect| self.effect(index, sender, effect))?;
         let is_unit = |effect: &Effect| matches!(effect, Effect::Unit(_));
         for units in [true, false] {
             for (effect, before) in effects.iter().zip(&before).filter(|(effect, _)| is_unit(effect) == units) {
-                self.moved(effect, *before)?;
+                self.apply_move(effect, *before)?;
             }
         }
         Ok(())
     }
 
     /// Returns an item's holding before the event.
-    fn before(&mut self, effect: &Effect) -> Result<Option<Holding>> {
+    fn holding_before(&mut self, effect: &Effect) -> Result<Option<HolderAndStatus>> {
         match effect {
             Effect::Pack(PackEffect { path, before: Some(before), .. }) => Ok(Some(self.pack_holding(path, before)?)),
             Effect::Unit(UnitEffect { path, before: Some(before), .. }) => Ok(Some(self.unit_holding(path, before)?)),
@@ -113,7 +113,7 @@ impl<'a> Projection<'a> {
     }
 
     /// Updates contents and stock for an item that moved.
-    fn moved(&mut self, effect: &Effect, before: Option<Holding>) -> Result {
+    fn apply_move(&mut self, effect: &Effect, before: Option<HolderAndStatus>) -> Result {
         match effect {
             Effect::Pack(pack) => self.pack_moved(pack, before),
             Effect::Unit(unit) => self.unit_moved(unit, before),
@@ -148,27 +148,28 @@ impl<'a> Projection<'a> {
     }
 
     fn pack(&mut self, index: LeafIndex, sender: MemberId, effect: &PackEffect) -> Result {
-        let held = effect.held.map(|held| Opening { member: held.member, index });
+        let held = effect.held.map(|held| CommitmentOpening { member: held.member, index });
         let row = ItemRow {
-            name: ItemName::Pack(effect.pack.clone()),
+            name: ItemId::Pack(effect.pack.clone()),
             lot: Some(effect.lot.clone()),
             held,
-            undo: effect.undo.map(|_| Opening { member: sender, index }),
+            undo: effect.undo.map(|_| CommitmentOpening { member: sender, index }),
         };
-        let old = self.item(&effect.path, row, has_undo(effect.after.prior))?;
+        let old = self.write_item_row(&effect.path, row, has_undo(effect.after.prior))?;
         self.steps(&effect.path, index, effect.after.events, &effect.steps);
         if let (None, Some(ItemRow { lot: Some(lot), held: Some(held), .. })) = (&effect.before, old) {
             // The pack had been deregistered: drop its first registration from the stock, and the second step of its
             // old custody chain.
-            self.change_stock(&effect.pack.product, &lot, (held.member, Standing::Out), 1, false)?;
+            self.change_stock(&effect.pack.product, &lot, (held.member, StockStatus::Out), 1, false)?;
             self.rows.insert((tables::STEP, tables::step_key(&effect.path, 1)), None);
         }
         Ok(())
     }
 
-    fn pack_moved(&mut self, effect: &PackEffect, before: Option<Holding>) -> Result {
+    fn pack_moved(&mut self, effect: &PackEffect, before: Option<HolderAndStatus>) -> Result {
         let one = [LotCount { product: effect.pack.product.clone(), lot: effect.lot.clone(), count: 1 }];
-        let placement = |pack: &leaf::Pack| Placement { parent: pack_parent(pack), standing: pack_standing(pack) };
+        let placement =
+            |pack: &leaf::Pack| ItemPlacement { parent: pack_parent(pack), standing: pack_stock_status(pack) };
         self.move_inside(&effect.path, effect.before.as_ref().map(placement), placement(&effect.after), &one)?;
         let after = self.pack_holding(&effect.path, &effect.after)?;
         self.restock(before, after, &one)
@@ -176,20 +177,21 @@ impl<'a> Projection<'a> {
 
     fn unit(&mut self, index: LeafIndex, sender: MemberId, effect: &UnitEffect) -> Result {
         let row = ItemRow {
-            name: ItemName::Unit(effect.unit),
+            name: ItemId::Unit(effect.unit),
             lot: None,
-            held: effect.held.map(|held| Opening { member: held.member, index }),
-            undo: effect.undo.map(|_| Opening { member: sender, index }),
+            held: effect.held.map(|held| CommitmentOpening { member: held.member, index }),
+            undo: effect.undo.map(|_| CommitmentOpening { member: sender, index }),
         };
-        self.item(&effect.path, row, has_undo(effect.after.prior))?;
+        self.write_item_row(&effect.path, row, has_undo(effect.after.prior))?;
         self.steps(&effect.path, index, effect.after.events, &effect.steps);
         self.units.insert(effect.path, effect.after.clone());
         Ok(())
     }
 
-    fn unit_moved(&mut self, effect: &UnitEffect, before: Option<Holding>) -> Result {
+    fn unit_moved(&mut self, effect: &UnitEffect, before: Option<HolderAndStatus>) -> Result {
         let contents = self.contents(&effect.path)?;
-        let placement = |unit: &leaf::Unit| Placement { parent: unit_parent(unit), standing: unit_standing(unit) };
+        let placement =
+            |unit: &leaf::Unit| ItemPlacement { parent: unit_parent(unit), standing: unit_stock_status(unit) };
         self.move_inside(&effect.path, effect.before.as_ref().map(placement), placement(&effect.after), &contents)?;
         // The items put into a new unit are counted by their own effects.
         let Some(before) = before else { return Ok(()) };
@@ -198,7 +200,7 @@ impl<'a> Projection<'a> {
     }
 
     /// Writes an item's row, preserving its holder unless the event changed it. Returns the previous row.
-    fn item(&mut self, path: &Path, mut row: ItemRow, has_undo: bool) -> Result<Option<ItemRow>> {
+    fn write_item_row(&mut self, path: &Path, mut row: ItemRow, has_undo: bool) -> Result<Option<ItemRow>> {
         let old = self.item_row(path)?;
         if let Some(before) = &old {
             row.held = row.held.or(before.held);
@@ -216,7 +218,13 @@ impl<'a> Projection<'a> {
     }
 
     /// Updates units' children and contents when an item enters or leaves a unit, or leaves circulation in place.
-    fn move_inside(&mut self, child: &Path, from: Option<Placement>, to: Placement, counts: &[LotCount]) -> Result {
+    fn move_inside(
+        &mut self,
+        child: &Path,
+        from: Option<ItemPlacement>,
+        to: ItemPlacement,
+        counts: &[LotCount],
+    ) -> Result {
         let (was_in, is_in) = (from.and_then(|placement| placement.parent), to.parent);
         if was_in != is_in {
             for (parent, is_in) in [(was_in, false), (is_in, true)] {
@@ -225,7 +233,7 @@ impl<'a> Projection<'a> {
                 self.rows.insert((tables::INSIDE, key), is_in.then(Vec::new));
             }
         }
-        let (was_counted, is_counted) = (from.and_then(Placement::counted_in), to.counted_in());
+        let (was_counted, is_counted) = (from.and_then(ItemPlacement::counted_in), to.counted_in());
         if was_counted != is_counted {
             for (parent, is_increase) in [(was_counted, false), (is_counted, true)] {
                 if let Some(parent) = parent {
@@ -246,12 +254,12 @@ impl<'a> Projection<'a> {
             let bytes: Vec<u8> = contents.iter().flat_map(Wire::to_wire).collect();
             self.put(tables::CONTENTS, path.as_bytes(), bytes);
             let unit = self.unit_leaf(&path)?;
-            next = Placement { parent: unit_parent(&unit), standing: unit_standing(&unit) }.counted_in();
+            next = ItemPlacement { parent: unit_parent(&unit), standing: unit_stock_status(&unit) }.counted_in();
         }
         Ok(())
     }
 
-    fn restock(&mut self, before: Option<Holding>, after: Holding, counts: &[LotCount]) -> Result {
+    fn restock(&mut self, before: Option<HolderAndStatus>, after: HolderAndStatus, counts: &[LotCount]) -> Result {
         if before == Some(after) {
             return Ok(());
         }
@@ -268,7 +276,7 @@ impl<'a> Projection<'a> {
         &mut self,
         product: &ProductCode,
         lot: &Lot,
-        (member, standing): Holding,
+        (member, standing): HolderAndStatus,
         count: u32,
         is_increase: bool,
     ) -> Result {
@@ -280,22 +288,22 @@ impl<'a> Projection<'a> {
         Ok(())
     }
 
-    fn pack_holding(&mut self, path: &Path, pack: &leaf::Pack) -> Result<Holding> {
-        self.holding(path, pack_parent(pack), pack_standing(pack))
+    fn pack_holding(&mut self, path: &Path, pack: &leaf::Pack) -> Result<HolderAndStatus> {
+        self.holding(path, pack_parent(pack), pack_stock_status(pack))
     }
 
-    fn unit_holding(&mut self, path: &Path, unit: &leaf::Unit) -> Result<Holding> {
-        self.holding(path, unit_parent(unit), unit_standing(unit))
+    fn unit_holding(&mut self, path: &Path, unit: &leaf::Unit) -> Result<HolderAndStatus> {
+        self.holding(path, unit_parent(unit), unit_stock_status(unit))
     }
 
     /// Returns an item's holder, which is that of its outermost unit, and the highest standing of the item and its
     /// ancestors.
-    fn holding(&mut self, path: &Path, parent: Option<Parent>, own: Standing) -> Result<Holding> {
+    fn holding(&mut self, path: &Path, parent: Option<Parent>, own: StockStatus) -> Result<HolderAndStatus> {
         let (mut path, mut parent, mut standing) = (*path, parent, own);
         while let Some(above) = parent {
             path = self.paths.unit(above);
             let unit = self.unit_leaf(&path)?;
-            standing = standing.max(unit_standing(&unit));
+            standing = standing.max(unit_stock_status(&unit));
             parent = unit_parent(&unit);
         }
         Ok((self.own_holder(&path)?, standing))
@@ -379,13 +387,13 @@ const fn has_undo(prior: Option<Prior>) -> bool {
 }
 
 /// Returns a pack's standing according to its own leaf.
-pub fn pack_standing(pack: &leaf::Pack) -> Standing {
-    Standing::of(pack.state, held_under(pack.prior))
+pub fn pack_stock_status(pack: &leaf::Pack) -> StockStatus {
+    StockStatus::of(pack.state, held_under(pack.prior))
 }
 
 /// Returns a unit's standing according to its own leaf.
-pub fn unit_standing(unit: &leaf::Unit) -> Standing {
-    Standing::of(unit.state, held_under(unit.prior))
+pub fn unit_stock_status(unit: &leaf::Unit) -> StockStatus {
+    StockStatus::of(unit.state, held_under(unit.prior))
 }
 
 const fn held_under(prior: Option<Prior>) -> Option<leaf::StateCode> {

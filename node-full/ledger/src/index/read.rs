@@ -1,6 +1,6 @@
 //! Index queries at one height.
 
-use super::tables::{self, ItemRow, LotCount, Opening, Standing, StepRow};
+use super::tables::{self, CommitmentOpening, ItemRow, LotCount, StepRow, StockStatus};
 use crate::state::chain_id;
 use medproof_basics::{
     code::Code,
@@ -17,20 +17,20 @@ use medproof_core::{
     log::LeafIndex,
     state::Path,
 };
-use medproof_rules::{ItemName, body::EventSalt};
-use medproof_store::{KeyValue, RowRange, View};
+use medproof_rules::{ItemId, body::EventSalt};
+use medproof_store::{KeyValue, RowRange, StoreView};
 use std::ops::Bound;
 
 /// The index at one height, or with a draft on top of it.
 #[derive(Clone, Copy)]
-pub struct Index<'a> {
-    view: &'a View,
+pub struct LedgerIndex<'a> {
+    view: &'a StoreView,
     paths: Paths<'a>,
-    overlay: Option<&'a dyn Overlay>,
+    overlay: Option<&'a dyn IndexOverlay>,
 }
 
 /// An overlay of leaves and rows from events that are not in a block yet.
-pub(crate) trait Overlay {
+pub(crate) trait IndexOverlay {
     /// Returns the leaf at `path`.
     fn leaf(&self, path: &Path) -> Result<Option<Leaf>>;
 
@@ -40,7 +40,7 @@ pub(crate) trait Overlay {
 
 /// An item's location and holder, with the salt that opens its holder commitment.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Whereabouts {
+pub struct HolderAndLocation {
     /// The holder.
     pub member: MemberId,
     /// The salt of the event that made the member its holder.
@@ -51,7 +51,7 @@ pub struct Whereabouts {
 
 /// One member's packs of one lot.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stock {
+pub struct StockEntry {
     /// The product.
     pub product: ProductCode,
     /// The lot.
@@ -59,24 +59,24 @@ pub struct Stock {
     /// The member.
     pub member: MemberId,
     /// The packs' status.
-    pub standing: Standing,
+    pub standing: StockStatus,
     /// Number of packs.
     pub packs: u64,
 }
 
-impl<'a> Index<'a> {
+impl<'a> LedgerIndex<'a> {
     /// Opens the index at `view`.
-    pub fn new(view: &'a View) -> Self {
+    pub fn new(view: &'a StoreView) -> Self {
         Self { view, paths: Paths::new(chain_id(view)), overlay: None }
     }
 
     /// Opens the index with `above` layered over `view`. Listings, such as a unit's children, come from `view` alone.
-    pub(crate) fn with_overlay(view: &'a View, overlay: &'a dyn Overlay) -> Self {
+    pub(crate) fn with_overlay(view: &'a StoreView, overlay: &'a dyn IndexOverlay) -> Self {
         Self { overlay: Some(overlay), ..Self::new(view) }
     }
 
     /// Returns the underlying view.
-    pub const fn view(&self) -> &'a View {
+    pub const fn view(&self) -> &'a StoreView {
         self.view
     }
 
@@ -146,17 +146,17 @@ impl<'a> Index<'a> {
     }
 
     /// Returns the location and holder of the pack at `path`.
-    pub fn pack_whereabouts(&self, path: &Path, pack: &leaf::Pack) -> Result<Whereabouts> {
+    pub fn pack_whereabouts(&self, path: &Path, pack: &leaf::Pack) -> Result<HolderAndLocation> {
         match pack.place {
-            Place::Holder(_) => self.opened(path, None),
+            Place::Holder(_) => self.location_from_row(path, None),
             Place::Inside(parent) => self.whereabouts_via_parent(parent),
         }
     }
 
     /// Returns the location and holder of the unit at `path`.
-    pub fn unit_whereabouts(&self, path: &Path, unit: &leaf::Unit) -> Result<Whereabouts> {
+    pub fn unit_whereabouts(&self, path: &Path, unit: &leaf::Unit) -> Result<HolderAndLocation> {
         match unit.place {
-            UnitPlace::Holder(_) | UnitPlace::Dissolved(_) => self.opened(path, None),
+            UnitPlace::Holder(_) | UnitPlace::Dissolved(_) => self.location_from_row(path, None),
             UnitPlace::Inside(parent) => self.whereabouts_via_parent(parent),
         }
     }
@@ -203,8 +203,8 @@ impl<'a> Index<'a> {
         while let Some(unit) = units.pop() {
             for child in self.children(unit)? {
                 match child.name {
-                    ItemName::Pack(pack) => packs.push(pack),
-                    ItemName::Unit(unit) => units.push(unit),
+                    ItemId::Pack(pack) => packs.push(pack),
+                    ItemId::Unit(unit) => units.push(unit),
                 }
             }
         }
@@ -279,7 +279,7 @@ impl<'a> Index<'a> {
     }
 
     /// Returns pack counts by member, for one lot, one product or everything.
-    pub fn stock(&self, product: Option<&ProductCode>, lot: Option<&Lot>) -> Result<Vec<Stock>> {
+    pub fn stock(&self, product: Option<&ProductCode>, lot: Option<&Lot>) -> Result<Vec<StockEntry>> {
         let mut prefix = product.map(Wire::to_wire).unwrap_or_default();
         if let (Some(lot), Some(_)) = (lot, product) {
             lot.put(&mut prefix);
@@ -318,8 +318,8 @@ impl<'a> Index<'a> {
 
     /// Returns the log index of the first event of `member` that carries this request digest. Returns `None` for a
     /// request without an idempotency key.
-    pub fn find_by_request(&self, member: MemberId, call: &Digest) -> Result<Option<LeafIndex>> {
-        let bytes = self.row(tables::IDEMPOTENCY, &tables::request_key(member, call))?;
+    pub fn find_by_request(&self, member: MemberId, request_digest: &Digest) -> Result<Option<LeafIndex>> {
+        let bytes = self.row(tables::IDEMPOTENCY, &tables::request_key(member, request_digest))?;
         Ok(bytes.and_then(|bytes| bytes.try_into().ok()).map(|bytes| LeafIndex(u64::from_be_bytes(bytes))))
     }
 
@@ -368,7 +368,7 @@ impl<'a> Index<'a> {
         Ok(self.view.rows_under(table, prefix)?)
     }
 
-    fn whereabouts_via_parent(&self, parent: Parent) -> Result<Whereabouts> {
+    fn whereabouts_via_parent(&self, parent: Parent) -> Result<HolderAndLocation> {
         let mut next = parent;
         loop {
             let path = self.paths.unit(next);
@@ -377,16 +377,16 @@ impl<'a> Index<'a> {
             };
             match unit.place {
                 UnitPlace::Inside(above) => next = above,
-                UnitPlace::Holder(_) => return self.opened(&path, Some(parent)),
-                UnitPlace::Dissolved(_) => return self.opened(&path, None),
+                UnitPlace::Holder(_) => return self.location_from_row(&path, Some(parent)),
+                UnitPlace::Dissolved(_) => return self.location_from_row(&path, None),
             }
         }
     }
 
-    fn opened(&self, path: &Path, inside: Option<Parent>) -> Result<Whereabouts> {
-        let held: Option<Opening> = self.item(path)?.and_then(|row| row.held);
+    fn location_from_row(&self, path: &Path, inside: Option<Parent>) -> Result<HolderAndLocation> {
+        let held: Option<CommitmentOpening> = self.item(path)?.and_then(|row| row.held);
         let held = held.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::ITEM))?;
-        Ok(Whereabouts { member: held.member, salt: self.salt(held.index)?, inside })
+        Ok(HolderAndLocation { member: held.member, salt: self.salt(held.index)?, inside })
     }
 }
 
@@ -396,16 +396,16 @@ fn parse_log_indexes(table: &'static str, prefix: &[u8], rows: &[KeyValue]) -> R
     rows.iter().map(|(key, _)| super::decoded(table, position(key)).map(LeafIndex)).collect()
 }
 
-pub(crate) fn stock_row(key: &[u8], value: &[u8]) -> Result<Stock> {
+pub(crate) fn stock_row(key: &[u8], value: &[u8]) -> Result<StockEntry> {
     let mut reader = Reader::new(key);
     let mut read = || {
         let (product, lot) = (ProductCode::get(&mut reader)?, Lot::get(&mut reader)?);
-        Ok((product, lot, MemberId(reader.u32()?), Standing::from_number(reader.u8()?)))
+        Ok((product, lot, MemberId(reader.u32()?), StockStatus::from_number(reader.u8()?)))
     };
     let (product, lot, member, standing) = super::decoded(tables::STOCK, read())?;
     let packs = value.try_into().ok().map(u64::from_be_bytes);
     match (standing, packs) {
-        (Some(standing), Some(packs)) => Ok(Stock { product, lot, member, standing, packs }),
+        (Some(standing), Some(packs)) => Ok(StockEntry { product, lot, member, standing, packs }),
         _ => Err(NodeError::new(Code::NodeIndex).with("table", tables::STOCK)),
     }
 }

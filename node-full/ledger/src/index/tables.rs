@@ -7,7 +7,7 @@
 //! | step | path ‖ position in the custody chain u32 | [`StepRow`] |
 //! | inside | unit path ‖ path of a direct child | empty |
 //! | contents | unit path | contents at any depth: list of product ‖ lot ‖ count u32 |
-//! | stock | product ‖ lot ‖ member u32 ‖ [`Standing`] | count u64 |
+//! | stock | product ‖ lot ‖ member u32 ‖ [`StockStatus`] | count u64 |
 //! | product | product code | product information |
 //! | lot | product code ‖ lot | empty |
 //! | alias | canonical product code ‖ alias | empty |
@@ -27,7 +27,7 @@ use medproof_core::{
     log::LeafIndex,
     state::Path,
 };
-use medproof_rules::ItemName;
+use medproof_rules::ItemId;
 
 pub(crate) const ITEM: &str = "item";
 pub(crate) const SALT: &str = "salt";
@@ -57,18 +57,18 @@ pub(crate) const WITHOUT_ITEMS: &str = "without-items";
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ItemRow {
     /// The item's identifier.
-    pub name: ItemName,
+    pub name: ItemId,
     /// A pack's lot.
     pub lot: Option<Lot>,
     /// The opening of the holder commitment in its own leaf.
-    pub held: Option<Opening>,
+    pub held: Option<CommitmentOpening>,
     /// The opening for the last change that can be undone.
-    pub undo: Option<Opening>,
+    pub undo: Option<CommitmentOpening>,
 }
 
 /// The opening of a commitment: its member, and the event whose salt opens it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Opening {
+pub struct CommitmentOpening {
     /// The member.
     pub member: MemberId,
     /// The event's log index.
@@ -87,7 +87,7 @@ pub(crate) struct StepRow {
 /// The status of packs relative to a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
-pub enum Standing {
+pub enum StockStatus {
     /// Held by the member.
     Held = 0,
     /// In transit to the member.
@@ -98,14 +98,14 @@ pub enum Standing {
     Out = 3,
 }
 
-impl Standing {
-    /// Maps a state to its standing. For an item on hold, `under` is its state before the hold.
-    pub(crate) fn of(state: StateCode, under: Option<StateCode>) -> Self {
-        let code = under.unwrap_or(state).0;
+impl StockStatus {
+    /// Maps a state to its standing. For an item on hold, `state_before_hold` is its state before the hold.
+    pub(crate) fn of(state: StateCode, state_before_hold: Option<StateCode>) -> Self {
+        let code = state_before_hold.unwrap_or(state).0;
         match code {
             code if code == StateCode::from(State::InTransit).0 => Self::InTransit,
             code if code == StateCode::from(State::Dispensed).0 => Self::Dispensed,
-            code if GONE.iter().any(|gone| StateCode::from(*gone).0 == code) => Self::Out,
+            code if OUT_OF_CIRCULATION.iter().any(|gone| StateCode::from(*gone).0 == code) => Self::Out,
             _ => Self::Held,
         }
     }
@@ -132,7 +132,7 @@ impl Standing {
     }
 }
 
-const GONE: [State; 4] = [State::Sample, State::Exported, State::Stolen, State::Destroyed];
+const OUT_OF_CIRCULATION: [State; 4] = [State::Sample, State::Exported, State::Stolen, State::Destroyed];
 
 impl StepRow {
     pub(crate) fn new(index: LeafIndex, step: &Step) -> Self {
@@ -155,11 +155,11 @@ impl StepRow {
 impl Wire for ItemRow {
     fn put(&self, out: &mut Vec<u8>) {
         match &self.name {
-            ItemName::Pack(pack) => {
+            ItemId::Pack(pack) => {
                 out.push(0);
                 pack.put(out);
             }
-            ItemName::Unit(unit) => {
+            ItemId::Unit(unit) => {
                 out.push(1);
                 unit.put(out);
             }
@@ -170,13 +170,12 @@ impl Wire for ItemRow {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let name =
-            if reader.flag()? { ItemName::Unit(Parent::get(reader)?) } else { ItemName::Pack(PackId::get(reader)?) };
+        let name = if reader.flag()? { ItemId::Unit(Parent::get(reader)?) } else { ItemId::Pack(PackId::get(reader)?) };
         Ok(Self { name, lot: get_optional(reader)?, held: get_optional(reader)?, undo: get_optional(reader)? })
     }
 }
 
-impl Wire for Opening {
+impl Wire for CommitmentOpening {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.member.0.to_be_bytes());
         out.extend_from_slice(&self.index.0.to_be_bytes());
@@ -236,7 +235,7 @@ pub(crate) fn lot_key(product: &ProductCode, lot: &Lot) -> Vec<u8> {
 }
 
 /// Builds the key of a stock row.
-pub(crate) fn stock_key(product: &ProductCode, lot: &Lot, member: MemberId, standing: Standing) -> Vec<u8> {
+pub(crate) fn stock_key(product: &ProductCode, lot: &Lot, member: MemberId, standing: StockStatus) -> Vec<u8> {
     let mut key = lot_key(product, lot);
     key.extend_from_slice(&member.0.to_be_bytes());
     key.push(standing as u8);
@@ -244,13 +243,13 @@ pub(crate) fn stock_key(product: &ProductCode, lot: &Lot, member: MemberId, stan
 }
 
 /// Builds the key of a custody step.
-pub(crate) fn step_key(path: &Path, place: u32) -> Vec<u8> {
-    [&path.as_bytes()[..], &place.to_be_bytes()].concat()
+pub(crate) fn step_key(path: &Path, position: u32) -> Vec<u8> {
+    [&path.as_bytes()[..], &position.to_be_bytes()].concat()
 }
 
 /// Builds the idempotency table's key for a request digest.
-pub(crate) fn request_key(member: MemberId, call: &Digest) -> Vec<u8> {
-    pair_key(&member.0.to_be_bytes(), &call.0)
+pub(crate) fn request_key(member: MemberId, request_digest: &Digest) -> Vec<u8> {
+    pair_key(&member.0.to_be_bytes(), &request_digest.0)
 }
 
 /// Concatenates two keys.
@@ -279,8 +278,8 @@ mod tests {
     fn rows_round_trip() {
         let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
         let pack = PackId { product: product.clone(), serial: Serial::new("A1").expect("a serial") };
-        let opening = Opening { member: MemberId(3), index: LeafIndex(9) };
-        let row = ItemRow { name: ItemName::Pack(pack), lot: Lot::new("L").ok(), held: Some(opening), undo: None };
+        let opening = CommitmentOpening { member: MemberId(3), index: LeafIndex(9) };
+        let row = ItemRow { name: ItemId::Pack(pack), lot: Lot::new("L").ok(), held: Some(opening), undo: None };
         assert_eq!(ItemRow::from_wire(&row.to_wire()), Ok(row));
         let step = StepRow { index: LeafIndex(4), unit: Some((Path::new([1; 32]), Custody::START)) };
         assert_eq!(StepRow::from_wire(&step.to_wire()), Ok(step));
@@ -291,11 +290,11 @@ mod tests {
     #[test]
     fn hold_does_not_change_standing() {
         let code = StateCode::from;
-        assert_eq!(Standing::of(code(State::Quarantined), Some(code(State::InTransit))), Standing::InTransit);
-        assert_eq!(Standing::of(code(State::Locked), Some(code(State::Active))), Standing::Held);
-        assert_eq!(Standing::of(code(State::Stolen), None), Standing::Out);
+        assert_eq!(StockStatus::of(code(State::Quarantined), Some(code(State::InTransit))), StockStatus::InTransit);
+        assert_eq!(StockStatus::of(code(State::Locked), Some(code(State::Active))), StockStatus::Held);
+        assert_eq!(StockStatus::of(code(State::Stolen), None), StockStatus::Out);
         for number in 0..4 {
-            assert_eq!(Standing::from_number(number).map(|standing| standing as u8), Some(number));
+            assert_eq!(StockStatus::from_number(number).map(|standing| standing as u8), Some(number));
         }
     }
 }

@@ -5,14 +5,14 @@
 //! manifest.json                    written last: without it there is no backup
 //! ```
 
-use super::Objects;
+use super::ObjectStorageClient;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     folder,
     keyring::to_hex,
 };
-use medproof_store::{BACKUP_FILES, Manifest};
+use medproof_store::{BACKUP_FILES, BackupManifest};
 use std::{
     fs::{self, File},
     io::{Read, Write},
@@ -20,16 +20,16 @@ use std::{
 };
 
 /// Fails if the location already holds a backup or is unreachable.
-pub fn require_free(objects: &Objects) -> Result {
+pub fn require_free(objects: &ObjectStorageClient) -> Result {
     objects.get(MANIFEST)?.map_or(Ok(()), |_| Err(objects.error(Code::NodeObjectsTaken, MANIFEST)))
 }
 
 /// Uploads the backup in the folder `from`.
-pub fn send(objects: &Objects, from: &Path) -> Result {
+pub fn send(objects: &ObjectStorageClient, from: &Path) -> Result {
     let path = from.join(FILE);
     let io_error = |cause| NodeError::file(&path, &cause);
     let file = File::open(&path).map_err(io_error)?;
-    for name in parts(&Manifest::read(from)?) {
+    for name in parts(&BackupManifest::read(from)?) {
         let mut part = Vec::new();
         (&file).take(PART_BYTES).read_to_end(&mut part).map_err(io_error)?;
         objects.create(&name, part)?;
@@ -42,17 +42,17 @@ pub fn send(objects: &Objects, from: &Path) -> Result {
 }
 
 /// Downloads a backup into the new folder `to`. It is verified when it is restored.
-pub fn fetch(objects: &Objects, to: &Path) -> Result {
+pub fn fetch(objects: &ObjectStorageClient, to: &Path) -> Result {
     let get = |name: &str| objects.get(name)?.ok_or_else(|| objects.error(Code::NodeObjectsAbsent, name));
     let io_error = |cause| NodeError::file(to, &cause);
     fs::create_dir(to).map_err(io_error)?;
     folder::write_private(&to.join(MANIFEST), &get(MANIFEST)?)?;
     folder::write_private(&to.join(FILE), &[])?;
     let mut file = File::create(to.join(FILE)).map_err(io_error)?;
-    parts(&Manifest::read(to)?).try_for_each(|name| file.write_all(&get(&name)?).map_err(io_error))
+    parts(&BackupManifest::read(to)?).try_for_each(|name| file.write_all(&get(&name)?).map_err(io_error))
 }
 
-fn parts(manifest: &Manifest) -> impl Iterator<Item = String> {
+fn parts(manifest: &BackupManifest) -> impl Iterator<Item = String> {
     (0..manifest.file_bytes.div_ceil(PART_BYTES)).map(|number| format!("{}/{number:08}", to_hex(&manifest.file_hash.0)))
 }
 

@@ -4,7 +4,7 @@ pub mod backup;
 mod s3;
 mod seal;
 
-pub use seal::Seal;
+pub use seal::ObjectCipher;
 
 use bytes::Bytes;
 use futures_util::TryStreamExt;
@@ -21,19 +21,19 @@ use std::{
 };
 
 /// A client for named objects in a bucket or folder.
-pub struct Objects {
+pub struct ObjectStorageClient {
     store: Box<dyn ObjectStore>,
     url: String,
     fetched_bytes: AtomicU64,
 }
 
-impl Objects {
+impl ObjectStorageClient {
     /// Validates the settings without contacting the server.
-    pub fn new(settings: &config::Objects) -> Result<Self> {
+    pub fn new(settings: &config::ObjectStoreConfig) -> Result<Self> {
         let url = &settings.url;
         let folder = url.strip_prefix("file://").unwrap_or(url);
         let store: Box<dyn ObjectStore> = match url.strip_prefix(S3) {
-            Some(place) => s3::open(place, settings)?,
+            Some(location) => s3::open(location, settings)?,
             None if folder.starts_with('/') => {
                 Box::new(LocalFileSystem::new_with_prefix(folder).map_err(|cause| failed(url, cause))?.with_fsync(true))
             }

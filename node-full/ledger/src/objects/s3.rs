@@ -23,7 +23,7 @@ use ureq::{
 };
 
 /// Opens the store at `location`, which is `bucket/prefix`.
-pub(super) fn open(location: &str, settings: &config::Objects) -> Result<Box<dyn ObjectStore>> {
+pub(super) fn open(location: &str, settings: &config::ObjectStoreConfig) -> Result<Box<dyn ObjectStore>> {
     let (bucket, prefix) = location.split_once('/').unwrap_or((location, ""));
     let invalid_url = |address: &str| NodeError::new(Code::NodeObjectsUrl).with("address", address);
     let prefix = Path::parse(prefix).ok().filter(|_| is_name(bucket)).ok_or_else(|| invalid_url(&settings.url))?;
@@ -48,7 +48,7 @@ pub(super) fn open(location: &str, settings: &config::Objects) -> Result<Box<dyn
         builder =
             builder.with_virtual_hosted_style_request(host.starts_with(&format!("{bucket}."))).with_endpoint(endpoint);
     }
-    let client = Client(http_client::agent(settings.authorities.as_deref(), REQUEST_TIMEOUT)?);
+    let client = BlockingS3Client(http_client::agent(settings.authorities.as_deref(), REQUEST_TIMEOUT)?);
     let retry = RetryConfig { max_retries: 3, retry_timeout: REQUEST_TIMEOUT, ..RetryConfig::default() };
     let store =
         builder.with_http_connector(client).with_retry(retry).build().map_err(|cause| failed(&settings.url, cause))?;
@@ -59,11 +59,11 @@ fn is_name(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte))
 }
 
-/// A blocking HTTP client; [`Objects`](super::Objects) runs each request on the caller's thread.
+/// A blocking HTTP client; [`ObjectStoreConfig`](super::ObjectStoreConfig) runs each request on the caller's thread.
 #[derive(Clone, Debug)]
-struct Client(Agent);
+struct BlockingS3Client(Agent);
 
-impl Client {
+impl BlockingS3Client {
     fn send(&self, request: Request<impl AsSendBody>) -> std::result::Result<HttpResponse, ureq::Error> {
         let request =
             self.0.configure_request(request).http_status_as_error(false).timeout_connect(Some(CONNECT_TIMEOUT));
@@ -72,14 +72,14 @@ impl Client {
     }
 }
 
-impl HttpConnector for Client {
+impl HttpConnector for BlockingS3Client {
     fn connect(&self, _: &ClientOptions) -> object_store::Result<HttpClient> {
         Ok(HttpClient::new(self.clone()))
     }
 }
 
 #[async_trait]
-impl HttpService for Client {
+impl HttpService for BlockingS3Client {
     async fn call(&self, request: HttpRequest) -> std::result::Result<HttpResponse, HttpError> {
         let (head, body) = request.into_parts();
         let body = body.collect().await?.to_bytes();

@@ -17,12 +17,12 @@ use medproof_core::hash::Digest;
 use ring::hmac;
 
 /// The cipher for one chain's objects.
-pub struct Seal {
+pub struct ObjectCipher {
     cipher: XChaCha20Poly1305,
     names: hmac::Key,
 }
 
-impl Seal {
+impl ObjectCipher {
     /// Derives the key for one chain from a secret.
     pub fn new(secret: &[u8; 32], chain_id: &Digest) -> Self {
         let derived = |purpose: &[u8]| {
@@ -43,7 +43,7 @@ impl Seal {
     }
 
     /// Encrypts and authenticates an object under its name.
-    pub fn close(&self, name: &str, bytes: &[u8]) -> Result<Vec<u8>> {
+    pub fn encrypt(&self, name: &str, bytes: &[u8]) -> Result<Vec<u8>> {
         let [nonce @ .., _, _, _, _, _, _, _, _] = keyring::random()?;
         let sealed = self.cipher.encrypt(&nonce.into(), Payload { msg: bytes, aad: name.as_bytes() });
         Ok([&[VERSION][..], &nonce, &sealed.map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?]
@@ -66,12 +66,12 @@ mod tests {
 
     #[test]
     fn rejects_wrong_key_chain_or_name_and_any_tampering() {
-        let seal = Seal::new(&[1; 32], &Digest::ZERO);
-        let object = seal.close("a", b"bytes").unwrap();
+        let seal = ObjectCipher::new(&[1; 32], &Digest::ZERO);
+        let object = seal.encrypt("a", b"bytes").unwrap();
         assert_eq!(seal.open("a", &object).unwrap(), b"bytes");
         assert_eq!(seal.open("b", &object), None);
-        assert_eq!(Seal::new(&[2; 32], &Digest::ZERO).open("a", &object), None);
-        assert_eq!(Seal::new(&[1; 32], &Digest([1; 32])).open("a", &object), None);
+        assert_eq!(ObjectCipher::new(&[2; 32], &Digest::ZERO).open("a", &object), None);
+        assert_eq!(ObjectCipher::new(&[1; 32], &Digest([1; 32])).open("a", &object), None);
         for bit in 0..8 * object.len() {
             let mut changed = object.clone();
             changed[bit / 8] ^= 1 << (bit % 8);

@@ -1,7 +1,7 @@
 //! Maps index rows to the columns of `schema.sql`: the raw bytes for nodes, followed by decoded columns for people.
 
 use crate::index::{
-    Index, ItemRow, decoded, project, stock_row,
+    ItemRow, LedgerIndex, decoded, project, stock_row,
     tables::{self, StepRow},
 };
 use medproof_basics::{
@@ -19,8 +19,8 @@ use medproof_core::{
     log::LeafIndex,
     state::Path,
 };
-use medproof_rules::{ItemName, body::Body};
-use medproof_store::View;
+use medproof_rules::{ItemId, body::EventBody};
+use medproof_store::StoreView;
 use tokio_postgres::types::{ToSql, Type};
 
 /// The index tables that are replicated. No other rows are, so patient data never reaches PostgreSQL.
@@ -39,13 +39,13 @@ pub(super) const TABLES: [&str; 10] = [
 
 /// One column value. Days and times are numbers, because a member can sign a day that PostgreSQL's `date` would reject,
 /// which would block replication forever.
-pub(super) enum Cell {
+pub(super) enum ColumnValue {
     Number(Option<i64>),
     Text(Option<String>),
     Bytes(Option<Vec<u8>>),
 }
 
-impl Cell {
+impl ColumnValue {
     pub(super) fn typed(&self) -> (Type, &(dyn ToSql + Sync)) {
         match self {
             Self::Number(number) => (Type::INT8, number),
@@ -63,8 +63,8 @@ pub(super) fn shard(table: &str, key: &[u8]) -> i64 {
 }
 
 /// Returns the path of the leaf whose state the row's columns show.
-pub(super) fn leaf_path(view: &View, table: &'static str, key: &[u8]) -> Result<Option<Path>> {
-    let (paths, mut key) = (Index::new(view).paths(), Reader::new(key));
+pub(super) fn leaf_path(view: &StoreView, table: &'static str, key: &[u8]) -> Result<Option<Path>> {
+    let (paths, mut key) = (LedgerIndex::new(view).paths(), Reader::new(key));
     let mut path = || {
         Ok(match table {
             tables::ITEM => Some(Path::new(key.array()?)),
@@ -78,17 +78,17 @@ pub(super) fn leaf_path(view: &View, table: &'static str, key: &[u8]) -> Result<
 
 /// Returns all columns of a row that is valid from block `since` onwards.
 pub(super) fn cells(
-    view: &View,
+    view: &StoreView,
     table: &'static str,
     since: Height,
     [key, value, leaf]: [&[u8]; 3],
-) -> Result<Vec<Cell>> {
+) -> Result<Vec<ColumnValue>> {
     let mut cells = vec![
         number(shard(table, key)),
         number(since.0),
-        Cell::Number(None),
-        Cell::Bytes(Some(key.into())),
-        Cell::Bytes(Some(value.into())),
+        ColumnValue::Number(None),
+        ColumnValue::Bytes(Some(key.into())),
+        ColumnValue::Bytes(Some(value.into())),
     ];
     cells.extend(match table {
         tables::ITEM => item(view, decoded(table, ItemRow::from_wire(value))?, leaf),
@@ -104,7 +104,7 @@ pub(super) fn cells(
         }
         tables::KIND => event(view, key, value)?,
         tables::TRADE => trade(view, key)?,
-        _ => decoded(table, plain(table, &mut Reader::new(key), value, leaf))?,
+        _ => decoded(table, decoded_columns(table, &mut Reader::new(key), value, leaf))?,
     });
     Ok(cells)
 }
@@ -114,7 +114,12 @@ pub(super) fn storable(text: &str) -> String {
     text.replace('\0', "\u{fffd}")
 }
 
-fn plain(table: &str, key: &mut Reader<'_>, value: &[u8], leaf: &[u8]) -> std::result::Result<Vec<Cell>, DecodeError> {
+fn decoded_columns(
+    table: &str,
+    key: &mut Reader<'_>,
+    value: &[u8],
+    leaf: &[u8],
+) -> std::result::Result<Vec<ColumnValue>, DecodeError> {
     Ok(match (table, Leaf::from_value(leaf)) {
         (tables::STEP, _) => {
             vec![number(key.take(32).and_then(|_| key.u32())?), number(StepRow::from_wire(value)?.index.0)]
@@ -139,65 +144,65 @@ fn plain(table: &str, key: &mut Reader<'_>, value: &[u8], leaf: &[u8]) -> std::r
     })
 }
 
-fn item(view: &View, row: ItemRow, leaf: &[u8]) -> Vec<Cell> {
+fn item(view: &StoreView, row: ItemRow, leaf: &[u8]) -> Vec<ColumnValue> {
     let (product, code) = match &row.name {
-        ItemName::Pack(pack) => (Some(product_text(&pack.product)), pack.serial.as_str().to_owned()),
-        ItemName::Unit(unit) => (None, unit.sscc.digits()),
+        ItemId::Pack(pack) => (Some(product_text(&pack.product)), pack.serial.as_str().to_owned()),
+        ItemId::Unit(unit) => (None, unit.sscc.digits()),
     };
-    let (state, standing, parent, left) = match Leaf::from_value(leaf) {
+    let (state, stock_status, parent, left) = match Leaf::from_value(leaf) {
         Ok(Leaf::Pack(pack)) => (
             Some(pack.state),
-            Some(project::pack_standing(&pack)),
+            Some(project::pack_stock_status(&pack)),
             project::pack_parent(&pack),
             Some(pack.quantity_left),
         ),
         Ok(Leaf::Unit(unit)) => {
-            (Some(unit.state), Some(project::unit_standing(&unit)), project::unit_parent(&unit), None)
+            (Some(unit.state), Some(project::unit_stock_status(&unit)), project::unit_parent(&unit), None)
         }
         _ => (None, None, None, None),
     };
     vec![
-        Cell::Text(product),
+        ColumnValue::Text(product),
         text(&code),
-        Cell::Text(row.lot.map(|lot| lot.as_str().into())),
-        Cell::Text(state.map(|state| state_name(state).into())),
-        Cell::Bytes(parent.map(|parent| Index::new(view).paths().unit(parent).as_bytes().to_vec())),
-        Cell::Number(row.held.map(|held| held.member.0.into())),
-        Cell::Number(standing.map(|standing| standing as i64)),
-        Cell::Number(left.map(i64::from)),
+        ColumnValue::Text(row.lot.map(|lot| lot.as_str().into())),
+        ColumnValue::Text(state.map(|state| state_name(state).into())),
+        ColumnValue::Bytes(parent.map(|parent| LedgerIndex::new(view).paths().unit(parent).as_bytes().to_vec())),
+        ColumnValue::Number(row.held.map(|held| held.member.0.into())),
+        ColumnValue::Number(stock_status.map(|standing| standing as i64)),
+        ColumnValue::Number(left.map(i64::from)),
     ]
 }
 
-fn event(view: &View, key: &[u8], value: &[u8]) -> Result<Vec<Cell>> {
+fn event(view: &StoreView, key: &[u8], value: &[u8]) -> Result<Vec<ColumnValue>> {
     let mut key = Reader::new(key);
     let mut read = || Ok((EventKind(key.u16()?), key.u64()?, Reader::new(value).u32()?));
     let (kind, log_index, member) = decoded(tables::KIND, read())?;
     let header = view.height_of(LeafIndex(log_index))?.map(|height| view.header(height)).transpose()?.flatten();
     let (height, time) = header.map(|header| (header.height().0.cast_signed(), header.time().0.cast_signed())).unzip();
     let kind = medproof_rules::kind::find(kind).map_or("other", |kind| kind.name);
-    Ok(vec![number(log_index), Cell::Number(height), Cell::Number(time), text(kind), number(member)])
+    Ok(vec![number(log_index), ColumnValue::Number(height), ColumnValue::Number(time), text(kind), number(member)])
 }
 
-fn trade(view: &View, key: &[u8]) -> Result<Vec<Cell>> {
+fn trade(view: &StoreView, key: &[u8]) -> Result<Vec<ColumnValue>> {
     let mut key = Reader::new(key);
     let (trade, log_index) = (decoded(tables::TRADE, key.take(32))?, decoded(tables::TRADE, key.u64())?);
     // A movement may have been offloaded, but it has neither of the last two columns anyway.
     let event = view.own_event(LeafIndex(log_index))?.and_then(|bytes| Event::from_bytes(&bytes).ok());
-    let body = event.and_then(|event| Body::decode(event.head().kind, event.body()).ok());
+    let body = event.and_then(|event| EventBody::decode(event.head().kind, event.body()).ok());
     let step = body.as_ref().and_then(|body| project::trade_step(&body.act));
     let follows = step.and_then(|step| step.follows).map(|follows| to_hex(&follows.0));
     Ok(vec![
         text(&to_hex(trade)),
         number(log_index),
-        Cell::Text(follows),
-        Cell::Number(step.map(|step| step.counterparty.0.into())),
+        ColumnValue::Text(follows),
+        ColumnValue::Number(step.map(|step| step.counterparty.0.into())),
     ])
 }
 
-fn number(number: impl TryInto<i64>) -> Cell {
-    Cell::Number(number.try_into().ok())
+fn number(number: impl TryInto<i64>) -> ColumnValue {
+    ColumnValue::Number(number.try_into().ok())
 }
 
-fn text(text: &str) -> Cell {
-    Cell::Text(Some(storable(text)))
+fn text(text: &str) -> ColumnValue {
+    ColumnValue::Text(Some(storable(text)))
 }

@@ -3,7 +3,7 @@
 use super::QUERY_TIMEOUT;
 use deadpool_postgres::{Manager, Pool, Runtime};
 use medproof_basics::{
-    config::Postgres,
+    config::PostgresConfig,
     error::{NodeError, Result},
     http_client,
 };
@@ -16,7 +16,7 @@ use tokio_postgres::{
 use tokio_postgres_rustls::MakeRustlsConnect;
 
 /// Builds a pool of at most `size` connections. `limit` is the statement timeout, or zero for none.
-pub(super) fn pool(settings: &Postgres, size: usize, limit: Duration) -> Result<Pool> {
+pub(super) fn pool(settings: &PostgresConfig, size: usize, limit: Duration) -> Result<Pool> {
     let mut config = parsed(&settings.url)?;
     if let Some(path) = &settings.password_file {
         config.password(http_client::secret(path)?);

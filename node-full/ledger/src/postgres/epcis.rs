@@ -1,9 +1,9 @@
 //! EPCIS events in the database. They are not in blocks: each node adds its own, and readers see those of all nodes.
 
-use super::{Database, columns::storable, read::prefix_upper_bound};
+use super::{PostgresDatabase, columns::storable, read::prefix_upper_bound};
 use medproof_basics::{
     error::{NodeError, Result},
-    rows::{Change, Pair},
+    rows::{KeyValuePair, RowChange},
 };
 use medproof_consensus::NodeName;
 use medproof_core::identity::MemberId;
@@ -24,10 +24,10 @@ pub struct SharedEvent {
     /// The event as it was received.
     pub text: String,
     /// The rows that store and index the event.
-    pub rows: Vec<Change>,
+    pub rows: Vec<RowChange>,
 }
 
-impl Database {
+impl PostgresDatabase {
     /// Returns the last event of `member` that `node` has added.
     pub async fn last_sent(&self, node: NodeName, member: MemberId) -> Result<Option<EventCursor>> {
         let client = self.write_pool.get().await.map_err(NodeError::postgres)?;
@@ -60,7 +60,7 @@ impl Database {
     }
 
     /// Returns up to `limit` rows under `prefix`, starting at the key `from`.
-    pub fn shared_rows(&self, table: &str, prefix: &[u8], from: &[u8], limit: usize) -> Result<Vec<Pair>> {
+    pub fn shared_rows(&self, table: &str, prefix: &[u8], from: &[u8], limit: usize) -> Result<Vec<KeyValuePair>> {
         let found = self.query(async |client| {
             let (statement, limit) = (client.prepare_cached(FIND).await?, i64::try_from(limit).ok());
             let rows = client

@@ -12,10 +12,10 @@ use medproof_core::{
     encoding::{DecodeError, Reader},
     header::Height,
 };
-use medproof_store::{Row, RowRange, StagedChanges, Store, View, field, put_field};
+use medproof_store::{RowRange, RowWrite, StagedChanges, Store, StoreView, field, put_field};
 
 /// One row's change.
-pub(super) struct Change<'a> {
+pub(super) struct FeedChange<'a> {
     pub(super) table: &'a [u8],
     pub(super) key: &'a [u8],
     pub(super) value: Option<&'a [u8]>,
@@ -25,9 +25,9 @@ pub(super) struct Change<'a> {
 }
 
 /// Builds the feed row for the block that applies `staged` and `rows` to `view`.
-pub(crate) fn row(view: &View, height: Height, staged: &StagedChanges, rows: &[Row]) -> Result<Row> {
+pub(crate) fn row(view: &StoreView, height: Height, staged: &StagedChanges, rows: &[RowWrite]) -> Result<RowWrite> {
     let mut feed = Vec::new();
-    for Row { table, key, value } in rows.iter().filter(|row| TABLES.contains(&row.table)) {
+    for RowWrite { table, key, value } in rows.iter().filter(|row| TABLES.contains(&row.table)) {
         let replaces = view.row(table, key)?.is_some();
         if value.is_none() && !replaces {
             continue;
@@ -41,18 +41,18 @@ pub(crate) fn row(view: &View, height: Height, staged: &StagedChanges, rows: &[R
         }
         feed.extend([value.is_some(), replaces].map(u8::from));
     }
-    Ok(Row { table: TABLE, key: height.0.to_be_bytes().to_vec(), value: Some(feed) })
+    Ok(RowWrite { table: TABLE, key: height.0.to_be_bytes().to_vec(), value: Some(feed) })
 }
 
 /// Returns a block's feed, or `None` if the node never stored it or has pruned it.
-pub(super) fn load(view: &View, height: Height) -> Result<Option<Vec<u8>>> {
+pub(super) fn load(view: &StoreView, height: Height) -> Result<Option<Vec<u8>>> {
     if view.block_entries(height)?.is_some_and(|entries| entries.is_empty()) {
         return Ok(Some(Vec::new()));
     }
     Ok(view.row(TABLE, &height.0.to_be_bytes())?)
 }
 
-pub(super) fn changes(feed: &[u8]) -> Result<Vec<Change<'_>>> {
+pub(super) fn changes(feed: &[u8]) -> Result<Vec<FeedChange<'_>>> {
     let (mut reader, mut changes) = (Reader::new(feed), Vec::new());
     while !reader.rest().is_empty() {
         changes.push(decoded(TABLE, change(&mut reader))?);
@@ -64,15 +64,15 @@ pub(super) fn changes(feed: &[u8]) -> Result<Vec<Change<'_>>> {
 pub(super) fn prune(store: &Store, last: Height) -> Result {
     let Some((first, _)) = store.view().rows(TABLE, &RowRange::prefix(&[], 1))?.pop() else { return Ok(()) };
     let heights = decoded(TABLE, Reader::new(&first).u64())?..=last.0;
-    let rows: Vec<Row> =
-        heights.map(|height| Row { table: TABLE, key: height.to_be_bytes().to_vec(), value: None }).collect();
+    let rows: Vec<RowWrite> =
+        heights.map(|height| RowWrite { table: TABLE, key: height.to_be_bytes().to_vec(), value: None }).collect();
     store.put_rows(&rows)?;
     Ok(())
 }
 
-fn change<'a>(reader: &mut Reader<'a>) -> std::result::Result<Change<'a>, DecodeError> {
+fn change<'a>(reader: &mut Reader<'a>) -> std::result::Result<FeedChange<'a>, DecodeError> {
     let (table, key, value, leaf) = (field(reader)?, field(reader)?, field(reader)?, field(reader)?);
-    Ok(Change { table, key, value: reader.flag()?.then_some(value), leaf, replaces: reader.flag()? })
+    Ok(FeedChange { table, key, value: reader.flag()?.then_some(value), leaf, replaces: reader.flag()? })
 }
 
 pub(crate) const TABLE: &str = "postgres-feed";

@@ -5,11 +5,11 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::{hash::Digest, header::Height};
-use medproof_store::View;
+use medproof_store::StoreView;
 use tokio_postgres::Row;
 
 /// The newest block in the database.
-pub(super) struct Head {
+pub(super) struct DatabaseHead {
     pub(super) height: Height,
     /// The oldest height that the database can serve.
     pub(super) oldest: Height,
@@ -17,7 +17,7 @@ pub(super) struct Head {
     hash: Vec<u8>,
 }
 
-impl Head {
+impl DatabaseHead {
     /// Parses the head row. Returns `None` while the tables are being rebuilt.
     pub(super) fn from_row(row: &Row, chain_id: &Digest) -> Result<Option<Self>> {
         if row.try_get::<_, &[u8]>("chain")? != chain_id.0 || row.try_get::<_, i32>("version")? != VERSION {
@@ -35,7 +35,7 @@ impl Head {
 
     /// Fails if the database's newest block differs from the ledger's, for example after a single validator was
     /// restored from a backup.
-    pub(super) fn check_matches_ledger(&self, view: &View) -> Result {
+    pub(super) fn check_matches_ledger(&self, view: &StoreView) -> Result {
         if view.header(self.height)?.is_some_and(|header| self.hash != header.hash().0) {
             return Err(NodeError::new(Code::NodePostgresDiffers).with("height", self.height.0));
         }

@@ -16,9 +16,9 @@ mod read;
 mod write;
 
 pub use epcis::{EventCursor, SharedEvent};
-pub use write::Writer;
+pub use write::PostgresWriter;
 
-use crate::lag::Lag;
+use crate::lag::ReplicationLag;
 use deadpool_postgres::{Object, Pool};
 use medproof_basics::{
     blocking, config,
@@ -29,7 +29,7 @@ use std::time::Duration;
 use tokio::sync::Semaphore;
 
 /// The database of one chain.
-pub struct Database {
+pub struct PostgresDatabase {
     chain_id: Digest,
     /// Pool for queries. Runs on the [`blocking`] runtime.
     query_pool: Pool,
@@ -38,12 +38,12 @@ pub struct Database {
     /// Limits concurrent queries while the database is unhealthy.
     probe_permits: Semaphore,
     /// The replication lag of the database.
-    pub lag: Lag,
+    pub lag: ReplicationLag,
 }
 
-impl Database {
+impl PostgresDatabase {
     /// Validates the settings. The connection is opened on first use.
-    pub fn new(settings: &config::Postgres, chain_id: Digest) -> Result<Self> {
+    pub fn new(settings: &config::PostgresConfig, chain_id: Digest) -> Result<Self> {
         let (query_pool, write_pool) =
             (connect::pool(settings, 16, QUERY_TIMEOUT)?, connect::pool(settings, 2, Duration::ZERO)?);
         Ok(Self {
@@ -51,7 +51,7 @@ impl Database {
             query_pool,
             write_pool,
             probe_permits: Semaphore::new(4),
-            lag: Lag::new(NAME, Duration::ZERO),
+            lag: ReplicationLag::new(NAME, Duration::ZERO),
         })
     }
 

@@ -1,9 +1,9 @@
 //! Reads rows as of the reader's own height, so that they match the leaves in its local store.
 
 use super::{
-    Database, NAME,
+    NAME, PostgresDatabase,
     columns::shard,
-    head::{self, Head},
+    head::{self, DatabaseHead},
 };
 use crate::{index::tables, state::tip};
 use medproof_basics::{
@@ -11,29 +11,29 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::header::Height;
-use medproof_store::{KeyValue, RemoteRows, StoreError, View};
+use medproof_store::{KeyValue, RemoteRows, StoreError, StoreView};
 use std::time::{Duration, Instant};
 
-impl Database {
+impl PostgresDatabase {
     /// Returns the height of the newest block in the database, or `None` until a writer has filled it.
     pub fn height(&self) -> Result<Option<Height>> {
         Ok(self.head()?.map(|head| head.height))
     }
 
     /// Waits until the database can serve `view`, then returns its height.
-    pub fn height_for(&self, view: &View) -> Result<Height> {
+    pub fn height_for(&self, view: &StoreView) -> Result<Height> {
         wait_for_writer(|| Ok(usable_head(self.head()?, view)?.map(|head| head.height)))
     }
 
-    fn head(&self) -> Result<Option<Head>> {
+    fn head(&self) -> Result<Option<DatabaseHead>> {
         self.query(async |client| match client.query_one(head::SELECT, &[]).await {
             Err(error) if error.code() == Some(&tokio_postgres::error::SqlState::UNDEFINED_TABLE) => Ok(None),
-            row => Head::from_row(&row?, &self.chain_id),
+            row => DatabaseHead::from_row(&row?, &self.chain_id),
         })
     }
 
     /// Returns the rows under `prefix`, or `None` if the database cannot serve `view`.
-    fn rows(&self, view: &View, table: &str, prefix: &[u8]) -> Result<Option<Vec<KeyValue>>> {
+    fn rows(&self, view: &StoreView, table: &str, prefix: &[u8]) -> Result<Option<Vec<KeyValue>>> {
         // A single statement reads the head and the rows from the same snapshot. The `+ 0` forces the planner to use
         // the key index.
         let sql = format!(
@@ -49,7 +49,7 @@ impl Database {
                 .await?)
         })?;
         let Some(first) = rows.first() else { return Ok(None) };
-        if usable_head(Head::from_row(first, &self.chain_id)?, view)?.is_none() {
+        if usable_head(DatabaseHead::from_row(first, &self.chain_id)?, view)?.is_none() {
             return Ok(None);
         }
         let mut found = Vec::with_capacity(rows.len());
@@ -66,12 +66,12 @@ impl Database {
     }
 }
 
-impl RemoteRows for Database {
+impl RemoteRows for PostgresDatabase {
     fn holds(&self, table: &str) -> bool {
         tables::ITEM_TABLES.contains(&table)
     }
 
-    fn under(&self, view: &View, table: &str, prefix: &[u8]) -> std::result::Result<Vec<KeyValue>, StoreError> {
+    fn under(&self, view: &StoreView, table: &str, prefix: &[u8]) -> std::result::Result<Vec<KeyValue>, StoreError> {
         // Limit requests that wait for an unhealthy database, so that they cannot starve proof requests.
         let _waiting = if self.lag.is_late() {
             Some(self.probe_permits.try_acquire().map_err(|_| StoreError::Away(NAME))?)
@@ -88,7 +88,7 @@ pub(super) fn prefix_upper_bound(prefix: &[u8]) -> Vec<u8> {
 }
 
 /// Returns the head if the database can serve `view`. Empty blocks change no rows, so the database may lack them.
-fn usable_head(head: Option<Head>, view: &View) -> Result<Option<Head>> {
+fn usable_head(head: Option<DatabaseHead>, view: &StoreView) -> Result<Option<DatabaseHead>> {
     let Some(head) = head else { return Ok(None) };
     head.check_matches_ledger(view)?;
     Ok((head.events >= view.log_size().0 && head.oldest <= tip(view)?.height()).then_some(head))

@@ -1,10 +1,10 @@
 //! Copies blocks into the database. The rows and the new height are written in one transaction that locks the head row.
 
 use super::{
-    Database,
-    columns::{self, Cell, TABLES},
-    feed::{self, Change},
-    head::{self, Head},
+    PostgresDatabase,
+    columns::{self, ColumnValue, TABLES},
+    feed::{self, FeedChange},
+    head::{self, DatabaseHead},
 };
 use crate::state::tip;
 use deadpool_postgres::{Object, Transaction};
@@ -13,7 +13,7 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::{hash::Digest, header::Height};
-use medproof_store::{RowRange, Store, View};
+use medproof_store::{RowRange, Store, StoreView};
 use std::{
     collections::BTreeMap,
     ops::Bound,
@@ -24,7 +24,7 @@ use tokio::task::block_in_place;
 use tokio_postgres::binary_copy::BinaryCopyInWriter;
 
 /// A write connection. Create a new one after an error.
-pub struct Writer {
+pub struct PostgresWriter {
     client: Object,
     chain_id: Digest,
     /// Time and height of the last pruning of old row versions.
@@ -33,9 +33,9 @@ pub struct Writer {
     feed_trimmed_at: Instant,
 }
 
-impl Database {
+impl PostgresDatabase {
     /// Connects, creates the tables if needed, and removes rows that a crash left on other servers.
-    pub async fn writer(&self) -> Result<Writer> {
+    pub async fn writer(&self) -> Result<PostgresWriter> {
         let mut client = self.write_pool.get().await.map_err(NodeError::postgres)?;
         let transaction = client.transaction().await?;
         transaction.batch_execute("SELECT pg_advisory_xact_lock(hashtext('medproof'))").await?;
@@ -50,7 +50,7 @@ impl Database {
             remove(&transaction, "since >", head.height).await?;
         }
         transaction.commit().await?;
-        Ok(Writer {
+        Ok(PostgresWriter {
             client,
             chain_id: self.chain_id,
             pruned: (Instant::now(), Height(0)),
@@ -59,12 +59,12 @@ impl Database {
     }
 }
 
-impl Writer {
+impl PostgresWriter {
     /// Updates the database to the store's newest block and returns its height.
     pub async fn catch_up(&mut self, store: &Store) -> Result<Height> {
         let newest = tip(&store.view())?.height();
         let row = self.client.query_one(&self.client.prepare_cached(head::SELECT).await?, &[]).await?;
-        let head = Head::from_row(&row, &self.chain_id)?;
+        let head = DatabaseHead::from_row(&row, &self.chain_id)?;
         head.iter().try_for_each(|head| head.check_matches_ledger(&store.view()))?;
         let mut reached = head.map(|head| head.height);
         if let Some(copied) = reached
@@ -99,7 +99,7 @@ impl Writer {
     }
 
     /// Advances the database by one transaction.
-    async fn step(&mut self, view: &View) -> Result<Option<Height>> {
+    async fn step(&mut self, view: &StoreView) -> Result<Option<Height>> {
         let transaction = self.client.transaction().await?;
         let reached = match lock_head(&transaction, &self.chain_id).await? {
             // Another writer got there first.
@@ -116,9 +116,9 @@ impl Writer {
     }
 }
 
-async fn lock_head(transaction: &Transaction<'_>, chain_id: &Digest) -> Result<Option<Head>> {
+async fn lock_head(transaction: &Transaction<'_>, chain_id: &Digest) -> Result<Option<DatabaseHead>> {
     let statement = transaction.prepare_cached(&format!("{} FOR UPDATE", head::SELECT)).await?;
-    Head::from_row(&transaction.query_one(&statement, &[]).await?, chain_id)
+    DatabaseHead::from_row(&transaction.query_one(&statement, &[]).await?, chain_id)
 }
 
 async fn remove(transaction: &Transaction<'_>, comparison: &str, height: Height) -> Result {
@@ -126,7 +126,7 @@ async fn remove(transaction: &Transaction<'_>, comparison: &str, height: Height)
     Ok(transaction.batch_execute(&each.join(";")).await?)
 }
 
-async fn set_head(transaction: &Transaction<'_>, view: &View, height: Height) -> Result {
+async fn set_head(transaction: &Transaction<'_>, view: &StoreView, height: Height) -> Result {
     let header = view.header(height)?.ok_or_else(|| NodeError::new(Code::NodeBlock).with("height", height.0))?;
     let [height, events, time] =
         [height.0, header.log().map_or(0, |(size, _)| size.0), header.time().0].map(u64::cast_signed);
@@ -138,7 +138,7 @@ async fn set_head(transaction: &Transaction<'_>, view: &View, height: Height) ->
 }
 
 /// Writes a batch of blocks after `head`. Returns `None` if the feed no longer has the changes of one of them.
-async fn append_blocks(transaction: &Transaction<'_>, view: &View, head: &Head) -> Result<Option<Height>> {
+async fn append_blocks(transaction: &Transaction<'_>, view: &StoreView, head: &DatabaseHead) -> Result<Option<Height>> {
     head.check_matches_ledger(view)?;
     let (mut height, start) = (head.height, Instant::now());
     while height < tip(view)?.height() && start.elapsed() < MAX_TRANSACTION_TIME {
@@ -146,7 +146,7 @@ async fn append_blocks(transaction: &Transaction<'_>, view: &View, head: &Head) 
         let Some(feed) = feed::load(view, height)? else { return Ok(None) };
         let changes = feed::changes(&feed)?;
         for table in TABLES {
-            let table_changes: Vec<&Change<'_>> =
+            let table_changes: Vec<&FeedChange<'_>> =
                 changes.iter().filter(|change| change.table == table.as_bytes()).collect();
             end_versions(transaction, table, height, &table_changes).await?;
             let new = table_changes.iter().filter_map(|change| Some([change.key, change.value?, change.leaf]));
@@ -158,7 +158,12 @@ async fn append_blocks(transaction: &Transaction<'_>, view: &View, head: &Head) 
 }
 
 /// Closes replaced row versions. Uses one statement per partition, so that each searches only for its own keys.
-async fn end_versions(transaction: &Transaction<'_>, table: &str, height: Height, changes: &[&Change<'_>]) -> Result {
+async fn end_versions(
+    transaction: &Transaction<'_>,
+    table: &str,
+    height: Height,
+    changes: &[&FeedChange<'_>],
+) -> Result {
     let mut parts = BTreeMap::<i64, Vec<&[u8]>>::new();
     for change in changes.iter().filter(|change| change.replaces) {
         parts.entry(columns::shard(table, change.key) / PARTITION_SHARDS).or_default().push(change.key);
@@ -174,7 +179,7 @@ async fn end_versions(transaction: &Transaction<'_>, table: &str, height: Height
 }
 
 /// Replaces all rows with those of `view`.
-async fn load(transaction: &Transaction<'_>, view: &View) -> Result<Height> {
+async fn load(transaction: &Transaction<'_>, view: &StoreView) -> Result<Height> {
     let height = tip(view)?.height();
     tracing::info!(height = height.0, "the node copies its whole index to PostgreSQL");
     for table in TABLES {
@@ -187,7 +192,7 @@ async fn load(transaction: &Transaction<'_>, view: &View) -> Result<Height> {
     Ok(height)
 }
 
-fn next_rows(view: &View, table: &'static str, range: &mut RowRange) -> Result<Vec<Vec<Cell>>> {
+fn next_rows(view: &StoreView, table: &'static str, range: &mut RowRange) -> Result<Vec<Vec<ColumnValue>>> {
     let mut rows = Vec::new();
     for (key, value) in view.rows(table, range)? {
         let leaf = columns::leaf_path(view, table, &key)?.map(|path| view.leaf(&path)).transpose()?.flatten();
@@ -197,7 +202,7 @@ fn next_rows(view: &View, table: &'static str, range: &mut RowRange) -> Result<V
     Ok(rows)
 }
 
-async fn copy(transaction: &Transaction<'_>, table: &str, rows: &[Vec<Cell>]) -> Result {
+async fn copy(transaction: &Transaction<'_>, table: &str, rows: &[Vec<ColumnValue>]) -> Result {
     let Some(first) = rows.first() else { return Ok(()) };
     let types: Vec<_> = first.iter().map(|cell| cell.typed().0).collect();
     let statement = transaction.prepare_cached(&format!("COPY medproof_rows.{table} FROM STDIN BINARY")).await?;

@@ -72,7 +72,7 @@ pub struct PackItem {
 /// The units and packs of an event. The order in which they are added does not matter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "items have these parts in rules version 0")]
-pub struct Items {
+pub struct EventItems {
     /// The capacity in which the sender acts.
     pub capacity: Capacity,
     /// The units.
@@ -81,7 +81,7 @@ pub struct Items {
     pub packs: Vec<PackItem>,
 }
 
-impl Items {
+impl EventItems {
     /// Creates an empty list.
     pub const fn new(capacity: Capacity) -> Self {
         Self { capacity, units: Vec::new(), packs: Vec::new() }
@@ -164,7 +164,7 @@ impl Items {
     }
 }
 
-impl Field for Items {
+impl Field for EventItems {
     fn put(&self, out: &mut Vec<u8>) {
         self.put_with(&self.salts(None), out);
     }
@@ -182,7 +182,7 @@ impl Field for Items {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct UnitContents<const SALTED: bool> {
     pub(crate) unit: UnitItem,
-    pub(crate) items: Items,
+    pub(crate) items: EventItems,
 }
 
 impl<const SALTED: bool> Field for UnitContents<SALTED> {
@@ -196,7 +196,7 @@ impl<const SALTED: bool> Field for UnitContents<SALTED> {
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let (unit, index) = (Wire::get(reader)?, reader.u16()?);
         let mut table = SaltTable::default();
-        let items = Items::get_with(reader, &mut table)?;
+        let items = EventItems::get_with(reader, &mut table)?;
         items.check_salts(SALTED)?;
         let salt = table.at(index)?;
         table.check_used()?;
@@ -209,9 +209,9 @@ impl<const SALTED: bool> Field for UnitContents<SALTED> {
 /// A list of packs without salts, as used in a suspicion report.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a list")]
-pub struct Packs(pub Vec<PackId>);
+pub struct PackIdList(pub Vec<PackId>);
 
-impl Field for Packs {
+impl Field for PackIdList {
     fn put(&self, out: &mut Vec<u8>) {
         let mut packs: Vec<_> = self.0.iter().map(|pack| PackItem { pack: pack.clone(), salt: None }).collect();
         packs.sort_by(|a, b| pack_order(&a.pack).cmp(&pack_order(&b.pack)));

@@ -28,14 +28,14 @@ use medproof_core::{
 };
 
 pub use crate::kinds::{
-    cold_chain::{Reading, Temperature},
+    cold_chain::{Reading, TemperatureSpan},
     governance::{Approval, ParametersChange, RulesVersion, ValidatorsChange, approval_message, approval_of},
     holds::{Lock, PackHoldReason, Quarantine, Release, Unlock},
     keys::{KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, NewKey},
     lots::{LotHold, LotRecallReason, LotRelease, LotRestriction},
     members::{MemberAdmit, MemberChange, MemberReason, MemberRoles, MemberStatusChange},
     movement::{Receive, Return, ReturnReason, Ship},
-    outcome::{Country, Destroy, DestroyReason, DispensePartly, Export, Portion, TakeBack, Undo},
+    outcome::{CountryCode, Destroy, DestroyReason, DispensePartly, DispensedPortion, Export, TakeBack, Undo},
     packs::{AliasPair, PackAlias, PackRegister},
     products::{
         HoldReason, ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister, ProductRestriction,
@@ -46,7 +46,7 @@ pub use crate::kinds::{
     trade::{TradeId, TradeStep},
     units::{Aggregate, Disaggregate, Dissolve},
 };
-pub use items::{Capacity, EventSalt, Items, PackItem, Packs, UnitItem};
+pub use items::{Capacity, EventItems, EventSalt, PackIdList, PackItem, UnitItem};
 
 /// Maximum number of document commitments in a body, not counting the kind's own fields.
 pub const MAX_DOCUMENTS: usize = 16;
@@ -54,23 +54,23 @@ pub const MAX_DOCUMENTS: usize = 16;
 /// A location: a GLN as a number or, from 10^13 upward, a number assigned by the member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
-pub struct Site(pub u64);
-field::number!(Site: u64);
+pub struct SiteId(pub u64);
+field::number!(SiteId: u64);
 
 field::fields! {
     /// A site and a list of items. Several kinds have only these fields.
     ItemsAtSite {
         /// The site.
-        site: Site,
+        site: SiteId,
         /// The affected items.
-        items: Items,
+        items: EventItems,
     }
 }
 
 /// The body of an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a body has these parts in rules version 0")]
-pub struct Body {
+pub struct EventBody {
     /// The digest of the originating request, used to detect retries. See [`idempotency`].
     pub idempotency: Digest,
     /// Commitments to the event's supporting documents. See [`document`].
@@ -79,7 +79,7 @@ pub struct Body {
     pub act: Act,
 }
 
-impl Body {
+impl EventBody {
     /// Creates a body without documents.
     pub const fn new(idempotency: Digest, act: Act) -> Self {
         Self { idempotency, documents: Vec::new(), act }
@@ -247,7 +247,7 @@ acts! {
 
 impl Act {
     /// Returns the event's items, if its kind has any. A partial dispense lists its items in its portions instead.
-    pub const fn items(&self) -> Option<&Items> {
+    pub const fn items(&self) -> Option<&EventItems> {
         Some(match self {
             Self::Aggregate(Aggregate { items, .. })
             | Self::Disaggregate(Disaggregate { items, .. })
@@ -275,7 +275,7 @@ impl Act {
     }
 
     /// Returns the event's site, if its kind has one.
-    pub const fn site(&self) -> Option<Site> {
+    pub const fn site(&self) -> Option<SiteId> {
         Some(match self {
             Self::Ship(Ship { site, .. })
             | Self::Return(Return { site, .. })

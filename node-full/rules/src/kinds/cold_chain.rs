@@ -2,15 +2,15 @@
 
 use crate::{
     body::{
-        Items,
+        EventItems,
         field::{Field, ListEntry, fields},
     },
-    check::ItemCheck,
+    check::ItemRequirements,
     context::ExecutionContext,
     exposure, hold,
-    item::{Item, ItemLeaf},
+    item::{ItemLeaf, WorkingItem},
     refusal::{ExecutionError, Rule, refuse, require},
-    table::Column,
+    table::ItemColumn,
 };
 use medproof_core::{
     encoding::{DecodeError, Reader},
@@ -22,16 +22,16 @@ fields! {
     /// Temperature readings for outermost units and loose packs.
     Reading {
         /// The monitored items.
-        items: Items,
+        items: EventItems,
         /// The measured temperatures, 1 to 1,000.
-        temperatures: Vec<Temperature>,
+        temperatures: Vec<TemperatureSpan>,
     }
 }
 
 /// The lowest and highest temperature in a span of time: start u64 ‖ end u64 ‖ lowest i16 ‖ highest i16.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[expect(clippy::exhaustive_structs, reason = "a span has two ends and two temperatures")]
-pub struct Temperature {
+pub struct TemperatureSpan {
     /// First millisecond.
     pub start: UnixMillis,
     /// The exclusive end, which must be after the start.
@@ -42,13 +42,13 @@ pub struct Temperature {
     pub highest_decicelsius: i16,
 }
 
-impl Temperature {
+impl TemperatureSpan {
     const fn is_out_of_range(&self, limits: &StorageLimits) -> bool {
         self.lowest_decicelsius < limits.min_decicelsius || self.highest_decicelsius > limits.max_decicelsius
     }
 }
 
-impl Field for Temperature {
+impl Field for TemperatureSpan {
     fn put(&self, out: &mut Vec<u8>) {
         self.start.put(out);
         self.end.put(out);
@@ -64,7 +64,7 @@ impl Field for Temperature {
     }
 }
 
-impl ListEntry for Temperature {
+impl ListEntry for TemperatureSpan {
     const MIN_LEN_BYTES: usize = 20;
     const MAX_COUNT: usize = 1_000;
 
@@ -76,14 +76,14 @@ impl ListEntry for Temperature {
 pub(crate) fn apply_reading(context: &mut ExecutionContext<'_, '_>, fields: &Reading) -> Result<(), ExecutionError> {
     let is_past = fields.temperatures.iter().all(|reading| reading.end <= context.now);
     require(is_past, Rule::ReadingFuture)?;
-    let check = ItemCheck::new(Column::Reading, fields.items.capacity);
+    let check = ItemRequirements::new(ItemColumn::Reading, fields.items.capacity);
     let mut excursions = ExcursionCache { readings: &fields.temperatures, cached: None };
     context.for_each_checked(&fields.items, check, |context, item| update_exposure(context, item, &mut excursions))
 }
 
 /// A cache of the out-of-range intervals for the most recent limits, since items in one event usually share them.
 struct ExcursionCache<'r> {
-    readings: &'r [Temperature],
+    readings: &'r [TemperatureSpan],
     cached: Option<(StorageLimits, Vec<Interval>)>,
 }
 
@@ -104,7 +104,7 @@ impl ExcursionCache<'_> {
 /// Merges the readings into the item's exposure. If nothing changes, the event is not appended to its chain.
 fn update_exposure(
     context: &mut ExecutionContext<'_, '_>,
-    mut item: Item,
+    mut item: WorkingItem,
     excursions: &mut ExcursionCache<'_>,
 ) -> Result<(), ExecutionError> {
     let Some(limits) = limits(context, &item)? else { return refuse(Rule::ReadingNoLimits) };
@@ -112,7 +112,7 @@ fn update_exposure(
     let after = exposure::with_readings(before.as_ref(), excursions.intervals(limits));
     let Some(after) = after.filter(|after| Some(after) != before.as_ref()) else { return Ok(()) };
     context.leave_dissolved_unit(&mut item)?;
-    if exposure::is_over(&after, &limits) {
+    if exposure::exceeds_limits(&after, &limits) {
         item.set_holds(hold::bits(item.prior) | Holds::EXCURSION, context.today);
     }
     let path = context.exposure_path(&item.leaf);
@@ -122,7 +122,7 @@ fn update_exposure(
 }
 
 /// Returns the storage limits of a unit, or of a pack's product.
-fn limits(context: &mut ExecutionContext<'_, '_>, item: &Item) -> Result<Option<StorageLimits>, ExecutionError> {
+fn limits(context: &mut ExecutionContext<'_, '_>, item: &WorkingItem) -> Result<Option<StorageLimits>, ExecutionError> {
     match &item.leaf {
         ItemLeaf::Unit { leaf, .. } => Ok(leaf.limits),
         ItemLeaf::Pack { pack, .. } => Ok(context.product(&pack.product)?.limits),

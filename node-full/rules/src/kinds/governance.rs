@@ -13,7 +13,7 @@
 use crate::{
     RULES_VERSION,
     body::{
-        Act, Body,
+        Act, EventBody,
         field::{Field, fields},
     },
     context::ExecutionContext,
@@ -77,7 +77,7 @@ fields! {
 /// its expiry, but not its time, day, role, salt or body hash.
 ///
 /// Any approval already in the body is ignored.
-pub fn approval_message(head: &EventHead, body: &Body) -> Vec<u8> {
+pub fn approval_message(head: &EventHead, body: &EventBody) -> Vec<u8> {
     let mut message = Tag::Governance.prefix();
     message.extend_from_slice(&head.chain_id.0);
     head.member.put(&mut message);
@@ -95,7 +95,7 @@ pub fn approval_message(head: &EventHead, body: &Body) -> Vec<u8> {
 /// Without an approval, only a regulator may act.
 pub(crate) fn require_approval(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     approval: Option<&Approval>,
     is_needed: bool,
 ) -> Result<(), ExecutionError> {
@@ -114,7 +114,7 @@ pub(crate) fn require_approval(
 
 pub(crate) fn set_validators(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &ValidatorsChange,
 ) -> Result<(), ExecutionError> {
     require_approval(context, body, fields.approval.as_ref(), true)?;
@@ -132,7 +132,7 @@ pub(crate) fn set_validators(
 
 pub(crate) fn set_parameters(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &ParametersChange,
 ) -> Result<(), ExecutionError> {
     require_approval(context, body, fields.approval.as_ref(), true)?;
@@ -144,7 +144,7 @@ pub(crate) fn set_parameters(
 
 pub(crate) fn set_rules_version(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &RulesVersion,
 ) -> Result<(), ExecutionError> {
     require_approval(context, body, fields.approval.as_ref(), true)?;
@@ -188,7 +188,7 @@ pub fn approval_of(act: &mut Act) -> Option<&mut Option<Approval>> {
 }
 
 /// Returns the encoded body up to the approval flag.
-fn up_to_approval(body: &Body) -> Vec<u8> {
+fn up_to_approval(body: &EventBody) -> Vec<u8> {
     let mut bare = body.clone();
     if let Some(approval) = approval_of(&mut bare.act) {
         *approval = None;

@@ -2,14 +2,14 @@
 
 use crate::{
     body::{
-        Capacity, Items,
+        Capacity, EventItems,
         field::{fields, words},
     },
-    check::ItemCheck,
+    check::ItemRequirements,
     context::ExecutionContext,
     exposure, hold,
     refusal::{ExecutionError, Rule, require},
-    table::Column,
+    table::ItemColumn,
 };
 use medproof_core::leaf::Holds;
 
@@ -41,7 +41,7 @@ fields! {
         /// The reason for the lock.
         reason: PackHoldReason,
         /// The items to lock.
-        items: Items,
+        items: EventItems,
     }
 }
 
@@ -49,7 +49,7 @@ fields! {
     /// Items are unlocked by the party that locked them, or by a regulator.
     Unlock {
         /// The items to unlock.
-        items: Items,
+        items: EventItems,
     }
 }
 
@@ -59,7 +59,7 @@ fields! {
         /// The reason for the quarantine.
         reason: PackHoldReason,
         /// The items to quarantine.
-        items: Items,
+        items: EventItems,
     }
 }
 
@@ -69,7 +69,7 @@ fields! {
         /// Additional out-of-range minutes to accept, on top of those already recorded.
         allowance_minutes: u16,
         /// The items to release.
-        items: Items,
+        items: EventItems,
     }
 }
 
@@ -79,11 +79,11 @@ pub(crate) fn lock(context: &mut ExecutionContext<'_, '_>, fields: &Lock) -> Res
         Capacity::Regulator => Holds::REGULATOR,
         _ => Holds::HOLDER,
     };
-    add_hold(context, &fields.items, Column::Lock, bit)
+    add_hold(context, &fields.items, ItemColumn::Lock, bit)
 }
 
 pub(crate) fn quarantine(context: &mut ExecutionContext<'_, '_>, fields: &Quarantine) -> Result<(), ExecutionError> {
-    add_hold(context, &fields.items, Column::Quarantine, Holds::QUARANTINE)
+    add_hold(context, &fields.items, ItemColumn::Quarantine, Holds::QUARANTINE)
 }
 
 /// Lifts the sender's lock. A regulator lifts all locks, so that an absent issuer cannot block a holder forever.
@@ -93,34 +93,43 @@ pub(crate) fn unlock(context: &mut ExecutionContext<'_, '_>, fields: &Unlock) ->
         Capacity::Regulator => hold::LOCKS,
         _ => Holds::HOLDER,
     };
-    context.update_items(&fields.items, ItemCheck::new(Column::Unlock, fields.items.capacity), |context, item| {
-        let held = hold::bits(item.prior);
-        require(held & bits != 0, Rule::HoldNone)?;
-        item.set_holds(held & !bits, context.today);
-        Ok(())
-    })
+    context.update_items(
+        &fields.items,
+        ItemRequirements::new(ItemColumn::Unlock, fields.items.capacity),
+        |context, item| {
+            let held = hold::bits(item.prior);
+            require(held & bits != 0, Rule::HoldNone)?;
+            item.set_holds(held & !bits, context.today);
+            Ok(())
+        },
+    )
 }
 
 pub(crate) fn release(context: &mut ExecutionContext<'_, '_>, fields: &Release) -> Result<(), ExecutionError> {
-    context.update_items(&fields.items, ItemCheck::new(Column::Release, fields.items.capacity), |context, item| {
-        // A quarantined item has at least one of these bits. The state table rejects all other states.
-        item.set_holds(hold::bits(item.prior) & !hold::QUARANTINES, context.today);
-        let path = context.exposure_path(&item.leaf);
-        let exposure = context.exposure_at(&path)?;
-        if let Some(accepted) = exposure.and_then(|exposure| exposure::accept(&exposure, fields.allowance_minutes)) {
-            context.put_exposure(item.leaf.name(), path, accepted);
-        }
-        Ok(())
-    })
+    context.update_items(
+        &fields.items,
+        ItemRequirements::new(ItemColumn::Release, fields.items.capacity),
+        |context, item| {
+            // A quarantined item has at least one of these bits. The state table rejects all other states.
+            item.set_holds(hold::bits(item.prior) & !hold::QUARANTINES, context.today);
+            let path = context.exposure_path(&item.leaf);
+            let exposure = context.exposure_at(&path)?;
+            if let Some(accepted) = exposure.and_then(|exposure| exposure::accept(&exposure, fields.allowance_minutes))
+            {
+                context.put_exposure(item.leaf.name(), path, accepted);
+            }
+            Ok(())
+        },
+    )
 }
 
 fn add_hold(
     context: &mut ExecutionContext<'_, '_>,
-    items: &Items,
-    column: Column,
+    items: &EventItems,
+    column: ItemColumn,
     bit: u8,
 ) -> Result<(), ExecutionError> {
-    context.update_items(items, ItemCheck::new(column, items.capacity), |context, item| {
+    context.update_items(items, ItemRequirements::new(column, items.capacity), |context, item| {
         let held = hold::bits(item.prior);
         require(held & bit == 0, Rule::HoldAlready)?;
         item.set_holds(held | bit, context.today);

@@ -2,10 +2,10 @@
 
 use super::{
     governance::{Approval, require_approval},
-    members::not_excluded,
+    members::load_unless_excluded,
 };
 use crate::{
-    body::{Body, field::fields},
+    body::{EventBody, field::fields},
     context::ExecutionContext,
     effect::Effect,
     envelope::WEEK_MS,
@@ -82,7 +82,7 @@ fields! {
 
 pub(crate) fn register(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &KeyRegister,
 ) -> Result<(), ExecutionError> {
     add(context, &fields.new)?;
@@ -103,7 +103,7 @@ pub(crate) fn rotate(context: &mut ExecutionContext<'_, '_>, fields: &KeyRotate)
 
 pub(crate) fn revoke(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &KeyRevoke,
 ) -> Result<(), ExecutionError> {
     let key = unrevoked(context, fields.member, fields.number)?;
@@ -120,7 +120,7 @@ pub(crate) fn revoke(
 /// is permanently unusable. For that reason a single, possibly stolen, key can backdate it by at most a week.
 pub(crate) fn mark_compromised(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &KeyCompromised,
 ) -> Result<(), ExecutionError> {
     let key = context.key(fields.member, fields.number)?;
@@ -147,7 +147,7 @@ pub(crate) fn put(context: &mut ExecutionContext<'_, '_>, member: MemberId, numb
 /// Call this last, so that a node can dry-run the other checks before it asks the validators.
 fn require_own_or_approved(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     is_own: bool,
     approval: Option<&Approval>,
 ) -> Result<(), ExecutionError> {
@@ -157,11 +157,11 @@ fn require_own_or_approved(
 /// Returns true if the sender could sign nothing without this key of its own. Always false before rules version 3.
 fn is_last_key(context: &mut ExecutionContext<'_, '_>, number: KeyNumber) -> Result<bool, ExecutionError> {
     // The key that signed this event is valid, so no other key can be the last.
-    if number != context.head.key_number || context.rules_version()? < LAST_KEY_SINCE {
+    if number != context.head.key_number || context.rules_version()? < LAST_KEY_RULE_VERSION {
         return Ok(false);
     }
     let member = context.sender();
-    let newest = not_excluded(context, member)?.newest_key;
+    let newest = load_unless_excluded(context, member)?.newest_key;
     for other in (1..=newest.0).rev().map(KeyNumber).filter(|other| *other != number) {
         let key = context.key(member, other)?;
         if key.valid_from <= context.now && key.revoked_at.is_none() {
@@ -172,7 +172,7 @@ fn is_last_key(context: &mut ExecutionContext<'_, '_>, number: KeyNumber) -> Res
 }
 
 fn add(context: &mut ExecutionContext<'_, '_>, fields: &NewKey) -> Result<(), ExecutionError> {
-    let before = not_excluded(context, fields.member)?;
+    let before = load_unless_excluded(context, fields.member)?;
     let Some(number) = before.newest_key.0.checked_add(1).map(KeyNumber) else { return refuse(Rule::KeyFull) };
     require(fields.valid_from.0 == 0 || fields.valid_from >= context.now, Rule::KeyTime)?;
     let registration = fields.key.check_registration(context.chain_id, fields.member, number, &fields.key_signature);
@@ -195,4 +195,4 @@ fn unrevoked(
 }
 
 /// First version of the rules in which a member cannot revoke its last key alone.
-const LAST_KEY_SINCE: u32 = 3;
+const LAST_KEY_RULE_VERSION: u32 = 3;

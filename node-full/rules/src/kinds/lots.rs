@@ -6,7 +6,7 @@ use crate::{
     context::ExecutionContext,
     effect::Effect,
     refusal::{ExecutionError, Level, Rule, refuse, require},
-    table::{Cell, LotColumn, ProductColumn, lot_cell},
+    table::{LotColumn, ProductColumn, TableCell, lot_cell},
 };
 use medproof_core::{
     identity::{Day, Lot, ProductCode},
@@ -116,10 +116,10 @@ pub(crate) fn check_state(
     context: &mut ExecutionContext<'_, '_>,
     leaf: &leaf::Lot,
     column: LotColumn,
-) -> Result<Cell, ExecutionError> {
-    let state = context.known(leaf.state)?;
+) -> Result<TableCell, ExecutionError> {
+    let state = context.decode_state(leaf.state)?;
     match lot_cell(state, column) {
-        Cell::Refused => refuse(Rule::State(state, Level::Lot)),
+        TableCell::Refused => refuse(Rule::State(state, Level::Lot)),
         cell => Ok(cell),
     }
 }
@@ -136,7 +136,7 @@ fn transition(
     if !context.is_regulator() {
         context.require_issuer(&[before.issuer, of_product.issuer])?;
     }
-    let state = if let Cell::Becomes(state) = cell { state.into() } else { before.state };
+    let state = if let TableCell::Becomes(state) = cell { state.into() } else { before.state };
     let after = leaf::Lot { state, ..before.clone() };
     put(context, product, path, Some(before), after);
     Ok(())

@@ -3,7 +3,7 @@
 use super::governance::{Approval, require_approval};
 use crate::{
     body::{
-        Body,
+        EventBody,
         field::{fields, words},
     },
     context::{ExecutionContext, REGULATOR},
@@ -93,7 +93,7 @@ const REGULATOR_BIT: u16 = 1 << (REGULATOR.0 - 1);
 
 pub(crate) fn admit(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &MemberAdmit,
 ) -> Result<(), ExecutionError> {
     let path = context.paths.member(fields.member);
@@ -112,7 +112,7 @@ pub(crate) fn admit(
 
 pub(crate) fn change(context: &mut ExecutionContext<'_, '_>, fields: &MemberChange) -> Result<(), ExecutionError> {
     require(context.sender() == fields.member || context.is_regulator(), Rule::MemberOther)?;
-    let before = not_excluded(context, fields.member)?;
+    let before = load_unless_excluded(context, fields.member)?;
     let after = Member { info_hash: fields.info.hash(), ..before.clone() };
     put(context, fields.member, Some(before), after, Some(fields.info.clone()));
     Ok(())
@@ -120,10 +120,10 @@ pub(crate) fn change(context: &mut ExecutionContext<'_, '_>, fields: &MemberChan
 
 pub(crate) fn set_roles(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &MemberRoles,
 ) -> Result<(), ExecutionError> {
-    let before = not_excluded(context, fields.member)?;
+    let before = load_unless_excluded(context, fields.member)?;
     let changes_regulators = (before.roles ^ fields.roles) & REGULATOR_BIT != 0;
     require_roles(fields.roles)?;
     require_approval(context, body, fields.approval.as_ref(), changes_regulators)?;
@@ -134,36 +134,36 @@ pub(crate) fn set_roles(
 
 pub(crate) fn suspend(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &MemberStatusChange,
 ) -> Result<(), ExecutionError> {
-    let before = not_excluded(context, fields.member)?;
+    let before = load_unless_excluded(context, fields.member)?;
     require(before.state == ADMITTED, Rule::MemberSuspended)?;
     set_status(context, body, fields, before, SUSPENDED)
 }
 
 pub(crate) fn resume(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &MemberStatusChange,
 ) -> Result<(), ExecutionError> {
-    let before = not_excluded(context, fields.member)?;
+    let before = load_unless_excluded(context, fields.member)?;
     require(before.state == SUSPENDED, Rule::MemberNotSuspended)?;
     set_status(context, body, fields, before, ADMITTED)
 }
 
 pub(crate) fn exclude(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &MemberStatusChange,
 ) -> Result<(), ExecutionError> {
-    let before = not_excluded(context, fields.member)?;
+    let before = load_unless_excluded(context, fields.member)?;
     set_status(context, body, fields, before, EXCLUDED)
 }
 
 fn set_status(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &MemberStatusChange,
     before: Member,
     state: u8,
@@ -176,7 +176,10 @@ fn set_status(
 }
 
 /// Loads a member, which must exist and not be excluded.
-pub(crate) fn not_excluded(context: &mut ExecutionContext<'_, '_>, member: MemberId) -> Result<Member, ExecutionError> {
+pub(crate) fn load_unless_excluded(
+    context: &mut ExecutionContext<'_, '_>,
+    member: MemberId,
+) -> Result<Member, ExecutionError> {
     let Some(leaf) = context.member_at(&context.paths.member(member))? else { return refuse(Rule::MemberAbsent) };
     require(leaf.known_state() != Some(MemberState::Excluded), Rule::MemberExcluded)?;
     Ok(leaf)

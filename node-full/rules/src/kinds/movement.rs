@@ -2,14 +2,14 @@
 
 use crate::{
     body::{
-        Items, ItemsAtSite, Site,
+        EventItems, ItemsAtSite, SiteId,
         field::{fields, words},
     },
-    check::ItemCheck,
+    check::ItemRequirements,
     context::ExecutionContext,
-    item::Item,
+    item::WorkingItem,
     refusal::{ExecutionError, Rule, require},
-    table::{Cell, Column},
+    table::{ItemColumn, TableCell},
 };
 use medproof_core::{
     identity::MemberId,
@@ -44,11 +44,11 @@ fields! {
         /// The recipient.
         consignee: MemberId,
         /// The site of departure.
-        site: Site,
+        site: SiteId,
         /// The related trade, if any.
         trade: Option<TradeId>,
         /// The shipped items.
-        items: Items,
+        items: EventItems,
     }
 }
 
@@ -60,11 +60,11 @@ fields! {
         /// The recipient.
         consignee: MemberId,
         /// The site of departure.
-        site: Site,
+        site: SiteId,
         /// The related trade, if any.
         trade: Option<TradeId>,
         /// The returned items.
-        items: Items,
+        items: EventItems,
     }
 }
 
@@ -72,11 +72,11 @@ fields! {
     /// Goods are received.
     Receive {
         /// The site of arrival.
-        site: Site,
+        site: SiteId,
         /// The related trade, if any.
         trade: Option<TradeId>,
         /// The received items.
-        items: Items,
+        items: EventItems,
     }
 }
 
@@ -85,7 +85,7 @@ const CONSIGNEE_ROLES: u16 = 0b1_1110;
 
 pub(crate) fn ship(context: &mut ExecutionContext<'_, '_>, fields: &Ship) -> Result<(), ExecutionError> {
     check_consignee(context, fields.consignee)?;
-    let check = ItemCheck::new(Column::Ship, fields.items.capacity);
+    let check = ItemRequirements::new(ItemColumn::Ship, fields.items.capacity);
     context.update_items(&fields.items, check, |context, item| {
         send(context, item, fields.consignee, fields.site);
         Ok(())
@@ -96,7 +96,7 @@ pub(crate) fn cancel_shipment(
     context: &mut ExecutionContext<'_, '_>,
     fields: &ItemsAtSite,
 ) -> Result<(), ExecutionError> {
-    let check = ItemCheck::new(Column::ShipCancel, fields.items.capacity).at(fields.site);
+    let check = ItemRequirements::new(ItemColumn::ShipCancel, fields.items.capacity).at(fields.site);
     context.update_items(&fields.items, check, |context, item| {
         item.prior = None;
         item.set_state(State::Active, context.today);
@@ -107,9 +107,9 @@ pub(crate) fn cancel_shipment(
 
 pub(crate) fn return_goods(context: &mut ExecutionContext<'_, '_>, fields: &Return) -> Result<(), ExecutionError> {
     check_consignee(context, fields.consignee)?;
-    let check = ItemCheck::new(Column::Return, fields.items.capacity);
+    let check = ItemRequirements::new(ItemColumn::Return, fields.items.capacity);
     context.update_items(&fields.items, check, |context, item| {
-        if let Cell::Becomes(_) = item.cell {
+        if let TableCell::Becomes(_) = item.cell {
             send(context, item, fields.consignee, fields.site);
         } else {
             item.clear_undo();
@@ -120,10 +120,10 @@ pub(crate) fn return_goods(context: &mut ExecutionContext<'_, '_>, fields: &Retu
 }
 
 pub(crate) fn receive(context: &mut ExecutionContext<'_, '_>, fields: &Receive) -> Result<(), ExecutionError> {
-    let check = ItemCheck::new(Column::Receive, fields.items.capacity);
+    let check = ItemRequirements::new(ItemColumn::Receive, fields.items.capacity);
     context.update_items(&fields.items, check, |context, item| {
         item.clear_undo();
-        if let Cell::Becomes(state) = item.cell {
+        if let TableCell::Becomes(state) = item.cell {
             item.set_state(state, context.today);
         }
         mark_held_item_arrived(item);
@@ -133,25 +133,30 @@ pub(crate) fn receive(context: &mut ExecutionContext<'_, '_>, fields: &Receive) 
 }
 
 pub(crate) fn put_away(context: &mut ExecutionContext<'_, '_>, fields: &ItemsAtSite) -> Result<(), ExecutionError> {
-    context.update_items(&fields.items, ItemCheck::new(Column::PutAway, fields.items.capacity), |_, _| Ok(()))
+    context.update_items(
+        &fields.items,
+        ItemRequirements::new(ItemColumn::PutAway, fields.items.capacity),
+        |_, _| Ok(()),
+    )
 }
 
 pub(crate) fn issue_to_ward(
     context: &mut ExecutionContext<'_, '_>,
     fields: &ItemsAtSite,
 ) -> Result<(), ExecutionError> {
-    context.update_items(&fields.items, ItemCheck::new(Column::WardIssue, fields.items.capacity), |_, _| Ok(()))
+    context
+        .update_items(&fields.items, ItemRequirements::new(ItemColumn::WardIssue, fields.items.capacity), |_, _| Ok(()))
 }
 
 /// Puts the item in transit to `consignee`, until it is received or the shipment is cancelled.
-fn send(context: &ExecutionContext<'_, '_>, item: &mut Item, consignee: MemberId, site: Site) {
+fn send(context: &ExecutionContext<'_, '_>, item: &mut WorkingItem, consignee: MemberId, site: SiteId) {
     context.save_undo_as(item, State::Active.into(), item.quantity(), site);
     item.set_state(State::InTransit, context.today);
     context.set_holder(item, consignee);
 }
 
 /// Changes the saved state of an item that was put on hold in transit to active.
-fn mark_held_item_arrived(item: &mut Item) {
+fn mark_held_item_arrived(item: &mut WorkingItem) {
     if let Some(Prior::Held { state, holds }) = item.prior
         && state == State::InTransit.into()
     {
@@ -161,6 +166,6 @@ fn mark_held_item_arrived(item: &mut Item) {
 }
 
 fn check_consignee(context: &mut ExecutionContext<'_, '_>, consignee: MemberId) -> Result<(), ExecutionError> {
-    let member = context.admitted(consignee)?;
+    let member = context.admitted_member(consignee)?;
     require(member.roles & CONSIGNEE_ROLES != 0, Rule::ConsigneeRole)
 }

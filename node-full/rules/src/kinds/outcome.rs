@@ -3,15 +3,15 @@
 use super::lots;
 use crate::{
     body::{
-        Capacity, EventSalt, Items, ItemsAtSite, PackItem, Site,
+        Capacity, EventItems, EventSalt, ItemsAtSite, PackItem, SiteId,
         field::{Field, fields, words},
         items::pack_order,
     },
-    check::ItemCheck,
+    check::ItemRequirements,
     context::ExecutionContext,
-    item::{Item, ItemLeaf},
+    item::{ItemLeaf, WorkingItem},
     refusal::{ExecutionError, Rule, refuse, require},
-    table::{Cell, Column, LotColumn},
+    table::{ItemColumn, LotColumn, TableCell},
 };
 use medproof_core::{
     encoding::{DecodeError, Reader},
@@ -43,9 +43,9 @@ words! {
 
 /// A country: two letters of ISO 3166-1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Country([u8; 2]);
+pub struct CountryCode([u8; 2]);
 
-impl Country {
+impl CountryCode {
     /// Creates a country code from two letters `A-Z`.
     pub fn new(letters: [u8; 2]) -> Result<Self, DecodeError> {
         if letters.iter().all(u8::is_ascii_uppercase) { Ok(Self(letters)) } else { Err(DecodeError::Text) }
@@ -57,7 +57,7 @@ impl Country {
     }
 }
 
-impl Field for Country {
+impl Field for CountryCode {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.0);
     }
@@ -72,15 +72,15 @@ impl Field for Country {
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
 pub struct DispensePartly {
     /// The dispensing site.
-    pub site: Site,
+    pub site: SiteId,
     /// The packs and amounts, in any order.
-    pub portions: Vec<Portion>,
+    pub portions: Vec<DispensedPortion>,
 }
 
 /// An amount dispensed from one pack.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a portion is these three things")]
-pub struct Portion {
+pub struct DispensedPortion {
     /// The pack.
     pub pack: PackId,
     /// The salt that opens its holder commitment.
@@ -93,11 +93,11 @@ fields! {
     /// Goods leave the market for another country.
     Export {
         /// The destination country.
-        country: Country,
+        country: CountryCode,
         /// The site of departure.
-        site: Site,
+        site: SiteId,
         /// The exported items.
-        items: Items,
+        items: EventItems,
     }
 }
 
@@ -107,9 +107,9 @@ fields! {
         /// The reason for the destruction.
         reason: DestroyReason,
         /// The site.
-        site: Site,
+        site: SiteId,
         /// The destroyed items.
-        items: Items,
+        items: EventItems,
     }
 }
 
@@ -119,9 +119,9 @@ fields! {
         /// The kind of event that is undone.
         undone: EventKind,
         /// The site of the original event.
-        site: Site,
+        site: SiteId,
         /// The affected items.
-        items: Items,
+        items: EventItems,
     }
 }
 
@@ -129,16 +129,20 @@ fields! {
     /// The registration of packs is cancelled. This is only possible before any other event on them.
     TakeBack {
         /// The packs that were registered by mistake.
-        items: Items,
+        items: EventItems,
     }
 }
 
 pub(crate) fn dispense(context: &mut ExecutionContext<'_, '_>, fields: &ItemsAtSite) -> Result<(), ExecutionError> {
-    context.update_items(&fields.items, ItemCheck::new(Column::Dispense, fields.items.capacity), |context, item| {
-        decommission(context, item, fields.site);
-        item.set_quantity(0);
-        Ok(())
-    })
+    context.update_items(
+        &fields.items,
+        ItemRequirements::new(ItemColumn::Dispense, fields.items.capacity),
+        |context, item| {
+            decommission(context, item, fields.site);
+            item.set_quantity(0);
+            Ok(())
+        },
+    )
 }
 
 pub(crate) fn dispense_partly(
@@ -146,44 +150,60 @@ pub(crate) fn dispense_partly(
     fields: &DispensePartly,
 ) -> Result<(), ExecutionError> {
     let mut amounts = fields.portions.iter().map(|portion| portion.amount.get());
-    context.update_items(&fields.items(), ItemCheck::new(Column::DispensePartly, Capacity::Holder), |context, item| {
-        let amount = amounts.next().unwrap_or(0);
-        // Taking everything that is left must be a full dispense, which can happen only once.
-        let Some(left) = item.quantity().checked_sub(amount).filter(|left| *left > 0) else {
-            return refuse(Rule::QuantityShort);
-        };
-        decommission(context, item, fields.site);
-        item.set_quantity(left);
-        Ok(())
-    })
+    context.update_items(
+        &fields.items(),
+        ItemRequirements::new(ItemColumn::DispensePartly, Capacity::Holder),
+        |context, item| {
+            let amount = amounts.next().unwrap_or(0);
+            // Taking everything that is left must be a full dispense, which can happen only once.
+            let Some(left) = item.quantity().checked_sub(amount).filter(|left| *left > 0) else {
+                return refuse(Rule::QuantityShort);
+            };
+            decommission(context, item, fields.site);
+            item.set_quantity(left);
+            Ok(())
+        },
+    )
 }
 
 pub(crate) fn sample(context: &mut ExecutionContext<'_, '_>, fields: &ItemsAtSite) -> Result<(), ExecutionError> {
-    context.update_items(&fields.items, ItemCheck::new(Column::Sample, fields.items.capacity), |context, item| {
-        decommission(context, item, fields.site);
-        Ok(())
-    })
+    context.update_items(
+        &fields.items,
+        ItemRequirements::new(ItemColumn::Sample, fields.items.capacity),
+        |context, item| {
+            decommission(context, item, fields.site);
+            Ok(())
+        },
+    )
 }
 
 pub(crate) fn export(context: &mut ExecutionContext<'_, '_>, fields: &Export) -> Result<(), ExecutionError> {
-    context.update_items(&fields.items, ItemCheck::new(Column::Export, fields.items.capacity), |context, item| {
-        decommission(context, item, fields.site);
-        Ok(())
-    })
+    context.update_items(
+        &fields.items,
+        ItemRequirements::new(ItemColumn::Export, fields.items.capacity),
+        |context, item| {
+            decommission(context, item, fields.site);
+            Ok(())
+        },
+    )
 }
 
 pub(crate) fn destroy(context: &mut ExecutionContext<'_, '_>, fields: &Destroy) -> Result<(), ExecutionError> {
-    context.update_items(&fields.items, ItemCheck::new(Column::Destroy, fields.items.capacity), |context, item| {
-        finalize(context, item);
-        Ok(())
-    })
+    context.update_items(
+        &fields.items,
+        ItemRequirements::new(ItemColumn::Destroy, fields.items.capacity),
+        |context, item| {
+            finalize(context, item);
+            Ok(())
+        },
+    )
 }
 
 pub(crate) fn report_stolen(
     context: &mut ExecutionContext<'_, '_>,
     fields: &ItemsAtSite,
 ) -> Result<(), ExecutionError> {
-    let check = ItemCheck::new(Column::Stolen, fields.items.capacity).at(fields.site);
+    let check = ItemRequirements::new(ItemColumn::Stolen, fields.items.capacity).at(fields.site);
     context.update_items(&fields.items, check, |context, item| {
         finalize(context, item);
         Ok(())
@@ -191,7 +211,7 @@ pub(crate) fn report_stolen(
 }
 
 pub(crate) fn undo(context: &mut ExecutionContext<'_, '_>, fields: &Undo) -> Result<(), ExecutionError> {
-    let check = ItemCheck::new(Column::Undo, fields.items.capacity).at(fields.site).undoing(fields.undone);
+    let check = ItemRequirements::new(ItemColumn::Undo, fields.items.capacity).at(fields.site).undoing(fields.undone);
     context.update_items(&fields.items, check, |context, item| {
         if let Some(Prior::Undo { state, quantity, .. }) = item.prior.take() {
             item.set_state(state, context.today);
@@ -202,42 +222,46 @@ pub(crate) fn undo(context: &mut ExecutionContext<'_, '_>, fields: &Undo) -> Res
 }
 
 pub(crate) fn take_back(context: &mut ExecutionContext<'_, '_>, fields: &TakeBack) -> Result<(), ExecutionError> {
-    context.update_items(&fields.items, ItemCheck::new(Column::Destroy, fields.items.capacity), |context, item| {
-        // A pack with a single event is still held by the member that registered it.
-        require(item.custody.events == 1, Rule::PackMoved)?;
-        if let ItemLeaf::Pack { pack, lot, .. } = &item.leaf {
-            // Packs of a held or recalled lot must not be freed for registration under another lot.
-            let (_, lot) = lots::find(context, &pack.product, lot)?;
-            lots::check_state(context, &lot, LotColumn::PackRegister)?;
-        }
-        finalize(context, item);
-        item.set_quantity(0);
-        Ok(())
-    })
+    context.update_items(
+        &fields.items,
+        ItemRequirements::new(ItemColumn::Destroy, fields.items.capacity),
+        |context, item| {
+            // A pack with a single event is still held by the member that registered it.
+            require(item.custody.events == 1, Rule::PackMoved)?;
+            if let ItemLeaf::Pack { pack, lot, .. } = &item.leaf {
+                // Packs of a held or recalled lot must not be freed for registration under another lot.
+                let (_, lot) = lots::find(context, &pack.product, lot)?;
+                lots::check_state(context, &lot, LotColumn::PackRegister)?;
+            }
+            finalize(context, item);
+            item.set_quantity(0);
+            Ok(())
+        },
+    )
 }
 
 /// Takes the item off the market in a way that can be undone at the same site.
-fn decommission(context: &ExecutionContext<'_, '_>, item: &mut Item, site: Site) {
+fn decommission(context: &ExecutionContext<'_, '_>, item: &mut WorkingItem, site: SiteId) {
     context.save_undo(item, site);
-    if let Cell::Becomes(state) = item.cell {
+    if let TableCell::Becomes(state) = item.cell {
         // Reset `since` even if the state is unchanged, so that each partial dispense restarts the undo period.
         (item.state, item.since) = (state.into(), context.today);
     }
 }
 
 /// Moves the item to a final state that cannot be undone.
-fn finalize(context: &ExecutionContext<'_, '_>, item: &mut Item) {
+fn finalize(context: &ExecutionContext<'_, '_>, item: &mut WorkingItem) {
     item.prior = None;
-    if let Cell::Becomes(state) | Cell::BecomesByAuthority(state) = item.cell {
+    if let TableCell::Becomes(state) | TableCell::BecomesByAuthority(state) = item.cell {
         item.set_state(state, context.today);
     }
 }
 
 impl DispensePartly {
     /// Returns the packs as items, in the order of the portions.
-    pub(crate) fn items(&self) -> Items {
-        let item = |portion: &Portion| PackItem { pack: portion.pack.clone(), salt: Some(portion.salt) };
-        Items { packs: self.portions.iter().map(item).collect(), ..Items::new(Capacity::Holder) }
+    pub(crate) fn items(&self) -> EventItems {
+        let item = |portion: &DispensedPortion| PackItem { pack: portion.pack.clone(), salt: Some(portion.salt) };
+        EventItems { packs: self.portions.iter().map(item).collect(), ..EventItems::new(Capacity::Holder) }
     }
 }
 
@@ -252,14 +276,14 @@ impl Field for DispensePartly {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let (site, items): (Site, Items) = (Field::get(reader)?, Field::get(reader)?);
+        let (site, items): (SiteId, EventItems) = (Field::get(reader)?, Field::get(reader)?);
         if items.capacity != Capacity::Holder || !items.units.is_empty() {
             return Err(DecodeError::Value);
         }
         let mut portions = Vec::with_capacity(items.packs.len());
         for PackItem { pack, salt } in items.packs {
             let salt = salt.ok_or(DecodeError::Value)?;
-            portions.push(Portion { pack, salt, amount: Field::get(reader)? });
+            portions.push(DispensedPortion { pack, salt, amount: Field::get(reader)? });
         }
         Ok(Self { site, portions })
     }

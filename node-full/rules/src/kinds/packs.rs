@@ -8,7 +8,7 @@ use crate::{
     effect::{Effect, PackEffect},
     item::ItemLeaf,
     refusal::{ExecutionError, Rule, require},
-    table::{Column, LotColumn, ProductColumn},
+    table::{ItemColumn, LotColumn, ProductColumn},
 };
 use medproof_core::{
     custody::{Custody, Step},
@@ -106,7 +106,7 @@ fn register_one(
     if !matches!(context.leaves.leaf(&path)?, Some(Leaf::Pack(pack)) if was_taken_back(pack)) {
         context.require_free_pack(&path)?;
     }
-    let after = Pack { place: Place::Holder(context.holder(&path, context.sender())), ..leaf.clone() };
+    let after = Pack { place: Place::Holder(context.holder_commitment(&path, context.sender())), ..leaf.clone() };
     context.put(path, Leaf::Pack(after.clone()));
     let (lot, held, steps) = (lot.clone(), Some(context.held_by(context.sender())), vec![Step::Own(context.entry)]);
     context.effects.push(Effect::Pack(PackEffect { pack, path, lot, before: None, after, held, undo: None, steps }));
@@ -133,7 +133,7 @@ fn add_alias(context: &mut ExecutionContext<'_, '_>, pair: &AliasPair) -> Result
     let is_alias = matches!(context.leaves.leaf(&canonical_path)?, Some(Leaf::PackAlias(_)));
     require(!is_alias, Rule::AliasOfAlias)?;
     let mut item = context.find_pack(&pair.canonical)?;
-    item.check_state(Column::Alias)?;
+    item.check_state(ItemColumn::Alias)?;
     let issuers = context.issuers(&item)?;
     context.require_issuer(issuers.get(..1).unwrap_or(&[]))?;
     require(matches!(&item.leaf, ItemLeaf::Pack { leaf, .. } if leaf.events == 1), Rule::AliasLate)?;

@@ -5,7 +5,7 @@ use crate::{
     context::ExecutionContext,
     effect::Effect,
     refusal::{ExecutionError, Level, Rule, refuse, require},
-    table::{Cell, ProductColumn, product_cell},
+    table::{ProductColumn, TableCell, product_cell},
 };
 use medproof_core::{
     identity::{MemberId, ProductCode},
@@ -172,7 +172,7 @@ pub(crate) fn change(context: &mut ExecutionContext<'_, '_>, fields: &ProductCha
     require_issuer_or_regulator(context, &before)?;
     require(before.random_serials || !fields.random_serials, Rule::ProductRandomSerials)?;
     if let Some(issuer) = fields.new_issuer {
-        context.admitted(issuer)?;
+        context.admitted_member(issuer)?;
     }
     let after = Product {
         issuer: fields.new_issuer.unwrap_or(before.issuer),
@@ -222,10 +222,10 @@ pub(crate) fn check_state(
     context: &mut ExecutionContext<'_, '_>,
     leaf: &Product,
     column: ProductColumn,
-) -> Result<Cell, ExecutionError> {
-    let state = context.known(leaf.state)?;
+) -> Result<TableCell, ExecutionError> {
+    let state = context.decode_state(leaf.state)?;
     match product_cell(state, column) {
-        Cell::Refused => refuse(Rule::State(state, Level::Product)),
+        TableCell::Refused => refuse(Rule::State(state, Level::Product)),
         cell => Ok(cell),
     }
 }
@@ -238,7 +238,7 @@ fn transition(
     let before = context.product(product)?;
     let cell = check_state(context, &before, column)?;
     require_issuer_or_regulator(context, &before)?;
-    let state = if let Cell::Becomes(state) = cell { state.into() } else { before.state };
+    let state = if let TableCell::Becomes(state) = cell { state.into() } else { before.state };
     let after = Product { state, ..before.clone() };
     put(context, product, before, after, None);
     Ok(())

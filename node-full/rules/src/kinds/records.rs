@@ -2,7 +2,7 @@
 
 use crate::{
     body::{
-        Body, Packs,
+        EventBody, PackIdList,
         field::{Field, fields, words},
     },
     context::ExecutionContext,
@@ -69,7 +69,7 @@ fields! {
         /// The reason for the suspicion.
         reason: SuspicionReason,
         /// The suspicious packs.
-        packs: Packs,
+        packs: PackIdList,
     }
 }
 
@@ -88,13 +88,13 @@ impl Field for AuditAnchor {
 
 pub(crate) fn commit(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &RecordCommit,
 ) -> Result<(), ExecutionError> {
     require(body.documents.is_empty(), Rule::RecordDocument)?;
     let path = context.paths.record(&fields.record);
     require(context.leaves.leaf(&path)?.is_none(), Rule::RecordPresent)?;
-    let issuer = context.holder(&path, context.sender());
+    let issuer = context.holder_commitment(&path, context.sender());
     context.put(path, Leaf::Record(Record { commitment: fields.commitment, issuer }));
     context.effects.push(Effect::Record { record: fields.record, commitment: fields.commitment });
     Ok(())

@@ -4,11 +4,11 @@
 //! and only in full. A return adds an amount instead. The pack stays opened; only an undo makes it whole again.
 
 use crate::{
-    body::{Items, Site, field::fields},
-    check::ItemCheck,
+    body::{EventItems, SiteId, field::fields},
+    check::ItemRequirements,
     context::ExecutionContext,
     refusal::{ExecutionError, Rule, refuse, require},
-    table::Column,
+    table::ItemColumn,
 };
 use medproof_core::{
     hash::Digest,
@@ -20,7 +20,7 @@ fields! {
     /// Reversal of one dispensing, or of a part of it. Needs rules version 3.
     DispenseReturn {
         /// Place of the return.
-        site: Site,
+        site: SiteId,
         /// Id of the event that dispensed the units. Auditors use it; the rules cannot read earlier events.
         dispensing: Digest,
         /// Number of the pack's events that the sender has seen.
@@ -30,7 +30,7 @@ fields! {
         /// Units that go back.
         amount: NonZeroU16,
         /// Exactly one pack.
-        items: Items,
+        items: EventItems,
     }
 }
 
@@ -39,21 +39,25 @@ pub(crate) fn return_units(
     fields: &DispenseReturn,
 ) -> Result<(), ExecutionError> {
     require(fields.items.len() == 1, Rule::EventBody)?;
-    context.update_items(&fields.items, ItemCheck::new(Column::Undo, fields.items.capacity), |context, item| {
-        require(matches!(item.known_state()?, State::PartlyDispensed | State::Dispensed), Rule::UndoKind)?;
-        // The sender derived the amount from the pack's history. This stops two returns of the same units.
-        require((item.custody.events, item.quantity()) == (fields.events, fields.left), Rule::UndoChanged)?;
-        context.require_undo_days(item)?;
-        let is_below_whole = |quantity: &u16| match item.prior {
-            Some(Prior::Undo { state, quantity: whole, .. }) if state == State::Active.into() => *quantity < whole,
-            _ => true,
-        };
-        let Some(quantity) = fields.left.checked_add(fields.amount.get()).filter(is_below_whole) else {
-            return refuse(Rule::QuantityOver);
-        };
-        // Leave `since` unchanged, so that a return does not extend the undo period.
-        (item.state, item.prior) = (State::PartlyDispensed.into(), None);
-        item.set_quantity(quantity);
-        Ok(())
-    })
+    context.update_items(
+        &fields.items,
+        ItemRequirements::new(ItemColumn::Undo, fields.items.capacity),
+        |context, item| {
+            require(matches!(item.known_state()?, State::PartlyDispensed | State::Dispensed), Rule::UndoKind)?;
+            // The sender derived the amount from the pack's history. This stops two returns of the same units.
+            require((item.custody.events, item.quantity()) == (fields.events, fields.left), Rule::UndoChanged)?;
+            context.require_within_undo_period(item)?;
+            let is_below_whole = |quantity: &u16| match item.prior {
+                Some(Prior::Undo { state, quantity: whole, .. }) if state == State::Active.into() => *quantity < whole,
+                _ => true,
+            };
+            let Some(quantity) = fields.left.checked_add(fields.amount.get()).filter(is_below_whole) else {
+                return refuse(Rule::QuantityOver);
+            };
+            // Leave `since` unchanged, so that a return does not extend the undo period.
+            (item.state, item.prior) = (State::PartlyDispensed.into(), None);
+            item.set_quantity(quantity);
+            Ok(())
+        },
+    )
 }

@@ -2,7 +2,7 @@
 
 use crate::{
     body::{
-        Body,
+        EventBody,
         field::{Field, fields},
     },
     context::ExecutionContext,
@@ -42,10 +42,10 @@ fields! {
 
 pub(crate) fn check(
     context: &mut ExecutionContext<'_, '_>,
-    body: &Body,
+    body: &EventBody,
     fields: &TradeStep,
 ) -> Result<(), ExecutionError> {
     require(!body.documents.is_empty(), Rule::TradeDocument)?;
-    context.admitted(fields.counterparty)?;
+    context.admitted_member(fields.counterparty)?;
     require(fields.counterparty != context.sender(), Rule::TradeSelf)
 }

@@ -2,17 +2,17 @@
 
 use crate::{
     body::{
-        Capacity, EventSalt, Items, UnitItem,
+        Capacity, EventItems, EventSalt, UnitItem,
         field::{Field, fields},
         items::UnitContents,
     },
-    check::ItemCheck,
+    check::ItemRequirements,
     context::ExecutionContext,
     exposure,
-    item::{Item, ItemLeaf},
+    item::{ItemLeaf, WorkingItem},
     overlay::ReadError,
     refusal::{ExecutionError, Rule, refuse, require},
-    table::Column,
+    table::ItemColumn,
 };
 use medproof_core::{
     custody::Custody,
@@ -29,7 +29,7 @@ pub struct Aggregate {
     /// The salt that opens its holder commitment, or `None` if this event creates the generation.
     pub unit_salt: Option<EventSalt>,
     /// The items to pack, which the sender must hold.
-    pub items: Items,
+    pub items: EventItems,
 }
 
 /// Items are removed from a unit.
@@ -41,7 +41,7 @@ pub struct Disaggregate {
     /// The salt that opens its holder commitment.
     pub unit_salt: EventSalt,
     /// The direct children to remove, without salts.
-    pub items: Items,
+    pub items: EventItems,
 }
 
 fields! {
@@ -54,19 +54,20 @@ fields! {
     }
 }
 
-const AS_PARENT: ItemCheck = ItemCheck::new(Column::DisaggregateParent, Capacity::Holder);
+const AS_PARENT: ItemRequirements = ItemRequirements::new(ItemColumn::DisaggregateParent, Capacity::Holder);
 
 pub(crate) fn aggregate(context: &mut ExecutionContext<'_, '_>, fields: &Aggregate) -> Result<(), ExecutionError> {
     if let Some(index) = fields.items.units.iter().position(|item| item.unit == fields.unit) {
         return refuse(Rule::UnitSelf).map_err(|error: ExecutionError| error.at_item(index));
     }
-    let mut unit = parent(context, fields)?;
+    let mut unit = load_or_create_unit(context, fields)?;
     context.leave_dissolved_unit(&mut unit)?;
     context.append_once(&mut unit);
     let mut totals = UnitTotals::of(context, &unit)?;
-    let check = ItemCheck::new(Column::AggregateChild, fields.items.capacity);
-    context
-        .for_each_checked(&fields.items, check, |context, item| join(context, item, fields.unit, &unit, &mut totals))?;
+    let check = ItemRequirements::new(ItemColumn::AggregateChild, fields.items.capacity);
+    context.for_each_checked(&fields.items, check, |context, item| {
+        add_child(context, item, fields.unit, &unit, &mut totals)
+    })?;
     totals.check()?;
     totals.put(context, &mut unit);
     context.write_item(unit);
@@ -77,7 +78,7 @@ pub(crate) fn disaggregate(
     context: &mut ExecutionContext<'_, '_>,
     fields: &Disaggregate,
 ) -> Result<(), ExecutionError> {
-    let mut unit = context.open_unit(fields.unit, Some(fields.unit_salt), &AS_PARENT)?;
+    let mut unit = context.load_checked_unit(fields.unit, Some(fields.unit_salt), &AS_PARENT)?;
     context.leave_dissolved_unit(&mut unit)?;
     context.append_once(&mut unit);
     let (units, packs) = (&fields.items.units, &fields.items.packs);
@@ -99,8 +100,8 @@ pub(crate) fn dissolve(context: &mut ExecutionContext<'_, '_>, fields: &Dissolve
     let location = context.locate(&item)?;
     match location.parent.filter(|outer| !outer.is_dissolved()) {
         None => {
-            let check = ItemCheck::new(Column::Dissolve, Capacity::Holder);
-            let mut unit = context.open_unit(fields.unit, Some(fields.salt), &check)?;
+            let check = ItemRequirements::new(ItemColumn::Dissolve, Capacity::Holder);
+            let mut unit = context.load_checked_unit(fields.unit, Some(fields.salt), &check)?;
             context.leave_dissolved_unit(&mut unit)?;
             context.mark_dissolved(&mut unit);
             context.write_item(unit);
@@ -113,17 +114,17 @@ pub(crate) fn dissolve(context: &mut ExecutionContext<'_, '_>, fields: &Dissolve
 /// Dissolves a nested unit by first removing it from its parent, which must be an outermost unit.
 fn dissolve_inside(
     context: &mut ExecutionContext<'_, '_>,
-    mut item: Item,
+    mut item: WorkingItem,
     outer: Parent,
     salt: EventSalt,
 ) -> Result<(), ExecutionError> {
-    let mut outer_unit = context.open_unit(outer, Some(salt), &AS_PARENT)?;
+    let mut outer_unit = context.load_checked_unit(outer, Some(salt), &AS_PARENT)?;
     context.leave_dissolved_unit(&mut outer_unit)?;
     context.append_once(&mut outer_unit);
     item.inherit_holds(outer_unit.prior, context.today);
-    item.check_state(Column::Dissolve)?;
+    item.check_state(ItemColumn::Dissolve)?;
     context.inherit_exposure(&item, outer)?;
-    context.append_through(&mut item, &outer_unit.path, outer_unit.custody);
+    context.append_unit_step(&mut item, &outer_unit.path, outer_unit.custody);
     context.mark_dissolved(&mut item);
     drop_children(&mut outer_unit, 1)?;
     context.write_item(outer_unit);
@@ -132,11 +133,14 @@ fn dissolve_inside(
 }
 
 /// Loads the target unit, or creates it if the event names the next generation.
-fn parent(context: &mut ExecutionContext<'_, '_>, fields: &Aggregate) -> Result<Item, ExecutionError> {
+fn load_or_create_unit(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &Aggregate,
+) -> Result<WorkingItem, ExecutionError> {
     let head = context.unit_head(fields.unit.sscc)?;
     if head == Some(fields.unit.generation) {
-        let check = ItemCheck::new(Column::AggregateParent, Capacity::Holder);
-        return context.open_unit(fields.unit, fields.unit_salt, &check);
+        let check = ItemRequirements::new(ItemColumn::AggregateParent, Capacity::Holder);
+        return context.load_checked_unit(fields.unit, fields.unit_salt, &check);
     }
     let next = head.unwrap_or(0).checked_add(1);
     require(next == Some(fields.unit.generation), Rule::UnitGeneration)?;
@@ -160,13 +164,13 @@ fn check_previous_generation(context: &mut ExecutionContext<'_, '_>, last: Paren
     }
 }
 
-fn new_generation(context: &mut ExecutionContext<'_, '_>, unit: Parent) -> Item {
+fn new_generation(context: &mut ExecutionContext<'_, '_>, unit: Parent) -> WorkingItem {
     let path = context.paths.unit(unit);
     let leaf = Unit {
         state: State::Active.into(),
         prior: None,
         since: context.today,
-        place: UnitPlace::Holder(context.holder(&path, context.sender())),
+        place: UnitPlace::Holder(context.holder_commitment(&path, context.sender())),
         children: 0,
         levels: 1,
         limits: None,
@@ -174,7 +178,7 @@ fn new_generation(context: &mut ExecutionContext<'_, '_>, unit: Parent) -> Item 
         custody: Custody::START.hash,
     };
     context.put(context.paths.unit_head(unit.sscc), Leaf::UnitHead(unit.generation));
-    let mut item = Item::of_unit(unit, path, leaf, None);
+    let mut item = WorkingItem::of_unit(unit, path, leaf, None);
     context.set_holder(&mut item, context.sender());
     item
 }
@@ -189,7 +193,7 @@ struct UnitTotals {
 }
 
 impl UnitTotals {
-    fn of(context: &mut ExecutionContext<'_, '_>, unit: &Item) -> Result<Self, ExecutionError> {
+    fn of(context: &mut ExecutionContext<'_, '_>, unit: &WorkingItem) -> Result<Self, ExecutionError> {
         let path = context.exposure_path(&unit.leaf);
         let exposure = context.exposure_at(&path)?;
         let ItemLeaf::Unit { leaf, .. } = &unit.leaf else { return Err(ReadError::Tree(unit.path).into()) };
@@ -216,18 +220,18 @@ impl UnitTotals {
             },
             (own, of_child) => own.or(of_child),
         };
-        self.exposure = exposure::joined(self.exposure.as_ref(), exposure, is_first);
+        self.exposure = exposure::with_child(self.exposure.as_ref(), exposure, is_first);
         Ok(())
     }
 
     /// Rejects the unit if the combined exposure exceeds the narrowest limits.
     fn check(&self) -> Result<(), ExecutionError> {
         let is_over =
-            self.limits.zip(self.exposure.as_ref()).is_some_and(|(limits, of)| exposure::is_over(of, &limits));
+            self.limits.zip(self.exposure.as_ref()).is_some_and(|(limits, of)| exposure::exceeds_limits(of, &limits));
         require(!is_over, Rule::UnitExposure)
     }
 
-    fn put(self, context: &mut ExecutionContext<'_, '_>, unit: &mut Item) {
+    fn put(self, context: &mut ExecutionContext<'_, '_>, unit: &mut WorkingItem) {
         if let ItemLeaf::Unit { leaf, .. } = &mut unit.leaf {
             (leaf.children, leaf.levels, leaf.limits) = (self.children, self.levels, self.limits);
         }
@@ -239,11 +243,11 @@ impl UnitTotals {
 }
 
 /// Adds a child to the unit.
-fn join(
+fn add_child(
     context: &mut ExecutionContext<'_, '_>,
-    mut item: Item,
+    mut item: WorkingItem,
     into: Parent,
-    unit: &Item,
+    unit: &WorkingItem,
     totals: &mut UnitTotals,
 ) -> Result<(), ExecutionError> {
     context.leave_dissolved_unit(&mut item)?;
@@ -256,7 +260,7 @@ fn join(
     totals.add(levels, limits, exposure.as_ref())?;
     item.clear_undo();
     context.put_inside(&mut item, into);
-    context.append_through(&mut item, &unit.path, unit.custody);
+    context.append_unit_step(&mut item, &unit.path, unit.custody);
     context.write_item(item);
     Ok(())
 }
@@ -264,21 +268,21 @@ fn join(
 /// Removes a direct child, which inherits the unit's holds and exposure and is then held by the sender.
 fn remove_child(
     context: &mut ExecutionContext<'_, '_>,
-    mut item: Item,
+    mut item: WorkingItem,
     from: Parent,
-    unit: &Item,
+    unit: &WorkingItem,
 ) -> Result<(), ExecutionError> {
     require(item.place == UnitPlace::Inside(from), Rule::UnitNotChild)?;
-    item.check_state(Column::DisaggregateChild)?;
+    item.check_state(ItemColumn::DisaggregateChild)?;
     item.inherit_holds(unit.prior, context.today);
     context.inherit_exposure(&item, from)?;
     context.set_holder(&mut item, context.sender());
-    context.append_through(&mut item, &unit.path, unit.custody);
+    context.append_unit_step(&mut item, &unit.path, unit.custody);
     context.write_item(item);
     Ok(())
 }
 
-fn drop_children(unit: &mut Item, count: usize) -> Result<(), ExecutionError> {
+fn drop_children(unit: &mut WorkingItem, count: usize) -> Result<(), ExecutionError> {
     let path = unit.path;
     let ItemLeaf::Unit { leaf, .. } = &mut unit.leaf else { return Err(ReadError::Tree(path).into()) };
     let count = u32::try_from(count).unwrap_or(u32::MAX);

@@ -6,8 +6,10 @@ mod pack;
 mod product;
 mod unit;
 
+#[doc(hidden)]
+pub use crate::compat::in_table::*;
 pub use lot::{LOT, LotColumn, lot_cell};
-pub use market::{MARKET, MarketRow, goes_forward};
+pub use market::{MARKET, RestrictionRow, goes_forward};
 pub use pack::{PACK, pack_cell};
 pub use product::{PRODUCT, ProductColumn, product_cell};
 pub use unit::{UNIT, unit_cell};
@@ -17,7 +19,7 @@ use medproof_core::leaf::State;
 /// A state table entry: the result of an action in a given state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Cell {
+pub enum TableCell {
     /// `×`: refused with the state's code.
     Refused,
     /// `=`: allowed, and the state is unchanged.
@@ -43,7 +45,7 @@ pub enum Cell {
     Yes,
 }
 
-impl Cell {
+impl TableCell {
     /// Returns the cell's notation in `docs/events.md`.
     pub fn notation(self) -> String {
         match self {
@@ -66,7 +68,7 @@ impl Cell {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(usize)]
 #[non_exhaustive]
-pub enum Column {
+pub enum ItemColumn {
     /// Adding a pack alias (601).
     Alias,
     /// Being the target unit of an aggregation (700).
@@ -118,36 +120,36 @@ pub enum Column {
 }
 
 /// Looks up a cell by state and column index. A missing row or column means refused.
-fn find<const N: usize>(rows: &[(State, [Cell; N])], state: State, index: Option<usize>) -> Cell {
+fn find<const N: usize>(rows: &[(State, [TableCell; N])], state: State, index: Option<usize>) -> TableCell {
     let row = rows.iter().find(|(of, _)| *of == state).map(|(_, row)| row);
-    row.zip(index).and_then(|(row, index)| row.get(index)).copied().unwrap_or(Cell::Refused)
+    row.zip(index).and_then(|(row, index)| row.get(index)).copied().unwrap_or(TableCell::Refused)
 }
 
 /// Abbreviations that make the tables in code resemble those in the documentation.
 mod cells {
-    use super::Cell;
+    use super::TableCell;
     use medproof_core::leaf::State;
 
-    pub(super) const X: Cell = Cell::Refused;
-    pub(super) const S: Cell = Cell::Stays;
-    pub(super) const ST: Cell = Cell::StaysUnlessInTransit;
-    pub(super) const SA: Cell = Cell::StaysByAuthority;
-    pub(super) const P: Cell = Cell::Prior;
-    pub(super) const U: Cell = Cell::NothingToUndo;
-    pub(super) const H: Cell = Cell::Hold;
-    pub(super) const NH: Cell = Cell::NoHold;
-    pub(super) const Y: Cell = Cell::Yes;
-    pub(super) const B1: Cell = Cell::Becomes(State::Active);
-    pub(super) const B2: Cell = Cell::Becomes(State::InTransit);
-    pub(super) const B3: Cell = Cell::Becomes(State::PartlyDispensed);
-    pub(super) const B4: Cell = Cell::Becomes(State::Dispensed);
-    pub(super) const B5: Cell = Cell::Becomes(State::Sample);
-    pub(super) const B6: Cell = Cell::Becomes(State::Exported);
-    pub(super) const B7: Cell = Cell::Becomes(State::Locked);
-    pub(super) const B8: Cell = Cell::Becomes(State::Quarantined);
-    pub(super) const B9: Cell = Cell::Becomes(State::Withdrawn);
-    pub(super) const BR: Cell = Cell::Becomes(State::Recalled);
-    pub(super) const BS: Cell = Cell::Becomes(State::Stolen);
-    pub(super) const BD: Cell = Cell::Becomes(State::Destroyed);
-    pub(super) const DA: Cell = Cell::BecomesByAuthority(State::Destroyed);
+    pub(super) const X: TableCell = TableCell::Refused;
+    pub(super) const S: TableCell = TableCell::Stays;
+    pub(super) const ST: TableCell = TableCell::StaysUnlessInTransit;
+    pub(super) const SA: TableCell = TableCell::StaysByAuthority;
+    pub(super) const P: TableCell = TableCell::Prior;
+    pub(super) const U: TableCell = TableCell::NothingToUndo;
+    pub(super) const H: TableCell = TableCell::Hold;
+    pub(super) const NH: TableCell = TableCell::NoHold;
+    pub(super) const Y: TableCell = TableCell::Yes;
+    pub(super) const B1: TableCell = TableCell::Becomes(State::Active);
+    pub(super) const B2: TableCell = TableCell::Becomes(State::InTransit);
+    pub(super) const B3: TableCell = TableCell::Becomes(State::PartlyDispensed);
+    pub(super) const B4: TableCell = TableCell::Becomes(State::Dispensed);
+    pub(super) const B5: TableCell = TableCell::Becomes(State::Sample);
+    pub(super) const B6: TableCell = TableCell::Becomes(State::Exported);
+    pub(super) const B7: TableCell = TableCell::Becomes(State::Locked);
+    pub(super) const B8: TableCell = TableCell::Becomes(State::Quarantined);
+    pub(super) const B9: TableCell = TableCell::Becomes(State::Withdrawn);
+    pub(super) const BR: TableCell = TableCell::Becomes(State::Recalled);
+    pub(super) const BS: TableCell = TableCell::Becomes(State::Stolen);
+    pub(super) const BD: TableCell = TableCell::Becomes(State::Destroyed);
+    pub(super) const DA: TableCell = TableCell::BecomesByAuthority(State::Destroyed);
 }

@@ -1,11 +1,11 @@
 //! Section 6.1: packs.
 
-use super::{Cell, Column, cells::*, find};
+use super::{ItemColumn, TableCell, cells::*, find};
 use medproof_core::leaf::State;
 
 /// The pack state table, with one row per possible state.
 #[rustfmt::skip]
-pub const PACK: [(State, [Cell; 21]); 10] = [
+pub const PACK: [(State, [TableCell; 21]); 10] = [
     //                        601   700c  701c  900   901   902   903   904   905   1000  1001  1002  1003  1004  1005  1006  1100  1101  1102  1103  1200
     (State::Active,          [S,    S,    S,    B2,   X,    B2,   X,    S,    S,    B4,   B3,   B5,   B6,   BD,   BS,   U,    H,    NH,   H,    NH,   H]),
     (State::InTransit,       [X,    X,    X,    X,    B1,   B2,   B1,   X,    X,    X,    X,    X,    X,    X,    BS,   U,    H,    NH,   H,    NH,   H]),
@@ -20,13 +20,13 @@ pub const PACK: [(State, [Cell; 21]); 10] = [
 ];
 
 /// Returns the cell for a pack in `state`.
-pub fn pack_cell(state: State, column: Column) -> Cell {
+pub fn pack_cell(state: State, column: ItemColumn) -> TableCell {
     let index = match column {
-        Column::Alias => Some(0),
-        Column::AggregateChild => Some(1),
-        Column::DisaggregateChild => Some(2),
-        Column::AggregateParent | Column::DisaggregateParent | Column::Dissolve => None,
-        later => (later as usize).checked_sub(Column::Ship as usize).map(|index| index + 3),
+        ItemColumn::Alias => Some(0),
+        ItemColumn::AggregateChild => Some(1),
+        ItemColumn::DisaggregateChild => Some(2),
+        ItemColumn::AggregateParent | ItemColumn::DisaggregateParent | ItemColumn::Dissolve => None,
+        later => (later as usize).checked_sub(ItemColumn::Ship as usize).map(|index| index + 3),
     };
     find(&PACK, state, index)
 }

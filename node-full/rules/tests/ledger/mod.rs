@@ -24,10 +24,10 @@ use medproof_core::{
     validators::{Validator, ValidatorSet},
 };
 use medproof_rules::{
-    AppliedEvent, Changes, Effect, ExecutionError, Executor, ItemName, ReadError, Refusal, State,
+    AppliedEvent, BlockExecutor, Effect, ExecutionError, ItemId, ReadError, Refusal, State, StateChanges,
     body::{
-        Act, Body, Capacity, EventSalt, Items, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Receive, Ship,
-        Site, approval_message,
+        Act, Capacity, EventBody, EventItems, EventSalt, ItemsAtSite, LotRelease, PackRegister, ProductRegister,
+        Receive, Ship, SiteId, approval_message,
     },
 };
 use std::{collections::BTreeMap, num::NonZeroU16};
@@ -48,16 +48,16 @@ pub const CLINIC: u32 = 6;
 pub const ALL_ROLES: u32 = 7;
 
 /// The default site for events.
-pub const SITE: Site = Site(4_012_345_000_009);
+pub const SITE: SiteId = SiteId(4_012_345_000_009);
 
 /// The test ledger's leaves, clock and index.
 #[derive(Clone)]
-pub struct Ledger {
+pub struct TestLedger {
     pub chain_id: Digest,
     pub values: BTreeMap<Path, Vec<u8>>,
     /// Header time of the next event.
     pub now: UnixMillis,
-    pub index: Index,
+    pub index: EffectIndex,
     pub validators: Vec<SigningKey>,
     pub set: ValidatorSet,
     /// The last number used by each member in lane 0.
@@ -68,21 +68,21 @@ pub struct Ledger {
 
 /// An index built only from effects.
 #[derive(Clone, Default)]
-pub struct Index {
-    pub held: BTreeMap<ItemName, (MemberId, EventSalt)>,
-    pub undo: BTreeMap<ItemName, EventSalt>,
+pub struct EffectIndex {
+    pub held: BTreeMap<ItemId, (MemberId, EventSalt)>,
+    pub undo: BTreeMap<ItemId, EventSalt>,
     pub packs: BTreeMap<PackId, (Lot, Pack)>,
     pub units: BTreeMap<Parent, Unit>,
-    pub chains: BTreeMap<ItemName, Vec<Step>>,
+    pub chains: BTreeMap<ItemId, Vec<Step>>,
 }
 
-impl State for Ledger {
+impl State for TestLedger {
     fn value(&self, path: &Path) -> Result<Option<Vec<u8>>, ReadError> {
         Ok(self.values.get(path).cloned())
     }
 }
 
-impl Ledger {
+impl TestLedger {
     /// Creates a chain with members 1 to 5 in roles 1 to 5, a second hospital, and a member with all roles.
     pub fn new() -> Self {
         let mut validators: Vec<SigningKey> = (0..4).map(|n| signing_key(&format!("validator {n}"))).collect();
@@ -104,7 +104,7 @@ impl Ledger {
             chain_id: genesis.chain_id(),
             values,
             now: UnixMillis(GENESIS_MS + 1_000),
-            index: Index::default(),
+            index: EffectIndex::default(),
             validators,
             set,
             counters: BTreeMap::new(),
@@ -117,10 +117,10 @@ impl Ledger {
     /// 30 units.
     pub fn stocked(serials: &[&str]) -> Self {
         let mut ledger = Self::new();
-        ledger.ok(MANUFACTURER, register_product(1, Some(LIMITS)));
-        ledger.ok(MANUFACTURER, release_lot(1, "L1", ledger.today().0 + 365));
+        ledger.apply_ok(MANUFACTURER, register_product(1, Some(LIMITS)));
+        ledger.apply_ok(MANUFACTURER, release_lot(1, "L1", ledger.today().0 + 365));
         if !serials.is_empty() {
-            ledger.ok(MANUFACTURER, register_packs(1, "L1", serials));
+            ledger.apply_ok(MANUFACTURER, register_packs(1, "L1", serials));
         }
         ledger
     }
@@ -135,9 +135,9 @@ impl Ledger {
     /// Ships packs of product 1 from the manufacturer to `member`, who receives them.
     pub fn deliver(&mut self, member: u32, serials: &[&str]) {
         let items = self.held(serials);
-        self.ok(MANUFACTURER, ship_to(member, items));
+        self.apply_ok(MANUFACTURER, ship_to(member, items));
         let items = self.held(serials);
-        self.ok(member, receive(items));
+        self.apply_ok(member, receive(items));
     }
 
     pub fn today(&self) -> Day {
@@ -159,43 +159,45 @@ impl Ledger {
     }
 
     /// Returns packs of product 1 with their holder salts.
-    pub fn held(&self, serials: &[&str]) -> Items {
+    pub fn held(&self, serials: &[&str]) -> EventItems {
         let add =
-            |items: Items, serial: &&str| items.pack(pack(1, serial), self.salt(&ItemName::Pack(pack(1, serial))));
-        serials.iter().fold(Items::new(Capacity::Holder), add)
+            |items: EventItems, serial: &&str| items.pack(pack(1, serial), self.salt(&ItemId::Pack(pack(1, serial))));
+        serials.iter().fold(EventItems::new(Capacity::Holder), add)
     }
 
     /// Returns packs of product 1 with their undo salts.
-    pub fn undoable(&self, serials: &[&str]) -> Items {
-        let undo = |serial: &&str| self.index.undo.get(&ItemName::Pack(pack(1, serial))).copied();
+    pub fn undoable(&self, serials: &[&str]) -> EventItems {
+        let undo = |serial: &&str| self.index.undo.get(&ItemId::Pack(pack(1, serial))).copied();
         let salt = |serial: &&str| undo(serial).unwrap_or(EventSalt([9; 32]));
-        serials.iter().fold(Items::new(Capacity::Shipper), |items, serial| items.pack(pack(1, serial), salt(serial)))
+        serials
+            .iter()
+            .fold(EventItems::new(Capacity::Shipper), |items, serial| items.pack(pack(1, serial), salt(serial)))
     }
 
     /// Returns packs of product 1 without salts.
-    pub fn unsalted(&self, capacity: Capacity, serials: &[&str]) -> Items {
-        serials.iter().fold(Items::new(capacity), |items, serial| items.pack(pack(1, serial), None))
+    pub fn unsalted(&self, capacity: Capacity, serials: &[&str]) -> EventItems {
+        serials.iter().fold(EventItems::new(capacity), |items, serial| items.pack(pack(1, serial), None))
     }
 
     /// Returns a unit with its holder salt.
-    pub fn held_unit(&self, unit: Parent) -> Items {
-        Items::new(Capacity::Holder).unit(unit, self.salt(&ItemName::Unit(unit)))
+    pub fn held_unit(&self, unit: Parent) -> EventItems {
+        EventItems::new(Capacity::Holder).unit(unit, self.salt(&ItemId::Unit(unit)))
     }
 
     /// Returns the salt that opens an item's holder commitment: its own, or that of its outermost unit.
-    pub fn salt(&self, item: &ItemName) -> EventSalt {
+    pub fn salt(&self, item: &ItemId) -> EventSalt {
         let inside = match item {
-            ItemName::Pack(pack) => self.index.packs.get(pack).and_then(|(_, leaf)| match leaf.place {
+            ItemId::Pack(pack) => self.index.packs.get(pack).and_then(|(_, leaf)| match leaf.place {
                 Place::Inside(parent) => Some(parent),
                 Place::Holder(_) => None,
             }),
-            ItemName::Unit(unit) => self.index.units.get(unit).and_then(|leaf| match leaf.place {
+            ItemId::Unit(unit) => self.index.units.get(unit).and_then(|leaf| match leaf.place {
                 UnitPlace::Inside(parent) => Some(parent),
                 _ => None,
             }),
         };
         match inside {
-            Some(parent) => self.salt(&ItemName::Unit(parent)),
+            Some(parent) => self.salt(&ItemId::Unit(parent)),
             None => self.index.held.get(item).map_or(EventSalt([8; 32]), |(_, salt)| *salt),
         }
     }
@@ -223,7 +225,7 @@ impl Ledger {
 
     /// Applies one event in its own block.
     pub fn apply(&mut self, event: &Event) -> Result<AppliedEvent, Refusal> {
-        let mut executor = Executor::new(self.chain_id, &*self, self.now);
+        let mut executor = BlockExecutor::new(self.chain_id, &*self, self.now);
         let applied = match executor.apply(event) {
             Ok(applied) => applied,
             Err(ExecutionError::Refused(refusal)) => {
@@ -242,20 +244,20 @@ impl Ledger {
     /// Signs an action by `member`. Returns the event and the length of its body.
     pub fn prepare(&mut self, member: u32, act: Act) -> (Event, usize) {
         let head = self.head(member, member as u8, &act);
-        let body = Body::new(Digest::ZERO, act).to_bytes();
+        let body = EventBody::new(Digest::ZERO, act).to_bytes();
         let len_bytes = body.len();
         (sign(head, body, &signing_key(&format!("member {member}"))), len_bytes)
     }
 
     /// Executes an event without committing it. Returns its changes and effects.
-    pub fn execute(&self, event: &Event) -> (Changes, Vec<Effect>) {
-        let mut executor = Executor::new(self.chain_id, self, self.now);
+    pub fn execute(&self, event: &Event) -> (StateChanges, Vec<Effect>) {
+        let mut executor = BlockExecutor::new(self.chain_id, self, self.now);
         let applied = executor.apply(event).expect("the event is accepted");
         (executor.finish(), applied.effects)
     }
 
     /// Commits the result of [`Self::execute`].
-    pub fn commit(&mut self, (changes, effects): (Changes, Vec<Effect>)) {
+    pub fn commit(&mut self, (changes, effects): (StateChanges, Vec<Effect>)) {
         for (path, value) in changes.leaves {
             match value {
                 Some(value) => self.values.insert(path, value),
@@ -277,29 +279,29 @@ impl Ledger {
 
     /// Applies an action by `member` in `role`.
     pub fn act_as(&mut self, member: u32, role: u8, act: Act) -> Result<AppliedEvent, Refusal> {
-        self.send(member, role, Body::new(Digest::ZERO, act))
+        self.send(member, role, EventBody::new(Digest::ZERO, act))
     }
 
     /// Signs and applies an event with the given body.
-    pub fn send(&mut self, member: u32, role: u8, body: Body) -> Result<AppliedEvent, Refusal> {
+    pub fn send(&mut self, member: u32, role: u8, body: EventBody) -> Result<AppliedEvent, Refusal> {
         let head = self.head(member, role, &body.act);
         self.apply(&sign(head, body.to_bytes(), &signing_key(&format!("member {member}"))))
     }
 
     /// Applies an action and panics if it is refused.
-    pub fn ok(&mut self, member: u32, act: Act) -> AppliedEvent {
+    pub fn apply_ok(&mut self, member: u32, act: Act) -> AppliedEvent {
         let kind = act.kind();
         self.act(member, act).unwrap_or_else(|refusal| panic!("{kind:?} of member {member}: {refusal}"))
     }
 
     /// Returns the refusal code of an action and panics if it is accepted.
-    pub fn refused(&mut self, member: u32, act: Act) -> &'static str {
+    pub fn refusal_code(&mut self, member: u32, act: Act) -> &'static str {
         let kind = act.kind();
         self.act(member, act).err().unwrap_or_else(|| panic!("{kind:?} of member {member} is accepted")).code()
     }
 
     /// Applies an action approved by the first `signers` validators. `put` inserts the approval into the action.
-    pub fn approved(
+    pub fn apply_approved(
         &mut self,
         member: u32,
         role: u8,
@@ -308,13 +310,13 @@ impl Ledger {
         put: impl FnOnce(&mut Act, medproof_rules::body::Approval, &[u8]),
     ) -> Result<AppliedEvent, Refusal> {
         let head = self.head(member, role, &act);
-        let message = approval_message(&head, &Body::new(Digest::ZERO, act.clone()));
+        let message = approval_message(&head, &EventBody::new(Digest::ZERO, act.clone()));
         let signatures: Vec<_> =
             (0..).zip(&self.validators[..signers]).map(|(n, key)| (n, signature(key, &message))).collect();
         let len = self.set.validators().len() as u16;
         let signers = medproof_core::certificate::Signers::new(len, &signatures).expect("ascending places");
         put(&mut act, medproof_rules::body::Approval { set: self.set.clone(), signers }, &message);
-        let body = Body::new(Digest::ZERO, act).to_bytes();
+        let body = EventBody::new(Digest::ZERO, act).to_bytes();
         self.apply(&sign(head, body, &signing_key(&format!("member {member}"))))
     }
 
@@ -372,11 +374,11 @@ impl Ledger {
         for (name, steps) in &self.index.chains {
             let replayed = Chain(steps.clone()).replay();
             let at_leaf = match name {
-                ItemName::Pack(pack) => match self.leaf(self.paths().pack(pack)) {
+                ItemId::Pack(pack) => match self.leaf(self.paths().pack(pack)) {
                     Some(Leaf::Pack(leaf)) => Custody { events: leaf.events, hash: leaf.custody },
                     other => panic!("{pack:?}: {other:?}"),
                 },
-                ItemName::Unit(unit) => {
+                ItemId::Unit(unit) => {
                     let leaf = self.unit(*unit);
                     Custody { events: leaf.events, hash: leaf.custody }
                 }
@@ -386,12 +388,12 @@ impl Ledger {
     }
 }
 
-impl Index {
+impl EffectIndex {
     fn apply(&mut self, effects: &[Effect]) {
         for effect in effects {
             match effect {
                 Effect::Pack(effect) => {
-                    let name = ItemName::Pack(effect.pack.clone());
+                    let name = ItemId::Pack(effect.pack.clone());
                     if effect.before.is_none() {
                         self.chains.remove(&name);
                     }
@@ -399,7 +401,7 @@ impl Index {
                     self.packs.insert(effect.pack.clone(), (effect.lot.clone(), effect.after.clone()));
                 }
                 Effect::Unit(effect) => {
-                    self.note(&ItemName::Unit(effect.unit), effect.held, effect.undo, &effect.steps);
+                    self.note(&ItemId::Unit(effect.unit), effect.held, effect.undo, &effect.steps);
                     self.units.insert(effect.unit, effect.after.clone());
                 }
                 _ => {}
@@ -409,7 +411,7 @@ impl Index {
 
     fn note(
         &mut self,
-        name: &ItemName,
+        name: &ItemId,
         held: Option<medproof_rules::NewHolder>,
         undo: Option<EventSalt>,
         steps: &[Step],
@@ -442,15 +444,15 @@ pub fn register_packs(number: u32, lot: &str, serials: &[&str]) -> Act {
     Act::PackRegister(PackRegister { product: product(number), lot: lot_name(lot), quantity, serials })
 }
 
-pub fn ship_to(member: u32, items: Items) -> Act {
+pub fn ship_to(member: u32, items: EventItems) -> Act {
     Act::Ship(Ship { consignee: MemberId(member), site: SITE, trade: None, items })
 }
 
-pub fn receive(items: Items) -> Act {
+pub fn receive(items: EventItems) -> Act {
     Act::Receive(Receive { site: SITE, trade: None, items })
 }
 
-pub fn at_site(items: Items) -> ItemsAtSite {
+pub fn at_site(items: EventItems) -> ItemsAtSite {
     ItemsAtSite { site: SITE, items }
 }
 

@@ -2,7 +2,7 @@
 
 use super::CodeCoverage;
 use crate::ledger::{
-    ALL_ROLES, CLINIC, DAY_MS, HOSPITAL, Ledger, MANUFACTURER, PHARMACY, REGULATOR, WHOLESALER, member_info,
+    ALL_ROLES, CLINIC, DAY_MS, HOSPITAL, MANUFACTURER, PHARMACY, REGULATOR, TestLedger, WHOLESALER, member_info,
     public_key, registration, set_of, sign, signature, signing_key,
 };
 use medproof_core::{
@@ -17,13 +17,13 @@ use medproof_core::{
 use medproof_rules::{
     RULES_VERSION,
     body::{
-        Act, Approval, Body, KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, MemberAdmit, MemberChange,
+        Act, Approval, EventBody, KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, MemberAdmit, MemberChange,
         MemberReason, MemberRoles, MemberStatusChange, NewKey, ParametersChange, RulesVersion, ValidatorsChange,
         approval_message, approval_of,
     },
 };
 
-fn admission(ledger: &Ledger, member: u32, roles: u16) -> MemberAdmit {
+fn admission(ledger: &TestLedger, member: u32, roles: u16) -> MemberAdmit {
     let key = signing_key(&format!("member {member}"));
     MemberAdmit {
         member: MemberId(member),
@@ -36,39 +36,43 @@ fn admission(ledger: &Ledger, member: u32, roles: u16) -> MemberAdmit {
 }
 
 pub(super) fn members(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::new();
-    let admit = |ledger: &Ledger, member, roles| Act::MemberAdmit(admission(ledger, member, roles));
+    let mut ledger = TestLedger::new();
+    let admit = |ledger: &TestLedger, member, roles| Act::MemberAdmit(admission(ledger, member, roles));
     let present = admit(&ledger, HOSPITAL, 8);
-    coverage.expect_code("rules.member.present", ledger.refused(REGULATOR, present));
+    coverage.expect_code("rules.member.present", ledger.refusal_code(REGULATOR, present));
     for roles in [0, 32] {
         let act = admit(&ledger, 20, roles);
-        coverage.expect_code("rules.member.roles", ledger.refused(REGULATOR, act));
+        coverage.expect_code("rules.member.roles", ledger.refusal_code(REGULATOR, act));
     }
     let stolen = MemberAdmit { key_signature: Signature([0; 64]), ..admission(&ledger, 20, 8) };
-    coverage.expect_code("rules.key.refused", ledger.refused(REGULATOR, Act::MemberAdmit(stolen)));
+    coverage.expect_code("rules.key.refused", ledger.refusal_code(REGULATOR, Act::MemberAdmit(stolen)));
     let act = admit(&ledger, 20, 8);
-    coverage.expect_code("rules.event.sender", ledger.refused(HOSPITAL, act.clone()));
-    ledger.ok(REGULATOR, act);
+    coverage.expect_code("rules.event.sender", ledger.refusal_code(HOSPITAL, act.clone()));
+    ledger.apply_ok(REGULATOR, act);
     assert!(ledger.act_as(20, 4, Act::MemberChange(change(20))).is_ok(), "the new member acts");
 
-    coverage.expect_code("rules.member.other", ledger.refused(HOSPITAL, Act::MemberChange(change(20))));
-    ledger.ok(REGULATOR, Act::MemberChange(change(20)));
-    coverage.expect_code("rules.member.absent", ledger.refused(REGULATOR, Act::MemberChange(change(21))));
-    let standing =
+    coverage.expect_code("rules.member.other", ledger.refusal_code(HOSPITAL, Act::MemberChange(change(20))));
+    ledger.apply_ok(REGULATOR, Act::MemberChange(change(20)));
+    coverage.expect_code("rules.member.absent", ledger.refusal_code(REGULATOR, Act::MemberChange(change(21))));
+    let status_change =
         |member| MemberStatusChange { member: MemberId(member), reason: MemberReason::OwnWish, approval: None };
-    coverage.expect_code("rules.member.not-suspended", ledger.refused(REGULATOR, Act::MemberResume(standing(20))));
-    ledger.ok(REGULATOR, Act::MemberSuspend(standing(20)));
-    coverage.expect_code("rules.member.suspended", ledger.refused(REGULATOR, Act::MemberSuspend(standing(20))));
-    ledger.ok(REGULATOR, Act::MemberResume(standing(20)));
+    coverage.expect_code(
+        "rules.member.not-suspended",
+        ledger.refusal_code(REGULATOR, Act::MemberResume(status_change(20))),
+    );
+    ledger.apply_ok(REGULATOR, Act::MemberSuspend(status_change(20)));
+    coverage
+        .expect_code("rules.member.suspended", ledger.refusal_code(REGULATOR, Act::MemberSuspend(status_change(20))));
+    ledger.apply_ok(REGULATOR, Act::MemberResume(status_change(20)));
     let roles = MemberRoles { member: MemberId(20), roles: 16, approval: None };
     let unknown = MemberRoles { roles: 64, ..roles.clone() };
-    coverage.expect_code("rules.member.roles", ledger.refused(REGULATOR, Act::MemberRoles(unknown)));
-    ledger.ok(REGULATOR, Act::MemberRoles(roles.clone()));
-    let exclude = Act::MemberExclude(standing(20));
-    coverage.expect_code("rules.governance.approval", ledger.refused(REGULATOR, exclude.clone()));
-    ledger.approved(PHARMACY, 5, exclude.clone(), 3, set_approval).expect("approved");
-    for act in [Act::MemberResume(standing(20)), exclude, Act::MemberRoles(roles)] {
-        coverage.expect_code("rules.member.excluded", ledger.refused(REGULATOR, act));
+    coverage.expect_code("rules.member.roles", ledger.refusal_code(REGULATOR, Act::MemberRoles(unknown)));
+    ledger.apply_ok(REGULATOR, Act::MemberRoles(roles.clone()));
+    let exclude = Act::MemberExclude(status_change(20));
+    coverage.expect_code("rules.governance.approval", ledger.refusal_code(REGULATOR, exclude.clone()));
+    ledger.apply_approved(PHARMACY, 5, exclude.clone(), 3, set_approval).expect("approved");
+    for act in [Act::MemberResume(status_change(20)), exclude, Act::MemberRoles(roles)] {
+        coverage.expect_code("rules.member.excluded", ledger.refusal_code(REGULATOR, act));
     }
 }
 
@@ -79,39 +83,39 @@ fn change(member: u32) -> MemberChange {
 pub(super) fn last_key(coverage: &mut CodeCoverage) {
     let (member, number) = (MemberId(HOSPITAL), KeyNumber(1));
     let under = |version| {
-        let mut ledger = Ledger::new();
+        let mut ledger = TestLedger::new();
         ledger.force_rules(version);
         ledger
     };
-    let second = |ledger: &Ledger, valid_from| {
+    let second = |ledger: &TestLedger, valid_from| {
         let key = signing_key("hospital key 2");
         let key_signature = registration(&ledger.chain_id, HOSPITAL, 2, &key);
         NewKey { member, key: public_key(&key), key_signature, valid_from: UnixMillis(valid_from) }
     };
     let revoke = Act::KeyRevoke(KeyRevoke { member, number, approval: None });
-    under(2).ok(HOSPITAL, revoke.clone());
+    under(2).apply_ok(HOSPITAL, revoke.clone());
     let mut ledger = under(3);
-    coverage.expect_code("rules.key.last", ledger.refused(HOSPITAL, revoke.clone()));
+    coverage.expect_code("rules.key.last", ledger.refusal_code(HOSPITAL, revoke.clone()));
     // A key that becomes valid only tomorrow cannot replace it.
     let new = second(&ledger, ledger.now.0 + DAY_MS);
     coverage.expect_code(
         "rules.key.last",
-        ledger.refused(HOSPITAL, Act::KeyRotate(KeyRotate { new: new.clone(), old: number })),
+        ledger.refusal_code(HOSPITAL, Act::KeyRotate(KeyRotate { new: new.clone(), old: number })),
     );
-    ledger.ok(HOSPITAL, Act::KeyRegister(KeyRegister { new, approval: None }));
-    coverage.expect_code("rules.key.last", ledger.refused(HOSPITAL, revoke.clone()));
+    ledger.apply_ok(HOSPITAL, Act::KeyRegister(KeyRegister { new, approval: None }));
+    coverage.expect_code("rules.key.last", ledger.refusal_code(HOSPITAL, revoke.clone()));
     ledger.pass_days(1);
-    ledger.ok(HOSPITAL, revoke.clone());
-    under(3).ok(HOSPITAL, Act::KeyRotate(KeyRotate { new: second(&ledger, 0), old: number }));
+    ledger.apply_ok(HOSPITAL, revoke.clone());
+    under(3).apply_ok(HOSPITAL, Act::KeyRotate(KeyRotate { new: second(&ledger, 0), old: number }));
     let since = under(3).now;
-    under(3).ok(HOSPITAL, Act::KeyCompromised(KeyCompromised { member, number, since, approval: None }));
+    under(3).apply_ok(HOSPITAL, Act::KeyCompromised(KeyCompromised { member, number, since, approval: None }));
     for (sender, role) in [(HOSPITAL, 4), (REGULATOR, 1)] {
-        under(3).approved(sender, role, revoke.clone(), 3, set_approval).expect("approved");
+        under(3).apply_approved(sender, role, revoke.clone(), 3, set_approval).expect("approved");
     }
 }
 
 pub(super) fn keys(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::new();
+    let mut ledger = TestLedger::new();
     let chain_id = ledger.chain_id;
     let key = |number: u16, valid_from| {
         let key = signing_key(&format!("hospital key {number}"));
@@ -119,38 +123,41 @@ pub(super) fn keys(coverage: &mut CodeCoverage) {
         NewKey { member: MemberId(HOSPITAL), key: public_key(&key), key_signature, valid_from: UnixMillis(valid_from) }
     };
     let register = |new| Act::KeyRegister(KeyRegister { new, approval: None });
-    coverage.expect_code("rules.governance.approval", ledger.refused(CLINIC, register(key(2, 0))));
-    coverage.expect_code("rules.key.refused", ledger.refused(HOSPITAL, register(key(3, 0))));
-    coverage.expect_code("rules.key.time", ledger.refused(HOSPITAL, register(key(2, 5))));
+    coverage.expect_code("rules.governance.approval", ledger.refusal_code(CLINIC, register(key(2, 0))));
+    coverage.expect_code("rules.key.refused", ledger.refusal_code(HOSPITAL, register(key(3, 0))));
+    coverage.expect_code("rules.key.time", ledger.refusal_code(HOSPITAL, register(key(2, 5))));
     let rotate = |new, old| Act::KeyRotate(KeyRotate { new, old: KeyNumber(old) });
-    coverage.expect_code("rules.member.other", ledger.refused(REGULATOR, rotate(key(2, 0), 1)));
-    coverage.expect_code("rules.key.absent", ledger.refused(HOSPITAL, rotate(key(2, 0), 9)));
+    coverage.expect_code("rules.member.other", ledger.refusal_code(REGULATOR, rotate(key(2, 0), 1)));
+    coverage.expect_code("rules.key.absent", ledger.refusal_code(HOSPITAL, rotate(key(2, 0), 9)));
     let later = ledger.now.0 + 1;
-    ledger.ok(HOSPITAL, register(key(2, later)));
+    ledger.apply_ok(HOSPITAL, register(key(2, later)));
     let revoke =
         |number| Act::KeyRevoke(KeyRevoke { member: MemberId(HOSPITAL), number: KeyNumber(number), approval: None });
-    ledger.ok(HOSPITAL, revoke(2));
-    coverage.expect_code("rules.key.revoked", ledger.refused(HOSPITAL, revoke(2)));
-    coverage.expect_code("rules.key.revoked", ledger.refused(HOSPITAL, rotate(key(3, 0), 2)));
+    ledger.apply_ok(HOSPITAL, revoke(2));
+    coverage.expect_code("rules.key.revoked", ledger.refusal_code(HOSPITAL, revoke(2)));
+    coverage.expect_code("rules.key.revoked", ledger.refusal_code(HOSPITAL, rotate(key(3, 0), 2)));
     let compromised = |since| {
         let (member, number) = (MemberId(HOSPITAL), KeyNumber(2));
         Act::KeyCompromised(KeyCompromised { member, number, since: UnixMillis(since), approval: None })
     };
     let now = ledger.now.0;
-    coverage.expect_code("rules.key.time", ledger.refused(HOSPITAL, compromised(now + 1)));
-    coverage.expect_code("rules.key.time", ledger.refused(HOSPITAL, compromised(0)));
-    ledger.ok(HOSPITAL, compromised(now));
-    coverage.expect_code("rules.key.time", ledger.refused(HOSPITAL, compromised(now)));
+    coverage.expect_code("rules.key.time", ledger.refusal_code(HOSPITAL, compromised(now + 1)));
+    coverage.expect_code("rules.key.time", ledger.refusal_code(HOSPITAL, compromised(0)));
+    ledger.apply_ok(HOSPITAL, compromised(now));
+    coverage.expect_code("rules.key.time", ledger.refusal_code(HOSPITAL, compromised(now)));
     // Otherwise a stolen key could invalidate everything that was ever released with it.
     let week = now - 7 * DAY_MS;
     for since in [1, week - 1] {
-        coverage.expect_code("rules.governance.approval", ledger.refused(HOSPITAL, compromised(since)));
+        coverage.expect_code("rules.governance.approval", ledger.refusal_code(HOSPITAL, compromised(since)));
     }
-    coverage
-        .expect_refusal("rules.governance.approval", ledger.approved(HOSPITAL, 4, compromised(week), 3, set_approval));
-    ledger.ok(HOSPITAL, compromised(week));
-    ledger.approved(HOSPITAL, 4, compromised(2), 3, set_approval).expect("approved");
-    let at = |ledger: &Ledger, number| match ledger.leaf(ledger.paths().key(MemberId(HOSPITAL), KeyNumber(number))) {
+    coverage.expect_refusal(
+        "rules.governance.approval",
+        ledger.apply_approved(HOSPITAL, 4, compromised(week), 3, set_approval),
+    );
+    ledger.apply_ok(HOSPITAL, compromised(week));
+    ledger.apply_approved(HOSPITAL, 4, compromised(2), 3, set_approval).expect("approved");
+    let at = |ledger: &TestLedger, number| match ledger.leaf(ledger.paths().key(MemberId(HOSPITAL), KeyNumber(number)))
+    {
         Some(Leaf::Key(leaf)) => leaf,
         other => panic!("{other:?}"),
     };
@@ -159,11 +166,11 @@ pub(super) fn keys(coverage: &mut CodeCoverage) {
     assert_eq!(marked.compromised_since, Some(UnixMillis(2)));
     // Marking a key as compromised also revokes it.
     let mut unrevoked = ledger.clone();
-    unrevoked.ok(HOSPITAL, register(key(3, 0)));
+    unrevoked.apply_ok(HOSPITAL, register(key(3, 0)));
     assert_eq!((at(&unrevoked, 3).valid_from, at(&unrevoked, 3).revoked_at), (unrevoked.now, None));
     unrevoked.now.0 += 5;
     let (member, number, since) = (MemberId(HOSPITAL), KeyNumber(3), UnixMillis(now));
-    unrevoked.ok(HOSPITAL, Act::KeyCompromised(KeyCompromised { member, number, since, approval: None }));
+    unrevoked.apply_ok(HOSPITAL, Act::KeyCompromised(KeyCompromised { member, number, since, approval: None }));
     assert_eq!(at(&unrevoked, 3).revoked_at, Some(unrevoked.now));
     // Changing another member's keys requires an approval. Changing one's own must not have one.
     let mut robbed = ledger.clone();
@@ -174,30 +181,34 @@ pub(super) fn keys(coverage: &mut CodeCoverage) {
         approval: None,
     });
     for act in [register(key(3, 0)), revoke(1), marked] {
-        coverage.expect_code("rules.governance.approval", robbed.refused(REGULATOR, act.clone()));
-        coverage
-            .expect_refusal("rules.governance.approval", robbed.approved(HOSPITAL, 4, act.clone(), 3, set_approval));
-        coverage.expect_refusal("rules.governance.power-short", robbed.approved(CLINIC, 4, act, 2, set_approval));
+        coverage.expect_code("rules.governance.approval", robbed.refusal_code(REGULATOR, act.clone()));
+        coverage.expect_refusal(
+            "rules.governance.approval",
+            robbed.apply_approved(HOSPITAL, 4, act.clone(), 3, set_approval),
+        );
+        coverage.expect_refusal("rules.governance.power-short", robbed.apply_approved(CLINIC, 4, act, 2, set_approval));
     }
-    coverage
-        .expect_refusal("rules.governance.power-short", robbed.approved(HOSPITAL, 4, compromised(1), 2, set_approval));
+    coverage.expect_refusal(
+        "rules.governance.power-short",
+        robbed.apply_approved(HOSPITAL, 4, compromised(1), 2, set_approval),
+    );
     // Other errors are reported before the missing approval, so that validators do not sign in vain.
-    coverage.expect_code("rules.key.absent", robbed.refused(CLINIC, revoke(9)));
-    coverage.expect_code("rules.key.refused", robbed.refused(CLINIC, register(key(9, 0))));
-    coverage.expect_code("rules.key.time", robbed.refused(CLINIC, compromised(0)));
-    robbed.approved(CLINIC, 4, revoke(1), 3, set_approval).expect("approved");
-    robbed.approved(REGULATOR, 1, register(key(3, 0)), 3, set_approval).expect("approved");
+    coverage.expect_code("rules.key.absent", robbed.refusal_code(CLINIC, revoke(9)));
+    coverage.expect_code("rules.key.refused", robbed.refusal_code(CLINIC, register(key(9, 0))));
+    coverage.expect_code("rules.key.time", robbed.refusal_code(CLINIC, compromised(0)));
+    robbed.apply_approved(CLINIC, 4, revoke(1), 3, set_approval).expect("approved");
+    robbed.apply_approved(REGULATOR, 1, register(key(3, 0)), 3, set_approval).expect("approved");
     assert!(at(&robbed, 1).revoked_at.is_some() && at(&robbed, 3).revoked_at.is_none());
     // A member may revoke its signing key, which then stops working.
-    ledger.ok(HOSPITAL, rotate(key(3, 0), 1));
-    coverage.expect_code("rules.event.key", ledger.refused(HOSPITAL, revoke(3)));
+    ledger.apply_ok(HOSPITAL, rotate(key(3, 0), 1));
+    coverage.expect_code("rules.event.key", ledger.refusal_code(HOSPITAL, revoke(3)));
 
     let path = ledger.paths().member(MemberId(CLINIC));
     let Some(Leaf::Member(member)) = ledger.leaf(path) else { panic!("a member") };
     let full = leaf::Member { newest_key: KeyNumber(u16::MAX), ..member };
     ledger.values.insert(path, Leaf::Member(full).to_value());
     let full = NewKey { member: MemberId(CLINIC), ..key(2, 0) };
-    coverage.expect_code("rules.key.full", ledger.refused(CLINIC, register(full)));
+    coverage.expect_code("rules.key.full", ledger.refusal_code(CLINIC, register(full)));
 }
 
 fn set_approval(act: &mut Act, approval: Approval, _: &[u8]) {
@@ -205,28 +216,31 @@ fn set_approval(act: &mut Act, approval: Approval, _: &[u8]) {
 }
 
 pub(super) fn approvals(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::new();
+    let mut ledger = TestLedger::new();
     let admit = Act::MemberAdmit(admission(&ledger, 20, 1));
-    coverage.expect_code("rules.governance.approval", ledger.refused(REGULATOR, admit.clone()));
+    coverage.expect_code("rules.governance.approval", ledger.refusal_code(REGULATOR, admit.clone()));
     let present = Act::MemberAdmit(admission(&ledger, HOSPITAL, 1));
-    coverage.expect_code("rules.member.present", ledger.refused(REGULATOR, present));
+    coverage.expect_code("rules.member.present", ledger.refusal_code(REGULATOR, present));
     let not_needed = Act::MemberAdmit(admission(&ledger, 21, 8));
-    coverage.expect_refusal("rules.governance.approval", ledger.approved(REGULATOR, 1, not_needed, 3, set_approval));
     coverage
-        .expect_refusal("rules.governance.power-short", ledger.approved(PHARMACY, 5, admit.clone(), 2, set_approval));
-    let forged = ledger.approved(PHARMACY, 5, admit.clone(), 3, |act, approval, message| {
+        .expect_refusal("rules.governance.approval", ledger.apply_approved(REGULATOR, 1, not_needed, 3, set_approval));
+    coverage.expect_refusal(
+        "rules.governance.power-short",
+        ledger.apply_approved(PHARMACY, 5, admit.clone(), 2, set_approval),
+    );
+    let forged = ledger.apply_approved(PHARMACY, 5, admit.clone(), 3, |act, approval, message| {
         let signatures: Vec<_> =
             approval.signers.iter().map(|(place, _)| (place, signature(&signing_key("x"), message))).collect();
         let signers = Signers::new(4, &signatures).expect("ascending places");
         set_approval(act, Approval { signers, ..approval }, message);
     });
     coverage.expect_refusal("rules.governance.signature", forged);
-    let other_set = ledger.approved(PHARMACY, 5, admit.clone(), 3, |act, approval, message| {
+    let other_set = ledger.apply_approved(PHARMACY, 5, admit.clone(), 3, |act, approval, message| {
         let set = set_of(&[signing_key("a validator of another chain")]);
         set_approval(act, Approval { set, ..approval }, message);
     });
     coverage.expect_refusal("rules.governance.set", other_set);
-    let own_set = ledger.approved(PHARMACY, 5, admit.clone(), 3, |act, _, message| {
+    let own_set = ledger.apply_approved(PHARMACY, 5, admit.clone(), 3, |act, _, message| {
         let key = signing_key("a validator of one's own");
         let signers = Signers::new(1, &[(0, signature(&key, message))]).expect("ascending places");
         set_approval(act, Approval { set: set_of(&[key]), signers }, message);
@@ -234,7 +248,7 @@ pub(super) fn approvals(coverage: &mut CodeCoverage) {
     coverage.expect_refusal("rules.governance.set", own_set);
     // An approval covers its event's number, so it cannot be replayed.
     let mut saved = None;
-    let taken = ledger.approved(PHARMACY, 5, admit.clone(), 3, |act, approval, message| {
+    let taken = ledger.apply_approved(PHARMACY, 5, admit.clone(), 3, |act, approval, message| {
         saved = Some(approval.clone());
         set_approval(act, approval, message);
     });
@@ -243,58 +257,63 @@ pub(super) fn approvals(coverage: &mut CodeCoverage) {
     set_approval(&mut again, saved.expect("an approval"), &[]);
     coverage.expect_refusal("rules.governance.signature", ledger.act(PHARMACY, again));
     // Only the validators can suspend, appoint or remove a regulator.
-    let standing = MemberStatusChange { member: MemberId(REGULATOR), reason: MemberReason::Order, approval: None };
-    coverage.expect_code("rules.governance.approval", ledger.refused(ALL_ROLES, Act::MemberSuspend(standing.clone())));
+    let status_change = MemberStatusChange { member: MemberId(REGULATOR), reason: MemberReason::Order, approval: None };
+    coverage.expect_code(
+        "rules.governance.approval",
+        ledger.refusal_code(ALL_ROLES, Act::MemberSuspend(status_change.clone())),
+    );
     let roles = MemberRoles { member: MemberId(HOSPITAL), roles: 9, approval: None };
-    coverage.expect_code("rules.governance.approval", ledger.refused(REGULATOR, Act::MemberRoles(roles.clone())));
-    ledger.approved(REGULATOR, 1, Act::MemberRoles(roles), 4, set_approval).expect("approved");
-    ledger.approved(HOSPITAL, 4, Act::MemberSuspend(standing), 3, set_approval).expect("approved");
-    coverage.expect_code("rules.event.suspended", ledger.refused(REGULATOR, Act::MemberChange(change(HOSPITAL))));
+    coverage.expect_code("rules.governance.approval", ledger.refusal_code(REGULATOR, Act::MemberRoles(roles.clone())));
+    ledger.apply_approved(REGULATOR, 1, Act::MemberRoles(roles), 4, set_approval).expect("approved");
+    ledger.apply_approved(HOSPITAL, 4, Act::MemberSuspend(status_change), 3, set_approval).expect("approved");
+    coverage.expect_code("rules.event.suspended", ledger.refusal_code(REGULATOR, Act::MemberChange(change(HOSPITAL))));
 }
 
 /// Tests recovery after a stolen regulator key was used to suspend all other members.
 pub(super) fn stolen_key_recovery(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::new();
-    let standing = |member, reason| MemberStatusChange { member: MemberId(member), reason, approval: None };
+    let mut ledger = TestLedger::new();
+    let status_change = |member, reason| MemberStatusChange { member: MemberId(member), reason, approval: None };
     for member in [MANUFACTURER, WHOLESALER, HOSPITAL, PHARMACY, CLINIC] {
-        ledger.ok(REGULATOR, Act::MemberSuspend(standing(member, MemberReason::Order)));
+        ledger.apply_ok(REGULATOR, Act::MemberSuspend(status_change(member, MemberReason::Order)));
     }
-    let suspend_thief = Act::MemberSuspend(standing(REGULATOR, MemberReason::KeyIncident));
-    coverage.expect_code("rules.event.suspended", ledger.refused(HOSPITAL, suspend_thief.clone()));
-    coverage.expect_code("rules.event.suspended", ledger.refused(HOSPITAL, Act::MemberChange(change(HOSPITAL))));
+    let suspend_thief = Act::MemberSuspend(status_change(REGULATOR, MemberReason::KeyIncident));
+    coverage.expect_code("rules.event.suspended", ledger.refusal_code(HOSPITAL, suspend_thief.clone()));
+    coverage.expect_code("rules.event.suspended", ledger.refusal_code(HOSPITAL, Act::MemberChange(change(HOSPITAL))));
     coverage.expect_refusal(
         "rules.governance.power-short",
-        ledger.approved(HOSPITAL, 4, suspend_thief.clone(), 2, set_approval),
+        ledger.apply_approved(HOSPITAL, 4, suspend_thief.clone(), 2, set_approval),
     );
     // An unnecessary approval does not bypass the suspension.
-    let resume = |member| Act::MemberResume(standing(member, MemberReason::OwnWish));
-    coverage
-        .expect_refusal("rules.governance.approval", ledger.approved(HOSPITAL, 4, resume(HOSPITAL), 4, set_approval));
-    ledger.approved(HOSPITAL, 4, suspend_thief, 3, set_approval).expect("a suspended member brings it");
-    coverage.expect_code("rules.event.suspended", ledger.refused(REGULATOR, resume(HOSPITAL)));
+    let resume = |member| Act::MemberResume(status_change(member, MemberReason::OwnWish));
+    coverage.expect_refusal(
+        "rules.governance.approval",
+        ledger.apply_approved(HOSPITAL, 4, resume(HOSPITAL), 4, set_approval),
+    );
+    ledger.apply_approved(HOSPITAL, 4, suspend_thief, 3, set_approval).expect("a suspended member brings it");
+    coverage.expect_code("rules.event.suspended", ledger.refusal_code(REGULATOR, resume(HOSPITAL)));
     // The hospital becomes a regulator and resumes the others.
     let promotion = MemberRoles { member: MemberId(HOSPITAL), roles: 9, approval: None };
-    ledger.approved(CLINIC, 4, Act::MemberRoles(promotion), 3, set_approval).expect("approved");
-    ledger.approved(HOSPITAL, 4, resume(HOSPITAL), 3, set_approval).expect("approved");
+    ledger.apply_approved(CLINIC, 4, Act::MemberRoles(promotion), 3, set_approval).expect("approved");
+    ledger.apply_approved(HOSPITAL, 4, resume(HOSPITAL), 3, set_approval).expect("approved");
     ledger.act_as(HOSPITAL, 1, resume(CLINIC)).expect("the regulator's office");
-    ledger.ok(CLINIC, Act::MemberChange(change(CLINIC)));
-    let excluded = Act::MemberExclude(standing(REGULATOR, MemberReason::KeyIncident));
-    ledger.approved(CLINIC, 4, excluded.clone(), 3, set_approval).expect("approved");
-    coverage.expect_refusal("rules.event.member", ledger.approved(REGULATOR, 1, excluded, 4, set_approval));
+    ledger.apply_ok(CLINIC, Act::MemberChange(change(CLINIC)));
+    let excluded = Act::MemberExclude(status_change(REGULATOR, MemberReason::KeyIncident));
+    ledger.apply_approved(CLINIC, 4, excluded.clone(), 3, set_approval).expect("approved");
+    coverage.expect_refusal("rules.event.member", ledger.apply_approved(REGULATOR, 1, excluded, 4, set_approval));
 }
 
 /// Tests that an approval expires at the time given in the event's head.
 pub(super) fn approval_expiry(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::new();
+    let mut ledger = TestLedger::new();
     let (member, reason) = (MemberId(CLINIC), MemberReason::Order);
     let exclude = Act::MemberExclude(MemberStatusChange { member, reason, approval: None });
     let head = ledger.head(HOSPITAL, 4, &exclude);
-    let message = approval_message(&head, &Body::new(Digest::ZERO, exclude.clone()));
+    let message = approval_message(&head, &EventBody::new(Digest::ZERO, exclude.clone()));
     let signatures: Vec<_> = (0..).zip(&ledger.validators[..3]).map(|(n, key)| (n, signature(key, &message))).collect();
     let signers = Signers::new(4, &signatures).expect("ascending places");
     let mut approved = exclude;
     set_approval(&mut approved, Approval { set: ledger.set.clone(), signers }, &[]);
-    let body = Body::new(Digest::ZERO, approved).to_bytes();
+    let body = EventBody::new(Digest::ZERO, approved).to_bytes();
     let key = signing_key(&format!("member {HOSPITAL}"));
     let event = |head: &EventHead| sign(head.clone(), body.clone(), &key);
     ledger.now.0 = head.not_after.0 + 1;
@@ -306,17 +325,19 @@ pub(super) fn approval_expiry(coverage: &mut CodeCoverage) {
 }
 
 pub(super) fn governance(coverage: &mut CodeCoverage) {
-    let mut ledger = Ledger::new();
+    let mut ledger = TestLedger::new();
     let path = ledger.paths().parameters();
     let Some(Leaf::Parameters(present)) = ledger.leaf(path) else { panic!("parameters") };
     let set = |parameters| Act::Parameters(ParametersChange { parameters, approval: None });
-    coverage
-        .expect_refusal("rules.governance.same", ledger.approved(HOSPITAL, 4, set(present.clone()), 3, set_approval));
-    coverage.expect_code("rules.governance.approval", ledger.refused(REGULATOR, set(present.clone())));
+    coverage.expect_refusal(
+        "rules.governance.same",
+        ledger.apply_approved(HOSPITAL, 4, set(present.clone()), 3, set_approval),
+    );
+    coverage.expect_code("rules.governance.approval", ledger.refusal_code(REGULATOR, set(present.clone())));
     let other = Parameters { undo_days: 20, ..present.clone() };
-    ledger.approved(HOSPITAL, 4, set(other), 3, set_approval).expect("approved");
+    ledger.apply_approved(HOSPITAL, 4, set(other), 3, set_approval).expect("approved");
     let beyond = Parameters { undo_days: 31, ..present.clone() };
-    coverage.expect_refusal("rules.event.body", ledger.approved(HOSPITAL, 4, set(beyond), 3, set_approval));
+    coverage.expect_refusal("rules.event.body", ledger.apply_approved(HOSPITAL, 4, set(beyond), 3, set_approval));
 
     let unapproved = [
         set(Parameters { undo_days: 5, ..present.clone() }),
@@ -327,21 +348,21 @@ pub(super) fn governance(coverage: &mut CodeCoverage) {
         }),
     ];
     for act in unapproved {
-        coverage.expect_code("rules.governance.approval", ledger.refused(REGULATOR, act.clone()));
+        coverage.expect_code("rules.governance.approval", ledger.refusal_code(REGULATOR, act.clone()));
         coverage.expect_refusal(
             "rules.governance.power-short",
-            ledger.approved(REGULATOR, 1, act.clone(), 2, set_approval),
+            ledger.apply_approved(REGULATOR, 1, act.clone(), 2, set_approval),
         );
-        ledger.clone().approved(PHARMACY, 5, act, 3, set_approval).expect("three of four suffice");
+        ledger.clone().apply_approved(PHARMACY, 5, act, 3, set_approval).expect("three of four suffice");
     }
 
     let version = |version| Act::RulesVersion(RulesVersion { version, approval: None });
-    coverage.expect_code("rules.governance.approval", ledger.refused(REGULATOR, version(1)));
+    coverage.expect_code("rules.governance.approval", ledger.refusal_code(REGULATOR, version(1)));
     // Downgrades and unknown versions are refused.
     for unknown in [0, RULES_VERSION + 1, u32::MAX] {
         coverage.expect_refusal(
             "rules.governance.version",
-            ledger.approved(HOSPITAL, 4, version(unknown), 3, set_approval),
+            ledger.apply_approved(HOSPITAL, 4, version(unknown), 3, set_approval),
         );
     }
 
@@ -351,7 +372,7 @@ pub(super) fn governance(coverage: &mut CodeCoverage) {
     let next = set_of(&keys);
     let change = |set| Act::Validators(ValidatorsChange { set, approval: None, signatures: Vec::new() });
     let same = ledger.set.clone();
-    coverage.expect_refusal("rules.governance.same", ledger.approved(HOSPITAL, 4, change(same), 3, set_approval));
+    coverage.expect_refusal("rules.governance.same", ledger.apply_approved(HOSPITAL, 4, change(same), 3, set_approval));
     let with_key = |signer: &'static str| {
         move |act: &mut Act, approval, message: &[u8]| {
             set_approval(act, approval, message);
@@ -359,14 +380,14 @@ pub(super) fn governance(coverage: &mut CodeCoverage) {
             fields.signatures = vec![signature(&signing_key(signer), message)];
         }
     };
-    let unsigned = ledger.approved(HOSPITAL, 4, change(next.clone()), 3, with_key("someone else"));
+    let unsigned = ledger.apply_approved(HOSPITAL, 4, change(next.clone()), 3, with_key("someone else"));
     coverage.expect_refusal("rules.governance.new-key", unsigned);
     let weak = medproof_core::validators::ValidatorSet::new(vec![medproof_core::validators::Validator {
         key: PublicKey([0; 32]),
         power: 1,
     }]);
-    let weak = ledger.approved(HOSPITAL, 4, change(weak.expect("a set")), 3, with_key("someone else"));
+    let weak = ledger.apply_approved(HOSPITAL, 4, change(weak.expect("a set")), 3, with_key("someone else"));
     coverage.expect_refusal("rules.key.refused", weak);
-    ledger.approved(HOSPITAL, 4, change(next.clone()), 3, with_key("a fifth validator")).expect("approved");
+    ledger.apply_approved(HOSPITAL, 4, change(next.clone()), 3, with_key("a fifth validator")).expect("approved");
     assert_eq!(ledger.leaf(ledger.paths().validators()), Some(Leaf::Validators(*next.hash())));
 }

@@ -10,7 +10,7 @@
 )]
 
 use medproof_core::leaf::State;
-use medproof_rules::table::Column;
+use medproof_rules::table::ItemColumn;
 
 /// Returns the whole document.
 pub fn text() -> String {
@@ -61,32 +61,32 @@ pub fn states(cell: &str) -> Vec<State> {
 }
 
 /// Maps a table heading to its state table column.
-pub fn column(heading: &str) -> Option<Column> {
+pub fn column(heading: &str) -> Option<ItemColumn> {
     Some(match heading.split(' ').next()? {
-        "601" => Column::Alias,
-        "700" => Column::AggregateParent,
-        "700c" => Column::AggregateChild,
-        "701" => Column::DisaggregateParent,
-        "701c" => Column::DisaggregateChild,
-        "702" => Column::Dissolve,
-        "900" => Column::Ship,
-        "901" => Column::ShipCancel,
-        "902" => Column::Return,
-        "903" => Column::Receive,
-        "904" => Column::PutAway,
-        "905" => Column::WardIssue,
-        "1000" => Column::Dispense,
-        "1001" => Column::DispensePartly,
-        "1002" => Column::Sample,
-        "1003" => Column::Export,
-        "1004" => Column::Destroy,
-        "1005" => Column::Stolen,
-        "1006" => Column::Undo,
-        "1100" => Column::Lock,
-        "1101" => Column::Unlock,
-        "1102" => Column::Quarantine,
-        "1103" => Column::Release,
-        "1200" => Column::Reading,
+        "601" => ItemColumn::Alias,
+        "700" => ItemColumn::AggregateParent,
+        "700c" => ItemColumn::AggregateChild,
+        "701" => ItemColumn::DisaggregateParent,
+        "701c" => ItemColumn::DisaggregateChild,
+        "702" => ItemColumn::Dissolve,
+        "900" => ItemColumn::Ship,
+        "901" => ItemColumn::ShipCancel,
+        "902" => ItemColumn::Return,
+        "903" => ItemColumn::Receive,
+        "904" => ItemColumn::PutAway,
+        "905" => ItemColumn::WardIssue,
+        "1000" => ItemColumn::Dispense,
+        "1001" => ItemColumn::DispensePartly,
+        "1002" => ItemColumn::Sample,
+        "1003" => ItemColumn::Export,
+        "1004" => ItemColumn::Destroy,
+        "1005" => ItemColumn::Stolen,
+        "1006" => ItemColumn::Undo,
+        "1100" => ItemColumn::Lock,
+        "1101" => ItemColumn::Unlock,
+        "1102" => ItemColumn::Quarantine,
+        "1103" => ItemColumn::Release,
+        "1200" => ItemColumn::Reading,
         _ => return None,
     })
 }

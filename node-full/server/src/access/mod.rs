@@ -5,7 +5,7 @@
 
 pub(crate) mod permission;
 
-pub use medproof_basics::caller::{Caller, Purpose, Staff};
+pub use medproof_basics::caller::{Caller, PurposeOfUse, StaffRole};
 
 use medproof_basics::code::Code;
 use medproof_ledger::genesis_file::Role;
@@ -14,7 +14,7 @@ use permission::Permission;
 /// An HTTP method that the node supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
-pub enum Verb {
+pub enum HttpMethod {
     /// GET: reads a resource.
     Get,
     /// POST: makes a change, or sends a query in the body.
@@ -28,19 +28,19 @@ pub enum Verb {
 /// The callers allowed to use an endpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Access {
+pub enum AccessPolicy {
     /// Anyone, from any origin.
     Open,
     /// Programs on the same machine.
     Loopback,
     /// Holders of a token with one of these staff roles.
-    Staff(&'static [Staff]),
+    Staff(&'static [StaffRole]),
 }
 
 /// The rate limit class of an endpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub enum Rate {
+pub enum RateClass {
     /// Small responses that are the same for all callers: pages, headers and health checks.
     Light,
     /// Proofs and queries.
@@ -56,24 +56,24 @@ pub enum Rate {
 #[non_exhaustive]
 pub struct Endpoint {
     /// The HTTP method.
-    pub verb: Verb,
+    pub verb: HttpMethod,
     /// The path, with parameters in braces.
     pub path: &'static str,
     /// The allowed callers.
-    pub access: Access,
+    pub access: AccessPolicy,
     /// The allowed purposes. If empty, no purpose is required.
-    pub purposes: &'static [Purpose],
+    pub purposes: &'static [PurposeOfUse],
     /// The allowed member roles. If empty, every admitted member is allowed.
     pub members: &'static [Role],
     /// Maximum body size in bytes, or 0 if the endpoint takes no body.
     pub body_limit_bytes: usize,
     /// The rate limit class.
-    pub rate: Rate,
+    pub rate: RateClass,
     /// A short description.
     pub about: &'static str,
 }
 
-impl Verb {
+impl HttpMethod {
     /// Returns the method name.
     pub const fn name(self) -> &'static str {
         match self {
@@ -99,13 +99,13 @@ impl Verb {
 impl Endpoint {
     /// Checks that `caller`, whose member has `roles`, may use this endpoint. Returns the error code if not.
     pub fn check(&self, caller: &Caller, roles: &[Role]) -> Result<(), Code> {
-        let Access::Staff(staff) = self.access else { return Ok(()) };
+        let AccessPolicy::Staff(staff) = self.access else { return Ok(()) };
         Permission { staff, members: self.members, purposes: self.purposes }.check(caller, roles)
     }
 
     /// Returns true if the endpoint changes state and therefore takes an idempotency key.
     pub fn is_change(&self) -> bool {
-        self.rate == Rate::Change
+        self.rate == RateClass::Change
     }
 }
 
@@ -134,32 +134,37 @@ mod tests {
         let keys: BTreeSet<_> = ENDPOINTS.iter().map(|row| (row.verb, row.path)).collect();
         assert_eq!(keys.len(), ENDPOINTS.len());
         for row in ENDPOINTS {
-            assert_eq!(row.body_limit_bytes > 0, matches!(row.verb, Verb::Post | Verb::Put), "{}", row.path);
-            assert!(row.access != Access::Staff(&[]), "{}", row.path);
+            assert_eq!(
+                row.body_limit_bytes > 0,
+                matches!(row.verb, HttpMethod::Post | HttpMethod::Put),
+                "{}",
+                row.path
+            );
+            assert!(row.access != AccessPolicy::Staff(&[]), "{}", row.path);
         }
     }
 
     #[test]
     fn names_match_token_serialization() {
-        for staff in Staff::ALL {
+        for staff in StaffRole::ALL {
             assert_eq!(serde_json::to_value(staff).ok(), Some(staff.name().into()));
         }
-        for purpose in Purpose::ALL {
+        for purpose in PurposeOfUse::ALL {
             assert_eq!(serde_json::to_value(purpose).ok(), Some(purpose.name().into()));
         }
     }
 
     #[test]
     fn a_nurse_cannot_release_what_was_quarantined() {
-        let row = find_endpoint(Verb::Post, "/v1/packs/release");
+        let row = find_endpoint(HttpMethod::Post, "/v1/packs/release");
         let caller = |staff| Caller {
             subject: String::new(),
             member: medproof_core::identity::MemberId(1),
             staff: vec![staff],
-            purpose: Some(Purpose::Hoperat),
+            purpose: Some(PurposeOfUse::Hoperat),
         };
         let check = |staff| row.map(|row| row.check(&caller(staff), &[Role::Hospital]));
-        assert_eq!(check(Staff::Nurse), Some(Err(Code::AccessStaffRole)));
-        assert_eq!(check(Staff::Qa), Some(Ok(())));
+        assert_eq!(check(StaffRole::Nurse), Some(Err(Code::AccessStaffRole)));
+        assert_eq!(check(StaffRole::Qa), Some(Ok(())));
     }
 }

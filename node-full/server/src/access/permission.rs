@@ -1,8 +1,8 @@
 //! Permissions and role groups that several endpoints or services share.
 
 use super::{
-    Caller, Purpose,
-    Staff::{self, Admin, Auditor, GoodsIn, Machine, Nurse, Patient, Pharmacist, Qa, Records, Regulator},
+    Caller, PurposeOfUse,
+    StaffRole::{self, Admin, Auditor, GoodsIn, Machine, Nurse, Patient, Pharmacist, Qa, Records, Regulator},
 };
 use medproof_basics::code::Code;
 use medproof_core::event::EventKind;
@@ -12,16 +12,16 @@ use medproof_rules::body::number;
 /// The roles and purposes that an operation requires. The caller needs one from each list.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Permission {
-    pub(crate) staff: &'static [Staff],
+    pub(crate) staff: &'static [StaffRole],
     /// Empty to allow any member role.
     pub(crate) members: &'static [Role],
     /// Empty to allow any purpose, or none.
-    pub(crate) purposes: &'static [Purpose],
+    pub(crate) purposes: &'static [PurposeOfUse],
 }
 
 impl Permission {
     /// Allows these staff roles, for any member and purpose.
-    pub(crate) const fn staff(staff: &'static [Staff]) -> Self {
+    pub(crate) const fn staff(staff: &'static [StaffRole]) -> Self {
         Self { staff, members: &[], purposes: &[] }
     }
 
@@ -29,7 +29,7 @@ impl Permission {
         Self { members, ..self }
     }
 
-    const fn purposes(self, purposes: &'static [Purpose]) -> Self {
+    const fn purposes(self, purposes: &'static [PurposeOfUse]) -> Self {
         Self { purposes, ..self }
     }
 
@@ -80,16 +80,18 @@ pub(crate) const fn for_event(kind: EventKind) -> Option<Permission> {
 }
 
 /// Permission to read patients' records. Patients can read only their own.
-pub(crate) const READ_RECORDS: Permission =
-    Permission::staff(&[Nurse, Pharmacist, Records, Machine, Patient]).members(CARE_PROVIDERS).purposes(&Purpose::ALL);
+pub(crate) const READ_RECORDS: Permission = Permission::staff(&[Nurse, Pharmacist, Records, Machine, Patient])
+    .members(CARE_PROVIDERS)
+    .purposes(&PurposeOfUse::ALL);
 
 /// Permission to write patients' records.
 pub(crate) const WRITE_RECORDS: Permission =
     Permission::staff(&[Nurse, Pharmacist, Records, Machine]).members(CARE_PROVIDERS).purposes(CARE);
 
 /// Every staff role except `patient`.
-pub(crate) const ALL_STAFF: &[Staff] = &[Nurse, Pharmacist, GoodsIn, Qa, Records, Auditor, Admin, Regulator, Machine];
-pub(crate) const STOCK_READERS: &[Staff] = &[Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine];
+pub(crate) const ALL_STAFF: &[StaffRole] =
+    &[Nurse, Pharmacist, GoodsIn, Qa, Records, Auditor, Admin, Regulator, Machine];
+pub(crate) const STOCK_READERS: &[StaffRole] = &[Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine];
 
 /// Members that hold and trade packs.
 pub(crate) const SUPPLY_CHAIN: &[Role] = &[Role::Manufacturer, Role::Wholesaler, Role::Hospital, Role::Pharmacy];
@@ -99,6 +101,6 @@ pub(crate) const CARE_PROVIDERS: &[Role] = &[Role::Hospital, Role::Pharmacy];
 pub(crate) const ISSUERS: &[Role] = &[Role::Regulator, Role::Manufacturer, Role::Wholesaler, Role::Hospital];
 
 /// Treatment, including emergencies.
-pub(crate) const TREATMENT: &[Purpose] = &[Purpose::Treat, Purpose::Etreat];
+pub(crate) const TREATMENT: &[PurposeOfUse] = &[PurposeOfUse::Treat, PurposeOfUse::Etreat];
 /// Treatment and healthcare operations.
-pub(crate) const CARE: &[Purpose] = &[Purpose::Treat, Purpose::Etreat, Purpose::Hoperat];
+pub(crate) const CARE: &[PurposeOfUse] = &[PurposeOfUse::Treat, PurposeOfUse::Etreat, PurposeOfUse::Hoperat];

@@ -4,7 +4,7 @@ use crate::{
     alerts::service::{self, AlertQuery},
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext},
         response,
     },
@@ -18,7 +18,7 @@ use medproof_basics::alert::NewAlertOutcome;
 
 /// Lists the newest alerts for the caller's member. `cause` filters by cause, `before` selects the page, and `open`
 /// returns only unresolved alerts.
-pub(crate) async fn list(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let member = context.caller()?.member;
     let query = AlertQuery {
         cause: context.text("cause"),
@@ -31,11 +31,11 @@ pub(crate) async fn list(State(app): State<Shared>, context: RequestContext) -> 
 
 /// Records the outcome of an alert.
 pub(crate) async fn settle(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(id): Path<String>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let NewAlertOutcome { outcome } = request::json(&context, &bytes)?;
-    Ok(response::json(&service::settle(&app, context.caller()?, &id, outcome, app.gate.clock.now())?))
+    Ok(response::json(&service::resolve(&app, context.caller()?, &id, outcome, app.gate.clock.now())?))
 }

@@ -2,8 +2,8 @@
 
 use crate::{
     access::{
-        Rate,
-        Staff::{Admin, Auditor, GoodsIn, Pharmacist, Qa, Records, Regulator},
+        RateClass,
+        StaffRole::{Admin, Auditor, GoodsIn, Pharmacist, Qa, Records, Regulator},
     },
     alerts::handlers,
     http::{
@@ -13,7 +13,7 @@ use crate::{
     },
     public::{
         handlers::report,
-        types::report::{Report, SubmissionReceipt},
+        types::report::{SubmissionReceipt, SuspiciousPackReport},
     },
 };
 use axum::routing::on;
@@ -22,13 +22,13 @@ use medproof_basics::alert::{Alert, Alerts, NewAlertOutcome};
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/reports", |method| on(method, report::report))
         .summary("Reports a suspected falsified medicine")
-        .public(Rate::Report)
+        .public(RateClass::Report)
         .max_body(64 * KIB)
-        .body::<Report>()
+        .body::<SuspiciousPackReport>()
         .returns::<SubmissionReceipt>(),
     Route::post("/v1/forks", |method| on(method, report::fork))
         .summary("Submits evidence of a fork")
-        .public(Rate::Report)
+        .public(RateClass::Report)
         .max_body(64 * KIB)
         .accepts(&[FORK])
         .returns::<SubmissionReceipt>(),

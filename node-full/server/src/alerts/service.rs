@@ -12,7 +12,7 @@ use medproof_basics::{
         storage::{self as alert, TABLE},
     },
     code::Code,
-    rows::Rows,
+    rows::RowStore,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_ledger::node::Node;
@@ -33,13 +33,16 @@ pub(crate) fn list(services: &Services, member: MemberId, query: &AlertQuery<'_>
     let wanted = |alert: &Alert| query.cause.is_none_or(|cause| alert.cause == cause) && alert.is_visible_to(member);
     let limit = query.limit.unwrap_or(MAX_PAGE_SIZE).clamp(1, MAX_PAGE_SIZE);
     let (rows, end) = (&*services.rows, query.before.map(str::as_bytes));
-    let Alerts { alerts, next } =
-        if query.only_open { open(rows, end, &wanted, limit)? } else { all(rows, end, &wanted, limit)? };
-    Ok(Alerts { alerts: alerts.into_iter().map(|alert| shown_to(&services.node, member, alert)).collect(), next })
+    let Alerts { alerts, next } = if query.only_open {
+        read_unresolved_page(rows, end, &wanted, limit)?
+    } else {
+        read_page(rows, end, &wanted, limit)?
+    };
+    Ok(Alerts { alerts: alerts.into_iter().map(|alert| redact_for(&services.node, member, alert)).collect(), next })
 }
 
 /// Records the outcome of an alert.
-pub(crate) fn settle(
+pub(crate) fn resolve(
     services: &Services,
     caller: &Caller,
     id: &str,
@@ -55,11 +58,16 @@ pub(crate) fn settle(
     let by = if alert.member.is_some() { caller.subject.clone() } else { audit::actor(caller) };
     let alert = alert.resolve(outcome, &by, now)?;
     services.rows.put(alert.changes()?)?;
-    Ok(shown_to(&services.node, caller.member, alert))
+    Ok(redact_for(&services.node, caller.member, alert))
 }
 
 /// Reads a page of alerts, settled or not.
-fn all(rows: &dyn Rows, end: Option<&[u8]>, wanted: &dyn Fn(&Alert) -> bool, limit: usize) -> Result<Alerts, Problem> {
+fn read_page(
+    rows: &dyn RowStore,
+    end: Option<&[u8]>,
+    wanted: &dyn Fn(&Alert) -> bool,
+    limit: usize,
+) -> Result<Alerts, Problem> {
     let mut end = end.map(<[u8]>::to_vec);
     let mut alerts: Vec<Alert> = Vec::new();
     let mut is_more = true;
@@ -81,9 +89,14 @@ fn all(rows: &dyn Rows, end: Option<&[u8]>, wanted: &dyn Fn(&Alert) -> bool, lim
 }
 
 /// Reads a page of alerts without an outcome.
-fn open(rows: &dyn Rows, end: Option<&[u8]>, wanted: &dyn Fn(&Alert) -> bool, limit: usize) -> Result<Alerts, Problem> {
+fn read_unresolved_page(
+    rows: &dyn RowStore,
+    end: Option<&[u8]>,
+    wanted: &dyn Fn(&Alert) -> bool,
+    limit: usize,
+) -> Result<Alerts, Problem> {
     let (mut alerts, mut next): (Vec<Alert>, _) = (Vec::new(), None);
-    for name in alert::open(rows)?.iter().filter(|name| end.is_none_or(|end| name.as_slice() < end)) {
+    for name in alert::unresolved_ids(rows)?.iter().filter(|name| end.is_none_or(|end| name.as_slice() < end)) {
         let alert = rows.get(TABLE, name)?.and_then(|value| serde_json::from_slice::<Alert>(&value).ok());
         let Some(alert) = alert.filter(wanted) else { continue };
         if alerts.len() == limit {
@@ -96,7 +109,7 @@ fn open(rows: &dyn Rows, end: Option<&[u8]>, wanted: &dyn Fn(&Alert) -> bool, li
 }
 
 /// Hides other members' staff in an alert that all members see: `name@13` becomes `name` for member 13, and `@13` for others.
-fn shown_to(node: &Node, member: MemberId, mut alert: Alert) -> Alert {
+fn redact_for(node: &Node, member: MemberId, mut alert: Alert) -> Alert {
     if alert.member.is_some() {
         return alert;
     }

@@ -3,14 +3,14 @@
 use crate::{
     api::problem::Problem,
     audit::service::query::{self as audit_query, AuditQuery},
-    http::{app_state::Shared, middleware, request::RequestContext, response},
+    http::{app_state::SharedState, middleware, request::RequestContext, response},
 };
 use axum::{extract::State, response::Response};
 use medproof_basics::clock::Clock;
 use tokio::task::block_in_place;
 
 /// Exports the log from entry `from` on, or its `last` visible entries. Only the node's operator sees those of other members.
-pub(crate) async fn export(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn export(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let (member, from, last) = (context.caller()?.member, context.optional("from")?, context.optional("last")?);
     let token = app.gate.tokens.check_scoped(middleware::bearer(&context.headers)?, Clock::wall().now());
     let is_operator = token.is_ok_and(|(_, scope)| scope.is_operator);

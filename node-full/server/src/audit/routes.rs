@@ -1,7 +1,7 @@
 //! The endpoint for the audit log.
 
 use crate::{
-    access::Staff::{Admin, Auditor},
+    access::StaffRole::{Admin, Auditor},
     audit::handlers,
     http::{params::optional, route::Route},
 };

@@ -2,8 +2,8 @@
 
 use crate::{
     access::{
-        Rate,
-        Staff::{self, Admin},
+        RateClass,
+        StaffRole::{self, Admin},
     },
     auth::{
         handlers::{api_keys, login, me},
@@ -16,44 +16,44 @@ use crate::{
         },
     },
     http::route::{KIB, Route},
-    members::types::Me,
+    members::types::CallerInfo,
 };
 use axum::{http::StatusCode, routing::on};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/login", |method| on(method, login::log_in))
         .summary("Logs in with a password, a badge or an OpenID Connect code")
-        .public(Rate::Query)
+        .public(RateClass::Query)
         .max_body(4 * KIB)
         .body::<Login>()
         .returns::<Session>(),
     Route::get("/v1/login/openid", |method| on(method, login::methods))
         .summary("Reports whether OpenID Connect login is available")
-        .public(Rate::Light)
+        .public(RateClass::Light)
         .returns::<LoginMethods>(),
     Route::post("/v1/login/openid", |method| on(method, login::begin_openid))
         .summary("Starts an OpenID Connect login")
-        .public(Rate::Query)
+        .public(RateClass::Query)
         .max_body(4 * KIB)
         .body::<OpenIdLoginRequest>()
         .returns::<OpenIdRedirect>(),
     Route::post("/v1/login/renew", |method| on(method, login::renew))
         .summary("Renews or ends a session")
-        .public(Rate::Query)
+        .public(RateClass::Query)
         .max_body(4 * KIB)
         .body::<Renewal>()
         .returns::<Session>()
         .returns_empty(StatusCode::NO_CONTENT),
     Route::post("/v1/login/password", |method| on(method, login::password))
         .summary("Changes a password and ends the account's sessions")
-        .public(Rate::Query)
+        .public(RateClass::Query)
         .max_body(4 * KIB)
         .body::<NewPassword>()
         .returns_empty(StatusCode::NO_CONTENT),
     Route::get("/v1/me", |method| on(method, me::me))
         .summary("Returns the caller's identity and roles")
-        .staff(&Staff::ALL)
-        .returns::<Me>(),
+        .staff(&StaffRole::ALL)
+        .returns::<CallerInfo>(),
     Route::get("/v1/accounts", |method| on(method, login::list))
         .summary("Lists the member's staff accounts")
         .staff(&[Admin])

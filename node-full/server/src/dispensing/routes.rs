@@ -2,7 +2,7 @@
 
 use crate::{
     access::{
-        Staff::{Machine, Nurse, Pharmacist, Qa},
+        StaffRole::{Machine, Nurse, Pharmacist, Qa},
         permission::{CARE_PROVIDERS, TREATMENT},
     },
     dispensing::{

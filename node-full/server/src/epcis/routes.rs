@@ -2,12 +2,12 @@
 
 use crate::{
     access::{
-        Staff::{Auditor, Machine, Qa},
+        StaffRole::{Auditor, Machine, Qa},
         permission::Permission,
     },
     epcis::handlers::{capture, events, queries, subscriptions},
     http::{
-        Shared,
+        SharedState,
         response::JSON,
         route::{KIB, MIB, Route, XML},
     },
@@ -113,6 +113,6 @@ const READ_EVENTS: Permission = Permission::staff(&[Qa, Auditor, Machine]);
 const WRITE_EVENTS: Permission = Permission::staff(&[Qa, Machine]);
 
 /// Builds a handler that uses the path's variable as the value of the EPCIS query parameter `name`.
-fn events_by(method: MethodFilter, name: &'static str) -> MethodRouter<Shared> {
+fn events_by(method: MethodFilter, name: &'static str) -> MethodRouter<SharedState> {
     on(method, move |state, request, value, pairs| events::find_by(name, state, request, value, pairs))
 }

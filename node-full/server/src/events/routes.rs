@@ -1,10 +1,10 @@
 //! Endpoints for signed events, the event stream and the outbox.
 
 use crate::{
-    access::Staff::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
+    access::StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
     events::{
         handlers::{self, outbox},
-        types::Recorded,
+        types::LedgerReceipt,
     },
     http::{
         params::optional,
@@ -21,7 +21,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .staff(&[Machine])
         .max_body(2 * MIB)
         .accepts(&[EVENT])
-        .returns::<Recorded>(),
+        .returns::<LedgerReceipt>(),
     Route::get("/v1/events/stream", |method| on(method, handlers::stream))
         .summary("Streams events as they are committed")
         .staff(&[Pharmacist, GoodsIn, Qa, Auditor, Admin, Regulator, Machine])

@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 
 /// An event that was recorded on the ledger.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Recorded {
+#[schemars(rename = "Recorded")]
+pub struct LedgerReceipt {
     /// The event's id, hexadecimal.
     pub event: String,
     /// The height of its block.

@@ -2,8 +2,8 @@
 
 use crate::{
     access::{
-        Purpose, Rate,
-        Staff::{Admin, Auditor, Patient, Records},
+        PurposeOfUse, RateClass,
+        StaffRole::{Admin, Auditor, Patient, Records},
         permission::{CARE, CARE_PROVIDERS, READ_RECORDS, WRITE_RECORDS},
     },
     fhir::{
@@ -21,9 +21,9 @@ use axum::{http::StatusCode, routing::on};
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/fhir/metadata", |method| on(method, handlers::metadata))
         .summary("Returns the FHIR capability statement")
-        .public(Rate::Light)
+        .public(RateClass::Light)
         .produces(&[FHIR_JSON]),
-    Route::post("/fhir", |method| on(method, bundle::perform))
+    Route::post("/fhir", |method| on(method, bundle::process))
         .summary("Processes a transaction or batch of patients and records")
         .allow(WRITE_RECORDS)
         .accepts(&[FHIR_JSON])
@@ -52,7 +52,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .allow(WRITE_RECORDS)
         .accepts(&[FHIR_JSON])
         .produces(&[FHIR_JSON]),
-    Route::get("/fhir/{kind}/{id}", |method| on(method, handlers::one))
+    Route::get("/fhir/{kind}/{id}", |method| on(method, handlers::read_latest))
         .summary("Returns a patient or a record")
         .allow(READ_RECORDS)
         .produces(&[FHIR_JSON]),
@@ -61,7 +61,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .allow(WRITE_RECORDS)
         .accepts(&[FHIR_JSON])
         .produces(&[FHIR_JSON]),
-    Route::get("/fhir/{kind}/{id}/_history/{version}", |method| on(method, handlers::version))
+    Route::get("/fhir/{kind}/{id}/_history/{version}", |method| on(method, handlers::read_version))
         .summary("Returns an earlier version of a patient or a record")
         .allow(READ_RECORDS)
         .produces(&[FHIR_JSON]),
@@ -70,11 +70,11 @@ pub(crate) const ROUTES: &[Route] = &[
         .allow(READ_RECORDS)
         .query(&[required("fields", "comma-separated element names")])
         .produces(&[DISCLOSURE]),
-    Route::get("/fhir/AuditEvent", |method| on(method, search::accesses))
+    Route::get("/fhir/AuditEvent", |method| on(method, search::access_log))
         .summary("Lists who accessed a patient's data")
         .staff(&[Records, Auditor, Patient])
         .members(CARE_PROVIDERS)
-        .purposes(&Purpose::ALL)
+        .purposes(&PurposeOfUse::ALL)
         .query(&[required("patient", "the patient whose data was accessed")])
         .produces(&[FHIR_JSON]),
     Route::post("/fhir/Patient/{id}/$invite", |method| on(method, patient_access::invite))
@@ -85,7 +85,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<Invitation>(),
     Route::post("/v1/my/token", |method| on(method, patient_access::token))
         .summary("Exchanges a patient's one-time code for a token to read their records")
-        .public(Rate::Query)
+        .public(RateClass::Query)
         .max_body(KIB)
         .body::<RedeemInvitation>()
         .returns::<PatientToken>(),
@@ -97,7 +97,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .max_body(KIB)
         .accepts(&[FHIR_JSON])
         .returns_empty(StatusCode::NO_CONTENT),
-    Route::post("/fhir/$give-up-lost", |method| on(method, handlers::give_up_lost))
+    Route::post("/fhir/$give-up-lost", |method| on(method, handlers::remove_unreadable))
         .summary("Removes records whose key file is lost")
         .staff(&[Admin])
         .members(CARE_PROVIDERS)

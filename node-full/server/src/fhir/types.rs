@@ -15,6 +15,7 @@ pub struct Invitation {
 /// A request to redeem an invitation.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "ShownInvitation")]
 pub struct RedeemInvitation {
     /// The code issued at the counter.
     pub code: String,

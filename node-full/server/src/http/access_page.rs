@@ -1,35 +1,38 @@
 //! Renders `docs/access.md` from the endpoint declarations.
 
 use super::ENDPOINTS;
-use crate::access::{Access, Endpoint, Purpose, Rate, Staff, role_name};
+use crate::access::{AccessPolicy, Endpoint, PurposeOfUse, RateClass, StaffRole, role_name};
 use std::fmt::Write;
 
 /// Renders the page. A test compares the result with the committed file.
 pub fn render_access_page() -> String {
     let mut page = String::from(HEAD);
-    let is_open = |row: &&Endpoint| !matches!(row.access, Access::Staff(_));
+    let is_open = |row: &&Endpoint| !matches!(row.access, AccessPolicy::Staff(_));
     for row in ENDPOINTS.iter().filter(is_open) {
-        let who = if row.access == Access::Loopback { "this machine only" } else { "anyone, from any origin" };
-        line(&mut page, &[&call(row), who, &limit(row), rate(row.rate), row.about]);
+        let who = if row.access == AccessPolicy::Loopback { "this machine only" } else { "anyone, from any origin" };
+        push_row(&mut page, &[&method_and_path(row), who, &limit(row), rate(row.rate), row.about]);
     }
     page.push_str(TOKEN_HEAD);
     for row in ENDPOINTS.iter().filter(|row| !is_open(row)) {
-        let Access::Staff(staff) = row.access else { continue };
+        let AccessPolicy::Staff(staff) = row.access else { continue };
         let members = names(row.members.iter().map(|role| role_name(*role)), "any");
-        let purposes = names(row.purposes.iter().copied().map(Purpose::name), "any");
+        let purposes = names(row.purposes.iter().copied().map(PurposeOfUse::name), "any");
         let staff =
-            if staff.len() == Staff::ALL.len() { "any".into() } else { names(staff.iter().map(|s| s.name()), "") };
-        line(&mut page, &[&call(row), &staff, &members, &purposes, &limit(row), rate(row.rate), row.about]);
+            if staff.len() == StaffRole::ALL.len() { "any".into() } else { names(staff.iter().map(|s| s.name()), "") };
+        push_row(
+            &mut page,
+            &[&method_and_path(row), &staff, &members, &purposes, &limit(row), rate(row.rate), row.about],
+        );
     }
     page
 }
 
-fn line(page: &mut String, cells: &[&str]) {
+fn push_row(page: &mut String, cells: &[&str]) {
     // Writing into a string cannot fail.
     let _ = writeln!(page, "| {} |", cells.join(" | "));
 }
 
-fn call(row: &Endpoint) -> String {
+fn method_and_path(row: &Endpoint) -> String {
     format!("`{} {}`", row.verb.name(), row.path)
 }
 
@@ -46,12 +49,12 @@ fn names<'a>(names: impl Iterator<Item = &'a str>, none: &str) -> String {
     if names.is_empty() { none.into() } else { names.join(", ") }
 }
 
-const fn rate(rate: Rate) -> &'static str {
+const fn rate(rate: RateClass) -> &'static str {
     match rate {
-        Rate::Light => "light",
-        Rate::Query => "query",
-        Rate::Change => "change",
-        Rate::Report => "report",
+        RateClass::Light => "light",
+        RateClass::Query => "query",
+        RateClass::Change => "change",
+        RateClass::Report => "report",
     }
 }
 

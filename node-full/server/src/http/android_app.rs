@@ -1,7 +1,7 @@
 //! The optional Android app, which the start page offers for download with its hash.
 
 use medproof_basics::{
-    config::Api,
+    config::ApiConfig,
     error::{NodeError, Result},
     keyring::to_hex,
 };
@@ -22,7 +22,7 @@ impl AndroidApp {
     pub const NAME: &str = "medproof.apk";
 
     /// Loads the configured APK, or else the one in the web folder. Returns `None` if there is neither.
-    pub fn find(api: &Api) -> Result<Option<Self>> {
+    pub fn find(api: &ApiConfig) -> Result<Option<Self>> {
         let in_web_dir = || api.web_dir.as_ref().map(|folder| folder.join(Self::NAME)).filter(|path| path.is_file());
         api.android_app.clone().or_else(in_web_dir).map(Self::read).transpose()
     }
@@ -42,9 +42,9 @@ mod tests {
     #[test]
     fn configured_apk_takes_precedence_over_web_dir() {
         let place = tempfile::tempdir().expect("a folder");
-        let found = |api: &Api| AndroidApp::find(api).expect("readable").map(|app| app.contents);
-        let mut api = Api { web_dir: Some(place.path().into()), ..Api::default() };
-        assert_eq!((found(&Api::default()), found(&api)), (None, None));
+        let found = |api: &ApiConfig| AndroidApp::find(api).expect("readable").map(|app| app.contents);
+        let mut api = ApiConfig { web_dir: Some(place.path().into()), ..ApiConfig::default() };
+        assert_eq!((found(&ApiConfig::default()), found(&api)), (None, None));
         fs::write(place.path().join(AndroidApp::NAME), b"beside").expect("written");
         assert_eq!(found(&api), Some(b"beside".to_vec()));
         let named = place.path().join("own.apk");

@@ -3,17 +3,17 @@
 use super::{
     android_app::AndroidApp,
     body::{MEMORY_BYTES, MemoryBudget, OPEN_MEMORY_BYTES},
-    guarded,
     idempotency::IdempotencyStore,
-    limits::Limits,
+    limits::RateLimiters,
     metrics::Metrics,
-    middleware::{AuthMiddleware, Directory, MAX_CONCURRENT_REQUESTS},
-    pages::Pages,
+    middleware::{AuthMiddleware, MAX_CONCURRENT_REQUESTS, MemberDirectory},
+    pages::StaticPages,
     router::routes,
+    with_middleware,
 };
 use crate::{
     access::Caller,
-    auth::service::token::{Verifier, issuer},
+    auth::service::token::{TokenVerifier, issuer},
     services::Services,
 };
 use axum::Router;
@@ -34,21 +34,21 @@ pub struct AppState {
     /// The auth middleware, with its rate limits, metrics and logs.
     pub gate: Arc<AuthMiddleware>,
     /// The static files of the web pages.
-    pub pages: Pages,
+    pub pages: StaticPages,
 }
 
 /// A shared handle to the state, cloned for each request.
-pub type Shared = Arc<AppState>;
+pub type SharedState = Arc<AppState>;
 
 impl AppState {
     /// Builds the state for `node`.
-    pub fn new(node: Arc<Node>) -> Result<Shared> {
+    pub fn new(node: Arc<Node>) -> Result<SharedState> {
         let services = Arc::new(Services::new(Arc::clone(&node))?);
         let auth = AuthMiddleware {
             tokens: issuer(&node)?.verifier(),
-            directory: Arc::new(Members(Arc::clone(&services))),
+            directory: Arc::new(LedgerDirectory(Arc::clone(&services))),
             clock: node.clock().clone(),
-            limits: Limits::new(&node.config().api.limits),
+            limits: RateLimiters::new(&node.config().api.limits),
             running: Semaphore::new(MAX_CONCURRENT_REQUESTS),
             memory: MemoryBudget::new(MEMORY_BYTES),
             open_memory: MemoryBudget::new(OPEN_MEMORY_BYTES),
@@ -59,7 +59,7 @@ impl AppState {
             is_behind_proxy: node.config().api.behind_proxy,
         };
         let api = &node.config().api;
-        let pages = Pages::load(api.web_dir.as_deref())?;
+        let pages = StaticPages::load(api.web_dir.as_deref())?;
         let pages = match AndroidApp::find(api)? {
             Some(app) => pages.with_android_app(app),
             None => pages,
@@ -68,8 +68,8 @@ impl AppState {
     }
 
     /// Builds the router with all routes behind the auth middleware.
-    pub fn router(self: &Shared) -> Router {
-        guarded(routes().with_state(Arc::clone(self)), &self.gate)
+    pub fn router(self: &SharedState) -> Router {
+        with_middleware(routes().with_state(Arc::clone(self)), &self.gate)
     }
 }
 
@@ -83,9 +83,9 @@ impl Deref for AppState {
 }
 
 /// A directory of the ledger's members, with their sessions and API keys.
-struct Members(Arc<Services>);
+struct LedgerDirectory(Arc<Services>);
 
-impl Directory for Members {
+impl MemberDirectory for LedgerDirectory {
     fn roles(&self, member: MemberId) -> Result<Vec<Role>> {
         match self.0.node.roles(member) {
             Err(error) if error.code() == Code::Rule(Rule::MemberAbsent) => Ok(Vec::new()),
@@ -93,7 +93,7 @@ impl Directory for Members {
         }
     }
 
-    fn authenticate(&self, tokens: &Verifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
+    fn authenticate(&self, tokens: &TokenVerifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
         self.0.accounts.authenticate(tokens, bearer, now)
     }
 }

@@ -23,7 +23,7 @@ pub struct MemoryBudget(Arc<Semaphore>);
 
 /// The hash of a body that was read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Digest(pub [u8; 32]);
+pub struct BodyDigest(pub [u8; 32]);
 
 /// The share of the budget that a request holds until its response is ready.
 #[derive(Clone, Debug)]
@@ -61,7 +61,7 @@ pub async fn read(
         return Err(too_large());
     }
     if limit_bytes == 0 {
-        return without_body(request);
+        return require_empty_body(request);
     }
     // Bodies are never decompressed, so they use no more memory than was charged.
     let encodings = request.headers().get_all(header::CONTENT_ENCODING);
@@ -73,7 +73,7 @@ pub async fn read(
     let collected = timeout(time, collect(body, limit_bytes, memory)).await;
     let (bytes, held) = collected.map_err(|_| Problem::new(Code::RequestSlow))??.ok_or_else(too_large)?;
     parts.extensions.insert(held);
-    parts.extensions.insert(Digest(Sha256::digest(&bytes).into()));
+    parts.extensions.insert(BodyDigest(Sha256::digest(&bytes).into()));
     Ok(Request::from_parts(parts, Body::from(bytes)))
 }
 
@@ -121,7 +121,7 @@ fn is_compression(encodings: &str) -> bool {
 }
 
 /// Rejects a body on an endpoint that takes none. Otherwise the next request on the connection would be parsed from it.
-fn without_body(request: Request) -> Result<Request, Problem> {
+fn require_empty_body(request: Request) -> Result<Request, Problem> {
     let is_empty = axum::body::HttpBody::is_end_stream(request.body());
     if is_empty { Ok(request) } else { Err(Problem::new(Code::RequestTooLarge).with("most", 0)) }
 }
@@ -146,13 +146,13 @@ mod tests {
     use futures_util::{StreamExt, stream};
 
     /// Builds a request that declares `stated` pages, sends `sent` and then stalls.
-    fn unfinished(sent: usize, stated: usize) -> Request {
+    fn stalled_request(sent: usize, stated: usize) -> Request {
         let pages = stream::iter((0..sent).map(|_| Ok::<_, std::convert::Infallible>(vec![0; PAGE_BYTES])));
         let body = Body::from_stream(pages.chain(stream::pending()));
         Request::post("/").header("content-length", stated * PAGE_BYTES).body(body).expect("a request")
     }
 
-    fn whole(pages: usize) -> Request {
+    fn complete_request(pages: usize) -> Request {
         Request::post("/").body(Body::from(vec![0; pages * PAGE_BYTES])).expect("a request")
     }
 
@@ -161,18 +161,18 @@ mod tests {
         let memory = MemoryBudget::new(4 * PAGE_BYTES);
         let read = async |request| read(request, 4 * PAGE_BYTES, Duration::from_secs(15), &memory).await;
         {
-            let mut silent = Box::pin(read(unfinished(0, 4)));
-            let mut slow = Box::pin(read(unfinished(1, 4)));
+            let mut silent = Box::pin(read(stalled_request(0, 4)));
+            let mut slow = Box::pin(read(stalled_request(1, 4)));
             for body in [&mut silent, &mut slow] {
                 assert!(futures_util::poll!(body).is_pending());
             }
-            let held = read(whole(3)).await.expect("three pages are free");
-            assert_eq!(read(whole(1)).await.expect_err("none is").code(), "node.busy");
+            let held = read(complete_request(3)).await.expect("three pages are free");
+            assert_eq!(read(complete_request(1)).await.expect_err("none is").code(), "node.busy");
             drop(held);
-            assert!(read(whole(3)).await.is_ok());
-            assert_eq!(read(whole(4)).await.expect_err("one is held").code(), "node.busy");
+            assert!(read(complete_request(3)).await.is_ok());
+            assert_eq!(read(complete_request(4)).await.expect_err("one is held").code(), "node.busy");
         }
-        assert!(read(whole(4)).await.is_ok(), "all is given back");
-        assert_eq!(read(whole(5)).await.expect_err("too long").code(), "request.too-large");
+        assert!(read(complete_request(4)).await.is_ok(), "all is given back");
+        assert_eq!(read(complete_request(5)).await.expect_err("too long").code(), "request.too-large");
     }
 }

@@ -88,7 +88,7 @@ impl<S> Accept<TcpStream, S> for LimitedAcceptor {
 
     fn accept(&self, stream: TcpStream, service: S) -> Self::Future {
         let admit = || {
-            let address = caller(stream.peer_addr()?.ip());
+            let address = client_address(stream.peer_addr()?.ip());
             stream.set_nodelay(true)?;
             Ok((
                 LimitedStream {
@@ -117,7 +117,7 @@ impl AsyncRead for LimitedStream {
 impl AsyncWrite for LimitedStream {
     fn poll_write(mut self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         match Pin::new(&mut self.stream).poll_write(context, bytes) {
-            Poll::Pending => self.wait(context),
+            Poll::Pending => self.poll_stall_timer(context),
             ready => {
                 self.stall_timer = None;
                 ready
@@ -135,7 +135,7 @@ impl AsyncWrite for LimitedStream {
 }
 
 impl LimitedStream {
-    fn wait<T>(&mut self, context: &mut Context<'_>) -> Poll<io::Result<T>> {
+    fn poll_stall_timer<T>(&mut self, context: &mut Context<'_>) -> Poll<io::Result<T>> {
         let stall_timer = self.stall_timer.get_or_insert_with(|| Box::pin(sleep(self.write_timeout)));
         match stall_timer.as_mut().poll(context) {
             Poll::Ready(()) => Poll::Ready(Err(io::ErrorKind::TimedOut.into())),
@@ -145,7 +145,7 @@ impl LimitedStream {
 }
 
 /// Returns the address that identifies a client; for IPv6, its /64 prefix.
-fn caller(address: IpAddr) -> IpAddr {
+fn client_address(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(address) if !address.is_loopback() && !address.is_unicast_link_local() => {
             IpAddr::V6(Ipv6Addr::from_bits(address.to_bits() & !u128::from(u64::MAX)))

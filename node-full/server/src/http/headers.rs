@@ -2,7 +2,7 @@
 
 use super::router;
 use crate::{
-    access::{Access, Verb},
+    access::{AccessPolicy, HttpMethod},
     api::problem::Problem,
 };
 use axum::{
@@ -13,10 +13,10 @@ use medproof_basics::code::Code;
 
 /// Adds the standard headers to the response for `path`.
 pub(crate) fn add(path: &str, response: &mut Response) {
-    let is_open = router::endpoints_at(path).any(|row| row.access == Access::Open);
+    let is_open = router::endpoints_at(path).any(|row| row.access == AccessPolicy::Open);
     let is_page = is_page_or_script(response);
     let headers = response.headers_mut();
-    for (name, value) in ALWAYS {
+    for (name, value) in SECURITY_HEADERS {
         headers.insert(name, HeaderValue::from_static(value));
     }
     let policy = if is_page { PAGE_POLICY } else { DATA_POLICY };
@@ -24,7 +24,7 @@ pub(crate) fn add(path: &str, response: &mut Response) {
     headers.append(header::VARY, HeaderValue::from_static("accept, accept-encoding, accept-language"));
     if is_open {
         headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
-        headers.insert(header::ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static(EXPOSED));
+        headers.insert(header::ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static(EXPOSED_HEADERS));
         headers.insert("cross-origin-resource-policy", HeaderValue::from_static("cross-origin"));
         headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-cache"));
     } else {
@@ -36,11 +36,11 @@ pub(crate) fn add(path: &str, response: &mut Response) {
 /// Responds to a CORS preflight for `path`. Only public endpoints are allowed, and never with credentials.
 pub(crate) fn preflight(path: &str) -> Response {
     let mut verbs: Vec<_> =
-        router::endpoints_at(path).filter(|row| row.access == Access::Open).map(|row| row.verb.name()).collect();
+        router::endpoints_at(path).filter(|row| row.access == AccessPolicy::Open).map(|row| row.verb.name()).collect();
     if verbs.is_empty() {
         return Problem::new(Code::RequestMethod).into_response();
     }
-    if verbs.contains(&Verb::Get.name()) {
+    if verbs.contains(&HttpMethod::Get.name()) {
         verbs.push("HEAD");
     }
     let allowed = HeaderValue::from_str(&verbs.join(", ")).unwrap_or(HeaderValue::from_static("GET"));
@@ -62,7 +62,7 @@ fn is_page_or_script(response: &Response) -> bool {
         .is_some_and(|media_type| ["text/html", "text/javascript"].iter().any(|kind| media_type.starts_with(kind)))
 }
 
-const ALWAYS: [(HeaderName, &str); 4] = [
+const SECURITY_HEADERS: [(HeaderName, &str); 4] = [
     (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
     (header::REFERRER_POLICY, "no-referrer"),
     (HeaderName::from_static("permissions-policy"), "camera=(self), geolocation=(), microphone=()"),
@@ -77,4 +77,4 @@ const PAGE_POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-ev
 /// The CSP for all other responses.
 const DATA_POLICY: &str = "default-src 'none'; frame-ancestors 'none'";
 
-const EXPOSED: &str = "content-language, idempotency-replayed, link, retry-after, x-request-id";
+const EXPOSED_HEADERS: &str = "content-language, idempotency-replayed, link, retry-after, x-request-id";

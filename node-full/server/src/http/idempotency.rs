@@ -25,7 +25,7 @@ use http_body_util::BodyExt;
 use medproof_basics::{
     code::Code,
     error::Result,
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::{hash::Digest, header::UnixMillis};
 use serde::{Deserialize, Serialize};
@@ -41,13 +41,13 @@ pub struct RequestDigest(pub Digest);
 
 /// A store of responses by idempotency key.
 pub struct IdempotencyStore {
-    rows: Arc<dyn Rows>,
+    rows: Arc<dyn RowStore>,
     in_flight: Arc<Mutex<HashMap<Digest, Digest>>>,
 }
 
 /// A request in progress. Its key stays reserved until this is dropped.
 #[derive(Debug)]
-pub struct InFlight {
+pub struct InFlightRequest {
     identity: RequestIdentity,
     keys: Arc<Mutex<HashMap<Digest, Digest>>>,
 }
@@ -68,11 +68,11 @@ pub enum RequestIdentity {
 
 /// The result of looking up a request in the store.
 #[derive(Debug)]
-pub enum Lookup {
+pub enum CacheLookup {
     /// A cached response exists.
     Known(Response),
     /// The request must be executed.
-    New(InFlight),
+    New(InFlightRequest),
 }
 
 /// A cached response with its request digest and time.
@@ -103,7 +103,7 @@ pub(crate) struct DoNotCache;
 impl RequestIdentity {
     /// Computes the identity of a request.
     pub fn of(request: &Request, endpoint: &Endpoint, caller: &Caller) -> std::result::Result<Self, Problem> {
-        let mut values = request.headers().get_all(&NAME).iter();
+        let mut values = request.headers().get_all(&KEY_HEADER).iter();
         let Some(value) = values.next() else { return Ok(Self::Once) };
         let text =
             value.to_str().ok().filter(|text| (1..=MAX_KEY_BYTES).contains(&text.len()) && values.next().is_none());
@@ -113,14 +113,14 @@ impl RequestIdentity {
         hash.update([0]);
         hash.update(request.uri().query().unwrap_or_default());
         hash.update([0]);
-        let body = request.extensions().get::<super::body::Digest>().map_or([0; 32], |digest| digest.0);
+        let body = request.extensions().get::<super::body::BodyDigest>().map_or([0; 32], |digest| digest.0);
         let content: [u8; 32] = hash.chain_update(body).finalize().into();
         let value = |content| medproof_rules::body::idempotency(caller.member, content, text.as_bytes());
         Ok(Self::Keyed { key: value(&[0; 32]), call: value(&content) })
     }
 }
 
-impl InFlight {
+impl InFlightRequest {
     /// Returns the digest to store in the event's body.
     pub const fn call(&self) -> RequestDigest {
         match &self.identity {
@@ -130,7 +130,7 @@ impl InFlight {
     }
 }
 
-impl Drop for InFlight {
+impl Drop for InFlightRequest {
     fn drop(&mut self) {
         if let RequestIdentity::Keyed { key, .. } = &self.identity {
             self.keys.lock().unwrap_or_else(PoisonError::into_inner).remove(key);
@@ -140,16 +140,16 @@ impl Drop for InFlight {
 
 impl IdempotencyStore {
     /// Creates a store backed by `rows`.
-    pub fn new(rows: Arc<dyn Rows>) -> Self {
+    pub fn new(rows: Arc<dyn RowStore>) -> Self {
         Self { rows, in_flight: Arc::default() }
     }
 
     /// Starts a request. Returns the cached response if there is one, and fails if the key is in use or belongs to a
     /// different request.
-    pub fn begin(&self, identity: RequestIdentity, now: UnixMillis) -> std::result::Result<Lookup, Problem> {
+    pub fn begin(&self, identity: RequestIdentity, now: UnixMillis) -> std::result::Result<CacheLookup, Problem> {
         let keys = Arc::clone(&self.in_flight);
         let RequestIdentity::Keyed { key, call } = identity else {
-            return Ok(Lookup::New(InFlight { identity, keys }));
+            return Ok(CacheLookup::New(InFlightRequest { identity, keys }));
         };
         let mut open = self.lock();
         match open.get(&key) {
@@ -159,11 +159,11 @@ impl IdempotencyStore {
         }
         match self.cached(&key, now)? {
             Some(entry) if entry.call != call.0 => Err(Problem::new(Code::RequestKeyReused)),
-            Some(entry) if entry.answer.status > 0 => Ok(Lookup::Known(entry.into_response())),
+            Some(entry) if entry.answer.status > 0 => Ok(CacheLookup::Known(entry.into_response())),
             _ => {
                 open.insert(key, call);
                 drop(open);
-                Ok(Lookup::New(InFlight { identity, keys }))
+                Ok(CacheLookup::New(InFlightRequest { identity, keys }))
             }
         }
     }
@@ -171,10 +171,10 @@ impl IdempotencyStore {
     /// Completes a request. `write` stores the response together with the request's other changes.
     pub async fn finish(
         &self,
-        open: InFlight,
+        open: InFlightRequest,
         response: Response,
         now: UnixMillis,
-        write: impl FnOnce(Vec<Change>) -> Result,
+        write: impl FnOnce(Vec<RowChange>) -> Result,
     ) -> Response {
         let RequestIdentity::Keyed { key, call } = open.identity else {
             return write(Vec::new()).map_or_else(|error| Problem::from(error).into_response(), |()| response);
@@ -183,7 +183,7 @@ impl IdempotencyStore {
             (response, Some(answer)) => {
                 let entry = CacheEntry { call: call.0, time_ms: now.0, answer };
                 let value = serde_json::to_vec(&entry).unwrap_or_default();
-                (response, vec![Change { table: TABLE, key: key.0.to_vec(), value: Some(value) }])
+                (response, vec![RowChange { table: TABLE, key: key.0.to_vec(), value: Some(value) }])
             }
             (response, None) => (response, Vec::new()),
         };
@@ -200,7 +200,7 @@ impl IdempotencyStore {
             let is_old =
                 |value: &[u8]| serde_json::from_slice(value).map_or(true, |entry: CacheEntry| entry.is_old(now));
             let old = rows.into_iter().filter(|(_, value)| is_old(value));
-            let gone: Vec<_> = old.map(|(key, _)| Change { table: TABLE, key, value: None }).collect();
+            let gone: Vec<_> = old.map(|(key, _)| RowChange { table: TABLE, key, value: None }).collect();
             if !gone.is_empty() {
                 self.rows.put(gone)?;
             }
@@ -286,7 +286,7 @@ async fn to_cacheable(response: Response) -> (Response, Option<CachedResponse>) 
 
 const TABLE: &str = "answer";
 const PROBLEM: &str = "application/problem+json";
-const NAME: HeaderName = HeaderName::from_static("idempotency-key");
+const KEY_HEADER: HeaderName = HeaderName::from_static("idempotency-key");
 const REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 const MAX_KEY_BYTES: usize = 128;
 const RETENTION_MS: u64 = 30 * 86_400_000;
@@ -315,9 +315,9 @@ mod tests {
 
     #[tokio::test]
     async fn response_is_cached_across_restarts_for_thirty_days() {
-        let rows: Arc<dyn Rows> = Arc::new(MemoryRows::default());
+        let rows: Arc<dyn RowStore> = Arc::new(MemoryRows::default());
         let store = IdempotencyStore::new(Arc::clone(&rows));
-        let Ok(Lookup::New(first)) = store.begin(keyed(1, 1), NOW) else { panic!("not new") };
+        let Ok(CacheLookup::New(first)) = store.begin(keyed(1, 1), NOW) else { panic!("not new") };
         assert_eq!(store.begin(keyed(1, 1), NOW).err().map(|problem| problem.status().as_u16()), Some(409));
         assert_eq!(store.begin(keyed(1, 2), NOW).err().map(|problem| problem.status().as_u16()), Some(422));
         let answer = (StatusCode::CREATED, "made").into_response();
@@ -325,7 +325,7 @@ mod tests {
         assert_eq!(body(answer).await, "made");
 
         let again = IdempotencyStore::new(Arc::clone(&rows));
-        let Ok(Lookup::Known(answer)) = again.begin(keyed(1, 1), NOW) else { panic!("not known") };
+        let Ok(CacheLookup::Known(answer)) = again.begin(keyed(1, 1), NOW) else { panic!("not known") };
         assert_eq!((answer.status(), answer.headers().get(REPLAYED).is_some()), (StatusCode::CREATED, true));
         assert_eq!(body(answer).await, "made");
         assert_eq!(
@@ -334,8 +334,8 @@ mod tests {
         );
         let later = UnixMillis(NOW.0 + RETENTION_MS + 1);
         again.remove_expired(UnixMillis(later.0 - 1)).expect("swept");
-        assert!(matches!(again.begin(keyed(1, 1), UnixMillis(later.0 - 1)), Ok(Lookup::Known(_))));
-        assert!(matches!(again.begin(keyed(1, 2), later), Ok(Lookup::New(_))));
+        assert!(matches!(again.begin(keyed(1, 1), UnixMillis(later.0 - 1)), Ok(CacheLookup::Known(_))));
+        assert!(matches!(again.begin(keyed(1, 2), later), Ok(CacheLookup::New(_))));
         again.remove_expired(later).expect("swept");
         assert_eq!(rows.get(TABLE, &[1; 32]).expect("read"), None);
     }
@@ -346,20 +346,20 @@ mod tests {
         let begun = store.begin(keyed(1, 1), NOW);
         assert!(store.begin(keyed(1, 1), NOW).is_err());
         drop(begun);
-        assert!(matches!(store.begin(keyed(1, 2), NOW), Ok(Lookup::New(_))));
+        assert!(matches!(store.begin(keyed(1, 2), NOW), Ok(CacheLookup::New(_))));
     }
 
     #[tokio::test]
     async fn refusals_are_cached_but_failures_are_not() {
-        let rows: Arc<dyn Rows> = Arc::new(MemoryRows::default());
+        let rows: Arc<dyn RowStore> = Arc::new(MemoryRows::default());
         let store = IdempotencyStore::new(Arc::clone(&rows));
         let dispensed = Rule::State(State::Dispensed, Level::Pack).into();
         for (key, code, is_cached) in [(1, dispensed, true), (2, Code::NodeBusy, false), (3, Code::AccessLimit, false)]
         {
-            let Ok(Lookup::New(in_flight)) = store.begin(keyed(key, 1), NOW) else { panic!("not new") };
+            let Ok(CacheLookup::New(in_flight)) = store.begin(keyed(key, 1), NOW) else { panic!("not new") };
             store.finish(in_flight, Problem::new(code).into_response(), NOW, |changes| rows.put(changes)).await;
             match store.begin(keyed(key, 1), NOW) {
-                Ok(Lookup::Known(answer)) => {
+                Ok(CacheLookup::Known(answer)) => {
                     assert!(is_cached, "{code:?}");
                     let problem = answer.extensions().get::<Problem>().expect("a problem");
                     assert_eq!((problem.code(), answer.status().as_u16()), (code.as_str(), 409));
@@ -371,10 +371,10 @@ mod tests {
 
     #[tokio::test]
     async fn provisional_response_is_not_cached_but_reserves_its_key() {
-        let rows: Arc<dyn Rows> = Arc::new(MemoryRows::default());
+        let rows: Arc<dyn RowStore> = Arc::new(MemoryRows::default());
         let store = IdempotencyStore::new(Arc::clone(&rows));
         for _ in 0..2 {
-            let Ok(Lookup::New(open)) = store.begin(keyed(1, 1), NOW) else { panic!("not new") };
+            let Ok(CacheLookup::New(open)) = store.begin(keyed(1, 1), NOW) else { panic!("not new") };
             let mut answer = (StatusCode::ACCEPTED, "waits").into_response();
             answer.extensions_mut().insert(DoNotCache);
             let answer = store.finish(open, answer, NOW, |changes| rows.put(changes)).await;

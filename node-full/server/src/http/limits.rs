@@ -1,9 +1,9 @@
 //! Rate limiting: one quota per endpoint class, keyed by token or address.
 
-pub use medproof_basics::config::Quotas;
+pub use medproof_basics::config::RateLimits;
 
 use crate::{
-    access::{Caller, Rate},
+    access::{Caller, RateClass},
     api::problem::Problem,
 };
 use governor::{
@@ -20,7 +20,7 @@ use std::{
 /// The identity of a caller for rate limiting: a token holder, an IPv4 address or an IPv6 /64 prefix.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub enum Key {
+pub enum RateLimitKey {
     /// A token's holder.
     Token(u64),
     /// An address.
@@ -28,7 +28,7 @@ pub enum Key {
 }
 
 /// The rate limiters for all endpoint classes.
-pub struct Limits {
+pub struct RateLimiters {
     light: Limiter,
     query: Limiter,
     change: Limiter,
@@ -37,9 +37,9 @@ pub struct Limits {
     refused: Limiter,
 }
 
-type Limiter = DefaultKeyedRateLimiter<Key>;
+type Limiter = DefaultKeyedRateLimiter<RateLimitKey>;
 
-impl Key {
+impl RateLimitKey {
     /// Returns the key for a caller, falling back to its address.
     pub fn of(caller: Option<&Caller>, address: IpAddr) -> Self {
         match (caller, address) {
@@ -54,9 +54,9 @@ impl Key {
     }
 }
 
-impl Limits {
+impl RateLimiters {
     /// Creates limiters with these quotas.
-    pub fn new(quotas: &Quotas) -> Self {
+    pub fn new(quotas: &RateLimits) -> Self {
         let limiter = |per_minute: u32, burst: u32| {
             let at_least_one = |count: u32| NonZeroU32::new(count).unwrap_or(NonZeroU32::MIN);
             RateLimiter::keyed(Quota::per_minute(at_least_one(per_minute)).allow_burst(at_least_one(burst)))
@@ -72,26 +72,26 @@ impl Limits {
     }
 
     /// Counts one request, and fails if the quota is exhausted.
-    pub fn check(&self, rate: Rate, key: &Key) -> Result<(), Problem> {
+    pub fn check(&self, rate: RateClass, key: &RateLimitKey) -> Result<(), Problem> {
         let limiter = match rate {
-            Rate::Light => &self.light,
-            Rate::Query => &self.query,
-            Rate::Change => &self.change,
-            Rate::Report => &self.report,
+            RateClass::Light => &self.light,
+            RateClass::Query => &self.query,
+            RateClass::Change => &self.change,
+            RateClass::Report => &self.report,
         };
         check(limiter, key, NonZeroU32::MIN)
     }
 
     /// Counts one refused request. Refusals have their own quota, so they never block a permitted request.
-    pub(crate) fn check_refused(&self, key: &Key) -> Result<(), Problem> {
+    pub(crate) fn check_refused(&self, key: &RateLimitKey) -> Result<(), Problem> {
         check(&self.refused, key, NonZeroU32::MIN)
     }
 
     /// Counts exact-key lookups for products with guessable serials. Token holders are limited only by their token's
     /// quota.
-    pub fn check_exact(&self, key: &Key, keys: usize) -> Result<(), Problem> {
+    pub fn check_exact(&self, key: &RateLimitKey, keys: usize) -> Result<(), Problem> {
         match (key, NonZeroU32::new(u32::try_from(keys).unwrap_or(u32::MAX))) {
-            (Key::Address(_), Some(keys)) => check(&self.exact, key, keys),
+            (RateLimitKey::Address(_), Some(keys)) => check(&self.exact, key, keys),
             _ => Ok(()),
         }
     }
@@ -104,7 +104,7 @@ impl Limits {
     }
 }
 
-fn check(limiter: &Limiter, key: &Key, calls: NonZeroU32) -> Result<(), Problem> {
+fn check(limiter: &Limiter, key: &RateLimitKey, calls: NonZeroU32) -> Result<(), Problem> {
     match limiter.check_key_n(key, calls) {
         Ok(Ok(())) => Ok(()),
         Ok(Err(wait)) => {
@@ -121,18 +121,19 @@ fn check(limiter: &Limiter, key: &Key, calls: NonZeroU32) -> Result<(), Problem>
 mod tests {
     use super::*;
 
-    fn address(text: &str) -> Key {
-        Key::of(None, text.parse().expect("an address"))
+    fn address(text: &str) -> RateLimitKey {
+        RateLimitKey::of(None, text.parse().expect("an address"))
     }
 
     #[test]
     fn limits_each_caller_separately() {
-        let limits = Limits::new(&Quotas { report: 4, ..Quotas::default() });
-        let check = |key: &Key| limits.check(Rate::Report, key).map_err(|problem| problem.code().to_owned());
+        let limits = RateLimiters::new(&RateLimits { report: 4, ..RateLimits::default() });
+        let check =
+            |key: &RateLimitKey| limits.check(RateClass::Report, key).map_err(|problem| problem.code().to_owned());
         assert_eq!([check(&address("192.0.2.1")), check(&address("192.0.2.1"))], [Ok(()), Ok(())]);
         assert_eq!(check(&address("192.0.2.1")), Err("access.limit".into()));
         assert_eq!(check(&address("192.0.2.2")), Ok(()));
-        assert_eq!(limits.check(Rate::Query, &address("192.0.2.1")), Ok(()));
+        assert_eq!(limits.check(RateClass::Query, &address("192.0.2.1")), Ok(()));
     }
 
     #[test]
@@ -143,10 +144,10 @@ mod tests {
 
     #[test]
     fn guessable_serials_have_their_own_quota() {
-        let limits = Limits::new(&Quotas::default());
+        let limits = RateLimiters::new(&RateLimits::default());
         let guesses = (0..1_000).filter(|_| limits.check_exact(&address("192.0.2.1"), 1).is_ok()).count();
         assert!((60..=62).contains(&guesses), "{guesses}");
         assert!(limits.check_exact(&address("192.0.2.9"), 61).is_err());
-        assert!(limits.check_exact(&Key::Token(1), 10_000).is_ok());
+        assert!(limits.check_exact(&RateLimitKey::Token(1), 10_000).is_ok());
     }
 }

@@ -29,7 +29,7 @@ type Labels = Vec<(&'static str, String)>;
 /// A node metric that is sampled at scrape time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a gauge has exactly these fields")]
-pub struct Gauge {
+pub struct GaugeSample {
     /// The name, without the `medproof_` prefix.
     pub name: &'static str,
     /// The help text.
@@ -63,7 +63,7 @@ impl Metrics {
     }
 
     /// Encodes `gauges` and the request metrics as text.
-    pub fn render(&self, gauges: &[Gauge]) -> String {
+    pub fn render(&self, gauges: &[GaugeSample]) -> String {
         let mut registry = Registry::with_prefix("medproof");
         for gauge in gauges {
             // The registry adds a full stop to each help text.
@@ -81,7 +81,7 @@ impl Metrics {
 }
 
 /// Encodes the metrics of each node in the network as text.
-pub(crate) fn peers(nodes: &[PeerHealth]) -> String {
+pub(crate) fn render_peers(nodes: &[PeerHealth]) -> String {
     let mut registry = Registry::with_prefix("medproof_peer");
     let mut register = |name: &str, help: &str, value: fn(&PeerHealth) -> Option<u64>| {
         let family = Family::<Labels, gauge::Gauge>::default();
@@ -148,7 +148,7 @@ mod tests {
         metrics.count(&Method::GET, "/v1/proofs", 200, Duration::from_millis(3));
         metrics.count(&Method::GET, "/v1/proofs", 200, Duration::from_secs(60));
         metrics.count(&Method::GET, "/v1/proofs", 429, Duration::from_micros(10));
-        let text = metrics.render(&[Gauge { name: "height", about: "The newest height.", value: 7 }]);
+        let text = metrics.render(&[GaugeSample { name: "height", about: "The newest height.", value: 7 }]);
         assert!(!text.contains("# EOF"), "peer metrics follow this text");
         for line in [
             "# HELP medproof_height The newest height.",

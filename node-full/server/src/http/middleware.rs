@@ -7,15 +7,15 @@
 use super::{
     body::{self, MemoryBudget},
     idempotency::{self, IdempotencyStore},
-    limits::{Key, Limits},
+    limits::{RateLimitKey, RateLimiters},
     metrics::Metrics,
     router,
 };
 use crate::{
-    access::{self, Access, Caller, Endpoint, Verb},
+    access::{self, AccessPolicy, Caller, Endpoint, HttpMethod},
     api::problem::Problem,
-    audit::service::{Audit, Decision, Entry, actor},
-    auth::service::token::{self, Verifier},
+    audit::service::{AuditEntry, AuditLog, AuditOutcome, actor},
+    auth::service::token::{self, TokenVerifier},
 };
 use axum::{
     extract::{ConnectInfo, MatchedPath, Request, State},
@@ -40,13 +40,13 @@ use tokio::sync::Semaphore;
 /// The state of the auth middleware.
 pub struct AuthMiddleware {
     /// The token verifier.
-    pub tokens: Verifier,
+    pub tokens: TokenVerifier,
     /// The source of members' roles.
-    pub directory: Arc<dyn Directory>,
+    pub directory: Arc<dyn MemberDirectory>,
     /// The node's clock.
     pub clock: Clock,
     /// The rate limits.
-    pub limits: Limits,
+    pub limits: RateLimiters,
     /// Permits that limit the number of concurrent requests.
     pub running: Semaphore,
     /// The memory budget for the bodies of authenticated requests.
@@ -58,7 +58,7 @@ pub struct AuthMiddleware {
     /// Cached responses for retried requests.
     pub replay: IdempotencyStore,
     /// The audit log.
-    pub audit: Arc<Audit>,
+    pub audit: Arc<AuditLog>,
     /// The request metrics.
     pub metrics: Metrics,
     /// Whether to take the client's address from the proxy's `X-Forwarded-For`.
@@ -88,13 +88,13 @@ impl AuthMiddleware {
 }
 
 /// A source of members' roles and callers' identities.
-pub trait Directory: Send + Sync + 'static {
+pub trait MemberDirectory: Send + Sync + 'static {
     /// Returns a member's roles on the ledger, or none if it is unknown. Suspended and excluded members can still read
     /// their own data. The rules refuse their events, except those that the validators approved for a suspended member.
     fn roles(&self, member: MemberId) -> Result<Vec<Role>>;
 
     /// Returns the holder of a bearer credential. The default knows no sessions or API keys, and checks only the token itself.
-    fn authenticate(&self, tokens: &Verifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
+    fn authenticate(&self, tokens: &TokenVerifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
         tokens.check(bearer, now)
     }
 }
@@ -105,7 +105,7 @@ pub struct RequestId(pub String);
 
 /// The origin of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Origin {
+pub struct ClientOrigin {
     /// The caller's address.
     pub address: IpAddr,
     /// Whether the client is on this machine and the request was not forwarded by a proxy.
@@ -149,17 +149,17 @@ async fn admit(
     let caller = match authorize(auth, endpoint, origin, request.headers()) {
         Ok(caller) => caller,
         Err((actor, problem)) => {
-            count_refusal(auth, &problem, &Key::of(None, origin.address))?;
+            count_refusal(auth, &problem, &RateLimitKey::of(None, origin.address))?;
             auth.audit.refused(&actor, &action(endpoint), problem.code());
             return Err(problem);
         }
     };
-    auth.limits.check(endpoint.rate, &Key::of(caller.as_ref(), origin.address))?;
+    auth.limits.check(endpoint.rate, &RateLimitKey::of(caller.as_ref(), origin.address))?;
     request.extensions_mut().insert(origin);
     let memory = if caller.is_some() { &auth.memory } else { &auth.open_memory };
     let request = body::read(request, endpoint.body_limit_bytes, auth.body_time, memory).await?;
     // The sender decides how long the body takes, and its access may have ended meanwhile.
-    if endpoint.body_limit_bytes > 0 && matches!(endpoint.access, Access::Staff(_)) {
+    if endpoint.body_limit_bytes > 0 && matches!(endpoint.access, AccessPolicy::Staff(_)) {
         auth.authenticate(request.headers())?;
     }
     Ok((endpoint, caller, request))
@@ -167,7 +167,7 @@ async fn admit(
 
 /// Charges a refusal to its address. An expired or revoked token is not a guess, and the page needs the 401 to show the
 /// login form.
-fn count_refusal(auth: &AuthMiddleware, problem: &Problem, key: &Key) -> std::result::Result<(), Problem> {
+fn count_refusal(auth: &AuthMiddleware, problem: &Problem, key: &RateLimitKey) -> std::result::Result<(), Problem> {
     if [Code::TokenExpired, Code::TokenRevoked].iter().any(|code| code.as_str() == problem.code()) {
         return Ok(());
     }
@@ -187,11 +187,11 @@ async fn dispatch(
         return next.run(request).await;
     }
     // Spawn the change so that it completes even if the client disconnects, and its response is cached for a retry.
-    let change = tokio::spawn(change(auth, endpoint, caller, request, next));
+    let change = tokio::spawn(run_change(auth, endpoint, caller, request, next));
     change.await.unwrap_or_else(|_| Problem::new(Code::NodeStopped).into_response())
 }
 
-async fn change(
+async fn run_change(
     auth: Arc<AuthMiddleware>,
     endpoint: &'static Endpoint,
     caller: Caller,
@@ -203,26 +203,32 @@ async fn change(
     let begun = idempotency::RequestIdentity::of(&request, endpoint, &caller)
         .and_then(|keyed| auth.replay.begin(keyed, auth.clock.now()));
     let in_flight = match begun {
-        Ok(idempotency::Lookup::Known(cached_response)) => return cached_response,
-        Ok(idempotency::Lookup::New(in_flight)) => in_flight,
+        Ok(idempotency::CacheLookup::Known(cached_response)) => return cached_response,
+        Ok(idempotency::CacheLookup::New(in_flight)) => in_flight,
         Err(problem) => return problem.into_response(),
     };
     request.extensions_mut().insert(in_flight.call());
     let response = next.run(request).await;
-    let entry = entry(&auth, endpoint, &caller, &response, id);
+    let entry = audit_entry(&auth, endpoint, &caller, &response, id);
     let now = auth.clock.now();
     auth.replay.finish(in_flight, response, now, |changes| auth.audit.record(entry, changes)).await
 }
 
-fn entry(auth: &AuthMiddleware, endpoint: &Endpoint, caller: &Caller, response: &Response, request: String) -> Entry {
+fn audit_entry(
+    auth: &AuthMiddleware,
+    endpoint: &Endpoint,
+    caller: &Caller,
+    response: &Response,
+    request: String,
+) -> AuditEntry {
     let status = response.status();
     let decision = match status {
-        status if status.is_server_error() => Decision::Failed,
-        status if status.is_client_error() => Decision::Refused,
-        _ => Decision::Done,
+        status if status.is_server_error() => AuditOutcome::Failed,
+        status if status.is_client_error() => AuditOutcome::Refused,
+        _ => AuditOutcome::Done,
     };
     let code = response.extensions().get::<Problem>().map_or_else(String::new, |problem| problem.code().to_owned());
-    Entry {
+    AuditEntry {
         time_ms: auth.clock.now().0,
         actor: actor(caller),
         action: action(endpoint),
@@ -234,7 +240,7 @@ fn entry(auth: &AuthMiddleware, endpoint: &Endpoint, caller: &Caller, response: 
 }
 
 fn find_endpoint(request: &Request, path: &str) -> std::result::Result<&'static Endpoint, Problem> {
-    let verb = Verb::of(request.method());
+    let verb = HttpMethod::of(request.method());
     if let Some(route) = verb.and_then(|verb| router::find(verb, path)) {
         return Ok(&route.endpoint);
     }
@@ -249,16 +255,16 @@ fn find_endpoint(request: &Request, path: &str) -> std::result::Result<&'static 
 fn authorize(
     auth: &AuthMiddleware,
     endpoint: &Endpoint,
-    origin: Origin,
+    origin: ClientOrigin,
     headers: &HeaderMap,
 ) -> std::result::Result<Option<Caller>, (String, Problem)> {
     match endpoint.access {
         // A client that sends a token is rate-limited by token instead of sharing its address's quota.
-        Access::Open if endpoint.rate == access::Rate::Query => Ok(auth.authenticate(headers).ok()),
-        Access::Open => Ok(None),
-        Access::Loopback if origin.is_local => Ok(None),
-        Access::Loopback => Err((String::new(), Problem::new(Code::AccessLoopback))),
-        Access::Staff(_) => {
+        AccessPolicy::Open if endpoint.rate == access::RateClass::Query => Ok(auth.authenticate(headers).ok()),
+        AccessPolicy::Open => Ok(None),
+        AccessPolicy::Loopback if origin.is_local => Ok(None),
+        AccessPolicy::Loopback => Err((String::new(), Problem::new(Code::AccessLoopback))),
+        AccessPolicy::Staff(_) => {
             let caller = auth.authenticate(headers).map_err(|error| (String::new(), error.into()))?;
             let allowed = auth.directory.roles(caller.member).map_err(Problem::from);
             let allowed = allowed.and_then(|roles| endpoint.check(&caller, &roles).map_err(Problem::new));
@@ -279,7 +285,7 @@ pub(crate) fn bearer(headers: &HeaderMap) -> Result<&str> {
 }
 
 /// Returns the request's origin: the peer, or the address reported by the nearest proxy.
-fn origin(request: &Request, is_behind_proxy: bool) -> Origin {
+fn origin(request: &Request, is_behind_proxy: bool) -> ClientOrigin {
     let peer = request.extensions().get::<ConnectInfo<SocketAddr>>().map(|info| info.0.ip().to_canonical());
     let forwarded = request.headers().get_all("x-forwarded-for").iter().next_back();
     let is_forwarded = forwarded.is_some() || request.headers().contains_key(header::FORWARDED);
@@ -289,7 +295,7 @@ fn origin(request: &Request, is_behind_proxy: bool) -> Origin {
         .map(|address| address.to_canonical())
         .or(peer)
         .unwrap_or(IpAddr::from([0, 0, 0, 0]));
-    Origin { address, is_local: peer.is_some_and(|peer| peer.is_loopback()) && !is_forwarded }
+    ClientOrigin { address, is_local: peer.is_some_and(|peer| peer.is_loopback()) && !is_forwarded }
 }
 
 fn has_query(request: &Request, name: &str) -> bool {

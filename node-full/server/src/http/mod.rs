@@ -29,9 +29,9 @@ pub mod server;
 
 pub use crate::epcis::handlers::capture::encoded as path_segment;
 pub use access_page::render_access_page;
-pub use app_state::{AppState, Shared};
+pub use app_state::{AppState, SharedState};
 pub use idempotency::{IdempotencyStore, RequestDigest};
-pub use pages::Pages;
+pub use pages::StaticPages;
 pub use router::{ENDPOINTS, endpoints_at, find_endpoint};
 
 use axum::{Router, extract::DefaultBodyLimit, middleware::from_fn_with_state};
@@ -40,7 +40,7 @@ use middleware::AuthMiddleware;
 use std::sync::Arc;
 
 /// Wraps `routes` in the auth and logging middleware.
-pub fn guarded(routes: Router, auth: &Arc<AuthMiddleware>) -> Router {
+pub fn with_middleware(routes: Router, auth: &Arc<AuthMiddleware>) -> Router {
     routes
         // The auth middleware enforces each endpoint's own body limit.
         .layer(DefaultBodyLimit::disable())

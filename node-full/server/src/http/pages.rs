@@ -13,10 +13,10 @@ use std::{collections::HashMap, fs, io::Read, path::Path, sync::OnceLock};
 
 /// Static files by path, without the leading slash.
 #[derive(Debug, Default)]
-pub struct Pages(HashMap<String, File>);
+pub struct StaticPages(HashMap<String, StaticFile>);
 
 #[derive(Debug)]
-struct File {
+struct StaticFile {
     contents: Bytes,
     /// The gzipped contents, computed on first request; `None` if that saves nothing.
     gzip: OnceLock<Option<Bytes>>,
@@ -27,20 +27,20 @@ struct File {
 }
 
 /// The patient page.
-const START: &str = "index.html";
+const START_PAGE: &str = "index.html";
 
 /// The gzipped files embedded in the binary; empty unless it was built by `cargo xtask dist`.
 static BUILT_IN: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/pages.rs"));
 
-impl Pages {
+impl StaticPages {
     /// Loads the files under `folder`, or the embedded ones if it is `None`.
     pub fn load(folder: Option<&Path>) -> Result<Self> {
         let mut files = HashMap::new();
         match folder {
-            Some(folder) => add(&mut files, folder, "")?,
+            Some(folder) => add_folder(&mut files, folder, "")?,
             None => {
                 for (name, gzip) in BUILT_IN {
-                    files.insert((*name).to_owned(), File::packed(name, gzip)?);
+                    files.insert((*name).to_owned(), StaticFile::from_gzip(name, gzip)?);
                 }
             }
         }
@@ -55,19 +55,19 @@ impl Pages {
     /// Adds a file, such as the chain's anchor, unless the pages already have one of that name.
     #[must_use]
     pub fn with(mut self, name: &str, contents: Vec<u8>) -> Self {
-        self.0.entry(name.to_owned()).or_insert_with(|| File::new(name, contents));
+        self.0.entry(name.to_owned()).or_insert_with(|| StaticFile::new(name, contents));
         self
     }
 
     /// Adds the Android app, and inserts its hash into the start page so that the page offers it.
     #[must_use]
     pub fn with_android_app(mut self, app: AndroidApp) -> Self {
-        if let Some(start) = self.0.get_mut(START) {
+        if let Some(start) = self.0.get_mut(START_PAGE) {
             let meta = format!("<meta name=\"medproof-app\" content=\"{}\"></head>", app.hash);
             let page = String::from_utf8_lossy(&start.contents).replacen("</head>", &meta, 1);
-            *start = File::new(START, page.into_bytes());
+            *start = StaticFile::new(START_PAGE, page.into_bytes());
         }
-        self.0.insert(AndroidApp::NAME.to_owned(), File::new(AndroidApp::NAME, app.contents));
+        self.0.insert(AndroidApp::NAME.to_owned(), StaticFile::new(AndroidApp::NAME, app.contents));
         self
     }
 
@@ -97,7 +97,7 @@ impl Pages {
     }
 }
 
-impl File {
+impl StaticFile {
     fn new(name: &str, contents: impl Into<Bytes>) -> Self {
         let contents = contents.into();
         let digest = Sha256::digest(&contents);
@@ -106,7 +106,7 @@ impl File {
         Self { contents, gzip: OnceLock::new(), media_type: media_type(name), tag, is_named_by_hash }
     }
 
-    fn packed(name: &str, gzip: &'static [u8]) -> Result<Self> {
+    fn from_gzip(name: &str, gzip: &'static [u8]) -> Result<Self> {
         let mut contents = Vec::new();
         GzDecoder::new(gzip).read_to_end(&mut contents).map_err(|cause| NodeError::file(Path::new(name), &cause))?;
         let is_smaller = gzip.len() < contents.len();
@@ -120,7 +120,7 @@ impl File {
     }
 }
 
-fn add(files: &mut HashMap<String, File>, folder: &Path, below: &str) -> Result {
+fn add_folder(files: &mut HashMap<String, StaticFile>, folder: &Path, below: &str) -> Result {
     let to_error = |cause| NodeError::file(folder, &cause);
     for entry in fs::read_dir(folder).map_err(to_error)? {
         let entry = entry.map_err(to_error)?;
@@ -131,11 +131,11 @@ fn add(files: &mut HashMap<String, File>, folder: &Path, below: &str) -> Result 
             continue;
         }
         if kind.is_dir() {
-            add(files, &path, &format!("{below}{name}/"))?;
+            add_folder(files, &path, &format!("{below}{name}/"))?;
         } else {
             let contents = fs::read(&path).map_err(|cause| NodeError::file(&path, &cause))?;
             let name = format!("{below}{name}");
-            let file = File::new(&name, contents);
+            let file = StaticFile::new(&name, contents);
             files.insert(name, file);
         }
     }
@@ -146,12 +146,12 @@ fn add(files: &mut HashMap<String, File>, folder: &Path, below: &str) -> Result 
 fn is_named_by_hash(name: &str) -> bool {
     let Some((folder, name)) = name.rsplit_once('/') else { return false };
     let stem = name.rsplit_once('.').filter(|_| folder.ends_with("assets")).map_or("", |(stem, _)| stem);
-    let hash = stem.len().checked_sub(HASH_LETTERS + 1).and_then(|at| stem.get(at..)?.strip_prefix('-'));
+    let hash = stem.len().checked_sub(HASH_LEN + 1).and_then(|at| stem.get(at..)?.strip_prefix('-'));
     hash.is_some_and(|hash| hash.bytes().all(|letter| letter.is_ascii_alphanumeric() || b"-_".contains(&letter)))
 }
 
 /// The length of the content hash in an asset's name.
-const HASH_LETTERS: usize = 8;
+const HASH_LEN: usize = 8;
 
 fn media_type(name: &str) -> &'static str {
     let ending = name.rsplit('.').next().unwrap_or_default();
@@ -181,7 +181,7 @@ fn media_type(name: &str) -> &'static str {
 mod tests {
     use super::*;
 
-    fn found(pages: &Pages, path: &str, request_headers: &[(header::HeaderName, &str)]) -> Response {
+    fn found(pages: &StaticPages, path: &str, request_headers: &[(header::HeaderName, &str)]) -> Response {
         let headers = request_headers.iter().map(|(name, value)| (name.clone(), HeaderValue::from_str(value).unwrap()));
         pages.find(path, &headers.collect()).unwrap()
     }
@@ -189,7 +189,7 @@ mod tests {
     #[test]
     fn files_are_gzipped_and_hashed_assets_are_immutable() {
         let pages =
-            Pages::default().with("assets/index-Dbxz0QAW.js", vec![b'a'; 5_000]).with("sw.js", vec![b'a'; 5_000]);
+            StaticPages::default().with("assets/index-Dbxz0QAW.js", vec![b'a'; 5_000]).with("sw.js", vec![b'a'; 5_000]);
         let plain = found(&pages, "/assets/index-Dbxz0QAW.js", &[]);
         assert_eq!(plain.headers()[header::CACHE_CONTROL], "public, max-age=31536000, immutable");
         assert!(!plain.headers().contains_key(header::CONTENT_ENCODING));
@@ -205,16 +205,17 @@ mod tests {
     fn embedded_files_are_decompressed() {
         let text = b"a page ".repeat(1_000);
         let packed = compression::gzip(&text, Compression::best()).unwrap();
-        let file = File::packed("a.html", Box::leak(packed.to_vec().into_boxed_slice())).unwrap();
+        let file = StaticFile::from_gzip("a.html", Box::leak(packed.to_vec().into_boxed_slice())).unwrap();
         assert_eq!((&file.contents[..], file.gzip()), (&text[..], Some(&packed)));
-        assert!(File::packed("a.html", b"no gzip").is_err());
+        assert!(StaticFile::from_gzip("a.html", b"no gzip").is_err());
     }
 
     #[test]
     fn start_page_contains_the_app_hash() {
         let app = AndroidApp { contents: b"an app".to_vec(), hash: "0f".into() };
-        let page = Pages::default().with(START, b"<head><title>a</title></head>".to_vec()).with_android_app(app);
-        let start = String::from_utf8(page.0.get(START).unwrap().contents.to_vec()).unwrap();
+        let page =
+            StaticPages::default().with(START_PAGE, b"<head><title>a</title></head>".to_vec()).with_android_app(app);
+        let start = String::from_utf8(page.0.get(START_PAGE).unwrap().contents.to_vec()).unwrap();
         assert_eq!(start, "<head><title>a</title><meta name=\"medproof-app\" content=\"0f\"></head>");
         let file = found(&page, "/medproof.apk", &[]);
         assert_eq!(file.headers()[header::CONTENT_TYPE], "application/vnd.android.package-archive");

@@ -2,28 +2,28 @@
 
 /// A query parameter, as `/openapi.json` describes it.
 #[derive(Clone, Copy)]
-pub(crate) struct Param {
+pub(crate) struct QueryParam {
     pub(crate) name: &'static str,
     pub(crate) is_required: bool,
     pub(crate) description: &'static str,
 }
 
 /// Declares a required parameter.
-pub(crate) const fn required(name: &'static str, description: &'static str) -> Param {
-    Param { name, is_required: true, description }
+pub(crate) const fn required(name: &'static str, description: &'static str) -> QueryParam {
+    QueryParam { name, is_required: true, description }
 }
 
 /// Declares an optional parameter.
-pub(crate) const fn optional(name: &'static str, description: &'static str) -> Param {
-    Param { name, is_required: false, description }
+pub(crate) const fn optional(name: &'static str, description: &'static str) -> QueryParam {
+    QueryParam { name, is_required: false, description }
 }
 
-pub(crate) const HAVE: Param = optional("have", "the client's newest height");
-pub(crate) const LIMIT: Param = optional("most", "the maximum number of results");
-pub(crate) const ROLE: Param = optional("as", "the member role in which to act");
-pub(crate) const CAPACITY: Param = optional("capacity", "holder, issuer, regulator, shipper");
-pub(crate) const SITE: Param = optional("site", "a GLN as a number; defaults to the node's site");
-pub(crate) const REASON: Param = optional("reason", "a reason number from events.md");
+pub(crate) const HAVE: QueryParam = optional("have", "the client's newest height");
+pub(crate) const LIMIT: QueryParam = optional("most", "the maximum number of results");
+pub(crate) const ROLE: QueryParam = optional("as", "the member role in which to act");
+pub(crate) const CAPACITY: QueryParam = optional("capacity", "holder, issuer, regulator, shipper");
+pub(crate) const SITE: QueryParam = optional("site", "a GLN as a number; defaults to the node's site");
+pub(crate) const REASON: QueryParam = optional("reason", "a reason number from events.md");
 
 /// The parameters of every endpoint under `/v1/packs/`.
-pub(crate) const PACK_PARAMS: &[Param] = &[ROLE, CAPACITY, SITE, REASON];
+pub(crate) const PACK_PARAMS: &[QueryParam] = &[ROLE, CAPACITY, SITE, REASON];

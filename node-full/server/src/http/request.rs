@@ -2,9 +2,9 @@
 
 pub(crate) use crate::api::names::{day, lot, parameter, product};
 
-use super::{idempotency, limits::Key, middleware::Origin, router};
+use super::{idempotency, limits::RateLimitKey, middleware::ClientOrigin, router};
 use crate::{
-    access::{Caller, Verb},
+    access::{Caller, HttpMethod},
     api::{invalid, problem::Problem},
     events::service::call::MemberRequest,
 };
@@ -30,7 +30,7 @@ pub(crate) struct RequestContext {
     /// The authenticated caller, if the endpoint requires a token.
     pub(crate) caller: Option<Caller>,
     /// The key that identifies the caller for rate limits.
-    pub(crate) key: Key,
+    pub(crate) key: RateLimitKey,
     /// The request digest stored in an event's body; all zero without an idempotency key.
     pub(crate) call: Digest,
     /// The request path.
@@ -44,12 +44,13 @@ impl<S: Sync> FromRequestParts<S> for RequestContext {
         let query = Query::<HashMap<String, String>>::try_from_uri(&parts.uri).map_err(|_| parameter("query"))?;
         refuse_ignored_parameters(parts)?;
         let caller = parts.extensions.get::<Caller>().cloned();
-        let address = parts.extensions.get::<Origin>().map_or(IpAddr::from([0, 0, 0, 0]), |origin| origin.address);
+        let address =
+            parts.extensions.get::<ClientOrigin>().map_or(IpAddr::from([0, 0, 0, 0]), |origin| origin.address);
         Ok(Self {
             query: query.0,
             headers: parts.headers.clone(),
             language: parts.extensions.get().copied().unwrap_or_default(),
-            key: Key::of(caller.as_ref(), address),
+            key: RateLimitKey::of(caller.as_ref(), address),
             caller,
             call: parts.extensions.get::<idempotency::RequestDigest>().map_or(Digest::ZERO, |call| call.0),
             path: parts.uri.path().to_owned(),
@@ -95,7 +96,7 @@ fn unparsable<T: FromStr>(name: &str, text: &str) -> Problem {
 /// FHIR and EPCIS have their own rules for parameters.
 fn refuse_ignored_parameters(parts: &Parts) -> Result<(), Problem> {
     let path = parts.extensions.get::<MatchedPath>().map(MatchedPath::as_str).filter(|path| path.starts_with("/v1/"));
-    let route = Verb::of(&parts.method).zip(path).and_then(|(verb, path)| router::find(verb, path));
+    let route = HttpMethod::of(&parts.method).zip(path).and_then(|(verb, path)| router::find(verb, path));
     let (Some(route), Some(query)) = (route.filter(|route| route.endpoint.is_change()), parts.uri.query()) else {
         return Ok(());
     };
@@ -109,7 +110,7 @@ fn refuse_ignored_parameters(parts: &Parts) -> Result<(), Problem> {
 }
 
 /// Returns the caller, role and idempotency id of a request that sends an event.
-pub(crate) fn call(context: &RequestContext) -> Result<MemberRequest<'_>, Problem> {
+pub(crate) fn member_request(context: &RequestContext) -> Result<MemberRequest<'_>, Problem> {
     Ok(MemberRequest { caller: context.caller()?, role: context.text("as"), id: context.call })
 }
 

@@ -13,7 +13,7 @@ use serde_json::Value;
 /// A response format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub(crate) enum Representation {
+pub(crate) enum ResponseFormat {
     /// The binary form, which clients verify.
     Bytes,
     /// A view for people and programs; never used for verification.
@@ -27,15 +27,15 @@ pub(crate) enum Representation {
 }
 
 /// Picks the client's preferred format from `served` (RFC 9110 section 12.5.1). The first entry is the default.
-pub(crate) fn negotiate(headers: &HeaderMap, served: &[(Representation, &str)]) -> Result<Representation, Problem> {
+pub(crate) fn negotiate(headers: &HeaderMap, served: &[(ResponseFormat, &str)]) -> Result<ResponseFormat, Problem> {
     let accept = headers.get(header::ACCEPT).and_then(|value| value.to_str().ok()).unwrap_or("*/*");
-    let mut best: Option<(u32, Representation)> = None;
+    let mut best: Option<(u32, ResponseFormat)> = None;
     for range in accept.split(',') {
         let mut words = range.split(';').map(str::trim);
         let name = words.next().unwrap_or_default();
         let weight = words.find_map(|word| word.strip_prefix("q=")?.parse::<f32>().ok()).unwrap_or(1.0);
         let weight = (weight.clamp(0.0, 1.0) * 1_000.0) as u32;
-        let found = served.iter().find(|(_, media_type)| fits(name, media_type));
+        let found = served.iter().find(|(_, media_type)| matches_range(name, media_type));
         if let Some((form, _)) = found
             && weight > best.map_or(0, |(weight, _)| weight)
         {
@@ -45,7 +45,7 @@ pub(crate) fn negotiate(headers: &HeaderMap, served: &[(Representation, &str)]) 
     best.map(|(_, form)| form).ok_or_else(|| Problem::new(Code::RequestNotAcceptable))
 }
 
-fn fits(range: &str, media_type: &str) -> bool {
+fn matches_range(range: &str, media_type: &str) -> bool {
     let kind = range.strip_suffix("/*").filter(|kind| *kind != "*");
     range == "*/*"
         || range.eq_ignore_ascii_case(media_type)
@@ -106,18 +106,18 @@ mod tests {
     #[test]
     fn picks_the_preferred_supported_format() {
         let served =
-            [(Representation::Bytes, PROOF), (Representation::Json, JSON), (Representation::Html, "text/html")];
+            [(ResponseFormat::Bytes, PROOF), (ResponseFormat::Json, JSON), (ResponseFormat::Html, "text/html")];
         let choose = |accept: &'static str| {
             let headers = HeaderMap::from_iter([(header::ACCEPT, HeaderValue::from_static(accept))]);
             negotiate(&headers, &served).map_err(|problem| problem.status().as_u16())
         };
-        assert_eq!(choose("*/*"), Ok(Representation::Bytes));
-        assert_eq!(choose("application/json"), Ok(Representation::Json));
-        assert_eq!(choose("text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8"), Ok(Representation::Html));
-        assert_eq!(choose("application/*"), Ok(Representation::Bytes));
-        assert_eq!(choose("application/json;q=0.1, application/vnd.medproof.proof"), Ok(Representation::Bytes));
+        assert_eq!(choose("*/*"), Ok(ResponseFormat::Bytes));
+        assert_eq!(choose("application/json"), Ok(ResponseFormat::Json));
+        assert_eq!(choose("text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8"), Ok(ResponseFormat::Html));
+        assert_eq!(choose("application/*"), Ok(ResponseFormat::Bytes));
+        assert_eq!(choose("application/json;q=0.1, application/vnd.medproof.proof"), Ok(ResponseFormat::Bytes));
         assert_eq!(choose("image/png"), Err(406));
         assert_eq!(choose("application/json;q=0"), Err(406));
-        assert_eq!(super::negotiate(&HeaderMap::new(), &served).expect("a form"), Representation::Bytes);
+        assert_eq!(super::negotiate(&HeaderMap::new(), &served).expect("a form"), ResponseFormat::Bytes);
     }
 }

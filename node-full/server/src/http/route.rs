@@ -1,8 +1,8 @@
 //! The builder that declares an endpoint: route, handler, permission, limits and schema.
 
-use super::{Shared, params::Param, response::JSON};
+use super::{SharedState, params::QueryParam, response::JSON};
 use crate::access::{
-    Access, Endpoint, Purpose, Rate, Staff, Verb,
+    AccessPolicy, Endpoint, HttpMethod, PurposeOfUse, RateClass, StaffRole,
     permission::{self, Permission},
 };
 use axum::{
@@ -18,9 +18,9 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 pub(crate) struct Route {
     /// The method, path, permission and limits.
     pub(crate) endpoint: Endpoint,
-    pub(crate) handler: Handler,
+    pub(crate) handler: HandlerBinder,
     pub(crate) allows_trailing_slash: bool,
-    pub(crate) query: &'static [Param],
+    pub(crate) query: &'static [QueryParam],
     /// Media types of the request body.
     pub(crate) accepts: &'static [&'static str],
     pub(crate) request_schema: Option<SchemaFn>,
@@ -34,42 +34,42 @@ pub(crate) struct Route {
 }
 
 /// A function that binds the handler to the route's method: `|method| on(method, handler)`.
-pub(crate) type Handler = fn(MethodFilter) -> MethodRouter<Shared>;
+pub(crate) type HandlerBinder = fn(MethodFilter) -> MethodRouter<SharedState>;
 
 /// A function that returns a type's schema and adds the definitions it refers to.
 pub(crate) type SchemaFn = fn(&mut SchemaGenerator) -> Schema;
 
 impl Route {
     /// Declares a `GET` endpoint with the query rate limit.
-    pub(crate) const fn get(path: &'static str, handler: Handler) -> Self {
-        Self::new(Verb::Get, path, handler).read_only()
+    pub(crate) const fn get(path: &'static str, handler: HandlerBinder) -> Self {
+        Self::new(HttpMethod::Get, path, handler).read_only()
     }
 
     /// Declares a `POST` endpoint that changes something. The body limit is 1 MiB.
-    pub(crate) const fn post(path: &'static str, handler: Handler) -> Self {
-        Self::new(Verb::Post, path, handler).max_body(MIB)
+    pub(crate) const fn post(path: &'static str, handler: HandlerBinder) -> Self {
+        Self::new(HttpMethod::Post, path, handler).max_body(MIB)
     }
 
     /// Declares a `PUT` endpoint. The body limit is 1 MiB.
-    pub(crate) const fn put(path: &'static str, handler: Handler) -> Self {
-        Self::new(Verb::Put, path, handler).max_body(MIB)
+    pub(crate) const fn put(path: &'static str, handler: HandlerBinder) -> Self {
+        Self::new(HttpMethod::Put, path, handler).max_body(MIB)
     }
 
     /// Declares a `DELETE` endpoint.
-    pub(crate) const fn delete(path: &'static str, handler: Handler) -> Self {
-        Self::new(Verb::Delete, path, handler)
+    pub(crate) const fn delete(path: &'static str, handler: HandlerBinder) -> Self {
+        Self::new(HttpMethod::Delete, path, handler)
     }
 
-    const fn new(verb: Verb, path: &'static str, handler: Handler) -> Self {
+    const fn new(verb: HttpMethod, path: &'static str, handler: HandlerBinder) -> Self {
         Self {
             endpoint: Endpoint {
                 verb,
                 path,
-                access: Access::Staff(&[]),
+                access: AccessPolicy::Staff(&[]),
                 purposes: &[],
                 members: &[],
                 body_limit_bytes: 0,
-                rate: Rate::Change,
+                rate: RateClass::Change,
                 about: "",
             },
             handler,
@@ -97,22 +97,22 @@ impl Route {
     }
 
     /// Allows anyone to call, from any origin, within the given rate limit.
-    pub(crate) const fn public(mut self, rate: Rate) -> Self {
-        self.endpoint.access = Access::Open;
+    pub(crate) const fn public(mut self, rate: RateClass) -> Self {
+        self.endpoint.access = AccessPolicy::Open;
         self.endpoint.rate = rate;
         self
     }
 
     /// Allows only programs on the same machine to call, within the light rate limit.
     pub(crate) const fn loopback_only(mut self) -> Self {
-        self.endpoint.access = Access::Loopback;
-        self.endpoint.rate = Rate::Light;
+        self.endpoint.access = AccessPolicy::Loopback;
+        self.endpoint.rate = RateClass::Light;
         self
     }
 
     /// Allows callers with one of these staff roles.
-    pub(crate) const fn staff(mut self, staff: &'static [Staff]) -> Self {
-        self.endpoint.access = Access::Staff(staff);
+    pub(crate) const fn staff(mut self, staff: &'static [StaffRole]) -> Self {
+        self.endpoint.access = AccessPolicy::Staff(staff);
         self
     }
 
@@ -123,7 +123,7 @@ impl Route {
     }
 
     /// Also requires the caller's token to have one of these purposes.
-    pub(crate) const fn purposes(mut self, purposes: &'static [Purpose]) -> Self {
+    pub(crate) const fn purposes(mut self, purposes: &'static [PurposeOfUse]) -> Self {
         self.endpoint.purposes = purposes;
         self
     }
@@ -143,7 +143,7 @@ impl Route {
 
     /// Marks a request as a query: it has the query rate limit and no idempotency key.
     pub(crate) const fn read_only(mut self) -> Self {
-        self.endpoint.rate = Rate::Query;
+        self.endpoint.rate = RateClass::Query;
         self
     }
 
@@ -154,7 +154,7 @@ impl Route {
     }
 
     /// Sets the query parameters. Changes under `/v1/` reject all others.
-    pub(crate) const fn query(mut self, params: &'static [Param]) -> Self {
+    pub(crate) const fn query(mut self, params: &'static [QueryParam]) -> Self {
         self.query = params;
         self
     }

@@ -2,8 +2,8 @@
 //!
 //! The router, the permission lookup, `/openapi.json` and `docs/access.md` are all built from these declarations.
 
-use super::{Shared, route::Route};
-use crate::access::{Endpoint, Verb};
+use super::{SharedState, route::Route};
+use crate::access::{Endpoint, HttpMethod};
 use axum::{Router, routing::MethodFilter};
 
 const FEATURES: &[&[Route]] = &[
@@ -30,12 +30,12 @@ pub(crate) fn all() -> impl Iterator<Item = &'static Route> {
 }
 
 /// Returns the route with this method and path pattern. Requests without one are refused.
-pub(crate) fn find(verb: Verb, path: &str) -> Option<&'static Route> {
+pub(crate) fn find(verb: HttpMethod, path: &str) -> Option<&'static Route> {
     all().find(|route| route.endpoint.verb == verb && route.endpoint.path == path)
 }
 
 /// Returns the endpoint with this method and path pattern.
-pub fn find_endpoint(verb: Verb, path: &str) -> Option<&'static Endpoint> {
+pub fn find_endpoint(verb: HttpMethod, path: &str) -> Option<&'static Endpoint> {
     find(verb, path).map(|route| &route.endpoint)
 }
 
@@ -45,7 +45,7 @@ pub fn endpoints_at(path: &str) -> impl Iterator<Item = &'static Endpoint> {
 }
 
 /// Builds the router, without any middleware.
-pub(crate) fn routes() -> Router<Shared> {
+pub(crate) fn routes() -> Router<SharedState> {
     let mut router = Router::new();
     for route in all() {
         let handler = (route.handler)(method_filter(route.endpoint.verb));
@@ -57,12 +57,12 @@ pub(crate) fn routes() -> Router<Shared> {
     router
 }
 
-const fn method_filter(verb: Verb) -> MethodFilter {
+const fn method_filter(verb: HttpMethod) -> MethodFilter {
     match verb {
-        Verb::Get => MethodFilter::GET,
-        Verb::Post => MethodFilter::POST,
-        Verb::Put => MethodFilter::PUT,
-        Verb::Delete => MethodFilter::DELETE,
+        HttpMethod::Get => MethodFilter::GET,
+        HttpMethod::Post => MethodFilter::POST,
+        HttpMethod::Put => MethodFilter::PUT,
+        HttpMethod::Delete => MethodFilter::DELETE,
     }
 }
 
@@ -94,7 +94,7 @@ mod tests {
     use super::*;
     use crate::{
         PACK_ACTIONS,
-        access::{Access, permission},
+        access::{AccessPolicy, permission},
     };
     use medproof_rules::body::number;
 
@@ -124,8 +124,9 @@ mod tests {
             ("/v1/orders", number::DELIVERY),
         ];
         for (path, kind) in PACK_ACTIONS.into_iter().chain(others) {
-            let endpoint = find(Verb::Post, path).map(|route| route.endpoint);
-            let expected = permission::for_event(kind).map(|it| (Access::Staff(it.staff), it.members, it.purposes));
+            let endpoint = find(HttpMethod::Post, path).map(|route| route.endpoint);
+            let expected =
+                permission::for_event(kind).map(|it| (AccessPolicy::Staff(it.staff), it.members, it.purposes));
             assert!(expected.is_some(), "{path}");
             assert_eq!(endpoint.map(|it| (it.access, it.members, it.purposes)), expected, "{path}");
         }

@@ -6,7 +6,7 @@ use axum_server::{Handle, Server, tls_rustls::RustlsAcceptor};
 use hyper_util::rt::{TokioExecutor, TokioTimer};
 use medproof_basics::{
     code::Code,
-    config::Api,
+    config::ApiConfig,
     error::{NodeError, Result},
     folder,
 };
@@ -32,8 +32,8 @@ pub struct RunningServer {
 /// Serves `router` on the configured address; port 0 picks a free port.
 ///
 /// An address reachable from other machines needs a certificate or a TLS-terminating proxy.
-pub async fn serve(router: Router, config: &Api) -> Result<RunningServer> {
-    let tls = tls(config)?;
+pub async fn serve(router: Router, config: &ApiConfig) -> Result<RunningServer> {
+    let tls = tls_config(config)?;
     if !config.listen.ip().is_loopback() && tls.is_none() && !config.behind_proxy {
         return Err(NodeError::new(Code::NodeHttpPlain).with("address", config.listen));
     }
@@ -53,12 +53,12 @@ pub async fn serve(router: Router, config: &Api) -> Result<RunningServer> {
                     .handshake_timeout(header_time)
                     .acceptor(guarded)
             });
-            limit(server.http_builder(), header_time);
+            set_http_limits(server.http_builder(), header_time);
             tokio::spawn(server.serve(service))
         }
         None => {
             let mut server: Server<SocketAddr, LimitedAcceptor> = server.map(|_| guarded);
-            limit(server.http_builder(), header_time);
+            set_http_limits(server.http_builder(), header_time);
             tokio::spawn(server.serve(service))
         }
     };
@@ -79,7 +79,7 @@ impl RunningServer {
     }
 }
 
-fn limit(builder: &mut hyper_util::server::conn::auto::Builder<TokioExecutor>, header_time: Duration) {
+fn set_http_limits(builder: &mut hyper_util::server::conn::auto::Builder<TokioExecutor>, header_time: Duration) {
     builder
         .http1()
         .timer(TokioTimer::new())
@@ -89,7 +89,7 @@ fn limit(builder: &mut hyper_util::server::conn::auto::Builder<TokioExecutor>, h
         .keep_alive(true);
 }
 
-fn tls(config: &Api) -> Result<Option<ServerConfig>> {
+fn tls_config(config: &ApiConfig) -> Result<Option<ServerConfig>> {
     let (certificate, key) = match (&config.tls_certificate, &config.tls_key) {
         (Some(certificate), Some(key)) => (certificate, key),
         (None, None) => return Ok(None),

@@ -2,7 +2,7 @@
 
 use crate::{
     access::{
-        Staff::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
+        StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
         permission::{CARE_PROVIDERS, STOCK_READERS, SUPPLY_CHAIN},
     },
     http::{

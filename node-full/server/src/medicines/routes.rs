@@ -2,12 +2,12 @@
 
 use crate::{
     access::{
-        Staff::{Admin, Machine, Qa, Regulator},
+        StaffRole::{Admin, Machine, Qa, Regulator},
         permission::{ALL_STAFF, ISSUERS, STOCK_READERS},
     },
-    events::types::Recorded,
+    events::types::LedgerReceipt,
     http::{
-        params::{LIMIT, Param, optional},
+        params::{LIMIT, QueryParam, optional},
         response::JSON,
         route::{MIB, Route},
     },
@@ -15,7 +15,7 @@ use crate::{
         handlers::{self, export, import},
         service::import::ListPart,
         types::{
-            Medicines, NewMedicine, NewProductAlias, RegisteredMedicine,
+            MedicineSearchResults, NewMedicine, NewProductAlias, RegisteredMedicine,
             import::{ListImportResult, ListPreview},
         },
     },
@@ -27,7 +27,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Searches for products")
         .staff(ALL_STAFF)
         .query(SEARCH_PARAMS)
-        .returns::<Medicines>(),
+        .returns::<MedicineSearchResults>(),
     Route::post("/v1/medicines", |method| on(method, handlers::register))
         .summary("Registers a product")
         .staff(&[Qa, Admin, Machine])
@@ -40,13 +40,13 @@ pub(crate) const ROUTES: &[Route] = &[
         .staff(&[Qa, Admin, Machine])
         .members(ISSUERS)
         .body::<NewProductAlias>()
-        .returns::<Recorded>(),
+        .returns::<LedgerReceipt>(),
     Route::post("/v1/medicines/change", |method| on(method, handlers::change))
         .summary("Changes a product's information, as its issuer or the regulator")
         .staff(&[Qa, Admin, Regulator, Machine])
         .members(ISSUERS)
         .body::<NewMedicine>()
-        .returns::<Recorded>(),
+        .returns::<LedgerReceipt>(),
     Route::post("/v1/import/preview", |method| on(method, import::preview))
         .summary("Previews the import of a list of medicines, lots and packs")
         .staff(&[Qa, Machine])
@@ -88,7 +88,7 @@ pub(crate) const ROUTES: &[Route] = &[
 ];
 
 /// Search parameters. Released descriptions list them for `POST /v1/medicines` too.
-const SEARCH_PARAMS: &[Param] = &[
+const SEARCH_PARAMS: &[QueryParam] = &[
     optional("q", "search words: names, initials, codes or holder"),
     optional("codes", "up to 200 comma-separated product codes; returns only these, without lots"),
     optional("lot", "only products with this lot"),
@@ -96,8 +96,8 @@ const SEARCH_PARAMS: &[Param] = &[
     LIMIT,
 ];
 
-const PRODUCT: Param = optional("product", "the default product for rows without one: GTIN-14, or scheme:code");
-const LOT: Param = optional("lot", "the default lot for rows without one");
-const EXPIRY: Param = optional("expiry", "the default expiry for lots without one, YYYY-MM-DD");
-const DATES: Param = optional("dates", "how to read ambiguous dates: dmy, mdy or ymd");
-const SHEET: Param = optional("sheet", "the sheet of a workbook");
+const PRODUCT: QueryParam = optional("product", "the default product for rows without one: GTIN-14, or scheme:code");
+const LOT: QueryParam = optional("lot", "the default lot for rows without one");
+const EXPIRY: QueryParam = optional("expiry", "the default expiry for lots without one, YYYY-MM-DD");
+const DATES: QueryParam = optional("dates", "how to read ambiguous dates: dmy, mdy or ymd");
+const SHEET: QueryParam = optional("sheet", "the sheet of a workbook");

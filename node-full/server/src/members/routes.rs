@@ -2,19 +2,19 @@
 
 use crate::{
     access::{
-        Staff::{Admin, Regulator},
+        StaffRole::{Admin, Regulator},
         permission::ALL_STAFF,
     },
     auth::handlers::me,
-    events::types::Recorded,
+    events::types::LedgerReceipt,
     http::{
-        params::{Param, optional},
+        params::{QueryParam, optional},
         route::Route,
     },
     members::{
         handlers::{self, approval},
-        service::approval::Request,
-        types::{KeyUpdate, MemberUpdate, Members, NewMember},
+        service::approval::ApprovalRequest,
+        types::{KeyUpdate, MemberList, MemberUpdate, NewMember},
     },
     public::types::chain::{CurrentParameters, NewParameters, NewValidators, SigningSet},
 };
@@ -26,25 +26,25 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Lists the members")
         .staff(ALL_STAFF)
         .query(APPROVAL_PARAMS)
-        .returns::<Members>(),
+        .returns::<MemberList>(),
     Route::post("/v1/members", |method| on(method, handlers::admit))
         .summary("Admits a member")
         .staff(&[Admin, Regulator])
         .query(APPROVAL_PARAMS)
         .body::<NewMember>()
-        .returns::<Changed>(),
+        .returns::<ChangeResponse>(),
     Route::post("/v1/members/{member}", |method| on(method, handlers::change))
         .summary("Changes a member's information, roles or status")
         .staff(&[Admin, Regulator])
         .query(APPROVAL_PARAMS)
         .body::<MemberUpdate>()
-        .returns::<Changed>(),
+        .returns::<ChangeResponse>(),
     Route::post("/v1/members/{member}/keys", |method| on(method, handlers::keys))
         .summary("Registers, rotates or revokes a member's keys")
         .staff(&[Admin, Regulator])
         .query(APPROVAL_PARAMS)
         .body::<KeyUpdate>()
-        .returns::<Changed>(),
+        .returns::<ChangeResponse>(),
     Route::get("/v1/validators", |method| on(method, approval::validators))
         .summary("Lists the validators that sign the next block")
         .staff(ALL_STAFF)
@@ -53,7 +53,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Creates an approval request to change the validators")
         .staff(&[Admin, Regulator])
         .body::<NewValidators>()
-        .returns::<Request>(),
+        .returns::<ApprovalRequest>(),
     Route::get("/v1/parameters", |method| on(method, approval::parameters))
         .summary("Returns the chain's parameters: heartbeat, undo period and trust period")
         .staff(ALL_STAFF)
@@ -62,25 +62,25 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Creates an approval request to change the parameters or upgrade the rules")
         .staff(&[Admin, Regulator])
         .body::<NewParameters>()
-        .returns::<Request>(),
+        .returns::<ApprovalRequest>(),
     Route::post("/v1/approvals", |method| on(method, approval::send))
         .summary("Submits a request that the validators have approved")
         .staff(&[Admin, Regulator])
-        .body::<Request>()
-        .returns::<Recorded>(),
+        .body::<ApprovalRequest>()
+        .returns::<LedgerReceipt>(),
 ];
 
 /// Selects between making a change and requesting approval for it.
-const APPROVAL_PARAMS: &[Param] =
+const APPROVAL_PARAMS: &[QueryParam] =
     &[optional("approval", "`request` returns an approval request for the validators and changes nothing")];
 
 /// The response to a change that may need the validators' approval.
 #[derive(JsonSchema)]
 #[serde(untagged)]
 #[expect(dead_code, reason = "only describes the two possible responses")]
-enum Changed {
+enum ChangeResponse {
     /// The change was recorded.
-    Recorded(Recorded),
+    Recorded(LedgerReceipt),
     /// The request that the validators must sign.
-    Request(Request),
+    Request(ApprovalRequest),
 }

@@ -103,7 +103,8 @@ pub enum KeyUpdate {
 
 /// The caller's identity, according to the token.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Me {
+#[schemars(rename = "Me")]
+pub struct CallerInfo {
     /// The person's or program's name.
     pub subject: String,
     /// The member the caller acts for.
@@ -120,7 +121,8 @@ pub struct Me {
 
 /// The members, by number.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Members {
+#[schemars(rename = "Members")]
+pub struct MemberList {
     /// All members.
     pub members: Vec<Member>,
 }

@@ -2,12 +2,12 @@
 
 use crate::{
     access::{
-        Staff::{GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
+        StaffRole::{GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
         permission::ISSUERS,
     },
-    events::types::Recorded,
+    events::types::LedgerReceipt,
     http::{
-        params::{CAPACITY, PACK_PARAMS, Param, REASON, ROLE, SITE, optional, required},
+        params::{CAPACITY, PACK_PARAMS, QueryParam, REASON, ROLE, SITE, optional, required},
         route::{MIB, Route},
     },
     packs::{
@@ -37,31 +37,31 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Releases a lot")
         .allow_event(number::LOT_RELEASE)
         .body::<NewLot>()
-        .returns::<Recorded>(),
+        .returns::<LedgerReceipt>(),
     Route::post("/v1/packs/register", |method| on(method, goods::register))
         .summary("Registers the serial numbers of a lot")
         .allow_event(number::PACK_REGISTER)
         .max_body(4 * MIB)
         .query(PACK_PARAMS)
         .body::<NewPacks>()
-        .returns::<Recorded>(),
+        .returns::<LedgerReceipt>(),
     Route::post("/v1/packs/alias", |method| on(method, goods::alias))
         .summary("Adds other codes to newly registered packs")
         .staff(&[Qa, GoodsIn, Machine])
         .members(ISSUERS)
         .query(PACK_PARAMS)
         .body::<NewPackAliases>()
-        .returns::<Recorded>(),
+        .returns::<LedgerReceipt>(),
     Route::post("/v1/units/pack", |method| on(method, goods::pack))
         .summary("Packs items into a case or onto a pallet")
         .allow_event(number::AGGREGATE)
         .body::<UnitContents>()
-        .returns::<Recorded>(),
+        .returns::<LedgerReceipt>(),
     Route::post("/v1/units/unpack", |method| on(method, goods::unpack))
         .summary("Removes some or all items from a case or pallet")
         .allow_event(number::DISAGGREGATE)
         .body::<UnitContents>()
-        .returns::<Recorded>(),
+        .returns::<LedgerReceipt>(),
     Route::post("/v1/packs/verify", |method| on(method, verify::verify))
         .summary("Returns a verdict for each scan")
         .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Regulator, Machine])
@@ -116,5 +116,5 @@ pub(crate) const ROUTES: &[Route] = &[
     ]),
 ];
 
-const CONSIGNEE: Param = required("consignee", "the receiving member");
-const TRADE: Param = optional("trade", "the related trade step");
+const CONSIGNEE: QueryParam = required("consignee", "the receiving member");
+const TRADE: QueryParam = optional("trade", "the related trade step");

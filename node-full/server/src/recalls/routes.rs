@@ -2,7 +2,7 @@
 
 use crate::{
     access::{
-        Staff::{Auditor, GoodsIn, Machine, Pharmacist, Qa, Regulator},
+        StaffRole::{Auditor, GoodsIn, Machine, Pharmacist, Qa, Regulator},
         permission::ALL_STAFF,
     },
     http::{
@@ -11,7 +11,7 @@ use crate::{
     },
     recalls::{
         handlers,
-        types::{Impact, NewRestriction, RecordedRestriction, Restrictions},
+        types::{NewRestriction, RecallImpact, RecordedRestriction, Restrictions},
     },
 };
 use axum::routing::on;
@@ -31,5 +31,5 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Returns how many packs of a lot each member holds")
         .staff(&[Pharmacist, GoodsIn, Qa, Auditor, Regulator, Machine])
         .query(&[required("product", "GTIN-14, or scheme:code"), optional("lot", "the lot")])
-        .returns::<Impact>(),
+        .returns::<RecallImpact>(),
 ];

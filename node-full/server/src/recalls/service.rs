@@ -8,9 +8,10 @@ use crate::{
     },
     events::service::{call::MemberRequest, role},
     inventory::service::stock,
-    medicines::types::Names,
+    medicines::types::BilingualNames,
     recalls::types::{
-        Impact, NewRestriction, RecordedRestriction, RestrictedLot, RestrictedProduct, RestrictionAction, Restrictions,
+        NewRestriction, RecallImpact, RecordedRestriction, RestrictedLot, RestrictedProduct, RestrictionAction,
+        Restrictions,
     },
     services::Services,
 };
@@ -19,7 +20,7 @@ use medproof_core::{
     identity::{Lot, ProductCode},
     leaf::State,
 };
-use medproof_ledger::{index::Index, node::Node};
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::{
     Rule,
     body::{
@@ -41,12 +42,12 @@ pub(crate) async fn apply(
 /// Lists the products and lots that are recalled, withdrawn, quarantined or locked.
 pub(crate) fn in_force(node: &Node) -> Result<Restrictions, Problem> {
     let view = node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let (mut products, mut lots) = (Vec::new(), Vec::new());
     for (product, info) in index.products()? {
-        let names = Names::from(&info);
+        let names = BilingualNames::from(&info);
         if let Some((_, leaf)) = index.product(&product)?
-            && is_measure(leaf.state.known())
+            && is_restricted(leaf.state.known())
         {
             products.push(RestrictedProduct {
                 product: product_text(&product),
@@ -54,7 +55,7 @@ pub(crate) fn in_force(node: &Node) -> Result<Restrictions, Problem> {
                 state: state_name(leaf.state).to_owned(),
             });
         }
-        for lot in index.lots(&product)?.into_iter().filter(|lot| is_measure(lot.state.known())) {
+        for lot in index.lots(&product)?.into_iter().filter(|lot| is_restricted(lot.state.known())) {
             lots.push(RestrictedLot {
                 product: product_text(&product),
                 names: names.clone(),
@@ -73,18 +74,18 @@ pub(crate) fn impact(
     caller: &Caller,
     product: &ProductCode,
     lot: Option<&Lot>,
-) -> Result<Impact, Problem> {
+) -> Result<RecallImpact, Problem> {
     let view = node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let (product, leaf) = index.product(product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
     let sees_all = role::is_regulator(node, caller)? || leaf.issuer == caller.member;
     let stock = index.stock(Some(&product), lot)?;
     let seen = stock.iter().filter(|row| sees_all || row.member == caller.member);
-    let stock = seen.map(stock::row).collect();
-    Ok(Impact { product: product_text(&product), sees_all, stock })
+    let stock = seen.map(stock::to_stock_row).collect();
+    Ok(RecallImpact { product: product_text(&product), sees_all, stock })
 }
 
-const fn is_measure(state: Option<State>) -> bool {
+const fn is_restricted(state: Option<State>) -> bool {
     matches!(state, Some(State::Recalled | State::Withdrawn | State::Quarantined | State::Locked))
 }
 

@@ -1,6 +1,6 @@
 //! Recalls and other restrictions on lots and products.
 
-use crate::{inventory::types::stock::StockRow, medicines::types::Names};
+use crate::{inventory::types::stock::StockRow, medicines::types::BilingualNames};
 use clap::ValueEnum;
 use medproof_rules::body::RecallDepth;
 use schemars::JsonSchema;
@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 /// A request to impose or lift a restriction on a lot or product.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "NewMeasure")]
 pub struct NewRestriction {
     /// The action to take.
     pub measure: RestrictionAction,
@@ -34,6 +35,7 @@ pub struct NewRestriction {
 /// An action that restricts or releases a lot or product.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema, ValueEnum)]
 #[serde(rename_all = "kebab-case")]
+#[schemars(rename = "Measure")]
 pub enum RestrictionAction {
     /// Recall it.
     Recall,
@@ -53,10 +55,11 @@ pub enum RestrictionAction {
 
 /// The result of imposing or lifting a restriction.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "TakenMeasure")]
 pub struct RecordedRestriction {
     /// The event's position on the ledger.
     #[serde(flatten)]
-    pub recorded: crate::events::types::Recorded,
+    pub recorded: crate::events::types::LedgerReceipt,
     /// Whether the given cause was recorded. Chains with older rules cannot store it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause_recorded: Option<bool>,
@@ -64,6 +67,7 @@ pub struct RecordedRestriction {
 
 /// The products and lots that are recalled, withdrawn or held.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "Measures")]
 pub struct Restrictions {
     /// Whole products.
     pub products: Vec<RestrictedProduct>,
@@ -73,22 +77,24 @@ pub struct Restrictions {
 
 /// A restricted product.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "MeasuredProduct")]
 pub struct RestrictedProduct {
     /// Its code.
     pub product: String,
     /// Its names.
-    pub names: Names,
+    pub names: BilingualNames,
     /// The name of its state.
     pub state: String,
 }
 
 /// A restricted lot.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "MeasuredLot")]
 pub struct RestrictedLot {
     /// The product's code.
     pub product: String,
     /// The product's names.
-    pub names: Names,
+    pub names: BilingualNames,
     /// The lot's number.
     pub lot: String,
     /// The expiry date, `YYYY-MM-DD`.
@@ -99,7 +105,8 @@ pub struct RestrictedLot {
 
 /// The members and packs affected by a restriction.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Impact {
+#[schemars(rename = "Impact")]
+pub struct RecallImpact {
     /// The product's code.
     pub product: String,
     /// Whether the counts cover all members or only the caller's.

@@ -1,14 +1,14 @@
 //! Background uploads to the archive, and restoring a stopped node from it.
 
-use super::sealed_events::SealedEvents;
-use crate::public::service::witnesses::Witnesses;
+use super::sealed_events::EncryptedEventArchive;
+use crate::public::service::witnesses::WitnessClient;
 use medproof_basics::{
     blocking,
     clock::Clock,
     code::Code,
     config::{Config, ServerRole},
     error::{NodeError, Result},
-    folder::Folder,
+    folder::DataFolder,
 };
 use medproof_core::header::Height;
 use medproof_ledger::{
@@ -34,12 +34,12 @@ pub struct FetchSummary {
 }
 
 /// Replicates to the archive until the node stops.
-pub async fn run(node: Arc<Node>, witnesses: Arc<Witnesses>) {
+pub async fn run(node: Arc<Node>, witnesses: Arc<WitnessClient>) {
     let Some(archive) = node.archive() else { return };
     let mut published = None;
     loop {
         let (node, witnesses, before) = (Arc::clone(&node), Arc::clone(&witnesses), published.take());
-        let end = blocking::detached(move || round(&node, &witnesses, before)).await;
+        let end = blocking::detached(move || replicate_once(&node, &witnesses, before)).await;
         archive.lag.record(&end.map(|(height, checkpoint)| {
             published = Some(checkpoint);
             height
@@ -55,7 +55,7 @@ pub fn snapshot(node: &Node, progress: &mut dyn FnMut(u64)) -> Result<Height> {
 
 /// Updates a stopped node's ledger to the end of its archive. If `may_skip` is set, an empty ledger starts from a
 /// snapshot.
-pub fn fetch(folder: &Folder, may_skip: bool, progress: &mut dyn FnMut(u64)) -> Result<FetchSummary> {
+pub fn fetch(folder: &DataFolder, may_skip: bool, progress: &mut dyn FnMut(u64)) -> Result<FetchSummary> {
     let config = Config::load(folder)?;
     let archive =
         Archive::new(config.objects.as_ref().ok_or_else(not_set)?, folder, genesis_file::stored(folder)?.chain_id())?;
@@ -67,21 +67,21 @@ pub fn fetch(folder: &Folder, may_skip: bool, progress: &mut dyn FnMut(u64)) -> 
     let node = Node::open_at(folder.clone(), config, Clock::wall(), None)?;
     archive.connect(node.ledger().store())?;
     archive.replay(node.ledger(), progress)?;
-    let epcis_events = SealedEvents::new(&node, &archive)?.fetch()?;
+    let epcis_events = EncryptedEventArchive::new(&node, &archive)?.fetch()?;
     let (height, bytes) = (tip(&node.view())?.height().0, archive.objects.fetched_bytes());
     Ok(FetchSummary { snapshot: snapshot.map(|height| height.0), height, epcis_events, bytes })
 }
 
 /// Runs one replication round, and returns the last stored height and the published checkpoint. `published` is the
 /// previous round's checkpoint, or `None` if that round failed.
-fn round(node: &Node, witnesses: &Witnesses, published: Option<String>) -> Result<(Height, String)> {
+fn replicate_once(node: &Node, witnesses: &WitnessClient, published: Option<String>) -> Result<(Height, String)> {
     let (archive, store, checkpoint) = (archive_of(node)?, node.ledger().store(), witnesses.checkpoint()?);
     let mut published = published.map_or_else(|| archive.connect(store).map(|()| String::new()), Ok)?;
     let (height, text) = (archive.catch_up(store)?, checkpoint.to_string());
     if archive.writes() && text != published && archive.publish(&store.view(), checkpoint.size, text.clone())? {
         published = text;
     }
-    SealedEvents::new(node, archive)?.store()?;
+    EncryptedEventArchive::new(node, archive)?.store()?;
     archive.move_out(store, node.clock().now())?;
     Ok((height, published))
 }

@@ -12,7 +12,7 @@ use medproof_basics::{
 use medproof_core::{header::Height, identity::MemberId};
 use medproof_ledger::{
     node::{Node, peer_name},
-    postgres::{Database, SharedEvent},
+    postgres::{PostgresDatabase, SharedEvent},
 };
 use std::{convert::Infallible, sync::Arc, time::Duration};
 use tokio::{
@@ -38,7 +38,7 @@ pub fn rebuild(node: &Node) -> Result<Height> {
         return Err(NodeError::new(Code::CliPostgresReader));
     }
     // Use separate connections, because a running node's are busy.
-    let database = Database::new(settings, *node.ledger().chain_id())?;
+    let database = PostgresDatabase::new(settings, *node.ledger().chain_id())?;
     blocking::wait(async {
         let mut writer = database.writer().await?;
         writer.reset().await?;
@@ -49,7 +49,7 @@ pub fn rebuild(node: &Node) -> Result<Height> {
 }
 
 /// Uploads a batch of EPCIS events that the database lacks. Returns true if there were any.
-async fn send_events(node: &Node, database: &Database) -> Result<bool> {
+async fn send_events(node: &Node, database: &PostgresDatabase) -> Result<bool> {
     let (rows, mut has_sent) = (&**node.ledger(), false);
     for member in capture::owners(rows)? {
         let name = peer_name(node.folder())?;
@@ -58,14 +58,14 @@ async fn send_events(node: &Node, database: &Database) -> Result<bool> {
             Some(last) if capture::events_since(rows, member, last.0, 1)?.first() == Some(&last) => last.0,
             _ => 0,
         };
-        let events = block_in_place(|| shared(node, member, last))?;
+        let events = block_in_place(|| events_to_upload(node, member, last))?;
         database.send(name, member, &events).await?;
         has_sent |= !events.is_empty();
     }
     Ok(has_sent)
 }
 
-async fn session(node: &Node, database: &Arc<Database>) -> Result<Infallible> {
+async fn session(node: &Node, database: &Arc<PostgresDatabase>) -> Result<Infallible> {
     let writes = node.config().postgres_role() == Some(ServerRole::Write);
     let (mut writer, mut tip) = (if writes { Some(database.writer().await?) } else { None }, node.ledger().tip());
     loop {
@@ -86,7 +86,7 @@ async fn session(node: &Node, database: &Arc<Database>) -> Result<Infallible> {
     }
 }
 
-fn shared(node: &Node, member: MemberId, last: u64) -> Result<Vec<SharedEvent>> {
+fn events_to_upload(node: &Node, member: MemberId, last: u64) -> Result<Vec<SharedEvent>> {
     let mut events = Vec::new();
     for (place, stored) in arrived_after(&**node.ledger(), member, last)? {
         let rows = stored.rows(member, &place.1)?;

@@ -10,26 +10,26 @@ use crate::epcis::service::capture::{self, CapturedEvent};
 use medproof_basics::{
     code::Code,
     error::Result,
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::identity::MemberId;
 use medproof_ledger::{
     archive::{Archive, SENT_TABLE},
     node::{Node, store_key},
-    objects::{Objects, Seal},
+    objects::{ObjectCipher, ObjectStorageClient},
 };
 use std::collections::HashSet;
 
-pub(super) struct SealedEvents<'a> {
-    rows: &'a dyn Rows,
-    objects: &'a Objects,
-    seal: Seal,
+pub(super) struct EncryptedEventArchive<'a> {
+    rows: &'a dyn RowStore,
+    objects: &'a ObjectStorageClient,
+    seal: ObjectCipher,
     folder: String,
 }
 
-impl<'a> SealedEvents<'a> {
+impl<'a> EncryptedEventArchive<'a> {
     pub(super) fn new(node: &'a Node, archive: &'a Archive) -> Result<Self> {
-        let seal = Seal::new(store_key(node.folder())?.as_bytes(), node.ledger().chain_id());
+        let seal = ObjectCipher::new(store_key(node.folder())?.as_bytes(), node.ledger().chain_id());
         Ok(Self {
             rows: &**node.ledger(),
             objects: &archive.objects,
@@ -51,11 +51,11 @@ impl<'a> SealedEvents<'a> {
                 for ((_, key), stored) in events {
                     let (name, json) = (self.name(member, key), serde_json::json!(stored).to_string());
                     objects
-                        .push((name.clone(), self.seal.close(&name, &[&owner, &key[..], json.as_bytes()].concat())?));
+                        .push((name.clone(), self.seal.encrypt(&name, &[&owner, &key[..], json.as_bytes()].concat())?));
                 }
                 self.objects.create_all(&objects)?;
                 last = *number;
-                self.rows.put(vec![Change {
+                self.rows.put(vec![RowChange {
                     table: SENT_TABLE,
                     key: owner.to_vec(),
                     value: Some(last.to_be_bytes().to_vec()),

@@ -3,14 +3,14 @@
 use medproof_basics::{
     config::ServerRole,
     error::Result,
-    rows::{Change, Pair, Rows},
+    rows::{KeyValuePair, RowChange, RowStore},
 };
-use medproof_ledger::{node::Node, postgres::Database};
+use medproof_ledger::{node::Node, postgres::PostgresDatabase};
 use std::{collections::BTreeMap, sync::Arc};
 
 /// Returns the rows in which `node` looks up EPCIS events.
-pub(crate) fn events(node: &Node) -> Arc<dyn Rows> {
-    let own: Arc<dyn Rows> = node.ledger().clone();
+pub(crate) fn events(node: &Node) -> Arc<dyn RowStore> {
+    let own: Arc<dyn RowStore> = node.ledger().clone();
     match node.database().filter(|_| node.config().postgres_role() == Some(ServerRole::Read)) {
         Some(database) => Arc::new(SharedRows { own, database: Arc::clone(database) }),
         None => own,
@@ -19,30 +19,30 @@ pub(crate) fn events(node: &Node) -> Arc<dyn Rows> {
 
 /// Local rows merged with those in PostgreSQL. Only forward reads, which queries use, are merged.
 struct SharedRows {
-    own: Arc<dyn Rows>,
-    database: Arc<Database>,
+    own: Arc<dyn RowStore>,
+    database: Arc<PostgresDatabase>,
 }
 
-impl Rows for SharedRows {
+impl RowStore for SharedRows {
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
         Ok(self.under(table, key, key, 1)?.pop().filter(|(found, _)| found == key).map(|(_, value)| value))
     }
 
-    fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<Pair>> {
+    fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<KeyValuePair>> {
         self.under(table, &[], key, limit)
     }
 
-    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], limit: usize) -> Result<Vec<Pair>> {
+    fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], limit: usize) -> Result<Vec<KeyValuePair>> {
         let mut rows = BTreeMap::from_iter(self.database.shared_rows(table, prefix, key, limit)?);
         rows.extend(self.own.under(table, prefix, key, limit)?);
         Ok(rows.into_iter().take(limit).collect())
     }
 
-    fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<Pair>> {
+    fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<KeyValuePair>> {
         self.own.last(table, end, limit)
     }
 
-    fn put(&self, changes: Vec<Change>) -> Result {
+    fn put(&self, changes: Vec<RowChange>) -> Result {
         self.own.put(changes)
     }
 }

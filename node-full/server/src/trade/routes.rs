@@ -1,15 +1,15 @@
 //! Endpoints for orders and deliveries.
 
 use crate::{
-    access::Staff::{Auditor, GoodsIn, Machine, Pharmacist},
+    access::StaffRole::{Auditor, GoodsIn, Machine, Pharmacist},
     http::{
-        params::{LIMIT, Param, optional, required},
+        params::{LIMIT, QueryParam, optional, required},
         route::Route,
     },
     packs::types::PackItem,
     trade::{
         handlers::{self, delivery},
-        types::{Delivery, NewTradeStep, RecordedStep, Trades},
+        types::{DeliveryReport, NewTradeStep, RecordedStep, TradeStepPage},
     },
 };
 use axum::routing::on;
@@ -20,7 +20,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Lists orders with their steps")
         .staff(&[Pharmacist, GoodsIn, Auditor, Machine])
         .query(LIST_PARAMS)
-        .returns::<Trades>(),
+        .returns::<TradeStepPage>(),
     Route::post("/v1/orders", |method| on(method, handlers::step))
         .summary("Records one step of a trade, from the order to a discrepancy report")
         .allow_event(number::ORDER)
@@ -33,11 +33,11 @@ pub(crate) const ROUTES: &[Route] = &[
         .read_only()
         .query(&[required("advice", "the trade id of the despatch advice")])
         .body::<Vec<PackItem>>()
-        .returns::<Delivery>(),
+        .returns::<DeliveryReport>(),
 ];
 
 /// List filters. Released descriptions list them for `POST /v1/orders` too.
-const LIST_PARAMS: &[Param] = &[
+const LIST_PARAMS: &[QueryParam] = &[
     optional("awaited", "`true` returns only incoming despatches that have not been received"),
     optional("unsent", "`true` returns only incoming orders with no despatch yet"),
     optional("before", "the `next` value of the previous page"),

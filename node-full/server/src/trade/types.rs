@@ -1,6 +1,6 @@
 //! Trades: orders, confirmations, sales, despatch advices, deliveries, discrepancies.
 
-use crate::events::types::Recorded;
+use crate::events::types::LedgerReceipt;
 use clap::ValueEnum;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -9,9 +9,10 @@ use serde_json::{Map, Value};
 /// A trade step taken by the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "NewStep")]
 pub struct NewTradeStep {
     /// The kind of step.
-    pub step: Step,
+    pub step: TradeStepKind,
     /// The other member's number.
     pub counterparty: u32,
     /// The id of the step that this one follows.
@@ -27,7 +28,8 @@ pub struct NewTradeStep {
 /// The kinds of trade step, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema, ValueEnum)]
 #[serde(rename_all = "kebab-case")]
-pub enum Step {
+#[schemars(rename = "Step")]
+pub enum TradeStepKind {
     /// The buyer orders.
     Order,
     /// The seller confirms.
@@ -44,10 +46,11 @@ pub enum Step {
 
 /// A recorded trade step.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "TakenStep")]
 pub struct RecordedStep {
     /// The event's position on the ledger.
     #[serde(flatten)]
-    pub recorded: Recorded,
+    pub recorded: LedgerReceipt,
     /// Its id, which the next step refers to.
     pub trade: String,
     /// The commitment to its document.
@@ -56,7 +59,8 @@ pub struct RecordedStep {
 
 /// A page of trade steps, newest first.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Trades {
+#[schemars(rename = "Trades")]
+pub struct TradeStepPage {
     /// The steps on this page.
     pub steps: Vec<TradeStep>,
     /// The `before` value for the next page; null on the last page.
@@ -86,6 +90,7 @@ pub struct TradeStep {
 
 /// A document of a trade.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "KeptDocument")]
 pub struct TradeDocument {
     /// The commitment stored on the ledger.
     pub commitment: String,
@@ -95,7 +100,8 @@ pub struct TradeDocument {
 
 /// A comparison of a delivery with its despatch advice.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Delivery {
+#[schemars(rename = "Delivery")]
+pub struct DeliveryReport {
     /// The id of the despatch advice.
     pub advice: Option<String>,
     /// The sending members.

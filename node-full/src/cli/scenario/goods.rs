@@ -9,7 +9,7 @@ use medproof_demo::region::{self, SeededRng};
 use serde_json::{Value, json};
 
 /// The goods in the scenario.
-pub(super) struct Goods {
+pub(super) struct ScenarioGoods {
     /// The medicine's code.
     pub(super) gtin: String,
     /// The cases' SSCCs. The last case is picked pack by pack.
@@ -31,17 +31,17 @@ pub(super) struct Pack {
     yymmdd: String,
 }
 
-impl Goods {
+impl ScenarioGoods {
     /// Generates the goods, with serials from the demo seed. They expire in three years.
     pub(super) fn new() -> Result<Self> {
         let (gtin, mut rng) = (region::gtin(1), SeededRng::new("scenario"));
         let this_year = jiff::Timestamp::now().strftime("%Y").to_string().parse::<u16>();
-        let year = this_year.map_err(|cause| NodeError::new(Code::CliRuntime).caused_by(cause))? + YEARS;
+        let year = this_year.map_err(|cause| NodeError::new(Code::CliRuntime).caused_by(cause))? + SHELF_LIFE_YEARS;
         let mut pack = |lot| Pack::new(&gtin, &mut rng, lot, yymmdd(year));
         let packs = (0..PACKS).map(|_| pack(LOT)).collect::<Result<_>>()?;
         let foreign = pack(OTHER_LOT)?;
         let case = |number| region::sscc(number as u64 + 1).map(|sscc| sscc.digits().to_string());
-        let cases = (0..PACKS / CASE).map(case).collect::<error::Result<_>>()?;
+        let cases = (0..PACKS / PACKS_PER_CASE).map(case).collect::<error::Result<_>>()?;
         Ok(Self { gtin, cases, packs, foreign, year })
     }
 
@@ -65,11 +65,11 @@ impl Goods {
 
     /// Splits the packs into those in sealed cases and those picked individually.
     pub(super) fn split(&self) -> (&[Pack], &[Pack]) {
-        self.packs.split_at(PACKS - CASE)
+        self.packs.split_at(PACKS - PACKS_PER_CASE)
     }
 
     /// Returns the cases that stay sealed.
-    pub(super) fn closed(&self) -> &[String] {
+    pub(super) fn sealed_cases(&self) -> &[String] {
         self.cases.split_last().map_or(&[], |(_, closed)| closed)
     }
 }
@@ -117,10 +117,10 @@ fn yymmdd(year: u16) -> String {
 /// The number of packs ordered.
 pub(super) const PACKS: usize = 500;
 /// Packs in a case.
-pub(super) const CASE: usize = 50;
+pub(super) const PACKS_PER_CASE: usize = 50;
 /// The lot that is ordered.
 pub(super) const LOT: &str = "N2601";
 /// Another lot of the same medicine.
 pub(super) const OTHER_LOT: &str = "N2604";
 
-const YEARS: u16 = 3;
+const SHELF_LIFE_YEARS: u16 = 3;

@@ -1,23 +1,23 @@
 //! The hospital scenario: 500 packs are ordered; 498 arrive, plus one meant for another hospital.
 
 use super::{
-    super::{check::Audience, output::Result},
-    goods::{CASE, Goods, LOT, OTHER_LOT, PACKS, Pack, case_code, case_scans, scans},
+    super::{check::VerdictAudience, output::Result},
+    goods::{LOT, OTHER_LOT, PACKS, PACKS_PER_CASE, Pack, ScenarioGoods, case_code, case_scans, scans},
     node::Endpoints,
-    recorder::{Recorder, require_all_done, unexpected},
-    step::Step,
+    recorder::{ScenarioRecorder, require_all_done, unexpected},
+    step::StepReport,
 };
 use medproof_core::{identity::MemberId, leaf::State};
 use medproof_demo::HOSPITAL;
 use medproof_rules::{Level, Rule};
-use medproof_server::access::Staff;
+use medproof_server::access::StaffRole;
 use serde_json::{Value, json};
 use std::path::Path;
 
 /// The state of the running scenario.
 pub(super) struct HospitalScenario {
-    recorder: Recorder,
-    goods: Goods,
+    recorder: ScenarioRecorder,
+    goods: ScenarioGoods,
     /// The id of the latest trade step, which the next one follows.
     trade: Option<String>,
     /// The id of the despatch advice for the goods.
@@ -47,16 +47,16 @@ impl HospitalScenario {
     /// Creates a scenario that saves proofs under `folder`.
     pub(super) fn new(endpoints: Endpoints, folder: &Path) -> Result<Self> {
         Ok(Self {
-            recorder: Recorder::new(endpoints, folder)?,
-            goods: Goods::new()?,
+            recorder: ScenarioRecorder::new(endpoints, folder)?,
+            goods: ScenarioGoods::new()?,
             trade: None,
             advice: String::new(),
         })
     }
 
     /// Runs all steps, calling `progress` after each.
-    pub(super) fn run(mut self, progress: impl Fn()) -> Result<Vec<Step>> {
-        self.stock()?;
+    pub(super) fn run(mut self, progress: impl Fn()) -> Result<Vec<StepReport>> {
+        self.set_up_stock()?;
         for (code, run_step) in STEPS {
             self.recorder.begin(code);
             run_step(&mut self)?;
@@ -67,8 +67,8 @@ impl HospitalScenario {
 
     /// Sets up the initial state: the wholesaler holds 500 packs in ten cases, and ships one more pack to another
     /// hospital.
-    fn stock(&self) -> Result<()> {
-        let (maker, goods) = (self.recorder.client(MAKER, Staff::Machine)?, &self.goods);
+    fn set_up_stock(&self) -> Result<()> {
+        let (maker, goods) = (self.recorder.client(MAKER, StaffRole::Machine)?, &self.goods);
         maker.post("/v1/medicines", &[], &goods.medicine())?;
         for (lot, packs) in [(LOT, &goods.packs[..]), (OTHER_LOT, std::slice::from_ref(&goods.foreign))] {
             maker.post("/v1/lots", &[], &json!({ "product": goods.gtin, "lot": lot, "expiry": goods.expiry() }))?;
@@ -76,13 +76,13 @@ impl HospitalScenario {
             let register = json!({ "product": goods.gtin, "lot": lot, "serials": serials });
             maker.post("/v1/packs/register", &[], &register)?;
         }
-        for (case, packs) in goods.cases.iter().zip(goods.packs.chunks(CASE)) {
+        for (case, packs) in goods.cases.iter().zip(goods.packs.chunks(PACKS_PER_CASE)) {
             maker.post("/v1/units/pack", &[], &json!({ "sscc": case, "items": scans(packs) }))?;
         }
         let mut sent = case_scans(&goods.cases);
         sent.push(goods.foreign.scan());
         require_all_done(maker.post("/v1/packs/ship", &[("consignee", &number(WHOLESALER))], &json!(sent))?)?;
-        let wholesaler = self.recorder.client(WHOLESALER, Staff::Machine)?;
+        let wholesaler = self.recorder.client(WHOLESALER, StaffRole::Machine)?;
         require_all_done(wholesaler.post("/v1/packs/receive", &[], &json!(sent))?)?;
         // The last case is picked pack by pack.
         wholesaler.post("/v1/units/unpack", &[], &json!({ "sscc": goods.cases.last() }))?;
@@ -97,53 +97,53 @@ impl HospitalScenario {
 
     fn order(&mut self) -> Result<()> {
         let document = json!({ "lines": [{ "product": self.goods.gtin, "packs": PACKS }] });
-        self.trade("order", (HOSPITAL, Staff::Pharmacist), WHOLESALER, document)?;
-        self.recorder.prove("product", &format!("(01){}", self.goods.gtin), Audience::Buyer, "warn")
+        self.trade("order", (HOSPITAL, StaffRole::Pharmacist), WHOLESALER, document)?;
+        self.recorder.prove("product", &format!("(01){}", self.goods.gtin), VerdictAudience::Buyer, "warn")
     }
 
     fn confirmation(&mut self) -> Result<()> {
         let document = json!({ "lines": [{ "product": self.goods.gtin, "packs": PACKS, "lot": LOT }] });
-        self.trade("confirmation", (WHOLESALER, Staff::Machine), HOSPITAL, document)?;
+        self.trade("confirmation", (WHOLESALER, StaffRole::Machine), HOSPITAL, document)?;
         let lot = format!("(01){}(10){LOT}(17){}", self.goods.gtin, self.goods.yymmdd());
-        self.recorder.prove("lot", &lot, Audience::Buyer, "warn")
+        self.recorder.prove("lot", &lot, VerdictAudience::Buyer, "warn")
     }
 
     fn sale(&mut self) -> Result<()> {
         let document = json!({ "lines": [{ "product": self.goods.gtin, "packs": PACKS, "cents": 129_000 }] });
-        self.trade("sale", (WHOLESALER, Staff::Machine), HOSPITAL, document)?;
-        self.prove_pack("pack", &self.arrived_first(), Audience::Buyer, "ok")
+        self.trade("sale", (WHOLESALER, StaffRole::Machine), HOSPITAL, document)?;
+        self.prove_pack("pack", &self.arrived_first(), VerdictAudience::Buyer, "ok")
     }
 
     fn despatch(&mut self) -> Result<()> {
         let (_, loose) = self.goods.split();
-        let document = json!({ "cases": self.goods.closed(), "packs": loose.len() });
-        let mut sent = case_scans(self.goods.closed());
+        let document = json!({ "cases": self.goods.sealed_cases(), "packs": loose.len() });
+        let mut sent = case_scans(self.goods.sealed_cases());
         sent.extend(scans(loose));
-        self.trade("despatch-advice", (WHOLESALER, Staff::Machine), HOSPITAL, document)?;
+        self.trade("despatch-advice", (WHOLESALER, StaffRole::Machine), HOSPITAL, document)?;
         self.advice = self.trade.clone().unwrap_or_default();
         let query = [("consignee", &*number(HOSPITAL)), ("trade", &self.advice)];
         let response =
-            self.recorder.client(WHOLESALER, Staff::Machine)?.post("/v1/packs/ship", &query, &json!(sent))?;
+            self.recorder.client(WHOLESALER, StaffRole::Machine)?.post("/v1/packs/ship", &query, &json!(sent))?;
         self.recorder.event("ship", &require_all_done(response)?);
-        let case = self.goods.closed().first().map(|case| case_code(case)).unwrap_or_default();
-        self.recorder.prove("case", &case, Audience::Receiver, "ok")
+        let case = self.goods.sealed_cases().first().map(|case| case_code(case)).unwrap_or_default();
+        self.recorder.prove("case", &case, VerdictAudience::Receiver, "ok")
     }
 
     /// Scans the delivered goods. The pack meant for another hospital is refused, and the rest are received.
     fn delivery(&mut self) -> Result<()> {
-        let goods_in = self.recorder.client(HOSPITAL, Staff::GoodsIn)?;
+        let goods_in = self.recorder.client(HOSPITAL, StaffRole::GoodsIn)?;
         let response = goods_in.post("/v1/packs/receive", &[("trade", &self.advice)], &json!(self.delivery_scans()))?;
         self.recorder.event("receive", &response);
         self.recorder.expect_refusal(Ok(response), Rule::HolderOther, None)?;
-        let document = json!({ "cases": self.goods.closed().len(), "scans": self.delivery_scans().len() });
-        self.trade("delivery", (HOSPITAL, Staff::GoodsIn), WHOLESALER, document)?;
-        self.prove_pack("pack", &self.arrived_first(), Audience::Dispenser, "ok")?;
-        self.prove_pack("foreign", &self.goods.foreign.clone(), Audience::Receiver, "ok")
+        let document = json!({ "cases": self.goods.sealed_cases().len(), "scans": self.delivery_scans().len() });
+        self.trade("delivery", (HOSPITAL, StaffRole::GoodsIn), WHOLESALER, document)?;
+        self.prove_pack("pack", &self.arrived_first(), VerdictAudience::Dispenser, "ok")?;
+        self.prove_pack("foreign", &self.goods.foreign.clone(), VerdictAudience::Receiver, "ok")
     }
 
     /// Compares the despatch advice with the scans, and quarantines the misprinted pack.
     fn discrepancy(&mut self) -> Result<()> {
-        let goods_in = self.recorder.client(HOSPITAL, Staff::GoodsIn)?;
+        let goods_in = self.recorder.client(HOSPITAL, StaffRole::GoodsIn)?;
         let report =
             goods_in.post("/v1/deliveries/check", &[("advice", &self.advice)], &json!(self.delivery_scans()))?;
         let counts = count_by_category(&report);
@@ -152,27 +152,28 @@ impl HospitalScenario {
             return Err(unexpected("2 missing, 1 over, 1 misaligned", &counts.to_string()));
         }
         self.recorder.set_counts(counts);
-        self.trade("discrepancy", (HOSPITAL, Staff::GoodsIn), WHOLESALER, report)?;
+        self.trade("discrepancy", (HOSPITAL, StaffRole::GoodsIn), WHOLESALER, report)?;
         let (misprinted, lost) = (self.misprinted(), self.lost_first());
-        let response = goods_in.post("/v1/packs/quarantine", &[("reason", DOCUMENTS)], &json!([misprinted.scan()]))?;
+        let response =
+            goods_in.post("/v1/packs/quarantine", &[("reason", REASON_DOCUMENTS)], &json!([misprinted.scan()]))?;
         self.recorder.event("quarantine", &require_all_done(response)?);
-        self.prove_pack("missing", &lost, Audience::Dispenser, "warn")?;
-        self.prove_pack("misaligned", &misprinted, Audience::Receiver, "do-not-use")
+        self.prove_pack("missing", &lost, VerdictAudience::Dispenser, "warn")?;
+        self.prove_pack("misaligned", &misprinted, VerdictAudience::Receiver, "do-not-use")
     }
 
     /// Reports the two missing packs as stolen after the wholesaler fails to find them.
     fn loss(&mut self) -> Result<()> {
         let (_, loose) = self.goods.split();
         let lost = scans(loose.iter().take(LOST));
-        let wholesaler = self.recorder.client(WHOLESALER, Staff::Machine)?;
+        let wholesaler = self.recorder.client(WHOLESALER, StaffRole::Machine)?;
         let response = wholesaler.post("/v1/packs/stolen", &[("capacity", "shipper")], &json!(lost))?;
         self.recorder.event("stolen", &require_all_done(response)?);
-        self.prove_pack("lost", &self.lost_first(), Audience::Buyer, "do-not-use")
+        self.prove_pack("lost", &self.lost_first(), VerdictAudience::Buyer, "do-not-use")
     }
 
     fn put_away(&mut self) -> Result<()> {
-        let goods_in = self.recorder.client(HOSPITAL, Staff::GoodsIn)?;
-        for case in self.goods.closed() {
+        let goods_in = self.recorder.client(HOSPITAL, StaffRole::GoodsIn)?;
+        for case in self.goods.sealed_cases() {
             goods_in.post("/v1/units/unpack", &[], &json!({ "sscc": case }))?;
         }
         let (closed, loose) = self.goods.split();
@@ -180,58 +181,58 @@ impl HospitalScenario {
         let response = require_all_done(goods_in.post("/v1/packs/put-away", &[], &json!(shelf))?)?;
         self.recorder.event("put-away", &response);
         self.recorder.set_counts(json!({ "packs": shelf.len() }));
-        self.prove_pack("pack", &self.arrived_first(), Audience::Dispenser, "ok")
+        self.prove_pack("pack", &self.arrived_first(), VerdictAudience::Dispenser, "ok")
     }
 
     fn ward_issue(&mut self) -> Result<()> {
-        let pharmacist = self.recorder.client(HOSPITAL, Staff::Pharmacist)?;
+        let pharmacist = self.recorder.client(HOSPITAL, StaffRole::Pharmacist)?;
         let ward = scans(self.on_ward());
         let response = pharmacist.post("/v1/packs/ward-issue", &[("site", WARD)], &json!(ward))?;
         self.recorder.event("ward-issue", &require_all_done(response)?);
-        self.prove_pack("ward", &self.given(), Audience::Dispenser, "ok")
+        self.prove_pack("ward", &self.dispensed_pack(), VerdictAudience::Dispenser, "ok")
     }
 
     /// Dispenses a pack once. A second scan is refused as already dispensed here, and a copy of the code at another
     /// hospital is refused as suspicious.
     fn dispense(&mut self) -> Result<()> {
-        let (nurse, given) = (self.recorder.client(HOSPITAL, Staff::Nurse)?, self.given());
+        let (nurse, given) = (self.recorder.client(HOSPITAL, StaffRole::Nurse)?, self.dispensed_pack());
         let dispense = || nurse.post("/v1/packs/dispense", &[("site", WARD)], &json!([given.scan()]));
         self.recorder.event("dispense", &require_all_done(dispense()?)?);
         self.recorder.expect_refusal(dispense(), ALREADY_DISPENSED, Some("A10"))?;
-        let elsewhere = self.recorder.client(OTHER_HOSPITAL, Staff::Nurse)?;
+        let elsewhere = self.recorder.client(OTHER_HOSPITAL, StaffRole::Nurse)?;
         let copy = elsewhere.post("/v1/packs/dispense", &[], &json!([given.scan()]));
         self.recorder.expect_refusal(copy, ALREADY_DISPENSED, Some("A7"))?;
-        self.prove_pack("patient", &given, Audience::Holder, "ok")?;
-        self.prove_pack("again", &given, Audience::Dispenser, "do-not-use")
+        self.prove_pack("patient", &given, VerdictAudience::Holder, "ok")?;
+        self.prove_pack("again", &given, VerdictAudience::Dispenser, "do-not-use")
     }
 
     /// Returns the misprinted pack to the wholesaler, still in quarantine.
     fn return_misprinted(&mut self) -> Result<()> {
-        let (goods_in, back) = (self.recorder.client(HOSPITAL, Staff::GoodsIn)?, self.misprinted());
-        let query = [("consignee", &*number(WHOLESALER)), ("reason", WRONG_GOODS)];
+        let (goods_in, back) = (self.recorder.client(HOSPITAL, StaffRole::GoodsIn)?, self.misprinted());
+        let query = [("consignee", &*number(WHOLESALER)), ("reason", REASON_WRONG_GOODS)];
         let response = goods_in.post("/v1/packs/return", &query, &json!([back.scan()]))?;
         self.recorder.event("return", &require_all_done(response)?);
-        self.prove_pack("returned", &back, Audience::Dispenser, "do-not-use")
+        self.prove_pack("returned", &back, VerdictAudience::Dispenser, "do-not-use")
     }
 
     /// Recalls the lot. One query finds all holders, and no pack of the lot can be dispensed.
     fn recall(&mut self) -> Result<()> {
-        let quality = self.recorder.client(MAKER, Staff::Qa)?;
+        let quality = self.recorder.client(MAKER, StaffRole::Qa)?;
         let lot = json!({ "measure": "recall", "product": self.goods.gtin, "lot": LOT, "severity": 1, "depth": 3 });
         self.recorder.event("lot-recall", &quality.post("/v1/recalls", &[], &lot)?);
         let impact = quality.get("/v1/recalls/impact", &[("product", &self.goods.gtin), ("lot", LOT)])?;
         self.recorder.set_counts(impact);
-        let next = self.on_ward().get(1).cloned().unwrap_or_else(|| self.given());
-        let nurse = self.recorder.client(HOSPITAL, Staff::Nurse)?;
+        let next = self.on_ward().get(1).cloned().unwrap_or_else(|| self.dispensed_pack());
+        let nurse = self.recorder.client(HOSPITAL, StaffRole::Nurse)?;
         let refused = nurse.post("/v1/packs/dispense", &[("site", WARD)], &json!([next.scan()]));
         self.recorder.expect_refusal(refused, Rule::State(State::Recalled, Level::Lot), None)?;
-        self.prove_pack("ward", &next, Audience::Dispenser, "do-not-use")?;
-        self.prove_pack("patient", &self.given(), Audience::Holder, "do-not-use")?;
-        self.prove_pack("other-lot", &self.goods.foreign.clone(), Audience::Receiver, "ok")
+        self.prove_pack("ward", &next, VerdictAudience::Dispenser, "do-not-use")?;
+        self.prove_pack("patient", &self.dispensed_pack(), VerdictAudience::Holder, "do-not-use")?;
+        self.prove_pack("other-lot", &self.goods.foreign.clone(), VerdictAudience::Receiver, "ok")
     }
 
     /// Records the next trade step, linked to the previous one.
-    fn trade(&mut self, step: &'static str, by: (MemberId, Staff), with: MemberId, document: Value) -> Result<()> {
+    fn trade(&mut self, step: &'static str, by: (MemberId, StaffRole), with: MemberId, document: Value) -> Result<()> {
         let body = json!({ "step": step, "counterparty": with.0, "follows": self.trade, "document": document });
         let response = self.recorder.client(by.0, by.1)?.post("/v1/orders", &[], &body)?;
         self.trade = response.get("trade").and_then(Value::as_str).map(str::to_owned);
@@ -239,14 +240,14 @@ impl HospitalScenario {
         Ok(())
     }
 
-    fn prove_pack(&mut self, name: &str, pack: &Pack, purpose: Audience, overall: &str) -> Result<()> {
+    fn prove_pack(&mut self, name: &str, pack: &Pack, purpose: VerdictAudience, overall: &str) -> Result<()> {
         self.recorder.prove(name, &pack.code(), purpose, overall)
     }
 
     /// Returns the delivery's scans: nine sealed cases, 48 packs, and the pack meant for another hospital.
     fn delivery_scans(&self) -> Vec<String> {
         let (_, loose) = self.goods.split();
-        let mut scans = case_scans(self.goods.closed());
+        let mut scans = case_scans(self.goods.sealed_cases());
         scans.push(self.misprinted().scan());
         scans.extend(loose.iter().skip(LOST + 1).map(Pack::scan));
         scans.push(self.goods.foreign.scan());
@@ -275,7 +276,7 @@ impl HospitalScenario {
     }
 
     /// Returns the pack dispensed to a patient.
-    fn given(&self) -> Pack {
+    fn dispensed_pack(&self) -> Pack {
         self.goods.packs.first().unwrap_or(&self.goods.foreign).clone()
     }
 }
@@ -306,5 +307,5 @@ const TO_WARD: usize = 20;
 /// The number of packs lost in transit.
 const LOST: usize = 2;
 /// Reason codes from `docs/events.md`.
-const DOCUMENTS: &str = "4";
-const WRONG_GOODS: &str = "1";
+const REASON_DOCUMENTS: &str = "4";
+const REASON_WRONG_GOODS: &str = "1";

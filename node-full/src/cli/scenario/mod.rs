@@ -12,8 +12,8 @@ mod recorder;
 mod step;
 
 use super::{
-    Context,
-    output::{CommandOutput, Output, OutputMessage, Result},
+    CommandContext,
+    output::{CommandOutput, OutputMessage, Printer, Result},
     progress,
     run::block_on,
 };
@@ -23,25 +23,25 @@ use medproof_basics::{code::Code, error::NodeError};
 use node::ScenarioNode;
 use serde_json::json;
 use std::path::{Path, PathBuf};
-use step::Step;
+use step::StepReport;
 
 /// Run a scenario on its own node, with a proof at each step.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Scenario {
+pub(crate) enum ScenarioCommand {
     /// A hospital orders 500 packs. It receives 498, plus one meant for another hospital.
-    Hospital(Hospital),
+    Hospital(HospitalArgs),
 }
 
 /// A hospital orders 500 packs. It receives 498, plus one meant for another hospital.
 #[derive(Debug, Args)]
-pub(crate) struct Hospital {
+pub(crate) struct HospitalArgs {
     /// The folder to create for the node and proofs; defaults to a temporary one.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
 }
 
-impl Scenario {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
+impl ScenarioCommand {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let Self::Hospital(hospital) = self;
         let folder = hospital.out.unwrap_or_else(|| std::env::temp_dir().join(temporary_name()));
         let language = context.output.language();
@@ -64,7 +64,7 @@ impl Scenario {
     }
 }
 
-fn scenario_output(output: &Output, folder: &Path, steps: &[Step]) -> CommandOutput {
+fn scenario_output(output: &Printer, folder: &Path, steps: &[StepReport]) -> CommandOutput {
     let proofs = folder.join(recorder::PROOFS);
     let message = OutputMessage::new("cli.scenario.done")
         .with("count", steps.iter().map(|step| step.proofs.len()).sum::<usize>());

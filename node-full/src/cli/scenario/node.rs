@@ -6,15 +6,15 @@ use medproof_basics::{
     code::Code,
     config::Config,
     error::{self, NodeError},
-    folder::Folder,
+    folder::DataFolder,
     messages::Language,
 };
-use medproof_consensus::Handle;
+use medproof_consensus::ConsensusHandle;
 use medproof_core::{anchor::Anchor, identity::MemberId};
 use medproof_ledger::node::Node;
 use medproof_server::{
-    access::{Caller, Staff},
-    auth::service::token::{Issuer, issuer},
+    access::{Caller, StaffRole},
+    auth::service::token::{TokenIssuer, issuer},
     http::{
         AppState,
         server::{RunningServer, serve},
@@ -25,7 +25,7 @@ use std::{net::Ipv4Addr, path::Path, sync::Arc};
 /// A running scenario node.
 pub(super) struct ScenarioNode {
     node: Arc<Node>,
-    consensus: Handle,
+    consensus: ConsensusHandle,
     serving: RunningServer,
     language: Language,
 }
@@ -33,7 +33,7 @@ pub(super) struct ScenarioNode {
 /// The node's API address and the token issuer for the scenario's users.
 pub(super) struct Endpoints {
     api: String,
-    issuer: Issuer,
+    issuer: TokenIssuer,
     language: Language,
     /// The anchor of the chain.
     pub(super) anchor: Anchor,
@@ -42,7 +42,7 @@ pub(super) struct Endpoints {
 impl ScenarioNode {
     /// Creates the node in a new folder and starts it.
     pub(super) async fn open(folder: &Path, language: Language) -> Result<Self> {
-        let data = Folder::new(folder.join("node"));
+        let data = DataFolder::new(folder.join("node"));
         let mut config = Config::default();
         config.api.listen = (Ipv4Addr::LOCALHOST, 0).into();
         config.consensus.listen = (Ipv4Addr::LOCALHOST, 0).into();
@@ -81,7 +81,7 @@ impl ScenarioNode {
 
 impl Endpoints {
     /// Builds a client for a staff role of `member`.
-    pub(super) fn client(&self, member: MemberId, staff: Staff) -> error::Result<NodeClient> {
+    pub(super) fn client(&self, member: MemberId, staff: StaffRole) -> error::Result<NodeClient> {
         let purpose = Some(staff.default_purpose());
         let caller = Caller { subject: staff.name().into(), member, staff: vec![staff], purpose };
         let token = self.issuer.issue(&caller, Clock::wall().now(), TOKEN_HOURS)?;

@@ -2,17 +2,17 @@
 
 use super::{
     super::{
-        check::{Audience, proof, verdict},
+        check::{VerdictAudience, proof, verdict},
         node_client::NodeClient,
-        output::{Failure, Result, is_done},
+        output::{CommandError, Result, is_done},
     },
     node::Endpoints,
-    step::{Step, VerifiedProof},
+    step::{StepReport, VerifiedProof},
 };
 use medproof_basics::{code::Code, error::NodeError, folder};
 use medproof_core::{encoding::Message, identity::MemberId};
 use medproof_rules::Rule;
-use medproof_server::access::Staff;
+use medproof_server::access::StaffRole;
 use serde_json::{Value, json};
 use std::{
     fs,
@@ -20,13 +20,13 @@ use std::{
 };
 
 /// A recorder of a scenario's steps and proofs.
-pub(super) struct Recorder {
+pub(super) struct ScenarioRecorder {
     endpoints: Endpoints,
     proofs: PathBuf,
-    steps: Vec<Step>,
+    steps: Vec<StepReport>,
 }
 
-impl Recorder {
+impl ScenarioRecorder {
     /// Creates a recorder that saves proofs under `folder`.
     pub(super) fn new(endpoints: Endpoints, folder: &Path) -> Result<Self> {
         let proofs = folder.join(PROOFS);
@@ -36,24 +36,24 @@ impl Recorder {
     }
 
     /// Builds a client for a staff role of `member`.
-    pub(super) fn client(&self, member: MemberId, staff: Staff) -> Result<NodeClient> {
+    pub(super) fn client(&self, member: MemberId, staff: StaffRole) -> Result<NodeClient> {
         Ok(self.endpoints.client(member, staff)?)
     }
 
     /// Starts a step. Everything recorded afterwards belongs to it.
     pub(super) fn begin(&mut self, code: &'static str) {
-        self.steps.push(Step::new(code));
+        self.steps.push(StepReport::new(code));
     }
 
     /// Records an event from the node's response.
     pub(super) fn event(&mut self, name: &'static str, response: &Value) {
         let height = response.get("height").and_then(Value::as_u64).unwrap_or_default();
-        self.note(|step| step.events.push((name, height)));
+        self.update_current_step(|step| step.events.push((name, height)));
     }
 
     /// Records the step's counts.
     pub(super) fn set_counts(&mut self, counts: Value) {
-        self.note(|step| step.counts = counts);
+        self.update_current_step(|step| step.counts = counts);
     }
 
     /// Checks that a request was refused because of `rule`, with the expected EMVS alert, and records the refusal.
@@ -63,32 +63,34 @@ impl Recorder {
         if found != [wanted.clone()] {
             return Err(unexpected(&wanted.to_string(), &json!(found).to_string()));
         }
-        self.note(|step| step.refused.push(wanted));
+        self.update_current_step(|step| step.refused.push(wanted));
         Ok(())
     }
 
     /// Fetches and saves the proof for `code`, and verifies it as `medproof verify` does. Fails unless the verdict is
     /// `overall`.
-    pub(super) fn prove(&mut self, name: &str, code: &str, purpose: Audience, overall: &str) -> Result<()> {
+    pub(super) fn prove(&mut self, name: &str, code: &str, purpose: VerdictAudience, overall: &str) -> Result<()> {
         let file = format!("{:02}-{name}.mproof", self.steps.len());
         // Proofs are public, so any token will do.
         let bytes =
-            proof(&self.client(medproof_demo::HOSPITAL, Staff::Nurse)?, &self.endpoints.anchor, ("code", code))?;
+            proof(&self.client(medproof_demo::HOSPITAL, StaffRole::Nurse)?, &self.endpoints.anchor, ("code", code))?;
         folder::write_public(&self.proofs.join(&file), &bytes)?;
         let verdict = verdict(&self.endpoints.anchor.to_bytes(), code, &bytes, (purpose, "online"))?;
         if verdict.overall != overall {
             return Err(unexpected(overall, &format!("{} {:?} {file}", verdict.overall, verdict.reasons)));
         }
-        self.note(|step| step.proofs.push(VerifiedProof { file, code: code.to_owned(), purpose, verdict }));
+        self.update_current_step(|step| {
+            step.proofs.push(VerifiedProof { file, code: code.to_owned(), purpose, verdict })
+        });
         Ok(())
     }
 
     /// Returns the recorded steps.
-    pub(super) fn into_steps(self) -> Vec<Step> {
+    pub(super) fn into_steps(self) -> Vec<StepReport> {
         self.steps
     }
 
-    fn note(&mut self, note: impl FnOnce(&mut Step)) {
+    fn update_current_step(&mut self, note: impl FnOnce(&mut StepReport)) {
         if let Some(step) = self.steps.last_mut() {
             note(step);
         }
@@ -99,7 +101,7 @@ impl Recorder {
 pub(super) fn require_all_done(response: Value) -> Result<Value> {
     let items = response.get("items").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     match items.iter().find(|item| !is_done(item)) {
-        Some(problem) => Err(Failure::Refused(problem.clone())),
+        Some(problem) => Err(CommandError::Refused(problem.clone())),
         None => Ok(response),
     }
 }
@@ -107,7 +109,7 @@ pub(super) fn require_all_done(response: Value) -> Result<Value> {
 /// Returns the reasons why a request, or some of its items, was refused.
 fn refusals(response: Result<Value>) -> Result<Vec<Value>> {
     let response = match response {
-        Ok(response) | Err(Failure::Refused(response)) => response,
+        Ok(response) | Err(CommandError::Refused(response)) => response,
         Err(failure) => return Err(failure),
     };
     let items = response.get("items").and_then(Value::as_array).map_or(std::slice::from_ref(&response), Vec::as_slice);
@@ -116,7 +118,7 @@ fn refusals(response: Result<Value>) -> Result<Vec<Value>> {
 }
 
 /// Builds the error for an unexpected result.
-pub(super) fn unexpected(expected: &str, found: &str) -> Failure {
+pub(super) fn unexpected(expected: &str, found: &str) -> CommandError {
     let cause = format!("{expected} was expected, {found} found");
     NodeError::new(Code::CliScenarioOther).with("cause", cause).into()
 }

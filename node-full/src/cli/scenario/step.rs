@@ -1,15 +1,15 @@
 //! The results of a scenario's steps, and their table.
 
 use super::super::{
-    check::Audience,
-    output::{Output, OutputMessage},
+    check::VerdictAudience,
+    output::{OutputMessage, Printer},
 };
 use medproof_core::plain::Verdict;
 use serde_json::{Value, json};
 use std::path::Path;
 
 /// The results of one scenario step.
-pub(super) struct Step {
+pub(super) struct StepReport {
     /// The code of the catalogue message that describes the problem and its solution.
     pub(super) code: &'static str,
     /// The name and block height of each event.
@@ -29,19 +29,19 @@ pub(super) struct VerifiedProof {
     /// The code as printed on the pack.
     pub(super) code: String,
     /// The verdict's audience.
-    pub(super) purpose: Audience,
+    pub(super) purpose: VerdictAudience,
     /// The verdict.
     pub(super) verdict: Verdict,
 }
 
-impl Step {
+impl StepReport {
     /// Creates an empty step.
     pub(super) const fn new(code: &'static str) -> Self {
         Self { code, events: Vec::new(), proofs: Vec::new(), refused: Vec::new(), counts: Value::Null }
     }
 
     /// Converts the step to JSON. `folder` holds the proof files.
-    pub(super) fn view(&self, output: &Output, folder: &Path) -> Value {
+    pub(super) fn view(&self, output: &Printer, folder: &Path) -> Value {
         let text = output.message(&self.message());
         let proofs: Vec<Value> = self.proofs.iter().map(|proved| proved.view(folder)).collect();
         let events: Vec<Value> =
@@ -67,7 +67,7 @@ impl VerifiedProof {
 }
 
 /// Formats the steps as a table: step, event, verdict, proof.
-pub(super) fn table(output: &Output, steps: &[Step]) -> Vec<String> {
+pub(super) fn table(output: &Printer, steps: &[StepReport]) -> Vec<String> {
     let mut rows = vec![COLUMNS.map(|code| title(output, code))];
     for (number, step) in (1..).zip(steps) {
         let mut left = [format!("{number} {}", output.title(&step.message())), event_names(step)];
@@ -83,11 +83,11 @@ pub(super) fn table(output: &Output, steps: &[Step]) -> Vec<String> {
     rows.iter().map(|row| line(row, &widths)).collect()
 }
 
-fn event_names(step: &Step) -> String {
+fn event_names(step: &StepReport) -> String {
     step.events.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(" + ")
 }
 
-fn title(output: &Output, code: &str) -> String {
+fn title(output: &Printer, code: &str) -> String {
     output.title(&OutputMessage::new(code))
 }
 

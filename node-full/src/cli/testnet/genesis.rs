@@ -1,6 +1,6 @@
 //! The chain of a test network: a demonstration chain with one member for each node. Each member has every role.
 
-use super::process::Process;
+use super::process::TestnetProcess;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -8,7 +8,7 @@ use medproof_basics::{
 };
 use medproof_core::identity::MemberId;
 use medproof_ledger::{
-    genesis_file::{FirstValidator, GenesisFile, MemberEntry},
+    genesis_file::{GenesisFile, GenesisValidatorEntry, MemberEntry},
     node::founding_keys,
 };
 use medproof_server::members::types::Role;
@@ -16,7 +16,7 @@ use std::path::Path;
 
 /// Creates any missing data folders. Each node's own binary initialises its ledger, so that an older version can open
 /// it.
-pub(super) fn create_folders(dir: &Path, nodes: &[Process], validators: usize, has_first_rules: bool) -> Result {
+pub(super) fn create_folders(dir: &Path, nodes: &[TestnetProcess], validators: usize, has_first_rules: bool) -> Result {
     let path = dir.join("genesis.toml");
     if !path.exists() {
         let mut table = toml::Table::try_from(genesis(nodes, validators)?)
@@ -40,13 +40,13 @@ pub(super) fn create_folders(dir: &Path, nodes: &[Process], validators: usize, h
     Ok(())
 }
 
-fn genesis(nodes: &[Process], validators: usize) -> Result<GenesisFile> {
+fn genesis(nodes: &[TestnetProcess], validators: usize) -> Result<GenesisFile> {
     let mut file = GenesisFile { demo: true, ..GenesisFile::new("Testnet", jiff::Timestamp::now()) };
     for (node, number) in nodes.iter().zip(1..) {
         let (member, key) = founding_keys(&node.folder, MemberId(number))?;
         let entry = MemberEntry::new(&member, &Role::ALL, &format!("Member {number}"));
         file.members.push(MemberEntry { name_zh: format!("成员{number}"), ..entry });
-        file.validators.push(FirstValidator { key, power: 1 });
+        file.validators.push(GenesisValidatorEntry { key, power: 1 });
     }
     file.validators.truncate(validators);
     Ok(file)

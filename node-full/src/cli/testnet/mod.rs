@@ -6,7 +6,7 @@ mod process;
 mod relay;
 
 use super::{
-    Context,
+    CommandContext,
     output::{CommandOutput, OutputMessage, Result},
     run::{StopSignals, block_on},
     run_file::RunFile,
@@ -14,8 +14,8 @@ use super::{
 };
 use clap::Args;
 use command::NodeCommand;
-use medproof_basics::{code::Code, error::NodeError, folder::Folder};
-use process::Process;
+use medproof_basics::{code::Code, error::NodeError, folder::DataFolder};
+use process::TestnetProcess;
 use rustix::process::Signal;
 use serde_json::json;
 use std::{path::PathBuf, sync::Arc};
@@ -23,7 +23,7 @@ use tokio::{sync::mpsc, task::block_in_place};
 
 /// Run several nodes on this machine. Type commands to stop, pause or cut off one.
 #[derive(Debug, Args)]
-pub(crate) struct Testnet {
+pub(crate) struct TestnetArgs {
     /// The number of validators.
     #[arg(value_parser = clap::value_parser!(u8).range(1..=10))]
     validators: u8,
@@ -38,15 +38,16 @@ pub(crate) struct Testnet {
     program: Option<PathBuf>,
 }
 
-impl Testnet {
-    pub(crate) fn perform(self, context: &Context) -> Result<CommandOutput> {
-        let program = self.program.clone().map_or_else(own_program, Ok)?;
-        let node = |number| Process::new(Folder::new(self.dir.join(format!("node-{number}"))), program.clone());
-        let mut nodes: Vec<Process> = (1..=self.validators + self.followers).map(node).collect();
+impl TestnetArgs {
+    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
+        let program = self.program.clone().map_or_else(current_binary, Ok)?;
+        let node =
+            |number| TestnetProcess::new(DataFolder::new(self.dir.join(format!("node-{number}"))), program.clone());
+        let mut nodes: Vec<TestnetProcess> = (1..=self.validators + self.followers).map(node).collect();
         nodes.iter().try_for_each(|node| RunFile::require_stopped(&node.folder))?;
         genesis::create_folders(&self.dir, &nodes, self.validators.into(), self.program.is_some())?;
         block_on(async {
-            let stop = StopSignals::listen().map_err(runtime)?;
+            let stop = StopSignals::listen().map_err(runtime_error)?;
             relay::connect(&nodes).await?;
             let ended = tokio::select! {
                 ended = command_loop(context, &mut nodes) => ended,
@@ -64,7 +65,7 @@ impl Testnet {
 }
 
 /// Starts the nodes, then executes commands from standard input.
-async fn command_loop(context: &Context, nodes: &mut [Process]) -> Result<()> {
+async fn command_loop(context: &CommandContext, nodes: &mut [TestnetProcess]) -> Result<()> {
     let mut lines = Vec::new();
     for node in nodes.iter_mut() {
         lines.push(node.start().await?);
@@ -84,14 +85,17 @@ async fn command_loop(context: &Context, nodes: &mut [Process]) -> Result<()> {
     Ok(())
 }
 
-async fn execute(context: &Context, nodes: &mut [Process], line: &str) -> Result<CommandOutput> {
+async fn execute(context: &CommandContext, nodes: &mut [TestnetProcess], line: &str) -> Result<CommandOutput> {
     let unknown = NodeError::new(Code::CliTestnetOrder).with("count", nodes.len());
     let (command, node) =
         NodeCommand::parse(line).and_then(|(command, index)| Some((command, nodes.get_mut(index)?))).ok_or(unknown)?;
     match command {
         NodeCommand::Status => {
-            let node_context =
-                Context { folder: node.folder.clone(), output: context.output, attempt: Arc::clone(&context.attempt) };
+            let node_context = CommandContext {
+                folder: node.folder.clone(),
+                output: context.output,
+                attempt: Arc::clone(&context.attempt),
+            };
             return block_in_place(|| status::perform(&node_context));
         }
         NodeCommand::Stop => node.end(Signal::TERM).await,
@@ -100,7 +104,7 @@ async fn execute(context: &Context, nodes: &mut [Process], line: &str) -> Result
         NodeCommand::Resume => node.signal(Signal::CONT),
         NodeCommand::Cut(is_cut) => node.is_cut.send_modify(|was| *was = is_cut),
         NodeCommand::Clock(seconds) => node.clock_shift_s = seconds,
-        NodeCommand::Upgrade => node.program = own_program()?,
+        NodeCommand::Upgrade => node.program = current_binary()?,
         NodeCommand::Start => {}
     }
     let status_line = match command {
@@ -121,10 +125,10 @@ fn input() -> mpsc::Receiver<String> {
     lines
 }
 
-fn own_program() -> Result<PathBuf> {
-    Ok(std::env::current_exe().map_err(runtime)?)
+fn current_binary() -> Result<PathBuf> {
+    Ok(std::env::current_exe().map_err(runtime_error)?)
 }
 
-fn runtime(cause: std::io::Error) -> NodeError {
+fn runtime_error(cause: std::io::Error) -> NodeError {
     NodeError::new(Code::CliRuntime).with("cause", cause)
 }

@@ -4,7 +4,7 @@ use crate::cli::run_file::RunFile;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    folder::Folder,
+    folder::DataFolder,
 };
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
@@ -16,16 +16,16 @@ use std::{
 use tokio::{process::Child, sync::watch};
 
 /// A node, running or not. Dropping it kills the process.
-pub(super) struct Process {
-    pub(super) folder: Folder,
+pub(super) struct TestnetProcess {
+    pub(super) folder: DataFolder,
     pub(super) program: PathBuf,
     pub(super) clock_shift_s: i32,
     pub(super) is_cut: watch::Sender<bool>,
     child: Option<Child>,
 }
 
-impl Process {
-    pub(super) fn new(folder: Folder, program: PathBuf) -> Self {
+impl TestnetProcess {
+    pub(super) fn new(folder: DataFolder, program: PathBuf) -> Self {
         Self { folder, program, clock_shift_s: 0, is_cut: watch::Sender::new(false), child: None }
     }
 

@@ -1,8 +1,8 @@
 //! The links of a test network. Nodes connect through relays, so a node can be cut off while it keeps serving.
 
-use super::{process::Process, runtime};
+use super::{process::TestnetProcess, runtime_error};
 use crate::cli::run_file::RunFile;
-use medproof_basics::{config::Config, error::Result, folder::Folder};
+use medproof_basics::{config::Config, error::Result, folder::DataFolder};
 use medproof_ledger::node::peer_name;
 use std::net::{Ipv4Addr, SocketAddr};
 use tokio::{
@@ -11,17 +11,17 @@ use tokio::{
 };
 
 /// Opens a relay for each ordered pair of nodes, and writes the addresses to the nodes' configurations.
-pub(super) async fn connect(nodes: &[Process]) -> Result {
+pub(super) async fn connect(nodes: &[TestnetProcess]) -> Result {
     let any = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
     for from in nodes {
         let mut config = Config::load(&from.folder)?;
         (config.api.listen, config.consensus.listen, config.consensus.peers) = (any, any, Vec::new());
         for to in nodes.iter().filter(|to| to.folder.path() != from.folder.path()) {
-            let listener = TcpListener::bind(any).await.map_err(runtime)?;
+            let listener = TcpListener::bind(any).await.map_err(runtime_error)?;
             config.consensus.peers.push(format!(
                 "{}@{}",
                 peer_name(&to.folder)?,
-                listener.local_addr().map_err(runtime)?
+                listener.local_addr().map_err(runtime_error)?
             ));
             tokio::spawn(relay(listener, to.folder.clone(), [from.is_cut.subscribe(), to.is_cut.subscribe()]));
         }
@@ -30,7 +30,7 @@ pub(super) async fn connect(nodes: &[Process]) -> Result {
     Ok(())
 }
 
-async fn relay(listener: TcpListener, to: Folder, cuts: [watch::Receiver<bool>; 2]) {
+async fn relay(listener: TcpListener, to: DataFolder, cuts: [watch::Receiver<bool>; 2]) {
     while let Ok((inbound, _)) = listener.accept().await {
         let (Ok(Some(run)), [mut one, mut other]) = (RunFile::read(&to), cuts.clone()) else { continue };
         tokio::spawn(async move {

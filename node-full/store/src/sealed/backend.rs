@@ -4,14 +4,14 @@ use super::{
     file_header::{FileHeader, HEADER_BYTES},
     health::DamageTracker,
     key::StoreKey,
-    page::{Cipher, PAGE_BYTES, PagePosition, SEALED_BYTES},
+    page::{PAGE_BYTES, PageCipher, PagePosition, SEALED_BYTES},
     page_zero::{PageZero, SLOTS_BYTES},
     writer::PageWriter,
 };
 use crate::{
     disk::Disk,
     error::{DamageKind, PageIndex, StoreError},
-    record::Record,
+    record::RecordId,
 };
 use std::{
     io,
@@ -20,15 +20,15 @@ use std::{
 
 /// A disk whose pages are encrypted and authenticated.
 #[derive(Debug)]
-pub(crate) struct SealedDisk {
+pub(crate) struct EncryptedDisk {
     disk: Arc<dyn Disk>,
-    cipher: Arc<Cipher>,
+    cipher: Arc<PageCipher>,
     writer: PageWriter,
     page_zero: Mutex<PageZero>,
     health: Arc<DamageTracker>,
 }
 
-impl SealedDisk {
+impl EncryptedDisk {
     /// Initializes encryption on an empty disk.
     pub(crate) fn create(disk: Arc<dyn Disk>, header: &FileHeader, key: &StoreKey) -> Result<Self, StoreError> {
         let cipher = Arc::new(header.unwrap(key)?);
@@ -43,14 +43,14 @@ impl SealedDisk {
     pub(crate) fn open(disk: Arc<dyn Disk>, header: &FileHeader, key: &StoreKey) -> Result<Self, StoreError> {
         let cipher = Arc::new(header.unwrap(key)?);
         if disk.len_bytes()? < PAGES_OFFSET_BYTES {
-            return Err(StoreError::damaged(Record::Engine, DamageKind::Absent));
+            return Err(StoreError::damaged(RecordId::Engine, DamageKind::Absent));
         }
         let page_zero = PageZero::read(&*disk, &cipher, SLOTS_OFFSET_BYTES)?;
-        let page_zero = page_zero.ok_or(StoreError::damaged(Record::Engine, DamageKind::Page(PageIndex(0))))?;
+        let page_zero = page_zero.ok_or(StoreError::damaged(RecordId::Engine, DamageKind::Page(PageIndex(0))))?;
         Ok(Self::start(disk, cipher, page_zero))
     }
 
-    fn start(disk: Arc<dyn Disk>, cipher: Arc<Cipher>, page_zero: PageZero) -> Self {
+    fn start(disk: Arc<dyn Disk>, cipher: Arc<PageCipher>, page_zero: PageZero) -> Self {
         let writer = PageWriter::new(Arc::clone(&disk), Arc::clone(&cipher), page_offset);
         Self { disk, cipher, writer, page_zero: Mutex::new(page_zero), health: Arc::default() }
     }
@@ -65,7 +65,7 @@ impl SealedDisk {
     }
 }
 
-impl redb::StorageBackend for SealedDisk {
+impl redb::StorageBackend for EncryptedDisk {
     fn len(&self) -> io::Result<u64> {
         let pages = self.disk.len_bytes()?.saturating_sub(PAGES_OFFSET_BYTES) / SEALED_BYTES as u64;
         // A new file has no pages, not even page 0.
@@ -78,7 +78,7 @@ impl redb::StorageBackend for SealedDisk {
             return inside.ok_or_else(unaligned_error);
         };
         let mut sealed = vec![0; out.len() / PAGE_BYTES * SEALED_BYTES];
-        self.writer.before_reading(first..first + (out.len() / PAGE_BYTES) as u64)?;
+        self.writer.flush_if_buffered(first..first + (out.len() / PAGE_BYTES) as u64)?;
         let (pages, []) = out.as_chunks_mut::<PAGE_BYTES>() else { return Err(unaligned_error()) };
         self.disk.read_at(page_offset(first), &mut sealed)?;
         for ((index, sealed), page) in (first..).zip(sealed.chunks_exact(SEALED_BYTES)).zip(pages) {
@@ -100,7 +100,7 @@ impl redb::StorageBackend for SealedDisk {
         let mut page_zero = self.page_zero();
         self.writer.drain()?;
         self.disk.sync()?;
-        page_zero.synced();
+        page_zero.mark_synced();
         Ok(())
     }
 

@@ -10,12 +10,12 @@
 
 use super::{
     key::{StoreKey, fill_random},
-    page::{Cipher, PagePosition},
+    page::{PageCipher, PagePosition},
 };
 use crate::{
     disk::Disk,
     error::{DamageKind, StoreError, StoreVersion},
-    record::Record,
+    record::RecordId,
 };
 use medproof_core::hash::sha256;
 
@@ -36,7 +36,7 @@ impl FileHeader {
         let mut file_id = [0; 16];
         fill_random(&mut file_id)?;
         let page_key = StoreKey::generate()?;
-        let wrapped_key = Cipher::new(key, file_id).seal_one(PagePosition::FileKey, page_key.as_bytes())?;
+        let wrapped_key = PageCipher::new(key, file_id).seal_one(PagePosition::FileKey, page_key.as_bytes())?;
         Ok(Self { version, file_id, wrapped_key })
     }
 
@@ -64,21 +64,21 @@ impl FileHeader {
         let (text, sum) = bytes.split_at(TEXT_BYTES);
         let Some(rest) = text.strip_prefix(MAGIC) else { return Err(StoreError::NotAStore) };
         if sha256(text).0 != sum {
-            return Err(StoreError::damaged(Record::FileHeader, DamageKind::Contradicts));
+            return Err(StoreError::damaged(RecordId::FileHeader, DamageKind::Contradicts));
         }
         let parsed = rest.split_first_chunk().and_then(|(version, rest)| Some((version, rest.split_first_chunk()?)));
         let (version, (file_id, wrapped_key)) =
-            parsed.ok_or(StoreError::damaged(Record::FileHeader, DamageKind::Malformed))?;
+            parsed.ok_or(StoreError::damaged(RecordId::FileHeader, DamageKind::Malformed))?;
         let version = StoreVersion(u16::from_be_bytes(*version));
         Ok(Self { version, file_id: *file_id, wrapped_key: wrapped_key.to_vec() })
     }
 
     /// Unwraps the page key with the store key and returns the page cipher.
-    pub(super) fn unwrap(&self, key: &StoreKey) -> Result<Cipher, StoreError> {
+    pub(super) fn unwrap(&self, key: &StoreKey) -> Result<PageCipher, StoreError> {
         let mut page_key = StoreKey::new([0; 32]);
         let opened =
-            Cipher::new(key, self.file_id).open(PagePosition::FileKey, &self.wrapped_key, page_key.bytes_mut());
-        if opened { Ok(Cipher::new(&page_key, self.file_id)) } else { Err(StoreError::WrongKey) }
+            PageCipher::new(key, self.file_id).open(PagePosition::FileKey, &self.wrapped_key, page_key.bytes_mut());
+        if opened { Ok(PageCipher::new(&page_key, self.file_id)) } else { Err(StoreError::WrongKey) }
     }
 
     fn to_bytes(&self) -> Vec<u8> {

@@ -5,7 +5,7 @@
 
 use crate::{
     error::{DamageKind, PageIndex, StoreError},
-    record::Record,
+    record::RecordId,
 };
 use std::{error::Error, fmt, io, sync::OnceLock};
 
@@ -21,7 +21,7 @@ impl DamageTracker {
     }
 
     /// Converts an engine error that occurred while accessing `record` into a store error.
-    pub(crate) fn to_error(&self, error: impl Into<redb::Error>, record: Record) -> StoreError {
+    pub(crate) fn to_error(&self, error: impl Into<redb::Error>, record: RecordId) -> StoreError {
         match error.into() {
             redb::Error::Io(error) => match error.get_ref().and_then(|inner| inner.downcast_ref::<PageAuthError>()) {
                 Some(PageAuthError(page)) => StoreError::damaged(record, DamageKind::Page(*page)),
@@ -35,7 +35,7 @@ impl DamageTracker {
     }
 
     /// Returns the damage that stopped the store, if known.
-    fn cause(&self, record: Record) -> StoreError {
+    fn cause(&self, record: RecordId) -> StoreError {
         self.0.get().map_or(StoreError::Stopped, |page| StoreError::damaged(record, DamageKind::Page(*page)))
     }
 }

@@ -22,7 +22,7 @@ mod page;
 mod page_zero;
 mod writer;
 
-pub(crate) use backend::SealedDisk;
+pub(crate) use backend::EncryptedDisk;
 pub(crate) use file_header::{FileHeader, HEADER_BYTES};
 pub(crate) use health::DamageTracker;
 pub use key::StoreKey;

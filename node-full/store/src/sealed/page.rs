@@ -27,12 +27,12 @@ pub(super) enum PagePosition {
 }
 
 /// The cipher that encrypts and decrypts the pages of one file.
-pub(super) struct Cipher {
+pub(super) struct PageCipher {
     aead: XChaCha20Poly1305,
     file_id: [u8; 16],
 }
 
-impl Cipher {
+impl PageCipher {
     pub(super) fn new(key: &StoreKey, file_id: [u8; 16]) -> Self {
         Self { aead: XChaCha20Poly1305::new(key.as_bytes().into()), file_id }
     }
@@ -76,7 +76,7 @@ impl Cipher {
     }
 }
 
-impl fmt::Debug for Cipher {
+impl fmt::Debug for PageCipher {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Cipher")
     }

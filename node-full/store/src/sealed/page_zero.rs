@@ -4,7 +4,7 @@
 //! slot = two copies of sealed(sequence u64 ‖ the first 4,088 bytes of page 0)
 //! ```
 
-use super::page::{Cipher, PAGE_BYTES, PagePosition, SEALED_BYTES};
+use super::page::{PAGE_BYTES, PageCipher, PagePosition, SEALED_BYTES};
 use crate::disk::Disk;
 use std::io;
 
@@ -28,7 +28,7 @@ impl PageZero {
     }
 
     /// Reads the newest intact copy. Returns `None` if all copies are damaged.
-    pub(super) fn read(disk: &dyn Disk, cipher: &Cipher, at_bytes: u64) -> io::Result<Option<Self>> {
+    pub(super) fn read(disk: &dyn Disk, cipher: &PageCipher, at_bytes: u64) -> io::Result<Option<Self>> {
         let mut newest: Option<Self> = None;
         for copy in 0..4_u8 {
             let slot = copy / 2;
@@ -57,7 +57,7 @@ impl PageZero {
     pub(super) fn put(
         &mut self,
         disk: &dyn Disk,
-        cipher: &Cipher,
+        cipher: &PageCipher,
         at_bytes: u64,
         offset: usize,
         bytes: &[u8],
@@ -80,7 +80,7 @@ impl PageZero {
     }
 
     /// Marks the current slot as durable.
-    pub(super) const fn synced(&mut self) {
+    pub(super) const fn mark_synced(&mut self) {
         self.pending = false;
     }
 }

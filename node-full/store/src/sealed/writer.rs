@@ -5,7 +5,7 @@
 
 use super::{
     key::fill_random,
-    page::{Cipher, NONCE_BYTES, PAGE_BYTES, PagePosition, SEALED_BYTES},
+    page::{NONCE_BYTES, PAGE_BYTES, PageCipher, PagePosition, SEALED_BYTES},
 };
 use crate::disk::Disk;
 use std::{
@@ -19,7 +19,7 @@ use std::{
 #[derive(Debug)]
 pub(super) struct PageWriter {
     disk: Arc<dyn Disk>,
-    cipher: Arc<Cipher>,
+    cipher: Arc<PageCipher>,
     /// Maps a page index to its file offset.
     at_bytes: fn(u64) -> u64,
     waiting: Mutex<WriteBuffer>,
@@ -33,10 +33,10 @@ struct WriteBuffer {
 }
 
 /// A page's index and bytes.
-type Page = (u64, Vec<u8>);
+type BufferedPage = (u64, Vec<u8>);
 
 impl PageWriter {
-    pub(super) fn new(disk: Arc<dyn Disk>, cipher: Arc<Cipher>, at_bytes: fn(u64) -> u64) -> Self {
+    pub(super) fn new(disk: Arc<dyn Disk>, cipher: Arc<PageCipher>, at_bytes: fn(u64) -> u64) -> Self {
         Self { disk, cipher, at_bytes, waiting: Mutex::default() }
     }
 
@@ -48,7 +48,7 @@ impl PageWriter {
     }
 
     /// Flushes the buffer if it holds any of these pages, so that a read sees their latest contents.
-    pub(super) fn before_reading(&self, pages: Range<u64>) -> io::Result<()> {
+    pub(super) fn flush_if_buffered(&self, pages: Range<u64>) -> io::Result<()> {
         let mut waiting = self.waiting()?;
         if waiting.pages.range(pages).next().is_none() { Ok(()) } else { self.flush(&mut waiting) }
     }
@@ -68,13 +68,14 @@ impl PageWriter {
 
     fn flush(&self, waiting: &mut WriteBuffer) -> io::Result<()> {
         let pages = Vec::from_iter(std::mem::take(&mut waiting.pages));
-        let written = if pages.len() <= SHARE_PAGES { self.write_share(&pages) } else { self.write_shares(&pages) };
+        let written =
+            if pages.len() <= PAGES_PER_CHUNK { self.write_chunk(&pages) } else { self.write_in_parallel(&pages) };
         written.inspect_err(|error| waiting.first_error = Some((error.kind(), error.to_string())))
     }
 
-    fn write_shares(&self, pages: &[Page]) -> io::Result<()> {
+    fn write_in_parallel(&self, pages: &[BufferedPage]) -> io::Result<()> {
         let work = |first: usize| {
-            pages.chunks(SHARE_PAGES).skip(first).step_by(2).try_for_each(|share| self.write_share(share))
+            pages.chunks(PAGES_PER_CHUNK).skip(first).step_by(2).try_for_each(|share| self.write_chunk(share))
         };
         thread::scope(|scope| {
             let second = scope.spawn(|| work(1));
@@ -82,11 +83,11 @@ impl PageWriter {
         })
     }
 
-    fn write_share(&self, pages: &[Page]) -> io::Result<()> {
+    fn write_chunk(&self, pages: &[BufferedPage]) -> io::Result<()> {
         let mut nonces = vec![[0; NONCE_BYTES]; pages.len()];
         fill_random(nonces.as_flattened_mut())?;
         let (mut nonces, mut sealed) = (nonces.iter(), Vec::new());
-        for run in pages.chunk_by(|one, next| one.0 + 1 == next.0).flat_map(|run| run.chunks(RUN_PAGES)) {
+        for run in pages.chunk_by(|one, next| one.0 + 1 == next.0).flat_map(|run| run.chunks(MAX_PAGES_PER_WRITE)) {
             sealed.resize(run.len() * SEALED_BYTES, 0);
             for (((index, page), frame), nonce) in
                 run.iter().zip(sealed.chunks_exact_mut(SEALED_BYTES)).zip(&mut nonces)
@@ -104,7 +105,7 @@ impl PageWriter {
 const MAX_BUFFERED_PAGES: usize = 8_192;
 
 /// Number of pages that one thread processes at a time.
-const SHARE_PAGES: usize = 512;
+const PAGES_PER_CHUNK: usize = 512;
 
 /// Maximum number of pages per write, chosen to fit in a CPU core's cache.
-const RUN_PAGES: usize = 64;
+const MAX_PAGES_PER_WRITE: usize = 64;

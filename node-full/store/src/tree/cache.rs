@@ -5,7 +5,7 @@
 
 use super::{
     key::NodeKey,
-    node::{Node, SubtreeSummary, combined},
+    node::{SubtreeSummary, TreeNode, combined},
 };
 use crate::error::{DamageKind, StoreError};
 use medproof_core::state::NodeHash;
@@ -18,7 +18,7 @@ use std::{
 /// A node with precomputed hashes over groups of two, four and eight children.
 #[derive(Debug)]
 pub(crate) struct HashedNode {
-    pub(crate) node: Node,
+    pub(crate) node: TreeNode,
     pairs: [NodeHash; 8],
     fours: [NodeHash; 4],
     eights: [NodeHash; 2],
@@ -26,7 +26,7 @@ pub(crate) struct HashedNode {
 
 impl HashedNode {
     /// Hashes a node and verifies it against `expected`.
-    pub(crate) fn new(node: Node, key: &NodeKey, expected: &SubtreeSummary) -> Result<Self, StoreError> {
+    pub(crate) fn new(node: TreeNode, key: &NodeKey, expected: &SubtreeSummary) -> Result<Self, StoreError> {
         let mut hashed =
             Self { pairs: [NodeHash::EMPTY; 8], fours: [NodeHash::EMPTY; 4], eights: [NodeHash::EMPTY; 2], node };
         fill(&mut hashed.pairs, &hashed.node.0);

@@ -1,6 +1,6 @@
 //! Keys that locate nodes in the stored tree.
 
-use crate::record::Record;
+use crate::record::RecordId;
 use medproof_core::state::Path;
 
 /// A prefix of whole nibbles, 0 to 64 of them.
@@ -72,8 +72,8 @@ impl NodeKey {
     }
 
     /// Returns the record that identifies this node in errors.
-    pub(crate) fn record(&self) -> Record {
-        Record::Node { path: self.first, depth_bits: u16::from(self.nibbles) * 4 }
+    pub(crate) fn record(&self) -> RecordId {
+        RecordId::Node { path: self.first, depth_bits: u16::from(self.nibbles) * 4 }
     }
 }
 

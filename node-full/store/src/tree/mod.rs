@@ -20,7 +20,7 @@ pub(crate) use cache::{HashedNode, NodeCache};
 pub(crate) use key::NodeKey;
 use medproof_core::state::complete_root;
 use node::leaf_hash;
-pub(crate) use node::{Node, SubtreeSummary};
+pub(crate) use node::{SubtreeSummary, TreeNode};
 pub(crate) use read::{LeafRow, TreeRead};
 pub use stage::StagedChanges;
 pub(crate) use stage::{stage, stage_on};

@@ -32,9 +32,9 @@ impl SubtreeSummary {
 
 /// The summaries of the 16 subtrees one nibble below a prefix.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Node(pub(crate) [SubtreeSummary; 16]);
+pub(crate) struct TreeNode(pub(crate) [SubtreeSummary; 16]);
 
-impl Node {
+impl TreeNode {
     pub(crate) const EMPTY: Self = Self([SubtreeSummary::EMPTY; 16]);
 
     /// Returns the node's summary, hashed at the node's own depth.

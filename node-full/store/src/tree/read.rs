@@ -3,7 +3,7 @@
 use super::{
     cache::HashedNode,
     key::NodeKey,
-    node::{Node, SubtreeSummary},
+    node::{SubtreeSummary, TreeNode},
     stage::StagedChanges,
 };
 use crate::error::StoreError;
@@ -19,7 +19,7 @@ pub(crate) trait TreeRead: Sync {
     fn root(&self) -> SubtreeSummary;
 
     /// Returns the node row of a subtree with more than 32 leaves.
-    fn node(&self, key: &NodeKey) -> Result<Node, StoreError>;
+    fn node(&self, key: &NodeKey) -> Result<TreeNode, StoreError>;
 
     /// Like [`node`](Self::node), but hashes the node and verifies it against `expected`.
     fn hashed(&self, key: &NodeKey, expected: &SubtreeSummary) -> Result<Arc<HashedNode>, StoreError> {
@@ -41,7 +41,7 @@ impl TreeRead for LayeredTree<'_> {
         self.top.root
     }
 
-    fn node(&self, key: &NodeKey) -> Result<Node, StoreError> {
+    fn node(&self, key: &NodeKey) -> Result<TreeNode, StoreError> {
         match self.top.nodes.get(key) {
             Some(Some(node)) => Ok(node.clone()),
             _ => self.below.node(key),

@@ -3,7 +3,7 @@
 use super::{
     BUCKET_LEAVES,
     key::NodeKey,
-    node::{Node, SubtreeSummary, leaf_hash},
+    node::{SubtreeSummary, TreeNode, leaf_hash},
     read::{LayeredTree, LeafRow, TreeRead},
 };
 use crate::error::{BlockError, StoreError};
@@ -18,7 +18,7 @@ pub struct StagedChanges {
     pub(crate) base: SubtreeSummary,
     pub(crate) root: SubtreeSummary,
     pub(crate) leaves: BTreeMap<Path, Option<Vec<u8>>>,
-    pub(crate) nodes: BTreeMap<NodeKey, Option<Node>>,
+    pub(crate) nodes: BTreeMap<NodeKey, Option<TreeNode>>,
 }
 
 impl StagedChanges {
@@ -47,7 +47,7 @@ pub(crate) fn stage(
     if !changes.values().flatten().all(fits) {
         return Err(StoreError::Block(BlockError::Value));
     }
-    let sorted: Vec<Change<'_>> = changes.iter().map(|(path, value)| (path, value.as_deref())).collect();
+    let sorted: Vec<LeafChange<'_>> = changes.iter().map(|(path, value)| (path, value.as_deref())).collect();
     let base = tree.root();
     let (root, writes) = TreeUpdater { tree }.subtree(NodeKey::ROOT, base, &sorted)?;
     Ok(StagedChanges { base, root, leaves: changes.clone(), nodes: writes.into_iter().collect() })
@@ -67,10 +67,10 @@ pub(crate) fn stage_on(
 }
 
 /// A leaf's path and its new value, if it has one.
-type Change<'a> = (&'a Path, Option<&'a [u8]>);
+type LeafChange<'a> = (&'a Path, Option<&'a [u8]>);
 
 /// Node rows to write or remove.
-type NodeWrites = Vec<(NodeKey, Option<Node>)>;
+type NodeWrites = Vec<(NodeKey, Option<TreeNode>)>;
 
 #[derive(Clone, Copy)]
 struct TreeUpdater<'a> {
@@ -82,7 +82,7 @@ impl TreeUpdater<'_> {
         self,
         key: NodeKey,
         old: SubtreeSummary,
-        changes: &[Change<'_>],
+        changes: &[LeafChange<'_>],
     ) -> Result<(SubtreeSummary, NodeWrites), StoreError> {
         if changes.is_empty() {
             return Ok((old, Vec::new()));
@@ -98,7 +98,7 @@ impl TreeUpdater<'_> {
         Ok((summary, writes))
     }
 
-    fn children(self, key: NodeKey, node: &mut Node, changes: &[Change<'_>]) -> Result<NodeWrites, StoreError> {
+    fn children(self, key: NodeKey, node: &mut TreeNode, changes: &[LeafChange<'_>]) -> Result<NodeWrites, StoreError> {
         let jobs = jobs(key, changes);
         let done = if jobs.len() > 1 && changes.len() >= PARALLEL_CHANGES {
             self.run_in_parallel(key, node, &jobs)?
@@ -118,7 +118,7 @@ impl TreeUpdater<'_> {
     fn run_sequentially(
         self,
         key: NodeKey,
-        node: &Node,
+        node: &TreeNode,
         jobs: &[ChildJob<'_, '_>],
     ) -> Result<Vec<ChildResult>, StoreError> {
         let run = |(nibble, changes): &ChildJob<'_, '_>| {
@@ -132,7 +132,7 @@ impl TreeUpdater<'_> {
     fn run_in_parallel(
         self,
         key: NodeKey,
-        node: &Node,
+        node: &TreeNode,
         jobs: &[ChildJob<'_, '_>],
     ) -> Result<Vec<ChildResult>, StoreError> {
         let (left, right) = jobs.split_at(jobs.len() / 2);
@@ -146,19 +146,19 @@ impl TreeUpdater<'_> {
 }
 
 /// The changes below one child.
-type ChildJob<'a, 'b> = (u8, &'a [Change<'b>]);
+type ChildJob<'a, 'b> = (u8, &'a [LeafChange<'b>]);
 
 /// A child's nibble, its new summary and the row writes below it.
 type ChildResult = (u8, SubtreeSummary, NodeWrites);
 
-fn jobs<'a, 'b>(key: NodeKey, changes: &'a [Change<'b>]) -> Vec<ChildJob<'a, 'b>> {
-    let nibble = |change: &Change<'_>| key.next_nibble(change.0);
+fn jobs<'a, 'b>(key: NodeKey, changes: &'a [LeafChange<'b>]) -> Vec<ChildJob<'a, 'b>> {
+    let nibble = |change: &LeafChange<'_>| key.next_nibble(change.0);
     let groups = changes.chunk_by(|one, other| nibble(one) == nibble(other));
     groups.filter_map(|group| Some((nibble(group.first()?), group))).collect()
 }
 
 /// Applies the changes to a bucket's leaves and hashes the result.
-fn merged(leaves: &[LeafRow], changes: &[Change<'_>]) -> Vec<(Path, NodeHash)> {
+fn merged(leaves: &[LeafRow], changes: &[LeafChange<'_>]) -> Vec<(Path, NodeHash)> {
     let mut out = Vec::with_capacity(leaves.len() + changes.len());
     let mut leaves = leaves.iter().peekable();
     for (path, value) in changes {
@@ -180,7 +180,7 @@ fn build_subtree(key: NodeKey, leaves: &[(Path, NodeHash)]) -> (SubtreeSummary, 
     if count <= BUCKET_LEAVES {
         return (SubtreeSummary { hash: complete_root(leaves, key.depth()), leaves: count }, Vec::new());
     }
-    let mut node = Node::EMPTY;
+    let mut node = TreeNode::EMPTY;
     let mut writes = Vec::new();
     for group in leaves.chunk_by(|one, other| key.next_nibble(&one.0) == key.next_nibble(&other.0)) {
         let nibble = group.first().map_or(0, |(path, _)| key.next_nibble(path));

@@ -23,7 +23,7 @@ use medproof_core::{
     state::{MemoryTree, Path},
     validators::{Validator, ValidatorSet},
 };
-use medproof_store::{LeafChanges, LoggedEvent, NewBlock, Row, Store, StoreKey, View};
+use medproof_store::{LeafChanges, LoggedEvent, NewBlock, RowWrite, Store, StoreKey, StoreView};
 
 /// The key of every store in the tests.
 pub fn key() -> StoreKey {
@@ -68,7 +68,7 @@ impl Rng {
 }
 
 /// An in-memory chain that builds blocks and provides the expected results for the store.
-pub struct Chain {
+pub struct ReferenceChain {
     pub signer: SigningKey,
     pub set: ValidatorSet,
     pub tree: MemoryTree,
@@ -78,7 +78,7 @@ pub struct Chain {
     pub entries: Vec<Vec<u8>>,
 }
 
-impl Chain {
+impl ReferenceChain {
     pub fn new() -> Self {
         let signer = SigningKey::from_bytes(&[1; 32]);
         Self {
@@ -98,14 +98,14 @@ impl Chain {
         store: &Store,
         changes: LeafChanges,
         events: u64,
-        rows: Vec<Row>,
+        rows: Vec<RowWrite>,
         next: Option<SigningKey>,
     ) -> NewBlock {
         let height = self.headers.len() as u64;
         self.tree.update(changes.clone().into_iter().collect()).unwrap();
         let staged = store.stage(&store.view(), &changes).unwrap();
         assert_eq!(staged.state_root(), self.tree.root(), "root at {height}");
-        let events: Vec<_> = (0..events).map(|number| logged(height, number)).collect();
+        let events: Vec<_> = (0..events).map(|number| logged_event(height, number)).collect();
         for event in &events {
             self.log.append(LogHash::leaf(&event.entry));
             self.events.push(event.event.clone());
@@ -135,7 +135,7 @@ impl Chain {
     }
 
     /// Rebuilds the chain from a store.
-    pub fn resume(view: &View) -> Self {
+    pub fn resume(view: &StoreView) -> Self {
         let mut chain = Self::new();
         let leaves = view.leaves_from(&Path::new([0; 32]), usize::MAX).unwrap();
         chain.tree.update(leaves.into_iter().map(|(path, value)| (path, Some(value))).collect()).unwrap();
@@ -151,7 +151,7 @@ impl Chain {
     }
 
     /// Builds and commits the next block.
-    pub fn commit(&mut self, store: &Store, changes: LeafChanges, events: u64) -> View {
+    pub fn commit(&mut self, store: &Store, changes: LeafChanges, events: u64) -> StoreView {
         let block = self.block(store, changes, events, Vec::new(), None);
         store.commit(&block).unwrap()
     }
@@ -173,7 +173,7 @@ pub fn certify(signer: &SigningKey, header: &Header) -> Certificate {
 }
 
 /// Builds a uniquely labelled event and its log entry. The signature is a dummy.
-pub fn logged(height: u64, number: u64) -> LoggedEvent {
+pub fn logged_event(height: u64, number: u64) -> LoggedEvent {
     let body = format!("serial {height}.{number} {MARKER}").into_bytes();
     let head = EventHead {
         chain_id: sha256(b"chain"),

@@ -19,8 +19,8 @@ fn hash() -> impl Strategy<Value = HeaderHash> {
     any::<[u8; 32]>().prop_map(|bytes| HeaderHash(Digest(bytes)))
 }
 
-fn address() -> impl Strategy<Value = Address> {
-    any::<[u8; 32]>().prop_map(|bytes| Address(PublicKey(bytes)))
+fn address() -> impl Strategy<Value = ValidatorAddress> {
+    any::<[u8; 32]>().prop_map(|bytes| ValidatorAddress(PublicKey(bytes)))
 }
 
 fn signature() -> impl Strategy<Value = VoteSignature> {
@@ -99,7 +99,7 @@ fn peer() -> impl Strategy<Value = PeerId> {
 }
 
 /// Checks that a value round-trips and that extended or truncated encodings are rejected.
-fn check<T: EngineWire + PartialEq + std::fmt::Debug>(value: &T) {
+fn check<T: EngineEncoding + PartialEq + std::fmt::Debug>(value: &T) {
     let bytes = encode(value);
     assert_eq!(decode::<T>(&bytes).as_ref(), Ok(value));
     assert_eq!(decode::<T>(&[&bytes[..], &[0]].concat()), Err(DecodeError::Trailing));
@@ -109,7 +109,7 @@ fn check<T: EngineWire + PartialEq + std::fmt::Debug>(value: &T) {
 }
 
 /// Checks that any bytes that decode are re-encoded identically.
-fn canonical<T: EngineWire>(bytes: &[u8]) {
+fn canonical<T: EngineEncoding>(bytes: &[u8]) {
     if let Ok(value) = decode::<T>(bytes) {
         assert_eq!(&encode(&value)[..], bytes);
     }
@@ -174,7 +174,7 @@ fn rejects_invalid_rounds() {
         height: BlockHeight(1),
         round: Round::Nil,
         value: NilOrVal::Nil,
-        address: Address(PublicKey([1; 32])),
+        address: ValidatorAddress(PublicKey([1; 32])),
     };
     assert_eq!(decode::<Vote>(&encode(&vote)), Err(DecodeError::Value));
 }

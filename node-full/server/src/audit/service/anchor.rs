@@ -1,37 +1,37 @@
 //! Anchors the newest audit log hash on the ledger once a day.
 
-use super::Audit;
+use super::AuditLog;
 use medproof_basics::{
     error::{NodeError, Result},
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::header::UnixMillis;
-use medproof_ledger::{node::Node, pool::Receipt};
+use medproof_ledger::{node::Node, pool::EventReceipt};
 use medproof_rules::{
     Rule,
     body::{Act, AuditAnchor},
 };
 
 /// Anchors the newest hash on the ledger. Does nothing if there are no new entries.
-pub(crate) async fn anchor(node: &Node, audit: &Audit, rows: &dyn Rows) -> Result<Option<Receipt>> {
+pub(crate) async fn anchor(node: &Node, audit: &AuditLog, rows: &dyn RowStore) -> Result<Option<EventReceipt>> {
     audit.flush(node.clock().now())?;
-    let (head, (_, first)) = (audit.head(), last(rows)?);
+    let (head, (_, first)) = (audit.head(), last_anchoring(rows)?);
     let Some(last) = head.count.checked_sub(1).filter(|last| *last >= first) else { return Ok(None) };
     let member = node.config().member.id();
     let Some(role) = node.roles(member)?.pop() else { return Err(NodeError::new(Rule::EventMember)) };
     let receipt = node.submit_act(member, role, Act::AuditAnchor(AuditAnchor { first, last, head: head.hash })).await?;
     let value = [node.clock().now().0.to_be_bytes(), head.count.to_be_bytes()].concat();
-    rows.put(vec![Change { table: TABLE, key: Vec::new(), value: Some(value) }])?;
+    rows.put(vec![RowChange { table: TABLE, key: Vec::new(), value: Some(value) }])?;
     Ok(Some(receipt))
 }
 
 /// Returns true if a day has passed since the last anchoring.
-pub(crate) fn is_due(rows: &dyn Rows, now: UnixMillis) -> bool {
-    last(rows).is_ok_and(|(time_ms, _)| time_ms + DAY_MS <= now.0)
+pub(crate) fn is_due(rows: &dyn RowStore, now: UnixMillis) -> bool {
+    last_anchoring(rows).is_ok_and(|(time_ms, _)| time_ms + DAY_MS <= now.0)
 }
 
 /// Returns the time of the last anchoring and the number of entries at that time.
-fn last(rows: &dyn Rows) -> Result<(u64, u64)> {
+fn last_anchoring(rows: &dyn RowStore) -> Result<(u64, u64)> {
     let row = rows.get(TABLE, &[])?;
     let numbers = row.and_then(|row| Some((row.get(..8)?.try_into().ok()?, row.get(8..)?.try_into().ok()?)));
     Ok(numbers.map_or((0, 0), |(time, count)| (u64::from_be_bytes(time), u64::from_be_bytes(count))))

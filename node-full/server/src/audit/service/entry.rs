@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 #[expect(clippy::exhaustive_structs, reason = "an entry has these fields")]
-pub struct Entry {
+pub struct AuditEntry {
     /// The time, in Unix ms.
     pub time_ms: u64,
     /// The caller as `subject@member`, or empty if unauthenticated.
@@ -14,7 +14,7 @@ pub struct Entry {
     /// The HTTP method and path, or a command.
     pub action: String,
     /// The outcome.
-    pub decision: Decision,
+    pub decision: AuditOutcome,
     /// The error code if refused, otherwise empty.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub code: String,
@@ -29,7 +29,7 @@ pub struct Entry {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
-pub enum Decision {
+pub enum AuditOutcome {
     /// The action succeeded.
     Done,
     /// The action was not permitted, or the rules rejected it.

@@ -9,7 +9,7 @@
 //! A member's export from a node that serves several members begins with `medproof-audit-1`, and has `<hash> -` in place of each
 //! entry of another member. Such a hash cannot be recomputed, so the file's last hash vouches only for the entries after the last gap.
 
-use super::Entry;
+use super::AuditEntry;
 use medproof_basics::{code::Code, keyring::from_hex};
 use medproof_core::hash::Digest;
 use sha2::{Digest as _, Sha256};
@@ -18,7 +18,7 @@ use std::fmt;
 /// The contents of a verified export.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Verified {
+pub struct VerifiedExport {
     /// The number of the first entry.
     pub first: u64,
     /// Number of entries.
@@ -26,7 +26,7 @@ pub struct Verified {
     /// The hash of the last entry, which is the value anchored on the ledger.
     pub head: Digest,
     /// The entries.
-    pub entries: Vec<Entry>,
+    pub entries: Vec<AuditEntry>,
     /// Number of entries that the file gives only as a hash. `count` includes them, `entries` does not.
     pub withheld: u64,
 }
@@ -50,7 +50,7 @@ pub enum VerifyError {
 }
 
 /// Checks the text of an exported log.
-pub fn verify(text: &str) -> Result<Verified, VerifyError> {
+pub fn verify(text: &str) -> Result<VerifiedExport, VerifyError> {
     let mut lines = text.split_terminator('\n').enumerate();
     let (_, first_line) = lines.next().ok_or(VerifyError::Format)?;
     let (first, mut head) = heading(first_line).ok_or(VerifyError::Format)?;
@@ -64,7 +64,7 @@ pub fn verify(text: &str) -> Result<Verified, VerifyError> {
             (head, withheld) = (hash, withheld + 1);
             continue;
         }
-        head = chained(&head, json);
+        head = entry_hash(&head, json);
         if hash != head {
             return Err(VerifyError::Hash { line });
         }
@@ -73,11 +73,11 @@ pub fn verify(text: &str) -> Result<Verified, VerifyError> {
     if is_partial && withheld == 0 {
         return Err(VerifyError::Format);
     }
-    Ok(Verified { first, count: entries.len() as u64 + withheld, head, entries, withheld })
+    Ok(VerifiedExport { first, count: entries.len() as u64 + withheld, head, entries, withheld })
 }
 
 /// Computes the hash of an entry whose predecessor has the hash `before`.
-pub(super) fn chained(before: &Digest, json: &str) -> Digest {
+pub(super) fn entry_hash(before: &Digest, json: &str) -> Digest {
     let hash = Sha256::new().chain_update(b"medproof audit entry").chain_update(before.0).chain_update(json.as_bytes());
     Digest(hash.finalize().into())
 }

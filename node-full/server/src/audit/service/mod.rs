@@ -12,15 +12,15 @@ mod entry;
 mod export;
 pub(crate) mod query;
 
-pub use entry::{Decision, Entry};
-pub use export::{Verified, VerifyError, verify};
+pub use entry::{AuditEntry, AuditOutcome};
+pub use export::{VerifiedExport, VerifyError, verify};
 
 use crate::access::Caller;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     keyring::to_hex,
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::{hash::Digest, header::UnixMillis};
 use std::{
@@ -30,39 +30,39 @@ use std::{
 };
 
 /// The audit log of one node.
-pub struct Audit {
-    rows: Arc<dyn Rows>,
-    state: Mutex<State>,
+pub struct AuditLog {
+    rows: Arc<dyn RowStore>,
+    state: Mutex<AuditState>,
 }
 
 /// The length and newest hash of the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a head has exactly these fields")]
-pub struct Head {
+pub struct AuditHead {
     /// Number of entries.
     pub count: u64,
     /// The hash of the last entry.
     pub hash: Digest,
 }
 
-struct State {
-    head: Head,
+struct AuditState {
+    head: AuditHead,
     /// Counts of identical refusals. Each is written as one entry, so that flooding cannot fill the disk.
     refused: BTreeMap<(String, String, String), u32>,
 }
 
-impl Audit {
+impl AuditLog {
     /// Opens the log stored in `rows`.
-    pub fn open(rows: Arc<dyn Rows>) -> Result<Self> {
+    pub fn open(rows: Arc<dyn RowStore>) -> Result<Self> {
         let head = match rows.last(TABLE, None, 1)?.pop() {
-            Some((key, value)) => Head { count: number(&key)? + 1, hash: Digest(split_value(&value)?.0) },
-            None => Head { count: 0, hash: Digest::ZERO },
+            Some((key, value)) => AuditHead { count: number(&key)? + 1, hash: Digest(split_value(&value)?.0) },
+            None => AuditHead { count: 0, hash: Digest::ZERO },
         };
-        Ok(Self { rows, state: Mutex::new(State { head, refused: BTreeMap::new() }) })
+        Ok(Self { rows, state: Mutex::new(AuditState { head, refused: BTreeMap::new() }) })
     }
 
     /// Writes an entry and the related rows in `with` in one transaction.
-    pub fn record(&self, entry: Entry, with: Vec<Change>) -> Result {
+    pub fn record(&self, entry: AuditEntry, with: Vec<RowChange>) -> Result {
         let mut state = self.lock();
         self.write(&mut state, vec![entry], with)
     }
@@ -84,11 +84,11 @@ impl Audit {
         if refused.is_empty() {
             return Ok(());
         }
-        let entry = |((actor, action, code), count)| Entry {
+        let entry = |((actor, action, code), count)| AuditEntry {
             time_ms: now.0,
             actor,
             action,
-            decision: Decision::Refused,
+            decision: AuditOutcome::Refused,
             code,
             count,
             request: String::new(),
@@ -97,7 +97,7 @@ impl Audit {
     }
 
     /// Returns the length and newest hash of the log.
-    pub fn head(&self) -> Head {
+    pub fn head(&self) -> AuditHead {
         self.lock().head
     }
 
@@ -107,7 +107,7 @@ impl Audit {
     }
 
     /// Exports like [`Self::export`], but gives only the hash of each entry that is not visible.
-    pub(crate) fn export_visible(&self, from: u64, is_visible: &dyn Fn(&Entry) -> bool) -> Result<String> {
+    pub(crate) fn export_visible(&self, from: u64, is_visible: &dyn Fn(&AuditEntry) -> bool) -> Result<String> {
         let before = match from.checked_sub(1) {
             Some(before) => self.rows.get(TABLE, &before.to_be_bytes())?,
             None => None,
@@ -126,7 +126,7 @@ impl Audit {
     }
 
     /// Returns the index at which the last `count` visible entries start, looking back at most one export's length.
-    pub(crate) fn start_of_last(&self, count: u64, is_visible: &dyn Fn(&Entry) -> bool) -> Result<u64> {
+    pub(crate) fn start_of_last(&self, count: u64, is_visible: &dyn Fn(&AuditEntry) -> bool) -> Result<u64> {
         let (mut start, mut missing) = (self.head().count, count);
         let earliest = start.saturating_sub(MAX_EXPORT as u64);
         while missing > 0 && start > earliest {
@@ -137,22 +137,22 @@ impl Audit {
         Ok(start)
     }
 
-    fn write(&self, state: &mut State, entries: Vec<Entry>, with: Vec<Change>) -> Result {
+    fn write(&self, state: &mut AuditState, entries: Vec<AuditEntry>, with: Vec<RowChange>) -> Result {
         let (mut head, mut changes) = (state.head, with);
         for entry in entries {
             let json =
                 serde_json::to_string(&entry).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))?;
             let key = head.count.to_be_bytes().to_vec();
-            head = Head { count: head.count + 1, hash: export::chained(&head.hash, &json) };
+            head = AuditHead { count: head.count + 1, hash: export::entry_hash(&head.hash, &json) };
             let value = [&head.hash.0[..], json.as_bytes()].concat();
-            changes.push(Change { table: TABLE, key, value: Some(value) });
+            changes.push(RowChange { table: TABLE, key, value: Some(value) });
         }
         self.rows.put(changes)?;
         state.head = head;
         Ok(())
     }
 
-    fn lock(&self) -> MutexGuard<'_, State> {
+    fn lock(&self) -> MutexGuard<'_, AuditState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -161,7 +161,7 @@ fn number(key: &[u8]) -> Result<u64> {
     key.try_into().map(u64::from_be_bytes).map_err(|_| NodeError::new(Code::NodeAudit))
 }
 
-fn parse(json: &str) -> Result<Entry> {
+fn parse(json: &str) -> Result<AuditEntry> {
     serde_json::from_str(json).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))
 }
 
@@ -192,12 +192,12 @@ mod tests {
     use super::*;
     use medproof_basics::rows::MemoryRows;
 
-    fn entry(action: &str) -> Entry {
-        Entry {
+    fn entry(action: &str) -> AuditEntry {
+        AuditEntry {
             time_ms: 1_000,
             actor: "p1@4".into(),
             action: action.into(),
-            decision: Decision::Done,
+            decision: AuditOutcome::Done,
             code: String::new(),
             count: 1,
             request: "r".into(),
@@ -206,14 +206,14 @@ mod tests {
 
     #[test]
     fn log_continues_after_restart_and_verifies_offline() {
-        let rows: Arc<dyn Rows> = Arc::new(MemoryRows::default());
-        let audit = Audit::open(Arc::clone(&rows)).expect("opened");
+        let rows: Arc<dyn RowStore> = Arc::new(MemoryRows::default());
+        let audit = AuditLog::open(Arc::clone(&rows)).expect("opened");
         audit.record(entry("POST /v1/recalls"), Vec::new()).expect("written");
         audit.refused("", "POST /v1/recalls", "access.token");
         audit.refused("", "POST /v1/recalls", "access.token");
         audit.flush(UnixMillis(2_000)).expect("written");
         audit.flush(UnixMillis(3_000)).expect("nothing to write");
-        let again = Audit::open(rows).expect("opened");
+        let again = AuditLog::open(rows).expect("opened");
         assert_eq!(again.head(), audit.head());
         again.record(entry("POST /v1/lots"), Vec::new()).expect("written");
         let text = again.export(0).expect("exported");
@@ -226,7 +226,7 @@ mod tests {
 
     #[test]
     fn every_changed_byte_and_every_missing_line_is_noticed() {
-        let audit = Audit::open(Arc::new(MemoryRows::default())).expect("opened");
+        let audit = AuditLog::open(Arc::new(MemoryRows::default())).expect("opened");
         for number in 0..4 {
             audit.record(entry(&format!("POST /v1/{number}")), Vec::new()).expect("written");
         }
@@ -249,11 +249,11 @@ mod tests {
 
     #[test]
     fn an_export_with_withheld_entries_never_passes_as_whole() {
-        let audit = Audit::open(Arc::new(MemoryRows::default())).expect("opened");
+        let audit = AuditLog::open(Arc::new(MemoryRows::default())).expect("opened");
         for action in ["own", "own", "other", "own", "other"] {
             audit.record(entry(action), Vec::new()).expect("written");
         }
-        let is_own = |entry: &Entry| entry.action == "own";
+        let is_own = |entry: &AuditEntry| entry.action == "own";
         let text = audit.export_visible(0, &is_own).expect("exported");
         let verified = verify(&text).expect("consistent");
         assert_eq!((verified.count, verified.withheld, verified.head), (5, 2, audit.head().hash));
@@ -266,7 +266,7 @@ mod tests {
         fn detects_tampering(&self, head: &Digest) -> bool;
     }
 
-    impl TamperCheck for std::result::Result<Verified, VerifyError> {
+    impl TamperCheck for std::result::Result<VerifiedExport, VerifyError> {
         /// Returns true if verification failed or gave a different head, which the ledger anchor would expose.
         fn detects_tampering(&self, head: &Digest) -> bool {
             self.as_ref().map_or(true, |verified| verified.head != *head || verified.first != 0)

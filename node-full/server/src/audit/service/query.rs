@@ -1,6 +1,6 @@
 //! Exports the part of the audit log that a caller may read.
 
-use super::{Decision, Entry, LOGIN_ACTION};
+use super::{AuditEntry, AuditOutcome, LOGIN_ACTION};
 use crate::services::Services;
 use medproof_basics::error::Result;
 use medproof_core::{header::UnixMillis, identity::MemberId};
@@ -18,8 +18,9 @@ pub(crate) struct AuditQuery {
 
 /// Flushes the log and exports the requested entries.
 pub(crate) fn export(services: &Services, query: &AuditQuery, now: UnixMillis) -> Result<String> {
-    let is_visible =
-        |entry: &Entry| query.is_operator || entry.actor.is_empty() || owner(services, entry) == Some(query.member);
+    let is_visible = |entry: &AuditEntry| {
+        query.is_operator || entry.actor.is_empty() || actor_member(services, entry) == Some(query.member)
+    };
     services.audit.flush(now)?;
     let from = match (query.from, query.last) {
         (None, Some(last)) => services.audit.start_of_last(last, &is_visible)?,
@@ -29,8 +30,8 @@ pub(crate) fn export(services: &Services, query: &AuditQuery, now: UnixMillis) -
 }
 
 /// Returns the member of an entry's actor. A refused login has only the account's name.
-fn owner(services: &Services, entry: &Entry) -> Option<MemberId> {
-    if entry.action == LOGIN_ACTION && entry.decision == Decision::Refused {
+fn actor_member(services: &Services, entry: &AuditEntry) -> Option<MemberId> {
+    if entry.action == LOGIN_ACTION && entry.decision == AuditOutcome::Refused {
         return services.accounts.member_of(&entry.actor);
     }
     entry.actor.rsplit_once('@')?.1.parse().ok().map(MemberId)

@@ -5,7 +5,7 @@ use crate::{
     api::problem::Problem,
     auth::types::api_key::{ApiKeys, NewApiKey},
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext},
         response,
     },
@@ -18,13 +18,13 @@ use axum::{
 };
 
 /// Lists the keys of the caller's member.
-pub(crate) async fn list(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     Ok(response::json(&ApiKeys { keys: app.accounts.api_keys(context.caller()?.member)? }))
 }
 
 /// Creates a key and returns its secret.
 pub(crate) async fn create(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
@@ -35,7 +35,7 @@ pub(crate) async fn create(
 
 /// Revokes a key.
 pub(crate) async fn revoke(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(name): Path<String>,
     context: RequestContext,
 ) -> Result<Response, Problem> {

@@ -9,10 +9,10 @@ use crate::{
         },
     },
     http::{
-        app_state::{AppState, Shared},
+        app_state::{AppState, SharedState},
         idempotency::DoNotCache,
-        limits::Key,
-        middleware::Origin,
+        limits::RateLimitKey,
+        middleware::ClientOrigin,
         request::{self, RequestContext},
         response,
     },
@@ -32,8 +32,8 @@ type HandlerResult = Result<Response, Problem>;
 
 /// Logs a user in. Only failures count against the address's small quotas.
 pub(crate) async fn log_in(
-    State(app): State<Shared>,
-    Extension(origin): Extension<Origin>,
+    State(app): State<SharedState>,
+    Extension(origin): Extension<ClientOrigin>,
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
@@ -44,14 +44,14 @@ pub(crate) async fn log_in(
 }
 
 /// Reports whether an OpenID provider is configured.
-pub(crate) async fn methods(State(app): State<Shared>) -> HandlerResult {
+pub(crate) async fn methods(State(app): State<SharedState>) -> HandlerResult {
     Ok(response::json(&LoginMethods { openid: app.openid.is_configured() }))
 }
 
 /// Starts an OpenID login.
 pub(crate) async fn begin_openid(
-    State(app): State<Shared>,
-    Extension(origin): Extension<Origin>,
+    State(app): State<SharedState>,
+    Extension(origin): Extension<ClientOrigin>,
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
@@ -60,7 +60,7 @@ pub(crate) async fn begin_openid(
 }
 
 /// Renews a session, or ends it.
-pub(crate) async fn renew(State(app): State<Shared>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+pub(crate) async fn renew(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let Renewal { renewal, end } = request::json(&context, &bytes)?;
     if end {
         app.accounts.end(&renewal);
@@ -71,8 +71,8 @@ pub(crate) async fn renew(State(app): State<Shared>, context: RequestContext, by
 
 /// Changes a password.
 pub(crate) async fn password(
-    State(app): State<Shared>,
-    Extension(origin): Extension<Origin>,
+    State(app): State<SharedState>,
+    Extension(origin): Extension<ClientOrigin>,
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
@@ -82,12 +82,12 @@ pub(crate) async fn password(
 }
 
 /// Lists the accounts of the caller's member.
-pub(crate) async fn list(State(app): State<Shared>, context: RequestContext) -> HandlerResult {
+pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
     Ok(response::json(&Accounts { accounts: app.accounts.list(context.caller()?.member)? }))
 }
 
 /// Creates an account.
-pub(crate) async fn add(State(app): State<Shared>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+pub(crate) async fn add(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let new: NewAccount = request::json_with_names(&context, &bytes)?;
     let account = app.accounts.add(&administrator(&app, &context)?, &context.call, new).await?;
     Ok(secret_response(StatusCode::CREATED, &account))
@@ -95,7 +95,7 @@ pub(crate) async fn add(State(app): State<Shared>, context: RequestContext, byte
 
 /// Changes an account.
 pub(crate) async fn change(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(name): Path<String>,
     context: RequestContext,
     bytes: Bytes,
@@ -107,7 +107,7 @@ pub(crate) async fn change(
 
 /// Removes an account's link to a person at the OpenID provider.
 pub(crate) async fn unlink(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(name): Path<String>,
     context: RequestContext,
 ) -> HandlerResult {
@@ -128,16 +128,16 @@ pub(crate) fn secret_response(status: StatusCode, account: &impl Serialize) -> R
 }
 
 /// Returns the client's address as a number. Tokens are ignored, so that they cannot buy a fresh quota of guesses.
-fn address_key(origin: Origin) -> u64 {
-    match Key::of(None, origin.address) {
-        Key::Token(key) | Key::Address(key) => key,
+fn address_key(origin: ClientOrigin) -> u64 {
+    match RateLimitKey::of(None, origin.address) {
+        RateLimitKey::Token(key) | RateLimitKey::Address(key) => key,
     }
 }
 
-fn refused(app: &AppState, login: &Login, origin: Origin, error: NodeError) -> Problem {
+fn refused(app: &AppState, login: &Login, origin: ClientOrigin, error: NodeError) -> Problem {
     // A badge has too many bits to be guessed, so a correct one works even when wrong ones have used up the quota.
     if matches!(login, Login::Badge { .. })
-        && let Err(limit) = app.gate.limits.check_refused(&Key::of(None, origin.address))
+        && let Err(limit) = app.gate.limits.check_refused(&RateLimitKey::of(None, origin.address))
     {
         return limit;
     }

@@ -2,17 +2,17 @@
 
 use crate::{
     api::problem::Problem,
-    http::{app_state::Shared, request::RequestContext, response},
+    http::{app_state::SharedState, request::RequestContext, response},
     members::service as members,
 };
 use axum::{extract::State, response::Response};
 
 /// Returns the caller's identity.
-pub(crate) async fn me(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn me(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     Ok(response::json(&members::describe_caller(&app.node, context.caller()?)?))
 }
 
 /// Lists the members by number.
-pub(crate) async fn members(State(app): State<Shared>) -> Result<Response, Problem> {
+pub(crate) async fn members(State(app): State<SharedState>) -> Result<Response, Problem> {
     Ok(response::json(&members::list(&app.node)?))
 }

@@ -1,12 +1,12 @@
 //! Logging in, and issuing the tokens of a session.
 
 use super::{
-    accounts::{Authenticated, session_id},
-    token::{Scope, issuer},
+    accounts::{AuthenticatedUser, session_id},
+    token::{TokenScope, issuer},
 };
 use crate::{
     access::Caller,
-    audit::service::{Decision, Entry, LOGIN_ACTION, actor},
+    audit::service::{AuditEntry, AuditOutcome, LOGIN_ACTION, actor},
     auth::types::account::{Login, Session},
     services::Services,
 };
@@ -14,7 +14,7 @@ use medproof_basics::{clock::Clock, error::Result};
 use tokio::task::block_in_place;
 
 /// Checks the credentials, and records a failure in the audit log. Failures count against `address`.
-pub(crate) async fn authenticate(services: &Services, login: &Login, address: u64) -> Result<Authenticated> {
+pub(crate) async fn authenticate(services: &Services, login: &Login, address: u64) -> Result<AuthenticatedUser> {
     let accounts = &services.accounts;
     let entered = match login {
         Login::OpenId { code, state } => {
@@ -33,7 +33,7 @@ pub(crate) async fn authenticate(services: &Services, login: &Login, address: u6
 }
 
 /// Starts a session, and records the login in the audit log.
-pub(crate) fn start_session(services: &Services, entered: &Authenticated) -> Result<Session> {
+pub(crate) fn start_session(services: &Services, entered: &AuthenticatedUser) -> Result<Session> {
     // Tokens follow the wall clock, even on a demonstration chain with a simulated time.
     let renewal = services.accounts.begin(entered, Clock::wall().now().0)?;
     block_in_place(|| services.audit.record(logged_in(services, &entered.caller), Vec::new()))?;
@@ -48,18 +48,18 @@ pub(crate) fn renew_session(services: &Services, renewal: String) -> Result<Sess
 
 fn session(services: &Services, caller: &Caller, renewal: String, is_initial: bool) -> Result<Session> {
     let now = Clock::wall().now();
-    let scope = Scope { session: Some(session_id(&renewal)), is_operator: false };
-    let token = block_in_place(|| issuer(&services.node)?.issue_scoped(caller, scope, now, HOURS))?;
-    let until_ms = now.0 + u64::from(HOURS) * 3_600_000;
+    let scope = TokenScope { session: Some(session_id(&renewal)), is_operator: false };
+    let token = block_in_place(|| issuer(&services.node)?.issue_scoped(caller, scope, now, TOKEN_LIFETIME_HOURS))?;
+    let until_ms = now.0 + u64::from(TOKEN_LIFETIME_HOURS) * 3_600_000;
     Ok(Session { token, until_ms, renewal, name: caller.subject.clone(), is_initial })
 }
 
-fn logged_in(services: &Services, caller: &Caller) -> Entry {
-    Entry {
+fn logged_in(services: &Services, caller: &Caller) -> AuditEntry {
+    AuditEntry {
         time_ms: services.node.clock().now().0,
         actor: actor(caller),
         action: LOGIN_ACTION.into(),
-        decision: Decision::Done,
+        decision: AuditOutcome::Done,
         code: String::new(),
         count: 1,
         request: String::new(),
@@ -67,4 +67,4 @@ fn logged_in(services: &Services, caller: &Caller) -> Entry {
 }
 
 /// Lifetime of a session token, equal to the idle timeout of a session.
-const HOURS: u8 = 1;
+const TOKEN_LIFETIME_HOURS: u8 = 1;

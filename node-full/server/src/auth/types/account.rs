@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 /// The optional login methods that the node offers.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "LoginWays")]
 pub struct LoginMethods {
     /// Whether login through the member's OpenID provider is available.
     pub openid: bool,
@@ -14,6 +15,7 @@ pub struct LoginMethods {
 /// A request to start a login with the member's OpenID provider.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "OpenIdBegin")]
 pub struct OpenIdLoginRequest {
     /// The page that the provider redirects to afterwards. Its URL must be registered with the provider.
     pub back: String,
@@ -21,6 +23,7 @@ pub struct OpenIdLoginRequest {
 
 /// The redirect that starts an OpenID login.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "OpenIdBegun")]
 pub struct OpenIdRedirect {
     /// The provider's authorization URL for this login.
     pub address: String,
@@ -158,6 +161,7 @@ pub struct AccountUpdate {
 
 /// A created or updated account with any newly generated credentials, which are shown only once.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "MadeAccount")]
 pub struct AccountWithCredentials {
     /// The account.
     #[serde(flatten)]

@@ -8,14 +8,14 @@
 //! | actor | member u32 ‖ request id 32 | [`Actor`] as JSON |
 
 use crate::{
-    access::{Caller, Purpose},
+    access::{Caller, PurposeOfUse},
     events::service::call::MemberRequest,
 };
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     keyring::random,
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::{hash::Digest, identity::MemberId};
 use serde::{Deserialize, Serialize};
@@ -24,14 +24,14 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Deserialize, Serialize)]
 pub(crate) struct Actor {
     pub(crate) subject: String,
-    pub(crate) purpose: Option<Purpose>,
+    pub(crate) purpose: Option<PurposeOfUse>,
     /// True for an undo with an amount, where the patient returned the medicine. Other undos correct a mistake.
     pub(crate) is_return: bool,
 }
 
 impl Actor {
     /// Reads the actor of a request. Returns `None` for events from documents, other nodes and older programs.
-    pub(crate) fn find(rows: &dyn Rows, member: MemberId, request: &Digest) -> Result<Option<Self>> {
+    pub(crate) fn find(rows: &dyn RowStore, member: MemberId, request: &Digest) -> Result<Option<Self>> {
         let row = rows.get(TABLE, &key(member, request))?;
         row.map(|value| serde_json::from_slice(&value).map_err(store_error)).transpose()
     }
@@ -42,7 +42,7 @@ impl Actor {
     }
 
     /// Stores the caller as the actor of `call`, unless an earlier attempt did.
-    pub(crate) fn save(rows: &dyn Rows, call: &MemberRequest<'_>, is_return: bool) -> Result {
+    pub(crate) fn save(rows: &dyn RowStore, call: &MemberRequest<'_>, is_return: bool) -> Result {
         let Caller { subject, member, purpose, .. } = call.caller;
         let key = key(*member, &call.id);
         if rows.get(TABLE, &key)?.is_some() {
@@ -50,7 +50,7 @@ impl Actor {
         }
         let value = serde_json::to_vec(&Self { subject: subject.clone(), purpose: *purpose, is_return })
             .map_err(store_error)?;
-        rows.put(vec![Change { table: TABLE, key, value: Some(value) }])
+        rows.put(vec![RowChange { table: TABLE, key, value: Some(value) }])
     }
 }
 

@@ -19,7 +19,7 @@ use crate::{
     dispensing::types::{Dispensing, Dispensings, NewDispensing},
     events::service::call::MemberRequest,
     packs::service::{
-        self as packs, ActionRequest, ActionResult, Item,
+        self as packs, ActionRequest, ActionResult, RequestItem,
         action::ActionParams,
         history::{self, HistoryReader},
         scanned,
@@ -33,8 +33,8 @@ use medproof_core::{
     hash::Digest,
     identity::PackId,
 };
-use medproof_ledger::{index::Index, items::Subject, node::SubmitStatus};
-use medproof_records::{AccessContext, DispensingKey, Id};
+use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::SubmitStatus};
+use medproof_records::{AccessContext, DispensingKey, ResourceId};
 use medproof_rules::body::number;
 use std::num::NonZeroU16;
 use tokio::task::block_in_place;
@@ -47,10 +47,10 @@ pub(crate) async fn dispense<S: ActionParams<Error = Problem> + Copy>(
     request: &NewDispensing,
 ) -> Result<Dispensing, Problem> {
     let call = actor::ensure_request_id(call)?;
-    let patient: Id = request.patient.parse().map_err(|_| Problem::new(Code::RecordPatient))?;
+    let patient: ResourceId = request.patient.parse().map_err(|_| Problem::new(Code::RecordPatient))?;
     let pack = block_in_place(|| {
         let view = services.node.view();
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         let pack = scanned_pack(&index, &request.code)?;
         let key = DispensingKey::new(call.caller.member, &call.id, &index.paths().pack(&pack));
         services.records.link(
@@ -70,7 +70,7 @@ pub(crate) async fn dispense<S: ActionParams<Error = Problem> + Copy>(
 /// Lists the dispensings that the caller's member made from a pack.
 pub(crate) fn list(services: &Services, caller: &Caller, code: &str) -> Result<Dispensings, Problem> {
     let view = services.node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let pack = scanned_pack(&index, code)?;
     let history = HistoryReader::new(&index).read(&pack)?;
     let roles = services.node.roles(caller.member)?;
@@ -97,7 +97,7 @@ async fn send<S: ActionParams<Error = Problem> + Copy>(
 ) -> Result<SubmitStatus, Problem> {
     let mut kind = kind_for(services, pack, request.amount)?;
     for _ in 0..MAX_ATTEMPTS {
-        let item = Item { code: request.code.clone(), amount: request.amount };
+        let item = RequestItem { code: request.code.clone(), amount: request.amount };
         let action_request = ActionRequest { kind, call, capacity: None, params };
         let ActionResult { acted, left_out } = packs::act(services, action_request, vec![item]).await?;
         let Some(problem) = left_out.into_iter().flatten().next() else {
@@ -112,7 +112,7 @@ async fn send<S: ActionParams<Error = Problem> + Copy>(
 }
 
 fn kind_for(services: &Services, pack: &PackId, amount: Option<NonZeroU16>) -> Result<EventKind, Problem> {
-    let left = Index::new(&services.node.view()).quantity_left(pack)?;
+    let left = LedgerIndex::new(&services.node.view()).quantity_left(pack)?;
     let is_all = amount.is_none_or(|amount| Some(amount.get()) == left);
     Ok(if is_all { number::DISPENSE } else { number::DISPENSE_PARTLY })
 }
@@ -120,7 +120,7 @@ fn kind_for(services: &Services, pack: &PackId, amount: Option<NonZeroU16>) -> R
 /// Writes the record of a dispensing that is on the ledger.
 fn completed(services: &Services, pack: &PackId, id: &Digest) -> Result<Dispensing, Problem> {
     let view = services.node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let history = HistoryReader::new(&index).read(pack)?;
     let dispensing = history.find(id).ok_or_else(|| Problem::new(Code::NodeIndex))?;
     let record = sync::update_record(services, &index, pack, dispensing)?;
@@ -137,7 +137,7 @@ fn pending(
     amount: Option<NonZeroU16>,
 ) -> Result<Dispensing, Problem> {
     let view = services.node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let history = HistoryReader::new(&index).read(pack)?;
     if history.find(id).is_some() {
         return completed(services, pack, id);
@@ -148,7 +148,11 @@ fn pending(
     Ok(Dispensing { ledger: Some("pending".into()), ..response(services, &dispensing, record)? })
 }
 
-fn response(services: &Services, dispensing: &history::Dispensing, record: Option<Id>) -> Result<Dispensing, Problem> {
+fn response(
+    services: &Services,
+    dispensing: &history::Dispensing,
+    record: Option<ResourceId>,
+) -> Result<Dispensing, Problem> {
     Ok(Dispensing {
         id: to_hex(&dispensing.id.0),
         event: to_hex(&dispensing.head.id().0),
@@ -162,10 +166,10 @@ fn response(services: &Services, dispensing: &history::Dispensing, record: Optio
 }
 
 /// Returns the scanned pack, using its canonical identity if it is registered.
-fn scanned_pack(index: &Index<'_>, code: &str) -> Result<PackId, Problem> {
+fn scanned_pack(index: &LedgerIndex<'_>, code: &str) -> Result<PackId, Problem> {
     match scanned::subject(index, code)? {
-        Subject::Pack(pack) => Ok(index.canonical_pack(&pack)?.unwrap_or(pack)),
-        Subject::Unit(_) => Err(Problem::new(Code::RequestPacksOnly)),
+        ItemReference::Pack(pack) => Ok(index.canonical_pack(&pack)?.unwrap_or(pack)),
+        ItemReference::Unit(_) => Err(Problem::new(Code::RequestPacksOnly)),
     }
 }
 

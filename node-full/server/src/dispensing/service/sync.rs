@@ -12,7 +12,7 @@ use crate::{
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    rows::Change,
+    rows::RowChange,
 };
 use medproof_core::{
     event::EventKind,
@@ -22,11 +22,11 @@ use medproof_core::{
     log::LeafIndex,
 };
 use medproof_ledger::{
-    index::Index,
-    items::{self, Canonical},
+    index::LedgerIndex,
+    items::{self, CanonicalItem},
 };
-use medproof_records::{AccessContext, DispensedPack, DispensingKey, Id};
-use medproof_rules::body::{Body, number};
+use medproof_records::{AccessContext, DispensedPack, DispensingKey, ResourceId};
+use medproof_rules::body::{EventBody, number};
 use serde_json::{Value, json};
 use std::{sync::Arc, time::Duration};
 use tokio::task::block_in_place;
@@ -39,10 +39,10 @@ pub fn catch_up(services: &Services) -> Result {
     let view = services.node.view();
     if !services.records.has_links()? {
         let end = view.log_size().0;
-        return if end.saturating_sub(cursor) < BATCH as u64 { Ok(()) } else { save_cursor(services, end) };
+        return if end.saturating_sub(cursor) < BATCH_SIZE as u64 { Ok(()) } else { save_cursor(services, end) };
     }
     loop {
-        let batch = Index::new(&view).of_kinds_since(&KINDS, LeafIndex(cursor), BATCH)?;
+        let batch = LedgerIndex::new(&view).of_kinds_since(&KINDS, LeafIndex(cursor), BATCH_SIZE)?;
         let Some(last) = batch.last() else { return Ok(()) };
         apply(services, &batch)?;
         cursor = last.0 + 1;
@@ -68,14 +68,14 @@ pub async fn run(services: Arc<Services>) {
 /// Updates the records that these events affect.
 pub(super) fn apply(services: &Services, events: &[LeafIndex]) -> Result {
     let (view, members) = (services.node.view(), services.node.author().members());
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     for event in events {
         let Some(event) = index.event(*event)?.filter(|event| members.contains(&event.head().member)) else { continue };
         let (head, mut reader) = (event.head(), HistoryReader::new(&index));
-        let Ok(body) = Body::decode(head.kind, event.body()) else { continue };
+        let Ok(body) = EventBody::decode(head.kind, event.body()) else { continue };
         let is_reversal = matches!(head.kind, number::UNDO | number::DISPENSE_RETURN);
         for item in items::affected_by(&body.act) {
-            let Canonical::Pack(pack) = item else { continue };
+            let CanonicalItem::Pack(pack) = item else { continue };
             let key = DispensingKey::new(head.member, &body.idempotency, &index.paths().pack(&pack));
             if !is_reversal && !services.records.is_linked(&key)? {
                 continue;
@@ -93,10 +93,10 @@ pub(super) fn apply(services: &Services, events: &[LeafIndex]) -> Result {
 /// Writes the record of a dispensing and its returns. Returns its id, or `None` if the dispensing is linked to no patient.
 pub(super) fn update_record(
     services: &Services,
-    index: &Index<'_>,
+    index: &LedgerIndex<'_>,
     pack: &PackId,
     dispensing: &Dispensing,
-) -> Result<Option<Id>> {
+) -> Result<Option<ResourceId>> {
     let (records, member, now) = (&services.records, dispensing.head.member, services.node.clock().now());
     let key = DispensingKey::new(member, &dispensing.id, &index.paths().pack(pack));
     if !records.is_linked(&key)? {
@@ -126,7 +126,7 @@ fn actor_of(services: &Services, member: MemberId, request: &Digest) -> Result<A
 }
 
 /// Builds the `MedicationDispense` from the ledger's own data, so that a recall of the lot finds it.
-fn resource(index: &Index<'_>, pack: &PackId, dispensing: &Dispensing, patient: Id) -> Result<Value> {
+fn resource(index: &LedgerIndex<'_>, pack: &PackId, dispensing: &Dispensing, patient: ResourceId) -> Result<Value> {
     let (path, missing) = (index.paths().pack(pack), || NodeError::new(Code::NodeState).with("leaf", "lot"));
     let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Err(missing()) };
     let Some(Leaf::Lot(lot)) = index.leaf(&leaf.lot.path(&path))? else { return Err(missing()) };
@@ -150,7 +150,7 @@ fn resource(index: &Index<'_>, pack: &PackId, dispensing: &Dispensing, patient: 
 }
 
 fn save_cursor(services: &Services, next: u64) -> Result {
-    services.rows.put(vec![Change { table: CURSOR, key: Vec::new(), value: Some(next.to_be_bytes().into()) }])
+    services.rows.put(vec![RowChange { table: CURSOR, key: Vec::new(), value: Some(next.to_be_bytes().into()) }])
 }
 
 const KINDS: [EventKind; 4] = [number::DISPENSE, number::DISPENSE_PARTLY, number::UNDO, number::DISPENSE_RETURN];
@@ -159,7 +159,7 @@ const KINDS: [EventKind; 4] = [number::DISPENSE, number::DISPENSE_PARTLY, number
 const CURSOR: &str = "dispensing-cursor";
 
 /// Events between two writes of the cursor.
-const BATCH: usize = 1_000;
+const BATCH_SIZE: usize = 1_000;
 
 /// Minimum time between two runs, so that a busy node does not write the cursor for every block.
 const INTERVAL: Duration = Duration::from_millis(500);

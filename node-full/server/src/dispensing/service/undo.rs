@@ -13,20 +13,22 @@ use crate::{
         types::{Dispensing, UndoDispensing},
     },
     events::service::call::{MemberRequest, event_with_receipt},
-    packs::service::{self as packs, ActionRequest, ActionResult, Item, action::ActionParams, history::HistoryReader},
+    packs::service::{
+        self as packs, ActionRequest, ActionResult, RequestItem, action::ActionParams, history::HistoryReader,
+    },
     services::Services,
 };
 use medproof_basics::{clock::day_of, code::Code, error::NodeError, keyring::from_hex};
 use medproof_core::{event::EventKind, hash::Digest, identity::PackId};
 use medproof_ledger::{
-    index::Index,
-    items::{self, Canonical, Subject},
+    index::LedgerIndex,
+    items::{self, CanonicalItem, ItemReference},
     node::SubmitStatus,
-    pool::Receipt,
+    pool::EventReceipt,
 };
 use medproof_rules::{
     Rule,
-    body::{Act, Body, Capacity, DispenseReturn, Site, Undo, number},
+    body::{Act, Capacity, DispenseReturn, EventBody, SiteId, Undo, number},
     kind,
 };
 use std::num::NonZeroU16;
@@ -38,18 +40,18 @@ struct Reversal {
     dispensing: Digest,
     /// `None` for all that the patient still has.
     amount: Option<NonZeroU16>,
-    site: Site,
+    site: SiteId,
 }
 
 /// Reverses the dispensing that the request names, and updates its record.
 pub(crate) async fn undo(
     services: &Services,
     call: MemberRequest<'_>,
-    site: Site,
+    site: SiteId,
     request: &UndoDispensing,
 ) -> Result<Dispensing, Problem> {
     let dispensing = from_hex(&request.dispensing).map(Digest).ok_or_else(|| parameter("dispensing"))?;
-    let pack = scanned_pack(&Index::new(&services.node.view()), &request.code)?;
+    let pack = scanned_pack(&LedgerIndex::new(&services.node.view()), &request.code)?;
     let reversal = Reversal { pack, dispensing, amount: request.amount, site };
     reversal.send(services, actor::ensure_request_id(call)?).await?;
     // Quality assurance may undo, but may not see whose record it is.
@@ -62,7 +64,7 @@ pub(crate) async fn undo(
 pub(crate) async fn undo_items<S: ActionParams<Error = Problem> + Copy>(
     services: &Services,
     action_request: ActionRequest<'_, S>,
-    items: Vec<Item>,
+    items: Vec<RequestItem>,
 ) -> Result<(EventKind, ActionResult), Problem> {
     let (call, params) = (actor::ensure_request_id(action_request.call)?, action_request.params);
     let single = if let [item] = items.as_slice() { Some(item.clone()) } else { None };
@@ -87,10 +89,10 @@ pub(crate) async fn undo_items<S: ActionParams<Error = Problem> + Copy>(
 }
 
 /// Returns the default kind to undo. For a single pack, this is the kind of the dispensing that would be reversed.
-pub(crate) fn default_kind(services: &Services, caller: &Caller, items: &[Item]) -> EventKind {
+pub(crate) fn default_kind(services: &Services, caller: &Caller, items: &[RequestItem]) -> EventKind {
     let [item] = items else { return number::DISPENSE };
     let view = services.node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     // The undo itself reports whatever goes wrong here.
     let history = scanned_pack(&index, &item.code).ok().and_then(|pack| HistoryReader::new(&index).read(&pack).ok());
     let target = history.as_ref().and_then(|history| history.default_target(&*services.rows, caller).ok()?);
@@ -98,20 +100,25 @@ pub(crate) fn default_kind(services: &Services, caller: &Caller, items: &[Item])
 }
 
 impl Reversal {
-    fn by_default(services: &Services, call: &MemberRequest<'_>, item: &Item, site: Site) -> Result<Self, Problem> {
+    fn by_default(
+        services: &Services,
+        call: &MemberRequest<'_>,
+        item: &RequestItem,
+        site: SiteId,
+    ) -> Result<Self, Problem> {
         let view = services.node.view();
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         let pack = scanned_pack(&index, &item.code)?;
         let history = HistoryReader::new(&index).read(&pack)?;
         let target = history.default_target(&*services.rows, call.caller)?.ok_or(Problem::new(Rule::UndoNothing))?;
         Ok(Self { pack, dispensing: target.id, amount: item.amount, site })
     }
 
-    async fn send(&self, services: &Services, call: MemberRequest<'_>) -> Result<Receipt, Problem> {
+    async fn send(&self, services: &Services, call: MemberRequest<'_>) -> Result<EventReceipt, Problem> {
         if let Some((_, receipt)) = call.sent_before(services)? {
             return Ok(receipt);
         }
-        let _held = services.outbox.hold(&[Canonical::Pack(self.pack.clone())]).await?;
+        let _held = services.outbox.hold(&[CanonicalItem::Pack(self.pack.clone())]).await?;
         let act = match block_in_place(|| self.plan(services, &call)) {
             Ok(act) => act,
             // An attempt from before a restart may have reached the ledger since the check above.
@@ -119,13 +126,13 @@ impl Reversal {
         };
         block_in_place(|| Actor::save(&*services.rows, &call, self.amount.is_some()))?;
         let capacity = act.items().map(|items| items.capacity);
-        call.send(services, Body::new(call.id, act), capacity).await
+        call.send(services, EventBody::new(call.id, act), capacity).await
     }
 
     /// Builds the event from the pack's history. The rules refuse both kinds if the history changes before the block.
     fn plan(&self, services: &Services, call: &MemberRequest<'_>) -> Result<Act, Problem> {
         let (view, ledger) = (services.node.view(), services.node.ledger());
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         let history = HistoryReader::new(&index).read(&self.pack)?;
         let own = history.find(&self.dispensing).filter(|found| found.head.member == call.caller.member);
         let dispensing = own.ok_or(Problem::new(Code::NodeUndoUnknown))?;
@@ -134,8 +141,9 @@ impl Reversal {
         if amount > outstanding {
             return Err(Problem::new(Rule::QuantityOver));
         }
-        let items =
-            |capacity| Ok::<_, NodeError>(items::resolve(&index, capacity, &[Subject::Pack(self.pack.clone())])?.items);
+        let items = |capacity| {
+            Ok::<_, NodeError>(items::resolve(&index, capacity, &[ItemReference::Pack(self.pack.clone())])?.items)
+        };
         if history.is_undo_exact(dispensing, Some(amount)) {
             return Ok(Act::Undo(Undo {
                 undone: dispensing.head.kind,

@@ -3,9 +3,9 @@
 use super::{events, refused, with_gs1_headers};
 use crate::{
     api::problem::Problem,
-    epcis::service::capture::{CapturedEvent, Captures, corrupt_event, event_key, find_job, limits, load_event},
+    epcis::service::capture::{CaptureService, CapturedEvent, corrupt_event, event_key, find_job, limits, load_event},
     http::{
-        app_state::{Shared, not_found},
+        app_state::{SharedState, not_found},
         request::{RequestContext, charset, parameter},
         response::{self, set},
     },
@@ -29,13 +29,13 @@ use std::{borrow::Cow, collections::BTreeMap};
 
 /// Accepts a document and returns 202 with the job's location. An invalid document is rejected and nothing is stored.
 pub(crate) async fn capture(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     request_context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let proceed = proceeds(&request_context)?;
     let bytes = read(&request_context, &bytes)?;
-    let document = Captures::check(&bytes, proceed).map_err(|errors| refused(&errors))?;
+    let document = CaptureService::check(&bytes, proceed).map_err(|errors| refused(&errors))?;
     let job = app.captures.spawn_job(request_context.caller()?, proceed, &document, &bytes)?;
     let location = format!("/epcis/capture/{job}");
     Ok(with_gs1_headers(with_location(StatusCode::ACCEPTED.into_response(), &location)))
@@ -43,7 +43,7 @@ pub(crate) async fn capture(
 
 /// Returns a job's current status.
 pub(crate) async fn job(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     request_context: RequestContext,
     Path(id): Path<String>,
 ) -> Result<Response, Problem> {
@@ -54,13 +54,13 @@ pub(crate) async fn job(
 /// Captures one event and returns 201 with its location once it is on the ledger. An event that the rules refuse is
 /// rejected, unless the caller sets `proceed`; it is then only stored.
 pub(crate) async fn event(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     request_context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let proceed = proceeds(&request_context)?;
     let bytes = read(&request_context, &bytes)?;
-    let document = Captures::check(&bytes, false).map_err(|errors| refused(&errors))?;
+    let document = CaptureService::check(&bytes, false).map_err(|errors| refused(&errors))?;
     if document.events.len() != 1 {
         return Err(Problem::new(Code::RequestBody).with("cause", "not exactly one event"));
     }

@@ -8,7 +8,7 @@ use crate::{
         query as epcis_query,
     },
     http::{
-        app_state::{AppState, Shared},
+        app_state::{AppState, SharedState},
         request::{RequestContext, parameter},
         response::{self, JSON},
     },
@@ -20,18 +20,18 @@ use axum::{
 };
 use medproof_basics::{clock, code::Code};
 use medproof_epcis::{
-    context::Context,
-    query::{Query, QueryError},
+    context::JsonLdContext,
+    query::{EventQuery, QueryError},
     response::{EpcFormat, StoredEvent, query_document},
 };
 
-pub(super) type Pairs = Parameters<Vec<(String, String)>>;
+pub(super) type QueryPairs = Parameters<Vec<(String, String)>>;
 
 /// Returns the caller's events that match the parameters.
 pub(crate) async fn find(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     request_context: RequestContext,
-    Parameters(pairs): Pairs,
+    Parameters(pairs): QueryPairs,
 ) -> Result<Response, Problem> {
     query_response(&app, &request_context, query(&pairs)?, (SIMPLE, &pairs))
 }
@@ -39,10 +39,10 @@ pub(crate) async fn find(
 /// Returns the events whose `name` parameter matches the path value, for resources such as objects and locations.
 pub(crate) async fn find_by(
     name: &'static str,
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     request_context: RequestContext,
     Path(value): Path<String>,
-    Parameters(pairs): Pairs,
+    Parameters(pairs): QueryPairs,
 ) -> Result<Response, Problem> {
     let query = query(&pairs)?.and(name, &value).map_err(|error| invalid_parameter(&error))?;
     query_response(&app, &request_context, query, (SIMPLE, &pairs))
@@ -50,7 +50,7 @@ pub(crate) async fn find_by(
 
 /// Returns the event with this id, along with its error declarations, which share the id.
 pub(crate) async fn one(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     request_context: RequestContext,
     Path(id): Path<String>,
 ) -> Result<Response, Problem> {
@@ -62,7 +62,7 @@ pub(crate) async fn one(
 
 /// Returns a proof that the event is anchored, which anyone can verify.
 pub(crate) async fn proof(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     request_context: RequestContext,
     Path(id): Path<String>,
 ) -> Result<Response, Problem> {
@@ -74,7 +74,7 @@ pub(crate) async fn proof(
 pub(super) fn query_response(
     app: &AppState,
     request_context: &RequestContext,
-    query: Query,
+    query: EventQuery,
     (name, pairs): (&str, &[(String, String)]),
 ) -> Result<Response, Problem> {
     let (found, has_more) = epcis_query::matching(app, request_context.caller()?.member, &query)?;
@@ -94,7 +94,7 @@ fn document<'a>(
     app: &AppState,
     request_context: &RequestContext,
     name: &str,
-    events: impl Iterator<Item = (&'a CapturedEvent, &'a Context)>,
+    events: impl Iterator<Item = (&'a CapturedEvent, &'a JsonLdContext)>,
 ) -> Result<Response, Problem> {
     let format = format(request_context)?;
     let events: Vec<_> = events.map(|(stored, context)| (stored.recorded(), stored, context)).collect();
@@ -108,8 +108,8 @@ fn document<'a>(
 }
 
 /// Parses a query from its parameters.
-pub(super) fn query(pairs: &[(String, String)]) -> Result<Query, Problem> {
-    Query::parse(pairs.iter().map(|(name, value)| (name.as_str(), value.as_str())))
+pub(super) fn query(pairs: &[(String, String)]) -> Result<EventQuery, Problem> {
+    EventQuery::parse(pairs.iter().map(|(name, value)| (name.as_str(), value.as_str())))
         .map_err(|error| invalid_parameter(&error))
 }
 

@@ -14,7 +14,7 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use medproof_basics::code::Code;
-use medproof_epcis::{document::Limits, error::DocumentError};
+use medproof_epcis::{document::ParseLimits, error::DocumentError};
 
 /// Builds the problem for an invalid document from its first error, with the errors listed under `errors`.
 fn refused(errors: &[DocumentError]) -> Problem {
@@ -37,7 +37,7 @@ pub(crate) fn discovery() -> Response {
 
 /// Adds the standard's version and limit headers to a response.
 fn with_gs1_headers(mut response: Response) -> Response {
-    let limits: Limits = crate::epcis::service::capture::limits();
+    let limits: ParseLimits = crate::epcis::service::capture::limits();
     let numbers = [("gs1-epcis-capture-limit", limits.events), ("gs1-epcis-capture-file-size-limit", limits.bytes)];
     let headers = response.headers_mut();
     for (name, number) in numbers {

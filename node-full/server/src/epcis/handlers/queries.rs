@@ -8,7 +8,7 @@ use crate::{
     api::problem::Problem,
     epcis::service::named_queries::{self, NamedQuery},
     http::{
-        app_state::{AppState, Shared, not_found},
+        app_state::{AppState, SharedState, not_found},
         request::{self, RequestContext, parameter},
         response,
     },
@@ -24,19 +24,20 @@ use axum::{
 };
 
 /// Lists the named queries of the caller's member.
-pub(crate) async fn list(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     Ok(with_gs1_headers(response::json(&named_queries::all(&*app.rows, context.caller()?.member)?)))
 }
 
 /// Creates a named query. Repeating the request changes nothing; a different query with the same name is rejected.
 pub(crate) async fn create(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let named: NamedQuery = request::json_with_names(&context, &bytes)?;
     let member = context.caller()?.member;
-    let is_name = !named.name.is_empty() && named.name.len() <= MAX_NAME && !named.name.chars().any(char::is_control);
+    let is_name =
+        !named.name.is_empty() && named.name.len() <= MAX_NAME_BYTES && !named.name.chars().any(char::is_control);
     if !is_name {
         return Err(parameter("name"));
     }
@@ -53,7 +54,7 @@ pub(super) fn named(app: &AppState, context: &RequestContext, name: &str) -> Res
 
 /// Returns one named query.
 pub(crate) async fn one(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(name): Path<String>,
     context: RequestContext,
 ) -> Result<Response, Problem> {
@@ -63,7 +64,7 @@ pub(crate) async fn one(
 
 /// Deletes a named query and its subscriptions.
 pub(crate) async fn delete(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(name): Path<String>,
     context: RequestContext,
 ) -> Result<Response, Problem> {
@@ -75,10 +76,10 @@ pub(crate) async fn delete(
 
 /// Returns the events that currently match, paged as the URL specifies. A WebSocket client receives new events instead.
 pub(crate) async fn results(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(name): Path<String>,
     context: RequestContext,
-    Parameters(pairs): events::Pairs,
+    Parameters(pairs): events::QueryPairs,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> Result<Response, Problem> {
     let named = named(&app, &context, &name)?;
@@ -92,4 +93,4 @@ pub(crate) async fn results(
 }
 
 /// Maximum length of a query name, in bytes.
-const MAX_NAME: usize = 200;
+const MAX_NAME_BYTES: usize = 200;

@@ -7,9 +7,9 @@ use super::{
 };
 use crate::{
     api::problem::Problem,
-    epcis::service::subscriptions::{Schedule, Subscription, SubscriptionParams, Trigger, format_time},
+    epcis::service::subscriptions::{DeliveryTrigger, Schedule, Subscription, SubscriptionParams, format_time},
     http::{
-        app_state::{Shared, not_found},
+        app_state::{SharedState, not_found},
         request::{self, RequestContext, parameter},
         response,
     },
@@ -41,7 +41,7 @@ struct SubscriptionRequest {
 
 /// Lists a query's subscriptions.
 pub(crate) async fn list(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(name): Path<String>,
     context: RequestContext,
 ) -> Result<Response, Problem> {
@@ -54,7 +54,7 @@ pub(crate) async fn list(
 
 /// Creates a subscription.
 pub(crate) async fn create(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(name): Path<String>,
     context: RequestContext,
     bytes: Bytes,
@@ -79,7 +79,7 @@ pub(crate) async fn create(
 
 /// Returns one subscription.
 pub(crate) async fn one(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(path): Path<(String, String)>,
     context: RequestContext,
 ) -> Result<Response, Problem> {
@@ -88,7 +88,7 @@ pub(crate) async fn one(
 
 /// Deletes a subscription.
 pub(crate) async fn delete(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(path): Path<(String, String)>,
     context: RequestContext,
 ) -> Result<Response, Problem> {
@@ -97,17 +97,17 @@ pub(crate) async fn delete(
     Ok(with_gs1_headers(StatusCode::NO_CONTENT.into_response()))
 }
 
-fn find(app: &Shared, context: &RequestContext, (name, id): &(String, String)) -> Result<Subscription, Problem> {
+fn find(app: &SharedState, context: &RequestContext, (name, id): &(String, String)) -> Result<Subscription, Problem> {
     let all = app.subscriptions.all(context.caller()?.member)?.into_iter();
     let mut found = all.filter(|subscription| (&subscription.query, &subscription.id) == (name, id));
     Ok(found.next().ok_or_else(not_found)?)
 }
 
 /// Requires either streaming or a schedule. There is no default, so that deliveries never surprise the client.
-pub(super) fn delivery_mode(is_stream: bool, schedule: Option<Schedule>) -> Result<Trigger, Problem> {
+pub(super) fn delivery_mode(is_stream: bool, schedule: Option<Schedule>) -> Result<DeliveryTrigger, Problem> {
     match (is_stream, schedule) {
-        (true, None) => Ok(Trigger::Stream),
-        (false, Some(schedule)) => Ok(Trigger::Schedule(schedule)),
+        (true, None) => Ok(DeliveryTrigger::Stream),
+        (false, Some(schedule)) => Ok(DeliveryTrigger::Schedule(schedule)),
         _ => Err(Problem::new(Code::RequestSchedule)),
     }
 }
@@ -126,8 +126,8 @@ fn to_json(subscription: &Subscription) -> Value {
         "createdAt": format_time(subscription.created_ms),
     });
     let (name, value) = match subscription.when() {
-        Trigger::Stream => ("stream", Value::from(true)),
-        Trigger::Schedule(schedule) => ("schedule", json!(schedule)),
+        DeliveryTrigger::Stream => ("stream", Value::from(true)),
+        DeliveryTrigger::Schedule(schedule) => ("schedule", json!(schedule)),
     };
     response::set(&mut shown, name, value);
     if let Some(format) = &subscription.epc_format {

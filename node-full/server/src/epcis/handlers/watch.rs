@@ -10,7 +10,7 @@ use crate::{
         named_queries::NamedQuery,
         subscriptions::{Schedule, SubscribedQuery, SubscriptionCursor, TICK, parsed},
     },
-    http::{app_state::Shared, request::RequestContext},
+    http::{app_state::SharedState, request::RequestContext},
 };
 use axum::{
     extract::ws::{CloseFrame, Message, WebSocket, WebSocketUpgrade, close_code},
@@ -22,17 +22,17 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::identity::MemberId;
-use medproof_epcis::{query::Query, response::EpcFormat};
+use medproof_epcis::{query::EventQuery, response::EpcFormat};
 use std::time::Duration;
 use tokio::{task::block_in_place, time::interval};
 
 /// The state of one WebSocket subscriber.
-struct Watcher {
-    app: Shared,
+struct WebSocketSubscriber {
+    app: SharedState,
     member: MemberId,
     name: String,
-    query: Query,
-    place: SubscriptionCursor,
+    query: EventQuery,
+    cursor: SubscriptionCursor,
     format: EpcFormat,
     /// The request's headers, for rechecking the token, which may expire before the connection ends.
     headers: HeaderMap,
@@ -40,7 +40,7 @@ struct Watcher {
 
 /// Accepts a WebSocket connection. The query parameters select streaming or a schedule.
 pub(super) fn begin(
-    app: Shared,
+    app: SharedState,
     context: &RequestContext,
     named: &NamedQuery,
     upgrade: WebSocketUpgrade,
@@ -53,11 +53,12 @@ pub(super) fn begin(
     let place = SubscriptionCursor::begin(&*app.rows, member, (when, is("reportIfEmpty")), since, now)?;
     let place = place.ok_or_else(|| Problem::new(Code::RequestSchedule))?;
     let (name, query, format) = (named.name.clone(), parsed(named)?, events::format(context)?);
-    let watcher = Watcher { app, member, name, query, place, format, headers: context.headers.clone() };
+    let watcher =
+        WebSocketSubscriber { app, member, name, query, cursor: place, format, headers: context.headers.clone() };
     Ok(upgrade.max_message_size(MAX_INCOMING_BYTES).on_upgrade(|socket| watcher.watch(socket)))
 }
 
-impl Watcher {
+impl WebSocketSubscriber {
     /// Sends new events until the client disconnects or the token expires.
     async fn watch(mut self, mut socket: WebSocket) {
         let (mut tick, mut ping) = (interval(TICK), interval(PING_INTERVAL));
@@ -90,12 +91,12 @@ impl Watcher {
     fn next_document(&mut self) -> Result<(Option<String>, bool)> {
         self.app.gate.authenticate(&self.headers)?;
         let (rows, now) = (&*self.app.rows, self.app.node.clock().now());
-        if !self.place.is_due(rows, self.member, now)? {
+        if !self.cursor.is_due(rows, self.member, now)? {
             return Ok((None, true));
         }
         let Self { member, ref name, ref query, format, .. } = *self;
         let followed = SubscribedQuery { member, name, query, subscription: None, format };
-        self.place.step(rows, followed, now)
+        self.cursor.step(rows, followed, now)
     }
 }
 

@@ -3,7 +3,7 @@
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::identity::MemberId;
 use serde::{Deserialize, Serialize};
@@ -39,19 +39,19 @@ fn format_value(value: &Value) -> Option<String> {
 }
 
 /// Lists the named queries of `member`, sorted by name.
-pub(crate) fn all(rows: &dyn Rows, member: MemberId) -> Result<Vec<NamedQuery>> {
+pub(crate) fn all(rows: &dyn RowStore, member: MemberId) -> Result<Vec<NamedQuery>> {
     let prefix = member.0.to_be_bytes();
     let own = rows.from(TABLE, &prefix, MAX_QUERIES)?.into_iter().take_while(|(key, _)| key.starts_with(&prefix));
     own.map(|(_, value)| read(&value)).collect()
 }
 
 /// Finds a query by name.
-pub(crate) fn find(rows: &dyn Rows, member: MemberId, name: &str) -> Result<Option<NamedQuery>> {
+pub(crate) fn find(rows: &dyn RowStore, member: MemberId, name: &str) -> Result<Option<NamedQuery>> {
     rows.get(TABLE, &key(member, name))?.as_deref().map(read).transpose()
 }
 
 /// Saves a query. Saving the same query again changes nothing; a different query with the same name is rejected.
-pub(crate) fn create(rows: &dyn Rows, member: MemberId, query: &NamedQuery) -> Result {
+pub(crate) fn create(rows: &dyn RowStore, member: MemberId, query: &NamedQuery) -> Result {
     match find(rows, member, &query.name)? {
         Some(existing) if existing != *query => Err(NodeError::new(Code::RequestQueryTaken)),
         Some(_) => Ok(()),
@@ -60,17 +60,17 @@ pub(crate) fn create(rows: &dyn Rows, member: MemberId, query: &NamedQuery) -> R
 }
 
 /// Saves a query.
-pub(crate) fn save(rows: &dyn Rows, member: MemberId, query: &NamedQuery) -> Result {
+pub(crate) fn save(rows: &dyn RowStore, member: MemberId, query: &NamedQuery) -> Result {
     if all(rows, member)?.len() >= MAX_QUERIES {
         return Err(NodeError::new(Code::RequestTooLarge));
     }
     let value = serde_json::to_vec(query).map_err(|cause| damaged().with_source(cause))?;
-    rows.put(vec![Change { table: TABLE, key: key(member, &query.name), value: Some(value) }])
+    rows.put(vec![RowChange { table: TABLE, key: key(member, &query.name), value: Some(value) }])
 }
 
 /// Deletes a query.
-pub(crate) fn delete(rows: &dyn Rows, member: MemberId, name: &str) -> Result {
-    rows.put(vec![Change { table: TABLE, key: key(member, name), value: None }])
+pub(crate) fn delete(rows: &dyn RowStore, member: MemberId, name: &str) -> Result {
+    rows.put(vec![RowChange { table: TABLE, key: key(member, name), value: None }])
 }
 
 fn key(member: MemberId, name: &str) -> Vec<u8> {

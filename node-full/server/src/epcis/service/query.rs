@@ -5,25 +5,25 @@ use crate::{api::problem::Problem, services::Services};
 use medproof_basics::{code::Code, keyring::to_hex};
 use medproof_core::identity::MemberId;
 use medproof_epcis::{
-    context::Context,
-    query::{IndexField, OrderBy, Query},
-    time::Moment,
+    context::JsonLdContext,
+    query::{EventQuery, IndexField, OrderBy},
+    time::UnixMicros,
 };
 use std::sync::Arc;
 
 /// An event that matches a query.
-pub(crate) struct Found {
+pub(crate) struct QueryMatch {
     /// The page token that continues after this event.
     pub(crate) token: String,
     pub(crate) stored: CapturedEvent,
-    pub(crate) context: Arc<Context>,
+    pub(crate) context: Arc<JsonLdContext>,
 }
 
 /// Returns a member's events with this id, oldest first: the event and its error declarations.
 pub(crate) fn find_by_id(services: &Services, member: MemberId, id: &str) -> Result<Vec<CapturedEvent>, Problem> {
     let mut found = Vec::new();
     for (_, key) in list_event_keys(&*services.events, member, Some((IndexField::EventId, id)), 0, MAX_EVENTS_PER_ID)? {
-        if found.iter().map(|event: &CapturedEvent| event.bytes.len()).sum::<usize>() > MAX_NAMED_BYTES {
+        if found.iter().map(|event: &CapturedEvent| event.bytes.len()).sum::<usize>() > MAX_BYTES_PER_ID {
             return Err(Problem::new(Code::RequestTooLarge));
         }
         found.extend(load_event(&*services.events, member, &key)?);
@@ -44,8 +44,12 @@ pub(crate) fn proof(services: &Services, member: MemberId, id: &str) -> Result<A
 }
 
 /// Returns the page of events after the page token, in the order of the query, and whether more follow.
-pub(crate) fn matching(services: &Services, member: MemberId, query: &Query) -> Result<(Vec<Found>, bool), Problem> {
-    let limit = query.per_page.min(Query::MAX_PER_PAGE);
+pub(crate) fn matching(
+    services: &Services,
+    member: MemberId,
+    query: &EventQuery,
+) -> Result<(Vec<QueryMatch>, bool), Problem> {
+    let limit = query.per_page.min(EventQuery::MAX_PER_PAGE);
     let mut candidates = candidates(services, member, query)?;
     if query.is_descending {
         candidates.reverse();
@@ -72,7 +76,7 @@ pub(crate) fn matching(services: &Services, member: MemberId, query: &Query) -> 
             is_more = found.len() >= limit || len_bytes > MAX_PAGE_BYTES;
             if !is_more {
                 len_bytes += event.bytes.len() + event.context.len();
-                found.push(Found { token, stored: event, context });
+                found.push(QueryMatch { token, stored: event, context });
             }
         }
         if seen >= total || (is_more && query.max_event_count.is_none()) {
@@ -83,13 +87,13 @@ pub(crate) fn matching(services: &Services, member: MemberId, query: &Query) -> 
 }
 
 /// Returns the time and key of every event that may match, sorted by the time that the query orders by.
-fn candidates(services: &Services, member: MemberId, query: &Query) -> Result<Vec<(u64, Vec<u8>)>, Problem> {
+fn candidates(services: &Services, member: MemberId, query: &EventQuery) -> Result<Vec<(u64, Vec<u8>)>, Problem> {
     // Rows are sorted by event time, so a query for recent events can skip the older ones.
     let from = match query.order_by {
         OrderBy::EventTime => query.time_range().0,
         _ => None,
     };
-    let from_ms = from.map_or(0, Moment::unix_millis);
+    let from_ms = from.map_or(0, UnixMicros::unix_millis);
     let mut all = Vec::new();
     match query.lookup() {
         None => all = list_event_keys(&*services.events, member, None, from_ms, MAX_SCANNED + 1)?,
@@ -128,7 +132,7 @@ const MAX_EVENTS_PER_ID: usize = 100;
 const MAX_PAGE_BYTES: usize = 16 << 20;
 
 /// Maximum size of the events under one identifier, which are not paged.
-const MAX_NAMED_BYTES: usize = 64 << 20;
+const MAX_BYTES_PER_ID: usize = 64 << 20;
 
 /// Maximum number of events that one query scans.
 const MAX_SCANNED: usize = 100_000;

@@ -6,7 +6,7 @@ use crate::{
     api::problem::Problem,
     events::service,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::RequestContext,
         response::{self, EVENT},
     },
@@ -30,7 +30,7 @@ use tokio::{sync::watch, time::timeout};
 
 /// Accepts an event that the caller's member signed itself.
 pub(crate) async fn submit(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
@@ -43,7 +43,7 @@ pub(crate) async fn submit(
 
 /// Streams events as they are committed, starting now or after `Last-Event-ID`. An event's id is its block height and
 /// its position in the block.
-pub(crate) async fn stream(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn stream(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let last = context.headers.get("last-event-id").map(|value| value.to_str().unwrap_or_default().to_owned());
     let next = service::stream_start(&app.node, last.as_deref().or(context.text("after")))?;
     let event_stream = EventStream { tip: app.node.ledger().tip(), app, next, headers: context.headers };
@@ -52,7 +52,7 @@ pub(crate) async fn stream(State(app): State<Shared>, context: RequestContext) -
 }
 
 struct EventStream {
-    app: Shared,
+    app: SharedState,
     tip: watch::Receiver<Header>,
     next: u64,
     /// The request's headers, for rechecking the token. The stream ends when it expires.

@@ -3,11 +3,11 @@
 use crate::{
     api::problem::Problem,
     events::service,
-    http::{app_state::Shared, request::RequestContext, response},
+    http::{app_state::SharedState, request::RequestContext, response},
 };
 use axum::{extract::State, response::Response};
 
 /// Lists the packs that the caller's member dispensed or set aside and that the ledger does not have yet.
-pub(crate) async fn list(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     Ok(response::json(&service::pending(&app, context.caller()?.member)?))
 }

@@ -1,7 +1,7 @@
 //! Requests made on behalf of a member. Each is signed and submitted only once, however often it is retried.
 
 use super::role;
-use crate::{access::Caller, api::problem::Problem, events::types::Recorded, services::Services};
+use crate::{access::Caller, api::problem::Problem, events::types::LedgerReceipt, services::Services};
 use medproof_basics::{code::Code, error::NodeError, keyring::to_hex, text};
 use medproof_core::{
     encoding::Message,
@@ -9,8 +9,8 @@ use medproof_core::{
     hash::Digest,
     log::LeafIndex,
 };
-use medproof_ledger::{genesis_file::Role, index::Index, pool::Receipt};
-use medproof_rules::body::{Act, Body, Capacity};
+use medproof_ledger::{genesis_file::Role, index::LedgerIndex, pool::EventReceipt};
+use medproof_rules::body::{Act, Capacity, EventBody};
 use std::time::Duration;
 
 /// An authenticated request made on behalf of a member.
@@ -31,22 +31,22 @@ impl MemberRequest<'_> {
         kind: EventKind,
         capacity: Option<Capacity>,
     ) -> Result<Role, Problem> {
-        Ok(role::named_or_allowed(&services.node, self.caller, self.role, kind, capacity)?)
+        Ok(role::requested_or_default_role(&services.node, self.caller, self.role, kind, capacity)?)
     }
 
     /// Validates the text in an action, then signs and sends it.
-    pub(crate) async fn submit(&self, services: &Services, act: Act) -> Result<Recorded, Problem> {
+    pub(crate) async fn submit(&self, services: &Services, act: Act) -> Result<LedgerReceipt, Problem> {
         text::check_act(&act)?;
-        Ok(recorded(&self.send(services, Body::new(self.id, act), None).await?))
+        Ok(recorded(&self.send(services, EventBody::new(self.id, act), None).await?))
     }
 
     /// Signs and sends a body.
     pub(crate) async fn send(
         &self,
         services: &Services,
-        body: Body,
+        body: EventBody,
         capacity: Option<Capacity>,
-    ) -> Result<Receipt, Problem> {
+    ) -> Result<EventReceipt, Problem> {
         self.send_as(services, body, |kind| self.role(services, kind, capacity)).await
     }
 
@@ -54,9 +54,9 @@ impl MemberRequest<'_> {
     pub(crate) async fn send_as(
         &self,
         services: &Services,
-        body: Body,
+        body: EventBody,
         role: impl FnOnce(EventKind) -> Result<Role, Problem>,
-    ) -> Result<Receipt, Problem> {
+    ) -> Result<EventReceipt, Problem> {
         let kind = body.kind();
         if let Some((_, receipt)) = self.sent_before(services)? {
             return Ok(receipt);
@@ -78,26 +78,31 @@ impl MemberRequest<'_> {
 
     /// Returns this request's event if it is already on the ledger. That happens if the node crashed between committing
     /// and responding, or if another of the member's nodes handled the request first.
-    pub(crate) fn sent_before(&self, services: &Services) -> Result<Option<(Event, Receipt)>, Problem> {
-        let index = Index::new(&services.node.view()).find_by_request(self.caller.member, &self.id)?;
+    pub(crate) fn sent_before(&self, services: &Services) -> Result<Option<(Event, EventReceipt)>, Problem> {
+        let index = LedgerIndex::new(&services.node.view()).find_by_request(self.caller.member, &self.id)?;
         index.map(|index| event_with_receipt(services, index)).transpose()
     }
 }
 
 /// Returns the event at a log index, with its receipt.
-pub(crate) fn event_with_receipt(services: &Services, index: LeafIndex) -> Result<(Event, Receipt), Problem> {
+pub(crate) fn event_with_receipt(services: &Services, index: LeafIndex) -> Result<(Event, EventReceipt), Problem> {
     let view = services.node.view();
     let to_problem = |cause| Problem::from(NodeError::from(cause));
     let placed = view.event(index).map_err(to_problem)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
     let header = view.header(placed.height).map_err(to_problem)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
     let event = Event::from_bytes(&placed.event).map_err(|_| Problem::new(Code::NodeIndex))?;
-    let receipt = Receipt { id: event.head().id(), height: placed.height, time: header.time(), index };
+    let receipt = EventReceipt { id: event.head().id(), height: placed.height, time: header.time(), index };
     Ok((event, receipt))
 }
 
 /// Converts a receipt to its JSON form.
-pub(crate) fn recorded(receipt: &Receipt) -> Recorded {
-    Recorded { event: to_hex(&receipt.id.0), height: receipt.height.0, index: receipt.index.0, time_ms: receipt.time.0 }
+pub(crate) fn recorded(receipt: &EventReceipt) -> LedgerReceipt {
+    LedgerReceipt {
+        event: to_hex(&receipt.id.0),
+        height: receipt.height.0,
+        index: receipt.index.0,
+        time_ms: receipt.time.0,
+    }
 }
 
 /// Returns how long a request waits for the ledger.

@@ -10,9 +10,9 @@ use medproof_core::{event::Event, hash::Digest, identity::MemberId};
 use medproof_ledger::{
     genesis_file::Role,
     node::{Node, SubmitStatus, is_counter_error},
-    pool::Receipt,
+    pool::EventReceipt,
 };
-use medproof_rules::body::Body;
+use medproof_rules::body::EventBody;
 use std::{
     collections::HashMap,
     sync::{Mutex, MutexGuard, PoisonError},
@@ -45,9 +45,9 @@ impl InFlightEvents {
         &self,
         node: &Node,
         (member, role): (MemberId, Role),
-        body: &Body,
+        body: &EventBody,
         commit_timeout: Duration,
-    ) -> Result<Receipt> {
+    ) -> Result<EventReceipt> {
         let call = body.idempotency;
         if let Some(event) = self.waiting(node, &call) {
             match timeout(commit_timeout, node.submit(event)).await {
@@ -59,7 +59,7 @@ impl InFlightEvents {
         }
         let _permit = self.acquire_permit(node, body).await?;
         let note = |event: &Event| {
-            self.note(node, call, event);
+            self.track(node, call, event);
             Ok(())
         };
         match node.act_within(member, role, body, commit_timeout, &note).await {
@@ -73,19 +73,19 @@ impl InFlightEvents {
     }
 
     /// Acquires a permit if the request is large. Fails with `node.busy` if none is available soon.
-    async fn acquire_permit(&self, node: &Node, body: &Body) -> Result<Option<SemaphorePermit<'_>>> {
+    async fn acquire_permit(&self, node: &Node, body: &EventBody) -> Result<Option<SemaphorePermit<'_>>> {
         if node.is_alone() || body.to_bytes().len() <= BULK_BYTES {
             return Ok(None);
         }
         Ok(timeout(BULK_PERMIT_TIMEOUT, self.bulk.acquire()).await.map_err(|_| NodeError::new(Code::NodeBusy))?.ok())
     }
 
-    fn finish(&self, call: &Digest, sent: Result<Receipt>) -> Result<Receipt> {
+    fn finish(&self, call: &Digest, sent: Result<EventReceipt>) -> Result<EventReceipt> {
         self.lock().remove(call);
         sent
     }
 
-    fn note(&self, node: &Node, call: Digest, event: &Event) {
+    fn track(&self, node: &Node, call: Digest, event: &Event) {
         let mut events = self.lock();
         if events.len() >= PRUNE_THRESHOLD {
             events.retain(|_, id| node.ledger().pool().event(id).is_some());

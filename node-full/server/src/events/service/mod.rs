@@ -8,7 +8,7 @@ pub mod role;
 
 use crate::{
     api::{names::parameter, problem::Problem},
-    events::types::Recorded,
+    events::types::LedgerReceipt,
     packs::types::Outbox,
     public::{service::timeline::entry_view, types::proof::StreamedEvent},
     services::Services,
@@ -16,22 +16,22 @@ use crate::{
 use call::{event_with_receipt, recorded};
 use medproof_basics::{code::Code, error::NodeError, text};
 use medproof_core::{encoding::Message, event::Event, header::Height, identity::MemberId, log::LeafIndex};
-use medproof_ledger::{index::Index, node::Node};
-use medproof_rules::body::Body;
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_rules::body::EventBody;
 
 /// Submits an event that `member` signed. Submitting it again returns the same receipt.
-pub(crate) async fn submit(services: &Services, member: MemberId, event: Event) -> Result<Recorded, Problem> {
+pub(crate) async fn submit(services: &Services, member: MemberId, event: Event) -> Result<LedgerReceipt, Problem> {
     if event.head().member != member {
         return Err(Problem::new(Code::AccessMemberOther));
     }
     let (id, kind) = (event.head().id(), event.head().kind);
     // The rules refuse a body that cannot be decoded.
-    if let Ok(body) = Body::decode(kind, event.body()) {
+    if let Ok(body) = EventBody::decode(kind, event.body()) {
         text::check_act(&body.act)?;
     }
     let receipt = match services.node.submit(event).await {
         Ok(receipt) => receipt,
-        Err(fault) => match Index::new(&services.node.view()).event_index(&id)? {
+        Err(fault) => match LedgerIndex::new(&services.node.view()).event_index(&id)? {
             // The event is already committed, so this is a retry.
             Some(index) => event_with_receipt(services, index)?.1,
             None => return Err(Problem::from(fault).of_kind(kind)),

@@ -19,7 +19,7 @@
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::{
     encoding::Message,
@@ -32,13 +32,13 @@ use medproof_core::{
 use medproof_ledger::{
     chain,
     genesis_file::Role,
-    index::Index,
-    items::{self, Canonical},
+    index::LedgerIndex,
+    items::{self, CanonicalItem},
     node::{self, Node, SubmitStatus},
 };
 use medproof_rules::{
     Rule,
-    body::{Act, Body, number},
+    body::{Act, EventBody, number},
 };
 use std::{
     collections::{HashMap, HashSet},
@@ -51,7 +51,7 @@ use tokio::{sync::Notify, task::JoinSet, time::timeout};
 /// The on-disk queue of events that are waiting for a quorum.
 pub struct Outbox {
     node: Arc<Node>,
-    rows: Arc<dyn Rows>,
+    rows: Arc<dyn RowStore>,
     /// Packs and units that requests have currently locked.
     held: Mutex<HashSet<Path>>,
     /// Notified when items are unlocked.
@@ -80,16 +80,16 @@ pub struct QueuedEvent {
 
 impl Outbox {
     /// Opens the outbox of `node`, stored in `rows`.
-    pub fn new(node: Arc<Node>, rows: Arc<dyn Rows>) -> Self {
+    pub fn new(node: Arc<Node>, rows: Arc<dyn RowStore>) -> Self {
         let standing =
-            chain::standing(&node.view()).ok().filter(|standing| node.is_alone() && !standing.kept.is_empty());
+            chain::chain_status(&node.view()).ok().filter(|standing| node.is_alone() && !standing.kept.is_empty());
         let interrupted = standing.map(|standing| standing.next.height);
         Self { node, rows, held: Mutex::default(), freed: Notify::new(), resubmitted_at: Mutex::default(), interrupted }
     }
 
     /// Locks `items`, waiting until no other request holds any of them. Fails with the item's index if one has a queued
     /// event.
-    pub async fn hold(&self, items: &[Canonical]) -> Result<ItemGuard<'_>> {
+    pub async fn hold(&self, items: &[CanonicalItem]) -> Result<ItemGuard<'_>> {
         if let Some(height) = self.interrupted {
             // The interrupted block may change these items, and on a node without peers its events are not in the
             // outbox.
@@ -121,7 +121,7 @@ impl Outbox {
         &self,
         _: &ItemGuard<'_>,
         (member, role): (MemberId, Role),
-        body: &Body,
+        body: &EventBody,
         commit_timeout: Duration,
     ) -> Result<SubmitStatus> {
         let since = self.node.clock().now();
@@ -147,9 +147,9 @@ impl Outbox {
     }
 
     /// Returns the kind of the queued event for an item, or for a case or pallet that contains it.
-    pub fn waiting(&self, item: &Canonical) -> Result<Option<EventKind>> {
+    pub fn waiting(&self, item: &CanonicalItem) -> Result<Option<EventKind>> {
         let view = self.node.view();
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         let mut next = Some(item.path(&index.paths()));
         while let Some(path) = next {
             // While a request holds the item, its response reports the outcome.
@@ -184,7 +184,7 @@ impl Outbox {
     /// be lost.
     pub async fn retry_all(
         &self,
-        on_refusal: impl Fn(&Event, &NodeError) -> Result<Vec<Change>>,
+        on_refusal: impl Fn(&Event, &NodeError) -> Result<Vec<RowChange>>,
     ) -> Result<Vec<(Event, NodeError)>> {
         let mut running = JoinSet::new();
         let mut all = self.all()?;
@@ -226,7 +226,7 @@ impl Outbox {
                 // The event was committed between the check and the submission.
                 Err(_) if self.is_on_ledger(&waiting.event)? => self.remove(&waiting.event)?,
                 // It becomes valid once the earlier events are committed. Signing it again could apply it twice.
-                Err(error) if node::is_ahead(&error) => {}
+                Err(error) if node::is_counter_ahead(&error) => {}
                 Err(error) if node::is_counter_error(&error) || FIXED_BY_SIGNING_AGAIN.contains(&error.code()) => {
                     self.renew(waiting)
                 }
@@ -262,7 +262,7 @@ impl Outbox {
     fn sign_again(&self, waiting: QueuedEvent) -> Result {
         let head = waiting.event.head();
         let role = Role::ALL.into_iter().find(|role| *role as u8 == head.role.0).ok_or_else(broken)?;
-        let body = Body::decode(head.kind, waiting.event.body()).map_err(|_| broken())?;
+        let body = EventBody::decode(head.kind, waiting.event.body()).map_err(|_| broken())?;
         // Release the old number for reuse. Hundreds of gaps would put all later events too far ahead.
         self.node.author().release_counter(head);
         let event = self.node.sign(head.member, role, &body)?;
@@ -279,14 +279,14 @@ impl Outbox {
     /// may have been signed again or sent by another of the member's nodes.
     fn is_on_ledger(&self, event: &Event) -> Result<bool> {
         let view = self.node.view();
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         let head = event.head();
         if index.event_index(&head.id())?.is_some() {
             return Ok(true);
         }
-        let Ok(body) = Body::decode(head.kind, event.body()) else { return Ok(false) };
+        let Ok(body) = EventBody::decode(head.kind, event.body()) else { return Ok(false) };
         let Some(at) = index.find_by_request(head.member, &body.idempotency)? else { return Ok(false) };
-        let found = index.event(at)?.and_then(|found| Body::decode(found.head().kind, found.body()).ok());
+        let found = index.event(at)?.and_then(|found| EventBody::decode(found.head().kind, found.body()).ok());
         let named = found.map(|found| items_with_amounts(&found.act)).unwrap_or_default();
         Ok(items_with_amounts(&body.act).iter().all(|named_here| named.contains(named_here)))
     }
@@ -302,25 +302,25 @@ impl Outbox {
         rows.iter().map(|(_, value)| read(value).ok_or_else(broken)).collect()
     }
 
-    fn insert_changes(&self, waiting: &QueuedEvent) -> Result<Vec<Change>> {
+    fn insert_changes(&self, waiting: &QueuedEvent) -> Result<Vec<RowChange>> {
         let value = [&waiting.since.0.to_be_bytes()[..], &waiting.event.to_bytes()].concat();
         self.changes(&waiting.event, Some(value), Some(waiting.event.head().kind.0.to_be_bytes().to_vec()))
     }
 
-    fn delete_changes(&self, event: &Event) -> Result<Vec<Change>> {
+    fn delete_changes(&self, event: &Event) -> Result<Vec<RowChange>> {
         self.changes(event, None, None)
     }
 
-    fn changes(&self, event: &Event, value: Option<Vec<u8>>, mark: Option<Vec<u8>>) -> Result<Vec<Change>> {
-        let item = |path: Path| Change { table: ITEM, key: path.as_bytes().to_vec(), value: mark.clone() };
-        let mut changes: Vec<Change> = self.paths(&items(event)).into_iter().map(item).collect();
-        changes.push(Change { table: OUTBOX, key: event.head().id().0.to_vec(), value });
+    fn changes(&self, event: &Event, value: Option<Vec<u8>>, mark: Option<Vec<u8>>) -> Result<Vec<RowChange>> {
+        let item = |path: Path| RowChange { table: ITEM, key: path.as_bytes().to_vec(), value: mark.clone() };
+        let mut changes: Vec<RowChange> = self.paths(&items(event)).into_iter().map(item).collect();
+        changes.push(RowChange { table: OUTBOX, key: event.head().id().0.to_vec(), value });
         Ok(changes)
     }
 
-    fn paths(&self, items: &[Canonical]) -> Vec<Path> {
+    fn paths(&self, items: &[CanonicalItem]) -> Vec<Path> {
         let view = self.node.view();
-        let paths = Index::new(&view).paths();
+        let paths = LedgerIndex::new(&view).paths();
         items.iter().map(|item| item.path(&paths)).collect()
     }
 
@@ -345,13 +345,13 @@ impl Drop for ItemGuard<'_> {
 }
 
 /// Returns the items of an event.
-pub fn items(event: &Event) -> Vec<Canonical> {
-    let body = Body::decode(event.head().kind, event.body());
+pub fn items(event: &Event) -> Vec<CanonicalItem> {
+    let body = EventBody::decode(event.head().kind, event.body());
     body.map_or_else(|_| Vec::new(), |body| items::affected_by(&body.act))
 }
 
 /// Returns the items of an action, with amounts for partial dispensing.
-fn items_with_amounts(act: &Act) -> Vec<(Canonical, Option<NonZeroU16>)> {
+fn items_with_amounts(act: &Act) -> Vec<(CanonicalItem, Option<NonZeroU16>)> {
     let amounts = if let Act::DispensePartly(partly) = act { partly.portions.as_slice() } else { &[] };
     let amounts = amounts.iter().map(|portion| Some(portion.amount)).chain(std::iter::repeat(None));
     items::affected_by(act).into_iter().zip(amounts).collect()
@@ -373,7 +373,7 @@ fn broken() -> NodeError {
 }
 
 fn is_of_call(event: &Event, call: &Digest) -> bool {
-    Body::decode(event.head().kind, event.body()).is_ok_and(|body| body.idempotency == *call)
+    EventBody::decode(event.head().kind, event.body()).is_ok_and(|body| body.idempotency == *call)
 }
 
 fn read(value: &[u8]) -> Option<QueuedEvent> {

@@ -1,6 +1,6 @@
 //! Chooses the role in which a member acts for a caller.
 
-use crate::access::{Caller, Staff, role_name};
+use crate::access::{Caller, StaffRole, role_name};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -12,18 +12,18 @@ use medproof_rules::{Rule, body::Capacity, kind};
 
 /// Returns true if `caller` has the regulator staff role at a member that is a regulator.
 pub fn is_regulator(node: &Node, caller: &Caller) -> Result<bool> {
-    Ok(caller.staff.contains(&Staff::Regulator) && node.roles(caller.member)?.contains(&Role::Regulator))
+    Ok(caller.staff.contains(&StaffRole::Regulator) && node.roles(caller.member)?.contains(&Role::Regulator))
 }
 
 /// Returns the role that `caller` requested, or else the first in which the member may send an event of `kind`.
-pub fn named_or_allowed(
+pub fn requested_or_default_role(
     node: &Node,
     caller: &Caller,
     name: Option<&str>,
     kind: EventKind,
     capacity: Option<Capacity>,
 ) -> Result<Role> {
-    let Some(name) = name else { return allowed(node, caller, kind, capacity) };
+    let Some(name) = name else { return default_role(node, caller, kind, capacity) };
     let roles = node.roles(caller.member)?;
     let named = roles.iter().copied().find(|role| role_name(*role) == name).ok_or_else(|| {
         let choices = roles.iter().map(|role| role_name(*role)).collect::<Vec<_>>().join(", ");
@@ -33,7 +33,7 @@ pub fn named_or_allowed(
             .with("expected", choices)
     })?;
     // Acting as the regulator also requires the regulator staff role.
-    let is_allowed = named != Role::Regulator || caller.staff.contains(&Staff::Regulator);
+    let is_allowed = named != Role::Regulator || caller.staff.contains(&StaffRole::Regulator);
     if is_allowed { Ok(named) } else { Err(NodeError::new(Code::AccessStaffRole)) }
 }
 
@@ -41,7 +41,7 @@ pub fn named_or_allowed(
 ///
 /// Not all staff of a regulator member are regulators. Actions reserved for the regulator also need the regulator staff
 /// role.
-pub fn allowed(node: &Node, caller: &Caller, kind: EventKind, capacity: Option<Capacity>) -> Result<Role> {
+pub fn default_role(node: &Node, caller: &Caller, kind: EventKind, capacity: Option<Capacity>) -> Result<Role> {
     let Some(kind) = kind::find(kind) else { return Err(NodeError::new(Rule::EventKind)) };
     let allows = |role: &Role| {
         let number = MemberRole(*role as u8);
@@ -53,6 +53,6 @@ pub fn allowed(node: &Node, caller: &Caller, kind: EventKind, capacity: Option<C
         return Err(NodeError::new(Rule::EventSender));
     }
     let needs_regulator = |role: &Role| *role == Role::Regulator && kind.senders_of(MemberRole(1)).contains('r');
-    let is_allowed = |role: &Role| !needs_regulator(role) || caller.staff.contains(&Staff::Regulator);
+    let is_allowed = |role: &Role| !needs_regulator(role) || caller.staff.contains(&StaffRole::Regulator);
     roles.find(is_allowed).ok_or_else(|| NodeError::new(Code::AccessStaffRole))
 }

@@ -1,17 +1,20 @@
 //! Transaction bundles, which are atomic, and batch bundles, whose entries are independent.
 
-use super::{HandlerResult, document, etag, fhir_response, find_kind, preferences::Preferences, request_actor, search};
+use super::{
+    HandlerResult, etag, fhir_response, find_kind, normalized_body, preferences::ClientPreferences, request_actor,
+    search,
+};
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::{AppState, Shared},
+        app_state::{AppState, SharedState},
         idempotency::DoNotCache,
         request::RequestContext,
     },
 };
 use axum::{body::Bytes, extract::State};
 use medproof_basics::{clock, code::Code};
-use medproof_records::{Bundle, WriteResult};
+use medproof_records::{FhirBundle, WriteResult};
 use serde::Serialize;
 use serde_json::{
     Value, json,
@@ -21,45 +24,45 @@ use tokio::task::block_in_place;
 
 /// One entry of the response.
 #[derive(Serialize)]
-struct Entry {
+struct ResponseEntry {
     #[serde(skip_serializing_if = "Option::is_none")]
     resource: Option<Box<RawValue>>,
     response: Value,
 }
 
 /// Processes a bundle of type `transaction` or `batch`.
-pub(crate) async fn perform(
-    State(app): State<Shared>,
-    preferences: Preferences,
+pub(crate) async fn process(
+    State(app): State<SharedState>,
+    preferences: ClientPreferences,
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
-    let bundle = Bundle::read(&document(&preferences, &context, &bytes)?)?;
+    let bundle = FhirBundle::read(&normalized_body(&preferences, &context, &bytes)?)?;
     if bundle.is_batch() {
         return process_batch(&app, &preferences, &context, &bundle);
     }
     let actor = request_actor(&app, &context)?;
     let written = block_in_place(|| app.records.transact(actor, &context.call, &bundle))?;
-    let entry = written.iter().map(entry).collect::<Result<Vec<Entry>, Problem>>()?;
+    let entry = written.iter().map(entry).collect::<Result<Vec<ResponseEntry>, Problem>>()?;
     fhir_response(&context, &json!({ "resourceType": "Bundle", "type": "transaction-response", "entry": entry }))
 }
 
 /// Processes each entry of a batch. A refused entry does not affect the others.
 fn process_batch(
     app: &AppState,
-    preferences: &Preferences,
+    preferences: &ClientPreferences,
     context: &RequestContext,
-    bundle: &Bundle,
+    bundle: &FhirBundle,
 ) -> HandlerResult {
     #[derive(Serialize)]
     #[serde(rename_all = "camelCase")]
     struct BatchResponse {
         resource_type: &'static str,
         r#type: &'static str,
-        entry: Vec<Entry>,
+        entry: Vec<ResponseEntry>,
     }
     let (actor, mut len_bytes) = (request_actor(app, context)?, 0);
-    let mut one = |at| match bundle.query_url(at) {
+    let mut process_entry = |at| match bundle.query_url(at) {
         Some(_) if len_bytes > MAX_RESPONSE_BYTES => Err(Problem::new(Code::RequestTooLarge)),
         Some(query) => {
             let entry = read_entry(app, preferences, context, query)?;
@@ -68,7 +71,9 @@ fn process_batch(
         }
         None => entry(&block_in_place(|| app.records.write_one(actor, &context.call, bundle, at))?),
     };
-    let entry = (0..bundle.len()).map(|at| one(at).unwrap_or_else(|problem| refused(&problem, context))).collect();
+    let entry = (0..bundle.len())
+        .map(|at| process_entry(at).unwrap_or_else(|problem| error_entry(&problem, context)))
+        .collect();
     let mut response =
         fhir_response(context, &BatchResponse { resource_type: "Bundle", r#type: "batch-response", entry })?;
     if (0..bundle.len()).any(|at| bundle.query_url(at).is_some()) {
@@ -81,10 +86,10 @@ fn process_batch(
 /// Executes an entry that reads a resource by id or runs a search.
 fn read_entry(
     app: &AppState,
-    preferences: &Preferences,
+    preferences: &ClientPreferences,
     context: &RequestContext,
     query: &str,
-) -> Result<Entry, Problem> {
+) -> Result<ResponseEntry, Problem> {
     let query = query.trim_start_matches('/');
     let resource = match query.split_once('/') {
         Some((kind, id)) => {
@@ -94,10 +99,10 @@ fn read_entry(
         }
         None => search::in_bundle(app, preferences, context, query)?,
     };
-    Ok(Entry { resource: Some(resource), response: json!({ "status": "200 OK" }) })
+    Ok(ResponseEntry { resource: Some(resource), response: json!({ "status": "200 OK" }) })
 }
 
-fn entry(written: &WriteResult) -> Result<Entry, Problem> {
+fn entry(written: &WriteResult) -> Result<ResponseEntry, Problem> {
     let stored = &written.kept;
     let response = json!({
         "status": if written.is_new { "201 Created" } else { "200 OK" },
@@ -105,13 +110,13 @@ fn entry(written: &WriteResult) -> Result<Entry, Problem> {
         "etag": etag(stored)?.to_str().unwrap_or_default(),
         "lastModified": clock::format_time(stored.time),
     });
-    Ok(Entry { resource: None, response })
+    Ok(ResponseEntry { resource: None, response })
 }
 
 /// Once a response exceeds this size, further reads in the batch are refused.
 const MAX_RESPONSE_BYTES: usize = 4 << 20;
 
-fn refused(problem: &Problem, context: &RequestContext) -> Entry {
+fn error_entry(problem: &Problem, context: &RequestContext) -> ResponseEntry {
     let response = json!({ "status": problem.status().to_string(), "outcome": problem.to_outcome(context.language) });
-    Entry { resource: None, response }
+    ResponseEntry { resource: None, response }
 }

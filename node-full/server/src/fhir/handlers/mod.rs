@@ -20,10 +20,10 @@ mod view;
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::{AppState, Shared},
+        app_state::{AppState, SharedState},
         idempotency::DoNotCache,
         request::{self, RequestContext, parameter},
-        response::{self, DISCLOSURE, JSON, Representation, negotiate},
+        response::{self, DISCLOSURE, JSON, ResponseFormat, negotiate},
     },
 };
 use axum::{
@@ -33,8 +33,10 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use medproof_basics::{code::Code, text};
-use medproof_records::{AccessContext, Id, Kind, Resource, Search, StoredResource, parse_etag};
-use preferences::Preferences;
+use medproof_records::{
+    AccessContext, FhirResource, FhirResourceType, FhirSearch, ResourceId, StoredResource, parse_etag,
+};
+use preferences::ClientPreferences;
 use serde::Serialize;
 use serde_json::json;
 use tokio::task::block_in_place;
@@ -49,16 +51,18 @@ pub(crate) async fn metadata(context: RequestContext) -> HandlerResult {
 
 /// Creates a resource, or returns the existing one that `If-None-Exist` matches.
 pub(crate) async fn create(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(kind): Path<String>,
-    preferences: Preferences,
+    preferences: ClientPreferences,
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
-    let resource = read(&preferences, &context, find_kind(&kind)?, &bytes)?;
+    let resource = parse_resource(&preferences, &context, find_kind(&kind)?, &bytes)?;
     let actor = request_actor(&app, &context)?;
     let unless = match context.headers.get(IF_NONE_EXIST).map(|search| search.to_str()) {
-        Some(search) => Some(Search::if_none_exist(resource.kind(), search.map_err(|_| parameter(IF_NONE_EXIST))?)?),
+        Some(search) => {
+            Some(FhirSearch::if_none_exist(resource.kind(), search.map_err(|_| parameter(IF_NONE_EXIST))?)?)
+        }
         None => None,
     };
     let done = block_in_place(|| app.records.create_unless(actor, &context.call, (unless.as_ref(), resource)))?;
@@ -68,13 +72,13 @@ pub(crate) async fn create(
 
 /// Replaces the version of a resource named by `If-Match`, or else by the document's `meta.versionId`.
 pub(crate) async fn update(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path((kind, id)): Path<(String, String)>,
-    preferences: Preferences,
+    preferences: ClientPreferences,
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
-    let resource = read(&preferences, &context, find_kind(&kind)?, &bytes)?;
+    let resource = parse_resource(&preferences, &context, find_kind(&kind)?, &bytes)?;
     // Require a matching id, so that one patient's document cannot overwrite another's.
     if resource.own_id() != Some(&id) {
         return Err(Problem::new(Code::RecordElement).with("name", "id"));
@@ -88,25 +92,25 @@ pub(crate) async fn update(
 }
 
 /// Returns the latest version of a resource.
-pub(crate) async fn one(
-    State(app): State<Shared>,
+pub(crate) async fn read_latest(
+    State(app): State<SharedState>,
     Path((kind, id)): Path<(String, String)>,
     context: RequestContext,
 ) -> HandlerResult {
-    version_of(&app, &context, (&kind, &id), None)
+    resource_response(&app, &context, (&kind, &id), None)
 }
 
 /// Returns a specific version of a resource.
-pub(crate) async fn version(
-    State(app): State<Shared>,
+pub(crate) async fn read_version(
+    State(app): State<SharedState>,
     Path((kind, id, version)): Path<(String, String, String)>,
     context: RequestContext,
 ) -> HandlerResult {
     let version = version.parse().map_err(|_| Problem::new(Code::RequestNotFound))?;
-    version_of(&app, &context, (&kind, &id), Some(version))
+    resource_response(&app, &context, (&kind, &id), Some(version))
 }
 
-fn version_of(
+fn resource_response(
     app: &AppState,
     context: &RequestContext,
     (kind, id): (&str, &str),
@@ -121,7 +125,7 @@ fn version_of(
 
 /// Returns selected fields of a record in a form that anyone can verify against the ledger.
 pub(crate) async fn disclose(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path((kind, id)): Path<(String, String)>,
     context: RequestContext,
 ) -> HandlerResult {
@@ -132,14 +136,18 @@ pub(crate) async fn disclose(
 }
 
 /// Erases a patient and all their data.
-pub(crate) async fn erase(State(app): State<Shared>, Path(id): Path<String>, context: RequestContext) -> HandlerResult {
-    let (actor, id) = (request_actor(&app, &context)?, id.parse::<Id>()?);
+pub(crate) async fn erase(
+    State(app): State<SharedState>,
+    Path(id): Path<String>,
+    context: RequestContext,
+) -> HandlerResult {
+    let (actor, id) = (request_actor(&app, &context)?, id.parse::<ResourceId>()?);
     block_in_place(|| app.records.erase(actor, id))?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 
 /// Removes records that can no longer be decrypted, so that the others can be read again.
-pub(crate) async fn give_up_lost(State(app): State<Shared>) -> HandlerResult {
+pub(crate) async fn remove_unreadable(State(app): State<SharedState>) -> HandlerResult {
     let count = block_in_place(|| app.records.remove_unreadable())?;
     Ok(response::json(&json!({ "count": count })))
 }
@@ -148,16 +156,21 @@ fn request_actor<'a>(app: &AppState, context: &'a RequestContext) -> Result<Acce
     Ok(AccessContext { caller: context.caller()?, now: app.node.clock().now() })
 }
 
-fn find_kind(name: &str) -> Result<Kind, Problem> {
-    Kind::find(name).ok_or_else(|| Problem::new(Code::RequestPath))
+fn find_kind(name: &str) -> Result<FhirResourceType, Problem> {
+    FhirResourceType::find(name).ok_or_else(|| Problem::new(Code::RequestPath))
 }
 
-fn read(preferences: &Preferences, context: &RequestContext, kind: Kind, bytes: &[u8]) -> Result<Resource, Problem> {
-    Ok(Resource::read(kind, &document(preferences, context, bytes)?)?)
+fn parse_resource(
+    preferences: &ClientPreferences,
+    context: &RequestContext,
+    kind: FhirResourceType,
+    bytes: &[u8],
+) -> Result<FhirResource, Problem> {
+    Ok(FhirResource::read(kind, &normalized_body(preferences, context, bytes)?)?)
 }
 
 /// Validates a JSON body and normalises it for storage.
-fn document(preferences: &Preferences, context: &RequestContext, bytes: &[u8]) -> Result<String, Problem> {
+fn normalized_body(preferences: &ClientPreferences, context: &RequestContext, bytes: &[u8]) -> Result<String, Problem> {
     request::require_json(context)?;
     let document = request::body_text(context, bytes)?;
     text::check_json(&document)?;
@@ -172,7 +185,7 @@ fn if_match_version(headers: &HeaderMap) -> Option<u32> {
 /// Builds the response to a write, including the resource if the client wants it.
 fn write_response(
     status: StatusCode,
-    preferences: &Preferences,
+    preferences: &ClientPreferences,
     context: &RequestContext,
     stored: &StoredResource,
 ) -> HandlerResult {
@@ -194,7 +207,7 @@ fn etag(stored: &StoredResource) -> Result<HeaderValue, Problem> {
 }
 
 fn fhir_response(context: &RequestContext, answer: &impl Serialize) -> HandlerResult {
-    negotiate(&context.headers, &[(Representation::Json, FHIR_JSON), (Representation::Json, JSON)])?;
+    negotiate(&context.headers, &[(ResponseFormat::Json, FHIR_JSON), (ResponseFormat::Json, JSON)])?;
     let bytes = serde_json::to_vec(answer).map_err(|_| Problem::new(Code::RecordDamaged))?;
     Ok(response::bytes(bytes, FHIR_JSON))
 }

@@ -7,7 +7,7 @@ use crate::{
         types::{Invitation, RedeemInvitation},
     },
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext},
         response,
     },
@@ -22,7 +22,7 @@ use tokio::task::block_in_place;
 
 /// Issues an invitation code to show to the patient at the counter.
 pub(crate) async fn invite(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(id): Path<String>,
     context: RequestContext,
 ) -> HandlerResult {
@@ -34,7 +34,7 @@ pub(crate) async fn invite(
 }
 
 /// Exchanges an invitation code for a token.
-pub(crate) async fn token(State(app): State<Shared>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+pub(crate) async fn token(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let redemption: RedeemInvitation = request::json(&context, &bytes)?;
     Ok(response::json(&patient_login::redeem(&app, &redemption.code)?))
 }

@@ -2,7 +2,7 @@
 
 use crate::{
     api::problem::Problem,
-    http::{app_state::Shared, response::JSON},
+    http::{app_state::SharedState, response::JSON},
 };
 use axum::{
     extract::FromRequestParts,
@@ -12,7 +12,7 @@ use medproof_records::rewrite_references;
 
 /// The values of the `Accept`, `Prefer` and `Host` headers.
 #[derive(Clone, Debug)]
-pub(crate) struct Preferences {
+pub(crate) struct ClientPreferences {
     accept: String,
     prefer: String,
     /// The host and port as sent by the client.
@@ -20,15 +20,15 @@ pub(crate) struct Preferences {
     is_encrypted: bool,
 }
 
-impl FromRequestParts<Shared> for Preferences {
+impl FromRequestParts<SharedState> for ClientPreferences {
     type Rejection = Problem;
 
-    async fn from_request_parts(parts: &mut Parts, app: &Shared) -> Result<Self, Problem> {
-        let host = Some(all(&parts.headers, &header::HOST)).filter(|host| !host.is_empty());
+    async fn from_request_parts(parts: &mut Parts, app: &SharedState) -> Result<Self, Problem> {
+        let host = Some(join_header_values(&parts.headers, &header::HOST)).filter(|host| !host.is_empty());
         let api = &app.node.config().api;
         Ok(Self {
-            accept: all(&parts.headers, &header::ACCEPT),
-            prefer: all(&parts.headers, &PREFER),
+            accept: join_header_values(&parts.headers, &header::ACCEPT),
+            prefer: join_header_values(&parts.headers, &PREFER),
             // HTTP/2 carries the host in the URI.
             host: host.or_else(|| parts.uri.authority().map(ToString::to_string)),
             is_encrypted: api.tls_certificate.is_some() || api.behind_proxy,
@@ -36,7 +36,7 @@ impl FromRequestParts<Shared> for Preferences {
     }
 }
 
-impl Preferences {
+impl ClientPreferences {
     /// Returns true if unknown parameters must be rejected.
     pub(super) fn is_strict(&self) -> bool {
         self.prefers("handling=strict")
@@ -53,7 +53,7 @@ impl Preferences {
     }
 
     /// Returns the URL of `path` as the client reaches this node.
-    pub(super) fn address(&self, path: &str) -> String {
+    pub(super) fn url_for(&self, path: &str) -> String {
         let scheme = if self.is_encrypted { "https" } else { "http" };
         match &self.host {
             Some(host) if !self.is_plain() => format!("{scheme}://{host}{path}"),
@@ -77,7 +77,7 @@ impl Preferences {
 }
 
 /// Joins all values of a header with commas.
-fn all(headers: &HeaderMap, name: &HeaderName) -> String {
+fn join_header_values(headers: &HeaderMap, name: &HeaderName) -> String {
     let values = headers.get_all(name).iter().filter_map(|value| value.to_str().ok());
     values.collect::<Vec<_>>().join(",")
 }
@@ -89,8 +89,8 @@ const PREFER: HeaderName = HeaderName::from_static("prefer");
 mod tests {
     use super::*;
 
-    fn preferences(accept: &str, prefer: &str) -> Preferences {
-        Preferences {
+    fn preferences(accept: &str, prefer: &str) -> ClientPreferences {
+        ClientPreferences {
             accept: accept.into(),
             prefer: prefer.into(),
             host: Some("node:7410".into()),
@@ -120,7 +120,7 @@ mod tests {
         ] {
             assert_eq!(preferences("", "").with_relative_references(&written(from)), written(to));
         }
-        assert_eq!(preferences("*/*", "").address("/fhir/Patient"), "http://node:7410/fhir/Patient");
-        assert_eq!(preferences(JSON, "").address("/fhir/Patient"), "/fhir/Patient");
+        assert_eq!(preferences("*/*", "").url_for("/fhir/Patient"), "http://node:7410/fhir/Patient");
+        assert_eq!(preferences(JSON, "").url_for("/fhir/Patient"), "/fhir/Patient");
     }
 }

@@ -1,11 +1,11 @@
 //! Searches by query string or form, and their pagination links.
 
-use super::{HandlerResult, fhir_response, find_kind, preferences::Preferences, request_actor, view};
+use super::{HandlerResult, fhir_response, find_kind, preferences::ClientPreferences, request_actor, view};
 use crate::{
     api::problem::Problem,
     fhir::service::search as record_search,
     http::{
-        app_state::{AppState, Shared},
+        app_state::{AppState, SharedState},
         request::{self, RequestContext},
     },
 };
@@ -14,7 +14,7 @@ use axum::{
     extract::{Path, RawQuery, State},
 };
 use medproof_basics::code::Code;
-use medproof_records::{PAGE_PARAMETER, Search};
+use medproof_records::{FhirSearch, PAGE_PARAMETER};
 use serde_json::{
     Value,
     value::{RawValue, to_raw_value},
@@ -32,21 +32,21 @@ struct RawSearch {
 
 /// Searches by query string.
 pub(crate) async fn search(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(kind): Path<String>,
-    preferences: Preferences,
+    preferences: ClientPreferences,
     context: RequestContext,
     RawQuery(query): RawQuery,
 ) -> HandlerResult {
     let raw_search = RawSearch::from_query(&app, &context, query.unwrap_or_default())?;
-    perform(&app, &kind, &preferences, (&context, &raw_search), |found| fhir_response(&context, found))
+    run_search(&app, &kind, &preferences, (&context, &raw_search), |found| fhir_response(&context, found))
 }
 
 /// Searches with the parameters in a form body.
 pub(crate) async fn search_by_form(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(kind): Path<String>,
-    preferences: Preferences,
+    preferences: ClientPreferences,
     context: RequestContext,
     RawQuery(query): RawQuery,
     bytes: Bytes,
@@ -56,31 +56,31 @@ pub(crate) async fn search_by_form(
     let text = [form, query.unwrap_or_default()].join("&");
     let path = context.path.trim_end_matches("/_search").to_owned();
     let raw_search = RawSearch { path, text, is_hidden: true };
-    perform(&app, &kind, &preferences, (&context, &raw_search), |found| fhir_response(&context, found))
+    run_search(&app, &kind, &preferences, (&context, &raw_search), |found| fhir_response(&context, found))
 }
 
 /// Runs a search from a bundle entry. As with a form, its parameters stay out of links.
 pub(super) fn in_bundle(
     app: &AppState,
-    preferences: &Preferences,
+    preferences: &ClientPreferences,
     context: &RequestContext,
     query_text: &str,
 ) -> Result<Box<RawValue>, Problem> {
     let (kind, text) = query_text.split_once('?').unwrap_or((query_text, ""));
     let raw_search = RawSearch { path: format!("/fhir/{kind}"), text: text.to_owned(), is_hidden: true };
-    let raw = |found: &view::Bundle<'_>| to_raw_value(found).map_err(|_| Problem::new(Code::RecordDamaged));
-    perform(app, kind, preferences, (context, &raw_search), raw)
+    let raw = |found: &view::SearchBundle<'_>| to_raw_value(found).map_err(|_| Problem::new(Code::RecordDamaged));
+    run_search(app, kind, preferences, (context, &raw_search), raw)
 }
 
 /// Returns the access log of a patient's data.
-pub(crate) async fn accesses(
-    State(app): State<Shared>,
-    preferences: Preferences,
+pub(crate) async fn access_log(
+    State(app): State<SharedState>,
+    preferences: ClientPreferences,
     context: RequestContext,
     RawQuery(query): RawQuery,
 ) -> HandlerResult {
     let raw_search = RawSearch { path: context.path.clone(), text: query.unwrap_or_default(), is_hidden: false };
-    let search = Search::read(None, &request::pairs(&raw_search.text)?, preferences.is_strict())?;
+    let search = FhirSearch::read(None, &request::pairs(&raw_search.text)?, preferences.is_strict())?;
     let (actor, (patient, part)) = (request_actor(&app, &context)?, search.accesses()?);
     let accesses = block_in_place(|| app.records.accesses(actor, patient, part))?;
     let next = (accesses.len() == part.most).then(|| ("_offset", part.from.saturating_add(part.most).to_string()));
@@ -88,14 +88,14 @@ pub(crate) async fn accesses(
     fhir_response(&context, &view::audit_events(&accesses, patient, actor.caller.member, links))
 }
 
-fn perform<T>(
+fn run_search<T>(
     app: &AppState,
     kind: &str,
-    preferences: &Preferences,
+    preferences: &ClientPreferences,
     (context, raw_search): (&RequestContext, &RawSearch),
-    render: impl FnOnce(&view::Bundle<'_>) -> Result<T, Problem>,
+    render: impl FnOnce(&view::SearchBundle<'_>) -> Result<T, Problem>,
 ) -> Result<T, Problem> {
-    let search = Search::read(Some(find_kind(kind)?), &request::pairs(&raw_search.text)?, preferences.is_strict())?;
+    let search = FhirSearch::read(Some(find_kind(kind)?), &request::pairs(&raw_search.text)?, preferences.is_strict())?;
     let actor = request_actor(app, context)?;
     let found = block_in_place(|| record_search::run(app, &search, actor))?;
     let links = raw_search.links(app, preferences, search.next(&found), |name| search.is_used(name, &found))?;
@@ -116,13 +116,13 @@ impl RawSearch {
     fn links(
         &self,
         app: &AppState,
-        preferences: &Preferences,
+        preferences: &ClientPreferences,
         next: Option<(&str, String)>,
         is_used: impl Fn(&str) -> bool,
     ) -> Result<Vec<Value>, Problem> {
         let used: Vec<(String, &str)> = self.pairs().filter(|(name, _)| is_used(name)).collect();
         let link =
-            |relation, search: String| view::link(relation, preferences.address(&format!("{}?{search}", self.path)));
+            |relation, search: String| view::link(relation, preferences.url_for(&format!("{}?{search}", self.path)));
         let mut links = Vec::new();
         if let Some((name, value)) = next {
             let rest = used.iter().filter(|(known, _)| known != name).map(|(_, pair)| *pair);

@@ -3,14 +3,14 @@
 use super::response::set;
 use medproof_basics::clock;
 use medproof_core::{header::UnixMillis, identity::MemberId};
-use medproof_records::{AccessAction, AccessLogEntry, Id, SearchResults, StoredResource};
+use medproof_records::{AccessAction, AccessLogEntry, ResourceId, SearchResults, StoredResource};
 use serde::Serialize;
 use serde_json::{Value, json};
 
 /// A `searchset` bundle.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct Bundle<'a> {
+pub(super) struct SearchBundle<'a> {
     resource_type: &'static str,
     #[serde(rename = "type")]
     kind: &'static str,
@@ -19,19 +19,20 @@ pub(super) struct Bundle<'a> {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     link: Vec<Value>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    entry: Vec<Entry<'a>>,
+    entry: Vec<SearchEntry<'a>>,
 }
 
 #[derive(Serialize)]
-struct Entry<'a> {
+struct SearchEntry<'a> {
     resource: &'a StoredResource,
     search: Value,
 }
 
 /// Builds a bundle from search results and links.
-pub(super) fn bundle(found: &SearchResults, link: Vec<Value>) -> Bundle<'_> {
-    let entry = found.kept.iter().map(|resource| Entry { resource, search: json!({ "mode": "match" }) }).collect();
-    Bundle { resource_type: "Bundle", kind: "searchset", total: found.total, link, entry }
+pub(super) fn bundle(found: &SearchResults, link: Vec<Value>) -> SearchBundle<'_> {
+    let entry =
+        found.kept.iter().map(|resource| SearchEntry { resource, search: json!({ "mode": "match" }) }).collect();
+    SearchBundle { resource_type: "Bundle", kind: "searchset", total: found.total, link, entry }
 }
 
 /// Builds a bundle link.
@@ -40,7 +41,12 @@ pub(super) fn link(relation: &str, url: String) -> Value {
 }
 
 /// Builds a bundle of R4 `AuditEvent`s from a patient's access log.
-pub(super) fn audit_events(accesses: &[AccessLogEntry], patient: Id, observer: MemberId, links: Vec<Value>) -> Value {
+pub(super) fn audit_events(
+    accesses: &[AccessLogEntry],
+    patient: ResourceId,
+    observer: MemberId,
+    links: Vec<Value>,
+) -> Value {
     let entry = accesses.iter().map(|access| json!({ "resource": audit_event(access, patient, observer) }));
     let mut bundle = json!({ "resourceType": "Bundle", "type": "searchset" });
     for (name, list) in [("entry", entry.collect::<Vec<Value>>()), ("link", links)] {
@@ -52,7 +58,7 @@ pub(super) fn audit_events(accesses: &[AccessLogEntry], patient: Id, observer: M
     bundle
 }
 
-fn audit_event(access: &AccessLogEntry, patient: Id, observer: MemberId) -> Value {
+fn audit_event(access: &AccessLogEntry, patient: ResourceId, observer: MemberId) -> Value {
     let (action, interaction) = match access.deed {
         AccessAction::Create => ("C", "create"),
         AccessAction::Update => ("U", "update"),

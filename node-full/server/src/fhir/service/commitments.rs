@@ -6,7 +6,7 @@ use medproof_basics::{
 };
 use medproof_core::header::UnixMillis;
 use medproof_ledger::{genesis_file::Role, node::Node};
-use medproof_records::{PendingCommitment, Records};
+use medproof_records::{PatientRecordStore, PendingCommitment};
 use medproof_rules::{
     Rule,
     body::{Act, RecordCommit},
@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 /// Submits the commitments that are due at `now`, one at a time. Rejected ones stay queued and are retried.
 ///
 /// Waits for each outcome, because signing an event again before then would leave gaps in the event numbers.
-pub(crate) async fn commit(node: &Node, records: &Records, now: UnixMillis) -> Result {
+pub(crate) async fn commit(node: &Node, records: &PatientRecordStore, now: UnixMillis) -> Result {
     let (mut last, mut failed_members): (Option<PendingCommitment>, _) = (None, BTreeSet::new());
     loop {
         let due = records.due(now, last.as_ref())?;
@@ -38,7 +38,7 @@ pub(crate) async fn commit(node: &Node, records: &Records, now: UnixMillis) -> R
     }
 }
 
-async fn commit_one(node: &Node, records: &Records, due: PendingCommitment) -> Result {
+async fn commit_one(node: &Node, records: &PatientRecordStore, due: PendingCommitment) -> Result {
     let roles = node.roles(due.member)?;
     let role = roles.into_iter().find(|role| matches!(role, Role::Hospital | Role::Pharmacy));
     let role = role.ok_or_else(|| NodeError::new(Rule::EventSender))?;

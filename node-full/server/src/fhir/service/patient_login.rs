@@ -12,10 +12,10 @@ use tokio::task::block_in_place;
 pub(crate) fn redeem(services: &Services, code: &str) -> Result<PatientToken> {
     let now = Clock::wall().now();
     let caller = services.records.accept(code, now)?;
-    let token = block_in_place(|| issuer(&services.node)?.issue(&caller, now, HOURS))?;
-    let until_ms = now.0 + u64::from(HOURS) * 3_600_000;
+    let token = block_in_place(|| issuer(&services.node)?.issue(&caller, now, TOKEN_LIFETIME_HOURS))?;
+    let until_ms = now.0 + u64::from(TOKEN_LIFETIME_HOURS) * 3_600_000;
     Ok(PatientToken { token, until_ms, patient: caller.subject })
 }
 
 /// Lifetime of a patient's token: long enough for a day at the hospital and the evening at home.
-const HOURS: u8 = MAX_HOURS as u8;
+const TOKEN_LIFETIME_HOURS: u8 = MAX_HOURS as u8;

@@ -2,12 +2,12 @@
 
 use crate::services::Services;
 use medproof_basics::error::Result;
-use medproof_ledger::index::Index;
-use medproof_records::{AccessContext, Search, SearchResults, codes};
+use medproof_ledger::index::LedgerIndex;
+use medproof_records::{AccessContext, FhirSearch, SearchResults, codes};
 
 /// Runs a FHIR search. A product code also matches the product's aliases.
-pub(crate) fn run(services: &Services, search: &Search, by: AccessContext<'_>) -> Result<SearchResults> {
+pub(crate) fn run(services: &Services, search: &FhirSearch, actor: AccessContext<'_>) -> Result<SearchResults> {
     let view = services.node.view();
-    let codes = search.code().map_or_else(|| Ok(Vec::new()), |code| codes(&Index::new(&view), code))?;
-    search.perform(&services.records, by, &codes)
+    let codes = search.code().map_or_else(|| Ok(Vec::new()), |code| codes(&LedgerIndex::new(&view), code))?;
+    search.perform(&services.records, actor, &codes)
 }

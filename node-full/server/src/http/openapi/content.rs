@@ -15,12 +15,12 @@ use schemars::{
 use serde_json::{Map, Value, json};
 
 /// The schema generators, which collect the definitions for `components.schemas`.
-pub(super) struct Schemas {
+pub(super) struct SchemaGenerators {
     requests: SchemaGenerator,
     responses: SchemaGenerator,
 }
 
-impl Schemas {
+impl SchemaGenerators {
     pub(super) fn new() -> Self {
         let settings = || SchemaSettings::draft2020_12().with(|it| it.definitions_path = "/components/schemas".into());
         Self {

@@ -7,9 +7,9 @@ use super::{
     route::Route,
     router,
 };
-use crate::access::{Access, Endpoint, Purpose, Staff, role_name};
+use crate::access::{AccessPolicy, Endpoint, PurposeOfUse, StaffRole, role_name};
 use axum::response::Response;
-use content::Schemas;
+use content::SchemaGenerators;
 use serde_json::{Map, Value, json};
 
 /// Serves the OpenAPI document.
@@ -19,7 +19,7 @@ pub(crate) async fn serve() -> Response {
 
 /// Builds the OpenAPI 3.1 document.
 pub fn document() -> Value {
-    let (mut paths, mut schemas) = (Map::new(), Schemas::new());
+    let (mut paths, mut schemas) = (Map::new(), SchemaGenerators::new());
     for route in router::all() {
         let path = route.endpoint.path.replace("{*", "{");
         let item = paths.entry(path).or_insert_with(|| json!({}));
@@ -55,7 +55,7 @@ pub fn document() -> Value {
     })
 }
 
-fn operation(route: &Route, schemas: &mut Schemas) -> Value {
+fn operation(route: &Route, schemas: &mut SchemaGenerators) -> Value {
     let endpoint = &route.endpoint;
     let mut operation = json!({
         "summary": endpoint.about,
@@ -75,11 +75,15 @@ fn operation(route: &Route, schemas: &mut Schemas) -> Value {
             }),
         );
     }
-    if let Access::Staff(staff) = endpoint.access {
+    if let AccessPolicy::Staff(staff) = endpoint.access {
         set(&mut operation, "security", json!([{ "token": [] }]));
-        set(&mut operation, "x-staff-roles", staff.iter().copied().map(Staff::name).collect::<Vec<_>>());
+        set(&mut operation, "x-staff-roles", staff.iter().copied().map(StaffRole::name).collect::<Vec<_>>());
         set(&mut operation, "x-member-roles", endpoint.members.iter().copied().map(role_name).collect::<Vec<_>>());
-        set(&mut operation, "x-purposes", endpoint.purposes.iter().copied().map(Purpose::name).collect::<Vec<_>>());
+        set(
+            &mut operation,
+            "x-purposes",
+            endpoint.purposes.iter().copied().map(PurposeOfUse::name).collect::<Vec<_>>(),
+        );
     } else {
         set(&mut operation, "security", json!([]));
     }

@@ -5,7 +5,7 @@ pub(crate) mod stats;
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext},
         response,
     },
@@ -19,29 +19,29 @@ use axum::{body::Bytes, extract::State, response::Response};
 type HandlerResult = Result<Response, Problem>;
 
 /// Lists the wards.
-pub(crate) async fn wards(State(app): State<Shared>, context: RequestContext) -> HandlerResult {
+pub(crate) async fn wards(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
     Ok(response::json(&Wards { wards: app.house.wards(context.caller()?.member)? }))
 }
 
 /// Names or removes a ward, and returns the updated list.
-pub(crate) async fn name_ward(State(app): State<Shared>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+pub(crate) async fn name_ward(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let new: NewWard = request::json_with_names(&context, &bytes)?;
     app.house.name_ward(context.caller()?.member, &new)?;
     wards(State(app), context).await
 }
 
 /// Lists the reorder levels.
-pub(crate) async fn levels(State(app): State<Shared>, context: RequestContext) -> HandlerResult {
+pub(crate) async fn levels(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
     Ok(response::json(&overview::reorder_levels(&app, context.caller()?.member)?))
 }
 
 /// Sets a reorder level, and returns the updated list.
-pub(crate) async fn set_level(State(app): State<Shared>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+pub(crate) async fn set_level(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let request = request::json(&context, &bytes)?;
     Ok(response::json(&overview::set_reorder_level(&app, context.caller()?.member, &request)?))
 }
 
 /// Returns the monthly totals of packs received and dispensed.
-pub(crate) async fn monthly_totals(State(app): State<Shared>, context: RequestContext) -> HandlerResult {
+pub(crate) async fn monthly_totals(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
     Ok(response::json(&overview::monthly_totals(&app, context.caller()?.member)?))
 }

@@ -3,7 +3,7 @@
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext},
         response,
     },
@@ -12,7 +12,7 @@ use crate::{
 use axum::{extract::State, response::Response};
 
 /// Returns the stock of the caller's member by product and lot. With `wards`, each ward gets its own rows.
-pub(crate) async fn stock(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn stock(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let member = context.caller()?.member;
     let product = context.text("product").map(request::product).transpose()?;
     let is_by_ward = context.optional("wards")?.unwrap_or_default();
@@ -20,11 +20,11 @@ pub(crate) async fn stock(State(app): State<Shared>, context: RequestContext) ->
 }
 
 /// Lists the partly dispensed packs of the caller's member.
-pub(crate) async fn opened(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn opened(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     Ok(response::json(&overview::opened_packs(&app.node, context.caller()?.member)?))
 }
 
 /// Returns statistics for the chain and for the caller's member.
-pub(crate) async fn stats(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn stats(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     Ok(response::json(&overview::statistics(&app.node, context.caller()?.member)?))
 }

@@ -1,30 +1,30 @@
 //! Reorder levels for medicines.
 
-use super::{Inventory, damaged, key_of, member_in, number_in};
+use super::{Inventory, damaged, decode_u64, member_key, split_member_key};
 use crate::{
     api::names::product_text,
     inventory::types::{ReorderLevel, stock::StockRow},
 };
-use medproof_basics::{clock::format_day, error::Result, rows::Change};
+use medproof_basics::{clock::format_day, error::Result, rows::RowChange};
 use medproof_core::{
     encoding::Wire,
     identity::{Day, MemberId, ProductCode},
     leaf::State,
 };
-use medproof_ledger::index::Standing;
+use medproof_ledger::index::StockStatus;
 
 impl Inventory {
     /// Returns the reorder levels of `member`, each with the stock that can be dispensed `today`.
     pub(crate) fn levels(&self, member: MemberId, today: Day, stock: &[StockRow]) -> Result<Vec<ReorderLevel>> {
         let (mut levels, today) = (Vec::new(), format_day(today));
-        for (key, level) in self.rows.from(LEVELS, &key_of(member, &[]), usize::MAX)? {
-            let (of, product) = member_in(&key)?;
+        for (key, level) in self.rows.from(LEVELS, &member_key(member, &[]), usize::MAX)? {
+            let (of, product) = split_member_key(&key)?;
             if of != member {
                 break;
             }
             let product = product_text(&ProductCode::from_wire(product).map_err(|cause| damaged().with_source(cause))?);
             let own = stock.iter().filter(|row| row.product == product && is_dispensable(row, &today));
-            levels.push(ReorderLevel { packs: own.map(|row| row.packs).sum(), level: number_in(&level)?, product });
+            levels.push(ReorderLevel { packs: own.map(|row| row.packs).sum(), level: decode_u64(&level)?, product });
         }
         Ok(levels)
     }
@@ -32,12 +32,12 @@ impl Inventory {
     /// Sets or removes the reorder level of a product.
     pub(crate) fn set_level(&self, member: MemberId, product: &ProductCode, level: Option<u64>) -> Result {
         let value = level.map(|level| level.to_be_bytes().to_vec());
-        self.rows.put(vec![Change { table: LEVELS, key: key_of(member, &product.to_wire()), value }])
+        self.rows.put(vec![RowChange { table: LEVELS, key: member_key(member, &product.to_wire()), value }])
     }
 }
 
 fn is_dispensable(row: &StockRow, today: &str) -> bool {
-    row.standing == Standing::Held.name()
+    row.standing == StockStatus::Held.name()
         && row.state.as_deref() == Some(State::Active.name())
         && row.expiry.as_deref().is_some_and(|expiry| expiry >= today)
 }

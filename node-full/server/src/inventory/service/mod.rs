@@ -13,7 +13,7 @@ use medproof_basics::{
     clock::format_day,
     code::Code,
     error::{NodeError, Result},
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::{
     encoding::Wire,
@@ -22,10 +22,10 @@ use medproof_core::{
     log::LeafIndex,
 };
 use medproof_ledger::{
-    index::Index,
-    items::{self, Canonical},
+    index::LedgerIndex,
+    items::{self, CanonicalItem},
 };
-use medproof_rules::body::{Act, Body, Site, number};
+use medproof_rules::body::{Act, EventBody, SiteId, number};
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -33,7 +33,7 @@ use std::{
 
 /// The inventories of the members that this node serves.
 pub struct Inventory {
-    rows: Arc<dyn Rows>,
+    rows: Arc<dyn RowStore>,
     cache: Mutex<Option<InventoryState>>,
 }
 
@@ -41,30 +41,30 @@ pub struct Inventory {
 #[derive(Debug, Default)]
 struct InventoryState {
     next: u64,
-    in_wards: BTreeMap<(MemberId, PackId), Site>,
+    in_wards: BTreeMap<(MemberId, PackId), SiteId>,
     /// Packs by month as `YYYY-MM`.
-    months: BTreeMap<(MemberId, String), MonthlyTotals>,
+    months: BTreeMap<(MemberId, String), PackCounts>,
 }
 
 /// Packs received and dispensed in one month.
 #[derive(Clone, Copy, Debug, Default)]
-struct MonthlyTotals {
+struct PackCounts {
     received: u64,
     dispensed: u64,
 }
 
 impl Inventory {
     /// Opens the inventory stored in `rows`.
-    pub fn new(rows: Arc<dyn Rows>) -> Self {
+    pub fn new(rows: Arc<dyn RowStore>) -> Self {
         Self { rows, cache: Mutex::new(None) }
     }
 
     /// Returns the number of packs that `member` received and dispensed each month.
-    pub(crate) fn months(&self, index: &Index<'_>, member: MemberId) -> Result<Vec<MonthTotals>> {
+    pub(crate) fn months(&self, index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<MonthTotals>> {
         let mut guard = self.lock();
         let state = self.catch_up(&mut guard, index)?;
         let own = state.months.range((member, String::new())..).take_while(|((of, _), _)| *of == member);
-        let month = |name: &String, flow: &MonthlyTotals| MonthTotals {
+        let month = |name: &String, flow: &PackCounts| MonthTotals {
             month: name.clone(),
             packs: flow.dispensed,
             received: flow.received,
@@ -74,11 +74,15 @@ impl Inventory {
 
     /// Processes new events. Runs periodically even without queries, because a case's contents are known only until it
     /// is unpacked.
-    pub(crate) fn refresh(&self, index: &Index<'_>) -> Result {
+    pub(crate) fn refresh(&self, index: &LedgerIndex<'_>) -> Result {
         self.catch_up(&mut self.lock(), index).map(|_| ())
     }
 
-    fn catch_up<'a>(&self, guard: &'a mut Option<InventoryState>, index: &Index<'_>) -> Result<&'a mut InventoryState> {
+    fn catch_up<'a>(
+        &self,
+        guard: &'a mut Option<InventoryState>,
+        index: &LedgerIndex<'_>,
+    ) -> Result<&'a mut InventoryState> {
         let state = match guard {
             Some(state) => state,
             None => guard.insert(InventoryState::read(&*self.rows)?),
@@ -97,8 +101,8 @@ impl Inventory {
         guard.as_mut().ok_or_else(damaged)
     }
 
-    fn write(&self, changes: Changes) -> Result {
-        let rows = changes.into_iter().map(|((table, key), value)| Change { table, key, value });
+    fn write(&self, changes: RowChanges) -> Result {
+        let rows = changes.into_iter().map(|((table, key), value)| RowChange { table, key, value });
         self.rows.put(rows.collect())
     }
 
@@ -108,32 +112,32 @@ impl Inventory {
 }
 
 /// Rows to be written, by table and key.
-type Changes = BTreeMap<(&'static str, Vec<u8>), Option<Vec<u8>>>;
+type RowChanges = BTreeMap<(&'static str, Vec<u8>), Option<Vec<u8>>>;
 
 impl InventoryState {
-    fn read(rows: &dyn Rows) -> Result<Self> {
-        let next = rows.get(CURSOR, &[])?.as_deref().map_or(Ok(0), number_in)?;
+    fn read(rows: &dyn RowStore) -> Result<Self> {
+        let next = rows.get(CURSOR, &[])?.as_deref().map_or(Ok(0), decode_u64)?;
         let mut state = Self { next, ..Self::default() };
         for (key, site) in rows.from(IN_WARDS, &[], usize::MAX)? {
-            let (member, pack) = member_in(&key)?;
+            let (member, pack) = split_member_key(&key)?;
             let pack = PackId::from_wire(pack).map_err(|cause| damaged().with_source(cause))?;
-            state.in_wards.insert((member, pack), Site(number_in(&site)?));
+            state.in_wards.insert((member, pack), SiteId(decode_u64(&site)?));
         }
         for (key, flow) in rows.from(MONTHS, &[], usize::MAX)? {
-            let (member, month) = member_in(&key)?;
+            let (member, month) = split_member_key(&key)?;
             let month = String::from_utf8(month.to_vec()).map_err(|cause| damaged().with_source(cause))?;
             let (received, dispensed) = flow.split_at_checked(size_of::<u64>()).ok_or_else(damaged)?;
             state.months.insert(
                 (member, month),
-                MonthlyTotals { received: number_in(received)?, dispensed: number_in(dispensed)? },
+                PackCounts { received: decode_u64(received)?, dispensed: decode_u64(dispensed)? },
             );
         }
         Ok(state)
     }
 
-    fn add_all(&mut self, index: &Index<'_>, places: &[LeafIndex]) -> Result<Changes> {
+    fn add_all(&mut self, index: &LedgerIndex<'_>, indexes: &[LeafIndex]) -> Result<RowChanges> {
         let mut changes = BTreeMap::new();
-        for place in places {
+        for place in indexes {
             if let Some(event) = index.event(*place)? {
                 self.add(index, &event, &mut changes)?;
             }
@@ -143,9 +147,9 @@ impl InventoryState {
         Ok(changes)
     }
 
-    fn add(&mut self, index: &Index<'_>, event: &Event, changes: &mut Changes) -> Result {
+    fn add(&mut self, index: &LedgerIndex<'_>, event: &Event, changes: &mut RowChanges) -> Result {
         let head = event.head();
-        let Ok(Body { act, .. }) = Body::decode(head.kind, event.body()) else { return Ok(()) };
+        let Ok(EventBody { act, .. }) = EventBody::decode(head.kind, event.body()) else { return Ok(()) };
         let packs = packs_of(index, &act)?;
         match act {
             Act::WardIssue(issue) => {
@@ -175,8 +179,8 @@ impl InventoryState {
     }
 
     /// Sets or clears a pack's ward.
-    fn set_ward(&mut self, member: MemberId, pack: PackId, site: Option<Site>, changes: &mut Changes) {
-        let key = key_of(member, &pack.to_wire());
+    fn set_ward(&mut self, member: MemberId, pack: PackId, site: Option<SiteId>, changes: &mut RowChanges) {
+        let key = member_key(member, &pack.to_wire());
         let was = match site {
             Some(site) => self.in_wards.insert((member, pack), site),
             None => self.in_wards.remove(&(member, pack)),
@@ -186,10 +190,10 @@ impl InventoryState {
         }
     }
 
-    fn count(&mut self, event: &Event, changes: &mut Changes, change: impl FnOnce(&mut MonthlyTotals)) {
+    fn count(&mut self, event: &Event, changes: &mut RowChanges, change: impl FnOnce(&mut PackCounts)) {
         let head = event.head();
         let month = format_day(head.day).chars().take(MONTH_LEN).collect::<String>();
-        let key = key_of(head.member, month.as_bytes());
+        let key = member_key(head.member, month.as_bytes());
         let flow = self.months.entry((head.member, month)).or_default();
         change(flow);
         changes.insert((MONTHS, key), Some([flow.received, flow.dispensed].map(u64::to_be_bytes).concat()));
@@ -197,27 +201,27 @@ impl InventoryState {
 }
 
 /// Returns the packs of an action, including those inside its cases.
-fn packs_of(index: &Index<'_>, act: &Act) -> Result<Vec<PackId>> {
+fn packs_of(index: &LedgerIndex<'_>, act: &Act) -> Result<Vec<PackId>> {
     let mut packs = Vec::new();
     for item in items::affected_by(act) {
         match item {
-            Canonical::Pack(pack) => packs.push(pack),
-            Canonical::Unit(unit) => packs.extend(index.packs_in(unit)?),
+            CanonicalItem::Pack(pack) => packs.push(pack),
+            CanonicalItem::Unit(unit) => packs.extend(index.packs_in(unit)?),
         }
     }
     Ok(packs)
 }
 
-fn key_of(member: MemberId, rest: &[u8]) -> Vec<u8> {
+fn member_key(member: MemberId, rest: &[u8]) -> Vec<u8> {
     [&member.0.to_be_bytes()[..], rest].concat()
 }
 
-fn member_in(key: &[u8]) -> Result<(MemberId, &[u8])> {
+fn split_member_key(key: &[u8]) -> Result<(MemberId, &[u8])> {
     let (member, rest) = key.split_first_chunk().ok_or_else(damaged)?;
     Ok((MemberId(u32::from_be_bytes(*member)), rest))
 }
 
-fn number_in(value: &[u8]) -> Result<u64> {
+fn decode_u64(value: &[u8]) -> Result<u64> {
     value.try_into().map(u64::from_be_bytes).map_err(|cause| damaged().with_source(cause))
 }
 

@@ -15,7 +15,7 @@ use crate::{
 };
 use medproof_basics::clock::day_of;
 use medproof_core::identity::{MemberId, ProductCode};
-use medproof_ledger::{chain::tip, index::Index, node::Node};
+use medproof_ledger::{chain::tip, index::LedgerIndex, node::Node};
 use std::collections::BTreeMap;
 
 /// Lists a member's packs by product and lot, and optionally by ward.
@@ -26,8 +26,8 @@ pub(crate) fn own_stock(
     is_by_ward: bool,
 ) -> Result<OwnStock, Problem> {
     let (node, view) = (&services.node, services.node.view());
-    let index = Index::new(&view);
-    let mut stock = stock::own(&index, member, product)?;
+    let index = LedgerIndex::new(&view);
+    let mut stock = stock::of_member(&index, member, product)?;
     if is_by_ward {
         let (today, parameters) = (day_of(node.clock().now()), node.ledger().parameters(&view)?);
         stock = services.house.by_ward(&index, member, (today, parameters.undo_days), stock)?;
@@ -37,13 +37,13 @@ pub(crate) fn own_stock(
 
 /// Lists a member's partly dispensed packs.
 pub(crate) fn opened_packs(node: &Node, member: MemberId) -> Result<OpenedPacks, Problem> {
-    Ok(OpenedPacks { opened: stock::opened(&Index::new(&node.view()), member)? })
+    Ok(OpenedPacks { opened: stock::opened(&LedgerIndex::new(&node.view()), member)? })
 }
 
 /// Counts events, products, members and packs on the chain, and the packs of `member`.
 pub(crate) fn statistics(node: &Node, member: MemberId) -> Result<Statistics, Problem> {
     let view = node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let (mut all, mut own) = (BTreeMap::<String, u64>::new(), BTreeMap::<String, u64>::new());
     for row in index.stock(None, None)? {
         *all.entry(row.standing.name().to_owned()).or_default() += row.packs;
@@ -66,7 +66,7 @@ pub(crate) fn statistics(node: &Node, member: MemberId) -> Result<Statistics, Pr
 
 /// Lists a member's reorder levels with the current stock.
 pub(crate) fn reorder_levels(services: &Services, member: MemberId) -> Result<ReorderLevels, Problem> {
-    let stock = stock::own(&Index::new(&services.node.view()), member, None)?;
+    let stock = stock::of_member(&LedgerIndex::new(&services.node.view()), member, None)?;
     let levels = services.house.levels(member, day_of(services.node.clock().now()), &stock)?;
     Ok(ReorderLevels { levels })
 }
@@ -77,7 +77,7 @@ pub(crate) fn set_reorder_level(
     member: MemberId,
     request: &NewReorderLevel,
 ) -> Result<ReorderLevels, Problem> {
-    let found = Index::new(&services.node.view()).product(&names::product(&request.product)?)?;
+    let found = LedgerIndex::new(&services.node.view()).product(&names::product(&request.product)?)?;
     let (product, _) = found.ok_or_else(|| parameter("product"))?;
     services.house.set_level(member, &product, request.level)?;
     reorder_levels(services, member)
@@ -85,5 +85,5 @@ pub(crate) fn set_reorder_level(
 
 /// Returns what a member received and dispensed in each month.
 pub(crate) fn monthly_totals(services: &Services, member: MemberId) -> Result<MonthlyReport, Problem> {
-    Ok(MonthlyReport { months: services.house.months(&Index::new(&services.node.view()), member)? })
+    Ok(MonthlyReport { months: services.house.months(&LedgerIndex::new(&services.node.view()), member)? })
 }

@@ -11,27 +11,31 @@ use medproof_core::{
     leaf::{Leaf, State},
 };
 use medproof_ledger::{
-    index::{Index, Stock},
-    items::{self, Canonical},
+    index::{LedgerIndex, StockEntry},
+    items::{self, CanonicalItem},
 };
-use medproof_rules::body::{Body, number};
+use medproof_rules::body::{EventBody, number};
 use std::{cmp::Reverse, collections::HashSet};
 
 /// Returns the stock of `member` by product and lot, with each lot's expiry date and state.
-pub(crate) fn own(index: &Index<'_>, member: MemberId, product: Option<&ProductCode>) -> Result<Vec<StockRow>> {
+pub(crate) fn of_member(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: Option<&ProductCode>,
+) -> Result<Vec<StockRow>> {
     let rows = index.stock(product, None)?.into_iter().filter(|row| row.member == member);
-    let with_lot = |stock: Stock| {
+    let with_lot = |stock: StockEntry| {
         let Some(Leaf::Lot(lot)) = index.leaf(&index.paths().lot(&stock.product, &stock.lot))? else {
-            return Ok(row(&stock));
+            return Ok(to_stock_row(&stock));
         };
         let (expiry, state) = (format_day(lot.expiry), state_name(lot.state).to_owned());
-        Ok(StockRow { expiry: Some(expiry), state: Some(state), ..row(&stock) })
+        Ok(StockRow { expiry: Some(expiry), state: Some(state), ..to_stock_row(&stock) })
     };
     rows.map(with_lot).collect()
 }
 
 /// Converts an index row to its API form.
-pub(crate) fn row(row: &Stock) -> StockRow {
+pub(crate) fn to_stock_row(row: &StockEntry) -> StockRow {
     StockRow {
         product: product_text(&row.product),
         lot: row.lot.as_str().to_owned(),
@@ -45,16 +49,16 @@ pub(crate) fn row(row: &Stock) -> StockRow {
 }
 
 /// Returns the partly dispensed packs of `member`, newest first.
-pub(crate) fn opened(index: &Index<'_>, member: MemberId) -> Result<Vec<OpenedPack>> {
+pub(crate) fn opened(index: &LedgerIndex<'_>, member: MemberId) -> Result<Vec<OpenedPack>> {
     let (mut seen, mut opened) = (HashSet::new(), Vec::new());
-    let mut places = index.newest_of_kind(number::DISPENSE_PARTLY, MAX_EVENTS)?;
-    places.extend(index.newest_of_kind(number::DISPENSE_RETURN, MAX_EVENTS)?);
-    places.sort_by_key(|place| Reverse(place.0));
-    for place in places {
+    let mut indexes = index.newest_of_kind(number::DISPENSE_PARTLY, MAX_EVENTS)?;
+    indexes.extend(index.newest_of_kind(number::DISPENSE_RETURN, MAX_EVENTS)?);
+    indexes.sort_by_key(|place| Reverse(place.0));
+    for place in indexes {
         let Some(event) = index.event(place)? else { continue };
-        let Ok(body) = Body::decode(event.head().kind, event.body()) else { continue };
+        let Ok(body) = EventBody::decode(event.head().kind, event.body()) else { continue };
         for item in items::affected_by(&body.act) {
-            let Canonical::Pack(pack) = item else { continue };
+            let CanonicalItem::Pack(pack) = item else { continue };
             if seen.insert(pack.clone())
                 && let Some(found) = opened_pack(index, member, &pack)?
             {
@@ -65,7 +69,7 @@ pub(crate) fn opened(index: &Index<'_>, member: MemberId) -> Result<Vec<OpenedPa
     Ok(opened)
 }
 
-fn opened_pack(index: &Index<'_>, member: MemberId, pack: &PackId) -> Result<Option<OpenedPack>> {
+fn opened_pack(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Result<Option<OpenedPack>> {
     let path = index.paths().pack(pack);
     let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(None) };
     if leaf.state.known() != Some(State::PartlyDispensed) || index.pack_whereabouts(&path, &leaf)?.member != member {

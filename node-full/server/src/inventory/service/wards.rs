@@ -1,6 +1,6 @@
 //! Ward names and the stock in each ward.
 
-use super::{Inventory, damaged, key_of, member_in, number_in};
+use super::{Inventory, damaged, decode_u64, member_key, split_member_key};
 use crate::{
     api::{
         names::{parameter, product_text},
@@ -8,13 +8,13 @@ use crate::{
     },
     inventory::types::{NewWard, Ward, stock::StockRow},
 };
-use medproof_basics::{config::OWN_SITE, error::Result, rows::Change};
+use medproof_basics::{config::OWN_SITE, error::Result, rows::RowChange};
 use medproof_core::{
     identity::{Day, MemberId, PackId},
     leaf::Leaf,
 };
-use medproof_ledger::index::{Index, Standing, project::pack_standing};
-use medproof_rules::body::Site;
+use medproof_ledger::index::{LedgerIndex, StockStatus, project::pack_stock_status};
+use medproof_rules::body::SiteId;
 use std::collections::BTreeMap;
 
 /// The current location of a pack that was issued to a ward.
@@ -30,13 +30,13 @@ impl Inventory {
     /// Lists the wards of `member`, sorted by name.
     pub(crate) fn wards(&self, member: MemberId) -> Result<Vec<Ward>> {
         let mut wards = Vec::new();
-        for (key, name) in self.rows.from(WARDS, &key_of(member, &[]), usize::MAX)? {
-            let (of, site) = member_in(&key)?;
+        for (key, name) in self.rows.from(WARDS, &member_key(member, &[]), usize::MAX)? {
+            let (of, site) = split_member_key(&key)?;
             if of != member {
                 break;
             }
             wards.push(Ward {
-                site: number_in(site)?,
+                site: decode_u64(site)?,
                 name: String::from_utf8(name).map_err(|cause| damaged().with_source(cause))?,
             });
         }
@@ -49,7 +49,7 @@ impl Inventory {
         let _held = self.lock();
         let wards = self.wards(member)?;
         let name = new.name.as_deref().map(str::trim);
-        if name.is_some_and(|name| !is_name(name)) || (name.is_none() && new.site.is_none()) {
+        if name.is_some_and(|name| !is_valid_name(name)) || (name.is_none() && new.site.is_none()) {
             return Err(parameter("name"));
         }
         let same = wards.iter().find(|ward| Some(ward.name.as_str()) == name).map(|ward| ward.site);
@@ -65,14 +65,14 @@ impl Inventory {
             return Err(parameter("name"));
         }
         let value = name.map(|name| name.as_bytes().to_vec());
-        Ok(self.rows.put(vec![Change { table: WARDS, key: key_of(member, &site.to_be_bytes()), value }])?)
+        Ok(self.rows.put(vec![RowChange { table: WARDS, key: member_key(member, &site.to_be_bytes()), value }])?)
     }
 
     /// Splits the stock of `member` into separate rows for each ward. A pack returned within `undo_days` counts towards
     /// its ward again.
     pub(crate) fn by_ward(
         &self,
-        index: &Index<'_>,
+        index: &LedgerIndex<'_>,
         member: MemberId,
         (today, undo_days): (Day, u8),
         stock: Vec<StockRow>,
@@ -98,19 +98,19 @@ impl Inventory {
         if !changes.is_empty() {
             self.write(changes)?;
         }
-        Ok(split(stock, counts))
+        Ok(split_by_ward(stock, counts))
     }
 }
 
 fn ward_presence(
-    index: &Index<'_>,
+    index: &LedgerIndex<'_>,
     member: MemberId,
     pack: &PackId,
     (today, undo_days): (Day, u8),
 ) -> Result<WardPresence> {
     let path = index.paths().pack(pack);
     let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(WardPresence::Gone) };
-    if pack_standing(&leaf) != Standing::Held {
+    if pack_stock_status(&leaf) != StockStatus::Held {
         let may_return = today.0 <= leaf.since.0.saturating_add(undo_days.into());
         return Ok(if may_return { WardPresence::MayReturn } else { WardPresence::Gone });
     }
@@ -122,11 +122,11 @@ fn ward_presence(
 }
 
 /// Moves the packs in wards from the held stock rows into rows of their own.
-fn split(stock: Vec<StockRow>, mut counts: BTreeMap<(String, String, Site), u64>) -> Vec<StockRow> {
+fn split_by_ward(stock: Vec<StockRow>, mut counts: BTreeMap<(String, String, SiteId), u64>) -> Vec<StockRow> {
     let mut rows = Vec::new();
     for mut row in stock {
-        if row.standing == Standing::Held.name() {
-            let (first, last) = ((row.product.clone(), row.lot.clone(), Site(0)), Site(u64::MAX));
+        if row.standing == StockStatus::Held.name() {
+            let (first, last) = ((row.product.clone(), row.lot.clone(), SiteId(0)), SiteId(u64::MAX));
             let end = (row.product.clone(), row.lot.clone(), last);
             let there: Vec<_> = counts.range(first..=end).map(|(key, packs)| (key.clone(), *packs)).collect();
             for (key, packs) in there {
@@ -142,7 +142,7 @@ fn split(stock: Vec<StockRow>, mut counts: BTreeMap<(String, String, Site), u64>
     rows
 }
 
-fn is_name(name: &str) -> bool {
+fn is_valid_name(name: &str) -> bool {
     !name.is_empty() && name.chars().count() <= MAX_NAME && !name.chars().any(char::is_control)
 }
 

@@ -61,6 +61,7 @@ pub struct NewReorderLevel {
 
 /// The packs received and dispensed in one month.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "Month")]
 pub struct MonthTotals {
     /// The month, `YYYY-MM`.
     pub month: String,
@@ -72,6 +73,7 @@ pub struct MonthTotals {
 
 /// The monthly totals of the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "Given")]
 pub struct MonthlyReport {
     /// The months with any activity, oldest first.
     pub months: Vec<MonthTotals>,

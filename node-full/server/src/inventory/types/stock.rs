@@ -37,6 +37,7 @@ pub struct OwnStock {
 
 /// Statistics for the chain and for the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "Figures")]
 pub struct Statistics {
     /// The newest block.
     pub height: u64,

@@ -3,34 +3,34 @@
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{RequestContext, parameter},
         response,
     },
-    medicines::service::export::Export,
+    medicines::service::export::ExportKind,
 };
 use axum::{
     extract::{Path, State},
     http::{HeaderValue, header},
     response::Response,
 };
-use medproof_lists::Format;
+use medproof_lists::ListFileFormat;
 use tokio::task::block_in_place;
 
 /// Returns the list named in the path as a file.
 pub(crate) async fn export(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(name): Path<String>,
     context: RequestContext,
 ) -> Result<Response, Problem> {
-    let export = Export::ALL.into_iter().find(|export| export.name() == name).ok_or_else(|| parameter("list"))?;
-    let ending = context.text("format").unwrap_or("xlsx");
-    let format = Format::of_name(ending).ok_or_else(|| parameter("format"))?;
+    let export = ExportKind::ALL.into_iter().find(|export| export.name() == name).ok_or_else(|| parameter("list"))?;
+    let extension = context.text("format").unwrap_or("xlsx");
+    let format = ListFileFormat::of_name(extension).ok_or_else(|| parameter("format"))?;
     let member = context.caller()?.member;
     let bytes = block_in_place(|| export.file(&app.node, member, context.language, format))?;
-    let media_type = if format == Format::Csv { CSV } else { XLSX };
+    let media_type = if format == ListFileFormat::Csv { CSV } else { XLSX };
     let mut response = response::bytes(bytes, media_type);
-    if let Ok(name) = HeaderValue::from_str(&format!("attachment; filename=\"{name}.{}\"", ending.to_lowercase())) {
+    if let Ok(name) = HeaderValue::from_str(&format!("attachment; filename=\"{name}.{}\"", extension.to_lowercase())) {
         response.headers_mut().insert(header::CONTENT_DISPOSITION, name);
     }
     Ok(response)

@@ -3,28 +3,28 @@
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::{AppState, Shared},
+        app_state::{AppState, SharedState},
         request::{self, RequestContext, parameter},
         response,
     },
-    medicines::service::import::{self, ListPart, Plan},
+    medicines::service::import::{self, ImportPlan, ListPart},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
-use medproof_lists::{DateOrder, List, Options};
+use medproof_lists::{DateOrder, ListReadOptions, ParsedList};
 use serde_json::json;
 use tokio::{sync::Mutex, task::block_in_place};
 
 /// Held while a list is parsed. A small workbook can expand to hundreds of megabytes, which the body memory budget does
 /// not cover.
-static READING: Mutex<()> = Mutex::const_new(());
+static PARSE_LOCK: Mutex<()> = Mutex::const_new(());
 
 /// Previews importing the list in the body. With `parts`, also returns the list split into bodies for [`register`].
 pub(crate) async fn preview(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let _reading = READING.lock().await;
+    let _reading = PARSE_LOCK.lock().await;
     let plan = block_in_place(|| plan(&app, &context, &bytes))?;
     let limit = context.optional("most")?.unwrap_or(MAX_ROWS).min(MAX_ROWS);
     let mut answer = import::preview(&plan, context.language, limit);
@@ -36,26 +36,26 @@ pub(crate) async fn preview(
 
 /// Imports the list in the body. With `proceed`, skips the rows that cannot be registered.
 pub(crate) async fn register(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let reading = READING.lock().await;
+    let reading = PARSE_LOCK.lock().await;
     let plan = block_in_place(|| plan(&app, &context, &bytes))?;
     drop((bytes, reading));
     let proceed = context.text("proceed") == Some("true");
-    let registered = import::apply(&app, &request::call(&context)?, &plan, proceed, context.language).await?;
+    let registered = import::apply(&app, &request::member_request(&context)?, &plan, proceed, context.language).await?;
     let status = if registered.failed.is_empty() { StatusCode::CREATED } else { StatusCode::MULTI_STATUS };
     Ok(response::with_status(status, &registered))
 }
 
-fn plan(app: &AppState, context: &RequestContext, bytes: &[u8]) -> Result<Plan, Problem> {
-    let list = list(context, bytes)?;
+fn plan(app: &AppState, context: &RequestContext, bytes: &[u8]) -> Result<ImportPlan, Problem> {
+    let list = parse_list(context, bytes)?;
     import::prepare(&app.node, context.caller()?.member, list)
 }
 
 /// Parses the body as a list: either an uploaded file or a JSON part from a preview.
-fn list(context: &RequestContext, bytes: &[u8]) -> Result<List, Problem> {
+fn parse_list(context: &RequestContext, bytes: &[u8]) -> Result<ParsedList, Problem> {
     let list = if request::require_json(context).is_ok() {
         request::json::<ListPart>(context, bytes)?.into_list()
     } else {
@@ -68,9 +68,9 @@ fn list(context: &RequestContext, bytes: &[u8]) -> Result<List, Problem> {
     })
 }
 
-fn options(context: &RequestContext) -> Result<Options, Problem> {
+fn options(context: &RequestContext) -> Result<ListReadOptions, Problem> {
     let dates = context.text("dates").map(|name| DateOrder::from_name(name).ok_or_else(|| parameter("dates")));
-    Ok(Options {
+    Ok(ListReadOptions {
         product: context.text("product").map(request::product).transpose()?,
         lot: context.text("lot").map(request::lot).transpose()?,
         expiry: context.text("expiry").map(request::day).transpose()?,

@@ -6,7 +6,7 @@ pub(crate) mod import;
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext},
         response,
     },
@@ -16,7 +16,7 @@ use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 
 /// Finds products whose names, initials, codes, holder or ATC code contain the words of `q`. Returns all products
 /// without `q`.
-pub(crate) async fn find(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn find(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     if let Some(codes) = context.text("codes") {
         return Ok(response::json(&service::by_codes(&app.node, codes)?));
     }
@@ -31,30 +31,39 @@ pub(crate) async fn find(State(app): State<Shared>, context: RequestContext) -> 
 
 /// Registers a product.
 pub(crate) async fn register(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::with_status(StatusCode::CREATED, &service::register(&app, &request::call(&context)?, request).await?))
+    Ok(response::with_status(
+        StatusCode::CREATED,
+        &service::register(&app, &request::member_request(&context)?, request).await?,
+    ))
 }
 
 /// Changes a product, and its issuer if one is named.
 pub(crate) async fn change(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::with_status(StatusCode::CREATED, &service::change(&app, &request::call(&context)?, request).await?))
+    Ok(response::with_status(
+        StatusCode::CREATED,
+        &service::change(&app, &request::member_request(&context)?, request).await?,
+    ))
 }
 
 /// Registers another code of a product.
 pub(crate) async fn alias(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::with_status(StatusCode::CREATED, &service::add_alias(&app, &request::call(&context)?, request).await?))
+    Ok(response::with_status(
+        StatusCode::CREATED,
+        &service::add_alias(&app, &request::member_request(&context)?, request).await?,
+    ))
 }

@@ -11,16 +11,16 @@ use medproof_core::{
     leaf::{Leaf, State, StateCode},
 };
 use medproof_ledger::{
-    index::{Index, Standing},
+    index::{LedgerIndex, StockStatus},
     node::Node,
 };
-use medproof_lists::{Format, Value, product_text};
+use medproof_lists::{CellValue, ListFileFormat, product_text};
 use std::collections::BTreeMap;
 
 /// An exportable list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Export {
+pub enum ExportKind {
     /// Medicines with their details.
     Medicines,
     /// Lots with their expiry dates.
@@ -32,14 +32,14 @@ pub enum Export {
 /// Headings and rows.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::exhaustive_structs, reason = "a table has these parts")]
-pub struct Table {
+pub struct ExportTable {
     /// The column headings.
     pub headings: Vec<&'static str>,
     /// The rows.
-    pub rows: Vec<Vec<Value>>,
+    pub rows: Vec<Vec<CellValue>>,
 }
 
-impl Export {
+impl ExportKind {
     /// All exportable lists.
     pub const ALL: [Self; 3] = [Self::Medicines, Self::Lots, Self::Stock];
 
@@ -53,19 +53,25 @@ impl Export {
     }
 
     /// Builds the list from the current state. The stock list is for `member`.
-    pub fn table(self, index: &Index<'_>, member: MemberId, language: Language) -> Result<Table> {
+    pub fn table(self, index: &LedgerIndex<'_>, member: MemberId, language: Language) -> Result<ExportTable> {
         let products: BTreeMap<ProductCode, ProductInfo> = index.products()?.into_iter().collect();
         let rows = match self {
             Self::Medicines => medicines(index, &products, language)?,
             Self::Lots => lots(index, &products, language)?,
             Self::Stock => stock(index, &products, member, language)?,
         };
-        Ok(Table { headings: self.headings(language).to_vec(), rows })
+        Ok(ExportTable { headings: self.headings(language).to_vec(), rows })
     }
 
     /// Writes the list as a file in `format`.
-    pub(crate) fn file(self, node: &Node, member: MemberId, language: Language, format: Format) -> Result<Vec<u8>> {
-        let table = self.table(&Index::new(&node.view()), member, language)?;
+    pub(crate) fn file(
+        self,
+        node: &Node,
+        member: MemberId,
+        language: Language,
+        format: ListFileFormat,
+    ) -> Result<Vec<u8>> {
+        let table = self.table(&LedgerIndex::new(&node.view()), member, language)?;
         medproof_lists::write(format, &table.headings, &table.rows).map_err(|cause| import::to_node_error(&cause))
     }
 
@@ -110,10 +116,10 @@ impl Export {
 }
 
 fn medicines(
-    index: &Index<'_>,
+    index: &LedgerIndex<'_>,
     products: &BTreeMap<ProductCode, ProductInfo>,
     language: Language,
-) -> Result<Vec<Vec<Value>>> {
+) -> Result<Vec<Vec<CellValue>>> {
     let mut rows = Vec::with_capacity(products.len());
     for (product, info) in products {
         let texts = [
@@ -126,33 +132,33 @@ fn medicines(
             &info.approval_number,
             &info.atc,
         ];
-        let celsius = |limit: i16| Value::Number(f64::from(limit) / 10.0);
-        let none = || Value::Text(String::new());
+        let celsius = |limit: i16| CellValue::Number(f64::from(limit) / 10.0);
+        let none = || CellValue::Text(String::new());
         let limits = info.limits.map_or_else(
             || [none(), none(), none()],
             |limits| {
-                let minutes = Value::Number(f64::from(limits.cumulative_minutes));
+                let minutes = CellValue::Number(f64::from(limits.cumulative_minutes));
                 [celsius(limits.min_decicelsius), celsius(limits.max_decicelsius), minutes]
             },
         );
         let state = index.product(product)?.map(|(_, leaf)| state(leaf.state, language)).unwrap_or_default();
-        let texts = texts.into_iter().map(|text| Value::Text(text.clone()));
-        let code = Value::Text(product_text(product));
-        rows.push([code].into_iter().chain(texts).chain(limits).chain([Value::Text(state)]).collect());
+        let texts = texts.into_iter().map(|text| CellValue::Text(text.clone()));
+        let code = CellValue::Text(product_text(product));
+        rows.push([code].into_iter().chain(texts).chain(limits).chain([CellValue::Text(state)]).collect());
     }
     Ok(rows)
 }
 
 fn lots(
-    index: &Index<'_>,
+    index: &LedgerIndex<'_>,
     products: &BTreeMap<ProductCode, ProductInfo>,
     language: Language,
-) -> Result<Vec<Vec<Value>>> {
+) -> Result<Vec<Vec<CellValue>>> {
     let mut rows = Vec::new();
     for (product, info) in products {
         for lot in index.lots(product)? {
-            let texts = [product_text(product), name(info, language), lot.lot.as_str().to_owned()].map(Value::Text);
-            let rest = [Value::Day(lot.expiry), Value::Text(state(lot.state, language))];
+            let texts = [product_text(product), name(info, language), lot.lot.as_str().to_owned()].map(CellValue::Text);
+            let rest = [CellValue::Day(lot.expiry), CellValue::Text(state(lot.state, language))];
             rows.push(texts.into_iter().chain(rest).collect());
         }
     }
@@ -160,21 +166,21 @@ fn lots(
 }
 
 fn stock(
-    index: &Index<'_>,
+    index: &LedgerIndex<'_>,
     products: &BTreeMap<ProductCode, ProductInfo>,
     member: MemberId,
     language: Language,
-) -> Result<Vec<Vec<Value>>> {
+) -> Result<Vec<Vec<CellValue>>> {
     let mut rows = Vec::new();
     for stock in index.stock(None, None)?.into_iter().filter(|stock| stock.member == member) {
         let name = products.get(&stock.product).map(|info| name(info, language)).unwrap_or_default();
         let expiry = match index.leaf(&index.paths().lot(&stock.product, &stock.lot))? {
-            Some(Leaf::Lot(lot)) => Value::Day(lot.expiry),
-            _ => Value::Text(String::new()),
+            Some(Leaf::Lot(lot)) => CellValue::Day(lot.expiry),
+            _ => CellValue::Text(String::new()),
         };
-        let texts = [product_text(&stock.product), name, stock.lot.as_str().to_owned()].map(Value::Text);
-        let standing = Value::Text(title(standing_key(stock.standing), language));
-        let rest = [expiry, standing, Value::Number(stock.packs as f64)];
+        let texts = [product_text(&stock.product), name, stock.lot.as_str().to_owned()].map(CellValue::Text);
+        let standing = CellValue::Text(title(standing_key(stock.standing), language));
+        let rest = [expiry, standing, CellValue::Number(stock.packs as f64)];
         rows.push(texts.into_iter().chain(rest).collect());
     }
     Ok(rows)
@@ -188,12 +194,12 @@ fn state(code: StateCode, language: Language) -> String {
     title(&format!("state-name.{}", code.known().map_or("newer", State::name)), language)
 }
 
-const fn standing_key(standing: Standing) -> &'static str {
+const fn standing_key(standing: StockStatus) -> &'static str {
     match standing {
-        Standing::Held => "cli.standing.held",
-        Standing::InTransit => "cli.standing.in-transit",
-        Standing::Dispensed => "cli.standing.dispensed",
-        Standing::Out => "cli.standing.out",
+        StockStatus::Held => "cli.standing.held",
+        StockStatus::InTransit => "cli.standing.in-transit",
+        StockStatus::Dispensed => "cli.standing.dispensed",
+        StockStatus::Out => "cli.standing.out",
     }
 }
 

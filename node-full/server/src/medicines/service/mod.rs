@@ -8,9 +8,10 @@ use crate::{
         names::{self, parameter, state_name},
         problem::Problem,
     },
-    events::{service::call::MemberRequest, types::Recorded},
+    events::{service::call::MemberRequest, types::LedgerReceipt},
     medicines::types::{
-        Medicine, MedicineInfo, MedicineLot, Medicines, NewMedicine, NewProductAlias, Product, RegisteredMedicine,
+        Medicine, MedicineInfo, MedicineLot, MedicineSearchResults, NewMedicine, NewProductAlias, Product,
+        RegisteredMedicine,
     },
     services::Services,
 };
@@ -28,7 +29,7 @@ use medproof_core::{
     info::ProductInfo,
     leaf,
 };
-use medproof_ledger::{index::Index, node::Node};
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::body::{Act, ProductAlias, ProductChange, ProductRegister};
 
 /// Parameters of a medicine search.
@@ -44,31 +45,31 @@ pub(crate) struct MedicineQuery<'a> {
 }
 
 /// Returns one page of matching products, with their lots.
-pub(crate) fn search(node: &Node, query: &MedicineQuery<'_>) -> Result<Medicines, Problem> {
+pub(crate) fn search(node: &Node, query: &MedicineQuery<'_>) -> Result<MedicineSearchResults, Problem> {
     let view = node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let words: Vec<String> = query.text.to_lowercase().split_whitespace().map(String::from).collect();
     let (matches, similar) = find(&index, &words, query.lot.as_ref())?;
     let page = matches.iter().skip(query.offset).take(query.limit.unwrap_or(MAX_RESULTS).min(MAX_RESULTS));
-    let medicines = page.map(|product| entry(&index, product)).collect::<Result<_, _>>()?;
-    Ok(Medicines { medicines, total: matches.len(), similar })
+    let medicines = page.map(|product| describe_with_lots(&index, product)).collect::<Result<_, _>>()?;
+    Ok(MedicineSearchResults { medicines, total: matches.len(), similar })
 }
 
 /// Looks up comma-separated product codes, without their lots. Skips invalid codes, which partners' documents may contain.
-pub(crate) fn by_codes(node: &Node, codes: &str) -> Result<Medicines, Problem> {
+pub(crate) fn by_codes(node: &Node, codes: &str) -> Result<MedicineSearchResults, Problem> {
     let codes: Vec<&str> = codes.split(',').filter(|code| !code.is_empty()).collect();
     if codes.len() > MAX_RESULTS {
         return Err(parameter("codes"));
     }
     let view = node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let mut medicines = Vec::new();
     for code in codes.into_iter().filter_map(|code| names::product(code).ok()) {
         if let Some((product, leaf)) = index.product(&code)? {
             medicines.push(Medicine { product: describe(&index, &product, &leaf)?, lots: Vec::new() });
         }
     }
-    Ok(Medicines { total: medicines.len(), medicines, similar: false })
+    Ok(MedicineSearchResults { total: medicines.len(), medicines, similar: false })
 }
 
 /// Registers a product.
@@ -94,8 +95,8 @@ pub(crate) async fn change(
     services: &Services,
     call: &MemberRequest<'_>,
     medicine: NewMedicine,
-) -> Result<Recorded, Problem> {
-    let act = change_action(&Index::new(&services.node.view()), medicine)?;
+) -> Result<LedgerReceipt, Problem> {
+    let act = change_action(&LedgerIndex::new(&services.node.view()), medicine)?;
     call.submit(services, act).await
 }
 
@@ -104,18 +105,22 @@ pub(crate) async fn add_alias(
     services: &Services,
     call: &MemberRequest<'_>,
     request: NewProductAlias,
-) -> Result<Recorded, Problem> {
+) -> Result<LedgerReceipt, Problem> {
     let alias = ProductAlias { alias: names::product(&request.alias)?, canonical: names::product(&request.product)? };
     call.submit(services, Act::ProductAlias(alias)).await
 }
 
 /// Builds the JSON form of a product from its leaf, aliases and information.
-pub(crate) fn describe(index: &Index<'_>, product: &ProductCode, leaf: &leaf::Product) -> Result<Product, Problem> {
+pub(crate) fn describe(
+    index: &LedgerIndex<'_>,
+    product: &ProductCode,
+    leaf: &leaf::Product,
+) -> Result<Product, Problem> {
     Ok(Product::new(product, leaf, &index.aliases(product)?, index.product_info(product)?.as_ref()))
 }
 
 /// Describes a product with its lots.
-fn entry(index: &Index<'_>, product: &ProductCode) -> Result<Medicine, Problem> {
+fn describe_with_lots(index: &LedgerIndex<'_>, product: &ProductCode) -> Result<Medicine, Problem> {
     let Some((_, leaf)) = index.product(product)? else { return Err(Problem::new(Code::NodeIndex)) };
     let lots = index.lots(product)?.into_iter().map(|lot| MedicineLot {
         lot: lot.lot.as_str().to_owned(),
@@ -128,18 +133,18 @@ fn entry(index: &Index<'_>, product: &ProductCode) -> Result<Medicine, Problem> 
 /// Finds products whose names, pinyin, strength, codes, holder or ATC code contain all of the lower-case `words`. If
 /// `lot` is given, only products with that lot match. Falls back to fuzzy matching if nothing is found, and then
 /// returns true as the second value.
-fn find(index: &Index<'_>, words: &[String], lot: Option<&Lot>) -> Result<(Vec<ProductCode>, bool), NodeError> {
-    let found = with_words(index, words, lot, |text, word| text.contains(word))?;
+fn find(index: &LedgerIndex<'_>, words: &[String], lot: Option<&Lot>) -> Result<(Vec<ProductCode>, bool), NodeError> {
+    let found = matching_products(index, words, lot, |text, word| text.contains(word))?;
     if !found.is_empty() || words.iter().all(|word| max_typos(word) == 0) {
         return Ok((found, false));
     }
-    let similar = with_words(index, words, lot, fuzzy_contains)?;
+    let similar = matching_products(index, words, lot, fuzzy_contains)?;
     let is_similar = !similar.is_empty();
     Ok((similar, is_similar))
 }
 
-fn with_words(
-    index: &Index<'_>,
+fn matching_products(
+    index: &LedgerIndex<'_>,
     words: &[String],
     lot: Option<&Lot>,
     has: fn(&str, &str) -> bool,
@@ -171,7 +176,7 @@ fn max_typos(word: &str) -> usize {
 const MIN_FUZZY_LENGTH: usize = 5;
 
 fn has_words(
-    index: &Index<'_>,
+    index: &LedgerIndex<'_>,
     product: &ProductCode,
     info: &ProductInfo,
     words: &[String],
@@ -192,7 +197,7 @@ fn has_words(
 
 /// Builds a product change. Omitted optional fields keep their values, so that random serials and storage limits are
 /// not lost by accident.
-fn change_action(index: &Index<'_>, medicine: NewMedicine) -> Result<Act, Problem> {
+fn change_action(index: &LedgerIndex<'_>, medicine: NewMedicine) -> Result<Act, Problem> {
     let product = names::product(&medicine.product)?;
     // The rules reject an alias or an unknown product.
     let current = index.product(&product)?.filter(|(canonical, _)| *canonical == product);

@@ -7,6 +7,7 @@ use serde_json::Value;
 /// The outcome of importing a product, lot or pack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
+#[schemars(rename = "Fate")]
 pub enum RowOutcome {
     /// It will be registered.
     New,
@@ -18,7 +19,8 @@ pub enum RowOutcome {
 
 /// The number of items with each outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-pub struct Count {
+#[schemars(rename = "Count")]
+pub struct OutcomeCounts {
     /// To be registered.
     pub new: usize,
     /// Already registered.
@@ -31,11 +33,11 @@ pub struct Count {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct ListPreview {
     /// Product counts by outcome.
-    pub products: Count,
+    pub products: OutcomeCounts,
     /// Lot counts by outcome.
-    pub lots: Count,
+    pub lots: OutcomeCounts,
     /// Pack counts by outcome.
-    pub packs: Count,
+    pub packs: OutcomeCounts,
     /// The outcome for each product and lot.
     pub fates: RowOutcomes,
     /// The outcomes for the first rows.
@@ -53,6 +55,7 @@ pub struct ListPreview {
 
 /// The outcome for each product and lot of a list, in list order.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "Fates")]
 pub struct RowOutcomes {
     /// Product outcomes.
     pub products: Vec<RowOutcome>,
@@ -83,6 +86,7 @@ pub struct ListRow {
 
 /// The result of importing a list.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "ListRegistered")]
 pub struct ListImportResult {
     /// The preview computed before the import.
     #[serde(flatten)]
@@ -97,6 +101,7 @@ pub struct ListImportResult {
 
 /// The number of items that an import registered.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "Registered")]
 pub struct RegisteredCounts {
     /// Products.
     pub products: usize,

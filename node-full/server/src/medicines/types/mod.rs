@@ -4,7 +4,7 @@ pub mod import;
 
 use crate::{
     api::names::{product_text, state_name},
-    events::types::Recorded,
+    events::types::LedgerReceipt,
 };
 use medproof_core::{
     encoding::Message,
@@ -139,7 +139,8 @@ pub struct MedicineLot {
 
 /// The results of a medicine search.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Medicines {
+#[schemars(rename = "Medicines")]
+pub struct MedicineSearchResults {
     /// The medicines on this page.
     pub medicines: Vec<Medicine>,
     /// The total number of matches.
@@ -154,14 +155,15 @@ pub struct Medicines {
 pub struct RegisteredMedicine {
     /// The event's position on the ledger.
     #[serde(flatten)]
-    pub recorded: Recorded,
+    pub recorded: LedgerReceipt,
     /// The registered details.
     pub info: MedicineInfo,
 }
 
 /// A product's names.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Names {
+#[schemars(rename = "Names")]
+pub struct BilingualNames {
     /// In Chinese.
     pub name_zh: String,
     /// In English.
@@ -224,7 +226,7 @@ impl From<&ProductInfo> for MedicineInfo {
     }
 }
 
-impl From<&ProductInfo> for Names {
+impl From<&ProductInfo> for BilingualNames {
     fn from(info: &ProductInfo) -> Self {
         Self { name_zh: info.name_zh.clone(), name_en: info.name_en.clone() }
     }

@@ -4,7 +4,7 @@ use crate::{
     api::problem::Problem,
     events::service::call::recorded,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext},
         response,
     },
@@ -13,38 +13,38 @@ use crate::{
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 
 /// Returns the validators that sign the next block.
-pub(crate) async fn validators(State(app): State<Shared>) -> Result<Response, Problem> {
+pub(crate) async fn validators(State(app): State<SharedState>) -> Result<Response, Problem> {
     Ok(response::json(&governance::validators(&app.node)?))
 }
 
 /// Builds an approval request for a new validator set, effective from the following block.
 pub(crate) async fn change_validators(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::json(&governance::propose_validators(&app, &request::call(&context)?, request)?))
+    Ok(response::json(&governance::propose_validators(&app, &request::member_request(&context)?, request)?))
 }
 
 /// Returns the current parameters and rules version.
-pub(crate) async fn parameters(State(app): State<Shared>) -> Result<Response, Problem> {
+pub(crate) async fn parameters(State(app): State<SharedState>) -> Result<Response, Problem> {
     Ok(response::json(&governance::parameters(&app.node)?))
 }
 
 /// Builds an approval request for new parameters. Omitted ones are unchanged.
 pub(crate) async fn change_parameters(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::json(&governance::propose_parameters(&app, &request::call(&context)?, request)?))
+    Ok(response::json(&governance::propose_parameters(&app, &request::member_request(&context)?, request)?))
 }
 
 /// Signs and submits an approved request. A retry gets the same response.
 pub(crate) async fn send(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {

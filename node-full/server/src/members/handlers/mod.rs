@@ -8,7 +8,7 @@ pub(crate) mod approval;
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext, parameter},
         response,
     },
@@ -24,34 +24,39 @@ use medproof_core::identity::MemberId;
 
 /// Admits a member with its first key.
 pub(crate) async fn admit(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(respond(service::admit(&app, &request::call(&context)?, request, context.text("approval")).await?))
+    Ok(respond(service::admit(&app, &request::member_request(&context)?, request, context.text("approval")).await?))
 }
 
 /// Changes a member's details, roles or status.
 pub(crate) async fn change(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(member): Path<String>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let (member, update) = (number(&member)?, request::json(&context, &bytes)?);
-    Ok(respond(service::change(&app, &request::call(&context)?, member, update, context.text("approval")).await?))
+    let (member, update) = (parse_member_id(&member)?, request::json(&context, &bytes)?);
+    Ok(respond(
+        service::change(&app, &request::member_request(&context)?, member, update, context.text("approval")).await?,
+    ))
 }
 
 /// Changes a member's keys.
 pub(crate) async fn keys(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(member): Path<String>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let (member, update) = (number(&member)?, request::json(&context, &bytes)?);
-    Ok(respond(service::change_keys(&app, &request::call(&context)?, member, update, context.text("approval")).await?))
+    let (member, update) = (parse_member_id(&member)?, request::json(&context, &bytes)?);
+    Ok(respond(
+        service::change_keys(&app, &request::member_request(&context)?, member, update, context.text("approval"))
+            .await?,
+    ))
 }
 
 fn respond(outcome: ChangeOutcome) -> Response {
@@ -61,6 +66,6 @@ fn respond(outcome: ChangeOutcome) -> Response {
     }
 }
 
-fn number(text: &str) -> Result<MemberId, Problem> {
+fn parse_member_id(text: &str) -> Result<MemberId, Problem> {
     text.parse().map(MemberId).map_err(|_| parameter("member"))
 }

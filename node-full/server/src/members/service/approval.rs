@@ -27,11 +27,11 @@ use medproof_core::{
     validators::{Validator, ValidatorSet},
 };
 use medproof_ledger::{
-    author::{EventSequence, Intent},
+    author::{EventSequence, SigningIntent},
     genesis_file::Role,
 };
 use medproof_rules::{
-    body::{Act, Approval, Body, MemberStatusChange, approval_message, approval_of},
+    body::{Act, Approval, EventBody, MemberStatusChange, approval_message, approval_of},
     kind,
 };
 use schemars::JsonSchema;
@@ -43,7 +43,7 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ApprovalRequest")]
-pub struct Request {
+pub struct ApprovalRequest {
     /// The chain ID. All byte strings in this file are hexadecimal.
     chain: String,
     member: u32,
@@ -66,7 +66,7 @@ pub struct Request {
 #[derive(Clone, Debug)]
 pub struct DecodedRequest {
     /// The event's body, without an approval.
-    pub body: Body,
+    pub body: EventBody,
     /// The active validator set.
     pub set: ValidatorSet,
     /// The message that validators sign.
@@ -87,15 +87,15 @@ pub struct ApprovalProgress {
     pub is_complete: bool,
 }
 
-impl Request {
+impl ApprovalRequest {
     /// Creates a request for `set` to approve `body` as the event numbered `at`. It must be sent within a week of
     /// `now`.
     pub fn new(
         chain_id: &Digest,
-        intent: Intent,
+        intent: SigningIntent,
         at: EventSequence,
         now: UnixMillis,
-        body: &Body,
+        body: &EventBody,
         set: &ValidatorSet,
     ) -> Self {
         Self {
@@ -144,7 +144,7 @@ impl Request {
             return Err(NodeError::new(Code::ApprovalChain));
         }
         let kind = EventKind(self.kind);
-        let body = bytes_from_hex(&self.body).and_then(|bytes| Body::decode(kind, &bytes).ok());
+        let body = bytes_from_hex(&self.body).and_then(|bytes| EventBody::decode(kind, &bytes).ok());
         let mut body = body.ok_or_else(|| unreadable("body"))?;
         if approval_of(&mut body.act).is_none_or(|approval| approval.is_some()) {
             return Err(unreadable("kind"));
@@ -200,13 +200,13 @@ impl Request {
     }
 
     /// Returns the event body with the approval attached.
-    pub fn approved(&self, decoded: &DecodedRequest) -> Result<Body> {
-        let standing = self.progress(decoded)?;
-        if !standing.is_complete {
+    pub fn approved(&self, decoded: &DecodedRequest) -> Result<EventBody> {
+        let progress = self.progress(decoded)?;
+        if !progress.is_complete {
             return Err(NodeError::new(Code::ApprovalShort)
-                .with("found", standing.signed_power)
-                .with("known", standing.total_power)
-                .with("missing", standing.new_missing));
+                .with("found", progress.signed_power)
+                .with("known", progress.total_power)
+                .with("missing", progress.new_missing));
         }
         let places = (0_u16..).zip(decoded.set.validators());
         let signed: Vec<_> =
@@ -228,7 +228,7 @@ impl Request {
         })
     }
 
-    /// Returns true if the request holds a signature for `key`. [`Self::standing`] verifies it.
+    /// Returns true if the request holds a signature for `key`. [`Self::status_change`] verifies it.
     pub fn is_signed_by(&self, key: &PublicKey) -> bool {
         self.signature(key).is_some()
     }
@@ -275,12 +275,17 @@ impl DecodedRequest {
 
 /// Attaches an unsigned approval by `set` to `body`. The rules check signatures last, so this reveals any other problem
 /// before signing starts.
-pub fn unsigned(body: &Body, set: &ValidatorSet) -> Result<Body> {
+pub fn unsigned(body: &EventBody, set: &ValidatorSet) -> Result<EventBody> {
     let new = new_keys(body, set).map(|_| Signature([0; 64])).collect();
     with_approval(body, set, &[], new)
 }
 
-fn with_approval(body: &Body, set: &ValidatorSet, signed: &[(u16, Signature)], new: Vec<Signature>) -> Result<Body> {
+fn with_approval(
+    body: &EventBody,
+    set: &ValidatorSet,
+    signed: &[(u16, Signature)],
+    new: Vec<Signature>,
+) -> Result<EventBody> {
     let len = u16::try_from(set.validators().len()).map_err(|_| unreadable("validators"))?;
     let signers = Signers::new(len, signed).map_err(|cause| unreadable(cause.code()))?;
     let mut body = body.clone();
@@ -294,7 +299,7 @@ fn with_approval(body: &Body, set: &ValidatorSet, signed: &[(u16, Signature)], n
 }
 
 /// Returns the keys that the new set adds, in order.
-fn new_keys<'k>(body: &'k Body, in_force: &'k ValidatorSet) -> impl Iterator<Item = &'k PublicKey> {
+fn new_keys<'k>(body: &'k EventBody, in_force: &'k ValidatorSet) -> impl Iterator<Item = &'k PublicKey> {
     let change = match &body.act {
         Act::Validators(change) => Some(change),
         _ => None,
@@ -310,7 +315,8 @@ pub fn validators_view(validators: &[Validator]) -> Vec<ValidatorView> {
 
 /// Describes the body field by field, using only the bytes that are signed.
 fn describe_body(decoded: &DecodedRequest) -> Value {
-    let standing = |fields: &MemberStatusChange| json!({ "member": fields.member.0, "reason": fields.reason as u8 });
+    let status_change =
+        |fields: &MemberStatusChange| json!({ "member": fields.member.0, "reason": fields.reason as u8 });
     match &decoded.body.act {
         Act::MemberAdmit(fields) => json!({
             "member": fields.member.0,
@@ -322,7 +328,7 @@ fn describe_body(decoded: &DecodedRequest) -> Value {
             "key": to_hex(&fields.key.0),
         }),
         Act::MemberRoles(fields) => json!({ "member": fields.member.0, "roles": Role::of_bits(fields.roles) }),
-        Act::MemberSuspend(fields) | Act::MemberResume(fields) | Act::MemberExclude(fields) => standing(fields),
+        Act::MemberSuspend(fields) | Act::MemberResume(fields) | Act::MemberExclude(fields) => status_change(fields),
         Act::KeyRegister(fields) => json!({
             "member": fields.new.member.0,
             "key": to_hex(&fields.new.key.0),

@@ -1,8 +1,8 @@
 //! Creates approval requests and submits the approved events.
 
-use super::approval::{Request, unsigned};
+use super::approval::{ApprovalRequest, unsigned};
 use crate::{
-    access::{Caller, Staff},
+    access::{Caller, StaffRole},
     api::problem::Problem,
     events::service::call::event_with_receipt,
     services::Services,
@@ -10,33 +10,43 @@ use crate::{
 use medproof_basics::{code::Code, error::NodeError, keyring::random, text};
 use medproof_core::{event::MemberRole, hash::Digest, identity::MemberId, validators::ValidatorSet};
 use medproof_ledger::{
-    author::{EventSequence, Intent},
+    author::{EventSequence, SigningIntent},
     chain,
     genesis_file::Role,
-    index::Index,
-    pool::Receipt,
+    index::LedgerIndex,
+    pool::EventReceipt,
 };
-use medproof_rules::{Rule, body::Body, kind};
+use medproof_rules::{Rule, body::EventBody, kind};
 
 /// Creates an approval request for `member` to send `body` in `role`.
-pub(crate) fn request(services: &Services, member: MemberId, role: Role, mut body: Body) -> Result<Request, Problem> {
+pub(crate) fn request(
+    services: &Services,
+    member: MemberId,
+    role: Role,
+    mut body: EventBody,
+) -> Result<ApprovalRequest, Problem> {
     if body.idempotency == Digest::ZERO {
         // Always set a request ID, so that duplicates are detected even without an idempotency key.
         body.idempotency = Digest(random()?);
     }
-    let (node, intent) = (&services.node, Intent { member, role, kind: body.kind() });
+    let (node, intent) = (&services.node, SigningIntent { member, role, kind: body.kind() });
     let view = node.view();
     let set = chain::signing_set(&view)?;
     require_approvable(services, intent, &body, &set)?;
-    let at = node.author().next_to_approve(member, &|path| Index::new(&view).leaf(path))?;
-    Ok(Request::new(&node.genesis().chain_id(), intent, at, node.clock().now(), &body, &set))
+    let at = node.author().next_to_approve(member, &|path| LedgerIndex::new(&view).leaf(path))?;
+    Ok(ApprovalRequest::new(&node.genesis().chain_id(), intent, at, node.clock().now(), &body, &set))
 }
 
 /// Fails early if the rules would reject the change for another reason, or if it needs no approval.
 ///
 /// The check uses an unsigned approval, because without one the rules reject everything from a suspended member.
-fn require_approvable(services: &Services, intent: Intent, body: &Body, set: &ValidatorSet) -> Result<(), Problem> {
-    let check = |body: &Body| services.node.check(intent.member, intent.role, body);
+fn require_approvable(
+    services: &Services,
+    intent: SigningIntent,
+    body: &EventBody,
+    set: &ValidatorSet,
+) -> Result<(), Problem> {
+    let check = |body: &EventBody| services.node.check(intent.member, intent.role, body);
     let to_problem = |error| Problem::from(error).of_kind(intent.kind);
     match check(&unsigned(body, set)?) {
         Err(error) if error.code() == Code::Rule(Rule::GovernancePowerShort) => Ok(()),
@@ -46,7 +56,11 @@ fn require_approvable(services: &Services, intent: Intent, body: &Body, set: &Va
 }
 
 /// Signs and submits an approved event. A retry returns the original receipt.
-pub(crate) async fn send(services: &Services, caller: &Caller, request: &Request) -> Result<Receipt, Problem> {
+pub(crate) async fn send(
+    services: &Services,
+    caller: &Caller,
+    request: &ApprovalRequest,
+) -> Result<EventReceipt, Problem> {
     let (node, member) = (&services.node, caller.member);
     if request.member() != member {
         return Err(Problem::new(Code::AccessMemberOther));
@@ -55,7 +69,7 @@ pub(crate) async fn send(services: &Services, caller: &Caller, request: &Request
     // The validators do not sign the role.
     let needs_regulator = request.role() == Role::Regulator
         && kind::find(body.kind()).is_some_and(|kind| kind.senders_of(MemberRole(1)).contains('r'));
-    if needs_regulator && !caller.staff.contains(&Staff::Regulator) {
+    if needs_regulator && !caller.staff.contains(&StaffRole::Regulator) {
         return Err(Problem::new(Code::AccessStaffRole));
     }
     if let Some(receipt) = existing_receipt(services, request, &body)? {
@@ -63,7 +77,7 @@ pub(crate) async fn send(services: &Services, caller: &Caller, request: &Request
     }
     text::check_act(&body.act)?;
     request.check_not_expired(node.clock().now())?;
-    let intent = Intent { member, role: request.role(), kind: body.kind() };
+    let intent = SigningIntent { member, role: request.role(), kind: body.kind() };
     let event = node.author().sign_at(request.at(), request.not_after(), intent, body.to_bytes())?;
     match node.submit(event).await {
         Ok(receipt) => Ok(receipt),
@@ -85,8 +99,12 @@ fn rejection_problem(error: NodeError) -> Problem {
 const OUTDATED: [Rule; 4] = [Rule::GovernanceSet, Rule::EventKey, Rule::EventNumberUsed, Rule::EventNumberOld];
 
 /// Returns the receipt of the requested event if it is already on the ledger.
-fn existing_receipt(services: &Services, request: &Request, body: &Body) -> Result<Option<Receipt>, Problem> {
-    let index = Index::new(&services.node.view()).find_by_request(request.member(), &body.idempotency)?;
+fn existing_receipt(
+    services: &Services,
+    request: &ApprovalRequest,
+    body: &EventBody,
+) -> Result<Option<EventReceipt>, Problem> {
+    let index = LedgerIndex::new(&services.node.view()).find_by_request(request.member(), &body.idempotency)?;
     let Some((event, receipt)) = index.map(|index| event_with_receipt(services, index)).transpose()? else {
         return Ok(None);
     };

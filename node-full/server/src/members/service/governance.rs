@@ -1,7 +1,7 @@
 //! The validator set and the chain's parameters, and requests to change them.
 
 use super::{
-    approval::{Request, validators_view},
+    approval::{ApprovalRequest, validators_view},
     approving,
 };
 use crate::{
@@ -19,7 +19,7 @@ use medproof_core::{
 use medproof_ledger::{chain, node::Node};
 use medproof_rules::{
     Rule,
-    body::{Act, Body, ParametersChange, RulesVersion, ValidatorsChange},
+    body::{Act, EventBody, ParametersChange, RulesVersion, ValidatorsChange},
 };
 
 /// Returns the validators that sign the next block.
@@ -35,7 +35,7 @@ pub(crate) fn propose_validators(
     services: &Services,
     call: &MemberRequest<'_>,
     new: NewValidators,
-) -> Result<Request, Problem> {
+) -> Result<ApprovalRequest, Problem> {
     let validators = new.validators.into_iter().map(|validator| {
         let key = from_hex(&validator.key).map(PublicKey).ok_or_else(|| parameter("key"))?;
         Ok(Validator { key, power: validator.power })
@@ -50,7 +50,7 @@ pub(crate) fn propose_validators(
         return Err(Problem::new(Rule::KeyRefused));
     }
     let act = Act::Validators(ValidatorsChange { set, approval: None, signatures: Vec::new() });
-    request_approval(services, call, Body::new(call.id, act))
+    request_approval(services, call, EventBody::new(call.id, act))
 }
 
 /// Returns the current parameters and the version of the rules.
@@ -65,13 +65,13 @@ pub(crate) fn propose_parameters(
     services: &Services,
     call: &MemberRequest<'_>,
     new: NewParameters,
-) -> Result<Request, Problem> {
+) -> Result<ApprovalRequest, Problem> {
     if let Some(version) = new.rules_version {
         if (new.heartbeat_ms, new.undo_days, new.trusting_period_ms) != (None, None, None) {
             return Err(parameter("rules_version"));
         }
         let act = Act::RulesVersion(RulesVersion { version, approval: None });
-        return request_approval(services, call, Body::new(call.id, act));
+        return request_approval(services, call, EventBody::new(call.id, act));
     }
     let current = services.node.ledger().parameters(&services.node.view())?;
     let parameters = Parameters {
@@ -82,12 +82,16 @@ pub(crate) fn propose_parameters(
     if parameters == current {
         return Err(Problem::new(Rule::GovernanceSame));
     }
-    let body = Body::new(call.id, Act::Parameters(ParametersChange { parameters, approval: None }));
-    Body::decode(body.kind(), &body.to_bytes()).map_err(|_| Problem::new(Code::ApprovalParameters))?;
+    let body = EventBody::new(call.id, Act::Parameters(ParametersChange { parameters, approval: None }));
+    EventBody::decode(body.kind(), &body.to_bytes()).map_err(|_| Problem::new(Code::ApprovalParameters))?;
     request_approval(services, call, body)
 }
 
-fn request_approval(services: &Services, call: &MemberRequest<'_>, body: Body) -> Result<Request, Problem> {
+fn request_approval(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    body: EventBody,
+) -> Result<ApprovalRequest, Problem> {
     let role = call.role(services, body.kind(), None)?;
     approving::request(services, call.caller.member, role, body)
 }

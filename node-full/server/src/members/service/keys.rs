@@ -3,14 +3,14 @@
 use crate::{access::Caller, api::problem::Problem, members::types::KeyUpdate};
 use medproof_basics::code::Code;
 use medproof_core::{header::UnixMillis, identity::MemberId, keys::KeyNumber, leaf::Leaf};
-use medproof_ledger::{index::Index, node::Node};
+use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::body::{KeyRotate, NewKey};
 
 /// Rejects a member's change to its own last key before the event is signed.
 ///
 /// The rules reject this revocation only from version 3 on. They always allow marking the key as compromised. The node
 /// allows that too, unless no other member is left to submit the approval of a new key.
-pub(crate) fn protect_last(index: &Index<'_>, member: MemberId, update: &KeyUpdate) -> Result<(), Problem> {
+pub(crate) fn protect_last(index: &LedgerIndex<'_>, member: MemberId, update: &KeyUpdate) -> Result<(), Problem> {
     let number = match update {
         KeyUpdate::Revoke { number } => *number,
         KeyUpdate::Compromised { number, .. } if index.members()?.len() == 1 => *number,
@@ -20,7 +20,7 @@ pub(crate) fn protect_last(index: &Index<'_>, member: MemberId, update: &KeyUpda
 }
 
 /// Returns true if the member has no other unrevoked key.
-fn is_last(index: &Index<'_>, member: MemberId, number: KeyNumber) -> Result<bool, Problem> {
+fn is_last(index: &LedgerIndex<'_>, member: MemberId, number: KeyNumber) -> Result<bool, Problem> {
     let Some(Leaf::Member(leaf)) = index.leaf(&index.paths().member(member))? else { return Ok(false) };
     let mut valid = Vec::new();
     for known in (1..=leaf.newest_key.0).map(KeyNumber) {

@@ -15,12 +15,12 @@ use crate::{
             call::{MemberRequest, recorded},
             role,
         },
-        types::Recorded,
+        types::LedgerReceipt,
     },
-    members::types::{KeyUpdate, Me, Member, MemberKey, MemberUpdate, Members, NewMember},
+    members::types::{CallerInfo, KeyUpdate, Member, MemberKey, MemberList, MemberUpdate, NewMember},
     services::Services,
 };
-use approval::Request;
+use approval::ApprovalRequest;
 use medproof_basics::{
     code::Code,
     keyring::{from_hex, to_hex},
@@ -33,23 +33,23 @@ use medproof_core::{
     keys::{KeyNumber, PublicKey, Signature},
     leaf::{Leaf, MemberState},
 };
-use medproof_ledger::{genesis_file::Role, index::Index, node::Node};
+use medproof_ledger::{genesis_file::Role, index::LedgerIndex, node::Node};
 use medproof_rules::body::{
-    Act, Body, KeyCompromised, KeyRegister, KeyRevoke, MemberAdmit, MemberChange, MemberReason, MemberRoles,
+    Act, EventBody, KeyCompromised, KeyRegister, KeyRevoke, MemberAdmit, MemberChange, MemberReason, MemberRoles,
     MemberStatusChange, NewKey,
 };
 
 /// The result of a change to a member or its keys.
 pub(crate) enum ChangeOutcome {
     /// The change is on the ledger.
-    Recorded(Recorded),
+    Recorded(LedgerReceipt),
     /// Nothing has changed yet: the validators must sign this request.
-    ApprovalRequest(Box<Request>),
+    ApprovalRequest(Box<ApprovalRequest>),
 }
 
 /// Describes the caller and the caller's member.
-pub(crate) fn describe_caller(node: &Node, caller: &Caller) -> Result<Me, Problem> {
-    Ok(Me {
+pub(crate) fn describe_caller(node: &Node, caller: &Caller) -> Result<CallerInfo, Problem> {
+    Ok(CallerInfo {
         subject: caller.subject.clone(),
         member: caller.member.0,
         member_roles: node.roles(caller.member)?,
@@ -60,9 +60,9 @@ pub(crate) fn describe_caller(node: &Node, caller: &Caller) -> Result<Me, Proble
 }
 
 /// Lists all members with their keys, ordered by number.
-pub(crate) fn list(node: &Node) -> Result<Members, Problem> {
+pub(crate) fn list(node: &Node) -> Result<MemberList, Problem> {
     let view = node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let members: Result<Vec<_>, Problem> = index
         .members()?
         .into_iter()
@@ -82,7 +82,7 @@ pub(crate) fn list(node: &Node) -> Result<Members, Problem> {
             })
         })
         .collect();
-    Ok(Members { members: members? })
+    Ok(MemberList { members: members? })
 }
 
 /// Admits a member with its first key.
@@ -96,8 +96,8 @@ pub(crate) async fn admit(
         member: MemberId(new.member),
         roles: Role::bits(&new.roles),
         info: MemberInfo { name_zh: new.name_zh, name_en: new.name_en, gln: new.gln, domains: new.domains },
-        key: public(&new.key)?,
-        key_signature: signature(&new.signature)?,
+        key: parse_public_key(&new.key)?,
+        key_signature: parse_signature(&new.signature)?,
         approval: None,
     });
     submit(services, call, act, approval).await
@@ -111,7 +111,7 @@ pub(crate) async fn change(
     update: MemberUpdate,
     approval: Option<&str>,
 ) -> Result<ChangeOutcome, Problem> {
-    let standing = |reason| {
+    let status_change = |reason| {
         let reason = MemberReason::from_number(reason).ok_or_else(|| parameter("reason"))?;
         Ok::<_, Problem>(MemberStatusChange { member, reason, approval: None })
     };
@@ -122,9 +122,9 @@ pub(crate) async fn change(
         MemberUpdate::Roles { roles } => {
             Act::MemberRoles(MemberRoles { member, roles: Role::bits(&roles), approval: None })
         }
-        MemberUpdate::Suspend { reason } => Act::MemberSuspend(standing(reason)?),
-        MemberUpdate::Resume { reason } => Act::MemberResume(standing(reason)?),
-        MemberUpdate::Exclude { reason } => Act::MemberExclude(standing(reason)?),
+        MemberUpdate::Suspend { reason } => Act::MemberSuspend(status_change(reason)?),
+        MemberUpdate::Resume { reason } => Act::MemberResume(status_change(reason)?),
+        MemberUpdate::Exclude { reason } => Act::MemberExclude(status_change(reason)?),
     };
     submit(services, call, act, approval).await
 }
@@ -143,12 +143,12 @@ pub(crate) async fn change_keys(
     }
     // Leave approval requests to the rules; versions 0 to 2 reply that no approval is needed.
     if member == call.caller.member && approval.is_none() {
-        keys::protect_last(&Index::new(&services.node.view()), member, &update)?;
+        keys::protect_last(&LedgerIndex::new(&services.node.view()), member, &update)?;
     }
     let act = match update {
         KeyUpdate::Rotate => Act::KeyRotate(keys::rotation(&services.node, call.caller, member)?),
         KeyUpdate::Register { key, signature: text, valid_from_ms } => {
-            let (key, key_signature) = (public(&key)?, signature(&text)?);
+            let (key, key_signature) = (parse_public_key(&key)?, parse_signature(&text)?);
             let new = NewKey { member, key, key_signature, valid_from: UnixMillis(valid_from_ms) };
             Act::KeyRegister(KeyRegister { new, approval: None })
         }
@@ -170,9 +170,9 @@ async fn submit(
 ) -> Result<ChangeOutcome, Problem> {
     text::check_act(&act)?;
     let is_own = matches!(act, Act::KeyRotate(_));
-    let is_office = role::is_regulator(&services.node, call.caller)?;
-    let body = Body::new(call.id, act);
-    let role_for = |kind| if is_office && !is_own { Ok(Role::Regulator) } else { call.role(services, kind, None) };
+    let is_regulator = role::is_regulator(&services.node, call.caller)?;
+    let body = EventBody::new(call.id, act);
+    let role_for = |kind| if is_regulator && !is_own { Ok(Role::Regulator) } else { call.role(services, kind, None) };
     match approval {
         None => Ok(ChangeOutcome::Recorded(recorded(&call.send_as(services, body, role_for).await?))),
         Some("request") if !is_own => {
@@ -185,7 +185,7 @@ async fn submit(
 }
 
 /// Lists a member's keys up to the number `newest`.
-fn keys_of(index: &Index<'_>, member: MemberId, newest: KeyNumber) -> Result<Vec<MemberKey>, Problem> {
+fn keys_of(index: &LedgerIndex<'_>, member: MemberId, newest: KeyNumber) -> Result<Vec<MemberKey>, Problem> {
     let mut keys = Vec::new();
     for number in 1..=newest.0 {
         if let Some(Leaf::Key(key)) = index.leaf(&index.paths().key(member, KeyNumber(number)))? {
@@ -210,10 +210,10 @@ const fn state_name(state: Option<MemberState>) -> &'static str {
     }
 }
 
-fn public(text: &str) -> Result<PublicKey, Problem> {
+fn parse_public_key(text: &str) -> Result<PublicKey, Problem> {
     from_hex(text).map(PublicKey).ok_or_else(|| parameter("key"))
 }
 
-fn signature(text: &str) -> Result<Signature, Problem> {
+fn parse_signature(text: &str) -> Result<Signature, Problem> {
     from_hex(text).map(Signature).ok_or_else(|| parameter("signature"))
 }

@@ -3,18 +3,18 @@
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{RequestContext, parameter},
     },
     packs::service::action::ActionParams,
     trade::service as trade,
 };
 use medproof_core::{event::EventKind, identity::MemberId};
-use medproof_rules::body::{Country, Site, TradeId, number};
+use medproof_rules::body::{CountryCode, SiteId, TradeId, number};
 
 /// The parameters of an action. Each is parsed only when the action needs it.
 #[derive(Clone, Copy)]
-pub(crate) struct QueryParams<'a> {
+pub(crate) struct ActionQueryParams<'a> {
     context: &'a RequestContext,
     /// The node's own site, used if the query names none.
     own_site: u64,
@@ -22,8 +22,8 @@ pub(crate) struct QueryParams<'a> {
     default_undone: EventKind,
 }
 
-impl<'a> QueryParams<'a> {
-    pub(crate) fn new(app: &Shared, context: &'a RequestContext) -> Self {
+impl<'a> ActionQueryParams<'a> {
+    pub(crate) fn new(app: &SharedState, context: &'a RequestContext) -> Self {
         Self { context, own_site: app.node.config().member.site, default_undone: number::DISPENSE }
     }
 
@@ -33,11 +33,11 @@ impl<'a> QueryParams<'a> {
     }
 }
 
-impl ActionParams for QueryParams<'_> {
+impl ActionParams for ActionQueryParams<'_> {
     type Error = Problem;
 
-    fn site(&self) -> Result<Site, Problem> {
-        Ok(Site(self.context.optional("site")?.unwrap_or(self.own_site)))
+    fn site(&self) -> Result<SiteId, Problem> {
+        Ok(SiteId(self.context.optional("site")?.unwrap_or(self.own_site)))
     }
 
     fn consignee(&self) -> Result<MemberId, Problem> {
@@ -53,9 +53,9 @@ impl ActionParams for QueryParams<'_> {
         number.map(|number| from_number(number).ok_or_else(|| parameter("reason"))).transpose()
     }
 
-    fn country(&self) -> Result<Country, Problem> {
+    fn country(&self) -> Result<CountryCode, Problem> {
         let letters = self.context.text("country").and_then(|text| text.as_bytes().try_into().ok());
-        letters.and_then(|letters| Country::new(letters).ok()).ok_or_else(|| parameter("country"))
+        letters.and_then(|letters| CountryCode::new(letters).ok()).ok_or_else(|| parameter("country"))
     }
 
     fn undone(&self) -> Result<EventKind, Problem> {

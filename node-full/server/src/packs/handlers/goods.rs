@@ -3,7 +3,7 @@
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext},
         response,
     },
@@ -13,53 +13,65 @@ use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 
 /// Releases a lot.
 pub(crate) async fn release(
-    State(app): State<Shared>,
-    context: RequestContext,
-    bytes: Bytes,
-) -> Result<Response, Problem> {
-    let request = request::json(&context, &bytes)?;
-    Ok(response::with_status(StatusCode::CREATED, &goods::release_lot(&app, &request::call(&context)?, request).await?))
-}
-
-/// Registers serials of a lot.
-pub(crate) async fn register(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
     Ok(response::with_status(
         StatusCode::CREATED,
-        &goods::register_packs(&app, &request::call(&context)?, request).await?,
+        &goods::release_lot(&app, &request::member_request(&context)?, request).await?,
+    ))
+}
+
+/// Registers serials of a lot.
+pub(crate) async fn register(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    Ok(response::with_status(
+        StatusCode::CREATED,
+        &goods::register_packs(&app, &request::member_request(&context)?, request).await?,
     ))
 }
 
 /// Registers alternative codes for packs. The codes must belong to an alias of the product.
 pub(crate) async fn alias(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::with_status(StatusCode::CREATED, &goods::add_aliases(&app, &request::call(&context)?, request).await?))
+    Ok(response::with_status(
+        StatusCode::CREATED,
+        &goods::add_aliases(&app, &request::member_request(&context)?, request).await?,
+    ))
 }
 
 /// Puts packs and units into a unit, creating it if needed.
 pub(crate) async fn pack(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::with_status(StatusCode::CREATED, &goods::pack(&app, &request::call(&context)?, request).await?))
+    Ok(response::with_status(
+        StatusCode::CREATED,
+        &goods::pack(&app, &request::member_request(&context)?, request).await?,
+    ))
 }
 
 /// Takes the given packs and units out of a unit, or all of them.
 pub(crate) async fn unpack(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json(&context, &bytes)?;
-    Ok(response::with_status(StatusCode::CREATED, &goods::unpack(&app, &request::call(&context)?, request).await?))
+    Ok(response::with_status(
+        StatusCode::CREATED,
+        &goods::unpack(&app, &request::member_request(&context)?, request).await?,
+    ))
 }

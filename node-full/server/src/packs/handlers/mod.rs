@@ -7,15 +7,15 @@ pub(crate) mod verify;
 use crate::{
     api::problem::Problem,
     dispensing::service as dispensing,
-    events::{service::call::recorded, types::Recorded},
+    events::{service::call::recorded, types::LedgerReceipt},
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         idempotency::DoNotCache,
-        request::{self, RequestContext, call},
+        request::{self, RequestContext, member_request},
         response,
     },
     packs::{
-        handlers::action_params::QueryParams,
+        handlers::action_params::ActionQueryParams,
         service::{self, ActionRequest, ActionResult},
         types::{ItemResult, PackItem, PacksResult},
     },
@@ -36,14 +36,14 @@ use tokio::task::block_in_place;
 /// Applies the action `kind` to every item in the body, skipping those that are refused.
 pub(crate) async fn act(
     kind: EventKind,
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let items: Vec<PackItem> = request::json(&context, &bytes)?;
-    let params = QueryParams::new(&app, &context);
-    let request = ActionRequest { kind, call: call(&context)?, capacity: context.text("capacity"), params };
-    let items: Vec<_> = items.into_iter().map(service::Item::from).collect();
+    let params = ActionQueryParams::new(&app, &context);
+    let request = ActionRequest { kind, call: member_request(&context)?, capacity: context.text("capacity"), params };
+    let items: Vec<_> = items.into_iter().map(service::RequestItem::from).collect();
     if kind != number::UNDO {
         return Ok(build_response(&context, kind, service::act(&app, request, items).await?));
     }
@@ -65,7 +65,7 @@ fn build_response(
         None => ItemResult { status: success_status.as_u16(), problem: Map::new() },
         Some(problem) => {
             refused += 1;
-            let fields = members(problem.to_item(context.language));
+            let fields = object_fields(problem.to_item(context.language));
             let item = ItemResult { status: problem.status().as_u16(), problem: fields };
             first.get_or_insert(problem);
             item
@@ -91,7 +91,7 @@ fn packs_result(acted: &SubmitStatus, kind: EventKind, items: Vec<ItemResult>) -
         |event| PacksResult { event, height: None, index: None, time_ms: None, ledger: None, kind: kind.0, items };
     match acted {
         SubmitStatus::Accepted(receipt) => {
-            let Recorded { event, height, index, time_ms } = recorded(receipt);
+            let LedgerReceipt { event, height, index, time_ms } = recorded(receipt);
             PacksResult { height: Some(height), index: Some(index), time_ms: Some(time_ms), ..done(event) }
         }
         SubmitStatus::Waiting(event) => {
@@ -100,11 +100,11 @@ fn packs_result(acted: &SubmitStatus, kind: EventKind, items: Vec<ItemResult>) -
     }
 }
 
-fn members(value: Value) -> Map<String, Value> {
+fn object_fields(value: Value) -> Map<String, Value> {
     if let Value::Object(members) = value { members } else { Map::new() }
 }
 
-impl From<PackItem> for service::Item {
+impl From<PackItem> for service::RequestItem {
     fn from(item: PackItem) -> Self {
         match item {
             PackItem::Code(code) => Self { code, amount: None },

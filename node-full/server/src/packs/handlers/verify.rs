@@ -3,8 +3,8 @@
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
-        request::{self, RequestContext, call},
+        app_state::SharedState,
+        request::{self, RequestContext, member_request},
         response,
     },
     packs::{service::verdicts::verdicts, types::PackItem},
@@ -14,7 +14,7 @@ use medproof_basics::code::Code;
 
 /// Returns a verdict for each scan in the body. The `purpose` parameter defaults to `dispenser`.
 pub(crate) async fn verify(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
@@ -22,7 +22,7 @@ pub(crate) async fn verify(
     let scans: Vec<String> = items.into_iter().map(PackItem::into_code).collect();
     let work = tokio::task::spawn_blocking(move || {
         let purpose = context.text("purpose").unwrap_or("dispenser");
-        Ok(response::json(&verdicts(&app, &call(&context)?, &scans, purpose, app.gate.clock.now())?))
+        Ok(response::json(&verdicts(&app, &member_request(&context)?, &scans, purpose, app.gate.clock.now())?))
     });
     work.await.unwrap_or_else(|_| Err(Problem::new(Code::NodeBusy)))
 }

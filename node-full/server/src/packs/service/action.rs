@@ -5,9 +5,9 @@ use medproof_core::{event::EventKind, identity::MemberId};
 use medproof_rules::{
     Rule,
     body::{
-        Act, Country, Destroy, DestroyReason, DispensePartly, Export, Items, ItemsAtSite, Lock, PackHoldReason,
-        Portion, Quarantine, Receive, Release, Return, ReturnReason, Ship, Site, TakeBack, TradeId, Undo, Unlock,
-        number,
+        Act, CountryCode, Destroy, DestroyReason, DispensePartly, DispensedPortion, EventItems, Export, ItemsAtSite,
+        Lock, PackHoldReason, Quarantine, Receive, Release, Return, ReturnReason, Ship, SiteId, TakeBack, TradeId,
+        Undo, Unlock, number,
     },
 };
 
@@ -17,7 +17,7 @@ pub(crate) trait ActionParams {
     type Error: From<NodeError>;
 
     /// Returns the site where the action takes place.
-    fn site(&self) -> Result<Site, Self::Error>;
+    fn site(&self) -> Result<SiteId, Self::Error>;
 
     /// Returns the member that will receive the items.
     fn consignee(&self) -> Result<MemberId, Self::Error>;
@@ -29,7 +29,7 @@ pub(crate) trait ActionParams {
     fn reason<T>(&self, from_number: fn(u8) -> Option<T>) -> Result<Option<T>, Self::Error>;
 
     /// Returns the destination country of an export.
-    fn country(&self) -> Result<Country, Self::Error>;
+    fn country(&self) -> Result<CountryCode, Self::Error>;
 
     /// Returns the kind of event to undo.
     fn undone(&self) -> Result<EventKind, Self::Error>;
@@ -41,9 +41,9 @@ pub(crate) trait ActionParams {
 /// Builds the action of `kind` on `items`. For partial dispensing, `portions` gives the amount taken from each pack.
 pub(crate) fn act<S: ActionParams>(
     kind: EventKind,
-    items: Items,
+    items: EventItems,
     params: &S,
-    portions: impl FnOnce(Items) -> Result<Vec<Portion>, S::Error>,
+    portions: impl FnOnce(EventItems) -> Result<Vec<DispensedPortion>, S::Error>,
 ) -> Result<Act, S::Error> {
     let site = params.site()?;
     let at = |items| ItemsAtSite { site, items };

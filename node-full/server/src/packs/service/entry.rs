@@ -6,31 +6,31 @@ use crate::{
 };
 use medproof_basics::code::Code;
 use medproof_core::{event::EventKind, scan::Reading};
-use medproof_ledger::{index::Index, items::Subject};
+use medproof_ledger::{index::LedgerIndex, items::ItemReference};
 use medproof_rules::{body::number, kind};
 use std::num::NonZeroU16;
 
 /// A scan of a pack or unit, with an amount for partial dispensing.
 #[derive(Clone, Debug)]
-pub(crate) struct Item {
+pub(crate) struct RequestItem {
     pub(crate) code: String,
     pub(crate) amount: Option<NonZeroU16>,
 }
 
 /// An item that is being processed.
-pub(super) struct Entry {
+pub(super) struct ParsedItem {
     /// The parsed scan.
-    pub(super) read: Result<(Subject, Reading), Problem>,
+    pub(super) read: Result<(ItemReference, Reading), Problem>,
     pub(super) amount: Option<NonZeroU16>,
     pub(super) problem: Option<Problem>,
 }
 
-impl Entry {
-    pub(super) fn new(index: &Index<'_>, Item { code, amount }: Item, kind: EventKind) -> Self {
+impl ParsedItem {
+    pub(super) fn new(index: &LedgerIndex<'_>, RequestItem { code, amount }: RequestItem, kind: EventKind) -> Self {
         let is_packs_only = kind::find(kind).is_some_and(|kind| kind.is_packs_only);
         let read = read(index, &code);
         let problem = match &read {
-            Ok((Subject::Unit(_), _)) if is_packs_only => Some(Problem::new(Code::RequestPacksOnly)),
+            Ok((ItemReference::Unit(_), _)) if is_packs_only => Some(Problem::new(Code::RequestPacksOnly)),
             Ok(_) if kind == number::DISPENSE_PARTLY && amount.is_none() => Some(parameter("amount")),
             _ => None,
         };
@@ -38,9 +38,9 @@ impl Entry {
     }
 
     /// Returns the index and subject, unless the item has already been rejected.
-    pub(super) fn pending_subject(&self, place: usize) -> Option<(usize, Subject)> {
+    pub(super) fn pending_subject(&self, position: usize) -> Option<(usize, ItemReference)> {
         let subject = self.read.as_ref().ok().filter(|_| self.problem.is_none()).map(|(subject, _)| subject.clone());
-        subject.map(|subject| (place, subject))
+        subject.map(|subject| (position, subject))
     }
 
     /// Returns the reason why the item was skipped, if any.

@@ -8,7 +8,7 @@ use crate::{
     },
     events::{
         service::call::{MemberRequest, recorded},
-        types::Recorded,
+        types::LedgerReceipt,
     },
     packs::types::goods::{NewLot, NewPackAliases, NewPacks, UnitContents},
     services::Services,
@@ -22,7 +22,7 @@ pub(crate) async fn release_lot(
     services: &Services,
     call: &MemberRequest<'_>,
     request: NewLot,
-) -> Result<Recorded, Problem> {
+) -> Result<LedgerReceipt, Problem> {
     let NewLot { product, lot, expiry } = request;
     let lot = LotRelease { product: names::product(&product)?, lot: names::lot(&lot)?, expiry: names::day(&expiry)? };
     submit_once(services, call, || Ok(Act::LotRelease(lot))).await
@@ -33,7 +33,7 @@ pub(crate) async fn register_packs(
     services: &Services,
     call: &MemberRequest<'_>,
     request: NewPacks,
-) -> Result<Recorded, Problem> {
+) -> Result<LedgerReceipt, Problem> {
     let NewPacks { product, lot, quantity, serials } = request;
     check_scan_count(serials.len())?;
     let serials: Result<Vec<_>, _> = serials.iter().map(|serial| Serial::new(serial)).collect();
@@ -47,7 +47,7 @@ pub(crate) async fn add_aliases(
     services: &Services,
     call: &MemberRequest<'_>,
     request: NewPackAliases,
-) -> Result<Recorded, Problem> {
+) -> Result<LedgerReceipt, Problem> {
     let NewPackAliases { aliases } = request;
     check_scan_count(aliases.len())?;
     let aliases = aliases.iter().map(|new| (&*new.alias, &*new.pack));
@@ -60,7 +60,7 @@ pub(crate) async fn pack(
     services: &Services,
     call: &MemberRequest<'_>,
     request: UnitContents,
-) -> Result<Recorded, Problem> {
+) -> Result<LedgerReceipt, Problem> {
     let UnitContents { sscc, items } = request;
     submit_once(services, call, || units::packing(&services.node, &sscc, &items)).await
 }
@@ -70,7 +70,7 @@ pub(crate) async fn unpack(
     services: &Services,
     call: &MemberRequest<'_>,
     request: UnitContents,
-) -> Result<Recorded, Problem> {
+) -> Result<LedgerReceipt, Problem> {
     let UnitContents { sscc, items } = request;
     submit_once(services, call, || units::unpacking(&services.node, &sscc, &items)).await
 }
@@ -80,7 +80,7 @@ async fn submit_once(
     services: &Services,
     call: &MemberRequest<'_>,
     build: impl FnOnce() -> Result<Act, Problem>,
-) -> Result<Recorded, Problem> {
+) -> Result<LedgerReceipt, Problem> {
     match call.sent_before(services)? {
         Some((_, receipt)) => Ok(recorded(&receipt)),
         None => call.submit(services, build()?).await,

@@ -4,7 +4,7 @@ use crate::{access::Caller, dispensing::service::actor::Actor};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    rows::Rows,
+    rows::RowStore,
 };
 use medproof_core::{
     event::{EventHead, EventKind},
@@ -13,16 +13,16 @@ use medproof_core::{
     leaf::{self, Leaf, Prior},
     log::LeafIndex,
 };
-use medproof_ledger::index::Index;
+use medproof_ledger::index::LedgerIndex;
 use medproof_rules::{
     Rule,
-    body::{Act, Body, Site, number},
+    body::{Act, EventBody, SiteId, number},
 };
 use std::{collections::HashMap, num::NonZeroU16, rc::Rc};
 
 /// A pack's leaf and its dispensings, oldest first.
 #[derive(Debug)]
-pub(crate) struct History {
+pub(crate) struct DispensingHistory {
     pub(crate) leaf: leaf::Pack,
     pub(crate) dispensings: Vec<Dispensing>,
     /// Position of the dispensing that an undo (kind 1006) would reverse.
@@ -35,7 +35,7 @@ pub(crate) struct Dispensing {
     /// The request id in the event's body, or the event's id if there is none. It survives signing the event again.
     pub(crate) id: Digest,
     pub(crate) head: EventHead,
-    pub(crate) site: Option<Site>,
+    pub(crate) site: Option<SiteId>,
     pub(crate) amount: u16,
     pub(crate) returned: u16,
     /// Id of the newest request that returned units.
@@ -44,7 +44,7 @@ pub(crate) struct Dispensing {
 
 /// Reads histories at one height. It caches events, because one event can name 10,000 packs.
 pub(crate) struct HistoryReader<'a> {
-    index: &'a Index<'a>,
+    index: &'a LedgerIndex<'a>,
     events: HashMap<u64, Rc<DecodedEvent>>,
 }
 
@@ -66,7 +66,7 @@ impl Dispensing {
     }
 }
 
-impl History {
+impl DispensingHistory {
     pub(crate) fn find(&self, id: &Digest) -> Option<&Dispensing> {
         self.dispensings.iter().rev().find(|dispensing| dispensing.id == *id)
     }
@@ -81,7 +81,7 @@ impl History {
     /// Finds the target of an undo that names no dispensing: the caller's newest, or else the pack's newest.
     ///
     /// Fails if the choice depends on a dispensing whose actor is unknown.
-    pub(crate) fn default_target(&self, rows: &dyn Rows, caller: &Caller) -> Result<Option<&Dispensing>> {
+    pub(crate) fn default_target(&self, rows: &dyn RowStore, caller: &Caller) -> Result<Option<&Dispensing>> {
         let (mut target, mut unknown) = (self.dispensings.last(), Vec::new());
         for dispensing in self.dispensings.iter().rev().filter(|dispensing| dispensing.head.member == caller.member) {
             match Actor::find(rows, caller.member, &dispensing.id)? {
@@ -102,7 +102,7 @@ impl History {
     /// Returns why an undo (kind 1006) of `undone` would not reverse exactly what `caller` means.
     pub(crate) fn undo_refusal(
         &self,
-        rows: &dyn Rows,
+        rows: &dyn RowStore,
         caller: &Caller,
         undone: EventKind,
         amount: Option<NonZeroU16>,
@@ -140,17 +140,17 @@ impl History {
 }
 
 impl<'a> HistoryReader<'a> {
-    pub(crate) fn new(index: &'a Index<'a>) -> Self {
+    pub(crate) fn new(index: &'a LedgerIndex<'a>) -> Self {
         Self { index, events: HashMap::new() }
     }
 
     /// Reads the history of a pack, given by its canonical identity.
-    pub(crate) fn read(&mut self, pack: &PackId) -> Result<History> {
+    pub(crate) fn read(&mut self, pack: &PackId) -> Result<DispensingHistory> {
         let path = self.index.paths().pack(pack);
         let Some(Leaf::Pack(leaf)) = self.index.leaf(&path)? else { return Err(NodeError::new(Rule::PackAbsent)) };
         let steps = self.index.custody(&path)?;
         let before_last = if let Some(Prior::Undo { quantity, .. }) = leaf.prior { Some(quantity) } else { None };
-        let mut history = History { leaf, dispensings: Vec::new(), undoable: None };
+        let mut history = DispensingHistory { leaf, dispensings: Vec::new(), undoable: None };
         // Units removed from the pack so far. The registration is read only if needed, because it is large and may be
         // archived.
         let mut taken = 0_i64;
@@ -188,18 +188,19 @@ impl<'a> HistoryReader<'a> {
 
     /// Returns the quantity in `registration` minus `taken`.
     fn left_after(&mut self, registration: Option<LeafIndex>, taken: i64) -> Result<u16> {
-        let event = self.event(registration.ok_or_else(broken)?)?;
-        let Act::PackRegister(fields) = &event.act else { return Err(broken()) };
-        u16::try_from(i64::from(fields.quantity.get()) - taken).map_err(|_| broken())
+        let event = self.event(registration.ok_or_else(index_error)?)?;
+        let Act::PackRegister(fields) = &event.act else { return Err(index_error()) };
+        u16::try_from(i64::from(fields.quantity.get()) - taken).map_err(|_| index_error())
     }
 
     fn event(&mut self, index: LeafIndex) -> Result<Rc<DecodedEvent>> {
         if let Some(event) = self.events.get(&index.0) {
             return Ok(Rc::clone(event));
         }
-        let event = self.index.event(index)?.ok_or_else(broken)?;
+        let event = self.index.event(index)?.ok_or_else(index_error)?;
         let head = event.head().clone();
-        let Body { idempotency, act, .. } = Body::decode(head.kind, event.body()).map_err(|_| broken())?;
+        let EventBody { idempotency, act, .. } =
+            EventBody::decode(head.kind, event.body()).map_err(|_| index_error())?;
         let portions = if let Act::DispensePartly(fields) = &act { fields.portions.as_slice() } else { &[] };
         let portions = portions.iter().map(|portion| (portion.pack.clone(), portion.amount.get())).collect();
         let id = if idempotency == Digest::ZERO { head.id() } else { idempotency };
@@ -209,6 +210,6 @@ impl<'a> HistoryReader<'a> {
     }
 }
 
-fn broken() -> NodeError {
+fn index_error() -> NodeError {
     NodeError::new(Code::NodeIndex).with("table", "events")
 }

@@ -1,39 +1,39 @@
 //! Checks that run before the rules, because they need the request or the outbox.
 
-use super::{PackAction, entry::Entry, uses_outbox};
+use super::{PackAction, entry::ParsedItem, uses_outbox};
 use crate::{
     api::problem::Problem,
     events::service::outbox::refusal,
-    packs::service::{action::ActionParams, history::HistoryReader, scanned::disagreement},
+    packs::service::{action::ActionParams, history::HistoryReader, scanned::printed_data_mismatch},
 };
 use medproof_basics::code::Code;
 use medproof_core::event::EventKind;
-use medproof_ledger::{index::Index, items::Canonical};
+use medproof_ledger::{index::LedgerIndex, items::CanonicalItem};
 use medproof_rules::body::number;
 
 impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     /// Returns the items that fail a check, each with its position in the request.
     pub(super) fn mismatches(
         &self,
-        index: &Index<'_>,
-        entries: &[Entry],
-        places: &[(usize, Canonical)],
+        index: &LedgerIndex<'_>,
+        entries: &[ParsedItem],
+        resolved: &[(usize, CanonicalItem)],
     ) -> Result<Vec<(usize, Problem)>, Problem> {
         let (mut histories, mut found) = (HistoryReader::new(index), Vec::new());
-        for (place, item) in places {
-            let Some(entry) = entries.get(*place) else { continue };
+        for (position, item) in resolved {
+            let Some(entry) = entries.get(*position) else { continue };
             let code = self.mismatch(index, &mut histories, item, entry)?;
-            found.extend(code.map(|code| (*place, Problem::new(code).of_kind(self.kind))));
+            found.extend(code.map(|code| (*position, Problem::new(code).of_kind(self.kind))));
         }
         Ok(found)
     }
 
     fn mismatch(
         &self,
-        index: &Index<'_>,
+        index: &LedgerIndex<'_>,
         histories: &mut HistoryReader<'_>,
-        item: &Canonical,
-        entry: &Entry,
+        item: &CanonicalItem,
+        entry: &ParsedItem,
     ) -> Result<Option<Code>, Problem> {
         let kind = self.kind;
         if (leaves_supply_chain(kind) || uses_outbox(kind) || kind == number::UNDO)
@@ -41,11 +41,11 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         {
             return Ok(Some(refusal(waiting).code()));
         }
-        let Canonical::Pack(pack) = item else { return Ok(entry.amount.map(|_| Code::RequestAmount)) };
+        let CanonicalItem::Pack(pack) = item else { return Ok(entry.amount.map(|_| Code::RequestAmount)) };
         // Compare the printed lot and expiry date when the pack leaves the supply chain.
         if leaves_supply_chain(kind)
             && let Ok((_, reading)) = &entry.read
-            && let Some(rule) = disagreement(index, reading)?
+            && let Some(rule) = printed_data_mismatch(index, reading)?
         {
             return Ok(Some(rule.into()));
         }

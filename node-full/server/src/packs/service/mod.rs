@@ -11,28 +11,28 @@ pub(crate) mod undoable;
 pub(crate) mod units;
 pub(crate) mod verdicts;
 
-pub(crate) use entry::Item;
+pub(crate) use entry::RequestItem;
 
 use crate::{
-    access::{Caller, Staff},
+    access::{Caller, StaffRole},
     api::{names::parameter, problem::Problem},
     dispensing::service::actor::{self, Actor},
     events::service::{call::MemberRequest, outbox::ItemGuard},
     services::Services,
 };
 use action::ActionParams;
-use entry::Entry;
+use entry::ParsedItem;
 use medproof_basics::{alert::storage::Alert, code::Code};
 use medproof_core::{
     event::{Event, EventKind},
     hash::Digest,
 };
 use medproof_ledger::{
-    index::Index,
-    items::{self, Canonical, Subject},
+    index::LedgerIndex,
+    items::{self, CanonicalItem, ItemReference},
     node::SubmitStatus,
 };
-use medproof_rules::body::{Act, Body, Capacity, Items, PackItem, Portion, number};
+use medproof_rules::body::{Act, Capacity, DispensedPortion, EventBody, EventItems, PackItem, number};
 use scanned::item_view;
 use serde_json::json;
 use std::time::Duration;
@@ -69,7 +69,7 @@ struct PackAction<'a, S> {
 pub(crate) async fn act<S: ActionParams<Error = Problem>>(
     services: &Services,
     request: ActionRequest<'_, S>,
-    items: Vec<Item>,
+    items: Vec<RequestItem>,
 ) -> Result<ActionResult, Problem> {
     if items.is_empty() || items.len() > MAX_ITEMS {
         return Err(Problem::new(Code::ProofKeys).with("most", MAX_ITEMS));
@@ -83,17 +83,17 @@ pub(crate) async fn act<S: ActionParams<Error = Problem>>(
     let action = PackAction { services, kind, call, capacity: capacity(kind, call.caller, named)?, params };
     let mut entries = action.entries(items);
     let acted = action.act(&mut entries).await?;
-    Ok(ActionResult { acted, left_out: entries.into_iter().map(Entry::into_problem).collect() })
+    Ok(ActionResult { acted, left_out: entries.into_iter().map(ParsedItem::into_problem).collect() })
 }
 
 impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
-    fn entries(&self, items: Vec<Item>) -> Vec<Entry> {
+    fn entries(&self, items: Vec<RequestItem>) -> Vec<ParsedItem> {
         let view = self.services.node.view();
-        let index = Index::new(&view);
-        items.into_iter().map(|item| Entry::new(&index, item, self.kind)).collect()
+        let index = LedgerIndex::new(&view);
+        items.into_iter().map(|item| ParsedItem::new(&index, item, self.kind)).collect()
     }
 
-    async fn act(&self, entries: &mut [Entry]) -> Result<Option<SubmitStatus>, Problem> {
+    async fn act(&self, entries: &mut [ParsedItem]) -> Result<Option<SubmitStatus>, Problem> {
         let (services, call) = (self.services, &self.call);
         if let Some((event, receipt)) = call.sent_before(services)? {
             self.mark_skipped(&event, entries)?;
@@ -122,17 +122,17 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     }
 
     /// Marks the items that are missing from `event` as skipped.
-    fn mark_skipped(&self, event: &Event, entries: &mut [Entry]) -> Result<(), Problem> {
-        let body = Body::decode(event.head().kind, event.body()).map_err(|_| Problem::new(Code::NodeIndex))?;
+    fn mark_skipped(&self, event: &Event, entries: &mut [ParsedItem]) -> Result<(), Problem> {
+        let body = EventBody::decode(event.head().kind, event.body()).map_err(|_| Problem::new(Code::NodeIndex))?;
         let (view, named) = (self.services.node.view(), in_body_order(&body));
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         for entry in entries {
             let is_named = match &entry.read {
-                Ok((Subject::Pack(pack), _)) => {
-                    index.canonical_pack(pack)?.is_some_and(|pack| named.contains(&Canonical::Pack(pack)))
+                Ok((ItemReference::Pack(pack), _)) => {
+                    index.canonical_pack(pack)?.is_some_and(|pack| named.contains(&CanonicalItem::Pack(pack)))
                 }
-                Ok((Subject::Unit(sscc), _)) => {
-                    named.iter().any(|name| matches!(name, Canonical::Unit(unit) if unit.sscc == *sscc))
+                Ok((ItemReference::Unit(sscc), _)) => {
+                    named.iter().any(|name| matches!(name, CanonicalItem::Unit(unit) if unit.sscc == *sscc))
                 }
                 Err(_) => true,
             };
@@ -145,15 +145,15 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
 
     /// Sends the items, dropping each rejected one and retrying until the rest succeed or none remain. After the first
     /// rejection it checks all items individually, because thousands of retries would take too long.
-    async fn send_valid_items(&self, entries: &mut [Entry]) -> Result<Option<SubmitStatus>, Problem> {
+    async fn send_valid_items(&self, entries: &mut [ParsedItem]) -> Result<Option<SubmitStatus>, Problem> {
         for round in 0..MAX_ROUNDS {
             let (items, places) = self.resolve_items(entries)?;
             if items.is_empty() {
                 return Ok(None);
             }
-            let body = Body::new(self.call.id, self.build(items.clone(), entries, &places)?);
+            let body = EventBody::new(self.call.id, self.build(items.clone(), entries, &places)?);
             let order = in_body_order(&body);
-            let sent = match self.hold(&order).await {
+            let sent = match self.lock_items(&order).await {
                 // The previous lock holder may have changed the packs' quantity or history.
                 Ok(Some(_)) if self.depends_on_quantity(entries) && self.resolve_items(entries)?.0 != items => continue,
                 Ok(Some(held)) if uses_outbox(self.kind) => self.send_or_queue(&held, &body).await,
@@ -178,17 +178,17 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     }
 
     /// Checks each item individually against the newest state, and returns the rejected ones with their indexes.
-    fn rejected_items(&self, entries: &mut [Entry]) -> Result<Vec<(usize, Problem)>, Problem> {
+    fn rejected_items(&self, entries: &mut [ParsedItem]) -> Result<Vec<(usize, Problem)>, Problem> {
         let (items, places) = self.resolve_items(entries)?;
         let (mut packs, mut units) = (items.packs.into_iter(), items.units.into_iter());
         let mut bodies = Vec::with_capacity(places.len());
         for (_, canonical) in &places {
-            let mut alone = Items::new(self.capacity);
+            let mut single_item = EventItems::new(self.capacity);
             match canonical {
-                Canonical::Pack(_) => alone.packs.extend(packs.next()),
-                Canonical::Unit(_) => alone.units.extend(units.next()),
+                CanonicalItem::Pack(_) => single_item.packs.extend(packs.next()),
+                CanonicalItem::Unit(_) => single_item.units.extend(units.next()),
             }
-            bodies.push(Body::new(Digest::ZERO, self.build(alone, entries, &places)?));
+            bodies.push(EventBody::new(Digest::ZERO, self.build(single_item, entries, &places)?));
         }
         let role = self.call.role(self.services, self.kind, Some(self.capacity))?;
         let checked = self.services.node.check_each(self.call.caller.member, role, &bodies)?;
@@ -197,27 +197,28 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     }
 
     /// Records why an item is skipped.
-    fn refuse(&self, entry: Option<&mut Entry>, problem: Problem) -> Result<(), Problem> {
+    fn refuse(&self, entry: Option<&mut ParsedItem>, problem: Problem) -> Result<(), Problem> {
         let Some(entry) = entry else { return Err(problem) };
-        entry.problem = Some(if self.is_own_last(entry)? { problem.by_own_event(self.kind) } else { problem });
+        entry.problem =
+            Some(if self.was_last_changed_by_caller(entry)? { problem.by_own_event(self.kind) } else { problem });
         Ok(())
     }
 
     /// Locks the items against other requests, for the kinds that need it.
-    async fn hold(&self, items: &[Canonical]) -> Result<Option<ItemGuard<'_>>, Problem> {
+    async fn lock_items(&self, items: &[CanonicalItem]) -> Result<Option<ItemGuard<'_>>, Problem> {
         if !uses_outbox(self.kind) && self.kind != number::UNDO {
             return Ok(None);
         }
         self.services.outbox.hold(items).await.map(Some).map_err(|error| Problem::from(error).of_kind(self.kind))
     }
 
-    fn depends_on_quantity(&self, entries: &[Entry]) -> bool {
+    fn depends_on_quantity(&self, entries: &[ParsedItem]) -> bool {
         self.kind == number::UNDO || entries.iter().any(|entry| entry.amount.is_some())
     }
 
     /// Sends the event through the outbox. A ward cannot wait for a quorum, so the event is queued if the ledger does
     /// not accept it quickly.
-    async fn send_or_queue(&self, held: &ItemGuard<'_>, body: &Body) -> Result<SubmitStatus, Problem> {
+    async fn send_or_queue(&self, held: &ItemGuard<'_>, body: &EventBody) -> Result<SubmitStatus, Problem> {
         let to_problem = |error| Problem::from(error).of_kind(self.kind);
         let role = self.call.role(self.services, self.kind, Some(self.capacity))?;
         let acted = self.services.outbox.submit(held, (self.call.caller.member, role), body, COMMIT_TIMEOUT).await;
@@ -225,22 +226,22 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     }
 
     /// Returns true if the caller's member made the pack's last undoable change.
-    fn is_own_last(&self, entry: &Entry) -> Result<bool, Problem> {
+    fn was_last_changed_by_caller(&self, entry: &ParsedItem) -> Result<bool, Problem> {
         let view = self.services.node.view();
-        let index = Index::new(&view);
-        let Ok((Subject::Pack(pack), _)) = &entry.read else { return Ok(false) };
+        let index = LedgerIndex::new(&view);
+        let Ok((ItemReference::Pack(pack), _)) = &entry.read else { return Ok(false) };
         let Some(canonical) = index.canonical_pack(pack)? else { return Ok(false) };
         let last = index.undo(&index.paths().pack(&canonical))?;
         Ok(last.is_some_and(|(member, _)| member == self.call.caller.member))
     }
 
     /// Resolves the items that have not been rejected, and returns them with their indexes.
-    fn resolve_items(&self, entries: &mut [Entry]) -> Result<(Items, Vec<(usize, Canonical)>), Problem> {
+    fn resolve_items(&self, entries: &mut [ParsedItem]) -> Result<(EventItems, Vec<(usize, CanonicalItem)>), Problem> {
         let view = self.services.node.view();
-        let index = Index::new(&view);
-        let open: Vec<(usize, Subject)> =
+        let index = LedgerIndex::new(&view);
+        let open: Vec<(usize, ItemReference)> =
             entries.iter().enumerate().filter_map(|(place, entry)| entry.pending_subject(place)).collect();
-        let subjects: Vec<Subject> = open.iter().map(|(_, subject)| subject.clone()).collect();
+        let subjects: Vec<ItemReference> = open.iter().map(|(_, subject)| subject.clone()).collect();
         let named = items::resolve(&index, self.capacity, &subjects)?;
         let mut places = Vec::new();
         for ((place, _), found) in open.iter().zip(named.found) {
@@ -262,12 +263,17 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         self.resolve_items(entries)
     }
 
-    fn build(&self, items: Items, entries: &[Entry], places: &[(usize, Canonical)]) -> Result<Act, Problem> {
+    fn build(
+        &self,
+        items: EventItems,
+        entries: &[ParsedItem],
+        places: &[(usize, CanonicalItem)],
+    ) -> Result<Act, Problem> {
         action::act(self.kind, items, &self.params, |items| portions(items, entries, places))
     }
 
     /// Adds an alert for each refusal that would raise one in the European system (EMVS).
-    fn raise_alerts(&self, entries: &[Entry]) -> Result<(), Problem> {
+    fn raise_alerts(&self, entries: &[ParsedItem]) -> Result<(), Problem> {
         let (mut changes, member) = (Vec::new(), self.call.caller.member);
         for entry in entries {
             let (Some(problem), Ok((subject, _))) = (&entry.problem, &entry.read) else { continue };
@@ -282,24 +288,28 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     }
 }
 
-fn portions(items: Items, entries: &[Entry], places: &[(usize, Canonical)]) -> Result<Vec<Portion>, Problem> {
+fn portions(
+    items: EventItems,
+    entries: &[ParsedItem],
+    places: &[(usize, CanonicalItem)],
+) -> Result<Vec<DispensedPortion>, Problem> {
     let portion = |item: PackItem| {
-        let place = places.iter().find(|(_, name)| matches!(name, Canonical::Pack(pack) if *pack == item.pack));
+        let place = places.iter().find(|(_, name)| matches!(name, CanonicalItem::Pack(pack) if *pack == item.pack));
         let amount = place.and_then(|(place, _)| entries.get(*place)).and_then(|entry| entry.amount);
         let (Some(amount), Some(salt)) = (amount, item.salt) else { return Err(parameter("amount")) };
-        Ok(Portion { pack: item.pack, salt, amount })
+        Ok(DispensedPortion { pack: item.pack, salt, amount })
     };
     items.packs.into_iter().map(portion).collect()
 }
 
 /// Returns the items in the order of the encoded body, which is how the rules index them.
-fn in_body_order(body: &Body) -> Vec<Canonical> {
-    Body::decode(body.kind(), &body.to_bytes()).map_or_else(|_| Vec::new(), |read| items::affected_by(&read.act))
+fn in_body_order(body: &EventBody) -> Vec<CanonicalItem> {
+    EventBody::decode(body.kind(), &body.to_bytes()).map_or_else(|_| Vec::new(), |read| items::affected_by(&read.act))
 }
 
 /// Returns the capacity in which the member acts: the `named` one, or the default for the kind and the caller's role.
 fn capacity(kind: EventKind, caller: &Caller, named: Option<&str>) -> Result<Capacity, Problem> {
-    let is_regulator = caller.staff.contains(&Staff::Regulator);
+    let is_regulator = caller.staff.contains(&StaffRole::Regulator);
     match named {
         Some("holder") => return Ok(Capacity::Holder),
         Some("issuer") => return Ok(Capacity::Issuer),

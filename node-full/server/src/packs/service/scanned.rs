@@ -3,7 +3,7 @@
 
 use crate::{
     api::{names::product_text, problem::Problem},
-    packs::types::ItemName,
+    packs::types::ItemIdentifier,
 };
 use medproof_basics::{code::Code, error::Result};
 use medproof_core::{
@@ -12,18 +12,18 @@ use medproof_core::{
     scan::{Mode, Reading, Scan, Target, parse},
     verdict::{self, Policy, Purpose, Verdict, codes, fits, settle},
 };
-use medproof_ledger::{chain::tip, index::Index, items::Subject, proofs};
+use medproof_ledger::{chain::tip, index::LedgerIndex, items::ItemReference, proofs};
 use medproof_rules::Rule;
 use serde_json::{Value, json};
 
 /// Returns the scanned pack or unit.
-pub(crate) fn subject(index: &Index<'_>, scan: &str) -> std::result::Result<Subject, Problem> {
+pub(crate) fn subject(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<ItemReference, Problem> {
     read(index, scan).map(|(subject, _)| subject)
 }
 
 /// Returns the scanned pack or unit and its other printed data. For an ambiguous scan, uses the reading that core
 /// selects. For a pack with several codes, uses the first registered one.
-pub(crate) fn read(index: &Index<'_>, scan: &str) -> std::result::Result<(Subject, Reading), Problem> {
+pub(crate) fn read(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<(ItemReference, Reading), Problem> {
     let scan = parse(scan, Mode::Tolerant);
     if let Scan::Unreadable(error) = scan {
         return Err(Problem::new(error));
@@ -36,7 +36,7 @@ pub(crate) fn read(index: &Index<'_>, scan: &str) -> std::result::Result<(Subjec
 }
 
 /// Selects one reading. Fails if the scan could mean another pack, even if both have the same verdict.
-fn select_reading(index: &Index<'_>, readings: &[Reading]) -> std::result::Result<Reading, Problem> {
+fn select_reading(index: &LedgerIndex<'_>, readings: &[Reading]) -> std::result::Result<Reading, Problem> {
     let verdicts = readings.iter().map(|reading| local_verdict(index, reading)).collect::<Result<Vec<_>>>()?;
     let fitting = readings.iter().zip(&verdicts).filter(|(_, verdict)| fits(verdict));
     let fitting: Vec<&Target> = fitting.map(|(reading, _)| &reading.target).collect();
@@ -49,38 +49,38 @@ fn select_reading(index: &Index<'_>, readings: &[Reading]) -> std::result::Resul
 }
 
 /// Returns the verdict that a client would reach for this reading from a proof.
-fn local_verdict(index: &Index<'_>, reading: &Reading) -> Result<Verdict> {
+fn local_verdict(index: &LedgerIndex<'_>, reading: &Reading) -> Result<Verdict> {
     let facts = proofs::facts(index.view(), &scan_keys(reading))?;
     let policy = Policy::new(Purpose::Dispenser, verdict::Mode::Online);
     Ok(judge_own(reading, facts, tip(index.view())?, &policy))
 }
 
-fn subject_of(index: &Index<'_>, reading: &Reading) -> Result<Option<Subject>> {
+fn subject_of(index: &LedgerIndex<'_>, reading: &Reading) -> Result<Option<ItemReference>> {
     Ok(match &reading.target {
-        Target::Pack(packs) => first_registered(index, packs)?.map(Subject::Pack),
-        Target::Unit(sscc) => Some(Subject::Unit(*sscc)),
+        Target::Pack(packs) => first_registered(index, packs)?.map(ItemReference::Pack),
+        Target::Unit(sscc) => Some(ItemReference::Unit(*sscc)),
         _ => None,
     })
 }
 
 /// Returns the API representation of a pack or unit.
-pub(crate) fn item_name(subject: &Subject) -> ItemName {
+pub(crate) fn item_name(subject: &ItemReference) -> ItemIdentifier {
     match subject {
-        Subject::Pack(pack) => ItemName {
+        ItemReference::Pack(pack) => ItemIdentifier {
             product: Some(product_text(&pack.product)),
             serial: Some(pack.serial.as_str().to_owned()),
             sscc: None,
         },
-        Subject::Unit(sscc) => ItemName { sscc: Some(sscc.digits()), ..ItemName::default() },
+        ItemReference::Unit(sscc) => ItemIdentifier { sscc: Some(sscc.digits()), ..ItemIdentifier::default() },
     }
 }
 
 /// Returns [`item_name`] as JSON.
-pub(crate) fn item_view(subject: &Subject) -> Value {
+pub(crate) fn item_view(subject: &ItemReference) -> Value {
     json!(item_name(subject))
 }
 
-fn first_registered(index: &Index<'_>, packs: &[PackId]) -> Result<Option<PackId>> {
+fn first_registered(index: &LedgerIndex<'_>, packs: &[PackId]) -> Result<Option<PackId>> {
     for pack in packs {
         if index.canonical_pack(pack)?.is_some() {
             return Ok(Some(pack.clone()));
@@ -90,7 +90,7 @@ fn first_registered(index: &Index<'_>, packs: &[PackId]) -> Result<Option<PackId
 }
 
 /// Returns the first mismatch between a pack's printed data and the ledger, checking codes, then lot, then expiry date.
-pub(crate) fn disagreement(index: &Index<'_>, reading: &Reading) -> Result<Option<Rule>> {
+pub(crate) fn printed_data_mismatch(index: &LedgerIndex<'_>, reading: &Reading) -> Result<Option<Rule>> {
     let reasons = local_verdict(index, reading)?.reasons;
     let differing = [Rule::CodesDiffer, Rule::LotMismatch, Rule::ExpiryMismatch];
     Ok(differing.into_iter().find(|rule| reasons.contains(&rule.code())))

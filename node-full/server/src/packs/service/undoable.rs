@@ -9,22 +9,22 @@ use medproof_core::{
     leaf::{Leaf, State, StateCode},
 };
 use medproof_ledger::{
-    index::Index,
-    items::{self, Subject},
+    index::LedgerIndex,
+    items::{self, ItemReference},
 };
-use medproof_rules::body::{Act, Body, Capacity, Site, Undo, number};
+use medproof_rules::body::{Act, Capacity, EventBody, SiteId, Undo, number};
 
 /// Returns the kind of event that took all or part of a pack out of stock, if the caller may undo it now.
 pub(crate) fn undoable(services: &Services, call: &MemberRequest<'_>, pack: &PackId) -> Result<Option<EventKind>> {
     let view = services.node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let Some(Leaf::Pack(leaf)) = index.leaf(&index.paths().pack(pack))? else { return Ok(None) };
     let Some(undone) = undoable_kind(leaf.state) else { return Ok(None) };
     // A missing role is reported by the undo request itself.
     let Ok(role) = call.role(services, number::UNDO, Some(Capacity::Shipper)) else { return Ok(None) };
-    let named = items::resolve(&index, Capacity::Shipper, &[Subject::Pack(pack.clone())])?;
-    let site = Site(services.node.config().member.site);
-    let body = Body::new(Digest::ZERO, Act::Undo(Undo { undone, site, items: named.items }));
+    let named = items::resolve(&index, Capacity::Shipper, &[ItemReference::Pack(pack.clone())])?;
+    let site = SiteId(services.node.config().member.site);
+    let body = EventBody::new(Digest::ZERO, Act::Undo(Undo { undone, site, items: named.items }));
     let checked = services.node.check_each(call.caller.member, role, &[body])?;
     Ok(checked.first().is_some_and(std::result::Result::is_ok).then_some(undone))
 }

@@ -7,20 +7,20 @@ use crate::api::{
 };
 use medproof_basics::code::Code;
 use medproof_ledger::{
-    index::Index,
-    items::{self, Subject},
+    index::LedgerIndex,
+    items::{self, ItemReference},
     node::Node,
     proofs::check_scan_count,
 };
-use medproof_rules::body::{Act, Aggregate, AliasPair, Capacity, Disaggregate, Dissolve, Items, PackAlias};
+use medproof_rules::body::{Act, Aggregate, AliasPair, Capacity, Disaggregate, Dissolve, EventItems, PackAlias};
 
 /// Builds the action that registers pack aliases. Each pair has the scan of the new code, then that of the known code.
 pub(crate) fn aliases<'s>(node: &Node, scans: impl Iterator<Item = (&'s str, &'s str)>) -> Result<Act, Problem> {
     let view = node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let pack = |scan: &str| match subject(&index, scan)? {
-        Subject::Pack(pack) => Ok(pack),
-        Subject::Unit(_) => Err(parameter("aliases")),
+        ItemReference::Pack(pack) => Ok(pack),
+        ItemReference::Unit(_) => Err(parameter("aliases")),
     };
     let pairs = scans.map(|(alias, known)| Ok(AliasPair { alias: pack(alias)?, canonical: pack(known)? }));
     Ok(Act::PackAlias(PackAlias { aliases: pairs.collect::<Result<_, Problem>>()? }))
@@ -29,7 +29,7 @@ pub(crate) fn aliases<'s>(node: &Node, scans: impl Iterator<Item = (&'s str, &'s
 /// Builds the action that packs the scanned items into a unit, creating the unit if needed.
 pub(crate) fn packing(node: &Node, sscc: &str, scans: &[String]) -> Result<Act, Problem> {
     let view = node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let (unit, subjects) = (names::sscc(sscc)?, subjects(&index, scans)?);
     let (unit, unit_salt) = items::unit_to_pack(&index, unit)?;
     let items = resolve_all(&index, &subjects)?;
@@ -39,7 +39,7 @@ pub(crate) fn packing(node: &Node, sscc: &str, scans: &[String]) -> Result<Act, 
 /// Builds the action that removes the scanned items from a unit, or all items if there are no scans.
 pub(crate) fn unpacking(node: &Node, sscc: &str, scans: &[String]) -> Result<Act, Problem> {
     let view = node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let subjects = subjects(&index, scans)?;
     let unit = items::unit_item(&index, Capacity::Holder, names::sscc(sscc)?)?;
     let salt = unit.salt.ok_or_else(|| Problem::new(Code::NodeIndex))?;
@@ -50,13 +50,13 @@ pub(crate) fn unpacking(node: &Node, sscc: &str, scans: &[String]) -> Result<Act
     Ok(Act::Disaggregate(Disaggregate { unit: unit.unit, unit_salt: salt, items }))
 }
 
-fn subjects(index: &Index<'_>, scans: &[String]) -> Result<Vec<Subject>, Problem> {
+fn subjects(index: &LedgerIndex<'_>, scans: &[String]) -> Result<Vec<ItemReference>, Problem> {
     check_scan_count(scans.len())?;
     scans.iter().map(|scan| subject(index, scan)).collect()
 }
 
 /// Resolves all subjects, and fails if any of them cannot be resolved.
-fn resolve_all(index: &Index<'_>, subjects: &[Subject]) -> Result<Items, Problem> {
+fn resolve_all(index: &LedgerIndex<'_>, subjects: &[ItemReference]) -> Result<EventItems, Problem> {
     let named = items::resolve(index, Capacity::Holder, subjects)?;
     for (place, found) in named.found.into_iter().enumerate() {
         found.map_err(|error| Problem::from(error).extra("item", place))?;

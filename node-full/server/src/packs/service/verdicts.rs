@@ -17,11 +17,11 @@ use medproof_core::{
 };
 use medproof_ledger::{
     chain::tip,
-    index::Index,
-    items::{Canonical, Subject},
+    index::LedgerIndex,
+    items::{CanonicalItem, ItemReference},
     proofs,
 };
-use medproof_store::View;
+use medproof_store::StoreView;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 
@@ -35,7 +35,7 @@ pub(crate) fn verdicts(
 ) -> Result<Verdicts, Problem> {
     proofs::check_scan_count(scans.len())?;
     let (view, anchor) = (services.node.view(), services.node.anchors().in_use());
-    let many = Judge { view: &view, anchor: &anchor, purpose, now }.settle(scans)?;
+    let many = VerdictContext { view: &view, anchor: &anchor, purpose, now }.settle(scans)?;
     let responses =
         many.settled.iter().zip(scans).map(|(settled, scan)| verdict_response(services, call, settled, scan));
     let verdicts = responses.collect::<Result<_, _>>()?;
@@ -43,14 +43,14 @@ pub(crate) fn verdicts(
 }
 
 /// The context for judging scans against one ledger state.
-struct Judge<'a> {
-    view: &'a View,
+struct VerdictContext<'a> {
+    view: &'a StoreView,
     anchor: &'a Anchor,
     purpose: &'a str,
     now: UnixMillis,
 }
 
-impl Judge<'_> {
+impl VerdictContext<'_> {
     /// Judges `scans`, using several proofs if their readings do not fit into one.
     fn settle(&self, scans: &[String]) -> Result<ManySettled, Problem> {
         let key_sets = keys_for_scans(scans)?;
@@ -122,7 +122,7 @@ fn verdict_response(
     let item = canonical(services, scan)?;
     let waiting = item.as_ref().map(|item| services.outbox.waiting(item)).transpose()?.flatten();
     let undoable = match &item {
-        Some(Canonical::Pack(pack)) => undoable(services, call, pack)?,
+        Some(CanonicalItem::Pack(pack)) => undoable(services, call, pack)?,
         _ => None,
     };
     let [waiting, undoable] = [waiting, undoable].map(|kind| kind.map(|kind| kind.0));
@@ -130,12 +130,12 @@ fn verdict_response(
 }
 
 /// Returns the registered pack or unit for a scan.
-fn canonical(services: &Services, scan: &str) -> Result<Option<Canonical>, Problem> {
+fn canonical(services: &Services, scan: &str) -> Result<Option<CanonicalItem>, Problem> {
     let view = services.node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     Ok(match scanned::subject(&index, scan) {
-        Ok(Subject::Pack(pack)) => index.canonical_pack(&pack)?.map(Canonical::Pack),
-        Ok(Subject::Unit(sscc)) => index.unit(sscc)?.map(Canonical::Unit),
+        Ok(ItemReference::Pack(pack)) => index.canonical_pack(&pack)?.map(CanonicalItem::Pack),
+        Ok(ItemReference::Unit(sscc)) => index.unit(sscc)?.map(CanonicalItem::Unit),
         Err(_) => None,
     })
 }

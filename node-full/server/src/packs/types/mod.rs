@@ -67,6 +67,7 @@ impl<'de> Deserialize<'de> for PackItem {
 
 /// The result of an action on packs and units.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "PacksDone")]
 pub struct PacksResult {
     /// The event's id, hexadecimal.
     pub event: String,
@@ -90,6 +91,7 @@ pub struct PacksResult {
 
 /// The result for one item.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "ItemDone")]
 pub struct ItemResult {
     /// 200 or 202 on success.
     pub status: u16,
@@ -100,7 +102,8 @@ pub struct ItemResult {
 
 /// The identifier of a pack or unit.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
-pub struct ItemName {
+#[schemars(rename = "ItemName")]
+pub struct ItemIdentifier {
     /// A pack's product.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub product: Option<String>,
@@ -129,7 +132,7 @@ pub struct WaitingEvent {
     /// The acting member.
     pub member: u32,
     /// The affected packs and units.
-    pub items: Vec<ItemName>,
+    pub items: Vec<ItemIdentifier>,
     /// The time it was queued, in ms since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
@@ -148,6 +151,7 @@ pub struct Verdicts {
 
 /// A verdict with additional information from this node.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "GivenVerdict")]
 pub struct NodeVerdict {
     /// The verdict, with the same fields as in the verifier libraries.
     #[serde(flatten)]

@@ -4,9 +4,9 @@ use super::proof::guess_quota;
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{RequestContext, parameter},
-        response::{self, BUNDLE, JSON, Representation, negotiate},
+        response::{self, BUNDLE, JSON, ResponseFormat, negotiate},
     },
     public::service::bundles,
 };
@@ -14,16 +14,16 @@ use axum::{extract::State, response::Response};
 use medproof_core::{header::Height, info::is_domain};
 
 /// Returns the bundle for the scan `code`, or for the member that claims the domain `seller`.
-pub(crate) async fn bundle(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
-    let form = negotiate(&context.headers, &[(Representation::Bytes, BUNDLE), (Representation::Json, JSON)])?;
-    let have = context.optional("have")?.map(Height);
+pub(crate) async fn bundle(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    let form = negotiate(&context.headers, &[(ResponseFormat::Bytes, BUNDLE), (ResponseFormat::Json, JSON)])?;
+    let client_height = context.optional("have")?.map(Height);
     let bundle = match (context.text("code"), context.text("seller")) {
-        (Some(code), None) => bundles::of_scan(&app.node, code, have, guess_quota(&app, &context))?,
-        (None, Some(domain)) if is_domain(domain) => bundles::of_seller(&app.node, domain, have)?,
+        (Some(code), None) => bundles::of_scan(&app.node, code, client_height, guess_quota(&app, &context))?,
+        (None, Some(domain)) if is_domain(domain) => bundles::of_seller(&app.node, domain, client_height)?,
         (None, None) => return Err(parameter("code")),
         _ => return Err(parameter("seller")),
     };
-    if form == Representation::Bytes {
+    if form == ResponseFormat::Bytes {
         return Ok(response::message(&bundle, BUNDLE));
     }
     Ok(response::json(&bundles::summary(bundle)))

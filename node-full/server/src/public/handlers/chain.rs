@@ -3,9 +3,9 @@
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{RequestContext, parameter},
-        response::{self, ANCHOR, JSON, Representation, UPDATE, negotiate},
+        response::{self, ANCHOR, JSON, ResponseFormat, UPDATE, negotiate},
     },
     public::{
         service::chain::{self, header_view},
@@ -19,10 +19,10 @@ use axum::{
 use medproof_core::{header::Height, log::TreeSize};
 
 /// Returns the anchor in use, or the newest one.
-pub(crate) async fn anchor(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn anchor(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let anchor = chain::anchor(&app.node, context.optional("newest")?.unwrap_or(false));
-    if negotiate(&context.headers, &[(Representation::Bytes, ANCHOR), (Representation::Json, JSON)])?
-        == Representation::Bytes
+    if negotiate(&context.headers, &[(ResponseFormat::Bytes, ANCHOR), (ResponseFormat::Json, JSON)])?
+        == ResponseFormat::Bytes
     {
         return Ok(response::message(&anchor, ANCHOR));
     }
@@ -31,12 +31,12 @@ pub(crate) async fn anchor(State(app): State<Shared>, context: RequestContext) -
 
 /// Returns the update that takes a client from `from` to the newest header. `size` is the client's log size if it
 /// differs from its header's.
-pub(crate) async fn update(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
-    let form = negotiate(&context.headers, &[(Representation::Bytes, UPDATE), (Representation::Json, JSON)])?;
+pub(crate) async fn update(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    let form = negotiate(&context.headers, &[(ResponseFormat::Bytes, UPDATE), (ResponseFormat::Json, JSON)])?;
     let from = Height(context.optional("from")?.unwrap_or(0));
     let size = context.optional("size")?.map(TreeSize);
     let update = chain::update(&app.node, from, size)?;
-    if form == Representation::Bytes {
+    if form == ResponseFormat::Bytes {
         return Ok(response::message(&update, UPDATE));
     }
     Ok(response::json(&UpdateView {
@@ -48,20 +48,20 @@ pub(crate) async fn update(State(app): State<Shared>, context: RequestContext) -
 
 /// Returns a header and its certificate, as an update without hand-overs or a consistency proof.
 pub(crate) async fn header(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path(height): Path<String>,
     context: RequestContext,
 ) -> Result<Response, Problem> {
-    let form = negotiate(&context.headers, &[(Representation::Bytes, UPDATE), (Representation::Json, JSON)])?;
+    let form = negotiate(&context.headers, &[(ResponseFormat::Bytes, UPDATE), (ResponseFormat::Json, JSON)])?;
     let height = match height.as_str() {
         "latest" => None,
         text => Some(Height(text.parse().map_err(|_| parameter("height"))?)),
     };
     let response = match form {
-        Representation::Bytes => response::message(&chain::certified_header(&app.node, height)?, UPDATE),
+        ResponseFormat::Bytes => response::message(&chain::certified_header(&app.node, height)?, UPDATE),
         _ => response::json(&header_view(&chain::header(&app.node, height)?)),
     };
-    Ok(if height.is_none() { response } else { response::cacheable_for(A_DAY_S, response) })
+    Ok(if height.is_none() { response } else { response::cacheable_for(ONE_DAY_S, response) })
 }
 
-const A_DAY_S: u32 = 86_400;
+const ONE_DAY_S: u32 = 86_400;

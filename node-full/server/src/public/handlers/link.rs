@@ -4,9 +4,9 @@ use super::{page, proof::guess_quota};
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::RequestContext,
-        response::{self, PROOF, Representation, negotiate},
+        response::{self, PROOF, ResponseFormat, negotiate},
     },
     public::service::proofs,
 };
@@ -20,25 +20,25 @@ use serde_json::json;
 
 /// Resolves a link according to `Accept`: the page with the code filled in, a link set (RFC 9264) or the proof.
 pub(crate) async fn link(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     request: Request,
 ) -> Result<Response, Problem> {
     let wanted = context.text("linkType");
     let form = match wanted {
-        Some("linkset" | "all") => Representation::Links,
-        _ => negotiate(&context.headers, FORMS)?,
+        Some("linkset" | "all") => ResponseFormat::Links,
+        _ => negotiate(&context.headers, FORMATS)?,
     };
     let uri = format!(
         "https://id.example{}",
         request.uri().path_and_query().map_or(request.uri().path(), |uri| uri.as_str())
     );
     let mut response = match form {
-        Representation::Html => return Ok(page::patient(&app, &context.headers)),
-        Representation::Links => link_set(&context.path),
+        ResponseFormat::Html => return Ok(page::patient(&app, &context.headers)),
+        ResponseFormat::Links => link_set(&context.path),
         _ => {
-            let have = context.optional("have")?.map(Height);
-            let proof = proofs::prove(&app.node, &[&uri], have, guess_quota(&app, &context))?;
+            let client_height = context.optional("have")?.map(Height);
+            let proof = proofs::prove(&app.node, &[&uri], client_height, guess_quota(&app, &context))?;
             response::message(&proof, PROOF)
         }
     };
@@ -79,9 +79,9 @@ fn encoded(path: &str) -> String {
         .collect()
 }
 
-const FORMS: &[(Representation, &str)] = &[
-    (Representation::Html, "text/html"),
-    (Representation::Links, "application/linkset+json"),
-    (Representation::Links, "application/json"),
-    (Representation::Bytes, PROOF),
+const FORMATS: &[(ResponseFormat, &str)] = &[
+    (ResponseFormat::Html, "text/html"),
+    (ResponseFormat::Links, "application/linkset+json"),
+    (ResponseFormat::Links, "application/json"),
+    (ResponseFormat::Bytes, PROOF),
 ];

@@ -3,7 +3,7 @@
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext, parameter},
         response::{self, NOTICE},
     },
@@ -13,9 +13,9 @@ use axum::{extract::State, response::Response};
 use medproof_core::header::Height;
 
 /// Returns who recalled a lot or product, when and why. The request does not identify a pack.
-pub(crate) async fn notice(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn notice(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let product = request::product(context.text("product").ok_or_else(|| parameter("product"))?)?;
     let lot = context.text("lot").map(request::lot).transpose()?;
-    let have = context.optional("have")?.map(Height);
-    Ok(response::message(&proofs::notice(&app.node, product, lot, have)?, NOTICE))
+    let client_height = context.optional("have")?.map(Height);
+    Ok(response::message(&proofs::notice(&app.node, product, lot, client_height)?, NOTICE))
 }

@@ -3,8 +3,8 @@
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::{AppState, Shared},
-        pages::Pages,
+        app_state::{AppState, SharedState},
+        pages::StaticPages,
         request::RequestContext,
         response,
     },
@@ -19,12 +19,12 @@ use medproof_basics::code::Code;
 use medproof_core::encoding::Message;
 
 /// Serves the patient page.
-pub(crate) async fn index(State(app): State<Shared>, context: RequestContext) -> Response {
+pub(crate) async fn index(State(app): State<SharedState>, context: RequestContext) -> Response {
     patient(&app, &context.headers)
 }
 
 /// Serves any other page or static file.
-pub(crate) async fn file(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn file(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     if let Some(found) = app.pages.find(&context.path, &context.headers).or_else(|| anchor(&app, &context)) {
         return Ok(found);
     }
@@ -37,20 +37,20 @@ pub(crate) async fn file(State(app): State<Shared>, context: RequestContext) -> 
 /// Serves the anchor with the pages. A user who loads a page from this node trusts it for both.
 fn anchor(app: &AppState, context: &RequestContext) -> Option<Response> {
     let name = Some(context.path.trim_start_matches('/')).filter(|name| *name == "anchor.mpanchor")?;
-    Pages::default().with(name, app.node.anchors().in_use().to_bytes()).find(name, &context.headers)
+    StaticPages::default().with(name, app.node.anchors().in_use().to_bytes()).find(name, &context.headers)
 }
 
 /// Serves a demo chain's `demo.json` without its tokens.
-pub(crate) async fn demo(State(app): State<Shared>) -> Result<Response, Problem> {
+pub(crate) async fn demo(State(app): State<SharedState>) -> Result<Response, Problem> {
     Ok(response::json(&demo::contents(&app.node)?))
 }
 
 /// Returns the patient page, or a placeholder if the node has no pages.
 pub(crate) fn patient(app: &AppState, headers: &HeaderMap) -> Response {
-    app.pages.find("", headers).unwrap_or_else(|| Html(WITHOUT_PAGES).into_response())
+    app.pages.find("", headers).unwrap_or_else(|| Html(PLACEHOLDER_PAGE).into_response())
 }
 
-const WITHOUT_PAGES: &str = "<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>MedProof</title>\n\
+const PLACEHOLDER_PAGE: &str = "<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>MedProof</title>\n\
     <h1>MedProof</h1>\n<p>This node serves proofs. It was started without pages: name their folder in <code>api.web_dir</code>.</p>\n\
     <p lang=\"zh-Hans\">本节点提供证明，启动时未配置页面：请在 <code>api.web_dir</code> 中指定其目录。</p>\n\
     <p><a href=\"/openapi.json\">/openapi.json</a></p>\n";

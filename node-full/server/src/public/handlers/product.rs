@@ -3,9 +3,9 @@
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext},
-        response::{self, JSON, PROOF, Representation, negotiate},
+        response::{self, JSON, PROOF, ResponseFormat, negotiate},
     },
     public::service::products,
 };
@@ -17,13 +17,13 @@ use medproof_core::header::Height;
 
 /// Returns a product's details, or the proof of its leaf.
 pub(crate) async fn product(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path((scheme, code)): Path<(String, String)>,
     context: RequestContext,
 ) -> Result<Response, Problem> {
-    let form = negotiate(&context.headers, &[(Representation::Json, JSON), (Representation::Bytes, PROOF)])?;
+    let form = negotiate(&context.headers, &[(ResponseFormat::Json, JSON), (ResponseFormat::Bytes, PROOF)])?;
     let code = request::product(&format!("{scheme}:{code}"))?;
-    if form == Representation::Bytes {
+    if form == ResponseFormat::Bytes {
         let proof = products::prove(&app.node, code, context.optional("have")?.map(Height))?;
         return Ok(response::message(&proof, PROOF));
     }

@@ -3,9 +3,9 @@
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::{AppState, Shared},
+        app_state::{AppState, SharedState},
         request::{self, RequestContext, parameter},
-        response::{self, BUCKET, JSON, PROOF, Representation, negotiate},
+        response::{self, BUCKET, JSON, PROOF, ResponseFormat, negotiate},
     },
     public::{
         service::proofs::{self, BucketSource, GuessQuota},
@@ -28,24 +28,24 @@ use medproof_core::{
 };
 
 /// Returns the proof for the scan `code`, or for the commitment to the patient record `record`.
-pub(crate) async fn one(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
-    let form = negotiate(&context.headers, FORMS)?;
-    let have = context.optional("have")?.map(Height);
+pub(crate) async fn prove_one(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    let form = negotiate(&context.headers, FORMATS)?;
+    let client_height = context.optional("have")?.map(Height);
     if let Some(record) = context.text("record") {
         let record = medproof_basics::keyring::from_hex(record).ok_or_else(|| parameter("record"))?;
-        return serve(&proofs::prove_record(&app.node, record, have)?, form);
+        return serve(&proofs::prove_record(&app.node, record, client_height)?, form);
     }
     let code = context.text("code").ok_or_else(|| parameter("code"))?;
-    serve(&proofs::prove(&app.node, &[code], have, guess_quota(&app, &context))?, form)
+    serve(&proofs::prove(&app.node, &[code], client_height, guess_quota(&app, &context))?, form)
 }
 
 /// Returns one proof for many scans.
-pub(crate) async fn many(
-    State(app): State<Shared>,
+pub(crate) async fn prove_many(
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let form = negotiate(&context.headers, FORMS)?;
+    let form = negotiate(&context.headers, FORMATS)?;
     let many: ProofRequest = request::json(&context, &bytes)?;
     // Proving thousands of leaves is slow, so keep it off the async workers.
     let work = tokio::task::spawn_blocking(move || {
@@ -58,18 +58,18 @@ pub(crate) async fn many(
 
 /// Returns all packs of `product` under a prefix, which hides the pack that the client is interested in.
 pub(crate) async fn bucket(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path((bits, hex)): Path<(String, String)>,
     context: RequestContext,
 ) -> Result<Response, Problem> {
-    let form = negotiate(&context.headers, &[(Representation::Bytes, BUCKET), (Representation::Json, JSON)])?;
+    let form = negotiate(&context.headers, &[(ResponseFormat::Bytes, BUCKET), (ResponseFormat::Json, JSON)])?;
     let product = request::product(context.text("product").ok_or_else(|| parameter("product"))?)?;
     let bits =
         bits.parse().ok().filter(|bits| (MIN_BITS..=MAX_BITS).contains(bits)).ok_or_else(|| parameter("bits"))?;
     let prefix = prefix(bits, &hex).ok_or_else(|| parameter("prefix"))?;
     let source = BucketSource::find(&app.node, &product)?;
     let bucket = source.bucket(prefix, context.optional("have")?.map(Height))?;
-    if form == Representation::Bytes {
+    if form == ResponseFormat::Bytes {
         return Ok(response::message(&bucket, BUCKET));
     }
     let leaves = bucket.state.as_state_proof().leaves().count();
@@ -84,10 +84,10 @@ pub(super) fn guess_quota<'a>(app: &'a AppState, context: &'a RequestContext) ->
     Some(Box::new(|count| app.gate.limits.check_exact(&context.key, count)))
 }
 
-fn serve(proof: &Proof, form: Representation) -> Result<Response, Problem> {
+fn serve(proof: &Proof, form: ResponseFormat) -> Result<Response, Problem> {
     Ok(match form {
-        Representation::Bytes => response::message(proof, PROOF),
-        Representation::Text => {
+        ResponseFormat::Bytes => response::message(proof, PROOF),
+        ResponseFormat::Text => {
             let qr = QrProof::from_proof(proof).ok_or_else(|| Problem::new(Code::ProofSize))?;
             response::bytes(text::to_qr_text(&qr.to_bytes()).into_bytes(), "text/plain; charset=utf-8")
         }
@@ -113,8 +113,8 @@ fn prefix(bits: u8, hex: &str) -> Option<Prefix> {
     (prefix.first() == &path).then_some(prefix)
 }
 
-const FORMS: &[(Representation, &str)] =
-    &[(Representation::Bytes, PROOF), (Representation::Json, JSON), (Representation::Text, "text/plain")];
+const FORMATS: &[(ResponseFormat, &str)] =
+    &[(ResponseFormat::Bytes, PROOF), (ResponseFormat::Json, JSON), (ResponseFormat::Text, "text/plain")];
 
 #[cfg(test)]
 mod tests {

@@ -3,7 +3,7 @@
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext},
         response::{self, FORK},
     },
@@ -19,7 +19,7 @@ use medproof_basics::code::Code;
 
 /// Adds a report to the alert inbox.
 pub(crate) async fn report(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
@@ -29,7 +29,7 @@ pub(crate) async fn report(
 
 /// Accepts fork evidence: two certified headers at the same height.
 pub(crate) async fn fork(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {

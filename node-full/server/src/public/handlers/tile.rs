@@ -4,7 +4,7 @@
 
 use crate::{
     api::problem::Problem,
-    http::{app_state::Shared, response},
+    http::{app_state::SharedState, response},
     public::service::tiles,
 };
 use axum::{
@@ -14,12 +14,12 @@ use axum::{
 use medproof_basics::code::Code;
 
 /// Returns the log's checkpoint with the witnesses' signatures.
-pub(crate) async fn checkpoint(State(app): State<Shared>) -> Result<Response, Problem> {
+pub(crate) async fn checkpoint(State(app): State<SharedState>) -> Result<Response, Problem> {
     Ok(response::bytes(app.witnesses.checkpoint()?.to_string().into_bytes(), TEXT))
 }
 
 /// Returns a hash tile (`<level>/<index>`) or an entry tile (`entries/<index>`). Partial tiles end in `.p/<width>`.
-pub(crate) async fn tile(State(app): State<Shared>, Path(path): Path<String>) -> Result<Response, Problem> {
+pub(crate) async fn tile(State(app): State<SharedState>, Path(path): Path<String>) -> Result<Response, Problem> {
     let absent = || Problem::new(Code::RequestNotFound);
     let (level, rest) = path.split_once('/').ok_or_else(absent)?;
     let (index, width) = parse_index(rest).ok_or_else(absent)?;
@@ -28,7 +28,7 @@ pub(crate) async fn tile(State(app): State<Shared>, Path(path): Path<String>) ->
         level => tiles::hashes(&app.node, level.parse().map_err(|_| absent())?, index, width)?,
     };
     // Tiles are immutable.
-    Ok(response::cacheable_for(A_YEAR_S, response::bytes(bytes, "application/octet-stream")))
+    Ok(response::cacheable_for(ONE_YEAR_S, response::bytes(bytes, "application/octet-stream")))
 }
 
 /// Parses a tile's index and width: groups of three digits, all but the last prefixed with `x`, then `.p/<width>` for a
@@ -53,7 +53,7 @@ fn parse_index(text: &str) -> Option<(u64, u16)> {
 }
 
 const TEXT: &str = "text/plain; charset=utf-8";
-const A_YEAR_S: u32 = 31_536_000;
+const ONE_YEAR_S: u32 = 31_536_000;
 
 #[cfg(test)]
 mod tests {

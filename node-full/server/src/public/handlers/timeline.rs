@@ -4,7 +4,7 @@ use super::proof::guess_quota;
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{RequestContext, parameter},
         response,
     },
@@ -14,7 +14,7 @@ use axum::{extract::State, response::Response};
 
 /// Returns the custody chain of a pack or unit, oldest first, with the data a client needs to recompute the leaf's
 /// running hash.
-pub(crate) async fn timeline(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn timeline(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let code = context.text("code").ok_or_else(|| parameter("code"))?;
     Ok(response::json(&timeline::of_scan(&app.node, code, guess_quota(&app, &context))?))
 }

@@ -6,7 +6,7 @@
 use super::proof::guess_quota;
 use crate::{
     api::{names::parameter, problem::Problem},
-    http::{app_state::Shared, request::RequestContext, response},
+    http::{app_state::SharedState, request::RequestContext, response},
     public::{
         service::verification::{self, VerificationRequest, own_gln},
         types::verification::Connectivity,
@@ -20,19 +20,19 @@ use axum::{
 use medproof_core::identity::{Lot, Serial};
 
 /// Responds to a connectivity check.
-pub(crate) async fn connectivity(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
-    gln(context.text("reqGLN"))?;
+pub(crate) async fn connectivity(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    check_gln(context.text("reqGLN"))?;
     gtin(context.text("gtin").unwrap_or_default())?;
-    Ok(private(&Connectivity { responder_gln: own_gln(&app.node)? }))
+    Ok(private_json(&Connectivity { responder_gln: own_gln(&app.node)? }))
 }
 
 /// Checks whether a pack is registered with this batch and expiry date.
 pub(crate) async fn verify(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     Path((code, lot, serial)): Path<(String, String, String)>,
     context: RequestContext,
 ) -> Result<Response, Problem> {
-    gln(context.text("reqGLN"))?;
+    check_gln(context.text("reqGLN"))?;
     let corr_uuid = context.text("corrUUID").filter(|text| is_uuid(text)).ok_or_else(|| parameter("corrUUID"))?;
     let expiry =
         context.text("exp").filter(|text| text.len() == 6 && is_digits(text)).ok_or_else(|| parameter("exp"))?;
@@ -40,10 +40,10 @@ pub(crate) async fn verify(
     let lot = Lot::new(&lot).map_err(|_| parameter("lot"))?;
     let serial = Serial::new(&serial).map_err(|_| parameter("ser"))?;
     let request = VerificationRequest { gtin: code, lot, serial, expiry, corr_uuid, responder_gln };
-    Ok(private(&verification::verify(&app.node, request, app.gate.clock.now(), guess_quota(&app, &context))?))
+    Ok(private_json(&verification::verify(&app.node, request, app.gate.clock.now(), guess_quota(&app, &context))?))
 }
 
-fn gln(text: Option<&str>) -> Result<(), Problem> {
+fn check_gln(text: Option<&str>) -> Result<(), Problem> {
     // Skip the check digit, because the standard's own example has a wrong one.
     let is_valid = text.is_some_and(|text| text.len() == 13 && is_digits(text));
     if is_valid { Ok(()) } else { Err(parameter("reqGLN")) }
@@ -71,7 +71,7 @@ fn is_uuid(text: &str) -> bool {
 }
 
 /// Builds a JSON response that shared caches must not store.
-fn private(value: &impl serde::Serialize) -> Response {
+fn private_json(value: &impl serde::Serialize) -> Response {
     let mut response = response::json(value);
     response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static("private, no-cache"));
     response

@@ -6,23 +6,28 @@ use super::{
 };
 use crate::{
     api::problem::Problem,
-    medicines::types::{MedicineInfo, Names},
+    medicines::types::{BilingualNames, MedicineInfo},
     public::types::proof::BundleView,
 };
 use medproof_basics::code::Code;
 use medproof_core::{bundle::Bundle, encoding::Message, header::Height};
-use medproof_ledger::{bundles, index::Index, node::Node, proofs};
+use medproof_ledger::{bundles, index::LedgerIndex, node::Node, proofs};
 
 /// Builds the bundle for one scan.
-pub(crate) fn of_scan(node: &Node, code: &str, have: Option<Height>, quota: GuessQuota<'_>) -> Result<Bundle, Problem> {
+pub(crate) fn of_scan(
+    node: &Node,
+    code: &str,
+    client_height: Option<Height>,
+    quota: GuessQuota<'_>,
+) -> Result<Bundle, Problem> {
     let view = node.view();
-    count_guessable(&Index::new(&view), proofs::keys_for_scan(code)?.iter(), quota)?;
-    Ok(bundles::bundle(&view, code, have)?)
+    count_guessable(&LedgerIndex::new(&view), proofs::keys_for_scan(code)?.iter(), quota)?;
+    Ok(bundles::bundle(&view, code, client_height)?)
 }
 
 /// Builds the bundle for the member that lists `domain` as its own.
-pub(crate) fn of_seller(node: &Node, domain: &str, have: Option<Height>) -> Result<Bundle, Problem> {
-    bundles::seller(&node.view(), domain, have)?.ok_or_else(|| Problem::new(Code::RequestNotFound))
+pub(crate) fn of_seller(node: &Node, domain: &str, client_height: Option<Height>) -> Result<Bundle, Problem> {
+    bundles::seller(&node.view(), domain, client_height)?.ok_or_else(|| Problem::new(Code::RequestNotFound))
 }
 
 /// Converts a bundle to its JSON form.
@@ -32,6 +37,6 @@ pub(crate) fn summary(bundle: Bundle) -> BundleView {
         len_bytes: bundle.to_bytes().len(),
         product: bundle.product.as_ref().map(MedicineInfo::from),
         chains: chains.collect(),
-        issuer: bundle.issuer.map(|issuer| Names { name_zh: issuer.name_zh, name_en: issuer.name_en }),
+        issuer: bundle.issuer.map(|issuer| BilingualNames { name_zh: issuer.name_zh, name_en: issuer.name_en }),
     }
 }

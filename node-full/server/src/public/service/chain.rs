@@ -16,7 +16,7 @@ use medproof_core::{
     log::TreeSize,
 };
 use medproof_ledger::{anchors, chain::tip, node::Node, proofs};
-use medproof_store::View;
+use medproof_store::StoreView;
 
 /// Returns the anchor in use, or the newest one.
 pub(crate) fn anchor(node: &Node, newest: bool) -> Anchor {
@@ -69,7 +69,7 @@ pub(crate) fn header_view(header: &Header) -> HeaderView {
     }
 }
 
-fn find_header(view: &View, height: Option<Height>) -> Result<Header> {
+fn find_header(view: &StoreView, height: Option<Height>) -> Result<Header> {
     let newest = tip(view)?.height();
     view.header(height.unwrap_or(newest))?.ok_or_else(|| NodeError::new(Code::RequestNotFound))
 }

@@ -13,7 +13,7 @@ use medproof_core::{
     keys::{PublicKey, Signature},
 };
 use medproof_ledger::node::Node;
-use medproof_store::View;
+use medproof_store::StoreView;
 use std::fmt;
 
 /// A checkpoint with its signature lines.
@@ -35,11 +35,11 @@ pub(crate) struct VerifierKey {
 
 impl Checkpoint {
     /// Builds a checkpoint of the log in `view`, signed by `node`.
-    pub(crate) fn of(node: &Node, view: &View) -> Result<Self> {
+    pub(crate) fn of(node: &Node, view: &StoreView) -> Result<Self> {
         let verifier = VerifierKey::of(node)?;
         let text =
             format!("{}\n{}\n{}\n", verifier.name, view.log_size().0, STANDARD.encode(view.log_root().as_bytes()));
-        let signature = [&verifier.hash()[..], &key(node)?.sign(text.as_bytes()).to_bytes()].concat();
+        let signature = [&verifier.hash()[..], &signing_key(node)?.sign(text.as_bytes()).to_bytes()].concat();
         Ok(Self {
             size: view.log_size().0,
             text,
@@ -54,7 +54,7 @@ impl VerifierKey {
         Ok(Self {
             name: format!("medproof/{}", to_hex(&node.ledger().chain_id().0)),
             algorithm: ED25519,
-            key: public_key(&key(node)?),
+            key: public_key(&signing_key(node)?),
         })
     }
 
@@ -102,7 +102,7 @@ impl fmt::Display for VerifierKey {
     }
 }
 
-fn key(node: &Node) -> Result<SigningKey> {
+fn signing_key(node: &Node) -> Result<SigningKey> {
     keyring::secret_or_new(node.folder(), "checkpoint.key").map(|secret| SigningKey::from_bytes(&secret))
 }
 

@@ -9,18 +9,18 @@ use medproof_core::{
     identity::ProductCode,
     proof::{Key, Proof},
 };
-use medproof_ledger::{index::Index, node::Node, proofs};
+use medproof_ledger::{index::LedgerIndex, node::Node, proofs};
 use medproof_rules::Rule;
 
 /// Looks up a product by its code or by an alias.
 pub(crate) fn find(node: &Node, code: &ProductCode) -> Result<Product, Problem> {
     let view = node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let (canonical, leaf) = index.product(code)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
     describe(&index, &canonical, &leaf)
 }
 
 /// Builds the proof of a product's leaf.
-pub(crate) fn prove(node: &Node, code: ProductCode, have: Option<Height>) -> Result<Proof, Problem> {
-    Ok(proofs::prove(&node.view(), &[vec![Key::Product(code)]], have)?)
+pub(crate) fn prove(node: &Node, code: ProductCode, client_height: Option<Height>) -> Result<Proof, Problem> {
+    Ok(proofs::prove(&node.view(), &[vec![Key::Product(code)]], client_height)?)
 }

@@ -10,16 +10,16 @@ use medproof_core::{
     proof::{Key, Proof},
     state::Prefix,
 };
-use medproof_ledger::{index::Index, node::Node, notices, proofs};
+use medproof_ledger::{index::LedgerIndex, node::Node, notices, proofs};
 use medproof_rules::Rule;
-use medproof_store::View;
+use medproof_store::StoreView;
 
 /// A callback that charges a number of guessable keys to the caller's rate limit. `None` exempts the caller.
 pub(crate) type GuessQuota<'a> = Option<Box<dyn FnOnce(usize) -> Result<(), Problem> + 'a>>;
 
 /// A product with random serials, and the snapshot of the ledger in which it was found.
 pub(crate) struct BucketSource {
-    view: View,
+    view: StoreView,
     product: ProductCode,
 }
 
@@ -27,7 +27,8 @@ impl BucketSource {
     /// Looks up a product. Fails if its serials are guessable, because a bucket would not hide them.
     pub(crate) fn find(node: &Node, product: &ProductCode) -> Result<Self, Problem> {
         let view = node.view();
-        let (product, leaf) = Index::new(&view).product(product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
+        let (product, leaf) =
+            LedgerIndex::new(&view).product(product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
         if !leaf.random_serials {
             return Err(Problem::new(Code::ProofBucket));
         }
@@ -35,8 +36,8 @@ impl BucketSource {
     }
 
     /// Builds the bucket of all packs under `prefix`.
-    pub(crate) fn bucket(&self, prefix: Prefix, have: Option<Height>) -> Result<Bucket, Problem> {
-        Ok(proofs::bucket(&self.view, &self.product, prefix, have)?)
+    pub(crate) fn bucket(&self, prefix: Prefix, client_height: Option<Height>) -> Result<Bucket, Problem> {
+        Ok(proofs::bucket(&self.view, &self.product, prefix, client_height)?)
     }
 }
 
@@ -44,19 +45,19 @@ impl BucketSource {
 pub(crate) fn prove(
     node: &Node,
     codes: &[&str],
-    have: Option<Height>,
+    client_height: Option<Height>,
     quota: GuessQuota<'_>,
 ) -> Result<Proof, Problem> {
     proofs::check_scan_count(codes.len())?;
     let questions: Result<Vec<_>, NodeError> = codes.iter().map(|code| proofs::keys_for_scan(code)).collect();
     let (questions, view) = (questions?, node.view());
-    count_guessable(&Index::new(&view), questions.iter().flatten(), quota)?;
-    Ok(proofs::prove(&view, &questions, have)?)
+    count_guessable(&LedgerIndex::new(&view), questions.iter().flatten(), quota)?;
+    Ok(proofs::prove(&view, &questions, client_height)?)
 }
 
 /// Builds the proof of the commitment to a patient's record.
-pub(crate) fn prove_record(node: &Node, record: [u8; 32], have: Option<Height>) -> Result<Proof, Problem> {
-    Ok(proofs::prove(&node.view(), &[vec![Key::Record(record)]], have)?)
+pub(crate) fn prove_record(node: &Node, record: [u8; 32], client_height: Option<Height>) -> Result<Proof, Problem> {
+    Ok(proofs::prove(&node.view(), &[vec![Key::Record(record)]], client_height)?)
 }
 
 /// Returns the recall notice of a product or lot.
@@ -64,14 +65,14 @@ pub(crate) fn notice(
     node: &Node,
     product: ProductCode,
     lot: Option<Lot>,
-    have: Option<Height>,
+    client_height: Option<Height>,
 ) -> Result<Notice, Problem> {
-    notices::notice(&node.view(), product, lot, have)?.ok_or_else(|| Problem::new(Code::RequestNotFound))
+    notices::notice(&node.view(), product, lot, client_height)?.ok_or_else(|| Problem::new(Code::RequestNotFound))
 }
 
 /// Charges the guessable packs and units among `keys` to the quota.
 pub(super) fn count_guessable<'k>(
-    index: &Index<'_>,
+    index: &LedgerIndex<'_>,
     keys: impl Iterator<Item = &'k Key>,
     quota: GuessQuota<'_>,
 ) -> Result<(), Problem> {

@@ -2,7 +2,7 @@
 
 use crate::{
     api::problem::Problem,
-    public::types::report::{Report, SubmissionReceipt},
+    public::types::report::{SubmissionReceipt, SuspiciousPackReport},
     services::Services,
 };
 use medproof_basics::{
@@ -24,7 +24,11 @@ use serde_json::json;
 use sha2::{Digest as _, Sha256};
 
 /// Adds a report to the alert inbox.
-pub(crate) fn report(services: &Services, mut report: Report, now: UnixMillis) -> Result<SubmissionReceipt, Problem> {
+pub(crate) fn report(
+    services: &Services,
+    mut report: SuspiciousPackReport,
+    now: UnixMillis,
+) -> Result<SubmissionReceipt, Problem> {
     validate_report(&report)?;
     // Reject scans that contain patient data, but accept unreadable ones.
     match proofs::keys_for_scan(&report.code) {
@@ -59,7 +63,7 @@ pub(crate) fn fork(services: &Services, bytes: &[u8], now: UnixMillis) -> Result
 }
 
 /// Rejects free text in code fields, and lists longer than any page sends.
-fn validate_report(report: &Report) -> Result<(), Problem> {
+fn validate_report(report: &SuspiciousPackReport) -> Result<(), Problem> {
     let refused = |cause| Err(Problem::new(Code::RequestBody).with("cause", cause));
     let is_short = report.reasons.iter().chain(&report.overall).all(|code| code.len() <= 64 && code.is_ascii());
     if !is_short || report.signs.len() > 8 || report.reasons.len() > 32 {

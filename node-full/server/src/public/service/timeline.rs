@@ -7,14 +7,14 @@ use crate::{
 };
 use medproof_basics::{clock, error::NodeError, keyring::to_hex};
 use medproof_core::{custody::Step, encoding::Wire, event::LogEntry, log::LeafIndex};
-use medproof_ledger::{bundles, chain::tip, index::Index, node::Node, proofs};
+use medproof_ledger::{bundles, chain::tip, index::LedgerIndex, node::Node, proofs};
 use medproof_rules::Rule;
-use medproof_store::View;
+use medproof_store::StoreView;
 
 /// Returns the custody chain of a scanned pack or unit, oldest step first.
 pub(crate) fn of_scan(node: &Node, code: &str, quota: GuessQuota<'_>) -> Result<Timeline, Problem> {
     let view = node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let keys = proofs::keys_for_scan(code)?;
     count_guessable(&index, keys.iter(), quota)?;
     let path = bundles::item_path(&index, &keys)?.ok_or_else(|| Problem::new(Rule::PackAbsent))?;
@@ -33,9 +33,9 @@ pub(crate) fn entry_view(entry: &LogEntry) -> LogEntryView {
     }
 }
 
-fn step_view(view: &View, place: LeafIndex, step: &Step) -> Result<TimelineStep, Problem> {
+fn step_view(view: &StoreView, log_index: LeafIndex, step: &Step) -> Result<TimelineStep, Problem> {
     let entry = step.entry();
-    let height = view.height_of(place).map_err(NodeError::from)?;
+    let height = view.height_of(log_index).map_err(NodeError::from)?;
     let unit = match step {
         Step::Unit(path, unit, _) => {
             Some(TimelineUnit { path: to_hex(path.as_bytes()), events: unit.events, hash: to_hex(&unit.hash.0) })
@@ -44,7 +44,7 @@ fn step_view(view: &View, place: LeafIndex, step: &Step) -> Result<TimelineStep,
     };
     Ok(TimelineStep {
         entry_view: entry_view(entry),
-        index: place.0,
+        index: log_index.0,
         height: height.map(|height| height.0),
         entry: to_hex(&entry.to_wire()),
         unit,

@@ -50,7 +50,7 @@ pub(crate) fn verify(
         return Err(Problem::new(Code::NodeOutdated));
     }
     Ok(Verification {
-        verification_timestamp: written(now),
+        verification_timestamp: format_timestamp(now),
         responder_gln,
         corr_uuid: corr_uuid.to_owned(),
         data: verified(&settled, &lot, &serial),
@@ -85,7 +85,7 @@ fn verified(Settled { verdict, reading, .. }: &Settled, lot: &Lot, serial: &Seri
 }
 
 /// Formats a timestamp with three fractional digits, as the standard requires.
-fn written(time: UnixMillis) -> String {
+fn format_timestamp(time: UnixMillis) -> String {
     let ms = i64::try_from(time.0).unwrap_or(i64::MAX);
     jiff::Timestamp::from_millisecond(ms).map(|time| format!("{time:.3}")).unwrap_or_default()
 }

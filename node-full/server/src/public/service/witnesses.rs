@@ -12,7 +12,7 @@ use medproof_basics::{
 };
 use medproof_core::log::TreeSize;
 use medproof_ledger::node::Node;
-use medproof_store::View;
+use medproof_store::StoreView;
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
@@ -20,10 +20,10 @@ use std::{
 use ureq::Agent;
 
 /// The configured witnesses and their latest responses.
-pub struct Witnesses {
+pub struct WitnessClient {
     node: Arc<Node>,
     all: Vec<Witness>,
-    last: Mutex<Option<Round>>,
+    last: Mutex<Option<CosignRound>>,
 }
 
 struct Witness {
@@ -33,19 +33,19 @@ struct Witness {
 }
 
 /// The responses of all witnesses to one checkpoint.
-struct Round {
+struct CosignRound {
     at: Instant,
     checkpoint: Checkpoint,
-    refusals: Vec<Refusal>,
+    refusals: Vec<CosignFailure>,
 }
 
-struct Refusal {
+struct CosignFailure {
     fault: NodeError,
     /// The log size that the witness saw at another node. The error no longer applies once this node reaches that size.
     ends_at: Option<TreeSize>,
 }
 
-impl Witnesses {
+impl WitnessClient {
     /// Creates the client. Fails if a witness has an invalid URL or key.
     pub fn new(node: Arc<Node>) -> Result<Self> {
         let all = node.config().witnesses.iter().map(Witness::new).collect::<Result<_>>()?;
@@ -86,13 +86,13 @@ impl Witnesses {
     fn request_cosignatures(&self) -> Result {
         let view = self.node.view();
         let own = Checkpoint::of(&self.node, &view)?;
-        let is_fresh = |round: &Round| {
+        let is_fresh = |round: &CosignRound| {
             round.checkpoint.text == own.text && round.refusals.is_empty() && round.at.elapsed() < RENEWAL_INTERVAL
         };
         if self.last().as_ref().is_some_and(is_fresh) {
             return Ok(());
         }
-        let mut round = Round { at: Instant::now(), checkpoint: own.clone(), refusals: Vec::new() };
+        let mut round = CosignRound { at: Instant::now(), checkpoint: own.clone(), refusals: Vec::new() };
         for witness in &self.all {
             match witness.cosign(&own, &view) {
                 Ok(line) => round.checkpoint.signatures += &line,
@@ -103,13 +103,13 @@ impl Witnesses {
         Ok(())
     }
 
-    fn last(&self) -> MutexGuard<'_, Option<Round>> {
+    fn last(&self) -> MutexGuard<'_, Option<CosignRound>> {
         self.last.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Witness {
-    fn new(config::Witness { url, key }: &config::Witness) -> Result<Self> {
+    fn new(config::WitnessConfig { url, key }: &config::WitnessConfig) -> Result<Self> {
         let key = VerifierKey::of_witness(key.trim()).filter(|_| http_client::is_safe(url));
         let key = key.ok_or_else(|| NodeError::new(Code::NodeWitnessConfig).with("address", url))?;
         Ok(Self {
@@ -121,7 +121,7 @@ impl Witness {
 
     /// Returns the witness's signature line. Other nodes also send it checkpoints, so each round first finds out which
     /// log size it knows.
-    fn cosign(&self, checkpoint: &Checkpoint, view: &View) -> std::result::Result<String, Refusal> {
+    fn cosign(&self, checkpoint: &Checkpoint, view: &StoreView) -> std::result::Result<String, CosignFailure> {
         let mut old = TreeSize(0);
         for _ in 0..MAX_ATTEMPTS {
             let (status, response) = self.send(old, checkpoint, view).map_err(|cause| self.failed(cause))?;
@@ -133,7 +133,7 @@ impl Witness {
                         .ok_or_else(|| self.refusal(Code::NodeWitnessSignature));
                 }
                 (409, Ok(known)) if known > view.log_size() => {
-                    return Err(Refusal { ends_at: Some(known), ..self.refusal(Code::NodeWitnessAhead) });
+                    return Err(CosignFailure { ends_at: Some(known), ..self.refusal(Code::NodeWitnessAhead) });
                 }
                 (409, Ok(known)) if known != old => old = known,
                 (409 | 422, _) => return Err(self.refusal(Code::NodeWitnessOtherLog)),
@@ -147,7 +147,7 @@ impl Witness {
         &self,
         old: TreeSize,
         checkpoint: &Checkpoint,
-        view: &View,
+        view: &StoreView,
     ) -> std::result::Result<(u16, String), Box<dyn std::error::Error>> {
         let proof = if old.0 == 0 { None } else { view.consistency(old, view.log_size())? };
         let proof: String =
@@ -157,12 +157,12 @@ impl Witness {
         Ok((response.status().as_u16(), response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_string()?))
     }
 
-    fn refusal(&self, code: Code) -> Refusal {
-        Refusal { fault: NodeError::new(code).with("name", &self.key.name), ends_at: None }
+    fn refusal(&self, code: Code) -> CosignFailure {
+        CosignFailure { fault: NodeError::new(code).with("name", &self.key.name), ends_at: None }
     }
 
-    fn failed(&self, cause: impl std::fmt::Display) -> Refusal {
-        Refusal { fault: self.refusal(Code::NodeWitnessFailed).fault.with("cause", cause), ends_at: None }
+    fn failed(&self, cause: impl std::fmt::Display) -> CosignFailure {
+        CosignFailure { fault: self.refusal(Code::NodeWitnessFailed).fault.with("cause", cause), ends_at: None }
     }
 }
 

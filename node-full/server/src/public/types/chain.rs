@@ -93,6 +93,7 @@ pub struct ParametersView {
 
 /// The current chain parameters and rules version.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "InForce")]
 pub struct CurrentParameters {
     /// The parameters.
     #[serde(flatten)]
@@ -121,6 +122,7 @@ pub struct NewParameters {
 
 /// The liveness response: the process is running.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "Live")]
 pub struct Liveness {
     /// Always `live`.
     pub status: String,
@@ -128,6 +130,7 @@ pub struct Liveness {
 
 /// The readiness response: the node is serving and its newest header is recent.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "Ready")]
 pub struct Readiness {
     /// Always `ready`.
     pub status: String,

@@ -1,6 +1,6 @@
 //! Proofs and timelines as JSON, for display only. JSON is never used for verification.
 
-use crate::medicines::types::{MedicineInfo, Names};
+use crate::medicines::types::{BilingualNames, MedicineInfo};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -50,7 +50,7 @@ pub struct BundleView {
     /// The product.
     pub product: Option<MedicineInfo>,
     /// The member responsible for the product.
-    pub issuer: Option<Names>,
+    pub issuer: Option<BilingualNames>,
     /// The history of each pack and unit.
     pub chains: Vec<Vec<LogEntryView>>,
 }

@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 /// stored.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Report {
+#[schemars(rename = "Report")]
+pub struct SuspiciousPackReport {
     /// The scanned code. An unparsable scan is replaced by a marker and its SHA-256.
     pub code: String,
     /// The warning signs observed.
@@ -27,6 +28,7 @@ pub struct Report {
 /// A warning sign that prompted a report.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
+#[schemars(rename = "Sign")]
 pub enum WarningSign {
     /// The ledger shows the pack as dispensed to another person.
     NotGivenToMe,
@@ -46,6 +48,7 @@ pub enum WarningSign {
 
 /// The receipt for a submitted report.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "HandedIn")]
 pub struct SubmissionReceipt {
     /// The id of the resulting alert.
     pub id: String,

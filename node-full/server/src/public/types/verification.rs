@@ -31,6 +31,7 @@ pub struct Verification {
 /// The payload of a verification response.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(rename = "Verified")]
 pub struct VerificationData {
     /// Whether product code, serial number, batch and expiry date match. This does not mean that the pack may be sold.
     pub verified: bool,

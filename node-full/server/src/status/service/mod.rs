@@ -58,7 +58,7 @@ pub(crate) fn chain_head(node: &Node) -> Result<(Header, TreeSize), Problem> {
 /// Returns true if the next block is overdue when the newest one has this age.
 pub(crate) fn is_late(node: &Node, age_ms: u64) -> Result<bool, Problem> {
     let parameters = node.ledger().parameters(&node.view())?;
-    Ok(age_ms > u64::from(parameters.heartbeat_ms) * HEARTBEATS + SLACK_MS)
+    Ok(age_ms > u64::from(parameters.heartbeat_ms) * MAX_MISSED_HEARTBEATS + SLACK_MS)
 }
 
 /// Returns the milliseconds from `time` to `now`, or zero if `time` is in the future.
@@ -67,6 +67,6 @@ pub(crate) const fn age(now: UnixMillis, time: UnixMillis) -> u64 {
 }
 
 /// Number of missed heartbeats after which a block is overdue.
-const HEARTBEATS: u64 = 3;
+const MAX_MISSED_HEARTBEATS: u64 = 3;
 const SLACK_MS: u64 = 10_000;
 const DAY_MS: u64 = 86_400_000;

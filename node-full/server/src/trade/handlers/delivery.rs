@@ -3,7 +3,7 @@
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext},
         response,
     },
@@ -14,7 +14,7 @@ use axum::{body::Bytes, extract::State, response::Response};
 
 /// Compares the scans in the body with the shipment under the despatch advice given in the query.
 pub(crate) async fn check(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {

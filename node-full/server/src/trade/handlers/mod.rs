@@ -8,7 +8,7 @@ pub(crate) mod delivery;
 use crate::{
     api::problem::Problem,
     http::{
-        app_state::Shared,
+        app_state::SharedState,
         request::{self, RequestContext},
         response,
     },
@@ -19,21 +19,21 @@ use medproof_core::log::LeafIndex;
 
 /// Records a trade step: stores its document and puts a commitment to it on the ledger.
 pub(crate) async fn step(
-    State(app): State<Shared>,
+    State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let request = request::json_with_names(&context, &bytes)?;
     Ok(response::with_status(
         StatusCode::CREATED,
-        &service::record_step(&app, &request::call(&context)?, &request).await?,
+        &service::record_step(&app, &request::member_request(&context)?, &request).await?,
     ))
 }
 
 /// Lists the trade steps that involve the caller's member, newest first, with the documents that this node has. `most`
 /// and `before` select the page. `awaited` returns only despatches with no reported delivery, and `unsent` only orders
 /// with no shipment.
-pub(crate) async fn list(State(app): State<Shared>, context: RequestContext) -> Result<Response, Problem> {
+pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let member = context.caller()?.member;
     let before = context.optional("before")?.map_or(LeafIndex(u64::MAX), LeafIndex);
     let limit = context.optional("most")?;

@@ -10,8 +10,8 @@ use crate::{
         names::{parameter, state_name},
         problem::Problem,
     },
-    packs::service::scanned::{disagreement, item_view, read},
-    trade::types::Delivery,
+    packs::service::scanned::{item_view, printed_data_mismatch, read},
+    trade::types::DeliveryReport,
 };
 use medproof_basics::{clock, code::Code, messages::Language};
 use medproof_core::{
@@ -19,16 +19,16 @@ use medproof_core::{
     leaf::Leaf,
     scan::Reading,
 };
-use medproof_ledger::{index::Index, items::Subject, node::Node};
+use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::Node};
 use medproof_rules::{
     Rule,
-    body::{Act, Body, Items, TradeId},
+    body::{Act, EventBody, EventItems, TradeId},
 };
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 
 /// The result of comparing a delivery with its shipment.
-pub(crate) struct Comparison {
+pub(crate) struct DeliveryComparison {
     /// The members that sent the shipment.
     pub(crate) from: BTreeSet<MemberId>,
     /// Number of packs sent. `arrived` counts those that were scanned.
@@ -37,14 +37,14 @@ pub(crate) struct Comparison {
     /// Number of arrived packs that match the ledger.
     pub(crate) agreed: usize,
     pub(crate) missing: Vec<Map<String, Value>>,
-    pub(crate) over: Vec<Finding>,
-    pub(crate) misaligned: Vec<Finding>,
+    pub(crate) over: Vec<ScanDiscrepancy>,
+    pub(crate) misaligned: Vec<ScanDiscrepancy>,
 }
 
 /// A surplus or mismatched scan.
-pub(crate) struct Finding {
+pub(crate) struct ScanDiscrepancy {
     /// The index of the scan.
-    pub(crate) place: usize,
+    pub(crate) scan_index: usize,
     pub(crate) problem: Problem,
     /// Known details of the pack or unit.
     pub(crate) item: Map<String, Value>,
@@ -59,10 +59,10 @@ struct Shipment {
 
 /// The running results for the scans.
 #[derive(Default)]
-struct Tally {
+struct ScanResults {
     agreed: BTreeSet<PackId>,
-    misaligned: Vec<Finding>,
-    over: Vec<Finding>,
+    misaligned: Vec<ScanDiscrepancy>,
+    over: Vec<ScanDiscrepancy>,
     seen: BTreeSet<PackId>,
 }
 
@@ -73,15 +73,15 @@ pub(crate) fn report(
     advice: Option<&str>,
     scans: &[String],
     language: Language,
-) -> Result<Delivery, Problem> {
+) -> Result<DeliveryReport, Problem> {
     if scans.len() > MAX_SCANS {
         return Err(Problem::new(Code::ProofKeys).with("most", MAX_SCANS));
     }
     let id = advice.and_then(trade::id).ok_or_else(|| parameter("advice"))?;
-    let found = check(&Index::new(&node.view()), member, id, scans)?;
+    let found = check(&LedgerIndex::new(&node.view()), member, id, scans)?;
     let explain =
-        |findings: Vec<Finding>| findings.into_iter().map(|finding| finding_view(finding, language)).collect();
-    Ok(Delivery {
+        |findings: Vec<ScanDiscrepancy>| findings.into_iter().map(|finding| finding_view(finding, language)).collect();
+    Ok(DeliveryReport {
         advice: advice.map(str::to_owned),
         from: found.from.iter().map(|member| member.0).collect(),
         advised: found.advised,
@@ -94,7 +94,7 @@ pub(crate) fn report(
 }
 
 /// Converts an unexpected or mismatched scan to JSON.
-fn finding_view(Finding { place, problem, item }: Finding, language: Language) -> Value {
+fn finding_view(ScanDiscrepancy { scan_index: place, problem, item }: ScanDiscrepancy, language: Language) -> Value {
     let mut view = problem.to_item(language);
     if let Value::Object(view) = &mut view {
         view.insert("item".to_owned(), place.into());
@@ -104,14 +104,19 @@ fn finding_view(Finding { place, problem, item }: Finding, language: Language) -
 }
 
 /// Compares `scans` with the shipment to `member` under a despatch advice.
-fn check(index: &Index<'_>, member: MemberId, advice: TradeId, scans: &[String]) -> Result<Comparison, Problem> {
+fn check(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    advice: TradeId,
+    scans: &[String],
+) -> Result<DeliveryComparison, Problem> {
     let shipment = Shipment::find(index, advice, member)?;
-    let mut tally = Tally::default();
+    let mut tally = ScanResults::default();
     for (place, scan) in scans.iter().enumerate() {
         tally.add(index, &shipment, (place, scan))?;
     }
     let missing = shipment.packs.difference(&tally.seen).map(|pack| pack_view(index, pack));
-    Ok(Comparison {
+    Ok(DeliveryComparison {
         missing: missing.collect::<Result<_, _>>()?,
         advised: shipment.packs.len(),
         arrived: shipment.packs.intersection(&tally.seen).count(),
@@ -123,12 +128,12 @@ fn check(index: &Index<'_>, member: MemberId, advice: TradeId, scans: &[String])
 }
 
 impl Shipment {
-    fn find(index: &Index<'_>, advice: TradeId, member: MemberId) -> Result<Self, Problem> {
+    fn find(index: &LedgerIndex<'_>, advice: TradeId, member: MemberId) -> Result<Self, Problem> {
         let (mut from, mut packs, mut is_known) = (BTreeSet::new(), BTreeSet::new(), false);
         for place in index.of_trade(&advice.0)? {
             is_known = true;
             let event = index.event(place)?.ok_or_else(|| Problem::new(Code::NodeIndex))?;
-            let Ok(body) = Body::decode(event.head().kind, event.body()) else { continue };
+            let Ok(body) = EventBody::decode(event.head().kind, event.body()) else { continue };
             let items = match body.act {
                 Act::Ship(fields) if fields.consignee == member => fields.items,
                 Act::Return(fields) if fields.consignee == member => fields.items,
@@ -151,12 +156,17 @@ impl Shipment {
     }
 }
 
-impl Tally {
-    fn add(&mut self, index: &Index<'_>, shipment: &Shipment, (place, scan): (usize, &str)) -> Result<(), Problem> {
+impl ScanResults {
+    fn add(
+        &mut self,
+        index: &LedgerIndex<'_>,
+        shipment: &Shipment,
+        (place, scan): (usize, &str),
+    ) -> Result<(), Problem> {
         match read(index, scan) {
-            Err(problem) => self.over.push(Finding { place, problem, item: Map::new() }),
-            Ok((Subject::Pack(pack), reading)) => self.add_pack(index, shipment, (place, &pack, &reading))?,
-            Ok((Subject::Unit(sscc), _)) => {
+            Err(problem) => self.over.push(ScanDiscrepancy { scan_index: place, problem, item: Map::new() }),
+            Ok((ItemReference::Pack(pack), reading)) => self.add_pack(index, shipment, (place, &pack, &reading))?,
+            Ok((ItemReference::Unit(sscc), _)) => {
                 let found = index.unit(sscc)?.map(|unit| index.packs_in(unit)).transpose()?;
                 match found {
                     Some(packs) if packs.iter().any(|pack| shipment.packs.contains(pack)) => {
@@ -165,8 +175,8 @@ impl Tally {
                     }
                     known => {
                         let code = if known.is_some() { Code::NodeItemNotSent } else { Rule::UnitAbsent.into() };
-                        let item = members(item_view(&Subject::Unit(sscc)));
-                        self.over.push(Finding { place, problem: Problem::new(code), item });
+                        let item = object_fields(item_view(&ItemReference::Unit(sscc)));
+                        self.over.push(ScanDiscrepancy { scan_index: place, problem: Problem::new(code), item });
                     }
                 }
             }
@@ -176,26 +186,30 @@ impl Tally {
 
     fn add_pack(
         &mut self,
-        index: &Index<'_>,
+        index: &LedgerIndex<'_>,
         shipment: &Shipment,
         (place, scanned, reading): (usize, &PackId, &Reading),
     ) -> Result<(), Problem> {
         let Some(pack) = index.canonical_pack(scanned)? else {
             let is_known = index.product(&scanned.product)?.is_some();
             let problem = Problem::new(if is_known { Rule::PackAbsent } else { Rule::ProductAbsent });
-            self.over.push(Finding { place, problem, item: id_view(scanned) });
+            self.over.push(ScanDiscrepancy { scan_index: place, problem, item: id_view(scanned) });
             return Ok(());
         };
         if !self.seen.insert(pack.clone()) {
-            self.over.push(Finding { place, problem: Problem::new(Code::NodeItemTwice), item: id_view(&pack) });
+            self.over.push(ScanDiscrepancy {
+                scan_index: place,
+                problem: Problem::new(Code::NodeItemTwice),
+                item: id_view(&pack),
+            });
         } else if !shipment.packs.contains(&pack) {
             let problem = Problem::new(Code::NodeItemNotSent);
-            self.over.push(Finding { place, problem, item: pack_view(index, &pack)? });
-        } else if let Some(code) = disagreement(index, reading)? {
+            self.over.push(ScanDiscrepancy { scan_index: place, problem, item: pack_view(index, &pack)? });
+        } else if let Some(code) = printed_data_mismatch(index, reading)? {
             let mut item = pack_view(index, &pack)?;
             item.insert("lot_printed".into(), reading.lot.as_ref().map(|lot| lot.as_str()).into());
             item.insert("expiry_printed".into(), reading.expiry.map(clock::format_day).into());
-            self.misaligned.push(Finding { place, problem: Problem::new(code), item });
+            self.misaligned.push(ScanDiscrepancy { scan_index: place, problem: Problem::new(code), item });
         } else {
             self.agreed.insert(pack);
         }
@@ -204,7 +218,7 @@ impl Tally {
 }
 
 /// Collects the packs in `items`, including those inside units.
-fn collect_packs(index: &Index<'_>, items: &Items, packs: &mut BTreeSet<PackId>) -> Result<(), Problem> {
+fn collect_packs(index: &LedgerIndex<'_>, items: &EventItems, packs: &mut BTreeSet<PackId>) -> Result<(), Problem> {
     packs.extend(items.packs.iter().map(|item| item.pack.clone()));
     for item in &items.units {
         packs.extend(index.packs_in(item.unit)?);
@@ -212,7 +226,7 @@ fn collect_packs(index: &Index<'_>, items: &Items, packs: &mut BTreeSet<PackId>)
     Ok(())
 }
 
-fn holder(index: &Index<'_>, pack: &PackId) -> Result<Option<MemberId>, Problem> {
+fn holder(index: &LedgerIndex<'_>, pack: &PackId) -> Result<Option<MemberId>, Problem> {
     let path = index.paths().pack(pack);
     match index.leaf(&path)? {
         Some(Leaf::Pack(leaf)) => Ok(Some(index.pack_whereabouts(&path, &leaf)?.member)),
@@ -220,7 +234,7 @@ fn holder(index: &Index<'_>, pack: &PackId) -> Result<Option<MemberId>, Problem>
     }
 }
 
-fn pack_view(index: &Index<'_>, pack: &PackId) -> Result<Map<String, Value>, Problem> {
+fn pack_view(index: &LedgerIndex<'_>, pack: &PackId) -> Result<Map<String, Value>, Problem> {
     let (path, mut view) = (index.paths().pack(pack), id_view(pack));
     if let (Some(Leaf::Pack(leaf)), Some(lot)) = (index.leaf(&path)?, index.item(&path)?.and_then(|row| row.lot)) {
         view.insert("lot".into(), lot.as_str().into());
@@ -233,10 +247,10 @@ fn pack_view(index: &Index<'_>, pack: &PackId) -> Result<Map<String, Value>, Pro
 }
 
 fn id_view(pack: &PackId) -> Map<String, Value> {
-    members(item_view(&Subject::Pack(pack.clone())))
+    object_fields(item_view(&ItemReference::Pack(pack.clone())))
 }
 
-fn members(view: Value) -> Map<String, Value> {
+fn object_fields(view: Value) -> Map<String, Value> {
     if let Value::Object(members) = view { members } else { Map::new() }
 }
 

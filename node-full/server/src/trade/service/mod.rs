@@ -7,7 +7,7 @@ use crate::{
     api::{names::parameter, problem::Problem},
     events::service::call::{MemberRequest, event_with_receipt, recorded},
     services::Services,
-    trade::types::{NewTradeStep, RecordedStep, Step, TradeDocument, TradeStep},
+    trade::types::{NewTradeStep, RecordedStep, TradeDocument, TradeStep, TradeStepKind},
 };
 use medproof_basics::{
     clock,
@@ -15,9 +15,9 @@ use medproof_basics::{
     keyring::{self, from_hex, to_hex},
 };
 use medproof_core::{event::Event, hash::Digest, identity::MemberId, log::LeafIndex};
-use medproof_ledger::{documents, index::Index, node::Node, pool::Receipt};
+use medproof_ledger::{documents, index::LedgerIndex, node::Node, pool::EventReceipt};
 use medproof_rules::{
-    body::{self, Act, Body, TradeId},
+    body::{self, Act, EventBody, TradeId},
     kind,
 };
 use parties::StepFilter;
@@ -27,9 +27,9 @@ use serde_json::{
     value::{RawValue, to_raw_value},
 };
 
-/// [`Trades`](crate::trade::types::Trades) with each step already serialised: a parsed document can take 80 times its length.
+/// [`TradeStepPage`](crate::trade::types::Trades) with each step already serialised: a parsed document can take 80 times its length.
 #[derive(Serialize)]
-pub(crate) struct Page {
+pub(crate) struct SerializedTradePage {
     steps: Vec<Box<RawValue>>,
     next: Option<u64>,
 }
@@ -62,15 +62,15 @@ pub(crate) async fn record_step(
 pub(crate) fn list(
     services: &Services,
     member: MemberId,
-    which: StepFilter,
+    filter: StepFilter,
     before: LeafIndex,
     limit: Option<usize>,
-) -> Result<Page, Problem> {
+) -> Result<SerializedTradePage, Problem> {
     let view = services.node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     let limit = limit.unwrap_or(MAX_PAGE_STEPS).clamp(1, MAX_PAGE_STEPS);
     let (mut steps, mut next, mut len_bytes) = (Vec::new(), None, 0);
-    for place in services.parties.steps(&index, (member, which), before, limit)? {
+    for place in services.parties.steps(&index, (member, filter), before, limit)? {
         let Some(event) = index.event(place)? else { continue };
         let Some((fields, documents)) = parties::read(&event) else { continue };
         let step = to_raw_value(&step_view(services, place, &event, &fields, &documents)?);
@@ -82,7 +82,7 @@ pub(crate) fn list(
             break;
         }
     }
-    Ok(Page { steps, next })
+    Ok(SerializedTradePage { steps, next })
 }
 
 /// Parses a hexadecimal trade id.
@@ -97,9 +97,9 @@ async fn submit_step(
     call: &MemberRequest<'_>,
     act: Act,
     document: &Value,
-) -> Result<Receipt, Problem> {
+) -> Result<EventReceipt, Problem> {
     let commitment = documents::store(&*services.rows, document)?;
-    let body = Body::new(call.id, act).with_documents(vec![commitment]);
+    let body = EventBody::new(call.id, act).with_documents(vec![commitment]);
     let sent = call.send(services, body, None).await;
     if sent.as_ref().is_err_and(|problem| is_permanent_failure(services, problem)) {
         documents::remove(&*services.rows, &commitment)?;
@@ -122,7 +122,7 @@ fn new_id(node: &Node, chosen: Option<&str>) -> Result<TradeId, Problem> {
     let Some(text) = chosen else { return Ok(TradeId(keyring::random()?)) };
     let trade = id(text).ok_or_else(|| parameter("trade"))?;
     let view = node.view();
-    let index = Index::new(&view);
+    let index = LedgerIndex::new(&view);
     for place in index.of_trade(&trade.0)? {
         if index.event(place)?.is_some_and(|event| parties::read(&event).is_some()) {
             return Err(parameter("trade"));
@@ -133,7 +133,7 @@ fn new_id(node: &Node, chosen: Option<&str>) -> Result<TradeId, Problem> {
 
 fn step_view(
     services: &Services,
-    place: LeafIndex,
+    log_index: LeafIndex,
     event: &Event,
     fields: &body::TradeStep,
     documents: &[Digest],
@@ -145,7 +145,7 @@ fn step_view(
     }
     let head = event.head();
     Ok(TradeStep {
-        index: place.0,
+        index: log_index.0,
         step: kind::find(head.kind).map(|kind| kind.name.to_owned()),
         day: clock::format_day(head.day),
         member: head.member.0,
@@ -157,14 +157,14 @@ fn step_view(
 }
 
 /// Builds the ledger action for a step.
-const fn act(step: Step, fields: body::TradeStep) -> Act {
+const fn act(step: TradeStepKind, fields: body::TradeStep) -> Act {
     match step {
-        Step::Order => Act::Order(fields),
-        Step::Confirmation => Act::Confirmation(fields),
-        Step::Sale => Act::Sale(fields),
-        Step::DespatchAdvice => Act::DespatchAdvice(fields),
-        Step::Delivery => Act::Delivery(fields),
-        Step::Discrepancy => Act::Discrepancy(fields),
+        TradeStepKind::Order => Act::Order(fields),
+        TradeStepKind::Confirmation => Act::Confirmation(fields),
+        TradeStepKind::Sale => Act::Sale(fields),
+        TradeStepKind::DespatchAdvice => Act::DespatchAdvice(fields),
+        TradeStepKind::Delivery => Act::Delivery(fields),
+        TradeStepKind::Discrepancy => Act::Discrepancy(fields),
     }
 }
 

@@ -14,8 +14,8 @@ use medproof_core::{
     identity::MemberId,
     log::LeafIndex,
 };
-use medproof_ledger::index::Index;
-use medproof_rules::body::{Act, Body, TradeId, TradeStep, number};
+use medproof_ledger::index::LedgerIndex;
+use medproof_rules::body::{Act, EventBody, TradeId, TradeStep, number};
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
     sync::Mutex,
@@ -54,7 +54,7 @@ impl TradeIndex {
     /// Returns up to `limit` of a member's matching steps before `before`, newest first.
     pub(crate) fn steps(
         &self,
-        index: &Index<'_>,
+        index: &LedgerIndex<'_>,
         (member, filter): (MemberId, StepFilter),
         before: LeafIndex,
         limit: usize,
@@ -73,7 +73,7 @@ impl TradeIndex {
 }
 
 impl IndexedSteps {
-    fn catch_up(&mut self, index: &Index<'_>) -> Result {
+    fn catch_up(&mut self, index: &LedgerIndex<'_>) -> Result {
         for place in index.of_kinds_since(&KINDS, LeafIndex(self.next), usize::MAX)? {
             if let Some(event) = index.event(place)? {
                 self.add(place, &event);
@@ -83,26 +83,26 @@ impl IndexedSteps {
         Ok(())
     }
 
-    fn add(&mut self, place: LeafIndex, event: &Event) {
+    fn add(&mut self, log_index: LeafIndex, event: &Event) {
         let (head, Some((fields, _))) = (event.head(), read(event)) else { return };
         for party in BTreeSet::from([head.member, fields.counterparty]) {
-            self.steps.entry(party).or_default().push(place);
+            self.steps.entry(party).or_default().push(log_index);
         }
         if head.kind == number::DESPATCH_ADVICE {
-            self.awaited.entry(fields.counterparty).or_default().insert(place, fields.trade);
+            self.awaited.entry(fields.counterparty).or_default().insert(log_index, fields.trade);
         } else if head.kind == number::DELIVERY
             && let Some(coming) = self.awaited.get_mut(&head.member)
         {
             coming.retain(|_, trade| Some(*trade) != fields.follows);
         }
-        self.add_order(place, event, &fields);
+        self.add_order(log_index, event, &fields);
     }
 
-    fn add_order(&mut self, place: LeafIndex, event: &Event, fields: &TradeStep) {
+    fn add_order(&mut self, log_index: LeafIndex, event: &Event, fields: &TradeStep) {
         let head = event.head();
         if head.kind == number::ORDER {
-            self.unsent.entry(fields.counterparty).or_default().insert(place, vec![fields.trade]);
-            self.order_of.insert(fields.trade, (fields.counterparty, place));
+            self.unsent.entry(fields.counterparty).or_default().insert(log_index, vec![fields.trade]);
+            self.order_of.insert(fields.trade, (fields.counterparty, log_index));
             return;
         }
         let Some((seller, order)) = fields.follows.and_then(|step| self.order_of.get(&step).copied()) else { return };
@@ -119,13 +119,13 @@ impl IndexedSteps {
 }
 
 /// Returns the last log indexes before `before`, newest first.
-fn newest<T>(places: Option<&BTreeMap<LeafIndex, T>>, before: LeafIndex, limit: usize) -> Vec<LeafIndex> {
-    places.into_iter().flat_map(|places| places.range(..before).rev()).take(limit).map(|(place, _)| *place).collect()
+fn newest<T>(steps: Option<&BTreeMap<LeafIndex, T>>, before: LeafIndex, limit: usize) -> Vec<LeafIndex> {
+    steps.into_iter().flat_map(|places| places.range(..before).rev()).take(limit).map(|(place, _)| *place).collect()
 }
 
 /// Decodes a trade step and its document commitments. Returns `None` for other events.
 pub(crate) fn read(event: &Event) -> Option<(TradeStep, Vec<Digest>)> {
-    let body = Body::decode(event.head().kind, event.body()).ok()?;
+    let body = EventBody::decode(event.head().kind, event.body()).ok()?;
     let fields = match body.act {
         Act::Order(fields)
         | Act::Confirmation(fields)

@@ -6,9 +6,9 @@
 //!
 //! A secret has 256 random bits, so a fast hash protects it. Revoked keys stay in the table as a record.
 
-use super::{Accounts, Administrator, MAX_NAME, key};
+use super::{AccountStore, Administrator, MAX_NAME_CHARS, key};
 use crate::{
-    access::{Caller, Purpose, Staff},
+    access::{Caller, PurposeOfUse, StaffRole},
     auth::types::api_key::{ApiKey, CreatedApiKey, KeyEvent, NewApiKey},
 };
 use medproof_basics::{
@@ -16,7 +16,7 @@ use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     keyring::{random, to_hex},
-    rows::Change,
+    rows::RowChange,
 };
 use medproof_core::{hash::Digest, identity::MemberId};
 use serde::{Deserialize, Serialize};
@@ -26,13 +26,13 @@ use sha2::{Digest as _, Sha256};
 struct StoredKey {
     name: String,
     member: u32,
-    staff: Vec<Staff>,
-    purpose: Option<Purpose>,
+    staff: Vec<StaffRole>,
+    purpose: Option<PurposeOfUse>,
     created: KeyEvent,
     revoked: Option<KeyEvent>,
 }
 
-impl Accounts {
+impl AccountStore {
     /// Lists the valid and revoked keys of `member`.
     pub(crate) fn api_keys(&self, member: MemberId) -> Result<Vec<ApiKey>> {
         Ok(self.stored_keys(member)?.iter().map(|(_, stored)| stored.view()).collect())
@@ -102,7 +102,7 @@ impl Accounts {
 
     fn save_key(&self, hash: Vec<u8>, stored: &StoredKey) -> Result {
         let value = serde_json::to_vec(stored).map_err(|_| damaged())?;
-        self.rows.put(vec![Change { table: TABLE, key: hash, value: Some(value) }])
+        self.rows.put(vec![RowChange { table: TABLE, key: hash, value: Some(value) }])
     }
 }
 
@@ -131,19 +131,19 @@ fn parse_name(name: &str) -> Result<String> {
     let name = name.trim();
     let is_valid = name.starts_with(char::is_alphanumeric)
         && name.chars().all(|c| c.is_alphanumeric() || " -_.".contains(c))
-        && name.chars().count() <= MAX_NAME;
-    if is_valid { Ok(name.to_owned()) } else { Err(NodeError::new(Code::AccountKeyName).with("most", MAX_NAME)) }
+        && name.chars().count() <= MAX_NAME_CHARS;
+    if is_valid { Ok(name.to_owned()) } else { Err(NodeError::new(Code::AccountKeyName).with("most", MAX_NAME_CHARS)) }
 }
 
 /// Parses staff roles. Rejects `admin`, because such a key would let its creator reopen their own closed account.
-fn parse_staff(names: &[String]) -> Result<Vec<Staff>> {
-    let allowed = || Staff::ALL.into_iter().filter(|role| !matches!(role, Staff::Admin | Staff::Patient));
-    let staff: Option<Vec<Staff>> = names.iter().map(|name| allowed().find(|role| role.name() == name)).collect();
+fn parse_staff(names: &[String]) -> Result<Vec<StaffRole>> {
+    let allowed = || StaffRole::ALL.into_iter().filter(|role| !matches!(role, StaffRole::Admin | StaffRole::Patient));
+    let staff: Option<Vec<StaffRole>> = names.iter().map(|name| allowed().find(|role| role.name() == name)).collect();
     staff.filter(|staff| !staff.is_empty()).ok_or_else(|| NodeError::new(Code::AccountKeyStaff))
 }
 
-fn parse_purpose(name: &str) -> Result<Purpose> {
-    let purpose = Purpose::ALL.into_iter().find(|purpose| purpose.name() == name);
+fn parse_purpose(name: &str) -> Result<PurposeOfUse> {
+    let purpose = PurposeOfUse::ALL.into_iter().find(|purpose| purpose.name() == name);
     purpose.ok_or_else(|| NodeError::new(Code::RequestParameter).with("name", "purpose"))
 }
 

@@ -14,9 +14,9 @@ mod session;
 
 pub(crate) use session::id as session_id;
 
-use super::token::Verifier;
+use super::token::TokenVerifier;
 use crate::{
-    access::{Caller, Purpose, Staff},
+    access::{Caller, PurposeOfUse, StaffRole},
     auth::types::{
         account::{Account, AccountUpdate, AccountWithCredentials, Login, NewAccount, NewPassword},
         api_key::CreatedApiKey,
@@ -27,16 +27,16 @@ use failures::FailureLimiter;
 use icu_normalizer::ComposingNormalizerBorrowed;
 use medproof_basics::{
     code::Code,
-    config::Quotas,
+    config::RateLimits,
     error::{NodeError, Result},
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
-use openid::Identity;
-use password::{Hash, hash_of_badge, new_badge};
+use openid::OpenIdIdentity;
+use password::{HashedPassword, hash_of_badge, new_badge};
 use response_cache::ResponseCache;
 use serde::{Deserialize, Serialize};
-use session::Sessions;
+use session::SessionStore;
 use std::{
     collections::HashMap,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -45,15 +45,15 @@ use std::{
 use tokio::sync::Semaphore;
 
 /// The accounts of one node.
-pub struct Accounts {
-    rows: Arc<dyn Rows>,
+pub struct AccountStore {
+    rows: Arc<dyn RowStore>,
     /// Held while an account is modified.
     write_lock: Mutex<()>,
     changed_accounts: ResponseCache<AccountWithCredentials>,
     created_keys: ResponseCache<CreatedApiKey>,
     backoff: Arc<LoginBackoff>,
     failures: Arc<FailureLimiter>,
-    sessions: Sessions,
+    sessions: SessionStore,
     /// Account names by badge hash, so that a wrong badge costs no table scan. Rebuilt after each change.
     badges: Mutex<Option<HashMap<String, String>>>,
     /// Limits concurrent password hashing, which needs a lot of memory.
@@ -62,7 +62,7 @@ pub struct Accounts {
 
 /// The result of a successful login.
 #[derive(Debug)]
-pub(crate) struct Authenticated {
+pub(crate) struct AuthenticatedUser {
     pub(crate) caller: Caller,
     pub(crate) is_initial: bool,
     /// The account as it was when the credentials were checked.
@@ -82,8 +82,8 @@ pub(crate) struct Administrator<'a> {
 struct StoredAccount {
     name: String,
     member: u32,
-    staff: Vec<Staff>,
-    password: Hash,
+    staff: Vec<StaffRole>,
+    password: HashedPassword,
     /// Whether the password was generated rather than chosen by the user.
     is_initial: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -91,20 +91,20 @@ struct StoredAccount {
     is_closed: bool,
     /// The user's identity at the OpenID provider, set on their first login there.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    openid: Option<openid::Subject>,
+    openid: Option<openid::OpenIdSubject>,
 }
 
-impl Accounts {
+impl AccountStore {
     /// Opens the accounts stored in `rows`.
-    pub fn new(rows: Arc<dyn Rows>) -> Self {
+    pub fn new(rows: Arc<dyn RowStore>) -> Self {
         Self {
             rows,
             write_lock: Mutex::new(()),
             changed_accounts: ResponseCache::new(),
             created_keys: ResponseCache::new(),
             backoff: Arc::default(),
-            failures: Arc::new(FailureLimiter::new(Quotas::default().report)),
-            sessions: Sessions::default(),
+            failures: Arc::new(FailureLimiter::new(RateLimits::default().report)),
+            sessions: SessionStore::default(),
             badges: Mutex::default(),
             hashing: Arc::new(Semaphore::new(MAX_CONCURRENT_HASHES)),
         }
@@ -117,7 +117,7 @@ impl Accounts {
     }
 
     /// Returns the holder of a token or API key. Fails if the token's session has ended or the key was revoked.
-    pub fn authenticate(&self, tokens: &Verifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
+    pub fn authenticate(&self, tokens: &TokenVerifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
         if bearer.starts_with(api_keys::PREFIX) {
             return self.key_holder(bearer);
         }
@@ -152,11 +152,11 @@ impl Accounts {
 
     async fn insert_account(&self, admin: &Administrator<'_>, new: NewAccount) -> Result<AccountWithCredentials> {
         let name = new.name.trim();
-        if name.is_empty() || name.chars().count() > MAX_NAME || name.chars().any(char::is_control) {
-            return Err(NodeError::new(Code::AccountName).with("most", MAX_NAME));
+        if name.is_empty() || name.chars().count() > MAX_NAME_CHARS || name.chars().any(char::is_control) {
+            return Err(NodeError::new(Code::AccountName).with("most", MAX_NAME_CHARS));
         }
-        let staff = staff(&new.staff)?;
-        let first = password::new()?;
+        let staff = parse_staff(&new.staff)?;
+        let first = password::generate()?;
         let stored = StoredAccount {
             name: name.to_owned(),
             member: admin.caller.member.0,
@@ -192,7 +192,7 @@ impl Accounts {
         name: &str,
         update: AccountUpdate,
     ) -> Result<AccountWithCredentials> {
-        let password = if update.new_password { Some(password::new()?) } else { None };
+        let password = if update.new_password { Some(password::generate()?) } else { None };
         let hash = match &password {
             Some(password) => Some(self.hash(password).await?),
             None => None,
@@ -201,7 +201,7 @@ impl Accounts {
         let _held = self.lock_for(admin)?;
         let mut stored = self.managed_by(admin, name)?;
         if let Some(names) = update.staff {
-            stored.staff = staff(&names)?;
+            stored.staff = parse_staff(&names)?;
         }
         if let Some(hash) = hash {
             (stored.password, stored.is_initial) = (hash, true);
@@ -222,7 +222,7 @@ impl Accounts {
 
     /// Checks a user's credentials. `from` is the client address: wrong passwords increase the delay for that address
     /// only.
-    pub(crate) async fn log_in(&self, login: &Login, from: u64) -> Result<Authenticated> {
+    pub(crate) async fn log_in(&self, login: &Login, from: u64) -> Result<AuthenticatedUser> {
         let stored = match login {
             Login::Password { name, password } => self.by_password(name, password, from).await?,
             Login::OpenId { .. } => return Err(NodeError::new(Code::AccessLogin)),
@@ -231,12 +231,15 @@ impl Accounts {
         let stored = stored.filter(|stored| !stored.is_closed).ok_or_else(|| NodeError::new(Code::AccessLogin))?;
         // Badge logins do not require a password change.
         let is_initial = stored.is_initial && matches!(login, Login::Password { .. });
-        Ok(Authenticated { caller: stored.caller(), is_initial, account: stored })
+        Ok(AuthenticatedUser { caller: stored.caller(), is_initial, account: stored })
     }
 
     /// Logs in a user identified by the OpenID provider. The first login finds the account by name and links it to the
     /// subject. Later logins use only the subject, because a provider may reassign a name.
-    pub(crate) fn log_in_with_identity(&self, Identity { subject, name }: Identity) -> Result<Authenticated> {
+    pub(crate) fn log_in_with_identity(
+        &self,
+        OpenIdIdentity { subject, name }: OpenIdIdentity,
+    ) -> Result<AuthenticatedUser> {
         let _held = self.lock();
         let linked = self.all()?.into_iter().find(|stored| stored.openid.as_ref() == Some(&subject));
         let stored = if linked.is_some() { linked } else { self.find(&name)? };
@@ -251,7 +254,7 @@ impl Accounts {
                 self.save(&stored)?;
             }
         }
-        Ok(Authenticated { caller: stored.caller(), is_initial: false, account: stored })
+        Ok(AuthenticatedUser { caller: stored.caller(), is_initial: false, account: stored })
     }
 
     /// Changes a password for a caller who knows the old one, and ends the account's sessions.
@@ -266,7 +269,7 @@ impl Accounts {
     }
 
     /// Starts a session and returns its renewal secret.
-    pub(crate) fn begin(&self, authenticated: &Authenticated, now_ms: u64) -> Result<String> {
+    pub(crate) fn begin(&self, authenticated: &AuthenticatedUser, now_ms: u64) -> Result<String> {
         let _held = self.lock_if_unchanged(&authenticated.account)?;
         self.sessions.begin(key(&authenticated.account.name), now_ms)
     }
@@ -286,7 +289,7 @@ impl Accounts {
         let name = key(name);
         let stored = self.read(&name)?;
         // Use a dummy hash for unknown names, so that timing does not reveal which accounts exist.
-        let hash = stored.as_ref().map_or_else(Hash::dummy, |stored| stored.password.clone());
+        let hash = stored.as_ref().map_or_else(HashedPassword::dummy, |stored| stored.password.clone());
         let (password, backoff, failures) =
             (normalize_password(password), Arc::clone(&self.backoff), Arc::clone(&self.failures));
         // Check and count under the permit: parallel guesses must not all pass before the first one is counted.
@@ -316,9 +319,9 @@ impl Accounts {
         self.badges.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    async fn hash(&self, password: &str) -> Result<Hash> {
+    async fn hash(&self, password: &str) -> Result<HashedPassword> {
         let password = normalize_password(password);
-        self.blocking(move || Hash::new(&password)).await
+        self.blocking(move || HashedPassword::new(&password)).await
     }
 
     /// Runs `work` with a hashing permit. The thread keeps the permit even if the caller disconnects.
@@ -357,7 +360,7 @@ impl Accounts {
 
     fn save(&self, stored: &StoredAccount) -> Result {
         let value = serde_json::to_vec(stored).map_err(|_| damaged())?;
-        self.rows.put(vec![Change { table: TABLE, key: key(&stored.name).into_bytes(), value: Some(value) }])?;
+        self.rows.put(vec![RowChange { table: TABLE, key: key(&stored.name).into_bytes(), value: Some(value) }])?;
         *self.badges() = None;
         Ok(())
     }
@@ -395,18 +398,18 @@ impl StoredAccount {
 
     fn caller(&self) -> Caller {
         // Nurses and pharmacists get the treatment purpose. Emergency access needs a separate token.
-        let treats = self.staff.iter().any(|role| matches!(role, Staff::Nurse | Staff::Pharmacist));
-        let purpose = Some(if treats { Purpose::Treat } else { Purpose::Hoperat });
+        let treats = self.staff.iter().any(|role| matches!(role, StaffRole::Nurse | StaffRole::Pharmacist));
+        let purpose = Some(if treats { PurposeOfUse::Treat } else { PurposeOfUse::Hoperat });
         Caller { subject: self.name.clone(), member: MemberId(self.member), staff: self.staff.clone(), purpose }
     }
 }
 
 /// Parses staff roles. Rejects `patient` and `machine`: patients use invitation codes and programs use API keys.
-fn staff(names: &[String]) -> Result<Vec<Staff>> {
-    let find = |name: &String| Staff::ALL.into_iter().find(|role| role.name() == name);
-    let staff: Option<Vec<Staff>> = names.iter().map(find).collect();
-    let fits = |staff: &Vec<Staff>| {
-        !staff.is_empty() && !staff.iter().any(|role| matches!(role, Staff::Patient | Staff::Machine))
+fn parse_staff(names: &[String]) -> Result<Vec<StaffRole>> {
+    let find = |name: &String| StaffRole::ALL.into_iter().find(|role| role.name() == name);
+    let staff: Option<Vec<StaffRole>> = names.iter().map(find).collect();
+    let fits = |staff: &Vec<StaffRole>| {
+        !staff.is_empty() && !staff.iter().any(|role| matches!(role, StaffRole::Patient | StaffRole::Machine))
     };
     staff.filter(fits).ok_or_else(|| NodeError::new(Code::AccountStaff))
 }
@@ -432,7 +435,7 @@ fn normalize_password(password: &str) -> String {
 const TABLE: &str = "account";
 
 /// Maximum name length, in characters.
-const MAX_NAME: usize = 64;
+const MAX_NAME_CHARS: usize = 64;
 
 /// Maximum number of concurrent password hashes. Each needs 19 MiB.
 const MAX_CONCURRENT_HASHES: usize = 2;
@@ -450,15 +453,15 @@ mod tests {
     static ADMIN: LazyLock<Caller> = LazyLock::new(|| admin_of(MEMBER));
 
     fn admin_of(member: MemberId) -> Caller {
-        Caller { subject: "admin".into(), member, staff: vec![Staff::Admin], purpose: None }
+        Caller { subject: "admin".into(), member, staff: vec![StaffRole::Admin], purpose: None }
     }
 
     fn active(caller: &Caller) -> Administrator<'_> {
         Administrator { caller, reauthenticate: Box::new(|| Ok(())) }
     }
 
-    async fn with_anna() -> (Accounts, String) {
-        let accounts = Accounts::new(Arc::new(MemoryRows::default()));
+    async fn with_anna() -> (AccountStore, String) {
+        let accounts = AccountStore::new(Arc::new(MemoryRows::default()));
         let result = accounts
             .add(&active(&ADMIN), &Digest::ZERO, NewAccount { name: "Anna Zhāng".into(), staff: vec!["nurse".into()] })
             .await;
@@ -479,7 +482,10 @@ mod tests {
         for name in ["Anna Zhāng", " anna zhāng", "ANNA ZHA\u{304}NG"] {
             let authenticated = accounts.log_in(&login(name, &password), 1).await.expect("let in");
             assert_eq!((authenticated.caller.subject.as_str(), authenticated.is_initial), ("Anna Zhāng", true));
-            assert_eq!((authenticated.caller.member, authenticated.caller.purpose), (MEMBER, Some(Purpose::Treat)));
+            assert_eq!(
+                (authenticated.caller.member, authenticated.caller.purpose),
+                (MEMBER, Some(PurposeOfUse::Treat))
+            );
         }
         for (name, tried) in [("Anna Zhāng", password.to_uppercase()), ("Anna", password.clone())] {
             assert_eq!(code(accounts.log_in(&login(name, &tried), 1).await), "access.login");
@@ -583,7 +589,7 @@ mod tests {
 
     #[tokio::test]
     async fn rejects_invalid_roles_and_names() {
-        let accounts = Accounts::new(Arc::new(MemoryRows::default()));
+        let accounts = AccountStore::new(Arc::new(MemoryRows::default()));
         for staff in [&[][..], &["patient"], &["nurse", "machine"], &["doctor"]] {
             let new = NewAccount { name: "A".into(), staff: staff.iter().map(ToString::to_string).collect() };
             assert_eq!(code(accounts.add(&active(&ADMIN), &Digest::ZERO, new).await), "account.staff");

@@ -12,9 +12,9 @@ use sha2::{Digest, Sha256};
 /// A password hash in the PHC string format.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(transparent)]
-pub(super) struct Hash(String);
+pub(super) struct HashedPassword(String);
 
-impl Hash {
+impl HashedPassword {
     pub(super) fn new(password: &str) -> Result<Self> {
         let hash = Argon2::default().hash_password(password.as_bytes());
         hash.map(|hash| Self(hash.to_string())).map_err(|_| NodeError::new(Code::NodeRandom))
@@ -41,14 +41,14 @@ pub(super) fn check(new: &str, name: &str, old: &str) -> Result {
 }
 
 /// Generates an initial password that is easy to read aloud and type: 60 bits in three groups.
-pub(super) fn new() -> Result<String> {
-    let groups = (0..3).map(|_| keyring::readable(4)).collect::<Result<Vec<String>>>()?;
+pub(super) fn generate() -> Result<String> {
+    let groups = (0..3).map(|_| keyring::random_readable_text(4)).collect::<Result<Vec<String>>>()?;
     Ok(groups.join("-"))
 }
 
 /// Generates a badge code: 125 bits, in upper case so that its QR code is small.
 pub(super) fn new_badge() -> Result<String> {
-    Ok(format!("{BADGE_PREFIX}{}", keyring::readable(25)?).to_uppercase())
+    Ok(format!("{BADGE_PREFIX}{}", keyring::random_readable_text(25)?).to_uppercase())
 }
 
 /// Hashes a badge code for storage. The hash cannot be used to log in.
@@ -73,16 +73,18 @@ mod tests {
 
     #[test]
     fn dummy_hash_has_the_same_parameters_as_real_hashes() {
-        let hash = Hash::new("a password").expect("hashed");
+        let hash = HashedPassword::new("a password").expect("hashed");
         assert!(hash.matches("a password") && !hash.matches("another"));
-        let parameters = |hash: &Hash| hash.0.rsplitn(3, '$').last().map(str::to_owned);
-        assert_eq!(parameters(&hash), parameters(&Hash::dummy()));
-        assert!(argon2::password_hash::phc::PasswordHash::new(DUMMY_HASH).is_ok() && !Hash::dummy().matches(""));
+        let parameters = |hash: &HashedPassword| hash.0.rsplitn(3, '$').last().map(str::to_owned);
+        assert_eq!(parameters(&hash), parameters(&HashedPassword::dummy()));
+        assert!(
+            argon2::password_hash::phc::PasswordHash::new(DUMMY_HASH).is_ok() && !HashedPassword::dummy().matches("")
+        );
     }
 
     #[test]
     fn generated_passwords_and_badges_are_valid_and_unique() {
-        let [first, second] = [new().expect("made"), new().expect("made")];
+        let [first, second] = [generate().expect("made"), generate().expect("made")];
         assert_ne!(first, second);
         assert_eq!(check(&first, "Anna", &second), Ok(()));
         let badge = new_badge().expect("made");

@@ -13,7 +13,7 @@ use std::{
 
 /// The sessions that can be renewed.
 #[derive(Default)]
-pub(super) struct Sessions(Mutex<HashMap<String, Session>>);
+pub(super) struct SessionStore(Mutex<HashMap<String, Session>>);
 
 struct Session {
     /// The account's key.
@@ -22,7 +22,7 @@ struct Session {
     renewed_ms: u64,
 }
 
-impl Sessions {
+impl SessionStore {
     pub(super) fn begin(&self, name: String, now_ms: u64) -> Result<String> {
         let renewal = to_hex(&keyring::random()?);
         let mut open = self.lock_live(now_ms);
@@ -97,7 +97,7 @@ mod tests {
 
     #[test]
     fn a_session_lasts_while_it_is_renewed_and_no_longer_than_a_shift() {
-        let sessions = Sessions::default();
+        let sessions = SessionStore::default();
         let renewal = sessions.begin("anna".into(), 0).expect("begun");
         let mut now_ms = 0;
         while let Ok(name) = sessions.renew(&renewal, now_ms) {
@@ -112,7 +112,7 @@ mod tests {
 
     #[test]
     fn too_many_logins_end_only_the_accounts_own_oldest_session() {
-        let sessions = Sessions::default();
+        let sessions = SessionStore::default();
         let begin = |name: &str, now_ms| id(&sessions.begin(name.into(), now_ms).expect("begun"));
         let (other, oldest) = (begin("bo", 0), begin("anna", 1));
         let newer: Vec<String> = (0..MAX_PER_ACCOUNT).map(|_| begin("anna", 2)).collect();

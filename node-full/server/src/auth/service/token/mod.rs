@@ -12,13 +12,13 @@
 //! The verifier chooses the algorithm and the key, and the token's header must match them (RFC 8725 sections 3.1 and
 //! 3.10). A token with an unknown header parameter (`jku`, `jwk`, `x5u`, `crit` …) is rejected.
 
-use crate::access::{Caller, Purpose, Staff};
+use crate::access::{Caller, PurposeOfUse, StaffRole};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use ed25519_dalek::{Signature, Signer, SigningKey, VerifyingKey};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    folder::Folder,
+    folder::DataFolder,
     keyring,
 };
 use medproof_core::{genesis::Genesis, header::UnixMillis, identity::MemberId};
@@ -27,14 +27,14 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use sha2::{Digest, Sha256};
 
 /// The signer of one node's tokens.
-pub struct Issuer {
+pub struct TokenIssuer {
     key: SigningKey,
     name: String,
 }
 
 /// The verifier of one node's tokens.
 #[derive(Clone, Debug)]
-pub struct Verifier {
+pub struct TokenVerifier {
     key: VerifyingKey,
     kid: String,
     name: String,
@@ -60,15 +60,15 @@ pub struct Claims {
     /// The member that its holder acts for.
     pub mp_member: u32,
     /// The holder's staff roles.
-    pub mp_roles: Vec<Staff>,
+    pub mp_roles: Vec<StaffRole>,
     /// The purpose of use.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub mp_purpose: Option<Purpose>,
+    pub mp_purpose: Option<PurposeOfUse>,
 }
 
 /// The claims that only some tokens have.
 #[derive(Debug, Default, Deserialize, Serialize)]
-pub(crate) struct Scope {
+pub(crate) struct TokenScope {
     /// The session that the token belongs to.
     #[serde(default, rename = "sid", skip_serializing_if = "Option::is_none")]
     pub(crate) session: Option<String>,
@@ -78,46 +78,52 @@ pub(crate) struct Scope {
 }
 
 #[derive(Deserialize, Serialize)]
-struct Payload {
+struct TokenPayload {
     #[serde(flatten)]
     claims: Claims,
     #[serde(flatten)]
-    scope: Scope,
+    scope: TokenScope,
 }
 
 #[derive(Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-struct Header {
+struct TokenHeader {
     alg: String,
     kid: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     typ: Option<String>,
 }
 
-impl Issuer {
+impl TokenIssuer {
     /// Creates an issuer from a secret key. `name` identifies the chain.
     pub fn new(secret: &[u8; 32], name: impl Into<String>) -> Self {
         Self { key: SigningKey::from_bytes(secret), name: name.into() }
     }
 
     /// Returns the matching verifier.
-    pub fn verifier(&self) -> Verifier {
+    pub fn verifier(&self) -> TokenVerifier {
         let key = self.key.verifying_key();
-        Verifier { key, kid: kid(&key), name: self.name.clone() }
+        TokenVerifier { key, kid: kid(&key), name: self.name.clone() }
     }
 
     /// Issues a token for `caller` that is valid for `hours`, at most [`MAX_HOURS`].
     pub fn issue(&self, caller: &Caller, now: UnixMillis, hours: u8) -> Result<String> {
-        self.issue_scoped(caller, Scope::default(), now, hours)
+        self.issue_scoped(caller, TokenScope::default(), now, hours)
     }
 
     /// Issues a token that also reads the audit entries of other members.
     pub fn issue_for_operator(&self, caller: &Caller, now: UnixMillis, hours: u8) -> Result<String> {
-        self.issue_scoped(caller, Scope { is_operator: true, session: None }, now, hours)
+        self.issue_scoped(caller, TokenScope { is_operator: true, session: None }, now, hours)
     }
 
     /// Issues a token with the claims of `scope`.
-    pub(crate) fn issue_scoped(&self, caller: &Caller, scope: Scope, now: UnixMillis, hours: u8) -> Result<String> {
+    pub(crate) fn issue_scoped(
+        &self,
+        caller: &Caller,
+        scope: TokenScope,
+        now: UnixMillis,
+        hours: u8,
+    ) -> Result<String> {
         if hours == 0 || u64::from(hours) > MAX_HOURS || caller.staff.is_empty() {
             return Err(NodeError::new(Code::TokenHours).with("most", MAX_HOURS));
         }
@@ -133,7 +139,7 @@ impl Issuer {
             mp_roles: caller.staff.clone(),
             mp_purpose: caller.purpose,
         };
-        self.sign_payload(&Payload { claims, scope })
+        self.sign_payload(&TokenPayload { claims, scope })
     }
 
     /// Signs the given claims without validating them.
@@ -142,14 +148,15 @@ impl Issuer {
     }
 
     fn sign_payload(&self, claims: &impl Serialize) -> Result<String> {
-        let header = Header { alg: ALGORITHM.into(), kid: kid(&self.key.verifying_key()), typ: Some("JWT".into()) };
+        let header =
+            TokenHeader { alg: ALGORITHM.into(), kid: kid(&self.key.verifying_key()), typ: Some("JWT".into()) };
         let message = format!("{}.{}", part(&header)?, part(claims)?);
         let signature = self.key.sign(message.as_bytes());
         Ok(format!("{message}.{}", URL_SAFE_NO_PAD.encode(signature.to_bytes())))
     }
 }
 
-impl Verifier {
+impl TokenVerifier {
     /// Verifies a token's signature and validity at `now`, and returns its bearer. This does not check whether the
     /// token's session has ended: see `Accounts::authenticate`.
     pub fn check(&self, token: &str, now: UnixMillis) -> Result<Caller> {
@@ -157,7 +164,7 @@ impl Verifier {
     }
 
     /// Checks a token, and returns its bearer and its scope.
-    pub(crate) fn check_scoped(&self, token: &str, now: UnixMillis) -> Result<(Caller, Scope)> {
+    pub(crate) fn check_scoped(&self, token: &str, now: UnixMillis) -> Result<(Caller, TokenScope)> {
         if token.len() > MAX_TOKEN_BYTES {
             return Err(NodeError::new(Code::TokenMalformed));
         }
@@ -170,12 +177,12 @@ impl Verifier {
         let verified = self.key.verify_strict(message.as_bytes(), &signature);
         verified.map_err(|_| NodeError::new(Code::TokenSignature))?;
         // Parse the claims only after the signature has been verified.
-        let Payload { claims, scope } = parse(claims)?;
+        let TokenPayload { claims, scope } = parse(claims)?;
         Ok((self.check_claims(claims, now.0 / 1_000)?, scope))
     }
 
     fn check_header(&self, text: &str) -> Result {
-        let header: Header = parse(text)?;
+        let header: TokenHeader = parse(text)?;
         let is_typ = header.typ.as_deref().is_none_or(|typ| typ.eq_ignore_ascii_case("JWT"));
         if header.alg != ALGORITHM || !is_typ {
             return Err(NodeError::new(Code::TokenAlgorithm));
@@ -194,7 +201,7 @@ impl Verifier {
             return Err(NodeError::new(Code::TokenExpired));
         }
         let starts = claims.nbf.unwrap_or(0).max(claims.iat);
-        if starts > now.saturating_add(CLOCK_TOLERANCE) {
+        if starts > now.saturating_add(CLOCK_TOLERANCE_S) {
             return Err(NodeError::new(Code::TokenEarly));
         }
         if claims.exp.saturating_sub(claims.iat) > MAX_HOURS * 3_600 {
@@ -210,14 +217,14 @@ impl Verifier {
 }
 
 /// Returns the node's token issuer.
-pub fn issuer(node: &Node) -> Result<Issuer> {
+pub fn issuer(node: &Node) -> Result<TokenIssuer> {
     issuer_in(node.folder(), node.genesis())
 }
 
 /// Returns the token issuer for the node in `folder`. The node need not be open.
-pub fn issuer_in(folder: &Folder, genesis: &Genesis) -> Result<Issuer> {
+pub fn issuer_in(folder: &DataFolder, genesis: &Genesis) -> Result<TokenIssuer> {
     let secret = keyring::secret_or_new(folder, TOKEN_KEY)?;
-    Ok(Issuer::new(&secret, keyring::to_hex(&genesis.chain_id().0)))
+    Ok(TokenIssuer::new(&secret, keyring::to_hex(&genesis.chain_id().0)))
 }
 
 /// Extracts the token from an `Authorization` header (RFC 6750 section 2.1).
@@ -257,7 +264,7 @@ const ALGORITHM: &str = "EdDSA";
 const MAX_TOKEN_BYTES: usize = 4_096;
 
 /// Allowed skew of the issuer's clock, in seconds.
-const CLOCK_TOLERANCE: u64 = 30;
+const CLOCK_TOLERANCE_S: u64 = 30;
 
 #[cfg(test)]
 mod tests;

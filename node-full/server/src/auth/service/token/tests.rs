@@ -8,13 +8,13 @@ use serde_json::{Value, json};
 const NOW: UnixMillis = UnixMillis(1_800_000_000_000);
 const NOW_S: u64 = 1_800_000_000;
 
-fn issuer() -> Issuer {
-    Issuer::new(&[7; 32], "chain")
+fn issuer() -> TokenIssuer {
+    TokenIssuer::new(&[7; 32], "chain")
 }
 
 fn caller() -> Caller {
-    let staff = vec![Staff::Pharmacist, Staff::GoodsIn];
-    Caller { subject: "p1".into(), member: MemberId(4), staff, purpose: Some(Purpose::Treat) }
+    let staff = vec![StaffRole::Pharmacist, StaffRole::GoodsIn];
+    Caller { subject: "p1".into(), member: MemberId(4), staff, purpose: Some(PurposeOfUse::Treat) }
 }
 
 fn claims() -> Claims {
@@ -26,7 +26,7 @@ fn claims() -> Claims {
         iss: "chain".into(),
         sub: "p1".into(),
         mp_member: 4,
-        mp_roles: vec![Staff::Nurse],
+        mp_roles: vec![StaffRole::Nurse],
         mp_purpose: None,
     }
 }
@@ -94,7 +94,7 @@ fn a_token_without_a_signature_or_with_an_hmac_by_the_public_key_is_refused() {
     assert_eq!(code(message), "token.malformed");
     let forged = URL_SAFE_NO_PAD.encode([0; 64]);
     assert_eq!(code(&format!("{message}.{forged}")), "token.signature");
-    let other = Issuer::new(&[8; 32], "chain").sign(&claims()).expect("signed");
+    let other = TokenIssuer::new(&[8; 32], "chain").sign(&claims()).expect("signed");
     assert_eq!(code(&other), "token.key");
     let header = json!({"alg": "HS256", "kid": issuer().verifier().kid});
     let by_key = format!("{}.{}.{}", part(&header).expect("JSON"), part(&claims()).expect("JSON"), forged);

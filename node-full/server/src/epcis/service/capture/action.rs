@@ -11,23 +11,24 @@ use medproof_core::{
     identity::{MemberId, Sscc},
     leaf::Parent,
 };
-use medproof_epcis::mapping::{self, Intent, IntentDetail, Kind, Reason};
+use medproof_epcis::mapping::{self, IntentDetail, LedgerEventKind, LedgerIntent, Reason};
 use medproof_ledger::{
-    index::Index,
-    items::{self, Subject, unit_item},
+    index::LedgerIndex,
+    items::{self, ItemReference, unit_item},
 };
 use medproof_rules::{
     Rule,
     body::{
-        Act, Aggregate, Capacity, Country, Disaggregate, Dissolve, HoldReason, Items, LotHold, LotRelease,
-        LotRestriction, PackRegister, Portion, Reading, RecallDepth, Severity, Site, Temperature, TradeId, TradeStep,
+        Act, Aggregate, Capacity, CountryCode, Disaggregate, DispensedPortion, Dissolve, EventItems, HoldReason,
+        LotHold, LotRelease, LotRestriction, PackRegister, Reading, RecallDepth, Severity, SiteId, TemperatureSpan,
+        TradeId, TradeStep,
     },
 };
 use std::num::NonZeroU16;
 
 /// Builds the action for `intent`, including the salts that prove custody of its items.
-pub(super) fn act(index: &Index<'_>, intent: &Intent, site: Option<u64>) -> Result<Act> {
-    let site = Site(site.unwrap_or(DEFAULT_SITE));
+pub(super) fn act(index: &LedgerIndex<'_>, intent: &LedgerIntent, site: Option<u64>) -> Result<Act> {
+    let site = SiteId(site.unwrap_or(DEFAULT_SITE));
     match &intent.detail {
         IntentDetail::Release { product, lot, expiry } => {
             Ok(Act::LotRelease(LotRelease { product: product.clone(), lot: lot.clone(), expiry: *expiry }))
@@ -38,13 +39,15 @@ pub(super) fn act(index: &Index<'_>, intent: &Intent, site: Option<u64>) -> Resu
             quantity: *quantity,
             serials: serials.clone(),
         })),
-        IntentDetail::Lot { product, lot } if intent.kind == Kind::LotRecall => Ok(Act::LotRecall(LotRestriction {
-            product: product.clone(),
-            lot: lot.clone(),
-            severity: Severity::NotStated,
-            // The event does not specify a recall depth, so use the widest.
-            depth: RecallDepth::Patients,
-        })),
+        IntentDetail::Lot { product, lot } if intent.kind == LedgerEventKind::LotRecall => {
+            Ok(Act::LotRecall(LotRestriction {
+                product: product.clone(),
+                lot: lot.clone(),
+                severity: Severity::NotStated,
+                // The event does not specify a recall depth, so use the widest.
+                depth: RecallDepth::Patients,
+            }))
+        }
         IntentDetail::Lot { product, lot } => {
             Ok(Act::LotLift(LotHold { product: product.clone(), lot: lot.clone(), reason: HoldReason::NotStated }))
         }
@@ -66,25 +69,25 @@ pub(super) fn act(index: &Index<'_>, intent: &Intent, site: Option<u64>) -> Resu
     }
 }
 
-fn trade(kind: Kind, step: TradeStep) -> Result<Act> {
+fn trade(kind: LedgerEventKind, step: TradeStep) -> Result<Act> {
     Ok(match kind {
-        Kind::Order => Act::Order(step),
-        Kind::Confirmation => Act::Confirmation(step),
-        Kind::Sale => Act::Sale(step),
-        Kind::DespatchAdvice => Act::DespatchAdvice(step),
-        Kind::Delivery => Act::Delivery(step),
+        LedgerEventKind::Order => Act::Order(step),
+        LedgerEventKind::Confirmation => Act::Confirmation(step),
+        LedgerEventKind::Sale => Act::Sale(step),
+        LedgerEventKind::DespatchAdvice => Act::DespatchAdvice(step),
+        LedgerEventKind::Delivery => Act::Delivery(step),
         _ => return Err(unknown()),
     })
 }
 
-fn with_unit(index: &Index<'_>, intent: &Intent, sscc: Sscc) -> Result<Act> {
+fn with_unit(index: &LedgerIndex<'_>, intent: &LedgerIntent, sscc: Sscc) -> Result<Act> {
     match intent.kind {
-        Kind::Aggregate => {
+        LedgerEventKind::Aggregate => {
             let items = resolve_items(index, intent)?;
             let (unit, unit_salt) = items::unit_to_pack(index, sscc)?;
             Ok(Act::Aggregate(Aggregate { unit, unit_salt, items }))
         }
-        Kind::Disaggregate => {
+        LedgerEventKind::Disaggregate => {
             let (unit, unit_salt) = unit_to_unpack(index, sscc)?;
             Ok(Act::Disaggregate(Disaggregate {
                 unit,
@@ -92,7 +95,7 @@ fn with_unit(index: &Index<'_>, intent: &Intent, sscc: Sscc) -> Result<Act> {
                 items: items::without_salts(resolve_items(index, intent)?),
             }))
         }
-        Kind::Dissolve => {
+        LedgerEventKind::Dissolve => {
             let (unit, salt) = unit_to_unpack(index, sscc)?;
             Ok(Act::Dissolve(Dissolve { unit, salt }))
         }
@@ -100,7 +103,7 @@ fn with_unit(index: &Index<'_>, intent: &Intent, sscc: Sscc) -> Result<Act> {
     }
 }
 
-fn unit_to_unpack(index: &Index<'_>, sscc: Sscc) -> Result<(Parent, medproof_rules::body::EventSalt)> {
+fn unit_to_unpack(index: &LedgerIndex<'_>, sscc: Sscc) -> Result<(Parent, medproof_rules::body::EventSalt)> {
     let item = unit_item(index, Capacity::Holder, sscc)?;
     Ok((item.unit, item.salt.ok_or_else(|| NodeError::new(Rule::UnitAbsent))?))
 }
@@ -108,13 +111,13 @@ fn unit_to_unpack(index: &Index<'_>, sscc: Sscc) -> Result<(Parent, medproof_rul
 /// The parameters of a pack action, taken from an EPCIS event.
 struct EventParams<'a> {
     detail: &'a IntentDetail,
-    site: Site,
+    site: SiteId,
 }
 
 impl ActionParams for EventParams<'_> {
     type Error = NodeError;
 
-    fn site(&self) -> Result<Site> {
+    fn site(&self) -> Result<SiteId> {
         Ok(self.site)
     }
 
@@ -136,9 +139,9 @@ impl ActionParams for EventParams<'_> {
         }
     }
 
-    fn country(&self) -> Result<Country> {
+    fn country(&self) -> Result<CountryCode> {
         let IntentDetail::Country(letters) = self.detail else { return Err(unknown()) };
-        Country::new(*letters).map_err(|_| unknown())
+        CountryCode::new(*letters).map_err(|_| unknown())
     }
 
     fn undone(&self) -> Result<EventKind> {
@@ -150,8 +153,8 @@ impl ActionParams for EventParams<'_> {
     }
 }
 
-fn reading(readings: &[mapping::Reading], items: Items) -> Act {
-    let temperatures = readings.iter().map(|reading| Temperature {
+fn reading(readings: &[mapping::TemperatureReading], items: EventItems) -> Act {
+    let temperatures = readings.iter().map(|reading| TemperatureSpan {
         start: UnixMillis(reading.start_ms),
         end: UnixMillis(reading.end_ms),
         lowest_decicelsius: reading.lowest_decicelsius,
@@ -161,20 +164,20 @@ fn reading(readings: &[mapping::Reading], items: Items) -> Act {
 }
 
 /// Resolves the intent's items. Fails if any of them is not on the ledger.
-fn resolve_items(index: &Index<'_>, intent: &Intent) -> Result<Items> {
-    let capacity = if intent.kind == Kind::ShipCancel { Capacity::Shipper } else { Capacity::Holder };
-    let units = intent.items.units.iter().map(|unit| Subject::Unit(*unit));
-    let packs = intent.items.packs.iter().map(|pack| Subject::Pack(pack.clone()));
+fn resolve_items(index: &LedgerIndex<'_>, intent: &LedgerIntent) -> Result<EventItems> {
+    let capacity = if intent.kind == LedgerEventKind::ShipCancel { Capacity::Shipper } else { Capacity::Holder };
+    let units = intent.items.units.iter().map(|unit| ItemReference::Unit(*unit));
+    let packs = intent.items.packs.iter().map(|pack| ItemReference::Pack(pack.clone()));
     let named = items::resolve(index, capacity, &units.chain(packs).collect::<Vec<_>>())?;
     named.found.into_iter().collect::<Result<Vec<_>>>()?;
     Ok(named.items)
 }
 
-fn portions(items: Items, detail: &IntentDetail) -> Result<Vec<Portion>> {
+fn portions(items: EventItems, detail: &IntentDetail) -> Result<Vec<DispensedPortion>> {
     let IntentDetail::Amounts(amounts) = detail else { return Err(unknown()) };
     let portion = |(item, amount): (medproof_rules::body::PackItem, &u16)| {
         let (Some(salt), Some(amount)) = (item.salt, NonZeroU16::new(*amount)) else { return Err(unknown()) };
-        Ok(Portion { pack: item.pack, salt, amount })
+        Ok(DispensedPortion { pack: item.pack, salt, amount })
     };
     items.packs.into_iter().zip(amounts).map(portion).collect()
 }

@@ -21,9 +21,9 @@ use medproof_core::{
     identity::{Day, MemberId},
     log::{LeafIndex, LogHash, LogProof, TreeSize, verify_inclusion},
 };
-use medproof_ledger::{index::Index, proofs};
-use medproof_rules::body::{Act, Body};
-use medproof_store::View;
+use medproof_ledger::{index::LedgerIndex, proofs};
+use medproof_rules::body::{Act, EventBody};
+use medproof_store::StoreView;
 use serde::{Deserialize, Serialize};
 
 /// An anchoring proof. It contains the event itself, so the member decides who receives it.
@@ -61,9 +61,9 @@ pub struct VerifiedAnchoring {
 impl AnchoringProof {
     /// Builds the proof for `stored`, from `anchor` to the newest header. Returns `None` if the event is not anchored
     /// yet.
-    pub fn build(view: &View, anchor: &Anchor, stored: &CapturedEvent) -> Result<Option<Self>> {
+    pub fn build(view: &StoreView, anchor: &Anchor, stored: &CapturedEvent) -> Result<Option<Self>> {
         let Some(index) = stored.done.anchored else { return Ok(None) };
-        let Some(event) = Index::new(view).event(LeafIndex(index))? else { return Ok(None) };
+        let Some(event) = LedgerIndex::new(view).event(LeafIndex(index))? else { return Ok(None) };
         let update = proofs::update(view, anchor.header().height(), Some(TreeSize(0)))?;
         let Some((size, _)) = update.header.log() else { return Ok(None) };
         let Some(inclusion) = view.inclusion(LeafIndex(index), size)? else { return Ok(None) };
@@ -97,7 +97,7 @@ impl AnchoringProof {
 
 /// Returns true if `event` carries the commitment, either as an attached document or as a stored one.
 fn commits(event: &Event, commitment: &Digest) -> bool {
-    let Ok(body) = Body::decode(event.head().kind, event.body()) else { return false };
+    let Ok(body) = EventBody::decode(event.head().kind, event.body()) else { return false };
     match &body.act {
         Act::DocumentStore(fields) => fields.documents.contains(commitment),
         _ => body.documents.contains(commitment),

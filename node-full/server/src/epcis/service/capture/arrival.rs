@@ -10,30 +10,35 @@
 use super::storage::{list_event_keys, load_event};
 use medproof_basics::{
     error::Result,
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::identity::MemberId;
 
 /// Builds the row that assigns `number` to `event`.
-pub(crate) fn row(member: MemberId, number: u64, event: &[u8]) -> Change {
-    Change { table: ARRIVAL, key: key(member, number), value: Some(event.to_vec()) }
+pub(crate) fn row(member: MemberId, number: u64, event: &[u8]) -> RowChange {
+    RowChange { table: ARRIVAL, key: key(member, number), value: Some(event.to_vec()) }
 }
 
 /// Returns the number for the member's next event.
-pub(crate) fn next_arrival(rows: &dyn Rows, member: MemberId) -> Result<u64> {
+pub(crate) fn next_arrival(rows: &dyn RowStore, member: MemberId) -> Result<u64> {
     let last = rows.last(ARRIVAL, Some(&key(member, u64::MAX)), 1)?.pop();
     let number = last.and_then(|(key, _)| number_in(member, &key));
     Ok(number.map_or(FIRST, |number| FIRST.max(number + 1)))
 }
 
 /// Returns the number and key of up to `limit` of the member's events, starting at `from`.
-pub(crate) fn events_since(rows: &dyn Rows, member: MemberId, from: u64, limit: usize) -> Result<Vec<(u64, Vec<u8>)>> {
+pub(crate) fn events_since(
+    rows: &dyn RowStore,
+    member: MemberId,
+    from: u64,
+    limit: usize,
+) -> Result<Vec<(u64, Vec<u8>)>> {
     let found = rows.from(ARRIVAL, &key(member, from.max(1)), limit)?.into_iter();
     Ok(found.map_while(|(key, event)| Some((number_in(member, &key)?, event))).collect())
 }
 
 /// Numbers the events stored by older versions, in order of record time.
-pub(crate) fn number_legacy_events(rows: &dyn Rows, member: MemberId) -> Result {
+pub(crate) fn number_legacy_events(rows: &dyn RowStore, member: MemberId) -> Result {
     if rows.get(ARRIVAL, &key(member, 0))?.is_some() {
         return Ok(());
     }

@@ -6,32 +6,32 @@
 use super::{request::CaptureRequest, storage};
 use medproof_basics::{
     error::Result,
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 
 /// A run of a job. It counts as a crash until it is finished or dropped.
-pub(super) struct Attempt<'r> {
-    rows: &'r dyn Rows,
+pub(super) struct JobAttempt<'r> {
+    rows: &'r dyn RowStore,
     /// The row that restores the earlier count.
-    restore: Option<Change>,
+    restore: Option<RowChange>,
 }
 
-impl<'r> Attempt<'r> {
+impl<'r> JobAttempt<'r> {
     /// Records one more run of a job that has crashed `crashes` times.
-    pub(super) fn begin(rows: &'r dyn Rows, request: &CaptureRequest, crashes: u8) -> Result<Self> {
+    pub(super) fn begin(rows: &'r dyn RowStore, request: &CaptureRequest, crashes: u8) -> Result<Self> {
         rows.put(vec![storage::crashes_row(request, crashes.saturating_add(1))])?;
         Ok(Self { rows, restore: Some(storage::crashes_row(request, crashes)) })
     }
 
     /// Writes the rows that end the job, which include removing its count.
-    pub(super) fn finish(mut self, changes: Vec<Change>) -> Result {
+    pub(super) fn finish(mut self, changes: Vec<RowChange>) -> Result {
         self.rows.put(changes)?;
         self.restore = None;
         Ok(())
     }
 }
 
-impl Drop for Attempt<'_> {
+impl Drop for JobAttempt<'_> {
     fn drop(&mut self) {
         let Some(restore) = self.restore.take().filter(|_| !std::thread::panicking()) else { return };
         if let Err(error) = self.rows.put(vec![restore]) {

@@ -4,7 +4,7 @@
 //! reuse the ID of the event they correct.
 
 use super::storage::{list_event_keys, possible_keys};
-use medproof_basics::{error::Result, rows::Rows};
+use medproof_basics::{error::Result, rows::RowStore};
 use medproof_core::identity::MemberId;
 use medproof_epcis::{
     document::{Document, ReceivedEvent},
@@ -15,7 +15,7 @@ use std::collections::HashMap;
 
 /// Returns the events of `document` whose ID belongs to a different event, either in the document or in the store.
 pub(super) fn conflicts<'d>(
-    rows: &dyn Rows,
+    rows: &dyn RowStore,
     member: MemberId,
     document: &'d Document<'d>,
 ) -> Result<Vec<&'d ReceivedEvent<'d>>> {

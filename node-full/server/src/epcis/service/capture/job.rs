@@ -1,7 +1,7 @@
 //! Capture jobs and the outcome of each event.
 
 use medproof_basics::error::NodeError;
-use medproof_epcis::mapping::{Kind, StoredOnly};
+use medproof_epcis::mapping::{LedgerEventKind, StoredOnlyExplanation};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -22,7 +22,7 @@ pub struct EventOutcome {
 
 /// A capture job.
 #[derive(Clone, Debug, Default)]
-pub struct Job {
+pub struct CaptureJob {
     /// The job ID.
     pub id: String,
     /// Whether the job is still running.
@@ -43,7 +43,7 @@ pub struct Job {
     pub refused: Option<NodeError>,
 }
 
-impl Job {
+impl CaptureJob {
     /// Serializes the job in the standard's format, with two extensions: `events` and, if present, `header`.
     pub fn to_json(&self) -> Value {
         let mut job = json!({
@@ -101,9 +101,9 @@ impl EventOutcome {
         self.anchored.get_or_insert(index);
     }
 
-    pub(super) fn set_reason(&mut self, why: &StoredOnly) {
+    pub(super) fn set_reason(&mut self, why: &StoredOnlyExplanation) {
         self.reason = Some(why.reason.code().into());
         self.identifier.clone_from(&why.identifier);
-        self.take_back = why.take_back.map(Kind::number);
+        self.take_back = why.take_back.map(LedgerEventKind::number);
     }
 }

@@ -8,33 +8,33 @@ use medproof_basics::{
     clock,
     code::Code,
     error::{NodeError, Result},
-    rows::Change,
+    rows::RowChange,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_epcis::{
-    context::Context,
+    context::JsonLdContext,
     document::Document,
-    query::{Query, RecordedEvent},
-    time::Moment,
+    query::{EventQuery, RecordedEvent},
+    time::UnixMicros,
 };
 use std::sync::Arc;
 
 impl CapturedEvent {
     /// Returns the event's JSON-LD context.
-    pub(crate) fn context(&self) -> Result<Arc<Context>> {
-        Context::from_json(&self.context).map(Arc::new).map_err(|_| corrupt_event())
+    pub(crate) fn context(&self) -> Result<Arc<JsonLdContext>> {
+        JsonLdContext::from_json(&self.context).map(Arc::new).map_err(|_| corrupt_event())
     }
 
     /// Returns true if the event matches `query`.
-    pub(crate) fn matches(&self, context: &Arc<Context>, query: &Query) -> Result<bool> {
+    pub(crate) fn matches(&self, context: &Arc<JsonLdContext>, query: &EventQuery) -> Result<bool> {
         let event = Document::read_event(&self.bytes, context, &limits()).map_err(|_| corrupt_event())?;
         let micros = i64::try_from(self.record_ms).unwrap_or(i64::MAX).saturating_mul(1_000);
-        let record_time = Moment::from_unix_micros(micros);
+        let record_time = UnixMicros::from_unix_micros(micros);
         Ok(query.matches(&RecordedEvent { event: &event, event_id: &self.id, record_time }))
     }
 
     /// Returns the rows that store the event under `key` and index it.
-    pub(crate) fn rows(&self, member: MemberId, key: &[u8]) -> Result<Vec<Change>> {
+    pub(crate) fn rows(&self, member: MemberId, key: &[u8]) -> Result<Vec<RowChange>> {
         let context = self.context()?;
         let event = Document::read_event(&self.bytes, &context, &limits()).map_err(|_| corrupt_event())?;
         storage::rows(member, key.try_into().map_err(|_| corrupt_event())?, &event, &self.id, self)

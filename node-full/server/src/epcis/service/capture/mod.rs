@@ -28,32 +28,32 @@ mod storage;
 
 pub use anchored::{AnchoringProof, VerifiedAnchoring};
 pub(crate) use arrival::{events_since, next_arrival, number_legacy_events, row as arrival_row};
-pub use job::{EventOutcome, Job};
+pub use job::{CaptureJob, EventOutcome};
 pub(crate) use matching::corrupt_event;
 pub use request::CaptureRequest;
 pub(crate) use storage::owners;
 pub use storage::{CapturedEvent, event_key, job as find_job, list_event_keys, load_event};
 
 use crate::{access::Caller, api::problem::Problem};
-use attempt::{Attempt, MAX_CRASHES};
+use attempt::{JobAttempt, MAX_CRASHES};
 use medproof_basics::{
     clock,
     code::Code,
     error::{NodeError, Result},
     keyring,
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::{hash::Digest, identity::MemberId, log::LeafIndex};
 use medproof_epcis::{
-    document::{Document, Limits, ReceivedEvent},
+    document::{Document, ParseLimits, ReceivedEvent},
     error::DocumentError as EventFault,
 };
 use medproof_ledger::{
-    index::Index,
+    index::LedgerIndex,
     node::Node,
-    pool::{Bundle, Outcome},
+    pool::{BundleOutcome, EventBundle},
 };
-use plan::{Plan, Prepared};
+use plan::{CapturePlan, PreparedEvent};
 use serde_json::{Value, json};
 use std::{
     collections::HashMap,
@@ -63,17 +63,17 @@ use std::{
 use tokio::{sync::Mutex as AsyncMutex, task::block_in_place};
 
 /// The capture service. It processes each member's documents one at a time.
-pub struct Captures {
+pub struct CaptureService {
     node: Arc<Node>,
-    rows: Arc<dyn Rows>,
+    rows: Arc<dyn RowStore>,
     member_locks: Mutex<HashMap<MemberId, Arc<AsyncMutex<()>>>>,
     /// Jobs that were running at a crash are retried one at a time, so that a second crash counts against only one.
     retry_lock: AsyncMutex<()>,
 }
 
-impl Captures {
+impl CaptureService {
     /// Creates the service for `node`, with storage in `rows`.
-    pub fn new(node: Arc<Node>, rows: Arc<dyn Rows>) -> Self {
+    pub fn new(node: Arc<Node>, rows: Arc<dyn RowStore>) -> Self {
         Self { node, rows, member_locks: Mutex::default(), retry_lock: AsyncMutex::new(()) }
     }
 
@@ -148,13 +148,13 @@ impl Captures {
     }
 
     /// Processes the document and saves the job.
-    pub async fn run(&self, request: CaptureRequest, bytes: &[u8]) -> Result<Job> {
+    pub async fn run(&self, request: CaptureRequest, bytes: &[u8]) -> Result<CaptureJob> {
         let lock = self.member_lock(request.member());
         let _guard = lock.lock().await;
         self.run_locked(request, bytes).await
     }
 
-    async fn run_locked(&self, request: CaptureRequest, bytes: &[u8]) -> Result<Job> {
+    async fn run_locked(&self, request: CaptureRequest, bytes: &[u8]) -> Result<CaptureJob> {
         let mut job = request.initial_job();
         let crashes = storage::crashes(&*self.rows, &request)?;
         if crashes >= MAX_CRASHES {
@@ -162,7 +162,7 @@ impl Captures {
             return self.abandon(&request, bytes, job);
         }
         let _retry_guard = if crashes > 0 { Some(self.retry_lock.lock().await) } else { None };
-        let attempt = Attempt::begin(&*self.rows, &request, crashes)?;
+        let attempt = JobAttempt::begin(&*self.rows, &request, crashes)?;
         let document = match block_in_place(|| Self::check(bytes, request.proceed)) {
             Ok(document) => document,
             // An earlier version, with other limits, accepted the document.
@@ -193,7 +193,7 @@ impl Captures {
     }
 
     /// Ends a job that cannot be run, and preserves its document.
-    fn abandon(&self, request: &CaptureRequest, bytes: &[u8], mut job: Job) -> Result<Job> {
+    fn abandon(&self, request: &CaptureRequest, bytes: &[u8], mut job: CaptureJob) -> Result<CaptureJob> {
         let code = job.refused.as_ref().map(|error| error.code().as_str());
         tracing::error!(job = job.id, code, "a capture job was set aside");
         let mut rows = self.end(request, &mut job);
@@ -203,7 +203,7 @@ impl Captures {
     }
 
     /// Marks `job` as ended, and returns the rows that record this.
-    fn end(&self, request: &CaptureRequest, job: &mut Job) -> Vec<Change> {
+    fn end(&self, request: &CaptureRequest, job: &mut CaptureJob) -> Vec<RowChange> {
         job.is_running = false;
         job.finished = Some(self.now_text());
         let mut rows = storage::delete_request(request);
@@ -216,9 +216,9 @@ impl Captures {
         &self,
         document: &'d Document<'d>,
         request: &CaptureRequest,
-        job: &mut Job,
-    ) -> Result<Vec<Prepared<'d>>> {
-        let mut prepared = Prepared::all(document, request);
+        job: &mut CaptureJob,
+    ) -> Result<Vec<PreparedEvent<'d>>> {
+        let mut prepared = PreparedEvent::all(document, request);
         for conflict in self.conflicting_events(request.member(), document)? {
             prepared.retain(|event| request.proceed && event.pointer != conflict.pointer);
             let error = NodeError::new(Code::RequestEventId);
@@ -228,7 +228,12 @@ impl Captures {
     }
 
     /// Plans, submits and stores the document in block-sized parts. Usually there is only one.
-    async fn process_parts(&self, request: &CaptureRequest, prepared: &[Prepared<'_>], job: &mut Job) -> Result {
+    async fn process_parts(
+        &self,
+        request: &CaptureRequest,
+        prepared: &[PreparedEvent<'_>],
+        job: &mut CaptureJob,
+    ) -> Result {
         let mut from = 0;
         if let Some((plan, bundle)) = storage::plan(&*self.rows, request)? {
             // Resend the same bytes, because other validators may already have them.
@@ -258,7 +263,12 @@ impl Captures {
     }
 
     /// Plans the events starting at `from`. Saves the plan and its signed events before returning.
-    fn plan(&self, request: &CaptureRequest, prepared: &[Prepared<'_>], from: usize) -> Result<(Plan, Bundle)> {
+    fn plan(
+        &self,
+        request: &CaptureRequest,
+        prepared: &[PreparedEvent<'_>],
+        from: usize,
+    ) -> Result<(CapturePlan, EventBundle)> {
         let (plan, bundle) = plan::build(&self.node, &*self.rows, request, prepared, from)?;
         if !bundle.events().is_empty() && plan.refused.is_none() {
             self.rows.put(vec![storage::plan_row(request, &plan, &bundle)?])?;
@@ -268,16 +278,16 @@ impl Captures {
 
     /// Submits signed events and returns their log indexes. Returns `None` after a conflict, or if this node was too
     /// slow and `may_be_slow` is set. In that case other validators may still accept them.
-    async fn send(&self, bundle: Bundle, may_be_slow: bool) -> Result<Option<Vec<LeafIndex>>> {
+    async fn send(&self, bundle: EventBundle, may_be_slow: bool) -> Result<Option<Vec<LeafIndex>>> {
         if let Some(receipts) = self.sent_before(&bundle)? {
             return Ok(Some(receipts));
         }
         loop {
             match self.node.submit_bundle(bundle.clone()).await {
-                Ok(Outcome::Accepted(receipts)) => {
+                Ok(BundleOutcome::Accepted(receipts)) => {
                     return Ok(Some(receipts.iter().map(|receipt| receipt.index).collect()));
                 }
-                Ok(Outcome::Refused(_, error)) => match self.sent_before(&bundle)? {
+                Ok(BundleOutcome::Refused(_, error)) => match self.sent_before(&bundle)? {
                     None if error.code() == Code::NodeCaptureBlock && !may_be_slow => return Err(error),
                     sent => return Ok(sent),
                 },
@@ -288,9 +298,9 @@ impl Captures {
     }
 
     /// Returns the log indexes of the events if all of them are on the ledger.
-    fn sent_before(&self, bundle: &Bundle) -> Result<Option<Vec<LeafIndex>>> {
+    fn sent_before(&self, bundle: &EventBundle) -> Result<Option<Vec<LeafIndex>>> {
         let view = self.node.view();
-        let index = Index::new(&view);
+        let index = LedgerIndex::new(&view);
         bundle.events().iter().map(|event| index.event_index(&event.head().id())).collect()
     }
 
@@ -298,10 +308,10 @@ impl Captures {
     fn store_part(
         &self,
         request: &CaptureRequest,
-        prepared: &[Prepared<'_>],
-        plan: Plan,
+        prepared: &[PreparedEvent<'_>],
+        plan: CapturePlan,
         receipts: &[LeafIndex],
-        job: &mut Job,
+        job: &mut CaptureJob,
     ) -> Result {
         let now = self.node.clock().now();
         let (mut changes, mut arrival) = (Vec::new(), next_arrival(&*self.rows, request.member())?);
@@ -339,8 +349,8 @@ fn header(document: &Document<'_>) -> Option<Value> {
 }
 
 /// Returns the parser limits.
-pub fn limits() -> Limits {
-    Limits::default()
+pub fn limits() -> ParseLimits {
+    ParseLimits::default()
 }
 
 /// Formats a document error for problem responses and jobs.

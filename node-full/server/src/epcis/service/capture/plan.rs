@@ -13,24 +13,24 @@ use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     keyring,
-    rows::Rows,
+    rows::RowStore,
 };
 use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId, log::LeafIndex};
 use medproof_epcis::{
     document::Document,
     event::Event,
-    mapping::{self, Intent},
+    mapping::{self, LedgerIntent},
 };
 use medproof_ledger::{
-    chain::{MAX_BLOCK_LEAVES, ViewState, is_alone},
-    draft::Draft,
+    chain::{MAX_BLOCK_LEAVES, ViewState, has_single_validator},
+    draft::DraftBundle,
     genesis_file::Role,
-    index::Index,
+    index::LedgerIndex,
     node::Node,
-    pool::Bundle,
+    pool::EventBundle,
 };
-use medproof_rules::body::{self, Act, Body, DocumentStore};
-use medproof_store::View;
+use medproof_rules::body::{self, Act, DocumentStore, EventBody};
+use medproof_store::StoreView;
 use serde::{Deserialize, Serialize};
 use std::{
     collections::HashSet,
@@ -38,7 +38,7 @@ use std::{
 };
 
 /// A valid, deduplicated event of a document.
-pub(super) struct Prepared<'d> {
+pub(super) struct PreparedEvent<'d> {
     pub(super) pointer: &'d str,
     pub(super) event: &'d Event<'d>,
     pub(super) key: [u8; 32],
@@ -49,9 +49,9 @@ pub(super) struct Prepared<'d> {
 
 /// The outcomes that part of a document will have once its bundle is accepted.
 #[derive(Debug, Default, Deserialize, Serialize)]
-pub(super) struct Plan {
+pub(super) struct CapturePlan {
     /// The events.
-    pub(super) events: Vec<Planned>,
+    pub(super) events: Vec<PlannedEvent>,
     /// The index at which the next part of the document starts.
     pub(super) end: usize,
     /// The pointer to the event that rejects the whole document, and the error.
@@ -61,7 +61,7 @@ pub(super) struct Plan {
 
 /// The planned outcome of one event.
 #[derive(Debug, Deserialize, Serialize)]
-pub(super) struct Planned {
+pub(super) struct PlannedEvent {
     /// The index among the prepared events.
     pub(super) place: usize,
     /// The ID under which the event is already stored, if any.
@@ -78,12 +78,12 @@ pub(super) struct Planned {
 /// The state used while building a plan.
 struct Planner<'a> {
     node: &'a Node,
-    view: &'a View,
-    draft: Draft<'a>,
+    view: &'a StoreView,
+    draft: DraftBundle<'a>,
     request: &'a CaptureRequest,
     caller: Caller,
     roles: Vec<Role>,
-    plan: Plan,
+    plan: CapturePlan,
     /// Commitments that no action carries, each with its event's index in the plan.
     unanchored: Vec<(Digest, usize)>,
 }
@@ -96,7 +96,7 @@ enum PlanError {
     Refused(NodeError),
 }
 
-impl<'d> Prepared<'d> {
+impl<'d> PreparedEvent<'d> {
     /// Returns the valid events of a document, keeping the first of any duplicates.
     pub(super) fn all(document: &'d Document<'d>, request: &CaptureRequest) -> Vec<Self> {
         let mut seen = HashSet::with_capacity(document.events.len());
@@ -131,7 +131,7 @@ impl<'d> Prepared<'d> {
     }
 }
 
-impl Planned {
+impl PlannedEvent {
     /// Returns the event's outcome, given the log indexes of the bundle's events.
     pub(super) fn into_outcome(self, receipts: &[LeafIndex]) -> EventOutcome {
         let mut done = self.done;
@@ -149,23 +149,23 @@ impl Planned {
 /// Plans as many events as fit into one block, starting at `from`.
 pub(super) fn build(
     node: &Node,
-    rows: &dyn Rows,
+    rows: &dyn RowStore,
     request: &CaptureRequest,
-    prepared: &[Prepared<'_>],
+    prepared: &[PreparedEvent<'_>],
     from: usize,
-) -> Result<(Plan, Bundle)> {
+) -> Result<(CapturePlan, EventBundle)> {
     let view = node.view();
     let state = ViewState(&view);
     let member = request.member();
-    let draft = Draft::new(node, &view, &state, member)?;
+    let draft = DraftBundle::new(node, &view, &state, member)?;
     let (caller, roles) = (request.caller(), node.roles(member)?);
-    let plan = Plan { end: from, ..Plan::default() };
+    let plan = CapturePlan { end: from, ..CapturePlan::default() };
     let start = Instant::now();
     let mut planner = Planner { node, view: &view, draft, request, caller, roles, plan, unanchored: Vec::new() };
     for (place, event) in prepared.iter().enumerate().skip(from) {
         if let Some(stored) = find_stored(rows, member, event)? {
             planner.add_stored(place, stored);
-        } else if !planner.has_room(event) || (!planner.plan.is_all_known() && planner.is_too_long(start)?) {
+        } else if !planner.has_room(event) || (!planner.plan.is_all_known() && planner.exceeds_work_limit(start)?) {
             if !request.proceed {
                 planner.plan.refused = Some((String::new(), NodeError::new(Code::NodeCaptureBlock)));
             }
@@ -183,7 +183,7 @@ pub(super) fn build(
 }
 
 /// Looks up the event in the store.
-fn find_stored(rows: &dyn Rows, member: MemberId, event: &Prepared<'_>) -> Result<Option<CapturedEvent>> {
+fn find_stored(rows: &dyn RowStore, member: MemberId, event: &PreparedEvent<'_>) -> Result<Option<CapturedEvent>> {
     match (storage::load_event(rows, member, &event.key)?, storage::legacy_key(event.event)) {
         (None, Some(earlier)) => storage::load_event(rows, member, &earlier),
         (stored, _) => Ok(stored),
@@ -194,11 +194,11 @@ impl Planner<'_> {
     /// Adds an event that is already stored.
     fn add_stored(&mut self, place: usize, stored: CapturedEvent) {
         let known_as = Some(stored.id);
-        self.plan.events.push(Planned { place, known_as, done: stored.done, actions: Vec::new(), carrier: None });
+        self.plan.events.push(PlannedEvent { place, known_as, done: stored.done, actions: Vec::new(), carrier: None });
     }
 
     /// Returns true if the event still fits into the block. The first new event always fits.
-    fn has_room(&self, event: &Prepared<'_>) -> bool {
+    fn has_room(&self, event: &PreparedEvent<'_>) -> bool {
         let len_bytes =
             2 * event.bytes.len() + ACTION_OVERHEAD_BYTES + (self.unanchored.len() + 1) * size_of::<Digest>();
         self.plan.is_all_known() || self.draft.has_room(MAX_ACTIONS, len_bytes)
@@ -206,14 +206,15 @@ impl Planner<'_> {
 
     /// Returns true if a larger block would take other validators too long. Planning does the same work as executing
     /// the block, which must also hash its leaves.
-    fn is_too_long(&self, start: Instant) -> Result<bool> {
-        Ok((self.draft.touched() > MAX_BLOCK_LEAVES || start.elapsed() > MAX_PLAN_TIME) && !is_alone(self.view)?)
+    fn exceeds_work_limit(&self, start: Instant) -> Result<bool> {
+        Ok((self.draft.touched() > MAX_BLOCK_LEAVES || start.elapsed() > MAX_PLAN_TIME)
+            && !has_single_validator(self.view)?)
     }
 
     /// Plans one event.
-    fn add_event(&mut self, place: usize, event: &Prepared<'_>) -> Result {
+    fn add_event(&mut self, place: usize, event: &PreparedEvent<'_>) -> Result {
         let mut planned =
-            Planned { place, known_as: None, done: EventOutcome::default(), actions: Vec::new(), carrier: None };
+            PlannedEvent { place, known_as: None, done: EventOutcome::default(), actions: Vec::new(), carrier: None };
         match self.sign_actions(event, &mut planned) {
             Ok(()) => {}
             Err(PlanError::Internal(error)) => return Err(error),
@@ -233,7 +234,11 @@ impl Planner<'_> {
     }
 
     /// Signs the event's actions in order. If one is rejected, the earlier ones remain.
-    fn sign_actions(&mut self, event: &Prepared<'_>, planned: &mut Planned) -> std::result::Result<(), PlanError> {
+    fn sign_actions(
+        &mut self,
+        event: &PreparedEvent<'_>,
+        planned: &mut PlannedEvent,
+    ) -> std::result::Result<(), PlanError> {
         let sent = self.sent_before(event).map_err(PlanError::Internal)?;
         if !sent.kinds.is_empty() {
             planned.done = sent;
@@ -252,20 +257,20 @@ impl Planner<'_> {
     }
 
     /// Derives the request ID for the event's action with this number.
-    fn request_id(&self, event: &Prepared<'_>, number: u16) -> Digest {
+    fn request_id(&self, event: &PreparedEvent<'_>, number: u16) -> Digest {
         body::idempotency(self.request.member(), &event.key, &number.to_be_bytes())
     }
 
     /// Returns the actions that the ledger already has for this event, sent by another of the member's nodes or by this
     /// one before it lost its data. Mapping the event again on the newer state could give different actions.
-    fn sent_before(&self, event: &Prepared<'_>) -> Result<EventOutcome> {
-        let (index, mut done) = (Index::new(self.view), EventOutcome::default());
+    fn sent_before(&self, event: &PreparedEvent<'_>) -> Result<EventOutcome> {
+        let (index, mut done) = (LedgerIndex::new(self.view), EventOutcome::default());
         for number in 0.. {
             let Some(place) = index.find_by_request(self.request.member(), &self.request_id(event, number))? else {
                 break;
             };
             let found = index.event(place)?.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", "events"))?;
-            let body = Body::decode(found.head().kind, found.body());
+            let body = EventBody::decode(found.head().kind, found.body());
             done.kinds.push((found.head().kind.0, place.0));
             // Only the node that made a commitment can open it.
             if body.is_ok_and(|body| body.documents.contains(&event.commitment())) {
@@ -277,16 +282,16 @@ impl Planner<'_> {
 
     fn sign_action(
         &mut self,
-        event: &Prepared<'_>,
-        intent: &Intent,
+        event: &PreparedEvent<'_>,
+        intent: &LedgerIntent,
         site: Option<u64>,
         call: Digest,
     ) -> std::result::Result<usize, PlanError> {
         permission::check(intent.kind, &self.caller, &self.roles).map_err(PlanError::Refused)?;
         let act = action::act(&self.draft.index(), intent, site)?;
-        let body = Body::new(call, act).with_documents(vec![event.commitment()]);
+        let body = EventBody::new(call, act).with_documents(vec![event.commitment()]);
         let capacity = body.act.items().map(|items| items.capacity);
-        let role = role::allowed(self.node, &self.caller, body.kind(), capacity)?;
+        let role = role::default_role(self.node, &self.caller, body.kind(), capacity)?;
         Ok(self.draft.add(role, &body)?)
     }
 
@@ -297,8 +302,8 @@ impl Planner<'_> {
         }
         let mut documents: Vec<Digest> = self.unanchored.iter().map(|(commitment, _)| *commitment).collect();
         documents.sort_unstable();
-        let body = Body::new(Digest::ZERO, Act::DocumentStore(DocumentStore { documents }));
-        let role = role::allowed(self.node, &self.caller, body.kind(), None)?;
+        let body = EventBody::new(Digest::ZERO, Act::DocumentStore(DocumentStore { documents }));
+        let role = role::default_role(self.node, &self.caller, body.kind(), None)?;
         let carrier = self.draft.add(role, &body)?;
         for (_, place) in &self.unanchored {
             if let Some(planned) = self.plan.events.get_mut(*place) {
@@ -309,7 +314,7 @@ impl Planner<'_> {
     }
 }
 
-impl Plan {
+impl CapturePlan {
     /// Returns true if the plan has no new events yet.
     fn is_all_known(&self) -> bool {
         self.events.iter().all(|planned| planned.known_as.is_some())

@@ -5,18 +5,18 @@ use medproof_core::{
     identity::{Lot, MemberId, PackId, ProductCode, Sscc},
     leaf::{Leaf, Parent, State, StateCode, UnitPlace},
 };
-use medproof_epcis::mapping::{LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, Place, Registry};
+use medproof_epcis::mapping::{LedgerLookup, LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, PartyOrLocation};
 use medproof_ledger::{
     genesis_file::Role,
     index::{
-        Index, Standing, Whereabouts,
-        project::{pack_standing, unit_standing},
+        HolderAndLocation, LedgerIndex, StockStatus,
+        project::{pack_stock_status, unit_stock_status},
     },
 };
 
-/// A [`Registry`] backed by the index at one height.
+/// A [`LedgerLookup`] backed by the index at one height.
 pub(super) struct LedgerRegistry<'a> {
-    pub(super) index: Index<'a>,
+    pub(super) index: LedgerIndex<'a>,
     pub(super) sender: MemberId,
     pub(super) roles: &'a [Role],
 }
@@ -36,12 +36,12 @@ impl LedgerRegistry<'_> {
     }
 
     /// Returns true if the sender holds the item. Items in transit must be received first.
-    fn holds(&self, whereabouts: &Whereabouts, standing: Standing) -> bool {
-        whereabouts.member == self.sender && standing != Standing::InTransit
+    fn holds(&self, whereabouts: &HolderAndLocation, status: StockStatus) -> bool {
+        whereabouts.member == self.sender && status != StockStatus::InTransit
     }
 }
 
-impl Registry for LedgerRegistry<'_> {
+impl LedgerLookup for LedgerRegistry<'_> {
     type Error = NodeError;
 
     fn sender(&self) -> MemberId {
@@ -61,7 +61,7 @@ impl Registry for LedgerRegistry<'_> {
         Ok(Some(LedgerPack {
             lot: lot.lot,
             expiry: lot.expiry,
-            is_held: self.holds(&whereabouts, pack_standing(&leaf)),
+            is_held: self.holds(&whereabouts, pack_stock_status(&leaf)),
             is_quarantined: leaf.state == StateCode::from(State::Quarantined),
             topmost: self.topmost(whereabouts.inside)?,
             pack,
@@ -74,7 +74,7 @@ impl Registry for LedgerRegistry<'_> {
         let Some(Leaf::Unit(leaf)) = self.index.leaf(&path)? else { return Ok(None) };
         let whereabouts = self.index.unit_whereabouts(&path, &leaf)?;
         Ok(Some(LedgerUnit {
-            is_held: self.holds(&whereabouts, unit_standing(&leaf)),
+            is_held: self.holds(&whereabouts, unit_stock_status(&leaf)),
             is_quarantined: leaf.state == StateCode::from(State::Quarantined),
             topmost: self.topmost(whereabouts.inside)?,
         }))
@@ -94,7 +94,7 @@ impl Registry for LedgerRegistry<'_> {
     }
 
     /// Finds a member by its GLN on the ledger.
-    fn member(&self, party: &Place) -> Result<Option<MemberId>> {
+    fn member(&self, party: &PartyOrLocation) -> Result<Option<MemberId>> {
         let Some(gln) = party.gln else { return Ok(None) };
         let gln = format!("{gln:013}");
         let members = self.index.members()?;

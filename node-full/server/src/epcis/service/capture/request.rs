@@ -1,7 +1,7 @@
 //! A capture request, with enough data to resume it after a restart.
 
-use super::{job::Job, secret};
-use crate::access::{Caller, Purpose, Staff};
+use super::{job::CaptureJob, secret};
+use crate::access::{Caller, PurposeOfUse, StaffRole};
 use medproof_basics::error::Result;
 use medproof_core::identity::MemberId;
 use serde::{Deserialize, Serialize};
@@ -20,8 +20,8 @@ pub struct CaptureRequest {
     seed: String,
     subject: String,
     member: u32,
-    staff: Vec<Staff>,
-    purpose: Option<Purpose>,
+    staff: Vec<StaffRole>,
+    purpose: Option<PurposeOfUse>,
 }
 
 impl CaptureRequest {
@@ -54,9 +54,15 @@ impl CaptureRequest {
     }
 
     /// Returns the job in its initial state.
-    pub(super) fn initial_job(&self) -> Job {
+    pub(super) fn initial_job(&self) -> CaptureJob {
         let behaviour = if self.proceed { "proceed" } else { "rollback" };
-        Job { id: self.job.clone(), is_running: true, created: self.created.clone(), behaviour, ..Job::default() }
+        CaptureJob {
+            id: self.job.clone(),
+            is_running: true,
+            created: self.created.clone(),
+            behaviour,
+            ..CaptureJob::default()
+        }
     }
 
     /// Derives the salt of an event's commitment. It is stable across restarts and reveals nothing about other events'

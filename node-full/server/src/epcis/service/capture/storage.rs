@@ -11,11 +11,11 @@
 //! | epcis-crashes | member u32 ‖ job | number of unfinished runs, u8; until the job has ended |
 //! | epcis-set-aside | member u32 ‖ job | the request and document of an abandoned job |
 
-use super::{job::EventOutcome, plan::Plan, request::CaptureRequest};
+use super::{job::EventOutcome, plan::CapturePlan, request::CaptureRequest};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::identity::MemberId;
 use medproof_epcis::{
@@ -23,7 +23,7 @@ use medproof_epcis::{
     event_hash::{earlier_event_hash, event_hash},
     query::{IndexField, index_keys},
 };
-use medproof_ledger::{block, pool::Bundle};
+use medproof_ledger::{block, pool::EventBundle};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -84,12 +84,12 @@ pub(super) fn rows(
     event: &Event<'_>,
     id: &str,
     stored: &CapturedEvent,
-) -> Result<Vec<Change>> {
+) -> Result<Vec<RowChange>> {
     let time = stored.event_ms.to_be_bytes();
     let owner = member.0.to_be_bytes();
-    let mark = |table, parts: &[&[u8]]| Change { table, key: parts.concat(), value: Some(Vec::new()) };
+    let mark = |table, parts: &[&[u8]]| RowChange { table, key: parts.concat(), value: Some(Vec::new()) };
     let value = serde_json::to_vec(stored).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?;
-    let row = Change { table: EVENT, key: [&owner[..], key].concat(), value: Some(value) };
+    let row = RowChange { table: EVENT, key: [&owner[..], key].concat(), value: Some(value) };
     let mut rows = vec![row, mark(TIME, &[&owner, &time, key])];
     for (field, text) in index_keys(event, id) {
         rows.push(mark(KEY, &[&owner, &field_hash(field, &text), &time, key]));
@@ -98,7 +98,7 @@ pub(super) fn rows(
 }
 
 /// Loads the event with this key.
-pub fn load_event(rows: &dyn Rows, member: MemberId, key: &[u8]) -> Result<Option<CapturedEvent>> {
+pub fn load_event(rows: &dyn RowStore, member: MemberId, key: &[u8]) -> Result<Option<CapturedEvent>> {
     let value = rows.get(EVENT, &[&member.0.to_be_bytes()[..], key].concat())?;
     let read = |value: Vec<u8>| {
         serde_json::from_slice(&value).map_err(|_| NodeError::new(Code::NodeIndex).with("table", EVENT))
@@ -109,7 +109,7 @@ pub fn load_event(rows: &dyn Rows, member: MemberId, key: &[u8]) -> Result<Optio
 /// Returns the time and key of up to `limit` of the member's events, in ascending order from `from_ms`. If `under` is
 /// given, returns only events with that index key.
 pub fn list_event_keys(
-    rows: &dyn Rows,
+    rows: &dyn RowStore,
     member: MemberId,
     under: Option<(IndexField, &str)>,
     from_ms: u64,
@@ -129,7 +129,7 @@ pub fn list_event_keys(
 }
 
 /// Returns the members that have stored events.
-pub(crate) fn owners(rows: &dyn Rows) -> Result<Vec<MemberId>> {
+pub(crate) fn owners(rows: &dyn RowStore) -> Result<Vec<MemberId>> {
     let (mut owners, mut next) = (Vec::new(), Some(0_u32));
     while let Some(from) = next
         && let Some((key, _)) = rows.from(TIME, &from.to_be_bytes(), 1)?.pop()
@@ -142,18 +142,18 @@ pub(crate) fn owners(rows: &dyn Rows) -> Result<Vec<MemberId>> {
 }
 
 /// Loads the last saved state of a job.
-pub fn job(rows: &dyn Rows, member: MemberId, job: &str) -> Result<Option<Vec<u8>>> {
+pub fn job(rows: &dyn RowStore, member: MemberId, job: &str) -> Result<Option<Vec<u8>>> {
     rows.get(JOB, &job_key(member, job))
 }
 
 /// Builds the row for a job.
-pub(super) fn job_row(member: MemberId, job: &str, value: Vec<u8>) -> Change {
-    Change { table: JOB, key: job_key(member, job), value: Some(value) }
+pub(super) fn job_row(member: MemberId, job: &str, value: Vec<u8>) -> RowChange {
+    RowChange { table: JOB, key: job_key(member, job), value: Some(value) }
 }
 
 /// Builds the row that holds a request and its document until the job ends.
-pub(super) fn request_row(request: &CaptureRequest, bytes: &[u8]) -> Result<Change> {
-    Ok(Change {
+pub(super) fn request_row(request: &CaptureRequest, bytes: &[u8]) -> Result<RowChange> {
+    Ok(RowChange {
         table: REQUEST,
         key: job_key(request.member(), &request.job),
         value: Some(encode_with_header(request, bytes)?),
@@ -161,7 +161,7 @@ pub(super) fn request_row(request: &CaptureRequest, bytes: &[u8]) -> Result<Chan
 }
 
 /// Returns the unfinished requests. Reads one row at a time, because each row includes its document.
-pub(super) fn pending_requests(rows: &dyn Rows) -> Result<Vec<CaptureRequest>> {
+pub(super) fn pending_requests(rows: &dyn RowStore) -> Result<Vec<CaptureRequest>> {
     let (mut orders, mut start) = (Vec::new(), Vec::new());
     while let Some((key, value)) = rows.from(REQUEST, &start, 1)?.pop() {
         orders.push(decode_with_header(REQUEST, &value)?.0);
@@ -172,50 +172,50 @@ pub(super) fn pending_requests(rows: &dyn Rows) -> Result<Vec<CaptureRequest>> {
 }
 
 /// Loads the document of a request.
-pub(super) fn document(rows: &dyn Rows, request: &CaptureRequest) -> Result<Vec<u8>> {
+pub(super) fn document(rows: &dyn RowStore, request: &CaptureRequest) -> Result<Vec<u8>> {
     let value = rows.get(REQUEST, &job_key(request.member(), &request.job))?.ok_or_else(|| corrupt_table(REQUEST))?;
     decode_with_header::<CaptureRequest>(REQUEST, &value).map(|(_, bytes)| bytes)
 }
 
 /// Builds the row that holds a plan and its signed events.
-pub(super) fn plan_row(request: &CaptureRequest, plan: &Plan, bundle: &Bundle) -> Result<Change> {
+pub(super) fn plan_row(request: &CaptureRequest, plan: &CapturePlan, bundle: &EventBundle) -> Result<RowChange> {
     let value = encode_with_header(plan, &block::join(bundle.events()))?;
-    Ok(Change { table: PLAN, key: job_key(request.member(), &request.job), value: Some(value) })
+    Ok(RowChange { table: PLAN, key: job_key(request.member(), &request.job), value: Some(value) })
 }
 
 /// Loads the plan that was in flight when the node stopped.
-pub(super) fn plan(rows: &dyn Rows, request: &CaptureRequest) -> Result<Option<(Plan, Bundle)>> {
+pub(super) fn plan(rows: &dyn RowStore, request: &CaptureRequest) -> Result<Option<(CapturePlan, EventBundle)>> {
     let Some(value) = rows.get(PLAN, &job_key(request.member(), &request.job))? else { return Ok(None) };
     let (plan, events) = decode_with_header(PLAN, &value)?;
     let events = block::split(&events).map_err(|_| corrupt_table(PLAN))?;
-    Ok(Some((plan, Bundle::new(events))))
+    Ok(Some((plan, EventBundle::new(events))))
 }
 
 /// Builds the change that deletes a plan.
-pub(super) fn delete_plan(request: &CaptureRequest) -> Change {
-    Change { table: PLAN, key: job_key(request.member(), &request.job), value: None }
+pub(super) fn delete_plan(request: &CaptureRequest) -> RowChange {
+    RowChange { table: PLAN, key: job_key(request.member(), &request.job), value: None }
 }
 
 /// Builds the changes that delete a request, its plan and its crash count.
-pub(super) fn delete_request(request: &CaptureRequest) -> Vec<Change> {
-    let gone = Change { table: REQUEST, key: job_key(request.member(), &request.job), value: None };
+pub(super) fn delete_request(request: &CaptureRequest) -> Vec<RowChange> {
+    let gone = RowChange { table: REQUEST, key: job_key(request.member(), &request.job), value: None };
     vec![gone, delete_plan(request), crashes_row(request, 0)]
 }
 
 /// Returns how often the node crashed while running the job.
-pub(super) fn crashes(rows: &dyn Rows, request: &CaptureRequest) -> Result<u8> {
+pub(super) fn crashes(rows: &dyn RowStore, request: &CaptureRequest) -> Result<u8> {
     let value = rows.get(CRASHES, &job_key(request.member(), &request.job))?;
     Ok(value.and_then(|value| value.first().copied()).unwrap_or(0))
 }
 
 /// Builds the row that holds the crash count.
-pub(super) fn crashes_row(request: &CaptureRequest, count: u8) -> Change {
-    Change { table: CRASHES, key: job_key(request.member(), &request.job), value: (count > 0).then(|| vec![count]) }
+pub(super) fn crashes_row(request: &CaptureRequest, count: u8) -> RowChange {
+    RowChange { table: CRASHES, key: job_key(request.member(), &request.job), value: (count > 0).then(|| vec![count]) }
 }
 
 /// Builds the row that preserves the document of a job that will not be run again.
-pub(super) fn abandoned_row(request: &CaptureRequest, bytes: &[u8]) -> Result<Change> {
-    Ok(Change { table: ABANDONED, ..request_row(request, bytes)? })
+pub(super) fn abandoned_row(request: &CaptureRequest, bytes: &[u8]) -> Result<RowChange> {
+    Ok(RowChange { table: ABANDONED, ..request_row(request, bytes)? })
 }
 
 fn job_key(member: MemberId, job: &str) -> Vec<u8> {

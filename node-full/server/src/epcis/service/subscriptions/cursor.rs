@@ -6,18 +6,18 @@ use jiff::tz::TimeZone;
 use medproof_basics::{
     clock,
     error::{NodeError, Result},
-    rows::Rows,
+    rows::RowStore,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_epcis::{
-    query::Query,
+    query::EventQuery,
     response::{EpcFormat, StoredEvent, query_document, subscription_document},
 };
 use serde::{Deserialize, Serialize};
 
 /// The trigger for notifying a subscriber.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
-pub enum Trigger {
+pub enum DeliveryTrigger {
     /// As soon as there are new events.
     Stream,
     /// On a schedule.
@@ -27,7 +27,7 @@ pub enum Trigger {
 /// A subscriber's position in the event stream, and the time of its next notification.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 pub struct SubscriptionCursor {
-    when: Trigger,
+    when: DeliveryTrigger,
     #[serde(rename = "tells_nothing_new")]
     report_if_empty: bool,
     /// The next arrival number.
@@ -50,7 +50,7 @@ pub struct SubscribedQuery<'a> {
     /// The query's name.
     pub name: &'a str,
     /// The parsed query.
-    pub query: &'a Query,
+    pub query: &'a EventQuery,
     /// The subscription ID, if the subscription is stored.
     pub subscription: Option<&'a str>,
     /// The identifier format.
@@ -58,7 +58,7 @@ pub struct SubscribedQuery<'a> {
 }
 
 /// The result of one step through the new events.
-pub(super) struct Batch {
+pub(super) struct EventBatch {
     /// The document to send, if there is one.
     pub(super) document: Option<String>,
     /// The IDs of its events.
@@ -73,9 +73,9 @@ impl SubscriptionCursor {
     /// Creates a cursor that starts at `now`, or at `since` if given. Returns `None` if the schedule never fires. With
     /// `report_if_empty`, a scheduled subscriber is also notified when there are no events.
     pub fn begin(
-        rows: &dyn Rows,
+        rows: &dyn RowStore,
         member: MemberId,
-        (when, report_if_empty): (Trigger, bool),
+        (when, report_if_empty): (DeliveryTrigger, bool),
         since: Option<UnixMillis>,
         now: UnixMillis,
     ) -> Result<Option<Self>> {
@@ -94,14 +94,14 @@ impl SubscriptionCursor {
     }
 
     /// Returns the trigger.
-    pub const fn when(&self) -> &Trigger {
+    pub const fn when(&self) -> &DeliveryTrigger {
         &self.when
     }
 
     /// Returns true if a notification is due.
-    pub fn is_due(&self, rows: &dyn Rows, member: MemberId, now: UnixMillis) -> Result<bool> {
+    pub fn is_due(&self, rows: &dyn RowStore, member: MemberId, now: UnixMillis) -> Result<bool> {
         match (&self.when, self.due_ms) {
-            (Trigger::Schedule(_), Some(due_ms)) => Ok(due_ms <= now.0),
+            (DeliveryTrigger::Schedule(_), Some(due_ms)) => Ok(due_ms <= now.0),
             _ => Ok(!events_since(rows, member, self.next, 1)?.is_empty()),
         }
     }
@@ -110,7 +110,7 @@ impl SubscriptionCursor {
     /// fails is sent again next time.
     pub fn deliver<E: From<NodeError>>(
         &mut self,
-        rows: &dyn Rows,
+        rows: &dyn RowStore,
         subscribed: SubscribedQuery<'_>,
         now: UnixMillis,
         mut send: impl FnMut(String) -> std::result::Result<(), E>,
@@ -133,7 +133,7 @@ impl SubscriptionCursor {
     /// Advances by one batch. Returns its document, if any events matched, and true if no more are waiting.
     pub fn step(
         &mut self,
-        rows: &dyn Rows,
+        rows: &dyn RowStore,
         subscribed: SubscribedQuery<'_>,
         now: UnixMillis,
     ) -> Result<(Option<String>, bool)> {
@@ -144,15 +144,15 @@ impl SubscriptionCursor {
     /// Moves past the next batch, which has at most `max_bytes` of events, or a single larger event.
     pub(super) fn next_batch(
         &mut self,
-        rows: &dyn Rows,
+        rows: &dyn RowStore,
         subscribed: SubscribedQuery<'_>,
         now: UnixMillis,
         max_bytes: usize,
-    ) -> Result<Batch> {
+    ) -> Result<EventBatch> {
         let (mut batch, next) = self.read_batch(rows, subscribed, now, max_bytes)?;
         self.next = next;
         self.has_sent |= batch.document.is_some();
-        if batch.is_end && matches!(self.when, Trigger::Schedule(_)) {
+        if batch.is_end && matches!(self.when, DeliveryTrigger::Schedule(_)) {
             if !self.has_sent && self.report_if_empty {
                 batch.document = Some(build_document(&[], subscribed, now)?);
             }
@@ -165,11 +165,11 @@ impl SubscriptionCursor {
     /// Returns the matching events among the next arrivals, and the arrival number at which to continue.
     fn read_batch(
         &self,
-        rows: &dyn Rows,
+        rows: &dyn RowStore,
         subscribed: SubscribedQuery<'_>,
         now: UnixMillis,
         max_bytes: usize,
-    ) -> Result<(Batch, u64)> {
+    ) -> Result<(EventBatch, u64)> {
         let (mut found, mut len_bytes, mut next) = (Vec::new(), 0, self.next);
         for (number, key) in events_since(rows, subscribed.member, self.next, SCAN_LIMIT)? {
             if let Some(stored) = load_event(rows, subscribed.member, &key)? {
@@ -191,12 +191,12 @@ impl SubscriptionCursor {
             .collect();
         let document = if events.is_empty() { None } else { Some(build_document(&events, subscribed, now)?) };
         let event_ids = found.iter().map(|(_, stored, _)| stored.id.clone()).collect();
-        Ok((Batch { document, event_ids, len_bytes, is_end: next == self.next }, next))
+        Ok((EventBatch { document, event_ids, len_bytes, is_end: next == self.next }, next))
     }
 
     /// Sets the next scheduled time. Returns false if there is none.
     fn schedule_next(&mut self, now: UnixMillis) -> bool {
-        let Trigger::Schedule(schedule) = &self.when else { return true };
+        let DeliveryTrigger::Schedule(schedule) = &self.when else { return true };
         self.due_ms = schedule.next(now, &TimeZone::system()).map(|time| time.0);
         self.due_ms.is_some()
     }

@@ -11,21 +11,21 @@ mod cursor;
 mod schedule;
 mod webhook;
 
-pub use cursor::{SubscribedQuery, SubscriptionCursor, Trigger};
+pub use cursor::{DeliveryTrigger, SubscribedQuery, SubscriptionCursor};
 pub use schedule::Schedule;
 
 use super::named_queries::{self, NamedQuery};
-use cursor::{Batch, MAX_BATCH_BYTES};
+use cursor::{EventBatch, MAX_BATCH_BYTES};
 use medproof_basics::{
     clock,
     code::Code,
     error::{NodeError, Result},
     http_client,
     keyring::{random, to_hex},
-    rows::{Change, Rows},
+    rows::{RowChange, RowStore},
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
-use medproof_epcis::{query::Query, response::EpcFormat};
+use medproof_epcis::{query::EventQuery, response::EpcFormat};
 use medproof_ledger::node::Node;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -37,9 +37,9 @@ use tokio::{task::spawn_blocking, time::MissedTickBehavior};
 use webhook::{DeliveryError, Webhook};
 
 /// The subscriptions of the members that this node serves.
-pub struct Subscriptions {
+pub struct SubscriptionService {
     node: Arc<Node>,
-    rows: Arc<dyn Rows>,
+    rows: Arc<dyn RowStore>,
     /// Held while writing, so that a deleted subscription cannot be written back.
     writing: Mutex<()>,
     deliveries: Mutex<HashMap<Vec<u8>, DeliveryState>>,
@@ -78,7 +78,7 @@ pub struct Subscription {
 pub(crate) struct SubscriptionParams {
     pub(crate) dest: String,
     pub(crate) signature_token: Option<String>,
-    pub(crate) when: Trigger,
+    pub(crate) when: DeliveryTrigger,
     pub(crate) report_if_empty: bool,
     pub(crate) since: Option<UnixMillis>,
     pub(crate) epc_format: Option<String>,
@@ -94,12 +94,12 @@ struct DeliveryState {
 
 impl Subscription {
     /// Returns the trigger: streaming or a schedule.
-    pub(crate) const fn when(&self) -> &Trigger {
+    pub(crate) const fn when(&self) -> &DeliveryTrigger {
         self.place.when()
     }
 
     /// Counts a 413 for a batch that cannot be split. Returns true if its event is now recorded as skipped.
-    fn skip_if_too_large(&mut self, batch: &Batch) -> bool {
+    fn skip_if_too_large(&mut self, batch: &EventBatch) -> bool {
         let [event_id] = batch.event_ids.as_slice() else { return false };
         self.too_large_tries += 1;
         if self.too_large_tries < MAX_TOO_LARGE_TRIES {
@@ -115,9 +115,9 @@ impl Subscription {
     }
 }
 
-impl Subscriptions {
+impl SubscriptionService {
     /// Opens the subscriptions stored in `rows`.
-    pub fn new(node: Arc<Node>, rows: Arc<dyn Rows>) -> Self {
+    pub fn new(node: Arc<Node>, rows: Arc<dyn RowStore>) -> Self {
         Self { node, rows, writing: Mutex::new(()), deliveries: Mutex::default() }
     }
 
@@ -161,7 +161,7 @@ impl Subscriptions {
     /// Deletes a subscription.
     pub(crate) fn delete(&self, member: MemberId, id: &str) -> Result {
         let _held = self.hold();
-        self.rows.put(vec![Change { table: TABLE, key: key(member, id), value: None }])
+        self.rows.put(vec![RowChange { table: TABLE, key: key(member, id), value: None }])
     }
 
     /// Deletes a named query and ends its subscriptions.
@@ -319,15 +319,15 @@ fn backoff(failures: u32) -> Duration {
 }
 
 /// Parses a stored named query, which was validated before it was saved.
-pub(crate) fn parsed(named: &NamedQuery) -> Result<Query> {
+pub(crate) fn parsed(named: &NamedQuery) -> Result<EventQuery> {
     let pairs = named.pairs().ok_or_else(damaged)?;
-    Query::parse(pairs.iter().map(|(name, value)| (name.as_str(), value.as_str())))
+    EventQuery::parse(pairs.iter().map(|(name, value)| (name.as_str(), value.as_str())))
         .map_err(|cause| damaged().with_source(cause))
 }
 
-fn row(member: MemberId, subscription: &Subscription) -> Result<Change> {
+fn row(member: MemberId, subscription: &Subscription) -> Result<RowChange> {
     let value = serde_json::to_vec(subscription).map_err(|cause| damaged().with_source(cause))?;
-    Ok(Change { table: TABLE, key: key(member, &subscription.id), value: Some(value) })
+    Ok(RowChange { table: TABLE, key: key(member, &subscription.id), value: Some(value) })
 }
 
 fn key(member: MemberId, id: &str) -> Vec<u8> {

@@ -10,23 +10,23 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "camelCase", default, deny_unknown_fields)]
 pub struct Schedule {
     #[serde(skip_serializing_if = "Option::is_none")]
-    second: Option<Field>,
+    second: Option<ScheduleField>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    minute: Option<Field>,
+    minute: Option<ScheduleField>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    hour: Option<Field>,
+    hour: Option<ScheduleField>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    day_of_month: Option<Field>,
+    day_of_month: Option<ScheduleField>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    month: Option<Field>,
+    month: Option<ScheduleField>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    day_of_week: Option<Field>,
+    day_of_week: Option<ScheduleField>,
 }
 
 /// Numbers and ranges: `5`, `1,15` or `[9-17]`. Some clients send a JSON number instead of a string.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(from = "RawField")]
-struct Field(String);
+struct ScheduleField(String);
 
 #[derive(Deserialize)]
 #[serde(untagged, expecting = "a number or a string")]
@@ -36,7 +36,7 @@ enum RawField {
 }
 
 /// A schedule expanded to lists of numbers.
-struct Times {
+struct ExpandedSchedule {
     months: Vec<i8>,
     days: Vec<i8>,
     weekdays: Vec<i8>,
@@ -48,7 +48,7 @@ struct Times {
 impl Schedule {
     /// Reads the schedule from a query's parameters. Returns `None` if there is none.
     pub(crate) fn of_parameters<'p>(find: impl Fn(&str) -> Option<&'p str>) -> Option<Self> {
-        let field = |name| find(name).map(|text| Field(text.to_owned()));
+        let field = |name| find(name).map(|text| ScheduleField(text.to_owned()));
         let schedule = Self {
             second: field("second"),
             minute: field("minute"),
@@ -74,7 +74,7 @@ impl Schedule {
         None
     }
 
-    fn times(&self) -> Option<Times> {
+    fn times(&self) -> Option<ExpandedSchedule> {
         let fields = [&self.month, &self.day_of_month, &self.hour, &self.minute, &self.second];
         let finest = if self.day_of_week.is_some() { 1 } else { 0 };
         let finest = fields.iter().rposition(|field| field.is_some()).unwrap_or_default().max(finest);
@@ -86,7 +86,7 @@ impl Schedule {
             None if at > finest => Some(vec![first]),
             None => Some((first..=last).collect()),
         };
-        Some(Times {
+        Some(ExpandedSchedule {
             months: numbers(0, 1, 12)?,
             days: numbers(1, 1, 31)?,
             weekdays: self.day_of_week.as_ref().map_or_else(|| Some((1..=7).collect()), |field| field.numbers(1, 7))?,
@@ -97,7 +97,7 @@ impl Schedule {
     }
 }
 
-impl Times {
+impl ExpandedSchedule {
     /// Returns the first scheduled time on `day` that is after `now`.
     fn on(&self, day: Date, now: Timestamp, zone: &TimeZone) -> Option<Timestamp> {
         let is_day = self.months.contains(&day.month())
@@ -115,7 +115,7 @@ impl Times {
     }
 }
 
-impl Field {
+impl ScheduleField {
     /// Returns the field's numbers in ascending order, or `None` if one is invalid.
     fn numbers(&self, first: i8, last: i8) -> Option<Vec<i8>> {
         let number = |text: &str| text.trim().parse().ok().filter(|number| (first..=last).contains(number));
@@ -137,7 +137,7 @@ impl Field {
     }
 }
 
-impl From<RawField> for Field {
+impl From<RawField> for ScheduleField {
     fn from(raw: RawField) -> Self {
         Self(match raw {
             RawField::Number(number) => number.to_string(),

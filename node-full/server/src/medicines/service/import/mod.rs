@@ -14,8 +14,8 @@ mod step;
 mod workflow;
 
 pub use part::{ListPart, parts};
-pub use plan::{Count, Plan, RowOutcome, RowPreview};
-pub use step::Step;
+pub use plan::{ImportPlan, OutcomeCounts, RowOutcome, RowPreview};
+pub use step::ImportStep;
 pub(crate) use workflow::{apply, prepare, preview};
 
 use medproof_basics::{

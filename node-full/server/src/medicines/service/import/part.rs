@@ -1,13 +1,13 @@
 //! A parsed list as JSON, split into parts so that a long list can be sent in several requests.
 
-use super::plan::{Count, RowOutcome};
+use super::plan::{OutcomeCounts, RowOutcome};
 use medproof_core::{
     identity::{Lot, Serial},
     info::ProductInfo,
     leaf::StorageLimits,
 };
 use medproof_lists::{
-    Code as ListCode, List, ListError, ListedLot, ListedPack, ListedProduct, Result, product_text, written_day,
+    Code as ListCode, ListError, ListedLot, ListedPack, ListedProduct, ParsedList, Result, product_text, written_day,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -18,21 +18,21 @@ use std::collections::{HashMap, HashSet};
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ListPart")]
 pub struct ListPart {
-    products: Vec<Product>,
+    products: Vec<ProductEntry>,
     #[serde(default)]
     lots: Vec<LotEntry>,
     #[serde(default)]
-    packs: Vec<Pack>,
+    packs: Vec<PackEntry>,
 }
 
 #[derive(Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ListedProduct")]
-struct Product {
+struct ProductEntry {
     row: u32,
     product: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    info: Option<Info>,
+    info: Option<ProductInfoEntry>,
     /// Whether an earlier part also contains it.
     #[serde(skip)]
     is_again: bool,
@@ -41,7 +41,7 @@ struct Product {
 #[derive(Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(rename = "ListedInfo")]
-struct Info {
+struct ProductInfoEntry {
     name_zh: String,
     name_en: String,
     holder: String,
@@ -71,7 +71,7 @@ struct LotEntry {
 #[derive(Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ListedPack")]
-struct Pack {
+struct PackEntry {
     row: u32,
     /// The index of the lot. A pack without one is rejected, and is identified by its product.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -82,14 +82,14 @@ struct Pack {
 }
 
 /// Splits a list into parts, grouping packs by lot.
-pub fn parts(list: &List) -> Vec<ListPart> {
+pub fn parts(list: &ParsedList) -> Vec<ListPart> {
     let mut packs: Vec<&ListedPack> = list.packs.iter().collect();
     packs.sort_by_key(|pack| pack.lot);
     let mut builder = PartsBuilder {
         list,
         parts: Vec::new(),
         part: ListPart::default(),
-        places: HashMap::new(),
+        part_indexes: HashMap::new(),
         seen: HashSet::new(),
     };
     packs.into_iter().for_each(|pack| builder.add_pack(pack));
@@ -105,11 +105,11 @@ pub fn parts(list: &List) -> Vec<ListPart> {
 
 /// A builder for parts. Each product and lot is repeated in every part whose packs need it.
 struct PartsBuilder<'a> {
-    list: &'a List,
+    list: &'a ParsedList,
     parts: Vec<ListPart>,
     part: ListPart,
     /// The indexes of products (`false`) and lots (`true`) in the current part.
-    places: HashMap<(bool, usize), usize>,
+    part_indexes: HashMap<(bool, usize), usize>,
     /// The products and lots in any part so far.
     seen: HashSet<(bool, usize)>,
 }
@@ -121,43 +121,43 @@ impl PartsBuilder<'_> {
         }
         let lot = pack.lot.and_then(|lot| self.lot(lot));
         let product = if lot.is_none() { self.product(pack.product) } else { None };
-        self.part.packs.push(Pack { row: pack.row, lot, product, serial: pack.serial.as_str().to_owned() });
+        self.part.packs.push(PackEntry { row: pack.row, lot, product, serial: pack.serial.as_str().to_owned() });
     }
 
-    fn lot(&mut self, place: usize) -> Option<usize> {
-        if let Some(known) = self.places.get(&(true, place)) {
+    fn lot(&mut self, list_index: usize) -> Option<usize> {
+        if let Some(known) = self.part_indexes.get(&(true, list_index)) {
             return Some(*known);
         }
         // Start a new part before adding the product, because the lot and its product must be in the same one.
         if self.part.lots.len().max(self.part.products.len()) >= MAX_LOTS_OR_PRODUCTS {
             self.finish_part();
         }
-        let listed = self.list.lots.get(place)?;
+        let listed = self.list.lots.get(list_index)?;
         let product = self.product(listed.product)?;
         let (lot, expiry) = (listed.lot.as_str().to_owned(), listed.expiry.map(written_day));
-        let is_again = !self.seen.insert((true, place));
+        let is_again = !self.seen.insert((true, list_index));
         self.part.lots.push(LotEntry { row: listed.row, product, lot, expiry, is_again });
-        self.places.insert((true, place), self.part.lots.len() - 1);
+        self.part_indexes.insert((true, list_index), self.part.lots.len() - 1);
         Some(self.part.lots.len() - 1)
     }
 
-    fn product(&mut self, place: usize) -> Option<usize> {
-        if let Some(known) = self.places.get(&(false, place)) {
+    fn product(&mut self, list_index: usize) -> Option<usize> {
+        if let Some(known) = self.part_indexes.get(&(false, list_index)) {
             return Some(*known);
         }
         if self.part.products.len() >= MAX_LOTS_OR_PRODUCTS {
             self.finish_part();
         }
-        let listed = self.list.products.get(place)?;
-        let info = listed.info.as_ref().map(Info::of);
-        let is_again = !self.seen.insert((false, place));
-        self.part.products.push(Product { row: listed.row, product: product_text(&listed.code), info, is_again });
-        self.places.insert((false, place), self.part.products.len() - 1);
+        let listed = self.list.products.get(list_index)?;
+        let info = listed.info.as_ref().map(ProductInfoEntry::of);
+        let is_again = !self.seen.insert((false, list_index));
+        self.part.products.push(ProductEntry { row: listed.row, product: product_text(&listed.code), info, is_again });
+        self.part_indexes.insert((false, list_index), self.part.products.len() - 1);
         Some(self.part.products.len() - 1)
     }
 
     fn finish_part(&mut self) {
-        self.places.clear();
+        self.part_indexes.clear();
         let part = std::mem::take(&mut self.part);
         self.parts.extend(Some(part).filter(|part| !part.products.is_empty()));
     }
@@ -175,18 +175,18 @@ impl ListPart {
     }
 
     /// Counts the node's outcomes for the products and lots that first appear in this part.
-    pub fn counts(&self, products: &[RowOutcome], lots: &[RowOutcome]) -> [Count; 2] {
+    pub fn counts(&self, products: &[RowOutcome], lots: &[RowOutcome]) -> [OutcomeCounts; 2] {
         let first = self.products.iter().zip(products).filter(|(product, _)| !product.is_again);
         let lots = self.lots.iter().zip(lots).filter(|(lot, _)| !lot.is_again);
-        [Count::of(first.map(|(_, outcome)| *outcome)), Count::of(lots.map(|(_, outcome)| *outcome))]
+        [OutcomeCounts::of(first.map(|(_, outcome)| *outcome)), OutcomeCounts::of(lots.map(|(_, outcome)| *outcome))]
     }
 
     /// Converts the part back into a list.
-    pub fn into_list(self) -> Result<List> {
-        let mut list = List::default();
-        for Product { row, product, info, .. } in self.products {
+    pub fn into_list(self) -> Result<ParsedList> {
+        let mut list = ParsedList::default();
+        for ProductEntry { row, product, info, .. } in self.products {
             let code = medproof_lists::product_code(&product).map_err(|serial_error| serial_error.in_row(row))?;
-            list.products.push(ListedProduct { row, code, info: info.map(Info::into_info) });
+            list.products.push(ListedProduct { row, code, info: info.map(ProductInfoEntry::into_info) });
         }
         for LotEntry { row, product, lot, expiry, .. } in self.lots {
             let serial_error =
@@ -199,7 +199,7 @@ impl ListPart {
             let lot = Lot::new(&lot).map_err(|_| serial_error(ListCode::Lot, &lot))?;
             list.lots.push(ListedLot { row, product: place, lot, expiry });
         }
-        for Pack { row, lot, product, serial } in self.packs {
+        for PackEntry { row, lot, product, serial } in self.packs {
             let serial_error = |code| ListError::new(code).with("column", "serial").with("found", &serial).in_row(row);
             let product = match lot {
                 Some(lot) => list.lots.get(lot).map(|lot| lot.product),
@@ -213,7 +213,7 @@ impl ListPart {
     }
 }
 
-impl Info {
+impl ProductInfoEntry {
     fn of(info: &ProductInfo) -> Self {
         Self {
             name_zh: info.name_zh.clone(),

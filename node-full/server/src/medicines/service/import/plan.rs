@@ -1,6 +1,6 @@
 //! Works out the changes that importing a list would make.
 
-pub use crate::medicines::types::import::{Count, RowOutcome};
+pub use crate::medicines::types::import::{OutcomeCounts, RowOutcome};
 
 use medproof_basics::{error::Result, text::unsafe_in_product};
 use medproof_core::{
@@ -9,17 +9,17 @@ use medproof_core::{
     leaf::{Leaf, State},
 };
 use medproof_epcis::text::code_point;
-use medproof_ledger::index::Index;
+use medproof_ledger::index::LedgerIndex;
 use medproof_lists::{
-    Code as ListCode, List, ListError, ListedLot, ListedPack, ListedProduct, product_text, written_day,
+    Code as ListCode, ListError, ListedLot, ListedPack, ListedProduct, ParsedList, product_text, written_day,
 };
 use medproof_rules::was_taken_back;
 use std::collections::HashSet;
 
 /// The planned outcome for each product, lot and pack of a list, by index.
 #[derive(Debug)]
-pub struct Plan {
-    pub(super) list: List,
+pub struct ImportPlan {
+    pub(super) list: ParsedList,
     /// The products' canonical codes.
     pub(super) codes: Vec<ProductCode>,
     pub(super) products: Vec<RowOutcome>,
@@ -46,14 +46,14 @@ pub struct RowPreview<'a> {
 /// The state, member and date against which a list is checked.
 #[derive(Clone, Copy)]
 struct ImportContext<'a> {
-    index: &'a Index<'a>,
+    index: &'a LedgerIndex<'a>,
     member: MemberId,
     today: Day,
 }
 
-impl Plan {
+impl ImportPlan {
     /// Checks the list against the newest state.
-    pub fn of(index: &Index<'_>, member: MemberId, today: Day, list: List) -> Result<Self> {
+    pub fn of(index: &LedgerIndex<'_>, member: MemberId, today: Day, list: ParsedList) -> Result<Self> {
         let context = ImportContext { index, member, today };
         let mut plan = Self { list, codes: Vec::new(), products: Vec::new(), lots: Vec::new(), packs: Vec::new() };
         let mut errors = Vec::new();
@@ -100,13 +100,13 @@ impl Plan {
     }
 
     /// Returns the list, with the rejected rows added to its errors.
-    pub const fn list(&self) -> &List {
+    pub const fn list(&self) -> &ParsedList {
         &self.list
     }
 
     /// Counts the products, lots and packs by outcome.
-    pub fn counts(&self) -> [Count; 3] {
-        [&self.products, &self.lots, &self.packs].map(|row_outcomes| Count::of(row_outcomes.iter().copied()))
+    pub fn counts(&self) -> [OutcomeCounts; 3] {
+        [&self.products, &self.lots, &self.packs].map(|row_outcomes| OutcomeCounts::of(row_outcomes.iter().copied()))
     }
 
     /// Returns the outcome of each product and each lot, in list order.
@@ -154,7 +154,7 @@ impl Plan {
     }
 }
 
-impl std::ops::AddAssign for Count {
+impl std::ops::AddAssign for OutcomeCounts {
     fn add_assign(&mut self, other: Self) {
         self.new += other.new;
         self.known += other.known;
@@ -162,7 +162,7 @@ impl std::ops::AddAssign for Count {
     }
 }
 
-impl Count {
+impl OutcomeCounts {
     /// Counts the rows by outcome.
     pub fn of(row_outcomes: impl Iterator<Item = RowOutcome>) -> Self {
         row_outcomes.fold(Self::default(), |mut count, row_outcome| {

@@ -1,6 +1,6 @@
 //! Submits the events of an import plan.
 
-use super::{plan::Plan, step::Step};
+use super::{plan::ImportPlan, step::ImportStep};
 use crate::{
     api::problem::Problem,
     events::service::call::{MemberRequest, RETRY_S, commit_timeout},
@@ -9,7 +9,7 @@ use crate::{
 use futures_util::{StreamExt, stream};
 use medproof_basics::code::Code;
 use medproof_core::{hash::Digest, header::Height};
-use medproof_rules::body::{Body, idempotency};
+use medproof_rules::body::{EventBody, idempotency};
 use sha2::{Digest as _, Sha256};
 
 /// The result of an import.
@@ -25,12 +25,12 @@ pub(crate) struct ImportResult {
 /// Submits a plan's events: products first, then lots, then packs.
 pub(crate) async fn register(
     services: &Services,
-    call: &MemberRequest<'_>,
-    plan: &Plan,
+    request: &MemberRequest<'_>,
+    plan: &ImportPlan,
 ) -> Result<ImportResult, Problem> {
     let mut registered = ImportResult { counts: [0; 3], height: Height(0), refused: Vec::new() };
     for (wave, done) in plan.steps().into_iter().zip(&mut registered.counts) {
-        let mut sent = stream::iter(wave).map(|step| send(services, call, step)).buffer_unordered(MAX_IN_FLIGHT);
+        let mut sent = stream::iter(wave).map(|step| send(services, request, step)).buffer_unordered(MAX_IN_FLIGHT);
         while let Some((row, sent)) = sent.next().await {
             match sent {
                 Ok((count, at)) => {
@@ -47,14 +47,18 @@ pub(crate) async fn register(
 }
 
 /// Signs and sends one event. A retry while it is pending reuses the same event.
-async fn send(services: &Services, call: &MemberRequest<'_>, step: Step) -> (u32, Result<(usize, Height), Problem>) {
-    let Step { row, count, act } = step;
+async fn send(
+    services: &Services,
+    request: &MemberRequest<'_>,
+    step: ImportStep,
+) -> (u32, Result<(usize, Height), Problem>) {
+    let ImportStep { row, count, act } = step;
     let sent = async {
-        let member = call.caller.member;
-        let mut body = Body::new(Digest::ZERO, act);
+        let member = request.caller.member;
+        let mut body = EventBody::new(Digest::ZERO, act);
         body.idempotency = idempotency(member, &Sha256::digest(body.to_bytes()).into(), b"import");
         let kind = body.kind();
-        let role = call.role(services, kind, None)?;
+        let role = request.role(services, kind, None)?;
         let sent = services.sent.send(&services.node, (member, role), &body, commit_timeout(services)).await;
         let receipt = sent.map_err(|error| match error.code() {
             Code::NodeQuorum | Code::NodeSlow | Code::NodeBusy => Problem::from(error).retry_after_s(RETRY_S),

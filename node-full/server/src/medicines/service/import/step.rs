@@ -1,6 +1,6 @@
 //! Builds the events that register a list's new entries.
 
-use super::plan::{Plan, RowOutcome};
+use super::plan::{ImportPlan, RowOutcome};
 use medproof_core::identity::{Lot, ProductCode, Serial};
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
 use std::{collections::BTreeMap, num::NonZeroU16};
@@ -8,7 +8,7 @@ use std::{collections::BTreeMap, num::NonZeroU16};
 /// One event, with the first row that requires it.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::exhaustive_structs, reason = "an event and its row")]
-pub struct Step {
+pub struct ImportStep {
     /// The row.
     pub row: u32,
     /// Number of products, lots or packs that it registers.
@@ -17,25 +17,25 @@ pub struct Step {
     pub act: Act,
 }
 
-impl Plan {
+impl ImportPlan {
     /// Returns the events in three batches. Each batch depends on the previous one.
-    pub fn steps(&self) -> [Vec<Step>; 3] {
+    pub fn steps(&self) -> [Vec<ImportStep>; 3] {
         let new = |outcome: &RowOutcome| *outcome == RowOutcome::New;
         let products = self.list.products.iter().zip(&self.products).filter(|(_, outcome)| new(outcome));
         let products = products.filter_map(|(product, _)| {
             let info = product.info.clone()?;
             let act = ProductRegister { product: product.code.clone(), info, random_serials: false };
-            Some(Step { row: product.row, count: 1, act: Act::ProductRegister(act) })
+            Some(ImportStep { row: product.row, count: 1, act: Act::ProductRegister(act) })
         });
         let lots = self.list.lots.iter().zip(&self.lots).filter(|(_, outcome)| new(outcome)).filter_map(|(lot, _)| {
             let (product, expiry) = (self.codes.get(lot.product)?.clone(), lot.expiry?);
             let act = LotRelease { product, lot: lot.lot.clone(), expiry };
-            Some(Step { row: lot.row, count: 1, act: Act::LotRelease(act) })
+            Some(ImportStep { row: lot.row, count: 1, act: Act::LotRelease(act) })
         });
         [products.collect(), lots.collect(), self.pack_steps()]
     }
 
-    fn pack_steps(&self) -> Vec<Step> {
+    fn pack_steps(&self) -> Vec<ImportStep> {
         let mut of_lots: BTreeMap<usize, (u32, Vec<Serial>)> = BTreeMap::new();
         for (pack, _) in self.list.packs.iter().zip(&self.packs).filter(|(_, outcome)| **outcome == RowOutcome::New) {
             let Some(lot) = pack.lot else { continue };
@@ -51,10 +51,10 @@ impl Plan {
     }
 }
 
-fn step(row: u32, product: &ProductCode, lot: &Lot, serials: &[Serial]) -> Step {
+fn step(row: u32, product: &ProductCode, lot: &Lot, serials: &[Serial]) -> ImportStep {
     let (product, lot, count) = (product.clone(), lot.clone(), serials.len());
     let act = PackRegister { product, lot, quantity: NonZeroU16::MIN, serials: serials.to_vec() };
-    Step { row, count, act: Act::PackRegister(act) }
+    ImportStep { row, count, act: Act::PackRegister(act) }
 }
 
 /// Maximum serials per event.

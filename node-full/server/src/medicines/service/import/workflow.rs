@@ -1,7 +1,7 @@
 //! The stages of an import: prepare a plan, preview it, apply it.
 
 use super::{
-    Plan, RowPreview,
+    ImportPlan, RowPreview,
     register::{self, register},
     view,
 };
@@ -13,16 +13,16 @@ use crate::{
 };
 use medproof_basics::{clock::day_of, messages::Language};
 use medproof_core::identity::MemberId;
-use medproof_ledger::{index::Index, node::Node};
-use medproof_lists::{Code as ListCode, List, written_day};
+use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_lists::{Code as ListCode, ParsedList, written_day};
 
 /// Plans the import of a list against the newest state.
-pub(crate) fn prepare(node: &Node, member: MemberId, list: List) -> Result<Plan, Problem> {
-    Ok(Plan::of(&Index::new(&node.view()), member, day_of(node.clock().now()), list)?)
+pub(crate) fn prepare(node: &Node, member: MemberId, list: ParsedList) -> Result<ImportPlan, Problem> {
+    Ok(ImportPlan::of(&LedgerIndex::new(&node.view()), member, day_of(node.clock().now()), list)?)
 }
 
 /// Describes what a plan would do, with details for at most `max_rows` rows.
-pub(crate) fn preview(plan: &Plan, language: Language, max_rows: usize) -> ListPreview {
+pub(crate) fn preview(plan: &ImportPlan, language: Language, max_rows: usize) -> ListPreview {
     let [products, lots, packs] = plan.counts();
     let [product_outcomes, lot_outcomes] = plan.row_outcomes();
     let rows = if max_rows == 0 { Vec::new() } else { rows(plan, max_rows) };
@@ -45,7 +45,7 @@ pub(crate) fn preview(plan: &Plan, language: Language, max_rows: usize) -> ListP
 pub(crate) async fn apply(
     services: &Services,
     call: &MemberRequest<'_>,
-    plan: &Plan,
+    plan: &ImportPlan,
     proceed: bool,
     language: Language,
 ) -> Result<ListImportResult, Problem> {
@@ -60,7 +60,7 @@ pub(crate) async fn apply(
     Ok(ListImportResult { preview, done: RegisteredCounts { products, lots, packs }, height: height.0, failed })
 }
 
-fn rows(plan: &Plan, max_rows: usize) -> Vec<ListRow> {
+fn rows(plan: &ImportPlan, max_rows: usize) -> Vec<ListRow> {
     let outcomes = plan.outcomes();
     let row = |outcome: &RowPreview<'_>| {
         let info = plan.info(outcome.product);

@@ -4,30 +4,30 @@ mod watch;
 
 pub use watch::watch;
 
-use crate::public::service::witnesses::Witnesses;
+use crate::public::service::witnesses::WitnessClient;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     keyring::{public_key, to_hex},
     messages::{self, Language},
 };
-use medproof_consensus::Role;
+use medproof_consensus::VotingRole;
 use medproof_core::identity::MemberId;
 use medproof_ledger::{
     chain,
     health::{Finding, NetworkHealth, PeerHealth},
-    index::Index,
+    index::LedgerIndex,
     node::{Node, peer_name, validator_key},
     peers::{NetworkStatus, NodeStatus},
-    report::{Owner, Report, Signing},
+    report::{NodeOwner, SigningStatus, StatusReport},
 };
 use medproof_rules::RULES_VERSION;
 use std::{collections::BTreeMap, time::Instant};
 
 /// Returns the status of every node and the problems found.
-pub(crate) fn health(node: &Node, witnesses: &Witnesses, language: Language) -> Result<NetworkHealth> {
-    let (survey, view) = (survey(node)?, node.view());
-    let to_health = |(place, one)| peer_health(one, place == 0, survey.height, &Index::new(&view), language);
+pub(crate) fn health(node: &Node, witnesses: &WitnessClient, language: Language) -> Result<NetworkHealth> {
+    let (survey, view) = (network_status(node)?, node.view());
+    let to_health = |(place, one)| peer_health(one, place == 0, survey.height, &LedgerIndex::new(&view), language);
     let mut nodes = survey.nodes.iter().enumerate().map(to_health).collect::<Vec<_>>();
     nodes.sort_by_key(|one| (one.power == 0, one.member.is_none(), one.member));
     let mut findings = Vec::new();
@@ -54,36 +54,40 @@ pub(crate) fn health(node: &Node, witnesses: &Witnesses, language: Language) -> 
 
 /// Returns the reason why a pending event is not in a block yet.
 pub(crate) fn delay_reason(node: &Node) -> NodeError {
-    NodeError::new(if survey(node).is_ok_and(|survey| survey.has_quorum) { Code::NodeSlow } else { Code::NodeQuorum })
+    NodeError::new(if network_status(node).is_ok_and(|survey| survey.has_quorum) {
+        Code::NodeSlow
+    } else {
+        Code::NodeQuorum
+    })
 }
 
-fn survey(node: &Node) -> Result<NetworkStatus> {
+fn network_status(node: &Node) -> Result<NetworkStatus> {
     let member = Some(node.config().member.id()).filter(|member| node.author().members().contains(member));
     let validator = to_hex(&public_key(&validator_key(node.folder())?.key).0);
     let own = (
         peer_name(node.folder())?,
-        Owner { member: member.map(|member| member.0), validator: Some(validator) },
+        NodeOwner { member: member.map(|member| member.0), validator: Some(validator) },
         report(node)?,
     );
     let set = chain::signing_set(&node.view())?;
     Ok(node.ledger().peers().survey(own, &set, Instant::now()))
 }
 
-fn report(node: &Node) -> Result<Report> {
-    Ok(Report {
+fn report(node: &Node) -> Result<StatusReport> {
+    Ok(StatusReport {
         height: chain::tip(&node.view())?.height().0,
         time_ms: node.clock().now().0,
         signing: match node.link().filter(|link| !link.has_ended()).map(|link| link.role()) {
-            Some(Role::Validator) => Signing::Yes,
-            Some(Role::LostLog(_)) => Signing::Later,
-            _ => Signing::No,
+            Some(VotingRole::Validator) => SigningStatus::Yes,
+            Some(VotingRole::LostLog(_)) => SigningStatus::Later,
+            _ => SigningStatus::No,
         },
         version: env!("CARGO_PKG_VERSION").into(),
         rules_version: RULES_VERSION,
     })
 }
 
-fn peer_health(node: &NodeStatus, own: bool, height: u64, index: &Index<'_>, language: Language) -> PeerHealth {
+fn peer_health(node: &NodeStatus, own: bool, height: u64, index: &LedgerIndex<'_>, language: Language) -> PeerHealth {
     let id = node.name.map(|name| name.to_string()).or_else(|| node.owner.validator.clone());
     let id: String = id.unwrap_or_default().chars().take(ID_DIGITS).collect();
     // An unreadable name must not hide the node's status.

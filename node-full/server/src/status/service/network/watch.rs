@@ -1,7 +1,7 @@
 //! Sends the node's status to its peers once a second, and logs when problems start and end.
 
-use super::{health, report, survey};
-use crate::public::service::witnesses::Witnesses;
+use super::{health, network_status, report};
+use crate::public::service::witnesses::WitnessClient;
 use medproof_basics::{
     error::{NodeError, Result},
     folder,
@@ -9,17 +9,17 @@ use medproof_basics::{
 };
 use medproof_ledger::{
     health::Finding,
-    index::Index,
+    index::LedgerIndex,
     network_file::NetworkFile,
     node::{Node, peer_name, validator_key},
-    report::{Owner, SignedReport, claim},
+    report::{NodeOwner, SignedReport, claim},
 };
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::time::MissedTickBehavior;
 
 /// Monitors the network until the node stops.
-pub async fn watch(node: Arc<Node>, witnesses: Arc<Witnesses>) {
-    let (mut owners, mut finding_log, mut silent_ticks) = (load_owners(&node), FindingLog::default(), 0);
+pub async fn watch(node: Arc<Node>, witnesses: Arc<WitnessClient>) {
+    let (mut owners, mut finding_log, mut silent_ticks) = (load_owners(&node), ProblemLog::default(), 0);
     let mut tick = tokio::time::interval(Duration::from_secs(1));
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
@@ -39,39 +39,39 @@ pub async fn watch(node: Arc<Node>, witnesses: Arc<Witnesses>) {
 /// The engine leaves a silent connection open even if its pings fail, so a node that receives nothing reconnects.
 async fn exchange(node: &Node, silent_ticks: &mut u64) -> Result {
     let Some(link) = node.link().filter(|_| !node.is_alone()) else { return Ok(()) };
-    let (connected, survey) = (link.peers().await, survey(node)?);
+    let (connected, survey) = (link.peers().await, network_status(node)?);
     node.ledger().peers().tick(&connected, survey.height);
     *silent_ticks = if survey.are_all_peers_silent() { *silent_ticks + 1 } else { 0 };
     if *silent_ticks % RECONNECT_EVERY == LOGGED_AFTER {
         tracing::warn!("nothing arrives from any peer: this node connects anew");
         link.restart();
     } else if !connected.is_empty() {
-        link.broadcast(signed(node)?.to_bytes().into()).await;
+        link.broadcast(signed_report(node)?.to_bytes().into()).await;
     }
     Ok(())
 }
 
-fn signed(node: &Node) -> Result<SignedReport> {
+fn signed_report(node: &Node) -> Result<SignedReport> {
     let view = node.view();
-    let member = node.author().key(node.config().member.id(), &|path| Index::new(&view).leaf(path)).ok();
+    let member = node.author().key(node.config().member.id(), &|path| LedgerIndex::new(&view).leaf(path)).ok();
     let claim = claim(node.ledger().chain_id(), peer_name(node.folder())?);
     Ok(SignedReport::new(report(node)?, &claim, &validator_key(node.folder())?.key, member.as_ref()))
 }
 
 /// Loads the owners of nodes that have not reported yet, from the network file and from saved reports. Returns the
 /// saved owners. If either source is missing, the node just shows fewer names.
-fn load_owners(node: &Node) -> BTreeMap<String, Owner> {
+fn load_owners(node: &Node) -> BTreeMap<String, NodeOwner> {
     let saved = folder::read(&node.folder().peers()).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
-    let saved: BTreeMap<String, Owner> = saved.unwrap_or_default();
+    let saved: BTreeMap<String, NodeOwner> = saved.unwrap_or_default();
     let entries = NetworkFile::load_from_folder(node.folder()).ok().flatten().into_iter().flat_map(|file| file.nodes);
-    let listed =
-        entries.filter_map(|entry| Some((entry.name()?, Owner { member: entry.member, validator: entry.validator })));
+    let listed = entries
+        .filter_map(|entry| Some((entry.name()?, NodeOwner { member: entry.member, validator: entry.validator })));
     let reported = saved.iter().filter_map(|(name, owner)| Some((name.parse().ok()?, owner.clone())));
     listed.chain(reported).for_each(|(name, owner)| node.ledger().peers().set_initial_owner(name, owner));
     saved
 }
 
-fn save_owners(node: &Node, saved: &mut BTreeMap<String, Owner>) -> Result {
+fn save_owners(node: &Node, saved: &mut BTreeMap<String, NodeOwner>) -> Result {
     let (owners, path) = (node.ledger().peers().owners(), node.folder().peers());
     if owners == *saved {
         return Ok(());
@@ -82,9 +82,9 @@ fn save_owners(node: &Node, saved: &mut BTreeMap<String, Owner>) -> Result {
 
 /// The age of each finding in ticks, by code and name.
 #[derive(Default)]
-struct FindingLog(BTreeMap<(String, String), u64>);
+struct ProblemLog(BTreeMap<(String, String), u64>);
 
-impl FindingLog {
+impl ProblemLog {
     fn log(&mut self, findings: Vec<Finding>) {
         let before = std::mem::take(&mut self.0);
         for Finding { code, name, detail, next } in findings {

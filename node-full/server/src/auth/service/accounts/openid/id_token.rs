@@ -17,7 +17,7 @@ pub(super) struct KeySet {
 }
 
 /// The values that the token of one login must have.
-pub(super) struct Expected<'a> {
+pub(super) struct ExpectedClaims<'a> {
     pub(super) issuer: &'a str,
     pub(super) client: &'a str,
     pub(super) nonce: &'a str,
@@ -43,7 +43,7 @@ enum Audience {
 }
 
 /// Returns the claims of `token` if one of `keys` signed it for this login and it has not expired.
-pub(super) fn verify(token: &str, keys: &KeySet, expected: &Expected<'_>) -> Result<Claims> {
+pub(super) fn verify(token: &str, keys: &KeySet, expected: &ExpectedClaims<'_>) -> Result<Claims> {
     ring_provider::install();
     // The library has no algorithm `none`, so such a header does not parse.
     let header = jsonwebtoken::decode_header(token).ok();
@@ -75,7 +75,7 @@ impl KeySet {
 
 impl Claims {
     /// Applies the rules that OpenID Connect adds to those of a JWT.
-    fn check(self, expected: &Expected<'_>) -> Result<Self> {
+    fn check(self, expected: &ExpectedClaims<'_>) -> Result<Self> {
         let is_only_audience = match &self.aud {
             Audience::One(one) => one == expected.client,
             Audience::Several(several) => *several == [expected.client],
@@ -89,7 +89,7 @@ impl Claims {
     }
 }
 
-fn validation(algorithm: Algorithm, expected: &Expected<'_>) -> Validation {
+fn validation(algorithm: Algorithm, expected: &ExpectedClaims<'_>) -> Validation {
     let mut validation = Validation::new(algorithm);
     validation.set_required_spec_claims(&["iss", "sub", "aud", "exp"]);
     validation.set_issuer(&[expected.issuer]);

@@ -9,7 +9,7 @@ mod ring_provider;
 
 use crate::auth::types::account::OpenIdRedirect;
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD, Engine};
-use id_token::{Claims, Expected};
+use id_token::{Claims, ExpectedClaims};
 use medproof_basics::{
     code::Code,
     config::Login,
@@ -31,31 +31,31 @@ use ureq::{Agent, Body, http::Response};
 
 /// The OpenID Connect client and its pending logins.
 #[derive(Debug)]
-pub struct OpenId {
+pub struct OpenIdClient {
     settings: Login,
     /// Logins by their `state`. A failed one keeps its place until the timeout, which limits failures for each address.
-    pending: Mutex<HashMap<String, Pending>>,
+    pending: Mutex<HashMap<String, PendingLogin>>,
     /// Limits the number of threads waiting for a slow provider.
     requests: Semaphore,
 }
 
 /// A person at a provider. Only issuer and `sub` together are a stable identifier (OpenID Connect Core 1.0, section 5.7).
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
-pub(crate) struct Subject {
+pub(crate) struct OpenIdSubject {
     pub(super) issuer: String,
     sub: String,
 }
 
 /// The result of a login at the provider.
 #[derive(Debug)]
-pub(crate) struct Identity {
-    pub(super) subject: Subject,
+pub(crate) struct OpenIdIdentity {
+    pub(super) subject: OpenIdSubject,
     /// The value of the configured name claim.
     pub(super) name: String,
 }
 
 #[derive(Debug)]
-struct Pending {
+struct PendingLogin {
     address: u64,
     since: Instant,
     /// Taken when the code comes back, so that a login can be completed only once.
@@ -82,7 +82,7 @@ struct ProviderMetadata {
 }
 
 #[derive(Deserialize)]
-struct Tokens {
+struct TokenResponse {
     id_token: String,
     access_token: String,
 }
@@ -94,7 +94,7 @@ struct ProviderError {
     error_description: Option<String>,
 }
 
-impl OpenId {
+impl OpenIdClient {
     /// Creates a client for the configured provider, if any.
     pub fn new(settings: Login) -> Self {
         Self { settings, pending: Mutex::default(), requests: Semaphore::new(MAX_REQUESTS) }
@@ -136,18 +136,18 @@ impl OpenId {
     }
 
     /// Exchanges `code` with the provider and returns the identity in its ID token.
-    pub(crate) fn identify(&self, code: &str, state: &str) -> Result<Identity> {
+    pub(crate) fn identify(&self, code: &str, state: &str) -> Result<OpenIdIdentity> {
         let _permit = self.requests.try_acquire().map_err(|_| NodeError::new(Code::NodeBusy))?;
         let begun =
             self.lock().get_mut(state).filter(|pending| pending.is_live()).and_then(|pending| pending.begun.take());
         let begun = begun.ok_or_else(|| NodeError::new(Code::AccessLoginOver))?;
         let tokens = self.exchange(code, &begun)?;
         let AuthorizationRequest { service, nonce, .. } = begun;
-        let expected = Expected { issuer: &service.issuer, client: &self.settings.openid_client, nonce: &nonce };
+        let expected = ExpectedClaims { issuer: &service.issuer, client: &self.settings.openid_client, nonce: &nonce };
         let claims = id_token::verify(&tokens.id_token, &self.get(&service.jwks_uri, None)?, &expected)?;
         let name = self.name(&claims, &service, &tokens.access_token)?;
         self.lock().remove(state);
-        Ok(Identity { subject: Subject { issuer: service.issuer, sub: claims.sub }, name })
+        Ok(OpenIdIdentity { subject: OpenIdSubject { issuer: service.issuer, sub: claims.sub }, name })
     }
 
     fn reserve(&self, state: &str, address: u64) -> Result {
@@ -162,7 +162,7 @@ impl OpenId {
         if pending.len() >= MAX_PENDING {
             return Err(NodeError::new(Code::NodeBusy));
         }
-        pending.insert(state.to_owned(), Pending { address, since: Instant::now(), begun: None });
+        pending.insert(state.to_owned(), PendingLogin { address, since: Instant::now(), begun: None });
         Ok(())
     }
 
@@ -191,7 +191,7 @@ impl OpenId {
         scopes.join(" ")
     }
 
-    fn exchange(&self, code: &str, begun: &AuthorizationRequest) -> Result<Tokens> {
+    fn exchange(&self, code: &str, begun: &AuthorizationRequest) -> Result<TokenResponse> {
         let client = self.settings.openid_client.as_str();
         let mut form = vec![
             ("grant_type", "authorization_code"),
@@ -248,12 +248,12 @@ impl OpenId {
         http_client::agent(self.settings.openid_authorities.as_deref(), REQUEST_TIMEOUT)
     }
 
-    fn lock(&self) -> MutexGuard<'_, HashMap<String, Pending>> {
+    fn lock(&self) -> MutexGuard<'_, HashMap<String, PendingLogin>> {
         self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Pending {
+impl PendingLogin {
     fn is_live(&self) -> bool {
         self.since.elapsed() < LOGIN_TIMEOUT
     }
@@ -310,7 +310,7 @@ mod tests {
 
     #[test]
     fn one_address_cannot_take_every_pending_login() {
-        let service = OpenId::new(Login::default());
+        let service = OpenIdClient::new(Login::default());
         assert!((0..MAX_PENDING_PER_ADDRESS).all(|number| service.reserve(&number.to_string(), 1).is_ok()));
         assert_eq!(service.reserve("more", 1).map_err(|error| error.code()), Err(Code::AccessLimit));
         assert_eq!(service.reserve("other", 2), Ok(()));

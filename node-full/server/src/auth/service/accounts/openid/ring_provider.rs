@@ -83,7 +83,7 @@ mod tests {
 
     /// A signature of `MESSAGE` made by OpenSSL.
     #[derive(Deserialize)]
-    struct Vector {
+    struct TestVector {
         alg: Algorithm,
         key: Jwk,
         signature: String,
@@ -94,9 +94,9 @@ mod tests {
     #[test]
     fn every_algorithm_accepts_its_own_signature_and_no_other() {
         install();
-        let vectors: Vec<Vector> = serde_json::from_str(include_str!("signatures.json")).expect("vectors");
+        let vectors: Vec<TestVector> = serde_json::from_str(include_str!("signatures.json")).expect("vectors");
         assert_eq!(vectors.len(), 9);
-        for Vector { alg, key, signature } in &vectors {
+        for TestVector { alg, key, signature } in &vectors {
             let key = DecodingKey::from_jwk(key).expect("a key");
             let accepts = |message, algorithm| verify(signature, message, &key, algorithm).unwrap_or(false);
             assert!(!accepts(b"header.other", *alg) && !accepts(MESSAGE, Algorithm::HS256), "{alg:?}");
