@@ -65,7 +65,7 @@ impl Anchor {
         &self.name
     }
 
-    /// Returns true for a demo chain. Every page must show a notice in that case.
+    /// Returns true for a demo chain. A user interface must then show a demo notice on every page.
     pub const fn is_demo(&self) -> bool {
         self.demo
     }
@@ -184,7 +184,7 @@ mod tests {
         let mut newer = fields.to_bytes();
         newer[5] = 1;
         assert_eq!(Header::from_bytes(&newer).and_then(make), Err(DecodeError::NewerVersion));
-        // The outer chain ID differs from the one in the header.
+        // Corrupt the anchor's own chain ID field, so that it differs from the chain ID in the header.
         let bytes = make(Header::from(&fields)).map(|anchor| anchor.to_bytes());
         let bytes = bytes.map(|mut bytes| {
             bytes.iter_mut().skip(7).take(1).for_each(|byte| *byte ^= 1);

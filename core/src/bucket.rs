@@ -5,9 +5,9 @@
 //!        ‖ hand-overs: count u16 (≤ 1,000) ‖ … ‖ header ‖ certificate ‖ bucket proof
 //! ```
 //!
-//! The prefix starts with the first 32 bits of the product's pack paths. The proof contains the product, every leaf
-//! under the prefix (at most 1,024) and the leaves they depend on ([`crate::terms`]). Buckets are only allowed for
-//! products whose serials have enough random bits. Otherwise a bucket would leak valid serials.
+//! The prefix starts with the 32 bits that all of the product's pack paths share. The proof contains the product's
+//! leaf, every leaf under the prefix (at most 1,024) and the leaves they depend on ([`crate::terms`]). Buckets are only
+//! allowed for products whose serials have enough random bits. Otherwise a bucket would leak valid serials.
 
 use crate::{
     certificate::Certificate,
@@ -19,13 +19,13 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The shortest prefix: family, owner and kind.
+/// Minimum prefix length in bits. It covers the family, owner and kind fields of a path.
 pub const MIN_BITS: u8 = 32;
 
-/// The longest prefix.
+/// Maximum prefix length in bits.
 pub const MAX_BITS: u8 = 64;
 
-/// A decoded bucket that has not been verified yet.
+/// A decoded but unverified proof of all packs of one product whose paths share a prefix.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a bucket has these fields in format version 0")]
 pub struct Bucket {
@@ -33,7 +33,7 @@ pub struct Bucket {
     pub product: ProductCode,
     /// The path prefix shared by all packs in the bucket.
     pub prefix: Prefix,
-    /// Changes of the validator set before the header.
+    /// The validator set changes that lead up to `header`.
     pub hand_overs: Vec<HandOver>,
     /// The header that the leaves are proved against.
     pub header: Header,

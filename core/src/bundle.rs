@@ -7,9 +7,9 @@
 //!        ‖ chains: count u8 ‖ count × (path 32 ‖ custody chain)
 //! ```
 //!
-//! The chains belong to the pack or unit and to every unit that has contained it. They are omitted when there is no
-//! timeline. A bundle is untrusted: names must match the hash in a proved leaf, and chains must match the running hash
-//! of a proved leaf ([`crate::client::BlockingS3Client::verify_bundle`]).
+//! The custody chains belong to the scanned pack or logistic unit and to every unit that has contained it. They are
+//! omitted when there is no timeline. A bundle is untrusted, so [`crate::client::BlockingS3Client::verify_bundle`] checks its
+//! names and custody chains against the hashes in the proved leaves.
 
 use crate::{
     custody::Chain,
@@ -24,7 +24,7 @@ pub const MAX_PROOF_BYTES: usize = 1 << 24;
 
 const MAX_INFO_BYTES: usize = 4_096;
 
-/// A decoded bundle. The proof is not decoded until it is verified.
+/// A decoded bundle: a proof plus the names and timeline to display. The proof stays encoded until it is verified.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a bundle has these fields in format version 0")]
 pub struct Bundle {
@@ -32,7 +32,7 @@ pub struct Bundle {
     pub proof: Vec<u8>,
     /// The product's display information.
     pub product: Option<ProductInfo>,
-    /// The member that released the lot.
+    /// Display information about the member organisation that released the lot.
     pub issuer: Option<MemberInfo>,
     /// The custody chain of the pack or unit, and of each unit that it was in; at most 255.
     pub chains: Vec<(Path, Chain)>,

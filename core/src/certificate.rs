@@ -32,7 +32,7 @@ pub struct Certificate {
     pub(crate) signers: Signers,
 }
 
-/// The bitmap with its signatures.
+/// The validators that signed a certificate, as a bitmap with one signature per set bit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Signers {
     set_len: u16,
@@ -198,7 +198,7 @@ pub enum VoteKind {
     Prevote = 1,
     /// Second vote. A quorum of precommits forms a certificate.
     Precommit = 2,
-    /// A proposal.
+    /// A block proposal.
     Proposal = 3,
 }
 

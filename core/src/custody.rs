@@ -1,4 +1,4 @@
-//! The custody chain: every event of a pack or unit, folded into its leaf.
+//! The custody chain: a hash chain over all events of a pack or logistic unit. Its head is stored in the item's leaf.
 //!
 //! ```text
 //! own event         r' = tagged("medproof custody", r ‖ entry hash)
@@ -19,7 +19,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The head of a custody chain, as stored in a leaf.
+/// The head of a custody chain, as stored in a leaf: the event count and the running hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a count and a hash")]
 pub struct Custody {
@@ -33,7 +33,7 @@ impl Custody {
     /// The head of an empty chain.
     pub const START: Self = Self { events: 0, hash: Digest::ZERO };
 
-    /// Returns the head after one of the item's own events.
+    /// Returns the new head after an event that does not involve joining or leaving a unit.
     #[must_use]
     pub fn after(&self, entry: &LogEntry) -> Self {
         let entry = LogHash::leaf(&entry.to_wire());
@@ -57,9 +57,10 @@ impl Custody {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "a new step needs a new format version")]
 pub enum Step {
-    /// 0 ‖ entry 39: one of the item's own events.
+    /// An event of the pack or unit itself. Encoded as 0 ‖ entry 39.
     Own(LogEntry),
-    /// 1 ‖ unit path 32 ‖ unit events u32 ‖ unit hash 32 ‖ entry 39: joining or leaving a unit.
+    /// An event in which the item joins or leaves a unit. Encoded as 1 ‖ unit path 32 ‖ unit events u32 ‖ unit hash 32
+    /// ‖ entry 39.
     Unit(Path, Custody, LogEntry),
 }
 
@@ -79,7 +80,7 @@ impl Step {
     }
 }
 
-/// A custody chain: count u16 (≤ 10,000) ‖ steps.
+/// A custody chain: the events of one pack or unit, in order. Encoded as count u16 (≤ 10,000) ‖ steps.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a list of steps")]
 pub struct Chain(pub Vec<Step>);
@@ -153,9 +154,9 @@ pub fn holder(holder_salt: &Digest, member: MemberId) -> Digest {
     tagged(Tag::Holder, &[&holder_salt.0, &member.0.to_be_bytes()])
 }
 
-/// Computes a place commitment: tagged("medproof place", holder salt ‖ member u32 ‖ site u64).
+/// Computes the commitment to a member's site: tagged("medproof place", holder salt ‖ member u32 ‖ site u64).
 ///
-/// The salt depends on the path, so two packs dispensed together have different commitments.
+/// The salt depends on the pack's path, so two packs dispensed together have different commitments.
 pub fn place(holder_salt: &Digest, member: MemberId, site: u64) -> Digest {
     tagged(Tag::Place, &[&holder_salt.0, &member.0.to_be_bytes(), &site.to_be_bytes()])
 }

@@ -48,7 +48,7 @@ pub struct Disclosure {
     fields: Vec<Field>,
 }
 
-/// The fields do not belong to one record.
+/// The error returned when the disclosed fields do not all belong to the same record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "there is one way to fail")]
 pub struct FieldsDiffer;
@@ -176,7 +176,7 @@ mod tests {
         field_leaf(&field.salt, &field.name, &field.value)
     }
 
-    /// A record of three fields, all of them disclosed.
+    /// Builds a record with three fields and returns the fields and the record's commitment.
     fn record() -> (Vec<Field>, Digest) {
         let mut fields: Vec<Field> = (0..3).map(|index| field(index, b"value", vec![])).collect();
         let leaves: Vec<LogHash> = fields.iter().map(leaf).collect();
@@ -214,7 +214,8 @@ mod tests {
         assert_eq!(change(1, |field| field.name = "other".to_string()), Ok(Err(FieldsDiffer)));
         assert_eq!(change(1, |field| field.salt[0] ^= 1), Ok(Err(FieldsDiffer)));
         assert_eq!(change(2, |field| field.proof = LogProof::default()), Ok(Err(FieldsDiffer)));
-        // A single changed field still yields a commitment, but a different one. So does a different ID.
+        // If the only disclosed field is changed, a commitment can still be computed, but it differs. Changing the
+        // record ID has the same effect.
         let mut only_field = fields[0].clone();
         only_field.value = b"other".to_vec();
         let elsewhere = Disclosure::new(ID, 3, vec![only_field]).map(|disclosure| disclosure.commitment());

@@ -19,10 +19,10 @@ use alloc::{string::String, vec::Vec};
 /// The first four bytes of every message.
 pub const MAGIC: [u8; 4] = *b"MPRF";
 
-/// The format version that this crate reads and writes: 0, which may still change.
+/// The format version that this crate reads and writes. Version 0 is not stable yet.
 pub const FORMAT_VERSION: u8 = 0;
 
-/// Suite 1: SHA-256 and Ed25519. All other numbers are reserved.
+/// The cryptographic suite number. Suite 1 is SHA-256 with Ed25519, and all other numbers are reserved.
 pub const SUITE: u8 = 1;
 
 /// Length of magic, type, version and suite together, in bytes.
@@ -39,15 +39,15 @@ pub enum MessageType {
     Header = 2,
     /// A light client's trust anchor.
     Anchor = 3,
-    /// Hand-overs, a newer header and a consistency proof.
+    /// A light client update: validator set changes, a newer header and a log consistency proof.
     Update = 4,
     /// A proof in its full form.
     Proof = 5,
     /// A proof in the form that fits one QR code.
     QrProof = 6,
-    /// All leaves under a prefix.
+    /// A proof of all packs of one product under a path prefix.
     Bucket = 7,
-    /// Two certified headers at the same height.
+    /// Evidence of a fork: two different certified headers at the same height.
     Fork = 8,
     /// Selected fields of a patient record.
     Disclosure = 9,
@@ -93,7 +93,7 @@ pub enum DecodeError {
     Subtree,
     /// The format version is newer than this client.
     NewerVersion,
-    /// The suite is unknown to this client.
+    /// The cryptographic suite is unknown to this client.
     NewerSuite,
 }
 
@@ -131,7 +131,7 @@ impl core::fmt::Display for DecodeError {
 
 impl core::error::Error for DecodeError {}
 
-/// A value with exactly one encoding.
+/// A type with a canonical binary encoding: each value has exactly one.
 pub trait Wire: Sized {
     /// Appends the encoding.
     fn put(&self, out: &mut Vec<u8>);
@@ -184,9 +184,10 @@ pub fn put_prelude(out: &mut Vec<u8>, message: MessageType) {
     out.extend_from_slice(&[message as u8, FORMAT_VERSION, SUITE]);
 }
 
-/// A value whose decode errors are stored in the reader and checked once at the end.
+/// A type whose decoder stores errors in the [`Reader`], so that the caller checks only once at the end.
 ///
-/// In wasm, returning a `Result` for every field generates five times as much code as reading the field.
+/// This keeps the wasm binary small: returning a `Result` for every field generates five times as much code as reading
+/// the field.
 pub(crate) trait Field: Sized {
     /// Reads one value. After an error the value is a placeholder, which [`Reader::check`] discards.
     fn read(reader: &mut Reader<'_>) -> Self;
@@ -362,7 +363,7 @@ impl<'a> Reader<'a> {
         head
     }
 
-    /// Fills `to`. Leaves it unchanged after an error.
+    /// Fills the buffer `to` from the input. Leaves it unchanged after an error.
     #[inline(never)]
     pub(crate) fn fill(&mut self, to: &mut [u8]) {
         let from = self.next(to.len());
@@ -465,10 +466,11 @@ pub(crate) fn is_text(text: &str) -> bool {
     !text.chars().any(char::is_control)
 }
 
-/// Inserts an encoding into a sorted list, unless it is already present.
+/// Inserts `encoding` into a sorted list, unless it is already present.
 ///
-/// In wasm, each slice sort or ordered set would generate ten times as much code. Inserting in order is free; inserting
-/// 10,000 unordered entries moves about 600 MB.
+/// This keeps the wasm binary small: a slice sort or an ordered set would generate ten times as much code per use.
+/// Inserting entries in ascending order moves no data, but inserting 10,000 entries in arbitrary order moves about 600
+/// MB.
 pub(crate) fn add_distinct(ascending: &mut Vec<Vec<u8>>, encoding: Vec<u8>) {
     let index = insertion_index(ascending, &encoding);
     if ascending.get(index) != Some(&encoding) {

@@ -32,7 +32,7 @@ pub const MAX_BODY_BYTES: usize = 1 << 20;
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct MemberRole(pub u8);
 
-/// The number of a kind of event; `docs/events.md` lists them.
+/// The numeric code of an event kind. `docs/events.md` lists the codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct EventKind(pub u16);
@@ -43,17 +43,18 @@ pub struct EventKind(pub u16);
 pub struct EventHead {
     /// The chain that the event is meant for.
     pub chain_id: Digest,
-    /// The acting member.
+    /// The member organisation that signs the event.
     pub member: MemberId,
-    /// The member's signing key.
+    /// Identifies which of the member's keys signs the event.
     pub key_number: KeyNumber,
-    /// One of the key's independent counter sequences.
+    /// Selects the sequence that `counter` belongs to. Each key has several independent sequences, called lanes.
     pub lane: u16,
     /// The sequence number within the lane, from 1 and below 2^48. Each number can be used once.
     pub counter: u64,
     /// The signer's clock, for information only.
     pub time: UnixMillis,
-    /// Valid only while header time ≤ this ≤ header time + 7 days.
+    /// The expiry time. A block can include the event only if the block's time ≤ `not_after` ≤ the block's time + 7
+    /// days.
     pub not_after: UnixMillis,
     /// A random value chosen by the signer. Holder salts are derived from it.
     pub salt: [u8; 32],

@@ -1,4 +1,4 @@
-//! Derivation of the leaves that a verdict needs, and of the facts they contain.
+//! Determines which leaves a verdict needs and collects their contents into [`Facts`].
 //!
 //! The verifier derives every path itself and never takes one from the proof. Starting from a scan's keys, it fetches
 //! leaves from a [`Source`], each one determined by the previous one:
@@ -57,7 +57,7 @@ impl<'a> Source<'a> for &'a StateProof {
     }
 }
 
-/// The reason a proof's leaves do not answer a scan.
+/// The reason a proof's leaves cannot be used to verify a scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ProofGap {
@@ -71,7 +71,7 @@ pub enum ProofGap {
     LeafType,
     /// A leaf does not decode.
     Leaf(DecodeError),
-    /// Units are nested deeper than four.
+    /// Logistic units are nested more than four levels deep.
     TooDeep,
     /// The proof continues after a leaf that this client cannot decode, so the rest cannot be parsed.
     Newer,
@@ -106,16 +106,16 @@ impl core::fmt::Display for ProofGap {
 
 impl core::error::Error for ProofGap {}
 
-/// The facts about one scan, collected from the required leaves.
+/// The ledger data about one scan, collected from the leaves that its verdict needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
-    /// Known products, canonical.
+    /// The registered products, under their canonical codes.
     pub(crate) products: Vec<(ProductCode, leaf::Product)>,
-    /// Registered packs, canonical.
+    /// The registered packs, under their canonical paths.
     pub(crate) packs: Vec<RegisteredPack>,
-    /// Lots of the packs, or of a lot scan.
+    /// The lots that the packs belong to, or the scanned lot.
     pub(crate) lots: Vec<leaf::Lot>,
-    /// Units above the packs, or of an SSCC scan.
+    /// The logistic units that contain the packs or, for an SSCC scan, the scanned unit and the units that contain it.
     pub(crate) units: Vec<(Parent, leaf::Unit)>,
     /// The issuers of the lots.
     pub(crate) issuers: Vec<LotIssuer>,
@@ -123,7 +123,7 @@ pub struct Facts {
     pub(crate) absent: Vec<ProductCode>,
     /// Whether the codes on one pack refer to different products.
     pub(crate) has_conflicting_products: bool,
-    /// A leaf or state code is newer than this client.
+    /// Whether a leaf or state code can only be understood by a newer client.
     pub(crate) newer: bool,
 }
 
@@ -147,15 +147,15 @@ pub(crate) enum PackLeaf {
 pub(crate) struct LotIssuer {
     pub(crate) member: MemberId,
     pub(crate) role: MemberRole,
-    /// `None` if decoding the leaf needs a newer client.
+    /// The issuer's member leaf, or `None` if decoding it needs a newer client.
     pub(crate) leaf: Option<leaf::Member>,
     /// Whether the lot was released, or the pack registered, with a compromised key.
     pub(crate) was_compromised: bool,
-    /// The release key, or `None` if decoding its leaf needs a newer client.
+    /// The key that signed the lot's release, or `None` if decoding its leaf needs a newer client.
     pub(crate) release_key: Option<leaf::Key>,
 }
 
-/// Fetches every leaf required by the `keys` of one scan and collects the facts.
+/// Fetches every leaf required by the `keys` of one scan and collects their contents.
 pub fn derive<'a>(paths: &Paths<'_>, keys: &[Key], source: &mut dyn Source<'a>) -> Result<Facts, ProofGap> {
     let mut derivation = FactsBuilder::new(paths, source);
     for key in keys {
@@ -277,7 +277,8 @@ impl<'d, 'a> FactsBuilder<'d, 'a> {
         Ok(())
     }
 
-    /// Records the product a pack key resolves to: the pack's product or, if there is no pack, the code's.
+    /// Records the product that a pack key resolves to, and flags a conflict if an earlier key resolved to another
+    /// product.
     fn record_product(&mut self, product: &ProductCode) {
         match &self.first_product {
             Some(first) => self.facts.has_conflicting_products |= first != product,
@@ -407,7 +408,7 @@ impl<'d, 'a> FactsBuilder<'d, 'a> {
         })
     }
 
-    /// Requires a leaf without adding it to the facts. The caller reads it from the proof.
+    /// Looks up a leaf and checks its type, but does not add it to `self.facts`. The caller reads it from the proof.
     fn standalone(&mut self, path: Path, wanted: u8) -> Result<(), ProofGap> {
         self.optional(&path, wanted)?;
         Ok(())

@@ -23,7 +23,7 @@ pub struct Fork {
 }
 
 impl Fork {
-    /// Creates fork evidence from two sides, given in either order.
+    /// Creates fork evidence from two conflicting headers and their certificates, given in either order.
     pub fn new(set: ValidatorSet, mut sides: [(Header, Certificate); 2]) -> Result<Self, DecodeError> {
         let [(a, _), (b, _)] = &sides;
         match a.hash().cmp(&b.hash()) {

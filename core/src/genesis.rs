@@ -23,7 +23,7 @@ use crate::{
 };
 use alloc::{string::String, vec::Vec};
 
-/// A founding member.
+/// A founding member organisation, listed in the genesis message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a member in genesis has these parts in format version 0")]
 pub struct FirstMember {
@@ -35,7 +35,7 @@ pub struct FirstMember {
     pub info_hash: Digest,
     /// The member's first key (key number 1).
     pub key: PublicKey,
-    /// The key's self-signature over its registration.
+    /// The key's signature over its own registration message.
     pub signature: Signature,
 }
 

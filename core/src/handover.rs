@@ -19,11 +19,11 @@ use alloc::vec::Vec;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a hand-over is these three things")]
 pub struct HandOver {
-    /// The last header that the old set signs; it names the new set.
+    /// The last header that the old validator set signs. It contains the hash of the new set.
     pub header: Header,
     /// The old set's certificate for that header.
     pub certificate: Certificate,
-    /// The set that the header names.
+    /// The new validator set, which must match the header's next set hash.
     pub new_set: ValidatorSet,
 }
 

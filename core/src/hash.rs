@@ -17,7 +17,7 @@ use sha2::{Digest as _, Sha256};
 pub struct Digest(pub [u8; 32]);
 
 impl Digest {
-    /// 32 zero bytes: the parent of the header at height 0 and the start of every custody chain.
+    /// The all-zero digest, used as the parent hash at height 0 and as the initial hash of every custody chain.
     pub const ZERO: Self = Self([0; 32]);
 }
 
@@ -41,7 +41,7 @@ impl Field for Digest {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Tag {
-    /// genesis.bin → chain id.
+    /// The chain ID, which is the hash of the genesis message.
     ChainId,
     /// A key's self-signed registration.
     KeyRegistration,
@@ -51,23 +51,23 @@ pub enum Tag {
     Validators,
     /// A validator's vote or proposal.
     Vote,
-    /// An event head → event id.
+    /// The event ID, which is the hash of the event's head.
     EventId,
     /// A member's signature over an event head.
     EventSignature,
     /// An event's body.
     EventBody,
-    /// Head and signature → the last field of a log entry.
+    /// The hash of an event's head and signature, stored as the last field of its log entry.
     LogEntry,
     /// The 24 path bits that group related leaves in the state tree.
     Owner,
-    /// The last 28 bytes of a path.
+    /// The hash that supplies the last 28 bytes of a state tree path.
     Path,
-    /// Event salt and path → holder salt.
+    /// The holder salt, derived from an event's salt and a leaf's path.
     HolderSalt,
-    /// Holder salt and member → holder commitment.
+    /// The commitment to a holder, computed from the holder salt and the member ID.
     Holder,
-    /// The custody running hash.
+    /// The running hash of a custody chain.
     Custody,
     /// Product information.
     ProductInfo,
@@ -75,13 +75,13 @@ pub enum Tag {
     MemberInfo,
     /// One salted field of a record.
     RecordField,
-    /// Record id, number of fields and root → the commitment on the ledger.
+    /// The ledger's commitment to a patient record, computed from the record's ID, field count and root.
     Record,
-    /// Salt and document → the document commitment in an event body.
+    /// The salted commitment to a document, stored in an event body.
     Document,
-    /// Holder salt, member and site → place commitment.
+    /// The commitment to a member's site, computed from the holder salt, member ID and site.
     Place,
-    /// Member, request and idempotency key → the request digest in an event body.
+    /// The request digest in an event body, computed from the member ID, request and idempotency key.
     Idempotency,
     /// A governance decision signed by a quorum of validators.
     Governance,

@@ -20,7 +20,7 @@ use crate::{
 };
 use alloc::{sync::Arc, vec::Vec};
 
-/// The number of a block; genesis is 0.
+/// A block's sequence number in the chain. The genesis block has height 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct Height(pub u64);
@@ -38,7 +38,7 @@ pub struct HeaderFields {
     pub chain_id: Digest,
     /// The block's height.
     pub height: Height,
-    /// The proposer's clock. It increases with every block.
+    /// The block's time, from the proposer's clock. It increases with every block.
     pub time: UnixMillis,
     /// Hash of the validator set that signs this block.
     pub set_hash: Digest,
@@ -79,7 +79,8 @@ impl HeaderFields {
 #[derive(Clone, Debug, Eq)]
 pub struct Header(Arc<HeaderInner>);
 
-/// The contents of a header. They live on the heap because each 200-byte move adds to the code size.
+/// The contents of a header. They are kept on the heap because moving a 200-byte value generates extra code at each
+/// use.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct HeaderInner {
     raw: Vec<u8>,

@@ -41,7 +41,7 @@ pub enum IdentityError {
     Character,
     /// The check digit is wrong.
     CheckDigit,
-    /// The code has a canonical form in another scheme.
+    /// The code must be written in another scheme. For example, an NTIN must be given as its PZN.
     NotCanonical,
 }
 
@@ -179,13 +179,13 @@ opaque_text! {
     Lot
 }
 
-/// One serialised saleable unit.
+/// The identity of one pack (a serialised saleable unit): its product code and serial number.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "an identity is these two things in every version")]
 pub struct PackId {
     /// The product.
     pub product: ProductCode,
-    /// The serial within the product.
+    /// The serial number, unique within the product.
     pub serial: Serial,
 }
 
@@ -318,7 +318,8 @@ fn check_gtin14(code: &str) -> Result<(), IdentityError> {
     check_mod10(code)
 }
 
-/// Validates a PZN-8 (IFA technical information, PZN coding): weights 1 to 7, modulo 11. Remainder 10 is never issued.
+/// Validates a PZN-8 check digit: the first seven digits, weighted 1 to 7, summed modulo 11 (IFA technical information,
+/// PZN coding). Numbers with remainder 10 are never issued.
 fn check_pzn8(code: &str) -> Result<(), IdentityError> {
     check_text(code, 8, 8, |c| c.is_ascii_digit())?;
     let value = |digit: u8| u32::from(digit - b'0');
@@ -406,7 +407,7 @@ mod tests {
             (Scheme::Pzn, "3752864", Length),
             (Scheme::Pzn, "0375286A", Character),
             (Scheme::Pzn, "03752863", CheckDigit),
-            // Sum 10: such a number is never issued.
+            // The weighted sum modulo 11 is 10, and such a PZN is never issued.
             (Scheme::Pzn, "00000050", CheckDigit),
             (Scheme::China, "123456", Length),
             (Scheme::China, "12345678", Length),

@@ -6,7 +6,7 @@
 //! info hash    = tagged("medproof product info", message)
 //! ```
 //!
-//! A name that does not match its hash is not shown.
+//! A client does not show information that fails to match the hash in its leaf.
 
 use crate::{
     encoding::{DecodeError, Message, MessageType, Reader, Wire, put_bytes8},
@@ -35,7 +35,7 @@ pub struct ProductInfo {
     pub approval_number: String,
     /// ATC code (WHO).
     pub atc: String,
-    /// Storage limits as on the product's leaf.
+    /// The storage limits, which are also stored in the product's leaf.
     pub limits: Option<StorageLimits>,
 }
 
@@ -88,9 +88,10 @@ impl Message for ProductInfo {
     const TYPE: MessageType = MessageType::ProductInfo;
 }
 
-/// A member's information: prelude(14) ‖ name zh ‖ name en ‖ GLN ‖ web domains: count u8 (≤ 8) ‖ texts.
+/// A member organisation's names, Global Location Number (GLN) and web domains.
 ///
-/// Its hash is tagged("medproof member info", message).
+/// Encoded as prelude(14) ‖ name zh ‖ name en ‖ GLN ‖ web domains: count u8 (≤ 8) ‖ texts. Its hash is tagged("medproof
+/// member info", message).
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "member information has these fields in format version 0")]
 pub struct MemberInfo {

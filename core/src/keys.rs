@@ -75,9 +75,10 @@ impl PublicKey {
         if point.is_torsion_free() { Ok(()) } else { Err(KeyError::Torsion) }
     }
 
-    /// Checks the registration of this key as number `key_number` of `member` on `chain_id`.
+    /// Checks that this key is registrable and has signed its own registration as key `key_number` of `member`.
     ///
-    /// Inside genesis, whose hash is the chain id, `chain_id` is [`Digest::ZERO`].
+    /// For keys in the genesis message, pass [`Digest::ZERO`] as `chain_id`, because the chain ID is the hash of that
+    /// message.
     pub fn check_registration(
         &self,
         chain_id: &Digest,
@@ -118,7 +119,7 @@ pub fn registration_message(
     message
 }
 
-/// The number of a key within its member, from 1.
+/// A key's sequence number among the keys of one member, starting at 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct KeyNumber(pub u16);

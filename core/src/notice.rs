@@ -58,11 +58,11 @@ impl Message for Notice {
     const TYPE: MessageType = MessageType::Notice;
 }
 
-/// The body of a recall or withdrawal event (kinds 402, 403, 406, 505, 506 and 508).
+/// The details of a recall or withdrawal, decoded from the body of an event of kind 402, 403, 406, 505, 506 or 508.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Measure {
-    /// Recalled or withdrawn.
+    /// The state that the event imposes: `Recalled` or `Withdrawn`.
     pub state: State,
     /// The product, by its canonical code.
     pub product: ProductCode,
@@ -70,7 +70,7 @@ pub struct Measure {
     pub lot: Option<Lot>,
     /// Severity from 1 (highest) to 3 (lowest), or 0 if not stated.
     pub severity: u8,
-    /// Recall depth: 1 wholesalers, 2 dispensers, 3 patients.
+    /// How far down the supply chain the recall reaches: 1 wholesalers, 2 dispensers, 3 patients.
     pub depth: u8,
     /// The reason code, or 0 if not stated.
     pub reason: u8,

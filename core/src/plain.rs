@@ -61,13 +61,14 @@ impl core::error::Error for Problem {}
 #[cfg_attr(feature = "serde", derive(Serialize, Deserialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Policy {
-    /// `holder`, `buyer`, `dispenser` or `receiver`.
+    /// Who is checking the pack: `holder`, `buyer`, `dispenser` or `receiver`.
     pub purpose: String,
-    /// `online`, or `carried` if no node responded.
+    /// `online` for a proof fetched from a node, or `carried` for a stored proof that is used because no node
+    /// responded.
     pub mode: String,
     /// Maximum age of a proof from a node, in ms.
     pub max_age_online_ms: Option<u64>,
-    /// Maximum age of a carried proof, in ms.
+    /// Maximum age of a stored proof in `carried` mode, in ms.
     pub max_age_carried_ms: Option<u64>,
     /// Maximum time a header may be ahead of this device's clock, in ms.
     pub clock_tolerance_ms: Option<u64>,
@@ -78,15 +79,15 @@ pub struct Policy {
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Verdict {
-    /// `ok`, `warn`, `do-not-use`, `unknown` or `cannot-tell`.
+    /// The overall result: `ok`, `warn`, `do-not-use`, `unknown` or `cannot-tell`.
     pub overall: &'static str,
-    /// Stable codes, in the order of the axes.
+    /// Stable reason codes for the result, in the same order as the fields of [`Axes`].
     pub reasons: Vec<&'static str>,
-    /// The axes.
+    /// The detailed result for each aspect that was checked.
     pub axes: Axes,
 }
 
-/// The axes of a verdict.
+/// The detailed results behind a verdict. Each aspect that is checked, such as trust or freshness, is called an axis.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
@@ -95,17 +96,17 @@ pub struct Axes {
     pub trust: &'static str,
     /// The check that failed, if the proof is invalid or could not be verified.
     pub problem: Option<Problem>,
-    /// `fresh`, `carried`, `stale` or `future`.
+    /// How recent the proof is: `fresh`, `carried` (a stored proof), `stale` or `future`.
     pub freshness: Option<&'static str>,
-    /// Age of the header or, if freshness is `future`, how far it is ahead.
+    /// Age of the proof's header in ms. If `freshness` is `future`, this is how far the header is ahead of the clock.
     pub age_ms: Option<u64>,
-    /// Height of the header.
+    /// Height of the proof's header.
     pub height: Option<u64>,
-    /// Time of the header.
+    /// Time of the proof's header, in Unix ms.
     pub time_ms: Option<u64>,
     /// The ledger status of the scanned identifier.
     pub identifier: &'static str,
-    /// `pack`, `lot`, `product` or `unit`.
+    /// What the scan identifies: `pack`, `lot`, `product` or `unit`.
     pub level: Option<&'static str>,
     /// The result of comparing the pack's lot number with the ledger.
     pub lot: &'static str,
@@ -113,9 +114,9 @@ pub struct Axes {
     pub lot_ledger: Option<String>,
     /// The result of comparing the pack's expiry date with the ledger.
     pub expiry: &'static str,
-    /// The state at each level.
+    /// The states of the pack and of its enclosing units, lot and product.
     pub states: States,
-    /// The last day of use.
+    /// The last day on which the pack may be used.
     pub expiry_day: Option<u32>,
     /// Whether the expiry day has passed.
     pub expired: Option<bool>,
@@ -123,13 +124,13 @@ pub struct Axes {
     pub issuer: Option<Issuer>,
     /// The day the pack entered its current state.
     pub since_day: Option<u32>,
-    /// Units left in the pack.
+    /// The quantity left in the pack.
     pub quantity_left: Option<u16>,
     /// Number of events in the pack's custody chain.
     pub events: Option<u32>,
 }
 
-/// State numbers by level, and the name of the worst known one.
+/// The numeric state codes of a pack and of its enclosing units, lot and product.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
@@ -142,7 +143,7 @@ pub struct States {
     pub lot: Option<u8>,
     /// The product's state.
     pub product: Option<u8>,
-    /// The worst known state's name.
+    /// The name of the most severe of these states that this client recognises.
     pub effective: Option<&'static str>,
 }
 
@@ -151,35 +152,35 @@ pub struct States {
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Issuer {
-    /// The member's number.
+    /// The member's ID.
     pub member: u32,
     /// Its role at release.
     pub role: u8,
-    /// `valid` or `compromised`, at release and registration.
+    /// The signing key's status when the lot was released and the pack registered: `valid` or `compromised`.
     pub key_then: &'static str,
-    /// `valid`, `revoked` or `compromised`, at the header's time.
+    /// The release key's status at the time of the proof's header: `valid`, `revoked` or `compromised`.
     pub key_now: &'static str,
-    /// `admitted`, `suspended` or `excluded`.
+    /// The member's current status: `admitted`, `suspended` or `excluded`.
     pub member_now: Option<&'static str>,
 }
 
-/// Verdicts about several scans.
+/// The result of verifying several scans against one proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Many {
-    /// One for each scan, in their order.
+    /// One verdict per scan, in input order.
     pub verdicts: Vec<Verdict>,
     /// For each scanned SSCC, how much of its contents the scans cover.
     pub contents: Vec<Contents>,
 }
 
-/// The scan coverage of a unit's contents.
+/// A count of how many items in a logistic unit were scanned.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Contents {
-    /// The unit's 18 digits.
+    /// The unit's 18-digit SSCC.
     pub sscc: String,
     /// The generation, which distinguishes reuses of the SSCC.
     pub generation: u32,
@@ -226,40 +227,41 @@ pub struct AnchorInfo {
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct ScanInfo {
-    /// `read`, `ambiguous` or `unreadable`.
+    /// The parse outcome: `read` (one interpretation), `ambiguous` or `unreadable`.
     pub result: &'static str,
     /// The reason, if unreadable.
     pub code: Option<&'static str>,
-    /// The only reading, or all possible readings if ambiguous.
+    /// The possible interpretations of the scan. There are several if it is ambiguous.
     pub readings: Vec<Reading>,
 }
 
-/// One reading of a scan.
+/// One interpretation of a scan: the identifiers and data parsed from it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Reading {
-    /// `pack`, `lot`, `product` or `unit`.
+    /// What the scan identifies: `pack`, `lot`, `product` or `unit`.
     pub level: &'static str,
-    /// Product codes, as scheme number ‖ `:` ‖ code.
+    /// Product codes in the form `<scheme number>:<code>`.
     pub products: Vec<String>,
     /// The serial of a pack.
     pub serial: Option<String>,
-    /// The 18 digits of a unit.
+    /// The 18-digit SSCC of a logistic unit.
     pub sscc: Option<String>,
     /// The lot on the pack.
     pub lot: Option<String>,
     /// The expiry on the pack.
     pub expiry_day: Option<u32>,
-    /// The repairs applied to the input.
+    /// The names of the corrections that the parser made to the input.
     pub repairs: Vec<&'static str>,
-    /// `absent`, `present` or `wrong-length`. The tail is never reported as valid.
+    /// The status of the code's cryptographic suffix (crypto tail): `absent`, `present` or `wrong-length`. Its contents
+    /// are not verified, so there is no `valid` status.
     pub crypto_tail: &'static str,
-    /// The host of a link: untrusted, never contacted.
+    /// The host name, if the scan is a URL. It is untrusted and is never contacted.
     pub host: Option<String>,
 }
 
-/// A light client over bytes and text.
+/// A light client whose methods take plain bytes, text and numbers.
 #[derive(Clone, Debug)]
 pub struct Client(client::Client);
 
@@ -274,7 +276,7 @@ impl Client {
         Ok(Self(client::Client::resume(anchor::Anchor::from_bytes(anchor)?, memory)?))
     }
 
-    /// Returns the state to save before showing a result.
+    /// Returns the serialized client state. Save it before showing a result.
     pub fn memory(&self) -> Vec<u8> {
         self.0.to_bytes()
     }
@@ -378,7 +380,7 @@ fn read_scan(text: &str, strict: bool) -> scan::Scan {
     scan::parse(text, if strict { scan::Mode::Strict } else { scan::Mode::Tolerant })
 }
 
-/// Splits a scan into its result name, its error code if unreadable, and its readings.
+/// Splits a scan into its result name, its error code if unreadable, and its possible interpretations.
 fn scan_parts(scan: &scan::Scan) -> (&'static str, Option<&'static str>, &[scan::Reading]) {
     match scan {
         scan::Scan::Read(reading) => ("read", None, core::slice::from_ref(reading)),
@@ -549,7 +551,7 @@ impl From<&scan::Reading> for Reading {
 /// The identifiers in a scan, as text.
 struct ScanIdentifiers<'a> {
     level: Level,
-    /// Formatted as scheme number ‖ `:` ‖ code.
+    /// Product codes in the form `<scheme number>:<code>`.
     products: Vec<String>,
     serial: Option<&'a str>,
     sscc: Option<String>,

@@ -45,7 +45,8 @@ impl core::fmt::Display for ProveError {
 
 impl core::error::Error for ProveError {}
 
-/// Computes a verdict directly from the ledger state at `header`. A node needs no proof of its own state.
+/// Computes a verdict directly from the ledger state at `header`. This is for nodes, which trust their own state and
+/// need no proof.
 pub fn judge_own(reading: &Reading, facts: Facts, header: &Header, policy: &Policy) -> Verdict {
     let as_of = AsOf { height: header.height(), time: header.time() };
     let checked = VerifiedFacts { facts, as_of, newest: as_of.time, is_older: false, is_superseded: false };

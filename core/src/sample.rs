@@ -1,4 +1,4 @@
-//! A small chain for unit tests: keys, a set, headers and certificates.
+//! Unit test fixtures: keys, validator sets, headers and certificates.
 
 use crate::{
     certificate::{Certificate, Signers, precommit_message},
@@ -27,13 +27,13 @@ pub(crate) fn sign(key: &SigningKey, message: &[u8]) -> Signature {
     Signature(key.sign(message).to_bytes())
 }
 
-/// Builds a set with these powers and dummy keys.
+/// Builds a validator set with the given voting powers and dummy keys.
 pub(crate) fn set(powers: &[u32]) -> ValidatorSet {
     let keys = (1..).map(|number| PublicKey([number; 32]));
     of(keys.zip(powers))
 }
 
-/// Builds a set with these powers and the keys of [`signing_keys`].
+/// Builds a validator set with the given voting powers and the keys from [`signing_keys`].
 pub(crate) fn signing_set(powers: &[u32]) -> ValidatorSet {
     of(signing_keys(powers.len() as u8).iter().map(public_key).zip(powers))
 }

@@ -53,8 +53,8 @@ pub fn from_fragment(fragment: &str) -> Option<Vec<u8>> {
     decode(fragment.strip_prefix(FRAGMENT_PREFIX)?, 4, BASE64, |_, at| at)
 }
 
-/// Decodes groups of `group_len` digits. A group of n digits yields n − 1 bytes, and the last group may have as few as
-/// two. `digit_index` returns the index in a group of the i-th most significant digit.
+/// Decodes groups of `group_len` digits. A group of n digits yields n − 1 bytes, and the last group may be as short as
+/// two digits. `digit_index(group, i)` returns the position of the group's i-th most significant digit.
 fn decode(digits: &str, group_len: usize, alphabet: &[u8], digit_index: fn(&[u8], usize) -> usize) -> Option<Vec<u8>> {
     let mut message = Vec::with_capacity(digits.len());
     for group in digits.as_bytes().chunks(group_len) {

@@ -8,9 +8,10 @@
 //! V                               joined ── shipped ─┘
 //! ```
 //!
-//! An event on a unit applies to all of its contents but is recorded only in the unit's chain. The pack's chain commits
-//! to the unit's count and running hash at joining and at leaving, so the events in between are proved too. Nothing may
-//! join or leave a unit that is inside another unit, so these segments nest.
+//! An event on a logistic unit applies to all of its contents but is recorded only in the unit's chain. The pack's
+//! chain commits to the unit's event count and running hash when the pack joins and when it leaves, so the unit's
+//! events in between are proved too. Nothing may join or leave a unit that is inside another unit, so these periods are
+//! always properly nested.
 
 use crate::{
     custody::{Chain, Custody, Step},
@@ -21,9 +22,8 @@ use crate::{
 use alloc::vec::Vec;
 
 /// Returns the complete history of `item`, sorted by day and without duplicates.
-///
-/// `head` is the chain head in the item's leaf. `above` holds the heads of its enclosing units, including a dissolved
-/// generation it was left in. Returns `None` unless every chain matches its head.
+/// \n`head` is the chain head in the item's leaf. `above` holds the chain heads of its enclosing units, including an
+/// unpacked unit that its leaf still refers to. Returns `None` unless every chain matches its head.
 pub(crate) fn build_timeline(
     chains: &[(Path, Chain)],
     item: &Path,
@@ -49,8 +49,8 @@ struct TimelineBuilder<'a> {
 }
 
 impl TimelineBuilder<'_> {
-    /// Adds the events of the item at `path`, skipping the first `from` and stopping at `head`. Units may nest `depth`
-    /// deep.
+    /// Adds the events of the item at `path`, skipping the first `from` events and stopping at `head`. Follows at most
+    /// `depth` further levels of enclosing units.
     fn add_segment(&mut self, path: &Path, from: u32, head: Custody, depth: usize) -> Option<()> {
         let index = self.chains.iter().position(|(of, ..)| *of == path)?;
         let (_, steps, heads) = self.chains.get(index)?;
@@ -163,7 +163,7 @@ mod tests {
         };
         let above = [at(1, 2), at(2, 3)];
         assert_eq!(kinds(build_timeline(&chains, &PACK, inside, &above)), Some(vec![1, 2, 3, 4, 5]));
-        // Without the heads of both units above nothing is proved.
+        // Verification fails unless the heads of both enclosing units are given.
         assert_eq!(build_timeline(&chains, &PACK, inside, &above[..1]), None);
         assert_eq!(build_timeline(&chains, &PACK, inside, &above[1..]), None);
         let early = [at(1, 2), at(2, 2)];

@@ -21,7 +21,7 @@ pub enum TrustError {
         /// The last moment at which the newest trusted header could be relied on.
         until: UnixMillis,
     },
-    /// The header is older than the anchor, so its set is unknown.
+    /// The header is older than the anchor, so its validator set is unknown.
     BeforeAnchor {
         /// The anchor's height.
         anchor: Height,
@@ -37,11 +37,11 @@ pub enum TrustError {
     },
     /// The header belongs to another chain.
     OtherChain,
-    /// The header names a set that was retired before its height.
+    /// The header names a validator set that was retired before the header's height.
     SetRetired,
-    /// The header names a set that came into force after its height.
+    /// The header names a validator set that only became active after the header's height.
     SetEarly,
-    /// The header names a set that this client does not know: a hand-over is missing.
+    /// The header names a validator set that this client does not know, because a hand-over (set change) is missing.
     SetUnknown,
     /// Header times do not increase with height.
     TimeOrder {
@@ -54,9 +54,9 @@ pub enum TrustError {
     HandOverOrder,
     /// A hand-over's new set is not the one that its header names.
     HandOverSet,
-    /// A hand-over changes nothing.
+    /// A hand-over does not change the validator set.
     HandOverIdle,
-    /// The last header names a next set that is not included.
+    /// The last header announces a new validator set, but the update has no hand-over for it.
     HandOverMissing,
     /// The update is older than the newest trusted header.
     OlderHeader {
@@ -78,7 +78,7 @@ pub enum TrustError {
     Certificate(CertificateError),
     /// The state proof does not match the header's state root or the requested paths.
     State(StateError),
-    /// The leaves are not the required ones.
+    /// The proof's leaves are not the ones that the scan requires.
     Leaves(ProofGap),
     /// The proof's keys differ from the scan's.
     OtherScan,

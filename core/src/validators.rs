@@ -68,7 +68,7 @@ impl ValidatorSet {
 
     /// Returns true if `signed_power` is more than two thirds of the total.
     pub fn is_quorum(&self, signed_power: u64) -> bool {
-        // 256 × u32::MAX × 3 stays far below u64::MAX.
+        // This cannot overflow: 256 × u32::MAX × 3 is far below u64::MAX.
         signed_power * 3 > self.total_power() * 2
     }
 }

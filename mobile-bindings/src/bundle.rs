@@ -1,20 +1,20 @@
-//! Records for the contents of a verified bundle.
+//! The verified contents of a bundle: a proof that comes with product details, member details and a timeline.
 
 use crate::{Verdict, record::record};
 
 record! {
-    /// A verdict together with the verified parts of its bundle.
+    /// The result of verifying a bundle: the verdict, and the parts of the bundle that match its proof.
     Opened {
         /// The verdict, based on the proof alone.
         verdict: Verdict,
         /// The product information, if proved.
         product: Option<ProductInfo>,
-        /// The member that released the lot, if proved.
+        /// The member organisation that released the lot, if proved.
         issuer: Option<MemberInfo>,
-        /// The history by day, if proved to be complete.
+        /// The history of events, dated by day. Present only if it was proved to be complete.
         timeline: Option<Vec<Happening>>,
-        /// Codes of the parts that do not match the proof: `bundle.product-refused`, `bundle.issuer-refused`,
-        /// `bundle.timeline-refused`.
+        /// One error code for each part that does not match the proof: `bundle.product-refused`,
+        /// `bundle.issuer-refused` or `bundle.timeline-refused`.
         refused: Vec<String>,
     }
 }
@@ -42,13 +42,13 @@ record! {
         min_decicelsius: Option<i16>,
         /// Highest storage temperature, in 0.1 °C.
         max_decicelsius: Option<i16>,
-        /// Total minutes a pack may spend outside these limits.
+        /// The total number of minutes that a pack is allowed to spend outside this temperature range.
         cumulative_minutes: Option<u16>,
     }
 }
 
 record! {
-    /// A member's names, GLN and web domains.
+    /// The names, GLN and web domains of a member organisation.
     MemberInfo {
         /// Name in Chinese.
         name_zh: String,
@@ -62,13 +62,14 @@ record! {
 }
 
 record! {
-    /// A timeline entry: kind, day and role. Only members can see which member acted.
+    /// One event in a timeline. It gives only the signer's role, because only member organisations are allowed to see
+    /// who signed.
     Happening {
         /// The event kind, as in `docs/events.md`. Display an unknown kind as "other".
         kind: u16,
         /// The day, counted from 1970-01-01.
         day: u32,
-        /// Number of the member role that signed it.
+        /// The numeric code of the role in which the member signed the event.
         role: u8,
     }
 }

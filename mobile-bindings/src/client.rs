@@ -12,19 +12,21 @@ pub struct Client(Mutex<plain::Client>);
 
 #[uniffi::export]
 impl Client {
-    /// Creates a client that trusts only the anchor.
+    /// Creates a client whose only trusted state is the trust anchor `anchor`.
     #[uniffi::constructor]
     pub fn new(anchor: Vec<u8>) -> Result<Arc<Self>, ClientError> {
         Ok(Self::wrap(plain::Client::new(&anchor)?))
     }
 
-    /// Restores the saved state if it belongs to the anchor. Otherwise starts afresh from the anchor.
+    /// Restores a client from the saved state `memory`. If that state belongs to a different trust anchor, starts
+    /// afresh from `anchor`.
     #[uniffi::constructor]
     pub fn resume(anchor: Vec<u8>, memory: Vec<u8>) -> Result<Arc<Self>, ClientError> {
         Ok(Self::wrap(plain::Client::resume(&anchor, &memory)?))
     }
 
-    /// Returns the state to save before showing a result, so that a restart cannot roll back to older trusted state.
+    /// Returns the client's state. Save it before showing a result, so that a restart cannot roll back to older trusted
+    /// state.
     pub fn memory(&self) -> Vec<u8> {
         self.with(|client| client.memory())
     }
@@ -39,7 +41,7 @@ impl Client {
         self.with(|client| client.height())
     }
 
-    /// Returns the log size from which an update should prove consistency.
+    /// Returns the log size from which the next update should prove that the log has only been appended to.
     pub fn history_size(&self) -> u64 {
         self.with(|client| client.history_size())
     }
@@ -49,8 +51,8 @@ impl Client {
         self.with(|client| client.fork())
     }
 
-    /// Returns the prefix to request from a node without revealing the pack: the first `bits` bits (32 to 64) of the
-    /// pack's path. Returns nothing unless the scan identifies exactly one pack key.
+    /// Returns the first `bits` bits (32 to 64) of the pack's path in the state tree. Requesting this prefix from a
+    /// node does not reveal which pack was scanned. Returns nothing unless the scan identifies exactly one pack key.
     pub fn bucket_prefix(&self, scan: String, bits: u8) -> Option<Vec<u8>> {
         self.with(|client| client.bucket_prefix(&scan, bits))
     }
@@ -60,17 +62,18 @@ impl Client {
         Ok(self.with(|client| client.advance(&update, now_ms))?.into())
     }
 
-    /// Verifies the text of a scan against a proof in full or QR form.
+    /// Verifies the text of a scan against a proof, which can be a full proof or a compact QR proof.
     pub fn verify(&self, scan: String, proof: Vec<u8>, now_ms: u64, policy: Policy) -> Result<Verdict, ClientError> {
         Ok(self.with(|client| client.verify(&scan, &proof, now_ms, &policy.into()))?.into())
     }
 
-    /// Verifies a scan that may have several readings against one proof for all its codes (`scan_codes`).
+    /// Verifies a scan that can have several interpretations. `proof` must cover all codes that `scan_codes` returns
+    /// for it.
     pub fn settle(&self, scan: String, proof: Vec<u8>, now_ms: u64, policy: Policy) -> Result<Settled, ClientError> {
         Ok(self.with(|client| client.settle(&scan, &proof, now_ms, &policy.into()))?.into())
     }
 
-    /// Verifies several scans against one proof for all their codes.
+    /// Verifies several scans like `settle`. `proof` must cover the codes of all of them.
     pub fn settle_many(
         &self,
         scans: Vec<String>,
@@ -81,7 +84,7 @@ impl Client {
         Ok(self.with(|client| client.settle_many(&scans, &proof, now_ms, &policy.into()))?.into())
     }
 
-    /// Verifies one scanned pack against a bucket of its product.
+    /// Verifies one scanned pack against a bucket: a proof of all packs that share a prefix (see `bucket_prefix`).
     pub fn verify_bucket(
         &self,
         scan: String,
@@ -103,8 +106,9 @@ impl Client {
         Ok(self.with(|client| client.verify_bundle(&scan, &bundle, now_ms, &policy.into()))?.into())
     }
 
-    /// Checks, using a bundle for one member, that the seller at a domain may dispense to patients. `domain` is a
-    /// lowercase host name without a port. Internationalized names must be in Punycode (`xn--`).
+    /// Checks that the seller at `domain` is allowed to dispense to patients. `bundle` is the bundle for the seller's
+    /// member organisation. `domain` is a lowercase host name without a port. Internationalized names must be in
+    /// Punycode (`xn--`).
     pub fn verify_seller(
         &self,
         domain: String,
@@ -116,7 +120,7 @@ impl Client {
     }
 
     /// Verifies a notice that says who recalled or withdrew a lot or product, when and why. `product` has the form
-    /// `scheme number:code`, as in readings.
+    /// `<scheme number>:<code>`, as in `Reading.products`.
     pub fn verify_notice(
         &self,
         product: String,
@@ -149,8 +153,8 @@ impl Client {
         Arc::new(Self(Mutex::new(client)))
     }
 
-    /// Runs `work` under the lock. Poisoning is ignored: core does not panic, and the verified state would still be
-    /// valid.
+    /// Runs `work` with the client locked. Ignores lock poisoning, because the core crate does not panic, and the
+    /// verified state would still be valid if it did.
     pub(crate) fn with<T>(&self, work: impl FnOnce(&mut plain::Client) -> T) -> T {
         work(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }

@@ -3,7 +3,7 @@
 use medproof_core::plain;
 use std::{error::Error, fmt};
 
-/// An error with a stable code from core. Each code has a text in the message catalogue.
+/// An error with a stable code from the core crate. Each code has a text in the message catalogue.
 #[derive(Clone, Debug, PartialEq, Eq, uniffi::Error)]
 #[uniffi::export(Display)]
 #[non_exhaustive]

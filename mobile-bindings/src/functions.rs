@@ -3,15 +3,16 @@
 use crate::{ClientError, ScanInfo};
 use medproof_core::plain;
 
-/// Parses the text of a scan. Strict mode accepts only conforming data. Otherwise scanner damage is repaired if that
-/// leaves exactly one reading.
+/// Parses the text of a scan. Strict mode accepts only data that conforms to the barcode standards. Otherwise, text
+/// that a scanner has garbled is repaired, provided that the result has exactly one interpretation.
 #[uniffi::export]
 pub fn parse_scan(text: String, strict: bool) -> ScanInfo {
     plain::parse_scan(&text, strict).into()
 }
 
-/// Returns the codes to request from a node, one per reading. A scan that has one reading and was not typed is returned
-/// unchanged, and an unreadable scan yields no codes. Pass one proof for all of them to `Client.settle`.
+/// Returns the codes to look up on a node: one for each interpretation of the scan. An unambiguous scan is returned
+/// unchanged, unless it was typed by hand. An unreadable scan yields no codes. Fetch one proof for all the codes and
+/// pass it to `Client.settle`.
 #[uniffi::export]
 pub fn scan_codes(text: String) -> Vec<String> {
     plain::scan_codes(&text)

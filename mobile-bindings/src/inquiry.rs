@@ -1,15 +1,16 @@
-//! The client's network flow. The caller performs the HTTP requests.
+//! Decides which requests the client sends to nodes, and evaluates the responses. The caller performs the HTTP
+//! requests.
 
 use crate::{Client, ClientError, Many, Opened, Purpose, Reading, Recalled, Verdict, record::record};
 use medproof_core::plain;
 use std::sync::{Arc, Mutex, PoisonError};
 
 record! {
-    /// One request to one node.
+    /// An HTTP request that the caller must send to a node.
     Question {
-        /// The node's address, as it was given.
+        /// The node's base URL, as passed to `Inquiry.begin`.
         node: String,
-        /// The request URL, under that address.
+        /// The full request URL, which starts with the base URL.
         url: String,
         /// The JSON body of a POST request. Absent for a GET.
         body: Option<Vec<u8>>,
@@ -18,7 +19,7 @@ record! {
     }
 }
 
-/// The outcome of a request.
+/// The outcome of an HTTP request, which the caller passes to `Inquiry.next`.
 #[derive(Clone, Debug, PartialEq, Eq, uniffi::Enum)]
 #[expect(clippy::exhaustive_enums, reason = "callers construct one per request")]
 pub enum Reply {
@@ -31,9 +32,9 @@ pub enum Reply {
     Refused {
         /// The HTTP status.
         status: u16,
-        /// The `type` of the problem document, if there is one.
+        /// The `type` field of the problem details in the response body, if there are any.
         code: Option<String>,
-        /// The problem document's `bits`: the suggested bucket prefix length.
+        /// The `bits` field of the problem details: the bucket prefix length that the node suggests.
         bits: Option<u32>,
     },
     /// The response was missing or incomplete.
@@ -46,7 +47,7 @@ pub enum Reply {
 record! {
     /// A request that produced no usable result.
     Fault {
-        /// The node's address, as it was given.
+        /// The node's base URL, as passed to `Inquiry.begin`.
         node: String,
         /// A stable code, or `network: ` followed by the transport error.
         reason: String,
@@ -58,9 +59,9 @@ record! {
     Finding {
         /// The verdict for a single scan.
         verdict: Option<Verdict>,
-        /// The chosen reading of the scan, if any.
+        /// The interpretation of the scan that the verdict is based on, if any.
         reading: Option<Reading>,
-        /// A code that parses to only this reading.
+        /// An unambiguous code whose only interpretation is `reading`.
         code: Option<String>,
         /// The verified contents of the bundle.
         opened: Option<Opened>,
@@ -68,11 +69,13 @@ record! {
         many: Option<Many>,
         /// The recall of a lot or product.
         recalled: Option<Recalled>,
-        /// The node that supplied the proof. Absent if the result is based on a carried proof or the scan alone.
+        /// The node that supplied the proof. Absent if the result is based on the caller's `carried` proof or on the
+        /// scan alone.
         node: Option<String>,
-        /// The node's proof or the carried proof.
+        /// The proof that was used: either the node's, or the caller's `carried` proof.
         proof: Option<Vec<u8>>,
-        /// The lookup that nodes saw (`bucket`, `exact` or `bundle`), or `carried` for a carried proof.
+        /// The type of lookup that was sent to nodes (`bucket`, `exact` or `bundle`), or `carried` if the caller's
+        /// proof was used.
         lookup: Option<String>,
         /// Whether a node proved that the log is append-only.
         history_shown: bool,
@@ -90,9 +93,9 @@ pub struct Inquiry {
 
 #[uniffi::export]
 impl Inquiry {
-    /// Creates an inquiry for one scan. `lookup` is the allowed request type: `bucket` (falls back to the pack),
-    /// `bucket-only`, `exact`, or `bundle` (the pack with names and timeline). `carried` is an earlier proof to use if
-    /// no node sends one.
+    /// Creates an inquiry for one scan. `carried` is an earlier proof to use if no node sends one.
+    /// \n`lookup` selects what to request: `bucket` (a group of packs, with the exact pack as a fallback),
+    /// `bucket-only` (no fallback), `exact` (the exact pack), or `bundle` (the exact pack with names and timeline).
     #[uniffi::constructor]
     pub fn check(
         client: Arc<Client>,
@@ -104,7 +107,8 @@ impl Inquiry {
         Ok(Self::new(client, plain::Inquiry::check(&scan, purpose.name(), &lookup, carried.as_deref())?))
     }
 
-    /// Creates an inquiry that checks one scan against a carried proof, without contacting any node.
+    /// Creates an inquiry that checks one scan against a proof that the caller already has, without contacting any
+    /// node.
     #[uniffi::constructor]
     pub fn check_carried(
         client: Arc<Client>,
@@ -122,8 +126,8 @@ impl Inquiry {
         Ok(Self::new(client, plain::Inquiry::check_many(&scans, purpose.name())?))
     }
 
-    /// Creates an inquiry for the recall of a lot or, without `lot`, of a whole product. `product` has the form `scheme
-    /// number:code`. No pack is revealed to nodes.
+    /// Creates an inquiry for the recall of a lot, or of a whole product if `lot` is absent. `product` has the form
+    /// `<scheme number>:<code>`. No pack is revealed to nodes.
     #[uniffi::constructor]
     pub fn recalled(client: Arc<Client>, product: String, lot: Option<String>) -> Arc<Self> {
         Self::new(client, plain::Inquiry::recalled(&product, lot.as_deref()))

@@ -1,8 +1,8 @@
 //! The verifier for Kotlin, Swift and Python.
 //!
 //! This crate exposes [`medproof_core::decoded_columns`] under the same names, using FFI-compatible types, and adds no logic.
-//! Bytes are byte arrays, times are ms since 1970 UTC, and days count from 1970-01-01. It does not access the clock,
-//! files or network.
+//! Binary data is passed as byte arrays, times as Unix ms, and dates as days since 1970-01-01. The crate does not
+//! access the clock, files or network.
 
 #![warn(missing_docs, clippy::exhaustive_enums, clippy::exhaustive_structs)]
 

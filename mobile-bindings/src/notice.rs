@@ -1,15 +1,15 @@
-//! The record for a recall notice.
+//! The result of verifying a recall notice.
 
 use crate::{MemberInfo, record::record};
 
 record! {
     /// A recall or withdrawal that is in force.
     Recalled {
-        /// Number of the event's kind, as in `docs/events.md`.
+        /// The numeric event kind, as listed in `docs/events.md`.
         kind: u16,
         /// The day on which it was ordered, counted from 1970-01-01.
         day: u32,
-        /// Number of the member role that ordered it.
+        /// The numeric code of the role in which the member ordered it.
         role: u8,
         /// Severity from 1 (highest) to 3 (lowest), or 0 if not stated.
         severity: u8,

@@ -2,7 +2,7 @@
 
 use medproof_core::plain;
 
-/// The role of the person checking the pack.
+/// The purpose of a check, expressed as the role of the person who checks the pack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, uniffi::Enum)]
 #[expect(clippy::exhaustive_enums, reason = "callers choose one")]
 pub enum Purpose {
@@ -16,13 +16,13 @@ pub enum Purpose {
     Receiver,
 }
 
-/// The source of a proof.
+/// The source of a proof, which determines how old the proof is allowed to be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, uniffi::Enum)]
 #[expect(clippy::exhaustive_enums, reason = "callers choose one")]
 pub enum Mode {
     /// Just fetched from a node.
     Online,
-    /// Cached or supplied with the pack, because no node responded.
+    /// Taken from a cache or supplied with the pack, because no node responded.
     Carried,
 }
 
@@ -37,16 +37,16 @@ pub struct Policy {
     /// Maximum age of a proof from a node, in ms.
     #[uniffi(default = None)]
     pub max_age_online_ms: Option<u64>,
-    /// Maximum age of a carried proof, in ms.
+    /// Maximum age of a proof in `Carried` mode, in ms.
     #[uniffi(default = None)]
     pub max_age_carried_ms: Option<u64>,
-    /// Maximum time a header may be ahead of this device's clock, in ms.
+    /// Maximum time by which a block header's timestamp can be ahead of this device's clock, in ms.
     #[uniffi(default = None)]
     pub clock_tolerance_ms: Option<u64>,
 }
 
 impl Purpose {
-    /// Returns the name that core uses.
+    /// Returns the name that the core crate uses for this purpose.
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Holder => "holder",

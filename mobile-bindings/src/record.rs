@@ -1,12 +1,12 @@
-//! FFI records that match core's records field by field, using types available in every language.
+//! FFI records that match the core crate's records field by field, using types available in every language.
 
-/// Conversion of a core value to its FFI type.
+/// Conversion of a value from the core crate to its FFI type.
 pub(crate) trait IntoFfi<Image> {
     fn into_ffi(self) -> Image;
 }
 
-/// Declares the FFI counterpart of core's record with the same name. The core record is destructured exhaustively, so
-/// adding or renaming a field there is a compile error until it is done here too.
+/// Declares an FFI record for the core crate's record of the same name. The conversion destructures every field, so a
+/// field that is added or renamed in the core crate causes a compile error here.
 macro_rules! record {
     ($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* }) => {
         $(#[$doc])*
@@ -45,23 +45,23 @@ record! {
 }
 
 record! {
-    /// Verdicts about several scans.
+    /// The verdicts for several scans that were verified against one proof.
     Many {
-        /// One for each scan, in their order.
+        /// One verdict for each scan, in the order of the scans.
         verdicts: Vec<crate::Verdict>,
-        /// For each scanned SSCC, how much of its contents the scans cover.
+        /// For each scanned logistic unit (SSCC), how much of its contents was scanned too.
         contents: Vec<Contents>,
     }
 }
 
 record! {
-    /// The scan coverage of a unit's contents.
+    /// A count of how much of a logistic unit, such as a case or pallet, has been scanned.
     Contents {
-        /// The unit's 18 digits.
+        /// The unit's 18-digit SSCC.
         sscc: String,
         /// The generation, which distinguishes reuses of the SSCC.
         generation: u32,
-        /// Direct children on the ledger.
+        /// The number of packs and units that the ledger records directly inside this unit.
         children: u32,
         /// Number of distinct direct children that were scanned, either directly or by scanning all of their contents.
         seen: u32,
@@ -105,21 +105,21 @@ record! {
         result: String,
         /// The reason, if unreadable.
         code: Option<String>,
-        /// The only reading, or all possible readings. If there are several, let the user choose.
+        /// The possible interpretations of the scan. If there are several, let the user choose.
         readings: Vec<Reading>,
     }
 }
 
 record! {
-    /// One reading of a scan.
+    /// One interpretation of a scan: the identifiers and other data parsed from it.
     Reading {
-        /// `pack`, `lot`, `product` or `unit`.
+        /// What the scan identifies: `pack`, `lot`, `product` or `unit`.
         level: String,
-        /// Product codes, as scheme number, colon, code.
+        /// The product codes, each in the form `<scheme number>:<code>`.
         products: Vec<String>,
         /// The serial of a pack.
         serial: Option<String>,
-        /// The 18 digits of a unit.
+        /// The 18-digit SSCC of a logistic unit.
         sscc: Option<String>,
         /// The lot on the pack.
         lot: Option<String>,
@@ -127,31 +127,33 @@ record! {
         expiry_day: Option<u32>,
         /// The repairs applied to the input.
         repairs: Vec<String>,
-        /// `absent`, `present` or `wrong-length`. The tail is never reported as valid.
+        /// Whether a Russian verification code (crypto tail) follows the identifier: `absent`, `present` or
+        /// `wrong-length`. The code itself is not verified.
         crypto_tail: String,
-        /// The host of a link: untrusted, never contacted.
+        /// The host name, if the scan is a GS1 Digital Link. It is untrusted and is never contacted.
         host: Option<String>,
     }
 }
 
 record! {
-    /// The verdict for a scan and the reading it is based on.
+    /// The verdict for a possibly ambiguous scan, and the interpretation that it is based on.
     Settled {
-        /// The verdict for the chosen reading.
+        /// The verdict for the chosen interpretation.
         verdict: crate::Verdict,
-        /// The chosen reading, if any.
+        /// The chosen interpretation of the scan, if any.
         reading: Option<Reading>,
-        /// A code that parses to only this reading. Look it up to confirm a typed code.
+        /// An unambiguous code whose only interpretation is `reading`. Look it up to confirm a code that was typed by
+        /// hand.
         code: Option<String>,
     }
 }
 
 record! {
-    /// The results for several scans.
+    /// The results of `Client.settle_many` for several possibly ambiguous scans.
     ManySettled {
-        /// One for each scan, in their order.
+        /// One result for each scan, in the order of the scans.
         settled: Vec<Settled>,
-        /// For each scanned SSCC, how much of its contents the scans cover.
+        /// For each scanned logistic unit (SSCC), how much of its contents was scanned too.
         contents: Vec<Contents>,
     }
 }

@@ -1,37 +1,38 @@
-//! The records of a verdict.
+//! The verdict on a scan, and its parts.
 
 use crate::record::{Problem, record};
 
 record! {
-    /// A verdict.
+    /// The result of verifying a scan.
     Verdict {
-        /// `ok`, `warn`, `do-not-use`, `unknown` or `cannot-tell`.
+        /// The overall result: `ok`, `warn`, `do-not-use`, `unknown` or `cannot-tell`.
         overall: String,
-        /// Stable codes, in the order of the axes; each has a sentence in the message catalogue.
+        /// Stable reason codes, in the order of the checks in `axes`. Each code has a text in the message catalogue.
         reasons: Vec<String>,
-        /// The axes.
+        /// The results of the individual checks.
         axes: Axes,
     }
 }
 
 record! {
-    /// The axes of a verdict.
+    /// The results of the individual checks that make up a verdict.
     Axes {
         /// The trust status of the proof.
         trust: String,
         /// The check that failed, if the proof is invalid or could not be verified.
         problem: Option<Problem>,
-        /// `fresh`, `carried`, `stale` or `future`.
+        /// The freshness of the proof: `fresh`, `carried`, `stale` or `future`.
         freshness: Option<String>,
-        /// Age of the header in ms or, if freshness is `future`, how far it is ahead.
+        /// Age of the proof's block header in ms. If `freshness` is `future`, this is how far the header is ahead of
+        /// the clock.
         age_ms: Option<u64>,
-        /// Height of the header.
+        /// Height of the proof's block header.
         height: Option<u64>,
-        /// Time of the header, in ms since 1970 UTC.
+        /// Time of the proof's block header, in Unix ms.
         time_ms: Option<u64>,
         /// The ledger status of the scanned identifier.
         identifier: String,
-        /// `pack`, `lot`, `product` or `unit`.
+        /// What the scan identifies: `pack`, `lot`, `product` or `unit`.
         level: Option<String>,
         /// The result of comparing the pack's lot number with the ledger.
         lot: String,
@@ -39,7 +40,7 @@ record! {
         lot_ledger: Option<String>,
         /// The result of comparing the pack's expiry date with the ledger.
         expiry: String,
-        /// The state at each level.
+        /// The states of the pack, its enclosing units, its lot and its product.
         states: States,
         /// The last day of use, in days from 1970-01-01.
         expiry_day: Option<u32>,
@@ -49,7 +50,7 @@ record! {
         issuer: Option<Issuer>,
         /// The day the pack entered its current state, in days from 1970-01-01.
         since_day: Option<u32>,
-        /// Units left in the pack.
+        /// The quantity of medicine left in the pack.
         quantity_left: Option<u16>,
         /// Number of events in the pack's custody chain.
         events: Option<u32>,
@@ -57,7 +58,8 @@ record! {
 }
 
 record! {
-    /// State numbers by level, and the name of the worst known one.
+    /// The numeric state codes of a pack, its enclosing units, its lot and its product, and the name of the worst known
+    /// state.
     States {
         /// The pack's own state.
         pack: Option<u8>,
@@ -75,15 +77,15 @@ record! {
 record! {
     /// The member that released the lot.
     Issuer {
-        /// The member's number.
+        /// The member's ID.
         member: u32,
-        /// Its role at release.
+        /// The numeric code of the role in which the member released the lot.
         role: u8,
-        /// `valid` or `compromised`, at release and registration.
+        /// The status of the member's key at lot release and pack registration: `valid` or `compromised`.
         key_then: String,
-        /// `valid`, `revoked` or `compromised`, at the header's time.
+        /// The status of the member's key at the time of the proof: `valid`, `revoked` or `compromised`.
         key_now: String,
-        /// `admitted`, `suspended` or `excluded`.
+        /// The member's status at the time of the proof: `admitted`, `suspended` or `excluded`.
         member_now: Option<String>,
     }
 }

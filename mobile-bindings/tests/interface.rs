@@ -33,7 +33,7 @@ fn plain() -> String {
     parts.chain([core.join("plain.rs")]).map(|path| fs::read_to_string(path).unwrap()).collect()
 }
 
-/// The compiler catches renames in core. This test catches additions.
+/// The compiler catches items that are renamed in the core crate. This test catches items that are added there.
 #[test]
 fn exposes_every_public_item_of_core_plain() {
     let has = |start: &str, name: &str| SOURCES.iter().any(|source| source.contains(&format!("{start}{name}")));
@@ -77,7 +77,7 @@ fn errors_distinguish_malformed_from_untrusted() {
     assert_eq!(refused.to_string(), "trust.certificate.power-short (expected 7, found 3)");
 }
 
-/// The bindings must stay thin. Logic belongs in core.
+/// The bindings must stay thin. Logic belongs in the core crate.
 #[test]
 fn the_crate_stays_within_15_percent_of_cores_lines() {
     let [own, core] = ["src", "../core/src"].map(|folder| count_lines(Path::new(folder)));

@@ -1,4 +1,5 @@
-//! `cargo xtask bench network`: four local validators, measured with all up, with one down, and under overload.
+//! Benchmarks four local validators: with all of them running, with one stopped, and under overload. Run it with `cargo
+//! xtask bench network`.
 //!
 //! The clients and the test network's relays run on the same cores as the nodes.
 
@@ -81,7 +82,7 @@ fn dispense(node: &NodeHandle, other: &NodeHandle) -> Duration {
 
 fn latency(case: &str, nodes: &[NodeHandle]) -> bool {
     let timed = |round: usize| {
-        // Add an extra block periodically, so that dispenses are spread over all proposers.
+        // Add an extra block periodically, so that the dispense requests do not always go to the same block proposers.
         if round.is_multiple_of(5) {
             register(&nodes[0], 1);
         }

@@ -1,4 +1,5 @@
-//! The module paths of earlier releases. The node's code is in these crates, each of which uses only those below it:
+//! Re-exports that keep the module paths of earlier releases working. The node's code is in the crates in this table,
+//! where each crate depends only on crates in lower rows:
 //!
 //! | crate | contents |
 //! |---|---|

@@ -1,4 +1,4 @@
-//! A chain that outlives its first anchor.
+//! Tests anchor renewal on a chain that runs for longer than the trusting period of its first anchor.
 
 use crate::test_node::{GTIN, TestNode};
 use axum::http::StatusCode;
@@ -29,7 +29,7 @@ impl OldChain {
         Self(test_node)
     }
 
-    /// Makes a block on the given day of the chain.
+    /// Sets the clock to `day` days after genesis, commits a block, and renews the node's anchors.
     async fn advance_to_day(&self, day: u64) {
         let node = &self.0.node;
         node.clock().set(UnixMillis(node.genesis().time.0 + day * DAY_MS));
@@ -53,7 +53,7 @@ impl OldChain {
         self.post("/v1/approvals", &json!(request)).await;
     }
 
-    /// Changes the validator's power, which creates a new set and therefore a hand-over.
+    /// Changes the validator's voting power, which causes a validator set change (a hand-over).
     async fn hand_over(&self, power: u64) {
         let key = medproof_basics::keyring::to_hex(&self.0.node.anchor().set().validators()[0].key.0);
         self.approve("/v1/validators", &json!({ "validators": [{ "key": key, "power": power }] })).await;
@@ -68,7 +68,7 @@ impl OldChain {
         [self.get("/v1/anchor").await, self.get("/v1/anchor?newest=true").await]
     }
 
-    /// Returns each anchor's start day and its trusting period in days.
+    /// Returns the start day and the trusting period in days, for the anchor in use and for the newest one.
     async fn anchor_days(&self) -> [(u64, u64); 2] {
         let begun = self.0.node.genesis().time.0;
         self.anchors().await.map(|one| ((one.header().time().0 - begun) / DAY_MS, one.trusting_period_ms() / DAY_MS))
@@ -124,7 +124,8 @@ async fn an_anchor_has_the_trusting_period_of_its_own_day_on_every_node() {
     assert_eq!(chain.anchor_days().await, [(183, 400), (395, 90)]);
     let expected = chain.anchors().await;
     chain.0.stop_consensus().await;
-    // Cases: a restarted node, a node that joined today, a damaged file, and another chain's file.
+    // Reopen the node with each of these anchor files: the current anchor (a restart), the genesis anchor (a node that
+    // joined today), a damaged file, and another chain's anchor.
     let foreign = TestNode::stocked(1).await.node.anchor().to_bytes();
     for file in [expected[0].to_bytes(), chain.0.node.anchor().to_bytes(), b"damaged".to_vec(), foreign] {
         fs::write(chain.0.node.folder().anchor(), file).expect("written");

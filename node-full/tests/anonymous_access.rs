@@ -1,5 +1,5 @@
-//! Privacy towards anonymous clients: they can query one pack at a time, hidden among others, and cannot enumerate
-//! serials.
+//! Tests privacy for anonymous clients: a client can look up a pack without revealing which one it is, and cannot
+//! enumerate serials.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -80,8 +80,8 @@ async fn bucket_holds_enough_packs_to_hide_one() {
     assert!((16..=160).contains(&packs), "{packs}");
 }
 
-/// Reading all public data without knowing a pack reveals no serial, and does not show that two packs have the same
-/// holder.
+/// Checks that a client who reads all public data, without knowing any pack's code, learns no serial and cannot tell
+/// that two packs have the same holder.
 #[tokio::test(flavor = "multi_thread")]
 async fn public_data_reveals_no_serial_and_links_no_packs() {
     let server = TestNode::new(&RateLimits::default()).await;

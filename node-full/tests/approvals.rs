@@ -20,7 +20,7 @@ const REGULATOR: MemberId = MemberId(1);
 const OTHER_HOSPITAL: MemberId = MemberId(14);
 const DAY_MS: u64 = 86_400_000;
 
-/// A region whose only validator is the node under test.
+/// A test node that hosts the demo region's members and is the chain's only validator.
 struct RegionFixture(TestNode);
 
 impl RegionFixture {
@@ -58,8 +58,8 @@ impl RegionFixture {
     }
 }
 
-/// A stolen regulator key is used to suspend other members. One of them submits the approval that suspends the
-/// regulator.
+/// Simulates a thief who uses a stolen regulator key to suspend other members. One of the suspended members then
+/// submits the approval that suspends the regulator.
 #[tokio::test(flavor = "multi_thread")]
 async fn suspended_member_can_request_and_send_an_approval() {
     let region = RegionFixture::new().await;
@@ -71,7 +71,7 @@ async fn suspended_member_can_request_and_send_an_approval() {
     for (uri, change, code) in [
         ("/v1/members/1", &suspend, "rules.event.suspended"),
         ("/v1/members/14?approval=request", &json!({ "change": "resume" }), "rules.event.suspended"),
-        // Reported before any validator signs.
+        // The missing key is reported before any validator signs.
         ("/v1/members/1/keys?approval=request", &absent, "rules.key.absent"),
     ] {
         assert_eq!(region.call(HOSPITAL, uri, change).await.code(), code, "{uri}");
@@ -121,7 +121,8 @@ async fn request_expires_after_a_week_and_is_used_once() {
     let uri = format!("/v1/members/{}?approval=request", OTHER_HOSPITAL.0);
     let mut held_back = region.approved(REGULATOR, &uri, exclude).await;
     let now_ms = region.0.now_ms();
-    // Otherwise the sender could hold it back until the week before it expires.
+    // A validator refuses to sign a request that expires more than a week ahead. Otherwise the sender could collect
+    // signatures now and use them much later.
     let early = region.sign(&mut held_back, now_ms - DAY_MS).map_err(|error| error.code().as_str());
     assert_eq!(early, Err("approval.unreadable"));
     region.0.node.clock().set(UnixMillis(now_ms + 7 * DAY_MS));

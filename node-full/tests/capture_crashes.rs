@@ -13,7 +13,8 @@ use medproof_server::{
 use serde_json::{Value, json};
 use std::sync::Arc;
 
-/// Interrupts a job `crashes` times without unwinding and `stops` times by cancelling it, then lets it end.
+/// Starts a capture job and interrupts it: `crashes` times by leaking its future, as in a crash, and `stops` times by
+/// dropping the future, as in a clean stop. Then lets the job end and returns its final status.
 async fn run_interrupted_job(text: &str, crashes: usize, stops: usize) -> (TestNode, Value) {
     let mut test_node = TestNode::new(&RateLimits::default()).await;
     test_node.stop_consensus().await;

@@ -81,7 +81,7 @@ fn dispensed_record_is_disclosed_and_verified_offline() {
     node.stop();
 }
 
-/// Acceptance test 1 for the node: from an empty folder to a proof that is verified offline.
+/// Follows a medicine from an empty data folder to a proof that is verified offline (node acceptance test 1).
 #[test]
 fn a_medicine_goes_from_the_maker_to_the_ward_and_is_proved_offline() {
     let cli = CliFixture::new();
@@ -159,7 +159,7 @@ fn rejected_items_are_listed_and_the_rest_are_recorded() {
     let changed = fs::read_to_string(&log).expect("a log").replacen("cli@1", "you@1", 1);
     fs::write(&log, changed).expect("written");
     assert_eq!(code(&cli.call(&["audit", "verify", &log])), Some(1));
-    // Commands that need the ledger's file report that a running node has it open.
+    // Commands that need the ledger's file fail, and report that a running node has it open.
     for arguments in [&["fsck"][..], &["restore", &cli.file("b")], &["run"]] {
         let refused = cli.call(arguments);
         assert_eq!(code(&refused), Some(1));
@@ -169,7 +169,8 @@ fn rejected_items_are_listed_and_the_rest_are_recorded() {
     node.stop();
 }
 
-/// Our own and third-party EPCIS documents are stored, anchored and provable. Invalid ones store nothing.
+/// Checks that our own and third-party EPCIS documents are stored, anchored in the ledger and provable, and that an
+/// invalid document stores nothing.
 #[test]
 fn capture_reports_the_outcome_of_each_event() {
     let cli = CliFixture::new();
@@ -237,7 +238,7 @@ fn capture_reports_the_outcome_of_each_event() {
     assert!(code(&output) == Some(1) && text.starts_with("The ledger does not have this event"), "{output:?}");
 }
 
-/// Captures each of the standard's example files, if present.
+/// Captures each of the EPCIS standard's example files, if they are present.
 fn capture_suite(cli: &CliFixture) {
     for folder in ["json-documents", "json-events"] {
         let Some(folder) = suites::find(&format!("epcis/capture/{folder}")) else { continue };
@@ -333,7 +334,7 @@ fn older_ledger_is_migrated_and_newer_ledger_is_rejected() {
     assert!(String::from_utf8_lossy(&chinese.stderr).starts_with("此账本由更新的程序写入"));
 }
 
-/// Writes another version into both copies of a ledger's first page, with its checksum.
+/// Overwrites the format version in both copies of the ledger's file header, and updates their checksums.
 fn set_version(path: &Path, version: u16) {
     let mut bytes = fs::read(path).expect("a file");
     for copy in bytes[..8_192].chunks_exact_mut(4_096) {
@@ -390,7 +391,8 @@ fn members_keys_trades_and_recalls_are_managed_on_the_command_line() {
     let marked = ["keys", "compromised", "1", "--since"];
     let an_hour_ago = (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1)).to_string();
     cli.json(&[&marked[..], &[&an_hour_ago]].concat());
-    // A time more than a week ago, which covers everything signed with the key, needs approval.
+    // Marking a key as compromised since more than a week ago needs approval. This date covers everything that the key
+    // has signed.
     let (long_ago, request_file) = ([&marked[..], &["2026-01-31T12:00:00Z"]].concat(), cli.file("marked.json"));
     let refused = cli.call(&long_ago);
     assert!(String::from_utf8_lossy(&refused.stderr).contains("--for-approval"), "{refused:?}");
@@ -517,7 +519,8 @@ fn validators_are_added_and_approve_irreversible_changes() {
     assert_eq!(new_key(&second), "This node's key signs blocks");
     let lose = || fs::remove_dir_all(second.data().join("signing")).expect("removed");
     lose();
-    // The next key also loses its state before it is added. Adding it would create a validator that never votes.
+    // The replacement key also loses its signing state before it joins the validator set. Adding it would create a
+    // validator that never votes.
     let lost = format!("{}=1", text(&second.json(&["validator", "new"])["key"]));
     lose();
     let request_file = first.file("lost.json");

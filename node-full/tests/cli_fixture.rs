@@ -12,7 +12,7 @@ use std::{
 
 pub(crate) const GTIN: &str = "09504000059101";
 
-/// A temporary data directory on which commands are run.
+/// A temporary data directory, with helpers that run `medproof` commands on it.
 pub(crate) struct CliFixture {
     pub(crate) folder: tempfile::TempDir,
 }

@@ -1,4 +1,5 @@
-//! Command-line output says what happened and names the thing at fault, in English and Chinese.
+//! Tests that command-line output says what happened and names the argument, field or file at fault, in English and
+//! Chinese.
 
 use crate::cli_fixture::{CliFixture, GTIN};
 use medproof_basics::{json, messages::Language};
@@ -11,7 +12,8 @@ use std::{
     process::Command,
 };
 
-/// Runs a command whose arguments have no spaces. Checks its exit code, and returns both output streams.
+/// Runs the command `line`, split into arguments at spaces. Checks its exit code, and returns standard output followed
+/// by standard error.
 fn run(cli: &CliFixture, line: &str, exit: i32) -> String {
     let output = cli.command(&line.split(' ').collect::<Vec<_>>()).current_dir(cli.folder.path()).output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
@@ -68,7 +70,7 @@ fn changes_say_what_was_done_and_to_what() {
     prints(&cli, "member resume 3 --language zh", 0, "已恢复示例医药（成员 3）的成员资格");
     prints(&cli, "keys rotate", 0, "Created a new key for Hospital (member 1)");
     prints(&cli, "account add lei --staff nurse", 0, "Created the account lei (nurse)");
-    // Scripts capture these values, so standard output has nothing else.
+    // Scripts capture the new key or ID, so standard output contains only that value.
     for line in [&["api-key", "add", "his"][..], &["patient", "add", "--family", "Li"]] {
         let output = cli.call(line);
         assert_eq!(String::from_utf8_lossy(&output.stdout).split_whitespace().count(), 1, "{output:?}");

@@ -1,5 +1,5 @@
-//! Acceptance test 3 for the node: a unit that got too warm is quarantined with its contents until quality assurance
-//! releases it, and a pack dispensed under one code is dispensed under all its codes.
+//! Node acceptance test 3. A logistic unit (here a pallet) that got too warm is quarantined with its contents until
+//! quality assurance releases it. A pack that is dispensed under one code counts as dispensed under all its codes.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -25,7 +25,8 @@ const SSCC: &str = "095040000000000011";
 const HOUR_MS: u64 = 3_600_000;
 const MINUTE_MS: u64 = 60_000;
 
-/// A chain with a pallet of three vaccine packs, stored at 2 to 8 °C with at most ten hours outside that range.
+/// A test node with a pallet of three vaccine packs, which must be kept at 2 to 8 °C and tolerate at most ten hours
+/// outside that range.
 struct ColdChainFixture {
     test_node: TestNode,
     product: String,
@@ -121,7 +122,7 @@ impl ColdChainFixture {
         (leaf.state, exposure)
     }
 
-    /// Returns the height of the newest reading.
+    /// Returns the height of the block that contains the newest temperature reading.
     fn reading_height(&self) -> u64 {
         let view = self.test_node.node.view();
         let last = LedgerIndex::new(&view).of_kind(number::READING).expect("read").pop().expect("a reading");
@@ -189,7 +190,8 @@ async fn exceeding_the_exposure_limit_quarantines_the_unit_until_qa_releases_it(
     }
 }
 
-/// Sends readings in order, in reverse, duplicated across two loggers, and overlapping.
+/// Sends temperature readings in four ways: in order, in reverse order, duplicated across two loggers, and with
+/// overlapping periods.
 #[tokio::test(flavor = "multi_thread")]
 async fn late_and_repeated_readings_end_in_the_same_state_and_exposure() {
     let orders: [&[(u64, u64)]; 4] = [

@@ -1,4 +1,4 @@
-//! Runs the demo year at small scale, and checks that every sample code gets its expected verdict.
+//! Simulates the demo's year of activity at small scale, and checks that every sample code gets its expected verdict.
 
 #![allow(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -50,10 +50,10 @@ fn policy(purpose: &str) -> Policy {
     }
 }
 
-/// Pack counts by product, lot, holder and standing.
+/// Pack counts by product, lot, holder and stock status.
 type StockCount = BTreeMap<(ProductCode, Lot, MemberId, StockStatus), u64>;
 
-/// Derives an item's standing from its own leaf.
+/// Derives an item's stock status from the state in its own leaf, ignoring any unit that contains it.
 fn stock_status(state: StateCode, prior: Option<Prior>) -> StockStatus {
     let state = if let Some(Prior::Held { state, .. }) = prior { state } else { state };
     match state.known() {

@@ -24,7 +24,7 @@ use medproof_server::{
 use serde_json::{Value, json};
 use std::num::NonZeroU16;
 
-/// A node with the boxes A, B and C of ten tablets each.
+/// A test node with three boxes of ten tablets each, with serials A, B and C.
 struct WardFixture(TestNode);
 
 fn scan(serial: &str) -> String {
@@ -83,13 +83,13 @@ impl WardFixture {
         self.post("anna", "/v1/dispensings/undo", request).await
     }
 
-    /// Returns the units left in a box, according to its verdict.
+    /// Returns the number of tablets left in a box, according to its verdict.
     async fn tablets_left(&self, serial: &str) -> u64 {
         let verdicts = self.post("qa", "/v1/packs/verify", json!([scan(serial)])).await.json();
         verdicts["verdicts"][0]["axes"]["quantity_left"].as_u64().unwrap()
     }
 
-    /// Returns the units that the patient has according to each record.
+    /// Returns the number of tablets in each of the patient's dispensing records.
     async fn recorded_tablets(&self, patient: &str) -> Vec<u64> {
         let found = self.get("clerk", &format!("/fhir/MedicationDispense?patient={patient}")).await;
         let units = |entry: &Value| match entry["resource"]["status"].as_str().unwrap() {
@@ -125,7 +125,7 @@ async fn one_request_dispenses_and_writes_the_record_that_a_recall_finds() {
     let patient = ward.patient().await;
     let request = json!({ "code": scan("A"), "patient": patient, "amount": 5 });
     let first = ward.post_with_key("/v1/dispensings", &request, &[]).await;
-    // By the time of the retry, this amount is all that is left in the box.
+    // The retry asks for exactly the five tablets that are left, but it must not dispense them.
     let again = ward.post_with_key("/v1/dispensings", &request, &[]).await;
     assert_eq!((first.status, first.json()), (StatusCode::CREATED, again.json()));
     assert_eq!((ward.tablets_left("A").await, ward.recorded_tablets(&patient).await), (5, vec![5]));
@@ -172,7 +172,7 @@ async fn an_undo_reverses_the_callers_dispensing_and_no_other() {
         (5, vec![0], vec![5])
     );
     assert_eq!((undo("anna").await.code().as_str(), ward.tablets_left("A").await), ("rules.undo.nothing", 5));
-    // For a caller with no dispensing of their own, an undo always targets the pack's newest one.
+    // For a caller with no dispensing of their own, an undo always targets the pack's newest dispensing.
     assert_eq!(undo("pharmacist").await.status, StatusCode::OK);
     assert_eq!(undo("pharmacist").await.code(), "rules.undo.nothing");
     assert_eq!((ward.tablets_left("A").await, ward.recorded_tablets(&second).await), (10, vec![0]));
@@ -313,7 +313,7 @@ async fn a_repeated_request_does_not_bring_an_erased_patient_back() {
     let created = ward.post_with_key("/fhir/Patient", &patient, &[prefer]).await.json();
     assert_eq!(erase(created["id"].as_str().unwrap()).await, StatusCode::NO_CONTENT);
     assert_eq!(ward.post_with_key("/fhir/Patient", &patient, &[prefer]).await.status, StatusCode::GONE);
-    // The same for a conditional create that found the patient.
+    // Repeating a conditional create that matched an existing patient does not restore the erased patient either.
     ward.post("clerk", "/fhir/Patient", patient.clone()).await;
     let token = ward.token("clerk");
     let headers = [

@@ -1,7 +1,8 @@
 //! Several staff dispense, undo and retry requests while the node process is killed at random.
 //!
-//! The model is built from the responses alone. After each restart the ledger, the stock and the patients' records must
-//! all agree with it. `MEDPROOF_NODE_KILLS` sets the number of kills (default 5).
+//! The test builds a model of the expected state from the node's responses alone. After each restart, the ledger, the
+//! stock and the patients' records must all agree with that model. `MEDPROOF_NODE_KILLS` sets the number of kills
+//! (default 5).
 
 use crate::{
     cli_fixture::{CliFixture, GTIN},
@@ -23,7 +24,7 @@ const STAFF: [&str; 3] = ["anna", "bo", "chen"];
 const BOXES: u64 = 4;
 const TABLETS: u64 = 12;
 
-/// Kills before a new chain starts, so that each comparison stays quick.
+/// The number of kills after which the test starts a new chain, so that comparing it with the model stays quick.
 const KILLS_PER_CHAIN: u64 = 10;
 const TIMEOUT: Duration = Duration::from_secs(180);
 
@@ -46,7 +47,8 @@ fn ledger_stock_and_records_agree_after_every_kill() {
                         }
                     });
                 }
-                // Count responses and not time, so that a slow machine tests as much as a fast one.
+                // Wait for a number of responses instead of a fixed time, so that a slow machine tests as much as a
+                // fast one.
                 let enough = ward.count("responses") + 3 + rng.below(25);
                 let _ = eventually(|| (ward.count("responses") >= enough).then_some(()).ok_or_else(String::new));
                 thread::sleep(Duration::from_micros(rng.below(30_000)));
@@ -86,7 +88,8 @@ struct ConfirmedDispensing {
 #[derive(Default)]
 struct ExpectedState {
     dispensings: Vec<ConfirmedDispensing>,
-    /// Staff, box and amount of requests whose caller gave up. Each may count once or not at all.
+    /// The staff index, box and amount of each request whose caller gave up without a response. Each such request was
+    /// applied either once or not at all.
     abandoned: Vec<(usize, u64, u64)>,
     confirmed: Vec<StaffRequest>,
     counts: BTreeMap<&'static str, u64>,
@@ -152,7 +155,7 @@ impl WardSimulation {
         let (serial, amount) = (rng.below(BOXES), 1 + rng.below(4));
         let body = json!({ "code": scan(serial), "patient": self.patients[staff], "amount": amount });
         let request = StaffRequest::new(staff, "/v1/dispensings", body, rng);
-        // Some callers reload the page instead of sending the request again.
+        // Some callers give up after one attempt, like a user who reloads the page instead of retrying.
         let response = if rng.below(3) == 0 { self.send(&request) } else { Ok(self.send_until_final(&request)) };
         let mut model = self.model.lock().unwrap();
         match response {
@@ -183,7 +186,7 @@ impl WardSimulation {
         self.undo(StaffRequest::new(staff, "/v1/dispensings/undo", body, rng), &target.id, amount);
     }
 
-    /// Undoes through the route that names no dispensing.
+    /// Undoes the staff member's newest dispensing from a box, using the endpoint that takes no dispensing ID.
     fn undo_newest(&self, staff: usize, serial: u64, rng: &mut SeededRng) {
         let model = self.model.lock().unwrap();
         let newest = model.dispensings.iter().rfind(|one| (one.staff, one.serial) == (staff, serial)).cloned();
@@ -208,7 +211,7 @@ impl WardSimulation {
         }
     }
 
-    /// Sends a request with the same key until the node confirms or refuses it.
+    /// Retries a request with the same idempotency key until the node confirms or refuses it.
     fn send_until_final(&self, request: &StaffRequest) -> Option<Value> {
         let first = self.send(request);
         if first.is_err() {
@@ -280,7 +283,7 @@ impl WardSimulation {
         check_equal("boxes given out", packs(&self.get("/v1/stock/given")?["months"], &|_| true), emptied)
     }
 
-    /// Returns each record's patient and the tablets that it says the patient has.
+    /// Returns the patient's index and the number of tablets for each dispensing record, by record ID.
     fn records(&self) -> Result<BTreeMap<String, (usize, u64)>, String> {
         let mut records = BTreeMap::new();
         for (staff, patient) in self.patients.iter().enumerate() {

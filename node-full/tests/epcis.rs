@@ -49,7 +49,7 @@ impl TestNode {
         }
     }
 
-    /// Returns the number of commitments in the ledger event at `index`.
+    /// Returns the number of document commitments in the ledger event at log index `index`.
     fn commitments(&self, index: u64) -> usize {
         let view = self.node.view();
         let event = LedgerIndex::new(&view).event(LeafIndex(index)).expect("read").expect("there");
@@ -153,7 +153,8 @@ async fn one_bad_event_among_a_thousand() {
     assert!(second.iter().all(|event| !first.contains(event)));
 }
 
-/// A rejection by the rules rolls back the whole document. With `proceed`, only that event is affected.
+/// Checks that if the ledger rules reject one event, the whole document is rolled back. With the error behaviour
+/// `proceed`, only that event is affected.
 #[tokio::test(flavor = "multi_thread")]
 async fn rule_rejection_rolls_back_the_document_unless_proceed() {
     let test_node = TestNode::new(&RateLimits::default()).await;
@@ -177,7 +178,7 @@ async fn rule_rejection_rolls_back_the_document_unless_proceed() {
     assert_eq!(reasons, [&Value::Null, &Value::Null, &json!("rules.state.dispensed-pack"), &Value::Null]);
     assert_eq!(test_node.state("C2"), Some(StateCode::from(State::Dispensed)));
     assert_eq!(test_node.find_events("/epcis/events").await.len(), 4);
-    // A single event is rejected with the rule's own code.
+    // An event posted on its own is rejected with the error code of the ledger rule that it breaks.
     let mut third = dispensing("C1");
     third["eventTime"] = json!("2026-01-05T10:00:02.000Z");
     third["@context"] = json!(["https://ref.gs1.org/standards/epcis/2.0.0/epcis-context.jsonld"]);
@@ -186,7 +187,7 @@ async fn rule_rejection_rolls_back_the_document_unless_proceed() {
     assert_eq!((response.status, response.code().as_str()), (StatusCode::CONFLICT, "rules.state.dispensed-pack"));
 }
 
-/// A document needs the same permissions as the equivalent endpoints.
+/// Checks that capturing a document needs the same permissions as the endpoints that perform the same actions.
 #[tokio::test(flavor = "multi_thread")]
 async fn dispensing_by_document_requires_a_treatment_purpose() {
     let test_node = TestNode::new(&RateLimits::default()).await;
@@ -229,8 +230,8 @@ async fn repeated_document_takes_effect_once() {
     assert_eq!(test_node.find_events("/epcis/events").await.len(), 1);
 }
 
-/// A node cannot see what another of its member's nodes has stored. It finds the actions on the ledger, and anchors its
-/// own commitment.
+/// Simulates a document that another node of the same member captured first, by deleting the local copy. This node
+/// finds that the actions are already on the ledger, and anchors only its own commitment to the document.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_document_that_another_node_sent_first_is_anchored_here_as_well() {
     let test_node = TestNode::new(&RateLimits::default()).await;
@@ -252,7 +253,8 @@ async fn a_document_that_another_node_sent_first_is_anchored_here_as_well() {
     anchored.verify(test_node.node.anchor().clone(), test_node.node.clock().now()).expect("it holds");
 }
 
-/// An accepted job completes whether the node stopped before planning it or while waiting for its block.
+/// Checks that an accepted job completes after a restart, whether the node stopped before starting the job or while
+/// waiting for its block.
 #[tokio::test(flavor = "multi_thread")]
 async fn interrupted_job_completes_after_restart() {
     let mut test_node = TestNode::new(&RateLimits::default()).await;
@@ -283,7 +285,8 @@ async fn interrupted_job_completes_after_restart() {
         assert_eq!((&job["success"], job["events"].as_array().map(Vec::len)), (&json!(true), Some(events)), "{job}");
     }
     assert!(alone.state("F1").is_some() && alone.state("G1").is_some());
-    // A lot, two pack registrations, and one event that carries the commitment of the stored-only event.
+    // The four new ledger events are a lot release, two pack registrations, and a commitment to the inspection event,
+    // which is stored but changes no state.
     assert_eq!(alone.node.view().log_size().0, size + 4);
     assert_eq!(alone.find_events("/epcis/events").await.len(), 3);
 }
@@ -341,7 +344,7 @@ async fn every_xml_file_is_stored_found_and_anchored_under_its_hash() {
     eprintln!("{} XML files, {events} events, {hashes} hashes compared", files.len());
 }
 
-/// Registers packs from XML in each encoding that partners' programs use.
+/// Registers packs from XML documents in UTF-8, UTF-16 and GB18030, the encodings that trading partners' systems use.
 #[tokio::test(flavor = "multi_thread")]
 async fn packs_are_registered_by_xml_of_any_encoding() {
     let test_node = TestNode::new(&RateLimits::default()).await;

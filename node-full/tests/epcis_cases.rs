@@ -1,5 +1,5 @@
-//! EPCIS documents from real systems, with their expected outcomes. The files are in `cases/documents`, next to the
-//! external suites.
+//! Tests EPCIS documents from real systems against their expected outcomes. The files are in `cases/documents`, next to
+//! the external test suites.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -18,7 +18,9 @@ use medproof_tests::suites;
 use serde_json::Value;
 use std::{fs, path::PathBuf};
 
-/// The expected outcome of each document: a status and code, or each event's accepted kinds or stored-only reason.
+/// The expected outcome of each document, by file name prefix. A rejected document has an HTTP status, an error code
+/// and a JSON pointer. An accepted one has, for each EPCIS event, the kinds of the resulting ledger events or the
+/// reason why it was only stored.
 const EXPECTED: [(&str, &str); 36] = [
     ("e01-", "500 600"),
     ("e02a-", "400 epcis.time /epcisBody/eventList/0/eventTime"),
@@ -136,7 +138,7 @@ fn outcome(event: &Value) -> String {
     event["reason"].as_str().map_or_else(|| kinds.join(" "), String::from)
 }
 
-/// Returns the EPCIS documents among the cases, sorted by name.
+/// Returns the paths of the EPCIS documents in `cases/documents`, sorted by name.
 fn files() -> Vec<PathBuf> {
     let Some(folder) = suites::find("../cases/documents") else { return Vec::new() };
     let entries = fs::read_dir(folder).expect("a folder");

@@ -59,7 +59,8 @@ impl TestNode {
         serde_json::from_slice(&response.body).expect("what shows it")
     }
 
-    /// Captures `events` as one document from `member`, and returns the kinds that the ledger accepted for each.
+    /// Captures `events` as one document from `member`. Returns, for each EPCIS event, the kind numbers of the
+    /// resulting ledger events.
     async fn capture_events(&self, member: MemberId, events: &[Value]) -> Vec<Vec<u64>> {
         let job = self.capture_with_token(&self.machine_token_of(member), &document(events), "rollback").await;
         assert_eq!(job["success"], true, "{job}");
@@ -155,7 +156,7 @@ fn purchase(kind: &str) -> Value {
     with_parties(event, HOSPITAL, WHOLESALER, HOSPITAL)
 }
 
-/// Builds a reading of the case at `celsius` that lasted `minutes` and ended `ended` minutes ago.
+/// Builds a sensor event that reports the case at `celsius` for `minutes` minutes, ending `ended` minutes ago.
 fn temperature_reading(celsius: f64, minutes: i64, ended: i64) -> Value {
     let end = Timestamp::now() - ended.minutes();
     let mut event = object("OBSERVE", "sensor_reporting", "in_progress", &[case_link()]);
@@ -166,7 +167,7 @@ fn temperature_reading(celsius: f64, minutes: i64, ended: i64) -> Value {
     event
 }
 
-/// Acceptance test 1 for the node, on a region with a year of history.
+/// Captures every example file of the EPCIS standard on a demo region with a year of history (node acceptance test 1).
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_of_the_region_captures_every_file_of_the_standard() {
     let files = suite_files();
@@ -192,7 +193,8 @@ async fn a_member_of_the_region_captures_every_file_of_the_standard() {
             ids.push(event["eventID"].as_str().expect("text").to_owned());
         }
     }
-    // The ledger has only their commitments, and only the sender's event counter changed.
+    // The ledger holds only commitments to the documents. The only state leaf that changed is the sender's event
+    // counter.
     let last = test_node.node.view().log_size().0;
     assert!(last > first);
     for index in first..last {
@@ -360,8 +362,8 @@ async fn buy(test_node: &TestNode) {
     }
 }
 
-/// Exposes the case to heat for nine hours and then one more. It is quarantined with its contents until quality
-/// assurance inspects it.
+/// Exposes the case to heat for nine hours, which is allowed, and then for 61 more minutes, which exceeds the limit.
+/// The case is quarantined with its contents until quality assurance inspects it.
 async fn exceed_temperature(test_node: &TestNode) {
     assert_eq!(test_node.capture_events(HOSPITAL, &[temperature_reading(30.0, 9 * 60, 120)]).await, [[1200]]);
     assert_eq!(test_node.unit().state, StateCode::from(State::Active));
@@ -378,7 +380,7 @@ async fn exceed_temperature(test_node: &TestNode) {
     assert_eq!(test_node.unit().state, StateCode::from(State::Active));
 }
 
-/// Dispenses seven of the 24 tablets in one pack, and the whole of the other.
+/// Dispenses seven of the 24 tablets in one pack, and all of a second pack.
 async fn dispense(test_node: &TestNode) {
     let unpacking = aggregation("DELETE", "unpacking", &["P1", "P2"]);
     let mut seven = object("OBSERVE", "dispensing", "partially_dispensed", &[link("P1")]);

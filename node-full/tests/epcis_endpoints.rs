@@ -1,5 +1,4 @@
-//! Checks that the EPCIS 2.0 endpoints agree between the standard's OpenAPI description, our documentation and the
-//! node.
+//! Checks that the standard's OpenAPI document, our documentation and the node agree on the EPCIS 2.0 endpoints.
 
 use crate::{
     capture::{document, object},
@@ -25,7 +24,8 @@ fn documented_endpoints() -> BTreeMap<String, bool> {
     .collect()
 }
 
-/// Removes the parameter names from an endpoint, since they differ between descriptions.
+/// Removes the names of path parameters from an endpoint, because the standard, our documentation and the node name
+/// them differently.
 fn without_parameter_names(endpoint: &str) -> String {
     let parts = endpoint.split('/').map(|part| if part.starts_with('{') { "{}" } else { part });
     parts.collect::<Vec<_>>().join("/")
@@ -125,7 +125,8 @@ async fn events_are_found_by_resource_and_by_named_query() {
     assert_eq!(test_node.call("GET", "/epcis/queries", Some(&machine), "").await.json(), json!([]));
 }
 
-/// All tests validate `/epcis` responses against the standard. This one covers the known deviations.
+/// Checks that the documented deviations from the standard really occur. Other tests already validate every `/epcis`
+/// response against the standard.
 #[tokio::test(flavor = "multi_thread")]
 async fn docs_list_the_deviations_from_the_standard() {
     let test_node = TestNode::stocked(1).await;

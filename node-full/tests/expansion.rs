@@ -1,4 +1,5 @@
-//! Tests that the node process, capped at 2 GiB of memory, rejects input crafted to expand and stays up.
+//! Tests that a node limited to 2 GiB of memory rejects small inputs that would expand to a huge size, and keeps
+//! running.
 
 #![cfg(target_os = "linux")]
 
@@ -32,7 +33,8 @@ impl CappedNode {
         let mut capped = Command::new("sh");
         capped.args(["-c", "ulimit -v 2097152 && exec \"$0\" run", env!("CARGO_BIN_EXE_medproof")]);
         capped.env("MEDPROOF_DATA", cli.data()).env("LANG", "C.UTF-8").stdin(Stdio::null()).stderr(Stdio::null());
-        // Idle arenas and stacks count as address space, and their number depends on the core count.
+        // Idle malloc arenas and thread stacks count as address space. Fix their number, which otherwise depends on the
+        // core count.
         capped.env("MALLOC_ARENA_MAX", "4").env("TOKIO_WORKER_THREADS", "4");
         let running = cli.run_with(|command| {
             *command = capped;
@@ -67,7 +69,7 @@ impl CappedNode {
     }
 }
 
-/// Builds an event with extra members, which are given as JSON text.
+/// Builds an event with extra JSON properties, which `members` gives as JSON text.
 fn event(members: &str) -> String {
     let event = object("OBSERVE", "storing", "in_progress", &[]).to_string();
     format!("{{{members}{}{}", if members.is_empty() { "" } else { "," }, &event[1..])
@@ -128,7 +130,7 @@ fn epcis_documents_that_expand_are_refused() {
     node.assert_alive();
 }
 
-/// Builds a workbook of one sheet. `parts` replace or add files.
+/// Builds an .xlsx workbook with one sheet. Each entry of `parts` replaces or adds a file in its ZIP archive.
 fn workbook(rows: &str, after_rows: &str, parts: &[(&str, String)]) -> Vec<u8> {
     let relationship = |kind: &str, target: &str| {
         let kind = format!("http://schemas.openxmlformats.org/officeDocument/2006/relationships/{kind}");
@@ -206,7 +208,7 @@ fn bundles_searches_scans_and_compressed_bodies_past_their_limits_are_refused() 
     {
         node.refuses("/fhir/Patient/_search", "application/x-www-form-urlencoded", form, (400, "request.parameter"));
     }
-    // The scans are unreadable, so an error about their count shows that none was parsed.
+    // None of these scans can be parsed, so an error about their count shows that the count is checked before parsing.
     let scans = vec!["?"; 10_001];
     for (path, body) in [
         ("/v1/proofs", json!({ "codes": scans })),

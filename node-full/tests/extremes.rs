@@ -22,10 +22,11 @@ const NUMBERS: [&str; 9] = [
     "1e308",
 ];
 
-/// Numeric parameters that handlers read but that the description does not list for every endpoint.
+/// Numeric query parameters that handlers read but that the OpenAPI document does not list for every endpoint.
 const MORE_PARAMETERS: [&str; 6] = ["have", "last", "_offset", "perPage", "eventCountLimit", "maxEventCount"];
 
-/// Starts a node with packs and a patient, and returns it with a token for every staff role and the patient's id.
+/// Starts a node with packs and a patient. Returns the node, a token with every staff role except patient, and the
+/// patient's id.
 async fn start_node() -> (TestNode, String, String) {
     let quotas = RateLimits { light: 1_000_000, query: 1_000_000, change: 1_000_000, ..RateLimits::default() };
     let test_node = TestNode::new(&quotas).await;
@@ -38,8 +39,8 @@ async fn start_node() -> (TestNode, String, String) {
     (test_node, token, id)
 }
 
-/// Calls the router directly, because the usual helper fails on a 400 that the EPCIS standard does not list. The body
-/// is not read.
+/// Sends a GET request directly to the router, because `TestNode::call` fails the test on a 400 response that the EPCIS
+/// standard does not list. The response body is not read.
 async fn get(test_node: &TestNode, uri: &str, token: &str, number: &str) -> TestResponse {
     let request = Request::get(uri).header("authorization", token).header("last-event-id", format!("1.{number}"));
     let request = request.extension(ConnectInfo(SocketAddr::from(([127, 0, 0, 1], 50_000)))).body(Body::empty());
@@ -65,7 +66,7 @@ async fn every_get_parameter_handles_extreme_numbers() {
     let ((test_node, token, patient), description) = (start_node().await, openapi::document());
     let scan = format!("01{GTIN}21S00000");
     for (path, item) in description["paths"].as_object().expect("paths") {
-        // The pages depend on the build, and readiness depends on timing.
+        // Skip `/`, whose web pages depend on the build, and `/health/ready`, whose result depends on timing.
         let Some(operation) = item.get("get").filter(|_| !["/", "/health/ready"].contains(&path.as_str())) else {
             continue;
         };

@@ -78,7 +78,8 @@ async fn form_search_pages_without_names_in_links() {
     }
     assert_eq!(count, 5);
     assert_eq!(ward.get("/fhir/Patient?_page=AAAA").await.code(), "request.parameter");
-    // Older clients request plain JSON and follow the first link.
+    // Older clients request plain JSON and treat the first link as the next page, so the last page has no links for
+    // them.
     let headers = [("authorization", ward.nurse.as_str()), ("accept", "application/json")];
     let last = ward.server.call_with("GET", "/fhir/Patient?name=love", &headers, "").await.json();
     assert_eq!(last["link"], Value::Null);
@@ -99,7 +100,7 @@ async fn clients_read_back_and_update_what_they_wrote() {
     assert_eq!((first.status, first.text()), (again.status, again.text()));
     let mut written = first.json();
     assert_eq!((first.status, &written["meta"]["versionId"]), (StatusCode::CREATED, &"1".into()));
-    // The document's `meta.versionId` gives the version it is based on.
+    // The resource's `meta.versionId` tells the node which version the update is based on.
     written["name"][0]["family"] = "King".into();
     let path = format!("/fhir/Patient/{}", written["id"].as_str().expect("a name"));
     let changed = ward.server.call_with("PUT", &path, &fhir[..3], &written.to_string()).await;
@@ -223,7 +224,7 @@ async fn if_none_exist_prevents_duplicate_patients() {
         let (status, _, code) = enter(search, &ada).await;
         assert_eq!((status, code.as_str()), refused, "{search}");
     }
-    // The same applies in a transaction, where other entries may reference the matched patient.
+    // Conditional create also works in a transaction, where other entries can reference the matched patient.
     let mut known = entry("urn:uuid:1", ada);
     known["request"]["ifNoneExist"] = json!(search);
     let mut record = dispense("x");

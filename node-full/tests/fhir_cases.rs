@@ -9,7 +9,8 @@ use medproof_tests::{report, suites};
 use serde_json::{Value, json};
 use std::{fs, path::Path};
 
-/// A document's file prefix, its resource type, the expected status, and text expected in the response.
+/// The test documents. Each entry has a file name prefix, the resource type, the expected status, and text expected in
+/// the response.
 const DOCUMENTS: [(&str, &str, u16, &str); 22] = [
     ("f01-", "", 200, "transaction-response"),
     ("f02-", "Patient", 201, "Berg779"),
@@ -35,7 +36,7 @@ const DOCUMENTS: [(&str, &str, u16, &str); 22] = [
     ("q10-", "", 201, "event"),
 ];
 
-/// Searches, with the number of results expected among the documents above.
+/// The file name prefixes of search requests, each with the number of results expected among `DOCUMENTS`.
 const SEARCHES: [(&str, u64); 3] = [("q06-", 1), ("q07-", 1), ("q12-", 1)];
 
 /// Name searches and the patient that each should find.

@@ -32,7 +32,7 @@ const ENCODINGS: [EncodingCase; 12] = [
     ("an encoding that nobody knows", "application/json; charset=utf-9", |text| encoded(text, UTF_8), false),
 ];
 
-/// A layout's name and its formatter.
+/// A way to lay out JSON text: its name and its formatting function.
 type JsonLayout = (&'static str, fn(&Value) -> String);
 
 const LAYOUTS: [JsonLayout; 5] = [
@@ -56,7 +56,8 @@ fn escaped(value: &Value) -> String {
     text
 }
 
-/// Invalid values, with the element that the error must name. The node never guesses what was meant.
+/// Invalid values: a JSON pointer, the value to put there, and the element that the error must name. The node must
+/// reject each one instead of guessing what was meant.
 const INVALID_VALUES: [(&str, &str, &str); 18] = [
     ("/birthDate", r#""1950/03/01""#, "birthDate (YYYY-MM-DD"),
     ("/birthDate", r#""1950-3-1""#, "birthDate (YYYY-MM-DD"),

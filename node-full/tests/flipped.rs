@@ -1,5 +1,6 @@
-//! Flips one random bit in a node's ledger, before it starts or while it runs. Every proof that the node still serves
-//! must be correct. Otherwise it must name the damaged record and stop signing and proving from it.
+//! Flips one random bit in a node's ledger file, before the node starts or while it runs. Every proof that the node
+//! still serves must be correct. If the node hits the damage, it must name the damaged record, stop signing, and serve
+//! no proof based on that record.
 //!
 //! `MEDPROOF_NODE_FLIPS` sets the number of flips (default 12).
 
@@ -43,7 +44,7 @@ const SITE: SiteId = SiteId(10_000_000_000_000);
 const PACKS: usize = 700;
 const BATCH_SIZE: usize = 250;
 
-/// Every nth pack is dispensed.
+/// The interval between dispensed packs: every seventh pack is dispensed.
 const DISPENSE_EVERY: usize = 7;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -56,7 +57,8 @@ async fn no_flipped_bit_makes_a_node_prove_anything_wrong() {
     for flip in 0..flips {
         let data = dir.path().join(format!("flip-{flip}"));
         copy(&original, &data);
-        // The original never runs again, so allow the copy to sign.
+        // Remove the marker that stops a copied data folder from signing. This is safe because the original never runs
+        // again.
         fs::remove_file(DataFolder::new(&data).signing().join("place")).expect("a mark");
         let (at, bit) = (rng.below(u64::MAX), rng.below(8));
         let file = DataFolder::new(&data).store();
@@ -128,7 +130,7 @@ impl DamagedNode {
         Self { anchor: node.anchor().to_bytes(), node, router, consensus, has_refused }
     }
 
-    /// Requests proofs, has the node sign a block, and requests more.
+    /// Requests proofs, has the node sign a block, and then requests more proofs. Adds the results to `totals`.
     async fn examine(mut self, rng: &mut SeededRng, totals: &mut FlipTotals) {
         for _ in 0..12 {
             let number = rng.below(PACKS as u64 + 20) as usize;
@@ -136,7 +138,7 @@ impl DamagedNode {
         }
         self.prove_many(rng, totals).await;
         self.update(totals).await;
-        // A pack that is not dispensed yet.
+        // Pick a pack that is not dispensed yet.
         let number = rng.below((PACKS / DISPENSE_EVERY) as u64) as usize * DISPENSE_EVERY + 1;
         if self.dispense(number).await {
             assert!(!self.has_refused, "it signed after it had found damage");
@@ -325,7 +327,8 @@ fn policy() -> Policy {
     Policy {
         purpose: "buyer".into(),
         mode: "online".into(),
-        // The newest block predates the damage, and a long run takes a while.
+        // Accept proofs up to a day old, because the newest block is from the test's setup and a run with many flips
+        // takes a while.
         max_age_online_ms: Some(86_400_000),
         max_age_carried_ms: None,
         clock_tolerance_ms: None,

@@ -7,7 +7,8 @@ use crate::{
 use serde_json::{Value, json};
 use std::{fs, net::TcpListener, process::Stdio};
 
-/// Empty folders, each with a port that is held until its node starts.
+/// The future members of a new chain. Each has an empty data folder, and a port that stays reserved until its node
+/// starts.
 struct FoundingFixture {
     members: Vec<NodeHandle>,
     ports: Vec<Option<TcpListener>>,

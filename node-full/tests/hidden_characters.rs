@@ -1,4 +1,5 @@
-//! Control and bidirectional characters are refused in new names, and replaced where an old ledger has them.
+//! Tests that control and bidirectional characters are refused in new names, and are replaced in output if an old
+//! ledger already contains them.
 
 use crate::{
     capture::{document, object},

@@ -304,8 +304,8 @@ async fn bodies_that_are_too_long_are_refused_before_they_are_read() {
     assert_eq!((refused.status, refused.code().as_str()), (StatusCode::BAD_REQUEST, "identifier.scan.patient-data"));
 }
 
-/// A box with several codes resolves to the pack that is registered under one of them. The scan is rejected if another
-/// of its codes belongs to a different product.
+/// Checks that a scan with several product codes resolves to the pack that is registered under one of them. The scan is
+/// rejected if another of its codes belongs to a different product.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_box_with_several_codes_is_one_pack_or_none() {
     let server = TestNode::stocked(1).await;
@@ -331,7 +331,8 @@ async fn a_box_with_several_codes_is_one_pack_or_none() {
     assert_eq!(given.status, StatusCode::OK, "{}", given.text());
 }
 
-/// Public reports are stored once and visible to all members. A refused staff action is visible only to that member.
+/// Checks that a report from the public is stored once and is visible to all members, while an alert about a refused
+/// staff action is visible only to that staff's member organisation.
 #[tokio::test(flavor = "multi_thread")]
 async fn alerts_are_visible_only_to_affected_members() {
     let server = TestNode::region(&RateLimits { report: 20_000, ..RateLimits::default() }).await;
@@ -362,7 +363,7 @@ async fn alerts_are_visible_only_to_affected_members() {
     for serial in 1..600 {
         report(serial).await;
     }
-    // A flood of reports does not hide a refusal, and can be paged through to the end.
+    // A flood of reports does not hide the refusal alert, and paging reaches every report.
     assert_eq!(inbox(wholesaler, "?cause=refusal").await.0.len(), 1);
     let (first, next) = inbox(maker, "").await;
     let (second, last) = inbox(maker, &format!("?before={}", next.as_str().expect("more"))).await;
@@ -531,7 +532,7 @@ async fn invalid_item_does_not_affect_the_others() {
         (
             "/v1/packs/dispense-partly",
             json!([{ "code": scan(0), "amount": 1 }, { "code": scan(1) }, unit]),
-            // The packs hold one each.
+            // Each pack contains a single unit, so it cannot be dispensed in part.
             vec![
                 refused(409, "rules.quantity.short"),
                 refused(400, "request.parameter"),
@@ -560,7 +561,7 @@ async fn only_regulator_staff_can_act_as_regulator() {
     assert_eq!(lock("?capacity=regulator", StaffRole::Qa).await, "access.staff-role");
     assert_eq!(lock("?capacity=holder&as=regulator", StaffRole::Qa).await, "access.staff-role");
     assert_eq!(lock("?capacity=regulator&as=regulator", StaffRole::Regulator).await, "");
-    // The same applies when only a regulator may perform the action and the request names no capacity.
+    // Regulator staff are also required when the action is regulator-only and the request has no `capacity` parameter.
     let lift = |staff: StaffRole| {
         let (server, token) = (&server, server.token(&[staff], PurposeOfUse::Hoperat));
         let lock = json!({ "measure": "lock", "product": GTIN, "lot": "L1", "reason": 3 }).to_string();
@@ -583,7 +584,8 @@ async fn resubmitted_event_returns_the_same_receipt() {
     assert_eq!((again.status, again.json()), (StatusCode::CREATED, first.json()));
 }
 
-/// A recall must reach every holder of packs, even if other packs of the lot were lost on the way.
+/// Checks that stock counts stay correct when packs are stolen from inside a shipping unit. A recall relies on these
+/// counts to find every holder.
 #[tokio::test(flavor = "multi_thread")]
 async fn stock_follows_what_is_stolen_inside_a_unit() {
     let token_of = |server: &TestNode| server.token(&StaffRole::ALL, PurposeOfUse::Treat);
@@ -625,8 +627,8 @@ async fn stock_follows_what_is_stolen_inside_a_unit() {
     assert_eq!(stock(&server).await, [("\"held\"".into(), json!(6)), ("\"out\"".into(), json!(6))]);
 }
 
-/// Fields omitted from a product update keep their values. `random_serials` could never be set again, and dropped
-/// limits would go unnoticed.
+/// Checks that fields omitted from a product update keep their values. If they were reset, `random_serials` could never
+/// be turned on again, and nobody would notice that the storage limits were lost.
 #[tokio::test(flavor = "multi_thread")]
 async fn product_update_preserves_omitted_fields() {
     let server = TestNode::new(&RateLimits::default()).await;

@@ -43,7 +43,8 @@ fn scan(serial: &str) -> String {
     format!("]d201{GTIN}21{serial}")
 }
 
-/// Builds the pack requests. Each uses its own packs or those that the previous request left in the right state.
+/// Builds the requests that act on packs. Each request uses either fresh packs or packs that the previous request left
+/// in the state it needs.
 fn pack_requests() -> Vec<TestRequest> {
     let to_me = format!("?consignee={}", ME.0);
     let one = |row, query: &str, number: u32| json_request(row, query, json!([scan(&format!("S{number:05}"))]));
@@ -70,7 +71,7 @@ fn pack_requests() -> Vec<TestRequest> {
     ]
 }
 
-/// Builds the requests that take another product from registration to recall.
+/// Builds the requests that take a new product from registration to recall.
 fn product_requests() -> Vec<TestRequest> {
     let (product, alias) = (gtin(700), gtin(701));
     let entry = json!({
@@ -179,7 +180,7 @@ fn inventory_requests() -> Vec<TestRequest> {
     ]
 }
 
-/// Builds the account and API key requests. Responses that contain secrets are never cached.
+/// Builds the account and API key requests. The node never caches responses that contain secrets.
 fn account_requests() -> Vec<TestRequest> {
     let change = json_request("/v1/accounts/{name}", "", json!({ "new_badge": true }));
     vec![
@@ -333,11 +334,13 @@ async fn every_change_that_is_sent_three_times_counts_once() {
         wait_for_capture(&server, &first).await;
         assert_eq!(state(&server).await, after, "{}", call.uri);
         assert_eq!(after.1, alerts, "{}: no alert", call.uri);
-        // A repeated import reports its rows as already known.
+        // Skip the lost-response check for alerts, imports and EPCIS, where the response can differ. For example, a
+        // repeated import reports its rows as already known.
         if ["/v1/alerts/{id}", "/v1/import"].contains(&call.route) || call.route.starts_with("/epcis") {
             continue;
         }
-        // Simulate a lost response, or a retry at another node of the member. The ledger still knows the request.
+        // Simulate a lost response, or a retry at another node of the same member. The node must find the earlier
+        // result on the ledger.
         clear_cached_responses(&server);
         let again = server.call_bytes(verb, &call.uri, &headers, call.body.clone()).await;
         assert_eq!((again.status, again.text()), (first.status, first.text()), "{}: found", call.uri);
@@ -351,8 +354,9 @@ fn clear_cached_responses(server: &TestNode) {
     server.app.rows.put(gone).expect("removed");
 }
 
-/// A member's nodes do not share cached responses. A different request with a used key must be executed, not answered
-/// with the first request's result.
+/// Checks that when no cached response exists, a different request with a previously used idempotency key is executed,
+/// not answered with the first request's result. This can happen because a member's nodes do not share their response
+/// caches.
 #[tokio::test(flavor = "multi_thread")]
 async fn different_request_with_the_same_key_is_executed() {
     let server = TestNode::stocked(2).await;
@@ -382,7 +386,8 @@ async fn different_request_with_the_same_key_is_executed() {
     assert_eq!(events.len(), 6);
 }
 
-/// The node generates the member's next key, which signs immediately and replaces the old one.
+/// Checks that the regulator manages members, and that on key rotation the node generates the member's next key, which
+/// replaces the old key immediately.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_key_is_rotated_by_the_node_and_members_are_governed_by_the_authority() {
     let server = TestNode::stocked(2).await;

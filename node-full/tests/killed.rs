@@ -1,5 +1,5 @@
-//! Kills a loaded node at random moments, then checks that acknowledged events are on the chain, the store is intact,
-//! and no signed vote is contradicted.
+//! Kills a node under load at random moments, then checks that acknowledged events are on the chain, the store is
+//! intact, and the node never signed conflicting votes.
 //!
 //! The child process is this test binary. An environment variable makes it run a node and print each acknowledged
 //! event. `MEDPROOF_NODE_KILLS` sets the number of kills (default 10).
@@ -83,7 +83,7 @@ struct KillStats {
 /// The position of a vote: height, round and kind.
 type VotePosition = (u64, u32, u8);
 
-/// A node's data directory and the behaviour that the test has observed from outside.
+/// The data directory of the node that gets killed, with the acknowledgements and votes that the test has seen from it.
 struct NodeUnderTest {
     data: PathBuf,
     _temp_dir: tempfile::TempDir,
@@ -103,8 +103,8 @@ impl NodeUnderTest {
         Self { data, _temp_dir: location, acknowledged, votes, compared: 0 }
     }
 
-    /// Runs a node under load and kills it at a random moment after its first acknowledgement. One time in four, it
-    /// does not wait for an acknowledgement.
+    /// Runs a node under load and kills it after a random delay. In three of four runs, the delay starts only after the
+    /// first acknowledged event.
     fn run_and_kill(&mut self, rng: &mut SeededRng) {
         let test = std::env::current_exe().expect("this program");
         let mut child = Command::new(test)
@@ -164,7 +164,8 @@ impl NodeUnderTest {
         state.height().0
     }
 
-    /// Checks that each block since the last comparison matches the known votes of its round.
+    /// Checks that each block since the last comparison matches the recorded votes of its round. Returns the number of
+    /// votes compared.
     fn compare_blocks(&mut self, view: &StoreView) -> usize {
         let (tip, mut compared) = (view.mark().expect("blocks").height.0, 0);
         for height in self.compared + 1..=tip {
@@ -193,7 +194,7 @@ fn config() -> Config {
     config
 }
 
-/// Runs the child process: a validator and eight clients that register packs as fast as it responds.
+/// Runs the child process: a validator, and eight clients that register packs as fast as the validator responds.
 fn run_child(data: &Path) {
     let runtime = tokio::runtime::Runtime::new().expect("threads");
     runtime.block_on(async {
@@ -257,7 +258,7 @@ fn sorted(serials: impl Iterator<Item = Serial>) -> Vec<Serial> {
     serials
 }
 
-/// Returns the end of the lot number, because a serial has at most 20 characters.
+/// Returns the last eight characters of the lot number, so that a serial built from it fits in 20 characters.
 fn lot_suffix(lot: &Lot) -> &str {
     let text = lot.as_str();
     text.get(text.len().saturating_sub(8)..).unwrap_or(text)

@@ -131,14 +131,15 @@ fn other_commands_read_the_same_files() {
     register_sample_lists(&register);
 }
 
-/// Registers the `medproof-lists` sample files as serials of one lot.
+/// Tries to register each sample list from `cases/documents` (file names that start with `h`) as the serials of one
+/// lot.
 fn register_sample_lists(register: &dyn Fn(&str, i32) -> String) {
     let Some(folder) = suites::find("../cases/documents") else { return };
     let files = fs::read_dir(folder).expect("a folder");
     let is_list = |path: &Path| path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('h'));
     let mut count = 0;
     for path in files.map(|file| file.expect("a file").path()).filter(|path| is_list(path)) {
-        // One of them is a list of medicines.
+        // One sample lists medicines instead of serials, so it must be rejected.
         let is_serials = path.to_string_lossy().contains("serials");
         let output = register(&path.display().to_string(), i32::from(!is_serials));
         assert!(!is_serials || output == "There are 2 of them.", "{}: {output}", path.display());

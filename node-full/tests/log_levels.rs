@@ -3,7 +3,7 @@
 use crate::cli_fixture::CliFixture;
 use std::fs::{self, File};
 
-/// Returns the log of a node without peers after two blocks.
+/// Runs a single node with the given log filter, registers a medicine, and returns the node's log output.
 fn log_output(filter: &str) -> String {
     let fixture = CliFixture::new();
     let file = File::create(fixture.file("log")).unwrap();

@@ -1,4 +1,5 @@
-//! Login rate limits: a whole hospital can log in from one IP address, while guessing from that address stays limited.
+//! Tests of login rate limits. A whole hospital can log in from one IP address, but password guessing from that address
+//! is still limited.
 
 use crate::{accounts::post, test_node::TestNode};
 use futures_util::future::join_all;
@@ -8,7 +9,8 @@ use medproof_server::{
 };
 use serde_json::{Value, json};
 
-/// Starts a node that allows one failure at once and one a minute. Returns a correct badge and password login.
+/// Starts a node that allows one failed login per minute. Returns the node and two valid login request bodies: one with
+/// a badge and one with a password.
 async fn strict_node() -> (TestNode, Value, Value) {
     let server = TestNode::new(&RateLimits { report: 1, ..RateLimits::default() }).await;
     let admin = server.token(&[StaffRole::Admin], PurposeOfUse::Hoperat);
@@ -52,7 +54,8 @@ async fn guessing_is_limited_across_names_routes_and_tokens_while_badges_work() 
         (0..60).map(|number| post(&server, "/v1/login", None, json!({ "badge": format!("MPB{number}") })));
     for responses in [join_all(guesses).await, join_all(wrong_badges).await] {
         let (limited, checked): (Vec<_>, Vec<_>) = responses.iter().partition(|response| response.status == 429);
-        // Two passwords are checked in parallel, and a slow machine earns another try each minute.
+        // More than one guess can get through: the node checks two passwords in parallel, and on a slow machine the
+        // quota refills during the test.
         assert!((1..15).contains(&checked.len()), "{}", checked.len());
         assert!(checked.iter().all(|response| response.code() == "access.login"));
         assert!(limited.iter().all(|response| response.headers.contains_key("retry-after")));

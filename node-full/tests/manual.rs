@@ -15,10 +15,11 @@ const PAGES: [&str; 7] = [
     "docs/network.LANGUAGE.md",
 ];
 
-/// Prefixes of commands that other checks cover or that would modify the machine.
+/// Prefixes of the commands to skip, because other checks cover them or because they would modify the machine.
 const SKIPPED_PREFIXES: [&str; 3] = ["cargo ", "sudo ", "curl -s https://NODE"];
 
-/// Setup steps that the manual describes in prose. Each runs before the first command with the given prefix.
+/// Setup steps that the manual describes only in prose, as (command prefix, shell code). The shell code runs before the
+/// first command that starts with the prefix.
 const SETUP_STEPS: [(&str, &str); 17] = [
     (
         "medproof --data A join",
@@ -87,8 +88,8 @@ const SUBSTITUTIONS: [(&str, &str); 10] = [
     ("http://127.0.0.1:7410", "$NODE"),
 ];
 
-/// Commands with a non-zero exit code: one needs interactive confirmation, and one gives a documented "do not use"
-/// verdict.
+/// The commands that are expected to exit with a non-zero code, as (part of the command, exit code). The first needs
+/// interactive confirmation. The second gives a "do not use" verdict, as the manual says.
 const EXIT_CODES: [(&str, u8); 2] = [("medproof import stock.xlsx  ", 1), ("--purpose receiver", 4)];
 
 /// Shell functions that run each step and fail the test on an unexpected exit code.
@@ -135,7 +136,8 @@ fn commands(text: &str) -> Vec<(usize, String)> {
     found
 }
 
-/// Builds one script from the commands of all pages and their setup steps.
+/// Builds one shell script from the commands of all pages and their setup steps. Returns the script and the count of
+/// commands in it.
 fn script(language: &str) -> (String, usize) {
     let (mut script, mut count, mut before) = (PRELUDE.to_owned(), 0, SETUP_STEPS.to_vec());
     for page in PAGES {

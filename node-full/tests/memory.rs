@@ -24,7 +24,8 @@ fn capturing_documents_does_not_leak_memory() {
     let mut config = fs::File::options().append(true).open(fixture.data().join("config.toml")).expect("a file");
     // Use a small cache so that it fills up early.
     config.write_all(b"[store]\ncache_mib = 4\n").expect("written");
-    // This runs with one malloc arena. With glibc's per-thread arenas, memory use differs from run to run.
+    // The node runs with a single malloc arena. With glibc's per-thread arenas, memory use would differ from run to
+    // run.
     let running = fixture.run();
     let mut peaks = Vec::new();
     for number in 0..DOCUMENTS {
@@ -36,7 +37,8 @@ fn capturing_documents_does_not_leak_memory() {
         fixture.json(&["capture", &file]);
         peaks.push(peak_kib(running.0.id()));
     }
-    // A leak raises the peak with every document. Work that overlaps on a busy machine raises it only now and then.
+    // Judge by the median growth per document. A leak raises the peak with every document, whereas overlapping work on
+    // a busy machine raises it only occasionally.
     let later = &peaks[DOCUMENTS / 2 - 1..];
     let mut steps: Vec<_> = later.windows(2).map(|pair| pair[1].saturating_sub(pair[0])).collect();
     steps.sort_unstable();

@@ -1,7 +1,7 @@
-//! Fault injection on four validator processes under load, one node at a time.
+//! Injects faults into a network of four validator processes under load, one node at a time.
 //!
-//! The default run injects each fault once and enforces no time limits. `cargo xtask faults network` injects each fault
-//! on every node and enforces them.
+//! The default run injects each fault once and has no time limits. The long run, `cargo xtask faults network`, injects
+//! each fault on every node and enforces time limits.
 
 use crate::testnet::{NodeHandle, Testnet, load::LoadGenerator, wait_until};
 use medproof_tests::report;
@@ -11,8 +11,8 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// For each fault: the command that injects it, the command that repairs it, and what another node's `status` reports
-/// in between. N is the node number.
+/// The faults to inject, as (command that injects the fault, command that repairs it, message that another node's
+/// `status` shows during the fault). `N` is a placeholder for the faulty node's number.
 const FAULTS: [(&str, &str, &str); 5] = [
     ("kill N", "start N", "There is no connection to Member N."),
     ("pause N", "resume N", "Member N is connected, but has stopped answering."),
@@ -62,7 +62,8 @@ fn inject_and_repair(net: &mut Testnet, index: usize, (fault, repair, line): (&s
     let start = Instant::now();
     net.send_command(&fault);
     // Query `status` before waiting for blocks: a paused node shows as unresponsive only until its peers drop the
-    // connection a few seconds later. A slow machine can miss that window, so only the long run requires it.
+    // connection a few seconds later. A slow machine can miss that window, so only the long run requires the "stopped
+    // answering" message.
     let dropped = format!("There is no connection to Member {}.", node.number);
     let may_be_dropped = fault.starts_with("pause") && !is_long_run();
     wait_until(&format!("`status` says `{line}`"), || {
@@ -83,7 +84,8 @@ fn inject_and_repair(net: &mut Testnet, index: usize, (fault, repair, line): (&s
     report_duration(&repair, "all are well", net.wait_until_healthy(), 20);
 }
 
-/// Pauses all peers of node 1, so that its connections stay open but silent. The chain then needs its vote to resume.
+/// Pauses all peers of node 1, so that its connections stay open but silent. Then resumes all peers except node 2, so
+/// that the chain can continue only if node 1 votes again.
 fn silence_peers(net: &mut Testnet) {
     let (node, others) = (net.nodes[0].clone(), 2..=net.nodes.len());
     others.clone().for_each(|other| net.send_command(&format!("pause {other}")));
@@ -109,7 +111,7 @@ fn restore(net: &mut Testnet, index: usize) {
     wait_for_progress(&other);
     ["ledger.redb", "newest.header"].iter().for_each(|file| fs::remove_file(node.data.join(file)).unwrap());
     node.json(&format!("restore backup-{number}"));
-    // Start it disconnected, so that it stays in the restored state long enough to be observed.
+    // Start the restored node disconnected, so that it cannot catch up before the test has read its status.
     [format!("cut {number}"), format!("start {number}"), format!("kill {}", stopped.number)]
         .iter()
         .for_each(|line| net.send_command(line));

@@ -35,7 +35,7 @@ async fn recall_notice_proves_sender_date_and_reason() {
         (508, today, 4, 1, 2, Some(false))
     );
 
-    // The notice is valid only for this lot, and none of its claims can be altered.
+    // The notice is valid only for the recalled lot, and a modified notice cannot prove different details.
     for (product, lot) in [(&*product, Some("L2")), (&*product, None), ("1:09504000000011", Some("L1"))] {
         assert_eq!(read(product, lot, &notice.body).map_err(|problem| problem.code), Err("trust.proof.other-scan"));
     }

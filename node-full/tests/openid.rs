@@ -1,4 +1,5 @@
-//! Single sign-on against a provider that can misbehave. `tests/e2e/single_sign_on.test.js` uses a real one.
+//! Tests single sign-on against a mock OpenID provider that can return invalid responses.
+//! `tests/e2e/single_sign_on.test.js` uses a real provider.
 
 use crate::{
     accounts::post,
@@ -21,7 +22,7 @@ use std::{
 };
 use tokio::net::TcpListener;
 
-/// A node with the accounts Anna and Bo, and its provider.
+/// A test node with the accounts Anna and Bo, and the mock OpenID provider that the node uses.
 struct OpenIdFixture {
     server: TestNode,
     issuer: String,
@@ -83,7 +84,7 @@ impl OpenIdFixture {
         post(&self.server, "/v1/login/openid", None, json!({ "back": "https://node.example/console/" })).await
     }
 
-    /// Begins a login, and returns the parameters for the provider.
+    /// Begins a login, and returns the query parameters of the URL that redirects the user to the provider.
     async fn parameters(&self) -> HashMap<String, String> {
         let begun = self.begin().await.json();
         let (_, query) = begun["address"].as_str().and_then(|address| address.split_once('?')).expect("a query");
@@ -94,8 +95,8 @@ impl OpenIdFixture {
         post(&self.server, "/v1/login", None, json!({ "code": "code", "state": state })).await
     }
 
-    /// Logs in with an ID token that `sign` creates from Anna's claims plus `changes`. Returns the account name or the
-    /// error code.
+    /// Logs in with an ID token. The token holds Anna's claims, overridden by `changes`, and is signed by `sign`.
+    /// Returns the account name on success, or the error code on failure.
     async fn login(&self, changes: Value, sign: impl FnOnce(&Value) -> String) -> String {
         let parameters = self.parameters().await;
         let mut claims = json!({
@@ -236,7 +237,8 @@ async fn the_issuer_and_its_endpoints_need_tls_or_loopback() {
             assert_eq!(setup.begin().await.code(), REFUSED, "{field} {address}");
         }
     }
-    // The URL reaches the mock provider, but its real host comes after the `@`.
+    // The issuer URL does reach the mock provider, but it must be rejected: `localhost:80` is only its user info, and
+    // the real host comes after the `@`.
     let setup = OpenIdFixture::with_issuer(|issuer| issuer.replace("http://", "http://localhost:80@")).await;
     let response = setup.begin().await;
     assert!(response.code() == REFUSED && response.text().contains("login.openid_issuer"), "{}", response.text());

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 const ENGLISH: &str = include_str!("../../docs/operate.en.md");
 const CHINESE: &str = include_str!("../../docs/operate.zh.md");
 
-/// Collects the fields of a table as dotted paths.
+/// Adds the dotted path of every field of a TOML table to `found`.
 fn fields(table: &toml::Table, prefix: &str, found: &mut BTreeSet<String>) {
     for (name, value) in table {
         let path = format!("{prefix}{name}");
@@ -21,8 +21,8 @@ fn fields(table: &toml::Table, prefix: &str, found: &mut BTreeSet<String>) {
     }
 }
 
-/// Returns the names in the first column of the field table. A `.name` belongs to the same section as the name before
-/// it.
+/// Returns the configuration fields listed in the first column of the guide's tables. A name that starts with a dot
+/// belongs to the same section as the previous name.
 fn documented_fields(page: &str) -> BTreeSet<String> {
     let sections = ["| `member.", "| `api.", "| `consensus.", "| `store.", "| `records."];
     let is_field = |row: &&str| sections.iter().any(|start| row.starts_with(start));

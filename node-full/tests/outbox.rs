@@ -90,8 +90,8 @@ async fn dispensing_without_quorum_is_queued_and_recorded_once() {
     assert_eq!(server.node.view().log_size().0, size + 2);
 }
 
-/// Quarantines and locks are queued like dispensings. Otherwise the pack could be dispensed before the ledger records
-/// them.
+/// Quarantine and lock events are queued in the outbox, like dispense events. Otherwise a pack could be dispensed
+/// before the ledger has recorded its quarantine or lock.
 #[tokio::test(flavor = "multi_thread")]
 async fn queued_quarantine_or_lock_blocks_dispensing() {
     let mut server = TestNode::stocked(4).await;
@@ -147,7 +147,8 @@ async fn queued_pallet_quarantine_blocks_its_contents() {
     assert_eq!(server.dispense("inside", &["S00000"]).await.code(), "node.outbox.aside");
 }
 
-/// Other actions get an error response without a quorum, and are recorded once when retried.
+/// Without a quorum, an action that the outbox does not queue gets an error response. When the client retries it, it is
+/// recorded only once.
 #[tokio::test(flavor = "multi_thread")]
 async fn other_actions_without_quorum_fail_and_can_be_retried() {
     let mut server = TestNode::stocked(3).await;
@@ -169,7 +170,8 @@ async fn other_actions_without_quorum_fail_and_can_be_retried() {
     assert_eq!(server.node.view().log_size().0, size + 1);
 }
 
-/// Counters that were used in the meantime are skipped. An event that the rules now reject raises an alert.
+/// A queued event is signed again if another event has used its counter in the meantime. A queued event that the rules
+/// now reject raises an alert.
 #[tokio::test(flavor = "multi_thread")]
 async fn queued_event_is_signed_again_or_raises_an_alert() {
     let mut server = TestNode::stocked(3).await;
@@ -198,7 +200,8 @@ async fn queued_event_is_signed_again_or_raises_an_alert() {
     assert_ne!(again.json()["event"], one, "under another number it is another event");
 }
 
-/// An event is valid for one day. A dispensing must not be lost if the quorum is down for longer.
+/// A signed event expires after one day. A queued dispense event must not be lost if the network has no quorum for
+/// longer than that.
 #[tokio::test(flavor = "multi_thread")]
 async fn expired_queued_event_is_signed_again() {
     let mut server = TestNode::created_hours_ago(48).await;
@@ -226,8 +229,8 @@ async fn expired_queued_event_is_signed_again() {
     assert_eq!(server.dispense("today", &["S00000"]).await.code(), "rules.state.dispensed-pack");
 }
 
-/// A counter may be at most 256 ahead of the ledger's. Counters of expired events are reused, or events after a long
-/// outage would be too far ahead.
+/// An event's counter can be at most 256 ahead of the counter in the ledger. The counters of expired events must
+/// therefore be reused, or events signed after a long outage would be too far ahead.
 #[tokio::test(flavor = "multi_thread")]
 async fn signing_again_leaves_no_counter_gaps() {
     let mut server = TestNode::created_hours_ago(48).await;
@@ -275,8 +278,8 @@ async fn only_one_concurrent_request_dispenses_a_pack() {
     assert_eq!((server.waiting().await.len(), server.node.ledger().pool().len()), (1, 1));
 }
 
-/// An event's counter may be at most 256 ahead of the ledger's, but more packs than that can be dispensed during an
-/// outage.
+/// An event's counter can be at most 256 ahead of the counter in the ledger. It must still be possible to dispense more
+/// than 256 packs during an outage.
 #[tokio::test(flavor = "multi_thread")]
 async fn hundreds_of_queued_events_are_sent_when_quorum_returns() {
     let mut server = TestNode::stocked(300).await;
@@ -302,8 +305,8 @@ async fn hundreds_of_queued_events_are_sent_when_quorum_returns() {
     assert_eq!((server.waiting().await, server.node.view().log_size().0), (vec![], size + 300));
 }
 
-/// An event that another node of the member sent with the same idempotency key replaces the queued one only if it
-/// covers all its packs.
+/// Another node of the same member can send an event with the same idempotency key as a queued event. The queued event
+/// then counts as recorded only if the other event covers all of its packs.
 #[tokio::test(flavor = "multi_thread")]
 async fn queued_event_is_done_only_when_all_its_packs_are_recorded() {
     let mut server = TestNode::stocked(3).await;
@@ -318,7 +321,7 @@ async fn queued_event_is_done_only_when_all_its_packs_are_recorded() {
 
     let server = server.restarted().await;
     server.node.act(ME, Role::Hospital, &one).await.expect("accepted");
-    // The other event used its counter, so it is signed again first.
+    // The event above used the queued event's counter, so the first retry only signs the queued event again.
     assert_eq!(server.app.outbox.retry_all(|_, _| Ok(Vec::new())).await.expect("sent"), []);
     // The event stays queued if its refusal cannot be reported.
     assert!(server.app.outbox.retry_all(|_, error| Err(error.clone())).await.is_err());

@@ -14,7 +14,7 @@ use medproof_server::{
 use serde_json::{Value, json};
 use std::{fs, path::Path};
 
-/// A marker that occurs only in patient data.
+/// A marker string that occurs only in patient data, so finding it anywhere else reveals a leak.
 const CANARY: &str = "Canarysson";
 
 pub(crate) struct WardFixture {
@@ -145,7 +145,7 @@ async fn patient_is_created_searched_and_updated_with_history() {
     let found = ward.search("name=ada+lovelace").await;
     assert_eq!(found.json()["total"], 1, "{}", found.text());
 
-    // Of two concurrent updates, the second gets a version conflict.
+    // If two updates are based on the same version, the second gets a version conflict.
     let married = patient("King", "7");
     let path = format!("/fhir/Patient/{ada}");
     assert_eq!(ward.put(&path, "W/\"1\"", &married).await.status, StatusCode::OK);
@@ -166,7 +166,7 @@ async fn patient_is_created_searched_and_updated_with_history() {
     // Decimals keep their original precision.
     assert!(ward.get(&format!("/fhir/Patient/{zhang}")).await.text().contains("\"valueDecimal\":1.10}"));
 
-    // A duplicate identifier is either the same person or a mistake, so it is rejected.
+    // A second patient with the same identifier is rejected, because it is either the same person or a mistake.
     let twice = ward.post("/fhir/Patient", &patient("Someone", "7")).await;
     assert_eq!((twice.status.as_u16(), twice.code().as_str()), (409, "record.identifier"));
 
@@ -221,7 +221,7 @@ async fn access_to_patient_data_is_audited() {
     let alerts = ward.server.call("GET", "/v1/alerts?cause=emergency", Some(&ward.records), "").await.json();
     let alerts = alerts["alerts"].as_array().expect("alerts");
     assert_eq!((alerts.len(), &alerts[0]["details"]["patient"]), (1, &json!(ada)));
-    // The person who used emergency access cannot resolve that alert.
+    // The person who used emergency access cannot resolve the alert about it.
     let settle = format!("/v1/alerts/{}", alerts[0]["id"].as_str().expect("a name"));
     let same = ward.server.token(&[StaffRole::Pharmacist], PurposeOfUse::Treat);
     let settled = ward.server.call("POST", &settle, Some(&same), r#"{ "outcome": "procedural" }"#).await;
@@ -244,7 +244,8 @@ async fn access_to_patient_data_is_audited() {
     );
 }
 
-/// The commitment window is 15 minutes. The test commits at the due time, as the background task does.
+/// The node commits a record to the ledger within 15 minutes. Instead of waiting for the background task, the test
+/// calls `commit_records` with a time 15 minutes ahead.
 #[tokio::test(flavor = "multi_thread")]
 async fn disclosed_fields_verify_against_the_ledger_and_nothing_else_leaks() {
     let ward = WardFixture::new().await;
@@ -305,7 +306,7 @@ async fn erasure_removes_the_patient_and_the_old_key() {
     let keys = ward.server.node.folder().keys();
     let old = fs::read(keys.join("records-1.key")).expect("the first epoch's");
 
-    // Eve was registered by mistake and has no record under retention.
+    // Eve was registered by mistake and has no records that must be retained, so she can be erased.
     assert_eq!(ward.erase(&eve).await.status, StatusCode::NO_CONTENT);
     assert_eq!(ward.get(&format!("/fhir/Patient/{eve}")).await.status, StatusCode::NOT_FOUND);
     assert_eq!(ward.total("/fhir/Patient?name=money").await, 0);
@@ -329,7 +330,7 @@ async fn erasure_removes_the_patient_and_the_old_key() {
     assert_eq!(ward.total("/fhir/Patient?name=love").await, 1);
 }
 
-/// A patient logs in with an invitation code from the counter and cannot see other patients.
+/// A patient logs in with an invitation code issued by staff, and cannot see the data of other patients.
 #[tokio::test(flavor = "multi_thread")]
 async fn patient_sees_only_own_records() {
     let ward = WardFixture::new().await;
@@ -421,7 +422,7 @@ async fn finds_dispensings_by_lot() {
     assert_eq!(ward.get("/fhir/Patient?lot-number=L1").await.code(), "request.parameter");
 }
 
-/// Some systems create a separate `Medication` resource and reference it from the record.
+/// Some client systems create a separate `Medication` resource and reference it from the `MedicationDispense`.
 #[tokio::test(flavor = "multi_thread")]
 async fn finds_dispensings_by_lot_of_referenced_medication() {
     let ward = WardFixture::new().await;
@@ -441,7 +442,7 @@ async fn finds_dispensings_by_lot_of_referenced_medication() {
         bundle["entry"][0]["resource"]["id"].clone()
     };
     assert_eq!((found("L1").await, found("L2").await), (json!(given), Value::Null));
-    // The lot was mistyped.
+    // Correct a mistyped lot number in the `Medication`. Searches must then use the new lot number.
     assert_eq!(
         ward.put(&format!("/fhir/Medication/{entered}"), "W/\"1\"", &medicine("L2")).await.status,
         StatusCode::OK

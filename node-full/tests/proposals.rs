@@ -45,7 +45,7 @@ async fn stale_proposal_is_rebuilt() {
     assert_ne!(proposed[1], proposed[2]);
 }
 
-/// After a fast clock is corrected, blocks continue with strictly increasing times.
+/// After a clock that ran ahead is set back, the node still produces blocks with strictly increasing times.
 #[tokio::test(flavor = "multi_thread")]
 async fn chain_continues_after_clock_is_set_back() {
     let server = TestNode::created_hours_ago(48).await;
@@ -64,7 +64,7 @@ async fn chain_continues_after_clock_is_set_back() {
 fn node_with_two_validators() -> (Node, tempfile::TempDir) {
     let temp_dir = tempfile::tempdir().expect("a folder");
     let folder = DataFolder::new(temp_dir.path().join("data"));
-    // An injected clock cannot advance past the present.
+    // Start an hour in the past, because an injected clock cannot advance past the real time.
     let now = jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1);
     let (member, first) = node::founding_keys(&folder, ME).expect("keys");
     let mut file = GenesisFile::new("Region", now);
@@ -77,7 +77,7 @@ fn node_with_two_validators() -> (Node, tempfile::TempDir) {
     (Node::open(folder, config, clock).expect("opened"), temp_dir)
 }
 
-/// Validators that are too slow for a block agree on a smaller one, and eventually on an empty one.
+/// If the validators cannot agree on a block in time, later rounds propose smaller blocks, and eventually an empty one.
 #[tokio::test(flavor = "multi_thread")]
 async fn blocks_become_smaller_from_round_to_round() {
     let (node, _temp_dir) = node_with_two_validators();
@@ -123,8 +123,8 @@ async fn pool_ignores_forged_and_committed_events() {
     assert_eq!((gossip(&fresh).await, gossip(&fresh).await), (1, 1));
 }
 
-/// A node requires an upgrade only if the validators approved the new rules. A peer cannot halt it just by claiming
-/// them.
+/// A node demands an upgrade only if the validators have approved a newer rules version. A peer cannot halt the node
+/// just by sending a block that claims a newer version.
 #[tokio::test(flavor = "multi_thread")]
 async fn only_approved_newer_rules_require_an_upgrade() {
     let mut server = TestNode::created_hours_ago(1).await;
@@ -159,7 +159,7 @@ async fn slow_request_is_not_reported_as_lost_quorum() {
     for first in 1..100 {
         let body =
             EventBody::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }));
-        // A block may be committed even before this zero timeout fires.
+        // A block may be committed before even a zero timeout fires, so repeat until a request times out.
         let sent = InFlightEvents::default().send(&server.node, (ME, Role::Hospital), &body, Duration::ZERO).await;
         if let Some(code) = sent.err().map(|error| error.code().as_str()).filter(|code| *code != "node.busy") {
             return assert_eq!(code, "node.slow");
@@ -168,7 +168,8 @@ async fn slow_request_is_not_reported_as_lost_quorum() {
     panic!("no call was slow");
 }
 
-/// A restarted node signs the same request again, with a different counter and trade ID.
+/// A restarted node signs the same order request again, with a different counter and trade ID. Only one of the
+/// resulting events may be recorded.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_order_that_was_signed_twice_counts_once() {
     let server = TestNode::region(&Default::default()).await;

@@ -1,4 +1,5 @@
-//! Backward compatibility with the released data, proofs, routes and commands in `tests/released`.
+//! Tests of backward compatibility with the data, proofs, routes and commands of past releases, which are stored in
+//! `tests/released`.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -29,7 +30,8 @@ fn releases() -> Vec<PathBuf> {
     folders(Path::new("../tests/released"))
 }
 
-/// Returns the additional release data stored next to the external suites, or marks the test as skipped.
+/// Returns the directories of additional releases, which are stored next to the external test suites. If they are not
+/// installed, marks the test as skipped and returns an empty list.
 fn external_releases() -> Vec<PathBuf> {
     medproof_tests::suites::find("../released").map_or_else(Vec::new, |folder| folders(&folder))
 }
@@ -41,7 +43,8 @@ fn folders(parent: &Path) -> Vec<PathBuf> {
     releases
 }
 
-/// Returns the first release, whose files the mutation tests modify.
+/// Returns the directory of the first release. Some tests modify copies of its files to check that breaking changes are
+/// detected.
 fn first_release() -> PathBuf {
     PathBuf::from("../tests/released/1e0e874")
 }

@@ -1,4 +1,5 @@
-//! Restoring a sole validator from a backup: it never double-signs, and its errors say what to do next.
+//! Tests of restoring a chain's only validator from a backup. The validator never double-signs, and its errors say what
+//! to do next.
 
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
@@ -79,7 +80,8 @@ async fn refuses_to_start_without_signing_state() {
     let fixture = BackedUpValidator::new().await;
     let restored = fixture.restored("restored");
     assert_refuses(&restored, "node.signing.lost").await;
-    // The used-key marker may be lost with the disk, but the chain also shows that the key has signed.
+    // The file that marks the key as used can be lost with the disk. The node must still refuse, because the chain
+    // shows that the key has signed.
     fs::remove_file(restored.keys().join("validator.used")).expect("removed");
     assert_refuses(&restored, "node.signing.lost").await;
     assert!(!restored.signing().join("signing.state").exists());

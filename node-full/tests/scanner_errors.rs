@@ -32,10 +32,11 @@ const PACKS: usize = 1_000;
 /// Scans per request.
 const BATCH_SIZE: usize = 250;
 
-/// Each pack is scanned with every third kind of error, rotating from pack to pack.
+/// The stride through the list of scanner errors. Each pack is scanned with every third error, and the starting error
+/// rotates from pack to pack.
 const STEP: usize = 3;
 
-/// One scan of a valid pack.
+/// A scan of a valid pack, with a simulated scanner error.
 struct FaultyScan {
     fault: &'static str,
     text: String,
@@ -43,7 +44,7 @@ struct FaultyScan {
     is_here: bool,
 }
 
-/// Result counts by scan error, checker and result.
+/// The count of scans for each combination of scanner error, checker (such as node or client) and result.
 #[derive(Default)]
 struct ResultCounts {
     all: BTreeMap<(&'static str, &'static str, String), usize>,
@@ -69,7 +70,7 @@ async fn scanner_errors_never_flag_a_good_pack_or_raise_an_alert() {
     let before = staff.alerts().await;
     let scans = staff.scans(&year).await;
     let mut counts = ResultCounts::default();
-    // An unreadable code fails the whole request, so send those separately.
+    // One unreadable code fails the whole request, so send each unreadable code in its own request.
     let (unread, read): (Vec<_>, Vec<_>) =
         scans.iter().partition(|scan| parse(&scan.text, Mode::Tolerant).plausible().is_empty());
     for scans in read.chunks(BATCH_SIZE) {
@@ -105,7 +106,7 @@ impl Pharmacist {
         self.node.call("GET", "/v1/alerts?most=500", Some(&self.token), "").await.json()
     }
 
-    /// Generates faulty scans of packs that may be dispensed.
+    /// Generates faulty scans of packs whose verdict for a dispenser is `ok`.
     async fn scans(&self, year: &DemoYear) -> Vec<FaultyScan> {
         let (mut rng, layouts, mut good, mut scans) = (Rng(16), layouts(), 0, Vec::new());
         for batch in year.batches() {
@@ -133,7 +134,7 @@ impl Pharmacist {
         index.pack_whereabouts(&path, &leaf).ok().map(|found| found.member)
     }
 
-    /// Counts the node's verdicts, as shown on the console.
+    /// Asks the node for its verdicts on `scans`, as the web console does, and adds them to `counts`.
     async fn check_node_verdicts(&self, scans: &[&FaultyScan], counts: &mut ResultCounts) {
         let texts: Vec<&str> = scans.iter().map(|scan| &*scan.text).collect();
         let response = self.post("/v1/packs/verify?purpose=dispenser", &json!(texts)).await.json();
@@ -144,7 +145,7 @@ impl Pharmacist {
         }
     }
 
-    /// Counts the verdicts of a client that verifies the proof itself.
+    /// Gets the verdicts on `scans` from a light client that verifies the proof itself, and adds them to `counts`.
     async fn check_client_verdicts(&self, scans: &[&FaultyScan], counts: &mut ResultCounts) {
         let texts: Vec<String> = scans.iter().map(|scan| scan.text.clone()).collect();
         let codes: Vec<String> = texts.iter().flat_map(|text| scan_codes(text)).collect();

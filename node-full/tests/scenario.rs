@@ -1,5 +1,5 @@
-//! Tests of `medproof scenario hospital`: the scenario runs, the binary verifies each proof offline, and the guide
-//! matches its output.
+//! Tests of `medproof scenario hospital`. The scenario must run, `medproof verify` must verify each of its proofs
+//! offline, and the guide must match the scenario's output.
 
 #![allow(clippy::expect_used, clippy::indexing_slicing, reason = "tests")]
 
@@ -72,7 +72,7 @@ fn each_proof_of_the_hospital_scenario_is_verified_offline() {
     });
     assert_eq!(step("discrepancy")["figures"], counts);
     assert_eq!(step("delivery")["refused"], json!([{ "code": "rules.holder.other", "emvs_alert": null }]));
-    // One repeated scan at the dispensing site, and one copied code elsewhere.
+    // Expect two EMVS alerts: A10 for a repeated scan at the dispensing site, and A7 for a copied code at another site.
     let alerts: Vec<_> =
         step("dispense")["refused"].as_array().expect("a list").iter().map(|refusal| &refusal["emvs_alert"]).collect();
     assert_eq!(alerts, ["A10", "A7"]);
@@ -88,7 +88,8 @@ fn each_proof_of_the_hospital_scenario_is_verified_offline() {
     assert_eq!(again.status.code(), Some(1));
 }
 
-/// Each guide must contain every step with its problem and solution, and the table exactly as printed.
+/// Each guide must contain the problem and solution of every scenario step, and the results table exactly as the
+/// command prints it.
 #[test]
 fn the_guides_show_what_the_program_prints() {
     for (language, guide) in [("C.UTF-8", "scenario.en.md"), ("zh_CN.UTF-8", "scenario.zh.md")] {

@@ -14,14 +14,14 @@ use tokio::{
 };
 use tokio_rustls::{TlsConnector, rustls};
 
-/// A guard against hanging tests, not a performance bound.
+/// A generous timeout that stops a hanging test. It is not a performance requirement.
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(120);
 
 pub(crate) fn api(listen: [u8; 4]) -> ApiConfig {
     ApiConfig { listen: SocketAddr::from((listen, 0)), ..ApiConfig::default() }
 }
 
-/// Sends `sent` and reads until the server closes the connection.
+/// Sends the raw request `sent`, and returns everything received until the server closes the connection.
 pub(crate) async fn exchange(address: SocketAddr, sent: &str) -> String {
     let mut stream = TcpStream::connect(address).await.expect("connected");
     stream.write_all(sent.as_bytes()).await.expect("sent");

@@ -1,4 +1,5 @@
-//! Access ends with the session: on the next request, on open connections, and in the middle of a request.
+//! Tests that access ends when the session ends: for the next request, for open connections, and for a request in
+//! progress.
 
 use crate::{
     accounts::post,
@@ -22,7 +23,8 @@ use tokio::{sync::oneshot, time::timeout};
 use tokio_tungstenite::tungstenite::{Message, client::IntoClientRequest};
 use tower::ServiceExt;
 
-/// A guard against hanging tests. It is far below the token lifetime of one hour.
+/// A timeout that stops a hanging test. It is far below the token lifetime of one hour, so token expiry cannot make a
+/// test pass.
 const TIMEOUT: Duration = Duration::from_secs(300);
 
 struct LoggedInUser {
@@ -45,7 +47,7 @@ impl LoggedInUser {
         Self { name: name.into(), password, token, renewal: session["renewal"].clone() }
     }
 
-    /// Ends the session in one of the [`ENDINGS`].
+    /// Ends the session in the way that `ending` names. `ending` must be one of [`ENDINGS`].
     async fn end(&self, test_node: &TestNode, ending: &str) {
         let (admin, account) = (admin(test_node), format!("/v1/accounts/{}", self.name));
         let own_password = json!({ "name": self.name, "password": self.password, "new": "three quiet words" });

@@ -1,11 +1,11 @@
-//! The HTTP status of each error code. Clients depend on both, so neither may change.
+//! Checks the HTTP status of each error code. Clients depend on both the code and its status, so neither may change.
 
 use medproof_basics::code::Code;
 use medproof_core::scan::ScanError;
 use medproof_epcis::error::Rule;
 use medproof_server::api::problem::Problem;
 
-/// One status and code per line.
+/// The expected statuses. Each line holds an HTTP status and an error code.
 const STATUSES: &str = include_str!("statuses.txt");
 
 #[test]
@@ -20,7 +20,8 @@ fn status_of_every_code_is_unchanged() {
     assert!(STATUSES.lines().count() > 300 && changed.is_empty(), "{changed:#?}");
 }
 
-/// Looks up a code. Core and store codes share one status per family.
+/// Looks up an error code by name. All `trust.*` codes share one HTTP status, as do all `store.*` codes and all
+/// `identifier.*` codes, so any code of the family will do.
 fn find(code: &'static str) -> Option<Code> {
     let epcis = || Rule::ALL.iter().find(|rule| rule.code() == code).map(|rule| Code::from(*rule));
     let other = || match code.split('.').next()? {

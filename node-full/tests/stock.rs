@@ -1,4 +1,4 @@
-//! A member's inventory: expiry dates, opened boxes and undoable actions.
+//! Tests of a member organisation's inventory: expiry dates, opened boxes, and actions that can be undone.
 
 use crate::test_node::{GTIN, TestNode};
 use medproof_server::{
@@ -89,14 +89,14 @@ async fn packs_are_counted_in_the_ward_to_which_they_were_issued() {
     assert_eq!(counts().await, [(Value::Null, json!(4))]);
     inventory.post(&format!("/v1/packs/ward-issue?site={site}"), json!([scan(0), scan(1), scan(2)])).await;
     assert_eq!(counts().await, [(site.clone(), json!(3)), (Value::Null, json!(1))]);
-    // Dispense on the ward, undo it, then return the packs to the store.
+    // Dispense a pack on the ward, undo the dispensing, then return the packs from the ward to storage.
     inventory.post("/v1/packs/dispense", json!([scan(0)])).await;
     assert_eq!(counts().await, [(site.clone(), json!(2)), (Value::Null, json!(1))]);
     inventory.post("/v1/packs/undo", json!([scan(0)])).await;
     assert_eq!(counts().await, [(site.clone(), json!(3)), (Value::Null, json!(1))]);
     inventory.post("/v1/packs/put-away", json!([scan(0), scan(1), scan(2)])).await;
     assert_eq!(counts().await, [(Value::Null, json!(4))]);
-    // An undone dispensing counts in no month. Receipts are counted separately.
+    // The monthly totals exclude a dispensing that was undone, and count received packs separately from dispensed ones.
     inventory.post("/v1/packs/ship?consignee=1", json!([scan(1), scan(2)])).await;
     inventory.post("/v1/packs/receive", json!([scan(1), scan(2)])).await;
     inventory.post("/v1/packs/dispense", json!([scan(3)])).await;
@@ -174,7 +174,7 @@ async fn medicine_search_tolerates_spelling_variants() {
     let none = server.call("GET", "/v1/medicines?q=ibuprofen", Some(&token), "").await.json();
     assert_eq!((&none["total"], &none["similar"]), (&json!(0), &json!(false)));
 
-    // A search by codes skips unknown and invalid codes, and returns no lots.
+    // A search by product codes skips unknown and invalid codes, and returns the medicines without their lots.
     let by_codes =
         async |codes: &str| server.call("GET", &format!("/v1/medicines?codes={codes}"), Some(&token), "").await;
     let found = by_codes(&format!("1:{GTIN},1:09504000059118,paper")).await.json();

@@ -29,15 +29,16 @@ use tokio_tungstenite::tungstenite::{Message, client::IntoClientRequest};
 /// A mock webhook receiver. It rejects the first requests, then stores each document with its signature.
 #[derive(Clone, Default)]
 struct MockWebhook {
-    /// The statuses of the first responses, in reverse order.
+    /// The HTTP statuses with which to reject the first requests, in reverse order.
     refusals: Arc<Mutex<Vec<u16>>>,
-    /// Larger bodies get 413.
+    /// The maximum request body size. Larger bodies get HTTP 413.
     max_bytes: usize,
     received: Arc<Mutex<Vec<(String, Value)>>>,
 }
 
 impl MockWebhook {
-    /// Starts a receiver on loopback and returns it with its URL.
+    /// Starts a receiver on loopback that rejects the first `refusals` requests with HTTP 503. Returns the receiver and
+    /// its URL.
     async fn listening(refusals: usize) -> (Self, String) {
         Self::start(vec![503; refusals], usize::MAX).await
     }
@@ -77,7 +78,7 @@ impl MockWebhook {
     }
 }
 
-/// Returns the serials of the objects in a document, in order.
+/// Returns the serial number of the first EPC of each event in an EPCIS document, in order.
 fn serials(document: &Value) -> Vec<String> {
     let events = &document["epcisBody"]["queryResults"]["resultsBody"]["eventList"];
     let epcs = events.as_array().expect("a list").iter().map(|event| event["epcList"][0].as_str().expect("an object"));
@@ -120,7 +121,7 @@ impl SubscriptionFixture {
         assert_eq!(job["success"], true, "{job}");
     }
 
-    /// Waits until a subscription shows `field`, and returns it.
+    /// Waits until the subscription's JSON has a value for `field`, and returns the subscription's JSON.
     async fn subscription_with(&self, subscription: &Value, field: &str) -> Value {
         let path = format!("{SUBSCRIPTIONS_PATH}/{}", subscription["subscriptionID"].as_str().expect("an ID"));
         for _ in 0..2_400 {
@@ -216,7 +217,7 @@ async fn a_413_splits_the_batch_and_skips_only_an_event_that_is_too_large_alone(
     delivery_task.abort();
 }
 
-/// Rewrites the rows as an earlier version stored them, without arrival numbers.
+/// Rewrites the stored EPCIS events as an earlier version of the node stored them, without arrival sequence numbers.
 fn remove_arrival_numbers(test_node: &TestNode) {
     let rows = |table| test_node.app.rows.from(table, &[], usize::MAX).expect("read");
     let mut changes: Vec<RowChange> = rows("epcis-arrival")

@@ -1,4 +1,5 @@
-//! Trade steps through the real router: who can see them, and which are still pending.
+//! Tests of trade steps (orders, confirmations, despatch advices and deliveries) over the HTTP API: who can see them,
+//! and which are still pending.
 
 use crate::test_node::TestNode;
 use axum::http::StatusCode;
@@ -39,7 +40,7 @@ async fn steps_of_trades_are_read_from_the_newest_to_the_oldest() {
     );
     assert_eq!(steps_of(2).await.as_array().map(Vec::len), Some(3));
 
-    // A despatch advice is awaited until a delivery follows it.
+    // `awaited=true` lists the despatch advices that no delivery follows yet.
     let post_step = async |member, step: &str, counterparty: u32, follows: &Value| {
         let token = server.token_of(MemberId(member), &[StaffRole::GoodsIn], PurposeOfUse::Hoperat);
         let step =
@@ -58,7 +59,7 @@ async fn steps_of_trades_are_read_from_the_newest_to_the_oldest() {
     post_step(7, "delivery", 2, &sent[1]).await;
     assert_eq!(awaited().await, [sent[0].clone()]);
 
-    // An order is unsent until a despatch advice follows it or its confirmation.
+    // `unsent=true` lists an order until a despatch advice follows either the order or the order's confirmation.
     let ordered = [post_step(2, "order", 7, &Value::Null).await, post_step(2, "order", 7, &Value::Null).await];
     let confirmed = post_step(7, "confirmation", 2, &ordered[0]).await;
     let unsent = async || {
@@ -69,7 +70,8 @@ async fn steps_of_trades_are_read_from_the_newest_to_the_oldest() {
     post_step(7, "despatch-advice", 2, &confirmed).await;
     assert_eq!(unsent().await, [ordered[1].clone()]);
 
-    // A member that shipped the goods first can reuse the shipment's trade ID for the step. Trade IDs must be unique.
+    // A member that has already shipped the goods can give the despatch advice the shipment's trade ID. A second step
+    // with the same trade ID is rejected.
     let named = json!({ "step": "despatch-advice", "counterparty": 2, "follows": ordered[1], "trade": "ab".repeat(32), "document": {} });
     let first = server.call("POST", "/v1/orders", Some(&token), &named.to_string()).await;
     assert_eq!((first.status, &first.json()["trade"]), (StatusCode::CREATED, &named["trade"]));

@@ -1,4 +1,5 @@
-//! Several nodes in one process: an event submitted to one node reaches the proposers.
+//! Tests with several nodes in one process. An event submitted to any node must reach the validators that propose
+//! blocks.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -42,7 +43,8 @@ struct NetworkNode {
     _temp_dir: tempfile::TempDir,
 }
 
-/// Starts a follower that holds the member's key (index 0) and three validators.
+/// Starts four nodes. The node at index 0 is a follower that holds the member's signing key, and the other three are
+/// validators.
 async fn network() -> Vec<NetworkNode> {
     let temp_dirs: Vec<_> = (0..4).map(|_| tempfile::tempdir().expect("a folder")).collect();
     let folders: Vec<_> = temp_dirs.iter().map(|temp_dir| DataFolder::new(temp_dir.path().join("data"))).collect();
@@ -89,7 +91,7 @@ async fn start_node(
     NetworkNode { node, handle, _temp_dir: temp_dir }
 }
 
-/// Builds the acts that register a product, a lot and its packs.
+/// Builds the actions that register a product, a lot and its packs.
 fn registration_actions(product: &ProductCode, lot: &Lot, serials: Vec<Serial>) -> [Act; 3] {
     let (product, lot, expiry) = (product.clone(), lot.clone(), calendar::expiry_day());
     [
@@ -136,8 +138,8 @@ async fn event_from_follower_reaches_validators_and_is_recorded_once() {
     })
     .await
     .expect("all have it");
-    // Resubmitting it to a validator changes nothing. It is rejected, or gets its receipt if it is still being removed
-    // from the pool.
+    // Resubmitting a recorded event to a validator changes nothing. The validator rejects the event, or returns its
+    // receipt if the event has not left the pool yet.
     match tokio::time::timeout(TIMEOUT, nodes[1].node.submit(event.clone())).await.expect("in time") {
         Ok(known) => assert_eq!(known.id, event.head().id()),
         Err(error) => assert_eq!(error.code().as_str(), "rules.event.number-used"),
@@ -145,14 +147,15 @@ async fn event_from_follower_reaches_validators_and_is_recorded_once() {
     assert_eq!(nodes[1].node.view().log_size(), size);
 }
 
-/// Followers are not notified of refusals. If blocks arrive without the event, the follower checks the event itself.
+/// Validators do not tell a follower when they reject its event. If new blocks arrive without the event, the follower
+/// checks the event against the rules itself.
 #[tokio::test(flavor = "multi_thread")]
 async fn follower_detects_that_validators_refused_an_event() {
     let nodes = network().await;
     let follower = &nodes[0].node;
     let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
     let (lot, expiry) = (Lot::new("L1").expect("a lot"), calendar::expiry_day());
-    // There is no such product.
+    // This event will be rejected, because its product is not registered.
     let act = Act::LotRelease(LotRelease { product, lot, expiry });
     let refused = follower.submit_act(ME, Role::Manufacturer, act);
     let others = async {
@@ -169,7 +172,7 @@ async fn follower_detects_that_validators_refused_an_event() {
     assert_eq!(refused.expect_err("no such product").code().as_str(), "rules.product.absent");
 }
 
-/// Registers a pack and returns it with the act that dispenses it.
+/// Registers a pack, and returns its ID and the action that dispenses it.
 async fn register_pack(node: &Node) -> (PackId, Act) {
     let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
     let (lot, serial) = (Lot::new("L1").expect("a lot"), Serial::new("S1").expect("a serial"));
@@ -209,7 +212,8 @@ async fn dispensing_is_persisted_before_it_is_gossiped() {
     assert_eq!(app.outbox.of_member(ME).expect("read"), []);
 }
 
-/// A dispensing that was queued on a disconnected follower and has since become invalid does not stay queued forever.
+/// A disconnected follower queues a dispense event, which later becomes invalid. After reconnecting, the follower must
+/// report the rejection and remove the event from its queue.
 #[tokio::test(flavor = "multi_thread")]
 async fn follower_reports_refusal_of_queued_event() {
     let mut nodes = network().await;

@@ -63,7 +63,7 @@ fn run(node: &NodeHandle) -> RunningNode {
     running
 }
 
-/// Registers packs one by one, and returns the size of the log.
+/// Registers packs one by one, and returns the expected entry count of the log.
 fn grow(node: &NodeHandle, serials: std::ops::Range<usize>) -> usize {
     serials
         .clone()
@@ -85,7 +85,7 @@ fn a_witness_cosigns_one_log_and_refuses_a_second() {
         "api.listen = '127.0.0.1:0'\nconsensus.listen = '127.0.0.1:0'\n[[witness]]\nurl = '{url}'\nkey = '{witness_key}'\n"
     );
     fs::write(node.data.join("config.toml"), config).unwrap();
-    // Clone the validator, so that the twin serves a conflicting log.
+    // Copy the validator's data directory, so that a second node with the same keys serves a conflicting log.
     stdout_of(dir, "cp -a node-1 node-2");
     let _nodes = [run(&node), run(&twin)];
     let [key, twin_key] = [&node, &twin].map(|node| {
@@ -111,7 +111,7 @@ fn a_witness_cosigns_one_log_and_refuses_a_second() {
     twin.wait_for_output("status", "has seen a log that contradicts this node's");
     assert!(!checkpoint(&twin).contains("witness.example"));
 
-    // More than one full tile.
+    // Grow the log beyond one full tile of 256 entries.
     let size = grow(&node, 3..260);
     wait_until("the witness cosigns again", || is_cosigned(size));
     let read: usize =

@@ -1,7 +1,7 @@
-//! Proof sizes in bytes. This measures no time, but runs with the benchmarks.
+//! Measures proof sizes in bytes. It measures no times, but runs with the benchmarks.
 //!
-//! QR forms come from simulated ledgers of 2^33 packs (see `medproof_tests::world` for the assumptions). Multi-pack
-//! proofs come from those and from a real tree.
+//! QR proofs come from simulated ledgers of 2^33 packs (see `medproof_tests::world` for the assumptions). Multi-pack
+//! proofs come from the same simulated ledgers and from a real state tree.
 
 use medproof_core::{
     client::Client,
@@ -21,7 +21,8 @@ use medproof_tests::{
 
 const SAMPLES: usize = 2_000;
 
-/// The base45 capacity of a version 40-L QR code: 4,296 characters, four of which are the prefix.
+/// The maximum size in bytes of a proof that fits a version 40-L QR code as base45. Such a code holds 4,296 characters,
+/// four of which are the proof's prefix.
 const BOUND_BYTES: usize = 2_860;
 
 fn main() {
@@ -33,7 +34,7 @@ fn main() {
     }
 }
 
-/// Prints the table of QR sizes. Returns true if the first row is within the bound.
+/// Prints the table of QR proof sizes. Returns true if the 99th percentile in the first row is at most [`BOUND_BYTES`].
 fn qr_forms() -> bool {
     let long = LedgerSize { text_len: 20, ..LARGE };
     let many_products = LedgerSize { products: 65_536.0, ..LARGE };
@@ -63,7 +64,8 @@ fn qr_forms() -> bool {
     first <= BOUND_BYTES
 }
 
-/// Returns the sizes in ascending order. A few proofs are verified, to make sure that valid proofs are measured.
+/// Returns the sizes of sampled QR proofs in ascending order. Verifies a few of the proofs, to make sure that the
+/// measured proofs are valid.
 fn qr_sizes(chain: &SimulatedChain, world: &LedgerSize, depth: u64) -> Vec<usize> {
     let mut rng = Rng(33);
     let mut client = Client::new(chain.anchor());

@@ -40,8 +40,8 @@ impl VerifyInput {
     }
 }
 
-/// Measures the first verdict of a client with 1, 7 and 67 signatures to check, and a later verdict under the same
-/// header.
+/// Measures a new client's first verdict, with 1, 7 and 67 signatures to check. Also measures a later verdict for a
+/// header that the client has already verified.
 fn verdicts(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("verdict");
     for validators in [1, 10, 100] {
@@ -81,7 +81,7 @@ fn pallet(criterion: &mut Criterion) {
     group.finish();
 }
 
-/// Measures a client that catches up over 24 hand-overs of ten validators.
+/// Measures how long a client takes to catch up over 24 validator set changes, with ten validators in each set.
 fn hand_overs(criterion: &mut Criterion) {
     let mut ledger = Ledger::new("bench", TestValidators::new("set 0", &[1; 10]));
     let client = Client::new(ledger.anchor());

@@ -28,8 +28,8 @@ fn count(change: isize) {
     });
 }
 
-// The default `realloc` holds the old and the new block at once, so growth is counted as the worst case for any
-// allocator.
+// `realloc` is not overridden. Its default implementation holds the old and the new block at once, so the measured peak
+// is the worst case for any allocator.
 #[expect(unsafe_code, reason = "implementing `GlobalAlloc` requires unsafe code")]
 unsafe impl GlobalAlloc for CountingAllocator {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {

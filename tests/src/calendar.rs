@@ -3,7 +3,7 @@
 use medproof_core::identity::Day;
 use std::{sync::LazyLock, time::UNIX_EPOCH};
 
-/// Returns the UTC day of the first call in this process, so that fixtures do not change at midnight.
+/// Returns today's date in UTC. The value is cached on first use, so that fixtures do not change at midnight.
 pub fn today() -> Day {
     static TODAY: LazyLock<Day> = LazyLock::new(|| {
         let seconds = UNIX_EPOCH.elapsed().expect("a clock after 1970").as_secs();

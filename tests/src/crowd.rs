@@ -16,7 +16,7 @@ pub const LOT_PACKS: u32 = 10_000;
 /// The number of packs on the pallet that the benchmarks query.
 pub const PALLET_PACKS: usize = 1_000;
 
-/// Builds a ledger in which product 1 has `packs` packs, and ten other products have the same number in total.
+/// Builds a ledger in which product 1 has `packs` packs, and ten other products have a tenth as many each.
 ///
 /// The first [`PALLET_PACKS`] packs of product 1 are on pallet 1. The others are loose.
 pub fn large_ledger(packs: u32, quorum: TestValidators) -> Ledger {
@@ -42,7 +42,7 @@ pub fn pallet_serials() -> Vec<String> {
     (0..PALLET_PACKS).map(|_| rng.serial()).collect()
 }
 
-/// Returns the next `count` serials of product 1, which belong to loose packs.
+/// Returns the serials of the first `count` loose packs of product 1, that is, packs that are not on the pallet.
 pub fn loose_serials(count: usize) -> Vec<String> {
     let mut rng = Rng(1);
     (0..PALLET_PACKS + count).map(|_| rng.serial()).skip(PALLET_PACKS).collect()
@@ -65,7 +65,7 @@ fn fill(ledger: &mut Ledger, n: u32, packs: u32, rng: &mut Rng) {
     ledger.tree.update(changes).expect("leaves are short");
 }
 
-/// Builds the lot with the given index. Lot 0 is the default lot that all scans name.
+/// Builds the leaf of the lot with the given index. Lot 0 is the default lot, which appears in all test scans.
 fn lot_leaf(index: u32) -> medproof_core::leaf::Lot {
     let name = if index == 0 { crate::stock::LOT.to_string() } else { format!("LOT-{index}") };
     medproof_core::leaf::Lot { lot: identity::Lot::new(&name).expect("a lot"), ..lot() }

@@ -1,4 +1,5 @@
-//! The worked examples of `docs/format.md` section 15: every message, split into its fields.
+//! Generates the worked examples in section 15 of `docs/format.md`: one encoded message of every type, split into its
+//! fields.
 
 use crate::{
     ledger::{GENESIS_MS, Ledger, TestValidators, parse_unambiguous, public_key, signing_key},
@@ -26,7 +27,7 @@ use medproof_core::{
 };
 use std::fmt::Write;
 
-/// Renders the section as it appears in the document.
+/// Renders the examples as Markdown, exactly as they appear in `docs/format.md`.
 pub fn section() -> String {
     let mut out = String::new();
     for (title, fields) in examples() {
@@ -47,7 +48,7 @@ pub fn section() -> String {
 
 type Example = (&'static str, Vec<(String, Vec<u8>)>);
 
-/// Splits `bytes` into fields of the given lengths. Any remaining bytes form the field `last`.
+/// Splits `bytes` into labelled fields of the given lengths. Any remaining bytes form one more field, labelled `last`.
 fn split_fields(bytes: &[u8], fields: &[(&str, usize)], last: &str) -> Vec<(String, Vec<u8>)> {
     let mut rest = bytes;
     let mut cut = Vec::new();
@@ -308,7 +309,8 @@ fn event(ledger: &Ledger) -> Event {
     event
 }
 
-/// Builds the bundle example: a proof without names, and a custody chain of two events, one of them through a unit.
+/// Builds the bundle example: a proof without product or member information, and a custody chain of two events. The
+/// second event applies to the pack through a unit that contains it.
 fn bundle(proof: &[u8]) -> Vec<(String, Vec<u8>)> {
     let entry =
         |kind| LogEntry { kind: EventKind(kind), day: Day(20_454), role: MemberRole(2), envelope: Digest([7; 32]) };

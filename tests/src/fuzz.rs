@@ -1,7 +1,7 @@
-//! The checks and seeds of each fuzz target.
+//! The checks and seed inputs of each fuzz target.
 //!
-//! The targets in `core/fuzz` only call [`run`], so the same checks can run on stable Rust over all seeds, including
-//! earlier findings.
+//! The targets in `core/fuzz` only call [`run`]. The same checks can therefore run on stable Rust over all seed inputs,
+//! including those saved from earlier fuzzing.
 
 use crate::{
     honest::HonestChain,
@@ -94,7 +94,8 @@ fn leaf_seeds() -> Vec<Vec<u8>> {
     seeded::LEAVES.into_iter().flat_map(seeds).collect()
 }
 
-/// Checks that both text forms have exactly one encoding for each message.
+/// Checks that the two text encodings (QR text and URL fragment) round-trip, and that each has exactly one text per
+/// message.
 fn check_text(data: &[u8]) {
     assert_eq!(from_qr_text(&to_qr_text(data)).as_deref(), Some(data));
     assert_eq!(from_fragment(&to_fragment(data)).as_deref(), Some(data));
@@ -129,12 +130,14 @@ fn check_scan(data: &[u8]) {
     if let (Scan::Read(strict), Scan::Read(tolerant)) = (&strict, &tolerant) {
         assert_eq!(strict, tolerant, "what is readable as it stands was changed");
     }
-    // A spelled-out separator may precede a patient identifier, which tolerant mode then rejects.
+    // Tolerant mode must parse everything that strict mode parses. The exception is a scan in which a spelled-out
+    // separator precedes a patient identifier, which tolerant mode rejects.
     let is_refused = matches!(tolerant, Scan::Unreadable(error) if error != ScanError::PatientData);
     assert!(!(is_refused && matches!(strict, Scan::Read(_))), "tolerant reads less than strict");
 }
 
-/// Checks that a reading is bounded and that its keys are valid ledger identities.
+/// Checks that a parsed scan has a bounded number of elements and ledger keys, and that each key survives encoding and
+/// decoding.
 fn check_reading(reading: &Reading) {
     assert!(reading.elements.len() <= 64);
     let keys = scan_keys(reading);
@@ -163,7 +166,7 @@ fn scan_seeds() -> Vec<Vec<u8>> {
     scans.into_iter().map(String::into_bytes).collect()
 }
 
-/// Checks a bucket or a proof, depending on the message type byte.
+/// Checks `message` as a bucket if its message type byte is 7, and as a proof otherwise.
 fn check_verify(message: &[u8]) {
     match message.get(4) {
         Some(7) => HONEST.check_bucket(message),

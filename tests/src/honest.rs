@@ -1,4 +1,4 @@
-//! Honest proofs and updates, with checks that a client accepts nothing else.
+//! Genuine proofs and updates from a synthetic chain, and checks that a client accepts no others.
 
 use crate::{
     ledger::{Ledger, TestValidators},
@@ -21,17 +21,17 @@ use medproof_core::{
     verdict::{Mode, Policy, Purpose, Trust, Verdict},
 };
 
-/// A chain with proofs of several shapes, an update, and an anchor that precedes them all.
+/// A synthetic chain with several kinds of genuine proof, an update, and a trust anchor that is older than all of them.
 #[derive(Debug)]
 pub struct HonestChain {
     pub anchor: Anchor,
     /// A time at which all proofs are fresh.
     pub now: UnixMillis,
-    /// The proofs, each with a name and its scan.
+    /// The genuine proofs, as (name, scan that the proof answers, proof).
     pub proofs: Vec<(&'static str, String, Proof)>,
-    /// The buckets, each with a name and a scan that it answers.
+    /// The genuine bucket proofs, as (name, scan that the bucket answers, bucket).
     pub buckets: Vec<(&'static str, String, Bucket)>,
-    /// An update from the anchor over two hand-overs, with a consistency proof.
+    /// An update that starts at the anchor and spans two validator set changes. It includes a log consistency proof.
     pub update: Update,
     hand_overs: Vec<HandOver>,
     /// A client that has already verified all proofs.
@@ -42,8 +42,8 @@ pub struct HonestChain {
 pub const POLICY: Policy = Policy::new(Purpose::Dispenser, Mode::Online);
 
 impl Default for HonestChain {
-    /// Derives the validators' keys from everything that they sign, so corpus entries from another version of this
-    /// chain never carry valid signatures.
+    /// Builds the chain with validator keys derived from a hash of the chain's content. Any change to the content
+    /// changes the keys, so fuzz inputs saved from another version of the chain never carry valid signatures.
     fn default() -> Self {
         let draft = Self::signed_by("draft");
         let proofs = draft.proofs.iter().flat_map(|(_, _, proof)| proof.to_bytes());
@@ -126,20 +126,21 @@ impl HonestChain {
         Update::from_bytes(update).is_ok_and(|update| self.client().advance(&update, self.now).is_ok())
     }
 
-    /// Panics if a client trusts `bytes` for any of the scans although they are not an honest proof.
+    /// Panics if `bytes` is not a genuine proof but a client trusts it for any scan in `proofs`.
     pub fn check_proof(&self, bytes: &[u8]) {
         for (name, scan, _) in &self.proofs {
             if self.trusts(scan, bytes) {
                 assert!(self.is_known(bytes, true), "{name}: a proof that nobody made is trusted");
             }
-            // A client does not check the certificate of a header that it has already verified.
+            // The warm client skips the certificate of a header that it has already verified, so ignore the certificate
+            // here.
             if is_trusted(&self.verify(&mut self.warm_client.clone(), scan, bytes)) {
                 assert!(self.is_known(bytes, false), "{name}: leaves that nobody proved are trusted");
             }
         }
     }
 
-    /// Panics if a client trusts a bucket for any of the scans although it differs from the honest ones.
+    /// Panics if `bytes` is not a genuine bucket but a client trusts it for any scan in `buckets`.
     pub fn check_bucket(&self, bytes: &[u8]) {
         for (name, scan, _) in &self.buckets {
             if self.trusts_bucket(scan, bytes) {
@@ -148,8 +149,8 @@ impl HonestChain {
         }
     }
 
-    /// Returns true if the bytes are an honest bucket. If a prefix covers at most one leaf, the same leaves are also
-    /// valid for a longer or shorter prefix.
+    /// Returns true if `bytes` is one of the genuine buckets. The prefix is ignored for a bucket with at most one leaf,
+    /// because the same proof is then also valid for a longer or shorter prefix.
     pub fn is_known_bucket(&self, bytes: &[u8]) -> bool {
         let Ok(found) = Bucket::from_bytes(bytes) else { return false };
         let is_same = |honest: &Bucket| {

@@ -44,7 +44,7 @@ pub struct TestValidators {
 }
 
 impl TestValidators {
-    /// Creates validators with the given powers. Their keys are derived from `label` and their index.
+    /// Creates validators with the given voting powers. Each key is derived from `label` and the validator's index.
     pub fn new(label: &str, powers: &[u32]) -> Self {
         let mut keys: Vec<(SigningKey, u32)> =
             powers.iter().enumerate().map(|(i, power)| (signing_key(&format!("{label}/{i}")), *power)).collect();
@@ -82,7 +82,7 @@ impl TestValidators {
     }
 }
 
-/// A synthetic chain.
+/// A synthetic in-memory chain for tests.
 #[derive(Clone, Debug)]
 pub struct Ledger {
     pub genesis: Genesis,
@@ -96,7 +96,7 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// Creates a chain signed by `quorum`, with members 1 to 5 in roles 1 to 5.
+    /// Creates a chain whose validators are `quorum`. It has five members, and member N has role N.
     pub fn new(name: &str, quorum: TestValidators) -> Self {
         let member = |number: u32| {
             let (member, key) = (MemberId(number), signing_key(&format!("member/{number}")));
@@ -168,7 +168,8 @@ impl Ledger {
         }
     }
 
-    /// Seals the next block, `after_ms` after the newest one, with a minimal quorum of signatures.
+    /// Creates and certifies the next block, `after_ms` after the newest one. Just enough validators sign to form a
+    /// quorum.
     pub fn seal(&mut self, after_ms: u64) -> CertifiedHeader {
         let header = Header::from(&self.next_fields(after_ms, *self.quorum.set.hash()));
         let certificate = self.quorum.certify(&header, &self.quorum.minimal_signers());
@@ -176,7 +177,7 @@ impl Ledger {
         CertifiedHeader { header, certificate }
     }
 
-    /// Hands over to `next` in the next block.
+    /// Creates the next block, which changes the validator set to `next`, and returns the proof of that change.
     pub fn hand_over(&mut self, after_ms: u64, next: TestValidators) -> HandOver {
         let path = self.paths().validators();
         self.put(path, &Leaf::Validators(*next.set.hash()));
@@ -195,7 +196,7 @@ impl Ledger {
             .expect("the anchor's parts belong together")
     }
 
-    /// Builds the full proof for `scans` at `block`, which must have the current state.
+    /// Builds the full proof for `scans` at `block`. The state must not have changed since `block` was sealed.
     pub fn prove(&self, block: &CertifiedHeader, scans: &[&str]) -> Proof {
         self.prove_after(Vec::new(), block, scans)
     }
@@ -206,7 +207,8 @@ impl Ledger {
         prove(&self.tree, &keys, hand_overs, &block.header, &block.certificate).expect("the leaves hang together")
     }
 
-    /// Builds the update from a log of `first_size` entries to `block`.
+    /// Builds a client update to `block`. If `first_size` is given, the update proves that the log is consistent with
+    /// its first `first_size` entries.
     pub fn update(&self, hand_overs: Vec<HandOver>, block: &CertifiedHeader, first_size: Option<u64>) -> Update {
         let consistency = first_size.map(|size| {
             let first_size = medproof_core::log::TreeSize(size);
@@ -217,7 +219,7 @@ impl Ledger {
     }
 }
 
-/// Parses a scan that must have exactly one reading.
+/// Parses a scan, and panics if it is unreadable or ambiguous.
 pub fn parse_unambiguous(scan: &str) -> medproof_core::scan::Reading {
     match parse(scan, Mode::Tolerant) {
         Scan::Read(reading) => reading,

@@ -1,4 +1,5 @@
-//! A naive, recursive state tree as DESIGN defines it, and a prover for it.
+//! A naive, recursive implementation of the state tree, and a prover for it. Tests compare the real implementation with
+//! this one.
 
 use medproof_core::state::Path;
 use sha2::{Digest, Sha256};
@@ -7,9 +8,10 @@ use std::collections::BTreeMap;
 pub use crate::rng::Rng;
 
 impl Rng {
-    /// Returns a path that shares a random number of leading bits with one of a few stems.
+    /// Returns a random path that shares a random number of leading bits with one of four fixed paths.
     ///
-    /// At least 37 bits are random, so that no two paths diverge only at the last bit, where leaves have no proof.
+    /// At least the last 37 bits are random. This avoids two paths that differ only in their last bit, because leaves
+    /// that deep cannot be proved.
     pub fn path(&mut self) -> Path {
         let mut stem = Rng(self.below(4)).bytes32();
         let noise = self.bytes32();
@@ -42,7 +44,7 @@ pub fn random_leaves(rng: &mut Rng, count: u64) -> LeafMap {
     (0..count).map(|_| (rng.path(), rng.value())).collect()
 }
 
-/// Returns paths to query, about half of them present and the rest random.
+/// Returns `count` paths to query. About half of them are in `leaves`, and the rest are random.
 pub fn random_queries(rng: &mut Rng, leaves: &LeafMap, count: u64) -> Vec<Path> {
     let present: Vec<Path> = leaves.keys().copied().collect();
     (0..count)
@@ -93,7 +95,7 @@ impl NaiveTree {
         }
     }
 
-    /// Returns the node at the end of the path, and its depth.
+    /// Follows `path` down to a leaf or an empty node, and returns that node and its depth.
     pub fn find(&mut self, path: &Path) -> (&mut Self, usize) {
         let mut node = self;
         let mut depth = 0;
@@ -105,7 +107,7 @@ impl NaiveTree {
         (node, depth)
     }
 
-    /// Builds the full form of a proof for `queried`, which must be sorted.
+    /// Builds the encoded full (not compact) proof for the paths in `queried`, which must be sorted.
     pub fn prove(&self, queried: &[Path]) -> Vec<u8> {
         let mut parts = ProofParts::default();
         self.visit(0, queried, &mut parts);

@@ -17,7 +17,7 @@ const SEPARATORS: [&str; 16] = [
 pub struct PackLabel {
     pub serial: String,
     pub lot: String,
-    /// Application identifiers and their values, in code order.
+    /// The GS1 application identifiers and their values, in the order in which they appear in the barcode.
     elements: Vec<(&'static str, String)>,
 }
 
@@ -97,12 +97,13 @@ fn text(rng: &mut Rng, letters: &str, max: u64) -> String {
     (0..=rng.below(max)).map(|_| letter(rng)).collect()
 }
 
-/// Returns `text` as it arrives on a computer with another keyboard layout.
+/// Returns the text that arrives when a scanner types `text` for a US keyboard but the computer uses `layout`.
 fn typed(text: &str, layout: &str) -> String {
     text.chars().map(|c| if c == GS { c } else { layout.chars().nth(c as usize - 0x20).expect("a key") }).collect()
 }
 
-/// Returns the keyboard layouts of `docs/format.md`. Each maps the US characters from space to `~`.
+/// Returns the keyboard layouts listed in `docs/format.md`. Each string holds the characters that the layout produces
+/// for the US characters from space to `~`, in ASCII order.
 pub fn layouts() -> Vec<String> {
     let page = include_str!("../../docs/format.md");
     let american: String = (' '..='~').collect();

@@ -137,7 +137,7 @@ pub fn commitment(member: MemberId) -> Digest {
     custody::holder(&custody::holder_salt(&[7; 32], &Path::new([0; 32])), member)
 }
 
-/// Returns the given generation of unit `n`.
+/// Returns a reference to unit `n` in the given generation. The generation distinguishes successive uses of one SSCC.
 pub fn parent(n: u64, generation: u32) -> Parent {
     Parent { sscc: sscc(n), generation }
 }
@@ -179,7 +179,8 @@ impl Ledger {
         self.put(path, &Leaf::Pack(leaf));
     }
 
-    /// Writes a unit's head and leaf.
+    /// Writes the two leaves of unit `n`: the head leaf, which names its current generation, and the unit leaf for that
+    /// generation.
     pub fn put_unit(&mut self, n: u64, generation: u32, unit: Unit) {
         let (head, path) = (self.paths().unit_head(sscc(n)), self.paths().unit(parent(n, generation)));
         self.put(head, &Leaf::UnitHead(generation));
@@ -196,7 +197,8 @@ impl Ledger {
         }
     }
 
-    /// Registers a pack inside `depth` nested units, numbered upward from `first`. The outermost unit is loose.
+    /// Registers a pack inside `depth` nested units. The innermost unit has the number `first`, and the numbers
+    /// increase outwards.
     pub fn add_nested(&mut self, n: u32, serial: &str, first: u64, depth: u64) {
         let leaf = Pack { place: Place::Inside(parent(first, 1)), ..pack(self, n, MemberId(3)) };
         self.put_pack(n, serial, leaf);

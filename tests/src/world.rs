@@ -1,8 +1,9 @@
 //! Proofs from a simulated ledger of 2^33 packs, which is too large to build. See `medproof_core::state::simulate`.
 //!
-//! Assumptions: each product's packs fill lots of 10,000, cases of 50 and pallets of 40 cases, and each unit has a head
-//! and a leaf. There are 256 members with two keys each, 2^30 patient records, and only a few other leaves. Collisions
-//! of two products' 24-bit owner prefixes are ignored (one in 2,000 with 8,192 products).
+//! Assumptions: each product's packs are grouped into lots of 10,000, cases of 50 and pallets of 40 cases. Each
+//! logistic unit has two leaves, a head leaf and a unit leaf. There are 256 members with two keys each, 2^30 patient
+//! records, and only a few other leaves. The simulation ignores that the 24-bit hash prefixes of two products can
+//! collide (one in 2,000 with 8,192 products).
 
 use crate::{
     ledger::{GENESIS_MS, TestValidators, public_key, signing_key},
@@ -133,15 +134,16 @@ impl LedgerSize {
 
     /// Returns the expected number of unqueried leaves that share the first `depth_bits` bits of `path`.
     ///
-    /// Within the owner's 28 bits, each owner counts as one leaf, because its leaves are grouped together. Below that,
-    /// the owner is one of the queried ones.
+    /// The first 28 bits of a path identify the owner of a leaf, such as a product or a member. Up to that depth, each
+    /// owner counts as one leaf, because its leaves are grouped together. At greater depths, only the leaves of the
+    /// queried owner count.
     fn population(&self, path: &Path, depth_bits: usize) -> f64 {
         let halved = |leaves: f64, from: usize| leaves * 0.5_f64.powi(depth_bits.saturating_sub(from) as i32);
         let family = path.as_bytes()[0] >> 4;
         let kind = path.as_bytes()[3] & 15;
         let units = self.all_packs / CASE_PACKS * (1.0 + 1.0 / PALLET_CASES);
         if depth_bits < 4 {
-            // Any family that has leaves is large enough; the exact number does not matter here.
+            // The first 4 bits select the leaf family. Any large number will do for a family that is in use.
             return if family < 5 { 1e9 } else { 0.0 };
         }
         let is_below_owner = depth_bits > 28;
@@ -152,7 +154,7 @@ impl LedgerSize {
                 _ => 0.0,
             },
             f if f == Family::TradeItems as u8 => halved(self.products, 4),
-            // There are more SSCCs than owner prefixes, so each 28-bit prefix holds several.
+            // There are more SSCCs than 28-bit path prefixes, so several SSCCs share each prefix.
             f if f == Family::Units as u8 && depth_bits >= 32 => match kind {
                 0 => halved(units / (1 << 24) as f64 + 1.0, 32),
                 1 => halved(units / (1 << 24) as f64, 32),

@@ -46,6 +46,6 @@ mod suite_merkle;
 
 use medproof_tests::allocation::CountingAllocator;
 
-/// Counts per thread, so that parallel tests do not affect each other.
+/// The global allocator. It counts allocations per thread, so that parallel tests do not affect each other.
 #[global_allocator]
 static ALLOCATOR: CountingAllocator = CountingAllocator;

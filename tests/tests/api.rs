@@ -187,7 +187,7 @@ fn errors_can_be_compared() {
 
 #[test]
 fn records_of_the_bindings_go_through_json() {
-    /// Policies are inputs; all other records are outputs.
+    /// Compiles only if `T` can be deserialised. Only `Policy` needs this, because the other records are outputs.
     fn input<T: serde::de::DeserializeOwned>() {}
     input::<plain::Policy>();
     records::<plain::Advanced>();

@@ -47,7 +47,8 @@ fn absence_is_proved_for_each_level_in_both_forms() {
     ran("client: absence proved", cases.len() * 8);
 }
 
-/// Builds a proof for `paths` whose last end is forged into an absence, keyed for the scan `text`.
+/// Builds a proof of `paths` for the scan `text`, and forges its last terminal node so that the leaf there looks
+/// absent.
 fn forge_absence_proof(scene: &ChainFixture, text: &str, paths: &[Path]) -> Proof {
     let honest = scene.prove_paths(text, paths);
     let mut parts = StateProofParts::from_proof(honest.state());
@@ -56,7 +57,7 @@ fn forge_absence_proof(scene: &ChainFixture, text: &str, paths: &[Path]) -> Proo
     Proof::new(honest.keys().to_vec(), Vec::new(), header, certificate, parts.to_proof()).expect("sorted keys")
 }
 
-/// Asserts that both forms of the forged proof are rejected and leave the client unchanged.
+/// Asserts that a forged absence proof is rejected in both its full and its QR form, and leaves the client unchanged.
 fn assert_forgery_rejected(scene: &ChainFixture, text: &str, paths: &[Path]) {
     let proof = forge_absence_proof(scene, text, paths);
     let client = scene.warm_client();
@@ -68,7 +69,7 @@ fn assert_forgery_rejected(scene: &ChainFixture, text: &str, paths: &[Path]) {
     }
 }
 
-/// Builds a chain with `count` random packs.
+/// Builds a chain with `count` random packs, 250 more products and 250 pallets. Also returns the packs' serials.
 fn populated_scene(count: usize) -> (ChainFixture, Vec<String>) {
     let mut rng = Rng(9);
     let serials: Vec<String> = (0..count).map(|_| rng.serial()).collect();
@@ -107,7 +108,7 @@ fn absence_forged_for_products_lots_and_units_is_refused() {
     ran("client: forged absence of products, lots and units, two forms", 1_500);
 }
 
-/// Covers the other ways to make a registered pack look absent.
+/// Tries to make a registered pack look absent by replacing its leaf, or by presenting the proof for another pack.
 #[test]
 fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
     let scene = shapes::scene();
@@ -131,8 +132,8 @@ fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
     };
     let TerminalContent::Leaf(value) = parts.ends[at].content.clone() else { panic!("the pack is present") };
     let hash = *ValueHash::of(&value).as_bytes();
-    // Replace the leaf with an empty end, with its hash only, and with its value under another path. (No real tree has
-    // an empty end next to the pack's sibling leaf.)
+    // Replace the leaf with an empty terminal node, then with only its hash, then move it to another path. (In a real
+    // tree, an empty terminal node is never the sibling of a leaf.)
     assert_refused(&with(&|parts| parts.ends[at].content = TerminalContent::Nothing), FORGED);
     assert_refused(&with(&|parts| parts.ends[at].content = TerminalContent::Other(hash)), "trust.proof.incomplete");
     for byte in [8, 31] {

@@ -22,7 +22,7 @@ use medproof_tests::{
 const POWER_SHORT: &str = "trust.certificate.power-short";
 const BAD_SIGNATURE: &str = "trust.certificate.signature";
 
-/// Checks the quorum independently: the signers' power must exceed twice the power of the others.
+/// Checks for a quorum without using the code under test: the signers' power must exceed twice the power of the others.
 fn is_enough(powers: &[u32], signers: u16) -> bool {
     let mut balance = 0_i128;
     for (index, power) in powers.iter().enumerate() {
@@ -31,7 +31,7 @@ fn is_enough(powers: &[u32], signers: u16) -> bool {
     balance > 0
 }
 
-/// Builds a block signed by a validator set with these powers.
+/// Builds a validator set with the given voting powers, and a block that it signed.
 fn block(powers: &[u32]) -> (TestValidators, CertifiedHeader) {
     let mut ledger = Ledger::new("certificate", TestValidators::new("c", powers));
     let block = ledger.seal(1_000);
@@ -193,7 +193,8 @@ fn powers_at_the_limits_do_not_overflow() {
         .map(|n| Validator { key: public_key(&signing_key(&format!("many/{n}"))), power: 1 })
         .collect::<Vec<_>>();
     assert_eq!(ValidatorSet::new(too_many), Err(DecodeError::Bounds));
-    // With one large and one small validator, exactly two thirds is not enough, but one more is.
+    // With one large and one small validator, exactly two thirds of the power is not a quorum, but anything above that
+    // is.
     for (powers, signer_power, is_enough) in [
         ([u32::MAX - 1, (u32::MAX - 1) / 2], u32::MAX - 1, false),
         ([u32::MAX, u32::MAX / 2], u32::MAX, true),
@@ -206,7 +207,7 @@ fn powers_at_the_limits_do_not_overflow() {
     ran("client: powers at the limits", 11);
 }
 
-/// Signatures over anything other than this header's precommit on this chain are rejected.
+/// A signature is rejected unless it signs the precommit vote for the proof's own header and chain.
 #[test]
 fn a_signature_over_anything_else_is_refused() {
     let scene = ChainFixture::signed_by(TestValidators::new("v", &[1; 4]), |ledger| {

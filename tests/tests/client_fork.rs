@@ -1,4 +1,5 @@
-//! Fork detection: two certified headers of one height are detected and remembered, with no false alarms.
+//! Fork detection: the client detects and remembers two different certified headers at the same height, and raises no
+//! false alarms.
 
 use crate::client_support;
 use crate::client_support::{after, assert_refused, certified, modified_block, policy, qr, verify_scan};
@@ -43,7 +44,7 @@ impl ForkFixture {
         after(&self.blocks[3].header, 1_000)
     }
 
-    /// Returns a conflicting block at the same height.
+    /// Returns a certified block that has the same height as `blocks[index]` but a different header.
     fn conflicting_block(&self, index: usize) -> CertifiedHeader {
         modified_block(&self.ledger.quorum, &self.blocks[index].header, |fields| fields.parent_hash = sha256(b"branch"))
     }
@@ -117,7 +118,7 @@ fn two_certified_headers_of_one_height() {
     let mut cases = 0;
     for first in FORMS {
         for second in FORMS {
-            // Fork at the newest height, with either branch first.
+            // Fork at the newest height. Present the two conflicting blocks in both orders.
             for (one, two) in [
                 (fixture.blocks[3].clone(), fixture.conflicting_block(3)),
                 (fixture.conflicting_block(3), fixture.blocks[3].clone()),
@@ -211,7 +212,7 @@ fn a_fork_against_the_anchor_has_no_evidence_but_counts() {
     ran("client: forks against the anchor", 3);
 }
 
-/// A branch changes the validator set at a height where the client knows another header.
+/// A hand-over is a fork if the client already knows a different header at the hand-over's height.
 #[test]
 fn a_fork_by_a_hand_over() {
     let fixture = ForkFixture::new();
@@ -247,7 +248,7 @@ fn a_fork_by_a_hand_over() {
     ran("client: forks by a hand-over", cases);
 }
 
-/// The client sees one hand-over's header in a proof, and then a different hand-over at that height.
+/// The client sees one hand-over's header in a proof, and then a different hand-over at the same height.
 #[test]
 fn two_hand_overs_at_one_height() {
     let (a, b, c) =
@@ -274,7 +275,7 @@ fn two_hand_overs_at_one_height() {
         assert_eq!((client.forked_at(), client.fork().is_some()), (Some(height), has_evidence));
     };
 
-    // A proof makes the client remember the header as certified, but not adopt its new set.
+    // A proof makes the client remember the header as certified, but the client does not adopt the new validator set.
     let mut known = client.clone();
     let proof = ledger.prove(&as_block(&first), &[&text]).to_bytes();
     assert_eq!(verify_scan(&mut known, &text, &proof, now, &policy(Purpose::Buyer)).reasons, ["state.active"]);
@@ -284,7 +285,7 @@ fn two_hand_overs_at_one_height() {
     assert_eq!(updated.advance(&update, now), Err(TrustError::Fork { height }));
     is_forked(&updated, true);
 
-    // After an update past the hand-over, the client knows the boundary only by its hash.
+    // After advancing past the hand-over, the client keeps only the hash of the hand-over's header.
     let beyond = ledger.seal(1_000);
     let mut client = client;
     client.advance(&ledger.update(vec![first], &beyond, None), now).expect("in order");
@@ -316,7 +317,7 @@ fn evidence_decodes_only_in_one_form_and_checks_itself() {
     for end in 0..bytes.len() {
         assert!(Fork::from_bytes(&bytes[..end]).is_err());
     }
-    // Sides that do not belong together.
+    // Reject two headers that differ in height, chain or validator set, or that do not match the given set.
     let other_set = TestValidators::new("w", &[1; 4]);
     let elsewhere =
         modified_block(&fixture.ledger.quorum, &one.header, |fields| fields.chain_id = sha256(b"elsewhere"));
@@ -329,7 +330,7 @@ fn evidence_decodes_only_in_one_form_and_checks_itself() {
     ] {
         assert_eq!(Fork::new(set.clone(), sides), Err(DecodeError::Value));
     }
-    // Sides that the quorum did not sign.
+    // Evidence fails to verify if one of its two headers lacks a valid certificate.
     let few = (two.header.clone(), fixture.ledger.quorum.certify(&two.header, &[0, 1]));
     let found = Fork::new(set.clone(), [side(&one), few]).expect("well-formed").verify();
     assert_eq!(found, Err(CertificateError::PowerShort { total: 4, found: 2 }));
@@ -351,7 +352,8 @@ fn evidence_decodes_only_in_one_form_and_checks_itself() {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// An honest chain with set changes never causes a fork, whatever the order, form and round of its headers.
+    /// An honest chain with validator set changes never triggers fork detection, whether its headers arrive in updates
+    /// or in proofs, and in any order.
     #[test]
     fn honest_headers_never_give_a_fork(seed in any::<u64>()) {
         let mut rng = Rng(seed);

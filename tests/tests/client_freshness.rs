@@ -152,11 +152,12 @@ fn an_older_header_is_noted_and_a_pack_seen_later_is_superseded() {
         for mode in [Mode::Online, Mode::Carried] {
             let policy = Policy::new(purpose, mode);
             let mut client = scene.warm_client();
-            // The client knows the newest header but not this pack's new state, so it only notes the older header.
+            // The client knows the newest header but has not seen this pack's new state, so it only adds
+            // `trust.older-header`.
             let verdict = verify_scan(&mut client, &text, &older, scene.now(), &policy);
             assert_eq!(verdict.overall, fresh_verdict(State::Active, purpose));
             assert_eq!(verdict.reasons[0], "trust.older-header");
-            // An older header has the same age limit: one millisecond more and it is stale.
+            // The usual age limit also applies to an older header: one millisecond past the limit, the proof is stale.
             let time = scene.block.header.time().0 - 1_000;
             let late = UnixMillis(time + policy.max_age_ms() + 1);
             let verdict = verify_scan(&mut client.clone(), &text, &older, late, &policy);
@@ -184,7 +185,7 @@ fn an_older_header_is_noted_and_a_pack_seen_later_is_superseded() {
     ran("client: older headers and superseded packs", cases);
 }
 
-/// A pack is the same pack under any of its codes.
+/// Once a newer state of a pack was seen under one code, an older proof is also superseded under the pack's aliases.
 #[test]
 fn a_pack_is_superseded_under_each_of_its_codes() {
     let mut scene = client_support::shapes::scene();
@@ -207,7 +208,7 @@ fn a_pack_is_superseded_under_each_of_its_codes() {
     ran("client: superseded under another code", 2);
 }
 
-/// If the device clock is set back, newer headers appear to be in the future, and nothing becomes `ok` as a result.
+/// If the device clock is set back, newer headers appear to be in the future, so the verdict is "cannot tell".
 #[test]
 fn a_clock_set_back() {
     let mut scene = ChainFixture::new(add_pack_per_state);

@@ -21,11 +21,11 @@ use std::cmp::Ordering;
 
 const HOUR_MS: u64 = 3_600_000;
 
-/// A chain with one pack and several validator set changes, and everything that was signed.
+/// A test chain with one pack and several validator set changes. It keeps each set and each hand-over.
 struct HandOverChain {
     ledger: Ledger,
     anchor: Anchor,
-    /// The sets, oldest first. Hand-over i goes from set i to set i + 1.
+    /// The validator sets, oldest first. Hand-over i goes from set i to set i + 1.
     quorums: Vec<TestValidators>,
     hand_overs: Vec<HandOver>,
     /// The block after each hand-over.
@@ -108,7 +108,7 @@ fn twenty_four_changes_in_one_update_and_in_one_proof() {
         assert_verdict(&verdict, Overall::Ok, &["state.active"]);
         assert_eq!(client.newest(), &chain.newest.header);
     }
-    // Apply them one at a time, and in chunks of several sizes.
+    // Apply the hand-overs one at a time, then in chunks of 5 and of 23.
     for piece in [1, 5, 23] {
         let mut client = chain.client();
         for hand_overs in chain.hand_overs.chunks(piece) {
@@ -118,7 +118,7 @@ fn twenty_four_changes_in_one_update_and_in_one_proof() {
             assert_eq!(client.advance(&update, chain.now()).map(|step| step.height), Ok(last.header.height()));
         }
         assert!(client.advance(&chain.update(&[]), chain.now()).is_ok());
-        // Known hand-overs are compared and then skipped.
+        // The client skips hand-overs that match the ones it already knows.
         assert!(client.advance(&chain.update(&chain.hand_overs), chain.now()).is_ok());
     }
     ran("client: 24 hand-overs", 6);
@@ -155,7 +155,7 @@ fn hand_overs_left_out_out_of_order_or_twice() {
     ran("client: hand-overs left out, reordered, repeated", cases + 2);
 }
 
-/// Re-signs the first hand-over with various changes and signers.
+/// Alters the first hand-over's contents or signers in various ways, and checks the error code for each.
 #[test]
 fn invalid_hand_over_reports_the_specific_error() {
     let chain = HandOverChain::new(2, 4);
@@ -177,7 +177,8 @@ fn invalid_hand_over_reports_the_specific_error() {
         &chain.newest,
         "trust.header.other-chain",
     );
-    // Signed only by the new set, claiming to be the old set or itself, or by too few of the old set.
+    // The next three hand-overs have the wrong signers: the new set posing as the old set, the new set under its own
+    // hash, and too few validators of the old set.
     let by_new = hand_over_from(certified(&new, first.header.clone()), new.set.clone());
     chain.assert_rejected(&client, &with(by_new), &chain.newest, "trust.certificate.signature");
     let as_new = modified_block(&new, &first.header, |fields| {
@@ -191,7 +192,7 @@ fn invalid_hand_over_reports_the_specific_error() {
     );
     let few = HandOver { certificate: old.certify(&first.header, &[0, 1]), ..first.clone() };
     chain.assert_rejected(&client, &with(few), &chain.newest, "trust.certificate.power-short");
-    // The time is not later than the trusted header's.
+    // Reject a hand-over whose time is not later than the trusted header's time.
     for earlier_ms in [0, 1, HOUR_MS] {
         let time = UnixMillis(chain.anchor.header().time().0 - earlier_ms);
         let early = modified_block(&old, &first.header, |fields| fields.time = time);
@@ -202,7 +203,7 @@ fn invalid_hand_over_reports_the_specific_error() {
             "trust.header.time-order",
         );
     }
-    // The time is not earlier than the next hand-over's.
+    // Reject a hand-over whose time is not earlier than the next hand-over's time.
     for later_ms in [0, 1] {
         let time = after(&chain.hand_overs[1].header, later_ms);
         let late = modified_block(&old, &first.header, |fields| fields.time = time);
@@ -216,7 +217,7 @@ fn invalid_hand_over_reports_the_specific_error() {
     // A different header at the anchor's height, signed by the anchor's set, is a fork rather than an ordering error.
     let low = modified_block(&old, &first.header, |fields| fields.height = chain.anchor.header().height());
     chain.assert_rejected(&client, &with(hand_over_from(low, new.set.clone())), &chain.newest, "trust.fork");
-    // Below its newest header, a client accepts only the hand-overs that it already knows.
+    // At heights below its newest header, a client accepts only the hand-overs that it already knows.
     let client = chain.advanced_client();
     let known = [first.clone(), chain.hand_overs[1].clone()];
     assert!(client.clone().advance(&chain.update(&known), chain.now()).is_ok());
@@ -236,7 +237,7 @@ fn invalid_hand_over_reports_the_specific_error() {
     ran("client: wrong hand-overs", 35);
 }
 
-/// Every set signs a header at every height. Only the set that is active at that height is trusted.
+/// Every validator set signs a header at every height. Only the set that is active at that height is trusted.
 #[test]
 fn a_set_signs_only_where_it_is_in_force() {
     let chain = HandOverChain::new(4, 3);
@@ -263,7 +264,8 @@ fn a_set_signs_only_where_it_is_in_force() {
                 Ordering::Greater => assert_refused(&verdict, "trust.header.set-early"),
                 Ordering::Equal if is_known => assert_refused(&verdict, "trust.fork"),
                 Ordering::Equal => {
-                    // The client has not seen this height. An old height must never give a positive verdict.
+                    // The client has not seen this height, so it accepts the header. But a header at an old height must
+                    // never give a positive verdict.
                     assert_eq!(verdict.trust, Trust::Quorum);
                     assert!(height > last || verdict.overall == Overall::CannotTell);
                     accepted += 1;
@@ -276,7 +278,8 @@ fn a_set_signs_only_where_it_is_in_force() {
     ran("client: every set at every height", cases);
 }
 
-/// The long-retired first set builds another history, starting at the first block.
+/// The first validator set signs a different header at the anchor's height. A client that has since forgotten this set
+/// rejects the header, and a new client reports a fork.
 #[test]
 fn forgotten_set_cannot_sign_at_the_anchor_height() {
     let chain = HandOverChain::new(3, 3);
@@ -315,7 +318,8 @@ fn retired_keys_rewrite_nothing() {
     let text = pack_scan(1, "S");
     let honest = chain.ledger.prove(&chain.newest, &[&text]);
     for number in 0..3_334_u64 {
-        // Build headers of another branch from the first change onward. Every tenth names a new set.
+        // Forge headers at heights from the first hand-over onward, signed by the retired set. Every tenth header names
+        // a new set.
         let height = Height(first_change + number % 1_000);
         let time = UnixMillis(chain.anchor.header().time().0 + height.0 * HOUR_MS + number);
         let new_set = if number % 10 == 0 { &thieves.set } else { &old.set };
@@ -379,7 +383,7 @@ fn the_trusting_period_ends_to_the_millisecond() {
         assert_refused(&verdict, "trust.needs-new-anchor");
         assert_eq!(verdict.trust.name(), "needs-new-anchor");
     }
-    // A newer header extends the period, which then counts from that header's time.
+    // A newer header extends the trusting period, which then counts from that header's time.
     let mut client = chain.client();
     client.advance(&update, UnixMillis(client.newest().time().0 + period)).expect("in time");
     let until = UnixMillis(chain.newest.header.time().0 + period);
@@ -433,7 +437,8 @@ fn headers_older_than_the_newest_or_before_the_anchor() {
         let (newest, found) = (client.newest().height(), block.header.height());
         assert_eq!(client.clone().advance(&update, chain.now()), Err(TrustError::OlderHeader { newest, found }));
     }
-    // The correct set signs times that do not fit their heights, relative to its range or to the newest header.
+    // The correct set signs each header, but the header's time conflicts with the period in which that set was active,
+    // or with the client's newest header.
     let at = |hours: u64| chain.anchor.header().time().0 + hours * HOUR_MS;
     let times =
         [(1, at(0)), (1, at(2) + 1), (3, at(2)), (3, at(5) + 1), (6, at(7)), (6, at(8)), (8, at(7)), (8, at(6))];
@@ -484,7 +489,8 @@ fn a_proof_against_the_anchors_own_header() {
     let other = modified_block(&ledger.quorum, &block.header, |fields| fields.parent_hash = sha256(b"other"));
     let proof = ledger.prove(&other, &[&text]).to_bytes();
     assert_refused(&verify_scan(&mut client.clone(), &text, &proof, now, &policy(Purpose::Buyer)), "trust.fork");
-    // An anchor at a hand-over names the next set, so the set that signed its header is unknown.
+    // An anchor taken at a hand-over holds only the new set, so the client does not know the set that signed the
+    // anchor's header.
     let old = ledger.quorum.clone();
     let hand_over = ledger.hand_over(1_000, TestValidators::new("w", &[1; 3]));
     let mut client = Client::new(ledger.anchor());
@@ -505,7 +511,7 @@ fn expected_result(old: &[u32], old_signed: u16, new: &[u32], new_signed: u16) -
     for (powers, signed) in [(old, old_signed), (new, new_signed)] {
         let total: u32 = powers.iter().sum();
         let missing: u32 = powers.iter().zip(0..).filter(|(_, i)| signed >> i & 1 == 0).map(|(power, _)| power).sum();
-        // More than two thirds signed if and only if less than one third is missing.
+        // More than two thirds of the power signed if and only if less than one third did not sign.
         if missing * 3 >= total {
             return Err("trust.certificate.power-short");
         }
@@ -527,7 +533,8 @@ fn every_set_of_signers_of_four_validators_and_powers_one_to_three() {
         let powers = |quorum: &TestValidators| quorum.set.validators().iter().map(|v| v.power).collect::<Vec<u32>>();
         let (old_powers, new_powers) = (powers(&old), powers(&new));
         for old_signed in 0..16 {
-            // Sign with the whole new set, with the complement of the old subset, and with the same subset.
+            // The new set signs in three ways: with all validators, with the indexes that did not sign in the old set,
+            // and with the indexes that did.
             for new_signed in [15, 15 ^ old_signed, old_signed] {
                 let certificate = old.certify(&hand_over.header, &subset(old_signed));
                 let hand_over = HandOver { certificate, ..hand_over.clone() };
@@ -544,7 +551,7 @@ fn every_set_of_signers_of_four_validators_and_powers_one_to_three() {
     ran("client: four validators, all powers and signers", cases);
 }
 
-/// A set that returns is identified by its height range, not just by its hash.
+/// A validator set can become active a second time, so the client must check its height range as well as its hash.
 #[test]
 fn a_set_that_returns() {
     let (a, b) = (TestValidators::new("a", &[1; 3]), TestValidators::new("b", &[1; 3]));
@@ -557,7 +564,7 @@ fn a_set_that_returns() {
     let now = after(&block.header, 1);
     let mut client = Client::new(anchor.clone());
     client.advance(&ledger.update(hand_overs.clone(), &block, None), now).expect("in order");
-    // Height 2 belongs to set b, although set a is active before and after it.
+    // Set `b` must sign at height 2, although set `a` is active before and after that height.
     let middle: Header = hand_overs[1].header.clone();
     let by_a = modified_block(&a, &middle, |fields| {
         (fields.set_hash, fields.next_set_hash) = (*a.set.hash(), *a.set.hash());
@@ -565,7 +572,8 @@ fn a_set_that_returns() {
     let text = pack_scan(1, "S");
     let proof = ledger.prove(&by_a, &[&text]).to_bytes();
     assert_refused(&verify_scan(&mut client, &text, &proof, now, &policy(Purpose::Buyer)), "trust.header.set-early");
-    // Without the hand-overs, a's later header looks like part of the first range and is accepted.
+    // A client that missed both hand-overs accepts the later header, because set `a` seems to have been active
+    // throughout.
     let mut lagging = Client::new(anchor);
     assert!(lagging.advance(&ledger.update(Vec::new(), &block, None), now).is_ok());
     ran("client: a set that returns", 3);

@@ -1,4 +1,4 @@
-//! Log consistency: proved, not proved, or rejected.
+//! Updates with a valid, a missing or an invalid consistency proof for the event log.
 
 use crate::client_support::{after, modified_block};
 use medproof_core::{
@@ -82,7 +82,7 @@ fn log_growth_with_and_without_consistency_proof() {
     ran("client: history shown and not shown", cases);
 }
 
-/// Every log extends the empty log, so a client that starts at genesis needs no proof the first time.
+/// Every log extends the empty log, so a client that starts at genesis needs no consistency proof in its first update.
 #[test]
 fn from_an_empty_log() {
     for steps in [[0, 2], [3, 4]] {
@@ -121,7 +121,7 @@ fn a_rewritten_log_is_refused() {
             |n: u64| (0..first + 6).flat_map(|i| [Some(entry(i)), (i == n).then(|| entry(1_000))]).flatten().collect();
         for n in 0..first {
             let rewritten: [Vec<LogEntry>; 3] = [changed(n), lost(n), gained(n)];
-            // Removing the last known entry and appending others is the same as changing it.
+            // A removed entry shifts the later ones, so the client sees it as a changed entry.
             for entries in rewritten {
                 let mut log = MemoryLog::new();
                 for entry in &entries {
@@ -153,7 +153,8 @@ fn a_rewritten_log_is_refused() {
     ran("client: rewritten logs", cases);
 }
 
-/// Valid proofs with one hash flipped, removed or duplicated, and a log that shrank.
+/// The client rejects a consistency proof with one hash altered, removed or duplicated. It also rejects a log that
+/// shrank.
 #[test]
 fn a_damaged_consistency_proof_is_refused() {
     let mut cases = 0;

@@ -24,7 +24,8 @@ const LEAF_TYPE: &str = "trust.proof.leaf-type";
 const DANGLING: &str = "trust.proof.dangling";
 const TOO_DEEP: &str = "trust.proof.too-deep";
 
-/// Modifies the scene's tree, has the quorum sign it, and verifies a proof for `queried`.
+/// Applies `change` to a copy of the scene's ledger and seals a block. Returns the verdict for the scan `text`, given a
+/// proof of the paths in `queried`.
 fn verify_modified(scene: &ChainFixture, text: &str, queried: &[Path], change: impl FnOnce(&mut Ledger)) -> Verdict {
     let mut ledger = scene.ledger.clone();
     change(&mut ledger);
@@ -59,7 +60,7 @@ fn samples(ledger: &Ledger) -> [(u8, Leaf); 16] {
     ]
 }
 
-/// Returns the leaf types that are allowed for the family and kind of `path`.
+/// Returns the leaf type numbers that are allowed at `path`, based on the family and kind bits in the path.
 fn allowed_leaf_types(path: &Path) -> &'static [u8] {
     match (path.as_bytes()[0] >> 4, path.as_bytes()[3] & 15) {
         (0, 0) => &[1, 2],
@@ -93,7 +94,7 @@ fn a_leaf_of_another_type_is_refused_wherever_it_lies() {
     ran("client: leaves of the wrong type", cases);
 }
 
-/// Covers values that are truncated, too long or otherwise invalid.
+/// Tests leaf values that are truncated, too long or otherwise invalid.
 #[test]
 fn a_leaf_that_does_not_decode_is_refused() {
     let mut cases = 0;
@@ -148,7 +149,8 @@ fn reference_to_missing_leaf_is_dangling() {
     ran("client: dangling names", cases);
 }
 
-/// A leaf that is scanned directly, rather than referenced, may be missing. The verdict is then "absent".
+/// If the missing leaf is that of the scanned item itself, the proof is valid and the item is reported as absent or
+/// unknown.
 #[test]
 fn removed_scanned_leaf_is_absent() {
     let scene = shapes::scene();

@@ -16,7 +16,7 @@ use medproof_tests::{
     stock::{MANUFACTURER, commitment, gtin, pack, pack_scan, parent, unit, unit_scan},
 };
 
-/// Returns a receiver's verdicts for `texts`, using the honest proof for `proved`.
+/// Verifies the scans in `texts` under the receiver policy, against an honest proof built for the scans in `proved`.
 fn verify_as_receiver(scene: &ChainFixture, texts: &[&str], proved: &[&str]) -> Many {
     let proof = scene.ledger.prove(&scene.block, proved).to_bytes();
     verify(scene, texts, &proof)
@@ -27,7 +27,8 @@ fn verify(scene: &ChainFixture, texts: &[&str], proof: &[u8]) -> Many {
     scene.client().verify_many(&scans, proof, scene.now(), &policy(Purpose::Receiver))
 }
 
-/// Returns, for each scanned unit, its ID, its number of children, how many were seen, and whether it is complete.
+/// Returns a tuple for each scanned unit: its ID, its number of children, the number of children scanned, and whether
+/// it is complete.
 fn counts(many: &Many) -> Vec<(Parent, u32, u32, bool)> {
     many.contents
         .iter()
@@ -76,7 +77,7 @@ fn a_pallet_of_a_thousand_packs() {
         let more = [all.as_slice(), &[&foreign]].concat();
         assert_eq!(counts(&verify_as_receiver(&scene, &more, &more)), [(unit, 1_000, 1_000, true)]);
     }
-    // A proof for one pack fewer or more than was scanned is rejected for all scans.
+    // If the proof covers one pack fewer or one pack more than was scanned, every scan is rejected.
     for (scanned, proved) in [(&all, &fewer), (&fewer, &all)] {
         let many = verify_as_receiver(&scene, scanned, proved);
         many.verdicts.iter().for_each(|verdict| assert_refused(verdict, "trust.proof.other-scan"));
@@ -134,7 +135,7 @@ fn a_pallet_of_cases() {
     let found = ask(&[&[pallet.as_str()], all_cases.as_slice()].concat());
     assert_eq!(found[0], (parent(100, 1), 10, 10, true));
     assert!(found[1..].iter().all(|(_, children, seen, complete)| (*children, *seen, *complete) == (5, 0, false)));
-    // A case's packs substitute for its code only if none is missing.
+    // Scanning a case's packs counts as scanning the case, but only if no pack is missing.
     let one_of_each: Vec<&str> = all_packs.iter().copied().step_by(packs_each as usize).collect();
     assert_eq!(ask(&[&[pallet.as_str()], one_of_each.as_slice()].concat()), [(parent(100, 1), 10, 0, false)]);
     assert_eq!(ask(&[&[pallet.as_str()], all_packs.as_slice()].concat()), [(parent(100, 1), 10, 10, true)]);
@@ -211,7 +212,8 @@ fn a_stolen_pallet_among_others() {
     ran("client: a stolen pallet", 21);
 }
 
-/// Tests every rotation of a list with scans of each kind, including unreadable ones.
+/// Verdicts keep the order of their scans. Tests every rotation of a list with scans of each kind, including unreadable
+/// ones.
 #[test]
 fn unreadable_scans_keep_their_place() {
     let scene = ChainFixture::new(|ledger| {
@@ -268,7 +270,7 @@ fn unreadable_scans_keep_their_place() {
     ran("client: unreadable scans among others", 2 * scans.len() * scans.len() + 3);
 }
 
-/// A proof's keys must be exactly the deduplicated keys of all scans.
+/// A proof's lookup keys must be exactly the keys of all scans, without duplicates.
 #[test]
 fn keys_are_the_union_of_all_scans() {
     let scene = client_support::shapes::scene();

@@ -1,4 +1,5 @@
-//! Client state that persists between runs: a resumed client behaves as if it had never stopped.
+//! Tests of the client's memory, the state that it saves between runs. A resumed client behaves as if it had never
+//! stopped.
 
 use crate::client_support::{
     ChainFixture, after, assert_refused, assert_verdict, modified_block, policy, scan, verify_scan,
@@ -92,7 +93,7 @@ fn memory_of_another_anchor_starts_anew() {
     let scene = ChainFixture::new(|ledger| ledger.add_product(1));
     let used = scene.warm_client();
     assert_eq!(Client::resume(scene.anchor.clone(), &used.to_bytes()).map(|c| c.to_bytes()), Ok(used.to_bytes()));
-    // Another chain; the same chain at another height, under another name, with another period.
+    // Try the anchor of another chain, then anchors of the same chain with another height, name or trusting period.
     let other = ChainFixture::signed_by(TestValidators::new("other", &[1]), |ledger| ledger.add_product(1));
     let later = scene.ledger.anchor();
     let (header, set) = (scene.anchor.header().clone(), scene.anchor.set().clone());
@@ -106,7 +107,7 @@ fn memory_of_another_anchor_starts_anew() {
     ran("client: memory of another anchor", 5);
 }
 
-/// Builds a client that has an entry in every part of its memory.
+/// Builds a client whose saved state has certified headers, seen packs and a validator set change.
 fn full_client() -> (ChainFixture, Client) {
     let mut scene = ChainFixture::new(|ledger| {
         ledger.add_product(1);
@@ -125,7 +126,8 @@ fn full_client() -> (ChainFixture, Client) {
     (scene, client)
 }
 
-/// Returns the offsets of the memory's sections: newest header, ranges, history, certified, seen, fork and end.
+/// Returns the byte offsets of the sections in a saved client state: newest header, validator set ranges, log history,
+/// certified headers, seen packs and fork. The last offset is the total length.
 fn section_offsets(bytes: &[u8]) -> [usize; 7] {
     let mut reader = Reader::new(&bytes[7..]);
     let at = |reader: &Reader<'_>| bytes.len() - reader.rest().len();
@@ -179,7 +181,8 @@ fn corrupted_memory_is_refused() {
     };
     refuse(&with_newest(&|fields| fields.chain_id = sha256(b"other")), DecodeError::Value);
     refuse(&with_newest(&|fields| fields.next_set_hash = sha256(b"other")), DecodeError::Value);
-    // No ranges, a duplicate header or pack, counts out of bounds, and an unknown flag.
+    // Corrupt the state in other ways: no validator set ranges, a duplicate header or pack, counts out of bounds, and
+    // an unknown fork flag.
     let with = |from: usize, to: usize, part: &[u8]| [&bytes[..from], part, &bytes[to..]].concat();
     refuse(&with(ranges, ranges + 2, &[0, 0]), DecodeError::Bounds);
     let count = |at: usize| u16::from_be_bytes([bytes[at], bytes[at + 1]]);
@@ -206,7 +209,7 @@ fn corrupted_memory_is_refused() {
         assert!(Client::from_bytes(&bytes[..end]).is_err(), "cut at {end}");
         cases += 1;
     }
-    // A flipped bit is either rejected or gives the canonical encoding of another memory.
+    // After any bit flip, the bytes either fail to decode or are the canonical encoding of another client state.
     for offset in 0..bytes.len() {
         for bit in 0..8 {
             let mut flipped = bytes.clone();
@@ -220,7 +223,8 @@ fn corrupted_memory_is_refused() {
     ran("client: corrupted memory", cases);
 }
 
-/// A header's certificate is checked once, and again only after sixteen other headers have evicted it.
+/// The client checks a header's certificate once, and checks it again only after sixteen other headers have evicted it
+/// from the cache.
 #[test]
 fn sixteen_certified_headers_are_remembered() {
     let mut scene = ChainFixture::new(|ledger| {
@@ -287,7 +291,7 @@ fn one_thousand_and_twenty_four_packs_are_remembered() {
     let [.., seen, fork, end] = section_offsets(&bytes);
     assert_eq!((fork - seen, end - fork), (2 + 1_024 * 40, 1));
     println!("client\tlargest memory of 1,024 packs: {} bytes", bytes.len());
-    // The six oldest packs are evicted. All others are still known, even though the query mentions those six first.
+    // The client has evicted the six oldest packs. Verifying those six first must not evict any of the other packs.
     for mut client in [client, Client::from_bytes(&bytes).expect("its own memory")] {
         let many = client.verify_many(&scans, &older, scene.now(), &policy(Purpose::Buyer));
         for (number, verdict) in many.verdicts.iter().enumerate() {

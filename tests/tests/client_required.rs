@@ -1,4 +1,4 @@
-//! A proof with a required leaf omitted, replaced or added is rejected with the right reason.
+//! A proof is rejected with the right reason if a required leaf is omitted or replaced, or if an extra leaf is added.
 
 use crate::client_support::{
     ChainFixture, assert_refused, assert_verdict,
@@ -16,10 +16,11 @@ use medproof_tests::report::ran;
 const INCOMPLETE: &str = "trust.proof.incomplete";
 const SUPERFLUOUS: &str = "trust.proof.superfluous";
 
-/// Checks that a proof for `paths`, which exclude `left_out`, is rejected. Returns true if it was rejected as
-/// incomplete.
+/// Checks that a proof for `paths`, which lack the required path `left_out`, is rejected. Returns true if it was
+/// rejected as incomplete.
 ///
-/// If there is no leaf at `left_out`, an end that another path needs may still prove its absence.
+/// If there is no leaf at `left_out`, the terminal node of another path may still prove its absence. The proof is then
+/// either identical to the honest one or rejected as superfluous.
 fn check_omitted_path(
     scene: &ChainFixture,
     text: &str,

@@ -1,4 +1,4 @@
-//! Tampered QR proofs: answers dropped, added, swapped or emptied.
+//! Tampered QR proofs whose answers (the leaf values that they carry) are dropped, added, swapped or emptied.
 
 use crate::client_support::{
     ChainFixture, assert_refused, assert_verdict, parts::QrParts, policy, qr, shapes, verify_scan,
@@ -33,7 +33,8 @@ impl RejectionCounts {
     }
 }
 
-/// Verifies each shape's QR proof with every modification that `changes` returns.
+/// Applies `changes` to the honest QR proof of each example scan, verifies each modified proof, and counts the
+/// rejections.
 fn verify_tampered(changes: impl Fn(&QrParts) -> Vec<QrParts>) -> RejectionCounts {
     let scene = shapes::scene();
     let mut tally = RejectionCounts::default();
@@ -178,7 +179,7 @@ fn an_answer_emptied_is_refused() {
     );
 }
 
-/// Combines the answers for one scan with the keys of another.
+/// Combines the leaf values from one scan's QR proof with the lookup keys from another scan's.
 #[test]
 fn answers_of_another_scan_are_refused() {
     let scene = shapes::scene();

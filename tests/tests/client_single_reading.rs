@@ -1,4 +1,5 @@
-//! Verdicts from a proof, bucket or bundle that covers only the literal reading of a scan, as saved proofs do.
+//! Verdicts for a scan that has several possible interpretations, when the proof, bucket or bundle covers only one of
+//! them. Saved proofs cover only the literal interpretation.
 
 use crate::client_support::{ChainFixture, policy};
 use medproof_core::{
@@ -37,7 +38,8 @@ fn single_reading_never_condemns_an_ambiguous_or_typed_scan() {
     for (scan, serial, reason) in [
         (keyboard("KZ47UM"), "KZ47UM", "state.active"),
         (keyboard("KY47UM"), "KY47UM", "identifier.scan.ambiguous"),
-        // The registered pack belongs to another reading.
+        // The proof is for the registered pack, which matches only another interpretation of the scan (Y and Z
+        // swapped).
         (keyboard("KY47UM"), "KZ47UM", "identifier.scan.ambiguous"),
         (typed("4711"), "4711", "state.active"),
         (format!("]d201{}214712", gtin(1)), "4712", "identifier.absent-pack"),

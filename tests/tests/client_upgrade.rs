@@ -24,7 +24,8 @@ use medproof_tests::{
 const NEWER_LEAF: &str = "trust.newer-client.leaf";
 const NEWER_HEADER: &str = "trust.newer-client.header";
 
-/// Returns the header as later versions might encode it, with another version or suite and a tail of varying length.
+/// Returns variants of `header` as later versions might encode it, with other version or cryptographic suite numbers
+/// and trailing fields of varying length.
 fn newer_headers(header: &Header) -> Vec<Header> {
     let mut all = Vec::new();
     for (version, suite) in [(1, 1), (255, 1), (0, 0), (0, 2), (7, 9)] {
@@ -71,7 +72,7 @@ fn a_header_of_an_unknown_version() {
     ran("client: newer headers", cases);
 }
 
-/// The client follows a set change even if it cannot fully read that block's header.
+/// The client follows a validator set change even if it cannot fully read the hand-over's header.
 #[test]
 fn a_change_of_the_set_in_a_newer_header() {
     let mut ledger = Ledger::new("newer", TestValidators::new("a", &[1; 3]));
@@ -147,7 +148,7 @@ fn messages_of_an_unknown_version_or_suite() {
     ran("client: messages of newer versions and suites", cases);
 }
 
-/// Returns the scene with one more block that contains `change`.
+/// Returns a copy of `scene` with one more block, which contains the changes made by `change`.
 fn with_changes(scene: &ChainFixture, change: impl FnOnce(&mut Ledger)) -> ChainFixture {
     let mut ledger = scene.ledger.clone();
     change(&mut ledger);
@@ -155,7 +156,8 @@ fn with_changes(scene: &ChainFixture, change: impl FnOnce(&mut Ledger)) -> Chain
     ChainFixture { ledger, anchor: scene.anchor.clone(), block }
 }
 
-/// Encodes a QR proof as a newer prover would, with answers for all of `order` even if this client cannot read them.
+/// Encodes a QR proof as a newer prover would: it has a value for every path in `order`, even values that this client
+/// cannot read.
 fn newer_qr(scene: &ChainFixture, text: &str, order: &[Path]) -> Vec<u8> {
     let fields = scene.block.header.fields().expect("this version");
     let mut out = b"MPRF\x06\x00\x01".to_vec();
@@ -179,7 +181,7 @@ fn newer_qr(scene: &ChainFixture, text: &str, order: &[Path]) -> Vec<u8> {
     out
 }
 
-/// Returns the paths of a scan in derivation order.
+/// Returns the paths that the scan `text` requires, in the order in which the verifier looks them up.
 fn lookup_order(scene: &ChainFixture, text: &str) -> Vec<Path> {
     use medproof_core::facts::{Found, Gap, Source, derive};
     struct RecordingSource<'a>(&'a ChainFixture, Vec<Path>);
@@ -196,8 +198,8 @@ fn lookup_order(scene: &ChainFixture, text: &str) -> Vec<Path> {
     source.1
 }
 
-/// Asserts that the verdict requires a newer client. With `may_be_bad`, it may also be "do not use" because of a
-/// readable leaf.
+/// Asserts that the verdict is "cannot tell" and asks for a newer client. If `may_be_bad` is set, the verdict may
+/// instead be "do not use", based on a leaf that the client can read.
 #[track_caller]
 fn assert_newer(verdict: &Verdict, may_be_bad: bool) {
     assert_eq!(verdict.trust.name(), "needs-newer-client", "{verdict:?}");
@@ -206,7 +208,7 @@ fn assert_newer(verdict: &Verdict, may_be_bad: bool) {
     assert!(bad || verdict.overall == Overall::CannotTell, "{verdict:?}");
 }
 
-/// Gives each required leaf of each shape another version or type in turn.
+/// Gives each required leaf of each example scan an unknown version or type in turn.
 #[test]
 fn a_leaf_of_an_unknown_version_or_type() {
     let scene = shapes::scene();
@@ -235,7 +237,7 @@ fn a_leaf_of_an_unknown_version_or_type() {
     ran("client: newer leaves, two forms", cases);
 }
 
-/// This crate's own prover stops at a leaf that it cannot read.
+/// The current prover stops at a leaf that it cannot read, and the resulting proof still asks for a newer client.
 #[test]
 fn a_newer_leaf_in_a_proof_of_this_version() {
     let scene = shapes::scene();
@@ -257,7 +259,7 @@ fn a_newer_leaf_in_a_proof_of_this_version() {
     ran("client: newer leaves, this version's prover", cases);
 }
 
-/// The name of a leaf, and a function that writes the state into it.
+/// The name of a leaf, and a function that writes an unknown state code into that leaf.
 type LeafChange<'a> = (&'static str, &'a dyn Fn(&mut Ledger));
 
 #[test]

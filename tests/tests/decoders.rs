@@ -17,7 +17,8 @@ use medproof_tests::{
     stock::gtin,
 };
 
-/// Up to this input length, each byte is set to all 255 other values. Longer inputs get three values per byte.
+/// The longest input in which each byte is tried with all 255 other values. In longer inputs, each byte is tried with
+/// only three.
 const MAX_EXHAUSTIVE_BYTES: usize = 160;
 
 /// The maximum sample length. Longer samples add no coverage.
@@ -62,7 +63,8 @@ fn a_message_is_of_one_type_version_and_suite() {
         for offset in 0..7 {
             let mut other = bytes.clone();
             other[offset] ^= 0x40;
-            // For a header of a later version, the fields that place it in the chain can still be read.
+            // A header with an unknown version or suite (bytes 5 and 6) still decodes, because its leading fields have
+            // a fixed layout.
             assert_eq!(
                 wire_type.accepts(&other),
                 wire_type.name == "header" && offset > 4,
@@ -138,7 +140,8 @@ fn an_unchanged_next_set_has_one_spelling_in_a_qr_proof() {
     let (_, scan, proof) = &honest.proofs[0];
     let bytes = QrProof::from_proof(proof).expect("has a short form").to_bytes();
     let keys_len: usize = proof.keys().iter().map(|key| key.to_wire().len()).sum();
-    // The flag follows the prelude, count, keys, height, time, parent hash, log size, log root and rules version.
+    // The flag for a changed validator set follows the prelude, key count, keys, height, time, parent hash, log size,
+    // log root and rules version.
     let flag = 7 + 1 + keys_len + 8 + 8 + 32 + 8 + 32 + 4;
     assert_eq!(bytes[flag], 0);
     let set_hash = &honest.anchor.set().hash().0[..];
@@ -155,7 +158,8 @@ fn client_memory_rejects_duplicate_entries() {
     honest.verify(&mut client, scan, &proof.to_bytes());
     let bytes = client.to_bytes();
     assert!(seeded::named("memory").accepts(&bytes));
-    // The memory ends with one certified header and its certificate, one seen pack, and no fork.
+    // The saved client state ends with one certified header and its certificate, one seen pack, and a flag for "no
+    // fork".
     let seen_at = bytes.len() - 1 - 40;
     let mut certified = proof.header().to_wire();
     proof.certificate().put(&mut certified);
@@ -224,7 +228,7 @@ fn many_minimal_entries_stay_within_the_allocation_bound() {
     };
     let prelude = |wire_type: &str| (seeded::named(wire_type).seeded)(&mut Rng(1))[..7].to_vec();
 
-    // 10,000 keys of three-character national codes, six bytes each.
+    // A proof with 10,000 lookup keys, each a three-character national code that takes six bytes.
     let mut codes: Vec<[u8; 3]> = Vec::new();
     for first in b'A'..=b'Z' {
         for second in b'A'..=b'Z' {
@@ -240,7 +244,7 @@ fn many_minimal_entries_stay_within_the_allocation_bound() {
     proof.extend([0, 1, 0, 0]);
     assert!(decode_within_bound(&seeded::named("proof"), &proof));
 
-    // 1,000 minimal hand-overs.
+    // Updates and proofs with up to 1,000 hand-overs of the smallest possible size.
     let unknown = [&b"MPRF\x02\x01\x01"[..], &[0; 112]].concat();
     let mut hand_over = Vec::new();
     put_bytes16(&mut hand_over, &unknown);
@@ -265,7 +269,7 @@ fn many_minimal_entries_stay_within_the_allocation_bound() {
         assert!(decode_within_bound(&seeded::named("proof"), &both));
     }
 
-    // 1,000 fields with a name of one letter.
+    // A disclosure with 1,000 fields, each with a one-letter name.
     let mut disclosure = prelude("disclosure");
     disclosure.extend([0; 32]);
     disclosure.extend(1_000_u16.to_be_bytes());
@@ -277,13 +281,13 @@ fn many_minimal_entries_stay_within_the_allocation_bound() {
     }
     assert!(decode_within_bound(&seeded::named("disclosure"), &disclosure));
 
-    // 10,000 steps of custody.
+    // A custody chain with 10,000 steps.
     let mut chain = Vec::new();
     put_count16(&mut chain, 10_000);
     chain.resize(2 + 400_000, 0);
     assert!(decode_within_bound(&seeded::named("custody-chain"), &chain));
 
-    // 20,000 sets of one validator.
+    // A saved client state with 20,000 validator sets, nearly all with a single validator.
     let anchor = Anchor::seeded(&mut rng);
     let newest_set = anchor.set().to_wire();
     let client = Client::new(anchor).to_bytes();
@@ -328,8 +332,8 @@ fn text_and_scans_are_within_the_bound() {
     }
 }
 
-/// Calls `check` with each byte modified in turn, exhaustively for inputs up to `small_bytes`. Returns the number of
-/// calls.
+/// Calls `check` on copies of `bytes` with one byte changed. Tries all 255 other values per byte if the input is at
+/// most `small_bytes` long, and three otherwise. Returns the number of calls.
 fn each_flip(bytes: &[u8], small_bytes: usize, mut check: impl FnMut(&[u8])) -> usize {
     let mut flipped = bytes.to_vec();
     let mut flips = 0;
@@ -345,7 +349,7 @@ fn each_flip(bytes: &[u8], small_bytes: usize, mut check: impl FnMut(&[u8])) -> 
     flips
 }
 
-/// Decodes `bytes` and asserts the memory bound. Returns true if the bytes were accepted.
+/// Decodes `bytes` and asserts that peak allocation stays within the limit. Returns true if the bytes were accepted.
 fn decode_within_bound(wire_type: &WireType, bytes: &[u8]) -> bool {
     let (accepted, peak) = peak_of(|| (wire_type.decode)(bytes));
     assert!(peak <= memory_limit(bytes.len()), "{}: {peak} for {}", wire_type.name, bytes.len());

@@ -1,4 +1,5 @@
-//! Checks that `docs/format.md` matches core: the worked examples, the verdict table and the pairing rules.
+//! Checks that `docs/format.md` matches `medproof-core`: the worked examples, the verdict table and the GS1 rules for
+//! which application identifiers go together.
 
 use medproof_core::verdict::{Overall, table::TABLE};
 use medproof_tests::{examples, report};

@@ -1,4 +1,4 @@
-//! Runs the fuzz targets over their seeds and earlier findings on stable Rust.
+//! Runs the fuzz targets on stable Rust, with their seed inputs and the inputs that once exposed bugs.
 
 use medproof_tests::{
     fuzz::{TARGETS, TargetKind, run, seeds},

@@ -1,4 +1,4 @@
-//! The client's request flow against every behaviour of the lying node, without a network.
+//! Tests the client's request flow against each `NodeBehaviour` of a simulated dishonest node, without a network.
 
 use medproof_core::{
     encoding::Message,
@@ -13,7 +13,7 @@ use serde_json::Value;
 const NOW_MS: u64 = 1_795_000_000_000;
 const HOST: &str = "http://liar.example";
 
-/// A device with its client and a record of every request that it sent.
+/// A simulated device with its client and a record of every request that it sent.
 struct TestDevice<'a> {
     world: &'a ServedChains,
     client: Client,
@@ -44,7 +44,7 @@ impl<'a> TestDevice<'a> {
     }
 }
 
-/// Converts the node's response into a `Reply`, as a well-behaved transport would.
+/// Sends `question` to the simulated node and converts the response into a `Reply`, as a correct HTTP transport would.
 fn reply(world: &ServedChains, question: &Question) -> Reply {
     let target = question.url.strip_prefix(HOST).expect("a path below the node's address");
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
@@ -101,15 +101,15 @@ fn each_lie_is_rejected_alone_and_harmless_with_an_honest_node() {
     let ask = |nodes: &[NodeBehaviour]| {
         TestDevice::new(&world).ask(check(&scan("recalled"), "holder", "bucket", None), nodes)
     };
-    // With only one node, a forked header looks like any other.
+    // Skip the forking node: a client cannot detect a fork without a second node to compare with.
     for node in NodeBehaviour::ALL.into_iter().filter(|node| *node != NodeBehaviour::Fork) {
         let alone = ask(&[node]);
         let expected: &[&str] = if honest.contains(&node) { &["do-not-use"] } else { &["cannot-tell", "no answer"] };
         assert!(expected.contains(&overall(&alone)), "{}: {}", node.name(), overall(&alone));
         let with_honest = ask(&[node, NodeBehaviour::Honest]);
         assert_eq!(overall(&with_honest), "do-not-use", "{}", node.name());
-        // The weak-quorum node's leaves are honest, so they prove the verdict together with the honest node's
-        // certificate.
+        // The weak-quorum node sends correct leaves. The client accepts them because the honest node has certified the
+        // same header.
         let is_believed = honest.contains(&node) || node == NodeBehaviour::WeakQuorum;
         let is_noted = with_honest.faults.iter().any(|error| error.node.contains(node.name()));
         assert!(is_believed || is_noted, "{}", node.name());

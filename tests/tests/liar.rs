@@ -1,5 +1,5 @@
-//! Tests of the lying node itself: each behaviour lies as its name says, and the honest one gives the expected
-//! verdicts.
+//! Tests of the simulated dishonest node: each `NodeBehaviour` misbehaves as its name says, and `NodeBehaviour::Honest` gives
+//! the expected verdicts.
 
 use medproof_core::plain::{Client, Policy, Seller};
 use medproof_core::{encoding::Message, verdict::Overall};
@@ -87,8 +87,8 @@ fn forged_then_error_forges_buckets_and_fails_exact_proofs() {
     assert_eq!(respond(&world, NodeBehaviour::ForgedThenError, "v1/updates", "from=0&size=0", &[]).status, 200);
 }
 
-/// Verifies a node's seller bundle with a client that has advanced using the honest node. For `WeakQuorum` the client
-/// does not advance, because it never rechecks the certificate of a known header.
+/// Verifies the seller bundle that a node with `behaviour` returns for `domain`. The client first advances using the
+/// honest node, except for `WeakQuorum`: a client that already knew the header would not check the weak certificate.
 fn verify_seller_bundle(world: &ServedChains, behaviour: NodeBehaviour, domain: &str) -> Seller {
     let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     let update = respond(world, NodeBehaviour::Honest, "v1/updates", "from=0&size=0", &[]).body;

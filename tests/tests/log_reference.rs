@@ -157,7 +157,7 @@ fn inner_nodes_and_duplicated_leaves_do_not_collide() {
     let four_log = log(&four);
     let root_of_four = four_log.root();
     let halves: Vec<u8> = [root(&four[..2]), root(&four[2..])].concat();
-    // Present two child hashes as a 64-byte entry, both at the root and one level down.
+    // Try to pass off two child hashes as one 64-byte log entry, both at the root and one level down.
     assert_ne!(LogHash::leaf(&halves), root_of_four);
     let pair: Vec<u8> = [LogHash::leaf(&four[0]), LogHash::leaf(&four[1])].iter().flat_map(|h| *h.as_bytes()).collect();
     let upper = LogProof::new(vec![LogHash::from_bytes(root(&four[2..]))]).unwrap();
@@ -195,7 +195,8 @@ fn sizes_at_the_limits_do_not_overflow() {
             }
         }
     }
-    // The second-to-last leaf of the largest log has 2 inner levels and 62 on the right edge.
+    // The inclusion proof for the second-to-last leaf of the largest possible log has 64 hashes: 2 inside a complete
+    // subtree and 62 along the tree's right edge.
     let (index, size) = (LeafIndex(u64::MAX - 2), TreeSize(u64::MAX));
     let root = |len| root_from_inclusion(&hash, index, size, &LogProof::new(vec![hash; len]).unwrap());
     assert!(root(64).is_ok());

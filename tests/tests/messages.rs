@@ -1,4 +1,5 @@
-//! Checks that the message catalogue has exactly one entry for every code and axis value, in both languages.
+//! Checks that the message catalogue has exactly one entry for every reason code, error code and value of a verdict
+//! axis (such as trust or freshness), in both languages.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -21,7 +22,7 @@ const CHINESE: &str = include_str!("../../core/messages/zh-Hans.json");
 const REASON_PREFIXES: [&str; 9] =
     ["trust.", "freshness.", "identifier.", "agreement.", "state.", "expiry.", "issuer.", "bundle.", "seller."];
 
-/// Prefixes of the node's codes.
+/// Prefixes of the node's error and message codes.
 const NODE_CODE_PREFIXES: [&str; 14] = [
     "account.",
     "list.",
@@ -41,7 +42,7 @@ const NODE_CODE_PREFIXES: [&str; 14] = [
 /// Literals that look like node codes but are file names or a FHIR element.
 const NON_CODE_LITERALS: [&str; 3] = ["demo.json", "node.key", "request.url"];
 
-/// Keys that are neither codes nor axis values: general UI texts and the names of the axes.
+/// Catalogue keys that are neither codes nor axis values: general UI texts and the names of the verdict axes.
 const GENERAL_KEYS: [&str; 47] = [
     "age.second",
     "age.seconds",
@@ -249,7 +250,7 @@ fn reason_codes() -> BTreeSet<String> {
     found
 }
 
-/// Returns the codes of the EPCIS reader, and those of its mapping that do not come from the rules or the verdict.
+/// Returns the `epcis.` error codes of the EPCIS reader and of its event mapping.
 fn epcis_codes() -> BTreeSet<String> {
     let sources = Path::new("../node-full/epcis/src");
     let mut found = BTreeSet::new();
@@ -261,7 +262,7 @@ fn epcis_codes() -> BTreeSet<String> {
     found
 }
 
-/// Returns the rules' refusal codes and the node's own codes.
+/// Returns the codes with which the ledger rules reject events, and the node's own codes.
 fn node_codes() -> BTreeSet<String> {
     let sources = Path::new("../node-full");
     let mut texts = vec![fs::read_to_string(sources.join("rules/src/refusal.rs")).unwrap()];
@@ -294,8 +295,8 @@ fn add_texts(folder: &Path, texts: &mut Vec<String>) {
     }
 }
 
-/// Returns the event kinds that can appear in the timeline of a pack or unit: its registration, and all kinds that act
-/// on items.
+/// Returns the event kinds that can appear in the timeline of a pack or unit: its registration, and every kind that
+/// changes packs or units.
 fn event_kinds() -> Vec<String> {
     let kinds = Path::new("../node-full/rules/src/kind.rs");
     let text = fs::read_to_string(kinds).unwrap();
@@ -390,7 +391,8 @@ fn placeholders_are_ones_that_a_client_can_fill() {
         for name in message.texts.iter().flat_map(|text| placeholders(text)) {
             assert!(allowed.contains(&name), "{key}: {{{name}}}");
         }
-        // A client omits a detail that it cannot fill in, but it always shows the title.
+        // A client omits a detail text whose placeholders it cannot fill. It always shows the title, so most titles
+        // must have no placeholders.
         let is_value = key.starts_with("age.") || key.starts_with("axis.");
         assert!(is_value || placeholders(&message.texts[0]).is_empty(), "{key}");
     }
@@ -423,7 +425,7 @@ fn bad_unknown_and_could_not_check_are_distinct() {
         let is_refusal = code.starts_with("trust.") && code != "trust.older-header";
         let allowed: &[&str] = match code.as_str() {
             "identifier.unknown-product" => &["unknown"],
-            // A typed code is inconclusive until the user checks the pack again.
+            // A code typed by hand may contain a typo, so it is inconclusive until the user checks the pack again.
             "identifier.typed" => &["cannot-tell"],
             _ if is_refusal || code.starts_with("identifier.scan.") => &["cannot-tell"],
             _ if code.starts_with("freshness.") => &["note", "cannot-tell"],
@@ -440,7 +442,8 @@ fn bad_unknown_and_could_not_check_are_distinct() {
     }
 }
 
-/// A state that is unacceptable for every purpose is "bad". For the other states, only the overall verdict decides.
+/// A pack state that means "do not use" for every purpose has the severity "bad". All other states have the severity
+/// "note".
 #[test]
 fn severities_of_states_follow_the_verdict_table() {
     let english = catalogue(ENGLISH);

@@ -6,7 +6,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// A heading's level, and the numbers of table rows and code blocks under it.
+/// The outline of one section of a page: its heading level, and how many table rows and code blocks it has.
 #[derive(Debug, Default, PartialEq, Eq)]
 struct SectionOutline {
     level: usize,

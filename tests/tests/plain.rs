@@ -1,4 +1,5 @@
-//! Checks that the API for bindings gives the same results as the client, in flat records.
+//! Checks that `medproof_core::plain`, the API for language bindings, gives the same results as the core client, as
+//! plain data records.
 
 use medproof_core::{
     client,
@@ -44,7 +45,7 @@ fn client_resumes_from_its_memory() {
     let again = Client::resume(&honest.anchor.to_bytes(), &client.memory()).expect("its own memory");
     assert_eq!((again.height(), again.memory()), (client.height(), client.memory()));
 
-    // Memory from another chain is ignored.
+    // A saved client state from another chain is ignored.
     let other = Ledger::new("other", TestValidators::new("other", &[1])).anchor();
     let fresh = Client::resume(&other.to_bytes(), &client.memory()).expect("well-formed memory");
     assert_eq!((fresh.anchor().name.as_str(), fresh.height()), ("other", 0));

@@ -1,4 +1,4 @@
-//! Checks that every public name in a release of core still exists with the same signature.
+//! Checks that every public item in a past release of `medproof-core` still exists with the same signature.
 
 use std::{
     collections::BTreeSet,

@@ -1,4 +1,4 @@
-//! Checks that no scanner or keyboard fault makes a code read unambiguously as another pack.
+//! Checks that no scanner or keyboard fault makes a pack's code parse unambiguously as the code of another pack.
 
 use medproof_core::scan::{Mode, Reading, Scan, Target, parse};
 use medproof_tests::{

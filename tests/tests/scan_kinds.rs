@@ -1,11 +1,11 @@
-//! Expected readings of real-world codes from pharmacies and hospitals, by kind.
+//! Expected parse results for real-world codes from pharmacies and hospitals, grouped by kind.
 
 use medproof_core::{
     plain::{ScanInfo, parse_scan},
     scan::MAX_READINGS,
 };
 
-/// Formats each reading of a scan as product, serial and lot.
+/// Formats each possible interpretation of a scan as its product codes, serial and lot.
 fn format_readings(scan: &ScanInfo) -> Vec<String> {
     let text = |value: &Option<String>| value.clone().unwrap_or_else(|| "-".into());
     let mut all: Vec<String> = scan
@@ -21,7 +21,7 @@ fn format_readings(scan: &ScanInfo) -> Vec<String> {
 fn codes_are_read_right() {
     let pack = "1:04012345678901 H7KM30W R118";
     let cases = [
-        // Separators that arrive spelled out.
+        // Separators that the scanner replaced with text or with another character.
         ("010401234567890121H7KM30W<gs>1729063010R118", pack),
         ("]d2010401234567890121H7KM30WQ5T24V<fnc1>1729063010R118", "1:04012345678901 H7KM30WQ5T24V R118"),
         ("[FNC1]010401234567890121H7KM30W[FNC1]1729063010R118", pack),
@@ -33,19 +33,19 @@ fn codes_are_read_right() {
         ("（０１）０４０１２３４５６７８９０１（２１）H7KM30W（１０）R118", pack),
         ("(01)4012345678901(21)H7KM30W(10)R118", pack),
         ("(01)04012345678901(21)55120934-(17)290630(10)R118", "1:04012345678901 55120934 R118"),
-        // Keyboard layouts that can be detected from the text.
+        // Codes garbled by Caps Lock or by a wrong keyboard layout, which the parser can detect from the text.
         ("]D2010401234567890121h7km30w\u{1d}1729063010r118", pack),
         ("¨d2010401234567890121H7KM30W\u{1d}1729063010R118", pack),
         ("$déà&à'à&é\"'(-è_çà&é&HèK?\"àZ\u{1d}&àR&&_", pack),
-        // A second code of the pack in the same field.
+        // The pack's EAN-13 barcode was scanned into the same input field, right after the first code.
         ("010401234567890121H7KM30W\u{1d}1729063010R1184012345678901", pack),
-        // Other codes of a pack.
+        // Other code formats found on packs.
         ("4012345678901", "1:04012345678901 - -"),
         ("]E04012345678901", "1:04012345678901 - -"),
         ("]A0-12345678", "2:12345678 - -"),
         ("9N111234567842\u{1d}1TR118\u{1d}SH7KM30W", "2:12345678 H7KM30W R118"),
         ("https://id.example/01/04012345678901/10/R118/", "1:04012345678901 - R118"),
-        // Text that looks like another element is part of the serial.
+        // Digits that look like another GS1 application identifier are part of the serial.
         ("]d2010401234567890121KK1LL1004", "1:04012345678901 KK1LL1004 -"),
     ];
     for (code, expected) in cases {

@@ -14,7 +14,7 @@ fn cset82(len: impl Into<proptest::collection::SizeRange>) -> impl Strategy<Valu
     proptest::collection::vec(proptest::sample::select(all), len).prop_map(|text| text.into_iter().collect())
 }
 
-/// Generates the elements of a pack in one of the common orders. The lot and the date are optional.
+/// Generates the GS1 elements of a pack's code in one of the common orders. The lot and the expiry date are optional.
 fn pack() -> impl Strategy<Value = Elements> {
     let date = (20_u32..60, 1_u32..13, 0_u32..29).prop_map(|(y, m, d)| format!("{y:02}{m:02}{d:02}"));
     let gtin = (0..10_u64.pow(12)).prop_map(|n| write::with_check_digit(&format!("0{n:012}")).expect("13 digits"));
@@ -69,7 +69,7 @@ proptest! {
     fn element_strings_are_read_back(elements in pack()) {
         let scan = format!("]d2{}", write::element_string(&elements).expect("valid elements"));
         for mode in [Mode::Strict, Mode::Tolerant] {
-            // Without any separator, a value may have further readings. The literal reading comes first.
+            // A scan without separators may have several interpretations. The literal one comes first.
             let found = readings(parse(&scan, mode));
             prop_assert!(found.len() == 1 || mode == Mode::Tolerant && !scan.contains('\u{1d}'), "{}", scan);
             let reading = found.into_iter().next().expect("a reading");
@@ -106,8 +106,8 @@ proptest! {
         let lost = whole.replace('\u{1d}', "");
         let scan = if symbology { format!("]d2{lost}") } else { lost.clone() };
         for reading in readings(parse(&scan, Mode::Tolerant)) {
-            // A repaired reading has the same characters as the scan, unless a keyboard repair applied or a mark
-            // replaced the separator.
+            // Apart from separators, a repaired result has the same characters as the scan. This does not hold after a
+            // keyboard repair, or if punctuation may have been taken for a separator.
             let is_typed = reading.repairs.iter().any(|repair| repair.name().starts_with("keyboard") || repair == Repair::CapsLock);
             if reading.form == medproof_core::scan::Form::ElementString && !is_typed && !lost.contains(|c: char| c.is_ascii_punctuation()) {
                 let again = write::element_string(&reading.elements).expect("valid elements");
@@ -125,7 +125,7 @@ proptest! {
     fn replaced_separators_are_put_back(elements in pack(), other in proptest::sample::select(vec!["|", "^", "{GS}", "␝", "~", "\u{1e}"])) {
         let whole = format!("]d2{}", write::element_string(&elements).expect("valid elements"));
         let Scan::Read(expected) = parse(&whole, Mode::Strict) else { panic!("{whole}") };
-        // The replacement character may also be part of a value, which gives both readings.
+        // The replacement character could also be part of a value, so the parser may return both interpretations.
         let found = readings(parse(&whole.replace('\u{1d}', other), Mode::Tolerant));
         let is_found = |reading: &Reading| (&reading.elements, &reading.target) == (&expected.elements, &expected.target);
         prop_assert!(found.iter().any(is_found), "{}", whole);
@@ -156,7 +156,7 @@ proptest! {
     }
 }
 
-/// threats.md T17: a malicious code is either unreadable or takes its identifiers from the path alone.
+/// A malicious link is either unreadable or takes its identifiers from the URL path alone (T17 in `threats.md`).
 #[test]
 fn two_hundred_hostile_codes() {
     let codes = hostile_codes();
@@ -388,5 +388,6 @@ fn time_to_read(text: &str) -> Duration {
     started.elapsed()
 }
 
-/// Far longer than any machine needs for one scan, but far shorter than an exhaustive search of all splits.
+/// The time limit for parsing one scan. It is far longer than any machine needs, but far too short to try every way of
+/// splitting the text into elements.
 const TIMEOUT: Duration = Duration::from_secs(60);

@@ -1,5 +1,5 @@
-//! Scans from public bug reports about pharmacy and hospital software, with their correct readings. `cargo xtask test
-//! scans` runs them through every client.
+//! Scans from public bug reports about pharmacy and hospital software, with their correct parse results. `cargo xtask
+//! test scans` runs them through every client.
 
 use medproof_core::plain::parse_scan;
 use medproof_tests::{

@@ -1,4 +1,5 @@
-//! Pins a hash of the seeded encodings of every wire type, so that the format cannot change by accident.
+//! Pins a hash of the encodings of seeded random values for every wire type, so that the format cannot change by
+//! accident.
 //!
 //! After a deliberate change, replace `tests/encodings.toml` with the file that the failing test names.
 

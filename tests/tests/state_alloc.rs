@@ -1,4 +1,4 @@
-//! Peak allocation of the decoders: at most four times the input and 64 KiB.
+//! Peak allocation of the decoders: at most four times the input size plus 64 KiB.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
@@ -42,7 +42,7 @@ fn hostile_counts_stay_within_the_bound() {
 
 #[test]
 fn many_minimal_ends_stay_within_the_bound() {
-    // 32,768 empty ends at depth 15, four bytes each, with no siblings.
+    // A proof with 32,768 empty terminal nodes at depth 15, four bytes each, and no siblings.
     let mut input = vec![0x80, 0];
     for prefix in 0..32_768_u16 {
         input.extend([0, 15]);
@@ -78,7 +78,8 @@ fn honest_proofs_are_within_the_bound() {
 
 #[test]
 fn the_deepest_fold_needs_no_deep_stack() {
-    // An empty end at depth 255, next to an internal node. All levels above have empty siblings.
+    // A proof with one empty terminal node at depth 255, whose sibling is an internal node. All siblings above it are
+    // empty.
     let mut input = vec![0, 1, 0, 255];
     input.extend([0; 32]);
     input.extend([0; 31]);

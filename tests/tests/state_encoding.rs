@@ -15,9 +15,9 @@ fn tree_of(leaves: &LeafMap) -> MemoryTree {
     tree
 }
 
-/// Returns a random tree, queried paths and their proof.
+/// Returns random leaves, random paths to query, the tree of those leaves, and the proof for those paths.
 ///
-/// Some paths share 200 bits, which real hashes never do. A proof for a few of them may exceed the level limit, in
+/// Some paths share 200 bits, which real hashes never do. Their proof may exceed the limit on tree levels per proof, in
 /// which case another tree is generated.
 fn sample(seed: u64) -> (LeafMap, Vec<Path>, MemoryTree, StateProof) {
     let mut rng = Rng(seed);
@@ -37,7 +37,7 @@ fn keys<'a>(leaves: &'a LeafMap, queried: &[Path]) -> Vec<(Path, Option<&'a [u8]
     queried.iter().map(|path| (*path, leaves.get(path).map(Vec::as_slice))).collect()
 }
 
-/// Returns a short prefix of a random leaf or path, so that it usually covers some leaves.
+/// Returns a short prefix of a random query path. Being short, the prefix usually covers some leaves.
 fn random_bucket(rng: &mut Rng, leaves: &LeafMap) -> Prefix {
     let stem = random_queries(rng, leaves, 1)[0];
     Prefix::new(&stem, rng.below(40) as u8)
@@ -147,19 +147,19 @@ fn leaf(path: u8) -> Vec<u8> {
 
 #[test]
 fn shapes_that_have_another_encoding_are_refused() {
-    // Counts.
+    // A count of terminal nodes that is zero, too large, or larger than the data that follows.
     assert_eq!(refused(&[0, 0]), DecodeError::Bounds);
     assert_eq!(refused(&[0x80, 1, 0, 0]), DecodeError::Bounds);
     assert_eq!(refused(&[0x80, 0, 0, 0]), DecodeError::Truncated);
-    // An unknown kind.
+    // An unknown kind of terminal node.
     assert_eq!(refused(&[[0, 1, 4, 0].as_slice(), &[0; 32]].concat()), DecodeError::Value);
-    // Values of 0 and of 1,025 bytes.
+    // Leaf values of 0 and of 1,025 bytes.
     assert_eq!(refused(&[[0, 1, 1, 0].as_slice(), &[1; 32], &[0, 0]].concat()), DecodeError::Bounds);
     assert_eq!(refused(&[[0, 1, 1, 0].as_slice(), &[1; 32], &[4, 1], &[0; 1025]].concat()), DecodeError::Bounds);
     // Non-zero padding in a prefix and in the bitmap.
     assert_eq!(refused(&[0, 1, 0, 3, 0b0001_0000, 0]), DecodeError::Padding);
     assert_eq!(refused(&[0, 1, 0, 3, 0b0010_0000, 0b0001_0000]), DecodeError::Padding);
-    // Ends that are out of order, duplicated, or a prefix of one another.
+    // Terminal nodes whose paths are out of order, duplicated, or a prefix of one another.
     assert_eq!(refused(&[0, 2, 0, 1, 0x80, 0, 1, 0]), DecodeError::Order);
     assert_eq!(refused(&[0, 2, 0, 1, 0, 0, 1, 0]), DecodeError::Order);
     assert_eq!(refused(&[0, 2, 0, 1, 0, 0, 2, 0b0100_0000]), DecodeError::Order);
@@ -171,7 +171,7 @@ fn shapes_that_have_another_encoding_are_refused() {
     // One sibling fewer or more than the bitmap says.
     assert_eq!(refused(&[0, 1, 0, 1, 0, 0x80]), DecodeError::Truncated);
     assert_eq!(refused(&[[0, 1, 0, 1, 0, 0].as_slice(), &[1; 32]].concat()), DecodeError::Trailing);
-    // A level with ends on both sides has no bit in the bitmap.
+    // A branch with terminal nodes on both sides needs no sibling, so a bitmap byte for it is trailing data.
     assert_eq!(refused(&[0, 2, 0, 1, 0, 0, 1, 0x80, 0]), DecodeError::Trailing);
 }
 
@@ -198,7 +198,7 @@ fn subtrees_that_have_another_encoding_are_refused() {
 
 #[test]
 fn lonely_children_are_refused() {
-    // An empty node next to another empty node, or next to a leaf on either side.
+    // A real tree never has an empty node whose sibling is another empty node or a leaf.
     let root = |bytes: &[u8]| StateProof::from_wire(bytes).unwrap().root();
     assert_eq!(root(&[0, 1, 0, 1, 0, 0]), Err(StateError::Forged));
     assert_eq!(root(&[0, 2, 0, 1, 0, 0, 1, 0x80]), Err(StateError::Forged));
@@ -314,7 +314,8 @@ proptest! {
             prop_assert_eq!(state.lookup(path), expected);
         }
 
-        // Proving the same leaves one by one does not show that there are no others. Neither does a smaller bucket.
+        // Proving the bucket's leaves one by one does not show that it has no other leaves. Neither does a proof of a
+        // smaller bucket.
         if subtrees == 1 && bucket.len_bits() < 255 {
             let inside: Vec<Path> = expected_paths(&leaves, &bucket);
             let one_by_one = BucketProof::from_wire(&NaiveTree::from_leaves(&leaves).prove(&inside)).unwrap();
@@ -359,7 +360,8 @@ fn values_have_1_to_1024_bytes() {
 
 #[test]
 fn paths_with_too_many_levels_have_no_proof() {
-    // Pairs that diverge at bit 250. One path of each pair is queried, so each of its levels needs a sibling.
+    // Build pairs of paths that first differ at bit 250. Only one path of each pair is queried, so each of its levels
+    // needs a sibling.
     let pair = |first: u8| {
         [0, 1].map(|last| {
             let mut bytes = [first; 32];
@@ -371,7 +373,8 @@ fn paths_with_too_many_levels_have_no_proof() {
     let mut tree = MemoryTree::new();
     tree.update(pairs.as_flattened().iter().map(|path| (*path, Some(vec![1]))).collect()).unwrap();
     let queried = pairs.map(|[path, _]| path);
-    // Each path has 249 levels below the two shared ones. The limit is 384 for two ends and 448 for three.
+    // Each path has 249 levels below the two shared ones. A proof may have at most 384 levels for two terminal nodes
+    // and 448 for three.
     assert!(tree.prove(&queried[..1]).is_some());
     assert_eq!(tree.prove(&queried[..2]), None);
     assert_eq!(tree.prove(&queried), None);

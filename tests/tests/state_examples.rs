@@ -72,7 +72,7 @@ fn examples_appear_in_format_md() {
     assert_eq!(absent, Vec::<&str>::new());
 }
 
-/// Returns the hex bytes in a line of an example. The other words are a comment.
+/// Returns the longest hexadecimal word in a line of an example. The other words on the line are explanation.
 fn longest_hex(line: &str) -> Option<&str> {
     let is_hex = |word: &&str| word.chars().all(|digit| digit.is_ascii_hexdigit());
     line.split_whitespace().filter(is_hex).rev().max_by_key(|word| word.len())

@@ -1,4 +1,4 @@
-//! Forged absence of present keys, and proofs with missing or extra content.
+//! Tests of state proofs that falsely claim a key is absent, and of proofs with missing or extra content.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -15,7 +15,8 @@ fn tree_of(leaves: &LeafMap) -> MemoryTree {
     tree
 }
 
-/// Moves the leaf of `key` one level down, leaving an empty node on the key's own side.
+/// Makes `key` look absent: moves its leaf one level down to the wrong side, so that the key's path leads to an empty
+/// node.
 fn forge_absence(naive: &mut NaiveTree, key: &Path) {
     let (node, depth) = naive.find(key);
     let leaf = std::mem::replace(node, NaiveTree::Empty);
@@ -24,7 +25,8 @@ fn forge_absence(naive: &mut NaiveTree, key: &Path) {
     *node = NaiveTree::Node(Box::new(children));
 }
 
-/// Computes the root with `combine`, as a careless verifier would. The forged tree then has the honest root.
+/// Computes the root without checking the tree's shape, as a careless verifier would. A forged tree then has the same
+/// root as the honest one.
 fn careless_root(naive: &NaiveTree) -> NodeHash {
     NodeHash::from_bytes(naive.root())
 }
@@ -62,7 +64,7 @@ fn absence_forged_in_multiproofs_is_refused() {
         let mut queried: BTreeSet<Path> = random_queries(&mut rng, &leaves, count).into_iter().collect();
         let key = *leaves.keys().nth(rng.below(leaves.len() as u64) as usize).unwrap();
         let mut naive = NaiveTree::from_leaves(&leaves);
-        // Make sure that no other queried path reaches the key's leaf, which is now on the wrong side.
+        // Drop the other queried paths that reach the key's leaf, because the forgery moves that leaf.
         let (_, depth) = naive.find(&key);
         queried.retain(|path| !path.shares_prefix(&key, depth));
         queried.insert(key);
@@ -80,14 +82,15 @@ fn absence_forged_in_multiproofs_is_refused() {
     println!("state\tforged absence refused, multiproofs\t{refused} of {refused}");
 }
 
-/// Forges the absence, or moves an already forged pair one more level down.
+/// Makes `key` look absent. If an earlier call already did that, moves the empty node at the end of the key's path one
+/// level deeper.
 fn forge_deeper(naive: &mut NaiveTree, key: &Path) {
     let (node, _) = naive.find(key);
     if matches!(node, NaiveTree::Leaf(_, _)) {
         forge_absence(naive, key);
         return;
     }
-    // The path ends at the forged pair's empty node. Replace it with a pair of empty nodes.
+    // The key's path already leads to a forged empty node. Replace that node with a pair of empty nodes.
     *node = NaiveTree::Node(Box::new((NaiveTree::Empty, NaiveTree::Empty)));
 }
 
@@ -122,7 +125,8 @@ fn missing_and_superfluous_paths_are_reported() {
         for (left_out, path) in queried.iter().enumerate() {
             let fewer: Vec<Path> =
                 queried.iter().enumerate().filter(|(at, _)| *at != left_out).map(|(_, path)| *path).collect();
-            // The larger proof is exact for fewer paths only if it equals the proof for those paths.
+            // `check_exact` accepts the full proof for the shorter list only if omitting the path leaves the proof
+            // unchanged.
             let of_fewer = tree.prove(&fewer).unwrap();
             let exact = proof.check_exact(&fewer);
             assert_eq!(exact.is_ok(), of_fewer == proof);
@@ -148,7 +152,7 @@ fn queried_leaf_given_only_by_hash_is_withheld() {
     let leaves = random_leaves(&mut rng, 50);
     let tree = tree_of(&leaves);
     for present in leaves.keys() {
-        // Query a neighbour that ends at the leaf, so that the proof includes the leaf without its value.
+        // Query an absent path that leads to this leaf, so that the proof includes only the hash of the leaf's value.
         let mut neighbour = *present.as_bytes();
         neighbour[31] ^= 1;
         let neighbour = Path::new(neighbour);

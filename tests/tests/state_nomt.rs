@@ -16,7 +16,7 @@ use nomt_core::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The root and all nodes that nomt computes for a set of leaves, by position.
+/// A tree built by `nomt-core` from a set of leaves: its root, and every node indexed by position.
 struct NomtTree {
     root: Node,
     nodes: BTreeMap<Vec<bool>, Node>,

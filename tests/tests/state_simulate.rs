@@ -15,7 +15,8 @@ fn summary(mut sizes: Vec<usize>) -> (f64, usize) {
     (mean, sizes[sizes.len() * 99 / 100])
 }
 
-/// Returns the expected number of leaves under a prefix, for `count` uniformly distributed leaves.
+/// Returns a function that gives the expected number of leaves under a prefix, for `count` uniformly distributed
+/// leaves.
 fn uniform(count: f64) -> impl Fn(&Path, usize) -> f64 {
     move |_, depth_bits| count * (0.5_f64).powi(depth_bits as i32)
 }
@@ -63,7 +64,8 @@ fn a_simulated_tree_has_the_shape_of_a_real_one() {
 
 #[test]
 fn sizes_of_a_loose_pack_with_issuer() {
-    // The product, lot and pack share a 28-bit prefix with 2^20 other leaves. The member and key share another.
+    // The paths of the product, lot and pack share a 28-bit prefix with 2^20 other leaves. The paths of the member and
+    // its key share a different prefix.
     const PRODUCT_PACKS: f64 = (1 << 20) as f64;
     const PRODUCTS: f64 = (1_u64 << 33) as f64 / PRODUCT_PACKS;
     const UNITS: f64 = (1_u64 << 33) as f64 / 500.0;

@@ -13,7 +13,8 @@ use std::{
 const CODE_TABLE_FILES: [&str; 4] =
     ["basics/src/code.rs", "rules/src/refusal.rs", "lists/src/error.rs", "epcis/src/mapping/intent.rs"];
 
-/// Literals that only look like codes: a file name, and a cause named in a list error.
+/// String literals that look like error codes but are not: a file name, and the cause given in an error of the `lists`
+/// crate.
 const EXCEPTIONS: [(&str, &str); 2] =
     [("server/src/auth/service/token/mod.rs", "token.key"), ("lists/src/scan.rs", "scan.unreadable")];
 
@@ -47,8 +48,8 @@ fn code_texts_appear_only_in_their_tables() {
 
 #[test]
 fn modules_have_no_dependency_cycles() {
-    // One cycle is allowed: `facts` uses the proof's keys, and expanding a QR proof needs the rule in `facts` for
-    // required leaves.
+    // One cycle is allowed: `facts` uses the key type from `proof`, and `proof` needs `facts` to work out the required
+    // leaves when it expands a QR proof.
     for (root, known) in
         [("../core/src", &["facts", "proof"][..]), ("../node-full/basics/src", &[]), ("../node-full/ledger/src", &[])]
     {
@@ -59,7 +60,7 @@ fn modules_have_no_dependency_cycles() {
             let free = free.0.clone();
             needs.remove(&free);
         }
-        // Neither is a module that no remaining module depends on.
+        // A module that no remaining module depends on is not in a cycle either.
         while let Some(last) = needs.keys().find(|name| !needs.values().any(|needed| needed.contains(*name))).cloned() {
             needs.remove(&last);
         }
@@ -67,7 +68,7 @@ fn modules_have_no_dependency_cycles() {
     }
 }
 
-/// Cargo enforces the layers between crates. This checks those inside the server.
+/// Checks the layering inside the server crate. Cargo already enforces the layering between crates.
 #[test]
 fn no_server_layer_uses_a_higher_one() {
     let mut wrong = Vec::new();
@@ -183,7 +184,8 @@ fn referenced_paths(source: &str, module: &[String]) -> Vec<Vec<String>> {
     found
 }
 
-/// Parses a path, or each path of a brace group, relative to `at`. Returns the remaining text.
+/// Parses the path at the start of `text` relative to the module `at`, and adds it to `found`. A brace group adds each
+/// of its paths. Returns the remaining text.
 fn parse_path<'s>(text: &'s str, mut at: Vec<String>, found: &mut Vec<Vec<String>>) -> &'s str {
     let mut rest = text;
     loop {
@@ -228,7 +230,7 @@ fn production_code(file: &Path) -> String {
 fn sources(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).expect("sources").map(|entry| entry.expect("an entry").path());
     let files = entries.flat_map(|path| if path.is_dir() { sources(&path) } else { vec![path] });
-    // Deprecated aliases refer to every layer.
+    // Skip `compat.rs`, whose deprecated aliases refer to every layer.
     let files = files.filter(|path| !path.ends_with("compat.rs"));
     files.filter(|path| path.extension().is_some_and(|ending| ending == "rs") && !path.ends_with("tests.rs")).collect()
 }

@@ -1,4 +1,5 @@
-//! The Ed25519 suites: verification follows the strict rule, and only safe keys can be registered.
+//! Runs the public Ed25519 test suites. Signatures must be verified under the strict rules, and only safe keys can be
+//! registered.
 
 use curve25519_dalek::{EdwardsPoint, Scalar, constants, edwards::CompressedEdwardsY};
 use ed25519_dalek::{Signer, SigningKey};
@@ -122,7 +123,7 @@ fn no_key_with_a_torsion_part_can_be_registered() {
 
 #[test]
 fn no_other_encoding_can_be_registered() {
-    // A y from p to 2^255 − 1 is a non-canonical encoding of y − p. Test both signs of x.
+    // A y coordinate from the field prime p up to 2^255 − 1 is a non-canonical encoding of y − p. Test both signs of x.
     let mut refused = 0;
     for low in 0xed..=0xff_u8 {
         for sign in [0x7f, 0xff] {
@@ -178,7 +179,7 @@ fn s_plus_the_group_order_is_another_signature() {
     }
 }
 
-/// The low-order encodings in lexicographic order, each with the first error that the check reports.
+/// The encodings of all low-order points in lexicographic order, each with the error that `check_registrable` reports.
 const LOW_ORDER: [(&str, KeyError); 14] = [
     ("0000000000000000000000000000000000000000000000000000000000000000", KeyError::SmallOrder),
     ("0000000000000000000000000000000000000000000000000000000000000080", KeyError::SmallOrder),
@@ -202,7 +203,7 @@ const GROUP_ORDER: [u8; 32] = [
     0, 0, 0, 0, 0, 0, 0, 0, 0, 0x10,
 ];
 
-/// Returns the recorded result of the strict rule for each case of `suite`.
+/// Returns, for each case number in `suite`, whether strict verification is expected to accept the signature.
 fn strict_results(suite: &str) -> Option<BTreeMap<u64, bool>> {
     let lines = fs::read_to_string(suites::find("ed25519/ed25519_rules.jsonl")?).expect("the file can be read");
     let cases = lines.lines().map(|line| serde_json::from_str::<Value>(line).expect("a line of JSON"));

@@ -1,4 +1,5 @@
-//! The GS1 suites: every case of every file, and our identifier table against the syntax dictionary.
+//! Runs every case of the GS1 test suites, and compares our table of application identifiers with the GS1 Syntax
+//! Dictionary.
 
 #![expect(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "a test fails by panicking")]
 
@@ -141,7 +142,7 @@ fn barcode_figures() {
         let result = fs::read_to_string(&path).expect("a result is text");
         let symbology = result.lines().find_map(|line| line.strip_prefix("symbologyIdentifier=")).unwrap_or_default();
         let content = fs::read_to_string(path.with_file_name(format!("{stem}.txt"))).expect("the content is text");
-        // The figure's decoder prints the separator as `^]`.
+        // The expected text of each barcode image writes the group separator as `^]`.
         let scan = format!("{symbology}{}", content.replace("^]", "\u{1d}"));
         for mode in [Mode::Strict, Mode::Tolerant] {
             let Scan::Read(reading) = parse(&scan, mode) else { panic!("{name} is unreadable") };
@@ -182,7 +183,7 @@ fn table_of_identifiers() {
     report::ran("gs1/gs1-syntax-dictionary.txt (identifiers)", all.len());
 }
 
-/// One line of the dictionary.
+/// One line of the GS1 Syntax Dictionary, which describes an application identifier or a range of them.
 struct DictionaryEntry {
     first: String,
     last: String,
@@ -194,7 +195,7 @@ struct DictionaryEntry {
     qualifiers: Option<String>,
 }
 
-/// One component of a value.
+/// The format of one component of an application identifier's value.
 struct ComponentFormat {
     class: char,
     min: usize,
@@ -244,7 +245,8 @@ impl DictionaryEntry {
         (number(&self.first)..=number(&self.last)).map(|ai| format!("{ai:0width$}")).collect()
     }
 
-    /// Returns a sample value with every part at its maximum or minimum length.
+    /// Returns a sample value with every component at its maximum length if `longest` is set, or else at its minimum
+    /// length.
     fn sample(&self, longest: bool) -> String {
         let mut value = String::new();
         for part in &self.parts {
@@ -253,7 +255,7 @@ impl DictionaryEntry {
                 (false, true) => 0,
                 (false, false) => part.min,
             };
-            // Zeros have the check digit 0.
+            // A string of zeros ends in a valid check digit.
             value += &if part.date && len == 6 { String::from("280229") } else { "0".repeat(len) };
         }
         value
@@ -356,7 +358,7 @@ fn matches(pattern: &str, ai: &str) -> bool {
     pattern.len() == ai.len() && pattern.chars().zip(ai.chars()).all(|(p, c)| p == 'n' || p == c)
 }
 
-/// Returns a scan's message in the suite's notation, or `None` if the scan is rejected.
+/// Returns the data of a scan in the suite's notation (`^` for FNC1), or `None` if the scan is rejected.
 fn message_of(scan: &str) -> Option<String> {
     let carrier = Carrier::open(scan.as_bytes()).ok()?;
     let data = std::str::from_utf8(carrier.data).ok()?;
@@ -392,7 +394,8 @@ struct CaseResult {
 }
 
 impl CaseResult {
-    /// Compares our result with field `name` if the case is valid, and with `None` otherwise.
+    /// Compares our result with the expected one: the case's field `name` if the case is valid, or `None` if it is
+    /// invalid.
     fn of(ours: Option<String>, case: &Value, name: &str) -> Self {
         let expected = case[name].as_str().filter(|_| case["ok"] == true);
         Self { agrees: ours.as_deref() == expected, ours: format!("{ours:?}") }
@@ -403,7 +406,8 @@ impl CaseResult {
     }
 }
 
-/// Runs every case of a file. The cases in [`DEVIATIONS`] must disagree.
+/// Runs every case in the suite file `name`. Our result must differ from the suite's for exactly the cases in
+/// [`DEVIATIONS`].
 fn run(name: &str, check: impl Fn(&Value) -> CaseResult) {
     let Some(root) = suites() else { return };
     let path = root.join("gs1").join(format!("{name}.json"));
@@ -437,7 +441,8 @@ fn text<'a>(case: &'a Value, name: &str) -> &'a str {
     case[name].as_str().unwrap_or_default()
 }
 
-/// Returns the folder that holds `gs1`, or marks the test as skipped.
+/// Returns the folder that contains the `gs1` suite. If the suite is missing, marks the test as skipped and returns
+/// `None`.
 fn suites() -> Option<PathBuf> {
     medproof_tests::suites::find("gs1")?.parent().map(PathBuf::from)
 }

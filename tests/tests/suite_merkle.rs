@@ -1,4 +1,4 @@
-//! Inclusion and consistency cases of transparency-dev/merkle.
+//! Runs the inclusion and consistency proof test cases from the `transparency-dev/merkle` project.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -39,7 +39,8 @@ fn hash(value: &Value) -> Option<LogHash> {
     Some(LogHash::from_bytes(bytes(value).try_into().ok()?))
 }
 
-/// Parses an optional root or leaf hash. Some cases contain plain words there, which are replaced by their SHA-256.
+/// Parses an optional root or leaf hash. Some cases give a plain word instead of a hash, and then the word's SHA-256 is
+/// used.
 fn named_hash(value: &Value) -> Option<LogHash> {
     let bytes = bytes(value);
     (!bytes.is_empty()).then(|| hash(value).unwrap_or_else(|| LogHash::from_bytes(Sha256::digest(bytes).into())))

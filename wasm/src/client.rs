@@ -4,22 +4,25 @@ use alloc::vec::Vec;
 use medproof_core::plain::{self, Problem, flat};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// A light client that takes and returns bytes in the format of [`flat`]. If construction failed, every call returns
-/// that error, because a throwing constructor would add a kilobyte of code.
+/// A light client that takes and returns bytes in the format of [`flat`].
+///
+/// The constructor never throws, because that would add a kilobyte of code. If construction failed, every method
+/// returns that error instead.
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct Client(pub(crate) Result<plain::Client, Problem>);
 
 #[wasm_bindgen]
 impl Client {
-    /// Creates a client for the anchor. Restores `memory` if it is not empty and belongs to the anchor.
+    /// Creates a client for the trust anchor. Restores the saved state in `memory`, unless it is empty or belongs to
+    /// another anchor.
     #[wasm_bindgen(constructor)]
     #[must_use]
     pub fn new(anchor: &[u8], memory: &[u8]) -> Self {
         Self(if memory.is_empty() { plain::Client::new(anchor) } else { plain::Client::resume(anchor, memory) })
     }
 
-    /// Returns the state to save before showing a result.
+    /// Returns the client's state, which the caller must save before showing a result.
     pub fn memory(&mut self) -> Vec<u8> {
         self.respond(&[], |client, _| flat::memory(client))
     }
@@ -35,7 +38,7 @@ impl Client {
         self.respond(request, |client, request| flat::bucket_prefix(client, request))
     }
 
-    /// Applies an update.
+    /// Verifies an update from a node and advances the client to its header.
     pub fn advance(&mut self, request: &[u8]) -> Vec<u8> {
         self.respond(request, flat::advance)
     }
@@ -45,7 +48,7 @@ impl Client {
         self.respond(request, flat::verify)
     }
 
-    /// Verifies scans that may have several readings.
+    /// Verifies scans whose text may have several interpretations, using the ledger to choose between them.
     pub fn settle(&mut self, request: &[u8]) -> Vec<u8> {
         self.respond(request, flat::settle)
     }
@@ -56,7 +59,8 @@ impl Client {
         self.respond(request, flat::verify_bucket)
     }
 
-    /// Verifies the text of a scan against a bundle. Returns the verdict and the bundle's proved parts.
+    /// Verifies the text of a scan against a bundle. Returns the verdict and the parts of the bundle that passed
+    /// verification.
     #[wasm_bindgen(js_name = verifyBundle)]
     pub fn verify_bundle(&mut self, request: &[u8]) -> Vec<u8> {
         self.respond(request, flat::verify_bundle)

@@ -13,7 +13,8 @@ type JsResult<T> = Result<T, Object>;
 
 #[wasm_bindgen]
 impl Client {
-    /// Checks, using a bundle for one member, that the seller at a domain may dispense to patients.
+    /// Checks that the seller at `domain` is allowed to dispense to patients, using a bundle that proves the seller's
+    /// ledger membership.
     #[wasm_bindgen(js_name = verifySeller)]
     pub fn verify_seller(&mut self, domain: &str, bundle: &[u8], now_ms: u64, policy: &Object) -> JsResult<Object> {
         self.with_client(|client| {
@@ -33,7 +34,8 @@ impl Client {
         self.with_client(|client| to_js_object(&client.verify_notice(product, lot.as_deref(), notice, now_ms)?))
     }
 
-    /// Checks whether disclosed fields match the record on the ledger, if it exists.
+    /// Checks whether the disclosed fields match their record on the ledger. Returns `None` if the ledger has no such
+    /// record.
     #[wasm_bindgen(js_name = verifyRecord)]
     pub fn verify_record(&mut self, disclosure: &[u8], proof: &[u8], now_ms: u64) -> JsResult<Option<bool>> {
         self.with_client(|client| client.verify_record(disclosure, proof, now_ms))

@@ -11,14 +11,14 @@ pub fn parse_scan(request: &[u8]) -> Vec<u8> {
     flat::parse_scan(request)
 }
 
-/// Returns the codes to request from a node, one per reading of a scan.
+/// Returns the codes to request from a node, one for each possible interpretation of a scan.
 #[wasm_bindgen(js_name = scanCodes)]
 #[must_use]
 pub fn scan_codes(request: &[u8]) -> Vec<u8> {
     flat::scan_codes(request)
 }
 
-/// Verifies fork evidence and returns its height.
+/// Verifies fork evidence and returns the block height of the fork.
 #[wasm_bindgen(js_name = checkFork)]
 #[must_use]
 pub fn check_fork(request: &[u8]) -> Vec<u8> {

@@ -3,7 +3,8 @@
 use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, command};
 
-/// Fetches the database and checks against it. Skips the check where the database cannot be reached.
+/// Fetches the RustSec database and checks the dependencies against it. Skips the check if the database cannot be
+/// fetched.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     if command::run(command::cargo().args(["deny", "fetch", "db"]).env("GIT_TERMINAL_PROMPT", "0")).is_err() {
         return Ok(StageOutcome::Skipped("cargo-deny could not fetch RustSec's advisory database".into()));

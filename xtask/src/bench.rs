@@ -1,5 +1,5 @@
-//! `cargo xtask bench`: measures times and sizes natively, then in Node against other libraries, then through the
-//! bindings.
+//! `cargo xtask bench`: measures times and sizes in native code, in Node.js (compared with other libraries), and
+//! through the language bindings.
 //!
 //! An argument selects one part: `bindings`, `browser` (the npm package in Chromium), `page` (the patient page and the
 //! console in Chromium), `photographs` (the scanners), `node`, `network` (four validators), or `growth` and `join`
@@ -60,14 +60,14 @@ fn page() -> Result {
     web::bench()
 }
 
-/// Runs a node benchmark against its targets. `node --help` lists the flags.
+/// Runs the benchmark `name` of `medproof-node` with `flags`, and checks its performance targets.
 fn node(name: &str, flags: &[&str]) -> Result {
     machine::print();
     let bench = ["bench", "--profile", "measure", "--package", "medproof-node", "--bench", name, "--"];
     command::run(command::cargo().args(bench).args(flags))
 }
 
-/// Smoke-tests the node benchmark with small counts and no limits.
+/// Smoke-tests the node benchmark with a small workload and without checking its performance targets.
 pub(crate) fn node_stage(_: &mut TestRun) -> Result<StageOutcome> {
     command::run(node_bench_command().args(["--", "--short"]))?;
     Ok(StageOutcome::Passed)
@@ -80,8 +80,8 @@ pub(crate) fn node_bench_command() -> Command {
     cargo
 }
 
-/// Benchmarks our store against other state trees. They live in a separate workspace, so they are not project
-/// dependencies.
+/// Benchmarks our store against other state tree implementations. The comparison is a separate workspace, so that they
+/// do not become dependencies of the project.
 fn engines(flags: &[&str]) -> Result {
     machine::print();
     let mut cargo = command::cargo();

@@ -36,7 +36,7 @@ pub(crate) fn once_per_run(name: &str, make: impl FnOnce() -> Result) -> Result 
     Ok(())
 }
 
-/// Returns the mutex for the artifact `name`. It guards a flag that is true once this run has built it.
+/// Returns the mutex for the artifact `name`. The flag inside is true once this run has built the artifact.
 fn lock_for(name: &str) -> Result<Arc<Mutex<bool>>> {
     static LOCKS: Mutex<BTreeMap<String, Arc<Mutex<bool>>>> = Mutex::new(BTreeMap::new());
     Ok(Arc::clone(LOCKS.lock().map_err(|_| PANICKED)?.entry(name.to_owned()).or_default()))

@@ -10,7 +10,8 @@ use std::process::Command;
 /// The tools that the libraries need.
 pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::PYTHON_PACKAGING, &setup::JVM];
 
-/// Uses HAPI FHIR and fhirpy to create, find and update a patient, record a dispensing, and find it by lot.
+/// Uses HAPI FHIR and fhirpy to create, find and update a patient, to record a dispensing, and to find that dispensing
+/// by lot number.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let node = DemoNode::start()?;
     let token = token(&node)?;

@@ -17,8 +17,8 @@ pub(crate) fn program(name: &str) -> Command {
 /// Creates a command for the cargo that runs this task.
 pub(crate) fn cargo() -> Command {
     let mut cargo = program(&env::var("CARGO").unwrap_or_else(|_| "cargo".into()));
-    // Remove the variables that cargo set for xtask's own package. Some build scripts watch them, so cargo would
-    // otherwise rebuild hundreds of crates after every manual invocation.
+    // Remove the variables that cargo set for xtask's own package. Some build scripts rerun when these change, so
+    // alternating between xtask and plain cargo would rebuild hundreds of crates each time.
     for (name, _) in env::vars_os() {
         if ["CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|start| name.to_string_lossy().starts_with(start)) {
             cargo.env_remove(name);
@@ -31,7 +31,8 @@ pub(crate) fn cargo() -> Command {
 pub(crate) fn nightly_cargo() -> Command {
     let mut command = program("rustup");
     command.args(["run", "nightly", "cargo"]).env_remove("CARGO").env_remove("RUSTC");
-    // The stable cargo that runs this task points this variable at the wrong compiler's libraries.
+    // Stable cargo, which runs this task, sets this variable to the stable compiler's libraries. Nightly must not load
+    // them.
     command.env_remove("LD_LIBRARY_PATH");
     command
 }

@@ -1,4 +1,5 @@
-//! `cargo xtask cover`: measures core's line coverage by its own tests and those in `tests/`, and enforces a minimum.
+//! `cargo xtask cover`: measures the line coverage of `medproof-core` from its own tests and those in `tests/`, and
+//! enforces a minimum.
 
 use crate::{Result, command, expect_no_arguments, paths, setup, table};
 use std::fs;
@@ -7,7 +8,8 @@ use std::path::Path;
 /// The minimum line coverage of core.
 const MIN_PERCENT: f64 = 95.0;
 
-/// The packages whose tests count. The rest of the workspace also covers core, but takes ten times as long to build.
+/// The packages whose tests count towards coverage. The rest of the workspace also exercises core, but takes ten times
+/// as long to build.
 const PACKAGES: &[&str] = &["--package", "medproof-core", "--package", "medproof-tests"];
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
@@ -28,8 +30,8 @@ struct FileCoverage {
     run: usize,
 }
 
-/// Parses an lcov report, where `SF:` starts a file and `DA:line,times` is one line. Unit tests at the end of a file
-/// are excluded.
+/// Parses the coverage of core's files from an lcov report. `SF:` starts a file, and `DA:line,times` gives one line's
+/// hit count. Unit tests at the end of a file are excluded.
 fn core_files(lcov: &str) -> Result<Vec<FileCoverage>> {
     let source = paths::root().join("core/src");
     let mut files = Vec::new();

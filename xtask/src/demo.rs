@@ -1,5 +1,5 @@
-//! `cargo xtask demo` runs a node with a year of regional data and the pages. `cargo xtask story` demonstrates the
-//! light client alone.
+//! `cargo xtask demo` runs a node that serves the web pages and one simulated year of a region's data. `cargo xtask
+//! story` demonstrates only the light client.
 
 use crate::parallel::with_background;
 use crate::steps::StepProgress;
@@ -8,10 +8,10 @@ use crate::{Result, app, command, expect_no_arguments, paths, programs, setup, w
 /// Builds the node and the pages, then runs a demo node until it is interrupted.
 pub(crate) fn task(arguments: &[&str]) -> Result {
     let mut steps = StepProgress::new(&["tools", "the node and the pages", "the demonstration"]);
-    // Set-up waits for the network while the glue uses the CPU. Build the glue first, because cargo builds one thing at
-    // a time.
+    // Installing tools mostly waits for the network, so build `medproof-glue` meanwhile. The pages need it, and cargo
+    // cannot build it later while it is busy with the node.
     steps.next(|| with_background(|| programs::build(programs::GLUE), || setup::provide(web::NEEDS)))?;
-    // The node's last crates use only one core for a minute, so build the pages on the other.
+    // The node's last crates compile on a single core for a minute, so build the pages in parallel.
     let (node, pages) = steps.next(|| with_background(|| programs::build(programs::NODE), web::build))?;
     steps.last("the demonstration: its year is made once, in a quarter of a minute, then the address is shown");
     let mut program = command::program(&node.display().to_string());

@@ -1,5 +1,5 @@
-//! A small demo node for tests and samples. It runs the real binary on a year of regional data that is generated once
-//! per run.
+//! A small demo node for tests and samples. It runs the real binary on one simulated year of data, which is generated
+//! once per run.
 
 use crate::{Result, bindings, command, paths, programs};
 use std::fs;
@@ -17,7 +17,8 @@ pub(crate) struct DemoNode {
     pub(crate) url: String,
 }
 
-/// Returns a data directory with the generated year. Nodes must run on copies of it, never on the directory itself.
+/// Returns the directory with the demo data, and generates the data on the first call. Nodes must run on a copy of the
+/// directory, never on the original.
 pub(crate) fn data() -> Result<&'static Path> {
     static DATA: OnceLock<PathBuf> = OnceLock::new();
     if let Some(data) = DATA.get() {
@@ -42,7 +43,8 @@ impl DemoNode {
     pub(crate) fn start_program(program: &Path, copy: &Path, output: Stdio) -> Result<Self> {
         bindings::recreate_dir(copy)?;
         paths::copy(data()?, copy)?;
-        // A validator refuses to sign from a copied directory unless this marker is removed.
+        // A validator refuses to sign after its data directory was copied, unless this file that records the original
+        // location is removed.
         fs::remove_file(copy.join("signing/place"))?;
         let node = Self::run(program, copy.to_path_buf(), output)?;
         println!("a demonstration node answers at {}", node.url);
@@ -59,7 +61,7 @@ impl DemoNode {
         Ok(node)
     }
 
-    /// Waits for `run.json` and returns the address in it.
+    /// Waits until the node has written `run.json`, and returns the API URL from that file.
     fn wait_for_url(&mut self) -> Result<String> {
         let begin = Instant::now();
         while begin.elapsed() < START_TIMEOUT {
@@ -102,7 +104,7 @@ impl Drop for DemoNode {
     }
 }
 
-/// Extracts the API address from `run.json`. Returns `None` while the file is incomplete.
+/// Extracts the API URL from the text of `run.json`. Returns `None` while the file is incomplete.
 fn parse_api_url(run: &str) -> Option<&str> {
     run.split_once("\"api\":\"")?.1.split_once('"').map(|(address, _)| address)
 }

@@ -38,7 +38,7 @@ struct Measurement {
 /// The time to wait before a node counts as idle.
 const IDLE_DELAY: Duration = Duration::from_secs(10);
 
-/// The maximum time until a node listens. Generating the demo's year takes a minute.
+/// The maximum time to wait for a node to start listening. Generating the demo data takes a minute.
 const START_TIMEOUT: Duration = Duration::from_secs(600);
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
@@ -80,7 +80,7 @@ impl BuildTarget {
         cargo.arg("--config").arg(paths::root().join("node-full/dist.toml"));
         cargo.env("MEDPROOF_WEB", pages);
         cargo.env(format!("CC_{name}"), self.compiler);
-        // Rust ships musl's libraries and this linker. Only the C compiler comes from the host.
+        // Rust ships musl's libraries and the `rust-lld` linker, so only the C compiler must be installed separately.
         cargo.env(format!("CARGO_TARGET_{}_LINKER", name.to_uppercase()), "rust-lld");
         command::run(&mut cargo)?;
         Ok(paths::target().join(self.target).join("release/medproof"))
@@ -167,7 +167,7 @@ fn idle_kib(program: &Path, pages: &Path) -> Result<u64> {
     running.status_kib("VmRSS:")
 }
 
-/// Returns the peak memory of a node that generates the demo's year and proves its outcomes.
+/// Returns the peak memory, in KiB, of a node that generates the demo data and the proofs for its example scans.
 fn demo_kib(program: &Path) -> Result<u64> {
     let data = data_folder("demo")?;
     let mut demo = medproof(program, &data);
@@ -183,7 +183,7 @@ fn data_folder(name: &str) -> Result<PathBuf> {
     Ok(folder.join("data"))
 }
 
-/// Fetches `/` from the node that runs on `data`.
+/// Fetches `/` from the node whose data directory is `data`, and returns the raw HTTP response.
 fn page(data: &Path) -> Result<Vec<u8>> {
     let run = fs::read_to_string(data.join("run.json"))?;
     let address = run.split('"').find_map(|word| word.strip_prefix("http://")).ok_or("run.json names no address")?;

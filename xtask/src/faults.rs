@@ -12,7 +12,7 @@ struct FaultCounts {
     flips: u64,
 }
 
-/// The test filter for each kind of fault, and the variable that sets its count.
+/// The test name filter for each kind of fault, and the environment variable that sets how often the fault is injected.
 const FAULTS: [(&str, &str); 3] = [
     ("killed::", "MEDPROOF_NODE_KILLS"),
     ("dispensing_kills::", "MEDPROOF_NODE_KILLS"),
@@ -50,7 +50,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     Ok(())
 }
 
-/// Builds the released binary from the repository's history.
+/// Builds the released version of the node from its commit in the git history, and returns the binary's path.
 fn build_released_node() -> Result<PathBuf> {
     let (sources, archive) = (paths::target().join("released"), paths::target().join("released.tar"));
     std::fs::create_dir_all(&sources)?;
@@ -79,9 +79,10 @@ impl FaultCounts {
     }
 }
 
-/// Parses a result line from a test: `fault`, the kind of fault, what was counted, and the count.
+/// Parses a test's result line into a table row. The line has four tab-separated fields: `fault`, the kind of fault,
+/// what was counted, and the count.
 fn row(line: &str) -> Option<Vec<String>> {
-    // A test's first line follows its name on the same line.
+    // The test runner may print the test's name before the result, on the same line.
     let (_, figure) = line.split_once("fault\t")?;
     Some(figure.split('\t').map(String::from).collect())
 }
@@ -91,7 +92,7 @@ const USAGE: &str = "usage: cargo xtask faults [--kills N] [--flips N] | network
 const RELEASED: &str = "1e0e874";
 const SIMULATION: &str = "simulation::no_height";
 
-/// The variable that enables the long network tests and their time limits.
+/// The environment variable that enables the long network tests and their time limits.
 const NETWORK_FAULTS_VARIABLE: &str = "MEDPROOF_NETWORK_FAULTS";
 
 #[cfg(test)]

@@ -13,7 +13,8 @@ const LIMITS: &[&str] = &["-rss_limit_mb=256", "-timeout=1", "-max_len=1048576"]
 
 const SECONDS: u32 = 60;
 
-/// Long enough to reveal a broken target, or a decoder that fails on inputs close to the seeds.
+/// The fuzzing time per target in `cargo xtask test`. It is long enough to reveal a broken target, or a decoder that
+/// fails on inputs close to the seeds.
 const SECONDS_IN_TEST: u32 = 4;
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
@@ -104,7 +105,7 @@ impl FuzzStats {
     }
 }
 
-/// Fuzzes one target. Its output is shown only if it finds something.
+/// Fuzzes one target. The fuzzer's output is shown only if it finds a crash.
 fn fuzz_one(program: &Path, target: &str, seconds: u32) -> Result<FuzzStats> {
     let [corpus, artifacts] = [paths::corpus(target), artifacts().join(target)];
     fs::create_dir_all(&corpus)?;
@@ -145,8 +146,8 @@ fn list_targets() -> Result<Vec<String>> {
     Ok(command::stdout(&mut list)?.lines().map(str::to_owned).collect())
 }
 
-/// Creates a `cargo fuzz` command without a sanitizer: core has no unsafe code, Miri covers the rest, and memory is
-/// measured without overhead.
+/// Creates a `cargo fuzz` command without a sanitizer. Core has no unsafe code, Miri checks for undefined behaviour in
+/// its dependencies, and a sanitizer would distort the memory measurements.
 fn cargo_fuzz(verb: &str) -> Command {
     let mut cargo = command::nightly_cargo();
     cargo.args(["fuzz", verb, "--fuzz-dir", "core/fuzz", "--sanitizer", "none", "--target-dir"]);

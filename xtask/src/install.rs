@@ -1,4 +1,4 @@
-//! Tests each way of installing MedProof outside the checkout. Each ends by verifying a demo pack.
+//! Tests each way of installing MedProof outside the checkout. Each test ends by verifying a demo pack.
 
 use crate::demonstration::DemoNode;
 use crate::setup::{self, Prerequisite};
@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 pub(crate) const NEEDS: &[&Prerequisite] =
     &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::PYTHON_PACKAGING, &setup::JVM];
 
-/// A dispensable pack with its saved anchor and proof.
+/// The code of a demo pack that can be dispensed, with the anchor and proof files needed to verify it.
 struct DemoPack {
     anchor: PathBuf,
     proof: PathBuf,
@@ -58,8 +58,8 @@ fn repository(folder: &Path) -> Result<String> {
 
 const COMMIT_DATE: &str = "2026-01-01T00:00:00Z";
 
-/// Installs the node with `cargo install --git` and runs a demo, which must report that it has no pages. Returns one of
-/// its packs.
+/// Installs the node with `cargo install --git`, runs its demo, and returns one of the demo's packs. A node installed
+/// this way has no web pages, so the demo must say how to build them.
 fn node(run: &mut TestRun, address: &str, folder: &Path) -> Result<DemoPack> {
     let mut cargo = command::cargo();
     // Build without optimisation, to reuse the compiled dependencies.
@@ -79,7 +79,7 @@ fn node(run: &mut TestRun, address: &str, folder: &Path) -> Result<DemoPack> {
     command::run(medproof().args(["prove", &code, "--out"]).arg(&proof))?;
     let mut verify = medproof();
     verify.args(["verify", "--carried", "--purpose", "dispenser", "--scan", &code, "--anchor"]).arg(&anchor);
-    // Its exit code is 0 only for "ok".
+    // `medproof verify` exits with 0 only if the verdict is "ok".
     run.count_cases(verify.arg("--proof").arg(&proof), "installed: medproof by cargo", |line| !line.is_empty())?;
     drop(node);
     if !fs::read_to_string(output_file)?.contains("cargo xtask web") {
@@ -88,7 +88,7 @@ fn node(run: &mut TestRun, address: &str, folder: &Path) -> Result<DemoPack> {
     Ok(DemoPack { anchor, proof, code })
 }
 
-/// Tests a standalone crate that depends on the git URL.
+/// Tests a standalone crate that depends on `medproof-core` through the repository's git URL.
 fn rust(run: &mut TestRun, address: &str, folder: &Path, pack: &DemoPack) -> Result {
     paths::copy(&projects().join("rust"), folder)?;
     let manifest = format!(
@@ -127,7 +127,7 @@ fn python(run: &mut TestRun, address: &str, folder: &Path, pack: &DemoPack) -> R
     command::run(&mut install)?;
     let mut check = command::program(&folder.join("bin/medproof-check").display().to_string());
     check.args(["--purpose", "dispenser", "--anchor"]).arg(&pack.anchor).arg("--proof").arg(&pack.proof);
-    // Its exit code is 0 only for "ok".
+    // `medproof-check` exits with 0 only if the verdict is "ok".
     run.count_cases(check.arg(&pack.code), "installed: wheel by pip", |line| !line.is_empty())?;
     Ok(())
 }

@@ -42,7 +42,7 @@ fn attribute<'a>(tag: &'a str, name: &str) -> Option<&'a str> {
     tag.split_once(&format!(" {name}=\""))?.1.split('"').next()
 }
 
-/// The depth of `kotlin/build/MODULE/surefire-reports`.
+/// The maximum directory depth to search, which is the depth of `kotlin/build/MODULE/surefire-reports`.
 const MAX_DEPTH: usize = 4;
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use crate::{Result, all_passed, command, npm, paths};
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// The tools that the linters need. The pages' packages provide type definitions.
+/// The tools that the linters need. The web pages' npm packages are included for their type definitions.
 pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::PYTHON_PACKAGING];
 
 /// Runs all linters, even if some of them fail.
@@ -31,7 +31,7 @@ fn python_types() -> Result {
     let files = command::stdout(setup::package_python().args(RUFF).arg("--show-files"))?;
     for source in source_by_folder(&files, &paths::root()).values() {
         let mut mypy = setup::package_python();
-        // Read exempt files for their types, but do not check them.
+        // Read type information from imported files, but do not report errors in them, because they may be exempt.
         mypy.args(["-m", "mypy", "--strict", "--follow-imports=silent", "--cache-dir"]);
         mypy.arg(paths::target().join("mypy")).args(source);
         command::run(mypy.env("MYPYPATH", paths::root().join("mobile-bindings/python")))?;

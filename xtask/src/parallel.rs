@@ -36,7 +36,8 @@ pub(crate) fn cores() -> usize {
     thread::available_parallelism().map_or(1, usize::from)
 }
 
-/// Runs `first`, and runs `second` concurrently at low priority. An error is returned after both have finished.
+/// Runs `first` on this thread while `second` runs on a low-priority thread. Waits for both to finish, even if one
+/// fails.
 pub(crate) fn with_background<A, B: Send>(
     first: impl FnOnce() -> Result<A>,
     second: impl FnOnce() -> Result<B> + Send,

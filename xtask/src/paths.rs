@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 
 /// Returns the root of the checkout.
 pub(crate) fn root() -> PathBuf {
-    // Prefer the run-time value: checkouts that share a target directory may share this binary.
+    // Prefer the run-time value to the compile-time one, because checkouts that share a target directory may share this
+    // binary.
     let xtask = env::var_os("CARGO_MANIFEST_DIR").unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
     let xtask = PathBuf::from(xtask);
     xtask.parent().map(Path::to_path_buf).unwrap_or(xtask)
@@ -28,17 +29,17 @@ pub(crate) fn corpus(fuzz_target: &str) -> PathBuf {
     cache().join("corpus").join(fuzz_target)
 }
 
-/// Returns the directory of the Node tests and their packages.
+/// Returns the directory of the Node.js tests and their npm packages.
 pub(crate) fn node_tests() -> PathBuf {
     root().join("tests/conformance/nodejs")
 }
 
-/// Returns the directory of the pages and their packages.
+/// Returns the directory of the web pages and their npm packages.
 pub(crate) fn demo_web() -> PathBuf {
     root().join("demo-web")
 }
 
-/// Returns the directory of the npm package's sample consumers and their packages.
+/// Returns the directory of the sample projects that use our npm package.
 pub(crate) fn consumers() -> PathBuf {
     root().join("tests/packaging/bundlers")
 }

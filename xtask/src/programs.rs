@@ -4,22 +4,23 @@ use crate::{Result, build_cache, command, paths};
 use std::path::PathBuf;
 use std::process::Command;
 
-/// The node.
+/// The name of the node's binary.
 pub(crate) const NODE: &str = "medproof";
 
-/// The generator of JavaScript glue code for wasm modules.
+/// The name of the binary that generates JavaScript glue code for wasm modules.
 pub(crate) const GLUE: &str = "medproof-glue";
 
-/// The scripted lying node.
+/// The name of the binary that simulates dishonest nodes for the client tests.
 pub(crate) const LIAR: &str = "liar";
 
-/// The generator of the test vectors.
+/// The name of the binary that generates the test vectors.
 pub(crate) const VECTORS: &str = "vectors";
 
-/// The program that runs the scans from bug reports through every client.
+/// The name of the binary that runs the scans from bug reports through every client.
 pub(crate) const SCANS: &str = "scans";
 
-/// Builds the binaries that stages run, so that no stage waits for cargo's lock while clippy holds it.
+/// Builds all binaries that the test stages run, so that no stage has to wait for cargo's build lock while clippy holds
+/// it.
 pub(crate) fn build_all() -> Result {
     [VECTORS, NODE, LIAR, SCANS].into_iter().try_for_each(|name| build(name).map(drop))
 }
@@ -36,8 +37,8 @@ pub(crate) fn build(name: &str) -> Result<PathBuf> {
     Ok(paths::target().join("debug").join(name))
 }
 
-/// Creates a command that runs the tests of `targets` that match `filter`, with the same features and with their output
-/// shown.
+/// Creates a command that runs the tests in `targets` that match `filter` and shows their output. It uses the same
+/// features as [`build`].
 pub(crate) fn tests(targets: &[&str], filter: &str) -> Command {
     let mut cargo = command::cargo();
     cargo.args(["test", "--quiet", "--workspace", "--all-features"]).args(targets).args(["--", filter, "--nocapture"]);

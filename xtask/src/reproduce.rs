@@ -26,8 +26,8 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     Ok(fs::remove_dir_all(elsewhere)?)
 }
 
-/// Returns cargo arguments that keep the builder's home directory out of the `target` build, since panic messages
-/// contain source paths.
+/// Returns cargo arguments that remove local directory names from the source paths in a build for `target`. Panic
+/// messages would otherwise contain the user's home directory.
 pub(crate) fn path_remapping(target: &str) -> Result<[String; 2]> {
     let mut folders = vec![(crate_sources_dir()?, "crates".to_owned())];
     folders.extend(std_path_mapping()?);
@@ -35,7 +35,8 @@ pub(crate) fn path_remapping(target: &str) -> Result<[String; 2]> {
     Ok(["--config".into(), format!("target.{target}.rustflags=[{}]", flags.collect::<Vec<_>>().join(","))])
 }
 
-/// Returns the local path of the standard library's sources, and the path that panics use on machines without them.
+/// Returns the local path of the standard library's sources, and the `/rustc/COMMIT` path to map it to. Machines
+/// without those sources use the latter in panic messages.
 fn std_path_mapping() -> Result<Option<(PathBuf, String)>> {
     let about = command::stdout(command::program("rustc").arg("--verbose").arg("--version"))?;
     let commit = about.lines().find_map(|line| line.strip_prefix("commit-hash: "));

@@ -5,7 +5,8 @@ use crate::{Result, command, paths, reproduce};
 use std::fs;
 use std::path::Path;
 
-/// The node and the web verifier, each with its build target and the name of its SBOM file.
+/// The programs that get an SBOM (the node and the web verifier), each as its package directory, build target and SBOM
+/// file name.
 const PROGRAMS: [[&str; 3]; 3] = [
     ["node-full", "x86_64-unknown-linux-musl", "medproof_bin.cdx.json"],
     ["node-full", "aarch64-unknown-linux-musl", "medproof_bin.cdx.json"],
@@ -15,7 +16,7 @@ const PROGRAMS: [[&str; 3]; 3] = [
 /// Writes an SBOM for each program, and one for the pages' npm packages, into `folder`.
 pub(crate) fn write(folder: &Path) -> Result {
     recreate_dir(folder)?;
-    // The tool writes a file next to each manifest in the workspace, so run it on a copy.
+    // `cargo cyclonedx` writes a file next to each manifest in the workspace, so run it on a copy of the checkout.
     let checkout = folder.join("checkout");
     reproduce::copy_checkout(&checkout)?;
     let time = command::stdout(command::program("git").args(["log", "-1", "--format=%ct"]))?;

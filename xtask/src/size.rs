@@ -20,7 +20,8 @@ const FEATURES: &[&str] = &[
     "--enable-multivalue",
 ];
 
-/// The wasm-opt passes. Running all passes takes five times as long and saves only 1% after gzip.
+/// The wasm-opt optimisation level. Running all optimisation passes takes five times as long and saves only 1% after
+/// gzip.
 pub(crate) const PASSES: &[&str] = &["-O1"];
 
 /// Flags that strip the sections that only tools read.
@@ -43,12 +44,13 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     }
 }
 
-/// Builds the web verifier as it is measured, and returns its path.
+/// Builds and optimises the web verifier for size measurements and benchmarks, and returns its path.
 pub(crate) fn build() -> Result<PathBuf> {
     optimise(&compile(PACKAGE, &[], None)?, PASSES, FILE)
 }
 
-/// Builds the verifier with exports for every message, and returns its path.
+/// Builds the web verifier with the `messages` feature, which exports a decoder for every message type, and returns its
+/// path.
 pub(crate) fn build_with_messages() -> Result<PathBuf> {
     optimise(&compile(PACKAGE, &["--features", "messages"], None)?, PASSES, "medproof_wasm_probe_messages.wasm")
 }

@@ -7,13 +7,13 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::time::{Duration, Instant, SystemTime};
 
-/// One entry in the table of stages.
+/// One named check in `cargo xtask test`, with the tools that it needs.
 pub(crate) struct TestStage {
     pub(crate) name: &'static str,
     pub(crate) needs: &'static [&'static Prerequisite],
     pub(crate) run: fn(&mut TestRun) -> Result<StageOutcome>,
-    /// An optional build step that runs in the background during earlier stages. `run` must not rely on it and builds
-    /// whatever is still missing.
+    /// An optional build step that runs in the background during earlier stages. It may fail or still be running, so
+    /// `run` must build whatever is missing.
     pub(crate) prebuild: Option<fn() -> Result>,
 }
 
@@ -26,7 +26,7 @@ impl TestStage {
         Self { name, needs, run, prebuild: None }
     }
 
-    /// Adds a background build step. It runs at low priority, so it must not have time limits.
+    /// Adds a background build step. The step runs at low priority, so it must not include anything with a time limit.
     pub(crate) const fn with_prebuild(self, build: fn() -> Result) -> Self {
         Self { prebuild: Some(build), ..self }
     }
@@ -75,7 +75,7 @@ impl TestRun {
         result.map(|_| ()).map_err(|cause| format!("{name}: {cause}").into())
     }
 
-    /// Runs a command that may report suites and test results.
+    /// Runs a test command, and collects the test results in its output and the suites that it reports.
     pub(crate) fn check(&mut self, command: &mut Command) -> Result<StageOutcome> {
         command.env(suites::VARIABLE, &self.suite_report);
         let tally = &mut self.tally;
@@ -83,7 +83,8 @@ impl TestRun {
         Ok(StageOutcome::Passed)
     }
 
-    /// Runs a command and reports the number of its output lines that match `is_case` as `suite`.
+    /// Runs a command and counts its output lines that match `is_case`. Records that count as the number of cases in
+    /// `suite`, and returns it.
     pub(crate) fn count_cases(
         &mut self,
         command: &mut Command,

@@ -4,7 +4,7 @@
 use crate::Result;
 use std::time::Instant;
 
-/// The ordered steps of a task.
+/// A progress reporter for the ordered steps of a task.
 pub(crate) struct StepProgress<'a> {
     remaining: &'a [&'a str],
     total: usize,

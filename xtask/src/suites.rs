@@ -1,4 +1,4 @@
-//! The report of the suites that tests ran, with their case counts.
+//! A report file that lists each test suite that ran and how many cases it had.
 //!
 //! A test that runs a suite appends the line `suite<TAB>name<TAB>count` to the file that
 //! `MEDPROOF_SUITE_REPORT` names. A Rust test that returns early appends `skipped<TAB>test<TAB>reason`.
@@ -19,7 +19,7 @@ pub(crate) fn begin() -> Result<PathBuf> {
     Ok(report)
 }
 
-/// Records a suite that the task itself counted.
+/// Adds a suite to the report file. This is for suites whose cases xtask counts itself.
 pub(crate) fn report(report: &Path, suite: &str, cases: usize) -> Result {
     let mut file = fs::OpenOptions::new().append(true).open(report)?;
     Ok(writeln!(file, "suite\t{suite}\t{cases}")?)

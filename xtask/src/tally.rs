@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-/// The results so far. It displays as `N passed, N failed, N skipped`.
+/// The test results counted so far. They are displayed as `N passed, N failed, N skipped`.
 #[derive(Debug, Default)]
 pub(crate) struct TestCounts {
     passed: u64,
     failed: u64,
-    /// The reasons for each skipped test, by its name.
+    /// The reasons why each test was skipped, keyed by test name.
     skipped: BTreeMap<String, BTreeSet<String>>,
     /// Names of the Rust tests that failed.
     failures: BTreeSet<String>,
@@ -37,7 +37,7 @@ impl TestCounts {
         self.skipped.entry(name.to_owned()).or_default().insert(reason.to_owned());
     }
 
-    /// Records a Rust test that returned early, which cargo has counted as passed.
+    /// Reclassifies a Rust test that returned early from passed to skipped. Cargo counts such a test as passed.
     pub(crate) fn skip_passed(&mut self, name: &str, reason: &str) {
         if self.failures.contains(name) {
             return;
@@ -74,7 +74,8 @@ impl TestCounts {
         }
     }
 
-    /// Applies one part of Python's summary line, such as `skipped=2`, because `Ran 12 tests` included those tests.
+    /// Corrects the counts using one part of Python's summary line, such as `skipped=2`. The preceding `Ran 12 tests`
+    /// line was counted as if all tests had passed.
     fn correct_python(&mut self, part: &str) {
         let Some((kind @ ("skipped" | "failures" | "errors"), count)) = part.split_once('=') else { return };
         self.passed = self.passed.saturating_sub(number(count));

@@ -56,7 +56,7 @@ const WASM: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES];
 
 const NPM: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::BROWSER];
 
-/// Longer versions of the stages above, and pure measurements. `cargo xtask test --long` runs them.
+/// The slow stages, which `cargo xtask test --long` adds: longer versions of the regular stages, and benchmarks.
 const LONG_STAGES: &[TestStage] = &[
     TestStage::new("install", install::NEEDS, install::stage),
     TestStage::new("wasm-pack", npm::wasm_pack::NEEDS, npm::wasm_pack::stage),
@@ -129,7 +129,8 @@ fn run_each(run: &mut TestRun, stages: &[&TestStage]) -> Result {
     all_passed(stages.iter().map(|stage| run.stage(stage.name, stage.run)))
 }
 
-/// Runs the prebuild steps of all stages except the first, which shows its own build.
+/// Runs the prebuild steps of all stages except the first. The first stage starts at once, so it builds in the
+/// foreground.
 fn run_prebuilds(stages: &[&TestStage]) -> Result {
     command::silence();
     for build in stages.iter().skip(1).filter_map(|stage| stage.prebuild) {
@@ -143,7 +144,8 @@ fn clippy() -> Command {
     cargo(&["clippy", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"])
 }
 
-/// Runs two tests per core, because the node's tests spend more than half their time waiting for blocks and timeouts.
+/// Runs the Rust tests with two threads per core, because the node's tests spend more than half their time waiting for
+/// blocks and timeouts.
 fn tests(run: &mut TestRun) -> Result<StageOutcome> {
     let mut test = cargo(&["test", "--workspace", "--all-features", "--no-fail-fast", "--", "--skip", witness::TEST]);
     if env::var_os(THREADS).is_none() {
@@ -163,7 +165,7 @@ fn compile(mut cargo: Command) -> Result {
     command::run(cargo.arg("--no-run"))
 }
 
-/// Checks core for a target without a standard library, where any dependency that needs one fails to compile.
+/// Returns the command that checks `medproof-core` for a target without `std`. It fails if any dependency needs `std`.
 fn no_std() -> Result<Command> {
     let mut build = setup::cargo_for(setup::BARE, "check")?;
     build.args(["--package", "medproof-core", "--no-default-features", "--features", "prove,serde"]);

@@ -4,7 +4,8 @@ use crate::{Result, paths, size, table};
 use std::fs;
 use std::path::Path;
 
-/// A build configuration: optimisation levels by package, and compiler flags that replace the defaults.
+/// A build configuration: optimisation levels for the curve crate, the hash crate and all other crates, and optional
+/// compiler flags that replace the defaults.
 struct BuildVariant {
     name: &'static str,
     curve: &'static str,
@@ -37,11 +38,11 @@ impl BuildVariant {
     }
 }
 
-/// Flags that enable SIMD for the hash. Browsers have supported it since 2021 (Safari since 2023).
+/// Compiler flags that enable wasm SIMD for hashing. Browsers have supported SIMD since 2021 (Safari since 2023).
 const SIMD_FLAGS: &str =
     r#"--cfg curve25519_dalek_backend="fiat" -C target-feature=+simd128 -C llvm-args=-inline-threshold=50"#;
 
-/// The shipped flags, but with the curve's default arithmetic.
+/// The compiler flags of the release build, but with the default (serial) backend of `curve25519-dalek`.
 const SERIAL_FLAGS: &str =
     r#"--cfg sha2_backend_soft="compact" -C llvm-args=-inline-threshold=10 -C llvm-args=-inlinehint-threshold=2000"#;
 
@@ -65,8 +66,8 @@ const VARIANTS: &[BuildVariant] = &[
 /// The wasm-opt levels that are applied to each variant.
 const LEVELS: &[(&str, &[&str])] = &[("as-shipped", size::PASSES), ("-Oz", &["-Oz"]), ("-O3", &["-O3"])];
 
-/// Builds every variant and prints the sizes. The files remain, so that
-/// `node tests/conformance/nodejs/bench.mjs FILE FIXTURE` can time them.
+/// Builds every variant and prints the sizes. The wasm files are kept, so that `node tests/conformance/nodejs/bench.mjs
+/// FILE FIXTURE` can benchmark them.
 pub(crate) fn compare() -> Result {
     let mut rows = Vec::new();
     for variant in VARIANTS {

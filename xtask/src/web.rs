@@ -1,4 +1,4 @@
-//! The pages: built on the npm package into the target directory, and tested in a browser.
+//! Builds the web pages, which depend on the npm package, into the target directory, and tests them in a browser.
 
 use crate::setup::{self, Prerequisite};
 use crate::stage::{StageOutcome, TestRun};
@@ -35,7 +35,7 @@ fn build_into(site: &Path, package: &Path) -> Result {
     let modules = paths::demo_web().join("node_modules");
     let installed = modules.join("@medproof/verify");
     bindings::recreate_dir(&installed)?;
-    // Install it as npm would, without its sources.
+    // Install the built package as npm would, without its sources.
     for folder in ["dist", "messages"] {
         paths::copy(&package.join(folder), &installed.join(folder))?;
     }
@@ -64,8 +64,8 @@ fn build_into(site: &Path, package: &Path) -> Result {
     Ok(())
 }
 
-/// Runs all tests of the pages, against the lying node and a real one. Screenshots of each state go to the directory in
-/// `MEDPROOF_PICTURES`.
+/// Runs all tests of the pages, against the simulated dishonest node and a real node. Screenshots of each UI state go
+/// to the directory named by `MEDPROOF_PICTURES`.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let site = build()?;
     reproduce::check_no_local_paths(&site)?;
@@ -79,16 +79,18 @@ pub(crate) fn sizes(site: &Path) -> Result {
     npm::widget(site)
 }
 
-/// Times a verdict on the patient page, and dispensing and lists in the console, and checks their limits.
+/// Benchmarks verification on the patient page, and dispensing and lists in the console. Fails if a time limit is
+/// exceeded.
 pub(crate) fn bench() -> Result {
     let mut runner = in_browser(&build()?)?;
-    // Run one at a time so that they do not disturb each other, and use the full browser that users have.
+    // Run one benchmark at a time so that they do not disturb each other. Use full Chromium, as users do, rather than
+    // the headless shell.
     runner.env("MEDPROOF_CHROMIUM", "/usr/bin/chromium");
     let benches = ["speed.bench.js", "dispensing.bench.js", "lists.bench.js", "hospital_day.bench.js"];
     command::run(runner.arg("--test-concurrency=1").args(benches))
 }
 
-/// Writes thirty photographs into `folder`, with a list of those that the patient page can read.
+/// Writes thirty test photographs of pack codes into `folder`, with a list of those that the patient page can read.
 pub(crate) fn photographs(folder: &Path) -> Result {
     let mut runner = in_browser(&build()?)?;
     command::run(runner.env("MEDPROOF_PICTURES", folder).arg("photographs.bench.js"))
@@ -97,7 +99,8 @@ pub(crate) fn photographs(folder: &Path) -> Result {
 /// Creates the test runner command for the files in `tests/e2e`.
 fn in_browser(site: &Path) -> Result<Command> {
     let mut runner = command::program("node");
-    // Run two files at a time. Node would run only one on two cores, and the tests spend much of their time waiting.
+    // Run two test files at a time, because the tests spend much of their time waiting. On a two-core machine, Node.js
+    // would run only one by default.
     runner.args(["--test", "--test-concurrency=2", "--test-reporter=tap"]);
     runner.current_dir(paths::root().join("tests/e2e"));
     runner.env("MEDPROOF_SITE", site).env("MEDPROOF_LIAR", programs::build(programs::LIAR)?);
@@ -114,7 +117,7 @@ fn check_page_size(site: &Path) -> Result {
     for path in std::fs::read_dir(site.join("assets"))?.map(|entry| entry.map(|entry| entry.path())) {
         let path = path?;
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        // Only one of the two languages is loaded, so count the larger one.
+        // Skip files that are loaded on demand. Also skip English: only one language is loaded, and Chinese is larger.
         if LAZY_LOADED.iter().any(|start| name.starts_with(start)) {
             continue;
         }
@@ -135,8 +138,9 @@ fn check_page_size(site: &Path) -> Result {
     Ok(())
 }
 
-/// Prefixes of the files that do not count: the smaller language, and those loaded on demand for scanning, saved packs,
-/// checking several packs, history (current or saved) and recalls.
+/// Name prefixes of the files that do not count towards the page's size. These are the English texts (smaller than the
+/// Chinese ones) and the code that is loaded on demand for scanning, saved packs, checking several packs, pack history
+/// and recalls.
 const LAZY_LOADED: &[&str] = &[
     "zxing_",
     "scan_worker",
@@ -154,6 +158,6 @@ const LAZY_LOADED: &[&str] = &[
     "en-",
 ];
 
-/// The maximum gzipped size of the patient page up to its first verdict. `download_size.test.js` checks the same in a
-/// browser, including the node's responses.
+/// The maximum gzipped size of everything the patient page downloads before its first verdict. `download_size.test.js`
+/// checks the same limit in a browser, including the node's responses.
 const MAX_GZIP_BYTES: u64 = 300 * 1024;

@@ -1,14 +1,14 @@
-//! Runs a third-party witness and log reader, both written in Go, against a node.
+//! Runs two Go programs against a node: a third-party transparency log witness and a log reader.
 
 use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, build_cache, command, paths, programs};
 use std::path::PathBuf;
 use std::process::Command;
 
-/// The test that this stage runs. The `tests` stage skips it.
+/// The name of the test that this stage runs. The `tests` stage skips it.
 pub(crate) const TEST: &str = "witnesses::a_witness_cosigns";
 
-/// Builds both programs and runs the test that needs them.
+/// Builds the witness and the log reader, and runs the test that needs them.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     if !command::succeeds(&mut go(&["list", "-m"])) || !command::succeeds(command::program("ssh").arg("-V")) {
         return Ok(StageOutcome::Skipped("it needs Go from 1.24 on, and OpenSSH".into()));
@@ -23,7 +23,7 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     if passed == 1 { Ok(StageOutcome::Passed) } else { Err("the test did not run".into()) }
 }
 
-/// Builds both programs, once per run.
+/// Builds the witness and the log reader, once per run.
 pub(crate) fn build() -> Result {
     build_cache::once_per_run("the witness", || {
         command::run(&mut go(&["vet", "."]))?;

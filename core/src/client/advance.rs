@@ -20,7 +20,7 @@ use alloc::vec::Vec;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "an update has these fields in format version 0")]
 pub struct Update {
-    /// Every change of the set since the client's newest header, ascending.
+    /// Every validator set change since the client's newest header, in ascending order of height.
     pub hand_overs: Vec<HandOver>,
     /// The target header. If it changes the validator set, it is also the header of the last hand-over.
     pub header: Header,
@@ -36,11 +36,11 @@ pub struct Update {
 pub struct Consistency {
     /// The log size that the proof starts from.
     pub first_size: TreeSize,
-    /// The proof.
+    /// The Merkle hashes of the consistency proof.
     pub proof: LogProof,
 }
 
-/// The result of applying an update.
+/// The result of a successful [`Client::advance`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Advanced {
@@ -86,7 +86,7 @@ impl Client {
     fn check_consistency(&self, header: &Header, consistency: Option<&Consistency>) -> Result<bool, BoxedTrustError> {
         let (size, root) = header.log().ok_or(TrustError::NewerHeader)?;
         let (first_size, first_root) = self.history;
-        // Every log contains the empty one.
+        // No proof is needed if the client's log is empty, because every log extends the empty log.
         let is_empty = first_size.0 == 0;
         let Some(consistency) = consistency else { return Ok(is_empty) };
         if consistency.first_size != first_size {

@@ -32,8 +32,8 @@ impl Client {
     /// Verifies one scanned pack against a bucket.
     ///
     /// The scan must identify exactly one pack key, and the bucket must be for the same product. As in
-    /// [`Self::verify`], only one reading of an ambiguous scan is checked. As in [`Self::resolve`], a typed code that is
-    /// not found prompts the user to check it first.
+    /// [`Self::verify`], only one interpretation of an ambiguous scan is checked. As in [`Self::resolve`], if a manually
+    /// typed code is not found, the verdict asks the user to check it for typos.
     pub fn verify_bucket(&mut self, scan: &Scan, bucket: &[u8], now: UnixMillis, policy: &Policy) -> Verdict {
         let Some(reading) = primary_reading(scan) else { return unchecked_verdict(scan) };
         let verdict = match self.check_bucket(reading, bucket, now) {
@@ -71,7 +71,7 @@ fn check_covers_scan(paths: &Paths<'_>, keys: &[Key], bucket: &Bucket) -> Result
     if pack.product == bucket.product && is_covered { Ok(()) } else { Err(TrustError::OtherScan.into()) }
 }
 
-/// Derives the facts for the scan and checks that the proof has exactly the bucket's leaves.
+/// Derives the scan's [`Facts`] from the bucket's proof, and checks that the proof has no missing or extra leaves.
 fn bucket_facts(paths: &Paths<'_>, keys: &[Key], bucket: &Bucket) -> Result<Facts, BoxedTrustError> {
     let proof = bucket.state.as_state_proof();
     let mut recorder = LookupRecorder::new(proof);

@@ -21,11 +21,11 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// A verdict together with the verified parts of its bundle.
+/// The result of [`Client::verify_bundle`]: a verdict and the parts of the bundle that passed verification.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Opened {
-    /// The verdict.
+    /// The verdict on the scan.
     pub verdict: Verdict,
     /// The product information, if it matches the hash in the product's leaf.
     pub product: Option<ProductInfo>,
@@ -132,7 +132,7 @@ impl Opened {
     }
 }
 
-/// Returns the path and custody head of the timeline's pack or unit, if the scan identifies exactly one.
+/// Returns the path and custody chain head of the scanned pack or unit, or `None` unless there is exactly one.
 fn timeline_subject(facts: &Facts, units: &[(Path, Custody)]) -> Option<(Path, Custody)> {
     match facts.packs.as_slice() {
         [] => units.first().copied(),

@@ -22,7 +22,7 @@ impl CertifiedHeaders {
         self.0.iter().find(|(known, _)| known.height() == header.height() && known != header)
     }
 
-    /// Caches a verified certificate, evicting the oldest beyond [`MAX_CERTIFIED`].
+    /// Caches a verified header and its certificate. Evicts the oldest entry if there are already [`MAX_CERTIFIED`].
     pub(super) fn remember(&mut self, header: Header, certificate: Certificate) {
         if self.contains(&header) {
             return;
@@ -54,7 +54,7 @@ impl SeenHeights {
         self.0.iter().find(|(known, _)| known == path).map(|(_, height)| *height)
     }
 
-    /// Records that `path` was seen at `height`, evicting the oldest entry beyond [`MAX_SEEN`].
+    /// Records that `path` was seen at `height`. Evicts the oldest entry if a new one would exceed [`MAX_SEEN`].
     pub(super) fn remember(&mut self, path: &Path, height: Height) {
         let newest = self.newest(path).map_or(height, |known| known.max(height));
         let position = self.0.iter().position(|(known, _)| known == path);

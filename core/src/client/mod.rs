@@ -1,4 +1,4 @@
-//! The light client: from an anchor and untrusted bytes to verdicts.
+//! The light client, which checks untrusted bytes against a trust anchor and returns verdicts.
 //!
 //! ```text
 //! anchor ──► Client ──advance(update)──► newer header, never an older one
@@ -42,7 +42,7 @@ pub struct Client {
     anchor: Anchor,
     newest: Header,
     ranges: SetRanges,
-    /// Size and root of the log that is known to contain everything seen before.
+    /// Size and root hash of the latest event log that was proved to extend the anchor's log.
     history: (TreeSize, LogHash),
     certified: CertifiedHeaders,
     seen: SeenHeights,
@@ -90,7 +90,7 @@ impl Client {
     }
 }
 
-/// Returns the keys to request in a proof for this reading.
+/// Returns the keys that a proof must cover to verify the parsed scan `reading`.
 #[cfg(feature = "prove")]
 pub fn scan_keys(reading: &crate::scan::Reading) -> alloc::vec::Vec<crate::proof::Key> {
     verify::keys(reading)

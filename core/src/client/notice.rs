@@ -19,7 +19,7 @@ use crate::{
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Recalled {
-    /// The recall or withdrawal.
+    /// The details of the recall or withdrawal.
     pub measure: Measure,
     /// The kind of the event.
     pub kind: EventKind,

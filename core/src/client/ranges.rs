@@ -20,7 +20,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The header at which a range begins or ends.
+/// The height, time and hash of the header at which a validator set's active range begins or ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct RangeBoundary {
     height: Height,
@@ -30,12 +30,12 @@ struct RangeBoundary {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct SetRange {
-    /// The header that named this set; the set signs what follows.
+    /// The header that announced `set`. The set signs the headers after this one.
     after: RangeBoundary,
     set: ValidatorSet,
 }
 
-/// Sets in force, ascending and without gaps.
+/// The known validator sets with their active ranges, in ascending order and without gaps.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct SetRanges(Vec<SetRange>);
 

@@ -26,7 +26,7 @@ use crate::{
     verdict::{AsOf, Freshness, Policy, Trust, VerifiedFacts, codes, freshness},
 };
 
-/// The result of verifying the seller at a domain.
+/// The result of checking whether a shop's domain belongs to a member that may dispense to patients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Seller {
@@ -52,13 +52,13 @@ pub enum SellerDoubt {
     MalformedDomain,
     /// The proof could not be verified.
     Trust(TrustError),
-    /// The leaf or its state is newer than this client.
+    /// The member's leaf uses a format or state code that this client is too old to understand.
     Newer,
     /// The member is proved not to exist.
     Absent,
     /// No member information came with the proof.
     NoInformation,
-    /// The leaf does not commit to the information.
+    /// The member information does not match the hash in the member's leaf.
     OtherInformation,
     /// The information does not list the domain.
     OtherDomain,
@@ -68,7 +68,7 @@ pub enum SellerDoubt {
     Excluded,
     /// The member has no role that may dispense to patients.
     Role,
-    /// The proof is too old, or the member was seen at a newer height before.
+    /// The proof is too old, or this client has already seen a proof for the member at a greater height.
     Stale,
     /// The header's time is ahead of the device's clock.
     Future,

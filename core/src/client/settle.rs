@@ -9,8 +9,9 @@ use crate::{
 use alloc::vec::Vec;
 
 impl Client {
-    /// Verifies all [plausible](Scan::plausible) readings of the scans against one proof. Returns one result per scan,
-    /// and how much of each scanned unit's contents the scans cover.
+    /// Verifies every [plausible](Scan::plausible) interpretation of each scan against one proof.
+    ///
+    /// Returns one result per scan. For each scanned logistic unit, also returns how much of its contents was scanned.
     pub fn settle(
         &mut self,
         scans: &[Scan],

@@ -15,7 +15,8 @@ use crate::{
 impl Client {
     /// Fails if a fork was detected or the trusting period has expired.
     ///
-    /// The period is measured once, from the newest header trusted before this step.
+    /// The trusting period starts at the time of the newest trusted header. Call this once, before accepting any new
+    /// header.
     pub(super) fn check_period(&self, now: UnixMillis) -> Result<(), BoxedTrustError> {
         if let Some(height) = self.forked_at {
             return Err(TrustError::Fork { height }.into());
@@ -24,9 +25,10 @@ impl Client {
         if now > until { Err(TrustError::NeedsNewAnchor { until }.into()) } else { Ok(()) }
     }
 
-    /// Returns the ranges after applying `hand_overs`. Known hand-overs are checked and skipped.
+    /// Returns the validator set ranges that result from applying `hand_overs`. Hand-overs that the client already
+    /// knows are checked and skipped.
     ///
-    /// A header that contradicts a known one is a fork, if it is certified.
+    /// Records a fork if a hand-over has a validly certified header that contradicts a known header.
     pub(super) fn ranges_after(&mut self, hand_overs: &[HandOver]) -> Result<SetRanges, BoxedTrustError> {
         let mut ranges = self.ranges.clone();
         if !hand_overs.is_sorted_by(|a, b| a.header.height() < b.header.height()) {
@@ -68,7 +70,7 @@ impl Client {
         Ok(ranges)
     }
 
-    /// Checks that a quorum of the set in force at its height signed `header`.
+    /// Checks that `header` was signed by a quorum of the validator set that was active at its height.
     ///
     /// Caches the header on success. Records a fork if a different header was already certified at that height.
     pub(super) fn certify(
@@ -94,7 +96,8 @@ impl Client {
         Ok(())
     }
 
-    /// Makes a certified header the newest one, if it is newer and its next set is known.
+    /// Makes the certified `header` the newest trusted header, if it is higher than the current one and `ranges` ends
+    /// with its next validator set.
     pub(super) fn move_forward(&mut self, ranges: SetRanges, header: &Header) {
         if header.height() <= self.newest.height() || !ranges.is_newest(header.next_set_hash()) {
             return;
@@ -115,10 +118,11 @@ impl Client {
         self.ranges.set_hash_at(height).ok_or_else(before)
     }
 
-    /// Returns the set that must have signed `header`.
+    /// Returns the validator set that must have signed `header`.
     ///
-    /// Proofs may use the anchor's own header if the anchor's set also signed it, but only until that set is dropped.
-    /// Otherwise an attacker with the retired keys could fake a fork and disable this client.
+    /// A proof may use the anchor's own header if the anchor's set signed that header too. This is allowed only while
+    /// that set is still in `ranges`. Otherwise an attacker with the retired keys could fake a fork and disable this
+    /// client.
     fn set_for<'a>(&'a self, ranges: &'a SetRanges, header: &Header) -> Result<&'a ValidatorSet, BoxedTrustError> {
         let anchor = self.anchor.header();
         let is_at_anchor = header.height() == anchor.height() && header.set_hash() == anchor.next_set_hash();

@@ -15,7 +15,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// Verdicts for several scans, all from one proof.
+/// The result of [`Client::verify_many`]: verdicts for several scans, all from one proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Many {
@@ -25,11 +25,11 @@ pub struct Many {
     pub contents: Vec<Contents>,
 }
 
-/// The scan coverage of a unit's contents.
+/// A count of how many items in a logistic unit were scanned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Contents {
-    /// The unit.
+    /// The logistic unit, such as a case or pallet.
     pub unit: Parent,
     /// Number of direct children on the ledger.
     pub children: u32,
@@ -57,9 +57,11 @@ pub struct RecordAnswer {
 impl Client {
     /// Verifies one scan against a proof in full or QR form.
     ///
-    /// For an ambiguous scan, only the unrepaired reading is checked, and its verdict is used only if the ledger has a
-    /// match. An ambiguous scan is therefore never reported as bad here. [`Self::resolve`] checks all readings, and
-    /// prompts the user to check a typed code that is not found before reporting it as bad.
+    /// For an ambiguous scan, this checks only the interpretation that needed no repairs, and uses its verdict only if
+    /// the ledger has a match. An ambiguous scan is therefore never reported as bad here.
+    ///
+    /// Use [`Self::resolve`] to check every interpretation. If a manually typed code is not found, that method also asks
+    /// the user to check for typos before the code is reported as bad.
     pub fn verify(&mut self, scan: &Scan, proof: &[u8], now: UnixMillis, policy: &Policy) -> Verdict {
         let Some(reading) = primary_reading(scan) else { return unchecked_verdict(scan) };
         let mut many = self.verify_many(&[Scan::Read(reading.clone())], proof, now, policy);
@@ -155,7 +157,7 @@ impl Client {
         Ok(self.accept(ranges, header, facts))
     }
 
-    /// Advances to a fully verified header and records the packs seen under it.
+    /// Advances to a fully verified header, and records that the packs in `facts` were seen at its height.
     pub(super) fn accept(&mut self, ranges: SetRanges, header: &Header, facts: Vec<Facts>) -> Vec<VerifiedFacts> {
         let is_older = header.height() < self.newest.height();
         self.move_forward(ranges, header);
@@ -188,8 +190,8 @@ impl Client {
         Ok(facts)
     }
 
-    /// Builds the result and flags packs already seen at a greater height. Call this for all packs of a proof before
-    /// recording any of them.
+    /// Builds the `VerifiedFacts`, flagging them as superseded if a pack was already seen at a greater height. Call
+    /// this for all scans of a proof before recording any of their packs as seen.
     fn verified_facts(&self, facts: Facts, as_of: AsOf, is_older: bool) -> VerifiedFacts {
         let is_newer_known =
             |pack: &RegisteredPack| self.seen.newest(&pack.path).is_some_and(|seen| seen > as_of.height);
@@ -229,7 +231,7 @@ impl<'a> Source<'a> for LookupRecorder<'a> {
     }
 }
 
-/// Returns the sorted lookup keys for a reading. There are several if the pack carries several codes.
+/// Returns the sorted lookup keys for a parsed scan. There are several if the pack carries several codes.
 pub(crate) fn keys(reading: &Reading) -> Vec<Key> {
     let mut keys = Vec::new();
     match &reading.target {
@@ -258,7 +260,8 @@ fn read(scan: &Scan) -> Option<&Reading> {
     }
 }
 
-/// Returns the reading that can be verified alone: the only one, or the first of several if it needed no repairs.
+/// Returns the interpretation of `scan` that can be verified on its own. For an ambiguous scan, this is the first
+/// interpretation, provided that it needed no repairs.
 pub(super) fn primary_reading(scan: &Scan) -> Option<&Reading> {
     match scan {
         Scan::Read(reading) => Some(reading),
@@ -267,7 +270,8 @@ pub(super) fn primary_reading(scan: &Scan) -> Option<&Reading> {
     }
 }
 
-/// Converts the primary reading's verdict into the scan's verdict. An ambiguous scan is never reported as bad.
+/// Converts the verdict on the result of `primary_reading` into the verdict on the whole scan. An ambiguous scan is
+/// never reported as bad.
 pub(super) fn verdict_for_scan(scan: &Scan, verdict: Verdict) -> Verdict {
     match scan {
         Scan::Read(_) => verdict,
@@ -293,7 +297,7 @@ fn contents(checked: &[VerifiedFacts]) -> Vec<Contents> {
     // Sorted encodings of (unit, covered child) pairs.
     let mut covered = Vec::new();
     for VerifiedFacts { facts, .. } in checked {
-        // Skip a box whose codes match several packs, since we cannot tell which one it is.
+        // Skip a scan whose codes match several packs, because it is unclear which pack was scanned.
         if let [pack] = facts.packs.as_slice()
             && let PackLeaf::Live(Pack { place: Place::Inside(unit), .. }) = &pack.leaf
         {

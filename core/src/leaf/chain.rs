@@ -1,12 +1,12 @@
-//! Leaves of the chain family: parameters and internal state of the state machine.
+//! Leaves that hold the chain's parameters and the state machine's internal state.
 //!
-//! A block is invalid unless the validator set hash and rules version leaves match its header. Clients read only the
-//! header.
+//! The leaves for the validator set hash and the rules version must match the block's header, or the block is invalid.
+//! Light clients read these values from the header only.
 
 use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put_u48};
 use alloc::vec::Vec;
 
-/// The chain's parameters: heartbeat u32 ms ‖ undo days u8 ‖ trusting period u64 ms.
+/// The chain's parameters. Encoded as heartbeat u32 ms ‖ undo days u8 ‖ trusting period u64 ms.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Parameters {
@@ -18,15 +18,16 @@ pub struct Parameters {
     pub trusting_period_ms: u64,
 }
 
-/// The event numbers used in one lane of one key: highest u48 ‖ bitmap 32.
+/// A replay protection window: the event sequence numbers already used in one lane (independent sequence) of one key.
 ///
-/// Bit *i* (least significant first within the last byte) corresponds to number highest − i.
+/// Encoded as highest u48 ‖ bitmap 32. Bit *i* of the bitmap, counted from the least significant bit of the last byte,
+/// corresponds to sequence number `highest` − *i*.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Counter {
-    /// The highest number used.
+    /// The highest sequence number used.
     pub highest: u64,
-    /// Bitmap of the used numbers among the 256 up to `highest`.
+    /// Bitmap showing which of the 256 sequence numbers up to `highest` have been used.
     pub used: [u8; 32],
 }
 

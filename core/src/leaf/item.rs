@@ -1,4 +1,4 @@
-//! Leaves of the trade item family: products, lots and packs.
+//! State tree leaves for trade items: products, lots and packs.
 
 use super::{LotRef, Place, StateCode};
 use crate::{
@@ -10,7 +10,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// A product: state u8 ‖ issuer u32 ‖ info hash 32 ‖ random-serials flag u8 ‖ storage limits.
+/// The leaf of a product. Encoded as state u8 ‖ issuer u32 ‖ info hash 32 ‖ random-serials flag u8 ‖ storage limits.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Product {
@@ -20,13 +20,13 @@ pub struct Product {
     pub issuer: MemberId,
     /// Hash of the product information.
     pub info_hash: Digest,
-    /// Whether serials carry at least 64 random bits, so that buckets may be served.
+    /// Whether serials have at least 64 random bits. Only then may nodes serve buckets, which prove many packs at once.
     pub random_serials: bool,
     /// The storage limits, if the product has any.
     pub limits: Option<StorageLimits>,
 }
 
-/// Storage limits: minimum i16 ‖ maximum i16 ‖ minutes u16.
+/// A product's storage temperature limits. Encoded as minimum i16 ‖ maximum i16 ‖ minutes u16.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct StorageLimits {
@@ -38,7 +38,8 @@ pub struct StorageLimits {
     pub cumulative_minutes: u16,
 }
 
-/// A lot: state u8 ‖ expiry u32 ‖ issuer u32 ‖ role u8 ‖ key number u16 ‖ released u32 ‖ lot text.
+/// The leaf of a lot. Encoded as state u8 ‖ expiry u32 ‖ issuer u32 ‖ role u8 ‖ key number u16 ‖ released u32 ‖ lot
+/// text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Lot {
@@ -52,13 +53,13 @@ pub struct Lot {
     pub issuer_role: MemberRole,
     /// The key that signed the release.
     pub key_number: KeyNumber,
-    /// The day of release, by header time.
+    /// The day of release, taken from the block's time.
     pub released: Day,
-    /// The lot number as on the pack.
+    /// The lot number as printed on the pack.
     pub lot: identity::Lot,
 }
 
-/// A pack; see `docs/format.md` for the order of the fields.
+/// The leaf of a pack. See `docs/format.md` for the encoding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Pack {
@@ -66,17 +67,17 @@ pub struct Pack {
     pub state: StateCode,
     /// The lot that it belongs to.
     pub lot: LotRef,
-    /// The state that an undo or release restores.
+    /// The earlier state to restore if the last change is undone or all holds are lifted.
     pub prior: Option<Prior>,
-    /// Units left in the pack; 0 when all was dispensed.
+    /// The quantity left in the pack, or 0 once all of it has been dispensed.
     pub quantity_left: u16,
-    /// The day the current state began, by header time.
+    /// The day the current state began, taken from the block's time.
     pub since: Day,
-    /// Holder or parent unit.
+    /// The member that holds the pack, or the logistic unit that contains it.
     pub place: Place,
     /// The issuer's key that registered the pack.
     pub registering_key: KeyNumber,
-    /// The day of registration, by header time.
+    /// The day of registration, taken from the block's time.
     pub registered: Day,
     /// Number of events in the custody chain.
     pub events: u32,
@@ -84,19 +85,20 @@ pub struct Pack {
     pub custody: Digest,
 }
 
-/// The state that an undo or release restores.
+/// An item's earlier state, restored if the last change is undone or all holds are lifted.
 ///
-/// 0 none, 1 ‖ state u8 ‖ quantity u16 ‖ place commitment 32, or 2 ‖ state u8 ‖ holds u8.
+/// An `Option<Prior>` is encoded as 0 for `None`, as 1 ‖ state u8 ‖ quantity u16 ‖ place commitment 32 for `Undo`, or
+/// as 2 ‖ state u8 ‖ holds u8 for `Held`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "a new case needs a new leaf version")]
 pub enum Prior {
-    /// The last change may be undone, at the place where it was made.
+    /// The last change can be undone, but only at the site where it was made.
     Undo {
         /// The previous state.
         state: StateCode,
-        /// The previous quantity, or 0 for a unit.
+        /// The previous quantity of a pack. Always 0 for a logistic unit.
         quantity: u16,
-        /// Commitment to the place.
+        /// Commitment to the member and site that made the change.
         place: Digest,
     },
     /// The item is on hold. The previous state is restored when the last hold is lifted.
@@ -156,7 +158,7 @@ pub struct RetiredPack {
     pub state: StateCode,
     /// The lot that it belongs to.
     pub lot: LotRef,
-    /// The last holder.
+    /// Commitment to the member that last held the pack.
     pub holder: Digest,
     /// Number of events in the custody chain.
     pub events: u32,
@@ -282,7 +284,7 @@ impl Field for RetiredPack {
     }
 }
 
-/// Appends a presence byte and, if 1, the limits.
+/// Appends a presence flag, followed by the limits if there are any.
 pub(crate) fn put_limits(limits: Option<StorageLimits>, out: &mut Vec<u8>) {
     out.push(u8::from(limits.is_some()));
     if let Some(limits) = limits {
@@ -292,7 +294,7 @@ pub(crate) fn put_limits(limits: Option<StorageLimits>, out: &mut Vec<u8>) {
     }
 }
 
-/// Reads a presence byte and, if 1, limits whose minimum is not above the maximum.
+/// Reads optional limits, preceded by a presence flag. Rejects a minimum above the maximum.
 #[inline(never)]
 pub(crate) fn get_limits(reader: &mut Reader<'_>) -> Option<StorageLimits> {
     if !reader.bit() {

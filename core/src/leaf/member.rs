@@ -1,4 +1,4 @@
-//! Leaves of the member family: members and their keys.
+//! State tree leaves for member organisations and their keys.
 
 use crate::{
     encoding::{DecodeError, Field, Reader, Wire},
@@ -10,7 +10,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// A member: state u8 ‖ roles u16 ‖ newest key number u16 ‖ info hash 32.
+/// The leaf of a member organisation. Encoded as state u8 ‖ roles u16 ‖ newest key number u16 ‖ info hash 32.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Member {
@@ -18,7 +18,7 @@ pub struct Member {
     pub state: u8,
     /// Role bitmap: bit r − 1 is set for role r.
     pub roles: u16,
-    /// The newest key's number.
+    /// The sequence number of the member's newest key.
     pub newest_key: KeyNumber,
     /// Hash of the member information (names, GLN, web domains).
     pub info_hash: Digest,
@@ -28,7 +28,7 @@ pub struct Member {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum MemberState {
-    /// May act in its roles.
+    /// The member is allowed to act in its roles.
     Admitted,
     /// Temporarily barred from acting.
     Suspended,
@@ -53,7 +53,9 @@ impl Member {
     }
 }
 
-/// A key: key 32 ‖ valid from u64 ‖ revoked at u64 ‖ compromised since u64, in ms; 0 means never.
+/// The leaf of a member's key. Encoded as key 32 ‖ valid from u64 ‖ revoked at u64 ‖ compromised since u64.
+///
+/// Times are in Unix ms. In the last two fields, 0 encodes `None`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Key {
@@ -70,7 +72,7 @@ pub struct Key {
 impl Key {
     /// Returns true if the key was compromised at any time up to the end of `day`.
     ///
-    /// The ledger records only days, so the whole day is treated as compromised.
+    /// The ledger records only the day on which a key was used, so a compromise counts for that whole day.
     pub fn is_compromised_on(&self, day: Day) -> bool {
         self.compromised_since.is_some_and(|since| since.0 < day.end_ms())
     }

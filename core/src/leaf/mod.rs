@@ -42,7 +42,7 @@ pub(crate) const MEMBER: u8 = 10;
 pub(crate) const KEY: u8 = 11;
 pub(crate) const RECORD: u8 = 12;
 
-/// The value at one path.
+/// A decoded value of the state tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Leaf {
@@ -58,11 +58,11 @@ pub enum Leaf {
     PackAlias(PackId),
     /// The compact form of a long-expired pack.
     RetiredPack(RetiredPack),
-    /// The current generation of an SSCC.
+    /// The current generation number of an SSCC. Generations distinguish reuses of the same SSCC.
     UnitHead(u32),
     /// One generation of a logistic unit.
     Unit(Unit),
-    /// Periods spent outside the storage range.
+    /// The periods that a pack or unit spent outside its storage temperature range.
     Exposure(Exposure),
     /// A member.
     Member(Member),
@@ -76,7 +76,7 @@ pub enum Leaf {
     Parameters(Parameters),
     /// The version of the rules that execute the next block.
     Rules(u32),
-    /// The event numbers used in one lane.
+    /// The event sequence numbers that one key has already used in one lane (an independent sequence).
     Counter(Counter),
 }
 

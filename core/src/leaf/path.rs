@@ -35,7 +35,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The first 4 bits of a path.
+/// The category of a leaf, stored in the first 4 bits of its path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 #[non_exhaustive]
@@ -52,14 +52,14 @@ pub enum Family {
     Chain = 4,
 }
 
-/// The kind of a product's leaf or of its alias.
+/// The value of a path's `kind` field for a product or product alias.
 pub const KIND_PRODUCT: u8 = 0;
-/// The kind of a lot's leaf.
+/// The value of a path's `kind` field for a lot.
 pub const KIND_LOT: u8 = 1;
-/// The kind of a pack's leaf or of its alias.
+/// The value of a path's `kind` field for a pack or pack alias.
 pub const KIND_PACK: u8 = 2;
 
-/// The last 28 bytes of a lot's path. The first four are derived from the pack's path.
+/// A pack's reference to its lot: the last 28 bytes of the lot's path. The first four are derived from the pack's path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "28 bytes and nothing else")]
 pub struct LotRef(pub [u8; 28]);
@@ -134,7 +134,7 @@ impl<'a> Paths<'a> {
         self.path(Family::TradeItems, KIND_PACK, &pack.product.to_wire(), &pack.to_wire())
     }
 
-    /// Returns the path of the exposure a pack carried over from a unit.
+    /// Returns the path of the temperature exposure that a pack inherited from a unit it was in.
     pub fn pack_exposure(&self, pack: &PackId) -> Path {
         self.path(Family::TradeItems, 3, &pack.product.to_wire(), &pack.to_wire())
     }
@@ -150,7 +150,7 @@ impl<'a> Paths<'a> {
         self.path(Family::Units, 1, &unit.sscc.to_wire(), &unit.to_wire())
     }
 
-    /// Returns the path of a unit generation's exposure.
+    /// Returns the path of the temperature exposure of one generation of a unit.
     pub fn exposure(&self, unit: Parent) -> Path {
         self.path(Family::Units, 2, &unit.sscc.to_wire(), &unit.to_wire())
     }

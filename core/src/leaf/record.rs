@@ -1,4 +1,4 @@
-//! The leaf of the records family.
+//! The state tree leaf for patient records.
 
 use crate::{
     encoding::{DecodeError, Field, Reader, Wire},
@@ -6,13 +6,14 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// A patient record: commitment 32 ‖ issuer commitment 32. It identifies neither the pack nor the patient.
+/// The leaf of a patient record, which identifies neither the pack nor the patient. Encoded as commitment 32 ‖ issuer
+/// commitment 32.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Record {
     /// The commitment to the record's fields.
     pub commitment: Digest,
-    /// The commitment to the member that wrote the record, computed like a holder commitment.
+    /// A salted hash that commits to the member that wrote the record. It is computed like [`crate::custody::holder_commitment`].
     pub issuer: Digest,
 }
 

@@ -1,6 +1,6 @@
 //! The states of packs, units, lots and products, numbered by severity.
 
-/// A state that this client knows. A higher number is worse.
+/// A state of a pack, unit, lot or product that this client recognises. A higher number is more severe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 #[non_exhaustive]
@@ -15,7 +15,7 @@ pub enum State {
     Dispensed = 4,
     /// Taken as a sample by an authority.
     Sample = 5,
-    /// Left the market.
+    /// Exported from the market.
     Exported = 6,
     /// Temporarily blocked.
     Locked = 7,
@@ -25,9 +25,9 @@ pub enum State {
     Withdrawn = 9,
     /// Recalled.
     Recalled = 10,
-    /// Reported stolen; final.
+    /// Reported stolen. This state is final.
     Stolen = 11,
-    /// Destroyed; final.
+    /// Destroyed. This state is final.
     Destroyed = 12,
 }
 
@@ -48,7 +48,7 @@ impl State {
         Self::Destroyed,
     ];
 
-    /// Returns the name used in reason codes and verdict axes.
+    /// Returns the state's name, as used in verdicts and reason codes.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Active => "active",

@@ -1,4 +1,4 @@
-//! Leaves of the units family: generations of logistic units and their exposure.
+//! State tree leaves for logistic units, such as cases and pallets, and for their temperature exposure.
 //!
 //! An action on a unit applies to all of its contents, so shipping a pallet changes only one leaf.
 
@@ -14,7 +14,7 @@ use alloc::vec::Vec;
 /// Maximum nesting depth of units above a pack.
 pub const MAX_UNIT_DEPTH: usize = 4;
 
-/// A link to a unit: SSCC u64 ‖ generation u32.
+/// The identifier of a logistic unit, as used by its contents to refer to it. Encoded as SSCC u64 ‖ generation u32.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a link names these two things")]
 pub struct Parent {
@@ -24,17 +24,17 @@ pub struct Parent {
     pub generation: u32,
 }
 
-/// A pack's location: 0 ‖ holder commitment 32, or 1 ‖ parent.
+/// A pack's location: with a holder or inside a unit. Encoded as 0 ‖ holder commitment 32, or 1 ‖ parent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "a new case needs a new leaf version")]
 pub enum Place {
-    /// Held loose by a member.
+    /// Held directly by a member, outside any unit. The digest commits to the member.
     Holder(Digest),
     /// Inside a unit.
     Inside(Parent),
 }
 
-/// A unit's location. Encoded like a pack's, or as 2 ‖ holder 32 for a dissolved generation.
+/// A unit's location. Encoded like [`Place`], or as 2 ‖ holder commitment 32 for a unit that has been unpacked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "a new case needs a new leaf version")]
 pub enum UnitPlace {
@@ -46,17 +46,18 @@ pub enum UnitPlace {
     Dissolved(Digest),
 }
 
-/// One generation of a unit; see `docs/format.md` for the order of the fields.
+/// The leaf of a logistic unit. Each reuse (generation) of an SSCC has its own leaf. See `docs/format.md` for the
+/// encoding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Unit {
     /// The unit's own state.
     pub state: StateCode,
-    /// The state that an undo or release restores.
+    /// The earlier state to restore if the last change is undone or all holds are lifted.
     pub prior: Option<Prior>,
-    /// The day the current state began, by header time.
+    /// The day the current state began, taken from the block's time.
     pub since: Day,
-    /// Holder, parent or dissolved.
+    /// Who holds the unit, which unit contains it, or that it has been unpacked.
     pub place: UnitPlace,
     /// Number of direct children.
     pub children: u32,
@@ -80,7 +81,9 @@ pub struct Interval {
     pub end: UnixMillis,
 }
 
-/// Merged out-of-range intervals: accepted u32 ‖ count u16 (≤ 60) ‖ count × (start u64 ‖ end u64), disjoint and sorted.
+/// The periods that a pack or unit spent outside its storage temperature range, merged and sorted.
+///
+/// Encoded as accepted minutes u32 ‖ count u16 (≤ 60) ‖ count × (start u64 ‖ end u64).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Exposure {
     accepted_minutes: u32,
@@ -88,13 +91,15 @@ pub struct Exposure {
 }
 
 impl Exposure {
-    /// Creates an exposure from the minutes accepted by quality assurance and sorted intervals that do not touch.
+    /// Creates an exposure. `accepted_minutes` is the total out-of-range time that quality assurance allows.
+    /// `intervals` must be sorted, with a gap between each one and the next.
     pub fn new(accepted_minutes: u32, intervals: Vec<Interval>) -> Result<Self, DecodeError> {
         check_intervals(&intervals)?;
         Ok(Self { accepted_minutes, intervals })
     }
 
-    /// Returns the out-of-range minutes accepted by quality assurance. After a release, counting restarts from here.
+    /// Returns the total out-of-range minutes that quality assurance allowed when it last released the item. If this is
+    /// higher than the limit in [`StorageLimits`], it replaces that limit.
     pub const fn accepted_minutes(&self) -> u32 {
         self.accepted_minutes
     }

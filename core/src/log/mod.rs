@@ -51,7 +51,7 @@ pub use tree::MemoryLog;
 #[expect(clippy::exhaustive_structs, reason = "a newtype")]
 pub struct LeafIndex(pub u64);
 
-/// A number of entries.
+/// The number of entries in a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a newtype")]
 pub struct TreeSize(pub u64);

@@ -4,7 +4,7 @@ use super::hash::LogHash;
 use crate::encoding::{DecodeError, Field, Reader, Wire, put_number};
 use alloc::vec::Vec;
 
-/// At most 64 hashes, from the leaves towards the root.
+/// An inclusion or consistency proof: at most 64 hashes, ordered from the leaves towards the root.
 ///
 /// Its encoding is `count u8 (0..=64) ‖ hashes`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -93,7 +93,8 @@ pub(super) fn climb_border(hash: LogHash, siblings: &[LogHash]) -> LogHash {
     siblings.iter().fold(hash, |hash, sibling| LogHash::node(sibling, &hash))
 }
 
-/// Returns the number of levels on the path to `index` that are inside the tree, and the number on its right border.
+/// Returns two counts for the inclusion proof of `index`: the siblings below the point where its path joins the tree's
+/// right border, and the siblings along that border.
 ///
 /// # Precondition
 /// `index < size`.
@@ -124,7 +125,8 @@ mod tests {
 
     #[test]
     fn counts_inner_and_border_levels() {
-        // Seven entries: 0 to 3 under one node, 4 and 5 under another, 6 alone at the border.
+        // In a log of seven entries, entries 0 to 3 form one subtree, 4 and 5 form another, and 6 is on the right
+        // border.
         assert_eq!([0, 3, 4, 5, 6].map(|index| levels(index, 7)), [(3, 0), (3, 0), (2, 1), (2, 1), (0, 2)]);
         assert_eq!(levels(0, 1), (0, 0));
         assert_eq!(levels(u64::MAX - 1, u64::MAX), (0, 63));

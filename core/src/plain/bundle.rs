@@ -7,7 +7,7 @@ use alloc::{string::String, vec::Vec};
 #[cfg(feature = "serde")]
 use serde::Serialize;
 
-/// A verdict together with the verified parts of its bundle.
+/// The result of [`Client::verify_bundle`]: a verdict and the parts of the bundle that passed verification.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
@@ -69,16 +69,16 @@ pub struct MemberInfo {
     pub domains: Vec<String>,
 }
 
-/// A timeline entry: kind, day and role. Only members can see which member acted.
+/// One event in a timeline. It shows the role that acted, because only members can see which organisation it was.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Happening {
     /// The event kind, as in `docs/events.md`. Clients display an unknown kind as "other".
     pub kind: u16,
-    /// The day.
+    /// The day of the event, counted from 1970-01-01 UTC.
     pub day: u32,
-    /// Number of the member role that signed it.
+    /// The numeric code of the role in which the signer acted.
     pub role: u8,
 }
 

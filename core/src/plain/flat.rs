@@ -1,5 +1,5 @@
-//! The plain-data API as flat bytes, for bindings that can only pass bytes. Sellers and disclosed records are left out,
-//! because the size-constrained verifiers do not use them.
+//! The plain-data API as flat bytes, for bindings that can only pass bytes. It omits seller checks and disclosed
+//! patient records, because the size-constrained verifiers do not use them.
 //!
 //! ```text
 //! request = fields
@@ -19,7 +19,7 @@ use alloc::vec::Vec;
 use fields::{Request, Response};
 use records::WriteResponse;
 
-/// Encodes a problem as a response.
+/// Encodes `problem` as an error response.
 #[must_use]
 pub fn problem(problem: &Problem) -> Vec<u8> {
     let mut response = Response::new();
@@ -87,8 +87,8 @@ pub fn verify(client: &mut Client, request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Takes scans, a proof for all their codes, the current time and a policy. Returns each scan's verdict, chosen reading
-/// and code, followed by the unit contents.
+/// Takes scans, a proof for all their codes, the current time and a policy. Returns each scan's verdict, chosen
+/// interpretation and code, and then how much of each scanned logistic unit's contents was scanned.
 #[must_use]
 pub fn settle(client: &mut Client, request: &[u8]) -> Vec<u8> {
     respond(request, &mut |request, response| {
@@ -121,7 +121,8 @@ pub fn verify_bundle(client: &mut Client, request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Takes scans, a proof, the current time and a policy. Returns verdicts and unit contents.
+/// Takes scans, a proof, the current time and a policy. Returns the verdicts, and how much of each scanned logistic
+/// unit's contents was scanned.
 #[must_use]
 pub fn verify_many(client: &mut Client, request: &[u8]) -> Vec<u8> {
     respond(request, &mut |request, response| {
@@ -140,7 +141,7 @@ pub fn parse_scan(request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Takes the text of a scan. Returns a code for each reading.
+/// Takes the text of a scan. Returns one unambiguous code for each possible interpretation.
 #[must_use]
 pub fn scan_codes(request: &[u8]) -> Vec<u8> {
     respond(request, &mut |request, response| {

@@ -38,7 +38,7 @@ pub enum Reply {
         status: u16,
         /// The `type` of the problem document, if there is one.
         code: Option<String>,
-        /// The problem document's `bits`: the suggested bucket prefix length.
+        /// The bucket prefix length that the node suggests, from the problem document's `bits` property.
         bits: Option<u32>,
     },
     /// The response was missing or incomplete.
@@ -48,11 +48,11 @@ pub enum Reply {
     },
 }
 
-/// A request that produced no usable result.
+/// A request to a node that failed or produced no usable result.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Fault {
-    /// The node's address, as it was given.
+    /// The node's base URL, exactly as the caller supplied it.
     pub node: String,
     /// A stable code, or `network: ` followed by the transport error.
     pub reason: String,
@@ -64,9 +64,9 @@ pub struct Fault {
 pub struct Finding {
     /// The verdict for a single scan.
     pub verdict: Option<Verdict>,
-    /// The chosen reading of the scan, if any.
+    /// The interpretation of the scan that the verdict applies to, if any.
     pub reading: Option<Reading>,
-    /// A code that parses to only this reading.
+    /// An unambiguous code that parses to exactly `reading`.
     pub code: Option<String>,
     /// The verified contents of the bundle.
     pub opened: Option<Opened>,
@@ -74,11 +74,12 @@ pub struct Finding {
     pub many: Option<Many>,
     /// The recall of a lot or product.
     pub recalled: Option<Recalled>,
-    /// The node that supplied the proof, or `None` if the result is based on a carried proof or the scan alone.
+    /// The node that supplied the proof, or `None` if the result is based on a stored proof or on the scan alone.
     pub node: Option<String>,
-    /// The node's proof or the carried proof.
+    /// The proof behind the result, either from a node or stored earlier.
     pub proof: Option<Vec<u8>>,
-    /// The lookup that nodes saw (`bucket`, `exact` or `bundle`), or `carried` for a carried proof.
+    /// The type of request that was sent to nodes (`bucket`, `exact` or `bundle`), or `carried` if a stored proof was
+    /// used.
     pub lookup: Option<&'static str>,
     /// Whether a node proved that the log is append-only.
     pub history_shown: bool,
@@ -86,7 +87,7 @@ pub struct Finding {
     pub faults: Vec<Fault>,
 }
 
-/// A single lookup against untrusted nodes.
+/// The state machine for one lookup against untrusted nodes.
 #[derive(Clone, Debug)]
 pub struct Inquiry {
     target: InquiryTarget,
@@ -103,14 +104,16 @@ pub struct Inquiry {
 }
 
 impl Inquiry {
-    /// Creates an inquiry for one scan. `lookup` is the allowed request type: `bucket` (falls back to the pack),
-    /// `bucket-only`, `exact`, or `bundle` (the pack with names and timeline). `carried` is an earlier proof to use if
-    /// no node sends one.
+    /// Creates an inquiry for one scan.
+    /// \n`lookup` selects what is requested from nodes. `bucket-only` requests a group of packs, which hides the
+    /// scanned one. `exact` requests a proof for the pack itself. `bucket` tries the group first and falls back to
+    /// `exact`. `bundle` requests the pack's proof with its names and timeline.
+    /// \n`carried` is a stored proof to use if no node sends one.
     pub fn check(scan: &str, purpose: &str, lookup: &str, carried: Option<&[u8]>) -> Result<Self, Problem> {
         Ok(Self::new(InquiryTarget::Scan(ScanLookup::new(scan, purpose, lookup, carried)?)))
     }
 
-    /// Creates an inquiry that checks one scan against a carried proof, without contacting any node.
+    /// Creates an inquiry that checks one scan against a stored proof, without contacting any node.
     pub fn check_carried(scan: &str, purpose: &str, proof: &[u8]) -> Result<Self, Problem> {
         Self::check(scan, purpose, "carried", Some(proof))
     }
@@ -121,8 +124,8 @@ impl Inquiry {
         Ok(Self::new(InquiryTarget::scans(scans, purpose)?))
     }
 
-    /// Creates an inquiry for the recall of a lot or, without `lot`, of a whole product. `product` has the form `scheme
-    /// number:code`. No pack is revealed to nodes.
+    /// Creates an inquiry for the recall of a lot or, without `lot`, of a whole product. No pack is revealed to nodes.
+    /// \n`product` has the form `<scheme number>:<code>`.
     pub fn recalled(product: &str, lot: Option<&str>) -> Self {
         Self::new(InquiryTarget::Recall { product: product.into(), lot: lot.map(String::from) })
     }
@@ -285,7 +288,8 @@ impl Inquiry {
     }
 }
 
-/// Returns true if a node's error type looks like a stable code. Any other text is not shown.
+/// Returns true if the `type` in a node's error response looks like a stable error code. Other text from a node is
+/// never shown to the user.
 fn is_code(text: &str) -> bool {
     let is_known = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b".-".contains(&byte);
     (1..=100).contains(&text.len()) && text.bytes().all(is_known)

@@ -1,4 +1,4 @@
-//! Decoding and re-encoding of any message, as the shared test vectors require of every decoder.
+//! Decodes and re-encodes any message type. The shared test vectors use this round trip to test each decoder.
 
 use super::Problem;
 use crate::{

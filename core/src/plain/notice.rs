@@ -17,11 +17,11 @@ use serde::Serialize;
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Recalled {
-    /// Number of the event's kind, as in `docs/events.md`.
+    /// The numeric code of the event kind, as listed in `docs/events.md`.
     pub kind: u16,
     /// The day on which it was ordered.
     pub day: u32,
-    /// Number of the member role that ordered it.
+    /// The numeric code of the role in which the sender ordered it.
     pub role: u8,
     /// Severity from 1 (highest) to 3 (lowest), or 0 if not stated.
     pub severity: u8,
@@ -33,8 +33,7 @@ pub struct Recalled {
 
 impl Client {
     /// Verifies a notice that says who recalled or withdrew a lot or product, when and why.
-    ///
-    /// `product` has the form `scheme number:code`, as in readings.
+    /// \n`product` has the form `<scheme number>:<code>`, as in [`super::TemperatureReading::products`].
     pub fn verify_notice(
         &mut self,
         product: &str,

@@ -20,19 +20,19 @@ pub struct Seller {
     pub trust: &'static str,
     /// The check that failed, if the proof is invalid or could not be verified.
     pub problem: Option<Problem>,
-    /// `fresh`, `carried`, `stale` or `future`.
+    /// How recent the proof is: `fresh`, `carried` (a stored proof), `stale` or `future`.
     pub freshness: Option<&'static str>,
-    /// Age of the header or, if freshness is `future`, how far it is ahead.
+    /// Age of the proof's header in ms. If `freshness` is `future`, this is how far the header is ahead of the clock.
     pub age_ms: Option<u64>,
-    /// Height of the header.
+    /// Height of the proof's header.
     pub height: Option<u64>,
-    /// Time of the header.
+    /// Time of the proof's header, in Unix ms.
     pub time_ms: Option<u64>,
     /// The ID of the member in the proof, if it has a leaf.
     pub member: Option<u32>,
-    /// `admitted`, `suspended` or `excluded`.
+    /// The member's status: `admitted`, `suspended` or `excluded`.
     pub state: Option<&'static str>,
-    /// Numbers of the member's roles, ascending.
+    /// The numeric codes of the member's roles, in ascending order.
     pub roles: Vec<u16>,
     /// The member's information, if it is proved and lists the domain.
     pub info: Option<MemberInfo>,

@@ -1,4 +1,4 @@
-//! Scans with several readings, in flat form.
+//! Verification of scans that have several possible interpretations, with results as flat records.
 
 use super::{Client, Contents, Policy, Problem, Reading, Verdict, read_scan};
 use crate::{client, header::UnixMillis, scan, verdict};
@@ -7,32 +7,34 @@ use alloc::{string::String, vec::Vec};
 #[cfg(feature = "serde")]
 use serde::Serialize;
 
-/// The verdict for a scan and the reading it is based on.
+/// The verdict for a possibly ambiguous scan, and the interpretation that it is based on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Settled {
-    /// The verdict for the chosen reading.
+    /// The verdict for the chosen interpretation.
     pub verdict: Verdict,
-    /// The chosen reading, if any.
+    /// The chosen interpretation of the scan, if any.
     pub reading: Option<Reading>,
-    /// A code that parses to only this reading. Look it up to confirm a typed code.
+    /// An unambiguous code that parses to exactly `reading`. Look it up once the user has confirmed a typed code.
     pub code: Option<String>,
 }
 
-/// The results for several scans.
+/// The result of [`Client::settle_many`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct ManySettled {
-    /// One for each scan, in their order.
+    /// One result per scan, in input order.
     pub settled: Vec<Settled>,
     /// For each scanned SSCC, how much of its contents the scans cover.
     pub contents: Vec<Contents>,
 }
 
-/// Returns the codes to request from a node, one per reading of `scan`. A scan that has one reading and was not typed
-/// is returned unchanged. An unreadable scan yields no codes.
+/// Returns the codes to request from a node, one per possible interpretation of `scan`.
+///
+/// A scan that has only one interpretation and was not typed by hand is returned unchanged. An unreadable scan yields
+/// no codes.
 pub fn scan_codes(scan: &str) -> Vec<String> {
     match read_scan(scan, false).plausible().as_slice() {
         [only] => {

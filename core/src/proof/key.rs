@@ -6,7 +6,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// An item that a proof can cover.
+/// A lookup key: identifies one item that a proof covers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Key {
@@ -25,7 +25,8 @@ pub enum Key {
 }
 
 impl Key {
-    /// Minimum encoded size of a key. A member key is one byte shorter, but a proof contains only one of those.
+    /// Minimum encoded size of a key, used to check a key count against the input length. A member key is one byte
+    /// shorter, but a proof contains at most one member key.
     pub(crate) const SMALLEST_LEN_BYTES: usize = 6;
 }
 

@@ -8,8 +8,9 @@
 //!       | 5 ‖ record id 32 | 6 ‖ member u32
 //! ```
 //!
-//! The keys list what was requested. A verifier derives them from the scans and compares. The required leaves are then
-//! determined by the leaves themselves ([`crate::terms`]).
+//! The keys list the items that were requested. A verifier derives the keys from its own scans and checks that they
+//! match. It then follows the references between leaves to determine which leaves the proof must contain
+//! ([`crate::terms`]).
 
 mod key;
 mod qr;

@@ -11,8 +11,8 @@
 //!
 //! It omits the chain ID and set hash (known to the client), the next set hash if unchanged, the state root
 //! (recomputed, and covered by the signatures), the certificate's height and header hash, and the paths of present
-//! leaves. Answers are listed in the order in which the verifier derives their paths. The proof has no hand-overs and
-//! only as many signatures as a quorum needs.
+//! leaves. The `answers` are the leaf values, listed in the order in which the verifier derives their paths. The proof
+//! has no validator set changes and only as many signatures as a quorum needs.
 //!
 //! [`QrProof::expand`] restores the full form, which is then verified like any other.
 
@@ -29,7 +29,7 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The value at one derived path, or `None` if there is no leaf.
+/// The result of one state tree lookup: the leaf's value, or `None` if there is no leaf at the path.
 pub type Answer = Option<Vec<u8>>;
 
 /// A decoded QR proof that has not been verified yet.
@@ -117,7 +117,7 @@ impl QrProof {
         Ok(state)
     }
 
-    /// Returns true if a newer client might derive different paths from these answers.
+    /// Returns true if any leaf needs a newer client. Such a client might derive different paths from that leaf.
     fn has_newer_leaf(&self) -> bool {
         self.answers.iter().flatten().any(|value| matches!(Leaf::from_value(value), Err(LeafError::Newer)))
     }
@@ -194,7 +194,7 @@ fn read_answers(reader: &mut Reader<'_>) -> Vec<Answer> {
     answers
 }
 
-/// A leaf source that yields answers in the order in which paths are derived.
+/// A leaf source that yields a QR proof's leaf values one by one, as their paths are looked up.
 struct SequentialSource<'a> {
     rest: core::slice::Iter<'a, Answer>,
     visited: Vec<(Path, Option<&'a [u8]>)>,

@@ -1,7 +1,8 @@
 //! GS1 Application Identifiers and the formats of their values.
 //!
-//! A value consists of a *head* of digits, which may contain a check digit or a date, and a *tail* of one character
-//! class. No identifier is a prefix of another, so at most one matches the start of a text.
+//! A value has two parts. The *head* is a fixed number of digits and may contain a check digit or a date. The *tail*
+//! follows it and has characters of a single class. No identifier is a prefix of another, so at most one matches the
+//! start of a text.
 //!
 //! ```text
 //! 17   head 6 (a date)            00    head 18 (check digit)
@@ -14,7 +15,7 @@
 use super::{ai_table::ROWS, error::ScanError, split::is_digits};
 use crate::identity::{Day, IdentityError, check_mod10, is_cset82};
 
-/// Looks up the identifier at the start of `data`. Returns its row and its length in bytes.
+/// Looks up the Application Identifier at the start of `data`. Returns its format and the identifier's length in bytes.
 pub(super) fn find(data: &[u8]) -> Option<(&'static AiFormat, usize)> {
     ROWS.iter().map(|row| (row, row.label_len_bytes())).find(|(row, len)| {
         let number = data.get(..*len).and_then(number).unwrap_or(u16::MAX);
@@ -22,12 +23,12 @@ pub(super) fn find(data: &[u8]) -> Option<(&'static AiFormat, usize)> {
     })
 }
 
-/// Returns the row for `label`, if it is exactly one identifier.
+/// Returns the format for `label`, if all of `label` is one Application Identifier.
 pub(super) fn format_of(label: &[u8]) -> Option<&'static AiFormat> {
     find(label).filter(|(_, len)| *len == label.len()).map(|(row, _)| row)
 }
 
-/// The format of one identifier or a range of identifiers.
+/// The value format of one Application Identifier, or of a range of them.
 #[derive(Debug)]
 pub(super) struct AiFormat {
     first: u16,
@@ -37,7 +38,7 @@ pub(super) struct AiFormat {
     tail: TailFormat,
 }
 
-/// The part of a value after the head: a character class and the allowed lengths.
+/// The format of the part of a value that follows the leading digits: a character class and the allowed lengths.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TailFormat {
     class: CharClass,
@@ -147,22 +148,22 @@ fn number(digits: &[u8]) -> Option<u16> {
     is_digits(digits).then_some(value)
 }
 
-/// The length is predefined.
+/// Flag: the value's length is predefined, so no separator is needed.
 pub(super) const FIXED: u8 = 1;
-/// The identifier is allowed in the query of a Digital Link.
+/// Flag: the identifier is allowed in the query of a Digital Link.
 pub(super) const LINK: u8 = 2;
-/// The head ends with a check digit.
+/// Flag: the value's leading digits end with a check digit.
 pub(super) const CHECK: u8 = 4;
-/// The head begins with a date whose day may be `00`.
+/// Flag: the value begins with a date whose day may be `00`.
 pub(super) const DAY0: u8 = 8;
-/// The head begins with a date.
+/// Flag: the value begins with a date.
 pub(super) const DATE: u8 = 16;
-/// Hours and minutes follow the date.
+/// Flag: hours and minutes follow the date.
 pub(super) const TIME: u8 = 32;
-/// The identifier's last digit is 0 to 5.
+/// Flag: the range includes only identifiers whose last digit is 0 to 5.
 pub(super) const TO5: u8 = 64;
 
-/// No tail.
+/// The tail format for a value that ends after its leading digits.
 pub(super) const NONE: TailFormat = digits(0, 0);
 
 /// Creates a row for the identifiers from `first` to `last`.
@@ -170,27 +171,27 @@ pub(super) const fn row(first: u16, last: u16, flags: u8, head: u8, tail: TailFo
     AiFormat { first, last, flags, head, tail }
 }
 
-/// A tail of digits.
+/// Creates a tail format of `min` to `max` digits.
 pub(super) const fn digits(min: u8, max: u8) -> TailFormat {
     TailFormat { class: CharClass::Digits, min, max, step: 1 }
 }
 
-/// A tail of groups of `step` digits each.
+/// Creates a tail format of up to `max` digits, in groups of `step`.
 pub(super) const fn group(step: u8, max: u8) -> TailFormat {
     TailFormat { class: CharClass::Digits, min: 0, max, step }
 }
 
-/// A tail of character set 82.
+/// Creates a tail format of `min` to `max` characters from GS1 character set 82.
 pub(super) const fn text(min: u8, max: u8) -> TailFormat {
     TailFormat { class: CharClass::Cset82, min, max, step: 1 }
 }
 
-/// A tail of character set 39.
+/// Creates a tail format of `min` to `max` characters from GS1 character set 39.
 pub(super) const fn upper(min: u8, max: u8) -> TailFormat {
     TailFormat { class: CharClass::Cset39, min, max, step: 1 }
 }
 
-/// A tail of URL-safe base64.
+/// Creates a tail format of `min` to `max` URL-safe base64 characters.
 pub(super) const fn base64(min: u8, max: u8) -> TailFormat {
     TailFormat { class: CharClass::Base64Url, min, max, step: 1 }
 }

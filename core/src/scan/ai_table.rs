@@ -1,4 +1,4 @@
-//! The rows of the GS1 Barcode Syntax Dictionary, in its order.
+//! The Application Identifier formats from the GS1 Barcode Syntax Dictionary, in the dictionary's order.
 
 use super::ai::{AiFormat, CHECK, DATE, DAY0, FIXED, LINK, NONE, TIME, TO5, base64, digits, group, row, text, upper};
 

@@ -54,7 +54,7 @@ impl<'a> Carrier<'a> {
     }
 }
 
-/// Returns true for the code letter of a symbology used on medicines and their cases, from Code 39 to Aztec.
+/// Returns true if `letter` is the ISO/IEC 15424 code of a barcode symbology used on medicines and their cases.
 const fn is_symbology_letter(letter: u8) -> bool {
     matches!(letter, b'A' | b'C' | b'E'..=b'G' | b'I'..=b'L' | b'O' | b'Q' | b'U' | b'X' | b'Z' | b'd' | b'e' | b'z')
 }

@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 /// Returns `text` without a leading or trailing EAN of the same product. There are several results if it is unclear
 /// which zeros belong to the EAN.
 ///
-/// This happens when both barcodes on a pack are scanned into one field. The EAN matches the GTIN except for the
-/// packaging indicator (the first digit) and the check digit.
+/// An extra EAN appears when both barcodes on a pack are scanned into one input field. It matches the GTIN except for
+/// the packaging indicator (the first digit) and the check digit.
 pub(super) fn without_ean(text: &[u8]) -> Vec<Vec<u8>> {
     let mut shorter = Vec::new();
     let Some((at, gtin)) = gtins(text).next().filter(|_| matches!(text.first(), Some(b']' | b'0'..=b'9'))) else {

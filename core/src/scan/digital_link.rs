@@ -6,8 +6,9 @@
 //! query = { attribute "=" value | word [ "=" text ] } joined by "&"
 //! ```
 //!
-//! The data starts at the rightmost primary key, and everything before it is the stem. Only the path identifies the
-//! item. A link is treated purely as data: its host is never contacted.
+//! The data starts at the rightmost GS1 primary key, such as `01`. The path before it is called the stem and is
+//! ignored. Only the path identifies the item, not the query. A link is treated purely as data: its host is never
+//! contacted.
 
 use super::{
     Mode,
@@ -35,8 +36,8 @@ pub struct Link {
     pub repairs: Repairs,
 }
 
-/// Returns the ordered qualifiers allowed after the key `ai`, with alternatives separated by `|`. Returns `None` if
-/// `ai` is not a key.
+/// Returns the qualifiers that may follow the primary key `ai`, in their required order. Alternative sequences are
+/// separated by `|`. Returns `None` if `ai` is not a primary key.
 pub fn qualifiers(ai: &str) -> Option<&'static str> {
     look_up(KEYS, ai.as_bytes()).and_then(|sequences| core::str::from_utf8(sequences).ok())
 }
@@ -65,7 +66,7 @@ pub(super) fn read(uri: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanErr
     draft.finish_with(path_len)
 }
 
-/// Fills `draft` and returns the number of elements in the path.
+/// Adds the link's elements and host to `draft`, and returns the number of elements in the path.
 fn read_into(uri: &[u8], draft: &mut ReadingBuilder) -> Result<usize, ScanError> {
     draft.begin(Form::DigitalLink);
     let rest = after_scheme(uri).filter(|_| uri.iter().all(is_uri_character)).ok_or(ScanError::Link)?;

@@ -46,7 +46,8 @@ pub(super) fn read(text: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanEr
     draft.finish()
 }
 
-/// Returns the format 06 fields of an envelope whose header is incomplete. They must start with a product code.
+/// Recovers the format 06 fields from an envelope whose header is incomplete. Returns `None` unless they start with a
+/// product code.
 pub(super) fn strip_partial_header(data: &[u8]) -> Option<&[u8]> {
     let mut fields = data;
     for part in [b"[)>".as_slice(), b"\x1e", b"06", &[GS]] {

@@ -7,7 +7,7 @@
 //! urn:epc:id:sscc:       prefix . extension reference         17 digits together
 //! ```
 //!
-//! The GTIN is indicator ‖ prefix ‖ item ‖ check digit, the SSCC extension ‖ prefix ‖ reference ‖ check digit.
+//! The GTIN is indicator ‖ prefix ‖ item ‖ check digit. The SSCC is extension ‖ prefix ‖ reference ‖ check digit.
 
 use super::{
     digital_link::unescape,
@@ -78,7 +78,7 @@ pub(super) fn check_digit(digits: &[u8]) -> u8 {
     b'0' + ((10 - sum % 10) % 10) as u8
 }
 
-/// The kinds of URN, each with the identifiers of its key and of its last component.
+/// Maps each kind of URN to two GS1 Application Identifiers: one for its key and one for its last component, if any.
 const KINDS: &[u8] = b"\
 id:sgtin>01/21
 idpat:sgtin>01/*

@@ -42,7 +42,7 @@ pub enum ScanError {
     Envelope,
     /// More than four product codes.
     TooManyCodes,
-    /// The data is damaged and has more than 16 possible readings.
+    /// The data is damaged and has more than 16 possible interpretations.
     TooManyReadings,
     /// Tolerant mode: two scans arrived as one.
     TwoScans,
@@ -50,7 +50,8 @@ pub enum ScanError {
     Keyboard,
     /// Tolerant mode: a separator was lost and its position cannot be determined.
     SeparatorLost,
-    /// Tolerant mode: lot, expiry or serial without a product, as in the second code of some packs.
+    /// Tolerant mode: the scan has a lot, expiry or serial but no product code. Some packs put these in a second
+    /// barcode.
     NoProduct,
     /// Tolerant mode: an Italian product code (AIC) in Code 32.
     Code32,

@@ -65,7 +65,8 @@ fn lacks_separator(data: &[u8]) -> bool {
     data.starts_with(b"[)>")
 }
 
-/// Returns true if `data` has a lot, expiry or serial, so the product is presumably in another barcode.
+/// Returns true if `data` has a lot, expiry or serial. Called when no product code was found, which suggests that the
+/// product code is in another barcode.
 fn names_no_product(data: &[u8]) -> bool {
     let mut elements = Elements::new();
     let (first, _) = cut(data, 0);

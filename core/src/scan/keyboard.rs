@@ -1,13 +1,14 @@
 //! Correction of keyboard-wedge scans made with the wrong keyboard layout.
 //!
-//! A layout lists the characters produced by the US keys ` ` to `~`, in that order.
+//! Each layout is a string of 95 characters: those produced by the keys that type space to `~` on a US keyboard, in
+//! ASCII order.
 
 use super::reading::{Repair, Repairs};
 use alloc::vec::Vec;
 
 /// Returns the distinct texts the scanner may have sent, one per keyboard setting that would turn it into `text`.
-///
-/// If the text `is_readable` unchanged, Caps Lock is considered only if it [may have been on](may_be_swapped).
+/// \n`is_readable` means that `text` already parses. In that case, Caps Lock is considered only if [`may_be_swapped`]
+/// returns true.
 pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)> {
     let mut variants = Vec::new();
     if !is_readable || may_be_swapped(text) {
@@ -42,8 +43,10 @@ fn add(variants: &mut Vec<(Vec<u8>, Repairs)>, text: &[u8], typed: Vec<u8>, repa
     }
 }
 
-/// Returns true if Caps Lock may have inverted a readable text, meaning that it has a lowercase letter. Any capital in
-/// bracketed text rules this out, as does a lowercase letter before the path of a link or URN.
+/// Returns true if Caps Lock may have inverted the case of a text that already parses.
+///
+/// The text must contain a lowercase letter. Bracketed text must not contain a capital, and a link or URN must not have
+/// a lowercase letter before its path.
 fn may_be_swapped(text: &[u8]) -> bool {
     let has_lowercase = |text: &[u8]| text.iter().any(u8::is_ascii_lowercase);
     let front = match text.first() {

@@ -12,8 +12,8 @@
 //! ```
 //!
 //! *Strict* mode accepts only conforming data. *Tolerant* mode also handles damage from scanners and keyboards. It
-//! never changes text that is already readable, and repairs other text only if exactly one reading results. Otherwise
-//! the result is *ambiguous* and lists all readings.
+//! never changes text that already parses, and repairs other text only if the repair has exactly one interpretation
+//! ([`Reading`]). Otherwise the result is *ambiguous* and lists all interpretations.
 //!
 //! Lot and serial numbers are opaque and case-sensitive. A link's host is displayed as untrusted and never contacted.
 //! Two-digit years in GS1 dates mean 2000 to 2099.
@@ -25,8 +25,9 @@
 //! assert!(matches!(reading.target, Target::Pack(packs) if packs[0].serial.as_str() == "ABC123"));
 //! ```
 //!
-//! Limits: 2,048 bytes, 64 elements and 16 readings. Lost separators are restored only in scans of up to 256 bytes.
-//! Time and memory are linear in the input, except for that repair, which has a fixed step limit.
+//! Limits: 2,048 bytes, 64 elements and 16 interpretations. Lost separators are restored only in scans of up to 256
+//! bytes. Time and memory are linear in the input, except for the search for lost separators, which has a fixed step
+//! limit.
 
 pub mod carrier;
 pub mod digital_link;
@@ -66,7 +67,7 @@ pub use reading::{CryptoTail, Form, Reading, Repair, Repairs, Scan, Target};
 /// Maximum length of a scan, in bytes.
 pub const MAX_LEN_BYTES: usize = 2048;
 
-/// Maximum number of readings of an ambiguous scan.
+/// Maximum number of interpretations of an ambiguous scan.
 pub const MAX_READINGS: usize = 16;
 
 const MAX_ELEMENTS: usize = 64;
@@ -75,7 +76,8 @@ const MAX_ELEMENTS: usize = 64;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Mode {
-    /// Conforming data with a symbology identifier, or in a form that identifies itself.
+    /// Accepts only conforming data that has a symbology identifier or is in a self-identifying notation, such as a
+    /// URL.
     Strict,
     /// Also accepts data that has no symbology identifier, follows older editions or was damaged in transmission.
     Tolerant,

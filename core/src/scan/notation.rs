@@ -14,7 +14,7 @@ use super::{
 use alloc::vec::Vec;
 
 impl Scan {
-    /// Builds the result from a list of distinct readings.
+    /// Builds a `Scan` from its distinct interpretations.
     pub(super) fn of(mut readings: Vec<Reading>) -> Self {
         if readings.len() > 1 {
             return Self::Ambiguous(readings);
@@ -23,7 +23,8 @@ impl Scan {
     }
 }
 
-/// Returns the readings of the unrepaired `text`: one, or two if a trace code is also a valid element string.
+/// Parses `text` without repairs. Returns one interpretation, or two if the text is both a valid trace code and a valid
+/// element string.
 pub(super) fn read(text: &[u8], mode: Mode) -> Result<Vec<Reading>, ScanError> {
     let Carrier { symbology, kind, data } = Carrier::open(text)?;
     let mut draft = ReadingBuilder::new(mode);
@@ -48,7 +49,7 @@ pub(super) fn read(text: &[u8], mode: Mode) -> Result<Vec<Reading>, ScanError> {
     Ok(draft.readings)
 }
 
-/// Parses bracketed text and the notations that only a symbology identifier could distinguish.
+/// Parses data that has no distinctive prefix and is not marked as GS1, by trying each possible notation.
 fn read_unmarked(data: &[u8], is_plain: bool, draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     if printed::is_bracketed(data, draft.mode) {
         return printed::read(data, draft);
@@ -74,7 +75,7 @@ fn read_unmarked(data: &[u8], is_plain: bool, draft: &mut ReadingBuilder) -> Res
             reading.repairs = reading.repairs.and(Repair::Unmarked);
         }
     }
-    // The same characters may also be a trace code, in which case both readings are returned.
+    // The same characters may also be a valid trace code, in which case both interpretations are returned.
     if trace_code::read(data, draft).is_ok() || result.is_err() && gtin::read(data, data.len(), draft).is_ok() {
         return Ok(());
     }

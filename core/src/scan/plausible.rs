@@ -1,4 +1,4 @@
-//! The readings of a scan that are worth looking up on the ledger.
+//! Lists the interpretations of a scan that are worth looking up on the ledger.
 
 use super::{
     MAX_READINGS, Mode, parse,
@@ -9,8 +9,11 @@ use super::{
 use alloc::{string::String, vec::Vec};
 
 impl Scan {
-    /// Returns all readings, plus uppercase, lowercase and swapped-case variants of typed bracketed text. There are at
-    /// most [`MAX_READINGS`], and none for an unreadable scan. If there are several, each has a [code](Reading::code).
+    /// Returns every interpretation of the scan. For manually typed text, also returns its uppercase, lowercase and
+    /// swapped-case variants.
+    ///
+    /// The list has at most [`MAX_READINGS`] entries, and is empty for an unreadable scan. If it has several, each has
+    /// a [code](Reading::code).
     pub fn plausible(&self) -> Vec<Reading> {
         let mut all = match self {
             Self::Read(reading) => Vec::from([reading.clone()]),
@@ -42,14 +45,14 @@ impl Reading {
         self.repairs.contains(Repair::Brackets)
     }
 
-    /// Returns a code in scanner format that parses to only this reading, if one exists.
+    /// Returns an unambiguous code in scanner format that parses to exactly this interpretation, if there is one.
     pub fn code(&self) -> Option<String> {
         let codes = match self.form {
             Form::ChinaTrace => [self.elements.get("").map(|code| write::joined("]C0", code)), None],
             Form::IfaPpn => [Some(write::envelope(&self.elements)), None],
             _ => {
                 let mut string = write::element_string(&self.elements).map(|data| write::joined("]d2", &data));
-                // A trailing separator signals that separators were not lost.
+                // Add a trailing separator, so that the parser does not search this code for lost separators.
                 string.iter_mut().for_each(|code| code.push('\u{1d}'));
                 [string.ok(), write::digital_link(&self.elements, write::CANONICAL_STEM).ok()]
             }

@@ -6,9 +6,10 @@
 //!
 //! A bracket is part of a value unless it encloses an allocated GS1 identifier. A bracket after a backslash is always
 //! part of the value. Tolerant mode also accepts square brackets, skips whitespace, pads short GTINs with zeros and
-//! drops invalid trailing characters. A dash, comma or semicolon before a bracket may be part of the value or a typed
-//! separator, so both readings are returned. The exception is after a number of four or more digits: there it is always
-//! a separator, which strict mode rejects.
+//! drops invalid trailing characters.
+//!
+//! A dash, comma or semicolon before a bracket could be part of the value or a typed separator, so both interpretations
+//! are returned. After a value of four or more digits, it is always treated as a separator, and strict mode rejects it.
 
 use super::{
     Mode,
@@ -56,7 +57,7 @@ impl BracketedElement<'_> {
     }
 }
 
-/// Adds a reading built from `parts`.
+/// Builds one interpretation from `parts` and adds it to `draft`.
 fn add(parts: &[BracketedElement<'_>], is_undashed: bool, draft: &mut ReadingBuilder) -> Result<(), ScanError> {
     draft.begin(Form::ElementString);
     draft.record_repair(Repair::Brackets);

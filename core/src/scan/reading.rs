@@ -8,15 +8,16 @@ use alloc::{string::String, vec::Vec};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Scan {
-    /// Exactly one reading.
+    /// The scan has exactly one interpretation.
     Read(Reading),
-    /// Two to sixteen readings. The unrepaired one comes first, but none is preferred.
+    /// The scan has 2 to 16 interpretations. The one without repairs comes first, but it is not preferred over the
+    /// others.
     Ambiguous(Vec<Reading>),
-    /// No reading.
+    /// The scan could not be parsed.
     Unreadable(ScanError),
 }
 
-/// One way to read a scan.
+/// One interpretation of a scan: the identifiers and data parsed from it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Reading {
@@ -40,7 +41,7 @@ pub struct Reading {
     pub host: Option<String>,
 }
 
-/// A notation for identifiers.
+/// The notation in which a scan is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Form {
@@ -66,12 +67,12 @@ pub enum Target {
     Pack(Vec<PackId>),
     /// A lot of a product.
     Lot {
-        /// The product: its main code, then national ones; at most four.
+        /// The product's main code, followed by its national codes. At most four in total.
         products: Vec<ProductCode>,
         /// The lot.
         lot: Lot,
     },
-    /// A product: its main code, then national ones; at most four.
+    /// A product: its main code, followed by its national codes. At most four in total.
     Product(Vec<ProductCode>),
     /// A logistic unit.
     Unit(Sscc),
@@ -86,9 +87,9 @@ pub enum Repair {
     LeadingByte,
     /// Characters after the data were dropped, such as a line ending or a space.
     TrailingByte,
-    /// A separator that arrived as another character was put back.
+    /// A separator had been replaced by another character, and was restored.
     SeparatorReplaced,
-    /// A separator that did not arrive was put back.
+    /// A missing separator was restored.
     SeparatorRestored,
     /// Letter case was inverted by Caps Lock.
     CapsLock,
@@ -178,17 +179,17 @@ impl core::fmt::Debug for Repairs {
     }
 }
 
-/// The Russian verification code after an identifier: AI 91 and 92, or AI 93.
+/// The status of the Russian cryptographic verification code (crypto tail) in a scan: AI 91 and 92, or AI 93.
 ///
-/// Only its length can be checked here, so it is never reported as valid.
+/// This crate can check only the code's length, so there is no `Valid` variant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum CryptoTail {
-    /// None.
+    /// The scan has no verification code.
     Absent,
-    /// AI 91 of 4 characters with AI 92 of 44 or 88, or AI 93 of 4.
+    /// The code has a valid length: 4 characters in AI 91 with 44 or 88 in AI 92, or 4 characters in AI 93.
     Present,
-    /// AI 92 or 93 of other lengths.
+    /// AI 92 or 93 is present, but the lengths are not those of a verification code.
     WrongLength,
 }
 

@@ -1,4 +1,4 @@
-//! Repair of damage done to a scan by scanners, keyboards and typing. All remaining readings are returned.
+//! Repairs damage done to a scan by scanners, keyboards and typing, and returns every valid interpretation.
 //!
 //! The steps are:
 //!
@@ -36,11 +36,12 @@ pub(super) fn read(text: &str) -> Scan {
     }
 }
 
-/// Runs step 2 and the later steps.
+/// Runs repair steps 2 to 4 from the module documentation, starting with the removal of a joined EAN.
 fn without_ean(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
     let shorter = concatenated::without_ean(text);
     let mut found = ReadingSet::default();
-    // After a symbology identifier, the digits may belong to the code itself.
+    // If the text has a symbology identifier, the digits that look like an EAN may belong to the code, so also parse it
+    // whole.
     if !shorter.is_empty() && text.starts_with(b"]") {
         found.add(parse_or_restore(text).unwrap_or_default(), Repairs::NONE);
     }
@@ -50,7 +51,7 @@ fn without_ean(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
     if found.readings.is_empty() { parse_or_restore(text) } else { Ok(found.readings) }
 }
 
-/// Runs steps 3 and 4.
+/// Runs repair steps 3 and 4: parses the text and, if necessary, restores missing separators.
 fn parse_or_restore(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
     let shown = parse_complete(text, true);
     if let Err(error @ (ScanError::PatientData | ScanError::TwoKeys | ScanError::TooManyReadings)) = shown {
@@ -82,14 +83,14 @@ fn parse_or_restore(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
     Ok(found.readings)
 }
 
-/// Distinct readings.
+/// A list of interpretations without duplicates.
 #[derive(Default)]
 struct ReadingSet {
     readings: Vec<Reading>,
 }
 
 impl ReadingSet {
-    /// Adds the readings that are not in the set yet.
+    /// Adds each of `readings` that is not in the set yet, and records `repairs` on it.
     fn add(&mut self, readings: Vec<Reading>, repairs: Repairs) {
         for mut reading in readings {
             reading.repairs = reading.repairs.union(repairs);
@@ -147,7 +148,8 @@ fn keyboard_variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)> 
     typed
 }
 
-/// Runs step 3 on one text. Separators may be spelled out or, if `as_shown`, replaced by one other character.
+/// Runs repair step 3 on one text. Accepts spelled-out separators such as `<GS>`. If `as_shown` is true, also accepts a
+/// substitute character in place of the separator.
 fn parse_complete(text: &[u8], as_shown: bool) -> Result<Vec<Reading>, ScanError> {
     let shown = notation::read(text, Mode::Tolerant);
     let named = control_names::replace_names(text);
@@ -164,7 +166,8 @@ fn parse_complete(text: &[u8], as_shown: bool) -> Result<Vec<Reading>, ScanError
     }
 }
 
-/// Adds readings in which a value is split into further elements, if the scan has no separators.
+/// Adds interpretations that split a value into further elements, if the scan has no separators and so may have lost
+/// them.
 fn with_split_values(text: &[u8], mut readings: Vec<Reading>) -> Result<Vec<Reading>, ScanError> {
     if let [reading] = readings.as_slice()
         && reading.form == Form::ElementString
@@ -177,7 +180,8 @@ fn with_split_values(text: &[u8], mut readings: Vec<Reading>) -> Result<Vec<Read
             Ok(others) if others.len() < MAX_READINGS => {
                 readings.extend(with_repair(others, Repair::SeparatorRestored))
             }
-            // Data with a symbology identifier conforms, so it is never rejected for having too many other readings.
+            // A scan with a symbology identifier is valid as it stands, so do not reject it for having too many
+            // alternatives.
             _ if text.starts_with(b"]") => {}
             _ => return Err(ScanError::TooManyReadings),
         }
@@ -185,7 +189,8 @@ fn with_split_values(text: &[u8], mut readings: Vec<Reading>) -> Result<Vec<Read
     Ok(readings)
 }
 
-/// Returns true if `other` is a pack and adds a serial, an expiry, or a lot together with an expiry.
+/// Returns true if `other` identifies a pack and has more data than `reading`: a serial, an expiry, or a lot together
+/// with an expiry.
 fn is_more_complete(other: &Reading, reading: &Reading) -> bool {
     let is_pack = |reading: &Reading| matches!(reading.target, Target::Pack(_));
     is_pack(other)
@@ -193,7 +198,7 @@ fn is_more_complete(other: &Reading, reading: &Reading) -> bool {
             || other.expiry.is_some() && (reading.expiry.is_none() || reading.lot.is_none() && other.lot.is_some()))
 }
 
-/// Runs step 4 on one text.
+/// Runs repair step 4 on one text: restores missing separators.
 fn restored(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
     let replaced = control_names::replace_names(text).or_else(|| replace_substitute_separator(text));
     let readings = restore::restored(replaced.as_deref().unwrap_or(text)).map_err(|_| ScanError::TooManyReadings)?;
@@ -208,7 +213,8 @@ fn with_repair(mut readings: Vec<Reading>, repair: Repair) -> Vec<Reading> {
     readings
 }
 
-/// Replaces a character with GS if it is ASCII and the only one in the text that is invalid in values.
+/// Replaces a substitute separator with GS. Returns `None` unless exactly one distinct character in the text is invalid
+/// in GS1 values, and it is an ASCII character other than GS.
 fn replace_substitute_separator(text: &[u8]) -> Option<Vec<u8>> {
     let (id, data) = text.split_at_checked(if text.starts_with(b"]") { 3 } else { 0 })?;
     let first = *data.iter().find(|c| !is_cset82(**c))?;

@@ -1,7 +1,7 @@
-//! Restoration of lost separators wherever the result conforms.
+//! Restores lost separators at every position that yields a valid GS1 element string.
 //!
 //! A separator may have been replaced by a character that is also valid in a value, such as `_`, or by the digits `029`
-//! from a keyboard Alt code. In that case both readings are returned.
+//! from a keyboard Alt code. In that case both interpretations are returned.
 
 use super::{
     MAX_READINGS, Mode,
@@ -17,21 +17,21 @@ use alloc::{vec, vec::Vec};
 /// Maximum length of a text that is searched for missing separators, in bytes.
 const MAX_LEN_BYTES: usize = 256;
 
-/// Maximum number of elements in a restored reading, and thus the recursion depth.
+/// Maximum number of elements in a restored scan. This also limits the recursion depth.
 const MAX_DEPTH: usize = 16;
 
 /// Maximum number of steps in one search.
 const MAX_STEPS: u32 = 20_000;
 
-/// The search exceeded the limit on readings or steps.
+/// The error returned when the search finds too many interpretations or takes too many steps.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct SearchLimitExceeded;
 
-/// Returns all readings of `text` as an element string, with separators restored before AI 01, 10, 11, 17, 21, 7003,
-/// 710–717, 91, 92 and 93.
+/// Returns all interpretations of `text` as an element string, with separators restored before AI 01, 10, 11, 17, 21,
+/// 7003, 710–717, 91, 92 and 93.
 ///
-/// Every reading conforms: no identifier repeats, the pairing rules hold, and AI 91, 92 and 93 have the lengths of a
-/// Russian verification code.
+/// Every interpretation is valid: no identifier repeats, the pairing rules hold, and AI 91, 92 and 93 have the lengths
+/// of a Russian verification code.
 pub(super) fn restored(text: &[u8]) -> Result<Vec<Reading>, SearchLimitExceeded> {
     let Ok(Carrier { symbology, kind, data }) = Carrier::open(text) else { return Ok(Vec::new()) };
     let data = data.strip_prefix(&[GS]).unwrap_or(data);
@@ -59,14 +59,15 @@ struct SeparatorSearch<'a> {
     draft: ReadingBuilder,
 }
 
-/// A character before an identifier. It must consistently be either a separator or part of a value.
+/// A guess about whether a punctuation character before an identifier is a separator or part of a value. Within one
+/// interpretation, guesses about the same character must agree.
 #[derive(Clone, Copy)]
 struct SeparatorGuess {
     character: u8,
     is_separator: bool,
 }
 
-/// A possible element at some offset.
+/// An element that could start at a given offset of the scan.
 struct CandidateElement<'a> {
     label: &'a [u8],
     value: &'a [u8],
@@ -76,7 +77,7 @@ struct CandidateElement<'a> {
 }
 
 impl<'a> SeparatorSearch<'a> {
-    /// Fills `readable` from the end.
+    /// Computes `readable` for every offset, working backwards from the end of the text.
     fn mark_readable(&mut self) {
         for at in (0..=self.data.len()).rev() {
             let is_readable = at == self.data.len() || self.candidate(at, 0).is_some();
@@ -91,7 +92,7 @@ impl<'a> SeparatorSearch<'a> {
         if at == self.data.len() {
             self.draft.begin(Form::ElementString);
             self.draft.elements = self.path.clone();
-            // Discard a reading that does not conform.
+            // Ignore the error: an invalid interpretation is simply not added.
             let _ = self.draft.finish();
             let readings = &mut self.draft.readings;
             readings.pop_if(|reading| reading.crypto_tail == CryptoTail::WrongLength);
@@ -146,7 +147,7 @@ impl<'a> SeparatorSearch<'a> {
 
 /// Returns true if a separator may be restored before `rest`.
 fn may_follow_separator(rest: &[u8]) -> bool {
-    // No identifier is a prefix of another.
+    // Matching on prefixes is enough, because no identifier is a prefix of another.
     matches!(
         rest,
         [b'0', b'1', ..]
@@ -168,7 +169,8 @@ fn separator_len(tail: &[u8]) -> usize {
     }
 }
 
-/// Returns the non-alphanumeric character before the next identifier, which either follows `value` or ends it.
+/// Returns a guess about the character before the next identifier: it is either a separator after `value` or the last
+/// character of `value`. Returns `None` if it is alphanumeric.
 fn guess_separator(value: &[u8], tail: &[u8], gap_len: usize) -> Option<SeparatorGuess> {
     let is_separator = gap_len == 1;
     let character = *if is_separator { tail.first() } else { value.last() }?;

@@ -1,6 +1,6 @@
 //! Conversion of elements to identities. This is the only place where the parser builds identities.
 //!
-//! The notations use distinct identifiers, so one rule covers them all:
+//! Each notation uses its own labels for its elements, so one lookup table covers them all:
 //!
 //! | | GS1 | IFA | Chinese trace code |
 //! |---|---|---|---|
@@ -22,7 +22,7 @@ use super::{
 use crate::identity::{Day, Lot, PackId, ProductCode, Scheme, Serial, Sscc};
 use alloc::{string::String, vec::Vec};
 
-/// A builder that holds the reading in progress and the finished readings.
+/// A builder for the interpretations of a scan. It holds the [`Reading`] in progress and the finished ones.
 #[derive(Debug)]
 pub(super) struct ReadingBuilder {
     pub(super) mode: Mode,
@@ -40,7 +40,7 @@ impl ReadingBuilder {
         Self { mode, form: Form::ElementString, elements, repairs: Repairs::NONE, host: None, readings }
     }
 
-    /// Begins another reading.
+    /// Starts a new `Reading` in the notation `form`.
     pub(super) fn begin(&mut self, form: Form) {
         self.form = form;
         self.elements.clear();
@@ -52,14 +52,15 @@ impl ReadingBuilder {
         self.repairs = self.repairs.and(repair);
     }
 
-    /// Finishes the reading, using all elements for identification.
+    /// Finishes the current `Reading`, using all elements to identify the item.
     pub(super) fn finish(&mut self) -> Result<(), ScanError> {
         self.finish_with(self.elements.len())
     }
 
-    /// Finishes the reading, using only the first `keys` elements for identification. The rest are attributes.
+    /// Finishes the current `Reading`, using only the first `keys` elements to identify the item. The rest are
+    /// attributes.
     ///
-    /// In a Digital Link, only the path identifies the item.
+    /// This is for Digital Links, in which only the path identifies the item.
     pub(super) fn finish_with(&mut self, keys: usize) -> Result<(), ScanError> {
         let elements = &self.elements;
         if elements.any_label(&mut is_patient_data) {

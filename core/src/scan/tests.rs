@@ -137,7 +137,7 @@ fn trace_codes_can_be_ambiguous() {
     }
     assert_eq!(error(code, Mode::Strict), ScanError::NoSymbology);
     assert_eq!(read(code, Mode::Tolerant).form, Form::ChinaTrace);
-    // 00 ‖ SSCC and 01 ‖ GTIN ‖ 20 ‖ variant have 20 digits as well.
+    // An SSCC (00), or a GTIN (01) with a variant (20), is 20 characters long, just like a trace code.
     for double in ["00006141411234567890", "01095040000591012001", "010950400005910121AB"] {
         let forms: Vec<Form> = ambiguous(double).iter().map(|reading| reading.form).collect();
         assert_eq!(forms, [Form::ElementString, Form::ChinaTrace], "{double}");
@@ -210,7 +210,7 @@ fn separators_that_arrived_as_another_character() {
     }
     let several = read("]d20109504000059101^21A1|17280101~10L", Mode::Tolerant);
     assert_eq!((packs(&several)[0].2, lot(&several)), ("A1", Some("L")));
-    // These characters are valid in a serial, so both readings are returned.
+    // The characters of `<GS>` are valid in a serial, so both interpretations are returned.
     let readings = ambiguous(&scan.replace(GS, "<GS>"));
     assert_eq!(packs(&readings[0])[0].2, "A1<GS>1728010110L");
     assert_eq!((&readings[1].elements, repairs(&readings[1])), (&expected.elements, vec![Repair::SeparatorReplaced]));
@@ -221,7 +221,7 @@ fn separators_that_arrived_as_another_character() {
 #[test]
 #[cfg_attr(miri, ignore = "the search for lost separators takes minutes in an interpreter")]
 fn separators_that_did_not_arrive() {
-    // A serial of 20 characters leaves one place for the separator.
+    // The serial has the maximum length of 20 characters, so there is only one position for the separator.
     let one = read("]d2010950400005910121ABCDEFGHJKLMNPQRSTUV10L5", Mode::Tolerant);
     assert_eq!(repairs(&one), [Repair::SeparatorRestored]);
     assert_eq!((packs(&one)[0].2, lot(&one)), ("ABCDEFGHJKLMNPQRSTUV", Some("L5")));
@@ -231,13 +231,13 @@ fn separators_that_did_not_arrive() {
         .map(|reading| lot(reading).unwrap_or_default().to_string())
         .collect();
     assert_eq!(lots, ["LX", "LX17280101"]);
-    // The unrepaired reading is unchanged, but a scan without any separators may have lost them.
+    // A scan without separators may have lost them, so it yields both the unrepaired and the repaired interpretation.
     for symbology in ["", "]d2"] {
         let readings = ambiguous(&format!("{symbology}01095040000591011728010110LX21S1"));
         assert!(matches!(readings[0].target, Target::Lot { .. }) && readings[0].repairs.is_empty());
         assert_eq!((packs(&readings[1])[0].2, lot(&readings[1])), ("S1", Some("LX")));
     }
-    // A serial may still contain `10`.
+    // The digits `10` inside a serial do not have to start a lot number.
     assert_eq!(packs(&read("]d2010950400005910121AA1BB1001", Mode::Tolerant))[0].2, "AA1BB1001");
 }
 
@@ -269,7 +269,7 @@ fn keyboards() {
     let lost = ambiguous(&lost);
     assert_eq!(repairs(&lost[0]), [Repair::SeparatorRestored, Repair::KeyboardQwertz]);
     assert_eq!(packs(&lost[0])[0].2, "ZBCDEFGHJKLMNPQRSTUV");
-    // The Italian layout produces the same symbol but does not swap Y and Z.
+    // The Italian layout garbles the symbology identifier in the same way, but does not swap Y and Z.
     assert_eq!((repairs(&lost[1])[1], packs(&lost[1])[0].2), (Repair::KeyboardOther, "YBCDEFGHJKLMNPQRSTUV"));
 }
 

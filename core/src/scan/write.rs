@@ -24,10 +24,10 @@ use super::{
 use crate::identity::{PackId, ProductCode, Scheme};
 use alloc::string::String;
 
-/// The stem of canonical Digital Links (GS1 Digital Link Standard: URI Syntax).
+/// The base URL (stem) of canonical Digital Links (GS1 Digital Link Standard: URI Syntax).
 pub const CANONICAL_STEM: &str = "https://id.gs1.org";
 
-/// A kind of symbol that carries GS1 data.
+/// A barcode symbology that can carry GS1 data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Symbol {
@@ -88,8 +88,10 @@ pub fn element_string(elements: &Elements) -> Result<String, ScanError> {
     Ok(out)
 }
 
-/// Formats `elements` as a Digital Link under `stem`: the first key, its qualifiers, predefined-length attributes, then
-/// other attributes.
+/// Formats `elements` as a Digital Link with the base URL `stem`.
+///
+/// The path holds the first primary key and its qualifiers. The query holds the remaining elements, those of predefined
+/// length first.
 pub fn digital_link(elements: &Elements, stem: &str) -> Result<String, ScanError> {
     element_string(elements)?;
     super::pairing::check_repeats(elements)?;
@@ -129,9 +131,9 @@ pub fn digital_link(elements: &Elements, stem: &str) -> Result<String, ScanError
     Ok(out)
 }
 
-/// Returns the canonical Digital Link for `reading`, for display. Returns `None` for codes without a GTIN.
+/// Returns the canonical Digital Link for a parsed scan, for display. Returns `None` if its product has no GTIN.
 ///
-/// A PZN is shown as its NTIN.
+/// A German PZN is converted to its GTIN form, the NTIN.
 pub fn canonical_link(reading: &Reading) -> Option<String> {
     let mut out = String::from(CANONICAL_STEM);
     let (product, lot, serial) = match &reading.target {

@@ -9,9 +9,10 @@
 //!             kind 2 other   : path 32 ‖ value hash 32
 //! ```
 //!
-//! The sorted paths are assigned to the ends in order. The first unassigned path and the end's depth give the end's
-//! prefix, and all paths under that prefix belong to the end. If one of them is present, the end is that leaf. Two
-//! present paths under one end are rejected.
+//! Each `end` is a terminal node of the proof ([`End`]). The requested paths are sorted and assigned to the terminal
+//! nodes in order. A node's prefix is the first `depth` bits of the first unassigned path, and all paths under that
+//! prefix belong to the node. If one of those paths has a leaf, the node is that leaf. Two such paths under one node
+//! are rejected.
 
 use super::{
     end::{End, Terminal},
@@ -49,7 +50,7 @@ pub fn expand(keys: &[(Path, Option<&[u8]>)], reader: &mut Reader<'_>) -> Result
 
 /// Encodes `proof` for a reader that knows `keys`: the requested paths, each with its value if present.
 ///
-/// Returns `None` if the proof is not for exactly these keys or has more than 255 ends.
+/// Returns `None` if the proof is not for exactly these keys or has more than 255 terminal nodes.
 pub fn compress(proof: &StateProof, keys: &[(Path, Option<&[u8]>)]) -> Option<Vec<u8>> {
     let mut out = Vec::new();
     out.push(u8::try_from(proof.end_count()).ok()?);
@@ -72,7 +73,7 @@ pub fn compress(proof: &StateProof, keys: &[(Path, Option<&[u8]>)]) -> Option<Ve
     (read_back == *proof && reader.finish().is_ok()).then_some(out)
 }
 
-/// Reads one end and removes the keys under it from `rest`.
+/// Reads one terminal node and removes the keys under its prefix from `rest`.
 fn read_terminal_node<'a>(rest: &mut &[PathValue<'a>], reader: &mut Reader<'_>) -> Result<End<'a>, DecodeError> {
     let depth_bits = reader.number(1) as u8;
     reader.check(())?;

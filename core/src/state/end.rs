@@ -1,4 +1,4 @@
-//! The ends of a state proof. Each describes the contents of the tree under one prefix.
+//! The terminal nodes ("ends") of a state proof. Each describes the contents of the tree under one prefix.
 //!
 //! ```text
 //! end  = kind u8 ‖ depth u8 ‖ fields
@@ -18,7 +18,7 @@ use super::{
 use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put, put_bytes16, put_count16, put_number};
 use alloc::vec::Vec;
 
-/// The contents of the tree under a prefix.
+/// The contents of the state tree under the prefix of a terminal node ([`End`]).
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Terminal<'a> {
@@ -28,34 +28,34 @@ pub enum Terminal<'a> {
     Leaf(&'a [u8]),
     /// One leaf that was not requested, with the hash of its value.
     Other(ValueHash),
-    /// All leaves, two or more.
+    /// A complete subtree: all leaves under the prefix, of which there are two or more.
     Subtree(Leaves<'a>),
 }
 
-/// One end of a proof.
+/// A terminal node of a state proof: the point where a path down from the root ends.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct End<'a> {
-    /// The leaf's path or, for an empty end or a subtree, the zero-padded prefix.
+    /// The leaf's path or, for an empty node or a subtree, the zero-padded prefix.
     pub path: Path,
-    /// Length of the prefix that the end covers, in bits.
+    /// Length of the prefix that this node covers, in bits.
     pub depth_bits: u8,
     /// The contents under the prefix.
     pub terminal: Terminal<'a>,
 }
 
 impl<'a> End<'a> {
-    /// Returns the prefix that the end covers.
+    /// Returns the prefix that this node covers.
     pub fn prefix(&self) -> Prefix {
         Prefix::new(&self.path, self.depth_bits)
     }
 
-    /// Returns true if `path` is under the end's prefix.
+    /// Returns true if `path` is under this node's prefix.
     pub fn covers(&self, path: &Path) -> bool {
         self.path.shares_prefix(path, self.depth())
     }
 
-    /// Returns true if the end is the leaf at `path`, given by value or by value hash.
+    /// Returns true if this node is the leaf at `path`, whether it holds the value or only the value's hash.
     pub fn names(&self, path: &Path) -> bool {
         matches!(self.terminal, Terminal::Leaf(_) | Terminal::Other(_)) && self.path == *path
     }
@@ -64,7 +64,7 @@ impl<'a> End<'a> {
         usize::from(self.depth_bits)
     }
 
-    /// Returns the hash of the end's contents.
+    /// Returns the hash of this node's contents.
     pub(super) fn hash(&self) -> NodeHash {
         match &self.terminal {
             Terminal::Nothing => NodeHash::EMPTY,
@@ -106,7 +106,7 @@ impl<'a> End<'a> {
         }
     }
 
-    /// Reads an end. For a subtree it stops after the count and leaves the leaves unread.
+    /// Reads a terminal node. For a subtree, stops after the leaf count, so the caller must still read the leaves.
     #[inline(never)]
     pub(super) fn read(reader: &mut Reader<'a>) -> Self {
         let kind = reader.number(1);
@@ -131,7 +131,7 @@ impl<'a> End<'a> {
     }
 }
 
-/// The leaves of a complete subtree, ascending.
+/// An iterator over the leaves of a complete subtree, in ascending order of path.
 #[derive(Clone, Debug)]
 pub struct Leaves<'a> {
     reader: Reader<'a>,

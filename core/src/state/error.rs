@@ -4,15 +4,15 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum StateError {
-    /// A node has one empty child and another that is empty or a leaf: no honest tree has that shape.
+    /// A node has one empty child, and its other child is empty or a leaf. A correctly built tree never has this shape.
     Forged,
     /// The proof's root is not the expected one.
     Root,
-    /// An end gives only the value hash for a requested path.
+    /// The proof gives only the hash of a requested leaf's value, instead of the value itself.
     Withheld,
-    /// A requested path is not covered by any end.
+    /// The proof does not cover one of the requested paths.
     Incomplete,
-    /// An end covers no requested path.
+    /// The proof contains a terminal node that no requested path needs.
     Superfluous,
     /// A value is empty or longer than [`MAX_VALUE_BYTES`](super::MAX_VALUE_BYTES).
     ValueLength,

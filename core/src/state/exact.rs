@@ -9,20 +9,21 @@ use super::{
 use alloc::vec;
 
 impl StateProof {
-    /// Checks that every requested path is covered and that every end is needed.
+    /// Checks that the proof covers every requested path and has no unneeded terminal nodes.
     ///
-    /// A leaf end is needed if its own path was requested. An empty end or an unrequested leaf is needed if a requested
-    /// path is under it. `requested` may be unsorted and may contain duplicates.
+    /// A leaf with its value is needed if its own path was requested. An empty node or a hash-only leaf is needed if a
+    /// requested path is under its prefix. `requested` may be unsorted and may contain duplicates.
     pub fn check_exact(&self, requested: &[Path]) -> Result<(), StateError> {
         check(self, None, requested)
     }
 }
 
 impl BucketProof {
-    /// Checks that the proof contains all leaves under `bucket`, covers every requested path, and has no unneeded end.
+    /// Checks that the proof contains all leaves under `bucket`, covers every requested path, and has no unneeded
+    /// terminal nodes.
     ///
-    /// Two or more leaves under `bucket` must form a subtree with exactly that prefix. One leaf or none is an ordinary
-    /// end, which may be above the prefix.
+    /// Two or more leaves under `bucket` must form a subtree with exactly that prefix. If there is one leaf or none,
+    /// the proof uses an ordinary terminal node, whose prefix may be shorter than `bucket`.
     pub fn check_exact(&self, bucket: &Prefix, requested: &[Path]) -> Result<(), StateError> {
         check(&self.0, Some(bucket), requested)
     }
@@ -51,7 +52,7 @@ fn check(proof: &StateProof, bucket: Option<&Prefix>, requested: &[Path]) -> Res
     Ok(())
 }
 
-/// Returns true if `end` is needed because it covers the whole of `bucket`.
+/// Returns true if the terminal node `end` is needed because it covers the whole of `bucket`.
 fn check_bucket(end: &End<'_>, bucket: &Prefix) -> Result<bool, StateError> {
     let prefix = end.prefix();
     if prefix.len_bits() > bucket.len_bits() && bucket.contains(&end.path) {

@@ -1,13 +1,13 @@
-//! Computation of the root from a proof's ends and siblings.
+//! Computes the root hash from a proof's terminal nodes and sibling hashes.
 //!
-//! A proof lists its siblings in pre-order: node before children, left before right. Reversed, this is the order in
-//! which a walk from the last end to the first needs them. The root can therefore be computed in one pass with a stack
+//! A proof lists its siblings in pre-order: node before children, left before right. A walk from the last terminal node
+//! to the first needs them in exactly the reverse order. The root can therefore be computed in one pass, with a stack
 //! of finished right subtrees.
 
 use super::{error::StateError, node::NodeHash, path::Path};
 use alloc::vec::Vec;
 
-/// The bitmap and siblings of a proof, read back to front.
+/// A reader that yields a proof's sibling hashes from last to first, using the bitmap to tell which are empty.
 ///
 /// Once the bitmap is exhausted, every further sibling is empty. A complete subtree has no bitmap at all.
 #[derive(Default)]
@@ -18,7 +18,7 @@ pub(super) struct SiblingReader<'a> {
 }
 
 impl<'a> SiblingReader<'a> {
-    /// Creates a reader for the siblings of `levels` one-sided levels.
+    /// Creates a reader for `levels` siblings. The bitmap has one bit per sibling, which is set if it is not empty.
     pub(super) const fn new(bitmap: &'a [u8], levels: usize, hashes: &'a [[u8; 32]]) -> Self {
         Self { bitmap, levels, hashes }
     }
@@ -37,7 +37,7 @@ impl<'a> SiblingReader<'a> {
     }
 }
 
-/// A fold in progress, from the last end to the first.
+/// The state of a root hash computation, which proceeds from a proof's last terminal node to its first.
 #[derive(Default)]
 pub(super) struct RootHasher<'a> {
     siblings: SiblingReader<'a>,
@@ -46,12 +46,12 @@ pub(super) struct RootHasher<'a> {
 }
 
 impl<'a> RootHasher<'a> {
-    /// Starts a fold with these siblings.
+    /// Starts a root hash computation that takes its sibling hashes from `siblings`.
     pub(super) const fn new(siblings: SiblingReader<'a>) -> Self {
         Self { siblings, pending: Vec::new() }
     }
 
-    /// Folds `node`, which lies at depth `from` under `path`, up to depth `to`.
+    /// Hashes `node` with its siblings along `path`, from depth `from` up to depth `to`, and returns the result.
     ///
     /// # Precondition
     /// Everything to its right has already been folded and pushed.

@@ -24,10 +24,10 @@
 //!         C   D            C = leaf 010…, D = leaf 011…
 //! ```
 //!
-//! A [`StateProof`] lists *ends*. Each covers a prefix and holds a requested leaf, nothing, or another leaf that shares
-//! the requested path's prefix. The verifier folds ends and sibling hashes with `internal` only, never with `combine`.
-//! It rejects a node with one empty child whose other child is empty or a leaf. No honest tree has such a node, and
-//! allowing it would let a prover forge the absence of any path.
+//! A [`StateProof`] lists terminal nodes ([`End`]). Each covers a prefix and holds a requested leaf, nothing, or
+//! another leaf that shares the requested path's prefix. The verifier hashes terminal nodes and their siblings with
+//! `internal` only, never with `combine`. It rejects a node with one empty child whose other child is empty or a leaf.
+//! A correctly built tree has no such node, and allowing it would let a prover falsely show that any path is absent.
 //!
 //! ```
 //! use medproof_core::encoding::Wire;
@@ -39,8 +39,8 @@
 //! # Ok::<(), medproof_core::encoding::DecodeError>(())
 //! ```
 //!
-//! Limits: depths up to 255, values of 1 to 1,024 bytes, up to 32,768 ends in a proof and 1,024
-//! leaves in a complete subtree.
+//! Limits: depths up to 255, values of 1 to 1,024 bytes, up to 32,768 terminal nodes in a proof and 1,024 leaves in a
+//! complete subtree.
 
 mod compact;
 mod end;
@@ -73,11 +73,12 @@ pub use tree::MemoryTree;
 /// Maximum size of a leaf value, in bytes. The minimum is 1.
 pub const MAX_VALUE_BYTES: usize = 1024;
 
-/// Maximum number of ends in a proof. The minimum is 1.
+/// Maximum number of terminal nodes in a proof. The minimum is 1.
 pub const MAX_ENDS: usize = 32_768;
 
-/// Maximum number of one-sided levels in a bucket proof. A client folds this many in half a second. The largest honest
-/// bucket, with every pack in four units of its own, has fewer.
+/// Maximum number of siblings, empty or not, in a bucket proof. A client can hash this many in half a second.
+///
+/// The largest legitimate bucket, in which every pack is nested in four units of its own, stays below this limit.
 pub const MAX_BUCKET_LEVELS: usize = 1 << 18;
 
 /// Maximum number of leaves in a complete subtree. The minimum is 2.

@@ -8,7 +8,7 @@ use sha2::{Digest, Sha256};
 pub struct NodeHash([u8; 32]);
 
 impl NodeHash {
-    /// A subtree without leaves: 32 zero bytes.
+    /// The hash of an empty subtree: 32 zero bytes.
     pub const EMPTY: Self = Self([0; 32]);
 
     /// Wraps an existing hash, such as a header's state root.

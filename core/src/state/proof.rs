@@ -1,4 +1,4 @@
-//! Proofs about a set of paths under one root.
+//! State tree proofs, which show the value or absence of each of a set of paths under one root.
 //!
 //! ```text
 //! state proof = count u16 (1..=32,768) ‖ end… ‖ bitmap ‖ siblings
@@ -24,32 +24,34 @@ pub enum Lookup<'a> {
     Present(&'a [u8]),
     /// The tree has no leaf at the path.
     Absent,
-    /// The proof is inconclusive: no end covers the path, or the leaf's value is not included.
+    /// The proof is inconclusive: it does not cover the path, or it omits the leaf's value.
     Missing,
 }
 
-/// A proof about one or more paths, without complete subtrees.
+/// A Merkle proof for one or more paths. Unlike a [`BucketProof`], it contains no complete subtrees.
 ///
-/// Every instance is well-formed: its ends ascend strictly, none is a prefix of another, the bitmap has exactly one bit
-/// per one-sided level, and no empty sibling is encoded explicitly. Use [`verify_root`](Self::verify_root) to check it
-/// against a root and [`check_exact`](Self::check_exact) to check that it has no extra ends. The number of levels is
-/// bounded by the number of ends.
+/// Every instance is well-formed. Its terminal nodes ([`End`]) are in strictly ascending order, and no node's prefix
+/// contains another's. The bitmap has exactly one bit per sibling, and no empty sibling is encoded explicitly. The
+/// number of siblings is limited in proportion to the number of terminal nodes.
+///
+/// Use [`verify_root`](Self::verify_root) to check the proof against a root, and [`check_exact`](Self::check_exact) to
+/// check that it has no extra terminal nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StateProof {
-    /// The encoding.
+    /// The encoded proof.
     bytes: Vec<u8>,
-    /// The offset of each end.
+    /// The offset of each terminal node in `bytes`.
     ends: Vec<u32>,
     /// The offset of each present leaf's path, including leaves in subtrees.
     leaves: Vec<u32>,
     /// The offset of the bitmap.
     bitmap_at: usize,
-    /// Number of one-sided levels.
+    /// Number of tree levels at which the proof supplies a sibling. The bitmap has one bit for each.
     levels: usize,
 }
 
 impl StateProof {
-    /// Computes the root from the ends and siblings.
+    /// Computes the root hash from the terminal nodes and their siblings.
     pub fn root(&self) -> Result<NodeHash, StateError> {
         let mut fold = RootHasher::new(self.siblings());
         let mut root = NodeHash::EMPTY;
@@ -83,7 +85,7 @@ impl StateProof {
         }
     }
 
-    /// Iterates over the ends in ascending order.
+    /// Iterates over the terminal nodes in ascending order.
     pub fn ends(&self) -> impl DoubleEndedIterator<Item = End<'_>> {
         self.ends.iter().map(|at| self.end_at(*at))
     }
@@ -93,7 +95,7 @@ impl StateProof {
         self.leaves.iter().map(|at| self.leaf_at(*at))
     }
 
-    /// Returns the number of ends.
+    /// Returns the number of terminal nodes.
     pub const fn end_count(&self) -> usize {
         self.ends.len()
     }
@@ -103,7 +105,7 @@ impl StateProof {
         self.bytes.len()
     }
 
-    /// Returns the end that covers `path`, with its index.
+    /// Returns the terminal node that covers `path`, with its index.
     pub(super) fn covering(&self, path: &Path) -> Option<(usize, End<'_>)> {
         let index = self
             .ends
@@ -195,7 +197,8 @@ fn read_with_subtrees(reader: &mut Reader<'_>, max_subtrees: usize) -> StateProo
         scan.end(reader);
     }
     let bitmap_at = scan.at(reader);
-    // Each end except the first adds one two-sided level.
+    // Each terminal node after the first adds one branch where the proof covers both children, so no sibling is needed
+    // there.
     let levels = (scan.nodes + 1).saturating_sub(count);
     let (_, count_siblings) = reader.bitmap(levels);
     let siblings = reader.next(count_siblings * 32);
@@ -205,7 +208,7 @@ fn read_with_subtrees(reader: &mut Reader<'_>, max_subtrees: usize) -> StateProo
     StateProof { bytes, ends: scan.ends, leaves: scan.leaves, bitmap_at, levels }
 }
 
-/// Collects the offsets of ends and leaves and counts the levels while a proof is decoded.
+/// Decoder state that collects the offsets of a proof's terminal nodes and leaves, and counts its internal nodes.
 struct ProofIndexer<'a> {
     start: &'a [u8],
     ends: Vec<u32>,
@@ -247,7 +250,8 @@ impl<'a> ProofIndexer<'a> {
         self.last = Some(end);
     }
 
-    /// Returns the depth of the first node that the end does not share with the previous end.
+    /// Returns the depth of the first node on the path to `end` that is not also on the path to the previous terminal
+    /// node.
     fn first_own_depth(&self, end: &End<'_>, reader: &mut Reader<'a>) -> usize {
         let Some(last) = &self.last else { return 0 };
         let shared = last.path.shared_bits(&end.path);
@@ -273,12 +277,12 @@ impl<'a> ProofIndexer<'a> {
     }
 }
 
-/// Maximum number of one-sided levels per end, to which a fixed allowance is added. Honest ends are about forty levels
-/// deep even at the largest realistic number of packs.
+/// Maximum number of siblings per terminal node. A proof may have `MAX_EXTRA_LEVELS` more in total. Even with the
+/// largest realistic number of packs, terminal nodes are only about forty levels deep.
 const MAX_LEVELS_PER_END: usize = 64;
 const MAX_EXTRA_LEVELS: usize = 256;
 
-/// Offset of a leaf's path within its end, after the kind and depth bytes.
+/// Offset of a leaf's path within an encoded terminal node, after the kind and depth bytes.
 const PATH_OFFSET_BYTES: u32 = 2;
 
 const MIN_END_BYTES: usize = 2;

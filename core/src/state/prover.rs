@@ -39,8 +39,8 @@ pub type Fork<S> = (Option<S>, Option<S>);
 
 /// Builds the unique minimal proof for the paths `requested`, given in any order, from the tree rooted at `tree`.
 ///
-/// Returns `None` if there are no paths, a leaf is at depth 256, or the proof would have too many ends or levels
-/// (format.md, section 6).
+/// Returns `None` if there are no paths, a leaf is at depth 256, or the proof would have too many terminal nodes or
+/// levels (format.md, section 6).
 pub fn prove<S: Subtree>(tree: Option<S>, requested: &[Path]) -> Result<Option<StateProof>, S::Error> {
     let bytes = Prover::run(tree, requested.to_vec(), None)?;
     Ok(bytes.and_then(|bytes| StateProof::from_wire(&bytes).ok()))
@@ -71,8 +71,8 @@ pub fn complete_root(leaves: &[(Path, NodeHash)], depth: usize) -> NodeHash {
 impl MemoryTree {
     /// Builds the unique minimal proof for the paths `requested`, given in any order.
     ///
-    /// Returns `None` if there are no paths, a leaf is at depth 256, or the proof would have too many ends or levels
-    /// (format.md, section 6).
+    /// Returns `None` if there are no paths, a leaf is at depth 256, or the proof would have too many terminal nodes or
+    /// levels (format.md, section 6).
     pub fn prove(&self, requested: &[Path]) -> Option<StateProof> {
         let Ok(proof) = prove(self.top(), requested);
         proof
@@ -164,7 +164,8 @@ impl<'a> Prover<'a> {
         Ok((prover.count <= MAX_ENDS).then(|| prover.finish()))
     }
 
-    /// Descends to the next end. Where the requested paths diverge, it goes left and pushes the right side onto `open`.
+    /// Descends to the next terminal node. Where the requested paths diverge, it goes left and pushes the right side
+    /// onto `open`.
     fn walk<'b, S: Subtree>(
         &mut self,
         mut node: Option<S>,

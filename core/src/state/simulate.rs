@@ -1,17 +1,17 @@
-//! Simulation of the proof sizes of a tree that is too large for memory.
+//! Simulates proofs in a tree that is too large for memory, in order to measure their size.
 //!
 //! Unrequested leaves are independent, so each sibling subtree of a requested path holds a Poisson-distributed number
-//! of them. The simulation uses one leaf for "one" and two for "more than one". This gives the same number and depth of
-//! siblings as the large tree, and a valid root.
+//! of them. The simulation samples that number and caps it at two. This gives the same number and depth of siblings as
+//! the large tree, and a valid root.
 
 use super::{path::Path, proof::StateProof, tree::MemoryTree};
 use alloc::vec::Vec;
 
-/// Simulates a proof for `keys` in a tree with `population` other leaves expected under each prefix.
-///
-/// `keys` are the requested paths, each with its value if present. `population(path, depth_bits)` returns the expected
-/// number of other leaves that share the first `depth_bits` bits of `path`. For clustered leaves, such as the packs of
-/// a product, it should count clusters above their common prefix. `rng` returns uniformly distributed 64-bit numbers.
+/// Simulates a proof for `keys` in a tree whose other leaves are distributed according to `population`.
+/// \n`keys` are the requested paths, each with its value if present. `population(path, depth_bits)` returns the
+/// expected number of other leaves that share the first `depth_bits` bits of `path`. Some leaves form a cluster under a
+/// common prefix, such as the packs of a product. At depths above that prefix, `population` should count the cluster as
+/// one leaf. `rng` returns uniformly distributed 64-bit numbers.
 ///
 /// Returns `None` in the same cases as [`MemoryTree::prove`], or if a value is empty or longer than 1,024 bytes.
 pub fn simulate(

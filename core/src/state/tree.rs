@@ -1,7 +1,7 @@
 //! An in-memory state tree, used for test vectors, tests and as a reference for the node.
 //!
-//! It is a path-compressed trie. Branches exist only where leaves diverge, and the one-sided levels between them are
-//! hashed on demand. An update rehashes only the nodes it changed.
+//! It is a path-compressed trie. Branches exist only where leaves diverge. The single-child nodes between branches are
+//! not stored, and their hashes are computed on demand. An update rehashes only the nodes it changed.
 
 use super::{
     MAX_VALUE_BYTES,

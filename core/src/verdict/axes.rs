@@ -1,4 +1,4 @@
-//! The axes of a verdict.
+//! The separate aspects ("axes") that make up a verdict, such as trust, freshness and expiry.
 
 use crate::{
     event::MemberRole,
@@ -55,19 +55,20 @@ impl Trust {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Freshness {
-    /// From a node, within the limit.
+    /// The proof was fetched from a node and is within the age limit.
     Fresh {
-        /// The header's age, measured from now or from the newest trusted header if that is later.
+        /// The header's age. The current time is the device's clock or the newest trusted header's time, whichever is
+        /// later.
         age_ms: u64,
     },
-    /// Carried or cached, within the limit.
+    /// The proof was stored earlier instead of fetched, and is within the age limit.
     Carried {
-        /// The header's age, measured from now or from the newest trusted header if that is later.
+        /// The header's age, measured as for [`Self::Fresh`].
         age_ms: u64,
     },
     /// Too old, or older than a proof already seen for this pack.
     Stale {
-        /// The header's age, measured from now or from the newest trusted header if that is later.
+        /// The header's age, measured as for [`Self::Fresh`].
         age_ms: u64,
     },
     /// The header's time is ahead of this device's clock by more than the tolerance.
@@ -110,9 +111,9 @@ impl Freshness {
 pub enum Level {
     /// One serialised pack.
     Pack,
-    /// A lot, no serial.
+    /// A lot, identified without a serial number.
     Lot,
-    /// A product, neither lot nor serial.
+    /// A product, identified without a lot or serial number.
     Product,
     /// A logistic unit (SSCC).
     Unit,
@@ -178,7 +179,7 @@ pub enum Match {
     Match,
     /// The values differ.
     Mismatch,
-    /// It is not printed, or there is nothing to compare with.
+    /// The value is not in the scan, or the ledger has no value to compare it with.
     #[default]
     NotOnPack,
 }
@@ -204,7 +205,7 @@ pub struct Agreement {
     pub expiry: Match,
 }
 
-/// The worst state at each level, and the worst known state overall.
+/// The most severe state of the pack, of its enclosing units, of its lot and of its product.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct States {
@@ -216,7 +217,7 @@ pub struct States {
     pub lot: Option<StateCode>,
     /// The product's state.
     pub product: Option<StateCode>,
-    /// The worst known state.
+    /// The most severe of these states that this client recognises.
     pub effective: Option<State>,
 }
 
@@ -224,7 +225,7 @@ pub struct States {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Expiry {
-    /// The last day of use according to the ledger, until 24:00 UTC.
+    /// The last day of use according to the ledger. The lot expires at the end of that day in UTC.
     pub day: Day,
     /// Whether that day has passed.
     pub is_expired: bool,
@@ -238,7 +239,7 @@ pub enum KeyState {
     Valid,
     /// Revoked.
     Revoked,
-    /// Possibly used by others.
+    /// Compromised: someone other than its owner may have used it.
     Compromised,
 }
 
@@ -261,11 +262,11 @@ pub struct Issuer {
     pub member: MemberId,
     /// Its role at release.
     pub role: MemberRole,
-    /// The release key at release (and at registration of the pack).
+    /// The status of the issuer's keys when the lot was released and the pack was registered.
     pub key_then: KeyState,
-    /// The release key at the header's time.
+    /// The status of the key that signed the release, at the time of the proof's header.
     pub key_now: KeyState,
-    /// The member's current state, or `None` if this client does not know it.
+    /// The member's current status, or `None` if this client does not recognise its state code.
     pub member_now: Option<MemberState>,
 }
 
@@ -275,13 +276,13 @@ pub struct Issuer {
 pub struct PackDetails {
     /// The day the pack entered its current state.
     pub since: Day,
-    /// Units left in the pack.
+    /// The quantity left in the pack.
     pub quantity_left: u16,
     /// Number of events in the custody chain.
     pub events: u32,
 }
 
-/// The header that a result refers to.
+/// The height and time of the block header that a result is based on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct AsOf {

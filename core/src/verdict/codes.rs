@@ -1,4 +1,5 @@
-//! The verdict's reason codes and their EMVS and VRS equivalents.
+//! The verdict's reason codes, and their equivalents in the European Medicines Verification System (EMVS) and the
+//! Verification Router Service (VRS).
 //!
 //! Trust codes come from [`crate::client::TrustError`] and scan codes from [`crate::scan::ScanError`]. This module
 //! defines the rest. The codes are stable, because clients use them as message keys.
@@ -6,15 +7,15 @@
 use super::Level;
 use crate::leaf::State;
 
-/// A leaf is newer than this client.
+/// A leaf can only be understood by a newer client.
 pub const NEWER_LEAF: &str = "trust.newer-client.leaf";
 /// The header is older than the newest trusted one.
 pub const OLDER_HEADER: &str = "trust.older-header";
-/// The proof was carried, not fetched.
+/// The proof was stored earlier instead of being fetched from a node.
 pub const CARRIED: &str = "freshness.carried";
 /// The proof is too old.
 pub const STALE: &str = "freshness.stale";
-/// The pack was seen at a newer height before.
+/// This client has already seen a proof for the pack at a greater height.
 pub const SUPERSEDED: &str = "freshness.superseded";
 /// The header's time is ahead of the device's clock.
 pub const FUTURE: &str = "freshness.future";
@@ -34,7 +35,7 @@ pub const PRODUCT_ONLY: &str = "identifier.product-only";
 pub const UNIT_ONLY: &str = "identifier.unit-only";
 /// The scan can be read in more than one way.
 pub const AMBIGUOUS: &str = "identifier.scan.ambiguous";
-/// The scan had several readings, and the one that matches the ledger was used.
+/// The scan had several possible interpretations, and the one that matches the ledger was used.
 pub const READ_AS: &str = "identifier.read-as";
 /// The typed code was not found and may contain a typo.
 pub const TYPED: &str = "identifier.typed";
@@ -44,11 +45,11 @@ pub const LOT_MISMATCH: &str = "agreement.lot-mismatch";
 pub const EXPIRY_MISMATCH: &str = "agreement.expiry-mismatch";
 /// Two codes on one pack identify different registered packs.
 pub const CODES_DIFFER: &str = "agreement.codes-differ";
-/// A pack was found by a second code, and the main one is proved absent.
+/// The pack was found by a secondary code, but its main product code is proved not to be registered.
 pub const MAIN_CODE_UNKNOWN: &str = "agreement.main-code-unknown";
 /// A patient has the pack, but the ledger does not show it as dispensed.
 pub const NOT_DISPENSED: &str = "state.not-dispensed";
-/// All leaves are active.
+/// The pack and its enclosing units, lot and product are all in the active state.
 pub const ACTIVE: &str = "state.active";
 /// The pack expired long ago and its leaf was compacted.
 pub const RETIRED_PACK: &str = "state.retired-pack";
@@ -119,7 +120,7 @@ pub fn vrs_failure_reason(codes: &[&str]) -> Option<&'static str> {
     }
 }
 
-/// Returns the most serious VRS additional information for a set of reasons.
+/// Returns the value of the VRS `additionalInfo` field for the most serious of these reason codes.
 pub fn vrs_additional_info(codes: &[&str]) -> Option<&'static str> {
     let any = |prefixes: &[&str]| codes.iter().any(|code| prefixes.iter().any(|prefix| code.starts_with(prefix)));
     if any(&["state.stolen-", CODES_DIFFER, KEY_COMPROMISED]) {

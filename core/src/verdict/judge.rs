@@ -22,15 +22,15 @@ use crate::{
 };
 use alloc::vec::Vec;
 
-/// The verified facts about one scan and the header they come from.
+/// The verified ledger data for one scan, and the header that it was proved against.
 pub(crate) struct VerifiedFacts {
     pub(crate) facts: Facts,
     pub(crate) as_of: AsOf,
     /// The latest certified time. It is a lower bound on the current time, regardless of the device's clock.
     pub(crate) newest: UnixMillis,
-    /// The header is older than the newest trusted one.
+    /// Whether the header is older than the newest trusted one.
     pub(crate) is_older: bool,
-    /// The pack was seen at a newer height before.
+    /// Whether this client has already seen a proof for the pack at a greater height.
     pub(crate) is_superseded: bool,
 }
 
@@ -176,8 +176,8 @@ impl VerdictBuilder {
         }
     }
 
-    /// Applies the state table. `is_complete_pack` means that a pack is registered and all its leaves were decoded, so it may
-    /// be reported as active.
+    /// Adds the reasons for the items' states and applies the verdict table. `is_complete_pack` is true if a pack is
+    /// registered and all its leaves were decoded. Only then can it be reported as active.
     fn states(&mut self, levels: &LevelStates, facts: &Facts, policy: &Policy, is_complete_pack: bool) {
         for (level, worst) in levels {
             if let Some(code) = worst.known.and_then(|state| codes::state(state, *level)) {
@@ -207,7 +207,7 @@ impl VerdictBuilder {
     }
 }
 
-/// The states of all leaves found, by level.
+/// The worst state at each of the four levels: pack, unit, lot and product.
 type LevelStates = [(Level, WorstState); 4];
 
 /// The worst state of one level.
@@ -264,7 +264,7 @@ fn identifier(target: &Target, facts: &Facts) -> Identifier {
     let is_product_known = !facts.products.is_empty() || level == Level::Unit;
     match (is_registered, is_product_known) {
         (true, _) => Identifier::Registered(level),
-        // A leaf that this client cannot decode may be the item in question.
+        // A leaf that this client cannot decode might be the scanned item, so its absence is not proved.
         (false, _) if facts.newer => Identifier::NotProved,
         (false, true) => Identifier::Absent(level),
         (false, false) => Identifier::UnknownProduct,

@@ -1,4 +1,4 @@
-//! Verdicts: the light client's assessment of a scan, as separate axes and one overall result.
+//! Verdicts: the light client's assessment of a scan, as one overall result and a separate result for each aspect.
 //!
 //! Three outcomes are always kept apart: *bad* (`do-not-use`), *not in this registry* (`unknown`) and *could not check*
 //! (`cannot-tell`). The overall result comes from one table ([`table`]) and a fixed list of overrides (`judge`). A
@@ -56,7 +56,7 @@ impl Overall {
 pub struct Verdict {
     /// The overall result.
     pub overall: Overall,
-    /// The stable dotted reason codes, in the order of the axes.
+    /// The stable reason codes, such as `expiry.expired`, in the same order as the fields below.
     pub reasons: Vec<&'static str>,
     /// The trust status of the proof.
     pub trust: Trust,

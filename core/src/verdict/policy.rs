@@ -29,7 +29,8 @@ impl Purpose {
         }
     }
 
-    /// Returns the default maximum age of a carried proof: 15 min for dispensers and receivers, otherwise 24 h.
+    /// Returns the default maximum age of a stored proof ([`Mode::Carried`]): 15 min for dispensers and receivers,
+    /// otherwise 24 h.
     pub const fn default_max_age_carried_ms(self) -> u64 {
         match self {
             Self::Holder | Self::Buyer => 24 * 3_600_000,
@@ -44,7 +45,7 @@ impl Purpose {
 pub enum Mode {
     /// Just fetched from a node.
     Online,
-    /// Carried or cached. Used only if no node responded.
+    /// Stored earlier, for example in a cache or a QR code. Used only if no node responded.
     Carried,
 }
 
@@ -58,14 +59,15 @@ pub struct Policy {
     pub mode: Mode,
     /// Maximum age of a proof from a node.
     pub max_age_online_ms: u64,
-    /// Maximum age of a carried proof.
+    /// Maximum age of a stored proof ([`Mode::Carried`]).
     pub max_age_carried_ms: u64,
     /// Maximum time a header may be ahead of this device's clock.
     pub clock_tolerance_ms: u64,
 }
 
 impl Policy {
-    /// Creates the default policy: 5 min online, the purpose's default when carried, and 30 s clock tolerance.
+    /// Creates the default policy. Proofs from a node may be 5 min old, and the clock tolerance is 30 s. The age limit
+    /// for stored proofs depends on `purpose`.
     pub const fn new(purpose: Purpose, mode: Mode) -> Self {
         Self {
             purpose,

@@ -1,6 +1,7 @@
-//! Resolution of ambiguous scans by looking up every reading on the ledger.
+//! Resolves an ambiguous scan by looking up each of its interpretations ("readings") on the ledger.
 //!
-//! Absence is provable, so if exactly one reading is registered with matching lot and expiry, it identifies the pack.
+//! The ledger can prove that a code is absent. If exactly one reading is registered with a matching lot and expiry, it
+//! must therefore be the right one. The rules are:
 //!
 //! 1. That reading is used, whatever its state.
 //! 2. If none or several match, the result is `do-not-use` only if it is for every reading.
@@ -11,17 +12,18 @@ use super::{Identifier, Match, Overall, Trust, Verdict, codes, judge_unchecked};
 use crate::scan::Reading;
 use alloc::vec::Vec;
 
-/// The verdict for a scan and the reading it is based on.
+/// The verdict for a possibly ambiguous scan, and the interpretation that it is based on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Settled {
-    /// The verdict for the chosen reading.
+    /// The verdict for the chosen interpretation.
     pub verdict: Verdict,
-    /// The chosen reading, if any.
+    /// The chosen interpretation of the scan, if any.
     pub reading: Option<Reading>,
 }
 
-/// Combines the verdicts for a scan's [plausible](crate::scan::Scan::plausible) readings, given in the same order.
+/// Combines the verdicts for a scan's [plausible](crate::scan::Scan::plausible) interpretations into one. `readings`
+/// and `verdicts` must be in the same order.
 pub fn settle(readings: &[Reading], verdicts: &[Verdict]) -> Settled {
     let all = || readings.iter().zip(verdicts);
     let fitting = || all().filter(|(_, verdict)| fits(verdict));
@@ -51,7 +53,7 @@ pub(crate) fn flag_possible_typo(reading: &Reading, mut verdict: Verdict) -> Ver
     verdict
 }
 
-/// Returns true if the reading is registered and its lot and expiry do not contradict the ledger.
+/// Returns true if the scanned identifier is registered and its lot and expiry do not contradict the ledger.
 pub fn fits(verdict: &Verdict) -> bool {
     is_registered(verdict) && ![verdict.agreement.lot, verdict.agreement.expiry].contains(&Match::Mismatch)
 }
@@ -60,7 +62,7 @@ const fn is_registered(verdict: &Verdict) -> bool {
     matches!(verdict.identifier, Identifier::Registered(_))
 }
 
-/// Counts how many of the lot and expiry match the ledger.
+/// Counts how many of the two printed values, lot and expiry, match the ledger.
 fn agreements(verdict: &Verdict) -> usize {
     [verdict.agreement.lot, verdict.agreement.expiry].iter().filter(|agreement| **agreement == Match::Match).count()
 }

@@ -1,4 +1,5 @@
-//! The verdict table, which maps effective state and purpose to an overall result before freshness is applied.
+//! The verdict table, which maps an item's worst state and the purpose of the check to an overall result. The proof's
+//! age is taken into account afterwards.
 //!
 //! The table is documented in `docs/format.md`, and the shared test vectors cover every cell.
 
@@ -28,7 +29,8 @@ pub fn cell(state: State, purpose: Purpose) -> Overall {
     row.and_then(|(_, row)| row.get(purpose as usize)).copied().unwrap_or(Overall::CannotTell)
 }
 
-/// Applies freshness: `ok` and `warn` require a current proof, while other results never expire.
+/// Adjusts `overall` for the proof's age: `ok` and `warn` become `cannot-tell` if the proof is not current. Other
+/// results are unchanged.
 pub const fn aged(overall: Overall, freshness: &Freshness) -> Overall {
     match overall {
         Ok | Warn if !freshness.is_current() => Overall::CannotTell,

@@ -26,8 +26,10 @@ use std::{
 
 uniffi::setup_scaffolding!();
 
-/// Decodes the barcodes in an 8-bit greyscale image, searching for up to about `longest_ms`. Each text starts with its
-/// symbology identifier (`]d2…`). A retail barcode is returned only if there is no other code.
+/// Decodes the barcodes in an 8-bit greyscale image. `longest_ms` is an approximate timeout for the search.
+///
+/// Each returned text starts with its symbology identifier (`]d2…`). A retail barcode is returned only if there is no
+/// other code.
 #[uniffi::export]
 pub fn codes_in_picture(grey: Vec<u8>, width: u32, height: u32, longest_ms: u32) -> Vec<String> {
     let (begin, timeout) = (Instant::now(), Duration::from_millis(longest_ms.into()));
@@ -94,7 +96,7 @@ fn decoded(picture: &GreyImage, formats: &[BarcodeFormat]) -> Option<String> {
     Some([identifier, found.getText().trim_start_matches('\u{1d}')].concat())
 }
 
-/// The sine and cosine of 45°, and below of 22.5°.
+/// The sine and cosine of 45°.
 const DEG_45: (f64, f64) = (std::f64::consts::FRAC_1_SQRT_2, std::f64::consts::FRAC_1_SQRT_2);
 const DEG_22_5: (f64, f64) = (0.382_683, 0.923_880);
 

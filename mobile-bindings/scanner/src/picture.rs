@@ -46,7 +46,8 @@ impl GreyImage {
         Self { pixels: self.pixels.iter().map(|grey| u8::MAX - grey).collect(), ..*self }
     }
 
-    /// Sharpens by adding `factor` the difference from the local mean within `radius`. A value of -1 blurs instead.
+    /// Sharpens the image: adds to each pixel `factor` times its difference from the mean of the pixels within
+    /// `radius`. A `factor` of -1 blurs the image instead.
     pub(crate) fn contrasted(&self, radius: usize, factor: i32) -> Self {
         let around = blur_and_transpose(&blur_and_transpose(&self.pixels, self.width, radius), self.height, radius);
         let pixels = self.pixels.iter().zip(around).map(|(grey, around)| {

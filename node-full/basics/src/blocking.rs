@@ -1,7 +1,7 @@
 //! Blocking calls to external servers from synchronous code.
 //!
-//! Their connections use a separate runtime. All of the node's workers may be waiting for a lock that the caller holds,
-//! which would leave none to read the response.
+//! The connections to these servers run on a separate Tokio runtime. On the main runtime, every worker thread could be
+//! waiting for a lock that the caller holds, which would leave no thread to read the response.
 
 use crate::{
     code::Code,
@@ -10,7 +10,7 @@ use crate::{
 use std::{io, sync::LazyLock};
 use tokio::runtime::{Builder, Runtime};
 
-/// Runs `work` on the calling thread.
+/// Runs the future `work` to completion, blocking the calling thread.
 pub fn wait<T>(work: impl Future<Output = T>) -> Result<T> {
     let runtime = runtime()?;
     Ok(tokio::task::block_in_place(|| runtime.block_on(work)))

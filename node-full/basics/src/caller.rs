@@ -6,17 +6,17 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a caller has exactly these fields")]
 pub struct Caller {
-    /// The name that the token issuer gave the person or program.
+    /// The name that the token issuer gave to the person or client application.
     pub subject: String,
-    /// The member that the caller acts for.
+    /// The member organisation that the caller acts for.
     pub member: medproof_core::identity::MemberId,
     /// The caller's staff roles at that member.
     pub staff: Vec<StaffRole>,
-    /// The purpose of use.
+    /// The caller's stated reason for accessing data (HL7 purpose of use).
     pub purpose: Option<PurposeOfUse>,
 }
 
-/// The role of a person or program in its organisation, as stated in the token.
+/// The role of a person or client application in its organisation, as stated in the token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize, clap::ValueEnum)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -39,7 +39,7 @@ pub enum StaffRole {
     Regulator,
     /// A patient, with access to their own records.
     Patient,
-    /// A program: warehouse system, pharmacy system, scanner.
+    /// An automated client, such as a warehouse system, pharmacy system or scanner.
     Machine,
 }
 
@@ -60,7 +60,8 @@ pub enum PurposeOfUse {
 }
 
 impl Caller {
-    /// Returns the only patient whose data the caller may see, if this is a patient's token.
+    /// Returns the caller's own patient ID if this is a patient's token. Such a caller can see only that patient's
+    /// data.
     pub fn own_patient(&self) -> Option<&str> {
         self.staff.contains(&StaffRole::Patient).then_some(&self.subject)
     }

@@ -1,7 +1,7 @@
 //! The node's clock.
 //!
-//! A demo chain can use simulated time, which runs through the past until it reaches the wall clock and then follows
-//! it. All other chains use the wall clock.
+//! A demo chain can use simulated time, which starts in the past. Once the simulated time catches up with the wall
+//! clock, the wall clock takes over. All other chains always use the wall clock.
 
 use medproof_core::{header::UnixMillis, identity::Day};
 use std::{
@@ -32,7 +32,7 @@ impl Clock {
         Self { simulated_ms: None, shift_ms }
     }
 
-    /// Returns a clock that stays at `start` until it is set, for a demo chain.
+    /// Returns a simulated clock for a demo chain. It stays at `start` until [`Self::set`] is called.
     pub fn injected(start: UnixMillis) -> Self {
         Self { simulated_ms: Some(Arc::new(AtomicU64::new(start.0))), shift_ms: 0 }
     }
@@ -43,7 +43,7 @@ impl Clock {
         UnixMillis(if injected == 0 { wall_now().0.saturating_add_signed(self.shift_ms) } else { injected })
     }
 
-    /// Sets an injected clock. A time that is not in the past switches it to the wall clock.
+    /// Sets the time of a simulated clock. If `time` is not in the past, switches to the wall clock instead.
     pub fn set(&self, time: UnixMillis) {
         if let Some(ms) = &self.simulated_ms {
             let is_past = time.0 < wall_now().0;
@@ -51,7 +51,7 @@ impl Clock {
         }
     }
 
-    /// Switches an injected clock to the wall clock.
+    /// Switches a simulated clock to the wall clock.
     pub fn follow_wall(&self) {
         self.set(UnixMillis(u64::MAX));
     }

@@ -1,8 +1,8 @@
 //! The error codes of the node, each with its stable text and its category.
 //!
-//! Logic compares codes, not strings. The strings are for API clients and are the keys of the message catalogue. To add
-//! a code, add a line to the table below. The rules, lists, documents, scans, proofs and the store define their own
-//! codes.
+//! The node compares [`Code`] values, not strings. The strings are for API clients and are the keys of the message
+//! catalogue. To add a code, add a line to the table below. Errors from the ledger's rules, imported lists, EPCIS
+//! documents, scans, proofs and the store have their codes defined in those modules.
 
 use medproof_core::{client::TrustError, encoding::DecodeError, log::LogError, scan::ScanError};
 use medproof_epcis::{error, mapping};
@@ -17,7 +17,7 @@ pub enum ErrorKind {
     InvalidInput,
     /// The credentials are missing or invalid.
     Unauthenticated,
-    /// The caller may not do this.
+    /// The caller is not allowed to do this.
     PermissionDenied,
     /// The item does not exist.
     NotFound,
@@ -100,7 +100,8 @@ macro_rules! codes {
                 }
             }
 
-            /// Looks up a node, rule or list code by its string, which may come from another node or version.
+            /// Looks up a node, rule or list code by its string. Returns `None` for an unknown string, which another
+            /// node or version might send.
             pub fn find(text: &str) -> Option<Self> {
                 let own = [$(Self::$name,)*].into_iter().find(|code| code.as_str() == text);
                 own.or_else(|| Rule::find(text).map(Self::Rule)).or_else(|| ListCode::find(text).map(Self::List))

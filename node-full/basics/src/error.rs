@@ -1,4 +1,5 @@
-//! The node's error type: a code with values. The texts are in the message catalogue.
+//! The node's error type: an error code, and values for the placeholders in its message. The message texts are in the
+//! message catalogue.
 
 use crate::code::Code;
 use medproof_rules::Refusal;
@@ -23,7 +24,7 @@ pub struct NodeError {
 pub type Result<T = ()> = std::result::Result<T, NodeError>;
 
 impl NodeError {
-    /// Creates an error without values.
+    /// Creates an error without placeholder values.
     pub fn new(code: impl Into<Code>) -> Self {
         Self { code: code.into(), values: Vec::new(), source: None }
     }
@@ -115,7 +116,7 @@ impl PartialEq for NodeError {
 
 impl Eq for NodeError {}
 
-// The source is only ever read, so a panic cannot leave it half changed.
+// The `source` field is never modified, so a panic cannot leave it in an inconsistent state.
 impl UnwindSafe for NodeError {}
 impl RefUnwindSafe for NodeError {}
 

@@ -16,7 +16,7 @@ use std::{
 pub struct DataFolder(PathBuf);
 
 impl DataFolder {
-    /// Refers to the folder at `path`, which need not exist.
+    /// Creates a handle to the folder at `path`, which need not exist yet.
     pub fn new(path: impl Into<PathBuf>) -> Self {
         Self(path.into())
     }
@@ -41,12 +41,12 @@ impl DataFolder {
         self.0.join("network.toml")
     }
 
-    /// Returns the path of the file that records each peer's last reported member.
+    /// Returns the path of the file that records which member organisation each peer last said it belongs to.
     pub fn peers(&self) -> PathBuf {
         self.0.join("peers.json")
     }
 
-    /// Returns the path of the anchor to ship with light clients.
+    /// Returns the path of the trust anchor file to ship with light clients.
     pub fn anchor(&self) -> PathBuf {
         self.0.join("anchor.mpanchor")
     }
@@ -66,12 +66,12 @@ impl DataFolder {
         self.0.join("ledger.redb")
     }
 
-    /// Returns the folder with the last signed vote and the engine's log, which backups never include.
+    /// Returns the folder with the last signed vote and the consensus engine's log. Backups never include it.
     pub fn signing(&self) -> PathBuf {
         self.0.join("signing")
     }
 
-    /// Returns the path of the newest header that this node has seen, which backups never include.
+    /// Returns the path of the file with the newest block header that this node has seen. Backups never include it.
     pub fn newest(&self) -> PathBuf {
         self.0.join("newest.header")
     }
@@ -91,15 +91,15 @@ impl DataFolder {
     }
 }
 
-/// A temporary folder on the same disk as the data folder. It is removed on drop, or by the next attempt at the same
-/// task.
+/// A temporary folder on the same disk as the data folder. It is removed on drop. If a crash leaves it behind, the next
+/// run of the same task removes it.
 pub struct TaskTempDir {
     path: PathBuf,
     _lock: File,
 }
 
 impl TaskTempDir {
-    /// Creates the folder for the task `work`. Fails while another process runs that task.
+    /// Creates the temporary folder for the task named `work`. Fails if another process is running that task.
     pub fn new(folder: &DataFolder, work: &str) -> Result<Self> {
         let path = folder.0.join(format!("{work}.unfinished"));
         let locked = || -> io::Result<File> {
@@ -125,7 +125,7 @@ impl Drop for TaskTempDir {
     }
 }
 
-/// Durably renames `from` over `to`.
+/// Renames `from` to `to`, replacing any existing file, and syncs the parent folder to disk.
 pub fn replace(from: &Path, to: &Path) -> Result {
     fs::rename(from, to)
         .and_then(|()| File::open(folder_of(to))?.sync_all())
@@ -142,7 +142,7 @@ pub fn write_public(path: &Path, contents: &[u8]) -> Result {
     write_atomically(path, contents, 0o644)
 }
 
-/// Reads a secret file; refuses one that others may read or that another user owns.
+/// Reads a secret file. Fails if other users have access to it, or if another user owns it.
 pub fn read_private(path: &Path) -> Result<Vec<u8>> {
     let metadata = fs::metadata(path).map_err(|cause| NodeError::file(path, &cause))?;
     let mode = metadata.permissions().mode() & 0o777;
@@ -176,8 +176,8 @@ fn current_uid() -> Option<u32> {
     fs::metadata("/proc/self").ok().map(|metadata| metadata.uid())
 }
 
-/// Writes an owner-only file unless it exists, and returns true if it did. Of several concurrent writers, exactly one
-/// succeeds.
+/// Creates a file that only its owner can read. Returns false if the file already exists. If several writers race,
+/// exactly one succeeds.
 pub fn write_once(path: &Path, contents: &[u8]) -> Result<bool> {
     let written = || {
         let temporary = write_temporary(path, contents, 0o600)?;

@@ -27,8 +27,8 @@ fn agent_with_proxy(authorities: Option<&Path>, timeout: Duration, proxy: Option
     Ok(agent.proxy(proxy).middleware(check_and_route).build().into())
 }
 
-/// Rejects unsafe URLs before connecting. Loopback requests bypass the proxy, which could read them and would connect
-/// to its own host.
+/// Rejects unsafe URLs before connecting, and sends loopback requests without the proxy. The proxy could read those
+/// requests, and would connect to its own loopback address.
 fn check_and_route(
     request: Request<SendBody<'_>>,
     next: MiddlewareNext<'_>,
@@ -55,7 +55,7 @@ pub fn certificates(authorities: Option<&Path>) -> Result<Vec<Certificate<'stati
     Ok(certificates.collect())
 }
 
-/// Loads the system's CA certificates. `SSL_CERT_FILE` and `SSL_CERT_DIR` replace them if set.
+/// Loads the system's CA certificates, or those named by `SSL_CERT_FILE` and `SSL_CERT_DIR` if these are set.
 fn system_certificates() -> Vec<Certificate<'static>> {
     let loaded = rustls_native_certs::load_native_certs();
     for error in &loaded.errors {
@@ -75,10 +75,10 @@ pub fn is_safe(url: &str) -> bool {
     safe_uri(url).is_some()
 }
 
-/// Parses a [safe](is_safe) URL as the HTTP client will.
+/// Parses a URL with the HTTP client's parser. Returns `None` unless the URL is [safe](is_safe).
 ///
-/// The client's parser is lenient, and browsers follow some of these URLs too, so a URL is accepted only if the WHATWG
-/// parser finds the same scheme, host and port.
+/// That parser is lenient, and some of these URLs are also opened by browsers. A URL is therefore accepted only if the
+/// WHATWG parser, which browsers use, finds the same scheme, host and port.
 pub fn safe_uri(address: &str) -> Option<Uri> {
     let (url, uri) = (Url::parse(address).ok()?, address.parse::<Uri>().ok()?);
     let (authority, host) = (uri.authority()?, uri.host()?);
@@ -153,7 +153,7 @@ mod tests {
             assert_ne!(default, configured);
             return;
         }
-        // Run this test again in a child process, because other tests share this one's environment.
+        // Run this test again in a child process, because setting environment variables here would affect other tests.
         let folder = tempfile::tempdir().expect("a folder");
         let mut child = std::process::Command::new(std::env::current_exe().expect("the test program"));
         for variable in ["SSL_CERT_FILE", CONFIGURED] {

@@ -14,7 +14,7 @@ pub fn parse_product(text: &str) -> Option<ProductCode> {
     }
 }
 
-/// Parses the number of a scheme: `1` GTIN, `2` PZN, `3` China, `4` national.
+/// Parses the numeric ID of a product code scheme: `1` for GTIN, `2` for PZN, `3` for China, `4` for national.
 pub fn parse_scheme(text: &str) -> Option<Scheme> {
     match text {
         "1" => Some(Scheme::Gtin),
@@ -35,7 +35,8 @@ pub fn state_name(code: StateCode) -> &'static str {
     code.known().map_or("newer", State::name)
 }
 
-/// Restores the leading zeros that barcodes and spreadsheets drop. Eight digits stay, as they may be another kind of code.
+/// Pads a 12- or 13-digit GTIN to 14 digits, because barcodes and spreadsheets drop leading zeros. An 8-digit code is
+/// not padded, because it might not be a GTIN.
 fn pad_gtin(gtin: &str) -> String {
     let is_short = matches!(gtin.len(), 12 | 13) && gtin.bytes().all(|byte| byte.is_ascii_digit());
     if is_short { format!("{gtin:0>14}") } else { gtin.to_owned() }

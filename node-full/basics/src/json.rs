@@ -4,7 +4,7 @@ use crate::{messages::Language, phrases::phrase};
 use serde::de::DeserializeOwned;
 use serde_path_to_error::{Path, Segment};
 
-/// JSON that is malformed or has the wrong shape.
+/// An error for JSON that is malformed or does not have the expected structure.
 #[derive(Debug)]
 pub struct JsonError {
     path: Option<Path>,
@@ -21,7 +21,7 @@ pub fn parse<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, JsonError> {
 }
 
 impl JsonError {
-    /// Names the item and field at fault, and says what is wrong there.
+    /// Returns a message that names the invalid array item or field, and says what is wrong with it.
     pub fn describe(&self, language: Language) -> String {
         let (line, column) = (self.source.line(), self.source.column());
         if !self.source.is_data() {
@@ -71,7 +71,7 @@ fn describe_cause(text: &str, language: Language) -> String {
     expectation(if expected.is_empty() { text } else { expected }, language)
 }
 
-/// Translates what serde expected into JSON's terms.
+/// Describes the type that serde expected, using JSON's type names instead of Rust's.
 fn expectation(expected: &str, language: Language) -> String {
     let number = expected.strip_prefix("a nonzero ");
     if let Some((min, max)) = integer_range(number.unwrap_or(expected)) {

@@ -16,12 +16,12 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// A member's numbered key for signing events.
+/// A key with which a member organisation signs events.
 #[derive(Clone)]
 pub struct MemberKey {
     /// The member that owns it.
     pub member: MemberId,
-    /// The key's number.
+    /// The number that distinguishes this key from the member's other keys.
     pub number: KeyNumber,
     key: SigningKey,
 }
@@ -47,7 +47,7 @@ impl MemberKey {
         Signature(self.key.sign(message).to_bytes())
     }
 
-    /// Signs the key's own registration. In a genesis, the chain id is zero.
+    /// Signs the message that registers this key on the ledger. For a key in the genesis, `chain_id` is zero.
     pub fn register(&self, chain_id: &Digest) -> Signature {
         self.sign(&registration_message(chain_id, self.member, self.number, &self.public()))
     }

@@ -76,7 +76,8 @@ pub fn find(code: &str, language: Language) -> Option<&'static Message> {
 
 /// Renders the message for a code, filling its placeholders from `values`.
 ///
-/// A text with an unfilled placeholder is left empty. An unknown code is used as its own title.
+/// If `values` lacks a placeholder that the title, detail or next step needs, that part is left empty. For an unknown
+/// code, the title is the code itself.
 pub fn render(code: &str, values: &BTreeMap<String, String>, language: Language) -> Message {
     let Some(message) = find(code, language) else {
         return Message { title: code.into(), detail: String::new(), next: String::new() };
@@ -102,7 +103,8 @@ static ENGLISH: LazyLock<HashMap<String, Message>> =
 static CHINESE: LazyLock<HashMap<String, Message>> =
     LazyLock::new(|| parse_catalogue(include_str!("../../../core/messages/zh-Hans.json")));
 
-/// Parses an embedded catalogue. A test checks both; if one were invalid, users would see bare codes.
+/// Parses an embedded catalogue. An invalid catalogue is treated as empty, so users would see only error codes. A test
+/// checks that both catalogues are valid.
 fn parse_catalogue(json: &str) -> HashMap<String, Message> {
     serde_json::from_str(json).unwrap_or_default()
 }

@@ -1,6 +1,7 @@
-//! Short texts that have no error code: results and questions of commands, table headings, and causes of invalid input.
+//! Short texts that have no error code: command output and prompts, table headings, and explanations of invalid input.
 //!
-//! `phrases.json` has each phrase in English and Chinese. They are not in the message catalogue, which every client downloads.
+//! `phrases.json` has each phrase in English and Chinese. They are kept out of the message catalogue, because every
+//! client downloads the catalogue.
 
 use crate::messages::Language;
 use std::{collections::BTreeMap, fmt::Display, sync::LazyLock};
@@ -19,7 +20,7 @@ pub fn phrase(key: &str, values: &[(&str, &dyn Display)], language: Language) ->
     text
 }
 
-/// Name of the error value that holds the key of the phrase for the error's detail.
+/// The name under which an error's values can hold a phrase key. That phrase provides the detail text of the error.
 pub const CAUSE_PHRASE: &str = "cause_phrase";
 
 static PHRASES: LazyLock<BTreeMap<String, [String; 2]>> =

@@ -1,4 +1,4 @@
-//! The roles that a member can have on the ledger.
+//! The roles that a member organisation can have on the ledger.
 
 use clap::ValueEnum;
 use schemars::JsonSchema;
@@ -25,7 +25,7 @@ impl Role {
     /// All roles, in numeric order.
     pub const ALL: [Self; 5] = [Self::Regulator, Self::Manufacturer, Self::Wholesaler, Self::Hospital, Self::Pharmacy];
 
-    /// Returns the role's bit in a member's leaf.
+    /// Returns the bit that represents this role in the role bit set of a member's ledger entry.
     pub const fn bit(self) -> u16 {
         1 << (self as u8 - 1)
     }

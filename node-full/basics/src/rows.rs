@@ -13,7 +13,7 @@ pub struct RowChange {
     pub table: &'static str,
     /// The key; rows sort by it.
     pub key: Vec<u8>,
-    /// The value.
+    /// The new value, or `None` to delete the row.
     pub value: Option<Vec<u8>>,
 }
 
@@ -22,7 +22,7 @@ pub trait RowStore: Send + Sync + 'static {
     /// Returns the value at `key`.
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>>;
 
-    /// Returns the first rows at or after `key`, up to the limit.
+    /// Returns up to `limit` rows in ascending order, starting at `key`.
     fn from(&self, table: &'static str, key: &[u8], limit: usize) -> Result<Vec<KeyValuePair>>;
 
     /// Like [`Self::from`], but stops at the first key that does not start with `prefix`.
@@ -30,7 +30,8 @@ pub trait RowStore: Send + Sync + 'static {
         Ok(self.from(table, key, limit)?.into_iter().take_while(|(key, _)| key.starts_with(prefix)).collect())
     }
 
-    /// Returns the last rows in descending order, or the last ones before `end` if it is given.
+    /// Returns up to `limit` rows in descending order, starting just before `end`, or at the last row if `end` is
+    /// `None`.
     fn last(&self, table: &'static str, end: Option<&[u8]>, limit: usize) -> Result<Vec<KeyValuePair>>;
 
     /// Writes `changes` atomically.

@@ -1,7 +1,7 @@
-//! Keeps control and bidirectional characters out of names, and off terminals.
+//! Rejects control and bidirectional characters in names, and removes them from terminal output.
 //!
-//! The node rejects them in new input. The ledger's rules accept some of them and old chains must still replay, so they
-//! are also replaced on display.
+//! The node rejects these characters in new input. The ledger's rules must keep accepting some of them so that old
+//! chains still replay, so the node also replaces them when it displays text.
 
 use crate::{
     code::Code,
@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 
 pub use medproof_epcis::text::{is_unsafe_in_name, is_unsafe_in_text};
 
-/// Refuses a name with a control or bidirectional character. The refusal names `field`.
+/// Fails if `name` contains a control or bidirectional character. The error mentions `field`.
 pub fn check_name(field: &str, name: &str) -> Result {
     name.chars().find(|c| is_unsafe_in_name(*c)).map_or(Ok(()), |c| Err(unsafe_character_error(field, c)))
 }
@@ -25,7 +25,8 @@ pub fn printable_name(name: &str) -> String {
     name.replace(is_unsafe_in_name, "\u{fffd}")
 }
 
-/// Makes lines of text safe for a terminal, where a lone carriage return would overwrite the line.
+/// Replaces characters that are unsafe on a terminal with U+FFFD. This includes a lone carriage return, which would
+/// overwrite the line.
 pub fn printable(text: &str) -> String {
     text.replace("\r\n", "\n").replace(|c| c == '\r' || is_unsafe_in_text(c), "\u{fffd}")
 }
@@ -43,7 +44,7 @@ pub fn printable_json(json: &str) -> String {
     escaped
 }
 
-/// Checks the names that an event would put on the ledger.
+/// Fails if an action would put a name with unsafe characters on the ledger.
 pub fn check_act(act: &Act) -> Result {
     let found = match act {
         Act::ProductRegister(act) => unsafe_in_product(&act.info),
@@ -69,9 +70,11 @@ pub fn unsafe_in_product(info: &ProductInfo) -> Option<(&'static str, char)> {
     ])
 }
 
-/// Checks every key and string of a JSON document. Malformed JSON is left to the caller's parser.
+/// Checks every key and string of a JSON document for unsafe characters. Ignores malformed JSON, which the caller's
+/// parser will reject.
 ///
-/// Strings count as free text unless they are nested under one of the [`NAME_KEYS`].
+/// Strings nested under one of the [`NAME_KEYS`] are checked as names. All others get the less strict check for free
+/// text.
 pub fn check_json(json: &str) -> Result {
     find_in_json(json.trim_start(), false, MAX_DEPTH)
         .map_or(Ok(()), |(path, c)| Err(unsafe_character_error(path.trim_start_matches('.'), c)))
@@ -83,7 +86,8 @@ fn find_in_json(json: &str, is_name: bool, depth: usize) -> Option<(String, char
         b'"' => {
             let is_unsafe = if is_name { is_unsafe_in_name } else { is_unsafe_in_text };
             let text: String = serde_json::from_str(json).ok()?;
-            // Handlers trim a line break that was pasted with a name.
+            // Allow surrounding tabs and line breaks: they are often pasted along with a name, and the request handlers
+            // trim them.
             text.trim_matches(['\t', '\n', '\r']).chars().find(|c| is_unsafe(*c)).map(|c| (String::new(), c))
         }
         b'[' => serde_json::from_str::<Vec<&RawValue>>(json).ok()?.iter().enumerate().find_map(|(index, element)| {
@@ -115,10 +119,10 @@ fn unsafe_character_error(field: &str, c: char) -> NodeError {
     NodeError::new(Code::RequestCharacter).with("name", printable_name(&field)).with("cause", code_point(c))
 }
 
-/// Keys of this API and of FHIR whose strings are shown on one line.
+/// The JSON keys, in this API and in FHIR, whose values are displayed on a single line.
 const NAME_KEYS: [&str; 3] = ["name", "display", "lotNumber"];
 
-/// One level more than any parser of a request accepts.
+/// The maximum JSON nesting depth to check. It is deeper than any request parser accepts.
 const MAX_DEPTH: usize = 130;
 
 const MAX_FIELD_CHARS: usize = 120;

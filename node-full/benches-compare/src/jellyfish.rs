@@ -1,4 +1,5 @@
-//! `jmt` on redb. Stale nodes are pruned with each block, and only the newest value of each leaf is stored.
+//! The `jmt` crate's Jellyfish Merkle tree, stored in redb. Stale nodes are pruned with each block, and only the newest
+//! value of each leaf is stored.
 
 use crate::measure::{Batch, Engine, Result};
 use jmt::{

@@ -1,8 +1,8 @@
 //! Runs the same inserts and updates through our store, `nomt`, and `jmt` on redb.
 //!
-//! All three use SHA-256 and make every block durable. Ours is encrypted and also writes the header, certificate and
-//! log with each block, while the others write only the leaves and the tree. Ours and `nomt` must produce the same
-//! root.
+//! All three use SHA-256 and make every block durable. Our store is encrypted and also writes the header, certificate
+//! and log with each block, while the others write only the leaves and the tree. Our store and `nomt` must produce the
+//! same root hash.
 //!
 //! `cargo xtask bench engines [--packs N] [--updates N] [ENGINE]...`
 

@@ -4,10 +4,10 @@ use std::{collections::BTreeMap, fs, path::Path, time::Instant};
 
 pub type Result<T = ()> = anyhow::Result<T>;
 
-/// Leaves to write, by path.
+/// The leaf values to write in one block, keyed by their path in the tree.
 pub type Batch = BTreeMap<[u8; 32], Vec<u8>>;
 
-/// A state tree with its leaves, on disk.
+/// A storage engine that keeps a state tree and its leaves on disk.
 pub trait Engine {
     fn name(&self) -> &'static str;
     /// Writes a block durably and returns the new root.
@@ -80,7 +80,7 @@ impl Numbers {
         z ^ (z >> 31)
     }
 
-    /// Returns a random pack path. Packs of each of the 50 products share a path prefix.
+    /// Returns the tree path of a random pack. There are 50 products, and all packs of one product share a path prefix.
     fn pack(&mut self) -> [u8; 32] {
         let product = Self(self.next() % PRODUCTS).next().to_be_bytes();
         let mut path = [0; 32];

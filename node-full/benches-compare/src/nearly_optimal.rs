@@ -1,4 +1,4 @@
-//! `nomt`, which computes the same root with its own storage engine.
+//! The `nomt` crate, which computes the same root hash as our store but has its own storage engine.
 
 use crate::measure::{Batch, Engine, Result};
 use nomt::{KeyReadWrite, Options, SessionParams, hasher::Sha2Hasher};

@@ -1,4 +1,4 @@
-//! Our store: encrypted, with header, certificate and log in each block.
+//! MedProof's own store. It is encrypted, and writes a header, a certificate and the log with each block.
 
 use crate::measure::{Batch, Engine, Result};
 use ed25519_dalek::{Signer, SigningKey};

@@ -11,7 +11,7 @@ use medproof_tests::calendar;
 use serde_json::{Value, json};
 use std::{thread, time::Duration};
 
-/// Commissions new packs of the first product, 1,000 per event.
+/// Measures the capture of a document that commissions new packs of the first product, 1,000 packs per event.
 pub(crate) fn measure(node: &NodeProcess, world: &BenchData, scale: &WorkloadSize, results: &mut BenchResults) {
     let document = document(world, scale.captured);
     let mut client = node.client();

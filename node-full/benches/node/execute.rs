@@ -1,5 +1,5 @@
-//! Measures the rules, state tree and store, from signed events to committed blocks. It uses two threads to match a
-//! node's two cores: one executes a block while the other writes the previous one.
+//! Measures the rules, state tree and store, from signed events to committed blocks. The benchmark uses two threads,
+//! because a node has two cores: one thread executes a block while the other writes the previous block.
 
 use crate::{
     meter::Stopwatch,
@@ -78,7 +78,7 @@ pub(crate) fn measure(scale: &WorkloadSize, results: &mut BenchResults) {
         let timing = meter.elapsed();
         let packs = events * scale.packs_per_event;
         println!("{updates} updates, {packs} a block: {}", times.summary());
-        // A loaded node fills its blocks, so only the last and largest size has a target.
+        // A node under load fills its blocks, so only the largest block size, which comes last, has a target.
         let target = if number + 1 == scale.blocks.len() {
             PerformanceTarget::AtLeast(50_000.0)
         } else {
@@ -224,7 +224,7 @@ struct EventGenerator<'w> {
     counters: Vec<u64>,
     signed: u64,
     rng: SeededRng,
-    /// The holder and custody salt of each pack.
+    /// For each pack, the index of the member that holds it and the salt of the event that gave that member custody.
     custody: Vec<(u16, EventSalt)>,
     /// The packs that each member holds.
     packs_by_member: Vec<Vec<u32>>,

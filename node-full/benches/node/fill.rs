@@ -18,7 +18,7 @@ use medproof_server::http::limits::RateLimits;
 use std::{fs, path::Path, sync::Arc};
 use tokio::task::JoinSet;
 
-/// Returns true if the folder is already filled. Panics if it was filled at another scale.
+/// Returns true if the folder is already filled. Panics if it was filled with a different number of packs or events.
 pub(crate) fn is_filled(folder: &Path, scale: &WorkloadSize) -> bool {
     let Ok(found) = fs::read_to_string(folder.join(MARKER_FILE)) else { return false };
     assert_eq!(found, marker_text(scale), "{} holds something else", folder.display());
@@ -71,7 +71,8 @@ impl LedgerFiller {
         results.add("file, a pack", (file_bytes(folder) / packs, "bytes"), PerformanceTarget::None, None);
     }
 
-    /// Each member puts its first packs away repeatedly, then ships each to the next member, which receives it.
+    /// Generates single-pack events for the first `packs` packs of each product. The manufacturer records several
+    /// put-away events for each pack and then ships it to the next member, which receives it.
     async fn events(&self, folder: &DataFolder, packs: u64, results: &mut BenchResults) {
         let before = file_bytes(folder);
         let (meter, mut running) = (Stopwatch::for_this_process(), JoinSet::new());
@@ -155,8 +156,8 @@ fn file_bytes(folder: &DataFolder) -> f64 {
 /// Number of lots registered concurrently.
 const CONCURRENT_LOTS: usize = 20;
 
-/// Number of packs moved concurrently per product. With two products per member, plus incoming shipments, this stays
-/// within a lane's window of open event numbers.
+/// Number of packs moved concurrently per product. Each member moves two products and also receives shipments; this
+/// value keeps its pending events within the window of event counters that one lane allows.
 const CONCURRENT_PACKS: usize = 50;
 
 const MARKER_FILE: &str = "filled";

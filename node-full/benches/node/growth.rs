@@ -1,4 +1,5 @@
-//! Adds more and more packs to a writer, a reader, PostgreSQL and S3, measuring updates and queries as they grow.
+//! Measures how updates and queries slow down as the number of packs grows. The setup has a writer node, a reader node,
+//! PostgreSQL and S3.
 
 use crate::{
     client::{HttpClient, escaped},
@@ -37,7 +38,7 @@ pub(crate) async fn measure(scale: &WorkloadSize, results: &mut BenchResults) {
         return;
     };
     let (lot, dir) = (scale.packs_per_event, tempfile::tempdir().unwrap());
-    // Two lots of each product.
+    // Choose the number of products so that each has two lots.
     let world = || BenchData::new(&WorkloadSize { products: scale.packs.div_ceil(2 * lot), ..scale.clone() }, 1);
     let config = |role| {
         let objects = Some(ObjectStoreConfig { keep_days: Some(0), ..s3.settings(role) });
@@ -91,9 +92,10 @@ impl GrowthBench {
         self.reader.archive().unwrap().move_out(self.reader.ledger().store(), Clock::wall().now()).unwrap();
     }
 
-    /// Measures the median time per update on the writer, the reader and the database in turn.
+    /// Measures the median time per pack update on the writer node, the reader node and the database, one after the
+    /// other.
     async fn updates(&mut self, lot: u64, results: &mut BenchResults) {
-        // At a realistic pace, PostgreSQL would have done this automatically.
+        // Under a realistic load, PostgreSQL would have had time to vacuum and analyze automatically.
         self.reports.batch_execute("VACUUM ANALYZE").await.unwrap();
         for (count, blocks) in [(1, 51), (lot, 5)] {
             let mut times = [(); 3].map(|()| Vec::new());
@@ -151,7 +153,8 @@ impl GrowthBench {
         }
     }
 
-    /// Measures allocated disk blocks, because the ledger's file is sparse at its end.
+    /// Measures disk usage per pack. Counts allocated disk blocks rather than file length, because the ledger file is
+    /// sparse.
     async fn disks(&self, results: &mut BenchResults) {
         let [reader, writer] =
             [&self.reader, &self.producer.node].map(|node| 512 * node.folder().store().metadata().unwrap().blocks());
@@ -171,7 +174,8 @@ impl GrowthBench {
     }
 }
 
-/// The name, the target in ms, a URL path or SQL query, and text expected in the response.
+/// The queries to measure. Each has a name, a target latency in ms, a URL path or SQL query, and text expected in the
+/// response.
 const QUERIES: [(&str, f64, &str, &str); 6] = [
     ("proof", 20.0, "/v1/proofs?code=SCAN", "L00"),
     ("a pack's timeline", 50.0, "/v1/timeline?code=SCAN", "pack-register"),

@@ -27,7 +27,7 @@ pub(crate) async fn measure(scale: &WorkloadSize, results: &mut BenchResults) {
     for height in 1..=scale.events {
         let act = first.next().map_or_else(|| producer.update(&world, 1, world.packs), |(_, act)| act);
         producer.block([act]).await;
-        // Take the snapshot a little before the tip, as would happen in practice.
+        // Take the snapshot shortly before the last block, as would happen in practice.
         if height == scale.events - scale.events / 100 {
             let meter = Stopwatch::for_this_process();
             objects::snapshot(&producer.node, &mut |_| {}).unwrap();

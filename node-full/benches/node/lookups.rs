@@ -1,4 +1,5 @@
-//! Query benchmarks: proofs and timelines over many connections, and recall impact over one.
+//! Query benchmarks. Proofs and timelines are requested over many connections, and recall impact over a single
+//! connection.
 
 use crate::{
     client::{HttpClient, escaped},
@@ -65,7 +66,7 @@ pub(crate) fn impact(node: &NodeProcess, world: &BenchData, results: &mut BenchR
     results.add(&name, (wall_ms, "ms"), PerformanceTarget::None, Some(meter.elapsed()));
 }
 
-/// The results of a load run.
+/// The results of a load test.
 struct LoadTestResult {
     timing: Timing,
     /// The latency of each request, in ms.

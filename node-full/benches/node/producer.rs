@@ -25,7 +25,7 @@ pub(crate) struct BlockProducer {
 }
 
 impl BlockProducer {
-    /// Creates the chain of `world` and its archive.
+    /// Creates a node with a new chain for the members in `world`, and connects it to its archive.
     pub(crate) fn new(world: &BenchData, dir: &Path, config: Config) -> Self {
         let folder = world.create_folder(dir);
         let (signer, node) = (validator_key(&folder).unwrap().key, Node::open(folder, config, Clock::wall()).unwrap());
@@ -54,7 +54,7 @@ impl BlockProducer {
         (block, certificate)
     }
 
-    /// Builds a put-away action for `count` random packs from the first `among`.
+    /// Builds a put-away action for `count` random packs, chosen from those numbered below `among`.
     pub(crate) fn update(&mut self, world: &BenchData, count: u64, among: u64) -> Act {
         let mut packs = BTreeSet::new();
         while (packs.len() as u64) < count {

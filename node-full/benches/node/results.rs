@@ -2,7 +2,7 @@
 
 use crate::meter::{self, Timing};
 
-/// All measurements.
+/// The measurements collected during a benchmark run.
 pub(crate) struct BenchResults {
     rows: Vec<Measurement>,
     has_targets: bool,
@@ -29,7 +29,8 @@ pub(crate) enum PerformanceTarget {
 }
 
 impl BenchResults {
-    /// Creates an empty set. Disable targets for short runs, whose results are not meaningful.
+    /// Creates an empty list of results. Pass `false` for short runs, whose results are not meaningful enough to
+    /// compare with targets.
     pub(crate) const fn new(has_targets: bool) -> Self {
         Self { rows: Vec::new(), has_targets }
     }
@@ -52,7 +53,7 @@ impl BenchResults {
         self.rows.iter().all(Measurement::is_acceptable)
     }
 
-    /// Prints one table.
+    /// Prints all measurements as a table.
     pub(crate) fn print(&self) {
         println!("\n{}\n", meter::machine());
         let head = ["figure", "unit", "aim", "half", "measured", "", "wall s", "CPU s", "load"];

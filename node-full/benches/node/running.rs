@@ -1,4 +1,4 @@
-//! Runs the `medproof` binary on a filled folder as a child process.
+//! Runs the `medproof` binary as a child process, on a data folder that the benchmark has filled.
 
 use crate::{
     client::HttpClient,
@@ -84,7 +84,7 @@ impl NodeProcess {
         &self.tokens[index]
     }
 
-    /// Asserts that a new client with only the anchor verifies the pack as OK.
+    /// Asserts that a new light client, which trusts only the anchor, gives the pack the verdict `ok`.
     pub(crate) fn check(&self, scan: &str, proof: &[u8]) {
         let policy = Policy {
             purpose: "dispenser".into(),

@@ -12,7 +12,8 @@ pub(crate) struct Arguments {
     /// Number of packs.
     #[arg(long)]
     packs: Option<u64>,
-    /// Number of single-pack events (in `growth`, extra pack updates; in `join`, blocks).
+    /// Number of single-pack events. The `growth` part uses it as the number of extra pack updates, and the `join` part
+    /// as the number of blocks.
     #[arg(long)]
     events: Option<u64>,
     /// Duration of each load run, in seconds.
@@ -47,7 +48,7 @@ pub(crate) enum BenchPart {
     Serve,
     /// Patients' records.
     Patients,
-    /// Cost growth with PostgreSQL and object storage.
+    /// How time and disk usage grow with the number of packs, using PostgreSQL and object storage.
     Growth,
     /// A new node joining from a snapshot and by replay.
     Join,
@@ -66,11 +67,11 @@ pub(crate) struct WorkloadSize {
     pub(crate) packs: u64,
     /// Number of products. Each has the same number of packs.
     pub(crate) products: u64,
-    /// Members, each of which makes and holds some of the products.
+    /// Number of member organisations. Each manufactures and holds some of the products.
     pub(crate) members: u64,
     /// Number of single-pack events in the filled folder.
     pub(crate) events: u64,
-    /// Events per moved pack.
+    /// Number of events for each pack that has any single-pack events.
     pub(crate) events_per_pack: u64,
     /// Packs per event in the execution benchmark.
     pub(crate) packs_per_event: u64,
@@ -84,7 +85,7 @@ pub(crate) struct WorkloadSize {
     pub(crate) submissions: u64,
     /// Packs in the EPCIS document, 1,000 per event.
     pub(crate) captured: u64,
-    /// Patients.
+    /// Number of patients.
     pub(crate) patients: u64,
 }
 

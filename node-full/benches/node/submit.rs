@@ -10,7 +10,8 @@ use crate::{
 use medproof_core::{encoding::Message, proof::Proof};
 use std::time::Instant;
 
-/// Puts packs away one at a time, and fetches a proof at or above the height in each response.
+/// Submits put-away events for one pack at a time. After each, fetches a proof at or above the block height in the
+/// response.
 pub(crate) fn measure(node: &NodeProcess, world: &BenchData, scale: &WorkloadSize, results: &mut BenchResults) {
     let (meter, mut client) = (node.meter(), node.client());
     let mut times: Vec<f64> = (0..scale.submissions)

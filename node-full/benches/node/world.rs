@@ -1,4 +1,4 @@
-//! The benchmark's members, products and packs, addressed by number.
+//! The benchmark's member organisations, products and packs, each identified by an index.
 
 use crate::scale::WorkloadSize;
 use medproof_basics::{
@@ -20,7 +20,7 @@ use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister, SiteI
 use medproof_tests::calendar;
 use std::{num::NonZero, path::Path};
 
-/// Members, products and packs.
+/// The generated members, products and packs that the benchmark uses.
 pub(crate) struct BenchData {
     pub(crate) keys: Vec<MemberKey>,
     pub(crate) products: Vec<ProductCode>,
@@ -69,7 +69,7 @@ impl BenchData {
         pack / self.packs_per_product
     }
 
-    /// Returns the pack numbers of a product.
+    /// Returns the indexes of a product's packs.
     pub(crate) fn packs_of(&self, product: u64) -> std::ops::Range<u64> {
         product * self.packs_per_product..(product + 1) * self.packs_per_product
     }

@@ -1,5 +1,5 @@
-//! Measures blocks per second with the real signing state and in-memory chains, and the latency of an idle chain from
-//! new work to a decision.
+//! Measures two things: blocks per second, using the real signing state and in-memory chains; and the time that an idle
+//! chain takes to decide a block after new work arrives.
 //!
 //! Run with `cargo bench -p medproof-consensus`. `BLOCKS_SECONDS` sets the duration of each measurement (default: 5).
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "a benchmark")]
@@ -23,7 +23,8 @@ async fn main() {
     latency(4, 50).await;
 }
 
-/// Gives all idle validators work at once, as gossip would, and measures until the last one has the block.
+/// Notifies all idle validators of new work at once, as gossip would, and measures the time until all of them have the
+/// block.
 async fn latency(validators: u8, samples: usize) {
     let nodes = network(validators, 0, &vec![(1, set(1..=validators))]);
     let mut handles = Vec::new();

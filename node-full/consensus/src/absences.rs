@@ -1,27 +1,27 @@
-//! Skips the rounds of absent proposers, so that a validator that is down causes one full timeout instead of one per
-//! turn.
+//! Skips the rounds of absent proposers. A validator that is down then causes one full timeout in total, instead of one
+//! each time it is due to propose.
 //!
-//! A validator counts as *away* from the time it misses its turn to propose until it supports a decided block again.
-//! Each node tracks this independently. Timeouts do not affect safety, and only each validator's first round at a
-//! height is shortened, so a mistake costs one round.
+//! A validator counts as *absent* from when it misses its turn to propose until it votes for a block that gets decided.
+//! Each node tracks this independently. Wrongly treating a validator as absent only costs one round: timeouts do not
+//! affect safety, and only the validator's first round at each height is shortened.
 
 use crate::engine::context::{BlockHeight, EngineValidatorSet, LedgerContext};
 use arc_malachitebft_app::types::core::{self as engine, LinearTimeouts, Round, Timeout, TimeoutKind};
 use medproof_core::keys::PublicKey;
 use std::{collections::BTreeSet, time::Duration};
 
-/// The validators that are away.
+/// The validators that are currently absent.
 #[derive(Debug, Default)]
 pub(crate) struct AbsenceTracker {
     usual: LinearTimeouts,
     absent: BTreeSet<PublicKey>,
 }
 
-/// The timeouts of one height.
+/// The consensus timeouts for one block height.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct HeightTimeouts {
     usual: LinearTimeouts,
-    /// Bit n is set if the proposer of round n is away.
+    /// Bit n is set if the proposer of round n is absent.
     skipped: u32,
 }
 
@@ -30,7 +30,8 @@ impl AbsenceTracker {
         Self { usual, absent: BTreeSet::new() }
     }
 
-    /// Records that `height` was decided in `round`. `is_present` returns true for validators that supported the block.
+    /// Records that `height` was decided in `round`. `is_present` must return true for the validators that voted for
+    /// the block.
     pub(crate) fn decided(
         &mut self,
         validators: &EngineValidatorSet,
@@ -61,7 +62,7 @@ impl engine::Timeouts<LedgerContext> for HeightTimeouts {
     }
 }
 
-/// Iterates over each validator's first round as proposer at `height`.
+/// Iterates over the validators, each paired with the first round in which it proposes at `height`.
 fn first_rounds(validators: &EngineValidatorSet, height: BlockHeight) -> impl Iterator<Item = (u32, &PublicKey)> {
     let rounds = (0..u32::BITS).take(validators.set().validators().len());
     rounds.map(move |round| (round, validators.proposer(height, Round::new(round)).key()))

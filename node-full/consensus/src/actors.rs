@@ -23,8 +23,8 @@ impl EngineActors {
         Ok(Self { supervisor, network: network.into() })
     }
 
-    /// Kills all actors except the network, which gets `timeout` to shut down cleanly. If killed, it would hold its
-    /// port and connections until the next peer activity.
+    /// Kills all actors except the network actor, which gets `timeout` to shut down cleanly. A killed network actor
+    /// would keep its port and connections open until the next activity from a peer.
     pub(crate) async fn shut_down(&self, timeout: Duration) {
         self.network.unlink(self.supervisor.actor.get_cell());
         let _ = self.supervisor.actor.kill_and_wait(None).await;

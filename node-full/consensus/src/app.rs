@@ -47,7 +47,7 @@ pub(crate) struct ConsensusApp<C> {
     pub(crate) chain: Arc<C>,
     pub(crate) verifier: StrictVerifier,
     pub(crate) verified_votes: Arc<Mutex<VerifiedVotes>>,
-    /// The validator key and its signing state; `None` on a follower.
+    /// The validator key and its signing state. `None` on a follower, which does not vote.
     pub(crate) signer: Option<GuardedSigner>,
     pub(crate) absences: AbsenceTracker,
     pub(crate) max_body_bytes: usize,
@@ -61,7 +61,8 @@ pub(crate) struct ConsensusApp<C> {
     pub(crate) gossip_limiter: GossipRateLimiter,
     /// Whether the last decided block was obtained through sync.
     pub(crate) synced: bool,
-    /// The task that waits until the next height is due. It is aborted on drop so that it cannot hold the chain open.
+    /// The task that waits until the next height should start. It is aborted on drop, which releases its reference to
+    /// the chain.
     pub(crate) pacer_task: JoinSet<()>,
 }
 
@@ -148,8 +149,8 @@ impl<C: Chain> ConsensusApp<C> {
         Ok(())
     }
 
-    /// Returns the blocks to vote on when a round starts: parked blocks that are now valid and, in round 0, blocks
-    /// stored before a restart.
+    /// Returns the blocks to vote on when a round starts. These are the blocks that failed validation earlier but pass
+    /// now and, in round 0, the blocks stored before a restart.
     async fn on_round_started(
         &mut self,
         height: BlockHeight,
@@ -303,7 +304,7 @@ impl<C: Chain> ConsensusApp<C> {
     }
 
     async fn store_candidate(&mut self, round: Round, block: Block) -> Result<(), Error> {
-        // A follower does not vote, so it need not persist the block for crash recovery.
+        // A follower does not vote, so it does not need to persist the block for crash recovery.
         if self.is_voting() {
             self.chain.keep(self.height.into(), round, &block).await?;
         }
@@ -323,7 +324,8 @@ impl<C: Chain> ConsensusApp<C> {
     fn update_absences(&mut self, certificate: &CommitCertificate<LedgerContext>) {
         let witness = self.verified_votes.lock().unwrap_or_else(PoisonError::into_inner);
         let own = self.signer.as_ref().map(GuardedSigner::public_key);
-        // A certificate stops at the quorum, so it rarely includes the slowest validator.
+        // A certificate holds only enough signatures for a quorum, so it rarely includes the slowest validator. Count
+        // prevotes too.
         self.absences.decided(&self.validators, (certificate.height, certificate.round), |key| {
             own == Some(*key)
                 || witness.has_prevoted(certificate.round, certificate.value_id, key)
@@ -351,7 +353,7 @@ impl<C: Chain> ConsensusApp<C> {
         }
         let (chain, tips, verifier) = (Arc::clone(&self.chain), Arc::clone(&self.tips), self.verifier.clone());
         let (height, validators, events) = (self.height, self.validators.clone(), self.events.subscribe());
-        // The previous wait has finished.
+        // The previous task has finished, so it is safe to drop it.
         self.pacer_task = JoinSet::new();
         self.pacer_task.spawn(async move {
             HeightPacer { chain, tips, verifier }.wait(height, &validators, events).await;

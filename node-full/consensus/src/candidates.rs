@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Debug, Default)]
 pub(crate) struct CandidateBlocks {
     valid: BTreeMap<HeaderHash, Block>,
-    /// The rounds in which each block was proposed. A block may be proposed in several rounds.
+    /// The rounds in which each block was proposed. The same block can be proposed in several rounds.
     proposed: BTreeSet<(Round, HeaderHash)>,
     parked: Vec<StreamedBlock>,
     ahead: Vec<StreamedBlock>,
@@ -19,7 +19,8 @@ pub(crate) struct CandidateBlocks {
 }
 
 impl CandidateBlocks {
-    /// Resets for a new height, loading the chain's stored proposals and queuing early streams for validation.
+    /// Resets for a new height. Loads the proposals that the chain has stored, and queues blocks that arrived early for
+    /// validation.
     pub(crate) fn begin(&mut self, height: BlockHeight, stored: Vec<StoredProposal>) {
         let (ahead, parked) = self.ahead.drain(..).partition(|streamed| streamed.head.height > height);
         *self = Self { parked, ahead, ..Self::default() };
@@ -38,7 +39,7 @@ impl CandidateBlocks {
         self.proposed.iter().copied()
     }
 
-    /// Returns the valid block proposed in `round`, which is this node's own if it was the proposer.
+    /// Returns the valid block proposed in `round`. If this node was the proposer, that is its own block.
     pub(crate) fn of_round(&self, round: Round) -> Option<&Block> {
         let (_, hash) = self.proposed.iter().find(|(of, _)| *of == round)?;
         self.get(*hash)
@@ -56,28 +57,28 @@ impl CandidateBlocks {
         self.valid.remove(&hash)
     }
 
-    /// Counts a validation attempt for `round` and returns true if it is within the limit. Executing a block is
-    /// expensive, and a proposer can sign many.
+    /// Counts a validation attempt for `round` and returns true if it is within the limit. The limit exists because
+    /// executing a block is expensive, and a proposer can sign many different blocks.
     pub(crate) fn may_validate(&mut self, round: Round) -> bool {
         let judged = self.validation_counts.entry(round).or_default();
         *judged += 1;
         *judged <= MAX_VALIDATIONS_PER_ROUND
     }
 
-    /// Parks a block that was not valid on arrival, so that it is validated again in a later round.
+    /// Sets aside a block that was not valid on arrival, so that it is validated again in a later round.
     pub(crate) fn park(&mut self, streamed: StreamedBlock) {
         if self.parked.len() < MAX_PARKED && !self.parked.contains(&streamed) {
             self.parked.push(streamed);
         }
     }
 
-    /// Takes the parked blocks.
+    /// Removes and returns the blocks that [`Self::park`] set aside.
     pub(crate) fn take_parked(&mut self) -> Vec<StreamedBlock> {
         std::mem::take(&mut self.parked)
     }
 
-    /// Buffers a block for a height shortly after `height`, which cannot be validated yet. Otherwise a node that falls
-    /// behind under load would receive every block through sync, too late to vote.
+    /// Buffers a block that is up to [`HEIGHTS_AHEAD`] heights above `height` and so cannot be validated yet. Without
+    /// this buffer, a node that falls behind under load would receive every block through sync, too late to vote.
     pub(crate) fn hold_ahead(&mut self, height: BlockHeight, streamed: StreamedBlock) {
         let held: usize = self.ahead.iter().map(|held| held.body.len()).sum();
         let has_room = self.ahead.len() < 2 * HEIGHTS_AHEAD && held < MAX_AHEAD_BYTES;
@@ -94,5 +95,6 @@ const MAX_AHEAD_BYTES: usize = 56 << 20;
 
 const MAX_PARKED: usize = 8;
 
-/// Maximum validations per round: enough for the proposer's block, a few altered copies from relays, and parked blocks.
+/// Maximum validations per round: enough for the proposer's block, a few copies that relays have altered, and retries
+/// of earlier blocks.
 const MAX_VALIDATIONS_PER_ROUND: usize = 8;

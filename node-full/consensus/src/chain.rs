@@ -15,11 +15,11 @@ use medproof_core::{
 /// what it has seen must not vote.
 pub type ChainError = Box<dyn std::error::Error + Send + Sync>;
 
-/// A round of voting within a height, from 0.
+/// The index of a voting round within a height, starting at 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Round(pub u32);
 
-/// A block: its header and what the header commits to. Consensus reads the header only.
+/// A block, made of a header and the body that the header commits to. Consensus reads only the header.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Block {
     /// The header; its hash is what validators vote on.
@@ -33,7 +33,7 @@ pub struct Block {
 pub struct NextHeight {
     /// The height of the newest block plus one.
     pub height: Height,
-    /// The set in force at that height.
+    /// The validator set that is active at that height.
     pub set: ValidatorSet,
 }
 
@@ -53,7 +53,7 @@ pub struct DecidedBlock {
     pub block: Block,
     /// The certificate over its header.
     pub certificate: Certificate,
-    /// The set that signed it.
+    /// The validator set that signed the certificate.
     pub set: ValidatorSet,
 }
 
@@ -62,8 +62,8 @@ pub struct DecidedBlock {
 pub enum BlockOrigin {
     /// Proposed for the first time. Its timestamp must be within the allowed drift from this node's clock.
     First,
-    /// Proposed again with proof that a quorum prevoted for it. Its timestamp is not checked, because an old lock would
-    /// otherwise halt the chain.
+    /// Proposed again, with proof that a quorum prevoted for it. Its timestamp is not checked: validators are locked on
+    /// this block, so rejecting it as too old would halt the chain.
     Locked,
     /// Certified by a quorum, or stored by this node before a restart. Its timestamp is not checked.
     Synced,
@@ -96,16 +96,18 @@ pub trait Chain: Send + Sync + 'static {
     /// Returns the lowest height whose block this node can serve to peers.
     async fn first_height(&self) -> Result<Height, ChainError>;
 
-    /// Waits until `height` should start, because there is something to propose or a heartbeat is due. The future may
-    /// be dropped at any time, when another validator starts the height or this node stops. The first height after
-    /// startup does not wait for it.
+    /// Waits until `height` should start, because there is something to propose or a heartbeat block is due.
+    ///
+    /// The future can be dropped at any time, when another validator starts the height or this node stops. The first
+    /// height after startup begins without waiting for this method.
     async fn ready(&self, height: Height);
 
     /// Builds a block for this height on top of the newest one. Consensus stores the block, so the same one is proposed
     /// for this height and round after a restart.
     async fn propose(&self, height: Height, round: Round) -> Result<Block, ChainError>;
 
-    /// Validates a block for the next height. The header's chain ID, height and signing set have already been checked.
+    /// Validates a block for the next height. The header's chain ID, height and validator set have already been
+    /// checked.
     async fn check(&self, block: &Block, origin: BlockOrigin) -> Result<BlockValidity, ChainError>;
 
     /// Durably stores an undecided block alongside any others for the same height and round. The node sends its vote
@@ -123,9 +125,9 @@ pub trait Chain: Send + Sync + 'static {
     /// shorter.
     async fn decided_range(&self, from: Height, to: Height) -> Result<Vec<DecidedBlock>, ChainError>;
 
-    /// Receives a message that `publisher` sent with [`Link::spread`](crate::Link::spread). Its size is bounded and the
-    /// network has verified the publisher's signature. Consensus waits for this call, so it should only enqueue the
-    /// message.
+    /// Receives a message that `publisher` sent with [`Link::broadcast`](crate::Link::broadcast). Its size is bounded
+    /// and the network has verified the publisher's signature. Consensus waits for this method to return, so it should
+    /// only enqueue the message.
     async fn gossiped(&self, publisher: NodeName, message: Bytes);
 
     /// Reports a validator that signed two conflicting votes of the same kind for one height and round. Either its node

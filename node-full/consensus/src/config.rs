@@ -13,7 +13,8 @@ use std::{fmt, net::SocketAddr, path::PathBuf, str::FromStr, time::Duration};
 /// The consensus configuration. [`Config::alone`] is enough for a chain with one validator.
 #[derive(Clone)]
 pub struct Config {
-    /// The validator key; `None` on a follower. A key outside the set starts voting as soon as it is added.
+    /// The validator key, or `None` on a follower. If the key is not in the validator set, the node starts voting as
+    /// soon as it is added.
     pub validator: Option<ValidatorKey>,
     /// The key that identifies the node to its peers: 32 random bytes. Must differ from the validator key.
     pub node_key: [u8; 32],
@@ -21,7 +22,8 @@ pub struct Config {
     pub listen: SocketAddr,
     /// The nodes to stay connected with.
     pub peers: Vec<PeerAddress>,
-    /// Whether nodes that are not in [`Self::peers`] may connect, such as followers with unknown addresses.
+    /// Whether to accept connections from nodes that are not in [`Self::peers`], such as followers with unknown
+    /// addresses.
     pub open: bool,
     /// The folder for the signing state and write-ahead log. It must be excluded from backups.
     pub folder: PathBuf,
@@ -31,18 +33,19 @@ pub struct Config {
     pub max_body_bytes: usize,
 }
 
-/// A validator key and the marker of whether it has been used.
+/// A validator's signing key, with the path of the marker file that records whether it has been used.
 #[derive(Clone)]
 pub struct ValidatorKey {
     /// The key.
     pub key: SigningKey,
-    /// Path of a marker file that is written before the first vote and travels with the key, including into backups. If
-    /// it exists without a signing state, the key was used elsewhere or its state was lost, and the key no longer
-    /// votes.
+    /// Path of a marker file that is written before the first vote. The file is always copied together with the key,
+    /// including into backups. If it exists but the signing state does not, the key was used elsewhere or its state was
+    /// lost, so the node does not vote with it.
     pub used_marker: PathBuf,
 }
 
-/// A peer's address: `name@host:port` with the name in hex, or `host:port` if the name need not be verified.
+/// A peer's address: `name@host:port`, where `name` is its [`NodeName`]. With only `host:port`, the peer's identity is
+/// not verified.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PeerAddress {
     name: Option<NodeName>,
@@ -50,7 +53,7 @@ pub struct PeerAddress {
     address: Multiaddr,
 }
 
-/// The name of a node: the public half of its node key. Written as 64 hex digits.
+/// The identity of a node on the network: its public node key, written as 64 hex digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct NodeName(pub [u8; 32]);
 
@@ -61,7 +64,7 @@ pub struct TimeoutConfig {
     pub propose: Duration,
     /// Timeout for prevotes or precommits to agree, once a quorum of them has arrived.
     pub vote: Duration,
-    /// Increase of each timeout per round.
+    /// The amount by which each timeout grows per round.
     pub step: Duration,
     /// Interval at which a node reports its height to its peers.
     pub status: Duration,
@@ -108,7 +111,7 @@ impl Config {
             propose_delta: step,
             prevote_delta: step,
             precommit_delta: step,
-            // Rebroadcasts are the only way that a returning validator learns the current round.
+            // A validator that reconnects learns the current round only from rebroadcasts.
             rebroadcast: 2 * vote,
             ..LinearTimeouts::default()
         }
@@ -157,7 +160,7 @@ impl fmt::Debug for Config {
 }
 
 impl PeerAddress {
-    /// Returns the name that the peer must prove, if any.
+    /// Returns the node name that the peer must authenticate as, if any.
     pub const fn name(&self) -> Option<NodeName> {
         self.name
     }
@@ -268,14 +271,15 @@ impl NodeConfig for EngineConfig {
 
 const PEER_ID_PREFIX: &[u8] = &[0x00, 0x24, 0x08, 0x01, 0x12, 0x20];
 
-/// The engine redials after 1, 2, 3, 5 and 8 s, then starts over. With three retries, a restored link is used within 3
-/// s.
+/// The engine redials a peer after 1, 2, 3, 5 and 8 seconds, and starts over when it runs out of retries. Allowing only
+/// three retries means that it reconnects within 3 seconds of the network recovering.
 const DIAL_RETRIES: usize = 3;
 
 /// Extra message size allowed for headers, certificates and framing.
 const SLACK_BYTES: usize = 4 * 1024 * 1024;
 
-/// Several members' nodes may share one IP address.
+/// Maximum number of connections from one IP address. It is high because the nodes of several organisations can share
+/// an address.
 const MAX_CONNECTIONS_PER_IP: usize = 64;
 
 /// Number of blocks that a lagging node requests at once.

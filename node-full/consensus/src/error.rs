@@ -16,14 +16,14 @@ pub enum Error {
     Chain(ChainError),
     /// Validators decided on a header with a certificate that clients would reject.
     Certificate(CertificateError),
-    /// Validators decided on a block that this node does not have. If the chain is older than the write-ahead log, the
-    /// node restarts without the log and fetches the block from its peers. This error is returned only if that does not
-    /// help.
+    /// Validators decided on a block that this node does not have. This can happen if the stored chain is older than
+    /// the write-ahead log. The engine is first restarted without the log, to fetch the block from peers, and this
+    /// error is returned only if that does not help.
     MissingBlock,
-    /// The write-ahead log failed or cannot be replayed. Restarting does not help and may be unsafe, so check the disk
-    /// first.
+    /// The write-ahead log failed or cannot be replayed. Restarting does not help and might be unsafe, so check the
+    /// disk first.
     WriteAheadLog,
-    /// The engine stopped. Its log gives the reason.
+    /// The engine stopped. Its log output gives the reason.
     Engine(String),
     /// A disk operation failed during startup.
     Disk(std::io::Error),

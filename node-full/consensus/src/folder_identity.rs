@@ -1,8 +1,8 @@
 //! Detects a signing state that was copied out of the folder in which it was created.
 //!
-//! A copied state may be out of date, and its contents cannot reveal that. However, a copied or unpacked folder has a
-//! different inode number and creation time, so both are recorded in a marker file next to the state. Restoring an
-//! entire disk image is not detected.
+//! A copied signing state might be out of date, and its contents cannot reveal that. However, a folder that was copied
+//! or unpacked from an archive gets a new inode number and creation time. A marker file next to the state records the
+//! original values for comparison. Restoring an entire disk image is not detected.
 //!
 //! ```text
 //! file = inode u64, decimal ‖ " " ‖ creation time in Unix nanoseconds, or "-" ‖ newline
@@ -16,8 +16,8 @@ use std::{
     time::UNIX_EPOCH,
 };
 
-/// Returns true if the state in `folder` was created in another folder. A state without a marker is not treated as a
-/// copy, so an operator who permanently moves a stopped node deletes the marker.
+/// Returns true if the signing state in `folder` was created in another folder. Returns false if there is no marker
+/// file, so an operator can confirm a permanent move of a stopped node by deleting the marker.
 pub(crate) fn is_copy(folder: &Path) -> io::Result<bool> {
     match fs::read_to_string(folder.join(MARKER_FILE)) {
         Ok(mark) => Ok(!FolderId::parse(&mark).is_some_and(|id| id.matches(FolderId::of(folder)))),

@@ -6,7 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// Per-peer message and byte counts for the current second.
+/// A rate limiter that counts each peer's gossip messages and bytes in one-second windows.
 #[derive(Debug)]
 pub(crate) struct GossipRateLimiter {
     since: Instant,
@@ -47,7 +47,7 @@ mod tests {
         let mut meter = GossipRateLimiter::new();
         assert!(!meter.admits(one, MAX_MESSAGE_BYTES + 1));
         let admitted = (0..2 * MAX_PER_SECOND).filter(|_| meter.admits(one, 1)).count();
-        // The limiter may reset during the test.
+        // The limiter's one-second window might reset during the test, so accept a range.
         assert!((MAX_PER_SECOND - 1..=2 * MAX_PER_SECOND - 2).contains(&admitted), "{admitted}");
         assert!(meter.admits(other, 1));
     }

@@ -1,4 +1,4 @@
-//! The consensus engine behind one interface.
+//! Runs Byzantine fault tolerant consensus for any chain that implements [`Chain`].
 //!
 //! ```text
 //! start(config, chain) ──► Handle (role, link, ended, stop)
@@ -7,16 +7,17 @@
 //!   chain ◄───────────────────────────────────────────────────── consensus ◄──► peers
 //! ```
 //!
-//! The engine is Malachite, and none of its types are exposed by this crate. Single validators, multiple validators and
-//! followers all use the same code path. Validators sign core's `vote_message`, which is verified with core's strict
-//! rule. The chain receives a core `Certificate` that has passed `Certificate::verify`.
+//! The engine is Malachite, and this crate exposes none of its types. Single validators, multiple validators and
+//! non-voting followers all use the same code path. Validators sign the core crate's `vote_message`, and signatures are
+//! checked with its strict Ed25519 verification. The chain receives a `Certificate` that has passed
+//! `Certificate::verify`.
 //!
 //! Three things prevent a validator from double-signing: the engine's write-ahead log, the [signing
 //! state](SigningState), which is written to disk before a signature is released, and the blocks that the chain
 //! [stores](Chain::keep). The first two are in one folder that must be excluded from backups.
 //!
-//! The chain, not this crate, defines the meaning of a block and the validator set at each height. This crate stores
-//! nothing outside that folder.
+//! The [`Chain`] implementation defines what a block means and which validator set applies at each height. This crate
+//! stores nothing outside the folder of the write-ahead log and signing state, except the key's used marker.
 #![cfg_attr(
     test,
     allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")
@@ -64,8 +65,8 @@ pub use signing::{Ballot, SignedVote, SigningError, SigningState};
 pub use start::{ConsensusHandle, start};
 
 /// A `tracing` filter that hides the engine's routine logging, which is not meant for operators. It also silences the
-/// application channel, which only ever reports that we have stopped. Other parts of the engine may still log such a
-/// line at shutdown.
+/// engine's application channel, whose only message is that the application has stopped. Other parts of the engine can
+/// still log a similar message at shutdown.
 pub const QUIET: &str = "arc_malachitebft=warn,arc_malachitebft_app_channel=off,libp2p=warn";
 
 /// Like [`QUIET`], but for a node without peers, which would otherwise log an error for every block it cannot publish.

@@ -1,7 +1,7 @@
 //! Decides when the next height starts, to avoid producing empty blocks.
 //!
-//! After a decision the engine waits for our signal. We send it when the chain is ready, when another validator has
-//! started the height, or when a peer claims to be ahead of us.
+//! After deciding a block, the engine waits for a signal to start the next height. The application sends it when the
+//! chain is ready, when another validator has started that height, or when a peer claims to be ahead of this node.
 
 use crate::{
     chain::Chain,
@@ -27,8 +27,8 @@ use tokio::{
     time::sleep,
 };
 
-/// The highest tip claimed by any peer. Claims are unsigned, so a claim only shortens the wait to `delay` instead of
-/// ending it. This limits how often a lying peer can trigger an empty block.
+/// The highest block height that any peer claims to have reached. Claims are unsigned, so after a claim the node still
+/// waits for `delay` before it starts the next height. This limits how often a lying peer can trigger an empty block.
 #[derive(Debug)]
 pub(crate) struct ClaimedPeerHeight {
     delay: Duration,
@@ -68,7 +68,7 @@ pub(crate) struct HeightPacer<C> {
 }
 
 impl<C: Chain> HeightPacer<C> {
-    /// Waits until `height` should start under `validators`.
+    /// Waits until `height` should start. `validators` is the validator set for that height.
     pub(crate) async fn wait(
         &self,
         height: BlockHeight,
@@ -97,7 +97,7 @@ impl<C: Chain> HeightPacer<C> {
                         return;
                     }
                 }
-                // We missed messages because there were too many, so assume that the height has started.
+                // The channel overflowed and messages were lost, so assume that the height has started.
                 Err(RecvError::Lagged(_)) => return,
                 Err(RecvError::Closed) => std::future::pending().await,
                 Ok(_) => {}

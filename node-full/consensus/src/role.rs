@@ -19,17 +19,18 @@ use std::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum VotingRole {
-    /// The node votes whenever its key is in the set.
+    /// The node votes whenever its key is in the validator set.
     Validator,
     /// The node has no validator key.
     Follower,
     /// The key has been used, but its signing state is missing because the node was restored or moved. The key no
-    /// longer votes and must be replaced through a hand-over. A sole validator needs a new chain and anchor.
+    /// longer votes and must be replaced in the validator set. If it was the only validator, a new chain and trust
+    /// anchor are needed.
     LostSigningState,
     /// The signing state was copied from another folder and may be out of date. The key no longer votes on this node.
     CopiedSigningState,
-    /// The sole validator has voted up to this height, but an older chain was restored. No peer can supply the missing
-    /// blocks, and the node must not produce different ones.
+    /// The only validator has voted up to this height, but was restored from a backup with a shorter chain. No peer can
+    /// supply the missing blocks, and the node must not produce different ones.
     LostBlocks(Height),
     /// The key was seen signing elsewhere. It no longer votes on this node.
     SpentKey,
@@ -83,7 +84,7 @@ pub fn predict_role(folder: &Path, validator: &ValidatorKey, status: &ChainStatu
     Ok(non_voting_role(&state, folder, status).map_err(Error::Disk)?.unwrap_or(VotingRole::Validator))
 }
 
-/// Returns the role that prevents a key with this state from signing, if any.
+/// Returns the reason why a key with this signing state must not vote, as a [`VotingRole`], or `None` if it can vote.
 fn non_voting_role(state: &SigningState, folder: &Path, status: &ChainStatus) -> io::Result<Option<VotingRole>> {
     let is_alone = status.next.set.validators().len() == 1;
     Ok(if state.is_spent() {
@@ -112,8 +113,8 @@ pub fn enrol(folder: &Path, validator: &ValidatorKey, chain_id: &Digest) -> Resu
     create(&folder.join(STATE_FILE), &validator.used_marker, chain_id, &public).map(|_| ())
 }
 
-/// Writes the used marker before the signing state, so that a crash in between disables the key instead of risking a
-/// double vote.
+/// Creates the key's used marker and its signing state. The marker is written first, so that a crash in between
+/// disables the key instead of risking a double vote.
 fn create(path: &Path, marker: &Path, chain_id: &Digest, key: &PublicKey) -> Result<SigningState, Error> {
     write_marker(marker).map_err(Error::Disk)?;
     let state = SigningState::create(path, chain_id, key)?;
@@ -130,21 +131,22 @@ fn write_marker(marker: &Path) -> io::Result<()> {
     }
 }
 
-/// Returns true if an older chain was restored: it ends below the votes or lacks a block that was voted on. Replaying
-/// the log would make the engine decide on a missing block.
+/// Returns true if the chain was restored from an older backup: it ends below the height of the last vote, or lacks a
+/// block that was voted for. Replaying the write-ahead log would then make the engine decide on a missing block.
 fn has_lost_blocks(state: &SigningState, ChainStatus { next, kept: stored, .. }: &ChainStatus) -> bool {
     let is_lost = |vote: &SignedVote| vote.header_hash != Digest::ZERO && !stored.contains(&vote.header_hash);
     state.height() > next.height || (state.height() == next.height && state.votes().iter().any(is_lost))
 }
 
-/// Returns true if there are votes at the next height but no write-ahead log, so the engine would forget its lock. A
-/// sole validator does not need this check, because the signing state already binds it to its votes.
+/// Returns true if the key has voted at the next height but the write-ahead log is missing. The engine would then
+/// forget which block it is locked on. A sole validator does not need this check, because the signing state alone stops
+/// it from contradicting its votes.
 fn has_lost_log(state: &SigningState, folder: &Path, status: &ChainStatus) -> bool {
     state.height() == status.next.height && !folder.join(LOG_FILE).exists()
 }
 
-/// Deletes the write-ahead log because it refers to a missing block. After the next start, the node follows until it is
-/// past its old votes.
+/// Deletes the write-ahead log, for when it refers to a missing block. After the next start, the node does not vote
+/// until the chain has passed the height of its old votes.
 pub(crate) fn remove_wal(folder: &Path) -> io::Result<()> {
     std::fs::remove_file(folder.join(LOG_FILE))
 }
@@ -153,7 +155,8 @@ fn state_path(config: &Config) -> PathBuf {
     config.folder.join(STATE_FILE)
 }
 
-/// Returns the path of the write-ahead log. Followers use a separate file so that it is not mistaken for a voting log.
+/// Returns the path of the write-ahead log. A follower uses a different file name, so that its log is never mistaken
+/// for a validator's.
 pub(crate) fn wal_path(config: &Config, is_voting: bool) -> PathBuf {
     config.folder.join(if is_voting { LOG_FILE } else { "follower.wal" })
 }

@@ -6,10 +6,10 @@
 //! vote   = round u32 ‖ kind u8 ‖ proof-of-lock round i32 ‖ header hash 32
 //! ```
 //!
-//! A vote is signed only if it comes after everything signed at its height or is identical to an earlier vote.
-//! Conflicting votes are never signed. The file is replaced atomically, has mode 0600, and must be excluded from
-//! backups, because restoring an old copy would allow heights to be signed twice. For the same reason, a used key whose
-//! file is lost no longer signs: see [`VotingRole::LostSigningState`](crate::Role::LostSigningState).
+//! A vote is signed only if it is for a later step than every vote already signed, or is identical to one of them.
+//! Conflicting votes are never signed. The file is replaced atomically and has mode 0600. It must be excluded from
+//! backups, because restoring an old copy would allow heights to be signed twice. For the same reason, a key that has
+//! been used stops signing if its file is lost: see [`VotingRole::LostSigningState`](crate::Role::LostSigningState).
 
 use medproof_core::{
     certificate::VoteKind,
@@ -24,7 +24,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// The on-disk record of what the key has signed.
+/// The on-disk record of what the validator key has signed.
 #[derive(Debug)]
 pub struct SigningState {
     path: PathBuf,
@@ -42,14 +42,14 @@ pub struct Ballot {
     pub vote: SignedVote,
 }
 
-/// A vote or proposal within a height.
+/// The contents of a vote or proposal, apart from its height.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SignedVote {
     /// The round.
     pub round: u32,
     /// Prevote, precommit or proposal.
     pub kind: VoteKind,
-    /// The round of the proof of lock, −1 for none.
+    /// The proof-of-lock round, in which a quorum prevoted for the proposed block, or −1 if there is none.
     pub lock_round: i32,
     /// The hash of the header voted for, or zeros for a nil vote.
     pub header_hash: Digest,
@@ -61,15 +61,15 @@ pub struct SignedVote {
 pub enum SigningError {
     /// The key signed a different value for this height, round and kind.
     Contradiction,
-    /// The key has already signed for a later step.
+    /// The key has already signed for a later height, round or vote kind.
     Past,
-    /// The key was seen signing elsewhere, without this file.
+    /// A signature by this key was found that the signing state has no record of, so the key is in use elsewhere.
     Spent,
-    /// Another process, possibly one that is shutting down, holds the file's lock.
+    /// Another process, possibly one that is shutting down, holds the lock on the signing state file.
     InUse,
-    /// The file is corrupted or has an unsupported version.
+    /// The signing state file is corrupted or has an unsupported version.
     Unreadable(DecodeError),
-    /// The file belongs to another chain or key.
+    /// The signing state file belongs to another chain or key.
     Foreign,
     /// The disk failed.
     Disk(io::Error),
@@ -111,7 +111,7 @@ impl std::error::Error for SigningError {
 }
 
 impl SigningState {
-    /// Reads the file at `path`; `None` if there is none.
+    /// Reads the signing state file at `path`. Returns `None` if it does not exist.
     pub fn open(path: &Path, chain_id: &Digest, key: &PublicKey) -> Result<Option<Self>, SigningError> {
         if !path.try_exists().map_err(SigningError::Disk)? {
             return Ok(None);
@@ -137,7 +137,7 @@ impl SigningState {
         Ok(Self { path: path.to_owned(), record, _lock: lock })
     }
 
-    /// Records `ballot`, durably, so that it may be signed. The same ballot may be signed again.
+    /// Writes `ballot` to disk, after which it is safe to sign. Recording the same ballot again is allowed.
     pub fn record(&mut self, ballot: &Ballot) -> Result<(), SigningError> {
         if !self.record.allows(ballot)? {
             return Ok(());
@@ -148,8 +148,9 @@ impl SigningState {
         Ok(())
     }
 
-    /// Checks a precommit by this key that was found in a certificate. If this file cannot account for it, the key is
-    /// in use elsewhere: it is permanently disabled here and `Err(Spent)` is returned.
+    /// Checks a precommit by this key that was found in a certificate. If the signing state shows that this node did
+    /// not sign it, the key is in use elsewhere. The key is then permanently disabled on this node, and `Err(Spent)` is
+    /// returned.
     pub fn witness(&mut self, ballot: &Ballot) -> Result<(), SigningError> {
         if self.record.could_have_signed(ballot) {
             return Ok(());
@@ -160,7 +161,7 @@ impl SigningState {
         Err(SigningError::Spent)
     }
 
-    /// Returns true if the key was seen signing without this file.
+    /// Returns true if the key has been disabled because it was seen signing elsewhere.
     pub const fn is_spent(&self) -> bool {
         self.record.spent
     }
@@ -170,7 +171,7 @@ impl SigningState {
         self.record.height
     }
 
-    /// Returns the votes signed at that height, in signing order.
+    /// Returns the votes signed at [`Self::height`], in signing order.
     pub fn votes(&self) -> &[SignedVote] {
         &self.record.votes
     }
@@ -211,8 +212,8 @@ impl SigningRecord {
         Self { height: ballot.height, votes, ..self.clone() }
     }
 
-    /// Returns true if this node could have signed `ballot`. Earlier heights are not tracked, and later ones have not
-    /// been signed.
+    /// Returns true if this node could have signed `ballot`. That is always so for earlier heights, which are not
+    /// tracked, and never for later heights.
     fn could_have_signed(&self, ballot: &Ballot) -> bool {
         ballot.height < self.height || (ballot.height == self.height && self.knows(&ballot.vote))
     }
@@ -307,7 +308,8 @@ fn get_votes(reader: &mut Reader<'_>) -> Result<Vec<SignedVote>, DecodeError> {
     if votes.is_sorted_by(|a, b| a.step() < b.step()) { Ok(votes) } else { Err(DecodeError::Order) }
 }
 
-/// Locks a companion file for exclusive access. The operating system releases the lock however the process exits.
+/// Takes an exclusive lock on a `.lock` file next to `path`. The operating system releases the lock even if the process
+/// crashes.
 fn lock(path: &Path) -> Result<File, SigningError> {
     let file = create_private_file(&path.with_extension("lock")).map_err(SigningError::Disk)?;
     match file.try_lock() {
@@ -330,5 +332,6 @@ const MAGIC: [u8; 4] = *b"MPSS";
 const VERSION: u8 = 1;
 const VOTE_LEN_BYTES: usize = 41;
 
-/// Enough for 64 rounds. Votes for earlier rounds are rejected as past.
+/// Maximum number of votes recorded per height, enough for 64 rounds. Votes for rounds that have been dropped from the
+/// record are rejected with [`SigningError::Past`].
 const MAX_VOTES: usize = 192;

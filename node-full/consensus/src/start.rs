@@ -78,8 +78,9 @@ async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, Con
     Ok((engine, app))
 }
 
-/// Runs the engine until it ends. The engine only takes its key at startup, so it is restarted when the key may vote
-/// again. It is also restarted when its log refers to a block that a restored chain lacks.
+/// Runs the engine until it ends, restarting it in two cases. One is when the validator key is allowed to vote again,
+/// because the engine accepts a key only at startup. The other is when the write-ahead log refers to a block that a
+/// restored chain lacks.
 async fn supervise<C: Chain>(
     config: &Config,
     (mut engine, mut app): (Engine, ConsensusApp<C>),
@@ -95,7 +96,7 @@ async fn supervise<C: Chain>(
             Err(Error::MissingBlock) => {
                 wait_until_released(config).await?;
                 remove_wal(&config.folder).map_err(Error::Disk)?;
-                // If this happens twice at the same height, the log was not the cause.
+                // If a block is missing twice at the same height, the write-ahead log was not the cause, so give up.
                 let height = chain.next().await?.height;
                 if log_removed_at.replace(height) == Some(height) || stopped.is_terminated() {
                     return Err(Error::MissingBlock);
@@ -142,7 +143,7 @@ impl ConsensusHandle {
         self.link.peers().await.len()
     }
 
-    /// Waits until consensus ends. Only the first call returns the error, if there was one.
+    /// Waits until consensus ends. If it ended with an error, only the first call returns that error.
     pub async fn ended(&mut self) -> Result<(), Error> {
         if self.has_ended {
             return Ok(());
@@ -281,8 +282,8 @@ impl Engine {
         }
     }
 
-    /// Determines why the engine ended. Its supervisor deliberately stays up after a write-ahead log failure and exits
-    /// after any other failure.
+    /// Determines why the engine ended. The engine's supervisor actor deliberately keeps running after a write-ahead
+    /// log failure, but exits after any other failure.
     async fn exit_error(&mut self) -> Error {
         if let Some(error) = self.signer.as_ref().and_then(GuardedSigner::take_failure) {
             return Error::Signing(error);
@@ -295,7 +296,8 @@ impl Engine {
     }
 }
 
-/// Returns true if a validator that is following past its old votes would vote if restarted now.
+/// Returns true if this validator stopped voting because it lost its log or blocks, and would vote again if restarted
+/// now.
 async fn may_vote_again(role: VotingRole, config: &Config, chain: &impl Chain) -> Result<bool, Error> {
     let (VotingRole::LostLog(voted), Some(validator)) = (role, &config.validator) else { return Ok(false) };
     let status = chain_status(chain).await?;
@@ -308,8 +310,8 @@ async fn wait_until_released(config: &Config) -> Result<(), Error> {
     probe_listen_address(config.listen).map(|_| ()).map_err(Error::Listen)
 }
 
-/// Waits up to `timeout` for the engine to release its port and log. It closes the log after exiting, on a thread that
-/// cannot be joined.
+/// Waits up to `timeout` for the engine to release its port and write-ahead log. This has to poll, because the engine
+/// closes the log after it exits, on a thread that cannot be joined.
 async fn wait_until_closed(config: &Config, timeout: Duration) {
     let start = Instant::now();
     let is_locked = |is_voting| File::open(wal_path(config, is_voting)).is_ok_and(|log| log.try_lock().is_err());
@@ -343,5 +345,5 @@ const CLAIM_DELAY: Duration = Duration::from_secs(10);
 /// Time allowed for the engine to become idle.
 const SETTLE_DELAY: Duration = Duration::from_millis(50);
 
-/// Timeout for the engine to release the key, or the log and the port.
+/// Timeout for a stopped engine to release its resources: the validator key, the write-ahead log and the port.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);

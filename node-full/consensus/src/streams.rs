@@ -4,9 +4,9 @@
 //! stream = head (header, proposer's signature) ‖ pieces of the body ‖ end
 //! ```
 //!
-//! Pieces are not signed. The reassembled block is accepted only if the proposer signed its header and the chain
-//! confirms that the body matches. Until then, pieces count towards the quota of the peer that delivered them, and a
-//! peer's oldest stream is evicted to make room for its newest.
+//! The pieces of the body are not signed. The reassembled block is accepted only if the proposer signed its header and
+//! the chain confirms that the body matches. Until the stream is complete, its pieces count towards the memory quota of
+//! the peer that delivered them. If a peer exceeds its quota, its oldest stream is dropped.
 
 use crate::engine::context::{ProposalHead, StreamPart};
 use arc_malachitebft_app::{
@@ -39,8 +39,8 @@ pub(crate) fn split_block(stream_id: &StreamId, head: ProposalHead, body: &Bytes
     (0..).zip(contents).map(|(sequence, content)| StreamMessage::new(stream_id.clone(), sequence, content)).collect()
 }
 
-/// Returns a stream ID that this node has never used. A block may be sent again in a later round, and messages from
-/// before a restart must not be mixed into the new stream.
+/// Returns a stream ID that this node has never used, even before a restart. The same block can be sent again in a
+/// later round, and old messages must not be mixed into the new stream.
 pub(crate) fn new_stream_id() -> StreamId {
     static START_NANOS: OnceLock<u128> = OnceLock::new();
     static COUNT: AtomicU64 = AtomicU64::new(0);
@@ -50,7 +50,7 @@ pub(crate) fn new_stream_id() -> StreamId {
     StreamId::new([&start[..], &count].concat().into())
 }
 
-/// The incomplete incoming streams.
+/// A buffer that reassembles incoming streams into blocks.
 #[derive(Debug)]
 pub(crate) struct StreamAssembler {
     max_body_bytes: usize,
@@ -71,7 +71,7 @@ struct PartialStream {
 }
 
 impl StreamAssembler {
-    /// Creates a buffer for bodies of up to `max_body_bytes`. Each peer may have twice that amount in flight.
+    /// Creates a buffer for block bodies of up to `max_body_bytes`. It buffers at most twice that amount for each peer.
     pub(crate) fn new(max_body_bytes: usize) -> Self {
         Self { max_body_bytes, open: BTreeMap::new(), arrivals: 0 }
     }

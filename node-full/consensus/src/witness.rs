@@ -1,8 +1,8 @@
-//! Messages verified at the current height: prevotes, to prove locks, and proposals, whose signatures are needed to
-//! restream a block.
+//! Records the prevotes and proposals that were verified at the current height. The prevotes show whether validators
+//! are locked on a block. The proposals' signatures are needed to send a block again.
 //!
-//! A block that is proposed again with a proof of lock counts as locked only if this node has verified a quorum of
-//! prevotes for it. A proposer therefore cannot bypass the timestamp check by claiming a lock.
+//! A block that is proposed again counts as locked only if this node has itself verified a quorum of prevotes for it.
+//! Locked blocks skip the timestamp check, so a proposer must not be able to simply claim a lock.
 
 use crate::engine::context::{BlockHeight, EngineValidatorSet, HeaderHash, Proposal, ValidatorAddress, VoteSignature};
 use arc_malachitebft_app::types::core::Round;

@@ -51,7 +51,7 @@ async fn a_used_key_on_an_empty_disk_follows() {
     let mut node = single_validator();
     run_to(&node, 2).await;
     fs::remove_dir_all(&node.config.folder).unwrap();
-    // The key and its marker came from a backup, the chain did not.
+    // Simulate restoring the key and its marker from a backup, but not the chain.
     node.chain = MemoryChain::new(vec![(1, set([1]))]);
     assert_eq!(assert_no_new_blocks(&node).await, VotingRole::LostSigningState);
 }
@@ -78,7 +78,7 @@ async fn a_new_key_is_enrolled_on_a_node_that_has_a_chain() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn validator_without_its_log_does_not_vote_at_that_height() {
-    // With only one of four validators running, it votes nil and nothing is decided.
+    // Only one of the four validators runs, so it votes nil and no block is decided.
     let node = TestNode::new(1, MemoryChain::new(vec![(1, set([1, 2, 3, 4]))]));
     let handle = node.start().await;
     assert_eq!(handle.role(), VotingRole::Validator);
@@ -135,7 +135,7 @@ async fn discards_a_log_that_refers_to_a_lost_block() {
     assert_votes_again(&nodes, first, second).await;
 }
 
-/// Runs two validators to the same height, with no vote on the next, and stops the second.
+/// Runs two validators up to height 4 and stops the second one before either votes at height 5.
 async fn run_two_and_stop_second() -> (Vec<TestNode>, ConsensusHandle) {
     let nodes = network(2, 0, &vec![(1, set([1, 2]))]);
     nodes.iter().for_each(|node| node.chain.eager_to.store(4, Ordering::SeqCst));
@@ -147,7 +147,7 @@ async fn run_two_and_stop_second() -> (Vec<TestNode>, ConsensusHandle) {
     (nodes, first)
 }
 
-/// Asserts that the second validator, now caught up, votes again. New blocks need its vote.
+/// Asserts that the second validator votes again after catching up. No new block can be decided without its vote.
 async fn assert_votes_again(nodes: &[TestNode], first: ConsensusHandle, second: ConsensusHandle) {
     let newest = nodes[0].chain.height();
     for node in nodes {
@@ -167,7 +167,7 @@ async fn a_key_seen_to_sign_elsewhere_is_spent() {
     let (first, second) = (nodes[0].start().await, nodes[1].start().await);
     nodes[1].chain.wait_for_height(4, TIMEOUT).await;
     second.stop().await.expect("stops");
-    // The second node loses everything but its key, including the used marker.
+    // The second node loses everything except its key. Even the marker that says the key was used is lost.
     fs::remove_dir_all(&nodes[1].config.folder).unwrap();
     fs::remove_file(&nodes[1].config.validator.as_ref().unwrap().used_marker).unwrap();
     nodes[1].chain = MemoryChain::new(schedule);
@@ -295,7 +295,7 @@ async fn engine_restarts_without_peer_activity() {
     for _ in 0..3 {
         node.chain.wait_for_height(node.chain.height() + 2, TIMEOUT).await;
         handle.link().restart();
-        // The old engine may still finish a block.
+        // The old engine might still finish a block, so wait for many more to be sure that the new one is running.
         node.chain.wait_for_height(node.chain.height() + 20, TIMEOUT).await;
     }
     handle.stop().await.expect("stops");
@@ -316,7 +316,8 @@ async fn a_signing_state_that_cannot_be_written_ends_consensus() {
     let node = single_validator();
     let mut handle = node.start().await;
     node.chain.wait_for_height(2, TIMEOUT).await;
-    // Create a folder at the temporary file's path as soon as it is free, so that even root cannot write it.
+    // Put a folder at the path of the temporary file, so that writing the file fails even for root. Retry while that
+    // file exists.
     while fs::create_dir(node.config.folder.join("signing.next")).is_err() {}
     let ended = tokio::time::timeout(TIMEOUT, handle.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::Signing(SigningError::Disk(_)))), "{ended:?}");

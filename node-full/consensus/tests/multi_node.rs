@@ -94,7 +94,7 @@ async fn delivers_large_blocks_and_gossip() {
 #[tokio::test(flavor = "multi_thread")]
 async fn work_on_one_node_wakes_idle_validators() {
     let nodes = network(4, 1, &vec![(1, set([1, 2, 3, 4]))]);
-    // Set before starting, so that no node starts another height, however slow the machine is.
+    // Set the limit before starting, so that no node goes past this height, however slow the machine is.
     let idle = 3;
     nodes.iter().for_each(|node| node.chain.eager_to.store(idle, Ordering::SeqCst));
     let handles = start_all(&nodes).await;
@@ -147,8 +147,8 @@ async fn rejects_unknown_peers() {
     stop_all(vec![first, second]).await;
 }
 
-/// A key running on two nodes votes for two blocks at once. With less than a third of the power it cannot cause a fork,
-/// and either the other validators report it or the key marks itself as spent.
+/// A key that runs on two nodes votes for two blocks at once. It has less than a third of the voting power, so it
+/// cannot cause a fork. Either the other validators report the key, or one of the two nodes disables it.
 #[tokio::test(flavor = "multi_thread")]
 async fn duplicate_key_causes_no_fork_and_is_detected() {
     let schedule = vec![(1, set([1, 2, 3, 4]))];

@@ -23,7 +23,7 @@ async fn one_validator_makes_certified_blocks_and_goes_on_after_a_restart() {
     node.chain.wait_for_height(5, TIMEOUT).await;
     handle.stop().await.expect("stops");
     let (before, hashes) = (node.chain.height(), node.chain.hashes());
-    // The first attempt must succeed, because stopping closed all files.
+    // Start without retrying: stopping must already have closed all files.
     let handle = start(node.config.clone(), Arc::clone(&node.chain)).await.expect("starts again");
     assert_eq!(handle.role(), VotingRole::Validator);
     node.chain.wait_for_height(before + 5, TIMEOUT).await;
@@ -37,7 +37,7 @@ async fn no_blocks_without_work() {
     let node = single_validator();
     node.chain.eager_to.store(0, Ordering::SeqCst);
     let handle = node.start().await;
-    // The first height after a start does not wait.
+    // The first height after startup does not wait for work.
     node.chain.wait_for_height(1, TIMEOUT).await;
     tokio::time::sleep(Duration::from_millis(500)).await;
     assert_eq!(node.chain.height(), 1);

@@ -1,4 +1,4 @@
-//! The demo: a year of a region's activity, generated from one seed on a new chain.
+//! The demo: one year of supply chain activity in a fictional region, generated from a seed on a new chain.
 
 pub mod outcomes;
 pub mod patients;
@@ -18,7 +18,7 @@ use medproof_core::{header::UnixMillis, identity::MemberId, keys::KeyNumber};
 use medproof_ledger::node::{self, Node};
 use std::{fs, sync::Arc};
 
-/// The node's own member in the demonstration: the first hospital.
+/// The member organisation that the demo node acts for: the first hospital.
 pub const HOSPITAL: MemberId = MemberId(13);
 /// The demo's regulator.
 pub const AUTHORITY: MemberId = MemberId(1);
@@ -34,7 +34,7 @@ pub fn create(folder: &DataFolder, config: Config) -> Result {
 pub fn create_at(folder: &DataFolder, mut config: Config, begin: jiff::Timestamp) -> Result {
     folder.create()?;
     config.member.number = HOSPITAL.0;
-    // Disable the random delay, so that demo users do not have to wait.
+    // Send records' commitments to the ledger without the usual random delay, so that demo users do not have to wait.
     config.records.window_minutes = 0;
     config.save(folder)?;
     let keys = folder.demo_keys();

@@ -23,13 +23,13 @@ use std::collections::BTreeMap;
 pub struct SampleVerdict {
     /// The text of the scan.
     pub scan: String,
-    /// The verdict's audience: `holder`, `buyer`, `dispenser` or `receiver`.
+    /// The role of the person who checks the scan: `holder`, `buyer`, `dispenser` or `receiver`.
     pub purpose: String,
     /// The verdict.
     pub overall: String,
-    /// Its reasons.
+    /// The reason codes of the verdict.
     pub reasons: Vec<String>,
-    /// The packs to check together with it.
+    /// Scans of the packs to check together with this scan, such as the contents of a pallet.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub packs: Vec<String>,
 }
@@ -136,5 +136,5 @@ const UNPACKED_PACK_INDEX: usize = 120;
 /// The index of a pack in a sealed case.
 pub(crate) const SEALED_PACK_INDEX: usize = 180;
 
-/// The wrong lot number printed on that pack.
+/// The wrong lot number that is printed on the pack at index [`SEALED_PACK_INDEX`].
 pub(crate) const OTHER_LOT: &str = "D9999";

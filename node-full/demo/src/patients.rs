@@ -79,13 +79,13 @@ fn hospital_packs(batch: &DemoLot) -> Option<&[PackId]> {
 
 /// Returns the pack of this lot dispensed to `patient`, if any. Each patient gets a different pack.
 fn dispensed_pack(batch: &DemoLot, patient: usize) -> Option<&PackId> {
-    // Skip some combinations, so that patients' records differ.
+    // Skip some combinations of patient and lot, so that patients' records differ.
     let last = batch.lot.as_str().bytes().last().map_or(0, usize::from);
     let is_given = !(patient + last).is_multiple_of(3);
     hospital_packs(batch)?.get(patient).filter(|_| is_given)
 }
 
-/// Family name, given name, gender and date of birth.
+/// The demo patients, each with family name, given name, gender and date of birth.
 const PATIENTS: [(&str, &str, &str, &str); 12] = [
     ("张", "伟", "male", "1950-03-01"),
     ("王", "芳", "female", "1962-11-17"),
@@ -101,10 +101,10 @@ const PATIENTS: [(&str, &str, &str, &str); 12] = [
     ("Evans", "Ruth", "female", "1938-10-14"),
 ];
 
-/// The identifier system for the hospital's patient numbers, as used by the console.
+/// The FHIR identifier system for the hospital's patient numbers. The web console uses the same one.
 const PATIENT_NUMBER_SYSTEM: &str = "urn:medproof:patient-number";
 
-/// 09:00 UTC.
+/// The time of day at which dispensing starts: 09:00 UTC.
 const MORNING_MS: u64 = 9 * 3_600_000;
 
 /// Maximum number of lots for which records are created.

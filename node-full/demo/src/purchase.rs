@@ -1,4 +1,4 @@
-//! The year's purchases: each customer's share of a lot, from order to delivery.
+//! The purchases in the demo year. Each customer buys part of a lot, in trade steps from order to delivery.
 
 use crate::{
     region::DemoMember,
@@ -19,13 +19,13 @@ pub(crate) struct Purchase<'a> {
     pub(crate) batch: &'a DemoLot,
     /// The buyer.
     pub(crate) customer: &'a DemoMember,
-    /// The share, in cases.
+    /// The cases that the customer buys.
     pub(crate) cases: &'a [Sscc],
-    /// The newest step.
+    /// The ID of the most recent trade step.
     last: Option<TradeId>,
 }
 
-/// The party that takes a step.
+/// The party that performs a trade step.
 #[derive(Clone, Copy)]
 pub(crate) enum TradeSide {
     Buyer,
@@ -48,7 +48,7 @@ impl<'a> Purchase<'a> {
         std::ptr::eq(self.batch, batch)
     }
 
-    /// Returns the latest trade step, which the goods are shipped under.
+    /// Returns the ID of the most recent trade step, which the shipment refers to.
     pub(crate) const fn trade(&self) -> Option<TradeId> {
         self.last
     }
@@ -60,7 +60,7 @@ impl<'a> Purchase<'a> {
         })
     }
 
-    /// Builds the event for the next step.
+    /// Builds the event for the next trade step.
     fn step(
         &mut self,
         year: &DemoYear,
@@ -89,7 +89,7 @@ impl<'a> Purchase<'a> {
 }
 
 impl DemoYear {
-    /// Records the same step for all purchases concurrently.
+    /// Records the same trade step for all purchases concurrently.
     pub(crate) async fn step(
         &self,
         purchases: &mut [Purchase<'_>],

@@ -1,4 +1,4 @@
-//! The region of the demonstration: its members, products and codes, from one seed.
+//! The demo's fictional region: its member organisations, products and codes, all derived from one seed.
 
 use medproof_basics::{
     code::Code,
@@ -14,7 +14,7 @@ use medproof_core::{
 };
 use medproof_ledger::genesis_file::{GenesisFile, MemberEntry, Role};
 
-/// The seed of the demonstration.
+/// The seed from which all demo data is derived.
 pub const SEED: u64 = 20_260_101;
 
 /// A deterministic pseudorandom generator.
@@ -45,13 +45,13 @@ impl SeededRng {
     }
 }
 
-/// The serial alphabet, without easily confused characters.
+/// The characters used in serial numbers. Easily confused characters are left out.
 const SYMBOLS: &[u8; 32] = b"23456789ABCDEFGHJKLMNPQRSTUVWXYZ";
 
-/// A member of the region.
+/// A member organisation in the demo.
 #[derive(Clone, Debug)]
 pub struct DemoMember {
-    /// Its number.
+    /// Its member ID.
     pub member: MemberId,
     /// Its role.
     pub role: Role,
@@ -121,7 +121,7 @@ pub fn genesis(time: jiff::Timestamp) -> GenesisFile {
     file
 }
 
-/// A product of the region.
+/// A product in the demo.
 #[derive(Clone, Debug)]
 pub struct DemoMedicine {
     /// Its code.
@@ -132,7 +132,8 @@ pub struct DemoMedicine {
     pub info: ProductInfo,
 }
 
-/// Returns the first `count` of the region's products, at most 200. At least one needs cold storage.
+/// Returns the first `count` demo products, at most 200. If none of them needs cold storage, the last is replaced by
+/// one that does.
 pub fn medicines(count: usize) -> Result<Vec<DemoMedicine>> {
     let rows = include_str!("medicines.csv").lines().skip(1).take(MAX_MEDICINES).enumerate();
     let (mut chosen, rest): (Vec<_>, Vec<_>) = rows.partition(|(number, _)| *number < count);
@@ -173,8 +174,8 @@ pub fn gtin(number: u32) -> String {
     with_check_digit(format!("0950400{number:06}"))
 }
 
-/// Builds a member's Global Location Number with the same prefix. Documents use it for the member's parties and
-/// locations.
+/// Builds a member's Global Location Number, with the same company prefix as [`gtin`]. EPCIS documents use it to
+/// identify the member and its locations.
 pub fn gln(member: MemberId) -> String {
     with_check_digit(format!("9504000{:05}", member.0))
 }

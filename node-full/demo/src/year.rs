@@ -1,4 +1,4 @@
-//! A year in the region: lots are made, packed, shipped, received and dispensed, with a few incidents.
+//! Simulates the demo year: lots are made, packed, shipped, received and dispensed, with a few incidents.
 
 use crate::{
     HOSPITAL,
@@ -35,7 +35,8 @@ use tokio::task::JoinSet;
 /// The size of the generated data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DemoSize {
-    /// The number of lots of 1,000 packs. At least 8, because some play a special role.
+    /// The number of lots, each of 1,000 packs. At least 8 are generated, because the demo's incidents need particular
+    /// lots.
     pub lots: usize,
     /// The number of products.
     pub products: usize,
@@ -48,7 +49,7 @@ impl DemoSize {
     pub const SMALL: Self = Self { lots: 10, products: 20 };
 }
 
-/// A lot of the region with its packs, cases and pallet.
+/// A lot in the demo, with its packs, cases and pallet.
 #[derive(Clone, Debug)]
 pub struct DemoLot {
     /// The medicine.
@@ -57,20 +58,20 @@ pub struct DemoLot {
     pub lot: Lot,
     /// The expiry date.
     pub expiry: Day,
-    /// The packs, in the order of the cases.
+    /// The packs, ordered so that each consecutive group of 50 fills one case.
     pub packs: Vec<PackId>,
     /// The cases, 50 packs each.
     pub cases: Vec<Sscc>,
     /// The pallet that holds the cases at first.
     pub pallet: Sscc,
     maker: MemberId,
-    /// The seller.
+    /// The wholesaler that sells the lot to the customers.
     pub(crate) wholesaler: MemberId,
-    /// Four customers, five cases each.
+    /// The four customers, each of which buys five cases.
     pub(crate) customers: Vec<DemoMember>,
 }
 
-/// The generator for the demo year, and its state so far.
+/// The generator of the demo year's events, with the data generated so far.
 pub struct DemoYear {
     pub(crate) node: Arc<Node>,
     begin_ms: u64,
@@ -78,7 +79,7 @@ pub struct DemoYear {
     parties: Vec<DemoMember>,
 }
 
-/// The role that a lot plays in the demo.
+/// The scenario that a lot goes through in the demo.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum LotScenario {
     /// Sold and partly dispensed.
@@ -92,7 +93,7 @@ enum LotScenario {
 }
 
 impl DemoYear {
-    /// Registers the products, at the current time of `node`'s clock.
+    /// Starts the demo year by registering the products, at the current time of `node`'s clock.
     pub async fn begin(node: Arc<Node>, scale: DemoSize) -> Result<Self> {
         let begin_ms = node.clock().now().0;
         let parties = region::parties();
@@ -112,7 +113,7 @@ impl DemoYear {
         &self.batches
     }
 
-    /// Simulates the year, calling `progress` with the finished and total numbers of lots.
+    /// Simulates the year. Calls `progress` with the number of finished lots and the total number of lots.
     pub async fn pass(&self, progress: &(dyn Fn(usize, usize) + Sync)) -> Result {
         let numbered: Vec<(usize, &DemoLot)> = self.batches.iter().enumerate().collect();
         let waves = numbered.chunks(LOTS_PER_WAVE);
@@ -127,7 +128,7 @@ impl DemoYear {
         self.record_event_today().await
     }
 
-    /// Records one event today, so that the newest header is current.
+    /// Records one event today, so that the newest block header has a current timestamp.
     async fn record_event_today(&self) -> Result {
         let Some(batch) = self.batches.get(3) else { return Ok(()) };
         let (Some(customer), Some(pack)) = (batch.customers.first(), batch.packs.get(2 * PACKS_PER_CASE)) else {
@@ -240,7 +241,7 @@ impl DemoYear {
         self.submit_acts(receive.collect::<Result<_>>()?).await
     }
 
-    /// Has the customer that received the misprinted pack report it.
+    /// Records a discrepancy report from the customer that received the misprinted pack.
     async fn report(&self, purchases: &mut [Purchase<'_>]) -> Result {
         let Some(batch) = self.batches.get(MISPRINTED_LOT_INDEX) else { return Ok(()) };
         let first = purchases.iter_mut().find(|purchase| purchase.is_of(batch));
@@ -250,7 +251,7 @@ impl DemoYear {
         self.misprint(purchase, pack.serial.as_str(), crate::outcomes::OTHER_LOT).await
     }
 
-    /// Each customer unpacks three of its five cases and dispenses all of one and half of the next.
+    /// Records that each customer unpacks three of its five cases and dispenses one and a half of them.
     async fn dispense(&self, batches: &[&DemoLot]) -> Result {
         let mut unpack = Vec::new();
         for batch in batches {
@@ -284,7 +285,8 @@ impl DemoYear {
         self.submit_acts(vec![(batch.maker, Role::Manufacturer, Act::LotRecallReason(recall))]).await
     }
 
-    /// Has pharmacies report ten cloned serials (dispensed a second time elsewhere) and ten invented ones.
+    /// Records suspicion reports from pharmacies: ten for copied serials that were dispensed twice, and ten for serials
+    /// that were never registered.
     async fn suspicions(&self) -> Result {
         self.set_day(350);
         let Some(batch) = self.batches.get(2) else { return Ok(()) };
@@ -303,7 +305,7 @@ impl DemoYear {
         self.submit_acts(acts).await
     }
 
-    /// Returns a lot's role. The last three lots are special.
+    /// Returns the scenario for the lot at index `number`. Only the last three lots differ from the usual one.
     fn lot_plan(&self, number: usize) -> LotScenario {
         match self.batches.len() - number {
             1 => LotScenario::Pallet,
@@ -330,7 +332,7 @@ impl DemoYear {
         Ok(Act::Dissolve(Dissolve { unit: item.unit, salt }))
     }
 
-    /// Builds a reading of eleven hours at 15 °C in the lorry.
+    /// Builds a temperature reading that shows the lot's pallet at 15 °C for eleven hours in transit.
     fn temperature_excursion(&self, batch: &DemoLot) -> Result<Act> {
         let end = self.node.clock().now().0;
         let temperatures = vec![TemperatureSpan {
@@ -354,7 +356,7 @@ impl DemoYear {
         self.node.clock().set(UnixMillis(self.begin_ms + day * DAY_MS));
     }
 
-    /// Submits independent acts concurrently.
+    /// Submits independent actions concurrently, each as its own event.
     async fn submit_acts(&self, acts: Vec<(MemberId, Role, Act)>) -> Result {
         let events = acts.into_iter().map(|(member, role, act)| (member, role, EventBody::new(Digest::ZERO, act)));
         self.submit_events(events.collect()).await
@@ -408,7 +410,8 @@ fn batches(count: usize, medicines: &[DemoMedicine], parties: &[DemoMember], beg
     Ok(batches)
 }
 
-/// Picks a lot's four buyers in rotation. The node's own hospital buys from every third lot.
+/// Picks a lot's four buyers, taking the customers in turn. Also makes sure that the demo node's own hospital buys from
+/// every third lot.
 fn buyers(customers: &[DemoMember], lot: usize) -> Vec<DemoMember> {
     let mut buyers: Vec<DemoMember> = customers.iter().cycle().skip(lot * 4).take(4).cloned().collect();
     let own = customers.iter().find(|party| party.member == HOSPITAL);
@@ -424,7 +427,7 @@ fn maker(medicine: usize) -> MemberId {
     MemberId(2 + (medicine % 5) as u32)
 }
 
-/// Returns a member's site number, from a range that no GLN uses.
+/// Returns a member's site ID, from a range that no GLN uses.
 fn site(member: MemberId) -> SiteId {
     SiteId(10_000_000_000_000 + u64::from(member.0))
 }

@@ -18,7 +18,7 @@ const EVENTS: usize = 1000;
 const PACKS: usize = 10;
 const ROUNDS: usize = 20;
 
-/// A registry in which every pack is registered and held by another member.
+/// A registry in which every pack is registered, and is held by an organisation other than the sender.
 struct StubRegistry;
 
 impl LedgerLookup for StubRegistry {

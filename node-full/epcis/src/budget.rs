@@ -1,8 +1,8 @@
-//! Limits on what a small document can grow into.
+//! Limits how much memory a small document can expand to while it is processed.
 //!
-//! Hashing an event writes every prefix as its namespace, repeats a list's key for each element and writes numbers in
-//! full. Storing it adds a copy of its context. The budget measures all of this before any of it is done. It applies to
-//! new documents only: stored events are always readable.
+//! Hashing an event expands every prefix to its namespace, repeats a list's key for each element and writes numbers in
+//! full. Storing an event adds a copy of its JSON-LD context. The budget estimates these sizes before the work is done.
+//! It applies only to new documents, so stored events can always be read.
 
 use crate::{
     context::JsonLdContext,
@@ -12,7 +12,7 @@ use crate::{
     pre_hash,
 };
 
-/// The remaining number of bytes that a document may expand to.
+/// The number of bytes by which a document is still allowed to expand.
 pub(crate) struct ExpansionBudget {
     left_bytes: usize,
 }
@@ -38,12 +38,12 @@ impl ExpansionBudget {
         Ok(Self { left_bytes: MAX_EXPANDED_BYTES })
     }
 
-    /// Charges for copying `context`, which an event with its own `@context` does.
+    /// Deducts the size of a copy of `context`. An event that has its own `@context` needs such a copy.
     pub(crate) fn charge_copy(&mut self, context: &JsonLdContext, path: &JsonPath<'_>) -> Result<(), DocumentError> {
         self.charge(context.len_bytes() + context.entries() * ENTRY_BYTES, path)
     }
 
-    /// Charges for hashing and storing `event`.
+    /// Deducts the bytes needed to hash and store `event`.
     pub(crate) fn charge_event(
         &mut self,
         event: &Json<'_>,
@@ -51,7 +51,7 @@ impl ExpansionBudget {
         path: &JsonPath<'_>,
     ) -> Result<(), DocumentError> {
         let len_bytes = expanded_len(event, 0, context);
-        // The hash of earlier versions makes one pass over the event for each long number.
+        // Computing the legacy event hash takes one pass over the event for each integer that is too large for a float.
         let passes = pre_hash::long_numbers(event).len().saturating_mul(len_bytes) / PASSES_PER_COPY;
         self.charge(len_bytes.saturating_add(passes).saturating_add(context.len_bytes()), path)
     }
@@ -85,7 +85,8 @@ pub(crate) fn require(count: usize, max: usize, subject: &str, path: &JsonPath<'
     Ok(())
 }
 
-/// Returns an upper estimate of the bytes of `value` in the pre-hash string, under a key of `key_bytes`.
+/// Returns an upper estimate of the size of `value` in the string that gets hashed. `key_bytes` is the length of the
+/// value's key.
 fn expanded_len(value: &Json<'_>, key_bytes: usize, context: &JsonLdContext) -> usize {
     let full_len = |text: &str| {
         let namespace = text.split_once(':').and_then(|(prefix, _)| context.namespace(prefix));
@@ -119,8 +120,8 @@ const MAX_VALUES: usize = 2_000_000;
 const MAX_CONTAINERS: usize = 400_000;
 const MAX_CONTEXT_ENTRIES: usize = 256;
 
-/// Approximate memory of a context entry, without its text.
+/// Approximate memory use of a context entry, excluding its text.
 const ENTRY_BYTES: usize = 64;
 
-/// Number of passes over an event that are charged like one copy of it.
+/// The number of passes over an event that cost as much of the budget as one copy of it.
 const PASSES_PER_COPY: usize = 16;

@@ -1,4 +1,5 @@
-//! Derives a ledger unit number for a case that has an SGTIN but no SSCC.
+//! Derives a substitute SSCC for a case that is labelled only with an SGTIN, because the ledger identifies logistic
+//! units by SSCC.
 //!
 //! ```text
 //! digit ‖ 2 ‖ 15 digits ‖ check digit      the digits from SHA-256("medproof case" ‖ canonical SGTIN)
@@ -10,7 +11,7 @@
 use medproof_core::identity::{PackId, Sscc};
 use sha2::{Digest, Sha256};
 
-/// Derives the unit number for `case`.
+/// Derives the substitute SSCC for `case`.
 pub(crate) fn case_number(case: &PackId) -> Option<Sscc> {
     let hash = Sha256::new().chain_update("medproof case").chain_update(case.product.code());
     let hash = hash.chain_update("/").chain_update(case.serial.as_str()).finalize();

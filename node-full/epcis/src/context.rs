@@ -59,7 +59,7 @@ pub struct JsonLdContext {
     prefixes: Vec<(String, String)>,
     terms: Vec<String>,
     remote: Vec<String>,
-    /// Full keys of the event members that are excluded from the event hash.
+    /// The expanded keys of the event properties that are excluded from the event hash.
     ignored: Vec<String>,
 }
 
@@ -78,7 +78,8 @@ impl JsonLdContext {
         Ok(context)
     }
 
-    /// Excludes the members named in `fields`, a list of keys or an object, from event hashes.
+    /// Excludes the properties named in `fields` from event hashes. `fields` is either a list of keys or an object with
+    /// those keys.
     pub(crate) fn ignoring(mut self, fields: &Json<'_>) -> Self {
         let keys =
             fields.elements().iter().filter_map(|key| key.as_text()).chain(fields.members().iter().map(|of| &of.0));
@@ -86,7 +87,7 @@ impl JsonLdContext {
         self
     }
 
-    /// Returns true if the member with this full key is excluded from the event hash.
+    /// Returns true if the property with this expanded key is excluded from the event hash.
     pub(crate) fn ignores(&self, full_key: &str) -> bool {
         self.ignored.iter().any(|key| key == full_key)
     }
@@ -233,7 +234,7 @@ impl JsonLdContext {
 
 const MAX_DEPTH: usize = 16;
 
-/// The prefixes of the standard's context that do not differ between editions.
+/// The prefixes of the standard context that are the same in all editions.
 const STANDARD: [(&str, &str); 7] = [
     ("epcis", "https://ref.gs1.org/epcis/"),
     ("cbv", "https://ref.gs1.org/cbv/"),

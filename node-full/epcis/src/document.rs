@@ -1,4 +1,5 @@
-//! Documents: an `EPCISDocument`, an `EPCISQueryDocument`, a bare event, or a list of bare events.
+//! Parses EPCIS documents: an `EPCISDocument`, an `EPCISQueryDocument`, a standalone event, or a list of standalone
+//! events.
 //!
 //! Each event's bytes are preserved exactly as received, so that commitments to them remain valid. An error at document
 //! level rejects the whole document. An error in an event is reported for that event, and the others are still parsed.
@@ -30,23 +31,24 @@ pub struct ParseLimits {
     pub elements: usize,
 }
 
-/// A document with a valid envelope.
+/// A parsed document. Its envelope (everything around the events) is valid, but individual events can have errors.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Document<'a> {
-    /// The form of the document.
+    /// The document's top-level structure.
     pub form: DocumentForm,
-    /// The context of the document.
+    /// The document's JSON-LD context.
     pub context: Arc<JsonLdContext>,
     /// The document's creation time.
     pub creation_date: Option<UnixMicros>,
-    /// All members except the type, context and body: version, date, senders, header and master data.
+    /// All top-level properties except the type, context and body. These are the version, date, sender, receiver,
+    /// header and master data.
     pub header: Json<'a>,
     /// The events, in document order.
     pub events: Vec<ReceivedEvent<'a>>,
 }
 
-/// The forms of a document.
+/// The top-level structures that a document can have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum DocumentForm {
@@ -187,7 +189,7 @@ fn root_type(members: &RawMembers<'_>) -> Result<RootType, Vec<DocumentError>> {
     }
 }
 
-/// Parses all members of a document except its body.
+/// Parses all top-level properties of a document except its body.
 fn read_envelope<'a>(members: &RawMembers<'a>) -> Result<Json<'a>, Vec<DocumentError>> {
     let root = JsonPath::Root("");
     let small = members.iter().filter(|(key, _)| key != "epcisBody");
@@ -277,8 +279,8 @@ fn missing(path: &JsonPath<'_>) -> DocumentError {
     DocumentError::new(path, Rule::Missing, "a value", "nothing")
 }
 
-/// Suffix of the member in which a repository lists the fields that it added to events. They are excluded from the
-/// hash.
+/// Suffix of the property in which an EPCIS repository lists the fields that it added to events. Those fields are
+/// excluded from the event hash.
 const IGNORE_FIELDS: &str = ":ignoreFields";
 
 const MAX_DEPTH: usize = 32;

@@ -1,7 +1,7 @@
 //! Character encoding detection and decoding.
 //!
-//! The encoding is taken from the first of these that is present: a byte-order mark, the zero bytes of ASCII characters
-//! in UTF-16, the request's `charset`, or the XML declaration. The default is UTF-8.
+//! The encoding is determined by the first of these that is present: a byte-order mark, a zero byte in the first
+//! character (which indicates UTF-16), the request's `charset`, or the XML declaration. The default is UTF-8.
 
 use crate::{
     error::{DocumentError, Rule},
@@ -36,7 +36,7 @@ fn detect_encoding(bytes: &[u8], charset: Option<&str>) -> Result<&'static Encod
     let encoding = Encoding::for_label(label.as_bytes());
     let encoding =
         encoding.ok_or_else(|| encoding_error("an encoding of the web, such as UTF-8 or GB18030", &label))?;
-    // Some programs declare UTF-16 but write UTF-8. Real UTF-16 would have had zero bytes.
+    // Some senders declare UTF-16 but write UTF-8. Real UTF-16 would have been detected above by its zero bytes.
     Ok(if [UTF_16BE, UTF_16LE].contains(&encoding) { UTF_8 } else { encoding })
 }
 

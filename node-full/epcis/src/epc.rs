@@ -6,8 +6,9 @@
 //! urn:epc:id:sgln:0614141.07346.1234                         https://id.gs1.org/414/0614141073467/254/1234
 //! ```
 //!
-//! The CBV event hash (CBV 2.0 section 8.9) and queries use this form, so that every spelling of an identifier matches.
-//! Check digits are computed for URNs (EPC Tag Data Standard section 6). Digital Links are parsed by core.
+//! The CBV event hash (CBV 2.0 section 8.9) and queries use this form, so that all spellings of an identifier compare
+//! equal. URNs have no check digit, so it is computed here (EPC Tag Data Standard section 6). Digital Links are parsed
+//! by the core crate.
 
 use medproof_core::scan::digital_link;
 
@@ -96,21 +97,22 @@ fn itip_path(body: &str) -> Option<String> {
     Some(format!("8006/{}{piece}{total}", gs1_key(class, 13, true)?))
 }
 
-/// Converts a 12-digit key, appending its check digit and then the serial without a separator.
+/// Converts `prefix.reference.serial` to a path: `start`, the 12-digit key, its check digit, and the serial without a
+/// separator.
 fn appended_serial_path(body: &str, start: &str, max: usize) -> Option<String> {
     let (class, serial) = split_value(body)?;
     Some(format!("{start}{}{}", gs1_key(class, 12, false)?, escaped(serial, max)?))
 }
 
-/// Splits `prefix.reference.value` at its second dot, since the value may contain dots.
+/// Splits `prefix.reference.value` at its second dot, because the value can itself contain dots.
 fn split_value(body: &str) -> Option<(&str, &str)> {
     let first = body.find('.')?;
     let second = first + 1 + body.get(first + 1..)?.find('.')?;
     Some((body.get(..second)?, body.get(second + 1..)?))
 }
 
-/// Joins `prefix.reference` and appends the check digit. `has_indicator` moves the reference's first digit to the
-/// front.
+/// Joins `prefix.reference` into a GS1 key and appends the check digit. If `has_indicator` is true, the reference's
+/// first digit moves to the front.
 fn gs1_key(class: &str, len: usize, has_indicator: bool) -> Option<String> {
     let (prefix, reference) = class.split_once('.')?;
     if !(6..=12).contains(&prefix.len()) || prefix.len() + reference.len() != len {
@@ -160,8 +162,8 @@ fn escaped(value: &str, max: usize) -> Option<String> {
     (1..=max).contains(&count).then_some(out)
 }
 
-/// Appends a byte, escaping the Digital Link Standard's reserved characters. Returns `None` if the byte is not allowed
-/// in a key.
+/// Appends a byte, percent-encoding it if the Digital Link standard reserves it. Returns `None` if the byte is not
+/// allowed in a GS1 key.
 fn push_escaped(out: &mut String, byte: u8) -> Option<()> {
     match byte {
         b'!' | b'"' | b'#' | b'%' | b'&' | b'(' | b')' | b'*' | b'+' | b',' | b'/' | b':' | b'<' | b'>' | b'?' => {

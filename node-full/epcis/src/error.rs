@@ -1,4 +1,4 @@
-//! Validation errors, each with its location, rule, and expected and actual value.
+//! Validation errors. Each has a location, the violated rule, and the expected and actual values.
 
 use crate::pointer::JsonPath;
 use core::fmt;
@@ -39,7 +39,7 @@ macro_rules! rules {
 rules! {
     /// The input is not valid UTF-8 JSON.
     Syntax = "epcis.json.syntax",
-    /// An object has a duplicate member.
+    /// An object has a duplicate property.
     Duplicate = "epcis.json.duplicate",
     /// Objects and lists are nested too deeply.
     Depth = "epcis.json.depth",
@@ -49,11 +49,11 @@ rules! {
     Count = "epcis.limit.events",
     /// An event has too many identifiers, or a list too many elements.
     Elements = "epcis.limit.elements",
-    /// A required member is missing.
+    /// A required property is missing.
     Missing = "epcis.missing",
     /// A value has the wrong JSON type.
     Type = "epcis.type",
-    /// A term is not in its vocabulary.
+    /// A term is not in the vocabulary that its field requires.
     Word = "epcis.word",
     /// A value is not a valid URI.
     Uri = "epcis.uri",
@@ -65,19 +65,19 @@ rules! {
     Empty = "epcis.empty",
     /// A list has a duplicate element.
     Twice = "epcis.twice",
-    /// A member is not defined by the standard at this position.
+    /// A property is not defined by the standard at this position.
     Unknown = "epcis.unknown",
-    /// An extension whose prefix the context does not declare.
+    /// An extension uses a prefix that the context does not declare.
     Prefix = "epcis.prefix",
-    /// A member is not allowed together with another.
+    /// Two properties are not allowed together.
     NotAllowed = "epcis.not-allowed",
     /// An event does not refer to any object.
     NoObject = "epcis.no-object",
-    /// A patient's identifier (AI 7250 to 7259, 8018).
+    /// An event contains a patient identifier (GS1 Application Identifiers 7250 to 7259, or 8018).
     PatientData = "epcis.patient-data",
     /// The document would take too much memory to read, hash or store.
     Expansion = "epcis.limit.expansion",
-    /// Text with a control or bidirectional character.
+    /// A string contains a control or bidirectional character.
     Character = "epcis.character",
 }
 

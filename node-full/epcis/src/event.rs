@@ -28,7 +28,8 @@ pub struct Event<'a> {
     pub action: Option<EventAction>,
     /// The time at which the event happened.
     pub event_time: UnixMicros,
-    /// The time at which a previous repository recorded the event. This node sets its own.
+    /// The time at which a previous EPCIS repository recorded the event. This node replaces it with its own record
+    /// time.
     pub record_time: Option<UnixMicros>,
     /// The time zone offset at the event's location, as written.
     pub offset: Cow<'a, str>,
@@ -36,25 +37,25 @@ pub struct Event<'a> {
     pub event_id: Option<Cow<'a, str>>,
     /// The declaration that an earlier event was wrong.
     pub error: Option<ErrorDeclaration<'a>>,
-    /// The parent unit or assembly of the children.
+    /// The logistic unit or assembly that contains the objects (`parentID`).
     pub parent: Option<Identifier<'a>>,
-    /// `epcList` or `childEPCs`.
+    /// The individually identified objects: `epcList` or `childEPCs`.
     pub epcs: Vec<Identifier<'a>>,
-    /// `quantityList` or `childQuantityList`.
+    /// The objects given by class and quantity: `quantityList` or `childQuantityList`.
     pub quantities: Vec<ClassQuantity<'a>>,
     /// The inputs of a transformation.
     pub inputs: Vec<Identifier<'a>>,
-    /// The inputs of a transformation, by class.
+    /// The inputs of a transformation that are given by class and quantity.
     pub input_quantities: Vec<ClassQuantity<'a>>,
     /// The outputs of a transformation.
     pub outputs: Vec<Identifier<'a>>,
-    /// The outputs of a transformation, by class.
+    /// The outputs of a transformation that are given by class and quantity.
     pub output_quantities: Vec<ClassQuantity<'a>>,
     /// The ID that links the events of one transformation.
     pub transformation_id: Option<Cow<'a, str>>,
     /// The business step.
     pub biz_step: Option<VocabularyTerm<'a>>,
-    /// The state after the event.
+    /// The business state of the objects after the event.
     pub disposition: Option<VocabularyTerm<'a>>,
     /// Persistent dispositions that the event sets.
     pub persistent_set: Vec<VocabularyTerm<'a>>,
@@ -74,7 +75,7 @@ pub struct Event<'a> {
     pub sensors: Vec<SensorElement<'a>>,
     /// The complete event as JSON.
     pub json: Json<'a>,
-    /// The event's effective context.
+    /// The JSON-LD context that applies to the event.
     pub context: Arc<JsonLdContext>,
 }
 
@@ -84,7 +85,7 @@ pub struct Event<'a> {
 pub enum EventType {
     /// Something happened to one or more objects.
     Object,
-    /// Objects joined or left a unit.
+    /// Objects were added to or removed from a containing unit.
     Aggregation,
     /// Objects belong to a business transaction.
     Transaction,
@@ -106,7 +107,7 @@ pub enum EventAction {
     Delete,
 }
 
-/// A quantity of an object class.
+/// A quantity of one class of objects, such as a product or lot.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct ClassQuantity<'a> {
@@ -118,7 +119,7 @@ pub struct ClassQuantity<'a> {
     pub uom: Option<Cow<'a, str>>,
 }
 
-/// An identifier with its type.
+/// An identifier of a business transaction, source or destination, with its type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct TypedId<'a> {
@@ -204,7 +205,7 @@ impl<'a> Event<'a> {
         Self::from_json(json, path, context, max_elements)
     }
 
-    /// Checks a parsed event. `context` already includes the event's own.
+    /// Validates an event's JSON and converts it. `context` must already include the event's own `@context`.
     pub(crate) fn from_json(
         json: Json<'a>,
         path: &JsonPath<'_>,
@@ -243,7 +244,8 @@ impl<'a> Event<'a> {
         self.extension_member(namespaces, name).map(|(_, _, value)| value)
     }
 
-    /// Like [`Self::extension`], but also returns the enclosing member, if any, and the key.
+    /// Like [`Self::extension`], but also returns the name of the enclosing property (`ilmd`, or `None` at the top
+    /// level) and the field's key.
     pub(crate) fn extension_member(
         &self,
         namespaces: &[&str],
@@ -261,7 +263,7 @@ impl<'a> Event<'a> {
     }
 }
 
-/// Returns `outer` with the `@context` of the event `json` on top.
+/// Returns the context `outer`, extended by the event's own `@context` if `json` has one.
 pub(crate) fn own_context(
     json: &Json<'_>,
     path: &JsonPath<'_>,
@@ -286,7 +288,7 @@ fn kind_of(json: &Json<'_>, path: &JsonPath<'_>) -> Result<EventType, DocumentEr
     })
 }
 
-/// Checks the rules that involve several members of an event.
+/// Checks the rules that involve several properties of an event.
 fn check_cross_field_rules(checker: &mut SchemaChecker<'_>, kind: EventType, json: &Json<'_>, path: &JsonPath<'_>) {
     let has = |key: &str| json.get(key).is_some_and(|value| !value.elements().is_empty());
     let action = json.text("action").map(Cow::as_ref);

@@ -16,8 +16,8 @@ pub fn event_hash(event: &Event<'_>) -> String {
     uri(&pre_hash_string(event))
 }
 
-/// Returns the hash that earlier versions computed for the event, if it contains whole numbers of more than 15 digits.
-/// Those versions replaced the trailing digits with zeros.
+/// Returns the hash that earlier versions of MedProof computed for the event, or `None` if the event has no very large
+/// integers. Those versions replaced the last digits of integers longer than 15 digits with zeros.
 pub fn earlier_event_hash(event: &Event<'_>) -> Option<String> {
     pre_hash::write_rounded(event).map(|text| uri(&text))
 }

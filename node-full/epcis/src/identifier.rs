@@ -17,9 +17,9 @@ pub struct Identifier<'a> {
     pub text: Cow<'a, str>,
     /// The entity that it refers to.
     pub named: IdentifierTarget,
-    /// The lot given together with a serial number.
+    /// The lot number, if the identifier includes one in addition to a serial number.
     pub lot: Option<Lot>,
-    /// The expiry date given together with the identifier.
+    /// The expiry date, if the identifier includes one.
     pub expiry: Option<Day>,
 }
 
@@ -27,9 +27,9 @@ pub struct Identifier<'a> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum IdentifierTarget {
-    /// A pack: AI 01 with 21, or an SGTIN.
+    /// A pack: a GTIN (AI 01) with a serial number (AI 21), or an SGTIN.
     Pack(PackId),
-    /// A lot: AI 01 with 10, or an LGTIN.
+    /// A lot: a GTIN (AI 01) with a lot number (AI 10), or an LGTIN.
     Lot(ProductCode, Lot),
     /// A product without serial or lot.
     Product(ProductCode),
@@ -65,7 +65,8 @@ impl<'a> Identifier<'a> {
 
 /// Returns true if `text` is a Digital Link or bracketed element string that contains a patient identifier.
 ///
-/// EPC URNs with the `gsrn` scheme do not count, because EPCIS documents use them for any service relation.
+/// EPC URNs with the `gsrn` scheme do not count, because EPCIS documents use them for all kinds of service
+/// relationships, not only for patients.
 pub(crate) fn is_patient_data(text: &str) -> bool {
     if !(text.contains("8018") || text.contains("725")) {
         return false;
@@ -75,7 +76,8 @@ pub(crate) fn is_patient_data(text: &str) -> bool {
         || text.split('(').skip(1).any(|part| part.split_once(')').is_some_and(|(label, _)| is_patient_label(label)))
 }
 
-/// Returns true if the path has the key 8018 followed by a number, regardless of its check digit.
+/// Returns true if the link's path contains the Application Identifier 8018 followed by a number, even one with a wrong
+/// check digit.
 fn is_patient_link(link: &str) -> bool {
     let mut parts = link.split(['/', '?', '#']).skip(3).skip_while(|part| *part != "8018").skip(1);
     parts.next().is_some_and(|number| number.len() >= 10 && number.bytes().all(|c| c.is_ascii_digit()))

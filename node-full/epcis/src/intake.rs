@@ -1,4 +1,5 @@
-//! Reads the events of a new document, with the checks that stored events are exempt from.
+//! Parses the events of a newly submitted document. It applies extra checks that are skipped when stored events are
+//! read.
 
 use crate::{
     budget::{ExpansionBudget, check_declarations},
@@ -28,7 +29,7 @@ impl NewEventParser {
         Self { budget, max_elements, error_count: 0 }
     }
 
-    /// Parses the next event. The outer error rejects the whole document.
+    /// Parses the next event. An outer `Err` rejects the whole document, and an inner `Err` rejects only this event.
     pub(crate) fn event<'a>(
         &mut self,
         text: &'a str,
@@ -91,5 +92,5 @@ pub(crate) fn check_characters(json: &Json<'_>, path: &JsonPath<'_>) -> Result<(
     }
 }
 
-/// Number of errors in a document after which each further event reports only its first.
+/// The error limit for a document. Once it is reached, each further invalid event reports only its first error.
 const MAX_ERRORS: usize = 1_000;

@@ -1,6 +1,6 @@
 //! JSON values that borrow from the input, with limits for untrusted documents.
 //!
-//! Parsing uses `serde_json`. This module adds duplicate member detection, a depth limit and error locations.
+//! Parsing uses `serde_json`. This module adds duplicate key detection, a depth limit and error locations.
 
 use crate::{
     error::{DocumentError, Rule},
@@ -24,11 +24,11 @@ pub enum Json<'a> {
     Text(Cow<'a, str>),
     /// A list.
     List(Vec<Json<'a>>),
-    /// An object with unique member names.
+    /// An object with unique keys.
     Object(Vec<(Cow<'a, str>, Json<'a>)>),
 }
 
-/// The members of an object, with unparsed values.
+/// The properties of a JSON object, with unparsed values.
 pub(crate) type RawMembers<'a> = Vec<(Cow<'a, str>, &'a RawValue)>;
 
 impl<'a> Json<'a> {
@@ -67,7 +67,7 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// Returns the members, or an empty slice if this is not an object.
+    /// Returns the object's properties, or an empty slice if this is not an object.
     pub fn members(&self) -> &[(Cow<'a, str>, Self)] {
         match self {
             Self::Object(members) => members,
@@ -75,12 +75,12 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// Returns the member `key`.
+    /// Returns the value of the property `key`.
     pub fn get(&self, key: &str) -> Option<&Self> {
         self.members().iter().find(|(name, _)| name == key).map(|(_, value)| value)
     }
 
-    /// Returns the member `key` if it is a string.
+    /// Returns the value of the property `key` if it is a string.
     pub(crate) fn text(&self, key: &str) -> Option<&Cow<'a, str>> {
         self.get(key).and_then(Self::as_text)
     }
@@ -98,7 +98,7 @@ impl<'a> Json<'a> {
     }
 }
 
-/// Splits the object `text` into its members without parsing their values.
+/// Splits the object `text` into its properties without parsing their values.
 pub(crate) fn raw_members<'a>(text: &'a str, path: &JsonPath<'_>) -> Result<RawMembers<'a>, DocumentError> {
     let tracker = ErrorTracker::expecting("an object");
     let mut decoder = serde_json::Deserializer::from_str(text);

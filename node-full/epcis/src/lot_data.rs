@@ -6,8 +6,8 @@
 //! | `2030-05-31T00:00:00Z`, `2030-05-31T23:59:59Z`, with or without offset | the date as written |
 //! | `2030-05-30T16:00:00.000Z` in an event at `+08:00` | 31 May, the local date at the event's location |
 //!
-//! An event with unparsable values is rejected on submission. Otherwise the lot would not be created without its expiry
-//! date, and this would only show when the packs are dispensed.
+//! An event whose lot number or expiry date cannot be parsed is rejected when it is submitted. If it were accepted, no
+//! lot would be created, and nobody would notice until the packs were dispensed.
 
 use crate::{
     error::{DocumentError, Rule},
@@ -19,7 +19,7 @@ use crate::{
 };
 use medproof_core::identity::{Day, Lot};
 
-/// The lot data that accompanies an event's serial numbers.
+/// The lot number and expiry date that an event gives for its packs.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct LotData {
     pub(crate) lot: Option<Lot>,
@@ -89,7 +89,7 @@ fn day_from_micros(local: i64) -> Option<Day> {
     u32::try_from(local.div_euclid(86_400_000_000)).ok().map(Day)
 }
 
-/// Times of day that programs use to represent a plain date.
+/// Times of day that some senders add to a plain date. With these, the date is used as written.
 const DAY_ENDS: [&str; 2] = ["T00:00:00", "T23:59:59"];
 
 const LOT: &str = "text of 1 to 20 characters, such as \"L1\"";

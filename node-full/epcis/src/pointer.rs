@@ -7,14 +7,14 @@ use core::fmt;
 pub(crate) enum JsonPath<'t> {
     /// An already formatted pointer.
     Root(&'t str),
-    /// A member of the parent object.
+    /// A property of the parent object.
     Key(&'t JsonPath<'t>, &'t str),
     /// An element of the parent list.
     Index(&'t JsonPath<'t>, usize),
 }
 
 impl<'t> JsonPath<'t> {
-    /// Returns the path of the member `key`.
+    /// Returns the path of the property `key`.
     pub(crate) const fn key(&'t self, key: &'t str) -> Self {
         Self::Key(self, key)
     }

@@ -1,4 +1,5 @@
-//! The pre-hash string: an event's members in a fixed order, each as `name=value`, with no separators.
+//! Builds the pre-hash string, which is the input to the CBV event hash. It lists an event's JSON members (properties)
+//! in a fixed order, each as `name=value`, with no separators.
 //!
 //! Where the CBV text and the published test vectors disagree, we follow the vectors:
 //!
@@ -34,7 +35,7 @@ pub(crate) fn write(event: &Event<'_>) -> String {
 }
 
 /// Returns the legacy pre-hash string, in which digits beyond float precision were written as zeros. Returns `None` if
-/// the event has no such number.
+/// the event has no integer that large.
 pub(crate) fn write_rounded(event: &Event<'_>) -> Option<String> {
     let numbers = long_numbers(&event.json);
     let rounded = |text: String, number: f64| text.replace(&format!("={number:.0}"), &format!("={number}"));
@@ -62,7 +63,7 @@ fn add_long_numbers(json: &Json<'_>, numbers: &mut Vec<f64>) {
     }
 }
 
-/// A member and its children.
+/// A JSON property with its value and its nested properties.
 #[derive(Debug)]
 struct FieldNode<'a> {
     name: Cow<'a, str>,
@@ -71,8 +72,8 @@ struct FieldNode<'a> {
 }
 
 impl FieldNode<'_> {
-    /// Formats `name=value` followed by the children named in `order`, which are removed. Returns an empty string if
-    /// there is no content.
+    /// Formats `name=value`, followed by the children named in `order`, and removes those children from the node.
+    /// Returns an empty string if there is nothing to write.
     fn take(&mut self, order: &'static [FieldOrder]) -> String {
         let inner = if order.is_empty() { String::new() } else { in_order(&mut self.inner, order) };
         let text = match self.text.trim() {
@@ -98,7 +99,8 @@ impl FieldNode<'_> {
     }
 }
 
-/// Formats the nodes named in `order` and removes them from `nodes`, except those that have children left.
+/// Formats the nodes named in `order`, in that order. Removes them from `nodes`, except those that still have
+/// unformatted children.
 fn in_order(nodes: &mut Vec<FieldNode<'_>>, order: &'static [FieldOrder]) -> String {
     let extensions = own_extensions(nodes);
     let mut out = String::new();
@@ -115,7 +117,8 @@ fn in_order(nodes: &mut Vec<FieldNode<'_>>, order: &'static [FieldOrder]) -> Str
     out
 }
 
-/// Removes and returns the extensions inside a member. The event's top-level extensions are left in place.
+/// Removes and returns the extension fields in `nodes`. Does nothing if `nodes` is the event's top level, or has at
+/// most one node.
 fn own_extensions<'a>(nodes: &mut Vec<FieldNode<'a>>) -> Vec<FieldNode<'a>> {
     let is_event = |node: &FieldNode<'_>| node.name.contains("eventTime") || node.name.contains("action");
     if nodes.len() <= 1 || nodes.iter().any(is_event) {
@@ -124,7 +127,8 @@ fn own_extensions<'a>(nodes: &mut Vec<FieldNode<'a>>) -> Vec<FieldNode<'a>> {
     nodes.extract_if(.., |node| node.is_own_extension()).collect()
 }
 
-/// Formats all of `nodes`, sorted by their output.
+/// Formats all of `nodes`, sorted by their formatted text. The fields of a transaction, source or destination keep
+/// their order.
 fn sorted(nodes: &[FieldNode<'_>]) -> String {
     let mut values: Vec<String> = nodes.iter().map(format_node).collect();
     if !nodes.iter().any(FieldNode::is_typed) {
@@ -139,7 +143,7 @@ fn format_node(node: &FieldNode<'_>) -> String {
     [&node.name, equals, &text, &sorted(&node.inner)].concat()
 }
 
-/// A converter from JSON to nodes that uses the XML element names.
+/// A converter from JSON to [`FieldNode`]s. It names list elements as the XML format does.
 struct NodeBuilder<'c> {
     context: &'c JsonLdContext,
 }
@@ -176,7 +180,7 @@ impl NodeBuilder<'_> {
         nodes
     }
 
-    /// Adds `member` as one node, or as one for each of its elements.
+    /// Adds the JSON value `member` as one node or, if it is a list, as one node per element.
     fn add<'a>(
         &self,
         nodes: &mut Vec<FieldNode<'a>>,
@@ -251,7 +255,7 @@ impl NodeBuilder<'_> {
     }
 }
 
-/// Returns the vocabulary of the member `key` in `parent`.
+/// Returns the vocabulary that applies to the property `key` inside the property `parent`.
 fn vocabulary(key: &str, parent: &str) -> Option<&'static Vocabulary> {
     match (parent, key) {
         ("", "bizStep") => Some(&BIZ_STEP),
@@ -310,7 +314,7 @@ fn number_text(number: f64) -> String {
     }
 }
 
-/// A member's name and the order of its children.
+/// A property's name, and the order in which its children are written.
 struct FieldOrder(&'static str, &'static [FieldOrder]);
 
 const fn plain(name: &'static str) -> FieldOrder {
@@ -386,10 +390,10 @@ const EVENT: &[FieldOrder] = &[
 const MAX_EXACT_INTEGER: f64 = 9_007_199_254_740_992.0;
 const MAX_EXACT_DIGITS: usize = 16;
 
-/// Top-level event members that are excluded from the hash.
+/// Top-level event properties that are excluded from the hash.
 const IGNORED: &[&str] = &["@context", "type", "recordTime", "eventID", "errorDeclaration"];
 
-/// Members that are excluded from the hash at any depth.
+/// Properties that are excluded from the hash at any depth.
 const COMMENTS: [&str; 3] = ["#text", "rdfs:comment", "comment"];
 
 const TYPED: [&str; 3] = ["bizTransactionList", "sourceList", "destinationList"];

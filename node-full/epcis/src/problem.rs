@@ -1,8 +1,8 @@
-//! The problem types of the standard's REST binding (EPCIS 2.0 section 12, RFC 7807), as data.
+//! The error types of the EPCIS REST API (EPCIS 2.0 section 12), which are sent as RFC 7807 problem details.
 
 #[doc(hidden)]
 pub use crate::compat::in_problem::*;
-/// A type of problem, with its HTTP status.
+/// An error type of the EPCIS REST API. Each has a URI and an HTTP status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum ProblemType {

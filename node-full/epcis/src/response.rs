@@ -1,9 +1,9 @@
 //! Query responses: stored events wrapped in an `EPCISQueryDocument`.
 //!
-//! The document's context is the union of its events' contexts. An event whose context conflicts with it includes its
-//! own. Each event starts with the time at which this node recorded it. Otherwise events are returned byte for byte,
-//! with two exceptions: vocabulary terms are written in their bare JSON form even if they came from XML, and
-//! identifiers are converted if Digital Links are requested.
+//! The document's JSON-LD context is the union of its events' contexts. If an event's context conflicts with that
+//! union, the event includes its own context. Each event starts with the time at which this node recorded it. The rest
+//! of the event is returned byte for byte, with two exceptions: vocabulary terms are shortened to their JSON form even
+//! if they came from XML, and identifiers are converted if the client asks for Digital Links.
 
 use crate::{
     context::JsonLdContext,
@@ -32,9 +32,9 @@ pub struct StoredEvent<'a> {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum EpcFormat {
-    /// `No_Preference`, `Never_Translates`: as received.
+    /// Identifiers are returned as received. Header value `No_Preference` or `Never_Translates`.
     AsReceived,
-    /// `Always_GS1_Digital_Link`, the default.
+    /// Identifiers are converted to Digital Links. Header value `Always_GS1_Digital_Link`, which is the default.
     #[default]
     DigitalLink,
 }
@@ -42,7 +42,8 @@ pub enum EpcFormat {
 impl EpcFormat {
     /// Parses the header's value.
     ///
-    /// `Always_EPC_URN` is not supported, because a Digital Link does not include the length of the company prefix.
+    /// `Always_EPC_URN` is not supported, because building a URN needs the length of the company prefix, which a
+    /// Digital Link does not include.
     pub fn of_header(value: &str) -> Option<Self> {
         match value {
             "No_Preference" | "Never_Translates" => Some(Self::AsReceived),
@@ -75,12 +76,13 @@ pub fn subscription_document(
     document(events, &query_members, creation_date, format)
 }
 
-/// Formats a single event with its context, as the response to its sender.
+/// Formats a single event with its context, for the response to the client that submitted it.
 pub fn bare_event(event: &StoredEvent<'_>, format: EpcFormat) -> Result<String, DocumentError> {
     format_event(event, Some(event.context), format)
 }
 
-/// Builds a document in which `query_members`, the JSON members that identify the query, precede the events.
+/// Builds a query document. `query_members` is the JSON text of the properties that identify the query, and is written
+/// before the events.
 fn document(
     events: &[StoredEvent<'_>],
     query_members: &str,
@@ -108,7 +110,7 @@ fn document(
 fn merge_contexts(events: &[StoredEvent<'_>]) -> JsonLdContext {
     let mut contexts = events.iter().map(|event| event.context);
     let first = contexts.next().cloned().unwrap_or_default();
-    // An event whose context is left out carries its own.
+    // Contexts beyond the limit are not merged. Their events include their own context instead.
     contexts.fold(first, |joined, context| if joined.entries() < MAX_JOINED { joined.joined(context) } else { joined })
 }
 
@@ -147,11 +149,11 @@ fn with_record_time(event: &StoredEvent<'_>, context: Option<&JsonLdContext>) ->
     Ok(out)
 }
 
-/// Writes `text`, the value of the member `key`, converting identifiers and vocabulary terms and copying the rest
-/// unchanged.
+/// Writes `text`, the value of the property `key`, to `out`. Converts identifiers and vocabulary terms, and copies the
+/// rest unchanged.
 fn translate(text: &str, key: &str, format: EpcFormat, out: &mut String) -> Result<(), DocumentError> {
     let path = JsonPath::Root("");
-    // Extension fields have a prefix in their name.
+    // Extension fields, which have a prefix in their name, are copied unchanged.
     let is_own = key.contains(':') || matches!(key, "@context" | "ilmd");
     let has_urn = format == EpcFormat::DigitalLink && text.contains(URN);
     if is_own || !(has_urn || WORD_PARTS.iter().any(|part| text.contains(part))) {
@@ -174,7 +176,7 @@ fn translate(text: &str, key: &str, format: EpcFormat, out: &mut String) -> Resu
                 elements.push(translated);
             }
             if IDENTIFIER_KEYS.contains(&key) {
-                // Different spellings of one identifier are now duplicates.
+                // Remove duplicates, because different spellings of one identifier have become identical.
                 let mut seen = HashSet::new();
                 elements.retain(|element| seen.insert(element.clone()));
             }
@@ -195,14 +197,14 @@ fn translate(text: &str, key: &str, format: EpcFormat, out: &mut String) -> Resu
 
 const URN: &str = "urn:epc:";
 
-/// Substrings, one of which occurs in every vocabulary term written as a URI.
+/// Substrings for detecting vocabulary terms that are written as URIs. Every such URI contains one of them.
 const WORD_PARTS: [&str; 3] = [CBV_URN, CBV_WEB, "gs1.org/voc/"];
 
-/// Members that hold vocabulary terms.
+/// Properties that hold vocabulary terms.
 const VOCABULARY_KEYS: [&str; 8] =
     ["bizStep", "disposition", "set", "unset", "type", "reason", "component", "exception"];
 
-/// Members that hold identifiers.
+/// Properties that hold identifiers.
 const IDENTIFIER_KEYS: [&str; 15] = [
     "epcList",
     "childEPCs",

@@ -32,7 +32,7 @@ pub struct SensorReport<'a> {
     pub kind: Option<VocabularyTerm<'a>>,
     /// The alarm or error condition reported by the sensor.
     pub exception: Option<VocabularyTerm<'a>>,
-    /// The time of measurement, if it differs from the element's.
+    /// The time of measurement, if it differs from that of the enclosing [`SensorElement`].
     pub time: Option<UnixMicros>,
     /// The value.
     pub value: Option<f64>,
@@ -44,7 +44,7 @@ pub struct SensorReport<'a> {
     pub mean: Option<f64>,
     /// The unit of measure (UN/ECE Recommendation 20).
     pub uom: Option<Cow<'a, str>>,
-    /// The device, if it differs from the element's.
+    /// The device, if it differs from that of the enclosing [`SensorElement`].
     pub device: Option<Cow<'a, str>>,
 }
 

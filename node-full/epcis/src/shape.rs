@@ -1,7 +1,7 @@
-//! Table-driven validation against the standard's JSON schema.
+//! Table-driven validation against the EPCIS JSON schema.
 //!
 //! This follows EPCIS 2.0 section 10 and its JSON schema. Where the official examples violate the schema (EPCIS 1.x
-//! spellings of terms, `persistentDisposition` in any event), the more permissive rule applies.
+//! spellings of terms, `persistentDisposition` in any event), this module accepts what the examples do.
 
 use crate::{
     context::JsonLdContext,
@@ -17,11 +17,11 @@ use crate::{
 };
 use std::{borrow::Cow, collections::HashSet};
 
-/// The schema of a value.
+/// The schema of a JSON value.
 pub(crate) enum ValueSchema {
-    /// Anything.
+    /// Any JSON value.
     Any,
-    /// A JSON-LD context, which has already been parsed.
+    /// A JSON-LD context. It is parsed before validation, so it is not checked here.
     Context,
     Uri,
     Time,
@@ -48,25 +48,25 @@ pub(crate) struct ListSchema {
 
 /// The schema of an object.
 pub(crate) struct ObjectSchema {
-    /// The members defined by the standard, in groups.
+    /// The JSON properties that EPCIS defines for this object, in groups that several schemas can share.
     pub(crate) fields: &'static [&'static [PropertySchema]],
     pub(crate) required: &'static [&'static str],
-    /// Members of which at least one is required. An empty list imposes no requirement.
+    /// Properties of which at least one must be present. An empty list imposes no requirement.
     pub(crate) one_of: &'static [&'static str],
     pub(crate) others: AdditionalProperties,
 }
 
-/// A member defined by the standard.
+/// The name and schema of a JSON property that EPCIS defines.
 pub(crate) type PropertySchema = (&'static str, ValueSchema);
 
-/// The additional members that an object may have.
+/// The properties that an object may have in addition to those that EPCIS defines.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum AdditionalProperties {
-    /// None.
+    /// No additional properties are allowed.
     None,
-    /// Extensions whose prefix is declared.
+    /// Extension properties are allowed if `@context` declares their prefix.
     Extensions,
-    /// Any.
+    /// Any additional property is allowed.
     Any,
 }
 
@@ -79,7 +79,7 @@ pub(crate) struct SchemaChecker<'c> {
 }
 
 impl SchemaChecker<'_> {
-    /// Checks `value`.
+    /// Checks `value` against the schema `shape` and records any errors.
     pub(crate) fn check(&mut self, shape: &ValueSchema, value: &Json<'_>, path: &JsonPath<'_>) {
         match shape {
             ValueSchema::Context => {}
@@ -335,7 +335,7 @@ static MEASUREMENT_FIELDS: [PropertySchema; 18] = [
     ("uriValue", ValueSchema::Uri),
 ];
 
-/// The members common to all event types.
+/// The properties common to all event types.
 static COMMON: [PropertySchema; 13] = [
     ("@context", ValueSchema::Context),
     ("type", ValueSchema::Text),

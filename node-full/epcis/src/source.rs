@@ -1,4 +1,4 @@
-//! Conversion of request bodies: JSON or XML, in any detectable encoding.
+//! Converts request bodies, which may be JSON or XML in any detectable character encoding, to UTF-8.
 
 use crate::{document::ParseLimits, encoding, error::DocumentError, xml};
 use std::borrow::Cow;
@@ -32,7 +32,7 @@ pub fn to_text<'b>(bytes: &'b [u8], charset: Option<&str>) -> Result<Cow<'b, str
 /// Returns true if a body is XML, regardless of its media type.
 pub fn is_xml(bytes: &[u8]) -> bool {
     let start = bytes.get(..64).unwrap_or(bytes);
-    // Skip byte-order marks and the zero bytes of UTF-16, which are not printable ASCII.
+    // Find the first printable ASCII byte. This skips byte-order marks and the zero bytes of UTF-16.
     start.iter().find(|byte| byte.is_ascii_graphic()) == Some(&b'<')
 }
 

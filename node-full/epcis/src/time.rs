@@ -19,7 +19,7 @@ impl UnixMicros {
         self.0
     }
 
-    /// Returns the whole milliseconds since the Unix epoch, or 0 for earlier times.
+    /// Returns the whole milliseconds since the Unix epoch, or 0 for a time before the epoch.
     pub fn unix_millis(self) -> u64 {
         u64::try_from(self.0.div_euclid(1000)).unwrap_or(0)
     }

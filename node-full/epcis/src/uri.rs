@@ -1,4 +1,4 @@
-//! URI validation, as required by the standard's schema (RFC 3986).
+//! URI validation (RFC 3986), as required by the EPCIS JSON schema.
 
 /// Returns true if `text` has a scheme and contains only URI characters.
 pub(crate) fn is_uri(text: &str) -> bool {

@@ -1,4 +1,4 @@
-//! Terms of the Core Business Vocabulary and the GS1 Web Vocabulary, in all their spellings.
+//! Terms of the Core Business Vocabulary (CBV) and the GS1 Web Vocabulary, in all their spellings.
 //!
 //! ```text
 //! shipping                                       bare, in JSON
@@ -7,8 +7,8 @@
 //! urn:epcglobal:cbv:bizstep:shipping             of EPCIS 1.x
 //! ```
 //!
-//! Bare CBV terms are a closed list. The GS1 Web Vocabulary evolves independently of the standard, so any well-formed
-//! name is accepted. A URI outside these vocabularies is a custom term and is left unchanged.
+//! Bare CBV terms are a closed list. The GS1 Web Vocabulary evolves independently of EPCIS, so any well-formed name is
+//! accepted for it. A URI outside these vocabularies is a custom term and is left unchanged.
 
 #[doc(hidden)]
 pub use crate::compat::in_words::*;
@@ -22,7 +22,7 @@ use std::borrow::Cow;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum VocabularyTerm<'a> {
-    /// A standard term in its bare form.
+    /// A standard term without its URI prefix, such as `shipping`.
     Known(&'static str),
     /// A URI outside the vocabulary.
     Other(Cow<'a, str>),
@@ -63,7 +63,7 @@ impl Vocabulary {
         if let Some(word) = self.strip_uri_prefix(&text) {
             return match self.find_term(word) {
                 Some(word) => Some(VocabularyTerm::Known(word)),
-                // The GS1 Web Vocabulary evolves independently of the standard.
+                // Accept unknown terms of the GS1 Web Vocabulary, which evolves independently of EPCIS.
                 None if self.web.is_empty() => Some(VocabularyTerm::Other(text)),
                 None => None,
             };
@@ -104,7 +104,7 @@ pub(crate) fn bare(uri: &str) -> Option<&'static str> {
     VOCABULARIES.iter().find_map(|vocabulary| vocabulary.find_term(vocabulary.strip_uri_prefix(uri)?))
 }
 
-/// Returns true if `text` looks like a GS1 Web Vocabulary name, including past and future ones.
+/// Returns true if `text` has the form of a GS1 Web Vocabulary name, whether or not the name is a known term.
 fn is_name(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_uppercase()) && text.bytes().all(|c| c.is_ascii_alphanumeric() || c == b'_')
 }
@@ -119,7 +119,7 @@ pub(crate) const CBV_WEB: &str = "https://ref.gs1.org/cbv/";
 /// Prefix of the CBV's EPCIS 1.x URNs.
 pub(crate) const CBV_URN: &str = "urn:epcglobal:cbv:";
 
-/// EPCIS 1.x prefixes and their web equivalents, for values whose vocabulary is unknown.
+/// Pairs of an EPCIS 1.x URN prefix and its web URI equivalent, used to convert values whose vocabulary is unknown.
 pub(crate) const RENAMED: [(&str, &str); 5] =
     [("bizstep:", "BizStep-"), ("disp:", "Disp-"), ("btt:", "BTT-"), ("sdt:", "SDT-"), ("er:", "ER-")];
 

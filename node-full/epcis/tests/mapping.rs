@@ -19,8 +19,8 @@ const GTIN: &str = "10614141073464";
 const UNIT: &str = "urn:epc:id:sscc:4012345.0000000333";
 const EXPIRY: Day = Day(21_000);
 
-/// A stub ledger. Serials starting with `H` are held, `Q` held in quarantine, `F` held by another member, and `U` held
-/// inside the unit. Others are unregistered.
+/// A stub ledger in which the first letter of a serial sets the pack's state: `H` is held by the sender, `Q` is held in
+/// quarantine, `F` is held by another member, and `U` is held inside `UNIT`. Other serials are unregistered.
 struct StubLedger {
     dispenses: bool,
 }
@@ -105,7 +105,7 @@ fn map_event(ledger: &StubLedger, event: &Value) -> MappingResult {
     map(event, ledger).unwrap()
 }
 
-/// Formats the mapped kinds, or the reason if the event is only stored.
+/// Formats the numbers of the ledger event kinds that an event maps to, or the reason code if it is only stored.
 fn outcome(mapping: &MappingResult) -> String {
     match &mapping.stored_only {
         Some(stored_only) => stored_only.reason.code().into(),
@@ -383,8 +383,8 @@ fn details_are_taken_from_the_event() {
     assert_eq!(stored_only.take_back.map(|kind| kind.number()), Some(901));
 }
 
-/// A class quantity with a counting unit gives the pack's contents. Any other class listed with serials is reported as
-/// unmapped.
+/// When packs are commissioned, a class quantity with a counting unit sets the number of units in each pack. Any other
+/// product class listed together with serials is reported as unmapped.
 #[test]
 fn class_quantity_sets_pack_contents_or_is_reported() {
     let (own, other) = ("https://id.gs1.org/01/10614141073464", "https://id.gs1.org/01/04012345123456");

@@ -165,7 +165,7 @@ fn events_are_found_by_the_lot_of_their_master_data() {
                 && is_match("EQ_ILMD_urn:epcglobal:cbv:mda#lotNumber", "E05A")
         );
         assert!(!is_match("EQ_ILMD_cbvmda:lotNumber", "E05") && !is_match("EQ_ILMD_cbvmda:itemExpirationDate", "E05A"));
-        // An unescaped plus sign.
+        // URL decoding turns an unescaped plus sign in the time offset into a space, which must still be accepted.
         assert!(is_match("GE_eventTime", "2026-01-02T01:00:00 01:00"));
     }
 }

@@ -91,7 +91,8 @@ fn an_event_is_the_same_however_its_file_was_saved() {
     report::ran("ways to save an EPCIS document", count);
 }
 
-/// Test cases: the field, an alternative value, and the expected error pointer, or `None` if it is equivalent.
+/// Test cases: a field, another way to write its value, and the JSON pointer of the expected error. The pointer is
+/// `None` if the event hash must stay the same.
 const SPELLINGS: [(&str, &str, Option<&str>); 30] = [
     ("eventTime", r#""2026-03-02T08:00:00.000+08:00""#, None),
     ("eventTime", r#""2026-03-01T19:00:00-05:00""#, None),

@@ -81,7 +81,8 @@ fn every_event_hash_and_pre_hash_string_is_that_of_the_vectors() {
         for (received, hash) in document.events.iter().zip(expected) {
             let event = received.event.as_ref().unwrap();
             if let Some(text) = texts.next() {
-                // A line that does not hash to its own vector is an error in the suite.
+                // If the suite's pre-hash string does not match the suite's own expected hash, the suite is wrong, so
+                // skip the string.
                 if hash.contains(&sha256_hex(text)) {
                     assert_eq!(pre_hash_string(event), text, "{}", file.display());
                     strings += 1;

@@ -103,11 +103,12 @@ fn changed(pointer: &str, change: DocumentEdit) -> Value {
     document
 }
 
-/// Returns the test cases: the pointer to change, the change, the error's pointer if different, and the rule.
+/// Returns the test cases. Each has the JSON pointer to edit, the edit, the pointer of the expected error (if it
+/// differs from the edited one), and the expected error code.
 fn test_cases() -> Vec<(String, DocumentEdit, Option<&'static str>, &'static str)> {
     let mut rows = Vec::new();
     let mut row = |at: &str, change, error_pointer, rule| rows.push((at.to_owned(), change, error_pointer, rule));
-    // The document.
+    // Errors in the document envelope.
     row("/@context", Remove, None, "epcis.missing");
     row("/@context", Set(json!(7)), None, "epcis.type");
     row("/@context", Set(json!(["not a url"])), Some("/@context/0"), "epcis.uri");
@@ -128,7 +129,7 @@ fn test_cases() -> Vec<(String, DocumentEdit, Option<&'static str>, &'static str
     row("/epcisBody", Set(json!([])), None, "epcis.type");
     row("/epcisBody/eventList", Remove, None, "epcis.missing");
     row("/epcisBody/eventList", Set(json!({})), None, "epcis.type");
-    // Any event.
+    // Errors that can occur in any event type.
     let mut event = |at: &str, change, error_pointer, rule| {
         row(&format!("/epcisBody/eventList/0{at}"), change, error_pointer, rule)
     };
@@ -201,7 +202,7 @@ fn test_cases() -> Vec<(String, DocumentEdit, Option<&'static str>, &'static str
         Some("/epcisBody/eventList/0/ext:field/any/0"),
         "epcis.patient-data",
     );
-    // Each type of event.
+    // Errors specific to one event type.
     row("/epcisBody/eventList/1/childEPCs", Set(json!([])), Some("/epcisBody/eventList/1"), "epcis.no-object");
     row("/epcisBody/eventList/1/ilmd", Set(json!({})), None, "epcis.unknown");
     row("/epcisBody/eventList/2/epcList", Remove, Some("/epcisBody/eventList/2"), "epcis.no-object");

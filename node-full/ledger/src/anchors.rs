@@ -1,5 +1,5 @@
-//! The anchors of a chain. A new client can start from an anchor only during its trusting period, so the first is
-//! followed by newer ones.
+//! The trust anchors of a chain. A new client can start from an anchor only during the anchor's trusting period, so the
+//! node derives newer anchors as the chain ages.
 //!
 //! ```text
 //! months   0        6        12       18       24      with a trusting period of a year
@@ -27,7 +27,7 @@ use medproof_rules::body::{Act, EventBody, number};
 use medproof_store::StoreView;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// The currently valid anchors.
+/// The chain's currently valid trust anchors: the one that the node uses, and the newest one.
 pub struct AnchorTracker {
     folder: DataFolder,
     current: Mutex<CurrentAnchors>,
@@ -40,25 +40,27 @@ struct CurrentAnchors {
 }
 
 impl AnchorTracker {
-    /// Resumes from the anchor in `folder` if the ledger has its header, and otherwise from the chain's `first` anchor.
+    /// Resumes from the anchor saved in `folder` if that anchor's header is in the ledger. Otherwise starts from the
+    /// chain's `first` anchor.
     pub(crate) fn open(folder: &DataFolder, first: &Anchor, view: &StoreView) -> Self {
         let is_own = |saved: &Anchor| header(view, saved.header().height()).is_ok_and(|own| own == *saved.header());
         let in_use = stored(folder).ok().filter(is_own).unwrap_or_else(|| first.clone());
         Self { folder: folder.clone(), current: Mutex::new(CurrentAnchors { newest: in_use.clone(), in_use }) }
     }
 
-    /// Returns the oldest anchor that is not about to expire. The node's own pages and commands use it, because it
-    /// accepts the most saved proofs.
+    /// Returns the oldest anchor that is not about to expire. The node's web pages and commands use this one, because
+    /// an older anchor can verify more of the proofs that users have saved.
     pub fn in_use(&self) -> Anchor {
         self.lock().in_use.clone()
     }
 
-    /// Returns the anchor to ship with an app or a shop's page.
+    /// Returns the newest anchor, which is the one to ship with an app or an online shop's page.
     pub fn newest(&self) -> Anchor {
         self.lock().newest.clone()
     }
 
-    /// Advances the anchors to the newest header's time, and saves the one in use to the data folder.
+    /// Replaces the anchors that are due for renewal at the newest header's time, and saves the anchor in use to the
+    /// data folder.
     pub fn renew(&self, view: &StoreView) -> Result {
         let before = self.lock().clone();
         let in_use = latest(view, before.in_use.clone(), |anchor| end(anchor).0.saturating_sub(margin_ms(anchor)))?;
@@ -94,13 +96,14 @@ fn period_midpoint(anchor: &Anchor) -> UnixMillis {
     UnixMillis(anchor.header().time().0.saturating_add(anchor.trusting_period_ms() / 2))
 }
 
-/// Returns the allowance for clock errors and lagging nodes: about a week per year, and longer than the longest
-/// heartbeat.
+/// Returns the safety margin for clock errors and lagging nodes. It is about one week per year of trusting period, and
+/// always longer than the maximum heartbeat interval.
 fn margin_ms(anchor: &Anchor) -> u64 {
     (anchor.trusting_period_ms() / 52).max(2 * HOUR_MS)
 }
 
-/// Advances from `anchor` to the first anchor whose `due_ms` the chain has not reached.
+/// Follows the successors of `anchor` and returns the first one whose renewal time, given by `due_ms`, is after the
+/// newest header's time.
 fn latest(view: &StoreView, mut anchor: Anchor, due_ms: fn(&Anchor) -> u64) -> Result<Anchor> {
     let tip = tip(view)?;
     while tip.height() > anchor.header().height() && tip.time().0 >= due_ms(&anchor) {
@@ -109,7 +112,7 @@ fn latest(view: &StoreView, mut anchor: Anchor, due_ms: fn(&Anchor) -> u64) -> R
     Ok(anchor)
 }
 
-/// Derives the successor of `anchor`. The chain must be past the middle of its period.
+/// Derives the successor of `anchor`. The newest header must be past the midpoint of the anchor's trusting period.
 fn next(view: &StoreView, anchor: &Anchor) -> Result<Anchor> {
     let (mut low, mut high) = (anchor.header().height().0 + 1, tip(view)?.height().0);
     while low < high {
@@ -145,5 +148,6 @@ fn damaged() -> NodeError {
 
 const HOUR_MS: u64 = 3_600_000;
 
-/// The rules allow a period of one millisecond, but such an anchor would expire before it could be distributed.
+/// Minimum trusting period of a derived anchor. The rules allow a period of one millisecond, but such an anchor would
+/// expire before it could be distributed.
 const MIN_PERIOD_MS: u64 = 24 * HOUR_MS;

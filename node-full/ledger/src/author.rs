@@ -23,7 +23,7 @@ use std::{
     sync::{Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard},
 };
 
-/// The signer of members' events.
+/// A signer that creates events for the members whose keys this node holds.
 #[derive(Debug)]
 pub struct EventSigner {
     chain_id: Digest,
@@ -33,15 +33,16 @@ pub struct EventSigner {
     numbers: Mutex<HashMap<(MemberId, KeyNumber), LaneCounters>>,
 }
 
-/// The counter allocation state of one lane.
+/// The counter allocation state of one lane. A lane is one of a key's independent counter sequences.
 #[derive(Debug, Default)]
 struct LaneCounters {
     highest: u64,
-    /// Counters released after a refusal. They are reused first, so that the refused event can never be committed.
+    /// Counters of refused events. They are reused first, which ensures that the refused event can never be committed
+    /// later.
     free: BTreeSet<u64>,
 }
 
-/// An event's member, role and kind.
+/// The member, role and kind of an event to be signed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SigningIntent {
     /// The acting member.
@@ -56,9 +57,9 @@ pub struct SigningIntent {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "mirrors the fields of the event head")]
 pub struct EventSequence {
-    /// The number of the member's key.
+    /// The number that identifies which of the member's keys signs the event.
     pub key: KeyNumber,
-    /// The key's lane.
+    /// The lane, which selects one of the key's independent counter sequences.
     pub lane: u16,
     /// The counter within the lane.
     pub counter: u64,
@@ -72,17 +73,17 @@ impl EventSequence {
 }
 
 impl EventSigner {
-    /// Creates an author that signs with `keys`, using `lane` of each.
+    /// Creates a signer that signs with `keys` and takes its counters from lane number `lane` of each key.
     pub fn new(chain_id: Digest, lane: u16, clock: Clock, keys: Vec<MemberKey>) -> Self {
         Self { chain_id, lane, clock, keys: RwLock::new(keys), numbers: Mutex::default() }
     }
 
-    /// Returns the members that it can sign for.
+    /// Returns the members whose keys this signer holds.
     pub fn members(&self) -> BTreeSet<MemberId> {
         self.keys().iter().map(|key| key.member).collect()
     }
 
-    /// Adds a key, which is used once the ledger knows it.
+    /// Adds a key. It is used for signing only once it is registered on the ledger.
     pub fn add(&self, key: MemberKey) {
         let mut keys = self.keys.write().unwrap_or_else(PoisonError::into_inner);
         keys.retain(|known| (known.member, known.number) != (key.member, key.number));
@@ -90,7 +91,8 @@ impl EventSigner {
         keys.sort_by_key(|key| (key.member, key.number));
     }
 
-    /// Returns the newest key of `member` that is registered, unrevoked and already valid. `leaf` reads the ledger.
+    /// Returns the newest key of `member` that is registered, unrevoked and already valid. If no key is valid yet,
+    /// returns one that will be. The callback `leaf` reads the ledger state.
     pub fn key(&self, member: MemberId, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<MemberKey> {
         let (paths, now) = (Paths::new(&self.chain_id), self.clock.now());
         let mut first_to_come = None;
@@ -105,11 +107,12 @@ impl EventSigner {
                 first_to_come = Some(key.clone());
             }
         }
-        // A newly registered key is valid from its block's time, which may be ahead of this clock.
+        // Fall back to a key that is not valid yet. A new key is valid from its block's time, which may be ahead of
+        // this node's clock.
         first_to_come.ok_or_else(|| NodeError::new(Code::NodeMemberNoKey).with("member", member.0))
     }
 
-    /// Signs an event with `body`; `leaf` reads the newest state.
+    /// Signs an event with `body`. The callback `leaf` must read the newest ledger state.
     pub fn sign(
         &self,
         intent: SigningIntent,
@@ -121,8 +124,8 @@ impl EventSigner {
         self.sign_with(&key, EventSequence { key: key.number, lane: self.lane, counter }, None, intent, body)
     }
 
-    /// Signs the next event in the lane reserved for documents, using the counter that `leaf` reports. Callers must
-    /// take turns, since this assumes exclusive use of the lane.
+    /// Signs the next event in the lane reserved for documents, using the counter read through `leaf`. Callers must not
+    /// run concurrently, because this assumes exclusive use of the lane.
     pub fn sign_next(
         &self,
         intent: SigningIntent,
@@ -134,7 +137,8 @@ impl EventSigner {
         self.sign_with(&key, at, None, intent, body)
     }
 
-    /// Returns the next key, lane and counter in the lane reserved for approved events, according to `leaf`.
+    /// Returns the next key, lane and counter in the lane reserved for events that need approval. The callback `leaf`
+    /// reads the ledger state.
     pub fn next_to_approve(
         &self,
         member: MemberId,
@@ -275,7 +279,7 @@ mod tests {
         };
         assert_eq!(signs([1, 1_000], [None, None]), Ok(2));
         assert_eq!(signs([1, 1_001], [None, None]), Ok(1), "the second one counts from later on");
-        // Rotated by a block whose time is ahead of this clock.
+        // The key was rotated in a block whose time is ahead of this node's clock.
         assert_eq!(signs([1, 1_001], [Some(1_001), None]), Ok(2));
         assert_eq!(signs([1, 1], [None, Some(2)]), Ok(1));
         assert_eq!(signs([1, 1], [Some(2), Some(2)]), Err("node.member.no-key"));
@@ -285,7 +289,7 @@ mod tests {
     fn a_number_is_free_until_it_is_used_or_out_of_the_window() {
         let mut used = [0; 32];
         let [first, .., last] = &mut used;
-        // Highest and highest − 2; highest − 255.
+        // Mark the counters `highest`, `highest - 2` and `highest - 255` as used.
         (*last, *first) = (0b101, 0b1000_0000);
         let counter = Counter { highest: 1_000, used };
         for (number, expected) in [(1_001, true), (1_000, false), (999, true), (998, false), (997, true)] {

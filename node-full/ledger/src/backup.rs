@@ -1,4 +1,4 @@
-//! Ledger backups, and the time of the last one, so that operators can see when the next is due.
+//! Creates ledger backups and records the time of the last one, so that operators can see when the next is due.
 
 use medproof_basics::{
     clock::Clock,
@@ -29,8 +29,8 @@ pub fn create(
     Ok(manifest)
 }
 
-/// Fails with a clear error if the parent of `to` is missing or not writable. The store's error would blame the ledger
-/// or the disk.
+/// Fails with a clear error if the parent of `to` is missing or not writable. Without this check, the store would
+/// report a misleading ledger or disk error.
 fn require_writable_parent(to: &Path) -> Result {
     let parent = folder_of(to);
     rustix::fs::access(parent.join("."), Access::WRITE_OK).map_err(|cause| {
@@ -38,7 +38,8 @@ fn require_writable_parent(to: &Path) -> Result {
     })
 }
 
-/// Records that a backup finished at `time`. The backup itself lacks this record, so a restored node does not count it.
+/// Records that a backup finished at `time`. The record is written after the copy, so a node restored from that backup
+/// does not have it.
 pub fn record_time(store: &Store, time: UnixMillis) -> Result {
     store.put_rows(&[RowWrite { table: TABLE, key: KEY.to_vec(), value: Some(time.0.to_be_bytes().to_vec()) }])?;
     Ok(())

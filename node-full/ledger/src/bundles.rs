@@ -1,4 +1,5 @@
-//! Bundles: a proof together with the names and custody chains that its leaves commit to.
+//! Builds proof bundles. A bundle holds a proof together with the names and custody chains whose hashes are in the
+//! proved leaves.
 
 use crate::{
     genesis_file::Role,
@@ -19,10 +20,10 @@ use medproof_core::{
 };
 use medproof_store::StoreView;
 
-/// Builds the bundle for one scan, for a client whose newest header is at `known_height`.
+/// Builds the bundle for one scanned code, for a client whose newest header is at height `known_height`.
 ///
-/// The timeline is omitted if it exceeds the format's limits or its database is unavailable. The verdict does not need
-/// it.
+/// The custody chains are omitted if they exceed the format's limits or their database is unavailable. The client does
+/// not need them to reach a verdict.
 pub fn bundle(view: &StoreView, scan: &str, known_height: Option<Height>) -> Result<Bundle> {
     let (index, keys) = (LedgerIndex::new(view), keys_for_scan(scan)?);
     let proof = proofs::prove(view, std::slice::from_ref(&keys), known_height)?.to_bytes();
@@ -36,9 +37,10 @@ pub fn bundle(view: &StoreView, scan: &str, known_height: Option<Height>) -> Res
     Ok(Bundle { proof, product: info.flatten(), issuer: issuer.flatten(), chains: chains.unwrap_or_default() })
 }
 
-/// Builds the bundle for the member that claims `domain`. Returns `None` if no member does.
+/// Builds the bundle for the member that lists `domain` as its web shop. Returns `None` if no member does.
 ///
-/// If several do, prefers one that may dispense to patients. The client makes its own judgement either way.
+/// If several members do, prefers one that is allowed to dispense to patients. The client still checks that permission
+/// itself.
 pub fn seller(view: &StoreView, domain: &str, known_height: Option<Height>) -> Result<Option<Bundle>> {
     let index = LedgerIndex::new(view);
     let mut best = None;

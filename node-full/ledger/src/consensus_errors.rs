@@ -4,7 +4,8 @@ use medproof_basics::{code::Code, error::NodeError};
 use medproof_consensus::{Error, SigningError, VotingRole};
 use medproof_store::StoreError;
 
-/// Returns the reason why a node with a validator key does not vote in this role.
+/// Returns the error that explains why a node with a validator key is not voting, if its consensus `role` indicates a
+/// problem.
 pub fn from_role(role: &VotingRole) -> Option<NodeError> {
     match role {
         VotingRole::LostSigningState => Some(NodeError::new(Code::NodeSigningLost)),

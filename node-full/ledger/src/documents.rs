@@ -1,4 +1,5 @@
-//! Trade documents, stored by the node with the salt that opens their ledger commitment.
+//! Trade documents. The ledger holds only a salted hash (commitment) of each; the node stores the document and its
+//! salt.
 
 use medproof_basics::{
     error::Result,
@@ -29,7 +30,7 @@ pub fn remove(rows: &dyn RowStore, commitment: &Digest) -> Result {
     rows.put(vec![RowChange { table: TABLE, key: commitment.0.to_vec(), value: None }])
 }
 
-/// Salt and document, by commitment.
+/// The table that maps each commitment to its salt and document.
 const TABLE: &str = "trade-document";
 
 const SALT_BYTES: usize = 32;

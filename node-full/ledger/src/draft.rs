@@ -5,7 +5,8 @@
 //!                              rows as they will be ───┘
 //! ```
 //!
-//! A draft predicts the rules' result if no other event intervenes. The block is still executed from scratch.
+//! A draft predicts what the rules will decide, assuming that no other event is committed first. The events are
+//! executed again when the block is built.
 
 use crate::{
     author::SigningIntent,
@@ -25,7 +26,7 @@ use medproof_rules::{AppliedEvent, BlockExecutor, ExecutionError as Refused, bod
 use medproof_store::StoreView;
 use std::{cell::RefCell, mem};
 
-/// Events of one member, signed on top of a state.
+/// A sequence of one member's signed events, executed on top of the committed state but not yet in a block.
 pub struct DraftBundle<'a> {
     node: &'a Node,
     view: &'a StoreView,

@@ -48,10 +48,10 @@ pub struct GenesisFile {
     /// The initial rules version. Defaults to 0 for older files without the field.
     #[serde(default)]
     pub rules_version: u32,
-    /// The first validators.
+    /// The chain's initial validators.
     #[serde(rename = "validator")]
     pub validators: Vec<GenesisValidatorEntry>,
-    /// The first members.
+    /// The chain's initial members.
     #[serde(rename = "member")]
     pub members: Vec<MemberEntry>,
 }
@@ -71,9 +71,9 @@ pub struct GenesisValidatorEntry {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct MemberEntry {
-    /// Its number.
+    /// Its member id.
     pub number: u32,
-    /// `regulator`, `manufacturer`, `wholesaler`, `hospital`, `pharmacy`.
+    /// Its roles: any of `regulator`, `manufacturer`, `wholesaler`, `hospital` and `pharmacy`.
     pub roles: Vec<Role>,
     /// Its name in Chinese.
     #[serde(default)]
@@ -89,7 +89,7 @@ pub struct MemberEntry {
     pub domains: Vec<String>,
     /// Its first public key, hexadecimal.
     pub key: String,
-    /// The key's signature over its registration, hexadecimal.
+    /// The signature with which the key signs its own registration, hexadecimal.
     pub signature: String,
 }
 
@@ -108,7 +108,7 @@ impl MemberEntry {
         }
     }
 
-    /// Returns the details that the member's leaf commits to.
+    /// Returns the member's names, GLN and domains, whose hash is stored in the member's leaf.
     pub fn info(&self) -> MemberInfo {
         MemberInfo {
             name_zh: self.name_zh.clone(),

@@ -19,9 +19,9 @@ pub struct NetworkHealth {
 pub struct PeerHealth {
     /// A prefix of its peer id or validator key.
     pub id: String,
-    /// Its member's name in the caller's language; without a member, the `id`.
+    /// The name of the member that runs the node, in the caller's language. Equals `id` if the node has no member.
     pub name: String,
-    /// Its member's number.
+    /// The id of the member that runs the node.
     pub member: Option<u32>,
     /// Whether this is the responding node.
     pub own: bool,
@@ -29,7 +29,7 @@ pub struct PeerHealth {
     pub power: u32,
     /// Whether it counts towards the quorum now.
     pub votes: bool,
-    /// Its condition.
+    /// Whether it is healthy and, if not, why.
     pub condition: Condition,
     /// The condition in the caller's language.
     pub condition_text: String,
@@ -59,15 +59,15 @@ pub enum Condition {
     ClockFast,
     /// Its clock is behind.
     ClockSlow,
-    /// A restored validator that has not yet passed the height of its earlier votes.
+    /// A validator restored from a backup, whose chain has not yet passed the height at which it last voted.
     Restored,
-    /// A validator whose key may not sign.
+    /// A validator that is not allowed to sign with its key.
     NotSigning,
-    /// It is connected, and has stopped reporting.
+    /// It is connected but has stopped sending status reports.
     Silent,
     /// There is no connection.
     Unreachable,
-    /// It is connected but has never reported; older versions do not report.
+    /// It is connected but has never sent a status report. Older versions do not send them.
     Unreported,
 }
 

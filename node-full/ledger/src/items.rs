@@ -24,25 +24,25 @@ pub type UnitAndSalt = (Parent, Option<EventSalt>);
 pub enum ItemReference {
     /// A pack.
     Pack(PackId),
-    /// The current generation of an SSCC.
+    /// A logistic unit, identified by its SSCC. It refers to the newest unit that uses this SSCC.
     Unit(Sscc),
 }
 
-/// The result of resolving subjects for an event.
+/// The result of looking up an event's packs and units on the ledger.
 #[derive(Debug)]
 pub struct ResolvedItems {
     /// The items for the event's body.
     pub items: EventItems,
-    /// For each subject, its canonical identity or the reason why it was left out.
+    /// For each requested item, its canonical identity or the reason why it was left out of `items`.
     pub found: Vec<Result<CanonicalItem>>,
 }
 
-/// The canonical identity of a subject.
+/// The canonical identity of a pack or unit on the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CanonicalItem {
     /// A pack.
     Pack(PackId),
-    /// A generation of a unit.
+    /// A unit, identified by its SSCC and generation.
     Unit(Parent),
 }
 
@@ -65,7 +65,7 @@ impl CanonicalItem {
     }
 }
 
-/// Returns the items that an act affects, in body order.
+/// Returns the items that an action affects, in the order in which the event body lists them.
 pub fn affected_by(act: &Act) -> Vec<CanonicalItem> {
     if let Act::DispensePartly(partly) = act {
         return partly.portions.iter().map(|portion| CanonicalItem::Pack(portion.pack.clone())).collect();
@@ -75,9 +75,10 @@ pub fn affected_by(act: &Act) -> Vec<CanonicalItem> {
     units.chain(items.packs.iter().map(|item| CanonicalItem::Pack(item.pack.clone()))).collect()
 }
 
-/// Resolves subjects and adds the salts that `capacity` requires.
+/// Looks up packs and units on the ledger, and adds the salts that the sender must reveal when acting in `capacity`.
 ///
-/// Unregistered and duplicate subjects are left out, with a reason. A wrong holder is left for the rules to refuse.
+/// Unregistered and duplicate items are left out, with a reason. This does not check who holds an item; the rules do
+/// that.
 pub fn resolve(index: &LedgerIndex<'_>, capacity: Capacity, subjects: &[ItemReference]) -> Result<ResolvedItems> {
     let mut named = ResolvedItems { items: EventItems::new(capacity), found: Vec::with_capacity(subjects.len()) };
     let mut seen = HashSet::with_capacity(subjects.len());
@@ -98,8 +99,8 @@ pub fn unit_item(index: &LedgerIndex<'_>, capacity: Capacity, sscc: Sscc) -> Res
     items.units.pop().ok_or_else(|| NodeError::new(Rule::UnitAbsent))
 }
 
-/// Returns the unit to pack into for `sscc`, with its holder's salt: the live generation, or the next one if the last
-/// was dissolved.
+/// Returns the unit that items should be packed into for `sscc`. This is the existing unit with its holder's salt or,
+/// if there is none or it was dissolved, the next generation without a salt.
 pub fn unit_to_pack(index: &LedgerIndex<'_>, sscc: Sscc) -> Result<UnitAndSalt> {
     match index.unit(sscc)? {
         Some(live) if !is_dissolved(index, live)? => {
@@ -111,7 +112,8 @@ pub fn unit_to_pack(index: &LedgerIndex<'_>, sscc: Sscc) -> Result<UnitAndSalt> 
     }
 }
 
-/// Removes the items' salts. Items taken out of a unit are opened through the unit.
+/// Removes the items' salts. Items that are being taken out of a unit need none, because the unit's salt proves who
+/// holds them.
 #[must_use]
 pub fn without_salts(mut items: EventItems) -> EventItems {
     items.units.iter_mut().for_each(|item| item.salt = None);
@@ -167,7 +169,8 @@ fn resolve_unit(
     Ok(Ok(CanonicalItem::Unit(unit)))
 }
 
-/// Returns the salt that a capacity must reveal: the holder's, or that of the change that can be undone.
+/// Returns the salt that the sender must reveal when acting in `capacity`: the holder salt for a holder, or the undo
+/// salt for a shipper.
 fn salt(
     capacity: Capacity,
     held: impl FnOnce() -> Result<HolderAndLocation>,

@@ -12,8 +12,8 @@ use medproof_basics::{
 };
 use std::path::Path;
 
-/// Initialises `data` with the chain in the network file at `path`, unless it already is, and saves a copy of the file
-/// for its peer list.
+/// Initialises the data folder with the chain from the network file at `path`, unless it is already initialised. Also
+/// saves a copy of the file, from which the node reads its peers.
 pub fn adopt(data: &DataFolder, path: &Path) -> Result {
     let (file, error) = (NetworkFile::load(path)?, |code| NodeError::new(code).with("path", path.display()));
     if file.missing() > 0 {
@@ -29,8 +29,8 @@ pub fn adopt(data: &DataFolder, path: &Path) -> Result {
     file.save(&data.network())
 }
 
-/// Returns true if the file lists this node and still has the keys that it added as a founder. Other members have
-/// edited the file since.
+/// Returns true if the file lists this node and, for a founder, still contains its keys. This is checked because other
+/// members edit the file after this node has added itself.
 fn has_own_keys(data: &DataFolder, file: &NetworkFile) -> Result<bool> {
     let (keys, genesis) = (member_keys(&data.keys())?, &file.genesis);
     let is_listed = file.node(peer_name(data)?).is_some();

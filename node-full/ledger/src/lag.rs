@@ -1,4 +1,5 @@
-//! Replication lag of an external server, for the log, `status` and the metrics.
+//! Tracks how far an external server (PostgreSQL or object storage) is behind, for logging, the `status` command and
+//! metrics.
 
 use medproof_basics::error::{NodeError, Result};
 use medproof_core::header::Height;
@@ -9,7 +10,7 @@ use std::{
 
 /// The result of the latest replication round with one server.
 pub struct ReplicationLag {
-    /// Its section in the configuration.
+    /// The name of the server's section in the configuration file.
     pub name: &'static str,
     interval: Duration,
     last: Mutex<ReplicationRound>,

@@ -1,4 +1,5 @@
-//! `network.toml`, which the members share: their chain's genesis and each node's address. It contains no secrets.
+//! `network.toml`, a file that all members share. It holds the chain's genesis and each node's address, and contains no
+//! secrets.
 
 use crate::{consensus_errors, genesis_file::GenesisFile};
 use medproof_basics::{
@@ -10,26 +11,27 @@ use medproof_consensus::{NodeName, PeerAddress};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
-/// A chain and its nodes.
+/// The contents of `network.toml`: a chain's genesis and its nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct NetworkFile {
-    /// The expected number of founders. No node starts until all have joined, or it would start a different chain.
+    /// The expected number of founding members. A node does not start until all have joined, because an incomplete
+    /// genesis would define a different chain.
     pub founders: u16,
     /// The chain's genesis.
     pub genesis: GenesisFile,
-    /// The founders' nodes, and later ones.
+    /// The founders' nodes and any nodes that joined later.
     #[serde(rename = "node")]
     pub nodes: Vec<NodeEntry>,
 }
 
-/// One node.
+/// One node's entry in the network file.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct NodeEntry {
-    /// `name@host:port`.
+    /// The node's address, in the form `name@host:port`.
     pub peer: String,
-    /// The number of its member.
+    /// The id of the member that runs the node.
     pub member: Option<u32>,
     /// A founder's validator key, hexadecimal.
     pub validator: Option<String>,

@@ -157,8 +157,8 @@ impl Node {
         Self::open_at(folder, config, clock, newest)
     }
 
-    /// Opens the node, requiring its ledger to contain the header `newest`. Only code that is catching a ledger up may
-    /// pass `None`.
+    /// Opens the node, and fails unless its ledger contains the header `newest`. Pass `None` to skip this check only
+    /// when the caller will then bring the ledger up to date.
     pub fn open_at(folder: DataFolder, config: Config, clock: Clock, newest: Option<HeaderRef>) -> Result<Self> {
         let genesis = genesis_file::stored(&folder)?;
         let options = StoreOptions { cache_bytes: (config.store.cache_mib as usize) << 20, newest };
@@ -207,8 +207,8 @@ impl Node {
         })
     }
 
-    /// Joins consensus until the handle is stopped or dropped. A validator that may not sign follows the others, or
-    /// fails if it is the only one.
+    /// Runs consensus until the returned handle is stopped or dropped. A validator that is not allowed to sign runs as
+    /// a follower, or fails to start if it is the only validator.
     pub async fn start(&self) -> Result<ConsensusHandle> {
         let validator = validator_key(&self.folder)?;
         let public = keyring::public_key(&validator.key);
@@ -245,7 +245,8 @@ impl Node {
         &self.genesis
     }
 
-    /// Returns the chain's first anchor, which identifies it. Clients need one of [`Self::anchors`].
+    /// Returns the chain's first anchor, which identifies the chain. It may have expired, so give clients one from
+    /// [`Self::anchors`] instead.
     pub const fn anchor(&self) -> &Anchor {
         &self.anchor
     }
@@ -314,7 +315,7 @@ impl Node {
     /// result.
     pub fn check(&self, member: MemberId, role: Role, body: &EventBody) -> Result {
         let view = self.view();
-        // Use a counter that is free in this state, however many events are pending.
+        // Sign with the next unused counter in the committed state, so that pending events do not affect the check.
         let intent = SigningIntent { member, role, kind: body.kind() };
         let event = self.author.sign_next(intent, body.to_bytes(), &|path| LedgerIndex::new(&view).leaf(path))?;
         self.refusal(&event)?.map_or(Ok(()), Err)
@@ -333,15 +334,16 @@ impl Node {
         let stopped = |_| NodeError::new(Code::NodeStopped);
         let Some(link) = self.link().filter(|_| !self.is_alone()) else { return outcome.await.map_err(stopped) };
         let message = bytes::Bytes::from(block::join(bundle.events()));
-        // Keep rebroadcasting: messages can be lost, and they are a non-proposing node's only way to submit.
+        // Keep rebroadcasting, because messages can be lost and a node that does not propose blocks has no other way to
+        // submit events.
         let (mut interval, height) = (INITIAL_REBROADCAST_INTERVAL, chain::tip(&self.view())?.height());
         loop {
             link.broadcast(message.clone()).await;
             if let Ok(outcome) = timeout(interval, &mut outcome).await {
                 return outcome.map_err(stopped);
             }
-            // Proposers do not report refusals. If new blocks keep omitting the bundle, check it against the newest
-            // state.
+            // A proposer does not tell other nodes when it refuses a bundle. If new blocks keep omitting this one,
+            // check it locally against the newest state.
             if interval > RECHECK_THRESHOLD && chain::tip(&self.view())?.height() > height {
                 block_in_place(|| self.ledger.reconsider(&bundle))?;
             }
@@ -357,12 +359,13 @@ impl Node {
         }
     }
 
-    /// Like [`Self::act`], but waits at most `max_wait` and then returns the event as pending. It is also returned as
-    /// pending if the pool is full. An event that the newest state refuses fails immediately.
+    /// Like [`Self::act`], but waits at most `max_wait` and then returns the event as pending. The event is also
+    /// returned as pending if the pool is full. An event that the newest state refuses fails immediately.
     ///
-    /// A counter that this node already used before a restart is skipped. If the counter is too far ahead, the same
-    /// event is resubmitted until the earlier ones are committed, because a re-signed event might take effect twice.
-    /// `on_signed` is called with each signed event before it is submitted.
+    /// If the event's counter was already used before a restart, the event is signed again with a new counter. If the
+    /// counter is too far ahead of the committed ones, the same event is resubmitted until the earlier events are
+    /// committed, because signing it again could make it take effect twice. `on_signed` is called with each signed
+    /// event before it is submitted.
     pub async fn act_within(
         &self,
         member: MemberId,
@@ -390,8 +393,8 @@ impl Node {
                     if is_counter_ahead(&error) {
                         tokio::time::sleep(AHEAD_RETRY_DELAY).await;
                     }
-                    // Other validators may have committed it in the meantime, or an equivalent event from before this
-                    // node crashed.
+                    // In the meantime, other validators may have committed this event, or an equivalent one that this
+                    // node sent before it crashed.
                     if let Some(receipt) = self.receipt_of_equivalent(&event)? {
                         return Ok(SubmitStatus::Accepted(receipt));
                     }
@@ -410,7 +413,7 @@ impl Node {
         }
     }
 
-    /// Returns the receipt of the event, or of one with an identical body from the same request, if the ledger has
+    /// Returns the receipt of `event`, or of an event with the same request digest, kind and body, if the ledger has
     /// either.
     fn receipt_of_equivalent(&self, event: &Event) -> Result<Option<EventReceipt>> {
         if let Some(receipt) = self.receipt_of(event)? {
@@ -445,7 +448,7 @@ impl Node {
         bodies.iter().map(check).collect()
     }
 
-    /// Calls [`Self::act`] for a single act without a request digest or documents.
+    /// Calls [`Self::act`] with a body that has only the action, and no request digest or documents.
     pub async fn submit_act(&self, member: MemberId, role: Role, act: Act) -> Result<EventReceipt> {
         self.act(member, role, &EventBody::new(Digest::ZERO, act)).await
     }
@@ -457,10 +460,10 @@ impl Node {
         self.author.sign(intent, body.to_bytes(), &|path| LedgerIndex::new(&view).leaf(path))
     }
 
-    /// Returns the number of the current signing key of `member`, and the member's next key.
+    /// Returns the key number of the current signing key of `member`, together with the key that will replace it.
     ///
-    /// The next key is generated unless an unregistered one already exists. It is stored in the node's folder and used
-    /// as soon as the ledger knows it.
+    /// The new key is generated, unless an earlier call already generated it. It is stored in the node's folder and is
+    /// used as soon as it is registered on the ledger.
     pub fn next_key(&self, member: MemberId) -> Result<(KeyNumber, MemberKey)> {
         let view = self.view();
         let index = LedgerIndex::new(&view);
@@ -517,11 +520,11 @@ pub fn peers(folder: &DataFolder, config: &Config) -> Result<Vec<PeerAddress>> {
     Ok(peers)
 }
 
-/// Replaces the validator key of the stopped node in `folder`, for when the old key may no longer sign. The old key's
-/// files are renamed with a suffix that identifies it.
+/// Replaces the validator key of the stopped node in `folder`. Use this when the old key is no longer allowed to sign.
+/// The old key's files are renamed with a suffix that identifies the key.
 ///
-/// Fails if the current key still signs, because the chain would lack its vote until the new one is admitted. Also
-/// fails if it is the only validator, because none would be left to admit the new key.
+/// Fails if the current key can still sign, because the chain would lose a vote until the new key is admitted. Also
+/// fails if the node is the only validator, because no validator would be left to admit the new key.
 pub fn new_validator_key(folder: &DataFolder) -> Result<PublicKey> {
     let store = Store::open(&folder.store(), &store_key(folder)?, &StoreOptions::default())?;
     let status = chain::chain_status(&store.view())?;
@@ -559,7 +562,7 @@ fn permanent_signing_error(
     status: &ChainStatus,
 ) -> Result<Option<NodeError>> {
     match predict_role(&folder.signing(), validator, status) {
-        // It only follows for now, and signs again later.
+        // This is temporary: the validator runs as a follower now and will sign again later.
         Ok(ConsensusRole::LostLog(_)) => Ok(None),
         Ok(role) => Ok(consensus_errors::from_role(&role)),
         Err(cause @ Error::Signing(SigningError::Unreadable(_) | SigningError::Foreign)) => {
@@ -588,7 +591,7 @@ pub fn is_counter_error(error: &NodeError) -> bool {
     is_counter_ahead(error) || [Rule::EventNumberUsed, Rule::EventNumberOld].map(Code::Rule).contains(&error.code())
 }
 
-/// Returns true if an event was refused because its predecessors are not committed yet.
+/// Returns true if an event was refused because events with lower counters are not committed yet.
 pub fn is_counter_ahead(error: &NodeError) -> bool {
     error.code() == Code::Rule(Rule::EventNumberAhead)
 }
@@ -598,7 +601,7 @@ const AHEAD_RETRY_DELAY: Duration = Duration::from_millis(200);
 
 /// The initial interval between broadcasts of a pending event; it doubles each time.
 const INITIAL_REBROADCAST_INTERVAL: Duration = Duration::from_secs(2);
-/// Once the interval exceeds this, the event is also checked against the newest state.
+/// The rebroadcast interval above which a pending event is also checked against the newest state.
 const RECHECK_THRESHOLD: Duration = Duration::from_secs(3);
 const MAX_REBROADCAST_INTERVAL: Duration = Duration::from_secs(60);
 

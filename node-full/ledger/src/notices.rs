@@ -18,8 +18,8 @@ use medproof_core::{
 use medproof_rules::body::number;
 use medproof_store::StoreView;
 
-/// Builds the notice for a lot or a whole product, for a client whose newest header is at `known_height`. Returns `None` unless
-/// it is recalled or withdrawn.
+/// Builds the recall notice for a lot or a whole product, for a client whose newest header is at height `known_height`. Returns
+/// `None` unless the lot or product is recalled or withdrawn.
 pub fn notice(
     view: &StoreView,
     code: ProductCode,

@@ -1,4 +1,5 @@
-//! Tracks the other nodes' reports, and derives who votes, whose clock is off and whether there is a quorum.
+//! Tracks the status reports of other nodes, and derives from them which validators are voting, whose clock is wrong,
+//! and whether there is a quorum.
 
 use crate::{
     health::Condition,
@@ -12,11 +13,11 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// The other nodes.
+/// The known peer nodes and their latest status reports.
 #[derive(Debug, Default)]
 pub struct PeerTracker {
     known: BTreeMap<NodeName, PeerState>,
-    /// The chain's height in each of the last seconds, the oldest first.
+    /// The chain's height, sampled once a second over the last few seconds, oldest first.
     heights: VecDeque<u64>,
 }
 
@@ -27,9 +28,10 @@ struct PeerState {
     is_listed: bool,
     is_connected: bool,
     newest: Option<(Instant, StatusReport)>,
-    /// Its clock minus ours in its last report.
+    /// The peer's clock minus ours, as measured from its last report.
     sample_ms: Option<i64>,
-    /// The last sample that agreed with its predecessor. This filters out delayed reports, such as those after a pause.
+    /// The latest clock offset that was close to the sample before it. This filters out delayed reports, such as those
+    /// sent after a pause.
     clock_ms: i64,
 }
 
@@ -55,9 +57,9 @@ pub struct NodeStatus {
     pub power: u32,
     /// The node's health.
     pub condition: Condition,
-    /// Its report, if that is fresh.
+    /// The node's latest report, unless it is older than the report timeout.
     pub report: Option<StatusReport>,
-    /// Its clock minus the validators' median; only meaningful with a report.
+    /// The node's clock minus the median of the validators' clocks. Only meaningful if `report` is set.
     pub clock_ms: i64,
 }
 
@@ -67,7 +69,7 @@ impl PeerTracker {
         self.known.entry(name).or_default().is_listed = true;
     }
 
-    /// Records the owner of node `name`, unless the node has reported it itself.
+    /// Records the owner of node `name`, unless a report from that node has already been received.
     pub fn set_initial_owner(&mut self, name: NodeName, owner: NodeOwner) {
         if let Some(peer) = self.entry(name).filter(|peer| peer.newest.is_none()) {
             peer.owner = owner;
@@ -142,7 +144,8 @@ impl PeerTracker {
         NetworkStatus { has_quorum: set.is_quorum(voting.map(|(_, power)| u64::from(*power)).sum()), nodes, height }
     }
 
-    /// Returns the validators that none of `nodes` claims. They may be among the nodes that have never reported.
+    /// Returns a status for each validator key that none of `nodes` claims. Such a key may belong to a node that has
+    /// never sent a report.
     fn unclaimed_validators(&self, powers: &BTreeMap<String, u32>, nodes: &[NodeStatus]) -> Vec<NodeStatus> {
         let may_be_there =
             nodes.iter().any(|node| node.condition == Condition::Unreported && node.owner.validator.is_none());
@@ -167,7 +170,8 @@ impl PeerState {
         self.newest.as_ref().filter(|(at, _)| now.duration_since(*at) < REPORT_TIMEOUT).map(|(_, report)| report)
     }
 
-    /// Builds the node's status, with the condition that applies if it has no fresh report.
+    /// Builds the node's status. The condition assumes that there is no recent report; `classify` replaces it if there
+    /// is one.
     fn status(&self, name: NodeName, powers: &BTreeMap<String, u32>, now: Instant) -> NodeStatus {
         NodeStatus {
             name: Some(name),
@@ -193,8 +197,8 @@ impl NetworkStatus {
 }
 
 impl NodeStatus {
-    /// Returns true if the node counts towards the quorum. A lagging node does, because it catches up while the chain
-    /// waits.
+    /// Returns true if the node counts towards the quorum. A lagging node still counts, because it can catch up while
+    /// the chain waits for its vote.
     pub fn votes(&self) -> bool {
         let signs = |report: &StatusReport| {
             report.signing == SigningStatus::Yes && self.clock_ms.unsigned_abs() <= CLOCK_BOUND_MS
@@ -225,21 +229,23 @@ fn medians<T: Ord>(values: impl Iterator<Item = T>) -> impl Iterator<Item = T> {
     values.into_iter().skip(count.saturating_sub(1) / 2).take(2 - count % 2)
 }
 
-/// Maximum difference between a first proposal's time and a validator's clock.
+/// Maximum difference between the time of a newly proposed block and a validator's clock.
 pub(crate) const CLOCK_BOUND_MS: u64 = 10_000;
 
-/// Two clocks that are off by this much in opposite directions reach the bound.
+/// The clock offset above which a node is flagged. Two clocks that are this far off in opposite directions differ by
+/// `CLOCK_BOUND_MS`.
 const CLOCK_WARNING_MS: i64 = CLOCK_BOUND_MS.cast_signed() / 2;
 const JITTER_MS: u64 = 250;
 
 /// Maximum age of a fresh report.
 pub(crate) const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The number of seconds after which a node that lacks a block is behind. It exceeds [`REPORT_TIMEOUT`], or a dead node would
-/// first appear to be behind.
+/// The number of seconds for which a node may lack a block before it counts as behind. This must exceed
+/// [`REPORT_TIMEOUT`], or a node that has stopped would briefly be shown as behind.
 const BEHIND_TICKS: usize = 8;
 
-/// Maximum number of tracked nodes, since a peer can invent them. Configured nodes are always tracked.
+/// Maximum number of tracked nodes. The limit is needed because a malicious peer can make up node names. Configured
+/// nodes are always tracked.
 const MAX_NODES: usize = 512;
 
 #[cfg(test)]
@@ -258,7 +264,8 @@ mod tests {
         (NodeName([number; 32]), NodeOwner { member: None, validator: Some(to_hex(&[number; 32])) }, report)
     }
 
-    /// Returns the status that node 0 of four validators computes `later` after receiving `reports`.
+    /// Returns the node conditions and quorum flag that node 0 of four validators computes once the duration `later`
+    /// has passed since it received `reports`.
     fn observed_status(
         reports: &[(NodeName, NodeOwner, StatusReport)],
         connected: &[u8],

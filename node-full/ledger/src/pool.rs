@@ -1,8 +1,8 @@
-//! The pool of events waiting for a block, and their waiters.
+//! The pool of events that are waiting for a block, and the callers that wait for their outcome.
 //!
 //! Events wait in bundles, which enter a block entirely or not at all. Most bundles hold one event. A bundle leaves the
-//! pool when all its events are in a decided block, or when it is refused. A refusal takes effect when a block is
-//! decided, or is checked against the newest state if there are no events to build a block from.
+//! pool when all its events are in a decided block, or when the rules refuse it. A refusal found while building a block
+//! is reported once that block is decided, or at once if the block would be empty.
 
 use crate::block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES};
 use medproof_basics::{
@@ -22,7 +22,7 @@ use std::{
 };
 use tokio::sync::{Notify, oneshot};
 
-/// The outcome of a bundle.
+/// The result of submitting a bundle: accepted or refused.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BundleOutcome {
     /// All its events are in certified blocks on disk. Holds their receipts, in bundle order.
@@ -36,7 +36,7 @@ pub enum BundleOutcome {
 pub struct EventReceipt {
     /// The event's id.
     pub id: Digest,
-    /// The block.
+    /// The height of the block that contains the event.
     pub height: Height,
     /// The block's time.
     pub time: UnixMillis,
@@ -61,7 +61,7 @@ pub struct EventPool {
 
 #[derive(Debug, Default)]
 struct PoolState {
-    /// Bundle names in arrival order. Those that have left the pool are skipped.
+    /// Bundle identifiers in arrival order. It may still contain bundles that have left the pool, which readers skip.
     order: VecDeque<Digest>,
     entries: HashMap<Digest, PoolEntry>,
     /// The bundles that contain each event, by event id.
@@ -85,7 +85,7 @@ impl EventBundle {
         Self { name: sha256(&ids), len_bytes: len_bytes.sum(), events: events.into() }
     }
 
-    /// Returns the bundle's name.
+    /// Returns the bundle's identifier, which is the hash of its event ids.
     pub const fn name(&self) -> &Digest {
         &self.name
     }
@@ -136,7 +136,7 @@ impl EventPool {
         self.lock().entries.contains_key(&bundle.name)
     }
 
-    /// Returns the event with this id if it is pending in a bundle of its own.
+    /// Returns the event with this id if it is pending as the only event of a bundle.
     pub fn event(&self, id: &Digest) -> Option<Event> {
         let waiting = self.lock();
         let bundles = waiting.bundles_by_event.get(id)?.iter().filter_map(|name| waiting.entries.get(name));
@@ -145,8 +145,8 @@ impl EventPool {
         single_events.next().cloned()
     }
 
-    /// Returns the oldest bundles that fit in `max_bytes` and `max_events`, skipping any that exceed the limits
-    /// alone.
+    /// Returns the oldest bundles that together fit in `max_bytes` and `max_events`. A bundle that exceeds a limit by
+    /// itself is skipped.
     pub fn first(&self, max_bytes: usize, max_events: usize) -> Vec<EventBundle> {
         let waiting = self.lock();
         let (mut len_bytes, mut events) = (0, 0);
@@ -161,7 +161,7 @@ impl EventPool {
         fitting.map(|entry| entry.bundle.clone()).collect()
     }
 
-    /// Records that an event is in a block. A bundle's waiters are notified once all its events are.
+    /// Records that an event is in a block. Once all of a bundle's events are in blocks, its waiters are notified.
     pub fn accept(&self, receipt: EventReceipt) {
         let mut waiting = self.lock();
         for name in waiting.bundles_by_event.get(&receipt.id).cloned().unwrap_or_default() {
@@ -245,7 +245,7 @@ impl PoolEntry {
 /// Maximum total size of pending bundles.
 const MAX_POOL_BYTES: usize = 64 << 20;
 
-/// Maximum number of pending events; the last bundle may exceed it.
+/// Maximum number of pending events. The last bundle added may take the pool over this limit.
 const MAX_POOL_EVENTS: usize = 40_000;
 
 /// The space that an event takes in a block apart from its head and body.
@@ -332,10 +332,10 @@ mod tests {
         let pool = EventPool::default();
         let whole = pool.add(bundle(&[1, 2, 3])).expect("room");
         let single = pool.add(bundle(&[4])).expect("room");
-        // A bundle that exceeds the limit alone does not block later ones.
+        // A bundle that exceeds the limit by itself is skipped and does not hold up later ones.
         assert_eq!(counters(&pool.first(usize::MAX, 2)), [[4]]);
         assert_eq!(counters(&pool.first(usize::MAX, 3)), [[1, 2, 3]]);
-        // Another validator may have put them into blocks of its own, in any order.
+        // Another validator may have put these events into its own blocks, in any order.
         for counter in [2, 1, 4, 3] {
             pool.accept(receipt(counter));
         }

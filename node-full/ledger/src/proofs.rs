@@ -24,10 +24,10 @@ use medproof_store::{StoreError, StoreView};
 use std::collections::BTreeSet;
 use typed_arena::Arena;
 
-/// Parses a scan and returns the keys to prove.
+/// Parses a scanned code and returns the keys to prove.
 ///
-/// For an ambiguous scan, uses the unrepaired reading if there is one, because that is the only reading older clients
-/// know. Newer clients request [each reading separately](medproof_core::plain::scan_codes).
+/// If the code can be parsed in several ways, uses the interpretation that needed no repairs, because older clients
+/// know only that one. Newer clients request [each interpretation separately](medproof_core::plain::scan_codes).
 pub fn keys_for_scan(scan: &str) -> Result<Vec<Key>> {
     match parse(scan, Mode::Tolerant) {
         Scan::Read(reading) => Ok(scan_keys(&reading)),
@@ -45,7 +45,8 @@ pub fn check_scan_count(count: usize) -> Result {
     if count > MAX_KEYS { Err(NodeError::new(Code::ProofKeys).with("most", MAX_KEYS)) } else { Ok(()) }
 }
 
-/// Builds the proof for `questions` (the keys of each scan) for a client whose newest header is at `have`.
+/// Builds one proof for `key_sets`, which has the keys of each scanned code, for a client whose newest header is at
+/// height `have`.
 pub fn prove(view: &StoreView, key_sets: &[Vec<Key>], known_height: Option<Height>) -> Result<Proof> {
     let keys: BTreeSet<Key> = key_sets.iter().flatten().cloned().collect();
     if keys.is_empty() || keys.len() > MAX_KEYS {
@@ -63,7 +64,7 @@ pub fn prove(view: &StoreView, key_sets: &[Vec<Key>], known_height: Option<Heigh
     Proof::new(keys.into_iter().collect(), hand_overs, header, certificate, state).map_err(malformed)
 }
 
-/// Looks up the keys of one reading in the newest state.
+/// Looks up the keys of one parsed scan in the newest state, without building a proof.
 pub fn facts(view: &StoreView, keys: &[Key]) -> Result<Facts> {
     let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
     let mut source = RecordingSource::new(view, &values);
@@ -71,10 +72,11 @@ pub fn facts(view: &StoreView, keys: &[Key]) -> Result<Facts> {
     source.check(derived)
 }
 
-/// Builds a proof of all packs of `product` (a canonical code) whose paths start with `prefix`.
+/// Builds a proof for a bucket: all packs of `product` (a canonical code) whose paths start with `prefix`. A client
+/// requests a bucket so that the node cannot tell which pack it scanned.
 ///
-/// Fails if the product's serials are guessable, or if the bucket has more packs than are needed to hide one. In that
-/// case the error gives the number of bits to use.
+/// Fails if the product's serials are guessable, or if the bucket is larger than is needed to hide one pack. In the
+/// second case, the error gives the prefix length in bits to retry with.
 pub fn bucket(view: &StoreView, product: &ProductCode, prefix: Prefix, known_height: Option<Height>) -> Result<Bucket> {
     let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
     let mut proof_paths = RecordingSource::new(view, &values);
@@ -119,7 +121,7 @@ pub fn update(view: &StoreView, from: Height, size: Option<TreeSize>) -> Result<
     Ok(Update { hand_overs: hand_overs(view, Some(from))?, header, certificate, consistency })
 }
 
-/// Returns the validator set changes after `have`, or none if the client sent no height.
+/// Returns the validator set changes after height `have`, or none if the client sent no height.
 fn hand_overs(view: &StoreView, known_height: Option<Height>) -> Result<Vec<HandOver>> {
     known_height
         .map_or_else(|| Ok(Vec::new()), |have| Ok(view.hand_overs(Height(have.0.saturating_add(1)), MAX_HAND_OVERS)?))

@@ -15,7 +15,8 @@ use medproof_basics::{
 use medproof_core::{genesis::Genesis, header::Height};
 use medproof_store::{RowRange, RowWrite, Store, StoreKey, StoreOptions};
 
-/// Drops the item index on a reader. On any other node, rebuilds a missing item index by replaying all blocks.
+/// Drops the local pack and unit index if the node reads it from PostgreSQL. Otherwise, rebuilds that index if it is
+/// missing, by replaying all blocks.
 pub(crate) fn adapt_to_role(store: &Store, role: Option<ServerRole>, folder: &DataFolder, genesis: &Genesis) -> Result {
     let has_rows = |table| store.view().rows(table, &RowRange::prefix(&[], 1)).map(|rows| !rows.is_empty());
     if role != Some(ServerRole::Write) && has_rows(feed::TABLE)? {

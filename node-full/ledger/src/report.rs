@@ -5,8 +5,8 @@
 //! claim  = a signature over "medproof node claim" ‖ chain id 32 ‖ node name 32
 //! ```
 //!
-//! The network authenticates the sending node, and the claims prove who owns it. Older versions read the first four
-//! bytes as an oversized event count and drop the message.
+//! The network layer authenticates the sending node, and the claims prove which validator and member own it. Older
+//! versions of this software read the first four bytes as an oversized event count and drop the message.
 
 use crate::index::LedgerIndex;
 use ed25519_dalek::{Signer, SigningKey};
@@ -20,13 +20,13 @@ use medproof_core::{
 };
 use serde::{Deserialize, Serialize};
 
-/// A report with its claims.
+/// A status report with claims: signatures that prove who owns the sending node.
 #[derive(Debug, Deserialize, Serialize)]
 pub struct SignedReport {
     pub(crate) report: StatusReport,
-    /// The validator key, and its claim.
+    /// The validator's public key and its signature over the claim, both in hex.
     validator: (String, String),
-    /// The member, the number of its key, and that key's claim.
+    /// The member id, the key number of the member's signing key, and that key's signature over the claim.
     member: Option<(u32, u16, String)>,
 }
 
@@ -37,11 +37,11 @@ pub struct StatusReport {
     pub height: u64,
     /// The node's clock, in Unix ms.
     pub time_ms: u64,
-    /// The state of the validator.
+    /// Whether the node's validator key is signing.
     pub signing: SigningStatus,
-    /// The version of the program.
+    /// The node's software version.
     pub version: String,
-    /// The newest rules version that the program implements.
+    /// The newest rules version that the node's software implements.
     pub rules_version: u32,
 }
 
@@ -51,14 +51,14 @@ pub struct StatusReport {
 pub enum SigningStatus {
     /// The validator is signing.
     Yes,
-    /// The key will sign once the chain has passed its earlier votes.
+    /// The key will sign again once the chain has passed the height at which the key last voted.
     Later,
     /// The node is not signing.
     #[serde(other)]
     No,
 }
 
-/// The owner of a node.
+/// The member and the validator key that a node belongs to.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 pub struct NodeOwner {
     /// The member that the node belongs to.

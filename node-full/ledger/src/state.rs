@@ -8,7 +8,7 @@ use medproof_core::{hash::Digest, header::Header, state::Path};
 use medproof_rules::{ReadError, State};
 use medproof_store::StoreView;
 
-/// The leaf values before a block.
+/// An adapter through which the rules read leaf values from a store [`StoreView`].
 pub struct ViewState<'a>(pub &'a StoreView);
 
 impl State for ViewState<'_> {

@@ -1,11 +1,11 @@
-//! Limits the memory of a table, which can be far larger than its file.
+//! Limits the memory used by a parsed table, which can be far larger than the file it is read from.
 
 use crate::{
     error::{Code, ListError, Result},
     limits::{MAX_CELLS, MAX_TEXT_BYTES},
 };
 
-/// The cells and text that a file has produced so far.
+/// The number of cells and text bytes that have been read from a file so far.
 #[derive(Default)]
 pub(crate) struct TableSizeBudget {
     cells: usize,

@@ -10,13 +10,13 @@ pub(crate) enum Cell {
     Text(Box<str>),
     /// A spreadsheet number, which has no leading zeros and at most 15 digits.
     Number(f64),
-    /// A spreadsheet date. If only the month is displayed, this is its last day.
+    /// A spreadsheet date. If the cell's format shows only the month, this is the last day of that month.
     Day(Day),
     /// A spreadsheet error value, such as `#N/A`.
     Invalid(Box<str>),
 }
 
-/// A row and its spreadsheet row number.
+/// A row's cells, with its row number in the spreadsheet.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct RawRow {
     pub(crate) number: u32,
@@ -27,7 +27,7 @@ pub(crate) struct RawRow {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct RawTable {
     pub(crate) records: Vec<RawRow>,
-    /// Whether cells have explicit types, so that text that looks like a number was meant as text.
+    /// Whether cells have explicit types. If so, a text cell that looks like a number was meant as text.
     pub(crate) is_typed: bool,
     /// Whether the file has one value per line, with no column separator.
     pub(crate) is_plain: bool,

@@ -16,8 +16,8 @@ use medproof_core::{
     scan::write::with_check_digit,
 };
 
-/// Returns each row's number and code, in the form that a scanner produces. Codes come from a code column, or are built
-/// from the product, lot and serial columns.
+/// Reads a list and returns each row's number and pack code, in the form that a scanner produces. Codes come from a
+/// code column, or are built from the product, lot and serial columns.
 pub fn codes(bytes: &[u8], options: &ListReadOptions) -> Result<Vec<(u32, String)>> {
     let table = table(bytes, options)?;
     if table.records.is_empty() {

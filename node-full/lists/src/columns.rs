@@ -9,7 +9,7 @@ use crate::{
     value,
 };
 
-/// The columns of a table.
+/// The detected meaning and display name of each column in a table.
 #[derive(Debug)]
 pub(crate) struct ColumnLayout {
     /// The field of each column.
@@ -55,7 +55,8 @@ impl ColumnLayout {
     }
 }
 
-/// Finds the first row with the most known headings, at least one of which must be a field that we import.
+/// Returns the index of the row with the most recognized headings, or of the first such row in a tie. At least one of
+/// its headings must name a field that we import.
 fn find_heading_row(records: &[RawRow]) -> Option<usize> {
     let mut best = (0, None);
     for (record, index) in records.iter().take(HEADING_SEARCH_ROWS).zip(0..) {
@@ -83,8 +84,8 @@ fn is_data(record: &RawRow, heading: &RawRow) -> bool {
     }
 }
 
-/// Resolves columns with the same field. For products, the column with the most valid codes wins, and for names the
-/// first. Other duplicates are errors, because we would have to guess.
+/// Resolves columns that have the same field. Of several product columns, the one with the most valid codes is used; of
+/// several name columns, the first. Other duplicates are errors, because we would have to guess.
 fn resolve_duplicates(fields: &mut [ColumnField], names: &[String], rows: &[RawRow]) -> Result {
     for field in [
         ColumnField::Product,

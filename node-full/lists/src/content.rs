@@ -1,5 +1,5 @@
-//! Infers the fields of columns without headings. Only unambiguous columns are accepted, so two possible serial columns
-//! are an error.
+//! Infers what each column holds when a table has no headings. Only unambiguous tables are accepted: for example, two
+//! columns that could both hold serials are an error.
 
 use crate::{
     cell::{Cell, RawRow},

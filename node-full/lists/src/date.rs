@@ -27,7 +27,8 @@ pub enum DateOrder {
 pub(crate) enum ParsedDate {
     /// An unambiguous date.
     Day(Day),
-    /// The date under each order, indexed like [`DateOrder`].
+    /// An ambiguous date: its value under each order in [`DateOrder::ALL`], or `None` where that order gives no valid
+    /// date.
     ByOrder([Option<Day>; 3]),
 }
 
@@ -85,7 +86,7 @@ pub fn day(text: &str) -> Option<Day> {
     }
 }
 
-/// Returns the last day of a month, which is the meaning of a date without a day.
+/// Returns the last day of a month. An expiry date that has only a month and year means this day.
 pub(crate) fn end_of_month(year: u32, month: u32) -> Option<Day> {
     Day::last_of_month(year, month).filter(|_| (1970..2170).contains(&year))
 }
@@ -143,7 +144,7 @@ impl<'a> DateTokens<'a> {
     }
 }
 
-/// Strips a time of midnight from a date. Returns `None` for any other time.
+/// Removes a trailing midnight time from a date string. Returns `None` if the string has any other time.
 fn date_part(text: &str) -> Option<&str> {
     let Some(colon) = text.find(':') else { return Some(text) };
     let start = text.get(..colon)?.rfind(|c: char| !c.is_ascii_digit())?;

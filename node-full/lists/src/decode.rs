@@ -1,4 +1,5 @@
-//! Decodes text files from Windows, spreadsheets and Chinese programs, with or without a byte-order mark.
+//! Decodes text files saved by Windows, spreadsheet applications and Chinese software, with or without a byte-order
+//! mark.
 
 use crate::{
     error::{Code, ListError, Result},
@@ -7,7 +8,8 @@ use crate::{
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
-/// Decodes a file and ends each line with a line feed. Also returns the encoding's name if it is an uncertain guess.
+/// Decodes a file and converts all line endings to line feeds. Also returns the encoding's name if it is an uncertain
+/// guess.
 pub(crate) fn text(bytes: &[u8]) -> Result<(String, Option<&'static str>)> {
     let (encoding, is_sure) = match Encoding::for_bom(bytes) {
         Some((encoding, _)) => (encoding, true),
@@ -57,8 +59,8 @@ fn guess_encoding(bytes: &[u8]) -> (&'static Encoding, bool) {
     (best.0, best.0 == guess || best.1 > known(guess))
 }
 
-/// Returns true if the bytes are UTF-8 and not just valid by chance: two GB18030 characters can decode as two Arabic
-/// letters.
+/// Returns true if the bytes are really UTF-8 text. Validity is not enough, because two GB18030 characters can also be
+/// valid UTF-8 for two Arabic letters.
 fn is_utf8(bytes: &[u8]) -> bool {
     let Ok(text) = std::str::from_utf8(bytes) else { return false };
     !bytes.contains(&0) && (!is_chinese(bytes.get(..SAMPLE_BYTES).unwrap_or(bytes)) || is_of_one_script(text))
@@ -81,8 +83,8 @@ fn is_of_one_script(text: &str) -> bool {
     true
 }
 
-/// Returns true if most non-ASCII bytes form common GB18030 characters. A Windows-1252 accented letter pairs with the
-/// next letter to form a rare one.
+/// Returns true if most non-ASCII bytes form common GB18030 characters. Windows-1252 text fails this test, because an
+/// accented letter and the byte after it decode as a rare GB18030 character.
 fn is_chinese(bytes: &[u8]) -> bool {
     let (mut usual, mut others, mut rest) = (0, 0, bytes);
     while let Some(start) = rest.iter().position(|byte| !byte.is_ascii()) {

@@ -1,4 +1,5 @@
-//! Errors for a list or row: a stable code with values. The texts are in the message catalogue.
+//! Errors for a list or one of its rows. Each has a stable code and placeholder values; the message texts are in the
+//! message catalogue.
 
 use std::fmt;
 

@@ -1,4 +1,5 @@
-//! Infers the date order of a column. One unambiguous row can determine it for all.
+//! Infers the order of day, month and year in a column of dates. One unambiguous row can determine the order for the
+//! whole column.
 
 use crate::{
     cell::{Cell, RawRow},
@@ -10,7 +11,7 @@ use medproof_core::identity::Day;
 /// A parser for the dates of one column.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct DateParser {
-    /// The orders that are still possible, indexed like [`DateOrder`].
+    /// For each order in [`DateOrder::ALL`], whether it is still possible.
     possible: [bool; 3],
 }
 
@@ -30,7 +31,7 @@ impl DateParser {
             let mut fits = dates.possible;
             fits.iter_mut().zip(days).for_each(|(may_be, day)| *may_be &= day.is_some());
             if fits == [false; 3] {
-                // The rows use different orders, so they say nothing about the others.
+                // No single order fits all rows, so one row's order cannot be applied to another.
                 dates.possible = [true; 3];
                 break;
             }
@@ -43,8 +44,8 @@ impl DateParser {
                 return Err(ambiguous_error.with("first", format_day(*first)).with("second", format_day(*second)));
             }
         }
-        // Excel leaves dates that it cannot parse as text, so the ones that it did parse may have day and month
-        // swapped.
+        // Reject a column that mixes date cells with ambiguous text. Excel leaves dates that it cannot parse as text,
+        // which suggests that it swapped day and month in the ones that it did parse.
         let excel_date = cells().find(|(_, cell)| matches!(cell, Cell::Day(_)));
         if let (Some((row, cell)), Some((other, ..))) = (excel_date, ambiguous().next()) {
             let error = ListError::new(Code::DatesMixed).in_row(row).with("column", heading).with("other", other);

@@ -1,13 +1,13 @@
-//! Recognized column headings, in Chinese, English and the terms used by exporting programs.
+//! Recognized column headings, in Chinese and English and as written by software that exports such lists.
 
 use std::{collections::HashMap, sync::LazyLock};
 
 /// The meaning of a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum ColumnField {
-    /// A complete pack code: element string, trace code or link.
+    /// A complete pack code: a GS1 element string, a Chinese drug trace code or a URL.
     Code,
-    /// A product's code: a GTIN, or scheme and code.
+    /// A product's code: a GTIN, or `scheme:code`.
     Product,
     /// A German pharmacy product number.
     Pzn,
@@ -70,7 +70,7 @@ fn normalize(heading: &str) -> String {
 const MAX_HEADING_BYTES: usize = 80;
 const FIRST_LINES: usize = 30;
 
-/// The recognized headings, in the form produced by [`letters`].
+/// The recognized headings for each field, separated by spaces and in the form produced by [`normalize`].
 const HEADINGS: &[(ColumnField, &str)] = &[
     (
         ColumnField::Code,

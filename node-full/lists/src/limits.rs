@@ -15,7 +15,7 @@ pub(crate) const MAX_COLUMNS: usize = 256;
 /// Maximum size of a cell, in bytes.
 pub(crate) const MAX_CELL_BYTES: usize = 4 << 10;
 
-/// Maximum number of cells in all sheets, with the empty ones before the last cell of a row.
+/// Maximum number of cells in all sheets, including empty cells that come before the last filled cell of a row.
 pub(crate) const MAX_CELLS: usize = 5_000_000;
 
 /// Maximum bytes of text in all cells. Shared and merged text counts for every cell that shows it.

@@ -27,7 +27,7 @@ pub struct ParsedList {
     pub lots: Vec<ListedLot>,
     /// The distinct packs, in row order.
     pub packs: Vec<ListedPack>,
-    /// The errors of the first thousand invalid rows.
+    /// One error for each invalid row, up to a thousand.
     pub faults: Vec<ListError>,
     /// Total number of invalid rows.
     pub refused_rows: usize,
@@ -65,7 +65,7 @@ pub struct ListedLot {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "plain data")]
 pub struct ListedPack {
-    /// Its row.
+    /// The number of the row that lists the pack.
     pub row: u32,
     /// The index of its product in the list.
     pub product: usize,
@@ -75,7 +75,7 @@ pub struct ListedPack {
     pub serial: Serial,
 }
 
-/// The indexes of the products and lots added so far.
+/// Maps from each product and lot added so far to its position in the list.
 #[derive(Default)]
 struct ListIndex {
     products: HashMap<ProductCode, usize>,

@@ -11,7 +11,8 @@ use crate::{
 /// The non-empty cells of a column, with their row numbers.
 type ColumnCells<'a> = Vec<(u32, &'a Cell)>;
 
-/// Rejects code columns that have, or may have, lost digits. Returns only a note if length is the only evidence.
+/// Rejects code columns that have lost digits, or may have. If the only evidence is that some text serials are shorter
+/// than the rest, returns a note instead of an error.
 pub(crate) fn check(columns: &ColumnLayout, rows: &[RawRow], is_typed: bool) -> Result<Option<ListError>> {
     let mut note = None;
     for field in [ColumnField::Code, ColumnField::Serial, ColumnField::Lot] {
@@ -32,7 +33,8 @@ pub(crate) fn check(columns: &ColumnLayout, rows: &[RawRow], is_typed: bool) -> 
     Ok(note)
 }
 
-/// Returns the first long number if all of them have only zeros after 15 digits, the precision of a spreadsheet.
+/// Returns the first number with more than 15 digits, provided that all such numbers have only zeros after the 15th
+/// digit. Spreadsheets round numbers to 15 digits.
 fn first_rounded<'a>(column: &ColumnCells<'a>) -> Option<(u32, &'a Cell)> {
     let tail = |cell: &Cell| digits(cell).and_then(|digits| digits.get(15..).map(str::to_owned)).unwrap_or_default();
     let long = || column.iter().map(|(_, cell)| tail(cell)).filter(|tail| !tail.is_empty());

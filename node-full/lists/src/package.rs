@@ -1,8 +1,8 @@
-//! Measures the parts of a workbook before calamine loads them.
+//! Measures the parts (ZIP entries) of a workbook before the `calamine` crate loads them.
 //!
 //! Calamine has no limits of its own. It keeps all shared strings, styles and merged ranges in memory, copies a font
-//! name and a number format into every style, and reads a part once for each sheet that points to it. The workbook
-//! chooses the names of its parts, so every part is measured, whatever it is called.
+//! name and a number format into every style, and reads a part once for each sheet that points to it. A workbook can
+//! give its parts any names, so every part is measured.
 
 use crate::{
     budget::{TableSizeBudget, require},
@@ -37,7 +37,7 @@ pub(crate) fn check(bytes: &[u8]) -> Result {
     (0..archive.len()).try_for_each(|index| totals.add_part(archive.by_index(index).map_err(damaged)?))
 }
 
-/// Running totals over all parts.
+/// Running counts of the strings, styles and sheets in all parts of a workbook.
 #[derive(Default)]
 struct WorkbookTotals {
     text: TableSizeBudget,
@@ -76,7 +76,8 @@ impl WorkbookTotals {
                 }
                 Ok(Event::Empty(tag)) => self.add_tag(&tag)?,
                 Ok(Event::End(_)) => depth = depth.saturating_sub(1),
-                // A picture, or broken XML that calamine reports if it needs the part.
+                // A parse error means a binary part, such as a picture, or broken XML. Calamine reports the latter if
+                // it needs the part.
                 Ok(Event::Eof) | Err(_) => return Ok(()),
                 Ok(text) => self.text.charge(0, text.len())?,
             }
@@ -130,7 +131,7 @@ fn count(counter: &mut usize, max: usize) -> Result {
     require(*counter, max)
 }
 
-/// Records a reference to a sheet. No spreadsheet program writes the same one twice.
+/// Records a reference to a sheet. Rejects a duplicate, which no spreadsheet application writes.
 fn add_sheet(known: &mut HashSet<String>, reference: String) -> Result {
     if !known.insert(reference) {
         return Err(damaged("two sheets share one part"));
@@ -156,7 +157,7 @@ const MAX_SHARED_STRINGS: usize = 2_000_000;
 /// Maximum number of merged ranges, fonts, fills, borders, number formats, names and relationships together.
 const MAX_DEFINITIONS: usize = 500_000;
 
-/// Excel allows just under 65,536 cell formats, and as many named styles.
+/// Maximum number of styles. Excel allows just under 65,536 cell formats and the same number of named styles.
 const MAX_STYLES: usize = 131_072;
 const MAX_STYLE_BYTES: usize = 2_048;
 const MAX_COPIED_STYLE_BYTES: usize = 32 << 20;
@@ -164,5 +165,6 @@ const MAX_COPIED_STYLE_BYTES: usize = 32 << 20;
 /// Maximum length of one tag or one run of text. Excel's longest cell has 32,767 characters.
 const MAX_TOKEN_BYTES: u64 = 1 << 20;
 
-/// Generous, because the drawings of old comments leave their `<br>` tags open.
+/// Maximum XML nesting depth. It is high because the drawing parts of legacy cell comments never close their `<br>`
+/// tags.
 const MAX_DEPTH: usize = 65_536;

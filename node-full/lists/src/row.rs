@@ -35,7 +35,7 @@ pub(crate) struct RowParser<'a> {
 }
 
 impl RowParser<'_> {
-    /// Parses a row. Errors include the column.
+    /// Parses a row. An error names the column that caused it.
     pub(crate) fn read(&self, record: &RawRow) -> Result<ParsedRow> {
         if let Some(extra) = record.cells.iter().skip(self.columns.fields.len()).find(|cell| !cell.is_empty()) {
             return Err(ListError::new(Code::Cells).with("found", extra.display_text()));

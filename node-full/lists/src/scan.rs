@@ -1,4 +1,4 @@
-//! Parses complete pack codes in cells: element strings, trace codes and links.
+//! Parses complete pack codes in cells: GS1 element strings, Chinese drug trace codes and URLs.
 
 use crate::error::{Code, ListError, Result};
 use medproof_core::{
@@ -22,7 +22,7 @@ pub(crate) fn is_whole_code(text: &str) -> bool {
     starts.iter().any(|start| text.starts_with(start)) || (text.len() > MAX_SERIAL && text.starts_with("01"))
 }
 
-/// Parses a code like a scan. Ambiguous codes are rejected.
+/// Parses a code with the same parser as scanner input. Ambiguous codes are rejected.
 pub(crate) fn read(text: &str) -> Result<ScannedCode> {
     let refused = |code: &str| ListError::new(Code::Scan).with("found", text).with("cause", code);
     let reading = match parse(text, Mode::Tolerant) {

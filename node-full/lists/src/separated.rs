@@ -25,7 +25,7 @@ fn stated_separator(text: &str) -> (Option<u8>, &str) {
     (stated.copied(), if stated.is_some() { text.get(line.len()..).unwrap_or_default() } else { text })
 }
 
-/// Picks the separator that yields the most known headings, or else a consistent column count.
+/// Picks the separator that yields the most recognized headings or, failing that, a consistent column count.
 fn separator(text: &str) -> Option<u8> {
     let mut best = (None, 0, 0);
     for separator in SEPARATORS {
@@ -48,7 +48,7 @@ fn sample(text: &str, separator: u8) -> Vec<StringRecord> {
     reader(text, separator).into_records().map_while(std::result::Result::ok).take(SAMPLE_ROWS).collect()
 }
 
-/// Returns the column count shared by at least 80% of the rows, or 0 if there is none above one.
+/// Returns the column count shared by at least 80% of the rows. Returns 0 if there is no such count, or if it is 1.
 fn common_len(records: &[StringRecord]) -> usize {
     let widest = records.iter().map(StringRecord::len).max().unwrap_or_default();
     let alike = |len: usize| records.iter().filter(|record| record.len() == len).count();
@@ -61,7 +61,8 @@ fn records(text: &str, separator: u8) -> Result<Vec<RawRow>> {
     let (mut records, mut record, mut inner_lines) = (Vec::new(), StringRecord::new(), 0);
     let mut budget = TableSizeBudget::default();
     while reader.read_record(&mut record).map_err(|_| ListError::new(Code::Kind))? {
-        // A spreadsheet counts a multi-line cell as one row. The reader is already past this row's line ending.
+        // Compute the row number that a spreadsheet would show, where a multi-line cell is still one row. Subtract one
+        // more, because the reader is already past this row's line ending.
         inner_lines += record.iter().map(|cell| cell.matches('\n').count() as u64).sum::<u64>();
         let line = reader.position().line().saturating_sub(inner_lines + 1);
         let number = u32::try_from(line).unwrap_or(u32::MAX);
@@ -84,7 +85,7 @@ fn records(text: &str, separator: u8) -> Result<Vec<RawRow>> {
     Ok(records)
 }
 
-/// Parses one value per line, without separators, because a code may contain any character.
+/// Parses text as one value per line. Lines are not split, because a code may contain any separator character.
 fn plain(text: &str) -> Result<RawTable> {
     let mut records = Vec::new();
     for (line, number) in text.split('\n').zip(1..) {

@@ -1,4 +1,4 @@
-//! Parses codes, lots and serials from cells, allowing for spreadsheet conversions.
+//! Parses codes, lots and serials from cells, including values that a spreadsheet has converted to numbers.
 
 use crate::{
     cell::{Cell, is_blank},
@@ -66,7 +66,7 @@ pub(crate) fn is_scientific(text: &str) -> bool {
 /// Parses a GTIN of 8 to 14 digits with a valid check digit, restoring its leading zeros.
 pub(crate) fn gtin(text: &str) -> Option<ProductCode> {
     let digits: String = text.chars().filter(|c| !is_blank(*c) && *c != '-').collect();
-    // A GTIN loses at most three leading zeros, and a GTIN-8 has eight digits.
+    // Accept 11 to 14 digits, because a spreadsheet strips up to three leading zeros, or exactly 8 for a GTIN-8.
     let is_len = matches!(digits.len(), 8 | 11..=14);
     if !is_len || !digits.bytes().all(|c| c.is_ascii_digit()) {
         return None;
@@ -80,7 +80,8 @@ fn expand_number(text: &str) -> Option<String> {
     if is_scientific(text) {
         let (mantissa, power) = text.split_once(['E', 'e'])?;
         let digits: String = mantissa.chars().filter(char::is_ascii_digit).collect();
-        // Implied trailing zeros may be digits that were rounded away.
+        // Require the mantissa to have every digit, because the zeros implied by the exponent may hide digits that were
+        // rounded away.
         return (digits.len() == power.trim_start_matches('+').parse::<usize>().ok()?.checked_add(1)?)
             .then_some(digits);
     }

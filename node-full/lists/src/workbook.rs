@@ -70,7 +70,8 @@ fn records(workbook: &mut Workbook<'_>, sheet: &str, budget: &mut TableSizeBudge
     while let Some((cell, style)) = reader.next_cell_with_style_id().map_err(damaged)? {
         let (row, column) = cell.get_position();
         let format = number_format(reader.styles().get(style));
-        // Charge before copying: one shared string can fill any number of cells, and a format can pad a number.
+        // Count the text against the budget before copying it: one shared string can fill any number of cells, and a
+        // number format can add any number of leading zeros.
         budget.charge(0, cell.get_value().get_string().map_or(0, str::len) + padded_digits(format))?;
         let value = value(cell.get_value(), format);
         if value.is_empty() {
@@ -114,9 +115,9 @@ fn put(cells: &mut Vec<Cell>, column: usize, value: Cell, budget: &mut TableSize
     Ok(())
 }
 
-/// Cells merged across rows. The first row's value applies to all of them.
+/// A tracker for cells that are merged across rows. It copies the first row's value into the other rows.
 struct MergedCells {
-    /// The regions not yet reached, in reverse order.
+    /// The merged regions that the reader has not reached yet, in reverse order.
     regions: Vec<Dimensions>,
     values: Vec<(Dimensions, Cell)>,
 }
@@ -144,7 +145,7 @@ impl MergedCells {
     }
 }
 
-/// Returns the code of a style's number format.
+/// Returns a style's number format string, such as `yyyy-mm-dd`.
 fn number_format(style: Option<&Style>) -> &str {
     match style.and_then(|style| style.number_format.as_ref()) {
         None => "",
@@ -208,7 +209,7 @@ fn day(time: &ExcelDateTime, format: &str) -> Option<Day> {
 /// The built-in formats that show year and month in Simplified Chinese (ECMA-376 part 1, section 18.8.30).
 const CHINESE_MONTH_FORMATS: [u32; 5] = [27, 36, 50, 52, 57];
 
-/// The limit below which a spreadsheet preserves every digit.
+/// The upper bound for integers that a spreadsheet stores without losing digits.
 pub(crate) const MAX_EXACT: f64 = 1e15;
 
 /// Number of rows searched for headings.

@@ -1,4 +1,5 @@
-//! Writes lists for spreadsheets, protecting formula-like text and, in workbooks, leading zeros.
+//! Exports lists as CSV or Excel files. Text is never interpreted as a formula, and Excel files also keep leading
+//! zeros.
 
 use crate::{
     cell::escape_formula,
@@ -23,7 +24,7 @@ pub enum ListFileFormat {
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::exhaustive_enums, reason = "these are all the cell types")]
 pub enum CellValue {
-    /// Text, including all codes.
+    /// Text. Codes are always written as text, even if they have only digits.
     Text(String),
     /// A numeric value.
     Number(f64),
@@ -117,5 +118,5 @@ fn width(value: &CellValue) -> usize {
 /// Number of rows sampled for a column's width.
 const SAMPLE_ROWS: usize = 200;
 
-/// Excel's serial number for 1970-01-01. It counts from 1900 and includes a nonexistent 29 February.
+/// Excel's serial number for 1970-01-01. Excel counts days from 1900 and includes the nonexistent 29 February 1900.
 const DAYS_BEFORE_1970: f64 = 25_569.0;

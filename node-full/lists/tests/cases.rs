@@ -7,7 +7,7 @@ use medproof_lists::{DateOrder, ListError, ListReadOptions, ParsedList, codes, p
 use medproof_tests::{report, suites};
 use std::fs;
 
-/// Returns options with the default product and lot for a file of serials.
+/// Returns options that set a default product and lot, for files that contain only serials.
 fn serial_options() -> ListReadOptions {
     let product = ProductCode::from_gtin14("09504000059101").expect("a GTIN");
     ListReadOptions { product: Some(product), lot: Some(Lot::new("L1").expect("a lot")), ..ListReadOptions::default() }

@@ -6,7 +6,7 @@ use medproof_lists::{ListReadOptions, day, product_code, product_text, read, wri
 
 const PAGES: [&str; 2] = [include_str!("../../../docs/lists.en.md"), include_str!("../../../docs/lists.zh.md")];
 
-/// Parses a table row into the examples in its first cell and the text of its second.
+/// Parses a Markdown table row, and returns the examples in its first cell and the text of its second cell.
 fn row(line: &str) -> Option<(Vec<&str>, &str)> {
     let mut cells = line.strip_prefix("| `")?.split(" | ");
     let spellings = cells.next()?.split('`').step_by(2).filter(|text| !text.is_empty()).collect();

@@ -1,4 +1,5 @@
-//! Tests encoding detection on one-row lists in Chinese and Western encodings, which offer little evidence.
+//! Tests encoding detection on one-row lists in Chinese and Western encodings. Such short files give the detector
+//! little to work with.
 
 use encoding_rs::{GB18030, UTF_8, WINDOWS_1252};
 use medproof_lists::{ListReadOptions, ParsedList, read};

@@ -3,7 +3,7 @@
 use medproof_lists::{ListReadOptions, read, written_day};
 use rust_xlsxwriter::{Format, Workbook};
 
-/// Returns the expiry date parsed from a cell holding 1 May 2035 in this built-in format.
+/// Returns the expiry date parsed from a cell that holds 1 May 2035 and uses Excel's built-in format `format_id`.
 fn expiry(format_id: u8) -> String {
     let mut workbook = Workbook::new();
     let sheet = workbook.add_worksheet();

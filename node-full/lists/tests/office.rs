@@ -14,7 +14,7 @@ const TEXTS: [[&str; 3]; 3] = [
     ["09504000059103", "@Maker, \"North\"", "-0-"],
 ];
 
-/// Returns the lines that LibreOffice displays for a list, or `None` if it is not installed.
+/// Returns the lines that LibreOffice displays for an exported list, or `None` if LibreOffice is not installed.
 fn displayed_lines(format: ListFileFormat, name: &str) -> Option<Vec<String>> {
     let folder = tempfile::tempdir().expect("a folder");
     let day = CellValue::Day(Day::from_date(2030, 5, 31).expect("a day"));

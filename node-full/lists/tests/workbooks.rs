@@ -30,7 +30,7 @@ enum DateStyle {
     /// An Excel serial date in a column formatted as a number.
     Number,
     Text(usize),
-    /// A date with a time, which may belong to a different day.
+    /// A date with a time of day, which is rejected because a time zone shift could have changed the day.
     Hour,
 }
 

@@ -17,7 +17,7 @@ use serde_json::value::RawValue;
 use sha2::{Digest as _, Sha256};
 use std::collections::BTreeMap;
 
-/// Several resources in one request.
+/// A FHIR `FhirBundle`: several resources in one request.
 #[derive(Debug)]
 pub struct FhirBundle {
     entries: Vec<FhirBundleEntry>,
@@ -43,7 +43,7 @@ struct EntryRequest {
     if_none_exist: Option<String>,
 }
 
-/// A map from the caller's references to this node's.
+/// A map from the references that the caller used to the references of the stored resources, such as `Patient/ID`.
 type ReferenceMap = BTreeMap<String, String>;
 
 impl FhirBundle {
@@ -94,7 +94,7 @@ impl FhirBundle {
         (request.method == "GET").then_some(request.url.as_str())
     }
 
-    /// Returns the entries with their indexes, ordered so that each follows those it may reference.
+    /// Returns the entries with their indexes, ordered so that each comes after the entries that it can reference.
     fn in_order(&self) -> Vec<(usize, &FhirBundleEntry)> {
         let mut entries: Vec<_> = self.entries.iter().enumerate().collect();
         entries.sort_by_key(|(_, entry)| match entry.kind() {
@@ -225,7 +225,7 @@ pub fn parse_etag(tag: &str) -> Option<u32> {
     tag.trim().trim_start_matches("W/").trim_matches('"').parse().ok()
 }
 
-/// Derives the idempotency value for one entry of a request.
+/// Derives the idempotency digest of the entry at index `at` from the digest of the whole request.
 fn entry_request_id(request_id: &Digest, at: usize) -> Digest {
     if *request_id == Digest::ZERO {
         return Digest::ZERO;

@@ -1,4 +1,5 @@
-//! Ledger commitments to a record's fields, stored under a random ID (`format.md`, "Disclosed records").
+//! Commitments to a record's fields. The ledger stores each commitment under a random record ID (see `format.md`,
+//! "Disclosed records").
 //!
 //! Each field has its own salt, derived from a secret that is stored and erased with the record: `salt =
 //! SHA-256("medproof record salt" ‖ secret 32 ‖ index u16)`. Undisclosed fields therefore cannot be guessed, and the
@@ -46,7 +47,7 @@ impl CommitmentKey {
         disclosure::commitment(&self.record, count(&log), &log.root())
     }
 
-    /// Returns the fields at or below any path in `names`, with their inclusion proofs.
+    /// Returns the fields whose path equals, or is nested under, a path in `names`, with their inclusion proofs.
     pub(crate) fn disclose(&self, resource: &FhirResource, names: &[&str]) -> Result<Disclosure> {
         let log = self.log(resource);
         let is_under = |path: &str, name: &str| {

@@ -1,10 +1,12 @@
 //! FHIR R4 formats for dates and numbers (<https://hl7.org/fhir/R4/datatypes.html>).
 //!
-//! An element's type is inferred from the end of its path, because FHIR uses the same names in all resources.
+//! An element's type is inferred from the end of its path, because FHIR gives elements of one type the same names in
+//! all resources.
 
 use crate::element::ScalarElement;
 
-/// The required type of a value. It is enforced because input such as `01.02.2026` is ambiguous.
+/// The FHIR data type that an element's value must have. It is enforced because input such as `01.02.2026` is
+/// ambiguous.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum FhirDataType {
     /// A day, a month or a year.
@@ -17,12 +19,12 @@ pub(crate) enum FhirDataType {
     Integer,
     /// A JSON boolean.
     Boolean,
-    /// A JSON string, even if it has only digits, because it is used for searching.
+    /// A JSON string. Searches compare these values as text, so even a value with only digits must be a string.
     Text,
 }
 
 impl FhirDataType {
-    /// Returns the type of the element at `path`, if it is one of these.
+    /// Returns the type of the element at `path`, or `None` if its type is not checked.
     pub(crate) fn of(path: &str) -> Option<Self> {
         let mut names = path.rsplit('.').map(|name| name.split('[').next().unwrap_or_default());
         let (name, parent) = (names.next().unwrap_or_default(), names.next().unwrap_or_default());

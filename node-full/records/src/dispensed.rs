@@ -1,4 +1,5 @@
-//! A dispensed pack in FHIR form: a contained medication with the pack's identity, lot and expiry date.
+//! Builds the FHIR `MedicationDispense` for a dispensed pack. It contains a `Medication` with the pack's identity, lot
+//! and expiry date.
 
 use medproof_basics::{clock, text::printable_name};
 use medproof_core::{
@@ -33,7 +34,7 @@ impl DispensedPack<'_> {
         let mut code = json!({ "coding": [{ "system": of_products, "code": self.pack.product.code() }] });
         let mut batch = json!({});
         let known = |text: &&str| !text.is_empty();
-        // Older ledgers may contain names that are not allowed in new records.
+        // Product names on older ledgers may contain characters that records do not allow.
         let name = printable_name(self.name);
         put(&mut code, "text", Some(name.trim()).filter(known));
         put(&mut batch, "lotNumber", self.lot.filter(known));
@@ -44,7 +45,7 @@ impl DispensedPack<'_> {
             "identifier": [{ "system": of_packs, "value": identity }],
             "code": code,
         });
-        // FHIR has no empty elements.
+        // Omit `batch` if it is empty, because FHIR forbids empty elements.
         put(&mut medication, "batch", Some(batch.clone()).filter(|_| batch != json!({})));
         json!({
             "resourceType": "MedicationDispense",
@@ -64,9 +65,9 @@ fn identifiers(pack: &PackId) -> [String; 3] {
     let gs1 = |system: String, gtin: &str| [system, GS1_SERIAL.into(), format!("(01){gtin}(21){serial}")];
     match scheme {
         Scheme::Gtin => gs1(GS1_PRODUCT.into(), code),
-        // The pack carries the PZN as a GTIN.
+        // The pack's printed code embeds the PZN in a GTIN.
         Scheme::Pzn => gs1(own, &with_check_digit(&format!("04150{code}")).unwrap_or_default()),
-        // NMPAB/T 1002: one code, which begins with the product's.
+        // A Chinese trace code (NMPAB/T 1002) is the product code followed directly by the serial.
         _ => [own, "urn:medproof:pack".into(), format!("{code}{serial}")],
     }
 }

@@ -1,7 +1,8 @@
 //! Links from dispensings on the ledger to patients' records.
 //!
-//! The node stores a link before it signs the event. After a crash the link tells it which record to write. Links are sealed
-//! by the epoch's secret and removed with their patient, so no backup connects an erased patient to a pack.
+//! The node stores a link before it signs the dispensing event, so that after a crash it knows which record to write.
+//! Links are encrypted with the current epoch secret and are removed when their patient is erased, so no backup
+//! connects an erased patient to a pack.
 //!
 //! | table | key | value |
 //! |---|---|---|
@@ -26,24 +27,25 @@ pub struct DispensingKey(Vec<u8>);
 
 struct DispensingLink {
     record: ResourceId,
-    /// Returned units that the record already accounts for.
+    /// The quantity returned by the patient that the record already reflects.
     returned: u16,
 }
 
 impl DispensingKey {
-    /// Derives the key of one pack in one request.
+    /// Builds the key for the dispensing of one pack in one request.
     pub fn new(member: MemberId, request: &Digest, pack: &Path) -> Self {
         Self([&member.0.to_be_bytes()[..], &request.0, pack.as_bytes()].concat())
     }
 }
 
 impl PatientRecordStore {
-    /// Returns true if any dispensing has a link.
+    /// Returns true if any dispensing is linked to a patient.
     pub fn has_links(&self) -> Result<bool> {
         Ok(!self.rows.committed().from(TABLE, &[], 1)?.is_empty())
     }
 
-    /// Returns true if the dispensing was made for a patient of this node. It needs no key file.
+    /// Returns true if the dispensing was made for a patient of this node. This decrypts nothing, so it works even if
+    /// the key file is missing.
     pub fn is_linked(&self, key: &DispensingKey) -> Result<bool> {
         Ok(self.rows.committed().get(TABLE, &key.0)?.is_some())
     }
@@ -59,7 +61,8 @@ impl PatientRecordStore {
         self.rows.put(vec![link.row(&mut storage, &key.0)?])
     }
 
-    /// Writes the record of a linked dispensing unless it exists, and returns its id. `build` gets the patient's id.
+    /// Writes the record of a linked dispensing unless it already exists, and returns the record's ID. `build` creates
+    /// the FHIR resource from the patient's ID.
     pub fn record_dispensing(
         &self,
         context: AccessContext<'_>,
@@ -77,9 +80,9 @@ impl PatientRecordStore {
         Ok(Some(record))
     }
 
-    /// Writes a new version of the record after `returned` units came back, unless the record already reflects them.
-    ///
-    /// `outstanding` is what the patient still has, or `None` if the dispensing was a mistake.
+    /// Writes a new version of the record after the patient has returned the quantity `returned`, unless the record
+    /// already reflects that.
+    /// \n`outstanding` is the quantity that the patient still has, or `None` if the dispensing was a mistake.
     pub fn record_return(
         &self,
         context: AccessContext<'_>,
@@ -107,7 +110,8 @@ impl PatientRecordStore {
         Ok(Some(record))
     }
 
-    /// Seals a page of links under the newest epoch, and removes those of erased patients. Returns where the next page starts.
+    /// Re-encrypts one page of links with the newest epoch secret, and removes the links of erased patients. Returns
+    /// the key at which the next page starts.
     pub(crate) fn renew_links(&self, from: &[u8]) -> Result<Option<Vec<u8>>> {
         let mut storage = self.lock()?;
         let page = self.rows.from(TABLE, from, PAGE)?;
@@ -127,7 +131,7 @@ impl PatientRecordStore {
         self.rows.get(TABLE, &key.0)?.map_or(Ok(None), |value| self.open_link(storage, &key.0, &value))
     }
 
-    /// Opens a link. Returns `None` if its patient was erased, or its key file was given up as lost.
+    /// Decrypts a link. Returns `None` if its patient was erased or its epoch's key file is lost.
     fn open_link(&self, storage: &RecordStoreState, key: &[u8], value: &[u8]) -> Result<Option<DispensingLink>> {
         let text = match storage.unseal(TABLE, key, value) {
             Err(error) if error.code() == Code::RecordSealed => return Ok(None),
@@ -148,9 +152,10 @@ impl DispensingLink {
     }
 }
 
-/// Sets the quantity that the patient still has, or marks the record as an error. Other elements stay.
+/// Returns the record with its quantity set to `outstanding`, or marked as entered in error if that is `None`. Other
+/// elements are unchanged.
 ///
-/// A record with the quantity 0 stays on recall lists, because the patient did have the medicine.
+/// A record with quantity 0 still appears in recall searches, because the patient did have the medicine.
 fn with_outstanding(record: &FhirResource, outstanding: Option<u16>) -> Result<FhirResource> {
     let Ok(Value::Object(mut members)) = serde_json::from_str(record.text()) else { return Err(damaged()) };
     if outstanding.is_none() {

@@ -1,5 +1,5 @@
-//! The queue of commitments for the ledger. Each is sent at a random time within a window, so that it cannot be
-//! correlated with a dispensed pack.
+//! The queue of record commitments that are waiting to be sent to the ledger. Each is sent at a random time within a
+//! window, so that observers cannot match it to a dispensed pack by its timing.
 
 use crate::{AccessContext, PatientRecordStore, commitment::CommitmentKey, resource::FhirResource};
 use medproof_basics::{error::Result, keyring, rows::RowChange};
@@ -10,7 +10,7 @@ use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId};
 pub struct PendingCommitment {
     /// The member that owns the record.
     pub member: MemberId,
-    /// The record's ledger ID.
+    /// The random ID under which the record's commitment is stored on the ledger.
     pub record: [u8; 32],
     /// The commitment to its fields.
     pub commitment: Digest,
@@ -36,13 +36,13 @@ impl PatientRecordStore {
         Ok(due.collect())
     }
 
-    /// Removes a commitment that has reached the ledger.
+    /// Removes a commitment from the queue once it is on the ledger.
     pub fn committed(&self, due: PendingCommitment) -> Result {
         self.rows.committed().put(vec![RowChange { table: TABLE, key: due.key, value: None }])
     }
 }
 
-/// Builds the row for a commitment that is due within `window_minutes`.
+/// Builds the queue row for a record's commitment, with a random due time in the next `window_minutes`.
 pub(crate) fn row(
     context: AccessContext<'_>,
     commitment_key: &CommitmentKey,

@@ -14,7 +14,7 @@ use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
 use serde_json::value::RawValue;
 use std::{collections::BTreeSet, fmt};
 
-/// One scalar value.
+/// One scalar value in a FHIR resource, with its path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ScalarElement {
     /// The FHIR path within the resource.
@@ -25,16 +25,16 @@ pub(crate) struct ScalarElement {
     pub(crate) is_text: bool,
 }
 
-/// The members of an object, in their original order and form.
+/// The properties of a JSON object, in their original order and with their values unparsed.
 pub(crate) type JsonProperties = Vec<(String, Box<RawValue>)>;
 
-/// Parses the top-level members of `text`.
+/// Parses the top-level properties of the JSON object in `text`.
 pub(crate) fn members(text: &str) -> Result<JsonProperties> {
     let StrictJsonObject(members) = read(text, "")?;
     Ok(members)
 }
 
-/// Returns all scalar values in these members.
+/// Returns all scalar values in these JSON properties, at any depth.
 pub(crate) fn elements(members: &JsonProperties) -> Result<Vec<ScalarElement>> {
     let mut found = Vec::new();
     for (name, value) in members {
@@ -65,7 +65,8 @@ fn walk(path: &str, value: &RawValue, depth: usize, found: &mut Vec<ScalarElemen
             }
             list.iter().enumerate().try_for_each(|(at, value)| walk(&format!("{path}[{at}]"), value, depth, found))
         }
-        // A list of strings may contain nulls that its extensions fill (FHIR R4, section 2.6.2).
+        // Allow null in a list. FHIR uses it for an entry that has only extensions and no value (FHIR R4, section
+        // 2.6.2).
         Some(b'n') if path.ends_with(']') => Ok(()),
         Some(b'n') | None => Err(invalid()),
         Some(b'"') => {
@@ -91,7 +92,7 @@ fn read<'a, T: Deserialize<'a>>(text: &'a str, path: &str) -> Result<T> {
     })
 }
 
-/// Truncates a path, since element names are untrusted input.
+/// Truncates a path for use in an error message, since element names are untrusted input of any length.
 pub(crate) fn shortened(path: &str) -> String {
     path.chars().take(80).collect()
 }

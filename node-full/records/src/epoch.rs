@@ -1,4 +1,5 @@
-//! Epoch secrets, which encrypt the record keys. Each is one file in the node's key folder.
+//! Epoch secrets, which encrypt the record keys. An epoch is the period between two erasures, and its secret is one
+//! file in the node's key folder.
 //!
 //! To erase a patient, all other record keys are re-encrypted under the next epoch's secret, and the old file is
 //! deleted. Backups do not include these files, so copies of the erased keys in freed ledger pages or backups can no
@@ -18,7 +19,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// The epochs whose key files exist.
+/// The secrets of all epochs whose key files exist.
 #[derive(Debug)]
 pub(crate) struct EpochSecrets {
     folder: DataFolder,
@@ -31,8 +32,8 @@ impl EpochSecrets {
         Self { folder: folder.clone(), secrets: BTreeMap::new() }
     }
 
-    /// Loads the files in the key folder. Secrets already in memory are retained and their missing files are rewritten,
-    /// because this may be the last copy.
+    /// Loads the secrets from the key folder. If a secret is already in memory but its file is missing, the file is
+    /// rewritten, because the copy in memory may be the last one.
     pub(crate) fn read(&mut self) -> Result {
         let keys = self.folder.keys();
         let mut found = BTreeMap::new();
@@ -56,7 +57,7 @@ impl EpochSecrets {
         self.secrets.get(&epoch)
     }
 
-    /// Returns the number of epochs. There is more than one while a patient is being erased.
+    /// Returns the number of epochs that have a secret. There is more than one only while an erasure is unfinished.
     pub(crate) fn count(&self) -> usize {
         self.secrets.len()
     }
@@ -83,7 +84,7 @@ impl EpochSecrets {
     pub(crate) fn end_before(&mut self, epoch: u32) -> Result {
         let ended: Vec<u32> = self.secrets.range(..epoch).map(|(old, _)| *old).collect();
         for old in ended {
-            // Forget the secret only after its file is gone, so that a retry deletes it.
+            // Drop the secret from memory only after its file is gone, so that a retry still tries to delete the file.
             destroy(&self.file(old))?;
             self.secrets.remove(&old);
         }

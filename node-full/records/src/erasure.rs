@@ -5,7 +5,8 @@
 //! ```
 //!
 //! Afterwards neither the ledger's freed pages nor its backups reveal the erased data. Older backups can be decrypted
-//! only with a copy of the old file. An erasure that is interrupted after the first step resumes at the next start.
+//! only with a copy of the old epoch's key file. An erasure that is interrupted after the first step resumes at the
+//! next start.
 
 use crate::{ACCESS, AccessContext, FhirResourceType, PAGE, PatientRecordStore, RECORD, ResourceId, due, storage};
 use medproof_basics::{
@@ -108,7 +109,7 @@ impl PatientRecordStore {
     }
 }
 
-/// The IDs of erased patients. They are random and reveal nothing.
+/// The table of erased patients' IDs. The IDs are random, so keeping them reveals nothing about the patients.
 const ERASED: &str = "record-erased";
 
 const DAY_MS: u64 = 86_400_000;

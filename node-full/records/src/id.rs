@@ -10,8 +10,9 @@ use medproof_core::hash::Digest;
 use sha2::{Digest as _, Sha256};
 use std::{fmt, str::FromStr};
 
-/// A resource ID: 16 random bytes for a patient, followed by 16 more for a record about that patient. A patient's rows
-/// are therefore adjacent. For a standalone medication, the patient bytes are zero.
+/// A resource ID: 16 random bytes for a patient, followed by 16 more for a record about that patient. All rows about
+/// one patient therefore have adjacent keys. For a standalone medication (one not contained in a record), the patient
+/// bytes are zero.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ResourceId {
     patient: [u8; 16],
@@ -19,7 +20,7 @@ pub struct ResourceId {
 }
 
 impl ResourceId {
-    /// Sorts before all others.
+    /// The lowest ID, which sorts before all others.
     pub(crate) const MIN: Self = Self { patient: [0; 16], record: None };
 
     /// Derives the ID of a new patient. A retried request gets the same ID.
@@ -81,7 +82,7 @@ impl ResourceId {
     }
 }
 
-/// Derives 16 bytes from the idempotency value, or returns random bytes if there is none.
+/// Derives 16 bytes from a request's idempotency digest, or returns random bytes if the digest is zero.
 fn derive_bytes(request_id: &Digest) -> Result<[u8; 16]> {
     let bytes = if *request_id == Digest::ZERO { keyring::random()? } else { Sha256::digest(request_id.0).into() };
     Ok(*bytes.first_chunk().unwrap_or(&[0; 16]))

@@ -21,7 +21,7 @@ use std::{
 #[derive(Default)]
 pub(crate) struct InvitationStore(Mutex<HashMap<[u8; 32], PendingInvitation>>);
 
-/// A code for a patient.
+/// An access code issued to a patient.
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "an invitation has exactly these fields")]
 pub struct Invitation {
@@ -50,7 +50,7 @@ impl PatientRecordStore {
         Ok(Invitation { code, until })
     }
 
-    /// Redeems a code and returns the caller for the patient's token.
+    /// Redeems an access code, and returns the [`Caller`] identity to put in the patient's token.
     pub fn accept(&self, code: &str, now: UnixMillis) -> Result<Caller> {
         // Accept upper case and separators.
         let code: String = code.chars().filter(char::is_ascii_alphanumeric).collect();
@@ -81,5 +81,5 @@ fn hash(code: &str) -> [u8; 32] {
 
 const LIFETIME_MS: u64 = 15 * 60_000;
 
-/// Gives 60 bits of entropy. The rate limit slows down guessing.
+/// The length of an access code, which gives 60 bits of entropy. Rate limiting also slows down guessing.
 const CODE_LEN: usize = 12;

@@ -11,12 +11,12 @@ pub enum FhirResourceType {
     Immunization = 3,
     /// A medicine, lot or pack that patient records refer to.
     Medication = 4,
-    /// A message to a patient, such as a call after a recall.
+    /// A message to a patient, such as a phone call about a recall.
     Communication = 5,
 }
 
 impl FhirResourceType {
-    /// All kinds.
+    /// All supported resource types.
     pub const ALL: [Self; 5] =
         [Self::Patient, Self::MedicationDispense, Self::Immunization, Self::Medication, Self::Communication];
 
@@ -31,7 +31,7 @@ impl FhirResourceType {
         }
     }
 
-    /// Finds a kind by its FHIR name.
+    /// Looks up a resource type by its FHIR name.
     pub fn find(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|kind| kind.name() == name)
     }
@@ -56,7 +56,7 @@ impl FhirResourceType {
         }
     }
 
-    /// Returns groups of elements. Exactly one element of each group must be present.
+    /// Returns the required elements, as groups of alternatives. Exactly one element of each group must be present.
     pub(crate) const fn required(self) -> &'static [&'static [&'static str]] {
         match self {
             Self::Patient | Self::Medication => &[],
@@ -79,7 +79,8 @@ impl FhirResourceType {
     }
 }
 
-/// Elements allowed in every resource. `implicitRules` is excluded, because it would change the meaning of the others.
+/// Elements allowed in every resource. `implicitRules` is excluded, because it can change the meaning of all other
+/// elements.
 pub(crate) const COMMON_ELEMENTS: &[&str] =
     &["resourceType", "id", "meta", "language", "text", "contained", "extension", "modifierExtension", "identifier"];
 

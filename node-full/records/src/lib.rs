@@ -14,7 +14,8 @@
 //! ```
 //!
 //! The search index of patients and medications is held in memory only and rebuilt at startup. The ledger holds
-//! commitments to records about patients, but not to patients or standalone medications.
+//! commitments to dispensing, immunization and communication records, but not to `Patient` or standalone `Medication`
+//! resources.
 
 mod bundle;
 mod commitment;
@@ -88,7 +89,7 @@ use std::{
 };
 use storage::{RecordStoreState, ResourceMeta};
 
-/// The patients and records of one node.
+/// The encrypted store of one node's patients and their records.
 pub struct PatientRecordStore {
     rows: StagedRows,
     config: config::RecordsConfig,
@@ -98,7 +99,7 @@ pub struct PatientRecordStore {
     links: PageLinkKey,
 }
 
-/// The caller and time of an access.
+/// The caller who is accessing records, and the time of the access.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "an access context has exactly these fields")]
 pub struct AccessContext<'a> {
@@ -128,7 +129,7 @@ pub struct SearchResults {
     pub total: Option<usize>,
     /// The requested page, truncated to the response size limit.
     pub kept: Vec<StoredResource>,
-    /// The cursor for the next request, in searches that have no total.
+    /// The cursor from which the next request continues. Set only by lot searches, which have no total.
     pub behind: Option<ResourceId>,
 }
 
@@ -138,11 +139,11 @@ pub struct SearchResults {
 pub struct AccessLogEntry {
     /// The time, in Unix ms.
     pub time_ms: u64,
-    /// The person or program named in the token.
+    /// The user or client application named in the access token.
     pub subject: String,
     /// The HL7 purpose of use from the token.
     pub purpose: String,
-    /// The action.
+    /// The action that was performed on the resource.
     pub deed: AccessAction,
     /// The resource's type and ID.
     pub resource: String,
@@ -162,7 +163,7 @@ pub enum AccessAction {
     Disclose,
 }
 
-/// One version of a resource.
+/// One version of a resource, in the form in which it is encrypted and stored.
 #[derive(Debug, Deserialize, Serialize)]
 struct ResourceVersion {
     time_ms: u64,
@@ -173,15 +174,16 @@ struct ResourceVersion {
 }
 
 impl PagingOptions {
-    /// Returns true if sorting is requested and `total` is small enough. Sorting must read every result.
+    /// Returns true if sorting is requested and `total` is within the sort limit. The limit exists because sorting
+    /// reads every result.
     pub(crate) const fn is_sorted(&self, total: usize) -> bool {
         !self.order.is_empty() && total <= MAX_SORTED
     }
 }
 
 impl AccessContext<'_> {
-    /// Returns true if the caller may see `id`. Patients see only their own data and standalone medications. Other
-    /// callers see all of their member's data.
+    /// Returns true if the caller may see `id`. Patients see only their own data and standalone medications. Staff and
+    /// other callers see all data of their member organisation.
     fn may_see(&self, id: ResourceId) -> bool {
         id.is_medicine() || self.caller.own_patient().is_none_or(|own| own == id.patient().to_string())
     }
@@ -207,7 +209,7 @@ impl PatientRecordStore {
         Ok(stored)
     }
 
-    /// Finds the patients or medications that match at least one value in each group of `sought`.
+    /// Finds the patients or medications that match at least one value in each group of `criteria`.
     pub fn find(
         &self,
         context: AccessContext<'_>,
@@ -354,7 +356,7 @@ impl PatientRecordStore {
                 break;
             }
         }
-        // An empty page logs no access, so it must not reveal the total either.
+        // An empty page adds nothing to the access log, so it must not reveal the number of matches either.
         if stored.is_empty() {
             return Ok(SearchResults { total: Some(0), kept: stored, behind: None });
         }
@@ -451,5 +453,5 @@ const PAGE: usize = 1_000;
 const RECORD: &str = "record";
 const ACCESS: &str = "record-access";
 
-/// A response ends with the resource that takes it past this size.
+/// The soft limit on response size. The resource that takes a response past this size is the last one included.
 const MAX_RESPONSE_BYTES: usize = 4 << 20;

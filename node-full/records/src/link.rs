@@ -1,5 +1,5 @@
-//! Paging links for searches submitted as a form. Proxies log URLs, so the search terms in these links are encrypted.
-//! Links are valid until the node restarts.
+//! Paging links for searches that were submitted as a POST form. Proxies log URLs, so the search terms in these links
+//! are encrypted. Links are valid until the node restarts.
 
 use crate::{
     PatientRecordStore,
@@ -17,7 +17,7 @@ use std::sync::OnceLock;
 pub(crate) struct PageLinkKey(OnceLock<RowSecret>);
 
 impl PatientRecordStore {
-    /// Encrypts a search at `path` for use in a link.
+    /// Encrypts the query string `search` for use in a link to `path`.
     pub fn seal_search(&self, path: &str, search: &str) -> Result<String> {
         let sealed = self.links.secret()?.seal(location_for(path), search.as_bytes())?;
         Ok(URL_SAFE_NO_PAD.encode(sealed))

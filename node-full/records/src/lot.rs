@@ -16,21 +16,22 @@ use medproof_basics::{
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 
-/// The lot to search for.
+/// A lot to search for: its lot number and its product's codes.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "a lot belongs to a product")]
 pub struct LotQuery<'a> {
     /// The product's codes, any of which a record may use. If empty, the lot number matches for all products.
     pub codes: &'a [String],
-    /// The lot's number.
+    /// The lot number.
     pub lot: &'a str,
 }
 
-/// A lot to search for, with its standalone medications.
+/// A matcher that tests whether a record is about a lot, either directly or through one of the lot's standalone
+/// medications.
 struct LotMatcher<'a> {
     batch: LotQuery<'a>,
     medicines: BTreeSet<ResourceId>,
-    /// The filter bits of the lot and of each medication.
+    /// The Bloom filter bits of the lot number and of each medication ID.
     masks: Vec<u64>,
 }
 
@@ -46,7 +47,7 @@ impl PatientRecordStore {
         limit: usize,
     ) -> Result<SearchResults> {
         if context.caller.own_patient().is_some() {
-            // This search covers all patients' records.
+            // Patients may not run this search, because it covers all patients' records.
             return Err(NodeError::new(Code::AccessStaffRole));
         }
         let storage = self.lock()?;
@@ -108,12 +109,12 @@ impl<'a> LotMatcher<'a> {
         Self { batch, medicines, masks }
     }
 
-    /// Returns true if a record with this filter may be about the lot.
+    /// Returns true if a record whose Bloom filter is `lots` might be about the lot.
     fn may_match(&self, lots: u64) -> bool {
         self.masks.iter().any(|mark| lots & mark == *mark)
     }
 
-    /// Returns true if the patient received something from the lot.
+    /// Returns true if the record says that the patient received medicine from the lot.
     fn matches(&self, record: &FhirResource) -> bool {
         let has_medicine = record.medicine().is_some_and(|medicine| self.medicines.contains(&medicine));
         record.was_given() && (has_medicine || record.mentions_lot(self.batch))
@@ -121,8 +122,8 @@ impl<'a> LotMatcher<'a> {
 }
 
 impl FhirResource {
-    /// Builds the filter of the record's lots and its standalone medication. The medication's ID is used because its
-    /// lot may be corrected later.
+    /// Builds the Bloom filter of the record's lot numbers and its standalone medication. It uses the medication's ID
+    /// and not its lot number, because that number may be corrected later.
     pub(crate) fn lot_filter(&self) -> u64 {
         let lots = self.elements().filter(|element| is_lot(&element.path)).map(|element| filter_bits(&element.value));
         lots.chain(self.medicine().map(|medicine| filter_bits(&medicine.to_string())))
@@ -133,7 +134,7 @@ impl FhirResource {
     /// or national code, matches any product: contacting one patient too many is safer than missing one.
     fn mentions_lot(&self, batch: LotQuery<'_>) -> bool {
         let has_lot = self.elements().any(|element| is_lot(&element.path) && same(&element.value, batch.lot));
-        // The same GTIN is written with 13 and with 14 digits.
+        // Ignore leading zeros, because the same GTIN can be written with 13 or 14 digits.
         let is_known = |code: &str| {
             batch.codes.iter().any(|known| same(code.trim_start_matches('0'), known.trim_start_matches('0')))
         };
@@ -145,7 +146,7 @@ impl FhirResource {
     }
 }
 
-/// Prefixes of the code systems that are printed on packs.
+/// URI prefixes of the FHIR code systems for product codes that are printed on packs.
 const PACK_CODES: [&str; 2] = ["https://id.gs1.org/01", "urn:medproof:product:"];
 
 fn is_lot(path: &str) -> bool {
@@ -156,7 +157,8 @@ fn same(one: &str, other: &str) -> bool {
     one.trim().eq_ignore_ascii_case(other.trim())
 }
 
-/// Sets three of 64 bits, so fewer than about one in a thousand other lots match.
+/// Returns the Bloom filter bits for a lot number: three out of 64, so that fewer than about one in a thousand other
+/// lots match.
 fn filter_bits(lot: &str) -> u64 {
     let hash = Sha256::digest(lot.trim().to_ascii_uppercase());
     hash.iter().take(3).fold(0, |mark, byte| mark | 1 << (byte % 64))

@@ -16,7 +16,7 @@ pub struct SortOrder {
 enum SortField {
     /// The time of the last update.
     Updated,
-    /// The first of these elements that is present.
+    /// The value of the first of these element paths that the resource has.
     Elements(&'static [&'static str]),
 }
 

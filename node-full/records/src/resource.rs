@@ -44,7 +44,8 @@ impl FhirResource {
         &self.text
     }
 
-    /// Returns the scalar values, except those that the node sets and the narrative, which duplicates the rest.
+    /// Returns the scalar values, except for `id` and `meta`, which the node sets, and the narrative `text`, which only
+    /// repeats other elements.
     pub(crate) fn elements(&self) -> impl Iterator<Item = &ScalarElement> {
         let is_excluded = |path: &str| path == "id" || path.starts_with("meta.") || path.starts_with("text.");
         self.elements.iter().filter(move |element| !is_excluded(&element.path))
@@ -131,7 +132,8 @@ impl FhirResource {
         }
     }
 
-    /// Rejects a dispensed medicine with a dangling reference, because a recall would not find the patient.
+    /// Rejects a record of dispensed medicine whose medication reference points to nothing, because a recall would not
+    /// find the patient.
     fn check_medicine(&self) -> Result {
         let Some(reference) = self.value(MEDICINE).filter(|_| self.was_given()) else { return Ok(()) };
         let is_name = |path: &str| path.starts_with("contained[") && path.ends_with("].id");
@@ -146,7 +148,8 @@ impl FhirResource {
     }
 }
 
-/// Returns the element in `path` that should be a list but is not. Its value would not be indexed.
+/// Returns the element in `path` that should be a JSON list but is not, if any. Such an element would be left out of
+/// the search index.
 fn missing_list(path: &str) -> Option<&str> {
     let first = path.split('.').next().filter(|first| LISTS.contains(first));
     first.or_else(|| path.ends_with(".given").then_some(path))
@@ -172,7 +175,7 @@ const MEDICINE: &str = "medicationReference.reference";
 /// Statuses that mean the patient did not receive the medicine.
 const NOT_GIVEN: [&str; 4] = ["entered-in-error", "not-done", "cancelled", "declined"];
 
-/// A patient needs at least one of these, or the entry could never be found.
+/// A patient must have at least one of these search parameters, or no search could find them.
 const IDENTIFYING_PARAMETERS: [SearchParameter; 2] = [SearchParameter::Identifier, SearchParameter::Name];
 
 /// Indexed patient elements. Their values are limited to [`MAX_TERM_BYTES`].
@@ -274,7 +277,8 @@ mod tests {
                 named,
                 "{reference}"
             );
-            // A record accepted by an older version can still be marked as an error.
+            // A record with a dangling reference, accepted by an older software version, can still be marked as entered
+            // in error.
             assert_eq!(
                 read_error(FhirResourceType::MedicationDispense, &record("entered-in-error", reference)),
                 None,

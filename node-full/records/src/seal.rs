@@ -15,7 +15,7 @@ use medproof_basics::{
 };
 use zeroize::Zeroizing;
 
-/// The row that a ciphertext is bound to. It cannot be decrypted in any other row.
+/// The table and key of the row that a ciphertext is bound to. The ciphertext cannot be decrypted in any other row.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RowLocation<'a> {
     /// The table.

@@ -12,17 +12,17 @@ use medproof_basics::{
 use medproof_ledger::index::LedgerIndex;
 use std::collections::BTreeSet;
 
-/// A parsed search.
+/// A parsed FHIR search request.
 #[derive(Debug)]
 pub struct FhirSearch {
     /// The resource type, or `None` for the access log.
     kind: Option<FhirResourceType>,
     criteria: Vec<Vec<SearchValue>>,
     patient: Option<ResourceId>,
-    /// The product's code and the lot's number.
+    /// The product code that restricts a search by lot.
     code: Option<String>,
     lot: Option<String>,
-    /// The cursor of a lot search.
+    /// The ID after which a search by lot resumes.
     after: Option<ResourceId>,
     paging: PagingOptions,
     /// Whether only the count is requested.
@@ -45,7 +45,7 @@ impl FhirSearch {
             } else if is_strict {
                 return Err(invalid_parameter(name));
             }
-            // Each criterion needs its own lookup.
+            // Limit the number of criteria, because each needs its own index lookup.
             if search.criteria.len() > MAX_CRITERIA {
                 return Err(invalid_parameter("name"));
             }
@@ -113,7 +113,7 @@ impl FhirSearch {
         self.code.as_deref()
     }
 
-    /// Returns true if the parameter affected the results. The response reports these parameters.
+    /// Returns true if the query parameter `name` affected the results. The response lists the parameters that did.
     pub fn is_used(&self, name: &str, found: &SearchResults) -> bool {
         let is_sorted = || found.total.is_some_and(|total| self.paging.is_sorted(total));
         self.used.contains(name) && (name != "_sort" || is_sorted())
@@ -132,7 +132,7 @@ impl FhirSearch {
         self.patient.map(|patient| (patient, &self.paging)).ok_or_else(|| invalid_parameter("patient"))
     }
 
-    /// Runs the search. `codes` are all codes of the product.
+    /// Runs the search. For a search by lot, `codes` lists all codes of the lot's product.
     pub fn perform(
         &self,
         records: &PatientRecordStore,
@@ -146,7 +146,8 @@ impl FhirSearch {
             (None, Some(patient)) => records.about(context, patient, kind, &self.paging)?,
             // Listing all patients is not allowed.
             (None, None) if self.criteria.is_empty() => return Err(invalid_parameter(required_parameter(kind))),
-            // Patients may read a medication by ID, but may not search those of other patients.
+            // A patient may read a medication by ID, but may not search for medications, which would reveal those of
+            // other patients.
             (None, None) if kind == FhirResourceType::Medication && context.caller.own_patient().is_some() => {
                 return Err(NodeError::new(Code::AccessStaffRole));
             }
@@ -178,7 +179,7 @@ impl FhirSearch {
 
 /// Returns the searched code and all other codes of its product, since a pack may be scanned by any of them.
 pub fn codes(index: &LedgerIndex<'_>, searched: &str) -> Result<Vec<String>> {
-    // FHIR writes `system|code`.
+    // A FHIR token has the form `system|code`; keep only the code.
     let code = searched.rsplit('|').next().unwrap_or_default().trim();
     let mut codes = vec![code.rsplit(':').next().unwrap_or_default().to_owned()];
     if let Some(product) = identifiers::parse_product(code)
@@ -189,7 +190,7 @@ pub fn codes(index: &LedgerIndex<'_>, searched: &str) -> Result<Vec<String>> {
     Ok(codes)
 }
 
-/// Parses the patient in a parameter.
+/// Parses a patient ID from a parameter value, either `Patient/ID` or the bare ID.
 fn patient_in(value: &str) -> Result<ResourceId> {
     let id = reference::parse(value, FhirResourceType::Patient).or_else(|| value.parse().ok());
     id.filter(|id| id.is_patient()).ok_or_else(|| invalid_parameter("patient"))
@@ -214,7 +215,8 @@ const fn max_page_size(kind: Option<FhirResourceType>) -> usize {
     if kind.is_some() { 50 } else { 1_000 }
 }
 
-/// Maximum number of words and parameters per search.
+/// Maximum number of criteria per search. Each parameter is one criterion, except that each word of a name counts
+/// separately.
 const MAX_CRITERIA: usize = 16;
 
 /// Maximum number of comma-separated values in one parameter.

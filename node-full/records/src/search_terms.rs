@@ -34,9 +34,9 @@ pub enum SearchParameter {
 /// An indexed search term.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum IndexedTerm {
-    /// Normalized for case and spelling.
+    /// A term normalized for case and spelling.
     Normalized(String),
-    /// Exactly as it appears in the document.
+    /// A term exactly as it appears in the document.
     Exact(String),
 }
 
@@ -120,7 +120,7 @@ impl SearchTerms {
         self.0.insert((parameter, IndexedTerm::Normalized(value.trim().to_lowercase())));
     }
 
-    /// Adds an identifier or code, searchable alone, with its system, or by its system only.
+    /// Adds terms for an identifier or code, so that it can be found as `value`, `system|value` or `system|`.
     fn code(&mut self, parameter: SearchParameter, system: &str, value: &str) {
         self.put(parameter, value);
         self.put(parameter, &format!("{system}|{value}"));
@@ -129,7 +129,8 @@ impl SearchTerms {
         }
     }
 
-    /// Adds a part of a name. `family` is the name's separate family part, if it has one.
+    /// Adds terms for one part of a name (`family`, `given` or `text`). The argument `family` is the same name's family
+    /// part, if it has one.
     fn name(&mut self, part: &str, value: &str, family: Option<&str>) {
         let parameter = match part {
             "family" => SearchParameter::Family,

@@ -29,7 +29,7 @@ enum MatchMode {
     EqualsIgnoreCase,
     /// The term equals the value exactly.
     Exact,
-    /// The term is a date, compared using a FHIR prefix.
+    /// The term is a date, compared using a FHIR prefix such as `gt` or `le`.
     Date(DateComparator),
 }
 
@@ -45,7 +45,7 @@ enum DateComparator {
     Eb,
 }
 
-/// Groups of values. Each group must match through at least one of its values.
+/// Search criteria as groups of alternatives. A resource matches if it matches at least one value in every group.
 pub(crate) type SearchCriteria = Vec<Vec<SearchValue>>;
 
 impl SearchValue {
@@ -76,7 +76,7 @@ impl SearchValue {
         Ok(vec![values.iter().flat_map(|value| Self::variants(parameter, comparison, value)).collect()])
     }
 
-    /// Matches a whole identifier or code, ignoring case.
+    /// Creates a search value that matches a whole identifier or code, ignoring case.
     pub(crate) fn whole(parameter: SearchParameter, value: &str) -> Self {
         Self { parameter, modifier: MatchMode::EqualsIgnoreCase, value: value.to_lowercase() }
     }
@@ -149,7 +149,7 @@ impl DateComparator {
         })
     }
 
-    /// Compares `day` with `border`. A month or year covers the range from its first day to its last.
+    /// Compares `day` with `bound`. A month or year covers the range from its first day to its last.
     fn matches(self, bound: &str, day: &str) -> bool {
         let first = |date: &str| pad_date(date, "-01-01");
         let last = |date: &str| pad_date(date, "-12-31");
@@ -165,7 +165,7 @@ impl DateComparator {
     }
 }
 
-/// Pads a month or year to a full date using `rest`.
+/// Pads a month or year to a full date, taking the missing parts from `rest`, such as `-01-01`.
 fn pad_date(date: &str, rest: &str) -> String {
     [date, rest.get(date.len().saturating_sub(4)..).unwrap_or_default()].concat()
 }

@@ -9,7 +9,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 /// Stored rows, overlaid with the writes of the current transaction.
 pub(crate) struct StagedRows {
     committed: Arc<dyn RowStore>,
-    /// `None` outside a transaction. A transaction's owner holds the storage lock, so there are no concurrent writers.
+    /// The buffered writes, or `None` outside a transaction. A transaction's owner holds the storage lock, so there are
+    /// no concurrent writers.
     staged: Mutex<Option<Vec<RowChange>>>,
 }
 

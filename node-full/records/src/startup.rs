@@ -30,7 +30,8 @@ impl PatientRecordStore {
         let (loader, (locked_sender, locked_receiver)) = (Arc::clone(&records), mpsc::channel());
         thread::spawn(move || {
             let mut storage = loader.guard();
-            // Requests block on the lock from here on. Ignore a dropped receiver.
+            // Signal that the lock is held, so that requests will now wait for loading to finish. Ignore a dropped
+            // receiver.
             let _ = locked_sender.send(());
             let read = loader.load(&mut storage);
             drop(storage);
@@ -43,8 +44,9 @@ impl PatientRecordStore {
         records
     }
 
-    /// Deletes the patients and records whose epoch file is lost, and returns their number. They are unreadable and
-    /// block access to all other records. Deletes nothing if loading fails for another reason.
+    /// Deletes the patients and records whose epoch key file is lost, and returns how many it deleted. Such records
+    /// cannot be decrypted, and they block access to all other records. Deletes nothing if loading fails for another
+    /// reason.
     pub fn remove_unreadable(&self) -> Result<usize> {
         let mut storage = self.guard();
         match self.load(&mut storage) {

@@ -20,7 +20,7 @@ use zeroize::Zeroizing;
 /// A resource's metadata and encryption key.
 #[derive(Clone, Debug)]
 pub(crate) struct ResourceMeta {
-    /// Encrypts the resource's versions. A patient's secret also encrypts their access log.
+    /// The key that encrypts the resource's versions. A patient's key also encrypts their access log.
     pub(crate) secret: RowSecret,
     /// The resource type.
     pub(crate) kind: FhirResourceType,
@@ -30,13 +30,13 @@ pub(crate) struct ResourceMeta {
     pub(crate) member: MemberId,
     /// The creation time.
     pub(crate) since: UnixMillis,
-    /// A filter of the lots in the newest version.
+    /// A Bloom filter of the lots that the newest version mentions.
     pub(crate) lots: u64,
 }
 
 /// One page of resources that can no longer be decrypted.
 pub(crate) struct LostResources {
-    /// Each resource, with the epoch that encrypts it.
+    /// Each resource's ID, with the number of the epoch whose secret encrypted it.
     pub(crate) lost: Vec<(ResourceId, u32)>,
     /// The key at which the next page starts.
     pub(crate) next: Option<Vec<u8>>,
@@ -45,14 +45,15 @@ pub(crate) struct LostResources {
 /// An entry of the search index.
 type IndexEntry = (MemberId, SearchParameter, IndexedTerm, ResourceId);
 
-/// The epochs, and the search index of all patients and medications.
+/// The in-memory state of the record store: the epoch secrets, and the search index of all patients and medications.
 #[derive(Debug)]
 pub(crate) struct RecordStoreState {
     epochs: EpochSecrets,
     index: BTreeSet<IndexEntry>,
-    /// The index entries that the current transaction added (true) or removed.
+    /// The undo log of the current transaction: each index entry that it added (`true`) or removed (`false`).
     journal: Option<Vec<(bool, IndexEntry)>>,
-    /// The load error that blocks all requests. Otherwise an unreadable patient would look like a missing one.
+    /// The error from loading, if any. It makes all requests fail, because otherwise an unreadable patient would look
+    /// like a missing one.
     load_error: Option<NodeError>,
 }
 
@@ -72,12 +73,12 @@ impl RecordStoreState {
         self.index.clear();
     }
 
-    /// Reads the epochs' files.
+    /// Loads the epoch secrets from their key files.
     pub(crate) fn read_files(&mut self) -> Result {
         self.epochs.read()
     }
 
-    /// Fails if loading failed.
+    /// Returns the load error, if there is one.
     pub(crate) fn check(&self) -> Result {
         self.load_error.clone().map_or(Ok(()), Err)
     }
@@ -93,14 +94,14 @@ impl RecordStoreState {
         self.seal(TABLE, &id.to_bytes(), &meta.to_bytes())
     }
 
-    /// Builds a row whose value is `text`, sealed by the newest epoch's secret.
+    /// Builds a row whose value is `text`, encrypted with the newest epoch's secret.
     pub(crate) fn seal(&mut self, table: &'static str, key: &[u8], text: &[u8]) -> Result<RowChange> {
         let (epoch, secret) = self.epochs.newest()?;
         let sealed = secret.seal(RowLocation { table, key }, text)?;
         Ok(RowChange { table, key: key.to_vec(), value: Some([&epoch.to_be_bytes()[..], &sealed].concat()) })
     }
 
-    /// Opens the value of a row that [`Self::seal`] built.
+    /// Decrypts the value of a row that [`Self::seal`] built.
     pub(crate) fn unseal(&self, table: &'static str, key: &[u8], value: &[u8]) -> Result<Zeroizing<Vec<u8>>> {
         let (epoch, sealed) = epoch_of(value).ok_or_else(damaged)?;
         let missing = || NodeError::new(Code::RecordSealed).with("path", self.epochs.file(epoch).display());
@@ -143,7 +144,7 @@ impl RecordStoreState {
         self.epochs.begin(min).map(|_| ())
     }
 
-    /// Returns the newest epoch if older ones still exist.
+    /// Returns the newest epoch if older ones still exist, which means that an erasure is unfinished.
     pub(crate) fn unfinished(&mut self) -> Result<Option<u32>> {
         if self.epochs.count() < 2 { Ok(None) } else { self.epochs.newest().map(|(epoch, _)| Some(epoch)) }
     }
@@ -285,7 +286,7 @@ fn damaged() -> NodeError {
     NodeError::new(Code::RecordDamaged)
 }
 
-/// The table of secrets.
+/// The table of each resource's secret and metadata.
 pub(crate) const TABLE: &str = "record-key";
 
 /// Number of rows read or written per batch.

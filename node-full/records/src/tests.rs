@@ -154,7 +154,7 @@ fn old_backup_cannot_restore_an_erased_patient() {
     assert_eq!(fixture.records.remove_unreadable().map_err(|error| error.code().as_str()), Err("node.key.mode"));
     fs::remove_file(&put_back).expect("removed");
 
-    // Without a copy of the file, the hospital must start over.
+    // Without a copy of the key file, the unreadable records must be deleted and entered again.
     assert_eq!(fixture.records.remove_unreadable(), Ok(3));
     assert_eq!(fixture.keys(), ["records-2.key", "records-3.key"], "a lost number is not used again");
     let again = fixture.patient("Lovelace");
@@ -174,7 +174,7 @@ fn interrupted_erasure_finishes_at_the_next_start() {
         fixture.read(FhirResourceType::Patient, ada).is_ok() && fixture.read(FhirResourceType::Patient, eve).is_ok()
     );
 
-    // Simulate a crash while the old file was being overwritten. The remains decrypt nothing and block nothing.
+    // Simulate a crash while the old key file was being overwritten. The zeroed file must not block startup or access.
     let zeros = DataFolder::new(fixture.dir.path()).keys().join("records-1.key");
     folder::write_private(&zeros, format!("{}\n", "0".repeat(64)).as_bytes()).expect("written");
     fs::set_permissions(&zeros, fs::Permissions::from_mode(0o400)).expect("changed");
@@ -233,6 +233,6 @@ fn commitments_are_spread_over_the_window() {
     }
     let due = |minutes: u64| fixture.records.due(UnixMillis(NOW.0 + minutes * 60_000), None).expect("read").len();
     assert_eq!(due(15), 40);
-    // The chance that all 40 fall in the same half is 1 in 2^39.
+    // The chance that all 40 commitments fall in the same half of the window is 1 in 2^39.
     assert!((1..40).contains(&due(7)) || (1..40).contains(&due(8)));
 }

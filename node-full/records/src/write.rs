@@ -39,8 +39,8 @@ impl PatientRecordStore {
         self.create_unless_in(&mut storage, context, request_id, new)
     }
 
-    /// Creates a resource. `call` is the request's idempotency value: a retry within 30 days returns the original
-    /// resource.
+    /// Creates a resource. `request_id` is the request's idempotency digest: a retry within 30 days returns the
+    /// original resource.
     pub fn create(
         &self,
         context: AccessContext<'_>,
@@ -159,7 +159,7 @@ impl PatientRecordStore {
         Ok(stored)
     }
 
-    /// Refuses an id that names no patient of the caller's member.
+    /// Fails unless `patient` is the ID of a patient of the caller's member organisation.
     pub(crate) fn require_patient(
         &self,
         storage: &RecordStoreState,
@@ -170,7 +170,8 @@ impl PatientRecordStore {
         meta.map(drop).map_err(|error| map_not_found(error, || NodeError::new(Code::RecordPatient)))
     }
 
-    /// Refuses to create `id` if the same request created or found a patient who was erased in the last 30 days.
+    /// Fails if an earlier attempt of the same request created or matched a patient who was then erased in the last 30
+    /// days. This stops a retry from recreating that patient.
     fn refuse_repeat_after_erasure(&self, context: AccessContext<'_>, id: ResourceId) -> Result {
         let found = self.rows.get(FOUND, &id.to_bytes())?.and_then(|bytes| ResourceId::from_bytes(&bytes));
         for patient in [id].into_iter().chain(found) {
@@ -226,5 +227,5 @@ fn map_not_found(error: NodeError, replacement: impl FnOnce() -> NodeError) -> N
 
 const FOUND: &str = "record-found";
 
-/// The lifetime of an idempotency value, the same as for all other changes.
+/// How long a retry of a create request returns the original resource. Other write requests use the same period.
 const IDEMPOTENCY_TTL_MS: u64 = 30 * 86_400_000;

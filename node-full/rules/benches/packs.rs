@@ -15,7 +15,8 @@ use std::time::Instant;
 const PACKS: usize = 10_000;
 const EVENTS: u32 = 5;
 
-/// Builds the maximum number of disjoint out-of-range intervals for one event.
+/// Builds the maximum number of temperature intervals that one event can hold. They do not overlap, and all are outside
+/// the storage limits.
 fn temperatures(round: u64) -> Vec<TemperatureSpan> {
     let span = |n: u64| TemperatureSpan {
         start: UnixMillis(n * 100_000 + round),

@@ -1,6 +1,7 @@
-//! The item checks shared by all kinds (`docs/events.md` section 4).
+//! The checks on packs and logistic units that all event kinds share (`docs/events.md` section 4).
 //!
-//! They run in this order: existence, location, state, lot and product, and the sender's capacity.
+//! They run in this order: the item's existence, its location, its state, its lot and product, and the capacity in
+//! which the sender acts.
 
 use crate::{
     body::{Capacity, EventItems, EventSalt, SiteId},
@@ -25,7 +26,7 @@ use medproof_core::{
 pub(crate) struct ItemRequirements {
     pub(crate) column: ItemColumn,
     pub(crate) capacity: Capacity,
-    /// The site, for actions that are only allowed at the site of the last change.
+    /// The event's site, for actions that are only allowed at the site where the item was last changed.
     pub(crate) site: Option<SiteId>,
     /// The kind of event being undone.
     pub(crate) undone: Option<EventKind>,
@@ -44,7 +45,7 @@ impl ItemRequirements {
         Self { undone: Some(kind), ..self }
     }
 
-    /// Returns true if the kind may act on an item that is inside a live unit.
+    /// Returns true if the event kind can act on an item that is still packed inside a unit.
     const fn acts_in_place(self) -> bool {
         matches!(
             self.column,
@@ -60,7 +61,7 @@ pub(crate) struct ItemLocation {
     pub(crate) parent: Option<ParentUnit>,
     /// The state of an enclosing unit that was stolen or destroyed.
     lost: Option<State>,
-    /// The path of the leaf that has the holder commitment.
+    /// The path of the leaf that stores the holder commitment: the item's own leaf, or that of an enclosing unit.
     holder_path: Path,
     holder: Digest,
 }
@@ -73,7 +74,7 @@ impl ItemLocation {
 }
 
 impl ExecutionContext<'_, '_> {
-    /// Checks each item, applies `act` to it, appends this event to its chain and writes it.
+    /// Checks each item, calls `act` on it, appends this event to its custody chain and writes its leaf.
     pub(crate) fn update_items(
         &mut self,
         items: &EventItems,
@@ -157,7 +158,7 @@ impl ExecutionContext<'_, '_> {
         Ok(WorkingItem::of_unit(unit, path, leaf.clone(), Some(leaf)))
     }
 
-    /// Walks up the enclosing units until it finds the holder.
+    /// Returns the item's location, walking up the enclosing units until one of them stores a holder commitment.
     pub(crate) fn locate(&mut self, item: &WorkingItem) -> Result<ItemLocation, ExecutionError> {
         let (mut parent, mut lost, mut holder_path, mut place) = (None, None, item.path, item.place);
         for _ in 0..=MAX_UNIT_DEPTH {
@@ -175,7 +176,8 @@ impl ExecutionContext<'_, '_> {
         Err(ReadError::Tree(item.path).into())
     }
 
-    /// Runs checks 2 to 5 of section 4.
+    /// Checks the item's location, state, lot and product, and the sender's capacity (checks 2 to 5 of `docs/events.md`
+    /// section 4).
     fn check(
         &mut self,
         mut item: WorkingItem,
@@ -221,14 +223,14 @@ impl ExecutionContext<'_, '_> {
         self.require_within_undo_period(item)
     }
 
-    /// Rejects the event if the item's last change is older than the chain's undo period.
+    /// Rejects the event if the item's last change is older than the undo period in the chain parameters.
     pub(crate) fn require_within_undo_period(&mut self, item: &WorkingItem) -> Result<(), ExecutionError> {
         let last = item.since.0.saturating_add(self.parameters()?.undo_days.into());
         require(self.today.0 <= last, Rule::UndoDays)
     }
 
-    /// Blocks forward movement of restricted or expired goods (section 6.5). They may still be returned, counted and
-    /// destroyed.
+    /// Rejects shipping, ward issue, dispensing and export of restricted or expired packs (`docs/events.md` section
+    /// 6.5). Other actions, such as returning or destroying them, remain allowed.
     fn check_market(&mut self, item: &WorkingItem, column: ItemColumn) -> Result<(), ExecutionError> {
         let ItemLeaf::Pack { leaf, pack, .. } = &item.leaf else { return Ok(()) };
         if !goes_forward(column) {
@@ -272,7 +274,8 @@ impl ExecutionContext<'_, '_> {
         else {
             return false;
         };
-        // A shipper may report only goods in transit as stolen. A dispense, sample or export must be undone instead.
+        // A shipper can report goods as stolen only while they are in transit. If they were dispensed, sampled or
+        // exported, that event must be undone first.
         let is_applicable = check.column != ItemColumn::Stolen || item.state == State::InTransit.into();
         is_applicable && custody::place(&custody::holder_salt(&salt, &item.path), self.sender(), site.0) == place
     }
@@ -288,7 +291,7 @@ impl ExecutionContext<'_, '_> {
     }
 }
 
-/// Returns the event kind that leads to an undoable state.
+/// Returns the event kind that puts an item in `state`, or `None` if an undo event cannot reverse that state.
 const fn undoable_kind_for(state: State) -> Option<u16> {
     match state {
         State::PartlyDispensed => Some(1001),

@@ -27,12 +27,12 @@ pub(crate) struct ExecutionContext<'t, 's> {
     pub(crate) paths: Paths<'t>,
     pub(crate) head: &'t EventHead,
     pub(crate) entry: LogEntry,
-    /// The header's time.
+    /// The time in the block header.
     pub(crate) now: UnixMillis,
     pub(crate) today: Day,
     pub(crate) leaves: &'t mut StateOverlay<'s>,
     pub(crate) effects: Vec<Effect>,
-    /// The cached path of the last product looked up. Items are sorted by product, so it usually hits.
+    /// A cache of the most recently computed product path. Items are sorted by product, so most lookups are cache hits.
     last_product: Option<(ProductCode, Path)>,
 }
 
@@ -99,12 +99,13 @@ impl<'t, 's> ExecutionContext<'t, 's> {
         custody::holder(&custody::holder_salt(&self.head.salt, path), member)
     }
 
-    /// Computes the place commitment for the sender at `site` and `path`, using this event's salt.
+    /// Computes a commitment to the sender and `site` for the item at `path`, using this event's salt. An undo must
+    /// open it.
     pub(crate) fn place_commitment(&self, path: &Path, site: SiteId) -> Digest {
         custody::place(&custody::holder_salt(&self.head.salt, path), self.sender(), site.0)
     }
 
-    /// Returns the effect record for `member` as a new holder.
+    /// Returns a `NewHolder` for `member`, with this event's salt.
     pub(crate) const fn held_by(&self, member: MemberId) -> NewHolder {
         NewHolder { member, salt: self.salt() }
     }
@@ -125,7 +126,7 @@ impl<'t, 's> ExecutionContext<'t, 's> {
         Ok(self.rules_at(&self.paths.rules())?.unwrap_or(0))
     }
 
-    /// Loads a member, which must be admitted.
+    /// Loads a member. Refuses the event unless the member's status is `Admitted`.
     pub(crate) fn admitted_member(&mut self, member: MemberId) -> Result<leaf::Member, ExecutionError> {
         let leaf = self.member_at(&self.paths.member(member))?;
         let admitted = leaf.filter(|leaf| leaf.known_state() == Some(MemberState::Admitted));
@@ -180,7 +181,8 @@ impl<'t, 's> ExecutionContext<'t, 's> {
         }
     }
 
-    /// Returns the current generation of an SSCC, if it was ever used.
+    /// Returns the current generation of the unit with this SSCC, or `None` if the SSCC was never used. Each reuse of
+    /// an SSCC starts a new generation.
     pub(crate) fn unit_head(&mut self, sscc: Sscc) -> Result<Option<u32>, ExecutionError> {
         self.head_at(&self.paths.unit_head(sscc))
     }
@@ -197,7 +199,7 @@ impl<'t, 's> ExecutionContext<'t, 's> {
         require(issuers.contains(&self.sender()), Rule::IssuerOther)
     }
 
-    /// Writes an exposure leaf and records the effect.
+    /// Writes an item's exposure leaf (its periods outside the allowed temperature range) and records the effect.
     pub(crate) fn put_exposure(&mut self, item: ItemId, path: Path, after: Exposure) {
         self.put(path, Leaf::Exposure(after.clone()));
         self.effects.push(Effect::Exposure { item, after });

@@ -22,11 +22,11 @@ pub enum Effect {
     Member {
         /// The member's ID.
         member: MemberId,
-        /// The leaf before; `None` for a new member.
+        /// The previous leaf, or `None` for a new member.
         before: Option<leaf::Member>,
-        /// The leaf now.
+        /// The updated leaf.
         after: leaf::Member,
-        /// The information behind the leaf's hash, if the event included it.
+        /// The member details whose hash the leaf stores, if the event included them.
         info: Option<MemberInfo>,
     },
     /// A key was registered, revoked or marked as compromised.
@@ -35,29 +35,29 @@ pub enum Effect {
         member: MemberId,
         /// The key's number.
         number: KeyNumber,
-        /// The leaf now.
+        /// The updated leaf.
         after: leaf::Key,
     },
-    /// The validators of the next block.
+    /// The validator set changed, effective from the next block.
     Validators(ValidatorSet),
-    /// New parameters.
+    /// The chain parameters changed.
     Parameters(Parameters),
-    /// The rules of the next block.
+    /// The rules version changed, effective from the next block.
     RulesVersion(u32),
     /// A product was registered or changed.
     Product {
         /// Its canonical code.
         product: ProductCode,
-        /// The leaf before; `None` for a new product.
+        /// The previous leaf, or `None` for a new product.
         before: Option<leaf::Product>,
-        /// The leaf now.
+        /// The updated leaf.
         after: leaf::Product,
-        /// The information behind the leaf's hash, if the event included it.
+        /// The product details whose hash the leaf stores, if the event included them.
         info: Option<ProductInfo>,
     },
-    /// Another code of a product.
+    /// An alias (an additional code) was added to a product.
     ProductAlias {
-        /// The other code.
+        /// The additional code.
         alias: ProductCode,
         /// The product's canonical code.
         canonical: ProductCode,
@@ -66,30 +66,30 @@ pub enum Effect {
     Lot {
         /// Its product.
         product: ProductCode,
-        /// The leaf before; `None` for a new lot.
+        /// The previous leaf, or `None` for a new lot.
         before: Option<leaf::Lot>,
-        /// The leaf now, with the lot's name.
+        /// The updated leaf, which includes the lot number.
         after: leaf::Lot,
     },
-    /// A pack was registered, or an event was appended to its chain.
+    /// A pack was registered, or an event was appended to its custody chain.
     Pack(PackEffect),
-    /// Another code on a pack.
+    /// An alias (an additional code) was added to a pack.
     PackAlias {
-        /// The other identity.
+        /// The additional identity.
         alias: PackId,
         /// The pack's canonical identity.
         canonical: PackId,
     },
-    /// A unit was created, or an event was appended to its chain.
+    /// A unit was created, or an event was appended to its custody chain.
     Unit(UnitEffect),
-    /// The out-of-range periods of a pack or unit changed.
+    /// The periods that a pack or unit spent outside its temperature range changed.
     Exposure {
         /// The pack or unit.
         item: ItemId,
-        /// The leaf now.
+        /// The updated leaf.
         after: Exposure,
     },
-    /// A commitment to a patient's record.
+    /// A commitment to a patient's record was added.
     Record {
         /// The record's random id.
         record: [u8; 32],
@@ -98,13 +98,13 @@ pub enum Effect {
     },
 }
 
-/// A pack or a unit.
+/// The identifier of a pack or a logistic unit.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_enums, reason = "items are packs or units")]
 pub enum ItemId {
     /// A pack by its canonical identity.
     Pack(PackId),
-    /// One generation of a unit.
+    /// A logistic unit by its SSCC and generation.
     Unit(Parent),
 }
 
@@ -120,8 +120,9 @@ pub struct NewHolder {
 
 /// A change to a pack.
 ///
-/// Joining and leaving can be derived from the places before and after. A pack inside a unit is held by the holder of
-/// the outermost unit. If its parent is dissolved, it is held by the holder in that unit's last effect.
+/// Compare `place` in the two leaves to see whether the pack joined or left a unit. A pack inside a unit is held by the
+/// holder of the outermost unit. If the pack's parent unit is dissolved, the pack is held by the holder named in that
+/// unit's last effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "built by the rules only")]
 pub struct PackEffect {
@@ -131,13 +132,13 @@ pub struct PackEffect {
     pub path: Path,
     /// Its lot.
     pub lot: identity::Lot,
-    /// The leaf before; `None` for a new pack.
+    /// The previous leaf, or `None` for a new pack.
     pub before: Option<leaf::Pack>,
-    /// The leaf now.
+    /// The updated leaf.
     pub after: leaf::Pack,
     /// The new holder, if the event set one.
     pub held: Option<NewHolder>,
-    /// The salt that opens the place commitment, if this event can be undone.
+    /// The salt needed to undo this event, or `None` if it cannot be undone.
     pub undo: Option<EventSalt>,
     /// The steps appended to its custody chain. There are two if it moved from one unit to another.
     pub steps: Vec<Step>,
@@ -151,13 +152,13 @@ pub struct UnitEffect {
     pub unit: Parent,
     /// The path of its leaf.
     pub path: Path,
-    /// The leaf before; `None` for a new generation.
+    /// The previous leaf, or `None` if the event created this generation of the unit.
     pub before: Option<leaf::Unit>,
-    /// The leaf now.
+    /// The updated leaf.
     pub after: leaf::Unit,
-    /// The new holder of the unit or, if it is dissolved, of its contents, if the event set one.
+    /// The new holder, if the event set one. For a dissolved unit, this is the holder of its former contents.
     pub held: Option<NewHolder>,
-    /// The salt that opens the place commitment, if this event can be undone.
+    /// The salt needed to undo this event, or `None` if it cannot be undone.
     pub undo: Option<EventSalt>,
     /// The steps appended to its custody chain.
     pub steps: Vec<Step>,

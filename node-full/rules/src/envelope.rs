@@ -13,13 +13,13 @@ use medproof_core::{
     state::Path,
 };
 
-/// The longest validity of an event, and the furthest a member may backdate a compromise of its own key.
+/// One week. It limits how long an event stays valid, and how far a member can backdate a compromise of its own key.
 pub(crate) const WEEK_MS: u64 = 7 * 86_400_000;
 const WEEK_DAYS: u32 = 7;
 
 /// An event whose signature has been verified against a key, so it need not be verified again.
 ///
-/// A key number always refers to the same key, but the rules still compare the key with the leaf.
+/// The rules skip verification only if that key matches the sender's key in the ledger.
 #[derive(Clone, Copy, Debug)]
 pub struct VerifiedEvent<'e> {
     event: &'e Event,
@@ -74,7 +74,7 @@ pub(crate) fn check_and_decode(
     }
 }
 
-/// Returns the sender's leaf, which must be admitted or suspended.
+/// Returns the sender's member leaf. Refuses the event unless the member is admitted or suspended.
 fn acting_member(context: &mut ExecutionContext<'_, '_>) -> Result<leaf::Member, ExecutionError> {
     let member = context.member_at(&context.paths.member(context.sender()))?;
     let acting =

@@ -37,7 +37,7 @@ fn set(mut used: [u8; 32], offset: u64) -> [u8; 32] {
     used
 }
 
-/// Shifts the bitmap for an increase of the highest number by `by`.
+/// Returns the bitmap adjusted for a highest used number that has grown by `by`.
 fn shifted(used: [u8; 32], by: u64) -> [u8; 32] {
     (0..WINDOW.saturating_sub(by))
         .filter(|offset| is_set(&used, *offset))

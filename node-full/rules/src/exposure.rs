@@ -1,19 +1,21 @@
-//! Out-of-range periods, merged so that late, repeated and reordered readings give the same result.
+//! Exposure: the periods that an item spent outside its temperature range. Periods are merged, so late, repeated and
+//! reordered temperature readings give the same result.
 
 use medproof_core::leaf::{Exposure, Interval, MAX_INTERVALS, StorageLimits};
 use std::collections::BTreeSet;
 
 const MS_PER_MINUTE: u64 = 60_000;
 
-/// Merges two exposures, keeping the larger number of accepted minutes.
+/// Merges two exposures. The result keeps the larger of their accepted minutes (the out-of-range time that quality
+/// assurance has approved).
 pub(crate) fn merge(left: Option<&Exposure>, right: Option<&Exposure>) -> Option<Exposure> {
     let accepted = [left, right].into_iter().flatten().map(Exposure::accepted_minutes).max()?;
     let intervals = [left, right].into_iter().flatten().flat_map(Exposure::intervals).copied().collect();
     from_intervals(accepted, intervals)
 }
 
-/// Returns a unit's exposure after adding a child. The smaller number of accepted minutes applies, because a decision
-/// about one item does not cover the others. The first child passes its own to a unit that has none.
+/// Returns a unit's exposure after adding a child item. The result keeps the smaller of their accepted minutes, because
+/// an approval for one item does not cover the others. If `is_first`, the unit is empty and takes the child's value.
 pub(crate) fn with_child(unit: Option<&Exposure>, child: Option<&Exposure>, is_first: bool) -> Option<Exposure> {
     let merged = merge(unit, child)?;
     let accepted = |of: Option<&Exposure>| of.map_or(0, Exposure::accepted_minutes);
@@ -37,7 +39,7 @@ pub(crate) fn accept(exposure: &Exposure, allowance_minutes: u16) -> Option<Expo
     from_intervals(u32::try_from(minutes).unwrap_or(u32::MAX), exposure.intervals().to_vec())
 }
 
-/// Returns true if the exposure exceeds both `limits` and the accepted minutes.
+/// Returns true if the total out-of-range time exceeds both the minutes allowed by `limits` and the accepted minutes.
 pub(crate) fn exceeds_limits(exposure: &Exposure, limits: &StorageLimits) -> bool {
     let allowed_minutes = u64::from(exposure.accepted_minutes().max(limits.cumulative_minutes.into()));
     total_ms(exposure) > allowed_minutes * MS_PER_MINUTE
@@ -72,7 +74,8 @@ fn from_intervals(accepted_minutes: u32, mut intervals: Vec<Interval>) -> Option
     Exposure::new(accepted_minutes, merge_down_to(MAX_INTERVALS, merged)).ok()
 }
 
-/// Merges neighbours across the smallest gaps, earliest first, until `count` are left. This never understates exposure.
+/// Merges neighbouring intervals until only `count` are left. Closes the smallest gaps first and breaks ties by time
+/// order. The result never understates the exposure.
 fn merge_down_to(count: usize, intervals: Vec<Interval>) -> Vec<Interval> {
     let surplus = intervals.len().saturating_sub(count);
     if surplus == 0 {

@@ -1,4 +1,5 @@
-//! Holds on an item, one bit per party, and the state that results from them (`docs/events.md` section 3, holds).
+//! Holds (locks and quarantines) on an item, stored as one bit each, and the item state that results from them
+//! (`docs/events.md` section 3). State 8 is quarantined and state 7 is locked.
 //!
 //! ```text
 //! state = 8 if quarantined or an excursion, else 7 if locked by anyone, else the prior state
@@ -6,9 +7,9 @@
 
 use medproof_core::leaf::{Holds, Prior, State, StateCode};
 
-/// Bits that quarantine: the holder's own, and a cold-chain excursion.
+/// The bits that put an item in quarantine: a quarantine by the holder, and a cold-chain excursion.
 pub(crate) const QUARANTINES: u8 = Holds::QUARANTINE | Holds::EXCURSION;
-/// Bits that lock: the holder's, the issuer's, the regulator's.
+/// The bits that lock an item: one each for the holder, the issuer and a regulator.
 pub(crate) const LOCKS: u8 = Holds::HOLDER | Holds::ISSUER | Holds::REGULATOR;
 /// Locks by the issuer or a regulator, which the holder cannot bypass.
 pub(crate) const AUTHORITIES: u8 = Holds::ISSUER | Holds::REGULATOR;
@@ -21,7 +22,7 @@ pub(crate) const fn bits(prior: Option<Prior>) -> u8 {
     }
 }
 
-/// Returns the state without holds: the one saved in `prior`, or `state` if there are no holds.
+/// Returns the state that the item would have without its holds. While it has holds, that state is saved in `prior`.
 pub(crate) const fn underlying_state(state: StateCode, prior: Option<Prior>) -> StateCode {
     match prior {
         Some(Prior::Held { state, .. }) => state,
@@ -29,7 +30,7 @@ pub(crate) const fn underlying_state(state: StateCode, prior: Option<Prior>) -> 
     }
 }
 
-/// Returns the new state and prior after setting the item's holds to exactly `bits`.
+/// Sets the item's holds to exactly `bits`. Returns the new values of its `state` and `prior` fields.
 pub(crate) fn apply_holds(state: StateCode, prior: Option<Prior>, bits: u8) -> (StateCode, Option<Prior>) {
     let under = underlying_state(state, prior);
     let Ok(holds) = Holds::new(bits) else { return (under, None) };

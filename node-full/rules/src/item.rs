@@ -1,4 +1,4 @@
-//! A pack or unit that an event touches.
+//! The working copy of a pack or unit while an event is applied to it.
 
 use crate::{
     body::EventSalt,
@@ -58,7 +58,7 @@ impl ItemLeaf {
     }
 }
 
-/// A pack or unit that an event touches.
+/// The working copy of a pack or unit while an event is applied to it.
 #[derive(Clone, Debug)]
 pub(crate) struct WorkingItem {
     pub(crate) path: Path,
@@ -70,7 +70,7 @@ pub(crate) struct WorkingItem {
     pub(crate) custody: Custody,
     /// The state table's cell for this item and event.
     pub(crate) cell: TableCell,
-    /// The dissolved unit that the item has yet to leave.
+    /// The dissolved unit that the item's leaf still names as its parent, until the holder next acts on the item.
     pub(crate) dissolved_parent: Option<ParentUnit>,
     pub(crate) held: Option<NewHolder>,
     pub(crate) undo: Option<EventSalt>,
@@ -117,7 +117,7 @@ impl WorkingItem {
         }
     }
 
-    /// Returns whether this is a pack or a unit, for use in refusals.
+    /// Returns `Level::Pack` or `Level::Unit`, for use in refusals.
     pub(crate) const fn level(&self) -> Level {
         match self.leaf {
             ItemLeaf::Pack { .. } => Level::Pack,
@@ -144,12 +144,12 @@ impl WorkingItem {
         self.state.known().ok_or(ExecutionError::Read(ReadError::State(self.state)))
     }
 
-    /// Returns a refusal because of `state`.
+    /// Returns the refusal for an action that is not allowed in `state`.
     pub(crate) fn refuse_state<T>(&self, state: State) -> Result<T, ExecutionError> {
         refuse(Rule::State(state, self.level()))
     }
 
-    /// Changes the state and, if it differs, the day it began.
+    /// Sets the state. If the state changes, also sets `since` to `today`.
     pub(crate) fn set_state(&mut self, state: impl Into<StateCode>, today: Day) {
         let state = state.into();
         if self.state != state {
@@ -173,7 +173,8 @@ impl WorkingItem {
         }
     }
 
-    /// Discards the pending undo, as happens when the item changes hands.
+    /// Discards the saved undo data, so that the last event can no longer be undone. Called when the item changes
+    /// hands.
     pub(crate) const fn clear_undo(&mut self) {
         if matches!(self.prior, Some(Prior::Undo { .. })) {
             self.prior = None;

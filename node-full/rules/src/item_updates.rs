@@ -17,7 +17,8 @@ use medproof_core::{
 use std::mem;
 
 impl ExecutionContext<'_, '_> {
-    /// Detaches an item from its dissolved unit on the holder's first action. The item inherits the unit's exposure.
+    /// Detaches an item from its dissolved parent unit, if it has one. This happens the first time the holder acts on
+    /// the item. The item inherits the unit's temperature exposure.
     pub(crate) fn leave_dissolved_unit(&mut self, item: &mut WorkingItem) -> Result<(), ExecutionError> {
         let Some(parent) = item.dissolved_parent.take() else { return Ok(()) };
         self.inherit_exposure(item, parent.unit)?;
@@ -42,7 +43,7 @@ impl ExecutionContext<'_, '_> {
         Ok(())
     }
 
-    /// Returns the item's exposure, merged with that of the dissolved unit it has yet to leave.
+    /// Returns the item's exposure. If the item is still attached to a dissolved unit, includes that unit's exposure.
     pub(crate) fn exposure_with_inherited(&mut self, item: &WorkingItem) -> Result<Option<Exposure>, ExecutionError> {
         let own = self.exposure_at(&self.exposure_path(&item.leaf))?;
         let Some(parent) = &item.dissolved_parent else { return Ok(own) };
@@ -80,26 +81,27 @@ impl ExecutionContext<'_, '_> {
         item.undo = Some(self.salt());
     }
 
-    /// Appends the event to the item's own chain.
+    /// Appends the event to the item's custody chain.
     pub(crate) fn append(&self, item: &mut WorkingItem) {
         item.custody = item.custody.after(&self.entry);
         item.steps.push(Step::Own(self.entry));
     }
 
-    /// Appends the event as a step that joins or leaves a unit.
+    /// Appends the event to the item's custody chain, as a step in which the item joins or leaves a unit.
     pub(crate) fn append_unit_step(&self, item: &mut WorkingItem, unit_path: &Path, unit: Custody) {
         item.custody = item.custody.after_unit(unit_path, &unit, &self.entry);
         item.steps.push(Step::Unit(*unit_path, unit, self.entry));
     }
 
-    /// Appends the event to the item's chain, unless it has already been appended.
+    /// Appends the event to the item's custody chain, unless it has already been appended.
     pub(crate) fn append_once(&self, item: &mut WorkingItem) {
         if item.steps.is_empty() {
             self.append(item);
         }
     }
 
-    /// Appends the event if necessary, writes the item's leaf and records the effect.
+    /// Writes the item's leaf and records the effect. First appends the event to the custody chain, if it is not there
+    /// yet.
     pub(crate) fn write_item(&mut self, mut item: WorkingItem) {
         self.append_once(&mut item);
         let undo = item.undo.filter(|_| matches!(item.prior, Some(Prior::Undo { .. })));

@@ -3,18 +3,19 @@
 use crate::body::Capacity;
 use medproof_core::event::{EventKind, MemberRole};
 
-/// A kind of event.
+/// The definition of an event kind: its number, its name and who can send it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Kind {
     /// Its number.
     pub number: EventKind,
-    /// Its name, for messages and pages.
+    /// Its name, for display in messages and on web pages.
     pub name: &'static str,
-    /// The permitted capacities per role, from 1 regulator to 5 pharmacy, as letters from `docs/events.md`. Empty means
-    /// never.
+    /// The capacities (holder, issuer and so on) in which each role can send this kind, written as the letters used in
+    /// `docs/events.md`. The roles run from 1 (regulator) to 5 (pharmacy). An empty string means that the role cannot
+    /// send it.
     pub senders: [&'static str; 5],
-    /// The capacities allowed for its items, if the kind has items.
+    /// The capacities in which a sender can act on the event's items. Empty if the kind has no items.
     pub capacities: &'static [Capacity],
     /// Whether its items are packs only.
     pub is_packs_only: bool,
@@ -23,7 +24,8 @@ pub struct Kind {
 }
 
 impl Kind {
-    /// Returns the letters of the capacities in which `role` may send this kind. Empty means never.
+    /// Returns the letters of the capacities in which `role` can send this kind, or an empty string if it cannot send
+    /// it.
     pub fn senders_of(&self, role: MemberRole) -> &'static str {
         let index = usize::from(role.0).checked_sub(1);
         index.and_then(|index| self.senders.get(index)).copied().unwrap_or("")
@@ -78,7 +80,7 @@ const fn packs(number: u16, name: &'static str, senders: [&'static str; 5], capa
     Kind { is_packs_only: true, ..items(number, name, senders, capacities) }
 }
 
-/// All kinds, by number.
+/// All event kinds, sorted by number.
 pub const KINDS: &[Kind] = &[
     plain(100, "member-admit", REGULATOR_OR_APPROVED),
     plain(101, "member-change", SELF_OR_REGULATOR),

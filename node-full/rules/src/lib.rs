@@ -40,5 +40,5 @@ pub use kinds::packs::was_taken_back;
 pub use overlay::{ReadError, State};
 pub use refusal::{CODES, ExecutionError, Level, Refusal, Rule};
 
-/// The newest rules version that this program implements. New chains start with it.
+/// The newest rules version that this crate implements. New chains start with it.
 pub const RULES_VERSION: u32 = 3;

@@ -1,6 +1,8 @@
-//! Mapping of refusals to EMVS alerts and NMVS return codes (`docs/events.md` section 9).
+//! Mapping of refusals to the alerts of the European Medicines Verification System (EMVS) and the return codes of its
+//! national systems (NMVS). See `docs/events.md` section 9.
 //!
-//! An alert means "potential suspect falsification", never "falsified". Refused events leave no trace on the ledger.
+//! An alert means that a pack is suspected of being falsified, not that this is confirmed. Refused events leave no
+//! trace on the ledger.
 
 #[doc(hidden)]
 pub use crate::compat::in_nmvs::*;
@@ -15,9 +17,9 @@ pub struct AlertMapping {
     pub rules: &'static [Rule],
     /// The event kinds that it applies to. Empty means all.
     pub kinds: &'static [EventKind],
-    /// The alert, if it raises one.
+    /// The EMVS alert code, if these refusals raise an alert.
     pub alert: Option<&'static str>,
-    /// The alert to use if the conflict is with the node's own last event.
+    /// The alert code to use instead if the refused event conflicts with this node's own last event.
     pub own_alert: Option<&'static str>,
     /// The return code, if there is one.
     pub return_code: Option<&'static str>,

@@ -9,7 +9,7 @@ use std::{
     mem,
 };
 
-/// The leaf values before a block.
+/// Read access to the leaf values as they were before the block.
 pub trait State {
     /// Returns the value at `path`, or `None` if there is no leaf.
     fn value(&self, path: &Path) -> Result<Option<Vec<u8>>, ReadError>;
@@ -25,7 +25,7 @@ pub enum ReadError {
     Leaf(Path, LeafError),
     /// The leaf has the wrong type for its path, or refers to a leaf that does not exist.
     Tree(Path),
-    /// A state that only newer rules know.
+    /// A leaf has a state code that only a newer rules version defines.
     State(StateCode),
 }
 
@@ -51,7 +51,7 @@ impl core::error::Error for ReadError {
     }
 }
 
-/// The leaves, including the changes made by the block so far.
+/// A view of the state's leaves that includes the changes made by the block so far.
 pub(crate) struct StateOverlay<'s> {
     state: &'s dyn State,
     slots: HashMap<Path, CachedLeaf>,

@@ -135,8 +135,8 @@ macro_rules! rules {
             $(#[doc = concat!("`", $code, "`")] $name,)*
             /// The action is not allowed in this state.
             State(State, Level),
-            /// The pack's codes identify two different packs. Nodes check this rule and the next two before sending an
-            /// event.
+            /// The pack's codes identify two different packs. Nodes check this rule, `LotMismatch` and `ExpiryMismatch`
+            /// before sending an event.
             CodesDiffer,
             /// The lot on the pack differs from the ledger.
             LotMismatch,

@@ -47,7 +47,8 @@ fn pack_of(product: &ProductCode, serial: &str) -> PackId {
     PackId { product: product.clone(), serial: Serial::new(serial).expect("a serial") }
 }
 
-/// Builds unsorted units and packs of three products, with two salts.
+/// Builds an unsorted item list with two units and packs of three products. Uses two different salts if `capacity`
+/// needs salts.
 fn items(capacity: Capacity) -> EventItems {
     let salts = matches!(capacity, Capacity::Holder | Capacity::Shipper);
     let (a, b) = (salts.then_some(salt(7)), salts.then_some(salt(3)));

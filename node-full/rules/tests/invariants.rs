@@ -1,4 +1,4 @@
-//! The invariants of `docs/events.md` section 8, over random walks of a small consortium.
+//! Checks the invariants of `docs/events.md` section 8 on random event sequences in a small consortium.
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
@@ -167,7 +167,7 @@ fn random_item(ledger: &TestLedger, rng: &mut Rng, capacity: Capacity, packs_onl
     } else {
         ItemId::Unit(rng.choose(&units))
     };
-    // For a shipper, prefer an item with a pending undo.
+    // When acting as a shipper, prefer an item whose last event can be undone.
     let undoable: Vec<&ItemId> = ledger.index.undo.keys().filter(|name| can_be_undone(ledger, name)).collect();
     let name = match (capacity, undoable.is_empty()) {
         (Capacity::Shipper, false) => rng.choose(&undoable).clone(),
@@ -196,7 +196,7 @@ fn can_be_undone(ledger: &TestLedger, name: &ItemId) -> bool {
 
 /// Generates a random action with its sender and role.
 fn random_action(ledger: &TestLedger, rng: &mut Rng) -> (u32, u8, Act) {
-    // The choices are weighted so that the walks reach every state.
+    // The choices are weighted so that the random event sequences reach every state.
     let choice =
         rng.choose(&[0, 1, 2, 3, 2, 3, 4, 5, 6, 6, 6, 7, 7, 7, 8, 8, 8, 9, 10, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19]);
     let capacity = match choice {
@@ -339,7 +339,7 @@ fn invariants_hold_on_random_walks_and_replay_gives_the_same_root() {
         }
         assert_eq!(root(&replayed), root(&ledger.values), "seed {seed}");
     }
-    // Check that the walks exercised every kind.
+    // Check that the random sequences exercised every event kind listed here.
     for kind in
         [700, 701, 702, 900, 901, 902, 903, 904, 1000, 1001, 1002, 1004, 1005, 1006, 1100, 1101, 1102, 1103, 1200]
     {

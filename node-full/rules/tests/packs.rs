@@ -30,7 +30,8 @@ fn a_pack_goes_from_the_manufacturer_to_a_patient() {
     assert!(matches!(after.prior, Some(Prior::Undo { quantity: 30, .. })));
     let again = ledger.held(&["S1"]);
     assert_eq!(ledger.refusal_code(HOSPITAL, Act::Dispense(at_site(again.clone()))), "rules.state.dispensed-pack");
-    // A clone scanned elsewhere is refused for its state, which is checked before the holder.
+    // A counterfeit copy scanned at another hospital is refused as already dispensed, because the state is checked
+    // before the holder.
     assert_eq!(ledger.refusal_code(CLINIC, Act::Dispense(at_site(again))), "rules.state.dispensed-pack");
     let other = ledger.held(&["S2"]);
     assert_eq!(ledger.refusal_code(CLINIC, Act::Dispense(at_site(other))), "rules.holder.other");
@@ -110,7 +111,8 @@ fn taken_back_serials_can_be_registered_again() {
     ledger.deliver(HOSPITAL, &["S1"]);
     ledger.check_chains();
 
-    // Take-back does not apply to packs that have moved, are held or recalled, or were really destroyed.
+    // A registration cannot be cancelled once the pack has another event or its lot is recalled. A pack destroyed in
+    // the normal way does not free its serial.
     let items = ledger.held(&["S3"]);
     ledger.apply_ok(MANUFACTURER, Act::PutAway(at_site(items)));
     let act = take_back(&ledger, &["S3"]);

@@ -32,7 +32,7 @@ fn tree(ledger: &TestLedger) -> MemoryTree {
     tree
 }
 
-/// Builds an anchor and a certified header for the current state.
+/// Builds a trust anchor, and a header with its certificate for the current state.
 fn certify_state(ledger: &TestLedger, tree: &MemoryTree) -> (Anchor, Header, Certificate) {
     let mut log = MemoryLog::new();
     for entry in &ledger.log {
@@ -63,7 +63,7 @@ fn certify_state(ledger: &TestLedger, tree: &MemoryTree) -> (Anchor, Header, Cer
     (anchor, header, certificate)
 }
 
-/// Proves a scan and verifies it with a fresh client for the given purpose.
+/// Builds a proof for a scanned code, and verifies it with a new light client for the given purpose.
 fn verify_scan(ledger: &TestLedger, scan: &str, purpose: Purpose) -> Verdict {
     let scan = parse(scan, Reading::Tolerant);
     let Scan::Read(reading) = &scan else { panic!("{scan:?}") };
@@ -80,7 +80,8 @@ fn dispenser_verdict(ledger: &TestLedger, serial: &str) -> Verdict {
     verify_scan(ledger, &format!("]d201{}21{serial}", product(1).code()), Purpose::Dispenser)
 }
 
-/// Creates packs `D0` to `D4`, where `D{n}` is nested n units deep. Its unit numbers start at `10 n`.
+/// Creates packs `D0` to `D4`, where `D{n}` is nested `n` units deep. The units around it are numbered from `10 * n`,
+/// innermost first.
 fn nested() -> TestLedger {
     let serials = ["D0", "D1", "D2", "D3", "D4"];
     let mut ledger = TestLedger::stocked(&serials);

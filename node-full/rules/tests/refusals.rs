@@ -78,7 +78,8 @@ fn every_code_is_reached() {
     assert_eq!(missing, Vec::<&&str>::new());
 }
 
-/// Applies the hospital's receipt of pack S1 after modifying its head.
+/// Applies the hospital's receive event for pack S1 to a copy of the ledger, after `change` has modified the event's
+/// head.
 fn with_head(ledger: &mut TestLedger, change: impl FnOnce(&mut EventHead)) -> Result<AppliedEvent, Refusal> {
     let act = receive(ledger.held(&["S1"]));
     let mut head = ledger.head(HOSPITAL, 4, &act);
@@ -253,7 +254,7 @@ fn aliases(coverage: &mut CodeCoverage) {
     let unregistered = EventItems::new(Capacity::Holder).pack(pack(5, "A7"), EventSalt([1; 32]));
     coverage
         .expect_code("rules.alias.not-canonical", ledger.refusal_code(MANUFACTURER, ship_to(HOSPITAL, unregistered)));
-    // A product's new issuer is not the issuer of earlier lots, but may put them on hold.
+    // A product's new issuer does not become the issuer of existing lots, but is allowed to put them on hold.
     let mut moved = ledger.clone();
     moved.force_product(|leaf| leaf.issuer = MemberId(WHOLESALER));
     coverage.expect_code("rules.issuer.other", moved.refusal_code(WHOLESALER, alias("A3", "S3")));
@@ -365,7 +366,7 @@ fn contents(coverage: &mut CodeCoverage) {
         }
     }
 
-    // The temperature ranges do not overlap.
+    // Two products cannot share a unit if their storage temperature ranges do not overlap.
     let warm = StorageLimits { min_decicelsius: 150, max_decicelsius: 250, ..LIMITS };
     ledger.apply_ok(MANUFACTURER, register_product(3, Some(warm)));
     let expiry = ledger.today().0 + 9;
@@ -422,7 +423,7 @@ fn movement_and_outcome(coverage: &mut CodeCoverage) {
     ledger.pass_days(11);
     let act = undo(&ledger, number::SAMPLE, SITE);
     coverage.expect_code("rules.undo.days", ledger.refusal_code(HOSPITAL, act));
-    // Only goods in transit can be reported stolen in the shipper capacity.
+    // A sender acting as the shipper can report goods as stolen only while they are in transit.
     let items = ledger.held(&["S2"]);
     ledger.apply_ok(HOSPITAL, Act::PutAway(at_site(items)));
     let export = Export {

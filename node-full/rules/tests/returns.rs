@@ -1,4 +1,4 @@
-//! Returns of dispensed units (kind 1008).
+//! Tests for returning dispensed dose units to their pack (event kind 1008).
 
 use crate::ledger::{CLINIC, HOSPITAL, SITE, TestLedger, at_site, pack};
 use medproof_core::{hash::Digest, leaf::State};
@@ -8,7 +8,7 @@ use medproof_rules::{
 };
 use std::num::NonZeroU16;
 
-/// Creates a hospital with packs S1 and S2 of 30 units each, under rules version 3.
+/// Creates a ledger at rules version 3, in which the hospital holds packs S1 and S2 with 30 dose units each.
 pub(crate) fn stocked() -> TestLedger {
     let mut ledger = TestLedger::stocked_at(HOSPITAL, &["S1", "S2"]);
     ledger.force_rules(3);

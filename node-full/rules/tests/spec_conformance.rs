@@ -66,7 +66,8 @@ fn permitted_senders_match_spec() {
     assert_eq!(seen.len(), KINDS.len());
 }
 
-/// Compares the cells under the headings that `column` knows.
+/// Compares the cells of the tables in `section` with the results of `cell`, and returns how many it compared. Skips
+/// headings for which `columns` returns `None`.
 fn compare(
     section: &str,
     columns: &dyn Fn(&str) -> Option<ItemColumn>,
@@ -78,7 +79,7 @@ fn compare(
             for state in states(&row[0]) {
                 for (heading, in_spec) in table[0].iter().zip(row).skip(1) {
                     let Some(column) = columns(heading) else { continue };
-                    // The states that result from the hold rule are tested separately.
+                    // For `H` cells, ignore the resulting state that the specification gives. It is tested separately.
                     let in_spec = if in_spec.starts_with('H') { "H" } else { in_spec };
                     assert_eq!(cell(state, column).notation(), in_spec, "{section}: {state:?} × {heading}");
                     count += 1;
@@ -101,7 +102,7 @@ fn unit_table_matches_spec() {
     assert_eq!(UNIT.len(), 7);
 }
 
-/// Compares a table whose columns are in the same order as in the spec, by cell notation.
+/// Compares `rows` cell by cell with the table in `section` of the specification. Both must have the same column order.
 fn compare_rows<const N: usize>(section: &str, rows: &[(State, [TableCell; N])]) {
     let table = &tables(&section_text(section))[0];
     let mut seen = 0;

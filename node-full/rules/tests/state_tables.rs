@@ -26,20 +26,20 @@ use medproof_rules::{
 };
 use std::{collections::BTreeSet, num::NonZeroU16};
 
-/// Holder and place salts that these tests write into leaves.
+/// The salts for the holder and undo commitments that these tests write into leaves.
 const HOLDER_SALT: EventSalt = EventSalt([2; 32]);
 const PLACE_SALT: EventSalt = EventSalt([1; 32]);
 const CASE: u64 = 1;
 const PALLET: u64 = 2;
 
-/// The outcome of an event, as specified by a cell or as observed.
+/// The outcome of an event: either the one that a table cell specifies, or the one observed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum CellOutcome {
     Becomes(State),
     Refuses(String),
 }
 
-/// A test case for a cell: the leaf's prior state, whether a regulator acts, and the expected outcome.
+/// A test case for a state table cell: the leaf's `prior` field, whether a regulator acts, and the expected outcome.
 struct CellCase {
     prior: Option<Prior>,
     as_regulator: bool,
@@ -54,7 +54,7 @@ fn undoable(place: medproof_core::hash::Digest, quantity: u16) -> Option<Prior> 
     Some(Prior::Undo { state: State::Active.into(), quantity, place })
 }
 
-/// Returns the usual `prior` of a leaf in `state`.
+/// Returns a typical value of the `prior` field (saved holds or undo data) for a leaf in `state`.
 fn default_prior(state: State, column: ItemColumn, place: medproof_core::hash::Digest, quantity: u16) -> Option<Prior> {
     match (state, column) {
         (State::InTransit | State::PartlyDispensed | State::Dispensed | State::Sample | State::Exported, _) => {
@@ -124,7 +124,7 @@ fn cell_cases(
     }
 }
 
-/// The item that a test case acts on, with the column and capacity to use.
+/// The pack or unit that a test case acts on, the state table column to test, and whether a regulator acts.
 struct TestTarget<'a> {
     serial: Option<&'a str>,
     unit: Parent,
@@ -154,7 +154,7 @@ impl TestTarget<'_> {
     }
 }
 
-/// Builds the column's event for the target and returns it with the sender's role.
+/// Builds the action that tests `target.column` on the target item. Returns the role to send it in, and the action.
 fn event(ledger: &TestLedger, target: &TestTarget<'_>, state: State) -> (u8, Act) {
     let items = target.items();
     let reason = PackHoldReason::NotStated;
@@ -256,7 +256,8 @@ fn commitments(path: &Path) -> (medproof_core::hash::Digest, medproof_core::hash
     (holder(&holder_salt(&HOLDER_SALT.0, path), member), place(&holder_salt(&PLACE_SALT.0, path), member, SITE.0))
 }
 
-/// Tests every cell of a section, asserts the cell count, and returns the refusal codes seen.
+/// Tests every table cell in a section of `docs/events.md`, and asserts that there are `cells` of them. Returns the
+/// refusal codes seen.
 fn try_all(
     section: &str,
     cells: usize,
@@ -447,7 +448,8 @@ fn product_transitions_match_the_table() {
     assert_eq!(seen_codes, state_codes("product"));
 }
 
-/// Tests section 6.5, putting the pack in a state that allows each event kind.
+/// Tests the table in `docs/events.md` section 6.5. For each event kind, the pack is first put in a state that allows
+/// it, so that only the lot or product can cause a refusal.
 #[test]
 fn lot_and_product_state_block_forward_movement() {
     let stock = stock();

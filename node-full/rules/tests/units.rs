@@ -1,4 +1,7 @@
-//! Tests for units: packing, shipping, unpacking, dissolving, inherited state and custody chains.
+//! Tests for logistic units: packing, shipping, unpacking, dissolving, inherited state and custody chains.
+//!
+//! After a unit is dissolved, its contents still name it as their parent. Each item "settles" (detaches from that unit)
+//! the next time its holder acts on it.
 
 #![allow(clippy::expect_used, clippy::panic, reason = "tests")]
 
@@ -67,7 +70,8 @@ fn a_pallet_is_packed_shipped_and_unpacked() {
     let items = ledger.held(&["A2"]);
     ledger.apply_ok(HOSPITAL, Act::Dispense(at_site(items)));
     ledger.check_chains();
-    // Registered, packed, unpacked, dispensed. The unpacking step commits to the pallet's history.
+    // The four events are registration, packing, unpacking and dispensing. The unpacking step commits to the pallet's
+    // history.
     assert_eq!(ledger.pack("A2").events, 4);
     assert_eq!(ledger.pack("A1").events, 2);
 }
@@ -75,7 +79,7 @@ fn a_pallet_is_packed_shipped_and_unpacked() {
 #[test]
 fn packs_of_a_dissolved_case_settle_with_the_holder_on_first_use() {
     let (mut ledger, pallet, cases) = pallet();
-    // The case leaves the pallet first.
+    // Dissolving the case first removes it from the pallet.
     let act = dissolve(&ledger, cases[1]);
     let done = ledger.apply_ok(HOSPITAL, act);
     assert_eq!(done.effects.len(), 2);
@@ -89,7 +93,8 @@ fn packs_of_a_dissolved_case_settle_with_the_holder_on_first_use() {
     assert!(matches!(pack_leaf.place, Place::Holder(_)));
     assert_eq!(pack_leaf.state, State::Dispensed.into());
     assert_eq!(ledger.unit(cases[1]), before, "a dissolved generation never changes again");
-    // Settling and repacking in one event adds two steps: one for the old unit and one for the new.
+    // An event that detaches a pack from a dissolved unit and repacks it adds two custody steps: one for the old unit
+    // and one for the new.
     let items = ledger.held(&["B2"]);
     pack_into(&mut ledger, HOSPITAL, unit(2, 2), items);
     let steps = ledger.index.chains.get(&ItemId::Pack(pack(1, "B2"))).expect("a chain");
@@ -112,7 +117,7 @@ fn rejects_unpacking_a_deeply_nested_unit() {
     let act = dissolve(&ledger, pallet);
     ledger.apply_ok(HOSPITAL, act);
     assert_eq!(ledger.unit(unit(20, 1)).children, 0, "an empty unit lives on");
-    // The cases are now under a dissolved pallet. They settle when an event uses them as parents.
+    // The cases still name the dissolved pallet as their parent. Unpacking or dissolving a case detaches it.
     let act = take_out(&ledger, cases[0], &["A1"]);
     ledger.apply_ok(HOSPITAL, act);
     assert!(matches!(ledger.unit(cases[0]).place, UnitPlace::Holder(_)));
@@ -130,13 +135,14 @@ fn a_unit_under_a_dissolved_one_settles_as_a_parent_too() {
     pack_into(&mut ledger, HOSPITAL, unit(20, 1), items);
     let act = dissolve(&ledger, unit(20, 1));
     ledger.apply_ok(HOSPITAL, act);
-    // Dissolving a case settles its pallet, and the case's chain still runs through the pallet.
+    // Dissolving a case detaches its pallet from the dissolved outer unit. The case's custody chain still includes the
+    // pallet.
     let mut apart = ledger.clone();
     let act = dissolve(&apart, cases[0]);
     apart.apply_ok(HOSPITAL, act);
     assert!(matches!(apart.unit(pallet).place, UnitPlace::Holder(_)));
     apart.check_chains();
-    // A unit also settles when an item is packed into it.
+    // A unit also detaches from its dissolved parent when an item is packed into it.
     let act = dissolve(&ledger, pallet);
     let mut opened = ledger.clone();
     opened.apply_ok(HOSPITAL, act);
@@ -183,13 +189,13 @@ fn items_leaving_a_unit_inherit_its_holds() {
     {
         assert_eq!((state, holds(prior)), (State::Quarantined.into(), Holds::QUARANTINE | Holds::REGULATOR));
     }
-    // A settling pack is checked with the holds that it inherits.
+    // A pack in a dissolved unit is checked as if it had already inherited that unit's holds.
     let act = dissolve(&ledger, cases[0]);
     ledger.apply_ok(HOSPITAL, act);
     let items = ledger.held(&["A2"]);
     assert_eq!(ledger.pack("A2").state, State::Active.into());
     assert_eq!(ledger.refusal_code(HOSPITAL, Act::Dispense(at_site(items))), "rules.state.quarantined-pack");
-    // The regulator acts in place, without settling anything.
+    // A regulator's lock does not detach the pack from its dissolved unit.
     let items = ledger.unsalted(Capacity::Regulator, &["A2"]);
     ledger.apply_ok(REGULATOR, Act::Lock(Lock { reason: PackHoldReason::Inspection, items }));
     assert_eq!(ledger.pack("A2").place, Place::Inside(cases[0]));
@@ -202,7 +208,7 @@ fn a_lock_reaches_a_pack_in_a_closed_pallet() {
     let items = ledger.unsalted(Capacity::Issuer, &["A1"]);
     ledger.apply_ok(MANUFACTURER, Act::Lock(Lock { reason: PackHoldReason::RecallExpected, items }));
     assert_eq!((ledger.pack("A1").state, ledger.pack("A1").place), (State::Locked.into(), Place::Inside(cases[0])));
-    // The holder's own hold needs the salt of the topmost unit.
+    // To place a hold on a nested pack, the holder needs the salt of the outermost unit.
     let items = ledger.held(&["A1"]);
     ledger.apply_ok(HOSPITAL, Act::Quarantine(Quarantine { reason: PackHoldReason::Quality, items }));
     let stolen = ledger.held(&["A2"]);
@@ -258,7 +264,7 @@ fn readings_in_any_order_and_number_give_one_exposure() {
             let (items, before) = (ledger.held_unit(pallet), ledger.unit(pallet).events);
             let temperatures = spans.get(at).copied().into_iter().collect();
             let applied = ledger.apply_ok(HOSPITAL, Act::Reading(Reading { items, temperatures }));
-            // A reading that changes nothing is logged but not appended to any chain.
+            // A temperature reading that changes nothing is logged but not appended to any custody chain.
             assert_eq!(applied.effects.is_empty(), ledger.unit(pallet).events == before);
         }
         assert_eq!(ledger.unit(pallet).events, 3 + 3);
@@ -329,16 +335,16 @@ fn every_way_out_of_a_unit_inherits_holds_and_exposure() {
     let of = |ledger: &TestLedger, item| exposure(ledger, &item);
     let pallet_exposure = of(&ledger, ItemId::Unit(pallet));
     assert!(pallet_exposure.is_some());
-    // Disaggregated.
+    // First way: the case is disaggregated from the pallet.
     let mut out = ledger.clone();
     let unit_salt = out.salt(&ItemId::Unit(pallet));
     let items = EventItems::new(Capacity::Holder).unit(cases[0], None);
     out.apply_ok(HOSPITAL, Act::Disaggregate(Disaggregate { unit: pallet, unit_salt, items }));
-    // Dissolved inside the pallet.
+    // Second way: the case is dissolved while inside the pallet.
     let mut dissolved = ledger.clone();
     let act = dissolve(&dissolved, cases[0]);
     dissolved.apply_ok(HOSPITAL, act);
-    // Left under a dissolved pallet, then used as a parent.
+    // Third way: the pallet is dissolved, and then the case.
     let mut settled = ledger;
     let act = dissolve(&settled, pallet);
     settled.apply_ok(HOSPITAL, act);
@@ -370,7 +376,7 @@ fn receiving_or_returning_an_item_prevents_undo() {
     ledger.apply_ok(HOSPITAL, act);
     let undo = Act::Undo(Undo { undone: number::DISPENSE_PARTLY, site: SITE, items: ledger.undoable(&["S1"]) });
     ledger.clone().apply_ok(HOSPITAL, undo.clone());
-    // The place salt of a partial dispense cannot be used to report the remainder as stolen.
+    // The undo salt of a partial dispense cannot be used to report the rest of the pack as stolen.
     let by_place = ledger.undoable(&["S1"]);
     assert_eq!(ledger.refusal_code(HOSPITAL, Act::Stolen(at_site(by_place))), "rules.undo.place");
     let items = ledger.held(&["S1"]);
@@ -385,7 +391,8 @@ fn receiving_or_returning_an_item_prevents_undo() {
     }
 }
 
-/// Otherwise an active unit could carry the item where it may not go on its own.
+/// Locked, quarantined and opened items cannot be packed. Otherwise they could be shipped inside an active unit,
+/// bypassing their own restrictions.
 #[test]
 fn rejects_packing_held_or_opened_items() {
     let mut ledger = TestLedger::stocked_at(HOSPITAL, &["S1", "S2", "S3"]);

@@ -5,7 +5,7 @@
 //! ```
 //!
 //! In each feature, `types` has the request and response types and `routes` declares the endpoints. `handlers`
-//! translates between HTTP and `service`, which reads the ledger and builds its actions.
+//! translates between HTTP and `service`, which reads the ledger and builds the actions to submit to it.
 //!
 //! [`access`], [`api`], [`http`] and [`services`] are shared by all features.
 

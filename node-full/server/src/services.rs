@@ -25,7 +25,7 @@ use tokio::{
 pub struct Services {
     /// The node.
     pub node: Arc<Node>,
-    /// Rows stored outside blocks.
+    /// The node's local key-value rows, which are not part of any block.
     pub rows: Arc<dyn RowStore>,
     /// The rows in which queries look up EPCIS events.
     pub events: Arc<dyn RowStore>,
@@ -39,7 +39,7 @@ pub struct Services {
     pub captures: Arc<CaptureService>,
     /// Wards, reorder levels and dispensing totals.
     pub house: Inventory,
-    /// Dispensings and holds that are waiting for a quorum.
+    /// The queue of dispense, quarantine and lock events that are waiting for a validator quorum.
     pub outbox: Outbox,
     /// Submitted events that are not in a block yet.
     pub sent: InFlightEvents,
@@ -98,7 +98,8 @@ impl Services {
         }
     }
 
-    /// Renews the anchors whenever a new block makes them due, until the node stops.
+    /// Checks after each new block whether the trust anchors are due for renewal, and renews them. Runs until the node
+    /// stops.
     pub async fn run_anchor_renewal(self: Arc<Self>) {
         let mut tip = self.node.ledger().tip();
         loop {
@@ -128,7 +129,7 @@ impl Services {
         commitments::commit(&self.node, &self.records, now).await
     }
 
-    /// Anchors the audit log's newest hash on the ledger. Does nothing if there are no new entries.
+    /// Records the audit log's newest hash on the ledger. Does nothing if there are no new entries.
     pub async fn anchor(&self) -> Result<Option<EventReceipt>> {
         anchor::anchor(&self.node, &self.audit, &*self.rows).await
     }

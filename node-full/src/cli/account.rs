@@ -1,4 +1,4 @@
-//! `medproof account`.
+//! `medproof account`: manages staff accounts for the web console.
 
 use super::{
     CommandContext,
@@ -22,7 +22,7 @@ pub(crate) enum AccountCommand {
     Add {
         /// The name for the audit log.
         name: String,
-        /// Their staff role; may be given more than once.
+        /// The account's staff role; may be given more than once.
         #[arg(long = "staff", required = true)]
         staff: Vec<StaffRole>,
     },
@@ -84,7 +84,7 @@ impl AccountCommand {
     }
 }
 
-/// Says what was done to the account. A new password follows on a line of its own.
+/// Builds the output that confirms a change to an account. A new password is printed on a line of its own.
 fn account_output(output: &Printer, done: &str, response: Value) -> Result<CommandOutput> {
     let AccountWithCredentials { account, password, .. } = typed(&response)?;
     let done = output.phrase(done, &[("name", &account.name), ("roles", &account.staff.join(", "))]);

@@ -1,4 +1,4 @@
-//! `medproof anchor`: shows the fingerprints to publish and exports the anchor to ship.
+//! `medproof anchor`: shows the fingerprints of the trust anchors, and exports the newest anchor for inclusion in apps.
 
 use super::{
     CommandContext,

@@ -1,4 +1,4 @@
-//! `medproof api-key`.
+//! `medproof api-key`: creates, lists and revokes API keys.
 
 use super::{
     CommandContext,
@@ -18,14 +18,14 @@ use medproof_server::{
 };
 use serde_json::json;
 
-/// API keys for programs.
+/// Manage API keys for client applications.
 #[derive(Debug, Subcommand)]
 pub(crate) enum ApiKeyCommand {
     /// Create an API key, and print it once.
     Add {
-        /// The program's name.
+        /// The name of the application that uses the key.
         name: String,
-        /// The program's staff role; may be given more than once.
+        /// The application's staff role; may be given more than once.
         #[arg(long = "staff", default_value = "machine")]
         staff: Vec<StaffRole>,
         /// The purpose of use for requests made with this key.
@@ -36,7 +36,7 @@ pub(crate) enum ApiKeyCommand {
     List,
     /// Revoke an API key.
     Revoke {
-        /// The program's name.
+        /// The name of the application that uses the key.
         name: String,
         #[command(flatten)]
         confirmation: ConfirmationArgs,

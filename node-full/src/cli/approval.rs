@@ -35,7 +35,7 @@ pub(crate) enum ApprovalCommand {
         /// The request.
         file: PathBuf,
     },
-    /// Sign a request with this folder's validator key; read it first.
+    /// Sign a request with this data folder's validator key; review the request first.
     Sign {
         /// The request; the signature is written into it.
         file: PathBuf,
@@ -178,12 +178,14 @@ fn signers(
     table(&context.output, "columns.signers", rows)
 }
 
-/// Fails if the node in `folder` would not vote with `key`. Once admitted, such a validator would count towards the
-/// total but never sign, halting a chain of two or three validators permanently.
+/// Fails if the node in `folder` would not vote with `key`.
+///
+/// Once admitted, such a validator would count towards the total voting power but never sign. That would permanently
+/// halt a chain of two or three validators.
 fn require_vote(folder: &DataFolder, key: &str) -> error::Result {
     match RunFile::find(folder)? {
         None => doctor::signing(folder),
-        // The running node has locked its signing record and decided at startup whether to vote.
+        // A running node holds the lock on its signing record, so use the voting key that it recorded at startup.
         Some(run) if run.votes_with.as_deref() == Some(key) => Ok(()),
         Some(_) => Err(NodeError::new(Code::ApprovalSilent).with("key", key)),
     }

@@ -1,8 +1,9 @@
 //! Makes it safe to rerun a command that got no final response: it takes effect only once.
 //!
-//! Idempotency keys are derived from a random seed, stored in the data folder's `unfinished/` from before the first
-//! request until the last response. The seed is discarded after an hour, or when a new command changes something, so
-//! that "lock, unlock, lock" ends up locked.
+//! Idempotency keys are derived from a random seed. The seed is saved in the data folder's `unfinished/` before the
+//! first request, and deleted after the last response. A leftover seed is discarded after an hour, or when a different
+//! command changes something. Otherwise the second "lock" in "lock, unlock, lock" could be mistaken for a retry of the
+//! first.
 
 use super::output::OutputMessage;
 use medproof_basics::{
@@ -21,14 +22,15 @@ use std::{
 /// One run of a command.
 pub(super) struct CommandAttempt {
     path: PathBuf,
-    /// None until the command changes something.
+    /// `None` until the command prepares its first state-changing request.
     state: Mutex<Option<AttemptState>>,
 }
 
 struct AttemptState {
     seed: [u8; 32],
     time: UnixMillis,
-    /// Locked while the command runs. None if the same command is already running or the folder is not writable.
+    /// The seed file, locked while the command runs. `None` if the same command is already running or the folder is not
+    /// writable.
     file: Option<File>,
     is_resumed: bool,
     requests: u64,
@@ -61,14 +63,15 @@ impl CommandAttempt {
         self.with(|state| sha256(&state.seed).0)
     }
 
-    /// Retains or discards the seed, and returns a notice for the user if there is one.
+    /// Ends the attempt. Keeps the seed if a request is still unanswered, and deletes it otherwise. Returns a notice
+    /// for the user if the command is unfinished or was resumed.
     pub(super) fn end(&self) -> Option<OutputMessage> {
         let state =
             self.state.lock().unwrap_or_else(PoisonError::into_inner).take().filter(|state| state.file.is_some())?;
         if state.is_unanswered || (state.is_resumed && state.requests == 0) {
             return Some(OutputMessage::new("cli.unfinished"));
         }
-        // A seed that cannot be removed expires.
+        // Ignore a failure to remove the seed, because it expires anyway.
         let _ = fs::remove_file(&self.path);
         if state.has_changed && !state.is_resumed {
             for other in fs::read_dir(self.path.parent()?).ok()?.flatten().map(|entry| entry.path()) {
@@ -107,7 +110,8 @@ impl CommandAttempt {
         }
         let _ = self.path.parent().map(fs::create_dir);
         let is_stored = folder::write_once(&self.path, &[&seed[..], &now.0.to_be_bytes()].concat()) == Ok(true);
-        // Without the lock another run may have taken the seed, and two runs never share one.
+        // If the file could not be locked, another run may be using the seed. Two runs must never share a seed, so
+        // generate a new one.
         Ok(match is_stored.then(|| locked(&self.path)).flatten() {
             None => AttemptState { seed: random()?, ..new },
             file => AttemptState { file, ..new },

@@ -1,4 +1,4 @@
-//! `medproof audit`.
+//! `medproof audit`: exports and verifies the audit log.
 
 use super::{
     CommandContext,

@@ -90,8 +90,10 @@ impl RestoreCommand {
     }
 }
 
-/// Copies the ledger to a folder. Scripts rely on a single error code for all failures of a running node; `cause` has
-/// the details.
+/// Copies the ledger to a folder.
+///
+/// If the node is running, its errors are all reported as `CliBackupFailed`, because scripts rely on that code. The
+/// error's `cause` value has the details.
 fn into_folder(context: &CommandContext, to: PathBuf) -> Result<Value> {
     let is_running = RunFile::find(&context.folder)?.is_some();
     let result =
@@ -111,13 +113,14 @@ fn into_folder(context: &CommandContext, to: PathBuf) -> Result<Value> {
     }
 }
 
-/// Adds `path` to an error of the store, which does not know its own path, unless the error names one already.
+/// Adds `path` to a store error that has no path yet. The store does not know its own path.
 pub(super) fn with_path(fault: NodeError, path: &Path) -> NodeError {
     let has_path = fault.values().iter().any(|(name, _)| *name == "path");
     if matches!(fault.code(), Code::Store(_)) && !has_path { fault.with("path", path.display()) } else { fault }
 }
 
-/// Returns the bucket named by `location`, using the server and key from `[objects]`, or `None` for a folder.
+/// Returns the S3 bucket named by `location`, or `None` if `location` is a folder. The server and key come from the
+/// `[objects]` configuration section.
 fn bucket(data: &DataFolder, location: &Path) -> Result<Option<ObjectStorageClient>> {
     let Some(url) = location.to_str().filter(|location| location.contains("://")) else { return Ok(None) };
     Ok(Some(ObjectStorageClient::new(&config::ObjectStoreConfig {
@@ -126,7 +129,7 @@ fn bucket(data: &DataFolder, location: &Path) -> Result<Option<ObjectStorageClie
     })?))
 }
 
-/// Migrates the ledger to this program's version and retains the old file as a backup.
+/// Migrates the ledger to the store format of this binary, and keeps the old file as a backup.
 pub(crate) fn migrate(context: &CommandContext) -> Result<CommandOutput> {
     let data = &context.folder;
     RunFile::require_stopped(data)?;

@@ -120,7 +120,7 @@ fn error_line(file: &Path, error: &Value, output: &Printer) -> String {
     format!("{line}. {}", output.detail(&detail))
 }
 
-/// Formats one stored event with its ledger event kinds, or the reason why it is only stored.
+/// Formats one stored EPCIS event with the kinds of ledger events it produced, or the reason why it produced none.
 fn event_line(file: &Path, event: &Value, output: &Printer) -> String {
     let accepted = event.get("accepted").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     let kinds: Vec<String> = accepted.iter().filter_map(|action| action.get("kind")?.as_u64()).map(kind_text).collect();
@@ -136,7 +136,7 @@ fn pointer(value: &Value) -> &str {
     value.get("pointer").and_then(Value::as_str).unwrap_or_default()
 }
 
-/// Returns the pointer to the event that contains an error: `/epcisBody/eventList/3` for
+/// Returns the JSON pointer to the event that contains an error: `/epcisBody/eventList/3` for
 /// `/epcisBody/eventList/3/action`.
 fn pointer_of_event(error: &Value) -> Option<&str> {
     let pointer = pointer(error);

@@ -98,7 +98,8 @@ impl QueryCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let anchor = anchors::stored(&context.folder)?;
-        // Check the outbox first: an event that leaves it in the meantime is then covered by the proof.
+        // Check the outbox before fetching the proof. If an event reaches the ledger in between, the proof then covers
+        // it.
         let waiting = outbox_refusal(&node, &self.scan)?;
         let (codes, have) = (scan_codes(&self.scan), anchor.header().height().0);
         let combined_proof = match codes.as_slice() {
@@ -108,8 +109,8 @@ impl QueryCommand {
         let (mut client, policy, now) =
             (client(&anchor.to_bytes())?, policy(self.purpose, "online"), Clock::wall().now().0);
         let mut settled = client.settle(&self.scan, &combined_proof, now, &policy).map_err(refused)?;
-        // If the scan matches the ledger exactly or is not found at all, respond as for an unambiguous code. Scripts
-        // rely on that output.
+        // If the selected code is the scan's first interpretation (it matches the ledger, or none does), verify that
+        // code alone. Scripts rely on getting the same output as for an unambiguous scan.
         if let Some(code) = settled.code.as_ref().filter(|code| **code != self.scan && codes.first() == Some(code)) {
             settled.verdict =
                 client.verify(code, &proof(&node, &anchor, ("code", code))?, now, &policy).map_err(refused)?;
@@ -187,7 +188,8 @@ impl VerdictAudience {
     }
 }
 
-/// Returns the code for an event on this item that is still in the outbox, and so not covered by any proof.
+/// Returns the refusal code that applies if an event for the scanned item is still in the outbox, where no proof covers
+/// it.
 fn outbox_refusal(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
     let verdicts = match node.post("/v1/packs/verify", &[], &[scan]) {
         // The node belongs to no member, so it has dispensed nothing.
@@ -203,7 +205,8 @@ fn kind_code(kind: &str) -> String {
     if messages::find(&code, Language::English).is_some() { code } else { "event-kind.other".into() }
 }
 
-/// Fetches the proof of a `code` or `record` for a client that has only the anchor.
+/// Fetches a proof for a client that has only the anchor. `about` is the query parameter: `code` or `record`, with its
+/// value.
 pub(super) fn proof(node: &NodeClient, anchor: &Anchor, about: (&str, &str)) -> Result<Vec<u8>> {
     node.get_bytes("/v1/proofs", &[about, ("have", &anchor.header().height().0.to_string())], PROOF)
 }
@@ -244,7 +247,7 @@ fn verify_and_format(
     Ok(verdict_output(output, &verdict(anchor, scan, proof, (purpose, mode))?, purpose))
 }
 
-/// Computes the verdict for a purpose, in online or carried mode.
+/// Computes the verdict for a purpose. `mode` is `online`, or `carried` to accept an older proof offline.
 pub(super) fn verdict(
     anchor: &[u8],
     scan: &str,
@@ -272,7 +275,7 @@ fn policy(purpose: VerdictAudience, mode: &str) -> Policy {
     }
 }
 
-/// Formats the chosen reading as it is printed on a pack.
+/// Formats the parsed scan as its product code, serial and lot are printed on a pack.
 fn read_as(reading: &Reading) -> String {
     let product =
         reading.products.first().map(|product| product.split_once(':').map_or(product.as_str(), |(_, code)| code));

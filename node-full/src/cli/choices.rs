@@ -44,7 +44,8 @@ pub(super) const UNDO_KIND: NamedCodes<u16> =
     NamedCodes { first: 1000, names: &["dispensing", "partial-dispensing", "sample", "export"] };
 
 impl<T: Copy + Into<u16>> NamedCodes<T> {
-    /// Lists the choices if `code` is none of them. The node still decides: it may be newer than this program.
+    /// Prints a warning with the known choices if `code` is not one of them. This is not an error, because the node may
+    /// be newer than this binary and accept the code.
     pub(super) fn warn_if_unknown(self, output: &Printer, option: &str, code: Option<T>) {
         // 0 means "not stated".
         let Some(code) = code.map(Into::into).filter(|code| *code != 0) else { return };

@@ -1,4 +1,4 @@
-//! Asks before a change that is hard to reverse. Scripts, which have no terminal, are never asked.
+//! Asks for confirmation before a change that is hard to reverse. Without a terminal, as in a script, nothing is asked.
 
 use super::output::{Printer, Result};
 use clap::Args;
@@ -26,13 +26,15 @@ impl ConfirmationArgs {
         }
     }
 
-    /// Asks the phrase `key`, whose `{target}` is only computed when there is somebody to ask.
+    /// Like `require`, but asks the translated phrase `key`. Calls `target` to fill its `{target}` placeholder only if
+    /// the question is shown.
     pub(super) fn require_for(&self, output: &Printer, key: &str, target: impl FnOnce() -> String) -> Result<()> {
         self.require(|| output.phrase(key, &[("target", &target())]))
     }
 }
 
-/// Hides the flag: a command's `Debug` text identifies its retries, and a retry with `--yes` is the same command.
+/// Omits the `--yes` flag. A command's `Debug` text is used to recognise reruns, and a rerun that adds `--yes` must
+/// count as the same command.
 impl fmt::Debug for ConfirmationArgs {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str("Confirmation")

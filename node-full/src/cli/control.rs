@@ -152,7 +152,8 @@ fn send_request(folder: &DataFolder, request: &ControlRequest, mut progress: imp
             ControlReply::Rows(rows) => progress(rows),
             ControlReply::Manifest(manifest) => return Ok(manifest),
             ControlReply::Fault(code, values) => {
-                // Leaking the names is harmless because the command exits next.
+                // The error type needs `&'static str`, so leak the strings. That is harmless because the command exits
+                // next.
                 let error = NodeError::new(Code::find(&code).unwrap_or_else(|| Code::Store(code.leak())));
                 return Err(values
                     .into_iter()

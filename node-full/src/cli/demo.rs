@@ -80,7 +80,8 @@ impl DemoCommand {
             [] => vec![format!("http://{listen}")],
             addresses => addresses.iter().map(|address| lan::url(address, listen.port())).collect(),
         };
-        // Match the saved configuration, which the first run has not loaded.
+        // Apply the values that `medproof_demo::create` saves, because the first run does not load the saved
+        // configuration.
         (config.member.number, config.records.window_minutes) = (medproof_demo::HOSPITAL.0, 0);
         init_logging(context, &config);
         block_on(async {

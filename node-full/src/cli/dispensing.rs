@@ -9,7 +9,7 @@ use jiff::{Timestamp, tz::TimeZone};
 use medproof_server::dispensing::types::{Dispensing, Dispensings, NewDispensing, UndoDispensing};
 use serde_json::json;
 
-/// Dispenses to a patient, and prints the name of the record.
+/// Dispenses to a patient, and prints the reference of the resulting FHIR record.
 pub(super) fn dispense(output: &Printer, node: &NodeClient, request: &NewDispensing) -> Result<CommandOutput> {
     let response = node.post("/v1/dispensings", &[], request)?;
     let Dispensing { record, ledger, amount, .. } = typed(&response)?;

@@ -37,7 +37,7 @@ pub(crate) fn perform(context: &CommandContext) -> Result<CommandOutput> {
         ("config", Config::load(data).map(|_| ())),
         ("disk", disk_space(data)),
     ];
-    // A running node holds the ledger file and the ports, so these checks cannot run.
+    // The following checks need the ledger file and the ports, which a running node holds.
     if !is_running {
         let config = Config::load(data).unwrap_or_default();
         checks.push(("ledger", ledger(data)));
@@ -68,8 +68,8 @@ fn line(context: &CommandContext, name: &str, found: &error::Result) -> String {
     }
 }
 
-/// Checks that PostgreSQL and the object storage respond and belong to this chain. Other checks report an unusable
-/// folder or configuration.
+/// Checks that PostgreSQL and the object storage respond and belong to this chain. Returns no checks if the folder or
+/// configuration is unreadable, since other checks report that.
 fn servers(data: &DataFolder) -> Vec<(&'static str, error::Result)> {
     let (Ok(config), Ok(genesis)) = (Config::load(data), genesis_file::stored(data)) else { return Vec::new() };
     let postgres =
@@ -125,7 +125,8 @@ fn ledger(data: &DataFolder) -> error::Result {
     }
 }
 
-/// Checks the signing record and the ledger to see whether the validator key may sign.
+/// Checks that the validator key is allowed to sign, according to the ledger and the record of what it has signed
+/// before.
 pub(super) fn signing(data: &DataFolder) -> error::Result {
     let store = Store::open(&data.store(), &store_key(data)?, &StoreOptions::default())?;
     let standing = chain::chain_status(&store.view())?;

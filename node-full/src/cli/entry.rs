@@ -1,4 +1,4 @@
-//! `medproof entry`: prints a founder's entry for a chain's `genesis.toml`.
+//! `medproof entry`: prints a founding member's entry for a chain's `genesis.toml`.
 
 use super::{
     CommandContext,

@@ -1,4 +1,4 @@
-//! `medproof export`: lists for spreadsheets.
+//! `medproof export`: saves medicines, lots or stock as a spreadsheet.
 
 use super::{
     CommandContext,

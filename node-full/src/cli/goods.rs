@@ -1,4 +1,4 @@
-//! `medproof lot` and `medproof unit`.
+//! `medproof lot` and `medproof unit`: release lots, and pack or unpack cases and pallets.
 
 use super::{
     CommandContext,

@@ -112,7 +112,7 @@ impl ImportDefaults {
     pub(crate) fn options(&self, output: &Printer) -> Result<ListReadOptions> {
         let wrong =
             |name: &str, cause: &str| NodeError::new(Code::CliArguments).with("cause", format!("--{name}: {cause}"));
-        // The API's parsers say why a value is invalid.
+        // Use the API's parsers to get the explanation of why a value is invalid.
         let explain = |name: &str, problem: Option<Problem>| {
             let problem = problem.map(|problem| problem.to_item(output.language())).unwrap_or_default();
             wrong(name, problem.get("detail").and_then(Value::as_str).unwrap_or_default())

@@ -1,4 +1,4 @@
-//! `medproof init`.
+//! `medproof init`: creates the data folder for a new node.
 
 use super::{
     CommandContext,

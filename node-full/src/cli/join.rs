@@ -51,7 +51,7 @@ pub(crate) struct JoinCommand {
     /// The name in English.
     #[arg(long, requires = "roles")]
     name_en: Option<String>,
-    /// The number of the member that a later node belongs to.
+    /// The ID of the member that owns this node, if the node joins after the chain was founded.
     #[arg(long, conflicts_with = "roles")]
     member: Option<u32>,
     /// The listen address for the web pages and API.
@@ -76,7 +76,7 @@ impl JoinCommand {
         let entry = self.add_node(data, &mut file)?;
         let fingerprint = (file.missing() == 0).then(|| fingerprint(&file)).transpose()?;
         config.member.number = entry.member.unwrap_or(config.member.number);
-        // Saving drops an operator's comments.
+        // Save only if the configuration is new or changed, because saving drops the operator's comments from the file.
         if !data.config().exists() || config != Config::load(data)? {
             config.save(data)?;
         }
@@ -187,8 +187,8 @@ fn fingerprint(file: &NetworkFile) -> error::Result<String> {
     Ok(first_anchor(&file.genesis.genesis()?)?.fingerprint())
 }
 
-/// Derives the listen address from the advertised `address`. Unless that is loopback, binds all interfaces, since the
-/// node may be behind a router.
+/// Derives the listen address from the advertised `address`. Listens on all interfaces unless `address` is loopback,
+/// because the node may be behind a router.
 fn listen_for(address: &str) -> error::Result<SocketAddr> {
     let wrong = || NodeError::new(Code::CliJoinAddress).with("address", address);
     let (host, port) = address.rsplit_once(':').filter(|_| address.parse::<PeerAddress>().is_ok()).ok_or_else(wrong)?;

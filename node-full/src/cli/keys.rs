@@ -36,7 +36,7 @@ pub(crate) enum KeysCommand {
     },
     /// Generate the member's next key on the running node, switch to it, and revoke the old one.
     Rotate(ConfirmationArgs),
-    /// Register a key held by another program.
+    /// Register a key whose secret is held outside this node.
     Register {
         /// The key, as printed by `medproof keys new`.
         #[arg(long)]
@@ -56,12 +56,12 @@ pub(crate) enum KeysCommand {
         #[command(flatten)]
         confirmation: ConfirmationArgs,
     },
-    /// Mark a key as compromised: packs that it registered since then must not be used.
+    /// Mark a key as compromised: packs that it registered after the compromise must not be used.
     Compromised {
         /// The key's number.
         number: u16,
-        /// The time of the compromise, such as `2026-01-31T12:00:00Z`; more than seven days ago needs the validators'
-        /// approval.
+        /// The time of the compromise, such as `2026-01-31T12:00:00Z`; a time more than seven days ago needs the
+        /// validators' approval.
         #[arg(long)]
         since: jiff::Timestamp,
         #[command(flatten)]
@@ -74,7 +74,7 @@ pub(crate) enum KeysCommand {
 /// The owner of a key.
 #[derive(Debug, Args)]
 pub(crate) struct KeyOwnerArgs {
-    /// The member that owns the key; any but the node's own needs the validators' approval.
+    /// The member that owns the key; changing another member's key needs the validators' approval.
     #[arg(long)]
     member: Option<u32>,
     #[command(flatten)]

@@ -1,6 +1,6 @@
 //! Names of members, medicines and validators for messages.
 //!
-//! Lookups are best effort: a command never fails for want of a name, and shows the number or code alone.
+//! Lookups are best effort: if a name is not found, the label shows only the number or code and the command goes on.
 
 use super::{
     CommandContext, confirm,
@@ -21,7 +21,7 @@ use medproof_server::{
 use serde::{Deserialize, de::DeserializeOwned};
 use std::{cell::OnceCell, collections::BTreeMap};
 
-/// Looks up names in the user's language.
+/// A lookup of display names in the user's language.
 pub(super) struct LabelResolver<'a> {
     context: &'a CommandContext,
     members: OnceCell<BTreeMap<u32, String>>,
@@ -99,7 +99,7 @@ impl<'a> LabelResolver<'a> {
         if english.is_empty() || (prefers_chinese && !chinese.is_empty()) { chinese } else { english }
     }
 
-    /// Asks the running node, or falls back to the founders in `genesis.toml`.
+    /// Fetches the member names from the running node, or falls back to the founders in `genesis.toml`.
     fn member_names(&self) -> BTreeMap<u32, String> {
         if let Some(MemberList { members }) = self.get("/v1/members", &[]) {
             return members.into_iter().map(|one| (one.member, self.pick(one.name_zh, one.name_en))).collect();
@@ -110,7 +110,8 @@ impl<'a> LabelResolver<'a> {
     }
 
     fn get<T: DeserializeOwned>(&self, path: &str, query: &[(&str, &str)]) -> Option<T> {
-        // JSON output has no labels, so only a question could show them.
+        // Skip the request if no label can be shown: JSON output has none, and only an interactive confirmation prompt
+        // would use one.
         if self.context.output.is_json() && !confirm::is_interactive() {
             return None;
         }

@@ -48,7 +48,8 @@ pub(super) fn url(address: &IpAddr, port: u16) -> String {
     format!("https://{address}:{port}")
 }
 
-/// Builds the URL for the invitation QR code. A browser opens the pages, and the Android app adds this chain.
+/// Builds the URL for the invitation QR code. Opening it in a browser shows the web pages; opening it in the Android
+/// app adds this chain to the app.
 pub(super) fn invitation(url: &str, fingerprint: impl Display, certificate: &str) -> String {
     format!("{url}/#network={fingerprint}&certificate={certificate}")
 }

@@ -1,4 +1,4 @@
-//! `medproof medicine`.
+//! `medproof medicine`: registers and finds medicines.
 
 use super::{
     CommandContext,
@@ -140,7 +140,7 @@ fn show(output: &Printer, node: &NodeClient, product: &str) -> Result<CommandOut
     let code = product.rsplit(':').next().unwrap_or_default();
     let found = node.get("/v1/medicines", &[("q", code)])?;
     let medicines = typed::<MedicineSearchResults>(&found)?.medicines;
-    // The search also matches names and holders that contain these digits.
+    // Filter by exact code, because the search also matches names and holders that contain these digits.
     let is_code = |text: &String| text.rsplit(':').next() == Some(code);
     let is_match = |Found { product, .. }: &Found| is_code(&product.product) || product.aliases.iter().any(is_code);
     let index =

@@ -1,4 +1,4 @@
-//! `medproof member`.
+//! `medproof member`: lists, admits and changes the chain's member organisations.
 
 use super::{
     CommandContext,
@@ -135,7 +135,8 @@ impl MemberCommand {
             Self::Resume(args) => {
                 args.post(context, &node, "done.member-resume", |reason| MemberUpdate::Resume { reason })
             }
-            // Exclusion needs the validators' approval, so `approval sign` and `approval send` ask instead.
+            // No confirmation here: exclusion needs the validators' approval, and `approval sign` and `approval send`
+            // ask for confirmation.
             Self::Exclude(args) => {
                 args.post(context, &node, "done.member-exclude", |reason| MemberUpdate::Exclude { reason })
             }

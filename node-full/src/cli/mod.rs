@@ -147,12 +147,12 @@ enum Command {
     /// Check a saved proof, offline.
     Verify(check::VerifyCommand),
     Anchor(anchor::AnchorCommand),
-    /// Issue a token for a person or a program.
+    /// Issue a token for a person or a client application.
     Token(token::TokenArgs),
     /// Manage console accounts.
     #[command(subcommand)]
     Account(account::AccountCommand),
-    /// API keys for programs.
+    /// Manage API keys for client applications.
     #[command(subcommand)]
     ApiKey(api_key::ApiKeyCommand),
     /// Manage member keys in the data folder and on the ledger.
@@ -161,7 +161,7 @@ enum Command {
     /// Manage the validators, which sign the blocks.
     #[command(subcommand)]
     Validator(validator::ValidatorCommand),
-    /// The chain's parameters.
+    /// Show and change the chain's parameters.
     #[command(subcommand)]
     Parameters(parameters::ParametersCommand),
     /// Show, sign and send requests that need the validators' approval.
@@ -174,13 +174,13 @@ enum Command {
     Backup(backup::BackupCommand),
     /// Restore a backup into the data folder.
     Restore(backup::RestoreCommand),
-    /// The ledger's tables in PostgreSQL.
+    /// Manage the ledger's tables in PostgreSQL.
     #[command(subcommand)]
     Postgres(postgres::PostgresCommand),
-    /// Snapshots and blocks in object storage.
+    /// Store and fetch snapshots and blocks in object storage.
     #[command(subcommand)]
     Objects(objects::ObjectsCommand),
-    /// Upgrade a ledger that an older program wrote. The old ledger stays as a backup.
+    /// Upgrade a ledger written by an older version of MedProof. The old ledger stays as a backup.
     Migrate,
     /// Recompute and check every hash in the ledger.
     Fsck,

@@ -24,7 +24,8 @@ pub(crate) struct NodeClient {
     api: String,
     token: String,
     language: &'static str,
-    /// The source of idempotency keys; `None` for a node that exits with the command.
+    /// The source of idempotency keys. `None` for a temporary node that exits with the command, where reruns need no
+    /// protection.
     attempt: Option<Arc<CommandAttempt>>,
 }
 
@@ -75,7 +76,7 @@ impl NodeClient {
         self.fetch(path, query, media_type)
     }
 
-    /// Posts a change with its own idempotency key.
+    /// Posts a JSON body and parses the JSON response. A state-changing request gets its own idempotency key.
     pub(crate) fn post(&self, path: &str, query: &[(&str, &str)], body: &impl Serialize) -> Result<Value> {
         let request = self.post_builder(path).query_pairs(query.iter().copied());
         read_json(&self.send(path, request, &to_json_bytes(body)?)?.0)
@@ -97,7 +98,7 @@ impl NodeClient {
         read_json(&self.read(request.send_form(form.iter().copied()))?)
     }
 
-    /// Posts a change with an empty body and discards the response.
+    /// Posts a state-changing request with an empty JSON object as its body, and discards the response.
     pub(crate) fn post_empty(&self, path: &str) -> Result<()> {
         self.send(path, self.post_builder(path), b"{}").map(|_| ())
     }
@@ -120,7 +121,8 @@ impl NodeClient {
             .header("content-type", "application/json")
     }
 
-    /// Sends `body` to `path`, with an idempotency key if it is a change. Returns the response body and `Location`.
+    /// Sends `body` to `path`, with an idempotency key if the endpoint changes state. Returns the response body and
+    /// `Location`.
     fn send(
         &self,
         path: &str,
@@ -163,7 +165,8 @@ impl NodeClient {
     }
 }
 
-/// Deserializes a response. JSON output should use the original value, since a newer node may add fields.
+/// Deserializes a JSON response into `T`. Commands should print the original value as their JSON output, because a
+/// newer node may send fields that `T` lacks.
 pub(crate) fn typed<T: DeserializeOwned>(result: &Value) -> Result<T> {
     T::deserialize(result).map_err(|cause| NodeError::new(Code::CliAnswer).caused_by(cause).into())
 }

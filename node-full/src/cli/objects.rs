@@ -16,7 +16,7 @@ use std::path::PathBuf;
 pub(crate) enum ObjectsCommand {
     /// Store a snapshot for new nodes; the node may be running.
     Snapshot,
-    /// Bring a stopped node's ledger up to date. A new one begins from the newest snapshot.
+    /// Bring a stopped node's ledger up to date. An empty ledger starts from the newest snapshot.
     Fetch {
         /// Read the chain and peers from this file, written by `join`. The node saves a copy.
         #[arg(long, value_name = "FILE")]

@@ -1,4 +1,4 @@
-//! Command output, as catalogue messages or JSON.
+//! Command output, as text from the translated message catalogue or as JSON.
 
 use medproof_basics::{
     code::Code,
@@ -15,7 +15,7 @@ use std::{
     process::ExitCode,
 };
 
-/// The output format and language.
+/// A printer for command output in the chosen format and language.
 #[derive(Clone, Copy)]
 pub(crate) struct Printer {
     is_json: bool,
@@ -106,7 +106,7 @@ impl Printer {
         printable(&paragraph(&message.title, &message.detail, &message.next))
     }
 
-    /// Describes an error, and names the input file at fault if it has one.
+    /// Renders an error, followed by the name of the input file that caused it, if any.
     fn render_with_file(&self, fault: &NodeError) -> String {
         let files = fault.values().iter().filter(|(name, _)| *name == INPUT_FILE);
         let files = files.map(|(_, path)| self.phrase("label.file", &[("path", path)]));
@@ -125,7 +125,8 @@ impl Printer {
         }
     }
 
-    /// Reports a change to the ledger: the phrase `key` says what was done, and the `receipt` in which block.
+    /// Builds the output for a change to the ledger: the translated phrase `key`, then the block height from `receipt`
+    /// or a note that the change is pending.
     pub(crate) fn recorded(&self, key: &str, values: &[(&str, &dyn Display)], receipt: Value) -> CommandOutput {
         let block = match receipt.get("height").and_then(Value::as_u64) {
             Some(height) => self.phrase("done.block", &[("height", &height)]),
@@ -218,7 +219,7 @@ pub(crate) fn item_lines(answer: &Value) -> Vec<String> {
     lines
 }
 
-/// Name of the error value that holds the path of the input file at fault.
+/// The name of the error value that holds the path of the input file that caused the error.
 pub(crate) const INPUT_FILE: &str = "input_file";
 
 /// Maximum number of refused items in text output; JSON output has all of them.
@@ -226,7 +227,7 @@ const MAX_LINES: usize = 20;
 
 /// Returns true if an item of a response succeeded.
 pub(crate) fn is_done(item: &Value) -> bool {
-    // 202 means that it is queued in the node's outbox.
+    // Status 202 means that the item's event is queued in the node's outbox.
     item.get("status").and_then(Value::as_u64).is_some_and(|status| matches!(status, 200 | 202))
 }
 

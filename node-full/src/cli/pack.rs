@@ -1,4 +1,4 @@
-//! `medproof pack`.
+//! `medproof pack`: registers packs, and records what happens to packs and units.
 
 use super::{
     CommandContext,
@@ -27,7 +27,7 @@ pub(crate) enum PackCommand {
         /// The receiving member's number.
         #[arg(long)]
         to: u32,
-        /// The id of the despatch advice that it belongs to.
+        /// The ID of the despatch advice that the shipment belongs to.
         #[arg(long)]
         trade: Option<String>,
         #[command(flatten)]
@@ -43,7 +43,7 @@ pub(crate) enum PackCommand {
         /// The reason: 1 wrong goods, 2 recall, 3 expired, 4 damaged, 5 surplus, 6 quality.
         #[arg(long, value_parser = RETURN_REASON)]
         reason: Option<u8>,
-        /// The id of the trade step that it belongs to.
+        /// The ID of the trade step that the return belongs to.
         #[arg(long)]
         trade: Option<String>,
         #[command(flatten)]
@@ -51,7 +51,7 @@ pub(crate) enum PackCommand {
     },
     /// Receive packs or units that were sent here.
     Receive {
-        /// The id of the despatch advice that it belongs to.
+        /// The ID of the despatch advice that the shipment belongs to.
         #[arg(long)]
         trade: Option<String>,
         #[command(flatten)]
@@ -276,7 +276,7 @@ impl RegisterPacksArgs {
             Some(count) => serials::random(&context.attempt.stable_random()?, count),
             None => self.serials.serials(&self.product, &self.lot)?,
         };
-        // Save the serials first: once on the ledger, they cannot be recovered without a copy.
+        // Save the serials before registering them, because they cannot be read back from the ledger.
         if let Some(path) = &self.out {
             let list = (serials.join("\n") + "\n").into_bytes();
             if path.exists() && folder::read(path).ok().as_ref() != Some(&list) {
@@ -317,7 +317,7 @@ fn summary(responses: Vec<Value>, describe: impl FnOnce(usize) -> String) -> Com
     CommandOutput { view, lines, message, exit: u8::from(done < all) }
 }
 
-/// Names a single item by its code, and several by their number.
+/// Returns a label for the `done` items: the code if there is only one scan, otherwise a count.
 fn items_label(output: &Printer, scans: &[String], done: usize) -> String {
     match scans {
         // Scanners separate fields with this control character.

@@ -11,7 +11,7 @@ use clap::{Args, Subcommand};
 use medproof_server::public::types::chain::{CurrentParameters, NewParameters, ParametersView};
 use std::path::PathBuf;
 
-/// The chain's parameters.
+/// Show and change the chain's parameters.
 #[derive(Debug, Subcommand)]
 pub(crate) enum ParametersCommand {
     /// Show the current parameters.
@@ -35,7 +35,7 @@ pub(crate) struct ChangeParametersArgs {
     /// The rules version; must be changed on its own, and cannot be reverted.
     #[arg(long, conflicts_with_all = ["heartbeat_seconds", "undo_days", "trusting_period_days"])]
     rules_version: Option<u32>,
-    /// The file for the request.
+    /// The file to write the approval request to.
     #[arg(long = "for-approval", value_name = "FILE")]
     file: PathBuf,
 }

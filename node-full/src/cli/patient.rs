@@ -263,7 +263,7 @@ fn create_resource(output: &Printer, node: &NodeClient, kind: &str, document: &[
     let location = node.post_document(&format!("/fhir/{kind}"), &[], document)?;
     let mut words = location.trim_start_matches("/fhir/").split('/');
     let (kind, id) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
-    // Commands take a patient's bare id, but a record's type and id.
+    // Print the form that other commands expect: the bare ID for a patient, and `type/id` for a record.
     let name = if kind == "Patient" { id.to_owned() } else { format!("{kind}/{id}") };
     output.note(&match serde_json::from_slice(document) {
         Ok(patient) if kind == "Patient" => output.phrase("done.patient-add", &[("patient", &patient_label(&patient))]),
@@ -325,7 +325,7 @@ fn with_lot(output: &Printer, node: &NodeClient, product: &str, lot: &str) -> Re
 
 fn invite(context: &CommandContext, node: &NodeClient, patient: &str) -> Result<CommandOutput> {
     let invitation = node.post(&format!("/fhir/Patient/{patient}/$invite"), &[], &json!({}))?;
-    // Browsers do not send the URL fragment, so the code stays on the phone.
+    // Put the code in the URL fragment, which browsers do not send to the server.
     let link = format!("{}/my/#code={}", RunFile::required(&context.folder)?.api, text(&invitation, "/code"));
     let message = OutputMessage::new("cli.patient.invited").with("code", text(&invitation, "/code"));
     let lines = vec![link.clone(), lan::qr(&link)?];
@@ -355,7 +355,7 @@ fn text<'a>(value: &'a Value, pointer: &str) -> &'a str {
     value.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
 }
 
-/// Identifies a patient by name, date of birth and number, as far as they are known.
+/// Returns a label with the patient's name, date of birth and identifier, omitting any that are unknown.
 fn patient_label(patient: &Value) -> String {
     let [_, name, birth_date, _, number] = patient_cells(patient);
     [name, birth_date, number].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")

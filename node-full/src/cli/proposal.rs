@@ -1,6 +1,7 @@
 //! Describes in words the change that an approval request asks for.
 //!
-//! Every fact comes from the signed bytes. Names are added for reading only, always next to their number or key.
+//! The description is built only from the bytes that the validators sign. Display names are added for readability,
+//! always next to the member ID or key that they stand for.
 
 use super::{CommandContext, labels::LabelResolver, parameters};
 use medproof_basics::{clock::format_time, keyring::to_hex, text::printable_name};
@@ -61,7 +62,7 @@ pub(super) fn describe(context: &CommandContext, request: &DecodedRequest) -> Ve
         Act::RulesVersion(fields) => vec![output.phrase("change.rules-version", &[("number", &fields.version)])],
         _ => vec![output.phrase("change.unknown", &[])],
     };
-    // A line break in a name must not pass for another line of the description.
+    // Replace line breaks in names, so that a name cannot fake another line of the description.
     lines.iter().map(|line| printable_name(line)).collect()
 }
 

@@ -23,7 +23,7 @@ use serde_json::{Value, json};
 pub(crate) enum RecallCommand {
     /// List the recalls, withdrawals and holds in force.
     List,
-    /// Show who has how many packs of a product or lot.
+    /// Show how many packs of a product or lot each member has.
     Impact(TargetArgs),
     /// Order a recall, withdrawal or hold, and see who is affected.
     Add {
@@ -38,8 +38,8 @@ pub(crate) enum RecallCommand {
         /// The recall depth: 1 wholesalers, 2 dispensers, 3 patients.
         #[arg(long, default_value_t = 3, value_parser = DEPTH)]
         depth: u8,
-        /// The reason, not for recall and withdraw: 1 quality, 2 inspection, 3 suspected falsification, 4 documents,
-        /// 5 cleared, 6 entered by mistake.
+        /// The reason code, for actions other than recall and withdraw: 1 quality, 2 inspection, 3 suspected
+        /// falsification, 4 documents, 5 cleared, 6 entered by mistake.
         #[arg(long, default_value_t = 0, value_parser = LOT_HOLD_REASON)]
         reason: u8,
         /// The cause of the recall, shown to anyone who scans an affected pack.
@@ -71,7 +71,7 @@ pub(crate) enum RecallCause {
     Quality = 1,
     /// Contaminated, or not sterile.
     Contaminated,
-    /// Too much, too little, or another substance.
+    /// Too much or too little of the substance, or the wrong substance.
     WrongContents,
     /// A wrong or missing label or leaflet.
     WrongLabel,
@@ -134,7 +134,8 @@ impl TargetArgs {
     }
 }
 
-/// Returns the phrase that reports a measure, and the question for one that is hard to reverse.
+/// Returns the phrase key that reports the action as done and, if the action is hard to reverse, the key of its
+/// confirmation question.
 const fn phrase_keys(measure: RestrictionAction) -> (&'static str, Option<&'static str>) {
     match measure {
         RestrictionAction::Recall => ("done.recall", Some("ask.recall")),
@@ -161,7 +162,7 @@ fn list(context: &CommandContext, found: Value) -> Result<CommandOutput> {
     Ok(CommandOutput::lines(table(&context.output, "columns.recalls", products.chain(lots)), found))
 }
 
-/// Formats one line per member and status.
+/// Formats the affected stock as a table, with one row per lot, member and pack status.
 fn impact(context: &CommandContext, found: Value) -> Result<CommandOutput> {
     let (affected, labels): (RecallImpact, _) = (typed(&found)?, LabelResolver::new(context));
     let line = |StockRow { product, lot, member, standing, packs, .. }: &StockRow| {

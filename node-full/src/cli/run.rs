@@ -106,7 +106,8 @@ pub(super) async fn serve_until_stopped(
         tokio::spawn(Arc::clone(&app.services).run_anchor_renewal()),
     ];
     let control = ControlListener::listen(Arc::clone(&node));
-    // Install the handlers before announcing the process, so that an immediate signal stops it cleanly.
+    // Install the signal handlers before writing the run file, so that a signal sent right afterwards still stops the
+    // node cleanly.
     let signals = StopSignals::listen().map_err(|cause| NodeError::new(Code::CliRuntime).caused_by(cause))?;
     announce(context, &node, &consensus, (&serving, local.as_ref()))?;
     let ended = tokio::select! {
@@ -175,7 +176,8 @@ fn announce(
     Ok(())
 }
 
-/// Builds the message with the API's address. Shows only the port for `0.0.0.0`, which a browser cannot open.
+/// Builds the message that shows the API's URL. If the API listens on `0.0.0.0`, which a browser cannot open, the
+/// message shows only the port.
 fn listening_message(url: &str, address: SocketAddr) -> OutputMessage {
     if address.ip().is_unspecified() {
         return OutputMessage::new("cli.run.everywhere").with("port", address.port());
@@ -209,7 +211,8 @@ impl StopSignals {
     }
 }
 
-/// Saves the newest header outside the store after each block, so that a rolled-back store is detected.
+/// Saves a reference to the newest header in a file outside the store after each block, so that a rollback of the store
+/// can be detected.
 async fn save_mark_on_each_block(node: Arc<Node>) {
     let mut tip = node.ledger().tip();
     while tip.changed().await.is_ok() {
@@ -235,7 +238,7 @@ pub(super) fn init_logging(context: &CommandContext, config: &Config) {
     let quiet_filter =
         if peers(&context.folder, config).is_ok_and(|peers| peers.is_empty()) { QUIET_ALONE } else { QUIET };
     let requested = std::env::var("MEDPROOF_LOG").unwrap_or_else(|_| "info".into());
-    // Suppress the engine's spurious warnings at the lower verbosity levels too.
+    // Suppress the consensus engine's spurious warnings even when `MEDPROOF_LOG` is set to `info`, `warn` or `error`.
     let filter = match requested.to_ascii_lowercase().as_str() {
         "info" | "warn" => format!("{requested},{quiet_filter}"),
         "error" => format!("{requested},{}", quiet_filter.replace("=warn", "=error")),
@@ -250,7 +253,8 @@ pub(super) fn init_logging(context: &CommandContext, config: &Config) {
     }
 }
 
-/// Applies each directive for `medproof_node`, the only crate of earlier releases, to all of the node's crates.
+/// Rewrites each log filter directive for the legacy target `medproof_node` so that it applies to all of the node's
+/// crates.
 fn expand_legacy_targets(filter: &str) -> String {
     let expand = |directive: &str| {
         if !directive.starts_with("medproof_node") {

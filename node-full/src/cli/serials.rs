@@ -21,7 +21,8 @@ use std::{
 pub(crate) struct CodeSource {
     /// Codes, as a scanner reads them or as printed on the pack.
     codes: Vec<String>,
-    /// A list of codes: a workbook (.xlsx) or text, one code per line or with headings; `-` is standard input.
+    /// A file of codes: a workbook (.xlsx), or text with one code per line or with column headings; `-` is standard
+    /// input.
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
 }

@@ -29,7 +29,8 @@ pub(super) fn network(context: &CommandContext) -> Result<NetworkHealth> {
     }
 }
 
-/// Reads the network from the refusal of a node that is not ready. Such a node always has a finding.
+/// Extracts the network health from the error response of a node that is not ready. If it lists no findings, the error
+/// itself is added as one.
 fn health_from_error(problem: Value) -> Result<NetworkHealth> {
     let Some(network) = problem.get("network") else { return Err(CommandError::Refused(problem)) };
     let mut network: NetworkHealth = typed(network)?;

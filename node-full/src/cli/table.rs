@@ -4,7 +4,8 @@ use super::output::Printer;
 use medproof_basics::text::printable_name;
 use unicode_width::UnicodeWidthStr;
 
-/// Lays out `rows` under the headings in the phrase `headings`, which separates them with `|`.
+/// Formats `rows` as a table. `headings` is the key of a localised phrase that lists the column headings, separated by
+/// `|`.
 pub(super) fn table<const N: usize>(
     output: &Printer,
     headings: &str,

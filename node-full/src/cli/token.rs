@@ -1,4 +1,4 @@
-//! `medproof token`, and the tokens that other commands use.
+//! `medproof token`, and the tokens that other commands use to call the API.
 
 use super::{
     CommandContext,
@@ -15,7 +15,7 @@ use medproof_server::{
 };
 use serde_json::json;
 
-/// Issue a token for a person or a program.
+/// Issue a token for a person or a client application.
 #[derive(Debug, Args)]
 pub(crate) struct TokenArgs {
     /// The bearer's name, as shown in the audit log.
@@ -54,7 +54,7 @@ impl TokenArgs {
 }
 
 /// Issues a short-lived token for `member` (by default the node's own) with every staff role except regulator and
-/// patient. Read access to the data folder is all that this needs.
+/// patient. Anyone who can read the data folder can issue one.
 pub(crate) fn for_cli(folder: &DataFolder, member: Option<MemberId>) -> error::Result<String> {
     let staff = StaffRole::ALL
         .into_iter()
@@ -73,7 +73,7 @@ pub(super) fn for_regulator(folder: &DataFolder) -> error::Result<String> {
     issue(folder, &caller, 1)
 }
 
-/// Issues a short-lived token that reads the audit entries of all members.
+/// Issues a short-lived operator token, which can read the audit entries of all members.
 pub(super) fn for_operator(folder: &DataFolder) -> error::Result<String> {
     let caller =
         Caller { subject: "cli".into(), member: own_member(folder)?, staff: vec![StaffRole::Auditor], purpose: None };

@@ -21,7 +21,7 @@ use std::path::PathBuf;
 pub(crate) enum OrderCommand {
     /// List the member's trade steps, newest first.
     List,
-    /// Record a step. Its document stays with the two parties; the ledger holds a commitment to it.
+    /// Record a trade step. Only the two parties keep its document; the ledger holds a cryptographic commitment to it.
     Add(NewStepArgs),
 }
 
@@ -30,9 +30,9 @@ pub(crate) enum OrderCommand {
 pub(crate) enum DeliveryCommand {
     /// List missing, extra and mismatched packs; do this before you unpack the cases.
     Check(DeliveryArgs),
-    /// Compare, and send the result to the sender as a discrepancy report.
+    /// Compare the delivery with the despatch advice, and send the result to the sender as a discrepancy report.
     Report {
-        /// The id of the delivery that the report follows.
+        /// The id of the delivery step that this report refers to.
         #[arg(long)]
         follows: String,
         #[command(flatten)]
@@ -46,7 +46,7 @@ pub(crate) struct NewStepArgs {
     /// The kind of step.
     #[arg(value_enum)]
     step: TradeStepKind,
-    /// The other member's number.
+    /// The member number of the other party.
     #[arg(long)]
     with: u32,
     /// The id of the step that this one follows.
@@ -127,7 +127,7 @@ fn record_step(
     Ok(answer)
 }
 
-/// Formats the number of matching packs and each mismatch.
+/// Formats a delivery report: the count of matching packs, then one line for each missing, extra or mismatched item.
 fn report_output(report: Value) -> Result<CommandOutput> {
     let Found { missing, over, misaligned, agreed, advised, .. } = typed(&report)?;
     let differ = missing.len() + over.len() + misaligned.len();

@@ -24,7 +24,7 @@ pub(crate) enum ValidatorCommand {
     List,
     /// Show this node's validator key and peer address.
     Own,
-    /// Replace a validator key that may no longer sign; stop the node first.
+    /// Replace this node's validator key if it must not be used for signing again; stop the node first.
     New(ConfirmationArgs),
     /// Ask the validators to approve adding or removing validators.
     Change(ValidatorChangeArgs),
@@ -39,7 +39,7 @@ pub(crate) struct ValidatorChangeArgs {
     /// A validator key to remove; may be given more than once.
     #[arg(long = "remove", value_name = "KEY")]
     removed: Vec<String>,
-    /// The file for the request.
+    /// The file to save the approval request to.
     #[arg(long = "for-approval", value_name = "FILE")]
     file: PathBuf,
 }

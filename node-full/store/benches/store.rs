@@ -78,7 +78,8 @@ struct StoreBenchmark {
 }
 
 impl StoreBenchmark {
-    /// Commits blocks while the next one is staged on another thread, as a node does.
+    /// Measures committing `blocks` blocks of `size` packs each, and returns a table row. As in a node, the next block
+    /// is staged on another thread during each commit.
     fn measure_commits(&mut self, store: &Store, name: &str, size: u64, blocks: u64, update: bool) -> String {
         let batches: Vec<LeafChanges> = (0..blocks).map(|_| self.batch(size, update)).collect();
         let (start, cpu) = (Instant::now(), cpu_seconds());
@@ -90,7 +91,7 @@ impl StoreBenchmark {
             let stager = scope.spawn(move || {
                 let (mut time, mut view, mut below): (f64, StoreView, Option<StagedChanges>) = (0.0, first, None);
                 for (number, batch) in batches.into_iter().enumerate() {
-                    // The second-to-last block is committed, but the last one may not be yet.
+                    // Wait until the second-to-last block is committed. The last block may still be pending.
                     if number >= 2 {
                         view = views.recv().unwrap();
                     }

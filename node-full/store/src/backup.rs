@@ -78,7 +78,8 @@ impl Store {
         if manifest.version > STORE_VERSION {
             return Err(StoreError::NewerVersion { found: manifest.version, known: STORE_VERSION });
         }
-        // Use a dedicated file name, because an older store is migrated in place and migration creates a sibling file.
+        // Work on a temporary file with its own base name: migrating an older store creates sibling files, which must
+        // not collide with those of `path`.
         let unfinished = path.with_file_name(RESTORE_TEMP_FILE);
         for leftover in [&unfinished, &unfinished.with_extension("v1")] {
             if leftover.try_exists()? {

@@ -14,7 +14,7 @@ use medproof_core::{
     validators::ValidatorSet,
 };
 
-/// A decided block with everything that it changes.
+/// A block that consensus has decided, with all the changes that it makes to the store.
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
 pub struct NewBlock {
@@ -22,7 +22,7 @@ pub struct NewBlock {
     pub header: Header,
     /// The quorum certificate; `None` at height 0.
     pub certificate: Option<Certificate>,
-    /// The next validator set named in the header. May be omitted if already stored.
+    /// The validator set that the header names for the next block. May be omitted if it is already stored.
     pub next_set: Option<ValidatorSet>,
     /// The block's events, in order.
     pub events: Vec<LoggedEvent>,
@@ -42,7 +42,7 @@ pub struct LoggedEvent {
     pub entry: Vec<u8>,
 }
 
-/// A proposal that is not decided yet.
+/// A block proposal that consensus has not decided on yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
 pub struct UndecidedProposal {

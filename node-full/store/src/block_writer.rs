@@ -64,7 +64,8 @@ impl BlockWriter<'_> {
         self.put_all(tables::TILE, self.checked.tiles.iter().map(|(key, hashes)| (*key, &hashes[..])))
     }
 
-    /// Appends the entries to the last bundle, starting new bundles as needed.
+    /// Appends the block's log entries to the last bundle (a row of up to 256 entries), starting new bundles as needed.
+    /// `first` is the log index of the block's first entry.
     fn write_bundles(&self, first: u64) -> Result<(), StoreError> {
         let to_error = |e: redb::Error| self.health.to_error(e, RecordId::Entry(LeafIndex(first)));
         let mut table = self.txn.open_table(tables::BUNDLE).map_err(|e| to_error(e.into()))?;

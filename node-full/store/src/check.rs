@@ -28,7 +28,7 @@ pub enum CheckSection {
     Log,
     /// Leaves and nodes of the state tree.
     State,
-    /// Rows of named tables, and proposals.
+    /// Rows of the caller's own tables, and undecided proposals.
     Rows,
 }
 
@@ -73,7 +73,7 @@ impl CheckReport {
 pub(crate) const SECTIONS: [CheckSection; 4] =
     [CheckSection::Chain, CheckSection::Log, CheckSection::State, CheckSection::Rows];
 
-/// A check in progress.
+/// The state of an integrity check of one section.
 pub(crate) struct SectionChecker<'a> {
     view: &'a StoreView,
     section: CheckSection,
@@ -163,7 +163,8 @@ impl<'a> SectionChecker<'a> {
         Ok(entry)
     }
 
-    /// Checks that the stored tile starts with `hashes`, its contents after some earlier block.
+    /// Checks that the stored tile starts with `hashes`. The stored tile can be longer, because later blocks append to
+    /// it.
     fn tile(&self, key: &[u8; 9], hashes: &[u8]) -> Result<(), StoreError> {
         let [level, index @ ..] = key;
         let (level, index) = (*level, u64::from_be_bytes(*index));

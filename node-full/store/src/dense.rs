@@ -3,7 +3,8 @@
 //! The engine splits a full page in the middle. A lot's packs have adjacent keys, so inserting them in ascending order
 //! leaves every page half empty. Inserting three of every five first, then the other two, fills pages to five sixths.
 
-/// Yields each item of `sorted` once, making two passes over each chunk while its pages are still in memory.
+/// Yields each item of `sorted` once, in the order described above. Works in chunks of 1,000 items, so that the pages
+/// from the first pass are still in memory for the second.
 pub(crate) fn order<T>(sorted: &[T]) -> impl Iterator<Item = &T> {
     sorted.chunks(1_000).flat_map(|chunk| {
         [0, 1]

@@ -47,8 +47,8 @@ impl FileDisk {
         Self::locked(OpenOptions::new().read(true).write(true).open(path)?)
     }
 
-    /// Locks the file, retrying for one second, because a child process being spawned shares our locks until it calls
-    /// `exec`.
+    /// Locks the file, retrying for up to one second. A lock that this process just released can still be held by a
+    /// newly forked child until the child calls `exec`.
     fn locked(file: File) -> Result<Self, StoreError> {
         for _ in 0..50 {
             match file.try_lock() {

@@ -67,7 +67,8 @@ pub enum StoreError {
     Block(BlockError),
     /// A backup's manifest is missing, invalid or does not match the backup file.
     Manifest,
-    /// The remote server that holds the data is unavailable. Contains the name of its configuration section.
+    /// The remote server that holds the data is unavailable. The value is the name of that server's section in the
+    /// configuration.
     Away(&'static str),
     /// An I/O operation failed.
     Io {
@@ -110,11 +111,11 @@ pub enum BlockError {
     },
     /// The header has a newer version than this program supports.
     Version,
-    /// The header's chain, parent hash, signing set or time does not follow from the previous header.
+    /// The header's chain ID, parent hash, validator set or time is inconsistent with the previous header.
     Parent,
     /// The next validator set is neither stored nor supplied.
     Set,
-    /// A block other than the first has no certificate, or the first has one.
+    /// The certificate is missing from a block above height 0, or present at height 0.
     Certificate,
     /// The certificate is not valid for the header.
     Certified(CertificateError),

@@ -43,8 +43,8 @@ fn check_section(
     progress: &mut dyn FnMut(CheckProgress),
 ) -> Result<u64, StoreError> {
     let disk = Arc::new(CopyOnWriteDisk::over(FileDisk::open(path)?)?);
-    // If the file mixes old and new pages, each page still authenticates, but the engine may panic on a state that it
-    // considers impossible.
+    // If the file mixes pages from different commits, each page still passes authentication, but the inconsistency can
+    // make the storage engine panic.
     let checked = catch_unwind(AssertUnwindSafe(|| {
         let store = Store::open_unchecked(disk, key, &StoreOptions::default())?;
         SectionChecker::run(&store.view(), section, progress)

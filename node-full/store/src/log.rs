@@ -23,7 +23,7 @@ pub struct LogTail {
     partial: Vec<Vec<LogHash>>,
 }
 
-/// A tile's row: key and hashes.
+/// A tile as a table row: its key and its encoded hashes.
 pub(crate) type TileRow = ([u8; 9], Vec<u8>);
 
 impl LogTail {
@@ -32,7 +32,7 @@ impl LogTail {
         Self { size: TreeSize(0), partial: Vec::new() }
     }
 
-    /// Reads the partial tile of each level with `read`.
+    /// Loads the tail of a log with `size` entries. Calls `read(level, index)` to fetch the partial tile of each level.
     pub(crate) fn read(
         size: TreeSize,
         mut read: impl FnMut(u8, u64) -> Result<Vec<LogHash>, StoreError>,

@@ -57,7 +57,8 @@ pub fn migrate(
         return Err(StoreError::OlderVersion { found: from, known: to });
     }
     let [new, backup] = ["migrating", "v1"].map(|ending| path.with_extension(ending));
-    // A backup that is a hard link to the store is left over from an attempt interrupted before the final rename.
+    // If the backup file is a hard link to the store, an earlier migration was interrupted before its final rename, so
+    // the link can be removed.
     if backup.try_exists()? {
         let [same, own] =
             [fs::metadata(&backup)?, fs::metadata(path)?].map(|metadata| (metadata.dev(), metadata.ino()));

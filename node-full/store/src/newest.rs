@@ -1,4 +1,5 @@
-//! The newest header seen, stored in a separate file that is excluded from backups.
+//! A file that records the height and hash of the newest block header. It is separate from the store and excluded from
+//! backups.
 //!
 //! An old copy of a store is still intact and correctly signed, so a rollback can only be detected with a record
 //! outside the store. [`Options::newest_event`](crate::Options) is compared with the store when it is opened.

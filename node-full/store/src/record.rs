@@ -79,7 +79,7 @@ impl RecordId {
         }
     }
 
-    /// Returns the placeholder values for that code's message.
+    /// Returns the placeholder values for the message that belongs to [`Self::damage_code`].
     pub(crate) fn values(&self) -> Vec<(&'static str, String)> {
         match self {
             Self::FileHeader | Self::Engine | Self::Meta | Self::Newest => Vec::new(),

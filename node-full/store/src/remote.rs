@@ -8,13 +8,13 @@ use std::sync::Arc;
 #[derive(Clone, Default)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
 pub struct RemoteSources {
-    /// The server that holds some of the named tables.
+    /// The server that holds some of the caller's own tables.
     pub rows: Option<Arc<dyn RemoteRows>>,
     /// The server that holds events moved out of the file.
     pub events: Option<Arc<dyn RemoteEvents>>,
 }
 
-/// Named tables on another server.
+/// Read access to the caller's own tables when they are held on a remote server.
 pub trait RemoteRows: Send + Sync {
     /// Returns true if the server holds `table`.
     fn holds(&self, table: &str) -> bool;
@@ -23,8 +23,8 @@ pub trait RemoteRows: Send + Sync {
     fn under(&self, view: &StoreView, table: &str, prefix: &[u8]) -> Result<Vec<KeyValue>, StoreError>;
 }
 
-/// Events on another server. The store verifies each one against its own log.
+/// Read access to events held on a remote server. The store verifies each event against its own log.
 pub trait RemoteEvents: Send + Sync {
-    /// Returns the event at index `place` in the block at `height`.
+    /// Returns one event of the block at `height`, given the event's index within that block.
     fn event(&self, view: &StoreView, height: Height, place: u32) -> Result<Vec<u8>, StoreError>;
 }

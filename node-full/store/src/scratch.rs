@@ -19,7 +19,7 @@ pub(crate) struct CopyOnWriteDisk<D> {
 #[derive(Debug)]
 struct WriteOverlay {
     len_bytes: u64,
-    /// Blocks that were written, by number.
+    /// The 4 KiB disk blocks that were written, by block index.
     blocks: BTreeMap<u64, Vec<u8>>,
 }
 
@@ -92,7 +92,8 @@ impl<D: Disk> Disk for CopyOnWriteDisk<D> {
 
     fn set_len(&self, len_bytes: u64) -> io::Result<()> {
         let mut written = self.written();
-        // No need to zero a truncated range that grows back: the engine writes a page before reading it again.
+        // If the disk is truncated and later extended, the stale bytes need no zeroing, because the engine writes a
+        // page before it reads it again.
         written.len_bytes = len_bytes;
         Ok(())
     }

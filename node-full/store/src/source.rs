@@ -19,7 +19,7 @@ pub(crate) struct RowSource<'a> {
 }
 
 impl RowSource<'_> {
-    /// Returns the engine-level names of all tables.
+    /// Returns the names of all tables as the storage engine knows them, including any `row.` prefix.
     pub(crate) fn table_names(self) -> Result<Vec<String>, StoreError> {
         let names = self.txn.list_tables().map_err(|e| self.health.to_error(e, RecordId::Engine))?;
         Ok(names.map(|table| table.name().to_string()).collect())

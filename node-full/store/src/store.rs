@@ -25,7 +25,7 @@ use std::{
     sync::{Arc, PoisonError, RwLock},
 };
 
-/// The version of the file that this program writes.
+/// The store file format version that this build writes.
 pub const STORE_VERSION: StoreVersion = StoreVersion(2);
 
 /// Leaf changes: the new value by path, `None` to remove the leaf.
@@ -166,7 +166,7 @@ impl Store {
         self.refresh()
     }
 
-    /// Clears the given named tables and writes `rows`, in one durable transaction.
+    /// Clears the caller's tables listed in `emptied` and writes `rows`, in one durable transaction.
     pub fn replace_rows(&self, emptied: &[&str], rows: &[RowWrite]) -> Result<StoreView, StoreError> {
         self.write(|txn| {
             for table in emptied {
@@ -178,8 +178,8 @@ impl Store {
         self.refresh()
     }
 
-    /// Removes `events`, which are now held remotely, and records that any event before `end` may be remote. Log
-    /// entries are not removed.
+    /// Deletes the local copies of `events`, which are now held on a remote server, and records that any event with an
+    /// index below `end` might be remote. The events' log entries are kept.
     pub fn move_events(&self, events: &[LeafIndex], end: LeafIndex) -> Result<StoreView, StoreError> {
         let to_error = |e: redb::Error| self.health.to_error(e, RecordId::Event(end));
         let end = end.max(self.view().moved_before());
@@ -222,7 +222,7 @@ impl Store {
         report
     }
 
-    /// Copies a table from another store, given its engine-level name.
+    /// Copies a table from another store. `table` is its name in the storage engine, including any `row.` prefix.
     pub(crate) fn copy_table(
         &self,
         source: RowSource<'_>,
@@ -238,7 +238,7 @@ impl Store {
         self.fill_table(table, &mut copy)
     }
 
-    /// Like [`Self::fill`], but for any table, given its engine-level name.
+    /// Like [`Self::fill`], but takes the table's name in the storage engine and also supports the leaf table.
     pub(crate) fn fill_table(&self, table: &str, rows: &mut RowProducer<'_>) -> Result<(), StoreError> {
         if table == tables::LEAF_NAME { self.fill_leaves(rows) } else { self.fill(BytesTable::new(table), rows) }
     }

@@ -53,12 +53,12 @@ pub(crate) const META_ROOT: &[u8] = b"root";
 /// The `meta` key for the log index before which events may have been moved to a remote server.
 pub(crate) const META_MOVED: &[u8] = b"moved";
 
-/// Returns the engine-level name of a named table.
+/// Returns the name under which the storage engine keeps the caller's table `name`.
 pub(crate) fn row_table(name: &str) -> String {
     format!("{ROW_PREFIX}{name}")
 }
 
-/// Prefix of the engine-level names of named tables.
+/// The prefix that separates the caller's own tables from the built-in ones in the storage engine.
 pub(crate) const ROW_PREFIX: &str = "row.";
 
 /// Builds the key of an undecided proposal.

@@ -40,7 +40,7 @@ pub(crate) fn check_certificate(view: &StoreView, header: &Header) -> Result<(),
     }
 }
 
-/// Checks that the store has the newest header that was seen.
+/// Detects a rollback: checks that the store contains `newest`, the newest header recorded outside the store.
 pub(crate) fn check_newest(view: &StoreView, newest: Option<HeaderRef>) -> Result<(), StoreError> {
     let Some(newest) = newest else { return Ok(()) };
     let found = match view.header(newest.height)? {

@@ -23,7 +23,8 @@ pub fn named_table(table: &str) -> Option<&str> {
 }
 
 impl StoreView {
-    /// Passes the chain, log, state, `named` tables and selected events to `take`, in parts of about 4 MiB.
+    /// Exports the chain, the log, the state, the caller's tables listed in `named`, and the events that `wants_event`
+    /// accepts. Calls `take` with a table name and a part of about 4 MiB at a time.
     pub fn export<E: From<StoreError>>(
         &self,
         named: &[&str],
@@ -56,7 +57,8 @@ impl StoreView {
 }
 
 impl Store {
-    /// Writes a part without validating it. After the last part, reopen the store and [`check_omitted_path`](Self::check) it.
+    /// Imports one part produced by [`StoreView::export`], without validating it. After the last part, reopen the store and
+    /// [`check_omitted_path`](Self::check) it.
     pub fn import(&self, table: &str, part: &[u8]) -> Result<(), StoreError> {
         if table == tables::UNDECIDED_NAME {
             return Err(StoreError::damaged(RecordId::Engine, DamageKind::Malformed));
@@ -72,7 +74,7 @@ impl Store {
         })
     }
 
-    /// Copies the named tables selected by `wants` from another store.
+    /// Copies the caller's own tables from another store, if `wants` accepts their name.
     pub fn copy_rows(&self, from: &StoreView, wants: impl Fn(&str) -> bool) -> Result<(), StoreError> {
         for table in from.source().table_names()?.iter().filter(|table| named_table(table).is_some_and(&wants)) {
             self.copy_table(from.source(), table, &mut || {})?;

@@ -201,8 +201,8 @@ impl StoreView {
         self.scan(from, &Path::new([0xff; 32]), limit)
     }
 
-    /// Builds the unique minimal proof for `paths`, given in any order. Returns `None` if there are no paths or too
-    /// many.
+    /// Builds the minimal proof for `paths`, which can be in any order. Returns `None` if `paths` is empty or exceeds
+    /// the limit for one proof.
     ///
     /// The proof's root is recomputed and checked, so the store never returns a proof that a client would reject.
     pub fn prove(&self, paths: &[Path]) -> Result<Option<StateProof>, StoreError> {
@@ -210,7 +210,8 @@ impl StoreView {
         proof.map(|proof| self.verify_root(proof, StateProof::root)).transpose()
     }
 
-    /// Builds the unique minimal proof for `paths` and all leaves under `bucket`. Returns `None` if there are too many.
+    /// Builds the minimal proof for `paths` and for all leaves under the prefix `bucket`. Returns `None` if that
+    /// exceeds the limits for one proof.
     pub fn prove_bucket(&self, bucket: &Prefix, paths: &[Path]) -> Result<Option<BucketProof>, StoreError> {
         let proof = state::prove_bucket(StoredSubtree::whole(self), bucket, paths)?;
         proof.map(|proof| self.verify_root(proof, |proof| proof.as_state_proof().root())).transpose()
@@ -270,7 +271,8 @@ impl StoreView {
         Ok(part.filter(|part| !part.is_empty()))
     }
 
-    /// Returns the first `width` entries of a bundle, each length-prefixed, or `None` if it has fewer.
+    /// Returns the first `width` log entries of bundle `index`, each length-prefixed, or `None` if the bundle has
+    /// fewer. A bundle holds up to 256 consecutive entries.
     pub fn entry_bundle(&self, index: u64, width: u16) -> Result<Option<Vec<u8>>, StoreError> {
         let Some(bundle) = self.bundle(index)? else { return Ok(None) };
         let entries: Vec<&[u8]> = entries_of(bundle.value()).take(usize::from(width)).collect();
@@ -312,7 +314,8 @@ impl StoreView {
         Ok(event.map(|event| event.value().to_vec()))
     }
 
-    /// Returns the log index from which all events are in the local file.
+    /// Returns the log index below which events might have been moved to a remote server. All events from this index on
+    /// are in the local file.
     pub fn moved_before(&self) -> LeafIndex {
         self.0.moved_before
     }
@@ -377,7 +380,7 @@ impl StoreView {
         Ok(found)
     }
 
-    /// Returns a row of a named table.
+    /// Returns the value stored under `key` in one of the caller's own tables.
     pub fn row(&self, table: &str, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         if let Some(remote) = self.remote_for(table) {
             return Ok(remote
@@ -391,7 +394,7 @@ impl StoreView {
         Ok(value.map(|value| value.value().to_vec()))
     }
 
-    /// Returns all rows of a named table whose keys start with `prefix`, in ascending order.
+    /// Returns all rows whose keys start with `prefix` from one of the caller's own tables, in ascending order.
     pub fn rows_under(&self, table: &str, prefix: &[u8]) -> Result<Vec<KeyValue>, StoreError> {
         match self.remote_for(table) {
             Some(remote) => remote.under(self, table, prefix),
@@ -403,7 +406,8 @@ impl StoreView {
         self.0.remote.rows.as_deref().filter(|remote| remote.holds(table))
     }
 
-    /// Returns keys and values from a named table in the local file.
+    /// Returns the rows in `range` from one of the caller's own tables. Reads only the local file, never a remote
+    /// server.
     pub fn rows(&self, table: &str, range: &RowRange) -> Result<Vec<KeyValue>, StoreError> {
         let to_error = |e| self.0.health.to_error(e, RecordId::Row { table: table.into(), key: Vec::new() });
         let Some(rows) = self.row_table(table)?.filter(|_| !range.is_empty()) else { return Ok(Vec::new()) };
@@ -442,12 +446,13 @@ impl StoreView {
         self.0.root
     }
 
-    /// Returns true if the tree's top row, or its only bucket, hashes to the stored root.
+    /// Returns true if the stored root hash matches the hash recomputed from the root node or, in a small tree, from
+    /// the leaves.
     pub(crate) fn root_is_valid(&self) -> Result<bool, StoreError> {
         tree::recompute_summary(self, &NodeKey::ROOT, self.0.root.leaves).map(|root| root == self.0.root)
     }
 
-    /// Returns the record that identifies the tree's top row.
+    /// Returns the identifier of the tree's root node, for use in errors.
     pub(crate) fn root_record(&self) -> RecordId {
         NodeKey::ROOT.record()
     }

@@ -94,7 +94,7 @@ fn a_damaged_page_stops_the_store_and_is_named() {
     let path = folder.path().join("store");
     create_filled(&path, 3);
     let mut bytes = fs::read(&path).unwrap();
-    // Every page but the file header and page 0.
+    // Corrupt every page except the file header and page 0.
     bytes[30_000..].iter_mut().step_by(1000).for_each(|byte| *byte ^= 1);
     fs::write(&path, &bytes).unwrap();
     let error = open(&path).unwrap_err();
@@ -292,7 +292,7 @@ fn stale_page_never_yields_a_wrong_proof() {
     assert!(noticed > 0 && found > 0, "{noticed} noticed and {found} found of {}", pages.len());
 }
 
-/// Length of a sealed page.
+/// Length of an encrypted page: nonce, contents and tag.
 const SEALED_PAGE_BYTES: usize = 24 + 4096 + 16;
 
 /// Offset of page 1, after two file headers and four copies of page 0.

@@ -61,7 +61,7 @@ pub(crate) fn object(action: &str, step: &str, disposition: &str, epcs: &[String
     })
 }
 
-/// Returns the standard's example JSON files, and reports any missing folders.
+/// Returns the paths of the EPCIS standard's example JSON files, and reports any missing folders.
 pub(crate) fn suite_files() -> Vec<PathBuf> {
     files(&["capture/json-documents", "capture/json-events"], &["json", "jsonld"])
 }

@@ -1,4 +1,4 @@
-//! Comparison of JSON responses, which may gain fields but must not lose any.
+//! Compares a release's JSON responses with the current ones. A response may gain fields but must not lose any.
 
 use serde_json::Value;
 

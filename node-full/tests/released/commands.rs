@@ -1,4 +1,5 @@
-//! Checks that every released command, option and value still exists and has no new requirements.
+//! Checks that every released command, option and option value still exists, and that no command has new required
+//! arguments.
 
 use super::{first_release, interface::InterfaceSummary, read, releases};
 use std::{
@@ -18,7 +19,7 @@ fn commands_and_options_are_still_there() {
     }
 }
 
-/// Makes one change to the help text at a time and checks that it is reported by name.
+/// Makes one breaking change to the help text at a time, and checks that the report names the changed item.
 #[test]
 fn reports_breaking_command_changes() {
     let text = read(&first_release(), "cli-help.txt");
@@ -68,7 +69,7 @@ fn subcommands(help: &str) -> impl Iterator<Item = &str> {
     listed.filter_map(|line| line.split_whitespace().next()).filter(|name| *name != "help")
 }
 
-/// Parses a help transcript into an interface.
+/// Parses the output of [`transcript`] into an [`InterfaceSummary`].
 fn commands(transcript: &str) -> InterfaceSummary {
     let mut found = InterfaceSummary::default();
     for page in transcript.split("$ medproof").skip(1) {
@@ -103,7 +104,8 @@ fn required_arguments(usage: &str) -> impl Iterator<Item = &str> {
     .filter(|word| !word.starts_with('['))
 }
 
-/// Returns the names at the start of a line that describes an option or an argument.
+/// Returns the option or argument names at the start of a help line, or `None` if the line does not introduce an option
+/// or argument.
 fn option_names(line: &str) -> Option<&str> {
     let names = line.strip_prefix("      --").map(|_| &line[6..]).or_else(|| {
         let line = line.strip_prefix("  ")?;
@@ -112,7 +114,7 @@ fn option_names(line: &str) -> Option<&str> {
     Some(names.split("  ").next().unwrap_or(names))
 }
 
-/// Returns an item's description, from its own line and the continuation lines.
+/// Returns the description of an option or argument: `line` itself and its continuation lines.
 fn description(line: &str, lines: &mut Peekable<Lines<'_>>) -> Vec<String> {
     let mut about = vec![line.to_owned()];
     while let Some(line) = lines.next_if(|line| line.is_empty() || line.starts_with("         ")) {
@@ -142,7 +144,7 @@ fn offer(found: &mut InterfaceSummary, command: &str, item: &str, about: &[Strin
     }
 }
 
-/// Records a positional argument. The usage line shows whether it is required.
+/// Adds a positional argument to `found`. Whether it is required is recorded separately, from the usage line.
 fn offer_argument(found: &mut InterfaceSummary, command: &str, item: &str) {
     let name = item.trim_end_matches("...").trim_matches(['<', '>', '[', ']']);
     found.add_feature(format!("{command} {name}"));

@@ -133,7 +133,8 @@ impl ReleaseFixture {
         serde_json::from_slice(&output.stdout).expect("JSON")
     }
 
-    /// Checks the genesis file, which nodes that join later start from.
+    /// Checks that `genesis.toml` still produces the released `genesis.bin`. Nodes that join the chain later start from
+    /// `genesis.toml`.
     fn assert_genesis(&self) {
         let file = GenesisFile::load(&self.data().join("genesis.toml")).expect("read");
         assert_eq!(
@@ -209,7 +210,8 @@ impl ReleaseFixture {
     fn assert_verdicts(&self) {
         let expected = expected_verdicts(&self.release);
         let (scan, purpose, _) = expected.first().expect("a question");
-        // The newest block and the anchor are as old as the release until the node has made its next block.
+        // Wait for a new block. Until the node produces one, its newest block and its trust anchor are as old as the
+        // release.
         let deadline = Instant::now() + Duration::from_secs(120);
         let is_old = |verdict: &str| verdict.contains("freshness.stale") || verdict.contains("trust.needs-new-anchor");
         while is_old(&query(self, scan, purpose)) {
@@ -219,7 +221,7 @@ impl ReleaseFixture {
         for (scan, purpose, expected) in expected {
             let view = verdict(self, &scan, &purpose);
             if has_expired(&view) {
-                // The lot has expired since the release. This adds one reason and removes none.
+                // The lot has expired since the release, so expect the recorded reasons plus the expiry reason.
                 let mut reasons = reasons(&view);
                 let position = reasons.iter().position(|reason| reason == EXPIRED).expect("the expiry is a reason");
                 reasons.remove(position);
@@ -231,7 +233,8 @@ impl ReleaseFixture {
         }
     }
 
-    /// Repeats the commands of `answers.json`, where the release has that file.
+    /// Runs the commands recorded in `answers.json` and compares their output. Does nothing if the release has no such
+    /// file.
     fn assert_commands(&self) {
         let Ok(answers) = fs::read(self.release.join("answers.json")) else { return };
         let answers: Vec<Value> = serde_json::from_slice(&answers).expect("answers");
@@ -246,7 +249,8 @@ impl ReleaseFixture {
         }
     }
 
-    /// Repeats the requests of `answers/calls.tsv`, where the release has that file.
+    /// Sends the requests recorded in `answers/calls.tsv` and compares the responses. Does nothing if the release has
+    /// no such file.
     fn assert_routes(&self) {
         let Ok(calls) = fs::read_to_string(self.release.join("answers/calls.tsv")) else { return };
         let api = ApiClient::new(self);
@@ -254,14 +258,14 @@ impl ReleaseFixture {
             let before = without_volatile_fields(
                 serde_json::from_str(&read(&self.release, &format!("answers/{file}"))).expect("JSON"),
             );
-            // A level counts only the packs that have not expired.
+            // Stock levels count only unexpired packs, so ignore the pack count once the lot has expired.
             let is_outdated = path == "/v1/stock/levels" && has_expired(&verdict(self, &scan("A1"), "holder"));
             let before = without(before, if is_outdated { &["packs"] } else { &[] });
             assert_eq!(differences(&before, &api.get(path)), [""; 0], "{}: {path}", self.release.display());
         }
     }
 
-    /// Logs in with `account.json`, where the release has that file.
+    /// Logs in with the credentials in `account.json`. Does nothing if the release has no such file.
     fn assert_login(&self) {
         let Ok(account) = fs::read(self.release.join("account.json")) else { return };
         let account: Value = serde_json::from_slice(&account).expect("JSON");
@@ -330,7 +334,7 @@ fn reasons(verdict: &Value) -> Vec<String> {
     verdict["reasons"].as_array().expect("reasons").iter().map(text).collect()
 }
 
-/// Returns true if the last day of the verdict's lot is before today.
+/// Returns true if the expiry date in the verdict is before today.
 fn has_expired(verdict: &Value) -> bool {
     verdict["axes"]["expiry_day"].as_u64().is_some_and(|day| day < u64::from(calendar::today().0))
 }

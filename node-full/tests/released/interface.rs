@@ -1,4 +1,5 @@
-//! An interface as comparable sets of strings: the features that callers can rely on, and the requirements on callers.
+//! Describes a command-line or HTTP interface as sets of strings, so that two versions can be compared. The strings
+//! name the features that callers rely on and the requirements that callers must meet.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,8 +19,8 @@ impl InterfaceSummary {
         self.requirements.entry(offer.to_owned()).or_default().insert(demand.into());
     }
 
-    /// Merges the alternative `variants` of the value at `path`. A feature is offered if any variant offers it. A
-    /// requirement applies only if all variants with that feature have it.
+    /// Adds the value at `path` that can be any one of `variants`. A feature is added if any variant has it. A
+    /// requirement on a feature is added only if every variant with that feature has the requirement.
     pub(super) fn add_any(&mut self, path: &str, variants: Vec<Self>) {
         let demanded: BTreeSet<&String> = variants.iter().flat_map(|variant| variant.requirements.keys()).collect();
         for offer in demanded {

@@ -19,7 +19,7 @@ const SSCC: &str = "095040000000000011";
 
 const WARD: u64 = 10_000_000_000_001;
 
-/// The commands that are repeated against every later version.
+/// The commands whose output is recorded, and then compared with the output of every later version.
 const COMMANDS: [&[&str]; 13] = [
     &["medicine", "list"],
     &["medicine", "show", GTIN],
@@ -84,7 +84,8 @@ fn record() {
     fixture.json(&["backup", &fixture.file("backup")]);
     node.stop();
     fixture.assert_fsck_clean();
-    // Allow the key to sign in whichever directory the archive is unpacked.
+    // Remove the file that ties the signing state to this directory, so that the validator can sign wherever the
+    // archive is unpacked.
     fs::remove_file(fixture.data().join("signing/place")).expect("removed");
     let mut tar = Command::new("tar");
     tar.arg("-czf").arg(release.join("node.tar.gz")).arg("-C").arg(fixture.file("")).args(["node", "backup"]);
@@ -133,7 +134,8 @@ fn fill(fixture: &ReleaseFixture) {
     run(&format!("capture {document}"));
 }
 
-/// Adds boxes of ten: opened, opened and undone, dispensed and undone, on a ward, taken back; and an imported pack.
+/// Adds five packs of ten units each, and imports one more pack from a list. The five packs end up partly dispensed,
+/// partly dispensed and then undone, dispensed and then undone, issued to a ward, and taken back.
 fn fill_boxes(fixture: &ReleaseFixture) {
     let api = ApiClient::new(fixture);
     let boxes = json!({ "product": GTIN, "lot": "L1", "quantity": 10, "serials": ["C1", "C2", "C3", "C4", "C5"] });
@@ -158,7 +160,7 @@ fn fill_settings(fixture: &ReleaseFixture) {
     api.post("/v1/stock/levels", "level", &json!({ "product": GTIN, "level": 10 }));
     fixture.json(&["account", "add", "--staff", "pharmacist", "Former Pharmacist"]);
     fixture.json(&["account", "close", "Former Pharmacist"]);
-    // No event matches this query, so a node on the recorded folder never calls the destination.
+    // No event matches this query, so a node that runs on the recorded data never calls the subscription's webhook.
     let query = json!({ "name": "quiet", "query": { "EQ_bizLocation": ["urn:epc:id:sgln:9504000.99999.0"] } });
     api.post("/epcis/queries", "query", &query);
     let subscription =

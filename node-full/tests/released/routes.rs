@@ -1,4 +1,5 @@
-//! Checks that every released route, parameter and field is still described and has no new requirements.
+//! Checks that every released route, parameter and field is still in the OpenAPI document, and that requests have no
+//! new requirements.
 
 use super::{first_release, interface::InterfaceSummary, read, releases};
 use medproof_server::http::openapi;
@@ -7,8 +8,8 @@ use std::{collections::BTreeSet, slice};
 
 const METHODS: [&str; 7] = ["get", "post", "put", "patch", "delete", "head", "options"];
 
-/// Mistakes in a released description that no client could rely on: the patient token route takes an object and never
-/// took a list.
+/// Mistakes in a released OpenAPI document whose correction is not a breaking change. The patient token route was
+/// documented as taking a list, but it has always taken an object.
 const CORRECTED: [&str; 1] = ["POST /v1/my/token takes application/json"];
 
 #[test]
@@ -23,8 +24,8 @@ fn routes_and_fields_are_still_there() {
     }
 }
 
-/// The first release did not describe responses. `answer-types.json` holds the response types of its routes, taken from
-/// a later description.
+/// The first release's OpenAPI document did not describe responses. `answer-types.json` holds the response types of
+/// that release's routes, taken from a later OpenAPI document.
 #[test]
 fn response_fields_are_still_there() {
     let released = responses(&parse_document(&read(&first_release(), "answer-types.json")));
@@ -37,7 +38,7 @@ fn response_fields_are_still_there() {
     assert!(broken.contains(&"gone: GET /v1/anchor answers 200 application/json /demo".into()), "{broken:?}");
 }
 
-/// Makes one change to the document at a time and checks that it is reported by name.
+/// Makes one breaking change to the OpenAPI document at a time, and checks that the report names the changed item.
 #[test]
 fn reports_breaking_route_changes() {
     let document = parse_document(&read(&first_release(), "openapi.json"));
@@ -108,7 +109,8 @@ struct InterfaceExtractor<'a> {
     found: InterfaceSummary,
 }
 
-/// The direction of a value. Callers rely on the response fields they get, and on not having to send more.
+/// Whether a value is part of a request or of a response. Adding a required request field breaks callers, and so does
+/// removing a response field.
 #[derive(Clone, Copy, PartialEq)]
 enum MessageDirection {
     Request,
@@ -118,7 +120,7 @@ enum MessageDirection {
 impl InterfaceExtractor<'_> {
     fn operation(&mut self, route: &str, operation: &Value) {
         self.found.add_feature(route);
-        // Generated clients use this as the method name.
+        // Generated clients use the `operationId` as a method name, so it must not change.
         self.found.add_feature(format!("{route} as {}", operation["operationId"]));
         for (name, kind) in [("x-staff-roles", "staff"), ("x-member-roles", "member"), ("x-purposes", "purpose")] {
             for caller in self.callers(operation, name) {
@@ -150,7 +152,8 @@ impl InterfaceExtractor<'_> {
         }
     }
 
-    /// Returns the permitted callers. An empty or missing list permits every caller that the document mentions.
+    /// Returns the roles or purposes that the operation's `name` property permits. An empty or missing list permits
+    /// every value that this property has anywhere in the OpenAPI document.
     fn callers(&self, operation: &Value, name: &str) -> BTreeSet<String> {
         let listed = |operation: &Value| items(&operation[name]).map(text).collect::<BTreeSet<_>>();
         let own = listed(operation);
@@ -197,7 +200,7 @@ impl InterfaceExtractor<'_> {
         }
     }
 
-    /// Returns the features and requirements of one variant of a value.
+    /// Returns the features and requirements of one variant of an `anyOf` or `oneOf` schema.
     fn variant(&mut self, path: &str, one: &Value, direction: MessageDirection) -> InterfaceSummary {
         let others = std::mem::take(&mut self.found);
         self.value(path, one, direction);

@@ -4,7 +4,7 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// A seeded random number generator. The seed is printed, and `MEDPROOF_FAULT_SEED` reproduces a run.
+/// A seeded random number generator. It prints its seed. Set `MEDPROOF_FAULT_SEED` to that seed to reproduce a run.
 pub(crate) struct SeededRng(pub(crate) u64);
 
 impl SeededRng {

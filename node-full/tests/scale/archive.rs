@@ -1,4 +1,5 @@
-//! Directory archives: damaged, missing or forged objects are rejected and never harm a ledger.
+//! Tests of an archive kept in a local directory. Damaged, missing or forged objects are rejected and never harm a
+//! ledger.
 
 use super::cluster::create_cluster;
 use crate::testnet::NodeHandle;
@@ -9,7 +10,8 @@ use medproof_server::replication;
 use medproof_store::{StoreError, put_field};
 use std::{fs, path::PathBuf};
 
-/// Two stopped nodes. The first has stored a snapshot and later blocks; the second has no block yet.
+/// Two stopped nodes that share an archive. `old` has written a snapshot and later blocks to the archive, and `new` has
+/// no blocks yet.
 struct ArchiveFixture {
     old: NodeHandle,
     new: NodeHandle,
@@ -123,7 +125,7 @@ fn events_are_evicted_only_once_archived_and_index_is_rebuilt() {
     let steps = before.rows_under("step", &[]).unwrap();
     drop((before, node));
 
-    // Opening a node does not connect to the database.
+    // No PostgreSQL server is needed here, because opening a node does not connect to the database.
     let reader = PostgresConfig {
         url: format!("host='{}'", pair.archive.display()),
         role: ServerRole::Read,

@@ -10,7 +10,7 @@ use medproof_ledger::node::Node;
 use serde_json::json;
 use std::path::Path;
 
-/// Creates the data directories of a validator and its followers with `join`.
+/// Creates the data directories of a validator and its followers by running `medproof join`.
 pub(super) fn create_cluster<const N: usize>(dir: &Path) -> [NodeHandle; N] {
     std::array::from_fn(|at| {
         let node = NodeHandle::new(dir, at + 1);
@@ -50,7 +50,7 @@ impl NodeHandle {
         });
     }
 
-    /// Waits until `gauge` has reached `height`.
+    /// Waits until the metric `medproof_<gauge>` is at least `height`.
     pub(super) fn wait_for_gauge(&self, gauge: &str, height: u64) {
         wait_until(&format!("{gauge} of node {} is {height}", self.number), || {
             let metrics = String::from_utf8(self.get("/metrics").unwrap().1).unwrap();

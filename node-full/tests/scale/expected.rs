@@ -1,4 +1,4 @@
-//! Assertions that PostgreSQL and the bucket hold the same data as a ledger.
+//! Assertions that PostgreSQL and the S3 bucket hold the same data as a ledger.
 
 use crate::servers::postgres::PostgresServer;
 use medproof_basics::{clock::format_day, keyring::to_hex};
@@ -13,7 +13,8 @@ use medproof_rules::{ItemId, kind};
 use medproof_store::StoreView;
 use std::fs;
 
-/// Asserts that every row exists exactly once and that the views match the ledger. Returns the number of rows.
+/// Asserts that PostgreSQL holds each row of the ledger's index exactly once, and that the SQL views match the ledger.
+/// Returns the row count.
 pub(super) fn rows(postgres: &PostgresServer, view: &StoreView) -> usize {
     let mut count = 0;
     for table in ["item", "step", "inside", "contents", "stock", "product", "lot", "member", "kind", "trade"] {
@@ -92,7 +93,8 @@ fn catalogue(postgres: &PostgresServer, index: &LedgerIndex<'_>) {
     assert_rows(postgres, "* FROM medproof.lots", lots);
 }
 
-/// Asserts that the published log matches `view`, which must have fewer than 65,536 entries.
+/// Asserts that the log tiles published in `archive` match the log in `view`. The log must have fewer than 65,536
+/// entries.
 pub(super) fn tiles(archive: &std::path::Path, view: &StoreView) {
     let (size, file) = (view.log_size().0, |name: String| fs::read(archive.join("log").join(&name)).expect(&name));
     assert_eq!(String::from_utf8(file("checkpoint".into())).unwrap().lines().nth(1), Some(&*size.to_string()));

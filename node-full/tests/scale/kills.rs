@@ -1,6 +1,6 @@
-//! Kills a reading validator, a writing follower, two PostgreSQL servers and S3 at random moments under load.
-//!
-//! `cargo xtask faults servers` kills 100 times.
+//! Kills servers at random moments under load: a validator that reads from PostgreSQL and S3, a follower that writes to
+//! them, two PostgreSQL servers, and the S3 server.
+//! \n`cargo xtask faults servers` runs this test with 100 kills.
 
 use super::{cluster::create_cluster, expected, move_partition};
 use crate::{
@@ -73,7 +73,8 @@ fn rows_objects_and_ledger_agree_after_kills() {
     nodes.iter_mut().for_each(|node| node.stop());
     assert_eq!(nodes[1].log().matches("copies its whole index").count(), 1, "the writer went on where it was");
 
-    // Replaying the bucket alone yields the same ledger, and that ledger's index matches the database.
+    // A node that replays only the blocks in the S3 bucket must get the same ledger, and its index must match
+    // PostgreSQL.
     auditor.json("objects fetch --replay --network network.toml");
     let opened = [&validator, &writer, &auditor].map(|node| node.open());
     let [lean, whole, replayed] = opened.each_ref().map(|node| node.view());

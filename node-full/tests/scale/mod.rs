@@ -13,14 +13,15 @@ use std::process::Command;
 
 const PAGE: &str = include_str!("../../../docs/scale.en.md");
 
-/// Returns the page's code block that contains `text`.
+/// Returns the code block in `docs/scale.en.md` that contains `text`, and asserts that the Chinese page has the same
+/// block.
 fn code_block(text: &str) -> &'static str {
     let block = PAGE.split("```").skip(1).step_by(2).find(|block| block.contains(text)).expect(text);
     assert!(include_str!("../../../docs/scale.zh.md").contains(&block.replace("name_en", "name_zh")), "{block}");
     block.split_once('\n').unwrap().1
 }
 
-/// Moves a partition to `second` using the documented commands.
+/// Moves a table partition from the `first` PostgreSQL server to the `second`, using the documented commands.
 fn move_partition(first: &PostgresServer, second: &PostgresServer) {
     let variables = [("FIRST", first.url()), ("SECOND", second.url()), ("PGPASSWORD", PASSWORD.into())];
     stdout_of(Command::new("bash").args(["-eo", "pipefail", "-c", code_block("pg_dump")]).envs(variables));

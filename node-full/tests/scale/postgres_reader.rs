@@ -1,4 +1,5 @@
-//! A PostgreSQL reader and a node with a local index get the same blocks and must return the same responses.
+//! Gives the same blocks to a node that reads its index from PostgreSQL and to a node with a local index. Both nodes
+//! must return the same responses.
 
 use super::{
     PAGE, code_block, expected, move_partition,
@@ -87,7 +88,8 @@ impl NodeTrio {
         }
     }
 
-    /// Compares the responses of every `/v1` query that is served from the ledger.
+    /// Sends every `/v1` query that is served from the ledger to both nodes, and asserts that their responses are
+    /// equal.
     async fn compare(&self) -> usize {
         let mut requests = Vec::new();
         for path in ENDPOINTS
@@ -96,12 +98,13 @@ impl NodeTrio {
             .map(|row| row.path)
         {
             match &path[4..] {
-                // Skip node-specific and streaming routes, and buckets, which come only from the state tree.
+                // Skip node-specific routes and streaming routes. Also skip the bucket route, which reads only the
+                // state tree and not the index.
                 "anchor" | "node" | "audit" | "events/stream" | "buckets/{bits}/{hex}" => {}
                 "proofs" | "bundles" | "timeline" => {
                     requests.extend(self.scans.iter().map(|scan| format!("{path}?code={scan}")))
                 }
-                // Only the writer knows which staff made the random requests.
+                // Skip the packs of the random requests, because only the writer node knows which staff dispensed them.
                 "dispensings" => requests
                     .extend(self.scans.iter().skip(random::scans().len()).map(|scan| format!("{path}?code={scan}"))),
                 "notices" | "recalls/impact" => requests.extend(self.lots.iter().map(|lot| format!("{path}?{lot}"))),
@@ -144,7 +147,7 @@ impl NodeTrio {
         for one in [&self.reader, &self.plain] {
             let mut response = one.call(method, path, Some(&token(one, member)), body).await;
             if path == "/v1/packs/verify" {
-                // The two requests are a moment apart, so ignore the age.
+                // The two requests are sent a moment apart, so ignore each verdict's `age_ms`.
                 let mut found = response.json();
                 found["verdicts"]
                     .as_array_mut()
@@ -170,7 +173,7 @@ impl NodeTrio {
         self.reader.call("GET", path, Some(&token(&self.reader, HOSPITAL)), "").await.status.as_u16()
     }
 
-    /// Checks that the reader finds the events that the writer captures.
+    /// Checks that the reader node finds the EPCIS events that the writer node captures.
     async fn compare_epcis(&self) {
         let (own, other) = (token(&self.writer, HOSPITAL), token(&self.reader, HOSPITAL));
         let events: Vec<_> = (0..12)
@@ -227,7 +230,8 @@ async fn reader_matches_node_with_local_index() {
     random.send_requests(&nodes.writer, 250).await;
     random.post(&nodes.writer, HOSPITAL, "/v1/recalls", &json!({ "measure": "recall", "product": random::GTIN })).await;
     assert!(random.accepted.len() > 11 && random.accepted.contains("/v1/recalls"), "{:?}", random.accepted);
-    // Simulate a crash between the two servers' commits: the rows are written, but their height is not.
+    // Simulate a crash between the commits on the two PostgreSQL servers: the new rows are written, but the stored
+    // block height is still the old one.
     postgres.rows("CREATE TABLE before AS TABLE medproof_rows.head");
     nodes.copy().await;
     postgres.rows("DELETE FROM medproof_rows.head; INSERT INTO medproof_rows.head TABLE before");

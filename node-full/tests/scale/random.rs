@@ -1,4 +1,5 @@
-//! Random requests on a few packs and units of the demo region. The rules reject many of them.
+//! Sends random requests about a few packs and logistic units in the demo region. The ledger rules reject many of these
+//! requests.
 
 use crate::{rng::SeededRng, test_node::TestNode};
 use medproof_core::identity::{MemberId, ProductCode, Sscc};

@@ -1,4 +1,5 @@
-//! Third-party servers that run on loopback until dropped. `cargo xtask setup servers` installs them.
+//! Third-party servers for tests. Each listens on loopback and stops when its handle is dropped. `cargo xtask setup
+//! servers` installs them.
 #![allow(dead_code, reason = "tests and the benchmark each use a part of it")]
 
 pub(crate) mod postgres;
@@ -30,8 +31,8 @@ impl ServerProcess {
         Self { child: command.spawn().unwrap(), command, log }
     }
 
-    /// Restarts the process whenever it exits, until it is ready. A killed process may not have released its resources
-    /// yet.
+    /// Waits until `is_ready` returns true, and restarts the process whenever it exits. A start can fail because a
+    /// killed predecessor has not released its resources yet.
     pub(crate) fn run_until(&mut self, is_ready: impl Fn() -> bool) {
         let start = Instant::now();
         loop {
@@ -48,7 +49,8 @@ impl ServerProcess {
     /// Kills the process and its children.
     pub(crate) fn kill(&mut self) {
         let id = self.child.id().to_string();
-        // Stop it first, so that it can neither fork nor reap a child, which would free that PID.
+        // Suspend the process first, so that its list of children cannot change. Otherwise it could fork a new child,
+        // or reap one and free that PID for reuse.
         self.signal("-STOP");
         let children = Command::new("pgrep").args(["-P", &id]).output().unwrap().stdout;
         Command::new("kill")
@@ -87,7 +89,8 @@ impl Drop for ServerProcess {
     }
 }
 
-/// Finds a program on `PATH` or in Debian's install locations. Reports it if it is missing.
+/// Finds an executable on `PATH` or in Debian's install locations. If it is missing, notes that in the test report and
+/// returns `None`.
 pub(crate) fn find_executable(name: &str) -> Option<PathBuf> {
     let debian = fs::read_dir("/usr/lib/postgresql")
         .into_iter()
@@ -108,7 +111,8 @@ pub(crate) fn free_port() -> u16 {
     TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
 }
 
-/// Creates a directory with `secret`, and with `certificate.pem` and `key.pem` for 127.0.0.1.
+/// Creates a temporary directory with three files: the password in `secret`, and a TLS certificate and key for
+/// 127.0.0.1 in `certificate.pem` and `key.pem`.
 pub(crate) fn credentials_dir() -> tempfile::TempDir {
     let dir = tempfile::Builder::new().permissions(fs::Permissions::from_mode(0o755)).tempdir().unwrap();
     let generated = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();

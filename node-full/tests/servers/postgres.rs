@@ -66,7 +66,8 @@ impl PostgresServer {
         format!("postgresql://medproof@127.0.0.1:{}/medproof", self.port)
     }
 
-    /// Returns the node configuration for `role`. The writer uses TLS.
+    /// Returns the `[postgres]` configuration for a node with the given role. A node with the write role connects over
+    /// TLS.
     pub(crate) fn settings(&self, role: ServerRole) -> config::PostgresConfig {
         let (file, tls) =
             (|name| Some(self.dir.path().join(name)), if role == ServerRole::Write { "?sslmode=require" } else { "" });

@@ -1,4 +1,5 @@
-//! Versity's S3 gateway with the bucket `medproof`, over TLS. It checks signatures and stores each object as a file.
+//! An S3 server for tests: Versity's gateway, over TLS, with the bucket `medproof`. It checks request signatures and
+//! stores each object as a file.
 
 use super::{PASSWORD, ServerProcess, credentials_dir, find_executable, free_port};
 use medproof_basics::config::{ObjectStoreConfig, ServerRole};
@@ -36,7 +37,7 @@ impl S3Server {
         self.server.run_until(|| TcpStream::connect(("127.0.0.1", self.port)).is_ok());
     }
 
-    /// Returns the directory that holds the objects of [`Self::settings`].
+    /// Returns the local directory where the server stores the objects of a node configured with [`Self::settings`].
     pub(crate) fn files(&self) -> PathBuf {
         self.dir.path().join("buckets/medproof/region")
     }

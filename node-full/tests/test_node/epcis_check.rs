@@ -1,4 +1,5 @@
-//! Validation of `/epcis` responses against the standard's OpenAPI description, if `../shared` contains it.
+//! Validates `/epcis` responses against the OpenAPI document of the EPCIS standard. Validation is skipped if that
+//! document is not in `../shared`.
 
 #![allow(clippy::indexing_slicing, reason = "a test fails by panicking")]
 
@@ -23,8 +24,8 @@ static STANDARD: LazyLock<Option<Value>> = LazyLock::new(|| {
             schema.remove("pattern");
         }
     }
-    // The standard's own example events have sensor reports without a type, and measurement types that are not in its
-    // list.
+    // Relax two schemas that the standard's own example events violate. The examples have sensor reports without a
+    // type, and measurement types that the standard does not list.
     schemas["sensorReport"].as_object_mut().expect("a schema").remove("required");
     schemas["measurementType"] = json!({ "type": "string" });
     Some(standard)
@@ -33,14 +34,14 @@ static STANDARD: LazyLock<Option<Value>> = LazyLock::new(|| {
 /// Compiled schemas, keyed by operation and status.
 static SCHEMAS: LazyLock<Mutex<HashMap<String, Arc<ResponseSchema>>>> = LazyLock::new(Mutex::default);
 
-/// The deviating responses listed in `docs/epcis.md`, such as "POST /queries, 400".
+/// The responses that `docs/epcis.md` lists as deviating from the standard, as labels such as "POST /queries, 400".
 pub(crate) static DOCUMENTED_DEVIATIONS: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
     let page = include_str!("../../../docs/epcis.md");
     let rows = page.lines().filter_map(|line| line.strip_prefix("- `")?.split_once(": "));
     rows.map(|(labels, _)| labels.replace('`', "")).filter(|labels| labels.contains(" /")).collect()
 });
 
-/// Statuses that the standard leaves to HTTP and that any endpoint may return.
+/// Generic HTTP statuses that any endpoint may return, even if the standard does not list them for that endpoint.
 const GENERIC_STATUSES: [StatusCode; 3] =
     [StatusCode::PAYLOAD_TOO_LARGE, StatusCode::TOO_MANY_REQUESTS, StatusCode::SERVICE_UNAVAILABLE];
 
@@ -60,7 +61,8 @@ pub(crate) fn assert_conforms(method: &str, uri: &str, status: StatusCode, heade
     );
 }
 
-/// Returns the response's label and its deviations, or `None` if the standard does not cover the request.
+/// Compares a response with the standard. Returns a label such as "POST /queries, 400" and the list of deviations, or
+/// `None` if the standard does not cover the request.
 pub(crate) fn compare(
     method: &str,
     uri: &str,
@@ -93,7 +95,7 @@ pub(crate) fn compare(
     Some((label, errors.map(|error| format!("{}: {error}", error.instance_path())).collect()))
 }
 
-/// Returns the standard's path template that matches `url_path`.
+/// Returns the standard's path template that matches the URL path `url_path`.
 fn path_template<'a>(standard: &'a Value, url_path: &str) -> Option<&'a str> {
     let parts: Vec<&str> = url_path.split('/').collect();
     let fits = |path: &&String| {
@@ -112,7 +114,8 @@ fn response_schema(standard: &Value, label: &str, content: &Value) -> Arc<Respon
     let mut known = SCHEMAS.lock().unwrap_or_else(PoisonError::into_inner);
     let build = || {
         let schema = json!({ "allOf": [content["schema"]], "components": standard["components"] });
-        // Without the formats an `ObjectEvent` is an event of an extension's type, too, and fits two schemas.
+        // Validate formats. Otherwise an `ObjectEvent` would match two schemas: its own, and the one for extension
+        // event types.
         let options = jsonschema::options().with_draft(jsonschema::Draft::Draft4).should_validate_formats(true);
         let validator = options.build(&schema).expect("a schema");
         let example = content.get("example").or_else(|| resolved(standard, &content["schema"]).get("example"));

@@ -54,8 +54,8 @@ impl TestResponse {
 
     pub(crate) fn code(&self) -> String {
         let body: Option<Value> = serde_json::from_slice(&self.body).ok();
-        // Under `/epcis`, `type` is defined by the standard and our code is in `code`. FHIR puts it in an
-        // `OperationOutcome`.
+        // The error code is normally in `type`. Under `/epcis` it is in `code`, because the EPCIS standard defines
+        // `type`. FHIR responses carry it in an `OperationOutcome`.
         let coded = |body: &Value| body.pointer("/issue/0/details/coding/0/code").cloned();
         let text = |body: Value| {
             let code = coded(&body).or_else(|| body.get("code").or_else(|| body.get("type")).cloned())?;
@@ -206,7 +206,7 @@ impl TestNode {
         self.token_from(member, staff, purpose, 0)
     }
 
-    /// Issues a token for the given subject.
+    /// Issues a token whose subject (the user name) is `subject`.
     pub(crate) fn token_named(&self, subject: &str, staff: &[StaffRole], purpose: PurposeOfUse) -> String {
         let caller = Caller { subject: subject.into(), member: ME, staff: staff.to_vec(), purpose: Some(purpose) };
         format!("Bearer {}", self.issuer.issue(&caller, Clock::wall().now(), 1).expect("a token"))

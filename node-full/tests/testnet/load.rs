@@ -1,4 +1,5 @@
-//! Steady load on every node of a test network, and a check of all ledgers against the acknowledged requests.
+//! Generates steady load on every node of a test network, then checks that each ledger recorded every acknowledged
+//! request once.
 
 use super::{NodeHandle, Testnet, wait_until};
 use medproof_basics::folder::DataFolder;
@@ -14,7 +15,7 @@ use std::{
     time::Duration,
 };
 
-/// One client thread per node. The threads stop when this is dropped.
+/// A load generator with one client thread per node. The threads stop when it is dropped.
 pub(crate) struct LoadGenerator {
     alive: Arc<()>,
     callers: Vec<JoinHandle<usize>>,
@@ -31,10 +32,10 @@ impl LoadGenerator {
     }
 
     /// Stops the load and the network, then checks that all ledgers have the same blocks and one event per acknowledged
-    /// request. Returns the numbers of blocks and requests.
+    /// request. Returns the block count and the request count.
     pub(crate) fn stop_and_verify(self, net: &mut Testnet) -> (u64, usize) {
         drop(self.alive);
-        // Each node has two more requests, for its product and its lot.
+        // Add two requests per node: those that registered its product and its lot at startup.
         let calls: usize = self.callers.into_iter().map(|caller| caller.join().expect("no call is refused") + 2).sum();
         let height = net.nodes.iter().map(NodeHandle::height).max().unwrap();
         wait_until("all nodes have all blocks", || net.nodes.iter().all(|node| node.height() >= height));
@@ -48,7 +49,8 @@ impl LoadGenerator {
     }
 }
 
-/// Registers packs and sends orders. No rule rejects a duplicate order, so only the node's idempotency prevents one.
+/// Registers packs and sends orders until the load stops, and returns the request count. Orders test idempotency keys,
+/// because no ledger rule rejects a duplicate order.
 fn send_requests(node: &NodeHandle, alive: &Weak<()>) -> usize {
     let mut calls = 0;
     while alive.strong_count() > 0 && calls < MAX_REQUESTS {

@@ -24,7 +24,8 @@ pub(crate) struct Testnet {
     dir: tempfile::TempDir,
 }
 
-/// A member's data directory and the node that runs on it.
+/// A handle to one node of a test network. It runs commands on the node's data directory and sends HTTP requests to the
+/// node.
 #[derive(Clone)]
 pub(crate) struct NodeHandle {
     pub(crate) number: usize,
@@ -34,7 +35,8 @@ pub(crate) struct NodeHandle {
 }
 
 impl Testnet {
-    /// Starts four validators and `followers` followers. Each member has a product with the lot L1.
+    /// Starts four validators and `followers` followers. Each node belongs to its own member organisation, which
+    /// registers a product with the lot L1.
     pub(crate) fn start(followers: usize, program: Option<&Path>) -> Self {
         let dir = tempfile::tempdir().unwrap();
         let nodes: Vec<_> = (1..=4 + followers).map(|number| NodeHandle::new(dir.path(), number)).collect();
@@ -156,7 +158,7 @@ impl NodeHandle {
     pub(crate) fn record(&self, path: &str, key: &str, body: &Value) {
         wait_until(&format!("node {} records {key}", self.number), || match self.post(path, key, body) {
             Some((200 | 201, _)) => true,
-            // Another process may have taken the port of a node that has just stopped.
+            // Retry on 401 too: if the node has just stopped, another process may have taken its port.
             None | Some((202 | 401 | 429 | 503, _)) => false,
             Some((status, body)) => panic!("node {}, {key}: {status} {}", self.number, String::from_utf8_lossy(&body)),
         });
@@ -214,5 +216,5 @@ fn read(mut response: ureq::http::Response<ureq::Body>) -> Option<(u16, Vec<u8>)
     Some((response.status().as_u16(), response.body_mut().read_to_vec().ok()?))
 }
 
-/// A guard against hanging tests, not a performance target.
+/// A generous timeout that stops a hanging test. It is not a performance requirement.
 const TIMEOUT: Duration = Duration::from_secs(120);

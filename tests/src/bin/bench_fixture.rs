@@ -1,6 +1,7 @@
 //! Writes the fixture for `tests/conformance/nodejs/bench.mjs` into the directory given as the first argument.
 //!
-//! The ledger has a product with 2^20 packs, among other products, and ten validators, of which seven signed.
+//! The fixture's ledger has several products, one of them with 2^20 packs. Seven of its ten validators signed the
+//! block.
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_core::{
@@ -92,7 +93,8 @@ fn hash_inputs(ledger: &Ledger, proof: &Proof, serial: &str) -> Vec<Vec<u8>> {
     inputs
 }
 
-/// Counts the inner nodes above the given proof ends.
+/// Counts the inner tree nodes above the terminal nodes of a proof. Each terminal node is given as its path and its
+/// depth in bits.
 fn inner_nodes(ends: &[(Path, u8)]) -> usize {
     let mut nodes = std::collections::BTreeSet::new();
     for (path, depth_bits) in ends {

@@ -1,4 +1,5 @@
-//! Writes the seeds of the fuzz targets to `core/fuzz/seeds`. Earlier findings in that directory are kept.
+//! Writes the seed inputs of the fuzz targets to `core/fuzz/seeds`. Other files in that directory, such as inputs saved
+//! from earlier fuzzing, are kept.
 
 use medproof_tests::fuzz::{TARGETS, seeds};
 use std::{env, fs, io, path::Path};

@@ -1,6 +1,6 @@
-//! `cargo run --package medproof-tests --bin liar`: a scripted dishonest node.
+//! A scripted dishonest node. Start it with `cargo run --package medproof-tests --bin liar`.
 //!
-//! Prints one line of JSON with its addresses, the anchor, and scans with their expected results. It then serves
+//! It prints one line of JSON with its URLs, the trust anchor, and scans with their expected results. It then serves
 //! requests until standard input closes.
 
 use medproof_tests::liar::{ServedChains, describe, now_ms, serve};

@@ -1,7 +1,8 @@
-//! `cargo xtask test scans`: compares how each client parses the scans from bug reports.
+//! Compares how each client parses a table of scans taken from bug reports. `cargo xtask test scans` runs it.
 //!
-//! A real node holds the packs that the table lists. `MEDPROOF_NODE` is the node binary, `MEDPROOF_PYTHON` a Python
-//! interpreter with the package installed, and `MEDPROOF_NPM` a directory with the npm package installed.
+//! It starts a real node that holds the packs in that table. `MEDPROOF_NODE` must name the node binary,
+//! `MEDPROOF_PYTHON` a Python interpreter with the MedProof package installed, and `MEDPROOF_NPM` a directory with the
+//! npm package installed.
 
 use medproof_tests::{
     report,
@@ -35,8 +36,8 @@ fn main() -> ExitCode {
     if wrong == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Prints a client's summary and each result that differs from the table or from Rust. Returns the number of
-/// differences.
+/// Prints a summary of one client's results, and each result that differs from the expected one or from the Rust
+/// client's. Returns the count of such results.
 fn compare(name: &str, cases: &[ScanCase], answers: &[ScanOutcome], expected: &[ScanOutcome]) -> usize {
     assert_eq!(answers.len(), cases.len(), "{name}");
     let count = |is_kind: fn(&ScanOutcome) -> bool| answers.iter().filter(|answer| is_kind(answer)).count();

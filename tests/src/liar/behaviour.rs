@@ -7,19 +7,19 @@ use std::time::Duration;
 pub enum NodeBehaviour {
     /// Responds correctly.
     Honest,
-    /// Claims that nothing was recalled or dispensed, under a header that contradicts this.
+    /// Serves a state in which nothing was recalled or dispensed. That state does not match the signed header.
     Tampered,
-    /// Serves buckets like `Tampered`, and fails requests for a single pack.
+    /// Serves forged buckets like `Tampered`, and returns an error for requests about a single pack.
     ForgedThenError,
     /// Responds like `Tampered`, but with a success status other than 200.
     OtherStatus,
-    /// Omits the lot's leaf.
+    /// Omits a required leaf from each proof, normally the lot's leaf.
     Incomplete,
     /// Shows the chain as it was a day ago.
     Old,
     /// Serves another chain.
     OtherChain,
-    /// Shows another header of the newest height, signed by the same quorum.
+    /// Serves a conflicting header at the newest height, signed by the same validators.
     Fork,
     /// Rejects every request with the fork error code, without evidence of a fork.
     FalseAlarm,
@@ -39,11 +39,11 @@ pub enum NodeBehaviour {
     TooLarge,
     /// Redirects the client to another host.
     Redirect,
-    /// Rejects every bucket request, to learn which pack the client is checking.
+    /// Rejects every bucket request, so that the client has to reveal which pack it is checking.
     Nosy,
     /// Returns the same seller for every domain.
     Impostor,
-    /// Inserts the requested domain into another seller's information.
+    /// Returns another seller's member information, with its domain replaced by the requested one.
     Renamed,
 }
 
@@ -72,7 +72,8 @@ impl NodeBehaviour {
         Self::Renamed,
     ];
 
-    /// Returns the first path segment, which selects this behaviour.
+    /// Returns the behaviour's name. A request selects the behaviour by using this name as the first segment of its URL
+    /// path.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Honest => "honest",
@@ -98,7 +99,7 @@ impl NodeBehaviour {
         }
     }
 
-    /// Splits a path into its behaviour and the remainder.
+    /// Splits a URL path into the behaviour that its first segment names and the rest of the path.
     pub fn split_path(path: &str) -> Option<(Self, &str)> {
         let (name, rest) = path.strip_prefix('/')?.split_once('/')?;
         Some((Self::ALL.into_iter().find(|behaviour| behaviour.name() == name)?, rest))

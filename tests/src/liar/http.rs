@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-/// The maximum request size. It is enough for 10,000 codes.
+/// The maximum request size. It is enough for a request with 10,000 scanned codes.
 const MAX_REQUEST_BYTES: u64 = 2 << 20;
 
 /// Serves connections until the process exits.

@@ -19,7 +19,7 @@ use serde_json::{Map, Value, json};
 #[derive(Clone, Copy, Debug)]
 pub struct VerdictCase {
     pub name: &'static str,
-    /// The product, serial and lot as printed on the pack, or `None` for the pallet.
+    /// The product number, serial and lot of the scanned pack, or `None` to scan the pallet.
     pub pack: Option<(u32, &'static str, &'static str)>,
     pub purpose: &'static str,
     pub overall: &'static str,
@@ -57,16 +57,16 @@ impl VerdictCase {
     }
 }
 
-/// An ambiguous or hand-typed scan, and the verdict that the honest node's ledger resolves it to.
+/// An ambiguous or hand-typed scan, and its expected verdict after a proof from the honest node has resolved it.
 #[derive(Clone, Copy, Debug)]
 pub struct AmbiguousScan {
     pub name: &'static str,
-    /// The scan, where `#` is the GTIN of product 1 and `|` is a separator.
+    /// The scan text. `#` is a placeholder for the GTIN of product 1, and `|` for the GS1 group separator.
     pub scan: &'static str,
     pub overall: &'static str,
-    /// The last reason of the verdict.
+    /// The last reason code in the expected verdict.
     pub reason: &'static str,
-    /// The serial of the chosen reading.
+    /// The serial in the interpretation of the scan that the client should choose, if any.
     pub serial: Option<&'static str>,
 }
 
@@ -79,7 +79,7 @@ const fn ambiguous(
     AmbiguousScan { name, scan, overall, reason, serial }
 }
 
-/// Codes altered by scanners, keyboards and typing, each verified for a buyer.
+/// Scans that were altered by a scanner, a keyboard layout or manual typing. Each is verified with the purpose `buyer`.
 pub const AMBIGUOUS_SCANS: [AmbiguousScan; 9] = [
     ambiguous("typed", "(01)#(21)ON-THE-SHELF(10)LOT-7A", ("ok", READ_AS), Some("ON-THE-SHELF")),
     ambiguous("typed_in_small_letters", "(01)#(21)on-the-shelf(10)lot-7a", ("ok", READ_AS), Some("ON-THE-SHELF")),
@@ -101,10 +101,10 @@ impl AmbiguousScan {
     }
 }
 
-/// Lists of nodes, each with the expected verdict for the `ok` pack when the client also has a cached proof.
+/// Cases for a client that has a cached proof of a good pack, as (behaviours of its nodes, expected verdict).
 ///
-/// The cached proof is used only if no node sends one. A forged response gives `cannot-tell`, even if that node or the
-/// next one then fails, unless another node sends a valid proof.
+/// The client uses the cached proof only if no node sends a proof. If a node sends a forged proof and no other node
+/// sends a valid one, the verdict is `cannot-tell`, even if a later request fails.
 pub const CACHED_PROOF_CASES: [(&[NodeBehaviour], &str); 23] = [
     (&[NodeBehaviour::Error], "ok"),
     (&[NodeBehaviour::FalseAlarm], "ok"),
@@ -131,8 +131,8 @@ pub const CACHED_PROOF_CASES: [(&[NodeBehaviour], &str); 23] = [
     (&[NodeBehaviour::Error, NodeBehaviour::Honest], "ok"),
 ];
 
-/// The expected verdict for a recalled pack with each behaviour: first with that node alone, then together with an
-/// honest node. `None` means no verdict: the node sent neither a valid proof nor one to reject.
+/// The expected verdicts for a recalled pack, as (behaviour, verdict with only that node, verdict with an honest node
+/// as well). `None` means that there is no verdict, because the node sent no proof at all.
 pub const EXPECTED_VERDICTS: [(NodeBehaviour, Option<&str>, &str); NodeBehaviour::ALL.len()] = [
     (NodeBehaviour::Honest, Some("do-not-use"), "do-not-use"),
     (NodeBehaviour::Tampered, Some("cannot-tell"), "do-not-use"),
@@ -210,15 +210,16 @@ pub fn describe(world: &ServedChains, base: &str, now_ms: u64) -> Value {
     })
 }
 
-/// Verifies the node's exact proof for `scan` with a client that knows only the anchor.
+/// Requests a single-pack proof for `scan` from the node with the given behaviour, and verifies it with a client that
+/// knows only the anchor.
 pub fn verify_scan(world: &ServedChains, behaviour: NodeBehaviour, scan: &str, purpose: &str, now_ms: u64) -> Verdict {
     let code: String = scan.bytes().map(|byte| format!("%{byte:02x}")).collect();
     let proof = respond(world, behaviour, "v1/proofs", &format!("code={code}&have=0"), &[]).body;
     client(world).verify(scan, &proof, now_ms, &online(purpose)).expect("a known purpose")
 }
 
-/// Resolves an ambiguous scan with the honest node's proof for all its readings, using a client that knows only the
-/// anchor.
+/// Resolves an ambiguous scan. Requests a proof for all interpretations of the scan from the honest node, and verifies
+/// it with a client that knows only the anchor.
 pub fn settle(world: &ServedChains, scan: &str, now_ms: u64) -> Settled {
     let body = json!({ "codes": scan_codes(scan), "have": 0 }).to_string();
     let proof = respond(world, NodeBehaviour::Honest, "v1/proofs", "", body.as_bytes()).body;

@@ -30,8 +30,8 @@ pub struct RecallOrder {
 const RECALLS_LOT: EventKind = EventKind(508);
 
 impl RecallOrder {
-    /// Appends an event in which `member`, a pharmacy, recalls a lot with reason 2 and severity 1, down to patient
-    /// level.
+    /// Appends an event in which `member`, a pharmacy, recalls a lot. The recall has reason code 2 and severity 1, and
+    /// extends to packs that patients hold.
     pub fn append(ledger: &mut Ledger, member: MemberId, (product, lot): (ProductCode, Lot), day: Day) -> Self {
         let body = [&[0; 33][..], &product.to_wire(), &lot.to_wire(), &[1, 3, 2]].concat();
         let mut rng = Rng(u64::from(day.0));
@@ -63,7 +63,8 @@ impl RecallOrder {
         self.event.head().day.0
     }
 
-    /// Builds the notice at `block` from the leaves of `ledger`. Returns `None` if the order is not in the log.
+    /// Builds the recall notice at `block` from the leaves of `ledger`. Returns `None` if the recall event is not in
+    /// `log`.
     pub fn notice(
         &self,
         ledger: &Ledger,

@@ -21,7 +21,7 @@ use medproof_core::{
 use serde_json::{Value, json};
 use std::{borrow::Cow, collections::BTreeSet};
 
-/// An HTTP response. Its `Content-Length` overstates the body by `missing_bytes`.
+/// An HTTP response. To simulate a truncated response, its `Content-Length` exceeds the body length by `missing_bytes`.
 #[derive(Clone, Debug)]
 pub struct MockResponse {
     pub status: u16,
@@ -34,7 +34,7 @@ pub struct MockResponse {
 /// The maximum number of packs in one bucket.
 const BUCKET_LEAVES: usize = 1_024;
 
-/// The kind code in a lot's path.
+/// The code that marks a state tree path as the path of a lot leaf.
 const KIND_LOT: u8 = 1;
 
 /// Builds the response to a request. `path` excludes the behaviour prefix.
@@ -158,8 +158,8 @@ impl ScriptedNode<'_> {
         Some(MockResponse::of("proof", proof.to_bytes()))
     }
 
-    /// Builds a bundle of a proof and its product information. It has no timeline, because this chain's packs have no
-    /// events.
+    /// Builds a bundle of the proof for `scan` and the product information. The bundle has no custody timeline, because
+    /// this chain's packs have no events.
     fn bundle(&self, scan: String) -> Option<MockResponse> {
         let number = (1..=PRODUCTS).find(|n| scan.contains(product_code(*n).code()));
         let proof = self.proof(&[scan])?.body;
@@ -182,7 +182,7 @@ impl ScriptedNode<'_> {
         Some(MockResponse::of("bundle", bundle.to_bytes()))
     }
 
-    /// Builds the notice of the order that recalled the lot.
+    /// Builds the recall notice, or returns `None` if `query` does not name the recalled lot.
     fn notice(&self, query: &str) -> Option<MockResponse> {
         let order = &self.world.recall;
         let is_requested =
@@ -283,7 +283,7 @@ impl MockResponse {
         Self { status: 200, media_type, body, missing_bytes: 0, location: None }
     }
 
-    /// Builds a problem response with a stable error code.
+    /// Builds an `application/problem+json` error response with the given error code.
     fn problem(status: u16, code: &str, mut more: Value) -> Self {
         more["type"] = json!(code);
         more["status"] = json!(status);

@@ -23,7 +23,7 @@ pub struct ChainSnapshot {
     pub block: CertifiedHeader,
 }
 
-/// All the data that the behaviours serve.
+/// The honest chain and the outdated, foreign, forked and tampered chains that the lying node serves.
 #[derive(Clone, Debug)]
 pub struct ServedChains {
     /// The client's trust anchor, three days old.
@@ -40,8 +40,8 @@ pub struct ServedChains {
     pub recall: RecallOrder,
 }
 
-/// The number of products. Product 1 has more packs than fit in one bucket. Its serials are random, unlike those of
-/// product 2.
+/// The number of products. Product 1 has more packs than fit in one bucket. Product 2 is the only one whose serials are
+/// not random.
 pub const PRODUCTS: u32 = 3;
 
 /// A member with a web shop.
@@ -90,7 +90,7 @@ const HEARTBEAT_MS: u64 = 20_000;
 const DAY_MS: u64 = 86_400_000;
 
 impl ServedChains {
-    /// Creates a world whose newest block is a few seconds older than `now_ms`.
+    /// Creates the chains. The newest block of the honest chain is a few seconds older than `now_ms`.
     pub fn new(now_ms: u64) -> Self {
         let mut ledger = Ledger::new("MedProof lying node", TestValidators::new("liar", &[1; 4]));
         seal_at(&mut ledger, now_ms - 3 * DAY_MS);
@@ -115,7 +115,7 @@ impl ServedChains {
         now_ms.saturating_sub(self.now.block.header.time().0)
     }
 
-    /// Adds a block to each chain if the newest is too old.
+    /// Adds a block to the honest, forked and foreign chains if the newest block is at least [`HEARTBEAT_MS`] old.
     pub fn advance(&mut self, now_ms: u64) {
         if self.age_ms(now_ms) < HEARTBEAT_MS {
             return;
@@ -215,7 +215,7 @@ pub fn info(n: u32) -> ProductInfo {
     }
 }
 
-/// Returns an unsigned header: `header` with one bit of its state root flipped.
+/// Returns the bytes of `header` with one bit of the state root flipped, so that its signatures no longer match.
 pub fn flipped(header: &Header) -> Vec<u8> {
     let mut raw = header.raw().to_vec();
     let at = raw.len() - 20;

@@ -1,4 +1,5 @@
-//! Drivers for each client. Each one queries a node with scans and reports how it parsed them.
+//! One driver for each client implementation. A driver has its client check scans against a node, and reports how the
+//! client parsed them.
 
 use super::{ScanOutcome, node::NodeProcess};
 use medproof_core::plain::{Client, Policy, scan_codes};
@@ -8,7 +9,7 @@ use std::{
     process::{Command, Stdio},
 };
 
-/// Runs the scans through `medproof-core`, with one proof for all readings of a scan.
+/// Runs the scans through `medproof-core`. Requests one proof per scan, which covers all interpretations of that scan.
 pub fn rust(node: &NodeProcess, scans: &[&str]) -> Vec<ScanOutcome> {
     let mut client = Client::new(&node.anchor).expect("an anchor");
     let policy = dispenser();
@@ -32,7 +33,7 @@ pub fn dispenser() -> Policy {
     }
 }
 
-/// Runs the scans through `POST /v1/packs/verify`, the endpoint for programs that cannot verify proofs.
+/// Runs the scans through `POST /v1/packs/verify`, the endpoint for clients that cannot verify proofs themselves.
 pub fn http(node: &NodeProcess, scans: &[&str]) -> Vec<ScanOutcome> {
     let verify = |scan: &&str| {
         let body: Value = serde_json::from_slice(&node.post("/v1/packs/verify", &json!([scan]))).expect("JSON");
@@ -51,8 +52,8 @@ pub fn command_line(node: &NodeProcess, scans: &[&str]) -> Vec<ScanOutcome> {
     scans.iter().map(query).collect()
 }
 
-/// Runs the scans through a program in another language. It reads the node URL, the anchor and the scans as JSON, and
-/// writes one line per scan.
+/// Runs the scans through a client written in another language. The client process reads the node URL, the anchor and
+/// the scans as JSON, and writes one line of JSON per scan.
 pub fn external_client(command: &mut Command, node: &NodeProcess, scans: &[&str]) -> Vec<ScanOutcome> {
     use base64::{Engine, engine::general_purpose::STANDARD};
     let address = format!("http://{}/", node.address);
@@ -65,7 +66,8 @@ pub fn external_client(command: &mut Command, node: &NodeProcess, scans: &[&str]
     lines.map(|line| parse_outcome(&serde_json::from_slice(line).expect("JSON"))).collect()
 }
 
-/// Converts a client's output: the chosen reading and the reasons, or the `type` of an error.
+/// Converts a client's JSON output to a [`ScanOutcome`]. The output holds either the parsed scan and the verdict's
+/// reasons, or an error code in `type`.
 fn parse_outcome(output: &Value) -> ScanOutcome {
     let code = output["type"].as_str().or(output["reasons"][0].as_str()).unwrap_or_default();
     match &output["reading"] {

@@ -1,5 +1,5 @@
-//! Scans from public bug reports about pharmacy and hospital software, their correct readings, and drivers for each
-//! client.
+//! A table of scans from public bug reports about pharmacy and hospital software, with the correct parse result of
+//! each. Also has a driver for each client implementation.
 
 pub mod clients;
 pub mod node;
@@ -8,29 +8,30 @@ use crate::suites;
 use medproof_core::identity::Day;
 use serde_json::{Value, json};
 
-/// One row of the table.
+/// One row of the table of scans: a scan and its expected parse result.
 #[derive(Clone, Debug)]
 pub struct ScanCase {
     pub id: String,
     /// The text as it was scanned or typed.
     pub scan: String,
-    /// The expected reading, such as `pack sn=A lot=B exp=2028-05-31`, `lot 09506000134352 L5` or `refused: …`.
+    /// The expected parse result, such as `pack sn=A lot=B exp=2028-05-31`, `lot 09506000134352 L5` or `refused: …`.
     pub expected: String,
-    /// Whether "ambiguous" is acceptable even though one reading is expected.
+    /// Whether a client may report the scan as ambiguous even though the table expects a single interpretation.
     may_be_ambiguous: bool,
 }
 
-/// The result of parsing a scan in a client. A reading is core's record as JSON, which is the same in every language.
+/// The result of parsing a scan in a client. A parsed scan is held as the JSON form of the core crate's `Reading`,
+/// which is the same for clients in every language.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ScanOutcome {
     Read(Value),
-    /// The scan is ambiguous. Holds the readings if the client reports them.
+    /// The scan is ambiguous. Holds the possible interpretations, if the client reports them.
     Ambiguous(Vec<Value>),
     /// The scan was rejected. Holds the stable error code.
     Refused(String),
 }
 
-/// Loads the table. If it is missing, marks the test as skipped and returns `None`.
+/// Loads the table of scans. If its file is missing, marks the test as skipped and returns `None`.
 pub fn table() -> Option<Vec<ScanCase>> {
     let table = std::fs::read_to_string(suites::find("../cases/scans/scans.tsv")?).expect("a table");
     Some(table.lines().skip(1).map(ScanCase::read).collect())
@@ -42,7 +43,7 @@ impl ScanCase {
         Self { id: id.into(), scan: unescape(scan), expected: expected.into(), may_be_ambiguous: judged == "fine" }
     }
 
-    /// Returns true if the outcome is the expected reading or rejection.
+    /// Returns true if `outcome` is a parse result or a rejection that this row allows.
     pub fn allows(&self, outcome: &ScanOutcome) -> bool {
         let has = |word: &str| self.expected.contains(word);
         match outcome {
@@ -56,7 +57,7 @@ impl ScanCase {
         }
     }
 
-    /// Returns true if a reading has every value that the table expects.
+    /// Returns true if the parsed scan `reading` has every value that this row expects.
     pub fn matches_reading(&self, reading: &Value) -> bool {
         let level = format!(" {} ", reading["level"].as_str().unwrap_or_default());
         let expected = format!(" {}", self.expected);

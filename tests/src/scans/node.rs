@@ -1,4 +1,4 @@
-//! A real local node that holds the medicines, lots and packs listed in the table.
+//! A real local node that holds the medicines, lots and packs from the table of scans.
 
 use super::ScanCase;
 use medproof_core::{
@@ -102,8 +102,8 @@ impl Drop for NodeProcess {
 const CONFIG: &str =
     "[api]\nlisten = \"127.0.0.1:0\"\n[api.limits]\nexact = 10000\n[consensus]\nlisten = \"127.0.0.1:0\"\n";
 
-/// Builds a manufacturer's CSV list of the readings that `cases` expect, for codes of one scheme. If a scan should stay
-/// ambiguous, all its readings are listed.
+/// Builds a manufacturer's CSV list of the packs that `cases` expect, limited to product codes of the given scheme. If
+/// a scan should stay ambiguous, lists a pack for each of its interpretations.
 fn list_of(cases: &[ScanCase], scheme: &str, heading: &str) -> String {
     let (mut expiries, mut rows) = (BTreeMap::new(), BTreeSet::new());
     for case in cases {
@@ -115,7 +115,8 @@ fn list_of(cases: &[ScanCase], scheme: &str, heading: &str) -> String {
                 continue;
             };
             let (lot, serial) = (reading.lot.unwrap_or_else(|| "L5".into()), reading.serial.unwrap_or_default());
-            // A lot has a single expiry date, even if its codes differ, and must not be expired when it is registered.
+            // Use one expiry date per lot, even if its scans show different dates. The date must be in the future,
+            // because an expired lot cannot be registered.
             let expiry = reading.expiry_day.unwrap_or_default().max(USUAL_EXPIRY).max(crate::calendar::today().0 + 30);
             let expiry = *expiries.entry((product.to_owned(), lot.clone())).or_insert(expiry) + SPREADSHEET_EPOCH;
             rows.insert([product.into(), "Medicine".into(), lot, expiry.to_string(), serial]);
@@ -129,5 +130,5 @@ fn list_of(cases: &[ScanCase], scheme: &str, heading: &str) -> String {
 /// The number of days from the spreadsheet epoch to 1970-01-01.
 const SPREADSHEET_EPOCH: u32 = 25_569;
 
-/// 2028-05-31, the date in most of the scans.
+/// The expiry date in most of the scans, 2028-05-31, in days since 1970-01-01.
 const USUAL_EXPIRY: u32 = 21_335;

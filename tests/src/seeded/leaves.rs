@@ -1,4 +1,4 @@
-//! Seeded leaves of every type.
+//! Generates seeded random state tree leaves of every type.
 
 use super::{Seeded, WireType};
 use crate::rng::Rng;

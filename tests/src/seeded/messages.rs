@@ -1,4 +1,5 @@
-//! Seeded messages of every type. Fields are random unless the decoder validates them.
+//! Generates seeded random messages of every type. Fields that the decoder validates get valid values, and all other
+//! fields are arbitrary.
 
 use super::{Seeded, WireType, parts::CSET82};
 use crate::{
@@ -29,7 +30,8 @@ use medproof_core::{
     verdict::{Mode, Policy, Purpose},
 };
 
-/// The top-level messages, which start with magic, type, version and suite.
+/// The top-level message types. Each starts with the magic bytes, the message type, the format version and the
+/// cryptographic suite.
 pub const MESSAGES: [WireType; 15] = [
     WireType::message::<Genesis>("genesis"),
     HEADER,
@@ -95,7 +97,7 @@ impl Seeded for Proof {
         keys.dedup();
         let hand_overs = rng.list(0, 2, HandOver::seeded);
         let (header, certificate) = (Seeded::seeded(rng), Seeded::seeded(rng));
-        // No key requires more than 16 leaves.
+        // A valid proof has at most 16 terminal nodes per key, so pick a state proof within that limit.
         let mut states = std::iter::repeat_with(|| StateProof::seeded(rng));
         let state = states.find(|state| state.end_count() <= 16 * keys.len()).expect("a short one");
         Self::new(keys, hand_overs, header, certificate, state).expect("ascending keys")
@@ -230,7 +232,7 @@ impl Seeded for Notice {
     }
 }
 
-/// Generates a client that has seen packs and hand-overs, and occasionally a fork.
+/// Generates a client that has verified packs and validator set changes, and has occasionally detected a fork.
 impl Seeded for Client {
     fn seeded(rng: &mut Rng) -> Self {
         let mut ledger = ledger(rng);

@@ -26,7 +26,7 @@ pub struct WireType {
     pub name: &'static str,
     /// Generates a valid encoding.
     pub seeded: fn(&mut Rng) -> Vec<u8>,
-    /// Only decodes, and returns true if the bytes are accepted.
+    /// Decodes the bytes, and returns true if they are valid.
     pub decode: fn(&[u8]) -> bool,
     /// Decodes and re-encodes. Returns `None` if the bytes are rejected.
     pub reencode: fn(&[u8]) -> Option<Vec<u8>>,
@@ -51,7 +51,8 @@ impl WireType {
         }
     }
 
-    /// Returns true if the bytes are accepted. Panics if a value has two encodings.
+    /// Returns true if `bytes` decodes. Panics if re-encoding gives different bytes, because a value must have only one
+    /// encoding.
     pub fn accepts(&self, bytes: &[u8]) -> bool {
         let Some(again) = (self.reencode)(bytes) else { return false };
         assert!(again == bytes, "{}: a second encoding is accepted: {bytes:02x?} for {again:02x?}", self.name);

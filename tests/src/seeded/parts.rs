@@ -180,7 +180,8 @@ impl Seeded for LogProof {
     }
 }
 
-/// Builds a tree and paths to query: present ones, and absent ones close to them.
+/// Builds a random tree and returns it with paths to query. Some paths are in the tree, and others are absent but close
+/// to a path that is.
 fn tree(rng: &mut Rng) -> (MemoryTree, Vec<Path>) {
     let mut tree = MemoryTree::new();
     let leaves = rng.list(0, 40, |rng| (Path::seeded(rng), rng.one_of(&[1, 2, 30])));

@@ -15,7 +15,8 @@ use medproof_core::{
 };
 use serde_json::{Value, json};
 
-/// A chain with three validator sets and a log, and each of its blocks.
+/// A chain that passes through three validator sets, with the anchor, blocks and validator set changes that the update
+/// vectors use.
 struct UpdateFixture {
     ledger: Ledger,
     anchor: Vec<u8>,
@@ -140,7 +141,7 @@ pub(super) fn cases() -> Vec<Value> {
     add("last-ms-of-the-period", &[&to_last], period_end, &["shown"]);
     add("period-over", &[&to_last], period_end + 1, &["trust.needs-new-anchor"]);
     add("newest-counts", &[&to_first, &to_last], period_end + 1, &["trust.needs-new-anchor", "trust.needs-new-anchor"]);
-    // Another header at a height that was certified before.
+    // A fork: a different header at a height for which the client already has a certified header.
     let fork = changed(c, &|fields| fields.rules_version = 2);
     let fork = Update { consistency: None, ..fork };
     add("fork", &[&to_last, &fork, &to_last], now, &["shown", "trust.fork", "trust.fork"]);
@@ -171,7 +172,8 @@ pub(super) fn cases() -> Vec<Value> {
     cases
 }
 
-/// Builds cases for a client with an empty log. Any log is consistent with an empty one, but only for the first update.
+/// Builds cases for a client whose anchor has an empty log. Any log is consistent with an empty one, so the first
+/// update needs no consistency proof, but later updates do.
 fn from_an_empty_log() -> Vec<Value> {
     let mut ledger = Ledger::new("empty log", TestValidators::new("empty log", &[1]));
     let anchor = ledger.anchor().to_bytes();
@@ -213,7 +215,7 @@ fn from_an_empty_log() -> Vec<Value> {
     list.into_iter().map(case).collect()
 }
 
-/// Builds cases for a client that resumes from stored memory.
+/// Builds cases for a client that resumes from its saved state.
 fn from_memory() -> Vec<Value> {
     let chain = super::client_memory::FollowedChain::new();
     let anchor = chain.anchor.to_bytes();
@@ -237,7 +239,8 @@ fn from_memory() -> Vec<Value> {
     list.into_iter().map(case).collect()
 }
 
-/// Builds cases in which retired keys sign 24 backdated hand-overs after the trusting period.
+/// Builds cases with 24 backdated validator set changes, which the client receives just before and just after its
+/// trusting period ends.
 fn backdated(chain: &UpdateFixture) -> Vec<Value> {
     let mut ledger = chain.ledger.clone();
     let first_height = ledger.newest.height().0;

@@ -1,4 +1,5 @@
-//! Bundle vectors: names and timelines that match the proved leaves, and ones that do not.
+//! Test vectors for bundles. In some, the product information, issuer information and custody timeline match the proved
+//! leaves. In others they do not.
 
 use super::case::{VectorCase, base64, decimal};
 use crate::{
@@ -21,14 +22,14 @@ use medproof_core::{
 };
 use serde_json::{Value, json};
 
-/// A ledger with the custody chains that lead to its pack and unit leaves.
+/// A ledger, and the custody chain (event history) of each of its packs and units.
 struct CustodyLedger {
     ledger: Ledger,
     anchor: Anchor,
     chains: Vec<(Path, Chain)>,
 }
 
-/// One pack for each way of moving through units, sealed in one block.
+/// A ledger with one pack for each way in which a pack can move through units, and the block that seals this state.
 struct BundleFixture {
     custody: CustodyLedger,
     block: CertifiedHeader,
@@ -285,7 +286,7 @@ impl CustodyLedger {
         }
     }
 
-    /// Records an event of the item itself.
+    /// Records an event that applies directly to `item`, rather than through a unit that contains it.
     fn add_event(&mut self, item: Path, kind: u16, days: u32) {
         self.append(item, Step::Own(entry(kind, days)));
     }
@@ -299,7 +300,7 @@ impl CustodyLedger {
         }
     }
 
-    /// Records a pack's own event that takes it out of a dissolved unit.
+    /// Records an event of `pack` that also takes the pack out of the dissolved `unit`.
     fn leave_dissolved_unit(&mut self, unit: Path, pack: Path, kind: u16, days: u32) {
         let head = self.chain(&unit).replay();
         self.append(pack, Step::Unit(unit, head, entry(kind, days)));

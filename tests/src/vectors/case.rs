@@ -7,7 +7,7 @@ use medproof_core::{
 };
 use serde_json::{Value, json};
 
-/// The inputs of a case with one or more scans.
+/// The inputs of a test vector that verifies one or more scans against a proof.
 #[derive(Clone, Debug)]
 pub(super) struct VectorCase {
     pub(super) name: String,
@@ -21,7 +21,8 @@ pub(super) struct VectorCase {
 }
 
 impl VectorCase {
-    /// Creates a case for a client that has only the anchor, with the online dispenser policy.
+    /// Creates a case in which the client knows only the anchor and verifies in `online` mode for the purpose
+    /// `dispenser`.
     pub(super) fn new(name: &str, anchor: &impl Message, scan: &str, proof: Vec<u8>, now_ms: u64) -> Self {
         Self {
             name: name.to_string(),
@@ -50,7 +51,7 @@ impl VectorCase {
         self
     }
 
-    /// Asserts that core gives the expected verdict, and returns the case as JSON.
+    /// Asserts that `medproof-core` gives the expected verdict, and returns the case as JSON.
     pub(super) fn gives(&self, overall: &str, reasons: &[&str]) -> Value {
         let verdict = self.verdict();
         assert_eq!((verdict.overall, verdict.reasons.as_slice()), (overall, reasons), "{}: {verdict:?}", self.name);
@@ -71,7 +72,7 @@ impl VectorCase {
         case
     }
 
-    /// Returns the inputs without the proof, for cases that use another message instead.
+    /// Returns the inputs as JSON without the `proof` field, for cases that carry a bucket or a bundle instead.
     pub(super) fn without_proof(&self) -> Value {
         let mut case = self.inputs();
         case["scan"] = json!(self.scan);
@@ -79,7 +80,7 @@ impl VectorCase {
         case
     }
 
-    /// Works like [`VectorCase::gives`], for a proof that must not be trusted.
+    /// Asserts that the proof is rejected with `code` and the verdict `cannot-tell`, and returns the case as JSON.
     pub(super) fn fails(&self, code: &str) -> Value {
         self.gives("cannot-tell", &[code])
     }
@@ -148,7 +149,7 @@ pub(super) fn base64(bytes: &[u8]) -> String {
     STANDARD.encode(bytes)
 }
 
-/// Serializes a problem in the vector format.
+/// Serializes a [`Problem`] as the JSON that the vector files use.
 pub(super) fn problem(problem: &Problem) -> Value {
     decimal(&json!(problem))
 }

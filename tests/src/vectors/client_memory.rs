@@ -1,4 +1,5 @@
-//! Vectors for a client with memory: hand-overs and headers that repeat or contradict what it already knows.
+//! Test vectors for a client that resumes from its saved state (its "memory"). The client receives validator set
+//! changes and headers that repeat or contradict what it already knows.
 
 use super::case::VectorCase;
 use crate::{
@@ -16,7 +17,8 @@ use medproof_core::{
 };
 use serde_json::Value;
 
-/// A chain with one pack and two validator changes, and the memory of a client that followed it.
+/// A chain with one pack and two validator set changes. It can produce the saved state of a client that has followed
+/// it.
 pub(super) struct FollowedChain {
     ledger: Ledger,
     pub(super) anchor: Anchor,
@@ -62,12 +64,13 @@ impl FollowedChain {
         }
     }
 
-    /// Builds the proof under a modified header, signed by the set at `set_index`.
+    /// Builds the pack's proof against a modified copy of the header `from`, signed by the validator set at
+    /// `set_index`.
     fn proof_under(&self, set_index: usize, from: &Header, change: &dyn Fn(&mut HeaderFields)) -> Vec<u8> {
         self.proof(Vec::new(), &self.changed(set_index, from, change))
     }
 
-    /// Modifies the header `from` and signs it with the set at `set_index`.
+    /// Returns a modified copy of the header `from`, signed by the validator set at `set_index`.
     pub(super) fn changed(
         &self,
         set_index: usize,
@@ -89,7 +92,8 @@ impl FollowedChain {
         VectorCase::new(&format!("known/{name}"), &self.anchor, &self.scan, proof, self.now())
     }
 
-    /// Returns the memory of a client that accepted the update and certified its newest header.
+    /// Returns the saved state of a client that has accepted [`Self::update`] and verified the certificate of the
+    /// newest header.
     pub(super) fn memory(&self) -> Vec<u8> {
         self.client().to_bytes()
     }
@@ -100,7 +104,8 @@ impl FollowedChain {
         client
     }
 
-    /// Returns the client's memory after a fork, with or without evidence.
+    /// Returns the saved state of a client that has detected a fork. `with_evidence` selects whether the client also
+    /// holds the two conflicting certified headers.
     pub(super) fn forked(&self, with_evidence: bool) -> Vec<u8> {
         let mut client = self.client();
         let (set_index, from) = if with_evidence { (2, &self.last.header) } else { (0, &self.first.header) };
@@ -178,7 +183,7 @@ fn repeated(chain: &FollowedChain) -> Vec<Value> {
                 chain.proof(vec![of_the_anchor], &chain.changed(0, &chain.before.header, &|_| {})),
             )
             .gives("ok", active),
-        // The client does not check the certificate of a header that it has already certified.
+        // The client skips the certificate check for a header that it has already verified.
         case("certified-header-again", chain.proof(Vec::new(), &broken)).gives("ok", active),
         chain
             .case("certified-header-without-memory", chain.proof(chain.hand_overs(), &broken))
@@ -236,7 +241,7 @@ fn forks(chain: &FollowedChain) -> Vec<Value> {
             .case("memory-without-certified", honest.clone())
             .with_saved_state(forgotten)
             .gives("ok", &["state.active"]),
-        // Memory for another anchor is ignored, so the hand-overs are missing.
+        // A saved state for another anchor is ignored, so the client does not know the later validator sets.
         {
             let other = Ledger::new("known elsewhere", TestValidators::new("known a", &[1; 4]));
             let memory = Client::new(other.anchor()).to_bytes();
@@ -245,7 +250,8 @@ fn forks(chain: &FollowedChain) -> Vec<Value> {
     ]
 }
 
-/// Returns `memory` with its list of certified headers, which holds only `block`, emptied.
+/// Returns a copy of the saved state `memory` with an empty list of certified headers. That list must hold only
+/// `block`.
 fn without_certified(memory: &[u8], block: &CertifiedHeader) -> Vec<u8> {
     use medproof_core::encoding::Wire;
     let entry = [block.header.to_wire(), block.certificate.to_wire()].concat();
@@ -253,7 +259,7 @@ fn without_certified(memory: &[u8], block: &CertifiedHeader) -> Vec<u8> {
     [&memory[..at - 2], &[0, 0], &memory[at + entry.len()..]].concat()
 }
 
-/// Builds cases with heights and times at the edges of validator set ranges.
+/// Builds cases with headers at the first or last height or time at which a validator set is active.
 fn boundaries(chain: &FollowedChain) -> Vec<Value> {
     let active: &[&str] = &["state.active"];
     let none: &dyn Fn(&mut HeaderFields) = &|_| {};
@@ -286,7 +292,8 @@ fn boundaries(chain: &FollowedChain) -> Vec<Value> {
         VectorCase::new("known/below-the-anchor", &ledger.anchor(), &chain.scan, proof, chain.now())
     };
     vec![
-        // A hand-over's header is the last of its range, so its time is the end of the range.
+        // The header that changes the validator set is the last one that the old set signs, so its time is the latest
+        // time allowed for that set.
         chain
             .case(
                 "header-of-a-hand-over",
@@ -305,7 +312,8 @@ fn boundaries(chain: &FollowedChain) -> Vec<Value> {
                 proof_of_hand_over(chain, chain.hand_overs(), &of_hand_over(&chain.first)),
             )
             .gives("ok", active),
-        // The anchor's own header, signed by its set, need not be later than the anchor.
+        // Headers must normally be later than the anchor, but the anchor's own header is accepted when its validator
+        // set signs it.
         chain
             .case("header-of-the-anchor", chain.proof_at_genesis(&own))
             .gives("unknown", &["identifier.unknown-product"]),
@@ -353,7 +361,7 @@ fn boundaries(chain: &FollowedChain) -> Vec<Value> {
     ]
 }
 
-/// Builds a proof under the header of the first hand-over, with the state of that block.
+/// Builds a proof against the header of the first validator set change, from the state at that block.
 fn proof_of_hand_over(chain: &FollowedChain, hand_overs: Vec<HandOver>, block: &CertifiedHeader) -> Vec<u8> {
     let mut ledger = Ledger::new("known", TestValidators::new("known a", &[1; 4]));
     ledger.add_product(1);
@@ -365,7 +373,7 @@ fn proof_of_hand_over(chain: &FollowedChain, hand_overs: Vec<HandOver>, block: &
 }
 
 impl FollowedChain {
-    /// Builds a proof under the anchor's header, with the genesis state.
+    /// Builds a proof against the anchor's header, from the genesis state.
     fn proof_at_genesis(&self, block: &CertifiedHeader) -> Vec<u8> {
         Ledger::new("known", TestValidators::new("known a", &[1; 4])).prove(block, &[&self.scan]).to_bytes()
     }

@@ -1,4 +1,4 @@
-//! Valid and invalid encodings of every message type, and text forms.
+//! Test vectors with valid and invalid encodings of every message type, and of the QR text and URL fragment forms.
 
 use super::case::base64;
 use crate::{
@@ -83,8 +83,8 @@ pub(super) fn cases() -> Vec<Value> {
     cases
 }
 
-/// Builds messages that are truncated after a value that a later check would reject. The truncation must be reported
-/// first.
+/// Builds messages that contain an invalid value and are also truncated. The decoder must report the truncation, not
+/// the invalid value.
 fn truncated_and_invalid() -> Vec<Value> {
     let bytes_of = |name: &str| kinds().into_iter().find(|kind| kind.name == name).expect("a kind").bytes;
     let mut anchor = bytes_of("anchor");
@@ -161,8 +161,8 @@ fn state_proofs() -> Vec<Value> {
     cases.into_iter().map(case).collect()
 }
 
-/// Builds a state proof with `count` empty ends at `depth`. They are adjacent from the left in their first 16 bits, and
-/// every sibling is empty.
+/// Encodes a state proof with `count` empty terminal nodes at `depth`. Their paths count up from zero within the first
+/// 16 bits, and every sibling hash is empty.
 fn empty_ends(count: u16, depth: u8) -> Vec<u8> {
     let mut bytes = count.to_be_bytes().to_vec();
     let mut bits = u32::from(depth);
@@ -182,7 +182,7 @@ fn empty_ends(count: u16, depth: u8) -> Vec<u8> {
     bytes
 }
 
-/// Builds client memories with a fork or with duplicate entries.
+/// Builds saved client states that contain a fork or duplicate entries.
 fn memories() -> Vec<Value> {
     let chain = super::client_memory::FollowedChain::new();
     let memory = chain.memory();

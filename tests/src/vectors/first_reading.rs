@@ -1,4 +1,5 @@
-//! Scans with several readings and a proof for only the first, as requested by clients that know no other reading.
+//! Test vectors for ambiguous scans whose proof covers only the first interpretation. Clients that do not know the
+//! other interpretations request such proofs.
 
 use super::case::VectorCase;
 use crate::{

@@ -1,4 +1,4 @@
-//! Invalid proofs, each with the reason that it must be rejected for.
+//! Test vectors with invalid proofs, each with the error code that a client must report.
 
 use super::case::VectorCase;
 use crate::{
@@ -137,8 +137,8 @@ fn certificates() -> Vec<Value> {
     cases
 }
 
-/// Builds a case for every subset of four signers with powers 3, 1, 2, 1. A quorum needs more than two thirds of 7, so
-/// at least 5.
+/// Builds a case for every subset of four signers with voting powers 3, 1, 2 and 1. A quorum needs more than two thirds
+/// of the total power of 7, which means at least 5.
 fn bitmaps() -> Vec<Value> {
     let honest = HonestLedger::new("bitmaps", &[3, 1, 2, 1]);
     let quorum = &honest.ledger.quorum;
@@ -229,7 +229,8 @@ fn hand_overs() -> Vec<Value> {
             hand_over.header = header.clone();
         })
     };
-    // A header of the second range signed by the retired set, and one of the first range signed by the next set.
+    // Build headers signed by the wrong validator set: a recent header signed by the retired set, and an early header
+    // signed by a set that was not active yet.
     let mut fields = block.header.fields().expect("this version");
     fields.set_hash = *a.set.hash();
     let retired =
@@ -271,7 +272,8 @@ fn proof_over(ledger: &Ledger, block: &CertifiedHeader, scan: &str, paths: &[Pat
     Proof::new(keys, Vec::new(), block.header.clone(), block.certificate.clone(), state).expect("parts of a proof")
 }
 
-/// For every shape of pack, builds cases that omit each required leaf, replace it with another, or add an extra one.
+/// For each kind of scan (loose pack, nested pack, alias, lot and so on), builds proofs that omit a required leaf,
+/// replace a required leaf, or contain an extra leaf.
 fn leaves() -> Vec<Value> {
     let mut ledger = Ledger::new("leaves", TestValidators::new("leaves", &[1]));
     let anchor = ledger.anchor();
@@ -333,7 +335,8 @@ fn leaves() -> Vec<Value> {
     cases
 }
 
-/// Builds forged proofs of absence, which place the key's own leaf one level deeper as the sibling of an empty node.
+/// Builds forged proofs that a registered pack is absent. Each moves the pack's leaf one level down the tree, so that
+/// the pack's path ends in an empty sibling node.
 fn absence() -> Vec<Value> {
     let mut cases = Vec::new();
     for n in 0..12 {
@@ -359,7 +362,8 @@ fn absence() -> Vec<Value> {
     cases
 }
 
-/// Builds a proof of `product` and `pack` in which the pack's leaf is one level deeper, next to an empty node.
+/// Encodes a state proof for `product` and `pack` that shows the pack as absent. The pack's leaf is moved one level
+/// down, and an empty node lies on the pack's path.
 fn forged_absence(ledger: &Ledger, product: &Path, pack: &Path) -> Vec<u8> {
     let mut naive = NaiveTree::from_leaves(&ledger.values);
     let (node, depth) = naive.find(pack);
@@ -453,7 +457,7 @@ fn malformed_trees() -> Vec<Value> {
     cases
 }
 
-/// Returns the paths that a verifier looks up before it hits the defect.
+/// Returns the state tree paths that a verifier looks up for `scan` before it fails on the ledger's malformed tree.
 fn paths_read_before_error(ledger: &Ledger, scan: &str) -> Vec<Path> {
     struct RecordingSource<'a>(&'a Ledger, Vec<Path>);
     impl<'a> Source<'a> for RecordingSource<'a> {
@@ -514,12 +518,13 @@ fn envelopes() -> Vec<Value> {
     cases
 }
 
-/// Builds QR proofs with omitted, added and swapped answers.
+/// Builds QR proofs in which leaf values (called answers) are omitted, added or swapped.
 fn short_forms() -> Vec<Value> {
     let honest = HonestLedger::new("short forms", &[1; 4]);
     let short = QrProof::from_proof(&honest.proof()).expect("has a short form").to_bytes();
     let answers_at = {
-        // prelude 7, one key 1 + 1 + 1 + 1 + 14 + 1 + 2, fixed fields, flag, round, signers.
+        // The answers follow the 7-byte prelude, the key count and the key, the fixed header fields, the next-set flag,
+        // the round and the three signatures.
         let key = 1 + Wire::to_wire(&scan_keys(&parse_unambiguous(&honest.scan))[0]).len();
         7 + key + 8 + 8 + 32 + 8 + 32 + 4 + 1 + 4 + (2 + 1 + 64 * 3)
     };
@@ -575,7 +580,7 @@ fn short_forms() -> Vec<Value> {
     cases
 }
 
-/// Builds a case for a QR proof that must be rejected, recording the reason that core gives.
+/// Builds a case for a QR proof that must be rejected. The expected reason is whichever one `medproof-core` reports.
 fn refused(honest: &HonestLedger, name: &str, proof: Vec<u8>) -> Value {
     let policy = super::case::policy("dispenser", "online");
     let mut client = medproof_core::plain::Client::new(&honest.anchor.to_bytes()).expect("an anchor");

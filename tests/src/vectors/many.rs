@@ -60,14 +60,15 @@ pub(super) fn cases() -> Vec<Value> {
     let loose_case = vec![unit_scan(300), pack_scan(1, "C00"), pack_scan(1, "C10")];
     let one_case = [loose_case.as_slice(), &[unit_scan(301)]].concat();
     let whole = pallet(300, &["C00", "C01", "C02", "C10", "C11", "C12"]);
-    // A box with the codes of two of the pallet's packs counts as neither.
+    // A scan whose two product codes identify two different packs on the pallet counts as neither pack.
     let mut two_codes = pallet(200, &["F0", "F1", "F2", "F3"]);
     two_codes.push(format!("]d201{}21F4\u{1d}7113400930000001", gtin(1)));
     let lists: [(&str, Vec<String>, Vec<bool>); 12] = [
         ("one-box-two-packs", two_codes, vec![false]),
         ("all-packs-of-unscanned-units", whole.clone(), vec![true]),
         ("all-packs-of-unscanned-units-but-one", whole[..6].to_vec(), vec![false]),
-        // The units that contain the scanned packs were not scanned, so they do not count as seen.
+        // The cases between the pallet and the scanned packs were not scanned themselves, so they do not count as
+        // present.
         ("units-above-packs-only", loose_case, vec![false]),
         ("one-of-two-units", one_case, vec![false, false]),
         ("unit-twice", vec![unit_scan(300), unit_scan(301), unit_scan(301)], vec![false, false, false]),
@@ -231,7 +232,7 @@ pub(super) fn bucket_cases() -> Vec<Value> {
     add(case("of-another-product", 2, "P0", &bucket), fails, &["trust.proof.other-scan"]);
     let guessable = bucket_of(2, "P0", 40);
     add(case("guessable-serials", 2, "P0", &guessable), fails, &["trust.bucket.refused"]);
-    // Buckets that prove too little or too much: the proof for a longer prefix, or one with an extra path.
+    // Buckets that prove too little (they cover only a longer prefix) or too much (they include an extra path).
     let mut shorter = bucket_of(1, &serials[3], 32);
     shorter.state = bucket_of(1, &serials[3], 34).state;
     add(case("part-of-the-prefix", 1, &serials[3], &shorter), fails, &["trust.proof.incomplete"]);
@@ -249,7 +250,7 @@ pub(super) fn bucket_cases() -> Vec<Value> {
         more.state = ledger.tree.prove_bucket(&more.prefix, &fewer).expect("a bucket");
         add(case(&format!("without-{index}"), 1, &serials[3], &more), fails, &["trust.proof.incomplete"]);
     }
-    // The subtree holds all packs of the product, although only a longer prefix was requested.
+    // The proof covers all packs of the product, although the bucket's prefix selects only some of them.
     let mut wider = bucket_of(1, &serials[3], 40);
     wider.state = bucket_of(1, &serials[3], 32).state;
     add(case("subtree-of-a-shorter-prefix", 1, &serials[3], &wider), fails, &["trust.proof.superfluous"]);
@@ -280,7 +281,7 @@ fn small_buckets() -> Vec<Value> {
         VectorCase::new(&format!("bucket/{name}"), &anchor, &pack_scan(n, serial), bucket.to_bytes(), now)
     };
     let one = bucket_of(1);
-    // The only pack is represented by its hash instead of its value.
+    // Withhold the product's only pack: the proof shows the hash of its leaf instead of the leaf's value.
     let mut hidden = one.clone();
     let absent = [ledger.paths().product(&product_code(1)), ledger.paths().pack(&pack_id(1, "NONE"))];
     let shown = ledger.tree.prove(&absent).expect("paths");
@@ -302,8 +303,8 @@ fn small_buckets() -> Vec<Value> {
         case("one-other-pack", 1, "NONE", &one).gives_bucket("do-not-use", &["identifier.absent-pack"]),
         case("only-pack-withheld", 1, "NONE", &hidden).gives_bucket("cannot-tell", &["trust.state.withheld"]),
         case("asked-pack-withheld", 1, "S1", &hidden).gives_bucket("cannot-tell", &["trust.proof.incomplete"]),
-        // A leaf that only a newer client can read does not affect the verdict for the scanned pack. Extra leaves that
-        // such a client might need do not count as superfluous.
+        // A leaf in a newer format does not affect the verdict for the scanned pack. If such a leaf is present, extra
+        // leaves are not rejected as superfluous, because a newer client might need them.
         case("beside-a-newer-leaf", 2, "S2", &two).gives_bucket("ok", cell),
         case("beside-a-newer-leaf-and-more", 2, "S2", &more).gives_bucket("ok", cell),
         case("apart-from-a-newer-leaf", 2, "S2", &apart).gives_bucket("ok", cell),

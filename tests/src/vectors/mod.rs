@@ -1,7 +1,7 @@
 //! The shared test vectors, which every implementation must pass.
 //!
-//! Each case states its expected verdict, and the generator fails if core disagrees. The full axes are then recorded
-//! from core.
+//! Each case states its expected overall verdict and reasons, and the generator fails if `medproof-core` disagrees. The
+//! other fields of the expected verdict are copied from the output of `medproof-core`.
 
 mod advance;
 mod bundle;

@@ -1,4 +1,5 @@
-//! Unknown states, and leaves that only a newer client can read, in every position where they may occur.
+//! Test vectors with unknown state codes, and with leaves in a format that only a newer client can read, at every
+//! position in a proof where they can occur.
 
 use super::valid::case_on_modified_ledger;
 use crate::{
@@ -115,7 +116,8 @@ pub(super) fn cases() -> Vec<Value> {
             ledger.put_lot(1, leaf::Lot { state: StateCode(13), ..stock::lot() });
         })
         .gives("cannot-tell", &[newer]),
-        // The state that an undo or a released hold would restore is not the pack's current state.
+        // An unknown state in `prior` does not affect the verdict. It is only the state that an undo or a release would
+        // restore, not the pack's current state.
         case_on_modified_ledger("newer/state-before-an-undo", &pack, |ledger| {
             with(ledger, |leaf| {
                 let place = stock::commitment(MemberId(3));
@@ -130,7 +132,8 @@ pub(super) fn cases() -> Vec<Value> {
             });
         })
         .gives("do-not-use", &["state.locked-pack"]),
-        // An unreadable pack leaf next to a recalled pack may be another alias of that pack.
+        // One code in the scan leads to a recalled pack and the other to an unreadable leaf. That leaf could be an
+        // alias of the recalled pack, so the codes are not reported as differing.
         case_on_modified_ledger(
             "newer/pack-beside-a-recalled-one",
             &format!("]d201{}21S1\u{1d}7113400930000001", gtin(1)),

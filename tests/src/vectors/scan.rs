@@ -97,14 +97,16 @@ fn edges(g: &str) -> Vec<(&'static str, String, &'static str, &'static str)> {
     ]
 }
 
-/// Returns links, URNs and envelopes that test the order of errors, and forms from older editions of the standards.
+/// Returns cases for GS1 Digital Links, EPC URNs and ISO/IEC 15434 envelopes. They test which error is reported first,
+/// and forms from older editions of the standards.
 fn links_and_urns(g: &str) -> Vec<(&'static str, String, &'static str, &'static str)> {
     let (gs, rs) = ("\u{1d}", "\u{1e}");
     let (link, no_key, bad, urn, read) =
         ("identifier.scan.link", "identifier.scan.no-key", "identifier.scan.bad-value", "identifier.scan.urn", "read");
     let order = "identifier.scan.link-order";
     let (envelope, too_long) = ("identifier.scan.envelope", "identifier.scan.too-long");
-    // These measures cannot be combined. That is checked only after all elements are parsed.
+    // The GS1 measurement elements that `attributes` returns cannot be combined in one code. The parser checks that
+    // only after it has parsed all elements.
     let pairing = "identifier.scan.pairing";
     vec![
         ("link-bad-host-without-path", "https://a@b".to_string(), link, link),
@@ -159,17 +161,18 @@ fn links_and_urns(g: &str) -> Vec<(&'static str, String, &'static str, &'static 
     ]
 }
 
-/// Wraps `text` in a format 06 envelope.
+/// Wraps `text` in an ISO/IEC 15434 envelope of format 06.
 fn format_06_envelope(text: &str) -> String {
     format!("[)>\u{1e}06\u{1d}{text}\u{1e}\u{4}")
 }
 
-/// Returns `count` fields that identify nothing, each preceded by a separator.
+/// Returns `count` envelope fields that do not identify a product or pack, each preceded by a group separator.
 fn other_fields(count: u8) -> String {
     (1..=count).map(|number| format!("\u{1d}{number}Qx")).collect()
 }
 
-/// Returns `count` query attributes for a link, each a different measure.
+/// Returns a Digital Link query string with `count` attributes, each a different GS1 measurement such as weight or
+/// length.
 fn attributes(count: usize) -> String {
     let measures = (310..=316).chain(320..=329).flat_map(|measure| (0..=5).map(move |places| measure * 10 + places));
     let texts: Vec<String> = measures.take(count).map(|ai| format!("{ai}=000001")).collect();
@@ -244,7 +247,8 @@ fn texts() -> Vec<(&'static str, String, &'static str, &'static str)> {
     texts.extend(edges(&g));
     texts.extend(links_and_urns(&g));
     texts.extend(super::scan_faults::texts(&g));
-    // If no result is given, pin the parser's current result. The specification remains authoritative.
+    // Where the expected result is an empty string, use the parser's current result, so that changes are noticed. The
+    // specification still decides what is correct.
     for (_, text, strict, tolerant) in &mut texts {
         for (result, is_strict) in [(strict, true), (tolerant, false)] {
             if result.is_empty() {

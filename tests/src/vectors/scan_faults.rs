@@ -1,8 +1,8 @@
-//! Codes as scanners send them and as people type them.
+//! Test vectors for codes that were altered by a scanner, a keyboard layout or manual typing.
 
 use medproof_core::scan::write::with_check_digit;
 
-/// A name, the text, and the expected results in strict and tolerant mode.
+/// A test case, as (name, scanned text, expected result in strict mode, expected result in tolerant mode).
 type ParseCase = (&'static str, String, &'static str, &'static str);
 
 pub(super) fn texts(g: &str) -> Vec<ParseCase> {

@@ -1,4 +1,5 @@
-//! Seller vectors: a member whose proved information lists the domain, and every way in which that check can fail.
+//! Test vectors for verifying an online seller. A seller is valid if a member organisation's proved information lists
+//! the shop's domain. The vectors also cover every way in which that check can fail.
 
 use super::case::{VectorCase, base64, decimal};
 use crate::{
@@ -39,7 +40,7 @@ pub(super) fn cases() -> Vec<Value> {
     cases
 }
 
-/// Builds cases that show a seller's proof is not valid for any scan.
+/// Builds cases which show that a proof for a seller cannot be used to verify a scanned pack.
 pub(super) fn scan_cases() -> Vec<Value> {
     let fixture = SellerFixture::new(|_| {});
     let proof = fixture.prove(&[PHARMACY]);
@@ -153,7 +154,7 @@ fn freshness_cases() -> Vec<Value> {
         gives(&at("carried-too-long", time + 86_400_001).policy("buyer", "carried"), DOMAIN, Some("seller.stale")),
         gives(&at("period-over", time + 8_000_000_000), DOMAIN, Some("trust.needs-new-anchor")),
     ];
-    // Once the client has seen the later suspension, it rejects a proof from before it.
+    // Once the client has seen that the pharmacy was suspended, it rejects a proof from before the suspension.
     let mut later = SellerFixture::new(|_| {});
     let path = later.ledger.paths().member(PHARMACY);
     later.ledger.put(path, &Leaf::Member(Member { state: 2, ..pharmacy() }));
@@ -274,7 +275,8 @@ impl SellerFixture {
     }
 }
 
-/// Asserts that the seller is proved, or rejected for `reason`, and returns the case as JSON.
+/// Asserts that the seller is accepted if `reason` is `None`, and rejected for `reason` otherwise. Returns the case as
+/// JSON.
 fn gives(case: &VectorCase, domain: &str, reason: Option<&str>) -> Value {
     let seller: Seller = case.client().verify_seller(domain, &case.proof, case.now_ms, &case.policy).expect("a policy");
     assert_eq!((seller.proved, seller.reason), (reason.is_none(), reason), "{}: {seller:?}", case.name);

@@ -1,4 +1,5 @@
-//! Scans with several readings, one proof for all of them, and the verdict that the ledger resolves them to.
+//! Test vectors for ambiguous scans. Each has one proof that covers all interpretations of the scan, and the verdict
+//! after the client has used that proof to choose one.
 
 use super::case::{VectorCase, decimal};
 use crate::{

@@ -26,8 +26,8 @@ pub(super) fn cases() -> Vec<Value> {
     cases
 }
 
-/// Builds proofs that contain a leaf that only a newer client can read. Extra leaves that such a client might need do
-/// not count as superfluous.
+/// Builds proofs that contain a leaf in a format that only a newer client can read. Extra leaves in such a proof are
+/// not rejected as superfluous, because a newer client might need them.
 fn newer() -> Vec<Value> {
     let mut ledger = Ledger::new("newer beside", TestValidators::new("newer beside", &[1]));
     let anchor = ledger.anchor();
@@ -43,8 +43,8 @@ fn newer() -> Vec<Value> {
     let more = [queried.as_slice(), &[fixture.ledger.paths().pack(&pack_id(1, "S5"))]].concat();
     let more = fixture.ledger.tree.prove(&more).expect("paths");
     let short = QrProof::from_proof(&proof).expect("has a short form").to_bytes();
-    // Skip the prelude, the keys and the fields before the flag. The flag, the round and the single signer then precede
-    // the answers.
+    // Locate the next-set flag, which follows the prelude, the key and the fixed header fields. The leaf values
+    // (answers) follow that flag, the round and the single signature.
     let flag_at = 7 + 1 + scan_keys(&parse_unambiguous(&scan))[0].to_wire().len() + 8 + 8 + 32 + 8 + 32 + 4;
     let answers_at = flag_at + 1 + 4 + 2 + 1 + 64;
     let mut end = answers_at + 1;
@@ -98,7 +98,7 @@ impl StateProofFixture {
     }
 }
 
-/// Splits a proof into its encoded ends and the bytes after them.
+/// Splits an encoded state proof into its terminal nodes and the remaining bytes, which hold the sibling hashes.
 fn parts(state: &StateProof) -> (Vec<Vec<u8>>, Vec<u8>) {
     let ends: Vec<Vec<u8>> = state
         .ends()
@@ -175,10 +175,10 @@ fn order(fixture: &StateProofFixture) -> Vec<Value> {
     ]
 }
 
-/// An end of a compact proof: its depth, and the fields that follow if no queried path under it is present.
+/// A terminal node in a compact proof, as (depth, encoded fields). The fields are empty if the node is a queried leaf.
 type CompactTerminalNode = (u8, Vec<u8>);
 
-/// Builds compact proofs that assign the queried paths to their ends incorrectly.
+/// Builds invalid compact proofs, whose terminal nodes do not match the queried paths.
 fn compact(fixture: &StateProofFixture) -> Vec<Value> {
     let mut cases = Vec::new();
     for (label, scan) in [("present", pack_scan(1, "S3")), ("absent", pack_scan(1, "NONE"))] {
@@ -244,8 +244,8 @@ fn short_state(count: u8, ends: &[CompactTerminalNode], tail: &[u8]) -> Vec<u8> 
     [&[count], ends.as_slice(), tail].concat()
 }
 
-/// Builds cases for a pack alias whose target belongs to another product than the scanned code. That product's leaf is
-/// required too.
+/// Builds cases for a pack alias that points to a pack of a different product than the scanned one. The proof must also
+/// contain the leaf of that other product.
 fn aliases() -> Vec<Value> {
     let ledger_with = |recalled: bool| {
         let mut ledger = Ledger::new("alias product", TestValidators::new("alias product", &[1]));

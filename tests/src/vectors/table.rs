@@ -1,4 +1,5 @@
-//! One case for each cell of the verdict table, and one for each override.
+//! Test vectors for the verdict table, which maps a pack's state and the client's purpose to a verdict. Each cell is
+//! tested with a fresh, a carried (offline) and a stale proof.
 
 use super::case::VectorCase;
 use crate::{

@@ -1,4 +1,5 @@
-//! Two codes on one box that identify packs of two lots from two issuers.
+//! Test vectors for a scan with two product codes that identify different packs, in different lots from different
+//! issuers.
 
 use super::valid::case_on_modified_ledger;
 use crate::stock::{self, LOT, gtin, pack_id, product_code};
@@ -23,7 +24,8 @@ pub(super) fn cases() -> Vec<Value> {
             ledger.put(at, &Leaf::Member(leaf));
             let header_ms = crate::ledger::GENESIS_MS + 60_000;
             let revoked_at = Some(UnixMillis(if early { header_ms + 1 } else { header_ms }));
-            // The compromise starts just after the day of registration, so that day is not affected.
+            // The key is compromised only from the end of the day on which the pack was registered, so the registration
+            // is still valid.
             let compromised_since = early.then(|| UnixMillis(stock::day((2026, 1, 3)).end_ms()));
             let key = Key { key: PublicKey([9; 32]), valid_from: UnixMillis(1), revoked_at, compromised_since };
             ledger.put(key_at, &Leaf::Key(key));
@@ -37,7 +39,8 @@ pub(super) fn cases() -> Vec<Value> {
             ledger.put_pack(2, "S2", pack);
         })
     };
-    // Keys are sorted, so the PZN comes before the French code although it follows it in the scan.
+    // Ledger keys are sorted, so the key for the German PZN comes before the key for the French code, although the scan
+    // has them in the opposite order.
     let order = format!("]d201{}21S1\u{1d}7113400930000001\u{1d}71012345684", gtin(1));
     let ordered = case_on_modified_ledger("two-lots/order-of-the-keys", &order, |ledger| {
         let pzn = ProductCode::new(Scheme::Pzn, "12345684").expect("a code");

@@ -1,4 +1,5 @@
-//! Valid proofs: every level, every override, aliases, units and ages.
+//! Test vectors with valid proofs. They cover scans of products, lots, packs and logistic units, conditions that
+//! override a pack's own state (such as a recall), aliases, and proofs of different ages.
 
 use super::case::VectorCase;
 use crate::{
@@ -20,7 +21,7 @@ use medproof_core::{
 };
 use serde_json::Value;
 
-/// A ledger with an example of everything, sealed in one block.
+/// A ledger whose example products, lots, packs and units are all sealed in one block.
 struct Fixture {
     ledger: Ledger,
     anchor: Anchor,
@@ -98,8 +99,9 @@ fn stock_states(ledger: &mut Ledger) {
     ledger.put(path, &Leaf::RetiredPack(retired));
 }
 
-/// Adds lots of product 5 from problematic members: 11 was compromised before the release and 12 after it, 13 is
-/// suspended, 14 has a revoked key, and 15 registered a pack with a compromised second key.
+/// Adds lots of product 5, each issued by a member with a problem. The key of member 11 was compromised before the
+/// lot's release, and the key of member 12 after it. Member 13 is suspended, the keys of members 14 and 16 are revoked,
+/// and member 15 registered a pack with a compromised second key.
 fn stock_issuers(ledger: &mut Ledger) {
     let released = stock::day((2026, 1, 2)).end_ms();
     let never = Key { key: PublicKey([9; 32]), valid_from: UnixMillis(1), revoked_at: None, compromised_since: None };
@@ -109,7 +111,7 @@ fn stock_issuers(ledger: &mut Ledger) {
         (13, 2, never.clone()),
         (14, 1, Key { revoked_at: Some(UnixMillis(released)), ..never.clone() }),
         (15, 1, never.clone()),
-        // Revoked after the header, but before the time of verification.
+        // This key is revoked after the block's time, but before the proof is verified.
         (16, 1, Key { revoked_at: Some(UnixMillis(crate::ledger::GENESIS_MS + 60_001)), ..never.clone() }),
     ];
     for (number, state, key) in issuers {
@@ -182,7 +184,7 @@ fn stock_units(ledger: &mut Ledger) {
     ledger.put_unit(65, 1, unit_held);
     let leaf = inside(ledger, 65);
     ledger.put_pack(6, "H65", leaf);
-    // Reuse a dissolved SSCC. The pack of the old generation is not affected by the new one.
+    // Reuse the SSCC of a dissolved unit for a new, recalled unit. The recall must not affect the pack in the old unit.
     ledger.put_unit(63, 2, leaf::Unit { state: State::Recalled.into(), ..unit(0, UnitPlace::Holder(holder)) });
     let quarantined_top = UnitPlace::Holder(holder);
     ledger.put_unit(71, 1, leaf::Unit { state: State::Quarantined.into(), ..unit(1, quarantined_top) });
@@ -317,7 +319,8 @@ fn expiry_day_cases() -> Vec<Value> {
     let case = |name: &str, now| VectorCase::new(name, &anchor, &scan, proof.clone(), now);
     let block_after = ledger.seal(2_000);
     let after = ledger.prove(&block_after, &[&scan]);
-    // A client that lacks the hand-over does not advance, but still learns the time from the header.
+    // A client that has not seen the validator hand-over cannot advance to the new validator set, but it still learns
+    // the time from the header.
     let handed = ledger.hand_over(2_000, TestValidators::new("next day", &[1]));
     let last_block = CertifiedHeader { header: handed.header, certificate: handed.certificate };
     let last = ledger.prove(&last_block, &[&scan]);
@@ -376,7 +379,7 @@ fn units(fixture: &Fixture) -> Vec<Value> {
         let case = fixture.case(&format!("unit/scan-depth-{depth}"), &scan).policy("receiver", "online");
         cases.push(case.gives("ok", &["identifier.unit-only"]));
     }
-    // The contents were not checked, so a user who may mistake the unit for a pack gets a warning.
+    // Scanning a unit does not verify its contents, so users who might mistake the unit for a pack get a warning.
     for purpose in ["holder", "buyer", "dispenser"] {
         let case = fixture.case(&format!("unit/scan-{purpose}"), &unit_scan(10)).policy(purpose, "online");
         cases.push(case.gives("warn", &["identifier.unit-only"]));

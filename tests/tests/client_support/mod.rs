@@ -19,7 +19,7 @@ use medproof_core::{
 };
 use medproof_tests::ledger::{CertifiedHeader, Ledger, TestValidators, parse_unambiguous};
 
-/// A chain with one block after the anchor.
+/// A test chain with an anchor and one block after it.
 pub(crate) struct ChainFixture {
     pub(crate) ledger: Ledger,
     pub(crate) anchor: Anchor,
@@ -67,14 +67,14 @@ impl ChainFixture {
         verify_scan(&mut self.client(), text, proof, self.now(), &policy(Purpose::Dispenser))
     }
 
-    /// Returns every path that a verifier requires for the scan.
+    /// Returns the path of every leaf that a proof for the scan `text` must cover.
     pub(crate) fn required(&self, text: &str) -> Vec<Path> {
         let paths = Paths::new(&self.ledger.chain_id);
         let required = required_paths(&paths, &self.ledger.tree, &[keys(text)]).expect("the leaves hang together");
         required.into_iter().collect()
     }
 
-    /// Builds a proof for `text` with a valid multiproof of arbitrary `paths`.
+    /// Builds a correctly signed proof for the scan `text` that covers `paths` instead of the required paths.
     pub(crate) fn prove_paths(&self, text: &str, paths: &[Path]) -> Proof {
         prove_paths(&self.ledger.tree, &self.block, text, paths)
     }
@@ -86,7 +86,7 @@ pub(crate) fn prove_paths(tree: &MemoryTree, block: &CertifiedHeader, text: &str
     Proof::new(keys(text), Vec::new(), block.header.clone(), block.certificate.clone(), state).expect("sorted keys")
 }
 
-/// Returns the keys of a scan, sorted.
+/// Returns the sorted lookup keys of the scan `text`.
 pub(crate) fn keys(text: &str) -> Vec<Key> {
     let mut keys = scan_keys(&parse_unambiguous(text));
     keys.sort();
@@ -105,7 +105,7 @@ pub(crate) const fn policy(purpose: Purpose) -> Policy {
     Policy::new(purpose, Mode::Online)
 }
 
-/// Returns the time `ms` after that of `header`.
+/// Returns the header's time plus `ms` milliseconds.
 pub(crate) fn after(header: &Header, ms: u64) -> UnixMillis {
     UnixMillis(header.time().0 + ms)
 }

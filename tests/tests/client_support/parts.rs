@@ -7,7 +7,7 @@ use medproof_core::{
     state::{NodeHash, Path, StateProof, Terminal, ValueHash},
 };
 
-/// One end of a state proof.
+/// A terminal node of a state proof: the node at which a proved path ends.
 #[derive(Clone, Debug)]
 pub(crate) struct TerminalNode {
     pub(crate) path: Path,
@@ -15,7 +15,7 @@ pub(crate) struct TerminalNode {
     pub(crate) content: TerminalContent,
 }
 
-/// The content under an end.
+/// The content of a terminal node: nothing, a leaf's value, or only the hash of a leaf's value.
 #[derive(Clone, Debug)]
 pub(crate) enum TerminalContent {
     Nothing,
@@ -66,7 +66,8 @@ impl StateProofParts {
         StateProof::from_wire(&bytes).expect("a well-formed proof")
     }
 
-    /// Forges the absence of the last end's leaf: an empty end one level deeper, with the leaf as its sibling.
+    /// Makes the leaf at the last terminal node look absent, by replacing that node with an empty one a level deeper
+    /// whose sibling is the leaf.
     pub(crate) fn forge_last(&mut self) {
         let end = self.ends.last_mut().expect("an end");
         let TerminalContent::Leaf(value) = &end.content else { panic!("the last end is no leaf") };
@@ -76,7 +77,7 @@ impl StateProofParts {
         self.siblings.push(*leaf.as_bytes());
     }
 
-    /// Returns the end at `path`.
+    /// Returns the terminal node at `path`.
     pub(crate) fn end_mut(&mut self, path: &Path) -> Option<&mut TerminalNode> {
         self.ends.iter_mut().find(|end| end.path == *path)
     }
@@ -118,11 +119,11 @@ impl TerminalContent {
     }
 }
 
-/// A QR proof split around its answers.
+/// An encoded QR proof split into three parts: the bytes before its leaf values, the values, and the bytes after them.
 #[derive(Clone, Debug)]
 pub(crate) struct QrParts {
     pub(crate) before: Vec<u8>,
-    /// The values in derivation order. An empty value means absent.
+    /// The leaf values, in the order in which the verifier looks them up. An empty value means that the leaf is absent.
     pub(crate) answers: Vec<Vec<u8>>,
     pub(crate) compact: Vec<u8>,
 }

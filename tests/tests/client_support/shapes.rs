@@ -1,4 +1,5 @@
-//! One ledger with every shape that a scan's required leaves can have.
+//! One ledger and a list of example scans. Together they cover every combination ("shape") of leaves that a scan can
+//! require.
 
 use super::ChainFixture;
 use medproof_core::{
@@ -17,7 +18,7 @@ use medproof_tests::{
     },
 };
 
-/// A scan and the verdict that a dispenser gets from an honest node.
+/// An example scan and the verdict that a dispenser gets for it from an honest node.
 pub(crate) struct ExampleScan {
     pub(crate) name: &'static str,
     pub(crate) scan: String,
@@ -25,7 +26,7 @@ pub(crate) struct ExampleScan {
     pub(crate) reasons: &'static [&'static str],
 }
 
-/// The product number that is an alias of product 1.
+/// The number of the test product whose code is an alias of product 1.
 pub(crate) const ALIAS: u32 = 101;
 
 /// Returns the Spanish code that is another alias of product 1.
@@ -38,7 +39,7 @@ pub(crate) fn two_code_scan(serial: &str, code: &str) -> String {
     format!("]d201{}21{serial}\u{1d}712{code}", gtin(1))
 }
 
-/// Builds the ledger with all shapes and some unrelated leaves.
+/// Builds the ledger with the leaves for all example scans, and some unrelated leaves.
 pub(crate) fn scene() -> ChainFixture {
     ChainFixture::new(fill)
 }
@@ -107,7 +108,7 @@ pub(crate) fn put_inside(ledger: &mut Ledger, serial: &str, n: u64) {
     ledger.put_pack(1, serial, leaf);
 }
 
-/// Returns all shapes of [`scene`].
+/// Returns all example scans for the ledger that [`scene`] builds.
 pub(crate) fn shapes() -> Vec<ExampleScan> {
     use Overall::{DoNotUse, Ok, Unknown, Warn};
     const UNIT: &[&str] = &["identifier.unit-only"];

@@ -1,7 +1,7 @@
 //! `medproof-glue WASM FOLDER NAME`: the equivalent of `wasm-bindgen --target web`.
 //!
-//! It is a separate program so that `xtask` has no dependencies. It is built without optimisation, because it runs for
-//! only a second while the official tools take minutes to compile.
+//! It is a separate program so that `xtask` has no dependencies. Unlike the official `wasm-bindgen` tool, which takes
+//! minutes to compile, it is built without optimisation; it runs for only a second anyway.
 
 use std::error::Error;
 use wasm_bindgen_cli_support::Bindgen;

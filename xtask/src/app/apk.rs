@@ -66,8 +66,8 @@ fn classes(jna: &Path, out: &Path) -> Result {
     command::run(r8.arg(tool("kotlin-stdlib")?))
 }
 
-/// Returns the publisher's key store and password, or a trial key store. The trial key is reused, because phones accept
-/// an update only with the same key.
+/// Returns the path and password of the publisher's key store, or of a generated trial key store if none was given. The
+/// trial key is kept between builds, because phones accept only updates signed with the same key.
 fn key_store(options: &AppOptions) -> Result<(PathBuf, String)> {
     if let Some(key) = &options.key {
         let password = std::env::var("MEDPROOF_KEY_PASSWORD")
@@ -85,7 +85,7 @@ fn key_store(options: &AppOptions) -> Result<(PathBuf, String)> {
     Ok((keys, TRIAL_PASSWORD.to_owned()))
 }
 
-/// The password of the trial key store. It protects nothing.
+/// The password of the trial key store. It is not a secret.
 const TRIAL_PASSWORD: &str = "medproof";
 
 /// Fills in the manifest so that links to the nodes open the app. Cleartext traffic is allowed only if a node uses

@@ -1,4 +1,5 @@
-//! Android lint for the app and the library, and ktlint for all Kotlin that `mobile-bindings/.editorconfig` does not exempt.
+//! Runs Android lint on the app and the library, and ktlint on all Kotlin files except those excluded in
+//! `mobile-bindings/.editorconfig`.
 
 use super::tools::{self, tool};
 use super::{folder, sources};
@@ -34,7 +35,7 @@ pub(super) fn kotlin() -> Result {
 fn project_description(work: &Path) -> Result<String> {
     let main = sources().join("src/main");
     let mut entries = vec![
-        // The linked manifest has the nodes' hosts filled in.
+        // Use the generated manifest, which has the nodes' host names filled in.
         ("manifest file", folder().join("AndroidManifest.xml")),
         ("resource file", main.join("res")),
         ("classpath jar", tools::android()?),
@@ -71,5 +72,6 @@ fn attribute(path: &Path) -> String {
     path.display().to_string().replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;")
 }
 
-/// Both linters finish too quickly to benefit from Java's optimising compiler.
+/// JVM options for both linters. They turn off Java's optimising compiler, because the linters finish too quickly to
+/// benefit from it.
 const JAVA_OPTIONS: [&str; 2] = ["-Xmx2g", "-XX:TieredStopAtLevel=1"];

@@ -58,7 +58,8 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     if size > MAX_APK_BYTES { Err(format!("the app may have at most {MAX_APK_BYTES} bytes").into()) } else { Ok(()) }
 }
 
-/// Returns the anchor of the `cargo xtask demo` chain if it exists, or else that of a newly generated demo.
+/// Returns the anchor file of the `cargo xtask demo` chain if it exists. Otherwise generates demo data and returns its
+/// anchor file.
 fn demo_anchor() -> Result<PathBuf> {
     let existing = paths::target().join("demo/anchor.mpanchor");
     if existing.exists() { Ok(existing) } else { Ok(demonstration::data()?.join("anchor.mpanchor")) }

@@ -12,7 +12,7 @@ pub(super) struct AppOptions {
     pub(super) nodes: Vec<String>,
     /// The signing key store. Defaults to a generated trial key.
     pub(super) key: Option<PathBuf>,
-    /// The version code. Phones install an update only if it is higher.
+    /// The Android version code. Phones install an update only if its code is higher than the installed one.
     pub(super) release: Option<u32>,
     /// The target ABIs. The default covers nearly all phones.
     pub(super) abis: Vec<String>,

@@ -20,10 +20,11 @@ pub(crate) fn build() -> Result {
     })
 }
 
-/// The oldest API level that the app supports, and the newest that Robolectric runs on Java 17.
+/// The Android API levels to test on: the oldest that the app supports, and the newest that Robolectric can run on Java
+/// 17.
 const API_LEVELS: [u32; 2] = [26, 35];
 
-/// Runs the tests on each API level and the linters, even if some of them fail.
+/// Runs the tests on each API level, then the linters. A failure in one does not stop the others.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
         return Ok(StageOutcome::Skipped("the app's tools are for Linux with an x86-64 processor".into()));
@@ -36,7 +37,7 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     all_passed([tests, lint::android(), lint::kotlin()]).map(|()| StageOutcome::Passed)
 }
 
-/// Links the app against a new node and runs its tests on one API level.
+/// Starts a demo node, configures the app to use it, and runs the app's tests on one API level.
 fn test(run: &mut TestRun, api_level: u32) -> Result {
     let node = DemoNode::start()?;
     let nodes = [node.url.clone()];
@@ -59,7 +60,7 @@ fn test(run: &mut TestRun, api_level: u32) -> Result {
     test.arg(format!("-Dmedproof.demo={}", node.demo_json().display()));
     test.arg(format!("-Dmedproof.api={api_level}"));
     if api_level != API_LEVELS[0] {
-        // These tests do not use Android, so one run is enough.
+        // These tests do not use Android, so run them only on the first API level.
         test.arg("-Dsurefire.excludes=**/PatternsTest*,**/CodeReaderTest*,**/PhotographsTest*,**/*$*");
     }
     run.check(test.arg(format!("-Dmedproof.pictures={pictures}"))).map(drop)

@@ -36,7 +36,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     Ok(())
 }
 
-/// The command-line program in the samples jar.
+/// The Kotlin sample programs, which are in the samples jar.
 pub(crate) const SAMPLE: LanguageSample = LanguageSample { language: "Kotlin", build: package, program, first };
 
 /// Builds the library and sample jars and their tests, once per run. [`jar`] returns the library's path.
@@ -46,7 +46,7 @@ pub(crate) fn package() -> Result {
         if !is_maven_available() {
             return kotlin_npm::package();
         }
-        // Remove any libraries left by the npm compiler build.
+        // Remove any libraries left by the fallback build in `kotlin_npm`.
         recreate_dir(&samples().join("libraries"))?;
         command::run(maven().args(["package", "--quiet", "-DskipTests"]))
     })
@@ -101,7 +101,7 @@ fn sample(name: &str) -> Command {
     java
 }
 
-/// Builds the parts of the AAR that need no NDK.
+/// Builds the parts of the Android archive (AAR) that do not need the NDK.
 fn pack() -> Result<StageOutcome> {
     let script = bindings().join("android/build-aar.sh");
     let mut sh = command::program("sh");
@@ -109,7 +109,7 @@ fn pack() -> Result<StageOutcome> {
     Ok(StageOutcome::Passed)
 }
 
-/// Returns the command that times verdicts on `fixture`. It is not part of the tests.
+/// Returns the command that benchmarks verification on `fixture`. The regular tests do not run it.
 pub(crate) fn timing(fixture: &Path) -> Result<Command> {
     prepare()?;
     let mut maven = maven();
@@ -135,7 +135,7 @@ fn write_properties(language: &str, folder: &Path) -> Result {
     command::run(bindgen()?.arg("properties").arg(catalogue(language)).arg(file))
 }
 
-/// Returns true if Maven has its plugins or can download them. `MEDPROOF_KOTLIN=npm` forces false.
+/// Returns true if Maven has its plugins or can download them. Always returns false if `MEDPROOF_KOTLIN=npm` is set.
 pub(crate) fn is_maven_available() -> bool {
     static IS_AVAILABLE: OnceLock<bool> = OnceLock::new();
     let is_unwanted = env::var_os("MEDPROOF_KOTLIN").is_some_and(|choice| choice == "npm");

@@ -68,8 +68,8 @@ impl MavenModule {
         Self { folder: bindings().join("kotlin").join(folder), jar }
     }
 
-    /// Compiles the sources of `kind` plus `more`. The `test` jar is written next to the `main` jar and can access its
-    /// internals.
+    /// Compiles the source set `kind` (`main` or `test`) and the extra sources in `more`, and returns the jar's path.
+    /// The `test` jar is written next to the `main` jar and can access its internals.
     fn compile(&self, kind: &str, more: &[PathBuf], libraries: &[PathBuf]) -> Result<PathBuf> {
         let jar = if kind == "main" { self.jar.clone() } else { self.jar.with_file_name("tests.jar") };
         fs::create_dir_all(jar.parent().unwrap_or(&jar))?;

@@ -1,4 +1,4 @@
-//! The size that the library adds to an application, and its limit.
+//! Measures the native library that the bindings add to an application, and checks its size limit.
 
 use super::{copy_stripped, library};
 use crate::stage::{StageOutcome, TestRun};

@@ -65,7 +65,7 @@ pub(crate) fn catalogue(language: &str) -> PathBuf {
     paths::root().join("core/messages").join(format!("{language}.json"))
 }
 
-/// Recreates `folder` empty, so that nothing remains from an earlier run.
+/// Deletes `folder` and creates it again, so that nothing remains from an earlier run.
 pub(crate) fn recreate_dir(folder: &Path) -> Result {
     if folder.exists() {
         fs::remove_dir_all(folder)?;

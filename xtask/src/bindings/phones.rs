@@ -36,7 +36,7 @@ fn build(target: &str) -> Result<Vec<String>> {
     Ok(vec![target.to_owned(), bytes.len().to_string(), count_archive_files(&bytes).to_string(), shown])
 }
 
-/// Counts the members of an `ar` archive. Each has a 60-byte header that ends with its length and a marker.
+/// Counts the files in an `ar` archive. Each file has a 60-byte header with its length in bytes 48 to 57.
 fn count_archive_files(archive: &[u8]) -> usize {
     const HEADER_LEN_BYTES: usize = 60;
     let (mut rest, mut count) = (archive.get(8..).unwrap_or_default(), 0);

@@ -21,7 +21,7 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     run.check(unittest.args(["-B", "-c", program, "discover", "--verbose"]).current_dir(&tests))
 }
 
-/// The program behind `medproof-check`.
+/// The Python sample programs: the `medproof-check` command and the quick-start example.
 pub(crate) const SAMPLE: LanguageSample = LanguageSample { language: "Python", build: install, program, first };
 
 fn program() -> Command {
@@ -43,7 +43,7 @@ pub(crate) fn install() -> Result {
     build_cache::once_per_run("the installed wheel", || command::run(pip.arg(bindings().join("python"))))
 }
 
-/// Returns the command that times verdicts on `fixture`. It is not part of the tests.
+/// Returns the command that benchmarks verification on `fixture`. The regular tests do not run it.
 pub(crate) fn timing(fixture: &Path) -> Command {
     let mut python = setup::package_python();
     python.arg(tests().join("timing.py")).arg(fixture);

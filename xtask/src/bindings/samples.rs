@@ -1,4 +1,5 @@
-//! Runs each language's sample against a real node for every outcome in its `demo.json`, then repeats this offline.
+//! Runs each language's sample program against a real node, for every example scan in the node's `demo.json`. Then
+//! repeats the checks offline with the saved proofs.
 
 use super::{kotlin, python, recreate_dir, swift};
 use crate::demonstration::{self, DemoNode};
@@ -8,12 +9,12 @@ use crate::{Result, command, paths};
 use std::fs;
 use std::process::Command;
 
-/// The sample program of one language.
+/// The sample programs of one language, as functions that build them and return their commands.
 pub(crate) struct LanguageSample {
     pub(crate) language: &'static str,
     pub(crate) build: fn() -> Result,
     pub(crate) program: fn() -> Command,
-    /// The ten-line quick-start program. It takes the node's URL.
+    /// Returns the command for the ten-line quick-start program, which takes the node's URL as its argument.
     pub(crate) first: fn() -> Command,
 }
 
@@ -63,7 +64,8 @@ fn check_quick_start(samples: &[LanguageSample], address: &str) -> Result {
     Ok(())
 }
 
-/// Runs a sample and counts each outcome that it confirms as a case of the suite.
+/// Runs a sample program and reports each expected outcome that it confirms as one case of `suite`. Fails if it
+/// confirms too few.
 fn count(run: &mut TestRun, sample: &mut Command, suite: &str) -> Result {
     match run.count_cases(sample, suite, |line| line.starts_with("as stated"))? {
         0..MIN_OUTCOMES => Err(format!("{suite}: fewer than {MIN_OUTCOMES} outcomes were checked").into()),
@@ -74,5 +76,5 @@ fn count(run: &mut TestRun, sample: &mut Command, suite: &str) -> Result {
 /// The expected output of the quick-start programs.
 const QUICK_START_OUTPUT: &str = "This code is registered and not yet given out";
 
-/// The number of outcomes in the demo.
+/// The minimum number of demo outcomes that a sample program must confirm.
 const MIN_OUTCOMES: usize = 10;

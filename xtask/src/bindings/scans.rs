@@ -1,4 +1,4 @@
-//! Runs the scans from bug reports through Rust, npm, Python, HTTP and the command line.
+//! Runs the scans collected from public bug reports through the Rust, npm, Python, HTTP and command-line clients.
 
 use super::python;
 use crate::setup::{self, Prerequisite};
@@ -10,7 +10,7 @@ use std::path::PathBuf;
 /// The tools that the clients need.
 pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::PYTHON_PACKAGING];
 
-/// Fails if a client's reading of a scan differs from the table or from Rust.
+/// Fails if a client parses a scan differently from the expected result in `scans.tsv`, or from the Rust client.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let tests = paths::root().join("tests");
     let suites = env::var_os("MEDPROOF_SUITES").map_or_else(|| "../../shared/suites".into(), PathBuf::from);

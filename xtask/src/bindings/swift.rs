@@ -21,12 +21,13 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     end
 }
 
-/// Runs the tests like [`task`], but skips them if Swift is not installed, because it is a large download.
+/// Runs the Swift tests if Swift is installed. Unlike [`task`], it skips them instead of installing Swift, which is a
+/// large download.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     if !(SWIFT.present)() {
         return Ok(StageOutcome::Skipped("no Swift compiler; `cargo xtask swift` installs one (444 MB)".into()));
     }
-    // The script runs only on a Mac, so just check its syntax here.
+    // `build-xcframework.sh` runs only on a Mac, so just check its syntax here.
     command::run(command::program("sh").arg("-n").arg(bindings().join("swift/build-xcframework.sh")))?;
     let package = assemble()?;
     let mut swift = setup::swift(&folders(), &["test", "--disable-sandbox", "--package-path"]);
@@ -34,7 +35,7 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     run.check(&mut swift)
 }
 
-/// The package's command-line program.
+/// The Swift sample programs: the `medproof-check` command and the quick-start example.
 pub(crate) const SAMPLE: LanguageSample = LanguageSample { language: "Swift", build, program, first };
 
 fn build() -> Result {
@@ -57,18 +58,19 @@ fn run(product: &str) -> Command {
     swift
 }
 
-/// Returns the command that times verdicts on `fixture`. It is not part of the tests.
+/// Returns the command that benchmarks verification on `fixture`. The regular tests do not run it.
 pub(crate) fn timing(fixture: &Path) -> Result<Command> {
     let package = assemble()?;
     let arguments = ["test", "--configuration", "release", "--disable-sandbox", "--filter", "TimingTests"];
     let mut swift = setup::swift(&folders(), &arguments);
     swift.arg("--package-path").arg(package).env("MEDPROOF_FIXTURE", fixture);
-    // All tests are enumerated first, and some read the vectors to do so.
+    // Swift lists all tests before it applies the filter, and listing some of them reads the test vectors from the
+    // checkout.
     swift.env("MEDPROOF_CHECKOUT", paths::root());
     Ok(swift)
 }
 
-/// Returns the directories that must be visible in the compiler's environment.
+/// Returns the directories to mount if the Swift compiler runs in a chroot.
 fn folders() -> [PathBuf; 2] {
     [paths::target(), paths::root()]
 }

@@ -1,4 +1,4 @@
-//! Compares the time of the first and later verdicts through the bindings with native code.
+//! Compares verification times in each language binding with native code, for the first call and for later calls.
 
 use super::{kotlin, python, swift};
 use crate::setup::SWIFT;

@@ -1,4 +1,5 @@
-//! Builds and runs sample consumers of the package: bundlers, a page without a bundler, Node, React and Vue.
+//! Builds and runs sample projects that use the npm package: with bundlers, without a bundler, and with Node.js, React
+//! and Vue.
 
 use crate::setup::{self, Prerequisite};
 use crate::stage::{StageOutcome, TestRun};
@@ -24,7 +25,8 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     run.check(&mut node)
 }
 
-/// Unpacks the tarball into `node_modules`, because the lock file cannot list it.
+/// Unpacks the package's tarball directly into the sample projects' `node_modules`, because their lock file cannot pin
+/// a freshly built package.
 fn unpack(tarball: &Path) -> Result {
     let installed = paths::consumers().join("node_modules/@medproof/verify");
     bindings::recreate_dir(&installed)?;

@@ -76,8 +76,8 @@ fn build_into(package: &Path) -> Result {
     Ok(())
 }
 
-/// Bundles one script per entry point, with shared code in separate chunks. An error therefore has the same class
-/// whichever entry point it was imported from.
+/// Bundles one script per entry point, with shared code in separate chunks. All entry points therefore share the same
+/// error classes.
 fn bundle(package: &Path) -> Result {
     let mut esbuild = command::program(&tool(".bin/esbuild").display().to_string());
     esbuild.args(ENTRIES).args(["--bundle", "--splitting", "--minify", "--format=esm", "--target=es2022"]);
@@ -117,7 +117,7 @@ fn inlined(glue: &Path) -> Result<String> {
     Ok(format!("export const WASM: string =\n  \"{base64}\";\n"))
 }
 
-/// Returns the path of a tool in the Node tests' `node_modules`.
+/// Returns the path of a tool in the `node_modules` directory of the Node.js tests.
 pub(crate) fn tool(path: &str) -> PathBuf {
     paths::node_tests().join("node_modules").join(path)
 }
@@ -130,11 +130,11 @@ fn sources() -> PathBuf {
 const ENTRIES: &[&str] =
     &["src/index.ts", "src/full.ts", "src/node.js", "src/inline.ts", "src/flow/index.ts", "src/explain.ts"];
 
-/// The default build, which every consumer loads.
+/// The module name of the default wasm build, which every user of the package loads.
 pub(crate) const DEFAULT_MODULE: &str = "medproof_wasm";
 
 /// The file name that wasm-bindgen gives the default build.
 const WASM: &str = "medproof_wasm_bg.wasm";
 
-/// The build that also reads bundles and disclosed records.
+/// The module name of the full wasm build, which also verifies sellers, recall notices and disclosed records.
 const FULL_MODULE: &str = "medproof_wasm_full";

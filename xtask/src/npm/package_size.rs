@@ -5,12 +5,12 @@ use crate::{Result, paths, size, table};
 use std::fs;
 use std::path::Path;
 
-/// The maximum gzipped size of the wasm module and scripts together. The same module also reads names and timelines,
-/// because a separate one would add 98 KB.
+/// The maximum gzipped size of the wasm module and scripts together. It includes the code that verifies product names
+/// and pack timelines, because a separate module for that would add 98 KB.
 const MAX_GZIP_BYTES: u64 = 150 * 1024;
 
-/// The maximum gzipped size that the widget's script may add to the package. The widget is one file with both
-/// languages, because browsers check the integrity hash of a script but not of its imports.
+/// The maximum gzipped size that the widget's script may add to the package. The widget is one file with both English
+/// and Chinese texts, because browsers check the integrity hash of a script but not of its imports.
 const MAX_WIDGET_GZIP_BYTES: u64 = 40 * 1024;
 
 pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
@@ -58,8 +58,8 @@ pub(super) fn print(package: &Path) -> Result<u64> {
     Ok(gzip)
 }
 
-/// Returns the files that a page loads for the verifier without the network flow: the wasm module, the script and its
-/// imports.
+/// Returns the files that a page loads to use the verifier without its networking code (`flow`): the wasm module,
+/// `index.js` and its imports.
 fn files_loaded_by_page(dist: &Path) -> Result<Vec<String>> {
     let mut files = vec![super::WASM.to_owned(), "index.js".to_owned()];
     let script = fs::read_to_string(dist.join("index.js"))?;

@@ -9,8 +9,8 @@ const MODULES: &[&str] = &["src/index.ts", "src/full.ts", "src/flow/index.ts", "
 /// The languages of the README's code examples.
 const LANGUAGES: &[&str] = &["js", "sh", "html", "jsx", "vue"];
 
-/// Writes the reference of the built package and returns its directory. A referenced type that is not documented is an
-/// error.
+/// Generates the API reference for the built package and returns its directory. Fails if the reference mentions a type
+/// that it does not document.
 pub(crate) fn write(package: &Path) -> Result<PathBuf> {
     let folder = paths::target().join("npm/api");
     let mut typedoc = command::program("node");

@@ -1,4 +1,5 @@
-//! Tests of the packed package as users install it: the shared vectors in Node and in a browser, and its types.
+//! Tests the npm tarball as users install it: runs the shared test vectors in Node.js and in a browser, and checks the
+//! TypeScript types.
 
 use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, bindings, build_cache, command, paths, programs};
@@ -20,9 +21,10 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     run.check(&mut node)
 }
 
-/// Builds the wasm module with exports for every message, once per run, and returns its directory.
+/// Builds the wasm module with the `messages` feature, which exports a decoder for every message type. Builds it once
+/// per run and returns its directory.
 pub(crate) fn with_messages() -> Result<PathBuf> {
-    // Cargo writes each of these builds to the same file, so the package must be finished first.
+    // Cargo writes every build of this crate to the same file, so finish the package's own build first.
     super::build()?;
     let folder = paths::target().join("npm/glue-messages");
     build_cache::once_per_run("the wasm with messages", || {
@@ -31,7 +33,7 @@ pub(crate) fn with_messages() -> Result<PathBuf> {
     Ok(folder)
 }
 
-/// Installs the package into a directory outside the checkout that has no other dependencies.
+/// Installs the package into a fresh test project that has no other dependencies, and returns the project's directory.
 pub(crate) fn install() -> Result<PathBuf> {
     let tarball = super::pack(&super::build()?)?;
     let consumer = paths::target().join("npm/consumer");

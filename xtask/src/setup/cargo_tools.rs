@@ -1,5 +1,6 @@
-//! Cargo tools. Uses the installed version if it matches, then a prebuilt binary from a package registry, and otherwise
-//! an unoptimised local build. A tool that runs for seconds is not worth minutes of compiling.
+//! Installation of cargo tools. An installed tool is kept if its version matches. Otherwise set-up installs a prebuilt
+//! binary from a package registry, or builds the tool without optimisation: a tool that runs for seconds is not worth
+//! minutes of compiling.
 
 use super::{InstallOutcome, Prerequisite, wheels};
 use crate::{Result, command, paths};
@@ -47,7 +48,8 @@ pub(crate) const WASM_BINDGEN: Prerequisite = Prerequisite {
     install: || build("wasm-bindgen-cli", &wasm_bindgen_version()),
 };
 
-/// The command-line tool must have exactly the locked version of the library.
+/// Returns the version of the `wasm-bindgen` library in `Cargo.lock`. The command-line tool must have exactly the same
+/// version.
 fn wasm_bindgen_version() -> String {
     let lock = fs::read_to_string(paths::root().join("Cargo.lock")).unwrap_or_default();
     locked_version(&lock, "wasm-bindgen").unwrap_or_default().to_owned()
@@ -58,7 +60,7 @@ fn locked_version<'a>(lock: &'a str, name: &str) -> Option<&'a str> {
     after.split_once('"').map(|(version, _)| version)
 }
 
-/// Returns true if the program on `PATH`, with the installed tools first, reports this version.
+/// Returns true if `program` reports `version` when it is run with `arguments`.
 fn has_version(program: &str, arguments: &[&str], version: &str) -> bool {
     let output = command::stdout(command::program(program).args(arguments));
     output.is_ok_and(|output| output.split_whitespace().any(|word| word == version))
@@ -80,7 +82,7 @@ fn install_prebuilt(name: &str) -> Result<InstallOutcome> {
 }
 
 fn build(name: &str, version: &str) -> Result<InstallOutcome> {
-    // This directory stays until the tool is installed, so that an interrupted build can resume.
+    // Keep this build directory until the tool is installed, so that an interrupted build can resume.
     let objects = paths::tools().join("build");
     let install = |lock: &[&str]| {
         let mut cargo = command::cargo();

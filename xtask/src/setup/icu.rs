@@ -4,7 +4,8 @@ use super::Prerequisite;
 use super::browser::apt_install;
 use crate::command;
 
-/// Installs the development package, because its name contains no version.
+/// The ICU4C library. Set-up installs Debian's development package, because that package's name does not depend on the
+/// ICU version.
 pub(crate) const ICU: Prerequisite = Prerequisite {
     name: "icu",
     about: "the app's regular expressions",

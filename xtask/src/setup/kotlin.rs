@@ -12,7 +12,7 @@ pub(crate) const KOTLIN: Prerequisite = Prerequisite {
     install,
 };
 
-/// The version that is available on npm.
+/// The version of the Kotlin compiler to install from npm.
 const VERSION: &str = "2.4.20";
 const PACKAGES: &[&str] = &["default-jdk-headless", "libjna-java", "libgoogle-gson-java", "junit5"];
 

@@ -1,7 +1,7 @@
-//! `cargo xtask setup`: installs the tools that the tasks need besides cargo. Each part is installed once and then
-//! reused.
+//! `cargo xtask setup`: installs the tools that the tasks need besides cargo. Each tool ("part" on the command line) is
+//! installed once and then reused.
 //!
-//! An installed part costs nothing to check, so set-up can run before every task.
+//! Checking an installed tool is fast, so set-up can run before every task.
 
 mod browser;
 mod cargo_tools;
@@ -37,18 +37,18 @@ use std::time::Instant;
 /// A tool or package that set-up can install.
 pub(crate) struct Prerequisite {
     pub(crate) name: &'static str,
-    /// The purpose that the part is needed for.
+    /// What this tool is needed for, as shown to the user.
     pub(crate) about: &'static str,
     /// Returns true if the right version is installed. It must be fast.
     pub(crate) present: fn() -> bool,
-    /// Installs the part, with its output shown.
+    /// Installs the tool and shows the installer's output.
     pub(crate) install: fn() -> Result<InstallOutcome>,
 }
 
 /// The outcome of an installation that did not fail.
 pub(crate) enum InstallOutcome {
     Done,
-    /// The user lacks the permission to install it. Holds the command to run by hand.
+    /// The user lacks permission to install the tool. Holds the command to run by hand.
     Manual(String),
 }
 
@@ -79,7 +79,7 @@ const PARTS: &[&Prerequisite] = &[
     &MUSL,
 ];
 
-/// Installs all parts, or the named ones.
+/// Installs all tools, or only the named ones.
 pub(crate) fn task(names: &[&str]) -> Result {
     if let Some(unknown) = names.iter().find(|name| !PARTS.iter().any(|part| part.name == **name)) {
         let rows: Vec<_> = PARTS.iter().map(|part| vec![part.name.to_owned(), part.about.to_owned()]).collect();

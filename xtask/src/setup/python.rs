@@ -1,5 +1,5 @@
-//! Python environments: one with the `cryptography` package (the system's, or else one in the tools directory), and one
-//! to install the project's own package into.
+//! Two Python environments. One provides the `cryptography` package: the system's Python if it has the package, or else
+//! a virtual environment in the tools directory. The project's own Python package is installed into the other.
 
 use super::{InstallOutcome, Prerequisite};
 use crate::{Result, command, paths};
@@ -25,7 +25,7 @@ pub(crate) fn package_python() -> Command {
     command::program(&packaging().join("bin/python").display().to_string())
 }
 
-/// Creates a command for an interpreter that can run the second verifier.
+/// Creates a command for a Python interpreter that has `cryptography`, which the independent Python verifier needs.
 pub(crate) fn python() -> Result<Command> {
     let candidates = [PathBuf::from("python3"), venv_dir().join("bin/python")];
     let able = candidates
@@ -62,5 +62,5 @@ fn venv_dir() -> PathBuf {
 /// Names, versions and hashes of the packages for [`PYTHON_PACKAGING`].
 const PACKAGES: &str = include_str!("../../python.txt");
 
-/// A copy of [`PACKAGES`] from the last installation.
+/// The name of the file that holds a copy of [`PACKAGES`] from the last installation.
 const INSTALLED: &str = "installed.txt";

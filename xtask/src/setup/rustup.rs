@@ -1,4 +1,4 @@
-//! Parts from rustup: the nightly compiler, and components of both toolchains.
+//! Tools that rustup installs: the nightly compiler, and components of the stable and nightly toolchains.
 
 use super::{InstallOutcome, Prerequisite};
 use crate::{Result, command};

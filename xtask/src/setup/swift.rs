@@ -1,4 +1,5 @@
-//! Swift: the system's installation, or else Debian 13's in a chroot in the tools directory.
+//! The Swift toolchain. Uses the system's Swift if there is one, and otherwise installs Debian 13's Swift in a chroot
+//! in the tools directory.
 
 use super::browser::apt_install;
 use super::{InstallOutcome, Prerequisite};
@@ -13,8 +14,8 @@ pub(crate) const SWIFT: Prerequisite =
 const RELEASE: &str = "trixie";
 const PACKAGES: &[&str] = &["swiftlang", "libc6-dev", "libstdc++-14-dev", "gcc", "binutils"];
 
-/// A script that mounts `/proc` and the given directories in the chroot for one command, then runs the command there.
-/// It keeps the current directory if that is mounted.
+/// A shell script that mounts `/proc` and the given directories in the chroot, then runs one command there. The command
+/// starts in the caller's current directory if that directory is mounted.
 const CHROOT_SCRIPT: &str = r#"
 system=$1; count=$2; shift 2
 mount -t proc proc "$system/proc"
@@ -73,7 +74,8 @@ fn chroot_dir() -> PathBuf {
     paths::tools().join("swift")
 }
 
-/// Returns the marker file that is written once installation is complete, since a download may be interrupted.
+/// Returns the path of the marker file that is written last, so that an interrupted installation is not mistaken for a
+/// complete one.
 fn installed_marker() -> PathBuf {
     chroot_dir().join("etc/medproof-swift")
 }

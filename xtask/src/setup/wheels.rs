@@ -6,7 +6,7 @@ use std::fs;
 /// Names, versions and hashes of the packages, for pip.
 const WHEELS: &str = include_str!("../../wheels.txt");
 
-/// Each package name is this prefix followed by the name of its program.
+/// The prefix of each PyPI package name. The rest of the name is the tool's name.
 const PREFIX: &str = "astral-dev-toolchain-";
 
 /// Installs the program `name` into the tools directory.

@@ -1,6 +1,6 @@
 //! Encoding of the plain-data records, with fields in declaration order.
 //!
-//! Verdicts and readings are written directly from the core types, which saves code size and copies.
+//! Verdicts and parsed scans are written directly from the core types, which reduces code size and avoids copies.
 
 use super::fields::Response;
 use crate::{

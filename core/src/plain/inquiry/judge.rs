@@ -1,4 +1,4 @@
-//! Evaluation and ranking of proofs, whether from a node or carried.
+//! Evaluation and ranking of proofs, whether they come from a node or were stored earlier.
 
 use super::Finding;
 use crate::{
@@ -8,7 +8,7 @@ use crate::{
 };
 use alloc::string::String;
 
-/// The quality of a response. Certified ranks above rejected, and fresh above old.
+/// The quality of a node's response. The variants are ordered from worst to best.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ResponseRank {
     /// The response proves nothing.
@@ -69,7 +69,8 @@ pub(super) fn judge(
     if !is_bucket
         && !is_bundle
         && let Some(settled) = client.judge_all(&[String::from(scan)], message, now_ms, policy).0.pop()
-        // A stored proof may cover only the scan's primary reading.
+        // A stored proof might cover only the scan's primary interpretation. In that case, fall through and check just
+        // that one.
         && (policy.mode == Mode::Online || settled.verdict.trust.name() != "invalid")
     {
         let Settled { verdict, reading, code } = Settled::from(&settled);
@@ -85,7 +86,7 @@ pub(super) fn judge(
     (verdict, finding)
 }
 
-/// Builds a finding for the scan's first reading. The reading is omitted if the verdict is ambiguous.
+/// Builds a `Finding` for the scan's first interpretation. Leaves `reading` empty if the verdict is ambiguous.
 fn primary_finding(scan: &str, verdict: &verdict::Verdict) -> Finding {
     let is_read = verdict.identifier != Identifier::Ambiguous;
     let reading = scan_parts(&read_scan(scan, false)).2.first().filter(|_| is_read).map(Reading::from);

@@ -7,13 +7,13 @@ use alloc::{
     vec::Vec,
 };
 
-/// One request to one node.
+/// An HTTP request that the caller must send to one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Question {
-    /// The node's address, as it was given.
+    /// The node's base URL, exactly as the caller supplied it.
     pub node: String,
-    /// The request URL, under that address.
+    /// The full request URL, which starts with the node's base URL.
     pub url: String,
     /// The JSON body of a POST request, or `None` for a GET.
     pub body: Option<Vec<u8>>,
@@ -26,8 +26,8 @@ pub struct Question {
 pub(super) enum NodeQuery {
     /// An update to the node's newest header.
     Update,
-    /// The packs that share the first `bits` path bits with the scanned pack. `step` counts bucket requests to this
-    /// node.
+    /// A proof of all packs that share the first `bits` path bits with the scanned pack. `step` counts the bucket
+    /// requests sent to this node.
     Bucket { scan: String, product: String, bits: u8, step: u8 },
     /// A proof about one code.
     Proof { code: String },
@@ -133,7 +133,7 @@ fn json_text(text: &str) -> String {
 /// Maximum response size. It exceeds the largest honest response, a proof for 10,000 packs.
 const MAX_RESPONSE_BYTES: u32 = 16 * 1_024 * 1_024;
 
-/// Maximum prefix length. A product has at most about 2^33 packs, so a longer prefix would hide nothing.
+/// Maximum prefix length. A product has at most about 2^33 packs, so a longer prefix would identify the scanned pack.
 const MAX_PREFIX_BITS: u8 = 56;
 
 /// Number of bits to add if the node does not suggest a length.

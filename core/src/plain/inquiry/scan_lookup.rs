@@ -15,7 +15,7 @@ use alloc::{string::String, vec::Vec};
 #[derive(Clone, Debug)]
 pub(super) struct ScanLookup {
     text: String,
-    /// One code per reading. Empty if the scan is unreadable.
+    /// One code per possible interpretation of the scan. Empty if the scan is unreadable.
     codes: Vec<String>,
     /// The policy for proofs from nodes.
     policy: Policy,
@@ -27,15 +27,15 @@ pub(super) struct ScanLookup {
 /// The type of request that may be sent to nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum LookupMode {
-    /// A bucket, falling back to a proof for the pack.
+    /// Request a bucket, and fall back to a proof for the pack itself.
     Bucket,
-    /// A bucket, which hides the pack.
+    /// Request only a bucket: a proof of many packs, which hides the scanned one.
     BucketOnly,
-    /// A proof about the pack.
+    /// Request a proof for the pack itself.
     Exact,
-    /// A proof for the pack, with names and timeline.
+    /// Request a proof for the pack, with its names and timeline.
     Bundle,
-    /// No request: only the carried proof is used.
+    /// Send no request, and use only the stored proof in `carried`.
     Carried,
 }
 
@@ -80,7 +80,8 @@ impl ScanLookup {
         is_allowed.then(|| self.exact())
     }
 
-    /// Returns a follow-up query for the chosen reading's names, since a proof for several codes has none.
+    /// Returns a follow-up query for the display names of the code that matched. A proof for several codes includes no
+    /// names.
     pub(super) fn names_query(&self, query: &NodeQuery, found: &Finding) -> Option<NodeQuery> {
         let is_wanted = self.lookup == LookupMode::Bundle && matches!(query, NodeQuery::Proofs { .. });
         found.code.clone().filter(|_| is_wanted).map(|code| NodeQuery::Names { code })
@@ -117,7 +118,8 @@ impl ScanLookup {
         }
     }
 
-    /// Returns the result from the carried proof or the scan alone. It is empty if a proof is needed and there is none.
+    /// Returns the result based on the stored proof or on the scan alone. The result is empty if a proof is needed but
+    /// none is stored.
     pub(super) fn without_nodes(&self, client: &mut Client, now_ms: u64) -> Finding {
         let needs_no_proof = !self.is_carried() && (self.codes.is_empty() || client.0.forked_at().is_some());
         if needs_no_proof {
@@ -129,7 +131,7 @@ impl ScanLookup {
         Finding { proof: Some(carried.clone()), lookup: Some("carried"), ..found }
     }
 
-    /// Builds the exact query. A scan with one reading is sent unchanged.
+    /// Builds the query that reveals the exact pack. A scan with only one interpretation is sent unchanged.
     fn exact(&self) -> NodeQuery {
         match self.codes.as_slice() {
             [_] => NodeQuery::Proof { code: self.text.clone() },
@@ -137,7 +139,7 @@ impl ScanLookup {
         }
     }
 
-    /// Returns the first product code of the first reading.
+    /// Returns the first product code in the scan's first interpretation.
     fn product(&self) -> String {
         let reading = scan_parts(&read_scan(&self.text, false)).2.first().map(Reading::from);
         reading.and_then(|reading| reading.products.into_iter().next()).unwrap_or_default()

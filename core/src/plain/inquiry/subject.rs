@@ -1,4 +1,4 @@
-//! The subjects that an inquiry can look up.
+//! The things that an inquiry can look up: one scan, several scans or a recall.
 
 use super::{
     Finding,
@@ -12,7 +12,7 @@ use crate::{
 };
 use alloc::{string::String, vec::Vec};
 
-/// The subject of an inquiry.
+/// The item that an inquiry looks up.
 #[derive(Clone, Debug)]
 pub(super) enum InquiryTarget {
     /// One scan.
@@ -46,7 +46,8 @@ impl InquiryTarget {
         }
     }
 
-    /// Returns true if the newest header is needed. Recall notices do not go stale.
+    /// Returns true if the client must first update to the newest header. Recall lookups skip this, because recall
+    /// notices do not go stale.
     pub(super) const fn needs_newest_header(&self) -> bool {
         !matches!(self, Self::Recall { .. })
     }

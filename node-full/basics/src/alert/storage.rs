@@ -6,8 +6,8 @@
 //! | alert-open | cause ‖ 0 ‖ id, until the alert is resolved | nothing |
 //! | alert-same | SHA-256(cause ‖ 0 ‖ code ‖ 0 ‖ details), for deduplication | time, ms, u64 ‖ id, of the newest |
 //!
-//! Alerts about refusals and failed queued actions belong to the member whose staff was involved. Public submissions
-//! are visible to every member that the node serves.
+//! An alert about a refusal or a failed queued action is visible only to the member organisation whose staff was
+//! involved. An alert submitted by the public is visible to every member that the node serves.
 
 pub use crate::alert::{Alert, AlertOutcomeKind};
 
@@ -65,7 +65,7 @@ impl Alert {
         Ok(self)
     }
 
-    /// Returns the rows that store the alert, or none if an identical one was raised within the last hour.
+    /// Returns the rows that store the alert, or no rows if an identical alert was raised within the last hour.
     pub fn changes_unless_duplicate(&self, rows: &dyn RowStore) -> Result<Vec<RowChange>> {
         let digest = self.digest();
         let known = rows.get(DEDUP, &digest)?;
@@ -109,8 +109,10 @@ pub fn unresolved_ids(rows: &dyn RowStore) -> Result<Vec<Vec<u8>>> {
     Ok(ids)
 }
 
-/// Adds a public submission to the inbox and returns its ID, or the ID of a recent duplicate. A later duplicate becomes
-/// a new alert, because several people may report the same copied code. Fails while too many alerts with this cause are
+/// Adds an alert submitted by the public to the inbox, and returns its ID.
+///
+/// If an identical alert was submitted recently, returns that alert's ID instead. Older duplicates do not count,
+/// because several people might report the same copied code. Fails while too many alerts with this cause are
 /// unresolved, so that flooding cannot fill the disk.
 pub fn submit(rows: &dyn RowStore, alert: &Alert) -> Result<String> {
     let digest = alert.digest();
@@ -175,7 +177,7 @@ mod tests {
             rows.put(alert.changes().expect("rows")).expect("kept");
         }
         assert_eq!(try_submit(&report(1, 3_000)), Err(Code::NodeBusy));
-        // Forks have their own limit, and resolved alerts do not count.
+        // Fork alerts have a separate limit, and resolved alerts do not count towards a limit.
         let fork = Alert::new("fork", "trust.fork", UnixMillis(1), Value::Null).expect("an alert");
         assert!(try_submit(&fork).is_ok());
         let settled = Outcome { what: AlertOutcomeKind::Technical, by: "qa".into(), time_ms: 4_000 };

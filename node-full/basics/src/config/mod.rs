@@ -19,7 +19,7 @@ use std::{net::SocketAddr, path::PathBuf};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// The member that the node signs events for.
+    /// The member organisation that the node signs events for.
     pub member: MemberConfig,
     /// The HTTP API and web pages.
     pub api: ApiConfig,
@@ -29,7 +29,7 @@ pub struct Config {
     pub store: Store,
     /// Patients' records.
     pub records: RecordsConfig,
-    /// The member's own login service.
+    /// The member organisation's own OpenID Connect provider.
     #[serde(skip_serializing_if = "Login::is_default")]
     pub login: Login,
     /// The witnesses that cosign the log's checkpoints.
@@ -41,25 +41,27 @@ pub struct Config {
     pub objects: Option<ObjectStoreConfig>,
 }
 
-/// A witness that implements C2SP tlog-witness.
+/// The settings for one witness: a server that cosigns checkpoints using the C2SP tlog-witness protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct WitnessConfig {
-    /// Its address, without `/add-checkpoint`.
+    /// The witness's base URL, without `/add-checkpoint`.
     pub url: String,
     /// Its verifier key: `name+hash+base64`.
     pub key: String,
 }
 
-/// The member that the node signs events for.
+/// Settings for the member organisation that the node signs events for.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct MemberConfig {
-    /// The member's number on the ledger.
+    /// The member's ID on the ledger.
     pub number: u32,
-    /// The lane of this system, below 16,384; two systems with one key need two lanes.
+    /// The lane, below 16,384, in which this system numbers its events. Systems that share a signing key must use
+    /// different lanes.
     pub lane: u16,
-    /// The site recorded in events: a GLN as a number, or a member-defined number of at least 10^13.
+    /// The site to record in events: either a GLN written as an integer, or an ID of at least 10^13 that the member
+    /// chooses.
     pub site: u64,
 }
 
@@ -69,9 +71,9 @@ pub struct MemberConfig {
 pub struct ApiConfig {
     /// The listen address.
     pub listen: SocketAddr,
-    /// The certificate chain, PEM. Needed, with the key, for an address that is not loopback.
+    /// A PEM file with the certificate chain. It and `tls_key` are needed to listen on a non-loopback address.
     pub tls_certificate: Option<PathBuf>,
-    /// The certificate's private key, PEM.
+    /// A PEM file with the certificate's private key.
     pub tls_key: Option<PathBuf>,
     /// Whether a reverse proxy terminates TLS for the node.
     pub behind_proxy: bool,
@@ -94,15 +96,16 @@ pub struct ApiConfig {
 #[serde(default, deny_unknown_fields)]
 #[expect(clippy::exhaustive_structs, reason = "a configuration has these fields")]
 pub struct RateLimits {
-    /// Pages, headers, health.
+    /// The limit for cheap requests: web pages, block headers and health checks.
     pub light: u32,
-    /// Proofs and queries.
+    /// The limit for proofs and queries.
     pub query: u32,
-    /// Changes to the ledger.
+    /// The limit for changes to the ledger.
     pub change: u32,
-    /// Reports without a token. Refused requests and wrong passwords each have a separate quota of the same size.
+    /// The limit for reports submitted without a token. The same limit applies separately to refused requests and to
+    /// wrong passwords.
     pub report: u32,
-    /// Unauthenticated lookups of exact keys for products with guessable serials.
+    /// The limit for unauthenticated lookups of individual packs, for products whose serials can be guessed.
     pub exact: u32,
 }
 
@@ -124,18 +127,18 @@ pub struct Store {
     pub cache_mib: u32,
 }
 
-/// Patients' records.
+/// Settings for patient records.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct RecordsConfig {
-    /// The window, in minutes, within which a record's commitment is sent to the ledger at a random time.
+    /// The maximum delay, in minutes, before a record's commitment is sent to the ledger. The actual delay is random.
     pub window_minutes: u32,
     /// The retention period: the number of days after a patient's newest record during which their data cannot be
     /// erased.
     pub keep_days: u32,
 }
 
-/// The member's own OpenID Connect provider.
+/// Settings for the member organisation's own OpenID Connect provider.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Login {
@@ -154,7 +157,7 @@ pub struct Login {
 }
 
 impl Login {
-    /// Returns true if nothing was set.
+    /// Returns true if every setting has its default value.
     fn is_default(&self) -> bool {
         *self == Self::default()
     }
@@ -185,7 +188,8 @@ impl Config {
             return Ok(Self::default());
         }
         let config: Self = folder::read_toml(&path)?;
-        // In a reserved lane, this system's counters would collide with those of document events and approved events.
+        // Reserved lanes are used for events from documents and for approved events. This system's event counters would
+        // collide with theirs.
         if config.member.lane & (DOCUMENT_LANES | APPROVED_LANES) != 0 {
             return Err(NodeError::new(Code::NodeMemberLane).with("found", config.member.lane));
         }
@@ -263,10 +267,10 @@ impl Default for Login {
 /// The first site number outside the range of GLNs.
 pub const OWN_SITE: u64 = 10_000_000_000_000;
 
-/// The lane bit reserved for documents. A configured lane must not have it set.
+/// The bit that marks a lane as reserved for events from documents. The configured lane must not have this bit set.
 pub const DOCUMENT_LANES: u16 = 1 << 15;
 
-/// The lane bit reserved for approved events. A configured lane must not have it set.
+/// The bit that marks a lane as reserved for approved events. The configured lane must not have this bit set.
 pub const APPROVED_LANES: u16 = 1 << 14;
 
 #[cfg(test)]

@@ -1,9 +1,9 @@
-//! The sections `[postgres]` and `[objects]`.
+//! The `[postgres]` and `[objects]` sections of `config.toml`.
 
 use serde::{Deserialize, Serialize};
 use std::{num::NonZeroU32, path::PathBuf, time::Duration};
 
-/// A node's role on a server that several nodes share.
+/// A node's role, writer or reader, on a database or object store that several nodes share.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ServerRole {
@@ -14,13 +14,14 @@ pub enum ServerRole {
     Read,
 }
 
-/// A PostgreSQL database.
+/// Settings for a PostgreSQL database.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct PostgresConfig {
-    /// `postgresql://user@host:port/database`.
+    /// The connection URL: `postgresql://user@host:port/database`.
     pub url: String,
-    /// A reader keeps no index of packs on its own disk.
+    /// Whether this node writes to the database or reads from it. A reading node keeps no index of packs on its own
+    /// disk.
     #[serde(default)]
     pub role: ServerRole,
     /// A file with the password.
@@ -29,13 +30,13 @@ pub struct PostgresConfig {
     pub authorities: Option<PathBuf>,
 }
 
-/// An S3 bucket, or a folder.
+/// Settings for the object store, which is an S3 bucket or a folder.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct ObjectStoreConfig {
     /// `s3://bucket/prefix`, or the full path of a folder.
     pub url: String,
-    /// A reader stores nothing there but its own EPCIS events.
+    /// Whether this node writes to the object store or reads from it. A reading node uploads only its own EPCIS events.
     #[serde(default)]
     pub role: ServerRole,
     /// The S3 endpoint. Defaults to `AWS_ENDPOINT_URL`, then to Amazon's.
@@ -44,13 +45,13 @@ pub struct ObjectStoreConfig {
     pub region: Option<String>,
     /// The access key id. Defaults to `AWS_ACCESS_KEY_ID`.
     pub key_id: Option<String>,
-    /// A file with the secret key. Defaults to `AWS_SECRET_ACCESS_KEY`.
+    /// A file with the secret key. Without it, the key is read from `AWS_SECRET_ACCESS_KEY`.
     pub secret_file: Option<PathBuf>,
     /// A PEM file with the CA certificates for the server. Defaults to the system's.
     pub authorities: Option<PathBuf>,
     /// The upload interval in seconds. Defaults to 10.
     pub every_seconds: Option<NonZeroU32>,
-    /// The number of days after which pack events are removed from the node's disk. By default they never are.
+    /// The number of days after which pack events are removed from the node's disk. By default they are kept forever.
     pub keep_days: Option<u32>,
 }
 

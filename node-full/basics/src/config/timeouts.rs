@@ -1,4 +1,4 @@
-//! `[api.timeouts]`: how long the node waits for a client, and how long it makes a client wait.
+//! The `[api.timeouts]` section of `config.toml`: how long the node waits for a client, and for the ledger.
 
 use serde::{Deserialize, Serialize};
 use std::{num::NonZeroU8, time::Duration};
@@ -13,7 +13,7 @@ pub struct Timeouts {
     pub body_s: TimeoutSeconds,
     /// The timeout for the client to read the next byte of a response.
     pub write_s: TimeoutSeconds,
-    /// The timeout for the ledger to record a change. Clients must wait longer than this.
+    /// The timeout for the ledger to record a change. Clients must set their own timeout longer than this.
     pub change_s: TimeoutSeconds,
 }
 
@@ -24,7 +24,8 @@ pub struct Timeouts {
 pub struct TimeoutSeconds(NonZeroU8);
 
 impl Timeouts {
-    /// Returns true if nothing was set. The section is then not saved, so that older versions can still read the file.
+    /// Returns true if every timeout has its default value. The section is then left out of the saved file, so that
+    /// older versions can still read it.
     pub(super) fn is_default(&self) -> bool {
         *self == Self::default()
     }

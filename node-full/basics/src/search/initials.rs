@@ -3,8 +3,8 @@
 use pinyin::{Pinyin, ToPinyin, ToPinyinMulti};
 use std::collections::BTreeSet;
 
-/// Returns the pinyin initials of a name, with other letters in lower case. There are several results if the first
-/// character has several readings: 曾 is Zeng as a family name, but usually Ceng elsewhere.
+/// Returns the pinyin initials of a name. Non-Chinese letters are kept, in lower case. There are several results if the
+/// first character has several pronunciations: 曾 is Zeng as a family name, but usually Ceng elsewhere.
 pub fn initials(name: &str) -> BTreeSet<String> {
     romanize(name, Pinyin::first_letter)
 }

@@ -3,8 +3,8 @@
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use std::collections::BTreeSet;
 
-/// Returns a name's normalized spellings: lower case, standard width and no accents, with a variant that has `ae` for
-/// `ä`.
+/// Returns a name's normalized spellings, which are in lower case, without full-width letters and without accents. A
+/// name with umlauts gets a second spelling with `ae`, `oe` and `ue`.
 pub fn spellings(name: &str) -> BTreeSet<String> {
     let lower = name.trim().to_lowercase();
     let decomposed = DecomposingNormalizerBorrowed::new_nfkd().normalize(&lower).into_owned();

@@ -15,7 +15,7 @@ const ROUND_1: EngineRound = EngineRound::Some(1);
 struct Fixture {
     app: ConsensusApp<MemoryChain>,
     chain: Arc<MemoryChain>,
-    /// The validator keys, in the order of the set.
+    /// The validator keys, in the same order as the validator set.
     keys: Vec<SigningKey>,
     _network: mpsc::Receiver<NetworkMsg<LedgerContext>>,
 }
@@ -65,7 +65,7 @@ impl Fixture {
         VoteSignature(key.sign(&message).to_bytes())
     }
 
-    /// Streams `block`, signed by the proposer of `round`, and returns the reply to the engine.
+    /// Streams `block`, signed by the proposer of `round`, and returns the application's reply to the engine.
     async fn stream(&mut self, block: &Block, round: EngineRound, lock_round: EngineRound) -> ProposalReply {
         let proposer = *self.app.validators.proposer(self.app.height, round).key();
         let key = self.keys.iter().find(|key| public(key) == proposer).expect("in the set").clone();
@@ -143,7 +143,7 @@ async fn claimed_lock_without_prevote_quorum_does_not_skip_the_time_check() {
     case.prevote(2, ROUND_0, &block).await;
     assert_eq!(case.stream(&block, ROUND_1, ROUND_0).await, None);
     assert_eq!(case.origins(), [BlockOrigin::First]);
-    // The third prevote arrives late, so the parked block is voted for in the next round.
+    // The third prevote arrives late, so the block is validated again and voted for in the next round.
     case.prevote(3, ROUND_0, &block).await;
     let values = case.started(EngineRound::new(2)).await;
     assert_eq!(values.iter().map(|value| value.value.0).collect::<Vec<_>>(), [block.header.hash()]);
@@ -219,7 +219,7 @@ async fn block_for_the_next_height_is_buffered() {
     case.app.height = BlockHeight(2);
     let next = case.block(now());
     case.app.height = BlockHeight(1);
-    // Sent for height 2 by a node that has already decided height 1.
+    // Build a proposal for height 2, as sent by a node that has already decided height 1.
     let set = case.app.validators.clone();
     let proposer = *set.proposer(BlockHeight(2), ROUND_0).key();
     let key = case.keys.iter().find(|key| public(key) == proposer).expect("in the set").clone();

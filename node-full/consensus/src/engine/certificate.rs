@@ -1,4 +1,5 @@
-//! Conversion between the engine's certificates (addresses and signatures) and core's (a bitmap over the set).
+//! Conversion between the engine's certificates, which list signers by address, and the core crate's, which mark
+//! signers in a bitmap of the validator set.
 
 use super::context::{BlockHeight, EngineValidatorSet, HeaderHash, LedgerContext, ValidatorAddress, VoteSignature};
 use crate::chain::DecidedBlock;
@@ -11,7 +12,7 @@ use medproof_core::{
     keys::Signature,
 };
 
-/// Converts an engine certificate to core's format and verifies it as a client would.
+/// Converts an engine certificate to the core crate's format, and verifies it as a light client would.
 pub(crate) fn core_certificate(
     found: &CommitCertificate<LedgerContext>,
     header: &Header,

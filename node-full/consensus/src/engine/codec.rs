@@ -1,5 +1,6 @@
-//! Encoding of the engine's messages for the network and the write-ahead log. As in core, each value has exactly one
-//! encoding and trailing bytes are rejected. Both ends run the same version, so this is not part of the stable format.
+//! Encoding of the engine's messages for the network and the write-ahead log. As in the core crate, each value has
+//! exactly one encoding and trailing bytes are rejected. Sender and receiver run the same software version, so this
+//! encoding is not part of the stable wire format.
 
 use super::context::BlockHeight;
 use crate::pace::ClaimedPeerHeight;
@@ -8,7 +9,8 @@ use bytes::Bytes;
 use medproof_core::encoding::{DecodeError, Reader};
 use std::sync::Arc;
 
-/// An engine value with exactly one encoding. This is the equivalent of core's trait for foreign types.
+/// A type with exactly one binary encoding. This mirrors the core crate's `Wire` trait, which this crate cannot
+/// implement for the engine's types.
 pub(crate) trait EngineEncoding: Sized {
     /// Appends the encoding.
     fn put(&self, out: &mut Vec<u8>);
@@ -42,7 +44,7 @@ pub(crate) fn encode(value: &impl EngineEncoding) -> Bytes {
     out.into()
 }
 
-/// Reads a value that fills `bytes` exactly.
+/// Decodes one value, and fails if any bytes are left over.
 pub(crate) fn decode<T: EngineEncoding>(bytes: &[u8]) -> Result<T, DecodeError> {
     let mut reader = Reader::new(bytes);
     let value = T::get(&mut reader)?;

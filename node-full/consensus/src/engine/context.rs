@@ -1,4 +1,4 @@
-//! Implementations of the engine's traits on top of core's types.
+//! Implementations of the consensus engine's traits on top of the core crate's types.
 
 use arc_malachitebft_app::types::core::{self as engine, NilOrVal, Round, VoteType};
 use bytes::Bytes;
@@ -17,7 +17,7 @@ use std::{fmt, sync::Arc};
 #[derive(Clone, Debug)]
 pub(crate) struct LedgerContext;
 
-/// A block height that implements the engine's trait.
+/// A block height that implements the engine's `Height` trait.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct BlockHeight(pub(crate) u64);
 
@@ -43,7 +43,7 @@ pub(crate) struct Vote {
     pub(crate) address: ValidatorAddress,
 }
 
-/// A proposal of a header.
+/// A proposal of a block, identified by its header hash.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Proposal {
     pub(crate) height: BlockHeight,
@@ -74,7 +74,7 @@ pub(crate) struct ProposalHead {
     pub(crate) signature: VoteSignature,
 }
 
-/// A validator of a set.
+/// One validator in a validator set, with its voting power.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Validator {
     address: ValidatorAddress,
@@ -111,7 +111,7 @@ impl From<ValidatorSet> for EngineValidatorSet {
 }
 
 impl EngineValidatorSet {
-    /// Returns the underlying core set.
+    /// Returns the underlying [`ValidatorSet`].
     pub(crate) fn set(&self) -> &ValidatorSet {
         &self.set
     }
@@ -147,13 +147,13 @@ impl Validator {
     }
 }
 
-/// Converts a round to core's representation, in which −1 means none.
+/// Converts a round to the core crate's representation, in which −1 means no round.
 pub(crate) fn signed_round(round: Round) -> i32 {
     round.as_u32().and_then(|round| i32::try_from(round).ok()).unwrap_or(-1)
 }
 
 impl Vote {
-    /// Returns the corresponding core vote kind.
+    /// Returns the corresponding [`VoteKind`].
     pub(crate) fn vote_kind(&self) -> VoteKind {
         match self.kind {
             VoteType::Prevote => VoteKind::Prevote,
@@ -321,7 +321,7 @@ impl engine::Proposal<LedgerContext> for Proposal {
     }
 }
 
-/// Ed25519 with core's strict verification rule.
+/// Ed25519 with the core crate's strict signature verification.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct StrictEd25519;
 

@@ -1,4 +1,5 @@
-//! Signing and verification for the engine, using core's message format and strict rule, guarded by the signing state.
+//! Signing and verification for the engine, using the core crate's message format and strict Ed25519 verification. The
+//! signing state prevents conflicting signatures.
 
 use super::context::{
     HeaderHash, LedgerContext, Proposal, ProposalHead, ValidatorAddress, Vote, VoteSignature, signed_round,
@@ -22,7 +23,8 @@ use std::{
     sync::{Arc, Mutex, PoisonError},
 };
 
-/// The validator key, guarded by its signing state. There is one per node, shared by all clones.
+/// A signer that checks each vote against the signing state before it uses the validator key. All clones share one key
+/// and state.
 #[derive(Clone)]
 pub(crate) struct GuardedSigner(Arc<SignerInner>);
 
@@ -64,7 +66,7 @@ impl GuardedSigner {
         self.0.state.lock().unwrap_or_else(PoisonError::into_inner).witness(ballot)
     }
 
-    /// Returns true if the engine or a pending signature still holds the key.
+    /// Returns true if the engine or a signing task still holds a clone of this signer.
     pub(crate) fn is_shared(&self) -> bool {
         Arc::strong_count(&self.0) > 1
     }
@@ -85,8 +87,9 @@ impl GuardedSigner {
 
 impl SignerInner {
     fn sign_now(&self, ballot: &Ballot) -> Result<VoteSignature, SigningError> {
-        // The engine flushes its log only after signing. A power cut in between would preserve the vote but lose the
-        // log entries that led to it. The engine would then request a conflicting vote and be refused on every start.
+        // Flush the write-ahead log now, because the engine flushes it only after signing. Otherwise a power cut could
+        // preserve the vote but lose the log entries that led to it. After every restart, the engine would then request
+        // a conflicting vote, which the signing state would reject.
         File::open(&self.log).and_then(|log| log.sync_data()).map_err(SigningError::Disk)?;
         self.state.lock().unwrap_or_else(PoisonError::into_inner).record(ballot)?;
         Ok(VoteSignature(self.key.sign(&ballot.message(&self.chain_id)).to_bytes()))
@@ -94,7 +97,7 @@ impl SignerInner {
 }
 
 impl Ballot {
-    /// Returns the bytes to sign, in core's format.
+    /// Returns the bytes to sign, in the core crate's format.
     fn message(&self, chain_id: &Digest) -> Vec<u8> {
         let SignedVote { round, kind, lock_round, header_hash } = &self.vote;
         vote_message(*kind, chain_id, self.height, *round, *lock_round, header_hash)
@@ -117,7 +120,7 @@ impl From<&Proposal> for Ballot {
     }
 }
 
-/// A verifier that applies core's strict rule and records verified prevotes and proposals.
+/// A verifier that uses strict Ed25519 verification, and records the prevotes and proposals that it has verified.
 #[derive(Clone, Debug)]
 pub(crate) struct StrictVerifier {
     chain_id: Digest,
@@ -210,8 +213,9 @@ impl Signer<LedgerContext> for GuardedSigner {
         Err(Error::from_source("this chain has no vote extensions"))
     }
 
-    /// Binds the node's network name to its validator key. The message starts with "PoV" and cannot collide with a core
-    /// tag: read as a length prefix, "P" would mean an 80-byte tag.
+    /// Signs a proof that binds the node's peer ID to its validator key. The message starts with "PoV", so it cannot be
+    /// mistaken for one of the core crate's signed messages. Those start with the length of a domain tag, and "P" would
+    /// mean a tag of 80 bytes.
     async fn sign_validator_proof(
         &self,
         key: Vec<u8>,
@@ -302,7 +306,8 @@ mod tests {
         let proof = guarded.sign_validator_proof(public.0.to_vec(), vec![9; 38]).await.unwrap();
         let verifier = StrictVerifier::new(CHAIN, Arc::default());
         assert!(verifier.verify_validator_proof(&proof).await.unwrap().is_valid());
-        // Every core tag starts with its length, and no tag is as long as this message's first byte would imply.
+        // Each of the core crate's domain tags starts with its length, and no tag is as long as this message's first
+        // byte would imply.
         let length = proof.preimage()[0];
         assert!(medproof_core::hash::Tag::Vote.prefix().len() < usize::from(length));
         let other = ValidatorProof::<LedgerContext>::new(proof.public_key, vec![8; 38], proof.signature);

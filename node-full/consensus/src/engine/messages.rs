@@ -33,7 +33,8 @@ use medproof_core::{
 /// Maximum number of blocks in one sync response.
 pub(crate) const MAX_SYNC_BLOCKS: usize = 32;
 
-/// Minimum encoded sizes of an address with its signature, and of a block with its certificate.
+/// Minimum encoded size of a validator's address and signature. The next constant is the minimum size of a block with
+/// its certificate.
 const SIGNER_LEN_BYTES: usize = 32 + 64;
 const DECIDED_LEN_BYTES: usize = 4 + 8 + 4 + 32 + 2;
 const MAX_NAME_LEN_BYTES: usize = 64;
@@ -48,7 +49,7 @@ impl EngineEncoding for BlockHeight {
     }
 }
 
-/// Encoded as an `i32` with −1 for none, matching core's signed messages.
+/// Encoded as an `i32`, with −1 for no round, as in the core crate's signed messages.
 impl EngineEncoding for Round {
     fn put(&self, out: &mut Vec<u8>) {
         let round = self.as_u32().map_or(-1, |round| i32::try_from(round).unwrap_or(i32::MAX));
@@ -163,7 +164,7 @@ impl EngineEncoding for Proposal {
     }
 }
 
-/// Reads a round and rejects nil, on which the engine's timeouts would panic.
+/// Reads a round, and rejects the nil round because it would make the engine's timeout code panic.
 fn get_defined_round(reader: &mut Reader<'_>) -> Result<Round, DecodeError> {
     let round = Round::get(reader)?;
     if round.is_defined() { Ok(round) } else { Err(DecodeError::Value) }
@@ -280,7 +281,7 @@ impl EngineEncoding for RoundCertificate<LedgerContext> {
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let (height, round) = (EngineEncoding::get(reader)?, get_defined_round(reader)?);
         let cert_type = if reader.flag()? { RoundCertificateType::Precommit } else { RoundCertificateType::Skip };
-        // A validator may appear twice, once for each kind of vote.
+        // A validator can appear twice: once with a prevote and once with a precommit.
         let round_signatures = get_list(reader, 2 * MAX_VALIDATORS, SIGNER_LEN_BYTES)?;
         Ok(Self { height, round, cert_type, round_signatures })
     }

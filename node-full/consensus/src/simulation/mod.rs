@@ -3,9 +3,9 @@
 //!
 //! The engine's state machine, our application, signatures and the signing state are real. The engine's actors
 //! (transport, timers, sync and write-ahead log) are simulated, and the chain is in memory. A double-signing validator
-//! is modelled as twins: two nodes with the same key, on opposite sides of each partition.
+//! is modelled as *twins*: two nodes with the same key, placed on opposite sides of every network partition.
 //!
-//! `MEDPROOF_SEEDS=17..18` repeats one seed.
+//! To rerun a single seed, such as 17, set `MEDPROOF_SEEDS=17..18`.
 
 mod replica;
 mod world;
@@ -45,7 +45,8 @@ async fn simulation_is_deterministic() {
     assert!(first == signed(7).await && first != signed(8).await);
 }
 
-/// The protocol cannot tolerate half of the power being faulty, so this proves that the simulation can detect a fork.
+/// Checks that the simulation can detect a fork. Half of the voting power is faulty here, which is more than the
+/// protocol tolerates.
 #[tokio::test]
 async fn two_validators_that_sign_twice_split_the_chain() {
     for seed in 0..50 {

@@ -1,4 +1,4 @@
-//! One simulated validator: the engine's state machine, driven as the engine's consensus actor drives it.
+//! One simulated validator. It drives the engine's state machine in the same way as the engine's real consensus actor.
 
 use crate::{
     Chain, Error,
@@ -43,10 +43,10 @@ pub(super) enum Message {
 pub(super) struct Replica {
     node: TestNode,
     is_twin: bool,
-    /// The write-ahead log, and how many of its entries survive a crash.
+    /// The write-ahead log. Only its first `flushed` entries survive a crash.
     log: Vec<(BlockHeight, Input<LedgerContext>)>,
     flushed: usize,
-    /// Number of effects left before the replica crashes.
+    /// Number of engine effects that the replica performs before it crashes.
     effects_until_crash: Option<u64>,
     signed: Vec<Vote>,
     sent: Vec<Message>,
@@ -72,7 +72,7 @@ impl Replica {
         // Use a RAM disk if possible, because syncing to a real disk would dominate the run time.
         let folder = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir()).unwrap();
         let node = TestNode::in_folder(key, MemoryChain::new(vec![(1, set(1..=4))]), folder);
-        // Twins propose different blocks.
+        // Offset the proposal counter, so that twins (two replicas with the same key) propose different blocks.
         node.chain.time.set(UnixMillis(1)).unwrap();
         node.chain.proposed.store(1_000 * index as usize, std::sync::atomic::Ordering::SeqCst);
         crate::create_private_folder(&node.config.folder).unwrap();
@@ -108,7 +108,7 @@ impl Replica {
     pub(super) async fn start(&mut self, now_ms: u64) {
         let TestNode { config, chain, .. } = &self.node;
         if self.is_twin {
-            // A twin forgets its votes and locks.
+            // A twin is a double-signing replica, so it forgets its votes and locks on every start.
             let validator = config.validator.as_ref().unwrap();
             let _ = [config.folder.join("signing.state"), validator.used_marker.clone()].map(std::fs::remove_file);
             crate::enrol(&config.folder, validator, &chain.chain_id()).unwrap();
@@ -262,7 +262,8 @@ impl Replica {
             Effect::PublishLivenessMsg(LivenessMsg::SkipRoundCertificate(round), _)
             | Effect::RepublishRoundCertificate(round, _) => Input::RoundCertificate(round),
             Effect::Decide(certificate, extensions, _) => {
-                // A twin continues even when it sees the other twin's signature.
+                // Remove a twin's signer temporarily, so that it does not stop when it sees a signature by the other
+                // replica with its key.
                 running.app.signer.take_if(|_| self.is_twin);
                 running.request(|reply| AppMsg::Decided { certificate, extensions, reply }).await;
                 running.app.signer = Some(signer);

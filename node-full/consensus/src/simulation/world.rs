@@ -15,10 +15,11 @@ pub(super) struct Simulation {
     seed: u64,
     draws: u64,
     now_ms: u64,
-    /// Validators 1 to 4, then the twins of the first ones.
+    /// Validators 1 to 4, followed by a twin (a second replica with the same key) for each of the first `twins`
+    /// validators.
     replicas: Vec<Replica>,
     twins: usize,
-    /// Each replica's side of the partition. Messages are only delivered within a side.
+    /// Which side of the network partition each replica is on. Messages are delivered only within a side.
     sides: Vec<bool>,
     loss_percent: u64,
     /// Sender, receiver and message, ordered by arrival time and then by send order.
@@ -31,7 +32,8 @@ pub(super) struct Simulation {
 }
 
 impl Simulation {
-    /// Runs with faults, then without faults until every honest validator has two more blocks.
+    /// Runs the simulation with injected faults, and then without faults until every honest validator has two more
+    /// blocks.
     pub(super) async fn run(seed: u64, twins: usize) -> Self {
         let keys = (1..=4).chain((1..=4).take(twins));
         let replicas: Vec<_> =
@@ -64,7 +66,8 @@ impl Simulation {
         self.healed_at.is_some_and(|height| self.replicas[self.twins..4].iter().all(|one| one.height() >= height + 2))
     }
 
-    /// Counts the conflicting blocks that could be certified from all votes, whether or not any node did so.
+    /// Counts forks: conflicting blocks that have enough votes for a certificate, whether or not any node collected
+    /// those votes.
     pub(super) fn forks(&self) -> usize {
         let mut signers: BTreeMap<_, BTreeSet<ValidatorAddress>> = BTreeMap::new();
         for vote in self
@@ -80,7 +83,8 @@ impl Simulation {
         blocks.len() - blocks.iter().map(|(height, _)| height).collect::<BTreeSet<_>>().len()
     }
 
-    /// Counts the steps with conflicting votes, either by the first validator or by the others.
+    /// Counts the voting steps in which a validator signed conflicting votes. Looks only at validator 1 if `of_first`
+    /// is true, and only at the others if it is false.
     pub(super) fn double_votes(&self, of_first: bool) -> usize {
         let (first, mut steps) = (key(1).verifying_key().to_bytes(), BTreeMap::<_, BTreeSet<Digest>>::new());
         for vote in self.votes.iter().filter(|vote| (vote.address.0.0 == first) == of_first) {

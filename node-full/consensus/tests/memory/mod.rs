@@ -101,7 +101,7 @@ impl MemoryChain {
         }
     }
 
-    /// Verifies every certificate with core, under the set of its height.
+    /// Verifies every block's certificate against the validator set for its height.
     pub(crate) fn verify(&self) {
         let blocks = self.blocks.lock().unwrap();
         let mut parent = Digest::ZERO;
@@ -168,7 +168,7 @@ impl Chain for MemoryChain {
     }
 
     async fn propose(&self, height: Height, round: Round) -> Result<Block, ChainError> {
-        // On a busy machine a round may time out before its proposal arrives.
+        // Count only proposals in round 0, because on a busy machine a round can time out before its proposal arrives.
         let number = self.proposed.fetch_add(usize::from(round == Round(0)), Ordering::SeqCst);
         let mut body = format!("{height:?} {round:?} {number}").into_bytes();
         body.resize(self.body_len.max(body.len()), 7);
@@ -225,7 +225,7 @@ impl Chain for MemoryChain {
     }
 }
 
-/// A node's files and keys; its chain outlives restarts.
+/// A test node's files, keys and chain. The chain survives restarts of consensus.
 pub(crate) struct TestNode {
     pub(crate) key: SigningKey,
     pub(crate) config: Config,

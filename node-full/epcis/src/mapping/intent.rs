@@ -1,4 +1,4 @@
-//! Ledger events requested by an EPCIS event, modelled on the bodies in `docs/events.md` section 3.
+//! The ledger events that an EPCIS event maps to, modelled on the event bodies in `docs/events.md` section 3.
 
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, Sscc};
 use std::num::NonZeroU16;
@@ -9,13 +9,13 @@ use std::num::NonZeroU16;
 pub struct LedgerIntent {
     /// Its kind.
     pub kind: LedgerEventKind,
-    /// The packs and units that it acts on, canonical and deduplicated.
+    /// The packs and units that it acts on, with aliases resolved and duplicates removed.
     pub items: PacksAndUnits,
     /// The data specific to its kind.
     pub detail: IntentDetail,
 }
 
-/// Packs and units.
+/// The packs and logistic units that a ledger event acts on.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct PacksAndUnits {
@@ -25,13 +25,13 @@ pub struct PacksAndUnits {
     pub packs: Vec<PackId>,
 }
 
-/// The kind-specific data of an intent.
+/// The data of an [`LedgerIntent`] that depends on its event kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum IntentDetail {
     /// No additional data.
     None,
-    /// Kind 500: the lot and its expiry date.
+    /// For a lot release (event kind 500): the lot and its expiry date.
     Release {
         /// The product.
         product: ProductCode,
@@ -40,49 +40,49 @@ pub enum IntentDetail {
         /// The lot's expiry date.
         expiry: Day,
     },
-    /// Kind 600: packs of one lot.
+    /// For a pack registration (event kind 600): the packs of one lot.
     Register {
         /// The product.
         product: ProductCode,
         /// The lot.
         lot: Lot,
-        /// Number of units in each pack.
+        /// The quantity of medicine in each pack, such as the number of tablets.
         quantity: NonZeroU16,
         /// The serials, ascending.
         serials: Vec<Serial>,
     },
-    /// Kinds 506 and 507: the lot.
+    /// For recalling a lot or lifting its recall (event kinds 506 and 507): the lot.
     Lot {
         /// The product.
         product: ProductCode,
         /// The lot.
         lot: Lot,
     },
-    /// Kinds 700 to 702: the unit whose children are the items.
+    /// For packing and unpacking (event kinds 700 to 702): the unit that contains the items.
     Unit(Sscc),
-    /// Kinds 800 to 804: the counterparty and the trade document.
+    /// For a trade step (event kinds 800 to 804): the counterparty and the trade document.
     Trade {
         /// The other party.
         counterparty: MemberId,
-        /// The identifier of the document, as in the event.
+        /// The identifier of the trade document, as written in the EPCIS event.
         document: String,
     },
-    /// Kind 900: the consignee.
+    /// For a shipment (event kind 900): the consignee.
     Consignee(MemberId),
-    /// Kind 902: the consignee and the reason.
+    /// For a return (event kind 902): the consignee and the reason.
     Return {
         /// The consignee.
         consignee: MemberId,
         /// The reason code.
         reason: u8,
     },
-    /// Kind 1001: the amount taken from each pack, in item order.
+    /// For partial dispensing (event kind 1001): the amount taken from each pack, in the order of the packs.
     Amounts(Vec<u16>),
-    /// Kind 1003: a two-letter ISO 3166-1 country code.
+    /// For an export (event kind 1003): a two-letter ISO 3166-1 country code.
     Country([u8; 2]),
-    /// Kinds 1004 and 1102: the reason code.
+    /// For destruction or quarantine (event kinds 1004 and 1102): the reason code.
     Reason(u8),
-    /// Kind 1200: up to 1,000 readings, sorted by start time.
+    /// For temperature readings (event kind 1200): up to 1,000 readings, sorted by start time.
     Readings(Vec<TemperatureReading>),
 }
 
@@ -105,72 +105,72 @@ pub struct TemperatureReading {
 #[non_exhaustive]
 #[repr(u16)]
 pub enum LedgerEventKind {
-    /// lot-release
+    /// A lot is released.
     LotRelease = 500,
-    /// lot-recall
+    /// A lot is recalled.
     LotRecall = 506,
-    /// lot-lift
+    /// A lot's recall is lifted.
     LotLift = 507,
-    /// pack-register
+    /// Packs are registered.
     PackRegister = 600,
-    /// aggregate
+    /// Items are packed into a logistic unit.
     Aggregate = 700,
-    /// disaggregate
+    /// Items are removed from a logistic unit.
     Disaggregate = 701,
-    /// dissolve
+    /// A logistic unit is completely unpacked.
     Dissolve = 702,
-    /// order
+    /// A buyer places an order.
     Order = 800,
-    /// confirmation
+    /// A seller confirms an order.
     Confirmation = 801,
-    /// sale
+    /// A seller invoices a sale.
     Sale = 802,
-    /// despatch-advice
+    /// A seller sends a despatch advice.
     DespatchAdvice = 803,
-    /// delivery
+    /// A buyer confirms a delivery.
     Delivery = 804,
-    /// ship
+    /// Items are shipped.
     Ship = 900,
-    /// ship-cancel
+    /// A shipment is cancelled.
     ShipCancel = 901,
-    /// return
+    /// Items are returned.
     Return = 902,
-    /// receive
+    /// Items are received.
     Receive = 903,
-    /// put-away
+    /// Items are put into storage.
     PutAway = 904,
-    /// ward-issue
+    /// Items are issued to a ward.
     WardIssue = 905,
-    /// dispense
+    /// Packs are dispensed.
     Dispense = 1000,
-    /// dispense-partly
+    /// Part of a pack's contents is dispensed.
     DispensePartly = 1001,
-    /// sample
+    /// Packs are taken as samples.
     Sample = 1002,
-    /// export
+    /// Items are exported.
     Export = 1003,
-    /// destroy
+    /// Items are destroyed.
     Destroy = 1004,
-    /// stolen
+    /// Items are reported stolen.
     Stolen = 1005,
-    /// undo
+    /// An earlier event, such as a dispensing, is undone.
     Undo = 1006,
-    /// quarantine
+    /// Items are put in quarantine.
     Quarantine = 1102,
-    /// release
+    /// Items are released from quarantine.
     Release = 1103,
-    /// reading
+    /// Temperature readings are recorded.
     Reading = 1200,
 }
 
 impl LedgerEventKind {
-    /// Returns the kind's number on the ledger.
+    /// Returns the numeric code that the ledger uses for this kind.
     pub const fn number(self) -> u16 {
         self as u16
     }
 }
 
-/// An explanation of why an event is stored without changing any state.
+/// An explanation of why an EPCIS event is stored without changing the ledger's state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct StoredOnlyExplanation {
@@ -178,15 +178,16 @@ pub struct StoredOnlyExplanation {
     pub reason: Reason,
     /// The identifier concerned, as written in the event.
     pub identifier: Option<String>,
-    /// For an error declaration, the kind that may still reverse the erroneous event.
+    /// If the event declares an earlier event erroneous: the kind of ledger event that could reverse the earlier one.
     pub take_back: Option<LedgerEventKind>,
 }
 
 macro_rules! reasons {
     ($($(#[$doc:meta])* $name:ident = $code:literal,)*) => {
-        /// The reasons that an event is only stored.
+        /// The reasons why an EPCIS event is stored without changing the ledger's state.
         ///
-        /// Codes starting with `rules.` or `agreement.` are shared with the rules and the verdict.
+        /// Codes that start with `rules.` are also used by the ledger's rules, and those that start with `agreement.`
+        /// by verdicts.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
         #[non_exhaustive]
         pub enum Reason { $($(#[$doc])* $name,)* }
@@ -210,13 +211,13 @@ reasons! {
     ErrorDeclaration = "epcis.stored.error-declaration",
     /// The event refers to nothing that the ledger tracks.
     NotOnLedger = "epcis.stored.not-on-ledger",
-    /// The event refers to a class instead of serial numbers.
+    /// The event refers to a product or lot instead of serial numbers.
     NoSerial = "epcis.stored.no-serial",
     /// The packs being registered have no lot.
     NoLot = "epcis.stored.no-lot",
-    /// The destination is missing or is not a member.
+    /// The destination is missing or is not a member organisation.
     NoConsignee = "epcis.stored.no-consignee",
-    /// The event does not name exactly one other member as a party.
+    /// The event does not name exactly one member organisation other than the sender.
     NoCounterparty = "epcis.stored.no-counterparty",
     /// The amount is missing or is not a whole number from 1 to 65,535.
     NoAmount = "epcis.stored.no-amount",
@@ -247,12 +248,12 @@ reasons! {
 }
 
 impl Reason {
-    /// Builds a result with this reason and no identifier.
+    /// Builds a [`StoredOnlyExplanation`] with this reason and no identifier.
     pub(crate) const fn without_identifier(self) -> StoredOnlyExplanation {
         StoredOnlyExplanation { reason: self, identifier: None, take_back: None }
     }
 
-    /// Builds a result with this reason for the given identifier.
+    /// Builds a [`StoredOnlyExplanation`] with this reason and the given identifier.
     pub(crate) fn with_identifier(self, identifier: &str) -> StoredOnlyExplanation {
         StoredOnlyExplanation { reason: self, identifier: Some(identifier.into()), take_back: None }
     }

@@ -1,7 +1,8 @@
-//! Maps an EPCIS event to ledger events, or explains why it is only stored (`docs/events.md` section 10).
+//! Maps an EPCIS event to ledger events, or explains why it is stored without changing the ledger (`docs/events.md`
+//! section 10).
 //!
-//! The result is a list of intents, which the rules still have to accept. If they refuse one, the event is only stored,
-//! together with the refusal code.
+//! The result is a list of proposed ledger events ([`LedgerIntent`]), which the ledger's rules still have to accept. If they
+//! refuse one, the EPCIS event is only stored, together with the refusal code.
 
 mod intent;
 mod readings;
@@ -53,12 +54,12 @@ pub fn map<R: LedgerLookup>(event: &Event<'_>, registry: &R) -> Result<MappingRe
     if event.error.is_none() {
         match mapper.readings() {
             Ok(readings) => {
-                // For a pure sensor event, the readings are its complete mapping.
+                // An event that has only sensor data is fully mapped by its readings, so do not report it as unmapped.
                 stored_only = stored_only
                     .filter(|stored_only_reason| readings.is_empty() || stored_only_reason.reason != Reason::NoKind);
                 intents.extend(readings);
             }
-            // The event's own stored-only reason already covers this.
+            // Ignore this reason, because mapping the event itself has already reported one.
             Err(MappingError::StoredOnly(_)) => {}
             Err(MappingError::Registry(error)) => return Err(error),
         }
@@ -217,7 +218,7 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         Ok(())
     }
 
-    /// Adds a case identified by an SGTIN, using the unit number derived when it was packed.
+    /// Adds a case that is identified by an SGTIN, using the substitute SSCC that was derived when it was packed.
     fn add_case(&self, found: &mut ResolvedItems, case: &PackId, text: &str) -> Result<(), MappingError<R::Error>> {
         let unit = case_number(case).ok_or_else(|| Reason::PackAbsent.with_identifier(text))?;
         let entry = self.registry.unit(unit).map_err(MappingError::Registry)?;
@@ -225,7 +226,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         Ok(())
     }
 
-    /// Returns the parent's unit number: its SSCC, or a derived number if it is an SGTIN of an unregistered product.
+    /// Returns the SSCC of `parent`. For an SGTIN of an unregistered product, which is treated as a case, returns a
+    /// derived substitute SSCC.
     fn unit(&self, parent: &Identifier<'_>) -> Result<Option<Sscc>, MappingError<R::Error>> {
         match &parent.named {
             IdentifierTarget::Unit(unit) => Ok(Some(*unit)),
@@ -238,7 +240,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
     }
 
     fn register(&self) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
-        // Invalid lot data is rejected on intake, so it only occurs in events accepted by an earlier version.
+        // Invalid lot data is rejected on submission, so it occurs only in events that an earlier software version
+        // accepted.
         let LotData { lot: ilmd_lot, expiry } = LotData::read(self.event, &JsonPath::Root("")).unwrap_or_default();
         let mut groups: BTreeMap<(&ProductCode, &Lot), Vec<Serial>> = BTreeMap::new();
         for identifier in &self.event.epcs {
@@ -315,7 +318,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         Ok(vec![LedgerIntent { kind, items, detail: IntentDetail::Unit(unit) }])
     }
 
-    /// Maps the most advanced business transaction, since a despatch advice also references its order.
+    /// Maps the event to a trade step. If it lists several business transactions, uses the one furthest along in the
+    /// trade, because a despatch advice also references its order.
     fn trade(&self) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
         let of_type = |(word, kind): &(&str, LedgerEventKind)| {
             let is_match =
@@ -364,7 +368,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         Ok(vec![LedgerIntent { kind: LedgerEventKind::DispensePartly, items, detail: IntentDetail::Amounts(amounts) }])
     }
 
-    /// Returns the first quantity that passes `fits` and belongs to `product`, a canonical code.
+    /// Returns the event's first quantity that belongs to `product` and for which `fits` returns true. `product` must
+    /// be a canonical code, not an alias.
     fn class_quantity(
         &self,
         product: &ProductCode,
@@ -382,7 +387,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         Ok(None)
     }
 
-    /// Reports the first quantity class that is listed with the serials but not used by any intent.
+    /// Returns an explanation for the first entry in the event's quantity list that the ledger events in `intents`
+    /// leave unused, if there is one.
     fn unmapped_class(&self, intents: &[LedgerIntent]) -> Option<StoredOnlyExplanation> {
         let is_used = |quantity: &ClassQuantity<'_>, intent: &LedgerIntent| match intent.kind {
             LedgerEventKind::DispensePartly => true,
@@ -440,7 +446,7 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         self.event.extension(&MASTER_DATA, name).and_then(|value| value.as_text())
     }
 
-    /// Returns the reason code for kind 902: 2 recall, 3 expired, 4 damaged, or 0 if not stated.
+    /// Returns the reason code for a return (event kind 902): 2 recalled, 3 expired, 4 damaged, or 0 if not stated.
     fn return_reason(&self) -> u8 {
         match self.marks() {
             marks if marks("recalled") => 2,
@@ -450,7 +456,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         }
     }
 
-    /// Returns the reason code for kind 1004: 1 expired, 2 damaged, 3 recalled.
+    /// Returns the reason code for a destruction (event kind 1004): 1 expired, 2 damaged, 3 recalled, or 0 if not
+    /// stated.
     fn destroy_reason(&self) -> u8 {
         match self.marks() {
             marks if marks("recalled") => 3,
@@ -460,8 +467,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         }
     }
 
-    /// Returns the reason code for kind 1102: 1 quality, 2 suspected falsification, 3 damaged, 4 documents, 5 recall
-    /// expected.
+    /// Returns the reason code for a quarantine (event kind 1102): 1 quality, 2 suspected falsification, 3 damaged, 4
+    /// documents do not match, 5 recall expected, or 0 if not stated.
     fn quarantine_reason(&self) -> u8 {
         match self.marks() {
             marks if marks("recalled") => 5,
@@ -529,12 +536,13 @@ fn whole_amount(quantity: f64) -> Option<NonZeroU16> {
     NonZeroU16::new(is_whole.then_some(quantity as u16)?)
 }
 
-/// Returns true if a quantity counts the contents of a pack. Without a unit of measure, it counts packs.
+/// Returns true if a quantity counts the contents of a pack, such as tablets. A quantity without a unit of measure
+/// counts whole packs instead.
 fn counts_pack_contents(quantity: &ClassQuantity<'_>) -> bool {
     quantity.uom.as_deref().is_some_and(|uom| COUNTING_UNITS.contains(&uom))
 }
 
-/// UN/ECE Recommendation 20: one, each, piece, tablet, capsule.
+/// The UN/ECE Recommendation 20 codes for units that count a pack's contents: one, each, piece, tablet and capsule.
 const COUNTING_UNITS: [&str; 5] = ["C62", "EA", "H87", "U2", "AV"];
 
 /// Maximum number of items in one ledger event.

@@ -1,8 +1,8 @@
-//! Converts temperature sensor reports to the readings of kind 1200.
+//! Converts EPCIS temperature sensor reports to the ledger's temperature readings (event kind 1200).
 //!
-//! A report that covers a time span becomes one reading. Consecutive point-in-time reports are paired into a reading
-//! that covers both temperatures, so an excursion is never understated. A single point-in-time report counts as one
-//! millisecond.
+//! A report that covers a time span becomes one reading. Each pair of consecutive point-in-time reports becomes a
+//! reading whose range includes both temperatures, so a temperature excursion is never understated. If there is only
+//! one point-in-time report, it becomes a reading that lasts one millisecond.
 
 use super::intent::TemperatureReading;
 use crate::{
@@ -67,12 +67,13 @@ fn between(start_ms: u64, end_ms: u64, (low, high): TemperatureRange) -> Tempera
     }
 }
 
-/// Converts to tenths of a degree, rounding outwards but ignoring floating-point error.
+/// Converts to tenths of a degree, rounding with `outwards` (floor or ceiling). A value that misses a whole tenth only
+/// by floating-point error is rounded to that tenth.
 fn tenths(celsius: f64, outwards: fn(f64) -> f64) -> i16 {
     let tenths = celsius * 10.0;
     let near = tenths.round();
     let rounded = if (tenths - near).abs() < 1e-6 { near } else { outwards(tenths) };
-    // The cast saturates.
+    // An out-of-range value saturates at the limits of `i16`.
     rounded as i16
 }
 

@@ -1,4 +1,4 @@
-//! The ledger lookups needed for mapping, defined as a trait to keep this crate pure.
+//! The ledger lookups needed for mapping. They are defined as a trait so that this crate does no I/O.
 
 use crate::{epc::canonical, event::TypedId};
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Sscc};
@@ -18,7 +18,7 @@ pub trait LedgerLookup {
     /// Looks up a pack, resolving aliases.
     fn pack(&self, pack: &PackId) -> Result<Option<LedgerPack>, Self::Error>;
 
-    /// Looks up the current generation of a logistic unit.
+    /// Looks up a logistic unit. If its SSCC has been reused, returns the newest unit.
     fn unit(&self, unit: Sscc) -> Result<Option<LedgerUnit>, Self::Error>;
 
     /// Looks up a lot, resolving product aliases.
@@ -27,10 +27,10 @@ pub trait LedgerLookup {
     /// Looks up a product, resolving aliases.
     fn product(&self, product: &ProductCode) -> Result<Option<LedgerProduct>, Self::Error>;
 
-    /// Looks up the member for a party.
+    /// Looks up the member organisation that a source or destination identifies.
     fn member(&self, party: &PartyOrLocation) -> Result<Option<MemberId>, Self::Error>;
 
-    /// Returns the site number of a location: the sender's own number for it, or its GLN.
+    /// Returns the site ID of a location: the ID that the sender has assigned to it, or else its GLN.
     fn site(&self, place: &PartyOrLocation) -> Result<Option<u64>, Self::Error> {
         Ok(place.gln)
     }
@@ -40,7 +40,7 @@ pub trait LedgerLookup {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the node")]
 pub struct LedgerPack {
-    /// Its canonical identity.
+    /// The pack's canonical ID, with any alias resolved.
     pub pack: PackId,
     /// Its lot.
     pub lot: Lot,
@@ -48,9 +48,9 @@ pub struct LedgerPack {
     pub expiry: Day,
     /// Whether the sender holds the pack, directly or through its unit, and it is not in transit.
     pub is_held: bool,
-    /// Whether it is in quarantine (state 8).
+    /// Whether the pack is in quarantine (state code 8).
     pub is_quarantined: bool,
-    /// The outermost undissolved unit that contains the pack.
+    /// The outermost logistic unit that currently contains the pack.
     pub topmost: Option<Sscc>,
 }
 
@@ -60,9 +60,9 @@ pub struct LedgerPack {
 pub struct LedgerUnit {
     /// Whether the sender holds the unit, directly or through its parent, and it is not in transit.
     pub is_held: bool,
-    /// Whether it is in quarantine (state 8).
+    /// Whether the unit is in quarantine (state code 8).
     pub is_quarantined: bool,
-    /// The outermost undissolved unit that contains this one.
+    /// The outermost logistic unit that currently contains this one.
     pub topmost: Option<Sscc>,
 }
 
@@ -82,7 +82,7 @@ pub struct LedgerLot {
 pub struct LedgerProduct {
     /// Its canonical code.
     pub product: ProductCode,
-    /// Whether the sender is its issuer.
+    /// Whether the sender is the product's issuer.
     pub is_issuer: bool,
 }
 
@@ -97,14 +97,15 @@ pub struct PartyOrLocation {
 }
 
 impl PartyOrLocation {
-    /// Parses an identifier in any spelling. AI 414 and 417, and their URNs, yield a GLN.
+    /// Parses an identifier in any spelling. Extracts the GLN if it is a Digital Link with AI 414 or 417, or the
+    /// equivalent URN.
     pub fn read(text: &str) -> Self {
         let id = canonical(text).unwrap_or_else(|| text.into());
         let gln = GLN_KEYS.iter().find_map(|key| id.strip_prefix(key)?.get(..13)?.parse().ok());
         Self { id, gln }
     }
 
-    /// Returns the party in `list` that matches the earliest of `types`.
+    /// Returns the party in `list` that has one of `types`. The types are tried in order.
     pub(crate) fn of_type(list: &[TypedId<'_>], types: &[&str]) -> Option<Self> {
         let with =
             |wanted: &&str| list.iter().find(|typed| typed.kind.as_ref().is_some_and(|kind| kind.as_str() == *wanted));

@@ -1,6 +1,6 @@
 //! The table that maps EPCIS events to ledger events, from `docs/events.md` section 10.
 //!
-//! The first matching row applies. An event that matches no row is only stored.
+//! The first matching row applies. An event that matches no row is stored without changing the ledger.
 
 use super::intent::LedgerEventKind;
 use crate::event::{
@@ -62,7 +62,7 @@ pub(crate) enum MappedAction {
     DispensePartly,
     Export,
     Destroy,
-    /// A kind that needs nothing but its items.
+    /// An event kind that needs no data other than its packs and units.
     Items(LedgerEventKind),
     Quarantine,
     Release,
@@ -80,7 +80,8 @@ impl MappingRow {
             && self.objects.matches(event)
     }
 
-    /// Returns true if the row only matches this transaction event when its items are registered.
+    /// Returns true if this row applies to `event` only when the event's items are registered. That is the case for a
+    /// transaction event that the row does not map to a trade step.
     pub(crate) fn needs_registered(&self, event: &Event<'_>) -> bool {
         event.kind == Transaction && self.effect != MappedAction::Trade
     }
@@ -317,7 +318,7 @@ mod tests {
         if words.is_empty() { "*".into() } else { words.join(", ") }
     }
 
-    /// Formats a row like the first four columns of the documented table.
+    /// Formats a row like the first four columns of the table in `docs/events.md`.
     fn format_row(row: &MappingRow) -> String {
         let is_moved = !matches!(row.effect, MappedAction::Aggregate(_));
         let types = joined(row.types.iter().map(|kind| {
@@ -377,8 +378,8 @@ mod tests {
             let numbers: Vec<u16> = words.filter(|word| word.len() >= 3).filter_map(|word| word.parse().ok()).collect();
             assert_eq!(numbers, kinds(row.effect), "{line}");
         }
-        // Four documented rows are handled outside the table: sensors, the fallback, error declarations and patient
-        // identifiers.
+        // Four documented rows are handled outside `TABLE`: sensor data, events that match no row, error declarations
+        // and patient identifiers.
         let others: Vec<_> = lines.take_while(|line| line.starts_with('|')).collect();
         assert_eq!(others.len(), 4, "{others:#?}");
         assert!(others.first().is_some_and(|line| line.contains("1200")));

@@ -180,7 +180,8 @@ impl VocabularyField {
 }
 
 impl SubLocations {
-    /// Matches a location. A sub-location has the same GLN plus an extension.
+    /// Returns true if `place` is the location `wanted`, or is one of its sub-locations when those are included. A
+    /// sub-location has the same GLN plus an extension.
     fn matches(self, place: &str, wanted: &str) -> bool {
         let rest = place.strip_prefix(wanted);
         rest.is_some_and(|rest| rest.is_empty() || (self == Self::Included && rest.starts_with("/254/")))

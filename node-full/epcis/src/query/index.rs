@@ -51,12 +51,12 @@ pub fn index_keys(event: &Event<'_>, event_id: &str) -> Vec<(IndexField, String)
     keys.into_iter().collect()
 }
 
-/// Iterates over all instance-level identifiers in the event.
+/// Iterates over all identifiers of individual objects in the event.
 pub(super) fn all_epcs<'e, 'a>(event: &'e Event<'a>) -> impl Iterator<Item = &'e Identifier<'a>> {
     event.parent.iter().chain(&event.epcs).chain(&event.inputs).chain(&event.outputs)
 }
 
-/// Iterates over all class-level quantities in the event.
+/// Iterates over all entries of the event's quantity lists.
 pub(super) fn all_classes<'e, 'a>(event: &'e Event<'a>) -> impl Iterator<Item = &'e ClassQuantity<'a>> {
     event.quantities.iter().chain(&event.input_quantities).chain(&event.output_quantities)
 }

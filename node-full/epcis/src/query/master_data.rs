@@ -1,8 +1,9 @@
-//! Lookup of `ilmd` members by name, accepting the spellings of all versions of the standard.
+//! Looks up fields of an event's instance/lot master data (`ilmd`) by name, accepting the spellings of all versions of
+//! the standard.
 
 use crate::{context::JsonLdContext, event::Event, json::Json, lot_data::MASTER_DATA};
 
-/// The name of a member of `ilmd`.
+/// The name of a field in `ilmd`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct MasterDataField {
     namespace: String,
@@ -19,7 +20,7 @@ impl MasterDataField {
         (!name.is_empty()).then(|| Self { namespace, name: name.into() })
     }
 
-    /// Returns true if any value of the member passes `test`.
+    /// Returns true if any value of the field passes `test`.
     pub(super) fn any(&self, event: &Event<'_>, test: impl Fn(&str) -> bool) -> bool {
         let own = self.namespace.as_str();
         let namespaces = if MASTER_DATA.contains(&own) { &MASTER_DATA[..] } else { &[own][..] };

@@ -26,7 +26,7 @@ pub struct EventQuery {
     filters: Vec<EventFilter>,
     /// The timestamp by which results are ordered.
     pub order_by: OrderBy,
-    /// Whether the newest comes first.
+    /// Whether the newest event comes first.
     pub is_descending: bool,
     /// Number of events after which the results are truncated.
     pub event_count_limit: Option<usize>,
@@ -72,7 +72,7 @@ pub struct QueryError {
     pub expected: String,
 }
 
-/// A set of index keys. Every matching event has at least one of them.
+/// The index keys to look up for a query. Every event that matches the query has at least one of them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct IndexLookup {
@@ -115,7 +115,8 @@ impl EventQuery {
         lookups.min_by_key(|lookup| lookup.field)
     }
 
-    /// Returns the inclusive start and exclusive end of the timestamp used for ordering.
+    /// Returns the query's bounds on the timestamp that results are ordered by: an inclusive start and an exclusive
+    /// end.
     pub fn time_range(&self) -> (Option<UnixMicros>, Option<UnixMicros>) {
         let field = match self.order_by {
             OrderBy::EventTime => filter::TimeField::Event,

@@ -29,7 +29,7 @@ impl EventQuery {
             "maxEventCount" => self.max_event_count = Some(count(name, value, usize::MAX)?),
             "perPage" => self.per_page = count(name, value, usize::MAX)?.min(Self::MAX_PER_PAGE),
             "nextPageToken" => self.next_page_token = Some(value.into()),
-            // This is the standard's default: match events with or without an error declaration.
+            // `false` adds no filter: as by default, events match with or without an error declaration.
             "EXISTS_errorDeclaration" if value == "false" => {}
             _ => {
                 let filter = filter_of(name, value)?;
@@ -151,7 +151,7 @@ fn count(name: &str, value: &str, max: usize) -> Result<usize, QueryError> {
     count.ok_or_else(|| QueryError::new(name, "a whole number from 1 on"))
 }
 
-/// Parses a timestamp. An unescaped `+` in the URL arrives as a space.
+/// Parses a timestamp. Spaces are read as `+`, because URL decoding turns an unescaped `+` into a space.
 fn moment(name: &str, value: &str) -> Result<UnixMicros, QueryError> {
     let moment = UnixMicros::read(&value.replace(' ', "+"));
     moment.ok_or_else(|| QueryError::new(name, "a date and time with offset, such as 2026-01-31T09:30:00Z"))

@@ -15,7 +15,7 @@ pub(crate) enum EpcPattern {
     Exact(String),
     /// All identifiers with this prefix.
     Start(String),
-    /// All identifiers whose key has this company prefix after its first digit.
+    /// All identifiers that consist of `start`, any one digit, the GS1 company prefix `prefix`, and anything after it.
     Company { start: &'static str, prefix: String },
 }
 
@@ -36,7 +36,7 @@ impl EpcPattern {
         }
     }
 
-    /// Returns the identifier if the pattern matches exactly one.
+    /// Returns the identifier if this is an exact pattern, without wildcards.
     pub(crate) fn exact(&self) -> Option<&str> {
         match self {
             Self::Exact(exact) => Some(exact),

@@ -1,4 +1,4 @@
-//! Converts XML elements to members of the standard's JSON format (EPCIS 2.0 section 10).
+//! Converts XML elements to properties of the EPCIS JSON format (EPCIS 2.0 section 10).
 //!
 //! ```text
 //! <epcList><epc>A</epc><epc>B</epc></epcList>              "epcList": ["A", "B"]
@@ -15,11 +15,11 @@ use std::{borrow::Cow, collections::HashMap};
 
 type OwnedJson = Json<'static>;
 
-/// Converts an event element, adding its type.
+/// Converts an event element to JSON properties. The element's name becomes the `type` property.
 pub(super) fn event(element: XmlElement) -> Vec<(Cow<'static, str>, OwnedJson)> {
     let mut members = ObjectBuilder::default();
     members.add("type".into(), text(element.key));
-    // A standalone event also carries document attributes, which are dropped here.
+    // An event that is the root element also has the document's attributes. Keep only prefixed (extension) attributes.
     let own = element.attributes.into_iter().filter(|(key, _)| key.contains(':'));
     own.for_each(|(key, value)| members.add(key, text(value)));
     members.add_all(element.children);
@@ -67,11 +67,11 @@ pub(super) fn custom(element: XmlElement) -> OwnedJson {
     Json::Object(members.list)
 }
 
-/// The members of an object. Repeated members are collected into a list.
+/// A builder for a JSON object. The values of a repeated key are collected into a list.
 #[derive(Default)]
 pub(super) struct ObjectBuilder {
     pub(super) list: Vec<(Cow<'static, str>, OwnedJson)>,
-    /// Each member's index, and whether it has been turned into a list.
+    /// For each key, its index in `list` and whether its value has been turned into a JSON list.
     positions: HashMap<String, (usize, bool)>,
 }
 
@@ -113,7 +113,8 @@ fn text(text: String) -> OwnedJson {
     Json::Text(text.into())
 }
 
-/// Converts a value to its JSON type in the standard. An invalid value stays a string and is rejected by validation.
+/// Converts a text value to the JSON type that EPCIS defines for `key`. An invalid value stays a string and is rejected
+/// later by validation.
 fn scalar(key: &str, value: String) -> OwnedJson {
     let typed = match key {
         _ if NUMBERS.contains(&key) => number(&value).map(Json::Number),
@@ -143,7 +144,7 @@ fn with_seconds(text: &str) -> Option<String> {
 /// The key for the text of an element that also has attributes or children.
 const TEXT: &str = "#text";
 
-/// Lists, each with the name of its elements.
+/// The names of XML list elements, each paired with the name of its child elements.
 const LISTS: [(&str, &str); 16] = [
     ("epcList", "epc"),
     ("childEPCs", "epc"),
@@ -163,7 +164,7 @@ const LISTS: [(&str, &str); 16] = [
     ("children", "id"),
 ];
 
-/// Elements whose text becomes a member with the element's name.
+/// Elements that become objects, with their text stored under the element's own name.
 const TYPED: [&str; 4] = ["bizTransaction", "source", "destination", "attribute"];
 
 /// Elements that become objects even when empty.
@@ -180,7 +181,7 @@ const OBJECTS: [&str; 10] = [
     "EPCISHeader",
 ];
 
-/// Members that become lists even when they occur only once.
+/// Properties that become lists even when they occur only once.
 const ALWAYS_LISTS: [&str; 4] = ["sensorReport", "set", "unset", "attributes"];
 
 /// Elements that have a different name in JSON.

@@ -5,8 +5,8 @@
 //!   └──── names: namespaces ──────── @context
 //! ```
 //!
-//! Only the JSON is parsed, hashed, proved and indexed, so an event has the same hash in both formats. Errors refer to
-//! locations in the JSON, which match the XML except for `extension` wrappers.
+//! Only the converted JSON is parsed, hashed, proved and indexed, so an event has the same hash in both formats. Error
+//! paths refer to the JSON. They match the structure of the XML, except that `extension` wrappers are left out.
 
 mod member;
 mod names;
@@ -85,7 +85,7 @@ fn has_list(element: &XmlElement) -> bool {
     element.key == EVENT_LIST || element.children.iter().any(has_list)
 }
 
-/// The body element, and its equivalents in a query response.
+/// The names of the body element and of its equivalents in a query response.
 const BODY: [&str; 4] = ["EPCISBody", "queryName", "subscriptionID", "resultsBody"];
 
 const EVENTS: &str = "/epcisBody/eventList";

@@ -1,7 +1,7 @@
-//! Maps XML names to JSON-LD keys. Standard names stay bare, and all others get a prefix declared in the context.
+//! Maps XML names to JSON-LD keys. EPCIS names get no prefix, and all others get a prefix declared in `@context`.
 //!
-//! XML does not interpret values, but JSON-LD expands `example:x` if the prefix `example` is declared. To preserve
-//! values, and thus the event hash, we never declare a prefix that some value starts with.
+//! XML does not interpret values, but JSON-LD expands the value `example:x` if the prefix `example` is declared. That
+//! would change the event hash, so we never declare a prefix that a value in the document starts with.
 
 use crate::{budget::MAX_NAMESPACE_BYTES, context::ContextEdition, json::Json};
 use quick_xml::name::{Namespace, QName, ResolveResult};
@@ -9,9 +9,9 @@ use std::{borrow::Cow, collections::HashSet};
 
 /// The namespaces of a document.
 pub(super) struct NamespaceTable<'x> {
-    /// The prefixes that values start with, up to a colon.
+    /// The text before the first colon of each value, such as `urn`. These cannot be used as prefixes.
     schemes: HashSet<&'x str>,
-    /// Prefix and URI.
+    /// The prefix and URI of each namespace to declare in `@context`.
     declared: Vec<(String, String)>,
     edition: Option<ContextEdition>,
 }
@@ -23,7 +23,8 @@ pub(super) enum NameError {
     Undeclared(String),
     /// The document has too many namespaces.
     TooMany,
-    /// The prefix or namespace, which is repeated for every use, is longer than the given number of bytes.
+    /// A prefix or namespace URI is longer than the given number of bytes. Their length is limited because they are
+    /// repeated at every use.
     TooLong(usize),
 }
 
@@ -32,7 +33,8 @@ impl<'x> NamespaceTable<'x> {
         Self { schemes: schemes(text), declared: Vec::new(), edition: None }
     }
 
-    /// Returns the JSON key of an element or attribute in the namespace `space`, or `None` for XML's own names.
+    /// Returns the JSON key of an element or attribute in the namespace `space`, or `None` for W3C names such as
+    /// `xsi:type`.
     pub(super) fn key(&mut self, name: QName<'_>, space: ResolveResult<'_>) -> Result<Option<String>, NameError> {
         let local = name.local_name().into_inner();
         match space {
@@ -53,7 +55,7 @@ impl<'x> NamespaceTable<'x> {
         }
     }
 
-    /// Records a namespace declaration, because the meaning of `gs1:` in values depends on the edition of the standard.
+    /// Detects the EPCIS edition from a declared namespace URI. The edition determines what `gs1:` means in values.
     pub(super) fn declare(&mut self, uri: &str) {
         let of_uri = ContextEdition::ALL.into_iter().find(|edition| edition.gs1_vocabulary() == uri);
         self.edition = self.edition.or(of_uri);
@@ -61,7 +63,7 @@ impl<'x> NamespaceTable<'x> {
 
     /// Builds the `@context` that declares all namespaces used.
     pub(super) fn context(&self) -> Json<'static> {
-        // XML up to the first edition has only one meaning for `gs1:`.
+        // Default to EPCIS 2.0.0, because `gs1:` has the same meaning in all XML versions up to that one.
         let edition = self.edition.unwrap_or(ContextEdition::V2_0_0);
         let prefixes = self
             .declared

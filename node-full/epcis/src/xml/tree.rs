@@ -16,7 +16,7 @@ use quick_xml::{
     events::{BytesRef, BytesStart, Event},
 };
 
-/// An element.
+/// An XML element with its attributes, text and children.
 #[derive(Debug, Default)]
 pub(super) struct XmlElement {
     /// The element's name as a JSON key.
@@ -29,7 +29,7 @@ pub(super) struct XmlElement {
     pub(super) children: Vec<XmlElement>,
     /// Whether the element has `xsi:nil` set, in which case it is treated as absent.
     is_nil: bool,
-    /// The remaining node budget when the element started.
+    /// The value of `TreeBuilder::left` before this element's start tag was read.
     nodes_left: usize,
 }
 
@@ -64,7 +64,7 @@ struct TreeBuilder<'x, 's> {
     names: NamespaceTable<'x>,
     open: Vec<XmlElement>,
     root: Option<XmlElement>,
-    /// Number of further elements and attributes that may be held in memory. An event's share is released when it ends.
+    /// How many more elements and attributes may be held in memory. The nodes of an event stop counting when it ends.
     nodes_left: usize,
     on_event: EventCallback<'s>,
 }
@@ -185,13 +185,13 @@ fn with_line_number(mut error: DocumentError, text: &str, position: u64) -> Docu
 /// The element in which EPCIS 1.x wraps fields that were added after version 1.0.
 pub(super) const EXTENSION: &str = "extension";
 
-/// The list of events.
+/// The name of the element that contains the events.
 pub(super) const EVENT_LIST: &str = "EventList";
 
 /// Maximum nesting depth. Standard documents reach 20.
 const MAX_DEPTH: usize = 64;
 
-/// XML nodes allowed per list element. One quantity takes four XML elements.
+/// XML nodes allowed for each list item that [`ParseLimits`] permits. One quantity item takes four XML elements.
 const NODES_PER_ELEMENT: usize = 5;
 
 const WELL_FORMED: &str = "well-formed XML";

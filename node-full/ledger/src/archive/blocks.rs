@@ -11,8 +11,8 @@ use medproof_core::{certificate::Certificate, header::Height};
 use medproof_store::{RowWrite, Store, StoreView};
 
 impl Archive {
-    /// On a writer, stores the blocks and full tiles that the archive lacks; on a reader, records which blocks it has.
-    /// Returns the last archived height.
+    /// Uploads the blocks and full log tiles that the archive lacks. A read-only node uploads nothing and only records
+    /// which blocks the archive has. Returns the last archived height.
     pub fn catch_up(&self, store: &Store) -> Result<Height> {
         let newest = tip(&store.view())?.height().0;
         loop {
@@ -39,7 +39,8 @@ impl Archive {
         }
     }
 
-    /// Forgets the last segments if the storage has lost them, so that they are stored again.
+    /// Deletes the local records of the newest segments if the object storage has lost them, so that they are uploaded
+    /// again.
     pub(super) fn forget_lost(&self, store: &Store) -> Result {
         while let Some(span) = SegmentRange::up_to(&store.view(), u64::MAX)? {
             if self.segment(span.first)?.is_some_and(|blocks| blocks.len() as u64 == span.last + 1 - span.first) {
@@ -61,8 +62,8 @@ impl Archive {
         self.get(&name)?.map(read).transpose()
     }
 
-    /// Checks a segment's blocks against those that `view` has, and returns its span. Certificates may have different
-    /// signers.
+    /// Checks a segment's blocks against those in `view`, and returns the segment's height range. Certificates are not
+    /// compared, because two valid ones may have different signers.
     pub(super) fn verify_segment(
         &self,
         view: &StoreView,
@@ -78,8 +79,8 @@ impl Archive {
         Ok(SegmentRange { first, last: first + blocks.len() as u64 - 1 })
     }
 
-    /// Stores or reads the segment that starts at `first`. If it already exists, written by another node or before a
-    /// crash, its end is kept.
+    /// Uploads or reads the segment that starts at height `first`. If another node or an earlier run has already
+    /// uploaded it, the existing segment's height range is used.
     fn next_segment(&self, view: &StoreView, first: u64) -> Result<Option<SegmentRange>> {
         if self.writes() {
             let (span, bytes) = segment::write(view, first)?;
@@ -104,7 +105,7 @@ impl Archive {
         Ok(())
     }
 
-    /// Fails if the missing segment at `first` is a gap and not the end of the archive.
+    /// Fails if the segment at height `first` is missing although later segments exist.
     fn require_end(&self, first: u64) -> Result {
         let name = segment::name(first);
         if !self.objects.list("blocks", &name)?.is_empty() && self.objects.get(&name)?.is_none() {

@@ -1,4 +1,4 @@
-//! The chain in object storage.
+//! The archive: a copy of the chain in object storage.
 //!
 //! | name | holds | sealed with |
 //! |---|---|---|
@@ -31,7 +31,7 @@ use medproof_core::hash::Digest;
 use medproof_store::{RowWrite, Store};
 use std::sync::{Arc, Mutex};
 
-/// The archive of one chain.
+/// A client for one chain's archive in object storage.
 pub struct Archive {
     /// The object storage.
     pub objects: ObjectStorageClient,
@@ -77,11 +77,12 @@ impl Archive {
         self.require(ID).map(drop)
     }
 
-    /// Checks that the archive state recorded in `store` is still valid. Call this first, and again after every error.
+    /// Checks that what `store` has recorded about the archive is still true. Call this before using the archive, and
+    /// again after every error.
     pub fn connect(&self, store: &Store) -> Result {
         let (id, view) = (self.id()?, store.view());
         if view.row(ID_TABLE, ID.as_bytes())?.as_ref() != Some(&id) {
-            // Events that were moved out exist only in the previous archive.
+            // Offloaded events exist only in the previous archive, so the node cannot switch to a different one.
             if view.moved_before().0 > 0 {
                 return Err(self.objects.error(Code::NodeObjectsDiffers, ID));
             }
@@ -117,7 +118,8 @@ impl Archive {
     }
 }
 
-/// For each member, the number of the last EPCIS event that the node has stored in this archive.
+/// The table that holds, for each member, the sequence number of the last EPCIS event that the node has uploaded to
+/// this archive.
 pub const SENT_TABLE: &str = "archive-epcis";
 
 const ID_TABLE: &str = "archive-id";

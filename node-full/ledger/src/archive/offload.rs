@@ -22,8 +22,8 @@ pub(super) struct CachedSegment {
     blocks: Vec<Vec<Event>>,
 }
 
-/// Returns true if an event may be offloaded. Events about members, recalls, trades and opened packs stay, because
-/// routine queries read them at any age.
+/// Returns true if an event may be offloaded. Events about members, recalls, trades and opened packs stay on disk,
+/// because routine queries read them however old they are.
 pub(super) fn can_offload(event: &[u8]) -> bool {
     let Some(kind) = Event::from_bytes(event).ok().and_then(|event| kind::find(event.head().kind)) else {
         return false;
@@ -33,7 +33,8 @@ pub(super) fn can_offload(event: &[u8]) -> bool {
 }
 
 impl Archive {
-    /// Removes events older than `keep_days` from `store`, after reading each back from the archive.
+    /// Removes offloadable events older than `keep_days` from `store`, after checking that they can be read back from
+    /// the archive.
     pub fn move_out(&self, store: &Store, now: UnixMillis) -> Result {
         let Some(days) = self.settings.keep_days else { return Ok(()) };
         for _ in 0..MAX_SEGMENTS_PER_ROUND {

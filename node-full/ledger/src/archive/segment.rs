@@ -1,4 +1,4 @@
-//! Segments, which store consecutive blocks as one object, and the ledger's list of them.
+//! Segments, which store consecutive blocks as one object, and the local table that lists the archived segments.
 //!
 //! ```text
 //! segment = for each block: header ‖ certificate ‖ body, each prefixed with its length u32
@@ -16,7 +16,7 @@ use medproof_core::{
 use medproof_store::{RowRange, RowWrite, StoreView, field, put_field};
 use std::ops::Bound;
 
-/// The heights in one segment.
+/// The range of block heights in one segment, inclusive at both ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SegmentRange {
     pub(super) first: u64,

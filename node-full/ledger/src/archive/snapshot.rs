@@ -1,8 +1,8 @@
 //! Snapshots of the ledger at one block, which spare a new node from executing all earlier blocks.
 //!
-//! The validators' certificates cover a snapshot's headers, log and state, and the new node checks them from its own
-//! genesis. No certificate covers the index, so for that the node trusts the holders of `keys/objects.key`. A node's
-//! own rows, such as patients and accounts, are never in a snapshot.
+//! The validators' certificates cover a snapshot's headers, log and state, and the new node verifies them starting from
+//! its own genesis. No certificate covers the index, so the node has to trust that the holders of `keys/objects.key`
+//! wrote it correctly. A node's private rows, such as patients and accounts, are never in a snapshot.
 
 use super::{Archive, ID_TABLE, offload::can_offload, segment};
 use crate::{chain::tip, index::tables, reindex};
@@ -19,11 +19,11 @@ use serde::{Deserialize, Serialize};
 /// The list of a snapshot's parts. It is written last, so a snapshot exists only once it is complete.
 #[derive(Deserialize, Serialize)]
 struct SnapshotManifest {
-    /// The version of the store whose tables the parts hold.
+    /// The format version of the store from which the parts were exported.
     version: u16,
     /// Pack events before this log index are stored only in the archive's blocks.
     moved_before: u64,
-    /// The table and the object of each part.
+    /// The table name and the object name of each part.
     parts: Vec<(String, String)>,
 }
 
@@ -38,7 +38,8 @@ impl Archive {
         if self.get(&name)?.is_some() {
             return Ok(height);
         }
-        // Use a random suffix, because two attempts at one height can differ in their certificates and segment lists.
+        // Use a random suffix, because two attempts to write a snapshot at the same height can contain different
+        // certificates and segment lists.
         let prefix = format!("parts/{:020}-{}", height.0, keyring::random_readable_text(10)?);
         let (moved_before, mut parts) = (segment::log_size(&view, segment::last_archived_height(&view)?)?, Vec::new());
         let stays = |index: LeafIndex, event: &[u8]| index.0 >= moved_before || !can_offload(event);
@@ -58,8 +59,8 @@ impl Archive {
         Ok(height)
     }
 
-    /// Restores the newest snapshot into a closed ledger that has no blocks, and returns its height. Leaves any other
-    /// ledger unchanged.
+    /// Restores the newest snapshot into the node's ledger, which must not be open, and returns the snapshot's height.
+    /// Does nothing if the ledger already has blocks or there is no snapshot.
     pub fn begin_from_snapshot(&self, key: &StoreKey, wants_items: bool) -> Result<Option<Height>> {
         // Hold the old store open until the end, so that no node can start on it in the meantime.
         let old = Store::open(&self.folder.store(), key, &StoreOptions::default())?;

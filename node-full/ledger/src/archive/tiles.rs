@@ -1,4 +1,4 @@
-//! The public log as objects (C2SP tlog-tiles), so that the storage or a cache can serve it.
+//! Writes the public log as C2SP tlog-tiles objects, so that the object storage or a cache can serve it directly.
 
 use super::Archive;
 use medproof_basics::{
@@ -21,7 +21,7 @@ impl Archive {
         self.objects.replace("log/checkpoint", checkpoint.into_bytes()).map(|()| true)
     }
 
-    /// Stores the tiles that became full with these entries.
+    /// Stores the tiles that became full when the log entries in the range `entries` were appended.
     pub(super) fn store_full_tiles(&self, view: &StoreView, entries: Range<u64>) -> Result {
         let full = |level| hash_count(entries.start, level) / WIDTH..hash_count(entries.end, level) / WIDTH;
         self.store_tiles(view, LEVELS.flat_map(|level| full(level).map(move |index| (level, index, WIDTH as u16))))

@@ -68,8 +68,8 @@ impl Chain for Ledger {
     }
 
     async fn propose(&self, height: Height, round: Round) -> std::result::Result<Block, ChainError> {
-        // Rebuild a block that the others would reject as too old. Otherwise, if no validator had a newer one, no round
-        // could finish.
+        // Do not reuse a cached block that the other validators would reject as too old. If every validator kept
+        // proposing such a block, no round could finish.
         let now = self.clock.now().0;
         let is_fresh = |header: &Header| now.abs_diff(header.time().0) <= CLOCK_BOUND_MS / 2;
         let is_known = |known: &&CandidateBlock| known.header.height() == height && is_fresh(&known.header);
@@ -107,7 +107,7 @@ impl Chain for Ledger {
     async fn decided_range(&self, from: Height, to: Height) -> std::result::Result<Vec<DecidedBlock>, ChainError> {
         let view = self.view();
         let mut blocks = Vec::new();
-        // Consensus never waits for object storage.
+        // Do not serve blocks with offloaded events, because consensus must never wait for object storage.
         if from < first_local_height(&view)? {
             return Ok(blocks);
         }
@@ -219,5 +219,5 @@ fn decode_undecided(undecided: &UndecidedProposal) -> Option<StoredProposal> {
     Some(StoredProposal { round: Round(undecided.round), block: Block { header, body: reader.rest().to_vec().into() } })
 }
 
-/// The fallback if the parameters cannot be read.
+/// The heartbeat interval to use if the chain's parameters cannot be read.
 const DEFAULT_HEARTBEAT_MS: u64 = 60_000;

@@ -25,7 +25,7 @@ use medproof_rules::{
 use medproof_store::{LogTail, StagedChanges, Store, StoreError, StoreView};
 use std::time::{Duration, Instant};
 
-/// A block with everything needed to commit it.
+/// An executed but undecided block, with everything needed to commit it.
 #[derive(Debug)]
 pub struct CandidateBlock {
     pub(crate) header: Header,
@@ -37,7 +37,7 @@ pub struct CandidateBlock {
     pub(crate) refused: Vec<RefusedBundle>,
 }
 
-/// A bundle's name, the index of the event that the rules refused, and the reason.
+/// A bundle's identifier, the index of the event that the rules refused, and the reason.
 pub(crate) type RefusedBundle = (Digest, usize, NodeError);
 
 /// The result of executing events.
@@ -73,8 +73,8 @@ impl CandidateBlock {
         Ok((candidate.header == *header).then_some(candidate))
     }
 
-    /// Returns the rules version that a block sets, if that version is the only reason why the rules refuse it. The
-    /// rules check the validators' approval first, so a single node cannot forge this.
+    /// Returns the new rules version that a block sets, if the block is refused only because of that version. The rules
+    /// check the validators' approval before the version, so a single node cannot fake an upgrade.
     pub(crate) fn approved_rules(view: &StoreView, header: &Header, body: &[u8]) -> Result<Option<u32>> {
         let bundle = EventBundle::new(block::split(body).unwrap_or_default());
         let refused =
@@ -127,12 +127,13 @@ impl CandidateBlock {
 
 /// Limits on a block that this node builds.
 struct BlockBuildLimits {
-    /// The deadline for starting any bundle but the first.
+    /// The time after which no further bundle is started. The first bundle is always started.
     start_deadline: Option<Instant>,
-    /// The deadline for finishing a bundle. A slower one would always be too old for the other validators, and would
-    /// block everything queued after it.
+    /// The time by which a bundle must finish executing. A block with a slower bundle would always reach the other
+    /// validators too late, and would hold up everything queued after it.
     finish_deadline: Option<Instant>,
-    /// The number of leaves after which no bundle but the first is started.
+    /// The number of leaves read or written after which no further bundle is started. The first bundle is always
+    /// started.
     leaves: usize,
 }
 
@@ -183,7 +184,7 @@ fn execute(
         }
         match executor.apply_all_while(bundle.events(), || !has_passed(limits.finish_deadline)) {
             Ok(None) if number == 0 => refused.push((*bundle.name(), 0, NodeError::new(Code::NodeCaptureBlock))),
-            // It can still be the first bundle of the next block.
+            // This bundle ran out of time. It stays in the pool and can be the first bundle of the next block.
             Ok(None) => break,
             Ok(Some(effects)) => {
                 applied.extend(effects);
@@ -218,12 +219,13 @@ fn decoded(value: Option<Vec<u8>>) -> Option<Leaf> {
 /// The execution time budget for a block with a single validator.
 const SOLO_TIME_BUDGET: Duration = Duration::from_secs(2);
 
-/// The budget with several validators. They wait three seconds for a block, including transfer and execution, and
-/// hashing takes several times as long as the rules.
+/// The execution time budget for a block when there are several validators. It is small because they wait only three
+/// seconds to receive and execute a block, and hashing takes several times as long as applying the rules.
 const TIME_BUDGET: Duration = Duration::from_millis(400);
 
-/// Maximum execution time of a single bundle with several validators.
+/// Maximum execution time of a single bundle when there are several validators.
 const MAX_BUNDLE_TIME: Duration = Duration::from_secs(2);
 
-/// The number of leaves that fills a block with several validators: about a second of hashing.
+/// The number of leaves read or written at which a block counts as full when there are several validators. Hashing them
+/// takes about a second.
 pub const MAX_BLOCK_LEAVES: usize = 30_000;

@@ -1,9 +1,9 @@
 //! Prevents a request from taking effect twice when it was signed twice.
 //!
-//! A node that restarts forgets what it has sent, and signs the caller's retry as a new event. The first one can still
-//! arrive, from the consensus log or from another validator. The rules would accept both if the action can be repeated,
-//! such as an order or dispensing two tablets, so no node proposes the second. A block that contains one remains valid,
-//! so that old chains still replay.
+//! A node that restarts forgets what it has sent, and signs the caller's retry as a new event. The original event can
+//! still arrive, from the consensus log or from another validator. If the action is repeatable, such as an order or
+//! dispensing two tablets, the rules would accept both events, so no node proposes the duplicate. A block that does
+//! contain a duplicate is still valid, so that existing chains can be replayed.
 
 use crate::{
     index::LedgerIndex,
@@ -37,11 +37,11 @@ pub(super) fn deduplicate(view: &StoreView, pool: &EventPool, bundles: Vec<Event
     Ok(unique)
 }
 
-/// Refuses an event if the ledger has another that does the same for the same request.
+/// Returns an error if the bundle's event duplicates one that the ledger already has for the same request.
 pub(super) fn refusal(view: &StoreView, bundle: &EventBundle) -> Result<Option<NodeError>> {
     let (Some((member, request)), [event]) = (request(bundle), bundle.events()) else { return Ok(None) };
-    // Consensus never waits for object storage. An event that exists only there is old, so the retry finds it before
-    // signing.
+    // Read only local events, because consensus must never wait for object storage. An offloaded event is old enough
+    // that the retry finds it before signing a duplicate.
     let first = LedgerIndex::new(view)
         .find_by_request(member, &request)?
         .map(|index| view.own_event(index))
@@ -54,7 +54,8 @@ pub(super) fn refusal(view: &StoreView, bundle: &EventBundle) -> Result<Option<N
 fn is_repeat(first: &Event, second: &Event) -> bool {
     let kinds = [first, second].map(|event| event.head().kind);
     if kinds.iter().any(|kind| [number::DISPENSE_PARTLY, number::DISPENSE_RETURN].contains(kind)) {
-        // The retry saw another quantity, so its kind and body may differ.
+        // The retry may have seen a different remaining quantity, so its kind and body can differ from the first
+        // event's.
         return shares_item(first, second);
     }
     let [first_kind, second_kind] = kinds;
@@ -72,11 +73,12 @@ fn shares_item(first: &Event, second: &Event) -> bool {
     !first.is_disjoint(&second)
 }
 
-/// Returns the sender and request id of a single event that has one.
+/// Returns the sender and request id if the bundle is a single event that is subject to deduplication.
 fn request(bundle: &EventBundle) -> Option<(MemberId, Digest)> {
     let [event] = bundle.events() else { return None };
     let (head, (id, rest)) = (event.head(), event.body().split_first_chunk()?);
-    // Events from EPCIS documents have their own lane, in which a retry gets the same counter.
+    // Events from EPCIS documents need no deduplication: they use their own counter sequence, in which a retry gets the
+    // same counter.
     let is_captured = rest.first() != Some(&0) && !is_trade(head.kind);
     let is_covered = !is_captured && !REGISTRATIONS.contains(&head.kind) && Digest(*id) != Digest::ZERO;
     is_covered.then_some((head.member, Digest(*id)))
@@ -86,6 +88,6 @@ fn is_trade(kind: EventKind) -> bool {
     (number::ORDER.0..=number::DISCREPANCY.0).contains(&kind.0)
 }
 
-/// Kinds exempt from deduplication: the rules already refuse a repeat, and a list may be imported again after its packs
-/// were deregistered.
+/// Event kinds exempt from deduplication. The rules already refuse a repeated registration, and a list of packs may be
+/// imported again after those packs were deregistered.
 const REGISTRATIONS: [EventKind; 3] = [number::PRODUCT_REGISTER, number::LOT_RELEASE, number::PACK_REGISTER];

@@ -45,7 +45,7 @@ use std::{
 };
 use tokio::sync::watch;
 
-/// The chain of this node.
+/// This node's copy of the chain, with its store and its pool of pending events.
 pub struct Ledger {
     store: Store,
     chain_id: Digest,
@@ -91,7 +91,7 @@ impl Ledger {
         &self.pool
     }
 
-    /// Returns the other nodes' latest reports.
+    /// Returns the latest status reports received from other nodes.
     pub fn peers(&self) -> MutexGuard<'_, PeerTracker> {
         self.peers.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -124,10 +124,10 @@ impl Ledger {
         }
     }
 
-    /// Builds a block from the pool. If it would be empty, the senders of refused events are notified at once.
+    /// Builds a block from the pool. If the block has no events, the senders of refused events are notified at once.
     ///
-    /// With several validators, the size limit halves in each further `round`. Oversized bundles are skipped and the
-    /// block eventually becomes empty, so the chain advances even if the validators are too slow for a full block.
+    /// With several validators, the size limit halves in each further `round`. Bundles over the limit are skipped and
+    /// the block eventually becomes empty, so the chain advances even if the validators are too slow for a full block.
     fn build(&self, round: Round) -> Result<CandidateBlock> {
         let view = self.view();
         let halves = if has_single_validator(&view)? { 0 } else { round.0.min(usize::BITS - 1) };
@@ -137,7 +137,8 @@ impl Ledger {
         let time = UnixMillis(self.clock.now().0.max(parent.0 + 1));
         let mut candidate = CandidateBlock::build(&self.store, &view, &bundles, time)?;
         if halves > 0 {
-            // The refused bundles may depend on ones that were skipped.
+            // Do not report these refusals: a bundle may have been refused only because one that it depends on was
+            // skipped.
             candidate.refused.clear();
         }
         if candidate.events.is_empty() {
@@ -148,8 +149,8 @@ impl Ledger {
         Ok(candidate)
     }
 
-    /// Returns true if there are several validators and the rules accept the oldest pending bundle. That is enough to
-    /// start a height, so only the proposer has to build a block.
+    /// Returns true if there are several validators and the rules accept the oldest pending bundle. This check is
+    /// enough to start consensus on the next height, so only the proposer has to build a full block.
     fn should_start_consensus(&self) -> Result<bool> {
         let Some(oldest) = self.pool.first(MAX_PROPOSED_BYTES, 1).pop() else { return Ok(false) };
         Ok(!has_single_validator(&self.view())? && self.refusal(&oldest)?.is_none())
@@ -167,7 +168,7 @@ impl Ledger {
         Ok(refused.map(|(_, position, refusal)| (position, refusal)))
     }
 
-    /// Rechecks a bundle, and notifies its waiters if the newest state refuses it.
+    /// Rechecks a bundle against the newest state. If it is now refused, notifies the callers that are waiting for it.
     pub fn reconsider(&self, bundle: &EventBundle) -> Result {
         if let Some((position, refusal)) = self.refusal(bundle)? {
             self.pool.refuse(bundle.name(), position, refusal);
@@ -186,7 +187,7 @@ impl Ledger {
         known.insert(candidate.header.hash(), candidate);
     }
 
-    /// Writes a decided block and its derived rows, and notifies the waiters.
+    /// Writes a decided block and its index rows, and notifies the callers that are waiting for its events.
     fn commit(&self, candidate: CandidateBlock, certificate: Certificate) -> Result<ValidatorSet> {
         let view = self.view();
         let first = view.log_size().0;
@@ -263,7 +264,8 @@ pub fn begin(store: &Store, genesis: &Genesis, rows: Vec<RowWrite>) -> Result<St
     Ok(store.commit(&block)?)
 }
 
-/// Fails on a rules version newer than this program's, because the old rules would reject valid blocks.
+/// Fails if `version` is newer than the rules that this binary implements, because the old rules would reject valid
+/// blocks.
 pub(crate) fn require_known_rules(version: u32) -> Result {
     if version > RULES_VERSION {
         return Err(NodeError::new(Code::NodeRulesNewer).with("found", version).with("known", RULES_VERSION));
@@ -277,7 +279,8 @@ pub fn signing_set(view: &StoreView) -> Result<ValidatorSet> {
     set.ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "validators"))
 }
 
-/// Returns the chain's progress, for checking a validator that is not running.
+/// Returns the chain id, the next height and its undecided blocks. These are used to check a validator that is not
+/// running.
 pub fn chain_status(view: &StoreView) -> Result<ChainStatus> {
     let tip = tip(view)?;
     let next = NextHeight { height: Height(tip.height().0 + 1), set: signing_set(view)? };

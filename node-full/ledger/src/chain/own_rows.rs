@@ -1,4 +1,4 @@
-//! Stores the node's own rows in the ledger file.
+//! Stores the node's private rows, which are not part of the chain, in the ledger file.
 
 use super::Ledger;
 use medproof_basics::{

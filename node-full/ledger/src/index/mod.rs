@@ -1,7 +1,7 @@
 //! The index of data that is not in the ledger's leaves: names, holders, custody steps and stock.
 //!
-//! All of it is derived from the events in the log, and is written in the same transaction as their block. A node that
-//! reads from PostgreSQL finds the item tables there.
+//! All of it is derived from the events in the log, and is written in the same transaction as their block. A node
+//! configured to read from PostgreSQL reads the pack and unit tables from there instead.
 
 pub mod project;
 mod read;

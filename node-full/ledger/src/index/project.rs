@@ -22,7 +22,7 @@ use medproof_rules::{
 use medproof_store::{RowWrite, StoreView};
 use std::collections::BTreeMap;
 
-/// The rows that a block writes, layered over the existing ones.
+/// The index rows that a block will write, layered over the existing rows.
 pub(crate) struct IndexProjection<'a> {
     view: &'a StoreView,
     paths: Paths<'a>,
@@ -32,10 +32,10 @@ pub(crate) struct IndexProjection<'a> {
     has_items: bool,
 }
 
-/// An item's holder and standing.
+/// An item's holder and stock status.
 type HolderAndStatus = (MemberId, StockStatus);
 
-/// An item's parent unit, and its standing according to its own leaf.
+/// An item's parent unit, and the stock status that the item's own leaf records.
 #[derive(Clone, Copy)]
 struct ItemPlacement {
     parent: Option<Parent>,
@@ -43,7 +43,8 @@ struct ItemPlacement {
 }
 
 impl ItemPlacement {
-    /// Returns the unit whose contents include this item. An item that has left circulation counts in none.
+    /// Returns the unit whose content counts include this item. An item that has left circulation is not counted in any
+    /// unit.
     fn counted_in(self) -> Option<Parent> {
         self.parent.filter(|_| self.standing != StockStatus::Out)
     }
@@ -85,8 +86,8 @@ impl<'a> IndexProjection<'a> {
         self.rows.into_iter().map(|((table, key), value)| RowWrite { table, key, value }).collect()
     }
 
-    /// Applies an event's effects in three passes: previous holders, item rows, then contents and stock. The order
-    /// matters because an item's holder may depend on a unit that the same event changed.
+    /// Applies an event's effects in three passes: read the previous holders, write the item rows, then update contents
+    /// and stock. The order matters because an item's holder may depend on a unit that the same event changed.
     fn effects(&mut self, index: LeafIndex, sender: MemberId, effects: &[Effect]) -> Result {
         if !self.has_items {
             let mut others = effects.iter().filter(|effect| !matches!(effect, Effect::Pack(_) | Effect::Unit(_)));
@@ -103,7 +104,7 @@ impl<'a> IndexProjection<'a> {
         Ok(())
     }
 
-    /// Returns an item's holding before the event.
+    /// Returns an item's holder and stock status before the event.
     fn holding_before(&mut self, effect: &Effect) -> Result<Option<HolderAndStatus>> {
         match effect {
             Effect::Pack(PackEffect { path, before: Some(before), .. }) => Ok(Some(self.pack_holding(path, before)?)),
@@ -130,7 +131,8 @@ impl<'a> IndexProjection<'a> {
                 self.put(tables::PRODUCT, &product.to_wire(), info.to_wire());
             }
             Effect::Product { product, info: None, .. } => {
-                // Rewrite the row unchanged, because its copy in PostgreSQL includes the state.
+                // Rewrite the row unchanged, so that its copy in PostgreSQL, which includes the product's state, is
+                // refreshed.
                 let key = product.to_wire();
                 self.rows.insert((tables::PRODUCT, key.clone()), self.get(tables::PRODUCT, &key)?);
             }
@@ -158,8 +160,8 @@ impl<'a> IndexProjection<'a> {
         let old = self.write_item_row(&effect.path, row, has_undo(effect.after.prior))?;
         self.steps(&effect.path, index, effect.after.events, &effect.steps);
         if let (None, Some(ItemRow { lot: Some(lot), held: Some(held), .. })) = (&effect.before, old) {
-            // The pack had been deregistered: drop its first registration from the stock, and the second step of its
-            // old custody chain.
+            // The pack is being registered again after a deregistration. Remove the old registration from the stock,
+            // and delete the second step of the old custody chain.
             self.change_stock(&effect.pack.product, &lot, (held.member, StockStatus::Out), 1, false)?;
             self.rows.insert((tables::STEP, tables::step_key(&effect.path, 1)), None);
         }
@@ -217,7 +219,8 @@ impl<'a> IndexProjection<'a> {
         }
     }
 
-    /// Updates units' children and contents when an item enters or leaves a unit, or leaves circulation in place.
+    /// Updates the child lists and content counts of units when an item enters or leaves a unit, or leaves circulation
+    /// while still inside one.
     fn move_inside(
         &mut self,
         child: &Path,
@@ -244,7 +247,8 @@ impl<'a> IndexProjection<'a> {
         Ok(())
     }
 
-    /// Adds to or subtracts from the contents of a unit and of each ancestor in which it counts.
+    /// Adds `counts` to, or subtracts them from, the contents of the unit `first` and of each enclosing unit that
+    /// counts it.
     fn change_contents_upward(&mut self, first: Parent, counts: &[LotCount], is_increase: bool) -> Result {
         let mut next = Some(first);
         while let Some(parent) = next {
@@ -296,8 +300,8 @@ impl<'a> IndexProjection<'a> {
         self.holding(path, unit_parent(unit), unit_stock_status(unit))
     }
 
-    /// Returns an item's holder, which is that of its outermost unit, and the highest standing of the item and its
-    /// ancestors.
+    /// Returns an item's holder and stock status. The holder is that of the outermost unit, and the status is the
+    /// greatest (in [`StockStatus`] order) among the item and the units that enclose it.
     fn holding(&mut self, path: &Path, parent: Option<Parent>, own: StockStatus) -> Result<HolderAndStatus> {
         let (mut path, mut parent, mut standing) = (*path, parent, own);
         while let Some(above) = parent {
@@ -358,7 +362,7 @@ impl<'a> IndexProjection<'a> {
     }
 }
 
-/// Returns the act's trade step, if it is one.
+/// Returns the trade fields of an action, or `None` if the action is not a trade step.
 pub(crate) const fn trade_step(act: &Act) -> Option<&TradeStep> {
     match act {
         Act::Order(step)
@@ -371,7 +375,7 @@ pub(crate) const fn trade_step(act: &Act) -> Option<&TradeStep> {
     }
 }
 
-/// Returns the id of the trade step that an act is or belongs to.
+/// Returns the trade id of a trade step, or of a shipment, return or receipt that refers to a trade.
 fn trade_of(act: &Act) -> Option<TradeId> {
     match act {
         Act::Ship(fields) => fields.trade,
@@ -386,12 +390,12 @@ const fn has_undo(prior: Option<Prior>) -> bool {
     matches!(prior, Some(Prior::Undo { .. }))
 }
 
-/// Returns a pack's standing according to its own leaf.
+/// Returns the stock status that a pack's own leaf records, ignoring any enclosing units.
 pub fn pack_stock_status(pack: &leaf::Pack) -> StockStatus {
     StockStatus::of(pack.state, held_under(pack.prior))
 }
 
-/// Returns a unit's standing according to its own leaf.
+/// Returns the stock status that a unit's own leaf records, ignoring any enclosing units.
 pub fn unit_stock_status(unit: &leaf::Unit) -> StockStatus {
     StockStatus::of(unit.state, held_under(unit.prior))
 }

@@ -1,4 +1,4 @@
-//! Index queries at one height.
+//! Queries on the ledger's index at one block height.
 
 use super::tables::{self, CommitmentOpening, ItemRow, LotCount, StepRow, StockStatus};
 use crate::state::chain_id;
@@ -21,7 +21,7 @@ use medproof_rules::{ItemId, body::EventSalt};
 use medproof_store::{KeyValue, RowRange, StoreView};
 use std::ops::Bound;
 
-/// The index at one height, or with a draft on top of it.
+/// A read-only view of the ledger's index at one block height, optionally with uncommitted changes layered on top.
 #[derive(Clone, Copy)]
 pub struct LedgerIndex<'a> {
     view: &'a StoreView,
@@ -38,18 +38,18 @@ pub(crate) trait IndexOverlay {
     fn row(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>>;
 }
 
-/// An item's location and holder, with the salt that opens its holder commitment.
+/// An item's holder and enclosing unit, with the salt that opens the holder commitment (a salted hash of the holder).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HolderAndLocation {
     /// The holder.
     pub member: MemberId,
     /// The salt of the event that made the member its holder.
     pub salt: EventSalt,
-    /// The undissolved unit that contains it.
+    /// The unit that directly contains the item. `None` if the item is loose or its outermost unit has been dissolved.
     pub inside: Option<Parent>,
 }
 
-/// One member's packs of one lot.
+/// The number of packs of one lot that one member has in one stock status.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StockEntry {
     /// The product.
@@ -70,7 +70,8 @@ impl<'a> LedgerIndex<'a> {
         Self { view, paths: Paths::new(chain_id(view)), overlay: None }
     }
 
-    /// Opens the index with `above` layered over `view`. Listings, such as a unit's children, come from `view` alone.
+    /// Opens the index with `overlay` layered over `view`. Queries that list rows, such as a unit's children, ignore
+    /// the overlay.
     pub(crate) fn with_overlay(view: &'a StoreView, overlay: &'a dyn IndexOverlay) -> Self {
         Self { overlay: Some(overlay), ..Self::new(view) }
     }
@@ -106,8 +107,8 @@ impl<'a> LedgerIndex<'a> {
         }
     }
 
-    /// Returns the canonical identity of a registered pack. Tries its own leaf, a pack alias, and then the canonical
-    /// code of its product.
+    /// Returns the canonical id of a registered pack. Looks for a pack leaf or a pack alias under the given id, and
+    /// then for the same serial under the product's canonical code.
     pub fn canonical_pack(&self, pack: &PackId) -> Result<Option<PackId>> {
         match self.leaf(&self.paths.pack(pack))? {
             Some(Leaf::Pack(_) | Leaf::RetiredPack(_)) => return Ok(Some(pack.clone())),
@@ -122,7 +123,7 @@ impl<'a> LedgerIndex<'a> {
         }
     }
 
-    /// Returns the units left in a registered pack, given by its canonical identity.
+    /// Returns the quantity (such as tablets) left in a registered pack. `pack` must be the canonical id.
     pub fn quantity_left(&self, pack: &PackId) -> Result<Option<u16>> {
         Ok(if let Some(Leaf::Pack(leaf)) = self.leaf(&self.paths.pack(pack))? {
             Some(leaf.quantity_left)
@@ -131,7 +132,7 @@ impl<'a> LedgerIndex<'a> {
         })
     }
 
-    /// Returns the current generation of an SSCC.
+    /// Returns the newest unit that uses this SSCC. Each reuse of an SSCC creates a new generation of the unit.
     pub fn unit(&self, sscc: medproof_core::identity::Sscc) -> Result<Option<Parent>> {
         match self.leaf(&self.paths.unit_head(sscc))? {
             Some(Leaf::UnitHead(generation)) => Ok(Some(Parent { sscc, generation })),
@@ -223,7 +224,8 @@ impl<'a> LedgerIndex<'a> {
         Ok(contents)
     }
 
-    /// Returns the custody chain of the item at `path`, which ends at its leaf's count and running hash.
+    /// Returns the custody chain of the item at `path`. A client checks it against the step count and running hash in
+    /// the item's leaf.
     pub fn chain(&self, path: &Path) -> Result<Chain> {
         self.custody(path).map(|steps| Chain(steps.into_iter().map(|(_, step)| step).collect()))
     }
@@ -278,7 +280,7 @@ impl<'a> LedgerIndex<'a> {
         Ok(lots)
     }
 
-    /// Returns pack counts by member, for one lot, one product or everything.
+    /// Returns pack counts by member, for one lot, for all lots of one product, or for all products.
     pub fn stock(&self, product: Option<&ProductCode>, lot: Option<&Lot>) -> Result<Vec<StockEntry>> {
         let mut prefix = product.map(Wire::to_wire).unwrap_or_default();
         if let (Some(lot), Some(_)) = (lot, product) {
@@ -348,7 +350,8 @@ impl<'a> LedgerIndex<'a> {
         parse_log_indexes(tables::KIND, &prefix, &self.view.rows(tables::KIND, &newest)?)
     }
 
-    /// Returns the log indexes of a trade step and of the movements that refer to it, oldest first.
+    /// Returns the log indexes of a trade step and of the shipments, returns and receipts that refer to it, oldest
+    /// first.
     pub fn of_trade(&self, trade: &[u8; 32]) -> Result<Vec<LeafIndex>> {
         self.log_indexes(tables::TRADE, trade)
     }

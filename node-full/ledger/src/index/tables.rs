@@ -44,7 +44,7 @@ pub(crate) const KIND: &str = "kind";
 pub(crate) const IDEMPOTENCY: &str = "idempotency";
 pub(crate) const TRADE: &str = "trade";
 
-/// The tables that grow with the packs. Consensus and proofs need none of them.
+/// The tables whose size grows with the number of packs. Consensus and proofs need none of them.
 pub(crate) const ITEM_TABLES: [&str; 5] = [ITEM, STEP, INSIDE, CONTENTS, STOCK];
 
 /// The tables that every node stores locally.
@@ -60,13 +60,13 @@ pub struct ItemRow {
     pub name: ItemId,
     /// A pack's lot.
     pub lot: Option<Lot>,
-    /// The opening of the holder commitment in its own leaf.
+    /// The member and event that open the holder commitment in the item's own leaf.
     pub held: Option<CommitmentOpening>,
-    /// The opening for the last change that can be undone.
+    /// The member and event that open the undo commitment, if the item's last change can be undone.
     pub undo: Option<CommitmentOpening>,
 }
 
-/// The opening of a commitment: its member, and the event whose salt opens it.
+/// The data needed to open (reveal) a commitment: the member that it hides, and the event whose salt was used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CommitmentOpening {
     /// The member.
@@ -78,13 +78,14 @@ pub struct CommitmentOpening {
 /// One step of a custody chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct StepRow {
-    /// The entry's log index.
+    /// The log index of the step's event.
     pub(crate) index: LeafIndex,
-    /// The unit through which the event reached the item, with its values.
+    /// The path and custody state of the enclosing unit, if the event applied to that unit and not to the item
+    /// directly.
     pub(crate) unit: Option<(Path, Custody)>,
 }
 
-/// The status of packs relative to a member.
+/// The status of packs in a member's stock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum StockStatus {
@@ -99,7 +100,7 @@ pub enum StockStatus {
 }
 
 impl StockStatus {
-    /// Maps a state to its standing. For an item on hold, `state_before_hold` is its state before the hold.
+    /// Maps an item's ledger state to its stock status. For an item on hold, `state_before_hold` is its state before the hold.
     pub(crate) fn of(state: StateCode, state_before_hold: Option<StateCode>) -> Self {
         let code = state_before_hold.unwrap_or(state).0;
         match code {
@@ -110,7 +111,7 @@ impl StockStatus {
         }
     }
 
-    /// Returns the standing with this number.
+    /// Returns the status that is stored as `number`.
     pub(crate) const fn from_number(number: u8) -> Option<Self> {
         Some(match number {
             0 => Self::Held,
@@ -207,7 +208,7 @@ impl Wire for StepRow {
     }
 }
 
-/// Packs of one lot.
+/// A number of packs of one lot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct LotCount {
     pub(crate) product: ProductCode,

@@ -35,13 +35,13 @@ pub fn send(objects: &ObjectStorageClient, from: &Path) -> Result {
         objects.create(&name, part)?;
     }
     let manifest = folder::read(&from.join(MANIFEST))?;
-    // A retried request finds the manifest that its first attempt stored.
+    // If the manifest already exists with the same content, an earlier attempt of this upload stored it.
     let is_stored =
         objects.create(MANIFEST, manifest.clone())? || objects.get(MANIFEST)?.is_some_and(|found| found == manifest);
     if is_stored { Ok(()) } else { Err(objects.error(Code::NodeObjectsTaken, MANIFEST)) }
 }
 
-/// Downloads a backup into the new folder `to`. It is verified when it is restored.
+/// Downloads a backup into the new folder `to`. The backup is not verified until it is restored.
 pub fn fetch(objects: &ObjectStorageClient, to: &Path) -> Result {
     let get = |name: &str| objects.get(name)?.ok_or_else(|| objects.error(Code::NodeObjectsAbsent, name));
     let io_error = |cause| NodeError::file(to, &cause);

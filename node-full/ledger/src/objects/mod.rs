@@ -65,7 +65,8 @@ impl ObjectStorageClient {
                 stored => stored.map(|_| true),
             }
         })?;
-        // S3 returns the same error while another writer's upload is in progress, and that upload may still fail.
+        // S3 also reports a conflict while another writer's upload is in progress. That upload may still fail, so check
+        // that the object exists.
         if !is_new {
             self.call(self.store.head(&name.into()))?;
         }

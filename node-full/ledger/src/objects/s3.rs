@@ -29,7 +29,7 @@ pub(super) fn open(location: &str, settings: &config::ObjectStoreConfig) -> Resu
     let prefix = Path::parse(prefix).ok().filter(|_| is_name(bucket)).ok_or_else(|| invalid_url(&settings.url))?;
     let or_env = |setting: &Option<String>, name: &str| setting.clone().or_else(|| env::var(name).ok());
     let secret = settings.secret_file.as_deref().map(http_client::secret).transpose()?;
-    // Require both, or the library would query the cloud metadata service for credentials.
+    // Require both the key id and the secret, or the library would query the cloud metadata service for credentials.
     let id = or_env(&settings.key_id, "AWS_ACCESS_KEY_ID").filter(|id| id.bytes().all(|byte| byte.is_ascii_graphic()));
     let (id, secret) =
         id.zip(or_env(&secret, "AWS_SECRET_ACCESS_KEY")).ok_or_else(|| NodeError::new(Code::NodeObjectsCredentials))?;

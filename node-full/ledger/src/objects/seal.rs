@@ -37,12 +37,12 @@ impl ObjectCipher {
         }
     }
 
-    /// Derives a name for `bytes` that reveals nothing about them.
+    /// Derives an object name from `bytes` with a keyed hash, so that the name reveals nothing about them.
     pub fn name(&self, bytes: &[u8]) -> String {
         keyring::to_hex(hmac::sign(&self.names, bytes).as_ref())
     }
 
-    /// Encrypts and authenticates an object under its name.
+    /// Encrypts an object. Its name is authenticated too, so the result cannot be decrypted under another name.
     pub fn encrypt(&self, name: &str, bytes: &[u8]) -> Result<Vec<u8>> {
         let [nonce @ .., _, _, _, _, _, _, _, _] = keyring::random()?;
         let sealed = self.cipher.encrypt(&nonce.into(), Payload { msg: bytes, aad: name.as_bytes() });

@@ -1,4 +1,5 @@
-//! Maps index rows to the columns of `schema.sql`: the raw bytes for nodes, followed by decoded columns for people.
+//! Maps index rows to the columns of `schema.sql`. Each row has its raw key and value, which nodes read, followed by
+//! decoded columns for SQL reports.
 
 use crate::index::{
     ItemRow, LedgerIndex, decoded, project, stock_row,
@@ -37,8 +38,8 @@ pub(super) const TABLES: [&str; 10] = [
     tables::TRADE,
 ];
 
-/// One column value. Days and times are numbers, because a member can sign a day that PostgreSQL's `date` would reject,
-/// which would block replication forever.
+/// One column value. Days and times are stored as numbers, because a member can sign an event with a day that
+/// PostgreSQL's `date` type would reject, which would block replication forever.
 pub(super) enum ColumnValue {
     Number(Option<i64>),
     Text(Option<String>),
@@ -55,14 +56,14 @@ impl ColumnValue {
     }
 }
 
-/// Returns the last byte of the item path that starts the key, so that a pack's rows share a shard. Returns 0 for other
-/// tables.
+/// Returns a row's shard number. In tables keyed by item path, this is the last byte of the path, so that all rows of a
+/// pack share a shard. In other tables it is 0.
 pub(super) fn shard(table: &str, key: &[u8]) -> i64 {
     let is_by_item = matches!(table, tables::ITEM | tables::STEP | tables::INSIDE | tables::CONTENTS);
     key.get(31).filter(|_| is_by_item).map_or(0, |byte| i64::from(*byte))
 }
 
-/// Returns the path of the leaf whose state the row's columns show.
+/// Returns the path of the ledger leaf from which some of the row's decoded columns are taken, if there is one.
 pub(super) fn leaf_path(view: &StoreView, table: &'static str, key: &[u8]) -> Result<Option<Path>> {
     let (paths, mut key) = (LedgerIndex::new(view).paths(), Reader::new(key));
     let mut path = || {
@@ -186,7 +187,8 @@ fn event(view: &StoreView, key: &[u8], value: &[u8]) -> Result<Vec<ColumnValue>>
 fn trade(view: &StoreView, key: &[u8]) -> Result<Vec<ColumnValue>> {
     let mut key = Reader::new(key);
     let (trade, log_index) = (decoded(tables::TRADE, key.take(32))?, decoded(tables::TRADE, key.u64())?);
-    // A movement may have been offloaded, but it has neither of the last two columns anyway.
+    // A shipment, return or receipt may have been offloaded to the archive. That does not matter, because the last two
+    // columns are null for those events.
     let event = view.own_event(LeafIndex(log_index))?.and_then(|bytes| Event::from_bytes(&bytes).ok());
     let body = event.and_then(|event| EventBody::decode(event.head().kind, event.body()).ok());
     let step = body.as_ref().and_then(|body| project::trade_step(&body.act));

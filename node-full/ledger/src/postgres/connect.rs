@@ -46,7 +46,8 @@ pub(super) fn pool(settings: &PostgresConfig, size: usize, limit: Duration) -> R
 }
 
 fn parsed(url: &str) -> Result<Config> {
-    // The client does not recognise these two modes, but always verifies fully.
+    // `tokio_postgres` does not recognise these two modes. Mapping them to `require` is safe, because our TLS
+    // configuration always verifies the certificate and host name.
     let url = url.replace("sslmode=verify-full", "sslmode=require").replace("sslmode=verify-ca", "sslmode=require");
     let mut config: Config = url.parse()?;
     let is_local = |host: &Host| match host {

@@ -1,4 +1,5 @@
-//! EPCIS events in the database. They are not in blocks: each node adds its own, and readers see those of all nodes.
+//! EPCIS events in PostgreSQL. They are not part of any block: each node inserts the events that it received, and
+//! readers see the events of all nodes.
 
 use super::{PostgresDatabase, columns::storable, read::prefix_upper_bound};
 use medproof_basics::{
@@ -8,10 +9,10 @@ use medproof_basics::{
 use medproof_consensus::NodeName;
 use medproof_core::identity::MemberId;
 
-/// An event's arrival number at one node, and its key.
+/// An event's position at one node: its arrival sequence number and its row key.
 pub type EventCursor = (u64, Vec<u8>);
 
-/// An event with the index rows that nodes use to find it.
+/// An EPCIS event to be shared through the database, with the index rows that nodes use to find it.
 pub struct SharedEvent {
     /// The event's position among its member's events.
     pub cursor: EventCursor,
@@ -36,7 +37,7 @@ impl PostgresDatabase {
         row.map(|row| Ok((i64::cast_unsigned(row.try_get(0)?), row.try_get(1)?))).transpose()
     }
 
-    /// Adds the events that the database lacks, and records the last one.
+    /// Inserts the events that the database lacks, and saves the cursor of the last one.
     pub async fn send(&self, node: NodeName, member: MemberId, events: &[SharedEvent]) -> Result {
         let Some(SharedEvent { cursor: (arrival, key), .. }) = events.last() else { return Ok(()) };
         let (mut client, member) = (self.write_pool.get().await.map_err(NodeError::postgres)?, i64::from(member.0));

@@ -1,4 +1,5 @@
-//! The feed of a block's index changes. It is written with the block and retained until PostgreSQL has it.
+//! The change feed: a record of each block's index changes. The record is written with the block and kept until it has
+//! been copied to PostgreSQL.
 //!
 //! ```text
 //! key   = height u64
@@ -14,12 +15,12 @@ use medproof_core::{
 };
 use medproof_store::{RowRange, RowWrite, StagedChanges, Store, StoreView, field, put_field};
 
-/// One row's change.
+/// A change to one index row.
 pub(super) struct FeedChange<'a> {
     pub(super) table: &'a [u8],
     pub(super) key: &'a [u8],
     pub(super) value: Option<&'a [u8]>,
-    /// The row's leaf after the block, or empty if it has none.
+    /// The value of the ledger leaf that the row describes, as of the end of the block. Empty if there is no such leaf.
     pub(super) leaf: &'a [u8],
     pub(super) replaces: bool,
 }
@@ -44,7 +45,7 @@ pub(crate) fn row(view: &StoreView, height: Height, staged: &StagedChanges, rows
     Ok(RowWrite { table: TABLE, key: height.0.to_be_bytes().to_vec(), value: Some(feed) })
 }
 
-/// Returns a block's feed, or `None` if the node never stored it or has pruned it.
+/// Returns a block's feed record, or `None` if the node never stored it or has pruned it.
 pub(super) fn load(view: &StoreView, height: Height) -> Result<Option<Vec<u8>>> {
     if view.block_entries(height)?.is_some_and(|entries| entries.is_empty()) {
         return Ok(Some(Vec::new()));
@@ -60,7 +61,7 @@ pub(super) fn changes(feed: &[u8]) -> Result<Vec<FeedChange<'_>>> {
     Ok(changes)
 }
 
-/// Removes the feed up to the block `last`.
+/// Removes the feed records of all blocks up to and including `last`.
 pub(super) fn prune(store: &Store, last: Height) -> Result {
     let Some((first, _)) = store.view().rows(TABLE, &RowRange::prefix(&[], 1))?.pop() else { return Ok(()) };
     let heights = decoded(TABLE, Reader::new(&first).u64())?..=last.0;

@@ -33,8 +33,8 @@ impl DatabaseHead {
         }))
     }
 
-    /// Fails if the database's newest block differs from the ledger's, for example after a single validator was
-    /// restored from a backup.
+    /// Fails if the database's newest block differs from the ledger's block at that height. This can happen when a
+    /// chain's only validator is restored from a backup.
     pub(super) fn check_matches_ledger(&self, view: &StoreView) -> Result {
         if view.header(self.height)?.is_some_and(|header| self.hash != header.hash().0) {
             return Err(NodeError::new(Code::NodePostgresDiffers).with("height", self.height.0));

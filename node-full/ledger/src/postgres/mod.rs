@@ -28,7 +28,7 @@ use medproof_core::hash::Digest;
 use std::time::Duration;
 use tokio::sync::Semaphore;
 
-/// The database of one chain.
+/// The connections to one chain's PostgreSQL database.
 pub struct PostgresDatabase {
     chain_id: Digest,
     /// Pool for queries. Runs on the [`blocking`] runtime.

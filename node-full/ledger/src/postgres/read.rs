@@ -1,4 +1,5 @@
-//! Reads rows as of the reader's own height, so that they match the leaves in its local store.
+//! Reads index rows from PostgreSQL as of the reading node's own block height, so that they match the leaves in its
+//! local store.
 
 use super::{
     NAME, PostgresDatabase,
@@ -82,12 +83,14 @@ impl RemoteRows for PostgresDatabase {
     }
 }
 
-/// Returns an upper bound for keys that start with `prefix`. No key continues with this many 0xff bytes.
+/// Returns an upper bound for keys that start with `prefix`. It appends 64 bytes of 0xff, which is more than any real
+/// key contains.
 pub(super) fn prefix_upper_bound(prefix: &[u8]) -> Vec<u8> {
     [prefix, &[u8::MAX; 64]].concat()
 }
 
-/// Returns the head if the database can serve `view`. Empty blocks change no rows, so the database may lack them.
+/// Returns the head row if the database has the rows for `view`. The database may be missing trailing empty blocks,
+/// because they change no rows.
 fn usable_head(head: Option<DatabaseHead>, view: &StoreView) -> Result<Option<DatabaseHead>> {
     let Some(head) = head else { return Ok(None) };
     head.check_matches_ledger(view)?;

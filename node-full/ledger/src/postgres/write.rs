@@ -23,7 +23,7 @@ use std::{
 use tokio::task::block_in_place;
 use tokio_postgres::binary_copy::BinaryCopyInWriter;
 
-/// A write connection. Create a new one after an error.
+/// A connection that copies blocks into PostgreSQL. Create a new one after an error.
 pub struct PostgresWriter {
     client: Object,
     chain_id: Digest,
@@ -34,7 +34,8 @@ pub struct PostgresWriter {
 }
 
 impl PostgresDatabase {
-    /// Connects, creates the tables if needed, and removes rows that a crash left on other servers.
+    /// Connects and creates the tables if needed. Also removes rows newer than the head row, which a crash can leave in
+    /// partitions on other servers.
     pub async fn writer(&self) -> Result<PostgresWriter> {
         let mut client = self.write_pool.get().await.map_err(NodeError::postgres)?;
         let transaction = client.transaction().await?;
@@ -46,7 +47,8 @@ impl PostgresDatabase {
                 .await?;
         }
         if let Some(head) = lock_head(&transaction, &self.chain_id).await? {
-            // An `until` above the head can stay, because the same block will set the same value.
+            // Rows whose `until` is above the head need no repair, because copying the same block again sets the same
+            // value.
             remove(&transaction, "since >", head.height).await?;
         }
         transaction.commit().await?;
@@ -88,7 +90,8 @@ impl PostgresWriter {
         Ok(self.client.batch_execute(&format!("{RESET}; DELETE FROM medproof_rows.epcis_sent")).await?)
     }
 
-    /// Rejects readers below `oldest` from now on. Deletes only the row versions that lie below the previous limit.
+    /// Raises the oldest height that readers can query to `oldest`. Deletes only the row versions that had already
+    /// expired at the previous limit.
     pub async fn prune(&mut self, oldest: Height) -> Result {
         let transaction = self.client.transaction().await?;
         let Some(head) = lock_head(&transaction, &self.chain_id).await? else { return Ok(()) };
@@ -102,7 +105,7 @@ impl PostgresWriter {
     async fn step(&mut self, view: &StoreView) -> Result<Option<Height>> {
         let transaction = self.client.transaction().await?;
         let reached = match lock_head(&transaction, &self.chain_id).await? {
-            // Another writer got there first.
+            // Another writer has already copied these blocks.
             Some(head) if head.height >= tip(view)?.height() => return Ok(Some(head.height)),
             Some(head) => append_blocks(&transaction, view, &head).await?,
             None => Some(load(&transaction, view).await?),
@@ -157,7 +160,8 @@ async fn append_blocks(transaction: &Transaction<'_>, view: &StoreView, head: &D
     Ok(Some(height))
 }
 
-/// Closes replaced row versions. Uses one statement per partition, so that each searches only for its own keys.
+/// Sets `until` on the row versions that `changes` replace. Uses one statement per partition, so that each partition is
+/// searched only for its own keys.
 async fn end_versions(
     transaction: &Transaction<'_>,
     table: &str,
@@ -218,7 +222,7 @@ async fn copy(transaction: &Transaction<'_>, table: &str, rows: &[Vec<ColumnValu
 const RESET: &str =
     "UPDATE medproof_rows.head SET hash = NULL, height = NULL, oldest = NULL, events = NULL, time_ms = NULL";
 
-/// Must match `schema.sql`.
+/// The number of shards in one partition. Must match `schema.sql`.
 const PARTITION_SHARDS: i64 = 32;
 
 const LOAD_BATCH_ROWS: usize = 20_000;
@@ -229,5 +233,6 @@ const MAX_TRANSACTION_TIME: Duration = Duration::from_millis(500);
 /// Interval between feed trims. Trimming needs its own commit, so it is not done after every block.
 const FEED_TRIM_INTERVAL: Duration = Duration::from_secs(5);
 
-/// Interval between prunings. A reader can lag the writer by at least this long.
+/// Interval between deletions of old row versions. A reading node can be at least this far behind the writer and still
+/// be served.
 const PRUNE_INTERVAL: Duration = Duration::from_secs(60);

@@ -14,7 +14,7 @@ use medproof_core::{
     validators::ValidatorSet,
 };
 
-/// A body field. It has exactly one encoding, and decoding checks lengths before allocating.
+/// A field of an event body. Each value has exactly one encoding, and decoding checks lengths before allocating.
 pub(crate) trait Field: Sized {
     /// Appends the encoding.
     fn put(&self, out: &mut Vec<u8>);
@@ -46,7 +46,7 @@ macro_rules! fields {
 }
 pub(crate) use fields;
 
-/// Defines an enum that is encoded as one byte, such as the reason codes of a kind.
+/// Defines an enum that is encoded as one byte, such as the reason codes of an event kind.
 macro_rules! words {
     ($(#[$meta:meta])* $name:ident { $($(#[$about:meta])* $word:ident = $number:literal,)* }) => {
         $(#[$meta])*
@@ -187,7 +187,7 @@ impl<const N: usize> Field for [u8; N] {
     }
 }
 
-/// flag ‖ (value, if 1)
+/// Encoded as a flag byte, followed by the value if the flag is 1.
 impl<T: Field> Field for Option<T> {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(u8::from(self.is_some()));
@@ -201,7 +201,7 @@ impl<T: Field> Field for Option<T> {
     }
 }
 
-/// An entry in a sorted, duplicate-free list in a body.
+/// An entry of a list in an event body. Such lists are sorted and have no duplicates.
 pub(crate) trait ListEntry: Field {
     /// Minimum encoded size of an entry.
     const MIN_LEN_BYTES: usize;

@@ -1,4 +1,5 @@
-//! The units and packs in an event, the sender's capacity, and the salts that prove it.
+//! The units and packs in an event, the capacity in which the sender acts on them (such as holder or issuer), and the
+//! salts that prove that capacity.
 //!
 //! ```text
 //! items = capacity u8 ‖ salts ‖ units ‖ packs                  (1 to 10,000 units and packs together)
@@ -44,12 +45,13 @@ impl Capacity {
     }
 }
 
-/// The salt of the event that set a holder or a place.
+/// The salt of the event that last set an item's holder or place. Revealing it opens the corresponding commitment in
+/// the item's leaf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "32 bytes and nothing else")]
 pub struct EventSalt(pub [u8; 32]);
 
-/// A unit that an event names.
+/// A logistic unit that an event refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a name and a salt")]
 pub struct UnitItem {
@@ -59,7 +61,7 @@ pub struct UnitItem {
     pub salt: Option<EventSalt>,
 }
 
-/// A pack that an event names.
+/// A pack that an event refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a name and a salt")]
 pub struct PackItem {
@@ -117,7 +119,7 @@ impl EventItems {
         self.packs.sort_by(|a, b| pack_order(&a.pack).cmp(&pack_order(&b.pack)));
     }
 
-    /// Returns the distinct salts of the items and `of_unit`, sorted.
+    /// Returns the distinct salts of the items, together with the enclosing unit's salt `of_unit`, sorted.
     fn salts(&self, of_unit: Option<EventSalt>) -> Vec<EventSalt> {
         let of_packs = self.packs.iter().filter_map(|item| item.salt);
         let mut salts: Vec<_> = self.units.iter().filter_map(|item| item.salt).chain(of_packs).chain(of_unit).collect();
@@ -178,7 +180,8 @@ impl Field for EventItems {
     }
 }
 
-/// Items together with the unit that they join or leave: unit ref ‖ salt index u16 ‖ items.
+/// Items together with the unit that they are packed into or taken out of. Encoded as unit ref ‖ salt index u16 ‖
+/// items.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct UnitContents<const SALTED: bool> {
     pub(crate) unit: UnitItem,

@@ -51,14 +51,14 @@ pub use items::{Capacity, EventItems, EventSalt, PackIdList, PackItem, UnitItem}
 /// Maximum number of document commitments in a body, not counting the kind's own fields.
 pub const MAX_DOCUMENTS: usize = 16;
 
-/// A location: a GLN as a number or, from 10^13 upward, a number assigned by the member.
+/// A site's identifier: a GS1 location number (GLN) or, from 10^13 upward, a number assigned by the member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct SiteId(pub u64);
 field::number!(SiteId: u64);
 
 field::fields! {
-    /// A site and a list of items. Several kinds have only these fields.
+    /// A site and a list of items. Several event kinds have only these fields.
     ItemsAtSite {
         /// The site.
         site: SiteId,
@@ -142,17 +142,17 @@ fn get_documents(reader: &mut Reader<'_>) -> Result<Vec<Digest>, DecodeError> {
     if documents.is_sorted_by(|a, b| a < b) { Ok(documents) } else { Err(DecodeError::Order) }
 }
 
-/// Defines `Act` and the kind numbers. Each row has the number, constant name, variant and field type.
+/// Defines `Act` and the event kind constants. Each row has the kind's number, constant name, variant and field type.
 macro_rules! acts {
     ($($number:literal $constant:ident $variant:ident($fields:ty),)*) => {
-        /// An event's action, with one variant per kind.
+        /// An event's action, with one variant per event kind.
         #[derive(Clone, Debug, PartialEq, Eq)]
         #[non_exhaustive]
         pub enum Act {
             $(#[doc = concat!("Kind ", $number, ".")] $variant($fields),)*
         }
 
-        /// The numbers of the kinds.
+        /// A constant for the number of each event kind.
         pub mod number {
             use medproof_core::event::EventKind;
             $(#[doc = concat!("Kind ", $number, ".")] pub const $constant: EventKind = EventKind($number);)*
@@ -295,7 +295,8 @@ impl Act {
         })
     }
 
-    /// Checks that the kind allows these items and this capacity.
+    /// Checks that the event kind allows the sender's capacity (holder, issuer and so on). Rejects logistic units if
+    /// the kind or the capacity applies only to packs.
     fn check_items(&self) -> Result<(), DecodeError> {
         let (Some(items), Some(kind)) = (self.items(), kind::find(self.kind())) else { return Ok(()) };
         let is_capacity = kind.capacities.contains(&items.capacity);

@@ -1,4 +1,4 @@
-//! Kind 1200: temperatures (`docs/events.md` section 7).
+//! Event kind 1200: temperature readings (`docs/events.md` section 7).
 
 use crate::{
     body::{
@@ -28,11 +28,11 @@ fields! {
     }
 }
 
-/// The lowest and highest temperature in a span of time: start u64 ‖ end u64 ‖ lowest i16 ‖ highest i16.
+/// The lowest and highest temperature in a span of time. Encoded as start u64 ‖ end u64 ‖ lowest i16 ‖ highest i16.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[expect(clippy::exhaustive_structs, reason = "a span has two ends and two temperatures")]
 pub struct TemperatureSpan {
-    /// First millisecond.
+    /// The inclusive start of the span.
     pub start: UnixMillis,
     /// The exclusive end, which must be after the start.
     pub end: UnixMillis,
@@ -81,7 +81,8 @@ pub(crate) fn apply_reading(context: &mut ExecutionContext<'_, '_>, fields: &Rea
     context.for_each_checked(&fields.items, check, |context, item| update_exposure(context, item, &mut excursions))
 }
 
-/// A cache of the out-of-range intervals for the most recent limits, since items in one event usually share them.
+/// A cache of the out-of-range intervals, computed for the most recently used storage limits. The items in one event
+/// usually have the same limits.
 struct ExcursionCache<'r> {
     readings: &'r [TemperatureSpan],
     cached: Option<(StorageLimits, Vec<Interval>)>,
@@ -101,7 +102,8 @@ impl ExcursionCache<'_> {
     }
 }
 
-/// Merges the readings into the item's exposure. If nothing changes, the event is not appended to its chain.
+/// Merges the readings into the item's exposure. If the exposure is unchanged, the event is not appended to the item's
+/// custody chain.
 fn update_exposure(
     context: &mut ExecutionContext<'_, '_>,
     mut item: WorkingItem,

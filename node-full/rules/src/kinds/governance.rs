@@ -1,5 +1,5 @@
-//! Kinds 300 to 302, and validator approvals. Approvals are also needed to change a regulator's status or another
-//! member's keys.
+//! Event kinds 300 to 302 (changes to validators, parameters and rules version), and the validator approvals that they
+//! need. Approvals are also needed to change a regulator's status or another member's keys.
 //!
 //! ```text
 //! approval = flag ‖ (set ‖ signers, if 1)
@@ -8,7 +8,7 @@
 //! ```
 //!
 //! An approval covers the event's number, which can be used only once, so it cannot be replayed. It also covers the
-//! event's expiry time, so it cannot be saved for use at a time when the validators would not give it.
+//! event's expiry time, so a sender cannot hold it back and use it after the validators have changed their minds.
 
 use crate::{
     RULES_VERSION,
@@ -41,7 +41,7 @@ fields! {
     }
 }
 
-/// The validators that sign from the next block on.
+/// A change of the validator set, effective from the next block.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
 pub struct ValidatorsChange {
@@ -92,7 +92,7 @@ pub fn approval_message(head: &EventHead, body: &EventBody) -> Vec<u8> {
 
 /// Verifies the approval, which must be present if and only if `is_needed`.
 ///
-/// Without an approval, only a regulator may act.
+/// If no approval is needed, the sender must be a regulator.
 pub(crate) fn require_approval(
     context: &mut ExecutionContext<'_, '_>,
     body: &EventBody,
@@ -149,7 +149,7 @@ pub(crate) fn set_rules_version(
 ) -> Result<(), ExecutionError> {
     require_approval(context, body, fields.approval.as_ref(), true)?;
     let present = context.rules_version()?;
-    // Upgrades cannot be reversed, so reject versions that this program does not implement.
+    // Upgrades cannot be reversed, so reject versions that this crate does not implement.
     let known = present.saturating_add(1)..=RULES_VERSION;
     require(known.contains(&fields.version), Rule::GovernanceVersion)?;
     context.put(context.paths.rules(), Leaf::Rules(fields.version));
@@ -171,7 +171,7 @@ fn new_keys<'k>(set: &'k ValidatorSet, in_force: Option<&'k ValidatorSet>) -> im
     set.validators().iter().map(|validator| &validator.key).filter(is_new)
 }
 
-/// Returns the act's approval field, if its kind has one.
+/// Returns the action's approval field, if its event kind has one.
 pub fn approval_of(act: &mut Act) -> Option<&mut Option<Approval>> {
     Some(match act {
         Act::MemberAdmit(fields) => &mut fields.approval,
@@ -212,7 +212,8 @@ impl Field for ValidatorsChange {
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let set = Wire::get(reader)?;
         let approval: Option<Approval> = Field::get(reader)?;
-        // Without an approval there is no set to compare with. The rules reject such a body later.
+        // The approval holds the current set, which determines how many keys are new. Without an approval, read no
+        // signatures; the rules reject such a body later.
         let in_force = approval.as_ref().map(|approval| &approval.set);
         let count = in_force.map_or(0, |in_force| new_keys(&set, Some(in_force)).count());
         let signatures = reader.list(count)?;
@@ -220,7 +221,7 @@ impl Field for ValidatorsChange {
     }
 }
 
-/// heartbeat u32 ms ‖ undo days u8 ‖ trusting period u64 ms, each within its bounds.
+/// Encoded as heartbeat u32 ms ‖ undo days u8 ‖ trusting period u64 ms. Decoding checks the range of each value.
 impl Field for Parameters {
     fn put(&self, out: &mut Vec<u8>) {
         Wire::put(self, out);

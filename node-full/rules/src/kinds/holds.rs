@@ -1,4 +1,4 @@
-//! Kinds 1100 to 1103: placing and lifting holds on items. Each party has its own hold bit.
+//! Event kinds 1100 to 1103: placing and lifting holds on items. Each party has its own hold bit.
 
 use crate::{
     body::{
@@ -18,25 +18,25 @@ words! {
     PackHoldReason {
         /// Not stated.
         NotStated = 0,
-        /// Quality.
+        /// A quality concern.
         Quality = 1,
         /// Suspected falsification.
         SuspectedFalsification = 2,
         /// Damaged.
         Damaged = 3,
-        /// Documents.
+        /// A problem with the documents.
         Documents = 4,
         /// A recall is expected.
         RecallExpected = 5,
-        /// Temperature.
+        /// A temperature problem.
         Temperature = 6,
-        /// Inspection.
+        /// An inspection.
         Inspection = 7,
     }
 }
 
 fields! {
-    /// Items are locked by their holder, issuer or a regulator.
+    /// An event in which the holder, the issuer or a regulator locks items.
     Lock {
         /// The reason for the lock.
         reason: PackHoldReason,
@@ -46,7 +46,7 @@ fields! {
 }
 
 fields! {
-    /// Items are unlocked by the party that locked them, or by a regulator.
+    /// An event that unlocks items, sent by the party that locked them or by a regulator.
     Unlock {
         /// The items to unlock.
         items: EventItems,
@@ -54,7 +54,7 @@ fields! {
 }
 
 fields! {
-    /// Items are quarantined by their holder.
+    /// An event in which the holder quarantines items.
     Quarantine {
         /// The reason for the quarantine.
         reason: PackHoldReason,
@@ -64,9 +64,9 @@ fields! {
 }
 
 fields! {
-    /// Quality assurance releases items from quarantine.
+    /// An event in which quality assurance releases items from quarantine.
     Release {
-        /// Additional out-of-range minutes to accept, on top of those already recorded.
+        /// Additional minutes outside the temperature range to accept, on top of those already recorded.
         allowance_minutes: u16,
         /// The items to release.
         items: EventItems,
@@ -110,7 +110,7 @@ pub(crate) fn release(context: &mut ExecutionContext<'_, '_>, fields: &Release) 
         &fields.items,
         ItemRequirements::new(ItemColumn::Release, fields.items.capacity),
         |context, item| {
-            // A quarantined item has at least one of these bits. The state table rejects all other states.
+            // The state table allows a release only for quarantined items, so at least one quarantine bit is set.
             item.set_holds(hold::bits(item.prior) & !hold::QUARANTINES, context.today);
             let path = context.exposure_path(&item.leaf);
             let exposure = context.exposure_at(&path)?;

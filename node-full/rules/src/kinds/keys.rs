@@ -1,4 +1,4 @@
-//! Kinds 200 to 203: members' keys are registered, rotated, revoked and marked as compromised.
+//! Event kinds 200 to 203: members' keys are registered, rotated, revoked and marked as compromised.
 
 use super::{
     governance::{Approval, require_approval},
@@ -19,13 +19,13 @@ use medproof_core::{
 };
 
 fields! {
-    /// A key under a member's next number.
+    /// A key to register under the member's next key number.
     NewKey {
         /// The key's owner.
         member: MemberId,
         /// The key.
         key: PublicKey,
-        /// The key's self-signature over its registration under the next number.
+        /// The key's own signature over its registration message, which includes the new key number.
         key_signature: Signature,
         /// The start of its validity, or 0 for immediately.
         valid_from: UnixMillis,
@@ -59,8 +59,8 @@ fields! {
         member: MemberId,
         /// The key's number.
         number: KeyNumber,
-        /// The validators' approval, required if and only if the sender is not the member or, from rules version 3, the
-        /// key is the member's last.
+        /// The validators' approval. Required if and only if the sender does not own the key or, from rules version 3,
+        /// this is the member's only usable key.
         approval: Option<Approval>,
     }
 }
@@ -116,8 +116,9 @@ pub(crate) fn revoke(
     Ok(())
 }
 
-/// Marks a key as compromised. The mark can never be moved later or lifted, so everything the key released since then
-/// is permanently unusable. For that reason a single, possibly stolen, key can backdate it by at most a week.
+/// Marks a key as compromised since a given time. That time can never be moved later or removed, so everything that the
+/// key released after it is permanently unusable. The sender's key could itself be stolen, so backdating by more than a
+/// week needs the validators' approval.
 pub(crate) fn mark_compromised(
     context: &mut ExecutionContext<'_, '_>,
     body: &EventBody,
@@ -141,8 +142,8 @@ pub(crate) fn put(context: &mut ExecutionContext<'_, '_>, member: MemberId, numb
     context.effects.push(Effect::Key { member, number, after });
 }
 
-/// Requires an approval unless the key is the sender's own. Key changes are final, so not even a regulator may change
-/// another member's keys alone.
+/// Requires the validators' approval unless the key is the sender's own. Key changes are final, so even a regulator
+/// needs approval to change another member's keys.
 ///
 /// Call this last, so that a node can dry-run the other checks before it asks the validators.
 fn require_own_or_approved(
@@ -154,9 +155,9 @@ fn require_own_or_approved(
     if is_own && approval.is_none() { Ok(()) } else { require_approval(context, body, approval, !is_own) }
 }
 
-/// Returns true if the sender could sign nothing without this key of its own. Always false before rules version 3.
+/// Returns true if key `number` is the sender's only usable key. Always false before rules version 3.
 fn is_last_key(context: &mut ExecutionContext<'_, '_>, number: KeyNumber) -> Result<bool, ExecutionError> {
-    // The key that signed this event is valid, so no other key can be the last.
+    // The key that signed this event is usable, so revoking any other key still leaves one.
     if number != context.head.key_number || context.rules_version()? < LAST_KEY_RULE_VERSION {
         return Ok(false);
     }
@@ -194,5 +195,5 @@ fn unrevoked(
     Ok(key)
 }
 
-/// First version of the rules in which a member cannot revoke its last key alone.
+/// The first rules version in which a member needs approval to revoke its only usable key.
 const LAST_KEY_RULE_VERSION: u32 = 3;

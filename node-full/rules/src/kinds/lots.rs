@@ -1,4 +1,4 @@
-//! Kinds 500 to 508: lots.
+//! Event kinds 500 to 508: releasing lots, and placing and lifting restrictions on them.
 
 use super::products::{HoldReason, RecallDepth, RecallReason, Severity, check_state as check_product};
 use crate::{
@@ -19,9 +19,9 @@ fields! {
     LotRelease {
         /// Its product.
         product: ProductCode,
-        /// The lot as on the packs.
+        /// The lot number, as printed on the packs.
         lot: Lot,
-        /// The last day on which it may be used; never changed.
+        /// The last day on which the lot can be used. It cannot be changed later.
         expiry: Day,
     }
 }
@@ -47,7 +47,7 @@ fields! {
         lot: Lot,
         /// The severity.
         severity: Severity,
-        /// The extent along the supply chain.
+        /// How far down the supply chain the restriction reaches.
         depth: RecallDepth,
     }
 }

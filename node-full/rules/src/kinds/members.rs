@@ -1,4 +1,4 @@
-//! Kinds 100 to 105: members are admitted, changed, suspended and excluded.
+//! Event kinds 100 to 105: members are admitted, changed, suspended and excluded.
 
 use super::governance::{Approval, require_approval};
 use crate::{
@@ -52,7 +52,7 @@ fields! {
 }
 
 fields! {
-    /// New names, GLN or web domains.
+    /// A change of a member's names, GLN or web domains.
     MemberChange {
         /// The member.
         member: MemberId,
@@ -68,7 +68,7 @@ fields! {
         member: MemberId,
         /// Role bitmap: bit r − 1 is set for role r.
         roles: u16,
-        /// The validators' approval, required if and only if the regulator role changes.
+        /// The validators' approval, required if and only if the member gains or loses the regulator role.
         approval: Option<Approval>,
     }
 }

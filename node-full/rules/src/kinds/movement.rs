@@ -1,4 +1,4 @@
-//! Kinds 900 to 905: goods move between members and within one.
+//! Event kinds 900 to 905: movement of goods between members and within one member's organization.
 
 use crate::{
     body::{
@@ -155,7 +155,8 @@ fn send(context: &ExecutionContext<'_, '_>, item: &mut WorkingItem, consignee: M
     context.set_holder(item, consignee);
 }
 
-/// Changes the saved state of an item that was put on hold in transit to active.
+/// Records the arrival of an item that was put on hold while in transit, so that it becomes active when the hold is
+/// lifted.
 fn mark_held_item_arrived(item: &mut WorkingItem) {
     if let Some(Prior::Held { state, holds }) = item.prior
         && state == State::InTransit.into()

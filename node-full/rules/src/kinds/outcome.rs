@@ -1,4 +1,4 @@
-//! Kinds 1000 to 1007: final outcomes of packs, and undoing mistakes.
+//! Event kinds 1000 to 1007: final outcomes of packs, such as dispensing or destruction, and undoing mistakes.
 
 use super::lots;
 use crate::{
@@ -41,7 +41,7 @@ words! {
     }
 }
 
-/// A country: two letters of ISO 3166-1.
+/// A two-letter ISO 3166-1 country code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct CountryCode([u8; 2]);
 
@@ -85,7 +85,7 @@ pub struct DispensedPortion {
     pub pack: PackId,
     /// The salt that opens its holder commitment.
     pub salt: EventSalt,
-    /// The number of units dispensed, which must be less than the quantity left.
+    /// The number of dose units (such as tablets) dispensed, which must be less than the quantity left.
     pub amount: NonZeroU16,
 }
 
@@ -126,7 +126,7 @@ fields! {
 }
 
 fields! {
-    /// The registration of packs is cancelled. This is only possible before any other event on them.
+    /// The registration of packs is cancelled. This is only possible while registration is their only event.
     TakeBack {
         /// The packs that were registered by mistake.
         items: EventItems,
@@ -155,7 +155,8 @@ pub(crate) fn dispense_partly(
         ItemRequirements::new(ItemColumn::DispensePartly, Capacity::Holder),
         |context, item| {
             let amount = amounts.next().unwrap_or(0);
-            // Taking everything that is left must be a full dispense, which can happen only once.
+            // A partial dispense must leave something in the pack. Emptying it takes a full dispense, which can happen only
+            // once.
             let Some(left) = item.quantity().checked_sub(amount).filter(|left| *left > 0) else {
                 return refuse(Rule::QuantityShort);
             };
@@ -229,7 +230,8 @@ pub(crate) fn take_back(context: &mut ExecutionContext<'_, '_>, fields: &TakeBac
             // A pack with a single event is still held by the member that registered it.
             require(item.custody.events == 1, Rule::PackMoved)?;
             if let ItemLeaf::Pack { pack, lot, .. } = &item.leaf {
-                // Packs of a held or recalled lot must not be freed for registration under another lot.
+                // Cancelling frees the serial number. Refuse if the lot is locked, withdrawn or recalled, or its packs
+                // could be registered again under another lot.
                 let (_, lot) = lots::find(context, &pack.product, lot)?;
                 lots::check_state(context, &lot, LotColumn::PackRegister)?;
             }
@@ -265,7 +267,7 @@ impl DispensePartly {
     }
 }
 
-/// site ‖ items ‖ amount u16 (≥ 1) per pack
+/// Encoded as site ‖ items ‖ one amount (u16, at least 1) per pack.
 impl Field for DispensePartly {
     fn put(&self, out: &mut Vec<u8>) {
         let mut sorted = self.clone();

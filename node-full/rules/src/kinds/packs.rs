@@ -1,4 +1,4 @@
-//! Kinds 600 and 601: registration of packs and pack aliases.
+//! Event kinds 600 and 601: registration of packs and pack aliases.
 
 use super::{lots, products};
 use crate::{
@@ -25,7 +25,7 @@ fields! {
         product: ProductCode,
         /// Their lot.
         lot: Lot,
-        /// Units in each pack.
+        /// The number of dose units (such as tablets) in each pack.
         quantity: NonZeroU16,
         /// Their serials, 1 to 10,000.
         serials: Vec<Serial>,
@@ -33,7 +33,7 @@ fields! {
 }
 
 fields! {
-    /// Aliases are added to packs. This is only possible before any other event on them.
+    /// Aliases are added to packs. This is only possible while registration is their only event.
     PackAlias {
         /// The aliases with their canonical identities, 1 to 10,000.
         aliases: Vec<AliasPair>,
@@ -41,9 +41,9 @@ fields! {
 }
 
 fields! {
-    /// Another code on a pack.
+    /// An alias (an additional code on a pack) and the pack that it refers to.
     AliasPair {
-        /// The other identity, under an alias of the product.
+        /// The additional identity. Its product code must be an alias of the pack's product.
         alias: PackId,
         /// The pack's canonical identity.
         canonical: PackId,

@@ -1,4 +1,4 @@
-//! Kinds 400 to 406: products.
+//! Event kinds 400 to 406: registering, changing, withdrawing and recalling products.
 
 use crate::{
     body::field::{fields, words},
@@ -28,7 +28,7 @@ words! {
 }
 
 words! {
-    /// The extent of a recall or withdrawal along the supply chain.
+    /// How far down the supply chain a recall or withdrawal reaches.
     RecallDepth {
         /// To wholesalers.
         Wholesalers = 1,
@@ -44,15 +44,15 @@ words! {
     HoldReason {
         /// Not stated.
         NotStated = 0,
-        /// Quality.
+        /// A quality concern.
         Quality = 1,
-        /// Inspection.
+        /// An inspection.
         Inspection = 2,
         /// Suspected falsification.
         SuspectedFalsification = 3,
-        /// Documents.
+        /// A problem with the documents.
         Documents = 4,
-        /// Cleared.
+        /// The concern has been resolved.
         Cleared = 5,
         /// Entered by mistake.
         Mistake = 6,
@@ -64,11 +64,11 @@ words! {
     RecallReason {
         /// Not stated.
         NotStated = 0,
-        /// Another quality defect.
+        /// A quality defect that no other reason covers.
         Quality = 1,
         /// Contaminated, or not sterile.
         Contaminated = 2,
-        /// Too much, too little, or another substance.
+        /// Too much or too little of the substance, or the wrong substance.
         WrongContents = 3,
         /// A wrong or missing label or leaflet.
         WrongLabel = 4,
@@ -116,7 +116,7 @@ fields! {
         product: ProductCode,
         /// The severity.
         severity: Severity,
-        /// The extent along the supply chain.
+        /// How far down the supply chain the restriction reaches.
         depth: RecallDepth,
     }
 }
@@ -132,7 +132,7 @@ fields! {
 }
 
 fields! {
-    /// A recall or withdrawal ends.
+    /// The lifting of a product's recall or withdrawal.
     ProductLift {
         /// The product.
         product: ProductCode,
@@ -142,9 +142,9 @@ fields! {
 }
 
 fields! {
-    /// Another code of a product.
+    /// An alias (an additional code) for a product.
     ProductAlias {
-        /// The other code.
+        /// The additional code.
         alias: ProductCode,
         /// The product's canonical code.
         canonical: ProductCode,

@@ -1,4 +1,4 @@
-//! Kinds 1300 to 1303: commitments to records, documents and audit logs, and suspicions.
+//! Event kinds 1300 to 1303: commitments to patient records, documents and audit logs, and reports of suspicious packs.
 
 use crate::{
     body::{
@@ -24,7 +24,7 @@ words! {
         DispensedTwice = 1,
         /// Not registered.
         NotRegistered = 2,
-        /// Lot or expiry differ.
+        /// The printed lot or expiry date differs from the ledger.
         LotOrExpiry = 3,
         /// Looks falsified.
         LooksFalsified = 4,
@@ -34,7 +34,7 @@ words! {
 }
 
 fields! {
-    /// The commitment to a patient's record. It names no pack; a correction is a new record.
+    /// A commitment to a patient's record. It does not identify any pack. To correct a record, commit a new one.
     RecordCommit {
         /// The record's random id.
         record: [u8; 32],
@@ -44,22 +44,22 @@ fields! {
 }
 
 fields! {
-    /// Documents that belong to no other event.
+    /// Commitments to standalone documents, which are not attached to any other event.
     DocumentStore {
         /// Their commitments, 1 to 10,000.
         documents: Vec<Digest>,
     }
 }
 
-/// The head of a member's audit log.
+/// A commitment to a member's audit log: the head of its hash chain after a range of entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
 pub struct AuditAnchor {
-    /// The number of the first entry since the last anchor.
+    /// The sequence number of the first entry since the previous anchor.
     pub first: u64,
-    /// The number of the last entry; not below the first.
+    /// The sequence number of the last entry, which must be at least `first`.
     pub last: u64,
-    /// The hash chain's head after it.
+    /// The head of the hash chain after the last entry.
     pub head: Digest,
 }
 

@@ -1,7 +1,8 @@
-//! Kind 1008: dispensed units are returned to their pack.
+//! Event kind 1008: dispensed dose units (such as tablets) are returned to their pack.
 //!
-//! An undo (1006) restores the pack to its state before the last event, so it can reverse only the latest dispensing,
-//! and only in full. A return adds an amount instead. The pack stays opened; only an undo makes it whole again.
+//! An undo (kind 1006) restores the pack to its state before the last event, so it can reverse only the latest
+//! dispensing, and only in full. A return instead adds an amount to the quantity left. The pack remains partly
+//! dispensed; only an undo can make it unopened again.
 
 use crate::{
     body::{EventItems, SiteId, field::fields},
@@ -19,15 +20,16 @@ use std::num::NonZeroU16;
 fields! {
     /// Reversal of one dispensing, or of a part of it. Needs rules version 3.
     DispenseReturn {
-        /// Place of the return.
+        /// The site of the return.
         site: SiteId,
-        /// Id of the event that dispensed the units. Auditors use it; the rules cannot read earlier events.
+        /// The ID of the event that dispensed the dose units. It is for auditors only, because the rules cannot read
+        /// earlier events.
         dispensing: Digest,
-        /// Number of the pack's events that the sender has seen.
+        /// The pack's event count as the sender last saw it. The return is refused if the count has changed.
         events: u32,
-        /// Units in the pack before the return.
+        /// The number of dose units in the pack before the return.
         left: u16,
-        /// Units that go back.
+        /// The number of dose units returned.
         amount: NonZeroU16,
         /// Exactly one pack.
         items: EventItems,
@@ -44,7 +46,8 @@ pub(crate) fn return_units(
         ItemRequirements::new(ItemColumn::Undo, fields.items.capacity),
         |context, item| {
             require(matches!(item.known_state()?, State::PartlyDispensed | State::Dispensed), Rule::UndoKind)?;
-            // The sender derived the amount from the pack's history. This stops two returns of the same units.
+            // The sender derived the amount from the pack's history, so refuse if the pack has changed since. This prevents
+            // the same units from being returned twice.
             require((item.custody.events, item.quantity()) == (fields.events, fields.left), Rule::UndoChanged)?;
             context.require_within_undo_period(item)?;
             let is_below_whole = |quantity: &u16| match item.prior {

@@ -1,4 +1,5 @@
-//! Kinds 800 to 805: orders and later trade steps. Line items are in documents exchanged between the two parties.
+//! Event kinds 800 to 805: orders and later trade steps. The line items are not in the events, but in documents that
+//! the two parties exchange.
 
 use crate::{
     body::{
@@ -31,9 +32,9 @@ impl Field for TradeId {
 fields! {
     /// One step of a trade, with its document.
     TradeStep {
-        /// Its own id.
+        /// The ID of this step's document.
         trade: TradeId,
-        /// The step that it follows.
+        /// The ID of the preceding step, if any.
         follows: Option<TradeId>,
         /// The other party.
         counterparty: MemberId,

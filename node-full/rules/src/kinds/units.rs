@@ -1,4 +1,4 @@
-//! Kinds 700 to 702: aggregation and disaggregation of packs and units (`docs/events.md` section 5).
+//! Event kinds 700 to 702: aggregation and disaggregation of packs and units (`docs/events.md` section 5).
 
 use crate::{
     body::{
@@ -20,7 +20,8 @@ use medproof_core::{
     leaf::{Exposure, Leaf, MAX_UNIT_DEPTH, Parent, State, StorageLimits, Unit, UnitPlace},
 };
 
-/// Items are packed into a unit. Naming the next generation of an SSCC creates the unit.
+/// Items are packed into a logistic unit. An SSCC can be reused, and each use is a generation. If `unit` is the SSCC's
+/// next generation, the event creates that unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
 pub struct Aggregate {
@@ -45,7 +46,7 @@ pub struct Disaggregate {
 }
 
 fields! {
-    /// A unit is emptied completely, which ends its generation.
+    /// A unit is emptied completely. Its SSCC can then be reused for a new generation.
     Dissolve {
         /// The unit.
         unit: Parent,
@@ -224,7 +225,7 @@ impl UnitTotals {
         Ok(())
     }
 
-    /// Rejects the unit if the combined exposure exceeds the narrowest limits.
+    /// Rejects the unit if its combined temperature exposure exceeds the strictest storage limits among its contents.
     fn check(&self) -> Result<(), ExecutionError> {
         let is_over =
             self.limits.zip(self.exposure.as_ref()).is_some_and(|(limits, of)| exposure::exceeds_limits(of, &limits));

@@ -1,4 +1,4 @@
-//! Section 6.3: lots.
+//! The state table for lots (`docs/events.md` section 6.3).
 
 use super::{TableCell, cells::*, find};
 use medproof_core::leaf::State;
@@ -8,21 +8,21 @@ use medproof_core::leaf::State;
 #[repr(usize)]
 #[non_exhaustive]
 pub enum LotColumn {
-    /// 501.
+    /// Quarantining the lot (event kind 501).
     Quarantine,
-    /// 502.
+    /// Releasing the lot from quarantine (event kind 502).
     Release,
-    /// 503.
+    /// Locking the lot (event kind 503).
     Lock,
-    /// 504.
+    /// Unlocking the lot (event kind 504).
     Unlock,
-    /// 505.
+    /// Withdrawing the lot (event kind 505).
     Withdraw,
-    /// 506.
+    /// Recalling the lot (event kind 506).
     Recall,
-    /// 507.
+    /// Lifting a withdrawal or recall (event kind 507).
     Lift,
-    /// Registering packs (600).
+    /// Registering packs (event kind 600).
     PackRegister,
 }
 

@@ -1,4 +1,4 @@
-//! Section 6.5: the effect of lot state, product state and expiry on pack events.
+//! The effect of lot state, product state and expiry on pack events (`docs/events.md` section 6.5).
 
 use super::ItemColumn;
 
@@ -6,14 +6,14 @@ use super::ItemColumn;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RestrictionRow {
-    /// The kinds.
+    /// The event kinds in the group, as state table columns.
     pub columns: &'static [ItemColumn],
-    /// Whether these kinds move goods forward. If so, they are refused for lot states 7 to 10, product states 9 and 10,
-    /// and after expiry.
+    /// Whether these kinds move goods onward in the supply chain. If so, they are refused after expiry, while the lot
+    /// is locked or quarantined, and while the lot or product is withdrawn or recalled.
     pub is_forward: bool,
 }
 
-/// The kinds that move goods forward, followed by all others.
+/// The two groups of event kinds: those that move goods onward in the supply chain, and all others.
 pub const MARKET: [RestrictionRow; 2] = [
     RestrictionRow {
         columns: &[
@@ -47,8 +47,8 @@ pub const MARKET: [RestrictionRow; 2] = [
     },
 ];
 
-/// Returns true if `column` moves packs forward, which is forbidden after expiry or while the lot or product is
-/// restricted.
+/// Returns true if `column` ships, issues, dispenses or exports packs, which is forbidden after expiry or while the lot
+/// or product is restricted.
 pub fn goes_forward(column: ItemColumn) -> bool {
     MARKET.iter().any(|row| row.is_forward && row.columns.contains(&column))
 }

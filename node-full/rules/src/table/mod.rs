@@ -16,7 +16,8 @@ pub use unit::{UNIT, unit_cell};
 
 use medproof_core::leaf::State;
 
-/// A state table entry: the result of an action in a given state.
+/// A state table entry: the result of an action in a given state. Each variant's description starts with its notation
+/// in `docs/events.md`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum TableCell {
@@ -24,20 +25,20 @@ pub enum TableCell {
     Refused,
     /// `=`: allowed, and the state is unchanged.
     Stays,
-    /// `= t`: allowed without a state change, unless the prior state is in transit.
+    /// `= t`: allowed without a state change, unless the item was in transit when it was put on hold.
     StaysUnlessInTransit,
     /// `= a`: allowed for a regulator, or if neither the issuer nor a regulator has locked the item.
     StaysByAuthority,
-    /// A number: the next state.
+    /// A state number: allowed, and the state changes to this one.
     Becomes(State),
-    /// A number with `a`: the next state. Allowed for a regulator, or if neither the issuer nor a regulator has locked
-    /// the item.
+    /// A state number followed by `a`: the state changes to this one. Allowed for a regulator, or if neither the issuer
+    /// nor a regulator has locked the item.
     BecomesByAuthority(State),
     /// `p`: restores the prior state.
     Prior,
     /// `u`: there is nothing to undo.
     NothingToUndo,
-    /// `H`: the hold rule determines the state.
+    /// `H`: allowed, and the item's remaining locks and quarantines determine its new state.
     Hold,
     /// `h`: there is no hold to lift.
     NoHold,
@@ -64,62 +65,63 @@ impl TableCell {
     }
 }
 
-/// A column of the pack and unit tables: an event kind, or an item's role in it.
+/// A column of the pack and unit state tables. Each event kind has one column, except that aggregation and
+/// disaggregation have one for the parent unit and one for the children.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(usize)]
 #[non_exhaustive]
 pub enum ItemColumn {
-    /// Adding a pack alias (601).
+    /// Adding a pack alias (event kind 601).
     Alias,
-    /// Being the target unit of an aggregation (700).
+    /// Being the target unit of an aggregation (event kind 700).
     AggregateParent,
-    /// Joining a unit (700).
+    /// Joining a unit (event kind 700).
     AggregateChild,
-    /// Being the source unit of a disaggregation (701).
+    /// Being the source unit of a disaggregation (event kind 701).
     DisaggregateParent,
-    /// Leaving a unit (701).
+    /// Leaving a unit (event kind 701).
     DisaggregateChild,
-    /// 702.
+    /// Dissolving a unit (event kind 702).
     Dissolve,
-    /// 900.
+    /// Shipping (event kind 900).
     Ship,
-    /// 901.
+    /// Cancelling a shipment (event kind 901).
     ShipCancel,
-    /// 902.
+    /// Returning goods (event kind 902).
     Return,
-    /// 903.
+    /// Receiving goods (event kind 903).
     Receive,
-    /// 904.
+    /// Putting goods away in storage (event kind 904).
     PutAway,
-    /// 905.
+    /// Issuing goods to a ward (event kind 905).
     WardIssue,
-    /// 1000.
+    /// Dispensing a pack (event kind 1000).
     Dispense,
-    /// 1001.
+    /// Dispensing part of a pack (event kind 1001).
     DispensePartly,
-    /// 1002.
+    /// Taking a pack as a sample (event kind 1002).
     Sample,
-    /// 1003.
+    /// Exporting (event kind 1003).
     Export,
-    /// 1004.
+    /// Destroying (event kind 1004).
     Destroy,
-    /// 1005.
+    /// Reporting a theft (event kind 1005).
     Stolen,
-    /// 1006.
+    /// Undoing an event (event kind 1006).
     Undo,
-    /// 1100.
+    /// Locking (event kind 1100).
     Lock,
-    /// 1101.
+    /// Unlocking (event kind 1101).
     Unlock,
-    /// 1102.
+    /// Quarantining (event kind 1102).
     Quarantine,
-    /// 1103.
+    /// Releasing from quarantine (event kind 1103).
     Release,
-    /// 1200, with readings beyond the limit.
+    /// Recording temperatures beyond the storage limits (event kind 1200).
     Reading,
 }
 
-/// Looks up a cell by state and column index. A missing row or column means refused.
+/// Looks up a cell by state and column index. Returns `TableCell::Refused` if the row or column is missing.
 fn find<const N: usize>(rows: &[(State, [TableCell; N])], state: State, index: Option<usize>) -> TableCell {
     let row = rows.iter().find(|(of, _)| *of == state).map(|(_, row)| row);
     row.zip(index).and_then(|(row, index)| row.get(index)).copied().unwrap_or(TableCell::Refused)

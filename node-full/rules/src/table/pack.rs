@@ -1,4 +1,4 @@
-//! Section 6.1: packs.
+//! The state table for packs (`docs/events.md` section 6.1).
 
 use super::{ItemColumn, TableCell, cells::*, find};
 use medproof_core::leaf::State;

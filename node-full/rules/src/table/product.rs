@@ -1,4 +1,4 @@
-//! Section 6.4: products.
+//! The state table for products (`docs/events.md` section 6.4).
 
 use super::{TableCell, cells::*, find};
 use medproof_core::leaf::State;
@@ -8,19 +8,19 @@ use medproof_core::leaf::State;
 #[repr(usize)]
 #[non_exhaustive]
 pub enum ProductColumn {
-    /// 401.
+    /// Changing the product's information or issuer (event kind 401).
     Change,
-    /// 402.
+    /// Withdrawing the product (event kind 402).
     Withdraw,
-    /// 403.
+    /// Recalling the product (event kind 403).
     Recall,
-    /// 404.
+    /// Lifting a withdrawal or recall (event kind 404).
     Lift,
-    /// Adding a product alias (405).
+    /// Adding a product alias (event kind 405).
     Alias,
-    /// Releasing a lot (500).
+    /// Releasing a lot (event kind 500).
     LotRelease,
-    /// Registering packs (600).
+    /// Registering packs (event kind 600).
     PackRegister,
 }
 

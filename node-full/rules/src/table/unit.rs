@@ -1,4 +1,4 @@
-//! Section 6.2: units, one generation each.
+//! The state table for logistic units (`docs/events.md` section 6.2). Each generation of a unit has its own state.
 
 use super::{ItemColumn, TableCell, cells::*, find};
 use medproof_core::leaf::State;

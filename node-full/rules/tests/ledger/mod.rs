@@ -60,13 +60,13 @@ pub struct TestLedger {
     pub index: EffectIndex,
     pub validators: Vec<SigningKey>,
     pub set: ValidatorSet,
-    /// The last number used by each member in lane 0.
+    /// The last event number that each member used in lane 0 (the only event counter that this ledger uses).
     counters: BTreeMap<u32, u64>,
     salts: u64,
     pub log: Vec<LogEntry>,
 }
 
-/// An index built only from effects.
+/// An index of packs and units, built only from the effects of applied events.
 #[derive(Clone, Default)]
 pub struct EffectIndex {
     pub held: BTreeMap<ItemId, (MemberId, EventSalt)>,
@@ -113,8 +113,8 @@ impl TestLedger {
         }
     }
 
-    /// Creates a chain with product 1 (random serials, 2 to 8 °C, 10 h out of range), its lot `L1`, and these packs of
-    /// 30 units.
+    /// Creates a chain with product 1, its lot `L1`, and a pack of 30 dose units for each serial. The product has
+    /// random serials and the storage limits `LIMITS`.
     pub fn stocked(serials: &[&str]) -> Self {
         let mut ledger = Self::new();
         ledger.apply_ok(MANUFACTURER, register_product(1, Some(LIMITS)));
@@ -158,14 +158,14 @@ impl TestLedger {
         Paths::new(&self.chain_id)
     }
 
-    /// Returns packs of product 1 with their holder salts.
+    /// Returns the packs of product 1 that have these serials, each with the salt that its holder needs to act on it.
     pub fn held(&self, serials: &[&str]) -> EventItems {
         let add =
             |items: EventItems, serial: &&str| items.pack(pack(1, serial), self.salt(&ItemId::Pack(pack(1, serial))));
         serials.iter().fold(EventItems::new(Capacity::Holder), add)
     }
 
-    /// Returns packs of product 1 with their undo salts.
+    /// Returns the packs of product 1 that have these serials, each with the salt needed to undo its last event.
     pub fn undoable(&self, serials: &[&str]) -> EventItems {
         let undo = |serial: &&str| self.index.undo.get(&ItemId::Pack(pack(1, serial))).copied();
         let salt = |serial: &&str| undo(serial).unwrap_or(EventSalt([9; 32]));
@@ -369,7 +369,7 @@ impl TestLedger {
         self.values.insert(path, Leaf::Product(leaf).to_value());
     }
 
-    /// Checks that every custody chain replays to the head in its leaf.
+    /// Replays every custody chain and checks that the result matches the event count and hash in the item's leaf.
     pub fn check_chains(&self) {
         for (name, steps) in &self.index.chains {
             let replayed = Chain(steps.clone()).replay();

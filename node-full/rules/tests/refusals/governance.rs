@@ -96,7 +96,7 @@ pub(super) fn last_key(coverage: &mut CodeCoverage) {
     under(2).apply_ok(HOSPITAL, revoke.clone());
     let mut ledger = under(3);
     coverage.expect_code("rules.key.last", ledger.refusal_code(HOSPITAL, revoke.clone()));
-    // A key that becomes valid only tomorrow cannot replace it.
+    // A key that becomes valid only tomorrow cannot replace the member's only usable key.
     let new = second(&ledger, ledger.now.0 + DAY_MS);
     coverage.expect_code(
         "rules.key.last",
@@ -145,7 +145,8 @@ pub(super) fn keys(coverage: &mut CodeCoverage) {
     coverage.expect_code("rules.key.time", ledger.refusal_code(HOSPITAL, compromised(0)));
     ledger.apply_ok(HOSPITAL, compromised(now));
     coverage.expect_code("rules.key.time", ledger.refusal_code(HOSPITAL, compromised(now)));
-    // Otherwise a stolen key could invalidate everything that was ever released with it.
+    // Backdating a compromise by more than a week needs approval. Otherwise a stolen key could invalidate everything
+    // that was ever released with it.
     let week = now - 7 * DAY_MS;
     for since in [1, week - 1] {
         coverage.expect_code("rules.governance.approval", ledger.refusal_code(HOSPITAL, compromised(since)));
@@ -172,7 +173,7 @@ pub(super) fn keys(coverage: &mut CodeCoverage) {
     let (member, number, since) = (MemberId(HOSPITAL), KeyNumber(3), UnixMillis(now));
     unrevoked.apply_ok(HOSPITAL, Act::KeyCompromised(KeyCompromised { member, number, since, approval: None }));
     assert_eq!(at(&unrevoked, 3).revoked_at, Some(unrevoked.now));
-    // Changing another member's keys requires an approval. Changing one's own must not have one.
+    // Changing another member's keys requires an approval. A change to the sender's own keys is refused if it has one.
     let mut robbed = ledger.clone();
     let marked = Act::KeyCompromised(KeyCompromised {
         member: MemberId(HOSPITAL),
@@ -192,14 +193,15 @@ pub(super) fn keys(coverage: &mut CodeCoverage) {
         "rules.governance.power-short",
         robbed.apply_approved(HOSPITAL, 4, compromised(1), 2, set_approval),
     );
-    // Other errors are reported before the missing approval, so that validators do not sign in vain.
+    // Other errors are reported before the missing approval, so that validators are not asked to approve an event that
+    // would fail anyway.
     coverage.expect_code("rules.key.absent", robbed.refusal_code(CLINIC, revoke(9)));
     coverage.expect_code("rules.key.refused", robbed.refusal_code(CLINIC, register(key(9, 0))));
     coverage.expect_code("rules.key.time", robbed.refusal_code(CLINIC, compromised(0)));
     robbed.apply_approved(CLINIC, 4, revoke(1), 3, set_approval).expect("approved");
     robbed.apply_approved(REGULATOR, 1, register(key(3, 0)), 3, set_approval).expect("approved");
     assert!(at(&robbed, 1).revoked_at.is_some() && at(&robbed, 3).revoked_at.is_none());
-    // A member may revoke its signing key, which then stops working.
+    // A member can rotate out the key that signs the rotation event. That key then stops working.
     ledger.apply_ok(HOSPITAL, rotate(key(3, 0), 1));
     coverage.expect_code("rules.event.key", ledger.refusal_code(HOSPITAL, revoke(3)));
 
@@ -291,7 +293,7 @@ pub(super) fn stolen_key_recovery(coverage: &mut CodeCoverage) {
     );
     ledger.apply_approved(HOSPITAL, 4, suspend_thief, 3, set_approval).expect("a suspended member brings it");
     coverage.expect_code("rules.event.suspended", ledger.refusal_code(REGULATOR, resume(HOSPITAL)));
-    // The hospital becomes a regulator and resumes the others.
+    // The hospital becomes a regulator and can then lift other members' suspensions.
     let promotion = MemberRoles { member: MemberId(HOSPITAL), roles: 9, approval: None };
     ledger.apply_approved(CLINIC, 4, Act::MemberRoles(promotion), 3, set_approval).expect("approved");
     ledger.apply_approved(HOSPITAL, 4, resume(HOSPITAL), 3, set_approval).expect("approved");

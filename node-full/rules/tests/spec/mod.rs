@@ -12,7 +12,7 @@
 use medproof_core::leaf::State;
 use medproof_rules::table::ItemColumn;
 
-/// Returns the whole document.
+/// Returns the full text of `docs/events.md`.
 pub fn text() -> String {
     std::fs::read_to_string("../../docs/events.md").expect("the page")
 }

@@ -1,7 +1,8 @@
 //! Roles, purposes and permissions. `docs/access.md` lists them for each endpoint.
 //!
-//! A request is allowed if its endpoint is public, or if the token has one of the endpoint's staff roles and purposes and
-//! the token's member has one of its member roles on the ledger. Requests for undeclared endpoints are refused.
+//! A request is allowed if its endpoint is public. Otherwise the token must have one of the endpoint's staff roles and
+//! one of its purposes, and the caller's member organization must have one of its member roles on the ledger. Requests
+//! for undeclared endpoints are refused.
 
 pub(crate) mod permission;
 
@@ -31,7 +32,7 @@ pub enum HttpMethod {
 pub enum AccessPolicy {
     /// Anyone, from any origin.
     Open,
-    /// Programs on the same machine.
+    /// Clients on the same machine.
     Loopback,
     /// Holders of a token with one of these staff roles.
     Staff(&'static [StaffRole]),
@@ -51,7 +52,7 @@ pub enum RateClass {
     Report,
 }
 
-/// One endpoint.
+/// An API endpoint with its access rules and limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Endpoint {
@@ -61,7 +62,7 @@ pub struct Endpoint {
     pub path: &'static str,
     /// The allowed callers.
     pub access: AccessPolicy,
-    /// The allowed purposes. If empty, no purpose is required.
+    /// The allowed purposes of use, such as treatment. If empty, no purpose is required.
     pub purposes: &'static [PurposeOfUse],
     /// The allowed member roles. If empty, every admitted member is allowed.
     pub members: &'static [Role],
@@ -97,7 +98,8 @@ impl HttpMethod {
 }
 
 impl Endpoint {
-    /// Checks that `caller`, whose member has `roles`, may use this endpoint. Returns the error code if not.
+    /// Checks that `caller` is allowed to use this endpoint, and returns the error code if not. `roles` are the roles
+    /// of the caller's member organization.
     pub fn check(&self, caller: &Caller, roles: &[Role]) -> Result<(), Code> {
         let AccessPolicy::Staff(staff) = self.access else { return Ok(()) };
         Permission { staff, members: self.members, purposes: self.purposes }.check(caller, roles)

@@ -9,13 +9,14 @@ use medproof_core::event::EventKind;
 use medproof_ledger::genesis_file::Role;
 use medproof_rules::body::number;
 
-/// The roles and purposes that an operation requires. The caller needs one from each list.
+/// The staff roles, member roles and purposes of use that an operation allows. The caller needs one from each non-empty
+/// list.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Permission {
     pub(crate) staff: &'static [StaffRole],
-    /// Empty to allow any member role.
+    /// The allowed member roles. If empty, any member role is allowed.
     pub(crate) members: &'static [Role],
-    /// Empty to allow any purpose, or none.
+    /// The allowed purposes of use. If empty, the caller does not need to state a purpose.
     pub(crate) purposes: &'static [PurposeOfUse],
 }
 
@@ -33,7 +34,8 @@ impl Permission {
         Self { purposes, ..self }
     }
 
-    /// Checks a caller whose member has `roles`. The error names the first requirement that is not met.
+    /// Checks that `caller` has this permission. `roles` are the roles of the caller's member organization. The error
+    /// names the first requirement that is not met.
     pub(crate) fn check(&self, caller: &Caller, roles: &[Role]) -> Result<(), Code> {
         if !caller.staff.iter().any(|role| self.staff.contains(role)) {
             return Err(Code::AccessStaffRole);
@@ -48,7 +50,8 @@ impl Permission {
 
 /// Returns the permission needed to record an event, whether through its own endpoint or in an EPCIS document.
 ///
-/// Covers the actions on packs and every kind that a document can produce, except sensor readings.
+/// Covers the actions on packs and every event kind that an EPCIS document can produce, except sensor readings. Returns
+/// `None` for other kinds.
 pub(crate) const fn for_event(kind: EventKind) -> Option<Permission> {
     Some(match kind {
         number::LOT_RELEASE => Permission::staff(&[Qa, Machine]).members(ISSUERS),
@@ -100,7 +103,7 @@ pub(crate) const CARE_PROVIDERS: &[Role] = &[Role::Hospital, Role::Pharmacy];
 /// Members that register products, lots and packs.
 pub(crate) const ISSUERS: &[Role] = &[Role::Regulator, Role::Manufacturer, Role::Wholesaler, Role::Hospital];
 
-/// Treatment, including emergencies.
+/// The purposes of use for treatment, including emergency treatment.
 pub(crate) const TREATMENT: &[PurposeOfUse] = &[PurposeOfUse::Treat, PurposeOfUse::Etreat];
-/// Treatment and healthcare operations.
+/// The purposes of use for treatment and healthcare operations.
 pub(crate) const CARE: &[PurposeOfUse] = &[PurposeOfUse::Treat, PurposeOfUse::Etreat, PurposeOfUse::Hoperat];

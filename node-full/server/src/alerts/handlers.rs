@@ -16,8 +16,8 @@ use axum::{
 };
 use medproof_basics::alert::NewAlertOutcome;
 
-/// Lists the newest alerts for the caller's member. `cause` filters by cause, `before` selects the page, and `open`
-/// returns only unresolved alerts.
+/// Lists the newest alerts for the caller's member. The query parameter `cause` filters by cause, `before` selects the
+/// page, and `open` limits the list to unresolved alerts.
 pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let member = context.caller()?.member;
     let query = AlertQuery {

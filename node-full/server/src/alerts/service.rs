@@ -1,4 +1,4 @@
-//! Listing and settling the alerts that a member may see.
+//! Listing and resolving the alerts that a member is allowed to see.
 
 use crate::{
     access::Caller,
@@ -61,7 +61,7 @@ pub(crate) fn resolve(
     Ok(redact_for(&services.node, caller.member, alert))
 }
 
-/// Reads a page of alerts, settled or not.
+/// Reads a page of alerts, whether resolved or not.
 fn read_page(
     rows: &dyn RowStore,
     end: Option<&[u8]>,
@@ -108,7 +108,8 @@ fn read_unresolved_page(
     Ok(Alerts { alerts, next })
 }
 
-/// Hides other members' staff in an alert that all members see: `name@13` becomes `name` for member 13, and `@13` for others.
+/// Hides the names of other members' staff in an alert that all members can see. For example, `name@13` is shown as
+/// `name` to member 13, and as `@13` to other members.
 fn redact_for(node: &Node, member: MemberId, mut alert: Alert) -> Alert {
     if alert.member.is_some() {
         return alert;
@@ -118,7 +119,7 @@ fn redact_for(node: &Node, member: MemberId, mut alert: Alert) -> Alert {
         outcome.by = match parts {
             Some((name, number)) if number == member.0 => name.to_owned(),
             Some((_, number)) => format!("@{number}"),
-            // Earlier versions stored no member. The name is safe to show only if the node serves no other.
+            // Older records have a name but no member number. Show the name only if this node serves no other member.
             None if node.author().members().iter().all(|served| *served == member) => continue,
             None => "@?".to_owned(),
         };

@@ -1,10 +1,11 @@
-//! Explains why a parameter is invalid. The error code stays `request.parameter`; the explanation is its detail.
+//! Errors that explain why a parameter is invalid. They all have the code `request.parameter`, with the explanation in
+//! the `detail` field.
 
 use super::problem::Problem;
 use medproof_basics::{code::Code, text::printable_name};
 use medproof_core::identity::{IdentityError, is_cset82};
 
-/// Reports an invalid parameter, with the required format if the name has only one.
+/// Reports an invalid parameter. If parameters with this name always have the same format, the error describes it.
 pub(crate) fn parameter(name: &str) -> Problem {
     let problem = Problem::new(Code::RequestParameter).with("name", name);
     let choices = |choices: &str| problem.clone().because("invalid.choice").with("expected", choices);
@@ -28,7 +29,8 @@ pub(crate) fn missing(name: &str) -> Problem {
     parameter(name).because("invalid.missing")
 }
 
-/// Reports the parameter `name`, whose value `text` is invalid for the reason in the phrase `cause`.
+/// Reports that `text` is an invalid value for the parameter `name`. `cause` is the key of the message that explains
+/// why.
 pub(crate) fn value(name: &str, text: &str, cause: &'static str) -> Problem {
     let mut shown: String = text.chars().take(MAX_QUOTED_CHARS).collect();
     if shown.len() < text.len() {
@@ -54,7 +56,7 @@ pub(crate) fn numeric_code(
     let stem = text.get(..text.len().saturating_sub(1)).unwrap_or_default();
     match (0..10).find(|digit| is_valid(&format!("{stem}{digit}"))) {
         Some(digit) => problem("invalid.check-digit").with("expected", digit),
-        // No check digit fits a PZN whose checksum is 10.
+        // The length is right but no check digit is valid. This happens for a PZN whose checksum is 10.
         None if text.len().to_string() == digits => problem("invalid.value"),
         None => problem("invalid.length").with("expected", digits).with("found", text.len()),
     }

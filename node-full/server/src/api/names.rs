@@ -7,8 +7,8 @@ use super::{invalid, problem::Problem};
 use medproof_basics::identifiers;
 use medproof_core::identity::{Day, Lot, ProductCode, Scheme, Sscc};
 
-/// Parses a product code: a GTIN of 12 to 14 digits, or `scheme:code` with scheme `1` GTIN, `2` PZN, `3` China, `4`
-/// national.
+/// Parses a product code: either a GTIN of 12 to 14 digits, or `scheme:code`. The scheme is `1` for GTIN, `2` for PZN,
+/// `3` for a Chinese code or `4` for another national code.
 pub fn product(text: &str) -> Result<ProductCode, Problem> {
     identifiers::parse_product(text).ok_or_else(|| invalid_product(text))
 }

@@ -1,7 +1,8 @@
 //! Error responses as RFC 9457 problem details.
 //!
-//! `type` is the stable code. The texts are taken from the message catalogue, in the caller's language, when the
-//! response is sent. Under `/epcis`, `type` is the EPCIS 2.0 exception and the code is in `code`.
+//! The `type` field holds the stable error code. The texts are taken from the message catalogue, in the caller's
+//! language, when the response is sent. For paths under `/epcis`, `type` holds the EPCIS 2.0 exception instead, and the
+//! error code is in the `code` field.
 
 use axum::{
     http::{HeaderValue, StatusCode, header},
@@ -19,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 use std::{collections::BTreeMap, fmt::Display};
 
-/// A refused or failed request.
+/// The error for a refused or failed request, sent as RFC 9457 problem details.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 pub struct Problem {
     code: ProblemCode,
@@ -28,12 +29,12 @@ pub struct Problem {
     retry_after_s: Option<u64>,
 }
 
-/// The code of a problem, which this version may not know.
+/// A problem's error code, which might be unknown to this version of the server.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(from = "String", into = "String")]
 enum ProblemCode {
     Known(Code),
-    /// A code from a response cached by another version of the program, with its status.
+    /// An unknown code and its HTTP status, from a response that another version of the server cached.
     Unknown(Box<str>, StatusCode),
 }
 
@@ -60,7 +61,8 @@ impl Problem {
         self
     }
 
-    /// Replaces the code's general detail with the phrase `cause`, which takes the same placeholder values.
+    /// Replaces the default `detail` text with the catalogue phrase `cause`, filled in with the same placeholder
+    /// values.
     #[must_use]
     pub(crate) fn because(self, cause: &'static str) -> Self {
         self.with(CAUSE_PHRASE, cause)
@@ -73,7 +75,8 @@ impl Problem {
         self
     }
 
-    /// Adds the European system's (EMVS) alert and return codes for a refused event of `kind`.
+    /// Adds the alert and return codes that the European Medicines Verification System (EMVS) uses for a refused event
+    /// of `kind`.
     #[must_use]
     pub fn of_kind(self, kind: EventKind) -> Self {
         let Some(row) = self.nmvs_row(kind) else { return self };
@@ -95,12 +98,12 @@ impl Problem {
         self
     }
 
-    /// Looks up the European system's codes for a rule refusal.
+    /// Looks up the EMVS alert and return codes, if this problem is a refusal by the ledger's rules.
     fn nmvs_row(&self, kind: EventKind) -> Option<&'static nmvs::AlertMapping> {
         if let ProblemCode::Known(Code::Rule(rule)) = self.code { nmvs::find(rule, kind) } else { None }
     }
 
-    /// Returns the stable code, for programs and logs.
+    /// Returns the stable error code, for clients and logs.
     pub fn code(&self) -> &str {
         match &self.code {
             ProblemCode::Known(code) => code.as_str(),
@@ -108,7 +111,7 @@ impl Problem {
         }
     }
 
-    /// Returns the code if this version of the program knows it.
+    /// Returns the code if this version of the server knows it.
     pub const fn known(&self) -> Option<Code> {
         if let ProblemCode::Known(code) = self.code { Some(code) } else { None }
     }
@@ -118,7 +121,7 @@ impl Problem {
         self.extra.get("item")?.as_u64().and_then(|item| usize::try_from(item).ok())
     }
 
-    /// Returns a machine-readable string field.
+    /// Returns a string field that was added with [`Self::extra`].
     pub fn member(&self, name: &str) -> Option<&str> {
         self.extra.get(name)?.as_str()
     }
@@ -131,7 +134,7 @@ impl Problem {
         }
     }
 
-    /// Renders the problem as JSON without a status, for one item of a batch.
+    /// Renders the problem as JSON without an HTTP status, for one item of a batch request.
     pub fn to_item(&self, language: Language) -> Value {
         let mut message = messages::render(self.code(), &self.values, language);
         if let Some(cause) = self.values.get(CAUSE_PHRASE) {
@@ -230,7 +233,8 @@ impl From<NodeError> for Problem {
     }
 }
 
-/// Values that clients need as numbers: the offending item, and the prefix length to request.
+/// The placeholder values that are also sent as JSON numbers: `bits` (the prefix length to request) and `item` (the
+/// index of the offending item).
 const NUMERIC_VALUES: [&str; 2] = ["bits", "item"];
 
 /// Lets handlers return a problem. The texts are added later, where the caller's language is known.

@@ -9,7 +9,8 @@ use axum::{extract::State, response::Response};
 use medproof_basics::clock::Clock;
 use tokio::task::block_in_place;
 
-/// Exports the log from entry `from` on, or its `last` visible entries. Only the node's operator sees those of other members.
+/// Exports the audit log, either starting at entry `from` or limited to the `last` visible entries. Only the node's
+/// operator sees other members' entries.
 pub(crate) async fn export(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let (member, from, last) = (context.caller()?.member, context.optional("from")?, context.optional("last")?);
     let token = app.gate.tokens.check_scoped(middleware::bearer(&context.headers)?, Clock::wall().now());

@@ -25,7 +25,8 @@ pub(crate) async fn create(
         service::dispense(&app, member_request(&context)?, ActionQueryParams::new(&app, &context), &request).await?;
     let status = if done.ledger.is_some() { StatusCode::ACCEPTED } else { StatusCode::CREATED };
     let mut response = response::with_status(status, &done);
-    // The response links a patient to a pack, and must not outlive an erasure in the idempotency cache.
+    // Keep this response out of the idempotency cache. It links a patient to a pack, and a cached copy would survive
+    // erasure of the patient's data.
     response.extensions_mut().insert(DoNotCache);
     Ok(response)
 }

@@ -8,7 +8,7 @@ use std::num::NonZeroU16;
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewDispensing {
-    /// The scan of the pack.
+    /// The scanned code of the pack.
     pub code: String,
     /// The id of the FHIR `Patient`.
     pub patient: String,
@@ -21,7 +21,7 @@ pub struct NewDispensing {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct UndoDispensing {
-    /// The scan of the pack.
+    /// The scanned code of the pack.
     pub code: String,
     /// The id of the dispensing.
     pub dispensing: String,
@@ -34,20 +34,20 @@ pub struct UndoDispensing {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Dispensing {
-    /// Its id among the dispensings of the pack, hexadecimal.
+    /// The ID of this dispensing, in hexadecimal. It is unique within the pack.
     pub id: String,
     /// The id of its event, hexadecimal.
     pub event: String,
-    /// `pending` while no quorum is available. The node stores the event and retries until one is.
+    /// Set to `pending` while the validators have no quorum. The node stores the event and retries until they do.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ledger: Option<String>,
     /// Time of the dispensing, Unix ms.
     pub time_ms: u64,
-    /// Units dispensed.
+    /// Number of units dispensed, such as tablets.
     pub amount: u16,
-    /// Units returned since.
+    /// Number of those units that have been returned.
     pub returned: u16,
-    /// The person or program that dispensed, if that was at this node.
+    /// The person or client application that dispensed, if the request was made at this node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub staff: Option<String>,
     /// The id of its FHIR `MedicationDispense`, if the node wrote one and the caller may read records.
@@ -59,7 +59,7 @@ pub struct Dispensing {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Dispensings {
-    /// Units in the pack now.
+    /// Number of units left in the pack, such as tablets.
     pub left: u16,
     /// The dispensings on the ledger, newest first.
     pub dispensings: Vec<Dispensing>,

@@ -1,4 +1,4 @@
-//! Patients' access to their own data.
+//! Request and response types for patients' access to their own data.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

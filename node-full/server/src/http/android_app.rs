@@ -8,10 +8,10 @@ use medproof_basics::{
 use sha2::{Digest, Sha256};
 use std::{fs, path::PathBuf};
 
-/// An APK served with the pages.
+/// An Android package (APK) that the node serves together with its web pages.
 #[derive(Debug)]
 pub struct AndroidApp {
-    /// The file.
+    /// The contents of the APK file.
     pub contents: Vec<u8>,
     /// Its SHA-256, so that users can check their download.
     pub hash: String,

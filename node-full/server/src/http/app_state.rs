@@ -82,7 +82,8 @@ impl Deref for AppState {
     }
 }
 
-/// A directory of the ledger's members, with their sessions and API keys.
+/// The auth middleware's [`MemberDirectory`]: looks up member roles on the ledger and authenticates bearer tokens and API
+/// keys.
 struct LedgerDirectory(Arc<Services>);
 
 impl MemberDirectory for LedgerDirectory {

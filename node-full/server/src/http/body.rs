@@ -1,6 +1,7 @@
 //! Reads request bodies within a per-endpoint size limit, a shared memory budget and a timeout.
 //!
-//! Memory is charged as bytes arrive, so a client that declares a length and sends nothing cannot exhaust the budget.
+//! Bytes count against the budget only when they arrive, so a client that declares a length and sends nothing cannot
+//! exhaust the budget.
 
 use crate::api::problem::Problem;
 use axum::{
@@ -21,7 +22,7 @@ use tokio::{
 #[derive(Clone, Debug)]
 pub struct MemoryBudget(Arc<Semaphore>);
 
-/// The hash of a body that was read.
+/// The SHA-256 hash of a buffered request body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BodyDigest(pub [u8; 32]);
 
@@ -54,7 +55,7 @@ pub async fn read(
     let too_large = || Problem::new(Code::RequestTooLarge).with("most", limit_bytes);
     let stated = request.headers().get(header::CONTENT_LENGTH).and_then(|value| value.to_str().ok()?.parse().ok());
     if stated.is_some_and(|stated: usize| stated > limit_bytes) {
-        // A client that sent `Expect` is waiting for a response, so reject it without draining.
+        // A client that sent `Expect` waits for a response before it sends the body, so there is nothing to drain.
         if !request.headers().contains_key(header::EXPECT) && limit_bytes > 0 {
             let _ = timeout(time, drain(request.into_body())).await;
         }
@@ -63,7 +64,7 @@ pub async fn read(
     if limit_bytes == 0 {
         return require_empty_body(request);
     }
-    // Bodies are never decompressed, so they use no more memory than was charged.
+    // Compressed bodies are rejected, so a body never uses more memory than it took from the budget.
     let encodings = request.headers().get_all(header::CONTENT_ENCODING);
     if encodings.iter().any(|value| value.to_str().is_ok_and(is_compression)) {
         let _ = timeout(time, drain(request.into_body())).await;
@@ -114,13 +115,15 @@ async fn drain(mut body: Body) {
     }
 }
 
-/// Returns true if a `Content-Encoding` names a compression. Some clients put their charset there, which is ignored.
+/// Returns true if a `Content-Encoding` value names a compression format. Other values are ignored, because some
+/// clients put their charset in this header.
 fn is_compression(encodings: &str) -> bool {
     let known = ["gzip", "x-gzip", "deflate", "br", "zstd", "compress", "x-compress"];
     encodings.split(',').any(|encoding| known.iter().any(|name| encoding.trim().eq_ignore_ascii_case(name)))
 }
 
-/// Rejects a body on an endpoint that takes none. Otherwise the next request on the connection would be parsed from it.
+/// Rejects a body on an endpoint that takes none, because the unread body could be parsed as the connection's next
+/// request.
 fn require_empty_body(request: Request) -> Result<Request, Problem> {
     let is_empty = axum::body::HttpBody::is_end_stream(request.body());
     if is_empty { Ok(request) } else { Err(Problem::new(Code::RequestTooLarge).with("most", 0)) }
@@ -145,7 +148,7 @@ mod tests {
     use super::*;
     use futures_util::{StreamExt, stream};
 
-    /// Builds a request that declares `stated` pages, sends `sent` and then stalls.
+    /// Builds a request that declares a body of `stated` memory pages, sends `sent` pages and then stalls.
     fn stalled_request(sent: usize, stated: usize) -> Request {
         let pages = stream::iter((0..sent).map(|_| Ok::<_, std::convert::Infallible>(vec![0; PAGE_BYTES])));
         let body = Body::from_stream(pages.chain(stream::pending()));

@@ -62,10 +62,10 @@ pub(crate) async fn compress(response: Response) -> Response {
     Response::from_parts(parts, Body::from(body))
 }
 
-/// Smaller responses already fit in one packet.
+/// Minimum size of a response to compress. Smaller responses already fit in one packet.
 const MIN_BYTES: u64 = 1_000;
 
-/// Larger responses would block a thread for too long.
+/// Size limit for compression. Compressing a larger response would block a thread for too long.
 const MAX_BYTES: u64 = 4_000_000;
 
 #[cfg(test)]

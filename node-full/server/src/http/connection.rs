@@ -1,4 +1,4 @@
-//! Limits connections in total, per address and by write inactivity.
+//! Limits the number of connections, in total and per client address, and closes connections whose writes stall.
 
 use axum_server::accept::Accept;
 use std::{
@@ -28,7 +28,8 @@ pub(crate) struct LimitedAcceptor {
     write_timeout: Duration,
 }
 
-/// A connection that holds a permit. It is closed if the client reads nothing for `write_timeout`.
+/// A TCP stream that counts against the connection limits. It is closed if the client reads nothing for
+/// `write_timeout`.
 #[derive(Debug)]
 pub(crate) struct LimitedStream {
     stream: TcpStream,
@@ -51,7 +52,8 @@ impl ConnectionCounts {
 
     fn take(&self, address: IpAddr) -> io::Result<ConnectionPermit> {
         let mut taken = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        // Only loopback may carry many clients, because a local proxy connects from there.
+        // Loopback is exempt from the per-address limit, because a local proxy connects from there on behalf of many
+        // clients.
         let limit = if address.is_loopback() { MAX_CONNECTIONS } else { MAX_PER_ADDRESS };
         let total: usize = taken.values().sum();
         if total >= MAX_CONNECTIONS || taken.get(&address).is_some_and(|count| *count >= limit) {

@@ -55,7 +55,8 @@ pub(crate) fn preflight(path: &str) -> Response {
     response
 }
 
-/// Returns true for HTML and scripts. Scripts need the page policy too, because a worker uses its own script's policy.
+/// Returns true for HTML and scripts. Scripts need [`PAGE_POLICY`] too, because a web worker runs under the policy that
+/// was sent with its script.
 fn is_page_or_script(response: &Response) -> bool {
     let media_type = response.headers().get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
     media_type
@@ -69,12 +70,13 @@ const SECURITY_HEADERS: [(HeaderName, &str); 4] = [
     (HeaderName::from_static("cross-origin-opener-policy"), "same-origin"),
 ];
 
-/// The CSP for pages: they run only their own scripts and wasm, but may query any node, because they verify its proofs.
+/// The content security policy for pages. They run only their own scripts and wasm. They may query any node, because
+/// they verify the proofs that it returns.
 const PAGE_POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; \
     img-src 'self' data: blob:; media-src 'self' blob:; font-src 'self'; connect-src 'self' https: http://127.0.0.1:*; \
     worker-src 'self'; manifest-src 'self'; form-action 'self'; base-uri 'self'; frame-ancestors 'none'";
 
-/// The CSP for all other responses.
+/// The content security policy for all other responses.
 const DATA_POLICY: &str = "default-src 'none'; frame-ancestors 'none'";
 
 const EXPOSED_HEADERS: &str = "content-language, idempotency-replayed, link, retry-after, x-request-id";

@@ -7,9 +7,11 @@
 //! | in progress | 409, retry | 422 |
 //!
 //! Server errors (5xx) and rate limit responses (429) are not cached, so they can be retried. The response is stored in
-//! the same transaction as the audit entry, before it is sent. If the node crashes between the block and that write, or
-//! the retry reaches another of the member's nodes, handlers find the event by the request hash that it carries; see
-//! [`RequestDigest`]. A different request with the same key on another node counts as a separate request.
+//! the same transaction as the audit entry, before it is sent.
+//!
+//! The cache misses if the node crashed after committing the event but before storing the response, or if the retry
+//! reaches another of the member's nodes. Handlers then find the event on the ledger by its [`RequestDigest`]. A
+//! different request with the same key on another node counts as a separate request.
 
 use crate::{
     access::{Caller, Endpoint},
@@ -35,7 +37,8 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-/// The request digest stored in an event's body; all zero without an idempotency key.
+/// The hash that identifies a request. It is stored in the body of the resulting event, and is all zeros if the request
+/// has no idempotency key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RequestDigest(pub Digest);
 
@@ -52,14 +55,14 @@ pub struct InFlightRequest {
     keys: Arc<Mutex<HashMap<Digest, Digest>>>,
 }
 
-/// The idempotency identity of a request.
+/// The hashes by which a retry of a request is recognised.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RequestIdentity {
-    /// A request without a key.
+    /// A request without an idempotency key.
     Once,
-    /// A request with a key.
+    /// A request with an idempotency key.
     Keyed {
-        /// The hash of the key and the member that uses it.
+        /// A hash of the idempotency key and the caller's member ID.
         key: Digest,
         /// The request digest stored on the ledger. It reveals nothing about the request without the key.
         call: Digest,
@@ -84,7 +87,7 @@ struct CacheEntry {
     answer: CachedResponse,
 }
 
-/// A stored response. A zero status means that there is none yet.
+/// A stored response. A `status` of zero means that the key is reserved but no response was cached.
 #[derive(Debug, Default, Deserialize, Serialize)]
 #[serde(default)]
 struct CachedResponse {
@@ -168,7 +171,8 @@ impl IdempotencyStore {
         }
     }
 
-    /// Completes a request. `write` stores the response together with the request's other changes.
+    /// Completes a request and caches its response. `write` must store the given row changes in one transaction with
+    /// the request's other changes.
     pub async fn finish(
         &self,
         open: InFlightRequest,
@@ -291,7 +295,7 @@ const REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 const MAX_KEY_BYTES: usize = 128;
 const RETENTION_MS: u64 = 30 * 86_400_000;
 
-/// The number of rows read in each step of the sweep.
+/// Number of rows that `remove_expired` reads at a time.
 const SWEEP_BATCH_SIZE: usize = 256;
 
 #[cfg(test)]

@@ -21,9 +21,9 @@ use std::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum RateLimitKey {
-    /// A token's holder.
+    /// A hash of the token's subject and member.
     Token(u64),
-    /// An address.
+    /// An IPv4 address, or the first 64 bits of an IPv6 address.
     Address(u64),
 }
 
@@ -40,7 +40,7 @@ pub struct RateLimiters {
 type Limiter = DefaultKeyedRateLimiter<RateLimitKey>;
 
 impl RateLimitKey {
-    /// Returns the key for a caller, falling back to its address.
+    /// Returns the key for an authenticated `caller`, or for `address` if there is no caller.
     pub fn of(caller: Option<&Caller>, address: IpAddr) -> Self {
         match (caller, address) {
             (Some(caller), _) => {
@@ -87,8 +87,8 @@ impl RateLimiters {
         check(&self.refused, key, NonZeroU32::MIN)
     }
 
-    /// Counts exact-key lookups for products with guessable serials. Token holders are limited only by their token's
-    /// quota.
+    /// Counts `keys` lookups of individual packs whose serials are easy to guess. This quota applies only to callers
+    /// without a token.
     pub fn check_exact(&self, key: &RateLimitKey, keys: usize) -> Result<(), Problem> {
         match (key, NonZeroU32::new(u32::try_from(keys).unwrap_or(u32::MAX))) {
             (RateLimitKey::Address(_), Some(keys)) => check(&self.exact, key, keys),

@@ -72,7 +72,7 @@ impl Metrics {
         registry.register("http_requests", "Number of requests", self.requests.clone());
         registry.register("http_seconds", "Request duration", self.durations.clone());
         encode(&registry)
-            // In the text format, HELP and TYPE name a counter with its suffix.
+            // The text format requires the counter's `_total` suffix in the HELP and TYPE lines too.
             .replace(" medproof_http_requests ", " medproof_http_requests_total ")
             // Prometheus 2 compares bucket bounds as text, so `1.0` would start a new series.
             .replace("le=\"1.0\"", "le=\"1\"")
@@ -123,7 +123,8 @@ fn label(name: &'static str, value: &str) -> (&'static str, String) {
     (name, value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n"))
 }
 
-/// Converts to a gauge value. The encoder would wrap larger numbers, and fail on `u64::MAX`.
+/// Converts `value` for a gauge, capping it at `i64::MAX`. The encoder would wrap larger numbers, and fail on
+/// `u64::MAX`.
 fn saturate(value: u64) -> i64 {
     i64::try_from(value).unwrap_or(i64::MAX)
 }

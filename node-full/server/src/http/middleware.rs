@@ -89,11 +89,14 @@ impl AuthMiddleware {
 
 /// A source of members' roles and callers' identities.
 pub trait MemberDirectory: Send + Sync + 'static {
-    /// Returns a member's roles on the ledger, or none if it is unknown. Suspended and excluded members can still read
-    /// their own data. The rules refuse their events, except those that the validators approved for a suspended member.
+    /// Returns a member's roles on the ledger, or an empty list if the member is unknown.
+    ///
+    /// Suspended and excluded members keep their roles, so that they can still read their own data. The ledger rules
+    /// refuse their events, except those that the validators approved for a suspended member.
     fn roles(&self, member: MemberId) -> Result<Vec<Role>>;
 
-    /// Returns the holder of a bearer credential. The default knows no sessions or API keys, and checks only the token itself.
+    /// Returns the caller that a bearer credential belongs to. The default implementation only verifies the token; it
+    /// does not support sessions or API keys.
     fn authenticate(&self, tokens: &TokenVerifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
         tokens.check(bearer, now)
     }
@@ -103,7 +106,7 @@ pub trait MemberDirectory: Send + Sync + 'static {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequestId(pub String);
 
-/// The origin of a request.
+/// The network address that a request came from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClientOrigin {
     /// The caller's address.
@@ -158,15 +161,17 @@ async fn admit(
     request.extensions_mut().insert(origin);
     let memory = if caller.is_some() { &auth.memory } else { &auth.open_memory };
     let request = body::read(request, endpoint.body_limit_bytes, auth.body_time, memory).await?;
-    // The sender decides how long the body takes, and its access may have ended meanwhile.
+    // Authenticate again: a client can send its body slowly, and its token may have expired or been revoked meanwhile.
     if endpoint.body_limit_bytes > 0 && matches!(endpoint.access, AccessPolicy::Staff(_)) {
         auth.authenticate(request.headers())?;
     }
     Ok((endpoint, caller, request))
 }
 
-/// Charges a refusal to its address. An expired or revoked token is not a guess, and the page needs the 401 to show the
-/// login form.
+/// Counts a refused request against the quota of the client's address.
+///
+/// Expired and revoked tokens are not counted: they are not attempts to guess a token, and the web page needs the 401
+/// response to show the login form.
 fn count_refusal(auth: &AuthMiddleware, problem: &Problem, key: &RateLimitKey) -> std::result::Result<(), Problem> {
     if [Code::TokenExpired, Code::TokenRevoked].iter().any(|code| code.as_str() == problem.code()) {
         return Ok(());
@@ -186,7 +191,8 @@ async fn dispatch(
     if !endpoint.is_change() {
         return next.run(request).await;
     }
-    // Spawn the change so that it completes even if the client disconnects, and its response is cached for a retry.
+    // Run a state-changing request in its own task, so that it completes and its response is cached for a retry even if
+    // the client disconnects.
     let change = tokio::spawn(run_change(auth, endpoint, caller, request, next));
     change.await.unwrap_or_else(|_| Problem::new(Code::NodeStopped).into_response())
 }
@@ -310,7 +316,7 @@ fn action(endpoint: &Endpoint) -> String {
 /// The interval between evictions of idle rate limit entries.
 const CLEANUP_INTERVAL: Duration = Duration::from_secs(10);
 
-/// The number of cleanup rounds between sweeps of expired responses: one hour.
+/// Number of cleanup rounds between removals of expired responses, which makes one removal per hour.
 const ROUNDS_PER_SWEEP: u64 = 360;
 
 /// Maximum number of concurrent requests; further ones are asked to retry.
@@ -324,7 +330,8 @@ pub(crate) const PAGES: &str = "/{*page}";
 mod tests {
     use super::*;
 
-    /// Quotas group IPv6 addresses by their first 64 bits, which all IPv4-mapped addresses share.
+    /// Quotas group IPv6 addresses by their first 64 bits. Without this conversion, all IPv4-mapped addresses would
+    /// share one quota.
     #[test]
     fn forwarded_ipv4_mapped_address_counts_as_ipv4() {
         let request = Request::builder().header("x-forwarded-for", "::ffff:192.0.2.7");

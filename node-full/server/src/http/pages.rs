@@ -26,7 +26,7 @@ struct StaticFile {
     is_named_by_hash: bool,
 }
 
-/// The patient page.
+/// The file name of the start page, which is the page for patients.
 const START_PAGE: &str = "index.html";
 
 /// The gzipped files embedded in the binary; empty unless it was built by `cargo xtask dist`.
@@ -52,7 +52,7 @@ impl StaticPages {
         !BUILT_IN.is_empty()
     }
 
-    /// Adds a file, such as the chain's anchor, unless the pages already have one of that name.
+    /// Adds a file, such as the chain's trust anchor, unless a file with that name already exists.
     #[must_use]
     pub fn with(mut self, name: &str, contents: Vec<u8>) -> Self {
         self.0.entry(name.to_owned()).or_insert_with(|| StaticFile::new(name, contents));

@@ -31,7 +31,7 @@ pub(crate) struct RequestContext {
     pub(crate) caller: Option<Caller>,
     /// The key that identifies the caller for rate limits.
     pub(crate) key: RateLimitKey,
-    /// The request digest stored in an event's body; all zero without an idempotency key.
+    /// The request hash to store in the body of a resulting event. All zeros if the request has no idempotency key.
     pub(crate) call: Digest,
     /// The request path.
     pub(crate) path: String,
@@ -80,7 +80,8 @@ impl RequestContext {
     }
 }
 
-/// Explains why a query parameter does not parse as `T`, whose kind is told by the values that it accepts.
+/// Builds the error for a query parameter that does not parse as `T`. Finds out whether `T` is an integer or a boolean
+/// by parsing sample values.
 fn unparsable<T: FromStr>(name: &str, text: &str) -> Problem {
     let accepts = |sample: &str| sample.parse::<T>().is_ok();
     let cause = match (accepts("1"), accepts("true")) {
@@ -91,9 +92,10 @@ fn unparsable<T: FromStr>(name: &str, text: &str) -> Problem {
     invalid::value(name, text, cause)
 }
 
-/// Refuses a change whose query has a parameter that its handler would ignore: `?amount=3` must not dispense a whole pack.
+/// Refuses a state-changing request that has an unknown query parameter, or one repeated with different values.
+/// Ignoring it would be dangerous: `?amount=3` must not dispense a whole pack.
 ///
-/// FHIR and EPCIS have their own rules for parameters.
+/// Applies only under `/v1/`, because FHIR and EPCIS have their own rules for parameters.
 fn refuse_ignored_parameters(parts: &Parts) -> Result<(), Problem> {
     let path = parts.extensions.get::<MatchedPath>().map(MatchedPath::as_str).filter(|path| path.starts_with("/v1/"));
     let route = HttpMethod::of(&parts.method).zip(path).and_then(|(verb, path)| router::find(verb, path));

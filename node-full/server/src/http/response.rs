@@ -16,11 +16,11 @@ use serde_json::Value;
 pub(crate) enum ResponseFormat {
     /// The binary form, which clients verify.
     Bytes,
-    /// A view for people and programs; never used for verification.
+    /// JSON for display and integration; never used for verification.
     Json,
     /// `MP1:` text, for a QR code.
     Text,
-    /// A page.
+    /// An HTML page.
     Html,
     /// A link set, RFC 9264.
     Links,

@@ -103,7 +103,7 @@ impl Route {
         self
     }
 
-    /// Allows only programs on the same machine to call, within the light rate limit.
+    /// Allows only clients on the same machine to call, within the [`RateClass::Light`] limit.
     pub(crate) const fn loopback_only(mut self) -> Self {
         self.endpoint.access = AccessPolicy::Loopback;
         self.endpoint.rate = RateClass::Light;
@@ -128,7 +128,8 @@ impl Route {
         self
     }
 
-    /// Allows callers who have a permission that several endpoints or services share.
+    /// Allows callers who have `permission`: a set of staff roles, member roles and purposes that several endpoints
+    /// share.
     pub(crate) const fn allow(self, permission: Permission) -> Self {
         self.staff(permission.staff).members(permission.members).purposes(permission.purposes)
     }
@@ -141,7 +142,7 @@ impl Route {
         }
     }
 
-    /// Marks a request as a query: it has the query rate limit and no idempotency key.
+    /// Marks the endpoint as read-only: it gets the query rate limit and takes no idempotency key.
     pub(crate) const fn read_only(mut self) -> Self {
         self.endpoint.rate = RateClass::Query;
         self
@@ -153,7 +154,7 @@ impl Route {
         self
     }
 
-    /// Sets the query parameters. Changes under `/v1/` reject all others.
+    /// Declares the query parameters. State-changing endpoints under `/v1/` reject undeclared ones.
     pub(crate) const fn query(mut self, params: &'static [QueryParam]) -> Self {
         self.query = params;
         self
@@ -197,7 +198,7 @@ impl Route {
 
     /// Returns true if the endpoint reads a query parameter with this name.
     pub(crate) fn has_param(&self, name: &str) -> bool {
-        // Every change accepts the member role in which to act.
+        // Every state-changing endpoint accepts the `as` parameter, which selects the member role.
         name == super::params::ROLE.name || self.query.iter().any(|param| param.name == name)
     }
 }

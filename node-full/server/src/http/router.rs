@@ -1,4 +1,4 @@
-//! All endpoints, collected from the features.
+//! All endpoints, collected from the `routes` module of each feature.
 //!
 //! The router, the permission lookup, `/openapi.json` and `docs/access.md` are all built from these declarations.
 
@@ -106,7 +106,7 @@ mod tests {
         }
     }
 
-    /// An EPCIS document must not be able to do more than its sender could do through these endpoints.
+    /// Submitting an EPCIS document must not let a caller do more than these endpoints would allow.
     #[test]
     fn endpoints_have_the_permission_of_the_events_they_record() {
         let others = [

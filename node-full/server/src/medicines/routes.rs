@@ -87,7 +87,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .produces(&["text/csv", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"]),
 ];
 
-/// Search parameters. Released descriptions list them for `POST /v1/medicines` too.
+/// The search parameters. `POST /v1/medicines` declares them too, because published OpenAPI documents list them there.
 const SEARCH_PARAMS: &[QueryParam] = &[
     optional("q", "search words: names, initials, codes or holder"),
     optional("codes", "up to 200 comma-separated product codes; returns only these, without lots"),

@@ -70,7 +70,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<LedgerReceipt>(),
 ];
 
-/// Selects between making a change and requesting approval for it.
+/// The query parameter that makes an endpoint return an approval request instead of making the change.
 const APPROVAL_PARAMS: &[QueryParam] =
     &[optional("approval", "`request` returns an approval request for the validators and changes nothing")];
 

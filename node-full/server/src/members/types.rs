@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewMember {
-    /// The member number, which must be unused.
+    /// The ID for the new member, which must be unused.
     pub member: u32,
     /// Its roles.
     pub roles: Vec<Role>,
@@ -105,7 +105,7 @@ pub enum KeyUpdate {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "Me")]
 pub struct CallerInfo {
-    /// The person's or program's name.
+    /// The name of the person or client application.
     pub subject: String,
     /// The member the caller acts for.
     pub member: u32,
@@ -115,11 +115,11 @@ pub struct CallerInfo {
     pub roles: Vec<String>,
     /// The caller's purpose for accessing patient data.
     pub purpose: Option<String>,
-    /// Whether this node signs for the member.
+    /// Whether this node holds a key to sign events for the member.
     pub signs: bool,
 }
 
-/// The members, by number.
+/// The member organisations, ordered by ID.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "Members")]
 pub struct MemberList {
@@ -127,12 +127,12 @@ pub struct MemberList {
     pub members: Vec<Member>,
 }
 
-/// A member.
+/// A member organisation of the network.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Member {
-    /// Its number.
+    /// The member's ID.
     pub member: u32,
-    /// `admitted`, `suspended` or `excluded`.
+    /// The member's status: `admitted`, `suspended` or `excluded`.
     pub state: String,
     /// Its keys.
     pub keys: Vec<MemberKey>,
@@ -151,7 +151,7 @@ pub struct Member {
 /// A member's key.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct MemberKey {
-    /// Its number.
+    /// The key's number among the member's keys, starting at 1.
     pub number: u16,
     /// The key, hexadecimal.
     pub public: String,

@@ -29,7 +29,7 @@ use medproof_rules::{
     },
 };
 
-/// Records a recall or another measure on the ledger.
+/// Imposes or lifts a recall or another restriction by recording it on the ledger.
 pub(crate) async fn apply(
     services: &Services,
     call: &MemberRequest<'_>,
@@ -96,8 +96,8 @@ fn act(node: &Node, request: &NewRestriction) -> Result<(Act, Option<bool>), Pro
     Ok((act, Some(is_recorded).filter(|_| cause != RecallReason::NotStated)))
 }
 
-/// Adds the cause to a recall, and returns whether the chain supports causes. On an older chain the recall goes ahead
-/// without it.
+/// Adds the cause to a recall, and returns whether the chain's rules version supports causes. If it does not, the
+/// recall goes ahead without the cause.
 fn with_cause(node: &Node, act: Act, reason: RecallReason) -> error::Result<(Act, bool)> {
     let supports_causes = node.ledger().rules_version(&node.view())? >= CAUSES_SINCE;
     let act = match act {
@@ -166,5 +166,5 @@ impl NewRestriction {
     }
 }
 
-/// The rules version that introduced kinds 406 and 508.
+/// The rules version that introduced recalls with a cause (event kinds 406 and 508).
 const CAUSES_SINCE: u32 = 2;

@@ -23,7 +23,7 @@ pub struct NewRestriction {
     /// The recall depth: 1 wholesalers, 2 dispensers, 3 patients.
     #[serde(default = "patients")]
     pub depth: u8,
-    /// The reason, as numbered in `docs/events.md`.
+    /// The reason code for a quarantine, a lock or the lifting of a restriction, as numbered in `docs/events.md`.
     #[serde(default)]
     pub reason: u8,
     /// The public cause of the recall, as numbered for event kinds 406 and 508.
@@ -69,9 +69,9 @@ pub struct RecordedRestriction {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "Measures")]
 pub struct Restrictions {
-    /// Whole products.
+    /// The products that are restricted as a whole.
     pub products: Vec<RestrictedProduct>,
-    /// Lots.
+    /// The restricted lots.
     pub lots: Vec<RestrictedLot>,
 }
 

@@ -12,7 +12,8 @@ use medproof_basics::{error::Result, rows::RowStore};
 use medproof_core::identity::MemberId;
 use medproof_ledger::postgres::EventCursor;
 
-/// Returns the member's EPCIS events after number `last`. Stops at 200 events, or once they exceed 4 MiB.
+/// Returns the member's EPCIS events that arrived after sequence number `last`. Stops at 200 events, or once they
+/// exceed 4 MiB.
 fn arrived_after(rows: &dyn RowStore, member: MemberId, last: u64) -> Result<Vec<(EventCursor, CapturedEvent)>> {
     capture::number_legacy_events(rows, member)?;
     let (mut events, mut len_bytes) = (Vec::new(), 0);

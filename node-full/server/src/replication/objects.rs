@@ -62,8 +62,8 @@ pub fn fetch(folder: &DataFolder, may_skip: bool, progress: &mut dyn FnMut(u64))
     archive.require_exists()?;
     let wants_items = config.postgres_role() != Some(ServerRole::Read);
     let snapshot = if may_skip { archive.begin_from_snapshot(&store_key(folder)?, wants_items)? } else { None };
-    // Skip the check for the newest header that the node has seen. A restored ledger lacks it until this fetch
-    // completes.
+    // Open the node without checking that its ledger has the newest header it has ever seen. A restored ledger lacks
+    // that header until this fetch completes.
     let node = Node::open_at(folder.clone(), config, Clock::wall(), None)?;
     archive.connect(node.ledger().store())?;
     archive.replay(node.ledger(), progress)?;

@@ -1,5 +1,5 @@
-//! Background PostgreSQL replication. A writer copies blocks, a reader monitors the height, and both upload their EPCIS
-//! events.
+//! Background PostgreSQL replication. A node with the write role copies its blocks to the database, and a node with the
+//! read role monitors the database's height. Both upload their EPCIS events.
 
 use super::arrived_after;
 use crate::epcis::service::capture;
@@ -37,7 +37,7 @@ pub fn rebuild(node: &Node) -> Result<Height> {
     if settings.role == ServerRole::Read {
         return Err(NodeError::new(Code::CliPostgresReader));
     }
-    // Use separate connections, because a running node's are busy.
+    // Open new database connections, because those of a running node are busy.
     let database = PostgresDatabase::new(settings, *node.ledger().chain_id())?;
     blocking::wait(async {
         let mut writer = database.writer().await?;
@@ -54,7 +54,7 @@ async fn send_events(node: &Node, database: &PostgresDatabase) -> Result<bool> {
     for member in capture::owners(rows)? {
         let name = peer_name(node.folder())?;
         let last = match database.last_sent(name, member).await? {
-            // A restored ledger reuses numbers for different events, so compare the key too.
+            // A restored ledger reuses sequence numbers for different events, so compare the event key too.
             Some(last) if capture::events_since(rows, member, last.0, 1)?.first() == Some(&last) => last.0,
             _ => 0,
         };

@@ -1,4 +1,4 @@
-//! Archives a node's EPCIS events. They are encrypted with its own store key, because other members may hold the
+//! Archives a node's EPCIS events. They are encrypted with the node's own store key, because other members may hold the
 //! archive's key.
 //!
 //! ```text
@@ -65,7 +65,7 @@ impl<'a> EncryptedEventArchive<'a> {
         Ok(())
     }
 
-    /// Fetches the events that the node lacks and returns their number.
+    /// Fetches the events that the node lacks, and returns how many there were.
     pub(super) fn fetch(&self) -> Result<usize> {
         let mut missing: HashSet<String> = self.objects.list(&self.folder, "")?.into_iter().collect();
         for member in capture::owners(self.rows)? {

@@ -1,4 +1,5 @@
-//! Lets a reader answer EPCIS queries from its own events and those that other nodes uploaded to PostgreSQL.
+//! Lets a node with the PostgreSQL read role answer EPCIS queries from both its own events and those that other nodes
+//! uploaded.
 
 use medproof_basics::{
     config::ServerRole,
@@ -17,7 +18,8 @@ pub(crate) fn events(node: &Node) -> Arc<dyn RowStore> {
     }
 }
 
-/// Local rows merged with those in PostgreSQL. Only forward reads, which queries use, are merged.
+/// The node's local rows merged with those in PostgreSQL. Lookups and forward scans, which queries use, read both;
+/// `last` and `put` use only the local rows.
 struct SharedRows {
     own: Arc<dyn RowStore>,
     database: Arc<PostgresDatabase>,

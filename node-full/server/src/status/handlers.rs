@@ -22,7 +22,8 @@ pub(crate) async fn live() -> Response {
 /// Reports whether the node is ready: the store is readable, the newest header is recent, and the clock agrees with the
 /// other nodes.
 ///
-/// A lost quorum alone leaves the node ready: its proofs stay fresh for minutes, and it queues dispensings.
+/// The node stays ready if it has only lost the validator quorum, because its proofs stay fresh for minutes and it can
+/// queue dispensing events.
 pub(crate) async fn ready(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     Ok(response::json(&service::readiness(&app, app.gate.clock.now(), context.language)?))
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 /// The node's version, newest block, disk usage and last backup.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct NodeHealth {
-    /// The program's version.
+    /// The node's software version.
     pub version: String,
     /// The height of the newest block.
     pub height: u64,

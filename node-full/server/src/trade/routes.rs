@@ -36,7 +36,8 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<DeliveryReport>(),
 ];
 
-/// List filters. Released descriptions list them for `POST /v1/orders` too.
+/// The filters for listing trade steps. `POST /v1/orders` declares them too, because published OpenAPI documents list
+/// them there.
 const LIST_PARAMS: &[QueryParam] = &[
     optional("awaited", "`true` returns only incoming despatches that have not been received"),
     optional("unsent", "`true` returns only incoming orders with no despatch yet"),

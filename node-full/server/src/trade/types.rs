@@ -13,7 +13,7 @@ use serde_json::{Map, Value};
 pub struct NewTradeStep {
     /// The kind of step.
     pub step: TradeStepKind,
-    /// The other member's number.
+    /// The other party's member ID.
     pub counterparty: u32,
     /// The id of the step that this one follows.
     pub follows: Option<String>,

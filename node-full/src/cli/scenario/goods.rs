@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 pub(super) struct ScenarioGoods {
     /// The medicine's code.
     pub(super) gtin: String,
-    /// The cases' SSCCs. The last case is picked pack by pack.
+    /// The cases' SSCCs. The last case is unpacked, and its packs are shipped individually.
     pub(super) cases: Vec<String>,
     /// The packs, in the order of the cases.
     pub(super) packs: Vec<Pack>,
@@ -32,7 +32,7 @@ pub(super) struct Pack {
 }
 
 impl ScenarioGoods {
-    /// Generates the goods, with serials from the demo seed. They expire in three years.
+    /// Generates the goods, with serials from the demo seed. The packs expire in three years.
     pub(super) fn new() -> Result<Self> {
         let (gtin, mut rng) = (region::gtin(1), SeededRng::new("scenario"));
         let this_year = jiff::Timestamp::now().strftime("%Y").to_string().parse::<u16>();
@@ -114,9 +114,9 @@ fn yymmdd(year: u16) -> String {
     format!("{:02}0531", year % 100)
 }
 
-/// The number of packs ordered.
+/// The number of packs that the hospital orders.
 pub(super) const PACKS: usize = 500;
-/// Packs in a case.
+/// The number of packs in a case.
 pub(super) const PACKS_PER_CASE: usize = 50;
 /// The lot that is ordered.
 pub(super) const LOT: &str = "N2601";

@@ -18,7 +18,7 @@ use std::path::Path;
 pub(super) struct HospitalScenario {
     recorder: ScenarioRecorder,
     goods: ScenarioGoods,
-    /// The id of the latest trade step, which the next one follows.
+    /// The id of the latest trade step (such as the order or the sale). The next trade step links to it.
     trade: Option<String>,
     /// The id of the despatch advice for the goods.
     advice: String,
@@ -84,7 +84,7 @@ impl HospitalScenario {
         require_all_done(maker.post("/v1/packs/ship", &[("consignee", &number(WHOLESALER))], &json!(sent))?)?;
         let wholesaler = self.recorder.client(WHOLESALER, StaffRole::Machine)?;
         require_all_done(wholesaler.post("/v1/packs/receive", &[], &json!(sent))?)?;
-        // The last case is picked pack by pack.
+        // Unpack the last case, because its packs are shipped individually.
         wholesaler.post("/v1/units/unpack", &[], &json!({ "sscc": goods.cases.last() }))?;
         let other = number(OTHER_HOSPITAL);
         require_all_done(wholesaler.post(
@@ -215,7 +215,7 @@ impl HospitalScenario {
         self.prove_pack("returned", &back, VerdictAudience::Dispenser, "do-not-use")
     }
 
-    /// Recalls the lot. One query finds all holders, and no pack of the lot can be dispensed.
+    /// Recalls the lot, finds all holders with one query, and checks that dispensing a pack of the lot is refused.
     fn recall(&mut self) -> Result<()> {
         let quality = self.recorder.client(MAKER, StaffRole::Qa)?;
         let lot = json!({ "measure": "recall", "product": self.goods.gtin, "lot": LOT, "severity": 1, "depth": 3 });
@@ -295,7 +295,7 @@ fn number(member: MemberId) -> String {
 /// The rule that refuses a second dispensing.
 const ALREADY_DISPENSED: Rule = Rule::State(State::Dispensed, Level::Pack);
 
-/// The scenario's members other than the hospital.
+/// The manufacturer. It and the next two members are the hospital's counterparts in the scenario.
 const MAKER: MemberId = MemberId(2);
 const WHOLESALER: MemberId = MemberId(7);
 const OTHER_HOSPITAL: MemberId = MemberId(14);
@@ -306,6 +306,6 @@ const WARD: &str = "10000000000042";
 const TO_WARD: usize = 20;
 /// The number of packs lost in transit.
 const LOST: usize = 2;
-/// Reason codes from `docs/events.md`.
+/// The quarantine reason code for a problem with documents, from `docs/events.md`.
 const REASON_DOCUMENTS: &str = "4";
 const REASON_WRONG_GOODS: &str = "1";

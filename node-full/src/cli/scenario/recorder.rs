@@ -51,7 +51,7 @@ impl ScenarioRecorder {
         self.update_current_step(|step| step.events.push((name, height)));
     }
 
-    /// Records the step's counts.
+    /// Records the pack counts that the current step reports.
     pub(super) fn set_counts(&mut self, counts: Value) {
         self.update_current_step(|step| step.counts = counts);
     }
@@ -67,8 +67,8 @@ impl ScenarioRecorder {
         Ok(())
     }
 
-    /// Fetches and saves the proof for `code`, and verifies it as `medproof verify` does. Fails unless the verdict is
-    /// `overall`.
+    /// Fetches and saves the proof for `code`, and verifies it as `medproof verify` does. Fails unless the overall
+    /// verdict equals the expected value, `overall`.
     pub(super) fn prove(&mut self, name: &str, code: &str, purpose: VerdictAudience, overall: &str) -> Result<()> {
         let file = format!("{:02}-{name}.mproof", self.steps.len());
         // Proofs are public, so any token will do.
@@ -123,7 +123,7 @@ pub(super) fn unexpected(expected: &str, found: &str) -> CommandError {
     NodeError::new(Code::CliScenarioOther).with("cause", cause).into()
 }
 
-/// The folder of the proofs.
+/// The name of the subfolder that holds the proofs.
 pub(super) const PROOFS: &str = "proofs";
-/// The anchor file in that folder.
+/// The name of the anchor file in the proofs folder.
 pub(super) const ANCHOR: &str = "anchor.mpanchor";

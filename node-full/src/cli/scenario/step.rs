@@ -10,7 +10,7 @@ use std::path::Path;
 
 /// The results of one scenario step.
 pub(super) struct StepReport {
-    /// The code of the catalogue message that describes the problem and its solution.
+    /// The code of the catalogue message that gives the step's title, the problem it illustrates and the solution.
     pub(super) code: &'static str,
     /// The name and block height of each event.
     pub(super) events: Vec<(&'static str, u64)>,
@@ -18,13 +18,13 @@ pub(super) struct StepReport {
     pub(super) proofs: Vec<VerifiedProof>,
     /// The expected refusals of requests and items.
     pub(super) refused: Vec<Value>,
-    /// The step's counts.
+    /// The pack counts that the step reports, as JSON; null if there are none.
     pub(super) counts: Value,
 }
 
 /// A proof that was saved and verified.
 pub(super) struct VerifiedProof {
-    /// Its file.
+    /// The name of the proof file.
     pub(super) file: String,
     /// The code as printed on the pack.
     pub(super) code: String,

@@ -10,9 +10,9 @@ pub(super) enum NodeCommand {
     Pause,
     Resume,
     Cut(bool),
-    /// Restart it with a clock that is ahead by this many seconds.
+    /// Restart the node with a clock that is ahead by this many seconds.
     Clock(i32),
-    /// Restart it with the current binary.
+    /// Restart the node with the current binary.
     Upgrade,
 }
 

@@ -14,8 +14,8 @@ use medproof_ledger::{
 use medproof_server::members::types::Role;
 use std::path::Path;
 
-/// Creates any missing data folders. Each node's own binary initialises its ledger, so that an older version can open
-/// it.
+/// Creates the genesis file and any missing data folders. Each ledger is initialised by the binary that will run it,
+/// because an older binary might not open a ledger created by this one.
 pub(super) fn create_folders(dir: &Path, nodes: &[TestnetProcess], validators: usize, has_first_rules: bool) -> Result {
     let path = dir.join("genesis.toml");
     if !path.exists() {

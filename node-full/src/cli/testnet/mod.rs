@@ -114,8 +114,8 @@ async fn execute(context: &CommandContext, nodes: &mut [TestnetProcess], line: &
     Ok(CommandOutput::lines(vec![status_line], json!({ "done": line.trim() })))
 }
 
-/// Streams lines from standard input. They are read on a separate thread, or the runtime would block on a pending read
-/// at shutdown.
+/// Streams lines from standard input. They are read on a separate thread, because a pending read would otherwise block
+/// the runtime's shutdown.
 fn input() -> mpsc::Receiver<String> {
     let (sender, lines) = mpsc::channel(1);
     std::thread::spawn(move || {

@@ -36,7 +36,7 @@ impl TestnetProcess {
         command
     }
 
-    /// Starts or restarts it, and waits until it serves. Returns a line with its folder and address.
+    /// Starts or restarts the node, and waits until its API is up. Returns a line with its data folder and API URL.
     pub(super) async fn start(&mut self) -> Result<String> {
         self.end(Signal::TERM).await;
         let path = self.folder.path().join("log.txt");
@@ -61,7 +61,7 @@ impl TestnetProcess {
         self.signal(Signal::CONT);
         if let Some(mut child) = self.child.take() {
             let _ = child.wait().await;
-            // Its ports may now be reused.
+            // Remove the stale run file, because another process may now reuse the ports it lists.
             RunFile::remove(&self.folder);
         }
     }

@@ -5,8 +5,8 @@
 //! ```
 //!
 //! The header is stored twice so that one flipped bit cannot make the whole file unreadable. The checksum distinguishes
-//! a damaged header from a wrong key. The version is unencrypted so that an older program can report that it is too
-//! old.
+//! a damaged header from a wrong key. The version is unencrypted so that an older binary can report that the file is
+//! too new for it.
 
 use super::{
     key::{StoreKey, fill_random},
@@ -19,7 +19,7 @@ use crate::{
 };
 use medproof_core::hash::sha256;
 
-/// Length of one copy, in bytes.
+/// Length of one copy of the header, in bytes.
 pub(crate) const HEADER_BYTES: u64 = 4096;
 
 /// A file's header.
@@ -31,7 +31,7 @@ pub(crate) struct FileHeader {
 }
 
 impl FileHeader {
-    /// Builds the header of a new file, with a fresh page key.
+    /// Builds the header of a new file. Generates a random file key for encrypting pages, and wraps it with `key`.
     pub(crate) fn generate(version: StoreVersion, key: &StoreKey) -> Result<Self, StoreError> {
         let mut file_id = [0; 16];
         fill_random(&mut file_id)?;
@@ -73,7 +73,7 @@ impl FileHeader {
         Ok(Self { version, file_id: *file_id, wrapped_key: wrapped_key.to_vec() })
     }
 
-    /// Unwraps the page key with the store key and returns the page cipher.
+    /// Unwraps the file key with the store key and returns the cipher for the file's pages.
     pub(super) fn unwrap(&self, key: &StoreKey) -> Result<PageCipher, StoreError> {
         let mut page_key = StoreKey::new([0; 32]);
         let opened =

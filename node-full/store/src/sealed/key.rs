@@ -6,7 +6,8 @@ use zeroize::Zeroize;
 
 /// The key that opens a store: 32 random bytes, stored separately from it.
 ///
-/// It wraps a per-file key, so each backup has its own file key. It is zeroized on drop and never printed.
+/// It wraps (encrypts) the file key that encrypts the pages. Each file, including each backup, has its own file key.
+/// The store key is zeroized on drop and never printed.
 #[derive(Clone)]
 pub struct StoreKey([u8; 32]);
 

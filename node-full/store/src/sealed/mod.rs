@@ -9,10 +9,10 @@
 //!
 //! A page's associated data is the file ID and the page's position, so pages cannot be swapped.
 //!
-//! The engine never overwrites live pages, except for page 0, which locates all other pages. It rewrites page 0 in
-//! place and relies on sector writes being atomic. An encrypted page is larger than a sector, so page 0 has two slots.
-//! Writes go to the slot that was not synced last, so a torn write leaves the other intact. Each slot holds two copies,
-//! so that later bit rot can be distinguished from a torn write.
+//! The storage engine never overwrites live pages, except for page 0, which locates all other pages. It rewrites page 0
+//! in place and relies on sector writes being atomic. An encrypted page is larger than a sector and cannot be written
+//! atomically, so page 0 has two slots. Writes alternate between them after each sync, so a torn write leaves the last
+//! synced slot intact. Each slot holds two copies, so that later bit rot can be distinguished from a torn write.
 
 mod backend;
 mod file_header;

@@ -10,7 +10,7 @@ pub(super) const PAGE_BYTES: usize = 4096;
 /// Length of a nonce, in bytes.
 pub(super) const NONCE_BYTES: usize = 24;
 
-/// Length of a sealed page, in bytes.
+/// Length of an encrypted page, including its nonce and tag, in bytes.
 pub(super) const SEALED_BYTES: usize = NONCE_BYTES + PAGE_BYTES + TAG_BYTES;
 
 const TAG_BYTES: usize = 16;
@@ -18,7 +18,7 @@ const TAG_BYTES: usize = 16;
 /// The position of a page, used as associated data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum PagePosition {
-    /// The key of the file.
+    /// The wrapped file key in the file header.
     FileKey,
     /// A slot of page 0.
     PageZero { slot: u8 },

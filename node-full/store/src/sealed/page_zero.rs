@@ -47,13 +47,14 @@ impl PageZero {
         Ok(newest)
     }
 
-    /// Copies from page 0.
+    /// Fills `out` with the bytes of page 0 that start at `offset`. Returns `None` if they are out of range.
     pub(super) fn get(&self, offset: usize, out: &mut [u8]) -> Option<()> {
         out.copy_from_slice(self.page.get(offset..offset.checked_add(out.len())?)?);
         Some(())
     }
 
-    /// Updates page 0 and writes both copies of the slot that was not synced last.
+    /// Writes `bytes` into page 0 at `offset`, then saves both copies of one slot to disk. The slot with the last
+    /// synced contents is left untouched.
     pub(super) fn put(
         &mut self,
         disk: &dyn Disk,

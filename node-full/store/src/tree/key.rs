@@ -3,7 +3,7 @@
 use crate::record::RecordId;
 use medproof_core::state::Path;
 
-/// A prefix of whole nibbles, 0 to 64 of them.
+/// The key of a tree node: the path prefix that its leaves share, 0 to 64 nibbles long.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct NodeKey {
     nibbles: u8,

@@ -1,4 +1,4 @@
-//! The on-disk state tree. It is hashed as in core, but stores rows only for large subtrees.
+//! The on-disk state tree. It is hashed as in `medproof_core`, but inner nodes are stored only for large subtrees.
 //!
 //! A node row covers four tree levels and holds the hash and leaf count of each of its 16 children. A row exists for
 //! every nibble-aligned prefix with more than 32 leaves. A smaller subtree is a *bucket*, which is recomputed from one

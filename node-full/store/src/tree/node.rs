@@ -30,14 +30,14 @@ impl SubtreeSummary {
     }
 }
 
-/// The summaries of the 16 subtrees one nibble below a prefix.
+/// A stored tree node: the summaries of its 16 child subtrees, one for each value of the next nibble.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct TreeNode(pub(crate) [SubtreeSummary; 16]);
 
 impl TreeNode {
     pub(crate) const EMPTY: Self = Self([SubtreeSummary::EMPTY; 16]);
 
-    /// Returns the node's summary, hashed at the node's own depth.
+    /// Returns the hash and leaf count of the whole subtree under this node.
     pub(crate) fn summary(&self) -> SubtreeSummary {
         SubtreeSummary { hash: combined(&self.0), leaves: self.0.iter().map(|child| child.leaves).sum() }
     }
@@ -67,7 +67,8 @@ impl TreeNode {
     }
 }
 
-/// Hashes adjacent subtrees using core's root rule. Their count must be a power of two.
+/// Computes the hash over adjacent subtrees, in the same way as `medproof_core` computes a root. The number of subtrees
+/// must be a power of two.
 pub(crate) fn combined(children: &[SubtreeSummary]) -> NodeHash {
     match children {
         [] => NodeHash::EMPTY,

@@ -66,7 +66,7 @@ pub(crate) fn stage_on(
     stage_on(&LayeredTree { below: tree, top: first }, rest, changes)
 }
 
-/// A leaf's path and its new value, if it has one.
+/// A leaf's path and its new value, or `None` to remove the leaf.
 type LeafChange<'a> = (&'a Path, Option<&'a [u8]>);
 
 /// Node rows to write or remove.
@@ -145,7 +145,7 @@ impl TreeUpdater<'_> {
     }
 }
 
-/// The changes below one child.
+/// A child's nibble and the leaf changes in that child's subtree.
 type ChildJob<'a, 'b> = (u8, &'a [LeafChange<'b>]);
 
 /// A child's nibble, its new summary and the row writes below it.

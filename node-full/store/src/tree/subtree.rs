@@ -15,9 +15,9 @@ use std::{ops::Range, sync::Arc};
 pub(crate) enum StoredSubtree<'a> {
     /// The whole subtree under a nibble-aligned prefix, not yet loaded.
     Below { tree: &'a dyn TreeRead, key: NodeKey, summary: SubtreeSummary },
-    /// Two, four or eight neighbouring children of a row.
+    /// Two, four or eight adjacent children of a stored node.
     Children { tree: &'a dyn TreeRead, key: NodeKey, node: Arc<HashedNode>, range: Range<u8> },
-    /// Leaves of a bucket.
+    /// A range of leaves from a bucket (a subtree too small to have a stored node).
     Leaves(Arc<[LeafRow]>, Range<usize>),
 }
 

@@ -1,4 +1,4 @@
-//! A single-validator test chain that mirrors the store in core's in-memory trees.
+//! A single-validator test chain that keeps an in-memory copy of the store's state tree and log, for comparison.
 
 #![allow(
     dead_code,
@@ -92,7 +92,8 @@ impl ReferenceChain {
         }
     }
 
-    /// Builds the next block and applies it in memory. `next` is the key that signs the following blocks.
+    /// Builds the next block and applies it in memory. If `next` is given, the block changes the validator set so that
+    /// this key signs the following blocks.
     pub fn block(
         &mut self,
         store: &Store,

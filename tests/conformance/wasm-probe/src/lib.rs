@@ -1,11 +1,11 @@
-//! The verifier as raw wasm exports, with only core and no bindings or glue code.
+//! Exposes the verifier as raw wasm exports. It contains only the core crate, without bindings or glue code.
 //!
-//! `cargo xtask size` measures its size. `tests/conformance/nodejs` benchmarks it and runs the shared vectors through
-//! it.
+//! `cargo xtask size` measures the size of this wasm module. `tests/conformance/nodejs` benchmarks the module and runs
+//! the shared test vectors through it.
 //!
 //! Requests and responses use the format of [`medproof_core::plain::flat`]. The caller allocates a request with
-//! [`alloc`], and the callee frees it. A response is returned as its address, with its length in the upper 32 bits, and
-//! the caller releases it with [`free`].
+//! [`alloc`], and the called function frees it. A response is returned as a `u64`, with its address in the lower 32
+//! bits and its length in the upper 32 bits. The caller releases the response with [`free`].
 
 #![cfg_attr(target_family = "wasm", no_std)]
 #![expect(unsafe_code, reason = "raw exports pass pointers as integers")]
@@ -48,7 +48,8 @@ pub unsafe extern "C" fn client_new(request: *mut u8, len: usize) -> u64 {
     client_response(Client::new(&unsafe { take_request(request, len) }))
 }
 
-/// Resumes a client from an encoded anchor and its stored memory. The response holds the client's address.
+/// Resumes a client from an encoded anchor and the state saved with [`client_memory`]. The response holds the client's
+/// address.
 ///
 /// # Safety
 /// Both buffers must meet the requirements of [`client_new`].
@@ -69,7 +70,7 @@ pub unsafe extern "C" fn client_free(client: *mut Client) {
     drop(unsafe { Box::from_raw(client) });
 }
 
-/// Returns the client's memory, for the caller to store.
+/// Returns the client's serialized state, which the caller can store and later pass to [`client_resume`].
 ///
 /// # Safety
 /// `client` must come from [`client_new`] or [`client_resume`] and must not have been freed.
@@ -174,8 +175,8 @@ pub unsafe extern "C" fn message_from_text(request: *mut u8, len: usize) -> u64 
     into_response(flat::message_from_text(&unsafe { take_request(request, len) }))
 }
 
-/// Verifies a signature under the strict rule and returns 1 if it is valid. The request holds the key (32 bytes), the
-/// signature (64 bytes) and the message.
+/// Verifies an Ed25519 signature with the core crate's strict checks, and returns 1 if it is valid. The request holds
+/// the key (32 bytes), the signature (64 bytes) and the message.
 ///
 /// # Safety
 /// See [`client_new`].

@@ -1,4 +1,4 @@
-//! Anchors the newest audit log hash on the ledger once a day.
+//! Records (anchors) the newest audit log hash on the ledger once a day.
 
 use super::AuditLog;
 use medproof_basics::{

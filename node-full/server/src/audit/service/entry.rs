@@ -18,7 +18,7 @@ pub struct AuditEntry {
     /// The error code if refused, otherwise empty.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub code: String,
-    /// Number of identical occurrences.
+    /// The number of identical actions that this entry represents.
     pub count: u32,
     /// The request ID, as it appears in logs and responses.
     #[serde(default, skip_serializing_if = "String::is_empty")]

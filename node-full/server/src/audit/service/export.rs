@@ -6,8 +6,9 @@
 //! …
 //! ```
 //!
-//! A member's export from a node that serves several members begins with `medproof-audit-1`, and has `<hash> -` in place of each
-//! entry of another member. Such a hash cannot be recomputed, so the file's last hash vouches only for the entries after the last gap.
+//! If a member's export omits other members' entries, it begins with `medproof-audit-1` and has `<hash> -` in place of
+//! each omitted entry. Those hashes cannot be recomputed, so the file's last hash authenticates only the entries after
+//! the last omission.
 
 use super::AuditEntry;
 use medproof_basics::{code::Code, keyring::from_hex};
@@ -19,7 +20,7 @@ use std::fmt;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct VerifiedExport {
-    /// The number of the first entry.
+    /// The sequence number of the first entry.
     pub first: u64,
     /// Number of entries.
     pub count: u64,
@@ -27,7 +28,8 @@ pub struct VerifiedExport {
     pub head: Digest,
     /// The entries.
     pub entries: Vec<AuditEntry>,
-    /// Number of entries that the file gives only as a hash. `count` includes them, `entries` does not.
+    /// Number of entries that were withheld and appear only as a hash. They are included in `count` but not in
+    /// `entries`.
     pub withheld: u64,
 }
 
@@ -90,10 +92,10 @@ fn heading(line: &str) -> Option<(u64, Digest)> {
     (words.next().is_none() && is_start).then_some((first, Digest(before)))
 }
 
-/// The first word of the file.
+/// The format identifier that starts a complete export.
 pub(super) const FORMAT: &str = "medproof-audit-0";
 
-/// The first word of a file with withheld entries.
+/// The format identifier that starts an export with withheld entries.
 pub(super) const PARTIAL_FORMAT: &str = "medproof-audit-1";
 
 /// The text in place of a withheld entry.

@@ -4,8 +4,9 @@
 //! hash of entry n = SHA-256("medproof audit entry" ‖ hash of entry n - 1 ‖ the entry's JSON), 32 zero bytes before the first
 //! ```
 //!
-//! Entries contain no patients, serials or tokens; the changes themselves are on the ledger. An event of kind 1302
-//! anchors the newest hash there, so that the node's operator cannot rewrite history.
+//! Entries contain no patient data, serials or tokens. The details of each change are on the ledger. An `AuditAnchor`
+//! event (kind 1302) records the newest hash on the ledger, so that the node's operator cannot rewrite the log
+//! unnoticed.
 
 pub(crate) mod anchor;
 mod entry;
@@ -47,7 +48,8 @@ pub struct AuditHead {
 
 struct AuditState {
     head: AuditHead,
-    /// Counts of identical refusals. Each is written as one entry, so that flooding cannot fill the disk.
+    /// Refusal counts by actor, action and code. Each count is written as a single entry, so that a flood of requests
+    /// cannot fill the disk.
     refused: BTreeMap<(String, String, String), u32>,
 }
 
@@ -61,7 +63,7 @@ impl AuditLog {
         Ok(Self { rows, state: Mutex::new(AuditState { head, refused: BTreeMap::new() }) })
     }
 
-    /// Writes an entry and the related rows in `with` in one transaction.
+    /// Writes an entry and the related row changes (`with`) in one transaction.
     pub fn record(&self, entry: AuditEntry, with: Vec<RowChange>) -> Result {
         let mut state = self.lock();
         self.write(&mut state, vec![entry], with)
@@ -125,7 +127,8 @@ impl AuditLog {
         Ok(format!("{format} {from} {}\n{text}", to_hex(&before)))
     }
 
-    /// Returns the index at which the last `count` visible entries start, looking back at most one export's length.
+    /// Returns the index at which the last `count` visible entries start. Searches back through at most [`MAX_EXPORT`]
+    /// entries.
     pub(crate) fn start_of_last(&self, count: u64, is_visible: &dyn Fn(&AuditEntry) -> bool) -> Result<u64> {
         let (mut start, mut missing) = (self.head().count, count);
         let earliest = start.saturating_sub(MAX_EXPORT as u64);
@@ -183,7 +186,7 @@ pub(crate) fn actor(caller: &Caller) -> String {
     format!("{}@{}", caller.subject, caller.member.0)
 }
 
-/// The action of a login in the audit log.
+/// The `action` value of login entries in the audit log.
 pub(crate) const LOGIN_ACTION: &str = "POST /v1/login";
 
 #[cfg(test)]
@@ -267,7 +270,8 @@ mod tests {
     }
 
     impl TamperCheck for std::result::Result<VerifiedExport, VerifyError> {
-        /// Returns true if verification failed or gave a different head, which the ledger anchor would expose.
+        /// Returns true if verification failed or the result differs from the real log. The hash anchored on the ledger
+        /// would reveal a different head.
         fn detects_tampering(&self, head: &Digest) -> bool {
             self.as_ref().map_or(true, |verified| verified.head != *head || verified.first != 0)
         }

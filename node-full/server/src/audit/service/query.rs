@@ -5,12 +5,12 @@ use crate::services::Services;
 use medproof_basics::error::Result;
 use medproof_core::{header::UnixMillis, identity::MemberId};
 
-/// The reader and the range of an export.
+/// The parameters of an audit log export: who is asking, and for which entries.
 pub(crate) struct AuditQuery {
     pub(crate) member: MemberId,
     /// True for the node's operator, who also sees the entries of other members.
     pub(crate) is_operator: bool,
-    /// Number of the first entry. Takes precedence over `last`.
+    /// The sequence number of the first entry. Takes precedence over `last`.
     pub(crate) from: Option<u64>,
     /// Number of most recent visible entries to export.
     pub(crate) last: Option<u64>,
@@ -29,7 +29,8 @@ pub(crate) fn export(services: &Services, query: &AuditQuery, now: UnixMillis) -
     services.audit.export_visible(from, &is_visible)
 }
 
-/// Returns the member of an entry's actor. A refused login has only the account's name.
+/// Returns the member that an entry's actor belongs to. A refused login records only an account name, so its member is
+/// looked up by that name.
 fn actor_member(services: &Services, entry: &AuditEntry) -> Option<MemberId> {
     if entry.action == LOGIN_ACTION && entry.decision == AuditOutcome::Refused {
         return services.accounts.member_of(&entry.actor);

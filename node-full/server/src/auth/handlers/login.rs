@@ -30,7 +30,7 @@ use tokio::task::block_in_place;
 
 type HandlerResult = Result<Response, Problem>;
 
-/// Logs a user in. Only failures count against the address's small quotas.
+/// Logs a user in. Only failed attempts count against the strict rate limits for the client's IP address.
 pub(crate) async fn log_in(
     State(app): State<SharedState>,
     Extension(origin): Extension<ClientOrigin>,
@@ -127,7 +127,8 @@ pub(crate) fn secret_response(status: StatusCode, account: &impl Serialize) -> R
     response
 }
 
-/// Returns the client's address as a number. Tokens are ignored, so that they cannot buy a fresh quota of guesses.
+/// Returns the rate limit key for the client's IP address. Ignores any token, so that sending one does not give an
+/// attacker a fresh quota of guesses.
 fn address_key(origin: ClientOrigin) -> u64 {
     match RateLimitKey::of(None, origin.address) {
         RateLimitKey::Token(key) | RateLimitKey::Address(key) => key,
@@ -135,7 +136,8 @@ fn address_key(origin: ClientOrigin) -> u64 {
 }
 
 fn refused(app: &AppState, login: &Login, origin: ClientOrigin, error: NodeError) -> Problem {
-    // A badge has too many bits to be guessed, so a correct one works even when wrong ones have used up the quota.
+    // Badge codes are too long to guess, so the rate limit is checked only after a failure. A correct badge therefore
+    // works even when the quota is used up.
     if matches!(login, Login::Badge { .. })
         && let Err(limit) = app.gate.limits.check_refused(&RateLimitKey::of(None, origin.address))
     {

@@ -1,4 +1,4 @@
-//! Describes the caller, and lists the members.
+//! Handlers that return the caller's identity and the list of members.
 
 use crate::{
     api::problem::Problem,
@@ -12,7 +12,7 @@ pub(crate) async fn me(State(app): State<SharedState>, context: RequestContext) 
     Ok(response::json(&members::describe_caller(&app.node, context.caller()?)?))
 }
 
-/// Lists the members by number.
+/// Lists the member organizations, sorted by ID.
 pub(crate) async fn members(State(app): State<SharedState>) -> Result<Response, Problem> {
     Ok(response::json(&members::list(&app.node)?))
 }

@@ -13,7 +13,8 @@ use crate::{
 use medproof_basics::{clock::Clock, error::Result};
 use tokio::task::block_in_place;
 
-/// Checks the credentials, and records a failure in the audit log. Failures count against `address`.
+/// Checks the credentials. A failure is recorded in the audit log and counts against the rate limit for the client's IP
+/// `address`.
 pub(crate) async fn authenticate(services: &Services, login: &Login, address: u64) -> Result<AuthenticatedUser> {
     let accounts = &services.accounts;
     let entered = match login {

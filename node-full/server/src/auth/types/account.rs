@@ -27,7 +27,8 @@ pub struct OpenIdLoginRequest {
 pub struct OpenIdRedirect {
     /// The provider's authorization URL for this login.
     pub address: String,
-    /// A value that the provider sends back. The page compares it in order to reject a code from another login.
+    /// A value that the provider sends back with the code. The page checks that it matches, to reject a code from
+    /// another login.
     pub state: String,
 }
 
@@ -86,7 +87,8 @@ pub struct Session {
     pub renewal: String,
     /// The account's name.
     pub name: String,
-    /// Whether the account still has the initial password given to the administrator. The user should change it.
+    /// Whether the account still has its generated initial password, which the administrator has seen. The user should
+    /// change it.
     pub is_initial: bool,
 }
 

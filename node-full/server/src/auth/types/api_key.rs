@@ -1,4 +1,4 @@
-//! API keys: named credentials for programs, valid until they are revoked.
+//! API keys: named credentials for client applications, valid until they are revoked.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewApiKey {
-    /// The program's name. The audit log shows it as `key:NAME`.
+    /// The client application's name. The audit log shows it as `key:NAME`.
     pub name: String,
-    /// The program's staff roles, such as `machine`; not `admin` or `patient`.
+    /// The key's staff roles, such as `machine`. The roles `admin` and `patient` are not allowed.
     pub staff: Vec<String>,
-    /// The purpose of its requests, such as `TREAT`. Required for dispensing and patient records.
+    /// The purpose of use for the key's requests, such as `TREAT`. Required for dispensing and patient records.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub purpose: Option<String>,
 }
@@ -19,11 +19,11 @@ pub struct NewApiKey {
 /// An API key, without its secret.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 pub struct ApiKey {
-    /// The program's name.
+    /// The client application's name.
     pub name: String,
-    /// The program's staff roles.
+    /// The key's staff roles.
     pub staff: Vec<String>,
-    /// The purpose of its requests.
+    /// The purpose of use for the key's requests.
     pub purpose: Option<String>,
     /// The time and author of the key's creation.
     pub created: KeyEvent,
@@ -53,6 +53,6 @@ pub struct CreatedApiKey {
 /// The API keys of the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct ApiKeys {
-    /// Valid and revoked keys, by name and then by age.
+    /// Valid and revoked keys, sorted by name and then by creation time.
     pub keys: Vec<ApiKey>,
 }

@@ -1,7 +1,7 @@
 //! Records which staff member made each dispensing and each undo.
 //!
-//! The ledger names only the member. The node stores who made the request before it signs the event, under the request id
-//! that the event's body carries.
+//! The ledger records only the member organization, not the person. So before signing an event, the node stores who
+//! made the request. The row's key is the request ID, which is also in the event's body.
 //!
 //! | table | key | value |
 //! |---|---|---|
@@ -20,7 +20,7 @@ use medproof_basics::{
 use medproof_core::{hash::Digest, identity::MemberId};
 use serde::{Deserialize, Serialize};
 
-/// The person or program that made a request.
+/// The person or client application that made a request.
 #[derive(Debug, Deserialize, Serialize)]
 pub(crate) struct Actor {
     pub(crate) subject: String,
@@ -30,7 +30,8 @@ pub(crate) struct Actor {
 }
 
 impl Actor {
-    /// Reads the actor of a request. Returns `None` for events from documents, other nodes and older programs.
+    /// Reads the actor of a request. Returns `None` for events that came from EPCIS documents, other nodes or older
+    /// versions of the server.
     pub(crate) fn find(rows: &dyn RowStore, member: MemberId, request: &Digest) -> Result<Option<Self>> {
         let row = rows.get(TABLE, &key(member, request))?;
         row.map(|value| serde_json::from_slice(&value).map_err(store_error)).transpose()
@@ -41,7 +42,7 @@ impl Actor {
         Caller { subject: self.subject, member, staff: Vec::new(), purpose: self.purpose }
     }
 
-    /// Stores the caller as the actor of `call`, unless an earlier attempt did.
+    /// Stores the caller as the actor of the request `call`, unless an earlier attempt already stored one.
     pub(crate) fn save(rows: &dyn RowStore, call: &MemberRequest<'_>, is_return: bool) -> Result {
         let Caller { subject, member, purpose, .. } = call.caller;
         let key = key(*member, &call.id);
@@ -54,7 +55,7 @@ impl Actor {
     }
 }
 
-/// Gives a request without an idempotency key a random id.
+/// Assigns a random request ID if the request has no idempotency key.
 pub(crate) fn ensure_request_id(call: MemberRequest<'_>) -> Result<MemberRequest<'_>> {
     Ok(if call.id == Digest::ZERO { MemberRequest { id: Digest(random()?), ..call } } else { call })
 }

@@ -1,11 +1,12 @@
-//! Dispensing to a patient as one operation: the event on the ledger and the patient's record.
+//! Dispensing to a patient: one operation that both submits the ledger event and writes the patient's record.
 //!
 //! ```text
 //! store the link to the patient ─► sign and send the event ─► write the record ─► respond
 //!                                            └─ after a crash: [`sync`] finds the event in the log and writes the record
 //! ```
 //!
-//! The ledger is authoritative: a link has no effect unless its event reaches the ledger or the outbox.
+//! The ledger is authoritative: the stored link between a dispensing and a patient has no effect unless the event
+//! reaches the ledger or the outbox.
 
 pub(crate) mod actor;
 pub mod sync;
@@ -39,7 +40,8 @@ use medproof_rules::body::number;
 use std::num::NonZeroU16;
 use tokio::task::block_in_place;
 
-/// Dispenses from a pack and writes the patient's record. A retry with the same idempotency key repeats neither.
+/// Dispenses from a pack and writes the patient's record. A retry with the same idempotency key does not repeat either
+/// step.
 pub(crate) async fn dispense<S: ActionParams<Error = Problem> + Copy>(
     services: &Services,
     call: MemberRequest<'_>,
@@ -86,7 +88,7 @@ pub(crate) fn list(services: &Services, caller: &Caller, code: &str) -> Result<D
     Ok(Dispensings { left: history.leaf.quantity_left, dispensings })
 }
 
-/// Sends the event. Dispensing a pack's last units needs a different kind of event, so this retries if another request
+/// Submits the dispensing event. Its kind depends on whether it empties the pack, so this retries if another request
 /// changed the quantity in the meantime.
 async fn send<S: ActionParams<Error = Problem> + Copy>(
     services: &Services,
@@ -127,8 +129,8 @@ fn completed(services: &Services, pack: &PackId, id: &Digest) -> Result<Dispensi
     response(services, dispensing, record)
 }
 
-/// Writes the record of a dispensing that is queued in the outbox. The patient has the medicine, whatever the ledger
-/// decides later.
+/// Writes the record of a dispensing that is queued in the outbox. The record is written now because the patient has
+/// the medicine, even if the ledger later refuses the event.
 fn pending(
     services: &Services,
     pack: &PackId,

@@ -35,7 +35,8 @@ use tokio::task::block_in_place;
 pub fn catch_up(services: &Services) -> Result {
     let stored = services.rows.get(CURSOR, &[])?.and_then(|bytes| bytes.try_into().ok());
     let mut cursor = stored.map_or(0, u64::from_be_bytes);
-    // Take the view first: a link is stored before its event, so no event in the view can have a link that is missed.
+    // Take the ledger snapshot before checking for patient links. Each link is stored before its event, so the links of
+    // all events in the snapshot are already visible.
     let view = services.node.view();
     if !services.records.has_links()? {
         let end = view.log_size().0;
@@ -90,7 +91,8 @@ pub(super) fn apply(services: &Services, events: &[LeafIndex]) -> Result {
     Ok(())
 }
 
-/// Writes the record of a dispensing and its returns. Returns its id, or `None` if the dispensing is linked to no patient.
+/// Writes the patient record for a dispensing and its returns. Returns the record's ID, or `None` if the dispensing is
+/// not linked to a patient.
 pub(super) fn update_record(
     services: &Services,
     index: &LedgerIndex<'_>,
@@ -119,13 +121,14 @@ pub(super) fn update_record(
     Ok(record)
 }
 
-/// Returns the actor that the patient's access log names for a request.
+/// Returns the actor to record in the patient's access log for a request.
 fn actor_of(services: &Services, member: MemberId, request: &Digest) -> Result<Actor> {
     let unknown = || Actor { subject: UNKNOWN_ACTOR.into(), purpose: None, is_return: false };
     Ok(Actor::find(&*services.rows, member, request)?.unwrap_or_else(unknown))
 }
 
-/// Builds the `MedicationDispense` from the ledger's own data, so that a recall of the lot finds it.
+/// Builds the FHIR `MedicationDispense`. It uses the ledger's product and lot data, so that a search after a lot recall
+/// finds the record.
 fn resource(index: &LedgerIndex<'_>, pack: &PackId, dispensing: &Dispensing, patient: ResourceId) -> Result<Value> {
     let (path, missing) = (index.paths().pack(pack), || NodeError::new(Code::NodeState).with("leaf", "lot"));
     let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Err(missing()) };
@@ -158,7 +161,7 @@ const KINDS: [EventKind; 4] = [number::DISPENSE, number::DISPENSE_PARTLY, number
 /// Single-row table that holds the index of the first unread event.
 const CURSOR: &str = "dispensing-cursor";
 
-/// Events between two writes of the cursor.
+/// Maximum number of events processed between two saves of the cursor.
 const BATCH_SIZE: usize = 1_000;
 
 /// Minimum time between two runs, so that a busy node does not write the cursor for every block.

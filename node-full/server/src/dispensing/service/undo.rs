@@ -1,8 +1,8 @@
 //! Reversing one dispensing, or a part of it, on the ledger and in the patient's record.
 //!
-//! An undo (kind 1006) reverses a pack's newest dispensing in full, and exists in every rules version. Anything else
-//! needs a return (kind 1008) and rules version 3. Older chains reject such a request, because an undo would change the
-//! count by the wrong amount.
+//! An undo (event kind 1006) reverses a pack's newest dispensing in full, and exists in every rules version. Any other
+//! reversal needs a return (event kind 1008), which requires rules version 3. On older chains such a request is
+//! rejected, because an undo would change the pack's quantity by the wrong amount.
 
 use super::{completed, scanned_pack, sync};
 use crate::{
@@ -34,11 +34,11 @@ use medproof_rules::{
 use std::num::NonZeroU16;
 use tokio::task::block_in_place;
 
-/// Units of one dispensing that go back into the pack.
+/// A request to put dose units from one dispensing back into the pack.
 struct Reversal {
     pack: PackId,
     dispensing: Digest,
-    /// `None` for all that the patient still has.
+    /// The number of dose units to put back, or `None` for all that have not been returned yet.
     amount: Option<NonZeroU16>,
     site: SiteId,
 }
@@ -54,13 +54,13 @@ pub(crate) async fn undo(
     let pack = scanned_pack(&LedgerIndex::new(&services.node.view()), &request.code)?;
     let reversal = Reversal { pack, dispensing, amount: request.amount, site };
     reversal.send(services, actor::ensure_request_id(call)?).await?;
-    // Quality assurance may undo, but may not see whose record it is.
+    // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
     Ok(Dispensing { record: None, ..block_in_place(|| completed(services, &reversal.pack, &dispensing))? })
 }
 
-/// Undoes the last change to packs and units. If a pack has several dispensings, reverses the caller's newest.
+/// Undoes the last change to packs and units. If a pack has several dispensings, reverses the caller's most recent one.
 ///
-/// Also returns the kind of event that was used.
+/// Returns the event kind that was used (undo or return) and the result.
 pub(crate) async fn undo_items<S: ActionParams<Error = Problem> + Copy>(
     services: &Services,
     action_request: ActionRequest<'_, S>,
@@ -88,12 +88,13 @@ pub(crate) async fn undo_items<S: ActionParams<Error = Problem> + Copy>(
     Ok((event_with_receipt(services, receipt.index)?.0.head().kind, done))
 }
 
-/// Returns the default kind to undo. For a single pack, this is the kind of the dispensing that would be reversed.
+/// Returns the event kind to undo when the request does not specify one. For a single pack, this is the kind of the
+/// dispensing that would be reversed.
 pub(crate) fn default_kind(services: &Services, caller: &Caller, items: &[RequestItem]) -> EventKind {
     let [item] = items else { return number::DISPENSE };
     let view = services.node.view();
     let index = LedgerIndex::new(&view);
-    // The undo itself reports whatever goes wrong here.
+    // Ignore errors here, because the undo itself will report them.
     let history = scanned_pack(&index, &item.code).ok().and_then(|pack| HistoryReader::new(&index).read(&pack).ok());
     let target = history.as_ref().and_then(|history| history.default_target(&*services.rows, caller).ok()?);
     target.map_or(number::DISPENSE, |target| target.head.kind)
@@ -129,7 +130,8 @@ impl Reversal {
         call.send(services, EventBody::new(call.id, act), capacity).await
     }
 
-    /// Builds the event from the pack's history. The rules refuse both kinds if the history changes before the block.
+    /// Builds an undo or a return from the pack's history. The rules refuse either one if the history changes before
+    /// the event is committed.
     fn plan(&self, services: &Services, call: &MemberRequest<'_>) -> Result<Act, Problem> {
         let (view, ledger) = (services.node.view(), services.node.ledger());
         let index = LedgerIndex::new(&view);

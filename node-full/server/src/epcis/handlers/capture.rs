@@ -51,8 +51,8 @@ pub(crate) async fn job(
     Ok(with_gs1_headers(response::bytes(job, response::JSON)))
 }
 
-/// Captures one event and returns 201 with its location once it is on the ledger. An event that the rules refuse is
-/// rejected, unless the caller sets `proceed`; it is then only stored.
+/// Captures one event and returns 201 with its location once it is on the ledger. If the ledger's rules refuse the
+/// event, the request fails. With the error behaviour `proceed`, such an event is instead stored without being applied.
 pub(crate) async fn event(
     State(app): State<SharedState>,
     request_context: RequestContext,
@@ -81,7 +81,7 @@ pub(crate) async fn event(
     Ok(with_gs1_headers(with_location((StatusCode::CREATED, answer).into_response(), &location)))
 }
 
-/// Renders the event in the standard's format, merged with its capture result.
+/// Renders the event in the EPCIS format, merged with its capture result.
 fn with_event(done: &Value, stored: &CapturedEvent, format: EpcFormat) -> Result<String, Problem> {
     let (context, record_time) = (stored.context()?, stored.recorded());
     let event = StoredEvent { bytes: &stored.bytes, context: &context, record_time: &record_time };
@@ -101,7 +101,7 @@ fn proceeds(request_context: &RequestContext) -> Result<bool, Problem> {
     }
 }
 
-/// Converts the body to JSON. Accepts JSON and XML content types, and XML bodies of any content type.
+/// Converts the body to JSON. Requires a JSON or XML content type, unless the body itself is recognized as XML.
 fn read<'b>(request_context: &RequestContext, bytes: &'b [u8]) -> Result<Cow<'b, [u8]>, Problem> {
     let media_type =
         request_context.headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();

@@ -36,7 +36,8 @@ pub(crate) async fn find(
     query_response(&app, &request_context, query(&pairs)?, (SIMPLE, &pairs))
 }
 
-/// Returns the events whose `name` parameter matches the path value, for resources such as objects and locations.
+/// Returns the caller's events, using the value in the URL path as the EPCIS query parameter `name`. Serves routes such
+/// as `/epcis/epcs/{epc}/events`.
 pub(crate) async fn find_by(
     name: &'static str,
     State(app): State<SharedState>,
@@ -60,7 +61,7 @@ pub(crate) async fn one(
     document(&app, &request_context, SIMPLE, events.iter().map(|(context, stored)| (stored, &**context)))
 }
 
-/// Returns a proof that the event is anchored, which anyone can verify.
+/// Returns a proof, which anyone can verify, that the ledger holds a commitment to the event.
 pub(crate) async fn proof(
     State(app): State<SharedState>,
     request_context: RequestContext,
@@ -135,5 +136,5 @@ fn next_page(path: &str, pairs: &[(String, String)], token: &str) -> String {
 /// The header that selects the identifier format.
 pub(super) const EPC_FORMAT: &str = "gs1-epc-format";
 
-/// The standard's name for an unnamed query.
+/// The name that EPCIS uses for an unnamed query.
 const SIMPLE: &str = "SimpleEventQuery";

@@ -16,7 +16,8 @@ use axum::{
 use medproof_basics::code::Code;
 use medproof_epcis::{document::ParseLimits, error::DocumentError};
 
-/// Builds the problem for an invalid document from its first error, with the errors listed under `errors`.
+/// Builds the error response for an invalid document. The first error sets the code and message, and the `errors` field
+/// lists up to [`MAX_ERRORS`] of them.
 fn refused(errors: &[DocumentError]) -> Problem {
     let code = errors.first().map_or(Code::RequestBody, |error| error.rule.into());
     let mut problem = Problem::new(code);
@@ -35,7 +36,7 @@ pub(crate) fn discovery() -> Response {
     response
 }
 
-/// Adds the standard's version and limit headers to a response.
+/// Adds the EPCIS version and limit headers to a response.
 fn with_gs1_headers(mut response: Response) -> Response {
     let limits: ParseLimits = crate::epcis::service::capture::limits();
     let numbers = [("gs1-epcis-capture-limit", limits.events), ("gs1-epcis-capture-file-size-limit", limits.bytes)];

@@ -74,7 +74,8 @@ pub(crate) async fn delete(
     Ok(with_gs1_headers(StatusCode::NO_CONTENT.into_response()))
 }
 
-/// Returns the events that currently match, paged as the URL specifies. A WebSocket client receives new events instead.
+/// Returns one page of the events that match a named query. URL parameters override the stored ones. If the client
+/// requests a WebSocket upgrade, streams new events instead.
 pub(crate) async fn results(
     State(app): State<SharedState>,
     Path(name): Path<String>,

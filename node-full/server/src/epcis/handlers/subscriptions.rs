@@ -25,7 +25,7 @@ use medproof_core::header::UnixMillis;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-/// A subscription request in the standard's format.
+/// A subscription request in the EPCIS 2.0 format.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct SubscriptionRequest {
@@ -103,7 +103,7 @@ fn find(app: &SharedState, context: &RequestContext, (name, id): &(String, Strin
     Ok(found.next().ok_or_else(not_found)?)
 }
 
-/// Requires either streaming or a schedule. There is no default, so that deliveries never surprise the client.
+/// Returns the delivery trigger. The client must choose exactly one of streaming and a schedule; there is no default.
 pub(super) fn delivery_mode(is_stream: bool, schedule: Option<Schedule>) -> Result<DeliveryTrigger, Problem> {
     match (is_stream, schedule) {
         (true, None) => Ok(DeliveryTrigger::Stream),
@@ -118,7 +118,7 @@ pub(super) fn time(text: &str) -> Result<UnixMillis, Problem> {
     time.map(UnixMillis).ok_or_else(|| parameter("initialRecordTime"))
 }
 
-/// Renders a subscription in the standard's format, without its signature token.
+/// Renders a subscription in the EPCIS 2.0 format, without its signature token.
 fn to_json(subscription: &Subscription) -> Value {
     let mut shown = json!({
         "subscriptionID": subscription.id,

@@ -105,7 +105,7 @@ fn close_message(error: &NodeError) -> Message {
     Message::Close(Some(CloseFrame { code: close_code::POLICY, reason: error.code().as_str().into() }))
 }
 
-/// Clients are not expected to send anything.
+/// Maximum size of an incoming message. It is small because clients are not expected to send any.
 const MAX_INCOMING_BYTES: usize = 1 << 10;
 
 /// The keep-alive interval; proxies close idle connections.

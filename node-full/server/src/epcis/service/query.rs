@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 /// An event that matches a query.
 pub(crate) struct QueryMatch {
-    /// The page token that continues after this event.
+    /// The page token for requesting the events after this one.
     pub(crate) token: String,
     pub(crate) stored: CapturedEvent,
     pub(crate) context: Arc<JsonLdContext>,
@@ -86,7 +86,8 @@ pub(crate) fn matching(
     Ok((found, is_more))
 }
 
-/// Returns the time and key of every event that may match, sorted by the time that the query orders by.
+/// Returns the time and key of every event that might match. They are sorted by event time or record time, as the query
+/// specifies.
 fn candidates(services: &Services, member: MemberId, query: &EventQuery) -> Result<Vec<(u64, Vec<u8>)>, Problem> {
     // Rows are sorted by event time, so a query for recent events can skip the older ones.
     let from = match query.order_by {
@@ -131,7 +132,7 @@ const MAX_EVENTS_PER_ID: usize = 100;
 /// Size after which a page ends early, with a link to the next.
 const MAX_PAGE_BYTES: usize = 16 << 20;
 
-/// Maximum size of the events under one identifier, which are not paged.
+/// Maximum total size of the events that share one event ID. They are returned without paging.
 const MAX_BYTES_PER_ID: usize = 64 << 20;
 
 /// Maximum number of events that one query scans.

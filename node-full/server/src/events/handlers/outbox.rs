@@ -7,7 +7,7 @@ use crate::{
 };
 use axum::{extract::State, response::Response};
 
-/// Lists the packs that the caller's member dispensed or set aside and that the ledger does not have yet.
+/// Lists the dispensing, quarantine and lock events of the caller's member that are still waiting to reach the ledger.
 pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     Ok(response::json(&service::pending(&app, context.caller()?.member)?))
 }

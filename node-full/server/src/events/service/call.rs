@@ -34,7 +34,7 @@ impl MemberRequest<'_> {
         Ok(role::requested_or_default_role(&services.node, self.caller, self.role, kind, capacity)?)
     }
 
-    /// Validates the text in an action, then signs and sends it.
+    /// Validates the text fields of an action, then signs and sends the action.
     pub(crate) async fn submit(&self, services: &Services, act: Act) -> Result<LedgerReceipt, Problem> {
         text::check_act(&act)?;
         Ok(recorded(&self.send(services, EventBody::new(self.id, act), None).await?))

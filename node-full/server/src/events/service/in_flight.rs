@@ -23,7 +23,7 @@ use tokio::{
     time::timeout,
 };
 
-/// The ID of the event signed for each request. The events themselves are in the pool.
+/// A map from request IDs to the IDs of their pending signed events. The events themselves are in the ledger's pool.
 #[derive(Debug)]
 pub struct InFlightEvents {
     events: Mutex<HashMap<Digest, Digest>>,
@@ -38,9 +38,9 @@ impl Default for InFlightEvents {
 }
 
 impl InFlightEvents {
-    /// Signs and submits `body`, or resubmits the pending event of the same request. Fails immediately if the newest
-    /// state rejects it. If no block includes it within `commit_timeout`, it stays pending and the error is `node.quorum` or
-    /// `node.slow`.
+    /// Signs and submits `body`, or resubmits the event that is already pending for the same request. Fails immediately
+    /// if the newest state rejects the event. If no block includes it within `commit_timeout`, the event stays pending
+    /// and the error is `node.quorum` or `node.slow`.
     pub async fn send(
         &self,
         node: &Node,
@@ -52,7 +52,8 @@ impl InFlightEvents {
         if let Some(event) = self.waiting(node, &call) {
             match timeout(commit_timeout, node.submit(event)).await {
                 Err(_) => return Err(delay_reason(node)),
-                // An event from before a restart has used its number, so sign it again.
+                // An event from before a restart has already used this event's number, so sign the body again with a
+                // new number.
                 Ok(Err(error)) if is_counter_error(&error) => {}
                 Ok(sent) => return self.finish(&call, sent),
             }
@@ -95,7 +96,7 @@ impl InFlightEvents {
         }
     }
 
-    /// Returns the pending event that was signed for `call`.
+    /// Returns the pending event that was signed for the request ID `call`.
     pub fn waiting(&self, node: &Node, call: &Digest) -> Option<Event> {
         let id = self.lock().get(call).copied()?;
         node.ledger().pool().event(&id)
@@ -106,13 +107,14 @@ impl InFlightEvents {
     }
 }
 
-/// Maximum concurrent large requests. Blocks take events in order of arrival, so a dispensing or recall waits behind
-/// every member's large requests. Two keep the validators busy: one for the current block and one for the next.
+/// Maximum number of concurrent large requests. Blocks take events in order of arrival, so without a limit a dispensing
+/// or recall would wait behind every large request. Two are enough to keep the validators busy: one for the current
+/// block and one for the next.
 const MAX_BULK_REQUESTS: usize = 2;
 const BULK_PERMIT_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The size above which a request counts as large: a few hundred packs.
 const BULK_BYTES: usize = 4_096;
 
-/// Number of tracked requests at which those that are no longer pending are removed.
+/// When this many requests are tracked, the entries that are no longer pending are removed.
 const PRUNE_THRESHOLD: usize = 10_000;

@@ -25,7 +25,7 @@ pub(crate) async fn submit(services: &Services, member: MemberId, event: Event) 
         return Err(Problem::new(Code::AccessMemberOther));
     }
     let (id, kind) = (event.head().id(), event.head().kind);
-    // The rules refuse a body that cannot be decoded.
+    // A body that cannot be decoded is not checked here, because the rules will refuse it.
     if let Ok(body) = EventBody::decode(kind, event.body()) {
         text::check_act(&body.act)?;
     }

@@ -12,9 +12,9 @@
 //!                                      └─► rejected: removed and reported for review
 //! ```
 //!
-//! An item with a queued event cannot be dispensed, whether it was already dispensed or put on hold. While a request
-//! dispenses or holds items, other requests for those items send nothing until its outcome is known. An event is saved
-//! before other validators see it, so after a crash the node knows what is in flight.
+//! An item cannot be dispensed while it has a queued event of any kind. While one request is dispensing, quarantining
+//! or locking an item, other requests for that item wait for its outcome. An event is saved before other validators see
+//! it, so after a crash the node knows what is in flight.
 
 use medproof_basics::{
     code::Code,
@@ -52,13 +52,13 @@ use tokio::{sync::Notify, task::JoinSet, time::timeout};
 pub struct Outbox {
     node: Arc<Node>,
     rows: Arc<dyn RowStore>,
-    /// Packs and units that requests have currently locked.
+    /// The packs and units that running requests have locked with an [`ItemGuard`].
     held: Mutex<HashSet<Path>>,
     /// Notified when items are unlocked.
     freed: Notify,
     /// The ledger height at which each queued event was first resubmitted.
     resubmitted_at: Mutex<HashMap<Digest, Height>>,
-    /// Height of the block that a node without peers was deciding when it stopped.
+    /// On a node without peers, the height of the block that was in progress when the node last stopped.
     interrupted: Option<Height>,
 }
 
@@ -91,8 +91,8 @@ impl Outbox {
     /// event.
     pub async fn hold(&self, items: &[CanonicalItem]) -> Result<ItemGuard<'_>> {
         if let Some(height) = self.interrupted {
-            // The interrupted block may change these items, and on a node without peers its events are not in the
-            // outbox.
+            // Wait for the block that the restart interrupted, because it may change these items. The outbox cannot
+            // tell, since a node without peers does not queue events before sending them.
             let mut tip = self.node.ledger().tip();
             let _ = timeout(RESUME_TIMEOUT, tip.wait_for(|header| header.height() >= height)).await;
         }
@@ -152,7 +152,7 @@ impl Outbox {
         let index = LedgerIndex::new(&view);
         let mut next = Some(item.path(&index.paths()));
         while let Some(path) = next {
-            // While a request holds the item, its response reports the outcome.
+            // Skip an item that a running request has locked, because that request will report the outcome itself.
             let is_held = self.held().contains(&path);
             if !is_held && let Some(kind) = self.kind_of(&path)? {
                 return Ok(Some(kind));
@@ -190,7 +190,8 @@ impl Outbox {
         let mut all = self.all()?;
         all.retain(|waiting| !self.is_being_submitted(&waiting.event));
         self.resubmitted_at().retain(|id, _| all.iter().any(|waiting| waiting.event.head().id() == *id));
-        // Send in counter order, because an event that is too far ahead must wait for earlier ones.
+        // Send in event number order, because the rules refuse a number that is too far ahead of those already
+        // committed.
         all.sort_by_key(|waiting| waiting.event.head().counter);
         for waiting in all {
             if self.rows.get(OUTBOX, &waiting.event.head().id().0)?.is_none() {
@@ -225,7 +226,8 @@ impl Outbox {
                 Ok(()) => self.remove(&waiting.event)?,
                 // The event was committed between the check and the submission.
                 Err(_) if self.is_on_ledger(&waiting.event)? => self.remove(&waiting.event)?,
-                // It becomes valid once the earlier events are committed. Signing it again could apply it twice.
+                // The event's number is too far ahead, but becomes valid once the earlier events are committed. Signing
+                // it again could apply it twice.
                 Err(error) if node::is_counter_ahead(&error) => {}
                 Err(error) if node::is_counter_error(&error) || FIXED_BY_SIGNING_AGAIN.contains(&error.code()) => {
                     self.renew(waiting)
@@ -244,8 +246,8 @@ impl Outbox {
         Ok(refused)
     }
 
-    /// Returns the reason why blocks since the resubmission skipped `event`, if the newest state rejects it. Proposers
-    /// do not report the events they drop.
+    /// Returns the error with which the newest state rejects `event`, if blocks were committed without it since its
+    /// resubmission. This check is needed because block proposers do not report the events that they drop.
     fn skip_reason(&self, event: &Event) -> Result<Option<NodeError>> {
         let resubmitted_at = self.resubmitted_at().get(&event.head().id()).copied();
         let height = chain::tip(&self.node.view())?.height();
@@ -263,7 +265,8 @@ impl Outbox {
         let head = waiting.event.head();
         let role = Role::ALL.into_iter().find(|role| *role as u8 == head.role.0).ok_or_else(broken)?;
         let body = EventBody::decode(head.kind, waiting.event.body()).map_err(|_| broken())?;
-        // Release the old number for reuse. Hundreds of gaps would put all later events too far ahead.
+        // Release the old event number for reuse. Otherwise hundreds of unused numbers could put all later events too
+        // far ahead to be accepted.
         self.node.author().release_counter(head);
         let event = self.node.sign(head.member, role, &body)?;
         let mut changes = self.delete_changes(&waiting.event)?;
@@ -275,8 +278,8 @@ impl Outbox {
         self.rows.put(self.delete_changes(event)?)
     }
 
-    /// Returns true if the ledger has the event, or an event for the same request that covers all its items. That event
-    /// may have been signed again or sent by another of the member's nodes.
+    /// Returns true if the ledger has this event, or an equivalent one with the same request ID that covers all its
+    /// items. The equivalent event could be a re-signed copy, or one sent by another of the member's nodes.
     fn is_on_ledger(&self, event: &Event) -> Result<bool> {
         let view = self.node.view();
         let index = LedgerIndex::new(&view);
@@ -363,7 +366,7 @@ pub fn refusal(kind: EventKind) -> NodeError {
     NodeError::new(if is_out { Code::NodeOutboxWaiting } else { Code::NodeOutboxAside })
 }
 
-/// Returns true if no block will take the event.
+/// Returns true if the error is permanent, so that no block will ever include the event.
 fn is_final(error: &NodeError) -> bool {
     error.is_rule_refusal() || error.code() == Code::RequestKeyReused
 }
@@ -384,7 +387,8 @@ fn read(value: &[u8]) -> Option<QueuedEvent> {
 const OUTBOX: &str = "outbox";
 const ITEM: &str = "outbox-pack";
 
-/// Errors that signing again fixes, besides a bad number: an expired event or an invalid key.
+/// The errors that signing the event again can fix: an expired event and an invalid key. Event number errors are
+/// checked separately.
 const FIXED_BY_SIGNING_AGAIN: [Code; 2] = [Code::Rule(Rule::EventLate), Code::Rule(Rule::EventKey)];
 
 /// Timeout for one resubmission.

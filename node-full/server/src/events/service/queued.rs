@@ -1,4 +1,4 @@
-//! The API view of queued outbox events, and alerts for those that the rules reject.
+//! Converts queued outbox events for the API, and raises alerts for queued events that the ledger rules reject.
 
 use super::outbox::{Outbox, items};
 use crate::packs::{service::scanned::item_name, types::WaitingEvent};

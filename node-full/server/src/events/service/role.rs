@@ -1,4 +1,4 @@
-//! Chooses the role in which a member acts for a caller.
+//! Chooses the member role (manufacturer, pharmacy and so on) under which a caller's event is sent.
 
 use crate::access::{Caller, StaffRole, role_name};
 use medproof_basics::{
@@ -10,12 +10,12 @@ use medproof_core::event::{EventKind, MemberRole};
 use medproof_ledger::{genesis_file::Role, node::Node};
 use medproof_rules::{Rule, body::Capacity, kind};
 
-/// Returns true if `caller` has the regulator staff role at a member that is a regulator.
+/// Returns true if `caller` has the regulator staff role and belongs to a member that is a regulator.
 pub fn is_regulator(node: &Node, caller: &Caller) -> Result<bool> {
     Ok(caller.staff.contains(&StaffRole::Regulator) && node.roles(caller.member)?.contains(&Role::Regulator))
 }
 
-/// Returns the role that `caller` requested, or else the first in which the member may send an event of `kind`.
+/// Returns the member role called `name`, or the role that [`default_role`] selects if `name` is `None`.
 pub fn requested_or_default_role(
     node: &Node,
     caller: &Caller,

@@ -22,7 +22,7 @@ use serde_json::{
 };
 use tokio::task::block_in_place;
 
-/// One entry of the response.
+/// One entry of a response bundle.
 #[derive(Serialize)]
 struct ResponseEntry {
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -70,7 +70,8 @@ pub(crate) async fn create(
     write_response(status, &preferences, &context, &done.kept)
 }
 
-/// Replaces the version of a resource named by `If-Match`, or else by the document's `meta.versionId`.
+/// Updates a resource. The client must state which version it replaces, in `If-Match` or else in the document's
+/// `meta.versionId`.
 pub(crate) async fn update(
     State(app): State<SharedState>,
     Path((kind, id)): Path<(String, String)>,

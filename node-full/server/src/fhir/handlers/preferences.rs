@@ -52,7 +52,8 @@ impl ClientPreferences {
         self.accept == JSON
     }
 
-    /// Returns the URL of `path` as the client reaches this node.
+    /// Returns the absolute URL of `path` on the host that the client used. Returns `path` unchanged if the host is
+    /// unknown or the client asks for plain JSON.
     pub(super) fn url_for(&self, path: &str) -> String {
         let scheme = if self.is_encrypted { "https" } else { "http" };
         match &self.host {
@@ -82,7 +83,7 @@ fn join_header_values(headers: &HeaderMap, name: &HeaderName) -> String {
     values.collect::<Vec<_>>().join(",")
 }
 
-/// RFC 7240.
+/// The `Prefer` request header (RFC 7240).
 const PREFER: HeaderName = HeaderName::from_static("prefer");
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Searches by query string or form, and their pagination links.
+//! Handlers for FHIR searches, sent as a query string or as a form, and the pagination links in their results.
 
 use super::{HandlerResult, fhir_response, find_kind, preferences::ClientPreferences, request_actor, view};
 use crate::{
@@ -59,7 +59,7 @@ pub(crate) async fn search_by_form(
     run_search(&app, &kind, &preferences, (&context, &raw_search), |found| fhir_response(&context, found))
 }
 
-/// Runs a search from a bundle entry. As with a form, its parameters stay out of links.
+/// Runs a search from a bundle entry. As with a form search, the search terms are encrypted in the next-page link.
 pub(super) fn in_bundle(
     app: &AppState,
     preferences: &ClientPreferences,
@@ -103,7 +103,8 @@ fn run_search<T>(
 }
 
 impl RawSearch {
-    /// Reads the search from a query string, unsealing it if it is the next-page link of a form search.
+    /// Reads the search from a query string. If the query is the next-page link of a form search, decrypts the search
+    /// terms first.
     fn from_query(app: &AppState, context: &RequestContext, query: String) -> Result<Self, Problem> {
         let path = context.path.clone();
         match context.text(PAGE_PARAMETER) {
@@ -112,7 +113,8 @@ impl RawSearch {
         }
     }
 
-    /// Builds the `next` link, starting at `next`, and the `self` link.
+    /// Builds the bundle's `next` and `self` links. `next` is the query parameter that selects the next page, if there
+    /// is one.
     fn links(
         &self,
         app: &AppState,
@@ -141,7 +143,7 @@ impl RawSearch {
         self.text.split('&').filter_map(|pair| Some((request::pairs(pair).ok()?.pop()?.0, pair)))
     }
 
-    /// Seals `search` if its terms must not appear in links.
+    /// Encrypts `search` if its terms must not appear in links.
     fn seal_if_hidden(&self, app: &AppState, search: String) -> Result<String, Problem> {
         if !self.is_hidden {
             return Ok(search);

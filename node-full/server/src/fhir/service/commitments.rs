@@ -1,4 +1,4 @@
-//! Submits commitments to patient records to the ledger.
+//! Submits the hash commitments of patient records to the ledger.
 
 use medproof_basics::{
     code::Code,
@@ -15,7 +15,8 @@ use std::collections::BTreeSet;
 
 /// Submits the commitments that are due at `now`, one at a time. Rejected ones stay queued and are retried.
 ///
-/// Waits for each outcome, because signing an event again before then would leave gaps in the event numbers.
+/// Waits for the outcome of each event, because signing it again before then would leave gaps in the event sequence
+/// numbers.
 pub(crate) async fn commit(node: &Node, records: &PatientRecordStore, now: UnixMillis) -> Result {
     let (mut last, mut failed_members): (Option<PendingCommitment>, _) = (None, BTreeSet::new());
     loop {
@@ -45,7 +46,8 @@ async fn commit_one(node: &Node, records: &PatientRecordStore, due: PendingCommi
     // The event has no request ID, because that would be a hash of the patient's record.
     let act = Act::RecordCommit(RecordCommit { record: due.record, commitment: due.commitment });
     match node.submit_act(due.member, role, act).await {
-        // The event was committed before this node crashed.
+        // `RecordPresent` counts as success: an earlier attempt reached the ledger, but this node crashed before it
+        // saved the outcome.
         Err(error) if error.code() != Code::Rule(Rule::RecordPresent) => Err(error),
         _ => records.committed(due),
     }

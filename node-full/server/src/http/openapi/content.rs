@@ -1,4 +1,4 @@
-//! Describes the request bodies and responses of routes.
+//! Builds the OpenAPI objects for the request bodies and responses of routes.
 
 use crate::{
     fhir::handlers::FHIR_JSON,

@@ -47,7 +47,8 @@ pub fn document() -> Value {
                 "description": "The refusal as a FHIR R4 `OperationOutcome`. Its `details.coding` has the stable code.",
                 "content": {
                     crate::fhir::handlers::FHIR_JSON: { "schema": { "type": "object" } },
-                    // Clients generated from an earlier version of this document have a type for it.
+                    // Still listed because clients generated from an earlier OpenAPI document have a type for this
+                    // response.
                     "application/problem+json": { "schema": { "$ref": "#/components/schemas/Problem" } },
                 },
             } },

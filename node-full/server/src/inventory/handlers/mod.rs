@@ -23,7 +23,7 @@ pub(crate) async fn wards(State(app): State<SharedState>, context: RequestContex
     Ok(response::json(&Wards { wards: app.house.wards(context.caller()?.member)? }))
 }
 
-/// Names or removes a ward, and returns the updated list.
+/// Adds, renames or removes a ward, and returns the updated list.
 pub(crate) async fn name_ward(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let new: NewWard = request::json_with_names(&context, &bytes)?;
     app.house.name_ward(context.caller()?.member, &new)?;

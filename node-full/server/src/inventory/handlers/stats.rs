@@ -11,7 +11,8 @@ use crate::{
 };
 use axum::{extract::State, response::Response};
 
-/// Returns the stock of the caller's member by product and lot. With `wards`, each ward gets its own rows.
+/// Returns the stock of the caller's member by product and lot. If the query has `wards=true`, each ward gets its own
+/// rows.
 pub(crate) async fn stock(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let member = context.caller()?.member;
     let product = context.text("product").map(request::product).transpose()?;

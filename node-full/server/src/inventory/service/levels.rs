@@ -42,5 +42,5 @@ fn is_dispensable(row: &StockRow, today: &str) -> bool {
         && row.expiry.as_deref().is_some_and(|expiry| expiry >= today)
 }
 
-/// Maps member ‖ product to the reorder level in packs.
+/// The table of reorder levels. The key is the member ID followed by the product code; the value is the level in packs.
 const LEVELS: &str = "house-level";

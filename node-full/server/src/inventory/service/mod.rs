@@ -37,12 +37,12 @@ pub struct Inventory {
     cache: Mutex<Option<InventoryState>>,
 }
 
-/// The state derived from all events before `next`. It matches the stored rows.
+/// The inventory data derived from all events before log index `next`. It is an in-memory copy of the stored rows.
 #[derive(Debug, Default)]
 struct InventoryState {
     next: u64,
     in_wards: BTreeMap<(MemberId, PackId), SiteId>,
-    /// Packs by month as `YYYY-MM`.
+    /// The totals for each member and month (`YYYY-MM`).
     months: BTreeMap<(MemberId, String), PackCounts>,
 }
 
@@ -72,8 +72,8 @@ impl Inventory {
         Ok(own.map(|((_, name), flow)| month(name, flow)).collect())
     }
 
-    /// Processes new events. Runs periodically even without queries, because a case's contents are known only until it
-    /// is unpacked.
+    /// Processes new events. Must run periodically even if nobody queries the inventory, because the packs in a case
+    /// can only be looked up until the case is unpacked.
     pub(crate) fn refresh(&self, index: &LedgerIndex<'_>) -> Result {
         self.catch_up(&mut self.lock(), index).map(|_| ())
     }
@@ -164,7 +164,8 @@ impl InventoryState {
             }
             Act::Receive(_) => self.count(event, changes, |flow| flow.received += packs.len() as u64),
             Act::Dispense(_) => self.count(event, changes, |flow| flow.dispensed += packs.len() as u64),
-            // An emptied pack is back in stock, and is counted again when it is next emptied.
+            // A return to a pack that had been emptied puts it back in stock. It counts as dispensed again when it is
+            // next emptied.
             Act::DispenseReturn(fields) if fields.left == 0 => {
                 self.count(event, changes, |flow| flow.dispensed = flow.dispensed.saturating_sub(1));
             }
@@ -200,7 +201,7 @@ impl InventoryState {
     }
 }
 
-/// Returns the packs of an action, including those inside its cases.
+/// Returns the packs that an action affects, including those inside the cases that it names.
 fn packs_of(index: &LedgerIndex<'_>, act: &Act) -> Result<Vec<PackId>> {
     let mut packs = Vec::new();
     for item in items::affected_by(act) {
@@ -238,9 +239,10 @@ const BATCH_SIZE: usize = 1_000;
 /// The length of `YYYY-MM`.
 const MONTH_LEN: usize = 7;
 
-/// Holds the index of the first unread event.
+/// The table that holds the log index of the first unprocessed event.
 const CURSOR: &str = "house-read";
-/// Maps member ‖ pack to the ward.
+/// The table of packs in wards. The key is the member ID followed by the pack ID; the value is the ward's site number.
 const IN_WARDS: &str = "house-ward-pack";
-/// Maps member ‖ month to packs received ‖ packs dispensed.
+/// The table of monthly totals. The key is the member ID followed by the month; the value is the number of packs
+/// received, then the number dispensed.
 const MONTHS: &str = "house-month";

@@ -44,7 +44,7 @@ impl Inventory {
         Ok(wards)
     }
 
-    /// Names a ward of `member`, or removes it from the list. Its packs stay assigned to it.
+    /// Adds, renames or removes a ward of `member`. The packs of a removed ward stay assigned to its site number.
     pub(crate) fn name_ward(&self, member: MemberId, new: &NewWard) -> std::result::Result<(), Problem> {
         let _held = self.lock();
         let wards = self.wards(member)?;
@@ -68,8 +68,8 @@ impl Inventory {
         Ok(self.rows.put(vec![RowChange { table: WARDS, key: member_key(member, &site.to_be_bytes()), value }])?)
     }
 
-    /// Splits the stock of `member` into separate rows for each ward. A pack returned within `undo_days` counts towards
-    /// its ward again.
+    /// Splits the stock of `member` into separate rows for each ward. If a pack's dispensing or removal is undone
+    /// within `undo_days`, the pack counts towards its ward again.
     pub(crate) fn by_ward(
         &self,
         index: &LedgerIndex<'_>,
@@ -121,7 +121,7 @@ fn ward_presence(
     Ok(lot.map_or(WardPresence::Gone, |lot| WardPresence::InWard(lot.as_str().to_owned())))
 }
 
-/// Moves the packs in wards from the held stock rows into rows of their own.
+/// Splits each stock row with status `held` into one row per ward and one row for the remaining packs.
 fn split_by_ward(stock: Vec<StockRow>, mut counts: BTreeMap<(String, String, SiteId), u64>) -> Vec<StockRow> {
     let mut rows = Vec::new();
     for mut row in stock {
@@ -146,13 +146,13 @@ fn is_valid_name(name: &str) -> bool {
     !name.is_empty() && name.chars().count() <= MAX_NAME && !name.chars().any(char::is_control)
 }
 
-/// Maps member ‖ site to the ward's name.
+/// The table of ward names. The key is the member ID followed by the site number.
 const WARDS: &str = "house-ward";
 
 /// Maximum name length, in characters.
 const MAX_NAME: usize = 64;
 const MAX_WARDS: usize = 500;
 
-/// The range of member-assigned site numbers. It starts after the node's default site.
+/// The lowest site number that is assigned to a new ward. It follows the node's default site number.
 const FIRST_SITE: u64 = OWN_SITE + 1;
 const LAST_SITE: u64 = 99_999_999_999_999;

@@ -4,14 +4,14 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// One member's packs of one lot.
+/// A count of the packs of one lot that have the same member and status.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct StockRow {
     /// The product's code.
     pub product: String,
     /// The lot's number.
     pub lot: String,
-    /// The member's number.
+    /// The member's ID.
     pub member: u32,
     /// The packs' status: `held`, `in-transit`, `dispensed` or `out`.
     pub standing: String,
@@ -23,7 +23,7 @@ pub struct StockRow {
     /// The name of the lot's state. Only set for the member's own stock.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<String>,
-    /// The ward that holds them, if a breakdown by ward was requested.
+    /// The site number of the ward that holds the packs, if a breakdown by ward was requested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ward: Option<u64>,
 }
@@ -39,7 +39,7 @@ pub struct OwnStock {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "Figures")]
 pub struct Statistics {
-    /// The newest block.
+    /// The height of the newest block.
     pub height: u64,
     /// The time of the newest block, in ms since 1970.
     pub time_ms: u64,
@@ -47,9 +47,9 @@ pub struct Statistics {
     pub events: u64,
     /// The number of events waiting for a block.
     pub waiting: usize,
-    /// Registered products.
+    /// The number of registered products.
     pub products: usize,
-    /// Members.
+    /// The number of member organisations.
     pub members: usize,
     /// Counts of all packs, by status.
     pub packs: BTreeMap<String, u64>,

@@ -14,11 +14,12 @@ use medproof_lists::{DateOrder, ListReadOptions, ParsedList};
 use serde_json::json;
 use tokio::{sync::Mutex, task::block_in_place};
 
-/// Held while a list is parsed. A small workbook can expand to hundreds of megabytes, which the body memory budget does
-/// not cover.
+/// A lock that allows only one list to be parsed at a time. A small workbook can expand to hundreds of megabytes, which
+/// the memory budget for request bodies does not cover.
 static PARSE_LOCK: Mutex<()> = Mutex::const_new(());
 
-/// Previews importing the list in the body. With `parts`, also returns the list split into bodies for [`register`].
+/// Previews the import of the list in the body. If the query has `parts=true`, also returns the list split into request
+/// bodies for [`register`].
 pub(crate) async fn preview(
     State(app): State<SharedState>,
     context: RequestContext,
@@ -34,7 +35,7 @@ pub(crate) async fn preview(
     Ok(response::json(&answer))
 }
 
-/// Imports the list in the body. With `proceed`, skips the rows that cannot be registered.
+/// Imports the list in the body. If the query has `proceed=true`, skips the rows that cannot be registered.
 pub(crate) async fn register(
     State(app): State<SharedState>,
     context: RequestContext,

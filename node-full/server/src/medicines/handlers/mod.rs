@@ -14,8 +14,8 @@ use crate::{
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 
-/// Finds products whose names, initials, codes, holder or ATC code contain the words of `q`. Returns all products
-/// without `q`.
+/// Finds products whose names, initials, codes, holder or ATC code contain the words in the query parameter `q`. If `q`
+/// is missing, all products match.
 pub(crate) async fn find(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     if let Some(codes) = context.text("codes") {
         return Ok(response::json(&service::by_codes(&app.node, codes)?));
@@ -42,7 +42,7 @@ pub(crate) async fn register(
     ))
 }
 
-/// Changes a product, and its issuer if one is named.
+/// Updates a product's information. Also changes its issuer if the request names one.
 pub(crate) async fn change(
     State(app): State<SharedState>,
     context: RequestContext,
@@ -55,7 +55,7 @@ pub(crate) async fn change(
     ))
 }
 
-/// Registers another code of a product.
+/// Registers an additional code (an alias) for a product.
 pub(crate) async fn alias(
     State(app): State<SharedState>,
     context: RequestContext,

@@ -29,7 +29,7 @@ pub enum ExportKind {
     Stock,
 }
 
-/// Headings and rows.
+/// The contents of an exported spreadsheet: column headings and rows.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::exhaustive_structs, reason = "a table has these parts")]
 pub struct ExportTable {

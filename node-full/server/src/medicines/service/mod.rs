@@ -55,7 +55,8 @@ pub(crate) fn search(node: &Node, query: &MedicineQuery<'_>) -> Result<MedicineS
     Ok(MedicineSearchResults { medicines, total: matches.len(), similar })
 }
 
-/// Looks up comma-separated product codes, without their lots. Skips invalid codes, which partners' documents may contain.
+/// Looks up products by comma-separated codes, and returns them without their lots. Invalid codes are skipped, because
+/// documents from trading partners may contain them.
 pub(crate) fn by_codes(node: &Node, codes: &str) -> Result<MedicineSearchResults, Problem> {
     let codes: Vec<&str> = codes.split(',').filter(|code| !code.is_empty()).collect();
     if codes.len() > MAX_RESULTS {
@@ -119,7 +120,7 @@ pub(crate) fn describe(
     Ok(Product::new(product, leaf, &index.aliases(product)?, index.product_info(product)?.as_ref()))
 }
 
-/// Describes a product with its lots.
+/// Builds the JSON form of a product together with its lots.
 fn describe_with_lots(index: &LedgerIndex<'_>, product: &ProductCode) -> Result<Medicine, Problem> {
     let Some((_, leaf)) = index.product(product)? else { return Err(Problem::new(Code::NodeIndex)) };
     let lots = index.lots(product)?.into_iter().map(|lot| MedicineLot {
@@ -131,8 +132,9 @@ fn describe_with_lots(index: &LedgerIndex<'_>, product: &ProductCode) -> Result<
 }
 
 /// Finds products whose names, pinyin, strength, codes, holder or ATC code contain all of the lower-case `words`. If
-/// `lot` is given, only products with that lot match. Falls back to fuzzy matching if nothing is found, and then
-/// returns true as the second value.
+/// `lot` is given, only products with that lot match.
+///
+/// Falls back to fuzzy matching if nothing matches exactly. The returned flag is true if the results are fuzzy matches.
 fn find(index: &LedgerIndex<'_>, words: &[String], lot: Option<&Lot>) -> Result<(Vec<ProductCode>, bool), NodeError> {
     let found = matching_products(index, words, lot, |text, word| text.contains(word))?;
     if !found.is_empty() || words.iter().all(|word| max_typos(word) == 0) {
@@ -167,8 +169,8 @@ fn fuzzy_contains(text: &str, word: &str) -> bool {
     text.contains(word) || text.split_whitespace().any(|own| strsim::osa_distance(own, word) <= max_typos(word))
 }
 
-/// Returns the edit distance allowed for `word`. Codes and short words must match exactly. The limit is one, because
-/// amoxicillin and ampicillin differ by only two letters.
+/// Returns the edit distance allowed for `word`: zero for codes and short words, and one otherwise. Allowing more could
+/// confuse different medicines with similar names, such as amoxicillin and ampicillin.
 fn max_typos(word: &str) -> usize {
     usize::from(word.chars().count() >= MIN_FUZZY_LENGTH && word.chars().all(char::is_alphabetic))
 }
@@ -195,11 +197,11 @@ fn has_words(
     Ok(words.iter().all(|word| texts.iter().any(|text| has(text, word))))
 }
 
-/// Builds a product change. Omitted optional fields keep their values, so that random serials and storage limits are
-/// not lost by accident.
+/// Builds the action that updates a product. Omitted optional fields keep their values, so that `random_serials` and
+/// the storage limits are not reset by accident.
 fn change_action(index: &LedgerIndex<'_>, medicine: NewMedicine) -> Result<Act, Problem> {
     let product = names::product(&medicine.product)?;
-    // The rules reject an alias or an unknown product.
+    // If `product` is an alias or is unknown, the ledger rules will reject the change later.
     let current = index.product(&product)?.filter(|(canonical, _)| *canonical == product);
     let is_random = current.is_some_and(|(_, leaf)| leaf.random_serials);
     Ok(Act::ProductChange(ProductChange {

@@ -13,7 +13,7 @@ pub enum RowOutcome {
     New,
     /// It is already registered with the same data.
     Known,
-    /// It cannot be registered; an error in `refused` gives the reason.
+    /// It cannot be registered; an error in the preview's `refused` list gives the reason.
     Refused,
 }
 
@@ -21,11 +21,11 @@ pub enum RowOutcome {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "Count")]
 pub struct OutcomeCounts {
-    /// To be registered.
+    /// The number of items that will be registered.
     pub new: usize,
-    /// Already registered.
+    /// The number of items that are already registered.
     pub known: usize,
-    /// Refused.
+    /// The number of items that cannot be registered.
     pub refused: usize,
 }
 
@@ -103,10 +103,10 @@ pub struct ListImportResult {
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "Registered")]
 pub struct RegisteredCounts {
-    /// Products.
+    /// The number of products registered.
     pub products: usize,
-    /// Lots.
+    /// The number of lots registered.
     pub lots: usize,
-    /// Packs.
+    /// The number of packs registered.
     pub packs: usize,
 }

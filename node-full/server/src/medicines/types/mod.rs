@@ -28,7 +28,7 @@ pub struct NewMedicine {
     pub name_en: String,
     /// The marketing authorisation holder.
     pub holder: String,
-    /// The form, such as `capsule`.
+    /// The dosage form, such as `capsule`.
     pub form: String,
     /// The strength, such as `500 mg`.
     pub strength: String,
@@ -47,7 +47,7 @@ pub struct NewMedicine {
     #[serde(default, deserialize_with = "deserialize_present", skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<Limits>")]
     pub limits: Option<Option<Limits>>,
-    /// The new issuer, when an update transfers the product.
+    /// The member ID of the new issuer, if the update transfers the product to another member.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub issuer: Option<u32>,
 }
@@ -83,9 +83,9 @@ pub struct MedicineInfo {
     pub name_en: String,
     /// The marketing authorisation holder.
     pub holder: String,
-    /// The form.
+    /// The dosage form, such as `capsule`.
     pub form: String,
-    /// The strength.
+    /// The strength, such as `500 mg`.
     pub strength: String,
     /// The quantity in one pack.
     pub pack_size: String,
@@ -129,7 +129,7 @@ pub struct Medicine {
 /// A lot of a medicine.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct MedicineLot {
-    /// Its number.
+    /// The lot number.
     pub lot: String,
     /// The expiry date, `YYYY-MM-DD`.
     pub expiry: String,
@@ -160,13 +160,13 @@ pub struct RegisteredMedicine {
     pub info: MedicineInfo,
 }
 
-/// A product's names.
+/// The Chinese and English names of a product or member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "Names")]
 pub struct BilingualNames {
-    /// In Chinese.
+    /// The name in Chinese.
     pub name_zh: String,
-    /// In English.
+    /// The name in English.
     pub name_en: String,
 }
 

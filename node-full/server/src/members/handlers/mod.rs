@@ -1,7 +1,8 @@
-//! Members and their keys: admitting, roles, suspending; registering, rotating and revoking keys.
+//! Handlers that admit and suspend members, change their roles, and register, rotate or revoke their keys.
 //!
-//! Changes to regulators, and irreversible changes to other members, need the validators' approval (`docs/events.md`,
-//! kinds 100 to 203). With `approval=request`, an endpoint changes nothing and returns the request for them to sign.
+//! Changes to regulators, and irreversible changes to other members, need the validators' approval (see event kinds 100
+//! to 203 in `docs/events.md`). With the query `approval=request`, an endpoint changes nothing and returns an approval
+//! request for the validators to sign.
 
 pub(crate) mod approval;
 

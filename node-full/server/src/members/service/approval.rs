@@ -4,9 +4,9 @@
 //! a member's node ─► request ─► each validator reviews and signs it locally ─► the member's node ─► event
 //! ```
 //!
-//! A request contains the number of the event to be approved, and each number can be used only once. If a member
-//! creates two requests before sending either, the ledger accepts the first to arrive. A request also expires within a
-//! week, so an approval cannot be held back and used when the validators would no longer agree.
+//! A request contains the sequence number of the event to be approved, and each sequence number can be used only once.
+//! If a member creates two requests before sending either, the ledger accepts only the first to arrive. A request also
+//! expires within a week, so an approval cannot be held back and used when the validators would no longer agree.
 
 use crate::public::types::chain::{ParametersView, ValidatorView};
 use ed25519_dalek::{Signer, SigningKey};
@@ -44,7 +44,7 @@ use std::collections::BTreeMap;
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ApprovalRequest")]
 pub struct ApprovalRequest {
-    /// The chain ID. All byte strings in this file are hexadecimal.
+    /// The chain ID. Like all byte strings in an approval request, it is hexadecimal.
     chain: String,
     member: u32,
     role: Role,
@@ -58,7 +58,7 @@ pub struct ApprovalRequest {
     body: String,
     /// The active validator set.
     validators: String,
-    /// Signatures over the approval's message, by key.
+    /// The validators' signatures so far, by public key.
     signatures: BTreeMap<String, String>,
 }
 
@@ -88,8 +88,8 @@ pub struct ApprovalProgress {
 }
 
 impl ApprovalRequest {
-    /// Creates a request for `set` to approve `body` as the event numbered `at`. It must be sent within a week of
-    /// `now`.
+    /// Creates a request for the validators in `set` to approve `body` as the event with sequence number `at`. The
+    /// event must be sent within a week of `now`.
     pub fn new(
         chain_id: &Digest,
         intent: SigningIntent,
@@ -158,7 +158,8 @@ impl ApprovalRequest {
     /// Adds the signature of an active or new validator.
     pub fn sign(&mut self, decoded: &DecodedRequest, key: &SigningKey, now: UnixMillis) -> Result {
         self.check_not_expired(now)?;
-        // The rules accept an event in the week before it expires, so a later expiry would let the sender hold it back.
+        // The rules accept an event only in the week before it expires. Refuse an expiry more than a week away, which
+        // would let the sender use the approval much later.
         if self.not_after_ms > now.0.saturating_add(WEEK_MS) {
             return Err(unreadable("not_after_ms"));
         }
@@ -228,7 +229,7 @@ impl ApprovalRequest {
         })
     }
 
-    /// Returns true if the request holds a signature for `key`. [`Self::status_change`] verifies it.
+    /// Returns true if the request holds a signature for `key`. Does not verify the signature; [`Self::progress`] does.
     pub fn is_signed_by(&self, key: &PublicKey) -> bool {
         self.signature(key).is_some()
     }
@@ -262,19 +263,19 @@ impl DecodedRequest {
         self.new_keys().any(|new| new == key)
     }
 
-    /// Returns the keys that the new set adds, in order.
+    /// Returns the keys of the validators that this request adds, in order.
     fn new_keys(&self) -> impl Iterator<Item = &PublicKey> {
         new_keys(&self.body, &self.set)
     }
 
-    /// Returns the keys whose signatures count.
+    /// Returns the keys that are allowed to sign: those of the active validators and of the validators being added.
     fn signers(&self) -> impl Iterator<Item = &PublicKey> {
         self.set.validators().iter().map(|validator| &validator.key).chain(self.new_keys())
     }
 }
 
-/// Attaches an unsigned approval by `set` to `body`. The rules check signatures last, so this reveals any other problem
-/// before signing starts.
+/// Attaches an approval by `set`, without signatures, to `body` for a dry run. The rules check signatures last, so the
+/// dry run reveals any other problem before the validators start signing.
 pub fn unsigned(body: &EventBody, set: &ValidatorSet) -> Result<EventBody> {
     let new = new_keys(body, set).map(|_| Signature([0; 64])).collect();
     with_approval(body, set, &[], new)
@@ -298,7 +299,7 @@ fn with_approval(
     Ok(body)
 }
 
-/// Returns the keys that the new set adds, in order.
+/// Returns the validator keys that `body` adds to the set `in_force`, in order.
 fn new_keys<'k>(body: &'k EventBody, in_force: &'k ValidatorSet) -> impl Iterator<Item = &'k PublicKey> {
     let change = match &body.act {
         Act::Validators(change) => Some(change),
@@ -355,7 +356,7 @@ const fn expiry_ms(now: UnixMillis) -> u64 {
     latest - latest % HOUR_MS
 }
 
-/// The furthest ahead that the rules allow an event to expire.
+/// One week: the furthest in the future that the rules allow an event's expiry time to be.
 const WEEK_MS: u64 = 7 * 24 * HOUR_MS;
 
 const HOUR_MS: u64 = 3_600_000;

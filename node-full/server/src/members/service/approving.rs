@@ -66,7 +66,7 @@ pub(crate) async fn send(
         return Err(Problem::new(Code::AccessMemberOther));
     }
     let body = request.approved(&request.read(&node.genesis().chain_id())?)?;
-    // The validators do not sign the role.
+    // Check the caller's right to use the role here, because the validators' signatures do not cover the role.
     let needs_regulator = request.role() == Role::Regulator
         && kind::find(body.kind()).is_some_and(|kind| kind.senders_of(MemberRole(1)).contains('r'));
     if needs_regulator && !caller.staff.contains(&StaffRole::Regulator) {
@@ -88,14 +88,14 @@ pub(crate) async fn send(
     }
 }
 
-/// Converts the rejection of an approved event. If the ledger has moved on, reports the request as outdated, since more
-/// signatures would not help.
+/// Converts the rejection of an approved event to a [`Problem`]. If the rule is one of [`OUTDATED`], reports the
+/// request as outdated, since more signatures would not help.
 fn rejection_problem(error: NodeError) -> Problem {
     if OUTDATED.map(Code::Rule).contains(&error.code()) { Problem::new(Code::ApprovalOutdated) } else { error.into() }
 }
 
-/// Rules that mean a request is outdated: the validator set changed, the member's key is no longer valid, or another
-/// request used the number.
+/// The rule violations that mean a request is outdated: the validator set changed, the member's key is no longer valid,
+/// or another request used the event's sequence number.
 const OUTDATED: [Rule; 4] = [Rule::GovernanceSet, Rule::EventKey, Rule::EventNumberUsed, Rule::EventNumberOld];
 
 /// Returns the receipt of the requested event if it is already on the ledger.

@@ -6,10 +6,11 @@ use medproof_core::{header::UnixMillis, identity::MemberId, keys::KeyNumber, lea
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::body::{KeyRotate, NewKey};
 
-/// Rejects a member's change to its own last key before the event is signed.
+/// Stops a member from giving up its own last key, before the event is signed.
 ///
-/// The rules reject this revocation only from version 3 on. They always allow marking the key as compromised. The node
-/// allows that too, unless no other member is left to submit the approval of a new key.
+/// Revoking the last key is always refused here, because the ledger rules refuse it only from version 3 on. Marking the
+/// last key as compromised is refused only if the chain has no other member, because another member must submit the
+/// approval of a replacement key.
 pub(crate) fn protect_last(index: &LedgerIndex<'_>, member: MemberId, update: &KeyUpdate) -> Result<(), Problem> {
     let number = match update {
         KeyUpdate::Revoke { number } => *number,
@@ -19,7 +20,7 @@ pub(crate) fn protect_last(index: &LedgerIndex<'_>, member: MemberId, update: &K
     if is_last(index, member, KeyNumber(number))? { Err(Problem::new(Code::RequestLastKey)) } else { Ok(()) }
 }
 
-/// Returns true if the member has no other unrevoked key.
+/// Returns true if key `number` is the member's only unrevoked key.
 fn is_last(index: &LedgerIndex<'_>, member: MemberId, number: KeyNumber) -> Result<bool, Problem> {
     let Some(Leaf::Member(leaf)) = index.leaf(&index.paths().member(member))? else { return Ok(false) };
     let mut valid = Vec::new();

@@ -1,6 +1,7 @@
 //! Listing, admitting and changing members and their keys.
 //!
-//! Each change takes the request's `approval` parameter. With `request`, it returns an approval request and changes nothing.
+//! Each function that makes a change takes the `approval` query parameter. If its value is `request`, the function
+//! changes nothing and returns an approval request for the validators.
 
 pub mod approval;
 pub(crate) mod approving;
@@ -59,7 +60,7 @@ pub(crate) fn describe_caller(node: &Node, caller: &Caller) -> Result<CallerInfo
     })
 }
 
-/// Lists all members with their keys, ordered by number.
+/// Lists all members with their keys, ordered by member ID.
 pub(crate) fn list(node: &Node) -> Result<MemberList, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
@@ -141,7 +142,8 @@ pub(crate) async fn change_keys(
         // Return early on a retry: rotating again would create another key.
         return Ok(ChangeOutcome::Recorded(recorded(&receipt)));
     }
-    // Leave approval requests to the rules; versions 0 to 2 reply that no approval is needed.
+    // Skip this check for approval requests and let the ledger rules answer: rules versions 0 to 2 reply that no
+    // approval is needed.
     if member == call.caller.member && approval.is_none() {
         keys::protect_last(&LedgerIndex::new(&services.node.view()), member, &update)?;
     }
@@ -184,7 +186,7 @@ async fn submit(
     }
 }
 
-/// Lists a member's keys up to the number `newest`.
+/// Lists a member's keys, from key number 1 to `newest`.
 fn keys_of(index: &LedgerIndex<'_>, member: MemberId, newest: KeyNumber) -> Result<Vec<MemberKey>, Problem> {
     let mut keys = Vec::new();
     for number in 1..=newest.0 {

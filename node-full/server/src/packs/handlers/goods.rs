@@ -1,4 +1,4 @@
-//! Creating lots, packs and units.
+//! Handlers that create lots, packs and logistic units (cases and pallets).
 
 use crate::{
     api::problem::Problem,
@@ -63,7 +63,7 @@ pub(crate) async fn pack(
     ))
 }
 
-/// Takes the given packs and units out of a unit, or all of them.
+/// Takes the listed packs and units out of a unit. Empties the unit if the list is empty.
 pub(crate) async fn unpack(
     State(app): State<SharedState>,
     context: RequestContext,

@@ -85,7 +85,8 @@ fn build_response(
     response
 }
 
-/// Builds the result with the event's position on the ledger, or marks it as pending.
+/// Builds the response body. It has the event's position on the ledger, or is marked as pending if the event is still
+/// queued.
 fn packs_result(acted: &SubmitStatus, kind: EventKind, items: Vec<ItemResult>) -> PacksResult {
     let done =
         |event| PacksResult { event, height: None, index: None, time_ms: None, ledger: None, kind: kind.0, items };

@@ -11,7 +11,8 @@ use medproof_rules::{
     },
 };
 
-/// The parameters of an action other than its kind and items. Only those that the kind needs are read.
+/// The parameters of an action other than its event kind and items. A parameter is read only if the event kind needs
+/// it.
 pub(crate) trait ActionParams {
     /// The error for a missing or invalid parameter.
     type Error: From<NodeError>;
@@ -22,10 +23,10 @@ pub(crate) trait ActionParams {
     /// Returns the member that will receive the items.
     fn consignee(&self) -> Result<MemberId, Self::Error>;
 
-    /// Returns the trade that a movement belongs to.
+    /// Returns the ID of the trade that a shipment, return or receipt belongs to, if any.
     fn trade(&self) -> Result<Option<TradeId>, Self::Error>;
 
-    /// Returns the reason, decoded by the kind's `from_number`.
+    /// Returns the reason for the action, using `from_number` to decode its numeric code.
     fn reason<T>(&self, from_number: fn(u8) -> Option<T>) -> Result<Option<T>, Self::Error>;
 
     /// Returns the destination country of an export.

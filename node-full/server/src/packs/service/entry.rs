@@ -17,7 +17,7 @@ pub(crate) struct RequestItem {
     pub(crate) amount: Option<NonZeroU16>,
 }
 
-/// An item that is being processed.
+/// A request item with its parsed scan and, once it is rejected, the reason.
 pub(super) struct ParsedItem {
     /// The parsed scan.
     pub(super) read: Result<(ItemReference, Reading), Problem>,
@@ -37,7 +37,7 @@ impl ParsedItem {
         Self { read, amount, problem }
     }
 
-    /// Returns the index and subject, unless the item has already been rejected.
+    /// Returns `position` together with the scanned pack or unit, unless the item has already been rejected.
     pub(super) fn pending_subject(&self, position: usize) -> Option<(usize, ItemReference)> {
         let subject = self.read.as_ref().ok().filter(|_| self.problem.is_none()).map(|(subject, _)| subject.clone());
         subject.map(|subject| (position, subject))

@@ -75,7 +75,9 @@ pub(crate) async fn unpack(
     submit_once(services, call, || units::unpacking(&services.node, &sscc, &items)).await
 }
 
-/// Builds and submits an action, unless the request is a retry. Building could fail on the state that the first attempt left.
+/// Builds and submits an action, or returns the earlier result if the request is a retry.
+///
+/// A retry must not call `build`, which could fail because the first attempt has already changed the ledger.
 async fn submit_once(
     services: &Services,
     call: &MemberRequest<'_>,

@@ -25,24 +25,26 @@ use std::{collections::HashMap, num::NonZeroU16, rc::Rc};
 pub(crate) struct DispensingHistory {
     pub(crate) leaf: leaf::Pack,
     pub(crate) dispensings: Vec<Dispensing>,
-    /// Position of the dispensing that an undo (kind 1006) would reverse.
+    /// The index in `dispensings` of the one that an undo event (kind 1006) would reverse.
     undoable: Option<usize>,
 }
 
-/// One event that took units from a pack.
+/// One event that dispensed all or part of a pack.
 #[derive(Clone, Debug)]
 pub(crate) struct Dispensing {
-    /// The request id in the event's body, or the event's id if there is none. It survives signing the event again.
+    /// The request ID in the event's body, or the event ID if there is none. A request ID stays the same if the event
+    /// is signed again.
     pub(crate) id: Digest,
     pub(crate) head: EventHead,
     pub(crate) site: Option<SiteId>,
     pub(crate) amount: u16,
     pub(crate) returned: u16,
-    /// Id of the newest request that returned units.
+    /// The ID of the latest request that put units of this dispensing back into the pack.
     pub(crate) returned_by: Option<Digest>,
 }
 
-/// Reads histories at one height. It caches events, because one event can name 10,000 packs.
+/// A reader of dispensing histories at one block height. It caches decoded events, because one event can name 10,000
+/// packs.
 pub(crate) struct HistoryReader<'a> {
     index: &'a LedgerIndex<'a>,
     events: HashMap<u64, Rc<DecodedEvent>>,
@@ -71,16 +73,17 @@ impl DispensingHistory {
         self.dispensings.iter().rev().find(|dispensing| dispensing.id == *id)
     }
 
-    /// Returns true if an undo (kind 1006) puts back exactly `amount` units of this dispensing, or all if there is no amount.
+    /// Returns true if an undo event (kind 1006) would reverse `dispensing`, and `amount` is either `None` or the
+    /// amount that was dispensed.
     pub(crate) fn is_undo_exact(&self, dispensing: &Dispensing, amount: Option<NonZeroU16>) -> bool {
         let is_last =
             self.undoable.and_then(|at| self.dispensings.get(at)).is_some_and(|last| last.head == dispensing.head);
         is_last && amount.is_none_or(|amount| amount.get() == dispensing.amount)
     }
 
-    /// Finds the target of an undo that names no dispensing: the caller's newest, or else the pack's newest.
+    /// Picks the dispensing to undo when the request names none: the caller's latest, or else the pack's latest.
     ///
-    /// Fails if the choice depends on a dispensing whose actor is unknown.
+    /// Fails if the right choice is unclear because this node does not know who performed one of the dispensings.
     pub(crate) fn default_target(&self, rows: &dyn RowStore, caller: &Caller) -> Result<Option<&Dispensing>> {
         let (mut target, mut unknown) = (self.dispensings.last(), Vec::new());
         for dispensing in self.dispensings.iter().rev().filter(|dispensing| dispensing.head.member == caller.member) {
@@ -99,7 +102,8 @@ impl DispensingHistory {
         Ok(target)
     }
 
-    /// Returns why an undo (kind 1006) of `undone` would not reverse exactly what `caller` means.
+    /// Returns an error code if an undo event (kind 1006) for the event kind `undone` would not reverse exactly the
+    /// dispensing that `caller` intends.
     pub(crate) fn undo_refusal(
         &self,
         rows: &dyn RowStore,
@@ -109,7 +113,8 @@ impl DispensingHistory {
     ) -> Result<Option<Code>> {
         let target = match self.default_target(rows, caller) {
             Ok(Some(target)) if target.head.member == caller.member => target,
-            // The rules refuse these, with the codes that the European system expects.
+            // The caller's member has no dispensing to undo. Let the ledger rules refuse it, because they use the error
+            // codes that the European system (EMVS) expects.
             Ok(_) => return Ok(None),
             Err(error) if error.code() == Code::NodeUndoAmbiguous => return Ok(Some(error.code())),
             Err(error) => return Err(error),
@@ -181,12 +186,12 @@ impl<'a> HistoryReader<'a> {
                 _ => {}
             }
         }
-        // A hold or a change of holder makes the undo unavailable.
+        // The last dispensing can no longer be undone if the pack was put on hold or changed holder since.
         history.undoable = history.undoable.filter(|_| before_last.is_some());
         Ok(history)
     }
 
-    /// Returns the quantity in `registration` minus `taken`.
+    /// Returns the pack's original quantity, read from the `registration` event, minus `taken`.
     fn left_after(&mut self, registration: Option<LeafIndex>, taken: i64) -> Result<u16> {
         let event = self.event(registration.ok_or_else(index_error)?)?;
         let Act::PackRegister(fields) = &event.act else { return Err(index_error()) };

@@ -1,4 +1,5 @@
-//! Checks that run before the rules, because they need the request or the outbox.
+//! Item checks that the node runs before the ledger rules. The rules cannot make them, because they need data from the
+//! request or the outbox.
 
 use super::{PackAction, entry::ParsedItem, uses_outbox};
 use crate::{
@@ -55,7 +56,8 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             return Ok(history.undo_refusal(&*self.services.rows, self.call.caller, undone, entry.amount)?);
         }
         let Some(amount) = entry.amount.filter(|_| kind != number::DISPENSE_PARTLY) else { return Ok(None) };
-        // An empty pack is left to the rules: "already dispensed" raises an alert, and this refusal does not.
+        // Let the ledger rules refuse the dispensing of an empty pack: their "already dispensed" error raises an alert,
+        // but the amount error below does not.
         let left = index.quantity_left(pack)?.filter(|left| *left > 0 || kind != number::DISPENSE);
         Ok(left.is_some_and(|left| left != amount.get()).then_some(Code::RequestAmount))
     }

@@ -42,7 +42,7 @@ use tokio::task::block_in_place;
 pub(crate) struct ActionRequest<'a, S> {
     pub(crate) kind: EventKind,
     pub(crate) call: MemberRequest<'a>,
-    /// The capacity in which the member acts, if the caller gave one.
+    /// The capacity in which the member acts (`holder`, `issuer`, `regulator` or `shipper`), if the caller gave one.
     pub(crate) capacity: Option<&'a str>,
     /// The action's other parameters.
     pub(crate) params: S,
@@ -108,7 +108,8 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         }
         let problems: Vec<_> = entries.iter().map(|entry| entry.problem.clone()).collect();
         let sent = self.send_valid_items(entries).await;
-        // An attempt from before a restart may have reached the ledger meanwhile, and be the cause of the refusal.
+        // If sending failed, check again for an earlier attempt. One sent before a restart may have reached the ledger
+        // meanwhile and caused the refusal.
         if !matches!(sent, Ok(Some(_)))
             && let Some((event, receipt)) = call.sent_before(services)?
         {
@@ -143,8 +144,11 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         Ok(())
     }
 
-    /// Sends the items, dropping each rejected one and retrying until the rest succeed or none remain. After the first
-    /// rejection it checks all items individually, because thousands of retries would take too long.
+    /// Sends the items in one event. Drops each rejected item and retries, until the event is accepted or no items
+    /// remain.
+    ///
+    /// After the first rejection, checks all items individually, because one retry per rejected item could take too
+    /// long.
     async fn send_valid_items(&self, entries: &mut [ParsedItem]) -> Result<Option<SubmitStatus>, Problem> {
         for round in 0..MAX_ROUNDS {
             let (items, places) = self.resolve_items(entries)?;
@@ -154,7 +158,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             let body = EventBody::new(self.call.id, self.build(items.clone(), entries, &places)?);
             let order = in_body_order(&body);
             let sent = match self.lock_items(&order).await {
-                // The previous lock holder may have changed the packs' quantity or history.
+                // Another request may have changed the packs' quantity or history while this one waited for the lock.
                 Ok(Some(_)) if self.depends_on_quantity(entries) && self.resolve_items(entries)?.0 != items => continue,
                 Ok(Some(held)) if uses_outbox(self.kind) => self.send_or_queue(&held, &body).await,
                 Ok(_held) => self.call.send(self.services, body, Some(self.capacity)).await.map(SubmitStatus::Accepted),
@@ -204,7 +208,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         Ok(())
     }
 
-    /// Locks the items against other requests, for the kinds that need it.
+    /// Locks the items against concurrent requests. Returns `None` if this event kind needs no lock.
     async fn lock_items(&self, items: &[CanonicalItem]) -> Result<Option<ItemGuard<'_>>, Problem> {
         if !uses_outbox(self.kind) && self.kind != number::UNDO {
             return Ok(None);
@@ -216,8 +220,8 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         self.kind == number::UNDO || entries.iter().any(|entry| entry.amount.is_some())
     }
 
-    /// Sends the event through the outbox. A ward cannot wait for a quorum, so the event is queued if the ledger does
-    /// not accept it quickly.
+    /// Sends the event through the outbox. Staff on a ward cannot wait until enough validators are reachable, so the
+    /// event is queued if the ledger does not accept it quickly.
     async fn send_or_queue(&self, held: &ItemGuard<'_>, body: &EventBody) -> Result<SubmitStatus, Problem> {
         let to_problem = |error| Problem::from(error).of_kind(self.kind);
         let role = self.call.role(self.services, self.kind, Some(self.capacity))?;
@@ -330,7 +334,8 @@ fn capacity(kind: EventKind, caller: &Caller, named: Option<&str>) -> Result<Cap
     })
 }
 
-/// Returns true for kinds that are queued when there is no quorum: dispensing, and holds that block dispensing.
+/// Returns true for the event kinds that are queued when the validators have no quorum: dispensing, quarantine and
+/// lock.
 const fn uses_outbox(kind: EventKind) -> bool {
     matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::QUARANTINE | number::LOCK)
 }

@@ -21,8 +21,10 @@ pub(crate) fn subject(index: &LedgerIndex<'_>, scan: &str) -> std::result::Resul
     read(index, scan).map(|(subject, _)| subject)
 }
 
-/// Returns the scanned pack or unit and its other printed data. For an ambiguous scan, uses the reading that core
-/// selects. For a pack with several codes, uses the first registered one.
+/// Returns the scanned pack or unit, and the data parsed from the scan.
+///
+/// If the scan can be parsed in several ways, uses the [`Reading`] that the core verifier selects. If it has several
+/// codes for a pack, uses the first one that is registered.
 pub(crate) fn read(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<(ItemReference, Reading), Problem> {
     let scan = parse(scan, Mode::Tolerant);
     if let Scan::Unreadable(error) = scan {
@@ -35,7 +37,8 @@ pub(crate) fn read(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<(
     Ok((subject_of(index, &reading)?.ok_or_else(none)?, reading))
 }
 
-/// Selects one reading. Fails if the scan could mean another pack, even if both have the same verdict.
+/// Selects one of the possible parses of an ambiguous scan. Fails if the scan could refer to more than one pack, even
+/// if their verdicts are the same.
 fn select_reading(index: &LedgerIndex<'_>, readings: &[Reading]) -> std::result::Result<Reading, Problem> {
     let verdicts = readings.iter().map(|reading| local_verdict(index, reading)).collect::<Result<Vec<_>>>()?;
     let fitting = readings.iter().zip(&verdicts).filter(|(_, verdict)| fits(verdict));
@@ -48,7 +51,7 @@ fn select_reading(index: &LedgerIndex<'_>, readings: &[Reading]) -> std::result:
     settled.reading.filter(|_| is_one).ok_or_else(|| Problem::new(Code::IdentifierScanAmbiguous))
 }
 
-/// Returns the verdict that a client would reach for this reading from a proof.
+/// Returns the verdict that a client would reach for this parsed scan by verifying a proof.
 fn local_verdict(index: &LedgerIndex<'_>, reading: &Reading) -> Result<Verdict> {
     let facts = proofs::facts(index.view(), &scan_keys(reading))?;
     let policy = Policy::new(Purpose::Dispenser, verdict::Mode::Online);

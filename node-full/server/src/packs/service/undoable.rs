@@ -20,7 +20,7 @@ pub(crate) fn undoable(services: &Services, call: &MemberRequest<'_>, pack: &Pac
     let index = LedgerIndex::new(&view);
     let Some(Leaf::Pack(leaf)) = index.leaf(&index.paths().pack(pack))? else { return Ok(None) };
     let Some(undone) = undoable_kind(leaf.state) else { return Ok(None) };
-    // A missing role is reported by the undo request itself.
+    // If the caller lacks the role, report nothing to undo. An actual undo request would return the error.
     let Ok(role) = call.role(services, number::UNDO, Some(Capacity::Shipper)) else { return Ok(None) };
     let named = items::resolve(&index, Capacity::Shipper, &[ItemReference::Pack(pack.clone())])?;
     let site = SiteId(services.node.config().member.site);

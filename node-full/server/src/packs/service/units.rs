@@ -55,7 +55,7 @@ fn subjects(index: &LedgerIndex<'_>, scans: &[String]) -> Result<Vec<ItemReferen
     scans.iter().map(|scan| subject(index, scan)).collect()
 }
 
-/// Resolves all subjects, and fails if any of them cannot be resolved.
+/// Looks up the scanned packs and units on the ledger, and fails if any of them cannot be resolved.
 fn resolve_all(index: &LedgerIndex<'_>, subjects: &[ItemReference]) -> Result<EventItems, Problem> {
     let named = items::resolve(index, Capacity::Holder, subjects)?;
     for (place, found) in named.found.into_iter().enumerate() {

@@ -1,4 +1,5 @@
-//! Verdicts for programs that cannot verify proofs themselves. They must trust this node, and the response says so.
+//! Verdicts for clients that cannot verify proofs themselves. Such clients must trust this node, and the response says
+//! so.
 
 use super::{scanned, undoable::undoable};
 use crate::{
@@ -25,7 +26,7 @@ use medproof_store::StoreView;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 
-/// Returns a verdict for each scan. `purpose` uses the client's names.
+/// Returns a verdict for each scan. `purpose` is a purpose name from the client library, such as `dispenser`.
 pub(crate) fn verdicts(
     services: &Services,
     call: &MemberRequest<'_>,
@@ -42,7 +43,7 @@ pub(crate) fn verdicts(
     Ok(Verdicts { verdicts, contents: json!(many.contents), height: tip(&view)?.height().0 })
 }
 
-/// The context for judging scans against one ledger state.
+/// The ledger state, trust anchor, purpose and time used to compute verdicts.
 struct VerdictContext<'a> {
     view: &'a StoreView,
     anchor: &'a Anchor,
@@ -51,7 +52,7 @@ struct VerdictContext<'a> {
 }
 
 impl VerdictContext<'_> {
-    /// Judges `scans`, using several proofs if their readings do not fit into one.
+    /// Computes the verdicts for `scans`. Uses several proofs if the scans need more keys than one proof can hold.
     fn settle(&self, scans: &[String]) -> Result<ManySettled, Problem> {
         let key_sets = keys_for_scans(scans)?;
         if scans.len() < 2 || key_sets.iter().flatten().collect::<BTreeSet<_>>().len() <= MAX_KEYS {
@@ -61,7 +62,7 @@ impl VerdictContext<'_> {
         let (mut many, rest) = (self.settle(first)?, self.settle(second)?);
         many.settled.extend(rest.settled);
         if !many.contents.is_empty() || !rest.contents.is_empty() {
-            // Count each unit's contents over all scans, using the reading selected for each scan.
+            // Recount each unit's contents over both halves, using the code that was selected for each scan.
             let codes: Vec<String> = many.settled.iter().filter_map(|settled| settled.code.clone()).collect();
             many.contents = self.settle_with_one_proof(&codes, &self::keys_for_scans(&codes)?)?.contents;
         }
@@ -74,7 +75,7 @@ impl VerdictContext<'_> {
     }
 }
 
-/// Returns the keys for every reading of every scan. Fails at the first unreadable scan.
+/// Returns the ledger keys to prove for every possible parse of every scan. Fails at the first unreadable scan.
 fn keys_for_scans(scans: &[String]) -> Result<Vec<Vec<Key>>, Problem> {
     let mut key_sets = Vec::with_capacity(scans.len());
     for scan in scans {
@@ -86,7 +87,7 @@ fn keys_for_scans(scans: &[String]) -> Result<Vec<Vec<Key>>, Problem> {
     Ok(key_sets)
 }
 
-/// Judges one scan for the purpose `receiver`.
+/// Returns the verdict for one scan, checked for the purpose `receiver`.
 pub(crate) fn for_receiver(anchor: &Anchor, scan: &str, proof: &Proof, now: UnixMillis) -> Result<Settled, Problem> {
     let mut many = verify_as_client(anchor, &[scan.to_owned()], proof, "receiver", now)?;
     many.settled.pop().ok_or_else(|| Problem::new(Code::NodeState))

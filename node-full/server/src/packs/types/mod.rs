@@ -16,11 +16,11 @@ use std::{fmt, num::NonZeroU16};
 pub enum PackItem {
     /// A scan.
     Code(String),
-    /// A scan with the number of units taken from the pack.
+    /// A scan with the number of doses, such as tablets, taken from the pack.
     Portion {
         /// The scan.
         code: String,
-        /// The number of units.
+        /// The number of doses.
         #[serde(default)]
         amount: Option<NonZeroU16>,
     },
@@ -93,7 +93,7 @@ pub struct PacksResult {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "ItemDone")]
 pub struct ItemResult {
-    /// 200 or 202 on success.
+    /// The item's HTTP status code: 200 or 202 on success.
     pub status: u16,
     /// On failure, the fields of a problem document: `type`, `title`, `detail`, `next` and any machine-readable values.
     #[serde(flatten)]
@@ -158,8 +158,8 @@ pub struct NodeVerdict {
     pub verdict: Map<String, Value>,
     /// The parsed scan, or null.
     pub reading: Value,
-    /// The kind of the pending event by which this node dispensed the item or set it aside, if the ledger does not have
-    /// it yet.
+    /// The kind of a queued event by which this node dispensed, quarantined or locked the item. Null unless such an
+    /// event is waiting to reach the ledger.
     pub waiting: Option<u16>,
     /// The kind of the event that removed the pack from stock, if the caller's member can still undo it.
     pub undoable: Option<u16>,
@@ -181,8 +181,8 @@ pub struct OpenedPack {
     pub serial: String,
     /// Its lot.
     pub lot: Option<String>,
-    /// The number of units left.
+    /// The number of doses, such as tablets, left in the pack.
     pub left: u16,
-    /// The date on which units were last taken from it.
+    /// The date on which doses were last taken from the pack.
     pub since: String,
 }

@@ -1,4 +1,5 @@
-//! Bundles: proofs with names and a timeline, which a device stores to verify again later.
+//! The handler for bundles. A bundle is a proof with display names and a timeline, which a device stores to verify
+//! again later.
 
 use super::proof::guess_quota;
 use crate::{
@@ -13,7 +14,8 @@ use crate::{
 use axum::{extract::State, response::Response};
 use medproof_core::{header::Height, info::is_domain};
 
-/// Returns the bundle for the scan `code`, or for the member that claims the domain `seller`.
+/// Returns the bundle for the scan in the `code` parameter, or for the member that claims the domain in the `seller`
+/// parameter.
 pub(crate) async fn bundle(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let form = negotiate(&context.headers, &[(ResponseFormat::Bytes, BUNDLE), (ResponseFormat::Json, JSON)])?;
     let client_height = context.optional("have")?.map(Height);

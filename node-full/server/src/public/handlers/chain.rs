@@ -1,4 +1,4 @@
-//! The chain itself: anchor, headers, updates.
+//! Handlers that serve the chain's trust anchor, block headers and light client updates.
 
 use crate::{
     api::problem::Problem,
@@ -18,7 +18,7 @@ use axum::{
 };
 use medproof_core::{header::Height, log::TreeSize};
 
-/// Returns the anchor in use, or the newest one.
+/// Returns the trust anchor that this node's pages use, or the newest anchor if the query has `newest=true`.
 pub(crate) async fn anchor(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let anchor = chain::anchor(&app.node, context.optional("newest")?.unwrap_or(false));
     if negotiate(&context.headers, &[(ResponseFormat::Bytes, ANCHOR), (ResponseFormat::Json, JSON)])?
@@ -29,8 +29,8 @@ pub(crate) async fn anchor(State(app): State<SharedState>, context: RequestConte
     Ok(response::json(&chain::anchor_view(&app.node, &anchor, app.gate.clock.now())?))
 }
 
-/// Returns the update that takes a client from `from` to the newest header. `size` is the client's log size if it
-/// differs from its header's.
+/// Returns the update that takes a client from height `from` to the newest header. The client sends `size` only if its
+/// log size differs from the one in its header.
 pub(crate) async fn update(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let form = negotiate(&context.headers, &[(ResponseFormat::Bytes, UPDATE), (ResponseFormat::Json, JSON)])?;
     let from = Height(context.optional("from")?.unwrap_or(0));
@@ -46,7 +46,7 @@ pub(crate) async fn update(State(app): State<SharedState>, context: RequestConte
     }))
 }
 
-/// Returns a header and its certificate, as an update without hand-overs or a consistency proof.
+/// Returns a header and its certificate, as an update without validator set changes or a consistency proof.
 pub(crate) async fn header(
     State(app): State<SharedState>,
     Path(height): Path<String>,

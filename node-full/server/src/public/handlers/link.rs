@@ -1,4 +1,4 @@
-//! GS1 Digital Link on the node's own address: the page for a phone's camera, a link set, or the proof.
+//! Resolves GS1 Digital Link URLs that point at this node. The response is the patient page, a link set or a proof.
 
 use super::{page, proof::guess_quota};
 use crate::{
@@ -65,7 +65,7 @@ fn link_set(path: &str) -> Response {
     response
 }
 
-/// Encodes the path as a query value, in the form of a link to a placeholder host.
+/// Turns `path` into a URL on a placeholder host, and percent-encodes it for use as a query value.
 fn encoded(path: &str) -> String {
     let link = format!("https://id.example{path}");
     link.bytes()

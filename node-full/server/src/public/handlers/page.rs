@@ -1,4 +1,4 @@
-//! Pages and their files.
+//! Handlers for the web pages and their static files.
 
 use crate::{
     api::problem::Problem,
@@ -28,13 +28,14 @@ pub(crate) async fn file(State(app): State<SharedState>, context: RequestContext
     if let Some(found) = app.pages.find(&context.path, &context.headers).or_else(|| anchor(&app, &context)) {
         return Ok(found);
     }
-    // Redirect to the trailing slash, because a folder's files use relative URLs.
+    // Redirect a folder path to its form with a trailing slash, because the folder's pages use relative URLs.
     let folder = format!("/{}/", context.path.trim_matches('/'));
     let page = app.pages.find(&folder, &context.headers).map(|_| Redirect::permanent(&folder).into_response());
     page.ok_or_else(|| Problem::new(Code::RequestPath))
 }
 
-/// Serves the anchor with the pages. A user who loads a page from this node trusts it for both.
+/// Serves the trust anchor as the static file `anchor.mpanchor`. A user who loads a page from this node already trusts
+/// the node for the page's code, so the anchor can come from it too.
 fn anchor(app: &AppState, context: &RequestContext) -> Option<Response> {
     let name = Some(context.path.trim_start_matches('/')).filter(|name| *name == "anchor.mpanchor")?;
     StaticPages::default().with(name, app.node.anchors().in_use().to_bytes()).find(name, &context.headers)

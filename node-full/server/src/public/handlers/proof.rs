@@ -1,4 +1,4 @@
-//! Proofs for scans, and buckets.
+//! Handlers that serve proofs for scans, and buckets (proofs of all packs that share a path prefix).
 
 use crate::{
     api::problem::Problem,
@@ -27,7 +27,8 @@ use medproof_core::{
     text,
 };
 
-/// Returns the proof for the scan `code`, or for the commitment to the patient record `record`.
+/// Returns the proof for the scan in the `code` parameter, or for the commitment to the patient record in the `record`
+/// parameter.
 pub(crate) async fn prove_one(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let form = negotiate(&context.headers, FORMATS)?;
     let client_height = context.optional("have")?.map(Height);
@@ -56,7 +57,8 @@ pub(crate) async fn prove_many(
     work.await.unwrap_or_else(|_| Err(Problem::new(Code::NodeBusy)))
 }
 
-/// Returns all packs of `product` under a prefix, which hides the pack that the client is interested in.
+/// Returns all packs of `product` whose Merkle paths start with a given prefix, so that the node does not learn which
+/// pack the client is checking.
 pub(crate) async fn bucket(
     State(app): State<SharedState>,
     Path((bits, hex)): Path<(String, String)>,
@@ -76,7 +78,7 @@ pub(crate) async fn bucket(
     Ok(response::json(&BucketView { height: bucket.header.height().0, bits, leaves }))
 }
 
-/// Returns the rate limit on guessable keys. Authenticated callers are exempt.
+/// Returns the rate limit check for lookups of guessable serials, or `None` for authenticated callers, who are exempt.
 pub(super) fn guess_quota<'a>(app: &'a AppState, context: &'a RequestContext) -> GuessQuota<'a> {
     if context.caller.is_some() {
         return None;
@@ -102,7 +104,7 @@ fn serve(proof: &Proof, form: ResponseFormat) -> Result<Response, Problem> {
     })
 }
 
-/// Parses a prefix of `bits` bits from the minimum number of hexadecimal digits.
+/// Parses a prefix of `bits` bits. `hex` must have exactly as many digits as needed, and any unused bits must be zero.
 fn prefix(bits: u8, hex: &str) -> Option<Prefix> {
     let digits = usize::from(bits).div_ceil(4);
     if hex.len() != digits {

@@ -26,7 +26,7 @@ pub(crate) async fn connectivity(State(app): State<SharedState>, context: Reques
     Ok(private_json(&Connectivity { responder_gln: own_gln(&app.node)? }))
 }
 
-/// Checks whether a pack is registered with this batch and expiry date.
+/// Checks whether a pack is registered with the given lot number and expiry date.
 pub(crate) async fn verify(
     State(app): State<SharedState>,
     Path((code, lot, serial)): Path<(String, String, String)>,

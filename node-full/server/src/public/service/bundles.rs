@@ -1,4 +1,4 @@
-//! Bundles: proofs with names and a timeline, which a device stores to verify again later.
+//! Builds bundles. A bundle is a proof with display names and a timeline, which a device stores to verify again later.
 
 use super::{
     proofs::{GuessQuota, count_guessable},

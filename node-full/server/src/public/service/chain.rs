@@ -18,7 +18,7 @@ use medproof_core::{
 use medproof_ledger::{anchors, chain::tip, node::Node, proofs};
 use medproof_store::StoreView;
 
-/// Returns the anchor in use, or the newest one.
+/// Returns the newest trust anchor if `newest` is true, and otherwise the one that this node's pages use.
 pub(crate) fn anchor(node: &Node, newest: bool) -> Anchor {
     if newest { node.anchors().newest() } else { node.anchors().in_use() }
 }
@@ -47,7 +47,7 @@ pub(crate) fn header(node: &Node, height: Option<Height>) -> Result<Header> {
     find_header(&node.view(), height)
 }
 
-/// Returns the same header as [`header`] with its certificate, as an update without hand-overs.
+/// Returns the same header as [`header`] with its certificate, as an update without validator set changes.
 pub(crate) fn certified_header(node: &Node, height: Option<Height>) -> Result<Update> {
     let view = node.view();
     let header = find_header(&view, height)?;

@@ -19,7 +19,7 @@ use std::fmt;
 /// A checkpoint with its signature lines.
 #[derive(Clone, Debug)]
 pub(crate) struct Checkpoint {
-    /// The number of entries that it covers.
+    /// The number of log entries that the checkpoint covers.
     pub(crate) size: u64,
     pub(crate) text: String,
     pub(crate) signatures: String,
@@ -58,7 +58,8 @@ impl VerifierKey {
         })
     }
 
-    /// Reads a witness's key. Some witnesses publish it as a plain Ed25519 key.
+    /// Parses a witness's verifier key. Accepts the plain Ed25519 algorithm ID as well as the cosignature one, because
+    /// some witnesses publish their key that way.
     pub(crate) fn of_witness(text: &str) -> Option<Self> {
         let mut parts = text.splitn(3, '+');
         let (name, bytes) = (parts.next()?.to_owned(), STANDARD.decode(parts.nth(1)?).ok()?);

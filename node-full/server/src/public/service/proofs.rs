@@ -1,4 +1,4 @@
-//! Proofs about scans and records, buckets, and recall notices.
+//! Builds proofs for scans and patient records, buckets (all packs under a path prefix), and recall notices.
 
 use crate::api::problem::Problem;
 use medproof_basics::{code::Code, error::NodeError};
@@ -14,7 +14,8 @@ use medproof_ledger::{index::LedgerIndex, node::Node, notices, proofs};
 use medproof_rules::Rule;
 use medproof_store::StoreView;
 
-/// A callback that charges a number of guessable keys to the caller's rate limit. `None` exempts the caller.
+/// A callback that counts lookups of guessable serials against the caller's rate limit. `None` means that the caller is
+/// exempt.
 pub(crate) type GuessQuota<'a> = Option<Box<dyn FnOnce(usize) -> Result<(), Problem> + 'a>>;
 
 /// A product with random serials, and the snapshot of the ledger in which it was found.
@@ -70,7 +71,7 @@ pub(crate) fn notice(
     notices::notice(&node.view(), product, lot, client_height)?.ok_or_else(|| Problem::new(Code::RequestNotFound))
 }
 
-/// Charges the guessable packs and units among `keys` to the quota.
+/// Counts the packs and units in `keys` that have guessable serials, and charges that number to `quota`.
 pub(super) fn count_guessable<'k>(
     index: &LedgerIndex<'_>,
     keys: impl Iterator<Item = &'k Key>,

@@ -49,7 +49,7 @@ pub(crate) fn fork(services: &Services, bytes: &[u8], now: UnixMillis) -> Result
     let (view, height) = (services.node.view(), fork.height());
     let own = view.header(height).map_err(NodeError::from)?;
     let [(header, _), _] = fork.sides();
-    // Above this node's tip, only the next validator set can have signed.
+    // For a height that this node has not reached yet, expect the validator set that signs the next block.
     let next = chain::tip(&view)?.next_set_hash();
     let set_hash = own.as_ref().map_or(next, |own| own.set_hash());
     let is_ours = header.chain_id() == services.node.ledger().chain_id() && set_hash == fork.set().hash();
@@ -62,7 +62,7 @@ pub(crate) fn fork(services: &Services, bytes: &[u8], now: UnixMillis) -> Result
     Ok(SubmissionReceipt { id: file_alert(services, &alert)?, height: Some(height.0) })
 }
 
-/// Rejects free text in code fields, and lists longer than any page sends.
+/// Rejects a report that has free text where a code belongs, or longer lists than the web pages ever send.
 fn validate_report(report: &SuspiciousPackReport) -> Result<(), Problem> {
     let refused = |cause| Err(Problem::new(Code::RequestBody).with("cause", cause));
     let is_short = report.reasons.iter().chain(&report.overall).all(|code| code.len() <= 64 && code.is_ascii());
@@ -91,7 +91,7 @@ fn strip_free_text(code: &str) -> String {
     if elements.is_empty() { path.into() } else { format!("{path}?{}", elements.join("&")) }
 }
 
-/// Adds an alert to the inbox and returns its ID. A full inbox asks the client to retry in an hour.
+/// Adds an alert to the inbox and returns its ID. If the inbox is full, the error asks the client to retry in an hour.
 fn file_alert(services: &Services, alert: &Alert) -> Result<String, Problem> {
     alert::submit(&*services.rows, alert).map_err(|error| match error.code() {
         Code::NodeBusy => Problem::from(error).retry_after_s(3_600),

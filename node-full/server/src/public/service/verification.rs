@@ -44,7 +44,8 @@ pub(crate) fn verify(
     let anchor = node.anchors().in_use();
     let proof = proofs::prove(node, &[&scan], Some(anchor.header().height()), quota)?;
     let settled = verdicts::for_receiver(&anchor, &scan, &proof, now)?;
-    // A stale state may lack the pack or its recall. With a long heartbeat, the state is current until a block is overdue.
+    // Refuse to answer from stale state, which may lack the pack or its recall. An old block alone does not prove
+    // staleness, because the heartbeat interval may be long: the next block must also be overdue.
     let axes = &settled.verdict.axes;
     if axes.freshness != Some("fresh") && status::is_late(node, axes.age_ms.unwrap_or(0))? {
         return Err(Problem::new(Code::NodeOutdated));
@@ -62,7 +63,8 @@ pub(crate) fn own_gln(node: &Node) -> Result<String, Problem> {
     node.config().member.gln().ok_or_else(|| Problem::new(Code::NodeMemberGln))
 }
 
-/// Rewrites a scan so that it has only its literal reading. A request names its fields, so it needs no scanner repairs.
+/// Rewrites a scan so that it can only be parsed literally. The request gives each field explicitly, so the parser must
+/// not try to correct scanner errors.
 fn exact_code(scan: String) -> String {
     let readings = scan::parse(&scan, Mode::Tolerant).plausible();
     readings.iter().find(|reading| reading.repairs.is_empty()).and_then(Reading::code).unwrap_or(scan)

@@ -119,8 +119,9 @@ impl Witness {
         })
     }
 
-    /// Returns the witness's signature line. Other nodes also send it checkpoints, so each round first finds out which
-    /// log size it knows.
+    /// Asks the witness to cosign `checkpoint`, and returns its signature line.
+    ///
+    /// Other nodes also send checkpoints to the witness, so this first finds out which log size it last saw.
     fn cosign(&self, checkpoint: &Checkpoint, view: &StoreView) -> std::result::Result<String, CosignFailure> {
         let mut old = TreeSize(0);
         for _ in 0..MAX_ATTEMPTS {

@@ -1,4 +1,4 @@
-//! The chain itself: its anchor, headers, validators and parameters.
+//! API types for the chain's trust anchor, headers, validators and parameters.
 
 use medproof_core::leaf::Parameters;
 use medproof_ledger::health::NetworkHealth;
@@ -26,7 +26,7 @@ pub struct AnchorView {
     pub now_ms: u64,
 }
 
-/// A header.
+/// A block header.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct HeaderView {
     /// Its height.
@@ -58,7 +58,7 @@ pub struct UpdateView {
 pub struct SigningSet {
     /// The height of the newest block.
     pub height: u64,
-    /// The validators that sign the next one.
+    /// The validators that sign the next block.
     pub validators: Vec<ValidatorView>,
 }
 

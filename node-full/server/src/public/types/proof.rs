@@ -25,13 +25,13 @@ pub struct ProofView {
     pub keys: usize,
     /// The number of validator set changes since the client's height.
     pub hand_overs: usize,
-    /// Its length.
+    /// The size of the encoded proof, in bytes.
     pub len_bytes: usize,
     /// The proof encoded as a URL fragment.
     pub fragment: String,
 }
 
-/// A summary of a bucket.
+/// A summary of a bucket: a proof of all packs of a product whose paths share a prefix.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct BucketView {
     /// The height of the block that it is proved against.
@@ -42,10 +42,10 @@ pub struct BucketView {
     pub leaves: usize,
 }
 
-/// A summary of a bundle.
+/// A summary of a bundle: a proof saved together with display names and timelines.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct BundleView {
-    /// Its length.
+    /// The size of the encoded bundle, in bytes.
     pub len_bytes: usize,
     /// The product.
     pub product: Option<MedicineInfo>,
@@ -76,7 +76,7 @@ pub struct StreamedEvent {
     pub entry: LogEntryView,
     /// The acting member.
     pub member: u32,
-    /// Its block.
+    /// The height of the event's block.
     pub height: u64,
     /// Its index in the log.
     pub index: u64,
@@ -85,7 +85,7 @@ pub struct StreamedEvent {
 /// The history of a pack or unit.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct Timeline {
-    /// The newest block.
+    /// The height of the newest block.
     pub height: u64,
     /// The path of the pack or unit in the state tree, hexadecimal.
     pub path: String,
@@ -101,7 +101,7 @@ pub struct TimelineStep {
     pub entry_view: LogEntryView,
     /// Its index in the log.
     pub index: u64,
-    /// Its block.
+    /// The height of the event's block.
     pub height: Option<u64>,
     /// The entry's bytes, hexadecimal.
     pub entry: String,
@@ -110,7 +110,7 @@ pub struct TimelineStep {
     pub unit: Option<TimelineUnit>,
 }
 
-/// A unit's history at the time of a step.
+/// The event count and running hash of a case or pallet at the time of a timeline step.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct TimelineUnit {
     /// The unit's path in the state tree, hexadecimal.

@@ -52,7 +52,7 @@ pub enum WarningSign {
 pub struct SubmissionReceipt {
     /// The id of the resulting alert.
     pub id: String,
-    /// The height of the two conflicting headers.
+    /// For fork evidence, the height of the two conflicting headers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub height: Option<u64>,
 }

@@ -33,12 +33,13 @@ pub struct Verification {
 #[serde(rename_all = "camelCase")]
 #[schemars(rename = "Verified")]
 pub struct VerificationData {
-    /// Whether product code, serial number, batch and expiry date match. This does not mean that the pack may be sold.
+    /// Whether product code, serial number, lot number and expiry date match. This does not mean that the pack may be
+    /// sold.
     pub verified: bool,
     /// The kind of mismatch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub verification_failure_reason: Option<String>,
-    /// `Recalled`, `DamagedNode` or `Expired`.
+    /// A warning about the pack: `Recalled`, `Suspect` or `Expired`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub additional_info: Option<String>,
 }

@@ -55,7 +55,7 @@ pub(crate) fn chain_head(node: &Node) -> Result<(Header, TreeSize), Problem> {
     Ok((tip(&view)?.clone(), view.log_size()))
 }
 
-/// Returns true if the next block is overdue when the newest one has this age.
+/// Returns true if the next block is overdue, given that the newest block is `age_ms` old.
 pub(crate) fn is_late(node: &Node, age_ms: u64) -> Result<bool, Problem> {
     let parameters = node.ledger().parameters(&node.view())?;
     Ok(age_ms > u64::from(parameters.heartbeat_ms) * MAX_MISSED_HEARTBEATS + SLACK_MS)

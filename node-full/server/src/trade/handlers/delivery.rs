@@ -12,7 +12,7 @@ use crate::{
 };
 use axum::{body::Bytes, extract::State, response::Response};
 
-/// Compares the scans in the body with the shipment under the despatch advice given in the query.
+/// Compares the scans in the body with what was shipped under the despatch advice (shipping notice) named in the query.
 pub(crate) async fn check(
     State(app): State<SharedState>,
     context: RequestContext,

@@ -30,9 +30,10 @@ pub(crate) async fn step(
     ))
 }
 
-/// Lists the trade steps that involve the caller's member, newest first, with the documents that this node has. `most`
-/// and `before` select the page. `awaited` returns only despatches with no reported delivery, and `unsent` only orders
-/// with no shipment.
+/// Lists the trade steps that involve the caller's member, newest first, with the documents that this node has.
+///
+/// The query parameter `most` sets the page size, and `before` selects the page. `awaited=true` returns only despatches
+/// with no reported delivery, and `unsent=true` returns only orders with no shipment.
 pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let member = context.caller()?.member;
     let before = context.optional("before")?.map_or(LeafIndex(u64::MAX), LeafIndex);

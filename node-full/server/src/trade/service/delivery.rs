@@ -1,8 +1,8 @@
 //! Compares a delivery with the shipment on the ledger, and reports missing, surplus and mismatched packs.
 //!
-//! The shipment consists of the items in the despatch advice's movements that made the caller's member the holder. A
-//! closed case counts with all its contents. The result therefore needs no document from the sender and is the same for
-//! both parties. Run the check before unpacking the cases.
+//! The shipment is every item that was shipped or returned to the caller's member under the despatch advice (shipping
+//! notice). A closed case counts with all its contents, so run the check before unpacking the cases. The check reads
+//! only the ledger: it needs no document from the sender and gives both parties the same result.
 
 use super as trade;
 use crate::{
@@ -43,7 +43,7 @@ pub(crate) struct DeliveryComparison {
 
 /// A surplus or mismatched scan.
 pub(crate) struct ScanDiscrepancy {
-    /// The index of the scan.
+    /// The index of the scan in the request.
     pub(crate) scan_index: usize,
     pub(crate) problem: Problem,
     /// Known details of the pack or unit.
@@ -57,7 +57,7 @@ struct Shipment {
     packs: BTreeSet<PackId>,
 }
 
-/// The running results for the scans.
+/// The results collected while the scans are checked one by one.
 #[derive(Default)]
 struct ScanResults {
     agreed: BTreeSet<PackId>,

@@ -27,7 +27,8 @@ use serde_json::{
     value::{RawValue, to_raw_value},
 };
 
-/// [`TradeStepPage`](crate::trade::types::Trades) with each step already serialised: a parsed document can take 80 times its length.
+/// A page of trade steps with the same JSON form as [`TradeStepPage`](crate::trade::types::Trades). Each step is already
+/// serialised, because a parsed document can use 80 times as much memory as its text.
 #[derive(Serialize)]
 pub(crate) struct SerializedTradePage {
     steps: Vec<Box<RawValue>>,
@@ -171,5 +172,5 @@ const fn act(step: TradeStepKind, fields: body::TradeStep) -> Act {
 /// Maximum number of steps in one page.
 const MAX_PAGE_STEPS: usize = 500;
 
-/// Size after which a page ends early.
+/// The size in bytes after which a page ends, even if it has fewer steps than requested.
 const MAX_PAGE_BYTES: usize = 32 << 20;

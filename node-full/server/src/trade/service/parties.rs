@@ -1,8 +1,8 @@
 //! An in-memory index of trade steps by member, including expected deliveries and unshipped orders.
 //!
-//! The ledger indexes steps by kind only. A hospital lists its own steps on every visit to the home page, and scanning
-//! a whole region's would get slower with each trade. The node therefore caches log indexes by member and updates them
-//! incrementally.
+//! The ledger indexes steps by event kind only. A hospital lists its own steps on every visit to the home page, and
+//! scanning the steps of all members each time would get slower with every trade. The node therefore caches log indexes
+//! by member and updates them incrementally.
 
 use medproof_basics::{
     code::Code,
@@ -29,13 +29,13 @@ pub struct TradeIndex(Mutex<IndexedSteps>);
 struct IndexedSteps {
     /// All steps before this log index have been processed.
     next: u64,
-    /// Oldest first.
+    /// The log indexes of each member's steps, oldest first.
     steps: HashMap<MemberId, Vec<LeafIndex>>,
-    /// Despatch advices to each member, until a delivery follows them.
+    /// The despatch advices sent to each member for which no delivery has been recorded yet.
     awaited: HashMap<MemberId, BTreeMap<LeafIndex, TradeId>>,
     /// Orders to each member that have no despatch advice yet, each with its steps so far.
     unsent: HashMap<MemberId, BTreeMap<LeafIndex, Vec<TradeId>>>,
-    /// The order to which each of these steps belongs.
+    /// The seller and the order's log index, for each step listed in `unsent`.
     order_of: HashMap<TradeId, (MemberId, LeafIndex)>,
 }
 
@@ -118,7 +118,7 @@ impl IndexedSteps {
     }
 }
 
-/// Returns the last log indexes before `before`, newest first.
+/// Returns up to `limit` log indexes below `before`, newest first.
 fn newest<T>(steps: Option<&BTreeMap<LeafIndex, T>>, before: LeafIndex, limit: usize) -> Vec<LeafIndex> {
     steps.into_iter().flat_map(|places| places.range(..before).rev()).take(limit).map(|(place, _)| *place).collect()
 }

@@ -1,10 +1,10 @@
-//! API keys for programs.
+//! API keys for client applications.
 //!
 //! | table | key | value |
 //! |---|---|---|
 //! | api-key | SHA-256 of the secret | [`StoredKey`] as JSON |
 //!
-//! A secret has 256 random bits, so a fast hash protects it. Revoked keys stay in the table as a record.
+//! A secret has 256 random bits, so a fast hash is enough to protect it. Revoked keys stay in the table as a record.
 
 use super::{AccountStore, Administrator, MAX_NAME_CHARS, key};
 use crate::{
@@ -38,7 +38,7 @@ impl AccountStore {
         Ok(self.stored_keys(member)?.iter().map(|(_, stored)| stored.view()).collect())
     }
 
-    /// Creates a key. A repeated `call` returns the same secret for a few minutes.
+    /// Creates a key. `call` is the request's idempotency digest: a retry within a few minutes returns the same secret.
     pub(crate) async fn create_api_key(
         &self,
         admin: &Administrator<'_>,
@@ -48,7 +48,7 @@ impl AccountStore {
         self.created_keys.get_or_create(call, async { self.insert_key(admin, &new) }).await
     }
 
-    /// Revokes the valid key with this name. Revoking a revoked key changes nothing.
+    /// Revokes the key with this name. Does nothing if it is already revoked.
     pub(crate) fn revoke_api_key(&self, admin: &Administrator<'_>, name: &str) -> Result<ApiKey> {
         let _held = self.lock_for(admin)?;
         let named = self.stored_keys(admin.caller.member)?.into_iter().filter(|(_, stored)| stored.is_named(name));
@@ -61,7 +61,7 @@ impl AccountStore {
         Ok(stored.view())
     }
 
-    /// Returns the program that holds `secret`.
+    /// Returns the caller identity for the API key with this secret. Fails if the key is unknown or revoked.
     pub(super) fn key_holder(&self, secret: &str) -> Result<Caller> {
         let value = self.rows.get(TABLE, &Sha256::digest(secret))?;
         let stored = decode(&value.ok_or_else(|| NodeError::new(Code::TokenMalformed))?)?;
@@ -91,7 +91,7 @@ impl AccountStore {
         Ok(CreatedApiKey { key: stored.view(), secret })
     }
 
-    /// Returns the keys of `member` with their hashes, by name and then by age.
+    /// Returns the keys of `member` with their hashes, sorted by name and then by creation time.
     fn stored_keys(&self, member: MemberId) -> Result<Vec<(Vec<u8>, StoredKey)>> {
         let rows = self.rows.from(TABLE, &[], usize::MAX)?.into_iter();
         let mut keys = rows.map(|(hash, value)| Ok((hash, decode(&value)?))).collect::<Result<Vec<_>>>()?;
@@ -135,7 +135,8 @@ fn parse_name(name: &str) -> Result<String> {
     if is_valid { Ok(name.to_owned()) } else { Err(NodeError::new(Code::AccountKeyName).with("most", MAX_NAME_CHARS)) }
 }
 
-/// Parses staff roles. Rejects `admin`, because such a key would let its creator reopen their own closed account.
+/// Parses staff roles. Rejects `patient`, and also `admin`, because an admin key would let its creator reopen their own
+/// closed account.
 fn parse_staff(names: &[String]) -> Result<Vec<StaffRole>> {
     let allowed = || StaffRole::ALL.into_iter().filter(|role| !matches!(role, StaffRole::Admin | StaffRole::Patient));
     let staff: Option<Vec<StaffRole>> = names.iter().map(|name| allowed().find(|role| role.name() == name)).collect();

@@ -1,5 +1,5 @@
-//! Exponential backoff after wrong passwords. Failures are counted per name and address, so an attacker cannot lock
-//! other users out.
+//! Exponential backoff after wrong passwords. Failures are counted per account name and IP address, so an attacker
+//! cannot lock other users out.
 
 use medproof_basics::{
     code::Code,
@@ -20,7 +20,7 @@ struct FailedAttempts {
 }
 
 impl LoginBackoff {
-    /// Fails if this name and address must still wait.
+    /// Fails if the backoff delay for this account name and IP address has not yet passed.
     pub(super) fn check(&self, name: &str, from: u64) -> Result {
         let wait = self.lock().get(&(name.to_owned(), from)).map_or(Duration::ZERO, FailedAttempts::remaining_delay);
         if wait.is_zero() {
@@ -36,7 +36,8 @@ impl LoginBackoff {
             return;
         }
         entries.retain(|_, attempts| attempts.last.elapsed() < ENTRY_TTL);
-        // Filling the table means trying many names rather than many passwords. The per-address quota limits that.
+        // When the table is full, new entries are not tracked. Filling it takes failed logins under many names, which
+        // the per-address rate limit restricts.
         if entries.len() < MAX_ENTRIES || entries.contains_key(&key) {
             let attempts = entries.entry(key).or_insert_with(|| FailedAttempts { count: 0, last: Instant::now() });
             (attempts.count, attempts.last) = (attempts.count.saturating_add(1), Instant::now());

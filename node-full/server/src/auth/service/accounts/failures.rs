@@ -1,4 +1,4 @@
-//! Per-address rate limit for wrong passwords. Correct passwords are not counted, so a whole hospital can share one
+//! Rate limit for wrong passwords, per IP address. Correct passwords are not counted, so a whole hospital can share one
 //! address.
 
 use medproof_basics::{

@@ -54,7 +54,8 @@ pub struct AccountStore {
     backoff: Arc<LoginBackoff>,
     failures: Arc<FailureLimiter>,
     sessions: SessionStore,
-    /// Account names by badge hash, so that a wrong badge costs no table scan. Rebuilt after each change.
+    /// Account names by badge hash, so that checking a wrong badge needs no table scan. Cleared on each change and
+    /// rebuilt on demand.
     badges: Mutex<Option<HashMap<String, String>>>,
     /// Limits concurrent password hashing, which needs a lot of memory.
     hashing: Arc<Semaphore>,
@@ -72,8 +73,8 @@ pub(crate) struct AuthenticatedUser {
 /// An administrator who changes accounts or API keys.
 pub(crate) struct Administrator<'a> {
     pub(crate) caller: &'a Caller,
-    /// Authenticates the request again. It runs under the lock, so a request that races with the closing of its own account
-    /// changes nothing.
+    /// Authenticates the request again under the write lock. If the administrator's account was closed in the meantime,
+    /// the request fails without changing anything.
     pub(crate) reauthenticate: Box<dyn Fn() -> Result + Send + Sync + 'a>,
 }
 
@@ -116,7 +117,8 @@ impl AccountStore {
         Self { failures: Arc::new(FailureLimiter::new(per_minute)), ..self }
     }
 
-    /// Returns the holder of a token or API key. Fails if the token's session has ended or the key was revoked.
+    /// Returns the caller that a token or API key identifies. Fails if the token's session has ended or the key was
+    /// revoked.
     pub fn authenticate(&self, tokens: &TokenVerifier, bearer: &str, now: UnixMillis) -> Result<Caller> {
         if bearer.starts_with(api_keys::PREFIX) {
             return self.key_holder(bearer);
@@ -134,13 +136,13 @@ impl AccountStore {
         Ok(accounts)
     }
 
-    /// Returns the member of the account with this name.
+    /// Returns the member organization that the named account belongs to.
     pub(crate) fn member_of(&self, name: &str) -> Option<MemberId> {
         self.find(name).ok().flatten().map(|stored| MemberId(stored.member))
     }
 
     /// Creates an account with an initial password that the user should change. `call` is the request's idempotency
-    /// value.
+    /// digest, used to recognize retries.
     pub(crate) async fn add(
         &self,
         admin: &Administrator<'_>,
@@ -175,7 +177,7 @@ impl AccountStore {
         Ok(AccountWithCredentials { account: stored.view(), password: Some(first), badge: None })
     }
 
-    /// Changes an account of the administrator's member, and ends its sessions.
+    /// Changes an account in the administrator's own organization, and ends the account's sessions.
     pub(crate) async fn change(
         &self,
         admin: &Administrator<'_>,
@@ -292,7 +294,8 @@ impl AccountStore {
         let hash = stored.as_ref().map_or_else(HashedPassword::dummy, |stored| stored.password.clone());
         let (password, backoff, failures) =
             (normalize_password(password), Arc::clone(&self.backoff), Arc::clone(&self.failures));
-        // Check and count under the permit: parallel guesses must not all pass before the first one is counted.
+        // Check the limits and count the failure while holding the hashing permit. Otherwise many parallel guesses
+        // could pass the check before the first failure is counted.
         let is_correct = self.blocking(move || {
             backoff.check(&name, from)?;
             failures.check(from, Instant::now())?;
@@ -365,13 +368,13 @@ impl AccountStore {
         Ok(())
     }
 
-    /// Takes the lock, unless the administrator's access has ended since the request began.
+    /// Takes the write lock. Fails if the administrator has lost access since the request began.
     fn lock_for(&self, admin: &Administrator<'_>) -> Result<MutexGuard<'_, ()>> {
         let held = self.lock();
         (admin.reauthenticate)().map(|()| held)
     }
 
-    /// Takes the lock, unless the account has changed since its credentials were checked.
+    /// Takes the write lock. Fails if the account has changed since its credentials were checked.
     fn lock_if_unchanged(&self, checked: &StoredAccount) -> Result<MutexGuard<'_, ()>> {
         let held = self.lock();
         if self.find(&checked.name)?.as_ref() == Some(checked) {
@@ -404,7 +407,8 @@ impl StoredAccount {
     }
 }
 
-/// Parses staff roles. Rejects `patient` and `machine`: patients use invitation codes and programs use API keys.
+/// Parses staff roles. Rejects `patient` and `machine`, because patients use invitation codes and client applications
+/// use API keys.
 fn parse_staff(names: &[String]) -> Result<Vec<StaffRole>> {
     let find = |name: &String| StaffRole::ALL.into_iter().find(|role| role.name() == name);
     let staff: Option<Vec<StaffRole>> = names.iter().map(find).collect();
@@ -427,7 +431,7 @@ fn key(name: &str) -> String {
     ComposingNormalizerBorrowed::new_nfkc().normalize(name.trim()).to_lowercase()
 }
 
-/// Normalizes a password to NFC, so that it matches on any keyboard.
+/// Normalizes a password to Unicode NFC, so that it matches however a keyboard encodes accented characters.
 fn normalize_password(password: &str) -> String {
     ComposingNormalizerBorrowed::new_nfc().normalize(password).into_owned()
 }

@@ -9,7 +9,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// Responses by idempotency value, held in memory only.
+/// An in-memory cache of responses, keyed by the request's idempotency digest.
 pub(super) struct ResponseCache<T>(Mutex<HashMap<[u8; 32], (Instant, T)>>);
 
 impl<T: Clone> ResponseCache<T> {
@@ -17,7 +17,8 @@ impl<T: Clone> ResponseCache<T> {
         Self(Mutex::default())
     }
 
-    /// Returns the cached response for `call`, or awaits `response`. Requests without an idempotency key are never cached.
+    /// Returns the cached response for the idempotency digest `call`, or else awaits `response` and caches it. Requests
+    /// without an idempotency key are never cached.
     pub(super) async fn get_or_create(&self, call: &Digest, response: impl Future<Output = Result<T>>) -> Result<T> {
         let before = self.recent().get(&call.0).map(|(_, response)| response.clone());
         if let Some(response) = before {

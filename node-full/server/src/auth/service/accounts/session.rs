@@ -11,12 +11,12 @@ use std::{
     sync::{Mutex, MutexGuard, PoisonError},
 };
 
-/// The sessions that can be renewed.
+/// The active login sessions, by session ID.
 #[derive(Default)]
 pub(super) struct SessionStore(Mutex<HashMap<String, Session>>);
 
 struct Session {
-    /// The account's key.
+    /// The normalized account name.
     name: String,
     begun_ms: u64,
     renewed_ms: u64,
@@ -36,7 +36,7 @@ impl SessionStore {
         Ok(renewal)
     }
 
-    /// Resets the session's idle timeout and returns its account key.
+    /// Resets the session's idle timeout and returns its normalized account name.
     pub(super) fn renew(&self, renewal: &str, now_ms: u64) -> Result<String> {
         let mut open = self.lock_live(now_ms);
         let session = open.get_mut(&id(renewal)).ok_or_else(|| NodeError::new(Code::TokenExpired))?;
@@ -76,15 +76,15 @@ impl Session {
     }
 }
 
-/// Returns the id of the session that `renewal` renews.
+/// Returns the session ID for a renewal secret.
 pub(crate) fn id(renewal: &str) -> String {
     to_hex(&Sha256::digest(renewal))
 }
 
-/// Maximum sessions per account. Another login ends the least recently renewed one.
+/// Maximum sessions per account. A login beyond this limit ends the least recently renewed session.
 const MAX_PER_ACCOUNT: usize = 256;
 
-/// Maximum session duration: one shift.
+/// Maximum session duration: the length of one work shift.
 const MAX_DURATION_MS: u64 = 12 * 3_600_000;
 
 /// A session and its token expire after this long without renewal.

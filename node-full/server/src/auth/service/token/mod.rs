@@ -50,14 +50,14 @@ pub struct Claims {
     pub exp: u64,
     /// The issue time, in Unix seconds.
     pub iat: u64,
-    /// The earliest valid time, in Unix seconds.
+    /// The time before which the token is not valid, in Unix seconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nbf: Option<u64>,
     /// The issuer: the node's chain ID.
     pub iss: String,
     /// The subject.
     pub sub: String,
-    /// The member that its holder acts for.
+    /// The ID of the member organization that the token's holder acts for.
     pub mp_member: u32,
     /// The holder's staff roles.
     pub mp_roles: Vec<StaffRole>,
@@ -72,7 +72,8 @@ pub(crate) struct TokenScope {
     /// The session that the token belongs to.
     #[serde(default, rename = "sid", skip_serializing_if = "Option::is_none")]
     pub(crate) session: Option<String>,
-    /// Whether the bearer has access to the node's data folder, and may therefore read all members' data.
+    /// Whether the bearer is the node's operator. The operator has access to the data folder, and so is allowed to read
+    /// all members' data.
     #[serde(default, rename = "mp_operator", skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_operator: bool,
 }
@@ -111,12 +112,12 @@ impl TokenIssuer {
         self.issue_scoped(caller, TokenScope::default(), now, hours)
     }
 
-    /// Issues a token that also reads the audit entries of other members.
+    /// Issues an operator token, which also allows reading other members' audit entries.
     pub fn issue_for_operator(&self, caller: &Caller, now: UnixMillis, hours: u8) -> Result<String> {
         self.issue_scoped(caller, TokenScope { is_operator: true, session: None }, now, hours)
     }
 
-    /// Issues a token with the claims of `scope`.
+    /// Issues a token that also has the extra claims in `scope`.
     pub(crate) fn issue_scoped(
         &self,
         caller: &Caller,

@@ -1,4 +1,4 @@
-//! Converts the intent of an EPCIS event to a ledger action.
+//! Converts an `LedgerIntent` (the ledger change that an EPCIS event maps to) into a ledger action.
 
 use crate::packs::service::action::{self, ActionParams};
 use medproof_basics::{

@@ -26,7 +26,8 @@ use medproof_rules::body::{Act, EventBody};
 use medproof_store::StoreView;
 use serde::{Deserialize, Serialize};
 
-/// An anchoring proof. It contains the event itself, so the member decides who receives it.
+/// A proof that the ledger holds a commitment to an EPCIS event. It contains the event itself, so the member decides
+/// who receives it.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct AnchoringProof {
@@ -38,13 +39,14 @@ pub struct AnchoringProof {
     pub index: u64,
     /// The ledger event with its body and signature (format.md section 8), base64.
     pub ledger_event: String,
-    /// The inclusion proof of its entry (section 7), base64.
+    /// The log inclusion proof of the ledger event (format.md section 7), base64.
     pub inclusion: String,
-    /// The header that the proof leads to, with hand-overs and certificate (section 4), base64.
+    /// The header that the inclusion proof is checked against, with its certificate and any validator set changes
+    /// (format.md section 4), base64.
     pub update: String,
 }
 
-/// The facts established by a verified anchoring proof.
+/// The information that a verified anchoring proof establishes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct VerifiedAnchoring {
@@ -59,8 +61,8 @@ pub struct VerifiedAnchoring {
 }
 
 impl AnchoringProof {
-    /// Builds the proof for `stored`, from `anchor` to the newest header. Returns `None` if the event is not anchored
-    /// yet.
+    /// Builds the proof for `stored`, starting from the trust anchor `anchor` and ending at the newest header. Returns
+    /// `None` if the event's commitment is not on the ledger yet.
     pub fn build(view: &StoreView, anchor: &Anchor, stored: &CapturedEvent) -> Result<Option<Self>> {
         let Some(index) = stored.done.anchored else { return Ok(None) };
         let Some(event) = LedgerIndex::new(view).event(LeafIndex(index))? else { return Ok(None) };
@@ -95,7 +97,8 @@ impl AnchoringProof {
     }
 }
 
-/// Returns true if `event` carries the commitment, either as an attached document or as a stored one.
+/// Returns true if `event` contains the commitment, either in its attached documents or in the list of a
+/// `DocumentStore` action.
 fn commits(event: &Event, commitment: &Digest) -> bool {
     let Ok(body) = EventBody::decode(event.head().kind, event.body()) else { return false };
     match &body.act {

@@ -4,8 +4,8 @@
 //! |---|---|---|
 //! | epcis-arrival | member u32 ‖ number u64 | event key 32 |
 //!
-//! Unlike the clock, these numbers never go backwards. Numbers below [`FIRST`] are for events stored by older versions,
-//! which did not number them. Row 0 has no event and marks that those events have been numbered.
+//! Unlike timestamps, arrival numbers never go backwards. Older versions stored events without a number, and those
+//! events are later given numbers below [`FIRST`]. Row 0 has no event; it marks that this migration is complete.
 
 use super::storage::{list_event_keys, load_event};
 use medproof_basics::{
@@ -19,14 +19,14 @@ pub(crate) fn row(member: MemberId, number: u64, event: &[u8]) -> RowChange {
     RowChange { table: ARRIVAL, key: key(member, number), value: Some(event.to_vec()) }
 }
 
-/// Returns the number for the member's next event.
+/// Returns the arrival number for the member's next event.
 pub(crate) fn next_arrival(rows: &dyn RowStore, member: MemberId) -> Result<u64> {
     let last = rows.last(ARRIVAL, Some(&key(member, u64::MAX)), 1)?.pop();
     let number = last.and_then(|(key, _)| number_in(member, &key));
     Ok(number.map_or(FIRST, |number| FIRST.max(number + 1)))
 }
 
-/// Returns the number and key of up to `limit` of the member's events, starting at `from`.
+/// Returns the arrival number and key of up to `limit` of the member's events, starting at arrival number `from`.
 pub(crate) fn events_since(
     rows: &dyn RowStore,
     member: MemberId,

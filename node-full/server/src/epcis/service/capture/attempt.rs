@@ -9,7 +9,7 @@ use medproof_basics::{
     rows::{RowChange, RowStore},
 };
 
-/// A run of a job. It counts as a crash until it is finished or dropped.
+/// One run of a capture job. It is recorded on disk as a crash until it is finished or dropped normally.
 pub(super) struct JobAttempt<'r> {
     rows: &'r dyn RowStore,
     /// The row that restores the earlier count.
@@ -23,7 +23,7 @@ impl<'r> JobAttempt<'r> {
         Ok(Self { rows, restore: Some(storage::crashes_row(request, crashes)) })
     }
 
-    /// Writes the rows that end the job, which include removing its count.
+    /// Writes the changes that end the job. They must include the removal of its crash count.
     pub(super) fn finish(mut self, changes: Vec<RowChange>) -> Result {
         self.rows.put(changes)?;
         self.restore = None;

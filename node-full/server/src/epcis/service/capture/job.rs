@@ -8,15 +8,15 @@ use serde_json::{Value, json};
 /// The outcome of capturing one event.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 pub struct EventOutcome {
-    /// The kind and log index of each ledger event accepted for it.
+    /// The kind and log index of each ledger event that this EPCIS event produced.
     pub kinds: Vec<(u16, u64)>,
-    /// The log index of the ledger event that carries its commitment.
+    /// The log index of the ledger event that contains the commitment to this EPCIS event.
     pub anchored: Option<u64>,
-    /// A message catalogue code that explains why the event was not applied, or only partly.
+    /// A message catalogue code that explains why the event was not applied, or was only partly applied.
     pub reason: Option<String>,
     /// The identifier that the reason refers to.
     pub identifier: Option<String>,
-    /// For an error declaration, the kind of event that can undo the original.
+    /// For an EPCIS error declaration, the ledger event kind that can undo the original event.
     pub take_back: Option<u16>,
 }
 
@@ -44,7 +44,7 @@ pub struct CaptureJob {
 }
 
 impl CaptureJob {
-    /// Serializes the job in the standard's format, with two extensions: `events` and, if present, `header`.
+    /// Serializes the job in the EPCIS 2.0 format, with two extensions: `events` and, if present, `header`.
     pub fn to_json(&self) -> Value {
         let mut job = json!({
             "captureID": self.id,
@@ -81,7 +81,7 @@ impl CaptureJob {
 }
 
 impl EventOutcome {
-    /// Serializes the outcome as an entry of the job.
+    /// Serializes the outcome as an entry in the job's `events` list.
     pub fn to_json(&self, pointer: &str, id: &str) -> Value {
         let kinds = self.kinds.iter().map(|(kind, index)| json!({ "kind": kind, "index": index }));
         json!({

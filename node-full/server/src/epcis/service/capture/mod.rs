@@ -1,4 +1,5 @@
-//! EPCIS capture: stores a member's events as received, anchors them, and converts them to ledger events.
+//! EPCIS capture: stores a member's events as received, anchors them (puts a commitment to each on the ledger), and
+//! converts them to ledger events.
 //!
 //! ```text
 //! document ─► request on disk ─► plan: a chain of signed events ─► one block ─► events and job on disk
@@ -8,10 +9,11 @@
 //! ```
 //!
 //! The whole document is planned against the newest state before anything is sent, and it goes into a block atomically.
-//! `rollback` therefore also covers rejections by the rules. A document too large for one block is split with `proceed`
-//! and rejected with `rollback`. The request is saved before the node responds, and the signed events are saved before
-//! they are sent, so an interrupted job resumes with the same bytes. A job is abandoned if the node crashes twice while
-//! running it.
+//! With the error behaviour `rollback`, a refusal by the ledger's rules therefore rejects the whole document too. A
+//! document too large for one block is rejected in `rollback` mode, and split into parts in `proceed` mode.
+//!
+//! The request is saved before the node responds, and the signed events are saved before they are sent, so an
+//! interrupted job resumes with the same bytes. A job is abandoned if the node crashes twice while running it.
 
 mod action;
 mod anchored;
@@ -67,7 +69,8 @@ pub struct CaptureService {
     node: Arc<Node>,
     rows: Arc<dyn RowStore>,
     member_locks: Mutex<HashMap<MemberId, Arc<AsyncMutex<()>>>>,
-    /// Jobs that were running at a crash are retried one at a time, so that a second crash counts against only one.
+    /// Makes jobs that were running during a crash retry one at a time, so that a second crash is blamed only on the
+    /// job that caused it.
     retry_lock: AsyncMutex<()>,
 }
 
@@ -77,7 +80,7 @@ impl CaptureService {
         Self { node, rows, member_locks: Mutex::default(), retry_lock: AsyncMutex::new(()) }
     }
 
-    /// Parses a document. With `proceed`, errors in individual events do not reject the others.
+    /// Parses a document. If `proceed` is set, errors in individual events do not cause the document to be rejected.
     pub fn check(bytes: &[u8], proceed: bool) -> std::result::Result<Document<'_>, Vec<EventFault>> {
         let document = Document::read(bytes, &limits())?;
         let errors = document.events.iter().filter_map(|received| received.event.as_ref().err()).flatten();
@@ -165,7 +168,7 @@ impl CaptureService {
         let attempt = JobAttempt::begin(&*self.rows, &request, crashes)?;
         let document = match block_in_place(|| Self::check(bytes, request.proceed)) {
             Ok(document) => document,
-            // An earlier version, with other limits, accepted the document.
+            // The document is invalid now, but an earlier version with different limits accepted it.
             Err(errors) => {
                 drop(attempt);
                 job.errors.extend(errors.iter().map(error_view));
@@ -211,7 +214,8 @@ impl CaptureService {
         rows
     }
 
-    /// Returns the events to plan. If an event ID conflicts, returns no events, or with `proceed` all the others.
+    /// Returns the events to plan. If an event ID is already in use, rejects the document and returns no events. In
+    /// `proceed` mode, leaves out only the conflicting events.
     fn prepare<'d>(
         &self,
         document: &'d Document<'d>,
@@ -227,7 +231,7 @@ impl CaptureService {
         Ok(prepared)
     }
 
-    /// Plans, submits and stores the document in block-sized parts. Usually there is only one.
+    /// Plans, submits and stores the document in parts that each fit in a block. Most documents need only one part.
     async fn process_parts(
         &self,
         request: &CaptureRequest,
@@ -276,8 +280,10 @@ impl CaptureService {
         Ok((plan, bundle))
     }
 
-    /// Submits signed events and returns their log indexes. Returns `None` after a conflict, or if this node was too
-    /// slow and `may_be_slow` is set. In that case other validators may still accept them.
+    /// Submits signed events and returns their log indexes.
+    ///
+    /// Returns `None` if the events conflict with a newer state and must be planned again. Also returns `None` if this
+    /// node was too slow and `may_be_slow` is set, because other validators might still accept the events.
     async fn send(&self, bundle: EventBundle, may_be_slow: bool) -> Result<Option<Vec<LeafIndex>>> {
         if let Some(receipts) = self.sent_before(&bundle)? {
             return Ok(Some(receipts));
@@ -379,5 +385,5 @@ const MAX_RETRIES: u32 = 20;
 /// Maximum number of times a document is replanned because this node was too slow.
 const MAX_SLOW_RETRIES: u32 = 3;
 
-/// Retry delay when the pool is full.
+/// Retry delay when the pool of pending events is full.
 const BUSY_RETRY_DELAY: Duration = Duration::from_millis(100);

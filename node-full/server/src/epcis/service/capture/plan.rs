@@ -47,14 +47,15 @@ pub(super) struct PreparedEvent<'d> {
     salt: [u8; 32],
 }
 
-/// The outcomes that part of a document will have once its bundle is accepted.
+/// The plan for one part of a document: the outcome that each event will have once the ledger accepts the bundle of
+/// signed events.
 #[derive(Debug, Default, Deserialize, Serialize)]
 pub(super) struct CapturePlan {
     /// The events.
     pub(super) events: Vec<PlannedEvent>,
     /// The index at which the next part of the document starts.
     pub(super) end: usize,
-    /// The pointer to the event that rejects the whole document, and the error.
+    /// If the whole document is rejected, the JSON pointer of the offending event and the error.
     #[serde(skip)]
     pub(super) refused: Option<(String, NodeError)>,
 }
@@ -68,10 +69,11 @@ pub(super) struct PlannedEvent {
     pub(super) known_as: Option<String>,
     /// The outcome so far.
     done: EventOutcome,
-    /// The kind and bundle index of each action.
+    /// The event kind of each ledger action, and its index in the bundle of signed events.
     #[serde(rename = "deeds")]
     actions: Vec<(u16, usize)>,
-    /// The bundle index of the event that carries the commitment, if none of the actions does.
+    /// If this event produced no ledger action, the bundle index of the `DocumentStore` event that contains its
+    /// commitment.
     carrier: Option<usize>,
 }
 
@@ -84,7 +86,7 @@ struct Planner<'a> {
     caller: Caller,
     roles: Vec<Role>,
     plan: CapturePlan,
-    /// Commitments that no action carries, each with its event's index in the plan.
+    /// The commitments of events that produced no ledger action, each with its event's index in the plan.
     unanchored: Vec<(Digest, usize)>,
 }
 
@@ -204,8 +206,8 @@ impl Planner<'_> {
         self.plan.is_all_known() || self.draft.has_room(MAX_ACTIONS, len_bytes)
     }
 
-    /// Returns true if a larger block would take other validators too long. Planning does the same work as executing
-    /// the block, which must also hash its leaves.
+    /// Returns true if a larger block would take other validators too long to execute. Executing takes longer than
+    /// planning, because it does the same work and also hashes the leaves.
     fn exceeds_work_limit(&self, start: Instant) -> Result<bool> {
         Ok((self.draft.touched() > MAX_BLOCK_LEAVES || start.elapsed() > MAX_PLAN_TIME)
             && !has_single_validator(self.view)?)
@@ -233,7 +235,7 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// Signs the event's actions in order. If one is rejected, the earlier ones remain.
+    /// Signs the event's actions in order. If one is rejected, the earlier ones stay in the plan.
     fn sign_actions(
         &mut self,
         event: &PreparedEvent<'_>,
@@ -256,13 +258,14 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// Derives the request ID for the event's action with this number.
+    /// Derives the request ID for one of the event's actions. `number` is the action's position in the event.
     fn request_id(&self, event: &PreparedEvent<'_>, number: u16) -> Digest {
         body::idempotency(self.request.member(), &event.key, &number.to_be_bytes())
     }
 
-    /// Returns the actions that the ledger already has for this event, sent by another of the member's nodes or by this
-    /// one before it lost its data. Mapping the event again on the newer state could give different actions.
+    /// Returns the actions that the ledger already has for this event. Another of the member's nodes may have sent
+    /// them, or this node before it lost its data. They are reused because mapping the event again on the newer state
+    /// could give different actions.
     fn sent_before(&self, event: &PreparedEvent<'_>) -> Result<EventOutcome> {
         let (index, mut done) = (LedgerIndex::new(self.view), EventOutcome::default());
         for number in 0.. {
@@ -272,7 +275,8 @@ impl Planner<'_> {
             let found = index.event(place)?.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", "events"))?;
             let body = EventBody::decode(found.head().kind, found.body());
             done.kinds.push((found.head().kind.0, place.0));
-            // Only the node that made a commitment can open it.
+            // Count the event as anchored only if the commitment uses this node's salt. Otherwise this node could not
+            // prove it.
             if body.is_ok_and(|body| body.documents.contains(&event.commitment())) {
                 done.anchored.get_or_insert(place.0);
             }
@@ -295,7 +299,7 @@ impl Planner<'_> {
         Ok(self.draft.add(role, &body)?)
     }
 
-    /// Signs one event that carries all commitments not carried by an action.
+    /// Signs one `DocumentStore` event with the commitments of all events that produced no ledger action.
     fn anchor_remaining(&mut self) -> Result {
         if self.unanchored.is_empty() || self.plan.refused.is_some() {
             return Ok(());
@@ -321,8 +325,8 @@ impl CapturePlan {
     }
 }
 
-/// Read and signing errors are the node's own. Errors from the rules, the mapping and the permission table reject the
-/// event.
+/// Classifies an error. Errors from the rules, the EPCIS mapping and the permission table reject the event. All others,
+/// such as read and signing errors, are internal.
 impl From<NodeError> for PlanError {
     fn from(error: NodeError) -> Self {
         let is_about_event =
@@ -331,7 +335,8 @@ impl From<NodeError> for PlanError {
     }
 }
 
-/// Estimated maximum actions per event: a lot, its packs in batches of 10,000, and readings.
+/// Estimated maximum number of ledger actions per EPCIS event: a lot release, pack registrations of up to 10,000 packs
+/// each, and temperature readings.
 const MAX_ACTIONS: usize = 16;
 
 /// Time limit for planning a block on a chain with several validators.

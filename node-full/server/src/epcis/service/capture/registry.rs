@@ -1,4 +1,4 @@
-//! The ledger from the point of view of an EPCIS event's sender.
+//! Ledger lookups for mapping an EPCIS event, answered from the point of view of its sender.
 
 use medproof_basics::error::{NodeError, Result};
 use medproof_core::{
@@ -14,7 +14,7 @@ use medproof_ledger::{
     },
 };
 
-/// A [`LedgerLookup`] backed by the index at one height.
+/// A [`LedgerLookup`] backed by the ledger index at one block height.
 pub(super) struct LedgerRegistry<'a> {
     pub(super) index: LedgerIndex<'a>,
     pub(super) sender: MemberId,

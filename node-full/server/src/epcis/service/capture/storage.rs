@@ -44,7 +44,7 @@ pub struct CapturedEvent {
     pub salt: String,
     /// The capture outcome.
     pub done: EventOutcome,
-    /// The arrival number among the member's events. `None` if an older version stored the event.
+    /// The event's position in the member's order of arrival. `None` if an older version stored the event.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub arrival: Option<u64>,
 }
@@ -66,7 +66,8 @@ pub(super) fn legacy_key(event: &Event<'_>) -> Option<[u8; 32]> {
     earlier_event_hash(event).map(|hash| key_of(event, &hash))
 }
 
-/// Returns all keys for this content, both as an event and as an error declaration.
+/// Returns every key under which this event could be stored: with the current or legacy hash, and as an event or an
+/// error declaration.
 pub(super) fn possible_keys(event: &Event<'_>) -> Vec<[u8; 32]> {
     let hashes = [Some(event_hash(event)), earlier_event_hash(event)].into_iter().flatten();
     hashes.flat_map(|text| KEY_PREFIXES.map(|mark| hash(&[mark, text.as_bytes()]))).collect()
@@ -106,8 +107,8 @@ pub fn load_event(rows: &dyn RowStore, member: MemberId, key: &[u8]) -> Result<O
     value.map(read).transpose()
 }
 
-/// Returns the time and key of up to `limit` of the member's events, in ascending order from `from_ms`. If `under` is
-/// given, returns only events with that index key.
+/// Returns the time and key of up to `limit` of the member's events, in ascending order from `from_ms`. If `under`
+/// gives an indexed field and a value, returns only the events that have that value.
 pub fn list_event_keys(
     rows: &dyn RowStore,
     member: MemberId,

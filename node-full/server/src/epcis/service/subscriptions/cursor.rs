@@ -30,10 +30,10 @@ pub struct SubscriptionCursor {
     when: DeliveryTrigger,
     #[serde(rename = "tells_nothing_new")]
     report_if_empty: bool,
-    /// The next arrival number.
+    /// The arrival number of the next event to read. Each member's events are numbered in order of arrival.
     next: u64,
-    /// A start time and an arrival number. Events below that number are included only if recorded at or after that
-    /// time.
+    /// The filter for a requested start time, as (start time, arrival number). An event with a lower arrival number is
+    /// skipped if it was recorded before the start time.
     earlier: Option<(u64, u64)>,
     /// The next scheduled time.
     due_ms: Option<u64>,
@@ -57,13 +57,13 @@ pub struct SubscribedQuery<'a> {
     pub format: EpcFormat,
 }
 
-/// The result of one step through the new events.
+/// The next group of matching events to send to a subscriber.
 pub(super) struct EventBatch {
     /// The document to send, if there is one.
     pub(super) document: Option<String>,
     /// The IDs of its events.
     pub(super) event_ids: Vec<String>,
-    /// The size of its events, without the envelope.
+    /// The total size of its events in bytes, without the surrounding document.
     pub(super) len_bytes: usize,
     /// True if no more events are waiting.
     pub(super) is_end: bool,
@@ -86,7 +86,7 @@ impl SubscriptionCursor {
         }
         if let Some(since) = since {
             number_legacy_events(rows, member)?;
-            // If the start time is in the future, it must filter all later arrivals too.
+            // If the start time is in the future, the time filter must also apply to events that have not arrived yet.
             cursor.earlier = Some((since.0, if since.0 > now.0 { u64::MAX } else { end }));
             cursor.next = 1;
         }
@@ -106,8 +106,8 @@ impl SubscriptionCursor {
         }
     }
 
-    /// Passes all new events to `tell`, one document at a time, and calls `save` after each advance. A document that
-    /// fails is sent again next time.
+    /// Passes all new events to `send`, one document at a time, and calls `save` each time the cursor advances. If
+    /// `send` fails, that document is sent again on the next call.
     pub fn deliver<E: From<NodeError>>(
         &mut self,
         rows: &dyn RowStore,
@@ -130,7 +130,8 @@ impl SubscriptionCursor {
         }
     }
 
-    /// Advances by one batch. Returns its document, if any events matched, and true if no more are waiting.
+    /// Advances by one batch. Returns the batch's document (if any events matched) and whether the subscriber has
+    /// caught up.
     pub fn step(
         &mut self,
         rows: &dyn RowStore,
@@ -141,7 +142,8 @@ impl SubscriptionCursor {
         Ok((batch.document, batch.is_end))
     }
 
-    /// Moves past the next batch, which has at most `max_bytes` of events, or a single larger event.
+    /// Returns the next batch and advances past it. A batch has at most `max_bytes` of events, unless its only event is
+    /// larger.
     pub(super) fn next_batch(
         &mut self,
         rows: &dyn RowStore,

@@ -55,20 +55,20 @@ pub struct Subscription {
     signature_token: Option<String>,
     pub(crate) created_ms: u64,
     pub(crate) notified_ms: Option<u64>,
-    /// The identifier format, as named by the standard. `None` means the default.
+    /// The identifier format, as a value of the `GS1-EPC-Format` header. `None` means the default.
     #[serde(default)]
     pub(crate) epc_format: Option<String>,
     place: SubscriptionCursor,
-    /// The cause of the last failure, until an attempt succeeds.
+    /// The cause of the last failure. Cleared when a delivery succeeds.
     #[serde(default)]
     pub(crate) last_error: Option<String>,
-    /// Number of times that the receiver refused the next event alone as too large.
+    /// Number of times that the receiver rejected the next event as too large, even when it was sent on its own.
     #[serde(default)]
     too_large_tries: u32,
     /// Number of events that were skipped as too large.
     #[serde(default)]
     pub(crate) skipped_count: u64,
-    /// The IDs of the newest of them, oldest first.
+    /// The IDs of the most recently skipped events, oldest first.
     #[serde(default)]
     pub(crate) skipped_ids: Vec<String>,
 }
@@ -98,7 +98,8 @@ impl Subscription {
         self.place.when()
     }
 
-    /// Counts a 413 for a batch that cannot be split. Returns true if its event is now recorded as skipped.
+    /// Counts an HTTP 413 (too large) response to a batch with a single event. After [`MAX_TOO_LARGE_TRIES`] of them,
+    /// records the event as skipped and returns true.
     fn skip_if_too_large(&mut self, batch: &EventBatch) -> bool {
         let [event_id] = batch.event_ids.as_slice() else { return false };
         self.too_large_tries += 1;
@@ -249,7 +250,8 @@ impl SubscriptionService {
         self.deliver(followed, subscription)
     }
 
-    /// Sends all new events in order, and saves the position after each batch. A 413 halves the size of the batches.
+    /// Sends all new events in order, and saves the position after each batch. An HTTP 413 (too large) response halves
+    /// the batch size.
     fn deliver(
         &self,
         followed: SubscribedQuery<'_>,
@@ -355,11 +357,11 @@ const MAX_SUBSCRIPTIONS: usize = 100;
 /// Interval between checks for new events.
 pub(crate) const TICK: Duration = Duration::from_secs(1);
 
-/// Number of 413 responses to a single event before it is skipped. A receiver may send one by mistake during a
-/// deployment.
+/// Number of HTTP 413 responses to a single event before it is skipped. It is more than one because a receiver can
+/// respond with 413 by mistake during a deployment.
 const MAX_TOO_LARGE_TRIES: u32 = 3;
 
-/// Maximum number of skipped events that a subscription lists. The log names all of them.
+/// Maximum number of skipped event IDs stored in a subscription. The node's log output lists all of them.
 const MAX_SKIPPED_IDS: usize = 1_000;
 
 const MAX_BACKOFF: Duration = Duration::from_secs(600);

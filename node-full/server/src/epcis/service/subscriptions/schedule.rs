@@ -4,8 +4,9 @@ use jiff::{Timestamp, civil::Date, tz::TimeZone};
 use medproof_core::header::UnixMillis;
 use serde::{Deserialize, Serialize};
 
-/// An EPCIS 2.0 schedule of seconds, minutes, hours, days and months. A missing field matches any value, unless it is
-/// finer than all given fields. For example, an hour alone means the first second of that hour.
+/// An EPCIS 2.0 schedule of seconds, minutes, hours, days and months. A missing field matches any value, unless it is a
+/// smaller unit than all given fields; then it matches only its first value. For example, `hour: 10` alone means
+/// 10:00:00 every day.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase", default, deny_unknown_fields)]
 pub struct Schedule {
@@ -23,7 +24,8 @@ pub struct Schedule {
     day_of_week: Option<ScheduleField>,
 }
 
-/// Numbers and ranges: `5`, `1,15` or `[9-17]`. Some clients send a JSON number instead of a string.
+/// One field of a schedule, written as numbers and ranges: `5`, `1,15` or `[9-17]`. A JSON number is also accepted,
+/// because some clients send one.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(from = "RawField")]
 struct ScheduleField(String);
@@ -146,7 +148,8 @@ impl From<RawField> for ScheduleField {
     }
 }
 
-/// Number of days searched ahead. 29 February is a Monday every 28 years, and less often around years such as 2100.
+/// Number of days searched ahead. It covers the rarest schedule, 29 February on a given weekday, which can take 40
+/// years to recur.
 const MAX_LOOKAHEAD_DAYS: u32 = 41 * 366;
 
 #[cfg(test)]

@@ -33,7 +33,7 @@ struct ProductEntry {
     product: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     info: Option<ProductInfoEntry>,
-    /// Whether an earlier part also contains it.
+    /// Whether an earlier part also contains this product.
     #[serde(skip)]
     is_again: bool,
 }
@@ -63,7 +63,7 @@ struct LotEntry {
     lot: String,
     #[serde(default)]
     expiry: Option<String>,
-    /// Whether an earlier part also contains it.
+    /// Whether an earlier part also contains this lot.
     #[serde(skip)]
     is_again: bool,
 }
@@ -73,7 +73,8 @@ struct LotEntry {
 #[schemars(rename = "ListedPack")]
 struct PackEntry {
     row: u32,
-    /// The index of the lot. A pack without one is rejected, and is identified by its product.
+    /// The index of the pack's lot in this part. A pack without a lot has `product` set instead, and the import rejects
+    /// it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     lot: Option<usize>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -108,9 +109,9 @@ struct PartsBuilder<'a> {
     list: &'a ParsedList,
     parts: Vec<ListPart>,
     part: ListPart,
-    /// The indexes of products (`false`) and lots (`true`) in the current part.
+    /// Maps `(is_lot, index in the list)` to the index of that lot or product in the current part.
     part_indexes: HashMap<(bool, usize), usize>,
-    /// The products and lots in any part so far.
+    /// The products and lots added to any part so far, as `(is_lot, index in the list)`.
     seen: HashSet<(bool, usize)>,
 }
 
@@ -174,7 +175,8 @@ impl ListPart {
         self.len() == 0
     }
 
-    /// Counts the node's outcomes for the products and lots that first appear in this part.
+    /// Counts the import outcomes of this part's products and of its lots, skipping those that an earlier part also
+    /// contains.
     pub fn counts(&self, products: &[RowOutcome], lots: &[RowOutcome]) -> [OutcomeCounts; 2] {
         let first = self.products.iter().zip(products).filter(|(product, _)| !product.is_again);
         let lots = self.lots.iter().zip(lots).filter(|(lot, _)| !lot.is_again);

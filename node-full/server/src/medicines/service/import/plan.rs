@@ -31,7 +31,7 @@ pub struct ImportPlan {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a row preview has exactly these fields")]
 pub struct RowPreview<'a> {
-    /// The row.
+    /// The row number.
     pub row: u32,
     /// The product.
     pub product: &'a ProductCode,
@@ -114,7 +114,7 @@ impl ImportPlan {
         [&self.products, &self.lots]
     }
 
-    /// Returns a preview of each row that introduces something new to the list, sorted by row number.
+    /// Returns a preview of each row in which a product, lot or pack first appears, sorted by row number.
     pub fn outcomes(&self) -> Vec<RowPreview<'_>> {
         let mut outcomes: Vec<RowPreview<'_>> = Vec::new();
         for (pack, row_outcome) in self.list.packs.iter().zip(&self.packs) {

@@ -16,9 +16,9 @@ use sha2::{Digest as _, Sha256};
 pub(crate) struct ImportResult {
     /// Number of products, lots and packs that the ledger accepted.
     pub(crate) counts: [usize; 3],
-    /// The newest block that contains one of them.
+    /// The height of the newest block that contains one of the accepted events.
     pub(crate) height: Height,
-    /// The rejected events, each with its row.
+    /// The row number and error of each rejected event.
     pub(crate) refused: Vec<(u32, Problem)>,
 }
 
@@ -46,7 +46,7 @@ pub(crate) async fn register(
     Ok(registered)
 }
 
-/// Signs and sends one event. A retry while it is pending reuses the same event.
+/// Signs and sends one event. If the import is retried while the event is pending, the same event is reused.
 async fn send(
     services: &Services,
     request: &MemberRequest<'_>,

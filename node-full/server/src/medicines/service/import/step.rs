@@ -5,11 +5,11 @@ use medproof_core::identity::{Lot, ProductCode, Serial};
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
 use std::{collections::BTreeMap, num::NonZeroU16};
 
-/// One event, with the first row that requires it.
+/// One event of an import, with the first row of the list that requires it.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::exhaustive_structs, reason = "an event and its row")]
 pub struct ImportStep {
-    /// The row.
+    /// The row number.
     pub row: u32,
     /// Number of products, lots or packs that it registers.
     pub count: usize,
@@ -18,7 +18,8 @@ pub struct ImportStep {
 }
 
 impl ImportPlan {
-    /// Returns the events in three batches. Each batch depends on the previous one.
+    /// Returns the events in three groups: products, lots and packs. Each group must be committed before the next is
+    /// sent.
     pub fn steps(&self) -> [Vec<ImportStep>; 3] {
         let new = |outcome: &RowOutcome| *outcome == RowOutcome::New;
         let products = self.list.products.iter().zip(&self.products).filter(|(_, outcome)| new(outcome));

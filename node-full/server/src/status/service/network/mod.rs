@@ -39,7 +39,8 @@ pub(crate) fn health(node: &Node, witnesses: &WitnessClient, language: Language)
     findings.extend(
         witnesses.errors(view.log_size()).iter().map(|error| finding(error.code().as_str(), error.values(), language)),
     );
-    // This response is public, so the cause, which may contain host and user names, is only logged.
+    // Leave the cause out of this public response, because it may contain host and user names. It appears only in the
+    // log.
     for lag in node.lags().filter(|lag| lag.is_late()) {
         findings.push(finding("node.server-late", &[("name", lag.name.to_owned())], language));
     }

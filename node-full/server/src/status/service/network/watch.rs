@@ -34,9 +34,10 @@ pub async fn watch(node: Arc<Node>, witnesses: Arc<WitnessClient>) {
     }
 }
 
-/// Records the connected peers and sends them a report.
+/// Records the connected peers and sends them this node's status report.
 ///
-/// The engine leaves a silent connection open even if its pings fail, so a node that receives nothing reconnects.
+/// Reconnects if nothing arrives from any peer, because the consensus engine keeps a dead connection open even when its
+/// pings fail.
 async fn exchange(node: &Node, silent_ticks: &mut u64) -> Result {
     let Some(link) = node.link().filter(|_| !node.is_alone()) else { return Ok(()) };
     let (connected, survey) = (link.peers().await, network_status(node)?);
@@ -58,8 +59,10 @@ fn signed_report(node: &Node) -> Result<SignedReport> {
     Ok(SignedReport::new(report(node)?, &claim, &validator_key(node.folder())?.key, member.as_ref()))
 }
 
-/// Loads the owners of nodes that have not reported yet, from the network file and from saved reports. Returns the
-/// saved owners. If either source is missing, the node just shows fewer names.
+/// Loads which member and validator run each peer, so that peers can be named before they send a report.
+///
+/// Reads the network file and the owners saved from earlier reports, and returns the saved ones. If either source is
+/// missing, the node just shows fewer names.
 fn load_owners(node: &Node) -> BTreeMap<String, NodeOwner> {
     let saved = folder::read(&node.folder().peers()).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
     let saved: BTreeMap<String, NodeOwner> = saved.unwrap_or_default();
@@ -80,7 +83,7 @@ fn save_owners(node: &Node, saved: &mut BTreeMap<String, NodeOwner>) -> Result {
     folder::write_public(&path, &serde_json::to_vec(saved).map_err(|cause| NodeError::invalid_file(&path, cause))?)
 }
 
-/// The age of each finding in ticks, by code and name.
+/// The number of ticks for which each network problem has lasted, by problem code and node name.
 #[derive(Default)]
 struct ProblemLog(BTreeMap<(String, String), u64>);
 

@@ -10,13 +10,14 @@ use medproof_basics::error::{NodeError, Result};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
-/// The provider's published keys. Each is parsed separately, so that an unknown key type does not hide the others.
+/// The provider's published keys. Each is parsed separately, so that one key of an unknown type does not make the
+/// others unusable.
 #[derive(Deserialize)]
 pub(super) struct KeySet {
     keys: Vec<Value>,
 }
 
-/// The values that the token of one login must have.
+/// The claim values that the ID token must have for a particular login.
 pub(super) struct ExpectedClaims<'a> {
     pub(super) issuer: &'a str,
     pub(super) client: &'a str,
@@ -45,7 +46,7 @@ enum Audience {
 /// Returns the claims of `token` if one of `keys` signed it for this login and it has not expired.
 pub(super) fn verify(token: &str, keys: &KeySet, expected: &ExpectedClaims<'_>) -> Result<Claims> {
     ring_provider::install();
-    // The library has no algorithm `none`, so such a header does not parse.
+    // `jsonwebtoken` does not support the algorithm `none`, so an unsigned token fails to parse here.
     let header = jsonwebtoken::decode_header(token).ok();
     let header = header.filter(|header| header.alg.family() != AlgorithmFamily::Hmac && header.crit.is_none());
     let header = header.ok_or_else(|| provider_error("its ID token is not signed with RSA, ECDSA or Ed25519"))?;
@@ -61,7 +62,8 @@ pub(super) fn verify(token: &str, keys: &KeySet, expected: &ExpectedClaims<'_>) 
 }
 
 impl KeySet {
-    /// Returns the signing keys that match the header. A key inside the header is never used.
+    /// Returns the published signing keys that match the token's header. A key embedded in the header itself is never
+    /// used.
     fn candidates(&self, header: &Header) -> impl Iterator<Item = DecodingKey> {
         let matches = |jwk: &Jwk| {
             (header.kid.is_none() || jwk.common.key_id == header.kid)

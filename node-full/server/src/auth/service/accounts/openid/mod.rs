@@ -33,13 +33,15 @@ use ureq::{Agent, Body, http::Response};
 #[derive(Debug)]
 pub struct OpenIdClient {
     settings: Login,
-    /// Logins by their `state`. A failed one keeps its place until the timeout, which limits failures for each address.
+    /// Pending logins by their OAuth `state` value. A failed login stays here until it times out, so it still counts
+    /// against the limit for its IP address.
     pending: Mutex<HashMap<String, PendingLogin>>,
     /// Limits the number of threads waiting for a slow provider.
     requests: Semaphore,
 }
 
-/// A person at a provider. Only issuer and `sub` together are a stable identifier (OpenID Connect Core 1.0, section 5.7).
+/// A user's identifier at an OpenID provider. Only the issuer and `sub` together are unique and stable (OpenID Connect
+/// Core 1.0, section 5.7).
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 pub(crate) struct OpenIdSubject {
     pub(super) issuer: String,
@@ -58,7 +60,8 @@ pub(crate) struct OpenIdIdentity {
 struct PendingLogin {
     address: u64,
     since: Instant,
-    /// Taken when the code comes back, so that a login can be completed only once.
+    /// The request sent to the provider. It is removed when the authorization code arrives, so that a login can be
+    /// completed only once.
     begun: Option<AuthorizationRequest>,
 }
 
@@ -105,8 +108,8 @@ impl OpenIdClient {
         self.settings.openid_issuer.is_some()
     }
 
-    /// Starts a login for the page at `redirect_uri`. Contacts the provider, then returns the authorization URL and the `state`
-    /// value.
+    /// Starts a login that will return to `redirect_uri`. Fetches the provider's metadata, then returns the
+    /// authorization URL and the OAuth `state` value.
     pub(crate) fn begin(&self, redirect_uri: String, from: u64) -> Result<OpenIdRedirect> {
         let issuer = self.settings.openid_issuer.as_deref().ok_or_else(|| NodeError::new(Code::RequestNotFound))?;
         let random_token = || random().map(|bytes| BASE64_URL_SAFE_NO_PAD.encode(bytes));

@@ -1,4 +1,5 @@
-//! Connects `jsonwebtoken` to `ring`, which the node has for TLS. The library's own backends would add a second one.
+//! A `jsonwebtoken` crypto provider based on `ring`, which the node already uses for TLS. The built-in providers would
+//! add a second crypto library.
 
 use jsonwebtoken::{
     Algorithm, AlgorithmFamily, DecodingKey, DecodingKeyKind,
@@ -8,7 +9,7 @@ use jsonwebtoken::{
 };
 use ring::signature::{self, RsaParameters, RsaPublicKeyComponents, UnparsedPublicKey, VerificationAlgorithm};
 
-/// Makes `ring` the process's provider, unless the embedding program has installed its own.
+/// Installs `ring` as the process-wide crypto provider for `jsonwebtoken`, unless one is already installed.
 pub(super) fn install() {
     let _ = PROVIDER.install_default();
 }
