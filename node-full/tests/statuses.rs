@@ -20,6 +20,14 @@ fn status_of_every_code_is_unchanged() {
     assert!(STATUSES.lines().count() > 300 && changed.is_empty(), "{changed:#?}");
 }
 
+#[test]
+#[expect(deprecated, reason = "tests the released method")]
+fn deprecated_status_method_agrees() {
+    for (status, code) in STATUSES.lines().filter_map(|line| line.split_once(' ')) {
+        assert_eq!(find(code).unwrap().status().as_str(), status, "{code}");
+    }
+}
+
 /// Looks up an error code by name. All `trust.*` codes share one HTTP status, as do all `store.*` codes and all
 /// `identifier.*` codes, so any code of the family will do.
 fn find(code: &'static str) -> Option<Code> {
