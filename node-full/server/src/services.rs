@@ -38,6 +38,7 @@ pub struct Services {
     /// The EPCIS capture service.
     pub captures: Arc<CaptureService>,
     /// Wards, reorder levels and dispensing totals.
+    #[deprecated(note = "use `inventory()`")]
     pub house: Inventory,
     /// The queue of dispense, quarantine and lock events that are waiting for a validator quorum.
     pub outbox: Outbox,
@@ -55,6 +56,7 @@ pub struct Services {
 
 impl Services {
     /// Creates the services for `node`.
+    #[expect(deprecated, reason = "the field keeps its released name")]
     pub fn new(node: Arc<Node>) -> Result<Self> {
         let rows: Arc<dyn RowStore> = Arc::<Ledger>::clone(node.ledger());
         Ok(Self {
@@ -75,6 +77,12 @@ impl Services {
         })
     }
 
+    /// Returns the members' wards, reorder levels and monthly totals.
+    #[expect(deprecated, reason = "the field keeps its released name")]
+    pub const fn inventory(&self) -> &Inventory {
+        &self.house
+    }
+
     /// Resumes interrupted capture jobs. Then, until the node stops, periodically flushes and anchors the audit log,
     /// retries the outbox and updates the inventory.
     pub async fn run_maintenance(self: Arc<Self>) {
@@ -86,7 +94,7 @@ impl Services {
             tick.tick().await;
             let now = self.node.clock().now();
             let mut done = self.audit.flush(now).and(queued::retry_outbox(&self.outbox, self.node.clock()).await);
-            done = done.and(block_in_place(|| self.house.refresh(&LedgerIndex::new(&self.node.view()))));
+            done = done.and(block_in_place(|| self.inventory().refresh(&LedgerIndex::new(&self.node.view()))));
             if round % ANCHOR_ROUNDS == 0 && anchor::is_due(&*self.rows, now) {
                 // Time out so that the outbox is not delayed. Without a quorum, this is retried in an hour.
                 let anchored = timeout(ANCHOR_TIMEOUT, self.anchor()).await;

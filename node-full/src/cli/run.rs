@@ -97,7 +97,7 @@ pub(super) async fn serve_until_stopped(
         tokio::spawn(Arc::clone(&app.services).run_record_commitments()),
         tokio::spawn(dispensing::sync::run(Arc::clone(&app.services))),
         tokio::spawn(Arc::clone(&app.subscriptions).run()),
-        tokio::spawn(Arc::clone(&app.gate).run_cleanup()),
+        tokio::spawn(Arc::clone(app.auth()).run_cleanup()),
         tokio::spawn(Arc::clone(&app.witnesses).run()),
         tokio::spawn(network::watch(Arc::clone(&node), Arc::clone(&app.witnesses))),
         tokio::spawn(replication::postgres::run(Arc::clone(&node))),

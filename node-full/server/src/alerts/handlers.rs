@@ -37,5 +37,5 @@ pub(crate) async fn settle(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let NewAlertOutcome { outcome } = request::json(&context, &bytes)?;
-    Ok(response::json(&service::resolve(&app, context.caller()?, &id, outcome, app.gate.clock.now())?))
+    Ok(response::json(&service::resolve(&app, context.caller()?, &id, outcome, app.auth().clock.now())?))
 }

@@ -13,9 +13,9 @@ use tokio::task::block_in_place;
 /// operator sees other members' entries.
 pub(crate) async fn export(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let (member, from, last) = (context.caller()?.member, context.optional("from")?, context.optional("last")?);
-    let token = app.gate.tokens.check_scoped(middleware::bearer(&context.headers)?, Clock::wall().now());
+    let token = app.auth().tokens.check_scoped(middleware::bearer(&context.headers)?, Clock::wall().now());
     let is_operator = token.is_ok_and(|(_, scope)| scope.is_operator);
     let query = AuditQuery { member, is_operator, from, last };
-    let text = block_in_place(|| audit_query::export(&app, &query, app.gate.clock.now()))?;
+    let text = block_in_place(|| audit_query::export(&app, &query, app.auth().clock.now()))?;
     Ok(response::bytes(text.into_bytes(), "text/plain; charset=utf-8"))
 }

@@ -32,6 +32,7 @@ pub struct AppState {
     /// The node's services.
     pub services: Arc<Services>,
     /// The auth middleware, with its rate limits, metrics and logs.
+    #[deprecated(note = "use `auth()`")]
     pub gate: Arc<AuthMiddleware>,
     /// The static files of the web pages.
     pub pages: StaticPages,
@@ -42,6 +43,7 @@ pub type SharedState = Arc<AppState>;
 
 impl AppState {
     /// Builds the state for `node`.
+    #[expect(deprecated, reason = "the fields keep their released names")]
     pub fn new(node: Arc<Node>) -> Result<SharedState> {
         let services = Arc::new(Services::new(Arc::clone(&node))?);
         let auth = AuthMiddleware {
@@ -67,9 +69,15 @@ impl AppState {
         Ok(Arc::new(Self { services, gate: Arc::new(auth), pages }))
     }
 
+    /// Returns the auth middleware.
+    #[expect(deprecated, reason = "the field keeps its released name")]
+    pub const fn auth(&self) -> &Arc<AuthMiddleware> {
+        &self.gate
+    }
+
     /// Builds the router with all routes behind the auth middleware.
     pub fn router(self: &SharedState) -> Router {
-        with_middleware(routes().with_state(Arc::clone(self)), &self.gate)
+        with_middleware(routes().with_state(Arc::clone(self)), self.auth())
     }
 }
 

@@ -56,6 +56,7 @@ pub struct AuthMiddleware {
     /// The timeout for reading a body.
     pub body_time: Duration,
     /// Cached responses for retried requests.
+    #[deprecated(note = "use `idempotency()`")]
     pub replay: IdempotencyStore,
     /// The audit log.
     pub audit: Arc<AuditLog>,
@@ -66,6 +67,12 @@ pub struct AuthMiddleware {
 }
 
 impl AuthMiddleware {
+    /// Returns the cached responses for retried requests.
+    #[expect(deprecated, reason = "the field keeps its released name")]
+    pub const fn idempotency(&self) -> &IdempotencyStore {
+        &self.replay
+    }
+
     /// Returns the caller whose token or API key is in `headers`, if it is valid right now.
     pub(crate) fn authenticate(&self, headers: &HeaderMap) -> Result<Caller> {
         // Tokens use the wall clock, even on a demo chain with simulated time.
@@ -79,7 +86,7 @@ impl AuthMiddleware {
             tick.tick().await;
             self.limits.forget_idle();
             if round % ROUNDS_PER_SWEEP == 0
-                && let Err(error) = self.replay.remove_expired(self.clock.now())
+                && let Err(error) = self.idempotency().remove_expired(self.clock.now())
             {
                 tracing::error!(code = error.code().as_str(), "old answers were not forgotten");
             }
@@ -207,7 +214,7 @@ async fn run_change(
     let _memory = body::permit(&request);
     let id = request.extensions().get::<RequestId>().map_or_else(String::new, |id| id.0.clone());
     let begun = idempotency::RequestIdentity::of(&request, endpoint, &caller)
-        .and_then(|keyed| auth.replay.begin(keyed, auth.clock.now()));
+        .and_then(|keyed| auth.idempotency().begin(keyed, auth.clock.now()));
     let in_flight = match begun {
         Ok(idempotency::CacheLookup::Known(cached_response)) => return cached_response,
         Ok(idempotency::CacheLookup::New(in_flight)) => in_flight,
@@ -217,7 +224,7 @@ async fn run_change(
     let response = next.run(request).await;
     let entry = audit_entry(&auth, endpoint, &caller, &response, id);
     let now = auth.clock.now();
-    auth.replay.finish(in_flight, response, now, |changes| auth.audit.record(entry, changes)).await
+    auth.idempotency().finish(in_flight, response, now, |changes| auth.audit.record(entry, changes)).await
 }
 
 fn audit_entry(

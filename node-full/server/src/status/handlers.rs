@@ -25,17 +25,17 @@ pub(crate) async fn live() -> Response {
 /// The node stays ready if it has only lost the validator quorum, because its proofs stay fresh for minutes and it can
 /// queue dispensing events.
 pub(crate) async fn ready(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    Ok(response::json(&service::readiness(&app, app.gate.clock.now(), context.language)?))
+    Ok(response::json(&service::readiness(&app, app.auth().clock.now(), context.language)?))
 }
 
 /// Reports block, disk and backup status for administrators.
 pub(crate) async fn node(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    Ok(response::json(&service::node_health(&app, app.gate.clock.now(), context.language)?))
+    Ok(response::json(&service::node_health(&app, app.auth().clock.now(), context.language)?))
 }
 
 /// Returns the metrics in Prometheus format.
 pub(crate) async fn metrics(State(app): State<SharedState>) -> Result<Response, Problem> {
-    let ((header, log_size), now) = (service::chain_head(&app.node)?, app.gate.clock.now());
+    let ((header, log_size), now) = (service::chain_head(&app.node)?, app.auth().clock.now());
     let network = network::health(&app.node, &app.witnesses, Language::English)?;
     let mut gauges = vec![
         GaugeSample { name: "quorum", about: "1 if enough validators vote.", value: network.quorum.into() },
@@ -57,7 +57,7 @@ pub(crate) async fn metrics(State(app): State<SharedState>) -> Result<Response, 
             about: "Events that wait for a block.",
             value: app.node.ledger().pool().len() as u64,
         },
-        GaugeSample { name: "audit_entries", about: "Entries of the audit log.", value: app.gate.audit.head().count },
+        GaugeSample { name: "audit_entries", about: "Entries of the audit log.", value: app.auth().audit.head().count },
         GaugeSample { name: "clock_ms", about: "What the node takes for now.", value: now.0 },
         GaugeSample { name: "wall_clock_ms", about: "What the machine takes for now.", value: Clock::wall().now().0 },
     ];
@@ -75,6 +75,6 @@ pub(crate) async fn metrics(State(app): State<SharedState>) -> Result<Response, 
             value: archive.lag.height().0,
         });
     }
-    let text = app.gate.metrics.render(&gauges) + &metrics::render_peers(&network.nodes);
+    let text = app.auth().metrics.render(&gauges) + &metrics::render_peers(&network.nodes);
     Ok(response::bytes(text.into_bytes(), "text/plain; version=0.0.4; charset=utf-8"))
 }

@@ -116,7 +116,7 @@ pub(crate) async fn unlink(
 
 /// Returns the caller of a request that changes accounts or API keys.
 pub(crate) fn administrator<'a>(app: &'a AppState, context: &'a RequestContext) -> Result<Administrator<'a>, Problem> {
-    let reauthenticate = Box::new(|| app.gate.authenticate(&context.headers).map(|_| ()));
+    let reauthenticate = Box::new(|| app.auth().authenticate(&context.headers).map(|_| ()));
     Ok(Administrator { caller: context.caller()?, reauthenticate })
 }
 
@@ -139,7 +139,7 @@ fn refused(app: &AppState, login: &Login, origin: ClientOrigin, error: NodeError
     // Badge codes are too long to guess, so the rate limit is checked only after a failure. A correct badge therefore
     // works even when the quota is used up.
     if matches!(login, Login::Badge { .. })
-        && let Err(limit) = app.gate.limits.check_refused(&RateLimitKey::of(None, origin.address))
+        && let Err(limit) = app.auth().limits.check_refused(&RateLimitKey::of(None, origin.address))
     {
         return limit;
     }

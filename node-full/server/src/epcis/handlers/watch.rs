@@ -89,7 +89,7 @@ impl WebSocketSubscriber {
 
     /// Returns the next document of new events, and whether the subscriber has caught up.
     fn next_document(&mut self) -> Result<(Option<String>, bool)> {
-        self.app.gate.authenticate(&self.headers)?;
+        self.app.auth().authenticate(&self.headers)?;
         let (rows, now) = (&*self.app.rows, self.app.node.clock().now());
         if !self.cursor.is_due(rows, self.member, now)? {
             return Ok((None, true));

@@ -62,7 +62,7 @@ struct EventStream {
 impl EventStream {
     async fn next(mut self) -> Option<(Result<sse::Event, Infallible>, Self)> {
         loop {
-            self.app.gate.authenticate(&self.headers).ok()?;
+            self.app.auth().authenticate(&self.headers).ok()?;
             match service::streamed(&self.app.node, LeafIndex(self.next)) {
                 Ok(Some((id, event))) => {
                     self.next += 1;

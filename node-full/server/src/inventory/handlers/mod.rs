@@ -20,13 +20,13 @@ type HandlerResult = Result<Response, Problem>;
 
 /// Lists the wards.
 pub(crate) async fn wards(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
-    Ok(response::json(&Wards { wards: app.house.wards(context.caller()?.member)? }))
+    Ok(response::json(&Wards { wards: app.inventory().wards(context.caller()?.member)? }))
 }
 
 /// Adds, renames or removes a ward, and returns the updated list.
 pub(crate) async fn name_ward(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let new: NewWard = request::json_with_names(&context, &bytes)?;
-    app.house.name_ward(context.caller()?.member, &new)?;
+    app.inventory().name_ward(context.caller()?.member, &new)?;
     wards(State(app), context).await
 }
 

@@ -227,7 +227,7 @@ fn decode_u64(value: &[u8]) -> Result<u64> {
 }
 
 fn damaged() -> NodeError {
-    NodeError::new(Code::NodeStore).with("cause", "what is known of a house is damaged")
+    NodeError::new(Code::NodeStore).with("cause", "the inventory data is damaged")
 }
 
 const KINDS: [EventKind; 6] =

@@ -30,7 +30,7 @@ pub(crate) fn own_stock(
     let mut stock = stock::of_member(&index, member, product)?;
     if is_by_ward {
         let (today, parameters) = (day_of(node.clock().now()), node.ledger().parameters(&view)?);
-        stock = services.house.by_ward(&index, member, (today, parameters.undo_days), stock)?;
+        stock = services.inventory().by_ward(&index, member, (today, parameters.undo_days), stock)?;
     }
     Ok(OwnStock { stock })
 }
@@ -67,7 +67,7 @@ pub(crate) fn statistics(node: &Node, member: MemberId) -> Result<Statistics, Pr
 /// Lists a member's reorder levels with the current stock.
 pub(crate) fn reorder_levels(services: &Services, member: MemberId) -> Result<ReorderLevels, Problem> {
     let stock = stock::of_member(&LedgerIndex::new(&services.node.view()), member, None)?;
-    let levels = services.house.levels(member, day_of(services.node.clock().now()), &stock)?;
+    let levels = services.inventory().levels(member, day_of(services.node.clock().now()), &stock)?;
     Ok(ReorderLevels { levels })
 }
 
@@ -79,11 +79,11 @@ pub(crate) fn set_reorder_level(
 ) -> Result<ReorderLevels, Problem> {
     let found = LedgerIndex::new(&services.node.view()).product(&names::product(&request.product)?)?;
     let (product, _) = found.ok_or_else(|| parameter("product"))?;
-    services.house.set_level(member, &product, request.level)?;
+    services.inventory().set_level(member, &product, request.level)?;
     reorder_levels(services, member)
 }
 
 /// Returns what a member received and dispensed in each month.
 pub(crate) fn monthly_totals(services: &Services, member: MemberId) -> Result<MonthlyReport, Problem> {
-    Ok(MonthlyReport { months: services.house.months(&LedgerIndex::new(&services.node.view()), member)? })
+    Ok(MonthlyReport { months: services.inventory().months(&LedgerIndex::new(&services.node.view()), member)? })
 }

@@ -22,7 +22,7 @@ pub(crate) async fn verify(
     let scans: Vec<String> = items.into_iter().map(PackItem::into_code).collect();
     let work = tokio::task::spawn_blocking(move || {
         let purpose = context.text("purpose").unwrap_or("dispenser");
-        Ok(response::json(&verdicts(&app, &member_request(&context)?, &scans, purpose, app.gate.clock.now())?))
+        Ok(response::json(&verdicts(&app, &member_request(&context)?, &scans, purpose, app.auth().clock.now())?))
     });
     work.await.unwrap_or_else(|_| Err(Problem::new(Code::NodeBusy)))
 }

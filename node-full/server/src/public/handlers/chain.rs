@@ -26,7 +26,7 @@ pub(crate) async fn anchor(State(app): State<SharedState>, context: RequestConte
     {
         return Ok(response::message(&anchor, ANCHOR));
     }
-    Ok(response::json(&chain::anchor_view(&app.node, &anchor, app.gate.clock.now())?))
+    Ok(response::json(&chain::anchor_view(&app.node, &anchor, app.auth().clock.now())?))
 }
 
 /// Returns the update that takes a client from height `from` to the newest header. The client sends `size` only if its

@@ -83,7 +83,7 @@ pub(super) fn guess_quota<'a>(app: &'a AppState, context: &'a RequestContext) ->
     if context.caller.is_some() {
         return None;
     }
-    Some(Box::new(|count| app.gate.limits.check_exact(&context.key, count)))
+    Some(Box::new(|count| app.auth().limits.check_exact(&context.key, count)))
 }
 
 fn serve(proof: &Proof, form: ResponseFormat) -> Result<Response, Problem> {

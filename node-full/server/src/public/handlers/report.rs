@@ -23,7 +23,7 @@ pub(crate) async fn report(
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let receipt = submissions::report(&app, request::json(&context, &bytes)?, app.gate.clock.now())?;
+    let receipt = submissions::report(&app, request::json(&context, &bytes)?, app.auth().clock.now())?;
     Ok(response::with_status(StatusCode::ACCEPTED, &receipt))
 }
 
@@ -36,6 +36,6 @@ pub(crate) async fn fork(
     if context.headers.get(header::CONTENT_TYPE).is_none_or(|value| value != FORK) {
         return Err(Problem::new(Code::RequestMediaType));
     }
-    let receipt = submissions::fork(&app, &bytes, app.gate.clock.now())?;
+    let receipt = submissions::fork(&app, &bytes, app.auth().clock.now())?;
     Ok(response::with_status(StatusCode::ACCEPTED, &receipt))
 }

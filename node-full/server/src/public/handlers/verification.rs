@@ -40,7 +40,7 @@ pub(crate) async fn verify(
     let lot = Lot::new(&lot).map_err(|_| parameter("lot"))?;
     let serial = Serial::new(&serial).map_err(|_| parameter("ser"))?;
     let request = VerificationRequest { gtin: code, lot, serial, expiry, corr_uuid, responder_gln };
-    Ok(private_json(&verification::verify(&app.node, request, app.gate.clock.now(), guess_quota(&app, &context))?))
+    Ok(private_json(&verification::verify(&app.node, request, app.auth().clock.now(), guess_quota(&app, &context))?))
 }
 
 fn check_gln(text: Option<&str>) -> Result<(), Problem> {
