@@ -10,7 +10,7 @@
 //! shipped.
 
 use crate::{
-    encoding::{DecodeError, Field, Message, MessageType, Reader, Wire, is_text, put_bytes8, put_number},
+    encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat, is_text, put_bytes8, put_number},
     hash::{Digest, sha256},
     header::Header,
     identity::ascii,
@@ -96,7 +96,7 @@ impl Anchor {
     }
 }
 
-impl Wire for Anchor {
+impl WireFormat for Anchor {
     fn put(&self, out: &mut Vec<u8>) {
         self.chain_id().put(out);
         put_bytes8(out, self.name.as_bytes());

@@ -11,7 +11,7 @@
 
 use crate::{
     certificate::Certificate,
-    encoding::{DecodeError, Field, Message, MessageType, Reader, Wire},
+    encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat},
     handover::{HandOver, get_hand_overs, put_hand_overs},
     header::Header,
     identity::ProductCode,
@@ -43,7 +43,7 @@ pub struct Bucket {
     pub state: BucketProof,
 }
 
-impl Wire for Bucket {
+impl WireFormat for Bucket {
     fn put(&self, out: &mut Vec<u8>) {
         self.product.put(out);
         self.prefix.put(out);

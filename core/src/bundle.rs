@@ -12,8 +12,8 @@
 //! names and custody chains against the hashes in the proved leaves.
 
 use crate::{
-    custody::Chain,
-    encoding::{DecodeError, Message, MessageType, Reader, Wire, put_number},
+    custody::CustodyChain,
+    encoding::{DecodeError, Message, MessageType, Reader, WireFormat, put_number},
     info::{MemberInfo, ProductInfo},
     state::Path,
 };
@@ -35,10 +35,10 @@ pub struct Bundle {
     /// Display information about the member organisation that released the lot.
     pub issuer: Option<MemberInfo>,
     /// The custody chain of the pack or unit, and of each unit that it was in; at most 255.
-    pub chains: Vec<(Path, Chain)>,
+    pub chains: Vec<(Path, CustodyChain)>,
 }
 
-impl Wire for Bundle {
+impl WireFormat for Bundle {
     fn put(&self, out: &mut Vec<u8>) {
         put_number(out, self.proof.len() as u64, 4);
         out.extend_from_slice(&self.proof);
@@ -57,7 +57,7 @@ impl Wire for Bundle {
         let count = reader.count(1, 0, 255, 34);
         let mut chains = Vec::new();
         for _ in 0..count {
-            chains.push((Path::new(reader.array()?), Chain::get(reader)?));
+            chains.push((Path::new(reader.array()?), CustodyChain::get(reader)?));
         }
         reader.check(Self { proof, product, issuer, chains })
     }
@@ -83,7 +83,7 @@ pub(crate) fn get_info<T: Message>(reader: &mut Reader<'_>) -> Result<Option<T>,
 mod tests {
     use super::*;
     use crate::{
-        custody::Step,
+        custody::CustodyStep,
         event::{EventKind, LogEntry, MemberRole},
         hash::Digest,
         identity::Day,
@@ -99,7 +99,10 @@ mod tests {
             gln: String::new(),
             domains: vec![],
         };
-        let chains = vec![(Path::new([5; 32]), Chain(vec![Step::Own(entry)])), (Path::new([6; 32]), Chain::default())];
+        let chains = vec![
+            (Path::new([5; 32]), CustodyChain(vec![CustodyStep::Own(entry)])),
+            (Path::new([6; 32]), CustodyChain::default()),
+        ];
         let bare = Bundle { proof: vec![7; 300], product: None, issuer: None, chains: vec![] };
         let full = Bundle { issuer: Some(issuer), chains, ..bare.clone() };
         assert_eq!(bare.to_wire().len(), 4 + 300 + 2 + 2 + 1);

@@ -11,9 +11,11 @@
 //! One bad signature invalidates the whole certificate. Certificates are never hashed, so two nodes may hold different
 //! ones for the same header.
 
+#[doc(hidden)]
+pub use crate::compat::in_certificate::*;
 use crate::{
-    encoding::{DecodeError, Field, Reader, Wire, put, put_count16, put_number},
-    hash::{Digest, Tag},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat, put, put_count16, put_number},
+    hash::{Digest, DomainTag},
     header::{Header, Height},
     keys::Signature,
     validators::{MAX_VALIDATORS, ValidatorSet},
@@ -29,12 +31,12 @@ pub struct Certificate {
     pub(crate) round: u32,
     /// The header that was voted for.
     pub(crate) header_hash: Digest,
-    pub(crate) signers: Signers,
+    pub(crate) signers: SignerSet,
 }
 
 /// The validators that signed a certificate, as a bitmap with one signature per set bit.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Signers {
+pub struct SignerSet {
     set_len: u16,
     bitmap: Vec<u8>,
     signatures: Vec<Signature>,
@@ -97,7 +99,7 @@ impl core::error::Error for CertificateError {}
 
 impl Certificate {
     /// Creates a certificate from its parts.
-    pub const fn new(height: Height, round: u32, header_hash: Digest, signers: Signers) -> Self {
+    pub const fn new(height: Height, round: u32, header_hash: Digest, signers: SignerSet) -> Self {
         Self { height, round, header_hash, signers }
     }
 
@@ -107,7 +109,7 @@ impl Certificate {
     }
 
     /// Returns the signer bitmap and signatures.
-    pub const fn signers(&self) -> &Signers {
+    pub const fn signers(&self) -> &SignerSet {
         &self.signers
     }
 
@@ -126,7 +128,7 @@ impl Certificate {
     }
 }
 
-impl Signers {
+impl SignerSet {
     /// Creates the signer list for a set of `set_len` validators. `signatures` must be sorted by validator index.
     pub fn new(set_len: u16, signatures: &[(u16, Signature)]) -> Result<Self, DecodeError> {
         if !(1..=MAX_VALIDATORS).contains(&usize::from(set_len)) {
@@ -211,7 +213,7 @@ pub fn vote_message(
     proof_of_lock_round: i32,
     header_hash: &Digest,
 ) -> Vec<u8> {
-    let mut message = Tag::Vote.prefix();
+    let mut message = DomainTag::Vote.prefix();
     put_number(&mut message, kind as u64, 1);
     put(&mut message, &chain_id.0);
     put_number(&mut message, height.0, 8);
@@ -221,7 +223,7 @@ pub fn vote_message(
     message
 }
 
-impl Wire for Certificate {
+impl WireFormat for Certificate {
     fn put(&self, out: &mut Vec<u8>) {
         put_number(out, self.height.0, 8);
         put_number(out, u64::from(self.round), 4);
@@ -234,18 +236,18 @@ impl Wire for Certificate {
     }
 }
 
-impl Field for Certificate {
+impl DecodeField for Certificate {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self {
             height: Height(reader.number(8)),
             round: reader.number(4) as u32,
             header_hash: Digest::read(reader),
-            signers: Signers::read(reader),
+            signers: SignerSet::read(reader),
         }
     }
 }
 
-impl Wire for Signers {
+impl WireFormat for SignerSet {
     fn put(&self, out: &mut Vec<u8>) {
         put_count16(out, usize::from(self.set_len));
         put(out, &self.bitmap);
@@ -259,7 +261,7 @@ impl Wire for Signers {
     }
 }
 
-impl Field for Signers {
+impl DecodeField for SignerSet {
     fn read(reader: &mut Reader<'_>) -> Self {
         let set_len = reader.count(2, 1, MAX_VALIDATORS, 0);
         let (bitmap, count) = reader.bitmap(set_len);
@@ -344,7 +346,7 @@ mod tests {
         assert!(votes.iter().all(|vote| vote.len() == votes[0].len()), "one length for every kind");
         for vote in votes {
             let signatures: Vec<_> = (0..).zip(signing_keys(4).iter().map(|key| sign(key, &vote))).collect();
-            let signers = Signers::new(4, &signatures);
+            let signers = SignerSet::new(4, &signatures);
             let certificate = signers.map(|signers| Certificate::new(header.height(), 0, hash, signers));
             let verified = certificate.map(|certificate| certificate.verify(&header, &set));
             assert_eq!(verified, Ok(Err(CertificateError::Signature { validator: 0 })));
@@ -366,24 +368,24 @@ mod tests {
     #[test]
     fn signer_indices_must_ascend() {
         let signature = Signature([1; 64]);
-        assert_eq!(Signers::new(0, &[]), Err(DecodeError::Bounds));
-        assert_eq!(Signers::new(257, &[]), Err(DecodeError::Bounds));
-        assert_eq!(Signers::new(4, &[(4, signature)]), Err(DecodeError::Order));
-        assert_eq!(Signers::new(4, &[(1, signature), (1, signature)]), Err(DecodeError::Order));
-        assert_eq!(Signers::new(4, &[(2, signature), (1, signature)]), Err(DecodeError::Order));
+        assert_eq!(SignerSet::new(0, &[]), Err(DecodeError::Bounds));
+        assert_eq!(SignerSet::new(257, &[]), Err(DecodeError::Bounds));
+        assert_eq!(SignerSet::new(4, &[(4, signature)]), Err(DecodeError::Order));
+        assert_eq!(SignerSet::new(4, &[(1, signature), (1, signature)]), Err(DecodeError::Order));
+        assert_eq!(SignerSet::new(4, &[(2, signature), (1, signature)]), Err(DecodeError::Order));
         let all: Vec<_> = (0..256).map(|index| (index, signature)).collect();
-        assert_eq!(Signers::new(256, &all).map(|signers| signers.to_wire().len()), Ok(2 + 32 + 256 * 64));
+        assert_eq!(SignerSet::new(256, &all).map(|signers| signers.to_wire().len()), Ok(2 + 32 + 256 * 64));
     }
 
     #[test]
     fn bitmap_encoding_is_canonical() {
-        assert_eq!(Signers::from_wire(&[0, 0]), Err(DecodeError::Bounds));
-        assert_eq!(Signers::from_wire(&[1, 1]), Err(DecodeError::Bounds));
-        assert_eq!(Signers::from_wire(&[0, 9, 0]), Err(DecodeError::Truncated));
-        assert_eq!(Signers::from_wire(&[0, 4, 0b0000_1000]), Err(DecodeError::Padding));
-        assert_eq!(Signers::from_wire(&[0, 9, 0, 0b0100_0000]), Err(DecodeError::Padding));
-        assert_eq!(Signers::from_wire(&[0, 9, 0, 0b1000_0000]), Err(DecodeError::Truncated));
-        assert_eq!(Signers::from_wire(&[0, 8, 0]).map(|signers| signers.iter().count()), Ok(0));
+        assert_eq!(SignerSet::from_wire(&[0, 0]), Err(DecodeError::Bounds));
+        assert_eq!(SignerSet::from_wire(&[1, 1]), Err(DecodeError::Bounds));
+        assert_eq!(SignerSet::from_wire(&[0, 9, 0]), Err(DecodeError::Truncated));
+        assert_eq!(SignerSet::from_wire(&[0, 4, 0b0000_1000]), Err(DecodeError::Padding));
+        assert_eq!(SignerSet::from_wire(&[0, 9, 0, 0b0100_0000]), Err(DecodeError::Padding));
+        assert_eq!(SignerSet::from_wire(&[0, 9, 0, 0b1000_0000]), Err(DecodeError::Truncated));
+        assert_eq!(SignerSet::from_wire(&[0, 8, 0]).map(|signers| signers.iter().count()), Ok(0));
     }
 
     #[test]

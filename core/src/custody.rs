@@ -7,12 +7,14 @@
 //!
 //! A join or leave event is first appended once to the unit's own chain. Each listed child then applies the second
 //! formula, using the unit's updated values. This makes the whole history provable against the pack's leaf:
-//! [`Chain::replay`] must end at the leaf's count and running hash.
+//! [`CustodyChain::replay`] must end at the leaf's count and running hash.
 
+#[doc(hidden)]
+pub use crate::compat::in_custody::*;
 use crate::{
-    encoding::{DecodeError, Reader, Wire, put_count16},
+    encoding::{DecodeError, Reader, WireFormat, put_count16},
     event::LogEntry,
-    hash::{Digest, Tag, tagged},
+    hash::{Digest, DomainTag, tagged},
     identity::MemberId,
     log::LogHash,
     state::Path,
@@ -22,14 +24,14 @@ use alloc::vec::Vec;
 /// The head of a custody chain, as stored in a leaf: the event count and the running hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a count and a hash")]
-pub struct Custody {
+pub struct CustodyHead {
     /// Number of events.
     pub events: u32,
     /// Running hash.
     pub hash: Digest,
 }
 
-impl Custody {
+impl CustodyHead {
     /// The head of an empty chain.
     pub const START: Self = Self { events: 0, hash: Digest::ZERO };
 
@@ -37,7 +39,7 @@ impl Custody {
     #[must_use]
     pub fn after(&self, entry: &LogEntry) -> Self {
         let entry = LogHash::leaf(&entry.to_wire());
-        self.next(tagged(Tag::Custody, &[&self.hash.0, entry.as_bytes()]))
+        self.next(tagged(DomainTag::Custody, &[&self.hash.0, entry.as_bytes()]))
     }
 
     /// Returns the head after joining or leaving the unit at `path`. The unit's chain must already include the event.
@@ -45,7 +47,7 @@ impl Custody {
     pub fn after_unit(&self, path: &Path, unit: &Self, entry: &LogEntry) -> Self {
         let entry = LogHash::leaf(&entry.to_wire());
         let parts = [&self.hash.0, path.as_bytes(), &unit.events.to_be_bytes()[..], &unit.hash.0, entry.as_bytes()];
-        self.next(tagged(Tag::Custody, &parts))
+        self.next(tagged(DomainTag::Custody, &parts))
     }
 
     const fn next(&self, hash: Digest) -> Self {
@@ -56,15 +58,15 @@ impl Custody {
 /// One event in a custody chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "a new step needs a new format version")]
-pub enum Step {
+pub enum CustodyStep {
     /// An event of the pack or unit itself. Encoded as 0 ‖ entry 39.
     Own(LogEntry),
     /// An event in which the item joins or leaves a unit. Encoded as 1 ‖ unit path 32 ‖ unit events u32 ‖ unit hash 32
     /// ‖ entry 39.
-    Unit(Path, Custody, LogEntry),
+    Unit(Path, CustodyHead, LogEntry),
 }
 
-impl Step {
+impl CustodyStep {
     /// Returns the event's log entry.
     pub const fn entry(&self) -> &LogEntry {
         match self {
@@ -72,7 +74,7 @@ impl Step {
         }
     }
 
-    fn after(&self, custody: &Custody) -> Custody {
+    fn after(&self, custody: &CustodyHead) -> CustodyHead {
         match self {
             Self::Own(entry) => custody.after(entry),
             Self::Unit(path, unit, entry) => custody.after_unit(path, unit, entry),
@@ -83,17 +85,17 @@ impl Step {
 /// A custody chain: the events of one pack or unit, in order. Encoded as count u16 (≤ 10,000) ‖ steps.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a list of steps")]
-pub struct Chain(pub Vec<Step>);
+pub struct CustodyChain(pub Vec<CustodyStep>);
 
-impl Chain {
+impl CustodyChain {
     /// Replays the steps and returns the resulting head.
-    pub fn replay(&self) -> Custody {
-        self.0.iter().fold(Custody::START, |custody, step| step.after(&custody))
+    pub fn replay(&self) -> CustodyHead {
+        self.0.iter().fold(CustodyHead::START, |custody, step| step.after(&custody))
     }
 
     /// Returns the initial head, followed by the head after each step.
-    pub(crate) fn heads(&self) -> Vec<Custody> {
-        let mut head = Custody::START;
+    pub(crate) fn heads(&self) -> Vec<CustodyHead> {
+        let mut head = CustodyHead::START;
         let mut heads = Vec::with_capacity(self.0.len() + 1);
         heads.push(head);
         for step in &self.0 {
@@ -104,16 +106,16 @@ impl Chain {
     }
 }
 
-impl Wire for Chain {
+impl WireFormat for CustodyChain {
     fn put(&self, out: &mut Vec<u8>) {
         put_count16(out, self.0.len());
         for step in &self.0 {
             match step {
-                Step::Own(entry) => {
+                CustodyStep::Own(entry) => {
                     out.push(0);
                     entry.put(out);
                 }
-                Step::Unit(path, unit, entry) => {
+                CustodyStep::Unit(path, unit, entry) => {
                     out.push(1);
                     out.extend_from_slice(path.as_bytes());
                     out.extend_from_slice(&unit.events.to_be_bytes());
@@ -129,10 +131,10 @@ impl Wire for Chain {
         let mut steps = Vec::with_capacity(count);
         for _ in 0..count {
             steps.push(match reader.u8()? {
-                0 => Step::Own(LogEntry::get(reader)?),
-                1 => Step::Unit(
+                0 => CustodyStep::Own(LogEntry::get(reader)?),
+                1 => CustodyStep::Unit(
                     Path::new(reader.array()?),
-                    Custody { events: reader.u32()?, hash: Digest::get(reader)? },
+                    CustodyHead { events: reader.u32()?, hash: Digest::get(reader)? },
                     LogEntry::get(reader)?,
                 ),
                 _ => return Err(DecodeError::Value),
@@ -146,19 +148,19 @@ impl Wire for Chain {
 ///
 /// To reveal a holder to an outsider, share this salt and never the event's salt.
 pub fn holder_salt(event_salt: &[u8; 32], path: &Path) -> Digest {
-    tagged(Tag::HolderSalt, &[event_salt, path.as_bytes()])
+    tagged(DomainTag::HolderSalt, &[event_salt, path.as_bytes()])
 }
 
 /// Computes a holder commitment: tagged("medproof holder", holder salt ‖ member u32).
 pub fn holder(holder_salt: &Digest, member: MemberId) -> Digest {
-    tagged(Tag::Holder, &[&holder_salt.0, &member.0.to_be_bytes()])
+    tagged(DomainTag::Holder, &[&holder_salt.0, &member.0.to_be_bytes()])
 }
 
 /// Computes the commitment to a member's site: tagged("medproof place", holder salt ‖ member u32 ‖ site u64).
 ///
 /// The salt depends on the pack's path, so two packs dispensed together have different commitments.
 pub fn place(holder_salt: &Digest, member: MemberId, site: u64) -> Digest {
-    tagged(Tag::Place, &[&holder_salt.0, &member.0.to_be_bytes(), &site.to_be_bytes()])
+    tagged(DomainTag::Place, &[&holder_salt.0, &member.0.to_be_bytes(), &site.to_be_bytes()])
 }
 
 #[cfg(test)]
@@ -174,28 +176,29 @@ mod tests {
     #[test]
     fn a_replayed_chain_ends_at_the_leaf() {
         let path = Path::new([5; 32]);
-        let unit = Custody::START.after(&entry(1)).after(&entry(2));
-        let steps = vec![Step::Own(entry(1)), Step::Unit(path, unit, entry(2)), Step::Own(entry(3))];
-        let expected = Custody::START.after(&entry(1)).after_unit(&path, &unit, &entry(2)).after(&entry(3));
-        let chain = Chain(steps);
+        let unit = CustodyHead::START.after(&entry(1)).after(&entry(2));
+        let steps =
+            vec![CustodyStep::Own(entry(1)), CustodyStep::Unit(path, unit, entry(2)), CustodyStep::Own(entry(3))];
+        let expected = CustodyHead::START.after(&entry(1)).after_unit(&path, &unit, &entry(2)).after(&entry(3));
+        let chain = CustodyChain(steps);
         assert_eq!((chain.replay(), expected.events), (expected, 3));
-        assert_eq!(Chain::from_wire(&chain.to_wire()), Ok(chain));
-        assert_eq!(Chain::default().replay(), Custody::START);
+        assert_eq!(CustodyChain::from_wire(&chain.to_wire()), Ok(chain));
+        assert_eq!(CustodyChain::default().replay(), CustodyHead::START);
     }
 
     #[test]
     fn hash_covers_every_part_of_a_step() {
-        let (path, unit) = (Path::new([5; 32]), Custody { events: 4, hash: Digest([6; 32]) });
-        let start = Custody { events: 9, hash: Digest([7; 32]) };
+        let (path, unit) = (Path::new([5; 32]), CustodyHead { events: 4, hash: Digest([6; 32]) });
+        let start = CustodyHead { events: 9, hash: Digest([7; 32]) };
         let base = start.after_unit(&path, &unit, &entry(1));
         assert_eq!(base.events, 10);
         for other in [
             start.after(&entry(1)),
             start.after_unit(&path, &unit, &entry(2)),
             start.after_unit(&Path::new([4; 32]), &unit, &entry(1)),
-            start.after_unit(&path, &Custody { events: 5, ..unit }, &entry(1)),
-            start.after_unit(&path, &Custody { hash: Digest::ZERO, ..unit }, &entry(1)),
-            Custody::START.after_unit(&path, &unit, &entry(1)),
+            start.after_unit(&path, &CustodyHead { events: 5, ..unit }, &entry(1)),
+            start.after_unit(&path, &CustodyHead { hash: Digest::ZERO, ..unit }, &entry(1)),
+            CustodyHead::START.after_unit(&path, &unit, &entry(1)),
         ] {
             assert_ne!(base.hash, other.hash);
         }
@@ -203,27 +206,27 @@ mod tests {
 
     #[test]
     fn formulas_match_the_specification() {
-        let (path, unit) = (Path::new([5; 32]), Custody { events: 4, hash: Digest([6; 32]) });
+        let (path, unit) = (Path::new([5; 32]), CustodyHead { events: 4, hash: Digest([6; 32]) });
         let entry_hash = LogHash::leaf(&entry(1).to_wire());
-        let own = tagged(Tag::Custody, &[&[&[0; 32][..], entry_hash.as_bytes()].concat()]);
-        assert_eq!(Custody::START.after(&entry(1)), Custody { events: 1, hash: own });
+        let own = tagged(DomainTag::Custody, &[&[&[0; 32][..], entry_hash.as_bytes()].concat()]);
+        assert_eq!(CustodyHead::START.after(&entry(1)), CustodyHead { events: 1, hash: own });
         let parts = [&[0; 32][..], &[5; 32], &[0, 0, 0, 4], &[6; 32], entry_hash.as_bytes()].concat();
-        assert_eq!(Custody::START.after_unit(&path, &unit, &entry(1)).hash, tagged(Tag::Custody, &[&parts]));
+        assert_eq!(CustodyHead::START.after_unit(&path, &unit, &entry(1)).hash, tagged(DomainTag::Custody, &[&parts]));
     }
 
     #[test]
     fn the_count_of_events_does_not_wrap() {
-        let last = Custody { events: u32::MAX, hash: Digest::ZERO };
+        let last = CustodyHead { events: u32::MAX, hash: Digest::ZERO };
         assert_eq!(last.after(&entry(1)).events, u32::MAX);
     }
 
     #[test]
     fn rejects_long_chains_and_unknown_steps() {
-        assert_eq!(Chain::from_wire(&[0x27, 0x11]), Err(DecodeError::Bounds));
-        assert_eq!(Chain::from_wire(&[0, 1, 0]), Err(DecodeError::Truncated));
+        assert_eq!(CustodyChain::from_wire(&[0x27, 0x11]), Err(DecodeError::Bounds));
+        assert_eq!(CustodyChain::from_wire(&[0, 1, 0]), Err(DecodeError::Truncated));
         let mut other = vec![0, 1, 2];
         other.extend([0; 39]);
-        assert_eq!(Chain::from_wire(&other), Err(DecodeError::Value));
+        assert_eq!(CustodyChain::from_wire(&other), Err(DecodeError::Value));
     }
 
     #[test]

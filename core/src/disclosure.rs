@@ -11,9 +11,11 @@
 //! The ledger stores only the commitment, under a random ID. Each field has its own salt, so undisclosed fields cannot
 //! be guessed from their hashes.
 
+#[doc(hidden)]
+pub use crate::compat::in_disclosure::*;
 use crate::{
-    encoding::{DecodeError, Message, MessageType, Reader, Wire, is_text, put_bytes8, put_bytes16, put_count16},
-    hash::{Digest, Tag, tagged},
+    encoding::{DecodeError, Message, MessageType, Reader, WireFormat, is_text, put_bytes8, put_bytes16, put_count16},
+    hash::{Digest, DomainTag, tagged},
     log::{self, LeafIndex, LogHash, LogProof, TreeSize},
 };
 use alloc::{string::String, vec::Vec};
@@ -27,7 +29,7 @@ pub const MAX_VALUE_BYTES: usize = 4_096;
 /// One disclosed field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a field has these parts in format version 0")]
-pub struct Field {
+pub struct DisclosedRecordField {
     /// The field's zero-based index in the record.
     pub index: u16,
     /// The field's name, for example a FHIR element path.
@@ -45,25 +47,25 @@ pub struct Field {
 pub struct Disclosure {
     record_id: [u8; 32],
     field_count: u16,
-    fields: Vec<Field>,
+    fields: Vec<DisclosedRecordField>,
 }
 
 /// The error returned when the disclosed fields do not all belong to the same record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "there is one way to fail")]
-pub struct FieldsDiffer;
+pub struct FieldMismatchError;
 
-impl core::fmt::Display for FieldsDiffer {
+impl core::fmt::Display for FieldMismatchError {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         f.write_str("the fields do not belong to one record")
     }
 }
 
-impl core::error::Error for FieldsDiffer {}
+impl core::error::Error for FieldMismatchError {}
 
 impl Disclosure {
     /// Creates a disclosure for a record with `field_count` fields. `fields` must be sorted by index.
-    pub fn new(record_id: [u8; 32], field_count: u16, fields: Vec<Field>) -> Result<Self, DecodeError> {
+    pub fn new(record_id: [u8; 32], field_count: u16, fields: Vec<DisclosedRecordField>) -> Result<Self, DecodeError> {
         let is_bounded = (1..=MAX_FIELDS).contains(&usize::from(field_count)) && !fields.is_empty();
         if !is_bounded || fields.iter().any(|field| field.index >= field_count) {
             return Err(DecodeError::Bounds);
@@ -87,24 +89,24 @@ impl Disclosure {
     }
 
     /// Returns the disclosed fields.
-    pub fn fields(&self) -> &[Field] {
+    pub fn fields(&self) -> &[DisclosedRecordField] {
         &self.fields
     }
 
     /// Computes the record's commitment. Fails unless all fields yield the same root.
-    pub fn commitment(&self) -> Result<Digest, FieldsDiffer> {
+    pub fn commitment(&self) -> Result<Digest, FieldMismatchError> {
         let mut roots = self.fields.iter().map(|field| self.root_from(field));
-        let first = roots.next().ok_or(FieldsDiffer)??;
+        let first = roots.next().ok_or(FieldMismatchError)??;
         if roots.any(|root| root != Ok(first)) {
-            return Err(FieldsDiffer);
+            return Err(FieldMismatchError);
         }
         Ok(commitment(&self.record_id, self.field_count, &first))
     }
 
-    fn root_from(&self, field: &Field) -> Result<LogHash, FieldsDiffer> {
+    fn root_from(&self, field: &DisclosedRecordField) -> Result<LogHash, FieldMismatchError> {
         let leaf = field_leaf(&field.salt, &field.name, &field.value);
         let (index, size) = (LeafIndex(u64::from(field.index)), TreeSize(u64::from(self.field_count)));
-        log::root_from_inclusion(&leaf, index, size, &field.proof).map_err(|_| FieldsDiffer)
+        log::root_from_inclusion(&leaf, index, size, &field.proof).map_err(|_| FieldMismatchError)
     }
 }
 
@@ -113,15 +115,15 @@ pub fn field_leaf(salt: &[u8; 32], name: &str, value: &[u8]) -> LogHash {
     let mut parts = Vec::new();
     put_bytes8(&mut parts, name.as_bytes());
     put_bytes16(&mut parts, value);
-    LogHash::leaf(&tagged(Tag::RecordField, &[salt, &parts]).0)
+    LogHash::leaf(&tagged(DomainTag::RecordField, &[salt, &parts]).0)
 }
 
 /// Computes the ledger commitment for a record with `field_count` fields and the given `root`.
 pub fn commitment(record_id: &[u8; 32], field_count: u16, root: &LogHash) -> Digest {
-    tagged(Tag::Record, &[record_id, &field_count.to_be_bytes(), root.as_bytes()])
+    tagged(DomainTag::Record, &[record_id, &field_count.to_be_bytes(), root.as_bytes()])
 }
 
-impl Wire for Disclosure {
+impl WireFormat for Disclosure {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.record_id);
         out.extend_from_slice(&self.field_count.to_be_bytes());
@@ -141,7 +143,7 @@ impl Wire for Disclosure {
         let count = reader.count16(1..=MAX_FIELDS, SMALLEST_FIELD_LEN_BYTES)?;
         let mut fields = Vec::with_capacity(count);
         for _ in 0..count {
-            fields.push(Field {
+            fields.push(DisclosedRecordField {
                 index: reader.u16()?,
                 name: reader.text8(1..=255)?,
                 value: reader.bytes16(0..=MAX_VALUE_BYTES)?.to_vec(),
@@ -167,18 +169,24 @@ mod tests {
 
     const ID: [u8; 32] = [9; 32];
 
-    fn field(index: u16, value: &[u8], proof: Vec<LogHash>) -> Field {
+    fn field(index: u16, value: &[u8], proof: Vec<LogHash>) -> DisclosedRecordField {
         let proof = LogProof::new(proof).unwrap_or_default();
-        Field { index, name: std::format!("field {index}"), value: value.to_vec(), salt: [index as u8; 32], proof }
+        DisclosedRecordField {
+            index,
+            name: std::format!("field {index}"),
+            value: value.to_vec(),
+            salt: [index as u8; 32],
+            proof,
+        }
     }
 
-    fn leaf(field: &Field) -> LogHash {
+    fn leaf(field: &DisclosedRecordField) -> LogHash {
         field_leaf(&field.salt, &field.name, &field.value)
     }
 
     /// Builds a record with three fields and returns the fields and the record's commitment.
-    fn record() -> (Vec<Field>, Digest) {
-        let mut fields: Vec<Field> = (0..3).map(|index| field(index, b"value", vec![])).collect();
+    fn record() -> (Vec<DisclosedRecordField>, Digest) {
+        let mut fields: Vec<DisclosedRecordField> = (0..3).map(|index| field(index, b"value", vec![])).collect();
         let leaves: Vec<LogHash> = fields.iter().map(leaf).collect();
         let pair = LogHash::node(&leaves[0], &leaves[1]);
         for (field, siblings) in
@@ -193,7 +201,8 @@ mod tests {
     fn any_fields_lead_to_the_commitment() {
         let (fields, expected) = record();
         for chosen in 1..8_usize {
-            let shown: Vec<Field> = fields.iter().filter(|field| chosen >> field.index & 1 == 1).cloned().collect();
+            let shown: Vec<DisclosedRecordField> =
+                fields.iter().filter(|field| chosen >> field.index & 1 == 1).cloned().collect();
             let disclosure = Disclosure::new(ID, 3, shown.clone());
             assert_eq!(disclosure.as_ref().map(Disclosure::commitment), Ok(Ok(expected)));
             assert_eq!(disclosure.as_ref().map(|d| (d.record_id(), d.fields())), Ok((&ID, &shown[..])));
@@ -205,15 +214,15 @@ mod tests {
     #[test]
     fn changed_field_changes_the_commitment() {
         let (fields, expected) = record();
-        let change = |index: usize, change: fn(&mut Field)| {
+        let change = |index: usize, change: fn(&mut DisclosedRecordField)| {
             let mut fields = fields.clone();
             fields.iter_mut().skip(index).take(1).for_each(change);
             Disclosure::new(ID, 3, fields).map(|disclosure| disclosure.commitment())
         };
-        assert_eq!(change(1, |field| field.value = b"other".to_vec()), Ok(Err(FieldsDiffer)));
-        assert_eq!(change(1, |field| field.name = "other".to_string()), Ok(Err(FieldsDiffer)));
-        assert_eq!(change(1, |field| field.salt[0] ^= 1), Ok(Err(FieldsDiffer)));
-        assert_eq!(change(2, |field| field.proof = LogProof::default()), Ok(Err(FieldsDiffer)));
+        assert_eq!(change(1, |field| field.value = b"other".to_vec()), Ok(Err(FieldMismatchError)));
+        assert_eq!(change(1, |field| field.name = "other".to_string()), Ok(Err(FieldMismatchError)));
+        assert_eq!(change(1, |field| field.salt[0] ^= 1), Ok(Err(FieldMismatchError)));
+        assert_eq!(change(2, |field| field.proof = LogProof::default()), Ok(Err(FieldMismatchError)));
         // If the only disclosed field is changed, a commitment can still be computed, but it differs. Changing the
         // record ID has the same effect.
         let mut only_field = fields[0].clone();
@@ -240,11 +249,11 @@ mod tests {
         let [first, second, ..] = &fields[..] else { return };
         assert_eq!(make(3, vec![second.clone(), first.clone()]), Err(DecodeError::Order));
         assert_eq!(make(3, vec![first.clone(), first.clone()]), Err(DecodeError::Order));
-        let named = |name: &str| vec![Field { name: name.to_string(), ..first.clone() }];
+        let named = |name: &str| vec![DisclosedRecordField { name: name.to_string(), ..first.clone() }];
         assert_eq!(make(3, named("")), Err(DecodeError::Bounds));
         assert_eq!(make(3, named(&"n".repeat(256))), Err(DecodeError::Bounds));
         assert_eq!(make(3, named("a\tb")), Err(DecodeError::Text));
-        let long = vec![Field { value: vec![0; MAX_VALUE_BYTES + 1], ..first.clone() }];
+        let long = vec![DisclosedRecordField { value: vec![0; MAX_VALUE_BYTES + 1], ..first.clone() }];
         assert_eq!(make(3, long), Err(DecodeError::Bounds));
     }
 }

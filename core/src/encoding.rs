@@ -14,6 +14,8 @@
 //! assert_eq!(reader.finish(), Err(DecodeError::Trailing));
 //! ```
 
+#[doc(hidden)]
+pub use crate::compat::in_encoding::*;
 use alloc::{string::String, vec::Vec};
 
 /// The first four bytes of every message.
@@ -132,7 +134,7 @@ impl core::fmt::Display for DecodeError {
 impl core::error::Error for DecodeError {}
 
 /// A type with a canonical binary encoding: each value has exactly one.
-pub trait Wire: Sized {
+pub trait WireFormat: Sized {
     /// Appends the encoding.
     fn put(&self, out: &mut Vec<u8>);
 
@@ -156,7 +158,7 @@ pub trait Wire: Sized {
 }
 
 /// A top-level value, prefixed with magic, type, version and suite.
-pub trait Message: Wire {
+pub trait Message: WireFormat {
     /// The message's type.
     const TYPE: MessageType;
 
@@ -188,7 +190,7 @@ pub fn put_prelude(out: &mut Vec<u8>, message: MessageType) {
 ///
 /// This keeps the wasm binary small: returning a `Result` for every field generates five times as much code as reading
 /// the field.
-pub(crate) trait Field: Sized {
+pub(crate) trait DecodeField: Sized {
     /// Reads one value. After an error the value is a placeholder, which [`Reader::check`] discards.
     fn read(reader: &mut Reader<'_>) -> Self;
 }
@@ -304,7 +306,7 @@ impl<'a> Reader<'a> {
     /// Reads `count` consecutive values.
     ///
     /// Precondition: `count` was checked against the remaining input, as [`Self::count16`] does.
-    pub fn list<T: Wire>(&mut self, count: usize) -> Result<Vec<T>, DecodeError> {
+    pub fn list<T: WireFormat>(&mut self, count: usize) -> Result<Vec<T>, DecodeError> {
         let mut values = Vec::with_capacity(count);
         for _ in 0..count {
             values.push(T::get(self)?);
@@ -333,7 +335,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads a field and returns it, or the stored error.
-    pub(crate) fn read_checked<T: Field>(&mut self) -> Result<T, DecodeError> {
+    pub(crate) fn read_checked<T: DecodeField>(&mut self) -> Result<T, DecodeError> {
         let value = T::read(self);
         self.check(value)
     }
@@ -419,7 +421,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads `count` fields, stopping at the first error. Has the same precondition as [`Self::list`].
-    pub(crate) fn fields<T: Field>(&mut self, count: usize) -> Vec<T> {
+    pub(crate) fn fields<T: DecodeField>(&mut self, count: usize) -> Vec<T> {
         let mut values = Vec::new();
         if self.error.is_none() {
             values.reserve_exact(count);
@@ -528,7 +530,7 @@ mod tests {
 
     struct TestMessage(u8, u16);
 
-    impl Wire for TestMessage {
+    impl WireFormat for TestMessage {
         fn put(&self, out: &mut Vec<u8>) {
             out.push(self.0);
             out.extend_from_slice(&self.1.to_be_bytes());

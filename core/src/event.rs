@@ -14,8 +14,8 @@
 //! role. The rules define the kinds and bodies. A client displays an unknown kind as "other".
 
 use crate::{
-    encoding::{DecodeError, Field, Message, MessageType, Reader, Wire, put_u48},
-    hash::{Digest, Tag, tagged},
+    encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat, put_u48},
+    hash::{Digest, DomainTag, tagged},
     header::UnixMillis,
     identity::{Day, MemberId},
     keys::{KeyNumber, PublicKey, Signature},
@@ -71,18 +71,18 @@ pub struct EventHead {
 impl EventHead {
     /// Returns the event ID.
     pub fn id(&self) -> Digest {
-        tagged(Tag::EventId, &[&self.to_wire()])
+        tagged(DomainTag::EventId, &[&self.to_wire()])
     }
 
     /// Returns the bytes that the member's key signs.
     pub fn signed_message(&self) -> Vec<u8> {
-        let mut message = Tag::EventSignature.prefix();
+        let mut message = DomainTag::EventSignature.prefix();
         self.put(&mut message);
         message
     }
 }
 
-impl Wire for EventHead {
+impl WireFormat for EventHead {
     fn put(&self, out: &mut Vec<u8>) {
         self.chain_id.put(out);
         out.extend_from_slice(&self.member.0.to_be_bytes());
@@ -103,7 +103,7 @@ impl Wire for EventHead {
     }
 }
 
-impl Field for EventHead {
+impl DecodeField for EventHead {
     fn read(reader: &mut Reader<'_>) -> Self {
         let head = Self {
             chain_id: Digest::read(reader),
@@ -164,12 +164,12 @@ impl Event {
 
     /// Returns this event's log entry.
     pub fn log_entry(&self) -> LogEntry {
-        let envelope = tagged(Tag::LogEntry, &[&self.head.to_wire(), &self.signature.0]);
+        let envelope = tagged(DomainTag::LogEntry, &[&self.head.to_wire(), &self.signature.0]);
         LogEntry { kind: self.head.kind, day: self.head.day, role: self.head.role, envelope }
     }
 }
 
-impl Wire for Event {
+impl WireFormat for Event {
     fn put(&self, out: &mut Vec<u8>) {
         self.head.put(out);
         out.extend_from_slice(&(self.body.len() as u32).to_be_bytes());
@@ -191,7 +191,7 @@ impl Message for Event {
 
 /// Computes the body hash that is stored in the head.
 pub fn body_hash(body: &[u8]) -> Digest {
-    tagged(Tag::EventBody, &[body])
+    tagged(DomainTag::EventBody, &[body])
 }
 
 /// The public part of an event: 39 bytes in the event log.
@@ -208,7 +208,7 @@ pub struct LogEntry {
     pub envelope: Digest,
 }
 
-impl Wire for LogEntry {
+impl WireFormat for LogEntry {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.kind.0.to_be_bytes());
         out.extend_from_slice(&self.day.0.to_be_bytes());

@@ -1,7 +1,7 @@
-//! Determines which leaves a verdict needs and collects their contents into [`Facts`].
+//! Determines which leaves a verdict needs and collects their contents into [`ScanLedgerData`].
 //!
 //! The verifier derives every path itself and never takes one from the proof. Starting from a scan's keys, it fetches
-//! leaves from a [`Source`], each one determined by the previous one:
+//! leaves from a [`LeafSource`], each one determined by the previous one:
 //!
 //! 1. *product*: the product, or an alias and then its target product;
 //! 2. *pack*: the pack, or an alias and then its target pack and product. If the product code was an
@@ -11,17 +11,19 @@
 //! 5. *issuer*: the member that released the lot, the key that signed the release, and the key that
 //!    registered the pack if it is different.
 //!
-//! A missing leaf is reported as [`ProofGap::Incomplete`]. An honest chain never has a leaf that points to nothing or
+//! A missing leaf is reported as [`ProofCoverageError::Incomplete`]. An honest chain never has a leaf that points to nothing or
 //! to a leaf of the wrong type, so these are rejected too.
 
+#[doc(hidden)]
+pub use crate::compat::in_facts::*;
 use crate::{
     encoding::DecodeError,
     event::MemberRole,
     identity::{Day, MemberId, PackId, ProductCode, Sscc},
     keys::KeyNumber,
-    leaf::{self, Leaf, LeafError, MAX_UNIT_DEPTH, Parent, Paths, Place, UnitPlace},
-    proof::Key,
-    state::{Lookup, Path, StateError, StateProof},
+    leaf::{self, Leaf, LeafError, LeafPathBuilder, MAX_UNIT_DEPTH, PackLocation, ParentUnitId, UnitLocation},
+    proof::LookupKey,
+    state::{Path, PathLookupResult, StateProof, StateProofError},
 };
 use alloc::vec::Vec;
 
@@ -31,28 +33,28 @@ pub type Found<'a> = Option<&'a [u8]>;
 /// The error returned when a source does not cover a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a marker")]
-pub struct Gap;
+pub struct UncoveredPathError;
 
-impl core::fmt::Display for Gap {
+impl core::fmt::Display for UncoveredPathError {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         f.write_str("nothing says what is at the path")
     }
 }
 
-impl core::error::Error for Gap {}
+impl core::error::Error for UncoveredPathError {}
 
 /// A source of leaves, such as a state proof, the answers in a QR proof, or a tree.
-pub trait Source<'a> {
+pub trait LeafSource<'a> {
     /// Looks up the value at `path`.
-    fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap>;
+    fn find(&mut self, path: &Path) -> Result<Found<'a>, UncoveredPathError>;
 }
 
-impl<'a> Source<'a> for &'a StateProof {
-    fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
+impl<'a> LeafSource<'a> for &'a StateProof {
+    fn find(&mut self, path: &Path) -> Result<Found<'a>, UncoveredPathError> {
         match self.lookup(path) {
-            Lookup::Present(value) => Ok(Some(value)),
-            Lookup::Absent => Ok(None),
-            Lookup::Missing => Err(Gap),
+            PathLookupResult::Present(value) => Ok(Some(value)),
+            PathLookupResult::Absent => Ok(None),
+            PathLookupResult::Missing => Err(UncoveredPathError),
         }
     }
 }
@@ -60,7 +62,7 @@ impl<'a> Source<'a> for &'a StateProof {
 /// The reason a proof's leaves cannot be used to verify a scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum ProofGap {
+pub enum ProofCoverageError {
     /// A required leaf is missing.
     Incomplete,
     /// The proof contains a leaf that is not required.
@@ -78,10 +80,10 @@ pub enum ProofGap {
     /// The compact form does not decode.
     Malformed(DecodeError),
     /// The state proof is invalid.
-    State(StateError),
+    State(StateProofError),
 }
 
-impl ProofGap {
+impl ProofCoverageError {
     /// Returns the stable reason code.
     pub const fn code(&self) -> &'static str {
         match self {
@@ -98,17 +100,17 @@ impl ProofGap {
     }
 }
 
-impl core::fmt::Display for ProofGap {
+impl core::fmt::Display for ProofCoverageError {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         f.write_str(self.code())
     }
 }
 
-impl core::error::Error for ProofGap {}
+impl core::error::Error for ProofCoverageError {}
 
 /// The ledger data about one scan, collected from the leaves that its verdict needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Facts {
+pub struct ScanLedgerData {
     /// The registered products, under their canonical codes.
     pub(crate) products: Vec<(ProductCode, leaf::Product)>,
     /// The registered packs, under their canonical paths.
@@ -116,7 +118,7 @@ pub struct Facts {
     /// The lots that the packs belong to, or the scanned lot.
     pub(crate) lots: Vec<leaf::Lot>,
     /// The logistic units that contain the packs or, for an SSCC scan, the scanned unit and the units that contain it.
-    pub(crate) units: Vec<(Parent, leaf::Unit)>,
+    pub(crate) units: Vec<(ParentUnitId, leaf::LogisticUnitLeaf)>,
     /// The issuers of the lots.
     pub(crate) issuers: Vec<LotIssuer>,
     /// Product codes from pack keys that are not on the ledger.
@@ -152,22 +154,26 @@ pub(crate) struct LotIssuer {
     /// Whether the lot was released, or the pack registered, with a compromised key.
     pub(crate) was_compromised: bool,
     /// The key that signed the lot's release, or `None` if decoding its leaf needs a newer client.
-    pub(crate) release_key: Option<leaf::Key>,
+    pub(crate) release_key: Option<leaf::MemberKeyLeaf>,
 }
 
 /// Fetches every leaf required by the `keys` of one scan and collects their contents.
-pub fn derive<'a>(paths: &Paths<'_>, keys: &[Key], source: &mut dyn Source<'a>) -> Result<Facts, ProofGap> {
-    let mut derivation = FactsBuilder::new(paths, source);
+pub fn derive<'a>(
+    paths: &LeafPathBuilder<'_>,
+    keys: &[LookupKey],
+    source: &mut dyn LeafSource<'a>,
+) -> Result<ScanLedgerData, ProofCoverageError> {
+    let mut derivation = LedgerDataBuilder::new(paths, source);
     for key in keys {
         match key {
-            Key::Product(code) => {
+            LookupKey::Product(code) => {
                 derivation.product(code)?;
             }
-            Key::Lot(code, lot) => derivation.lot_scan(code, lot)?,
-            Key::Pack(pack) => derivation.pack_scan(pack)?,
-            Key::Unit(sscc) => derivation.unit_scan(*sscc)?,
-            Key::Record(id) => derivation.standalone(paths.record(id), leaf::RECORD)?,
-            Key::Member(member) => derivation.standalone(paths.member(*member), leaf::MEMBER)?,
+            LookupKey::Lot(code, lot) => derivation.lot_scan(code, lot)?,
+            LookupKey::Pack(pack) => derivation.pack_scan(pack)?,
+            LookupKey::Unit(sscc) => derivation.unit_scan(*sscc)?,
+            LookupKey::Record(id) => derivation.standalone(paths.record(id), leaf::RECORD)?,
+            LookupKey::Member(member) => derivation.standalone(paths.member(*member), leaf::MEMBER)?,
         }
     }
     Ok(derivation.facts)
@@ -175,79 +181,85 @@ pub fn derive<'a>(paths: &Paths<'_>, keys: &[Key], source: &mut dyn Source<'a>) 
 
 /// Fetches the leaves required by the pack or alias at `path` in a bucket.
 pub fn derive_pack<'a>(
-    paths: &Paths<'_>,
+    paths: &LeafPathBuilder<'_>,
     path: &Path,
     value: &'a [u8],
-    source: &mut dyn Source<'a>,
-) -> Result<Facts, ProofGap> {
-    let mut derivation = FactsBuilder::new(paths, source);
+    source: &mut dyn LeafSource<'a>,
+) -> Result<ScanLedgerData, ProofCoverageError> {
+    let mut derivation = LedgerDataBuilder::new(paths, source);
     match Leaf::from_value(value) {
         Ok(Leaf::PackAlias(canonical)) => derivation.canonical_pack(&canonical)?,
         Ok(leaf) => derivation.pack_leaf(*path, leaf)?,
         Err(LeafError::Newer) => derivation.facts.newer = true,
-        Err(LeafError::Malformed(error)) => return Err(ProofGap::Leaf(error)),
+        Err(LeafError::Malformed(error)) => return Err(ProofCoverageError::Leaf(error)),
     }
     Ok(derivation.facts)
 }
 
-struct FactsBuilder<'d, 'a> {
-    paths: &'d Paths<'d>,
-    source: &'d mut dyn Source<'a>,
-    facts: Facts,
+struct LedgerDataBuilder<'d, 'a> {
+    paths: &'d LeafPathBuilder<'d>,
+    source: &'d mut dyn LeafSource<'a>,
+    facts: ScanLedgerData,
     /// Whether the last leaf looked up needs a newer client.
     unread: bool,
     /// The product of the first pack key.
     first_product: Option<ProductCode>,
 }
 
-impl<'d, 'a> FactsBuilder<'d, 'a> {
-    fn new(paths: &'d Paths<'d>, source: &'d mut dyn Source<'a>) -> Self {
-        Self { paths, source, facts: Facts::default(), unread: false, first_product: None }
+impl<'d, 'a> LedgerDataBuilder<'d, 'a> {
+    fn new(paths: &'d LeafPathBuilder<'d>, source: &'d mut dyn LeafSource<'a>) -> Self {
+        Self { paths, source, facts: ScanLedgerData::default(), unread: false, first_product: None }
     }
 
     /// Returns the leaf at `path`, or `None` if it is absent or needs a newer client.
-    fn leaf_at(&mut self, path: &Path) -> Result<Option<Leaf>, ProofGap> {
+    fn leaf_at(&mut self, path: &Path) -> Result<Option<Leaf>, ProofCoverageError> {
         self.unread = false;
-        let Some(value) = self.source.find(path).map_err(|Gap| ProofGap::Incomplete)? else { return Ok(None) };
+        let Some(value) = self.source.find(path).map_err(|UncoveredPathError| ProofCoverageError::Incomplete)? else {
+            return Ok(None);
+        };
         match Leaf::from_value(value) {
             Ok(leaf) => Ok(Some(leaf)),
             Err(LeafError::Newer) => {
                 (self.unread, self.facts.newer) = (true, true);
                 Ok(None)
             }
-            Err(LeafError::Malformed(error)) => Err(ProofGap::Leaf(error)),
+            Err(LeafError::Malformed(error)) => Err(ProofCoverageError::Leaf(error)),
         }
     }
 
     /// Returns a leaf that another leaf refers to, or `None` if it needs a newer client.
-    fn referenced(&mut self, path: &Path) -> Result<Option<Leaf>, ProofGap> {
+    fn referenced(&mut self, path: &Path) -> Result<Option<Leaf>, ProofCoverageError> {
         let leaf = self.leaf_at(path)?;
-        if leaf.is_none() && !self.unread { Err(ProofGap::Dangling) } else { Ok(leaf) }
+        if leaf.is_none() && !self.unread { Err(ProofCoverageError::Dangling) } else { Ok(leaf) }
     }
 
     /// Returns an optional leaf of the given type, or `None` if it is absent or needs a newer client.
-    fn optional(&mut self, path: &Path, wanted: u8) -> Result<Option<Leaf>, ProofGap> {
+    fn optional(&mut self, path: &Path, wanted: u8) -> Result<Option<Leaf>, ProofCoverageError> {
         let leaf = self.leaf_at(path)?;
-        if leaf.as_ref().is_some_and(|leaf| leaf.leaf_type() != wanted) { Err(ProofGap::LeafType) } else { Ok(leaf) }
+        if leaf.as_ref().is_some_and(|leaf| leaf.leaf_type() != wanted) {
+            Err(ProofCoverageError::LeafType)
+        } else {
+            Ok(leaf)
+        }
     }
 
     /// Like [`Self::optional`], but fails if the leaf is absent.
-    fn required(&mut self, path: &Path, wanted: u8) -> Result<Option<Leaf>, ProofGap> {
+    fn required(&mut self, path: &Path, wanted: u8) -> Result<Option<Leaf>, ProofCoverageError> {
         let leaf = self.optional(path, wanted)?;
-        if leaf.is_none() && !self.unread { Err(ProofGap::Dangling) } else { Ok(leaf) }
+        if leaf.is_none() && !self.unread { Err(ProofCoverageError::Dangling) } else { Ok(leaf) }
     }
 
     /// Returns the canonical code if the product is registered.
-    fn product(&mut self, code: &ProductCode) -> Result<Option<ProductCode>, ProofGap> {
+    fn product(&mut self, code: &ProductCode) -> Result<Option<ProductCode>, ProofCoverageError> {
         match self.leaf_at(&self.paths.product(code))? {
             None => Ok(None),
             Some(Leaf::Product(product)) => Ok(Some(self.add_product(code, product))),
             Some(Leaf::ProductAlias(canonical)) => self.canonical_product(&canonical).map(|()| Some(canonical)),
-            Some(_) => Err(ProofGap::LeafType),
+            Some(_) => Err(ProofCoverageError::LeafType),
         }
     }
 
-    fn canonical_product(&mut self, code: &ProductCode) -> Result<(), ProofGap> {
+    fn canonical_product(&mut self, code: &ProductCode) -> Result<(), ProofCoverageError> {
         if let Some(Leaf::Product(product)) = self.required(&self.paths.product(code), leaf::PRODUCT)? {
             self.add_product(code, product);
         }
@@ -261,7 +273,7 @@ impl<'d, 'a> FactsBuilder<'d, 'a> {
         code.clone()
     }
 
-    fn pack_scan(&mut self, pack: &PackId) -> Result<(), ProofGap> {
+    fn pack_scan(&mut self, pack: &PackId) -> Result<(), ProofCoverageError> {
         let canonical = self.product(&pack.product)?;
         if canonical.is_none() && !self.unread {
             self.facts.absent.push(pack.product.clone());
@@ -287,7 +299,7 @@ impl<'d, 'a> FactsBuilder<'d, 'a> {
     }
 
     /// Returns true if a pack or pack alias exists for this ID.
-    fn pack(&mut self, pack: &PackId) -> Result<bool, ProofGap> {
+    fn pack(&mut self, pack: &PackId) -> Result<bool, ProofCoverageError> {
         let path = self.paths.pack(pack);
         match self.leaf_at(&path)? {
             None if !self.unread => return Ok(false),
@@ -304,7 +316,7 @@ impl<'d, 'a> FactsBuilder<'d, 'a> {
         Ok(true)
     }
 
-    fn canonical_pack(&mut self, pack: &PackId) -> Result<(), ProofGap> {
+    fn canonical_pack(&mut self, pack: &PackId) -> Result<(), ProofCoverageError> {
         self.canonical_product(&pack.product)?;
         let path = self.paths.pack(pack);
         match self.referenced(&path)? {
@@ -316,11 +328,11 @@ impl<'d, 'a> FactsBuilder<'d, 'a> {
         }
     }
 
-    fn pack_leaf(&mut self, path: Path, leaf: Leaf) -> Result<(), ProofGap> {
+    fn pack_leaf(&mut self, path: Path, leaf: Leaf) -> Result<(), ProofCoverageError> {
         match leaf {
             Leaf::Pack(pack) => {
                 let lot = self.lot(&pack.lot.path(&path))?;
-                if let Place::Inside(parent) = pack.place {
+                if let PackLocation::Inside(parent) = pack.place {
                     self.units(parent)?;
                 }
                 if let Some(lot) = lot {
@@ -334,7 +346,7 @@ impl<'d, 'a> FactsBuilder<'d, 'a> {
                 }
                 self.add_pack(path, PackLeaf::Retired(pack));
             }
-            _ => return Err(ProofGap::LeafType),
+            _ => return Err(ProofCoverageError::LeafType),
         }
         Ok(())
     }
@@ -345,7 +357,7 @@ impl<'d, 'a> FactsBuilder<'d, 'a> {
         }
     }
 
-    fn lot_scan(&mut self, code: &ProductCode, lot: &crate::identity::Lot) -> Result<(), ProofGap> {
+    fn lot_scan(&mut self, code: &ProductCode, lot: &crate::identity::Lot) -> Result<(), ProofCoverageError> {
         let Some(product) = self.product(code)? else { return Ok(()) };
         match self.optional(&self.paths.lot(&product, lot), leaf::LOT)? {
             Some(Leaf::Lot(lot)) => self.issuer(lot, None),
@@ -353,37 +365,37 @@ impl<'d, 'a> FactsBuilder<'d, 'a> {
         }
     }
 
-    fn lot(&mut self, path: &Path) -> Result<Option<leaf::Lot>, ProofGap> {
+    fn lot(&mut self, path: &Path) -> Result<Option<leaf::Lot>, ProofCoverageError> {
         Ok(match self.required(path, leaf::LOT)? {
             Some(Leaf::Lot(lot)) => Some(lot),
             _ => None,
         })
     }
 
-    fn unit_scan(&mut self, sscc: Sscc) -> Result<(), ProofGap> {
+    fn unit_scan(&mut self, sscc: Sscc) -> Result<(), ProofCoverageError> {
         match self.optional(&self.paths.unit_head(sscc), leaf::UNIT_HEAD)? {
-            Some(Leaf::UnitHead(generation)) => self.units(Parent { sscc, generation }),
+            Some(Leaf::UnitHead(generation)) => self.units(ParentUnitId { sscc, generation }),
             _ => Ok(()),
         }
     }
 
-    fn units(&mut self, lowest: Parent) -> Result<(), ProofGap> {
+    fn units(&mut self, lowest: ParentUnitId) -> Result<(), ProofCoverageError> {
         let mut next = Some(lowest);
         for _ in 0..MAX_UNIT_DEPTH {
             let Some(parent) = next else { return Ok(()) };
             let Some(Leaf::Unit(unit)) = self.required(&self.paths.unit(parent), leaf::UNIT)? else { return Ok(()) };
             next = match unit.place {
-                UnitPlace::Inside(above) => Some(above),
-                UnitPlace::Holder(_) | UnitPlace::Dissolved(_) => None,
+                UnitLocation::Inside(above) => Some(above),
+                UnitLocation::Holder(_) | UnitLocation::Dissolved(_) => None,
             };
             if !self.facts.units.iter().any(|(known, _)| *known == parent) {
                 self.facts.units.push((parent, unit));
             }
         }
-        if next.is_some() { Err(ProofGap::TooDeep) } else { Ok(()) }
+        if next.is_some() { Err(ProofCoverageError::TooDeep) } else { Ok(()) }
     }
 
-    fn issuer(&mut self, lot: leaf::Lot, registered: Option<(KeyNumber, Day)>) -> Result<(), ProofGap> {
+    fn issuer(&mut self, lot: leaf::Lot, registered: Option<(KeyNumber, Day)>) -> Result<(), ProofCoverageError> {
         let member = lot.issuer;
         let leaf = match self.required(&self.paths.member(member), leaf::MEMBER)? {
             Some(Leaf::Member(leaf)) => Some(leaf),
@@ -401,7 +413,7 @@ impl<'d, 'a> FactsBuilder<'d, 'a> {
         Ok(())
     }
 
-    fn key(&mut self, member: MemberId, number: KeyNumber) -> Result<Option<leaf::Key>, ProofGap> {
+    fn key(&mut self, member: MemberId, number: KeyNumber) -> Result<Option<leaf::MemberKeyLeaf>, ProofCoverageError> {
         Ok(match self.required(&self.paths.key(member, number), leaf::KEY)? {
             Some(Leaf::Key(key)) => Some(key),
             _ => None,
@@ -409,7 +421,7 @@ impl<'d, 'a> FactsBuilder<'d, 'a> {
     }
 
     /// Looks up a leaf and checks its type, but does not add it to `self.facts`. The caller reads it from the proof.
-    fn standalone(&mut self, path: Path, wanted: u8) -> Result<(), ProofGap> {
+    fn standalone(&mut self, path: Path, wanted: u8) -> Result<(), ProofCoverageError> {
         self.optional(&path, wanted)?;
         Ok(())
     }

@@ -6,9 +6,11 @@
 //!
 //! Anyone who knows that the set was active at that height can verify the evidence without a node.
 
+#[doc(hidden)]
+pub use crate::compat::in_fork::*;
 use crate::{
     certificate::{Certificate, CertificateError},
-    encoding::{DecodeError, Field, Message, MessageType, Reader, Wire},
+    encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat},
     header::{Header, Height},
     validators::ValidatorSet,
 };
@@ -17,12 +19,12 @@ use core::cmp::Ordering;
 
 /// Two certified headers at the same height. The signatures have not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Fork {
+pub struct ForkEvidence {
     set: ValidatorSet,
     sides: [(Header, Certificate); 2],
 }
 
-impl Fork {
+impl ForkEvidence {
     /// Creates fork evidence from two conflicting headers and their certificates, given in either order.
     pub fn new(set: ValidatorSet, mut sides: [(Header, Certificate); 2]) -> Result<Self, DecodeError> {
         let [(a, _), (b, _)] = &sides;
@@ -59,7 +61,7 @@ impl Fork {
     }
 }
 
-impl Wire for Fork {
+impl WireFormat for ForkEvidence {
     fn put(&self, out: &mut Vec<u8>) {
         self.set.put(out);
         for (header, certificate) in &self.sides {
@@ -81,7 +83,7 @@ impl Wire for Fork {
     }
 }
 
-impl Message for Fork {
+impl Message for ForkEvidence {
     const TYPE: MessageType = MessageType::Fork;
 }
 
@@ -100,13 +102,17 @@ mod tests {
         [a, b]
     }
 
-    fn fork(set: ValidatorSet, headers: [HeaderFields; 2], signer_indices: &[u16]) -> Result<Fork, DecodeError> {
+    fn fork(
+        set: ValidatorSet,
+        headers: [HeaderFields; 2],
+        signer_indices: &[u16],
+    ) -> Result<ForkEvidence, DecodeError> {
         let sides = headers.map(|fields| Header::from(&fields));
         let sides = sides.map(|header| (header.clone(), certify(&header, 4, signer_indices)));
-        Fork::new(set, sides)
+        ForkEvidence::new(set, sides)
     }
 
-    fn unsigned(headers: [HeaderFields; 2]) -> Result<Fork, DecodeError> {
+    fn unsigned(headers: [HeaderFields; 2]) -> Result<ForkEvidence, DecodeError> {
         fork(set(&[1; 4]), headers, &[])
     }
 
@@ -116,14 +122,14 @@ mod tests {
         let set = signing_set(&[1; 4]);
         let [a, b] = headers(&set);
         let fork = fork(set.clone(), [a.clone(), b.clone()], &[0, 1, 2]);
-        assert_eq!(fork.as_ref().map(Fork::verify), Ok(Ok(())));
-        assert_eq!(fork.as_ref().map(Fork::height), Ok(a.height));
-        assert_eq!(fork.as_ref().map(Fork::set), Ok(&set));
+        assert_eq!(fork.as_ref().map(ForkEvidence::verify), Ok(Ok(())));
+        assert_eq!(fork.as_ref().map(ForkEvidence::height), Ok(a.height));
+        assert_eq!(fork.as_ref().map(ForkEvidence::set), Ok(&set));
         assert_eq!(fork.as_ref().map(|fork| fork.sides().len()), Ok(2));
         // The sides are stored in canonical order, regardless of the input order.
         assert_eq!(self::fork(set, [b, a], &[0, 1, 2]), fork);
         let bytes = fork.as_ref().map(Message::to_bytes);
-        assert_eq!(bytes.as_deref().map(Fork::from_bytes), Ok(fork.clone()));
+        assert_eq!(bytes.as_deref().map(ForkEvidence::from_bytes), Ok(fork.clone()));
     }
 
     #[test]
@@ -148,11 +154,11 @@ mod tests {
 
     #[test]
     fn sides_in_the_other_order_are_refused() {
-        let swapped =
-            unsigned(headers(&set(&[1; 4]))).map(|Fork { set, sides: [a, b] }| Fork { set, sides: [b, a] }.to_bytes());
-        assert_eq!(swapped.as_deref().map(Fork::from_bytes), Ok(Err(DecodeError::Order)));
+        let swapped = unsigned(headers(&set(&[1; 4])))
+            .map(|ForkEvidence { set, sides: [a, b] }| ForkEvidence { set, sides: [b, a] }.to_bytes());
+        assert_eq!(swapped.as_deref().map(ForkEvidence::from_bytes), Ok(Err(DecodeError::Order)));
         let twice = unsigned(headers(&set(&[1; 4])))
-            .map(|Fork { set, sides: [a, _] }| Fork { set, sides: [a.clone(), a] }.to_bytes());
-        assert_eq!(twice.as_deref().map(Fork::from_bytes), Ok(Err(DecodeError::Order)));
+            .map(|ForkEvidence { set, sides: [a, _] }| ForkEvidence { set, sides: [a.clone(), a] }.to_bytes());
+        assert_eq!(twice.as_deref().map(ForkEvidence::from_bytes), Ok(Err(DecodeError::Order)));
     }
 }

@@ -9,14 +9,16 @@
 //!
 //! Genesis cannot contain its own hash, so member signatures in it use 32 zero bytes in place of the chain ID.
 
+#[doc(hidden)]
+pub use crate::compat::in_genesis::*;
 use crate::{
     anchor::MAX_TRUSTING_PERIOD_MS,
-    encoding::{DecodeError, Message, MessageType, Reader, Wire, put_bytes8, put_count16},
-    hash::{Digest, Tag, tagged},
+    encoding::{DecodeError, Message, MessageType, Reader, WireFormat, put_bytes8, put_count16},
+    hash::{Digest, DomainTag, tagged},
     header::{HeaderFields, Height, UnixMillis},
     identity::MemberId,
     keys::{KeyNumber, PublicKey, Signature},
-    leaf::{self, Leaf, Parameters, Paths},
+    leaf::{self, ChainParameters, Leaf, LeafPathBuilder},
     log::{LogHash, TreeSize},
     state::{NodeHash, Path},
     validators::ValidatorSet,
@@ -26,7 +28,7 @@ use alloc::{string::String, vec::Vec};
 /// A founding member organisation, listed in the genesis message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a member in genesis has these parts in format version 0")]
-pub struct FirstMember {
+pub struct FoundingMember {
     /// The member's ID.
     pub member: MemberId,
     /// Role bitmap: bit r − 1 is set for role r.
@@ -52,23 +54,23 @@ pub struct Genesis {
     /// The rules version of the first block.
     pub rules_version: u32,
     /// The chain's parameters.
-    pub parameters: Parameters,
+    pub parameters: ChainParameters,
     /// The first validator set.
     pub set: ValidatorSet,
     /// The founding members, sorted by ID.
-    pub members: Vec<FirstMember>,
+    pub members: Vec<FoundingMember>,
 }
 
 impl Genesis {
     /// Computes the chain ID.
     pub fn chain_id(&self) -> Digest {
-        tagged(Tag::ChainId, &[&self.to_bytes()])
+        tagged(DomainTag::ChainId, &[&self.to_bytes()])
     }
 
     /// Returns the leaves of the initial state, in no particular order.
     pub fn leaves(&self) -> Vec<(Path, Leaf)> {
         let chain_id = self.chain_id();
-        let paths = Paths::new(&chain_id);
+        let paths = LeafPathBuilder::new(&chain_id);
         let mut leaves = alloc::vec![
             (paths.validators(), Leaf::Validators(*self.set.hash())),
             (paths.parameters(), Leaf::Parameters(self.parameters.clone())),
@@ -77,7 +79,12 @@ impl Genesis {
         for first in &self.members {
             let newest_key = KeyNumber(1);
             let member = leaf::Member { state: 1, roles: first.roles, newest_key, info_hash: first.info_hash };
-            let key = leaf::Key { key: first.key, valid_from: self.time, revoked_at: None, compromised_since: None };
+            let key = leaf::MemberKeyLeaf {
+                key: first.key,
+                valid_from: self.time,
+                revoked_at: None,
+                compromised_since: None,
+            };
             leaves.push((paths.member(first.member), Leaf::Member(member)));
             leaves.push((paths.key(first.member, newest_key), Leaf::Key(key)));
         }
@@ -110,14 +117,14 @@ impl Genesis {
         if !self.members.is_sorted_by(|a, b| a.member < b.member) {
             return Err(DecodeError::Order);
         }
-        let registered = |first: &FirstMember| {
+        let registered = |first: &FoundingMember| {
             first.key.check_registration(&Digest::ZERO, first.member, KeyNumber(1), &first.signature).is_ok()
         };
         if self.members.iter().all(registered) { Ok(()) } else { Err(DecodeError::Value) }
     }
 }
 
-impl Wire for Genesis {
+impl WireFormat for Genesis {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes8(out, self.name.as_bytes());
         out.push(u8::from(self.demo));
@@ -140,12 +147,12 @@ impl Wire for Genesis {
         let demo = reader.flag()?;
         let time = UnixMillis(reader.u64()?);
         let rules_version = reader.u32()?;
-        let parameters = Parameters::get(reader)?;
+        let parameters = ChainParameters::get(reader)?;
         let set = ValidatorSet::get(reader)?;
         let count = reader.count16(1..=1_000, 134)?;
         let mut members = Vec::with_capacity(count);
         for _ in 0..count {
-            members.push(FirstMember {
+            members.push(FoundingMember {
                 member: MemberId(reader.u32()?),
                 roles: reader.u16()?,
                 info_hash: Digest::get(reader)?,
@@ -176,7 +183,7 @@ mod tests {
 
     /// Builds a genesis with dummy keys and signatures.
     fn unsigned() -> Genesis {
-        let first = |number: u8| FirstMember {
+        let first = |number: u8| FoundingMember {
             member: MemberId(number.into()),
             roles: 1,
             info_hash: Digest([1; 32]),
@@ -188,7 +195,7 @@ mod tests {
             demo: false,
             time: UnixMillis(5),
             rules_version: 1,
-            parameters: Parameters { heartbeat_ms: 1, undo_days: 2, trusting_period_ms: 3 },
+            parameters: ChainParameters { heartbeat_ms: 1, undo_days: 2, trusting_period_ms: 3 },
             set: set(&[1, 1]),
             members: [1, 2].map(first).into(),
         }
@@ -215,7 +222,7 @@ mod tests {
     fn chain_id_covers_every_byte() {
         let bytes = genesis().to_bytes();
         assert_eq!(Genesis::from_bytes(&bytes), Ok(genesis()));
-        assert_eq!(genesis().chain_id(), tagged(Tag::ChainId, &[&bytes]));
+        assert_eq!(genesis().chain_id(), tagged(DomainTag::ChainId, &[&bytes]));
         assert_ne!(Genesis { demo: true, ..genesis() }.chain_id(), genesis().chain_id());
     }
 
@@ -251,7 +258,7 @@ mod tests {
     fn initial_state_has_members_keys_and_parameters() {
         let genesis = unsigned();
         let chain_id = genesis.chain_id();
-        let (paths, leaves) = (Paths::new(&chain_id), genesis.leaves());
+        let (paths, leaves) = (LeafPathBuilder::new(&chain_id), genesis.leaves());
         assert_eq!(leaves.len(), 3 + 2 * 2);
         let at = |path: Path| leaves.iter().find(|(found, _)| *found == path).map(|(_, leaf)| leaf.clone());
         assert_eq!(at(paths.validators()), Some(Leaf::Validators(*genesis.set.hash())));

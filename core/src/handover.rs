@@ -9,7 +9,7 @@
 
 use crate::{
     certificate::Certificate,
-    encoding::{DecodeError, Field, Reader, Wire},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat},
     header::Header,
     validators::ValidatorSet,
 };
@@ -30,7 +30,7 @@ pub struct HandOver {
 /// Maximum number of hand-overs in one message.
 pub const MAX_HAND_OVERS: usize = 1_000;
 
-impl Wire for HandOver {
+impl WireFormat for HandOver {
     fn put(&self, out: &mut Vec<u8>) {
         self.header.put(out);
         self.certificate.put(out);
@@ -42,7 +42,7 @@ impl Wire for HandOver {
     }
 }
 
-impl Field for HandOver {
+impl DecodeField for HandOver {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self {
             header: Header::read(reader),

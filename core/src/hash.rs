@@ -7,7 +7,9 @@
 //! The length byte is at least 12, so tagged input never starts with the 0 or 1 prefix of RFC 6962. The two Merkle
 //! trees have their own leaf and node separation and use no tag.
 
-use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put};
+#[doc(hidden)]
+pub use crate::compat::in_hash::*;
+use crate::encoding::{DecodeError, DecodeField, Reader, WireFormat, bytes32, put};
 use alloc::vec::Vec;
 use sha2::{Digest as _, Sha256};
 
@@ -21,7 +23,7 @@ impl Digest {
     pub const ZERO: Self = Self([0; 32]);
 }
 
-impl Wire for Digest {
+impl WireFormat for Digest {
     fn put(&self, out: &mut Vec<u8>) {
         put(out, &self.0);
     }
@@ -31,7 +33,7 @@ impl Wire for Digest {
     }
 }
 
-impl Field for Digest {
+impl DecodeField for Digest {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self(bytes32(reader))
     }
@@ -40,7 +42,7 @@ impl Field for Digest {
 /// The domain separation tag of a hash or signature.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Tag {
+pub enum DomainTag {
     /// The chain ID, which is the hash of the genesis message.
     ChainId,
     /// A key's self-signed registration.
@@ -87,7 +89,7 @@ pub enum Tag {
     Governance,
 }
 
-impl Tag {
+impl DomainTag {
     /// Returns the tag's bytes, without the length prefix.
     pub const fn bytes(self) -> &'static [u8] {
         match self {
@@ -127,7 +129,7 @@ impl Tag {
 }
 
 /// Computes SHA-256 over the tag followed by `parts`.
-pub fn tagged(tag: Tag, parts: &[&[u8]]) -> Digest {
+pub fn tagged(tag: DomainTag, parts: &[&[u8]]) -> Digest {
     let mut hasher = Sha256::new();
     hasher.update([tag.bytes().len() as u8]);
     hasher.update(tag.bytes());
@@ -147,29 +149,29 @@ mod tests {
     use super::*;
     use std::format;
 
-    const TAGS: &[Tag] = &[
-        Tag::ChainId,
-        Tag::KeyRegistration,
-        Tag::Header,
-        Tag::Validators,
-        Tag::Vote,
-        Tag::EventId,
-        Tag::EventSignature,
-        Tag::EventBody,
-        Tag::LogEntry,
-        Tag::Owner,
-        Tag::Path,
-        Tag::HolderSalt,
-        Tag::Holder,
-        Tag::Custody,
-        Tag::ProductInfo,
-        Tag::MemberInfo,
-        Tag::RecordField,
-        Tag::Record,
-        Tag::Document,
-        Tag::Place,
-        Tag::Idempotency,
-        Tag::Governance,
+    const TAGS: &[DomainTag] = &[
+        DomainTag::ChainId,
+        DomainTag::KeyRegistration,
+        DomainTag::Header,
+        DomainTag::Validators,
+        DomainTag::Vote,
+        DomainTag::EventId,
+        DomainTag::EventSignature,
+        DomainTag::EventBody,
+        DomainTag::LogEntry,
+        DomainTag::Owner,
+        DomainTag::Path,
+        DomainTag::HolderSalt,
+        DomainTag::Holder,
+        DomainTag::Custody,
+        DomainTag::ProductInfo,
+        DomainTag::MemberInfo,
+        DomainTag::RecordField,
+        DomainTag::Record,
+        DomainTag::Document,
+        DomainTag::Place,
+        DomainTag::Idempotency,
+        DomainTag::Governance,
     ];
 
     #[test]

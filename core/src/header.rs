@@ -11,10 +11,10 @@
 
 use crate::{
     encoding::{
-        DecodeError, FORMAT_VERSION, Field, MessageType, PRELUDE_LEN_BYTES, Reader, SUITE, Wire, bytes32, put,
-        put_bytes16, put_number,
+        DecodeError, DecodeField, FORMAT_VERSION, MessageType, PRELUDE_LEN_BYTES, Reader, SUITE, WireFormat, bytes32,
+        put, put_bytes16, put_number,
     },
-    hash::{Digest, Tag, tagged},
+    hash::{Digest, DomainTag, tagged},
     log::{LogHash, TreeSize},
     state::NodeHash,
 };
@@ -84,12 +84,12 @@ pub struct Header(Arc<HeaderInner>);
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct HeaderInner {
     raw: Vec<u8>,
-    fixed: FixedFields,
+    fixed: CommonHeaderFields,
     rest: Option<(TreeSize, LogHash, NodeHash)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct FixedFields {
+struct CommonHeaderFields {
     chain_id: Digest,
     height: Height,
     time: UnixMillis,
@@ -115,7 +115,7 @@ impl Header {
 
     /// Returns the header hash.
     pub fn hash(&self) -> Digest {
-        tagged(Tag::Header, &[&self.0.raw])
+        tagged(DomainTag::Header, &[&self.0.raw])
     }
 
     /// Returns the chain ID.
@@ -159,7 +159,7 @@ impl Header {
         let mut tail = Reader::new(self.0.raw.get(PARENT_OFFSET..)?);
         let parent_hash = Digest::get(&mut tail).ok()?;
         let rules_version = u32::from_be_bytes(*self.0.raw.last_chunk()?);
-        let FixedFields { chain_id, height, time, set_hash, next_set_hash } = self.0.fixed.clone();
+        let CommonHeaderFields { chain_id, height, time, set_hash, next_set_hash } = self.0.fixed.clone();
         Some(HeaderFields {
             chain_id,
             height,
@@ -181,7 +181,7 @@ impl Header {
         reader.magic();
         reader.expect(MessageType::Header as u8, DecodeError::Type);
         let understood = reader.number(2) == u64::from(u16::from_be_bytes([FORMAT_VERSION, SUITE]));
-        let fixed = FixedFields {
+        let fixed = CommonHeaderFields {
             chain_id: Digest::read(reader),
             height: Height(reader.number(8)),
             time: UnixMillis(reader.number(8)),
@@ -204,7 +204,7 @@ impl From<&HeaderFields> for Header {
     fn from(fields: &HeaderFields) -> Self {
         Self(Arc::new(HeaderInner {
             raw: fields.to_bytes(),
-            fixed: FixedFields {
+            fixed: CommonHeaderFields {
                 chain_id: fields.chain_id,
                 height: fields.height,
                 time: fields.time,
@@ -216,7 +216,7 @@ impl From<&HeaderFields> for Header {
     }
 }
 
-impl Wire for Header {
+impl WireFormat for Header {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes16(out, &self.0.raw);
     }
@@ -226,7 +226,7 @@ impl Wire for Header {
     }
 }
 
-impl Field for Header {
+impl DecodeField for Header {
     fn read(reader: &mut Reader<'_>) -> Self {
         let raw = reader.vector(2, 0, HEADER_MAX_BYTES);
         let mut inner = Reader::new(raw);
@@ -275,7 +275,7 @@ mod tests {
         assert_eq!((header.set_hash(), header.next_set_hash()), (&fields.set_hash, &fields.next_set_hash));
         assert_eq!(header.log(), Some((fields.log_size, fields.log_root)));
         assert_eq!(header.state_root(), Some(fields.state_root));
-        assert_eq!(header.hash(), tagged(Tag::Header, &[&bytes]));
+        assert_eq!(header.hash(), tagged(DomainTag::Header, &[&bytes]));
     }
 
     #[test]

@@ -13,14 +13,16 @@
 //! A GTIN-14 of the form `04150` ‖ PZN-8 ‖ check digit is an NTIN and is normalized to its PZN in scheme 2. Lot and
 //! serial numbers are opaque and case-sensitive: `007` is not `7`.
 
-use crate::encoding::{DecodeError, Field, Reader, Wire, put_bytes8, put_number};
+#[doc(hidden)]
+pub use crate::compat::in_identity::*;
+use crate::encoding::{DecodeError, DecodeField, Reader, WireFormat, put_bytes8, put_number};
 use alloc::{string::String, vec::Vec};
 
 /// The numbering scheme of a product code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 #[non_exhaustive]
-pub enum Scheme {
+pub enum ProductCodeScheme {
     /// GS1 GTIN-14.
     Gtin = 1,
     /// IFA PZN-8 (Germany).
@@ -61,11 +63,11 @@ impl core::error::Error for IdentityError {}
 /// A product code in its canonical scheme.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ProductCode {
-    scheme: Scheme,
+    scheme: ProductCodeScheme,
     code: String,
 }
 
-impl Scheme {
+impl ProductCodeScheme {
     fn check(self, code: &str) -> Result<(), IdentityError> {
         match self {
             Self::Gtin => {
@@ -81,7 +83,7 @@ impl Scheme {
 
 impl ProductCode {
     /// Creates a product code. `scheme` must be the code's canonical scheme.
-    pub fn new(scheme: Scheme, code: &str) -> Result<Self, IdentityError> {
+    pub fn new(scheme: ProductCodeScheme, code: &str) -> Result<Self, IdentityError> {
         scheme.check(code)?;
         Ok(Self { scheme, code: String::from(code) })
     }
@@ -89,12 +91,13 @@ impl ProductCode {
     /// Parses a GTIN-14. An NTIN is converted to its PZN-8.
     pub fn from_gtin14(gtin: &str) -> Result<Self, IdentityError> {
         check_gtin14(gtin)?;
-        let (scheme, code) = pzn_of_ntin(gtin).map_or((Scheme::Gtin, gtin), |pzn| (Scheme::Pzn, pzn));
+        let (scheme, code) =
+            pzn_of_ntin(gtin).map_or((ProductCodeScheme::Gtin, gtin), |pzn| (ProductCodeScheme::Pzn, pzn));
         Ok(Self { scheme, code: String::from(code) })
     }
 
     /// Returns the numbering scheme.
-    pub const fn scheme(&self) -> Scheme {
+    pub const fn scheme(&self) -> ProductCodeScheme {
         self.scheme
     }
 
@@ -104,7 +107,7 @@ impl ProductCode {
     }
 }
 
-impl Wire for ProductCode {
+impl WireFormat for ProductCode {
     fn put(&self, out: &mut Vec<u8>) {
         put_number(out, self.scheme as u64, 1);
         put_bytes8(out, self.code.as_bytes());
@@ -115,15 +118,15 @@ impl Wire for ProductCode {
     }
 }
 
-impl Field for ProductCode {
+impl DecodeField for ProductCode {
     fn read(reader: &mut Reader<'_>) -> Self {
         let scheme = match reader.number(1) {
-            1 => Scheme::Gtin,
-            2 => Scheme::Pzn,
-            3 => Scheme::China,
+            1 => ProductCodeScheme::Gtin,
+            2 => ProductCodeScheme::Pzn,
+            3 => ProductCodeScheme::China,
             number => {
                 reader.require(number == 4, DecodeError::Value);
-                Scheme::National
+                ProductCodeScheme::National
             }
         };
         let code = read_ascii(reader, 22);
@@ -151,7 +154,7 @@ macro_rules! opaque_text {
             }
         }
 
-        impl Wire for $name {
+        impl WireFormat for $name {
             fn put(&self, out: &mut Vec<u8>) {
                 put_bytes8(out, self.0.as_bytes());
             }
@@ -161,7 +164,7 @@ macro_rules! opaque_text {
             }
         }
 
-        impl Field for $name {
+        impl DecodeField for $name {
             fn read(reader: &mut Reader<'_>) -> Self {
                 Self(opaque_text(reader))
             }
@@ -189,7 +192,7 @@ pub struct PackId {
     pub serial: Serial,
 }
 
-impl Wire for PackId {
+impl WireFormat for PackId {
     fn put(&self, out: &mut Vec<u8>) {
         self.product.put(out);
         self.serial.put(out);
@@ -200,7 +203,7 @@ impl Wire for PackId {
     }
 }
 
-impl Field for PackId {
+impl DecodeField for PackId {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self { product: ProductCode::read(reader), serial: Serial::read(reader) }
     }
@@ -230,7 +233,7 @@ impl Sscc {
     }
 }
 
-impl Wire for Sscc {
+impl WireFormat for Sscc {
     fn put(&self, out: &mut Vec<u8>) {
         put_number(out, self.0, 8);
     }
@@ -240,7 +243,7 @@ impl Wire for Sscc {
     }
 }
 
-impl Field for Sscc {
+impl DecodeField for Sscc {
     fn read(reader: &mut Reader<'_>) -> Self {
         let sscc = Self(reader.number(8));
         reader.require(sscc.0 < 1_000_000_000_000_000_000, DecodeError::Bounds);
@@ -380,10 +383,10 @@ mod tests {
         // PZN 03752864: 0·1 + 3·2 + 7·3 + 5·4 + 2·5 + 8·6 + 6·7 = 147, 147 mod 11 = 4.
         let ntin = "04150037528643";
         let product = ProductCode::from_gtin14(ntin);
-        assert_eq!(product, ProductCode::new(Scheme::Pzn, "03752864"));
-        assert_eq!(product.map(|product| product.scheme()), Ok(Scheme::Pzn));
-        assert_eq!(ProductCode::new(Scheme::Gtin, ntin), Err(IdentityError::NotCanonical));
-        assert_eq!(ProductCode::from_gtin14(GTIN), ProductCode::new(Scheme::Gtin, GTIN));
+        assert_eq!(product, ProductCode::new(ProductCodeScheme::Pzn, "03752864"));
+        assert_eq!(product.map(|product| product.scheme()), Ok(ProductCodeScheme::Pzn));
+        assert_eq!(ProductCode::new(ProductCodeScheme::Gtin, ntin), Err(IdentityError::NotCanonical));
+        assert_eq!(ProductCode::from_gtin14(GTIN), ProductCode::new(ProductCodeScheme::Gtin, GTIN));
     }
 
     #[test]
@@ -392,7 +395,11 @@ mod tests {
             let digits = std::format!("041500375286{last}");
             let gtin = (0..10).map(|check| std::format!("{digits}{check}")).find(|gtin| check_mod10(gtin).is_ok());
             let scheme = gtin.and_then(|gtin| ProductCode::from_gtin14(&gtin).ok()).map(|product| product.scheme());
-            assert_eq!(scheme, Some(if last == 4 { Scheme::Pzn } else { Scheme::Gtin }), "{last}");
+            assert_eq!(
+                scheme,
+                Some(if last == 4 { ProductCodeScheme::Pzn } else { ProductCodeScheme::Gtin }),
+                "{last}"
+            );
         }
     }
 
@@ -400,29 +407,29 @@ mod tests {
     fn each_scheme_rejects_invalid_codes() {
         use IdentityError::{Character, CheckDigit, Length};
         for (scheme, code, error) in [
-            (Scheme::Gtin, "0950400005910", Length),
-            (Scheme::Gtin, "095040000591012", Length),
-            (Scheme::Gtin, "0950400005910A", Character),
-            (Scheme::Gtin, "09504000059102", CheckDigit),
-            (Scheme::Pzn, "3752864", Length),
-            (Scheme::Pzn, "0375286A", Character),
-            (Scheme::Pzn, "03752863", CheckDigit),
+            (ProductCodeScheme::Gtin, "0950400005910", Length),
+            (ProductCodeScheme::Gtin, "095040000591012", Length),
+            (ProductCodeScheme::Gtin, "0950400005910A", Character),
+            (ProductCodeScheme::Gtin, "09504000059102", CheckDigit),
+            (ProductCodeScheme::Pzn, "3752864", Length),
+            (ProductCodeScheme::Pzn, "0375286A", Character),
+            (ProductCodeScheme::Pzn, "03752863", CheckDigit),
             // The weighted sum modulo 11 is 10, and such a PZN is never issued.
-            (Scheme::Pzn, "00000050", CheckDigit),
-            (Scheme::China, "123456", Length),
-            (Scheme::China, "12345678", Length),
-            (Scheme::China, "123456a", Character),
-            (Scheme::National, "DE", Length),
-            (Scheme::National, "DE345678901234567890123", Length),
-            (Scheme::National, "de1", Character),
-            (Scheme::National, "D1X", Character),
-            (Scheme::National, "DE\u{e9}", Character),
-            (Scheme::National, "DE#", Character),
+            (ProductCodeScheme::Pzn, "00000050", CheckDigit),
+            (ProductCodeScheme::China, "123456", Length),
+            (ProductCodeScheme::China, "12345678", Length),
+            (ProductCodeScheme::China, "123456a", Character),
+            (ProductCodeScheme::National, "DE", Length),
+            (ProductCodeScheme::National, "DE345678901234567890123", Length),
+            (ProductCodeScheme::National, "de1", Character),
+            (ProductCodeScheme::National, "D1X", Character),
+            (ProductCodeScheme::National, "DE\u{e9}", Character),
+            (ProductCodeScheme::National, "DE#", Character),
         ] {
             assert_eq!(ProductCode::new(scheme, code), Err(error), "{scheme:?} {code}");
         }
-        assert!(ProductCode::new(Scheme::China, "8123X67").is_ok_and(|product| product.code() == "8123X67"));
-        assert!(ProductCode::new(Scheme::National, "BR1/2-3").is_ok());
+        assert!(ProductCode::new(ProductCodeScheme::China, "8123X67").is_ok_and(|product| product.code() == "8123X67"));
+        assert!(ProductCode::new(ProductCodeScheme::National, "BR1/2-3").is_ok());
     }
 
     #[test]

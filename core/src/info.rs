@@ -9,8 +9,8 @@
 //! A client does not show information that fails to match the hash in its leaf.
 
 use crate::{
-    encoding::{DecodeError, Message, MessageType, Reader, Wire, put_bytes8},
-    hash::{Digest, Tag, tagged},
+    encoding::{DecodeError, Message, MessageType, Reader, WireFormat, put_bytes8},
+    hash::{Digest, DomainTag, tagged},
     leaf::{StorageLimits, get_limits, put_limits},
 };
 use alloc::{string::String, vec::Vec};
@@ -42,7 +42,7 @@ pub struct ProductInfo {
 impl ProductInfo {
     /// Computes the hash stored in the product's leaf.
     pub fn hash(&self) -> Digest {
-        tagged(Tag::ProductInfo, &[&self.to_bytes()])
+        tagged(DomainTag::ProductInfo, &[&self.to_bytes()])
     }
 
     pub(crate) fn texts(&self) -> [&String; 8] {
@@ -59,7 +59,7 @@ impl ProductInfo {
     }
 }
 
-impl Wire for ProductInfo {
+impl WireFormat for ProductInfo {
     fn put(&self, out: &mut Vec<u8>) {
         for text in self.texts() {
             put_bytes8(out, text.as_bytes());
@@ -108,11 +108,11 @@ pub struct MemberInfo {
 impl MemberInfo {
     /// Computes the hash stored in the member's leaf.
     pub fn hash(&self) -> Digest {
-        tagged(Tag::MemberInfo, &[&self.to_bytes()])
+        tagged(DomainTag::MemberInfo, &[&self.to_bytes()])
     }
 }
 
-impl Wire for MemberInfo {
+impl WireFormat for MemberInfo {
     fn put(&self, out: &mut Vec<u8>) {
         for text in [&self.name_zh, &self.name_en, &self.gln] {
             put_bytes8(out, text.as_bytes());

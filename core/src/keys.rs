@@ -7,8 +7,8 @@
 //! This crate cannot sign, so no API can be tricked into signing with a public key chosen by the caller.
 
 use crate::{
-    encoding::{DecodeError, Field, Reader, Wire, bytes32, put},
-    hash::{Digest, Tag},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat, bytes32, put},
+    hash::{Digest, DomainTag},
 };
 use alloc::vec::Vec;
 use curve25519_dalek::edwards::CompressedEdwardsY;
@@ -111,7 +111,7 @@ pub fn registration_message(
     key_number: KeyNumber,
     key: &PublicKey,
 ) -> Vec<u8> {
-    let mut message = Tag::KeyRegistration.prefix();
+    let mut message = DomainTag::KeyRegistration.prefix();
     message.extend_from_slice(&chain_id.0);
     message.extend_from_slice(&member.0.to_be_bytes());
     message.extend_from_slice(&key_number.0.to_be_bytes());
@@ -124,7 +124,7 @@ pub fn registration_message(
 #[expect(clippy::exhaustive_structs, reason = "a number with a unit")]
 pub struct KeyNumber(pub u16);
 
-impl Wire for PublicKey {
+impl WireFormat for PublicKey {
     fn put(&self, out: &mut Vec<u8>) {
         put(out, &self.0);
     }
@@ -134,13 +134,13 @@ impl Wire for PublicKey {
     }
 }
 
-impl Field for PublicKey {
+impl DecodeField for PublicKey {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self(bytes32(reader))
     }
 }
 
-impl Wire for Signature {
+impl WireFormat for Signature {
     fn put(&self, out: &mut Vec<u8>) {
         put(out, &self.0);
     }
@@ -150,7 +150,7 @@ impl Wire for Signature {
     }
 }
 
-impl Field for Signature {
+impl DecodeField for Signature {
     fn read(reader: &mut Reader<'_>) -> Self {
         let mut signature = Self([0; 64]);
         reader.fill(&mut signature.0);

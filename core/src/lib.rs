@@ -19,6 +19,7 @@ pub mod bucket;
 pub mod bundle;
 pub mod certificate;
 pub mod client;
+mod compat;
 pub mod custody;
 pub mod disclosure;
 pub mod encoding;

@@ -9,9 +9,11 @@
 //! The proof covers the lot or product and the member that sent the event. The log proof links the event to the log
 //! root in the proof's header. A notice is untrusted until [`crate::client::BlockingS3Client::verify_notice`] has checked it.
 
+#[doc(hidden)]
+pub use crate::compat::in_notice::*;
 use crate::{
     bundle::{MAX_PROOF_BYTES, get_info, put_info},
-    encoding::{DecodeError, Field, Message, MessageType, Reader, Wire, put_number},
+    encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat, put_number},
     event::{Event, EventKind},
     identity::{Lot, ProductCode},
     info::MemberInfo,
@@ -23,7 +25,7 @@ use alloc::vec::Vec;
 /// A decoded recall notice. The proof is not decoded until it is verified.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a notice has these fields in format version 0")]
-pub struct Notice {
+pub struct RecallNotice {
     /// A proof in full or QR form.
     pub proof: Vec<u8>,
     /// The member that sent the event.
@@ -36,7 +38,7 @@ pub struct Notice {
     pub event: Event,
 }
 
-impl Wire for Notice {
+impl WireFormat for RecallNotice {
     fn put(&self, out: &mut Vec<u8>) {
         put_number(out, self.proof.len() as u64, 4);
         out.extend_from_slice(&self.proof);
@@ -54,14 +56,14 @@ impl Wire for Notice {
     }
 }
 
-impl Message for Notice {
+impl Message for RecallNotice {
     const TYPE: MessageType = MessageType::Notice;
 }
 
 /// The details of a recall or withdrawal, decoded from the body of an event of kind 402, 403, 406, 505, 506 or 508.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Measure {
+pub struct RecallDetails {
     /// The state that the event imposes: `Recalled` or `Withdrawn`.
     pub state: State,
     /// The product, by its canonical code.
@@ -76,7 +78,7 @@ pub struct Measure {
     pub reason: u8,
 }
 
-impl Measure {
+impl RecallDetails {
     /// Decodes an event body. Returns `None` if `kind` is not a recall or withdrawal.
     pub fn read(kind: EventKind, body: &[u8]) -> Result<Option<Self>, DecodeError> {
         let (state, is_lot, has_reason) = match kind.0 {

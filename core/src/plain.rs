@@ -23,12 +23,12 @@ use crate::{
     client::TrustError,
     disclosure::Disclosure,
     encoding::{DecodeError, Message},
-    fork::Fork,
+    fork::ForkEvidence,
     header::UnixMillis,
     identity::{ProductCode, ascii},
     leaf::{MemberState, StateCode},
     scan, text, verdict,
-    verdict::Level,
+    verdict::ItemLevel,
 };
 use alloc::{string::String, vec::Vec};
 
@@ -327,7 +327,7 @@ impl Client {
     /// Returns the prefix to request from a node without revealing the pack: the first `bits` bits (32 to 64) of the
     /// pack's path, rounded up to whole bytes. Returns `None` unless the scan identifies exactly one pack key.
     pub fn bucket_prefix(&self, scan: &str, bits: u8) -> Option<Vec<u8>> {
-        let prefix = self.0.bucket_prefix(&scan::parse(scan, scan::Mode::Tolerant), bits)?;
+        let prefix = self.0.bucket_prefix(&scan::parse(scan, scan::ParseMode::Tolerant), bits)?;
         Some(prefix.first().as_bytes().iter().take(usize::from(bits).div_ceil(8)).copied().collect())
     }
 
@@ -357,7 +357,13 @@ impl Client {
         Ok(Many::from(&self.judge_many(scans, proof, now_ms, &policy.validate()?)))
     }
 
-    fn judge_many(&mut self, scans: &[String], proof: &[u8], now_ms: u64, policy: &verdict::Policy) -> client::Many {
+    fn judge_many(
+        &mut self,
+        scans: &[String],
+        proof: &[u8],
+        now_ms: u64,
+        policy: &verdict::Policy,
+    ) -> client::MultiScanVerdicts {
         let scans: Vec<_> = scans.iter().map(|scan| read_scan(scan, false)).collect();
         self.0.verify_many(&scans, proof, UnixMillis(now_ms), policy)
     }
@@ -377,11 +383,11 @@ pub fn parse_scan(text: &str, strict: bool) -> ScanInfo {
 }
 
 fn read_scan(text: &str, strict: bool) -> scan::Scan {
-    scan::parse(text, if strict { scan::Mode::Strict } else { scan::Mode::Tolerant })
+    scan::parse(text, if strict { scan::ParseMode::Strict } else { scan::ParseMode::Tolerant })
 }
 
 /// Splits a scan into its result name, its error code if unreadable, and its possible interpretations.
-fn scan_parts(scan: &scan::Scan) -> (&'static str, Option<&'static str>, &[scan::Reading]) {
+fn scan_parts(scan: &scan::Scan) -> (&'static str, Option<&'static str>, &[scan::ScanInterpretation]) {
     match scan {
         scan::Scan::Read(reading) => ("read", None, core::slice::from_ref(reading)),
         scan::Scan::Ambiguous(readings) => ("ambiguous", None, readings),
@@ -391,7 +397,7 @@ fn scan_parts(scan: &scan::Scan) -> (&'static str, Option<&'static str>, &[scan:
 
 /// Verifies fork evidence against the validator set it contains and returns the fork's height.
 pub fn check_fork(fork: &[u8]) -> Result<u64, Problem> {
-    let fork = Fork::from_bytes(fork)?;
+    let fork = ForkEvidence::from_bytes(fork)?;
     fork.verify().map_err(TrustError::from)?;
     Ok(fork.height().0)
 }
@@ -413,8 +419,8 @@ fn policy(purpose: &str, mode: &str, limits: [Option<u64>; 3]) -> Result<verdict
     let purpose = verdict::Purpose::ALL.into_iter().find(|known| known.name() == purpose);
     let purpose = purpose.ok_or_else(|| Problem::new("policy.purpose"))?;
     let mode = match mode {
-        "online" => verdict::Mode::Online,
-        "carried" => verdict::Mode::Carried,
+        "online" => verdict::ProofSourceMode::Online,
+        "carried" => verdict::ProofSourceMode::Carried,
         _ => return Err(Problem::new("policy.mode")),
     };
     let mut policy = verdict::Policy::new(purpose, mode);
@@ -462,7 +468,7 @@ impl From<&verdict::Verdict> for Axes {
             height: verdict.as_of.map(|as_of| as_of.height.0),
             time_ms: verdict.as_of.map(|as_of| as_of.time.0),
             identifier: verdict.identifier.name(),
-            level: verdict.identifier.level().map(Level::name),
+            level: verdict.identifier.level().map(ItemLevel::name),
             lot: verdict.agreement.lot.name(),
             lot_ledger: verdict.ledger_lot.as_ref().map(|lot| String::from(lot.as_str())),
             expiry: verdict.agreement.expiry.name(),
@@ -477,8 +483,8 @@ impl From<&verdict::Verdict> for Axes {
     }
 }
 
-impl From<&verdict::States> for States {
-    fn from(states: &verdict::States) -> Self {
+impl From<&verdict::StatesByLevel> for States {
+    fn from(states: &verdict::StatesByLevel) -> Self {
         let number = |state: Option<StateCode>| state.map(|state| state.0);
         Self {
             pack: number(states.pack),
@@ -490,8 +496,8 @@ impl From<&verdict::States> for States {
     }
 }
 
-impl From<&verdict::Issuer> for Issuer {
-    fn from(issuer: &verdict::Issuer) -> Self {
+impl From<&verdict::IssuerDetails> for Issuer {
+    fn from(issuer: &verdict::IssuerDetails) -> Self {
         Self {
             member: issuer.member.0,
             role: issuer.role.0,
@@ -510,8 +516,8 @@ const fn member_state(state: MemberState) -> &'static str {
     }
 }
 
-impl From<&client::Many> for Many {
-    fn from(many: &client::Many) -> Self {
+impl From<&client::MultiScanVerdicts> for Many {
+    fn from(many: &client::MultiScanVerdicts) -> Self {
         Self {
             verdicts: many.verdicts.iter().map(Verdict::from).collect(),
             contents: many.contents.iter().map(Contents::from).collect(),
@@ -519,8 +525,8 @@ impl From<&client::Many> for Many {
     }
 }
 
-impl From<&client::Contents> for Contents {
-    fn from(contents: &client::Contents) -> Self {
+impl From<&client::UnitScanCoverage> for Contents {
+    fn from(contents: &client::UnitScanCoverage) -> Self {
         Self {
             sscc: contents.unit.sscc.digits(),
             generation: contents.unit.generation,
@@ -531,8 +537,8 @@ impl From<&client::Contents> for Contents {
     }
 }
 
-impl From<&scan::Reading> for Reading {
-    fn from(reading: &scan::Reading) -> Self {
+impl From<&scan::ScanInterpretation> for Reading {
+    fn from(reading: &scan::ScanInterpretation) -> Self {
         let names = ScanIdentifiers::of(&reading.target);
         Self {
             level: names.level.name(),
@@ -550,7 +556,7 @@ impl From<&scan::Reading> for Reading {
 
 /// The identifiers in a scan, as text.
 struct ScanIdentifiers<'a> {
-    level: Level,
+    level: ItemLevel,
     /// Product codes in the form `<scheme number>:<code>`.
     products: Vec<String>,
     serial: Option<&'a str>,
@@ -558,23 +564,23 @@ struct ScanIdentifiers<'a> {
 }
 
 impl<'a> ScanIdentifiers<'a> {
-    fn of(target: &'a scan::Target) -> Self {
-        let mut names = Self { level: Level::Pack, products: Vec::new(), serial: None, sscc: None };
+    fn of(target: &'a scan::ScanTarget) -> Self {
+        let mut names = Self { level: ItemLevel::Pack, products: Vec::new(), serial: None, sscc: None };
         match target {
-            scan::Target::Pack(packs) => {
+            scan::ScanTarget::Pack(packs) => {
                 packs.iter().for_each(|pack| names.add(&pack.product));
                 names.serial = packs.first().map(|pack| pack.serial.as_str());
             }
-            scan::Target::Lot { products, .. } => {
-                names.level = Level::Lot;
+            scan::ScanTarget::Lot { products, .. } => {
+                names.level = ItemLevel::Lot;
                 products.iter().for_each(|product| names.add(product));
             }
-            scan::Target::Product(products) => {
-                names.level = Level::Product;
+            scan::ScanTarget::Product(products) => {
+                names.level = ItemLevel::Product;
                 products.iter().for_each(|product| names.add(product));
             }
-            scan::Target::Unit(unit) => {
-                names.level = Level::Unit;
+            scan::ScanTarget::Unit(unit) => {
+                names.level = ItemLevel::Unit;
                 names.sscc = Some(unit.digits());
             }
         }
@@ -588,6 +594,6 @@ impl<'a> ScanIdentifiers<'a> {
     }
 }
 
-fn repairs(reading: &scan::Reading) -> Vec<&'static str> {
+fn repairs(reading: &scan::ScanInterpretation) -> Vec<&'static str> {
     reading.repairs.iter().map(|repair| repair.name()).collect()
 }

@@ -7,15 +7,15 @@ use crate::{
     bucket::Bucket,
     certificate::Certificate,
     encoding::DecodeError,
-    facts::{Facts, Found, Gap, ProofGap, Source, derive, derive_pack},
+    facts::{Found, LeafSource, ProofCoverageError, ScanLedgerData, UncoveredPathError, derive, derive_pack},
     handover::HandOver,
     header::Header,
     identity::ProductCode,
-    leaf::Paths,
-    proof::{Key, Proof},
-    scan::Reading,
+    leaf::LeafPathBuilder,
+    proof::{LookupKey, Proof},
+    scan::ScanInterpretation,
     state::{MemoryTree, Path, Prefix},
-    verdict::{AsOf, Policy, Verdict, VerifiedFacts, judge},
+    verdict::{AsOf, Policy, Verdict, VerifiedLedgerData, judge},
 };
 use alloc::{collections::BTreeSet, vec::Vec};
 
@@ -26,7 +26,7 @@ pub use crate::client::scan_keys;
 #[non_exhaustive]
 pub enum ProveError {
     /// The tree's leaves are inconsistent.
-    Leaves(ProofGap),
+    Leaves(ProofCoverageError),
     /// There are too many paths for one proof.
     TooMany,
     /// The parts do not form a valid proof.
@@ -47,18 +47,18 @@ impl core::error::Error for ProveError {}
 
 /// Computes a verdict directly from the ledger state at `header`. This is for nodes, which trust their own state and
 /// need no proof.
-pub fn judge_own(reading: &Reading, facts: Facts, header: &Header, policy: &Policy) -> Verdict {
+pub fn judge_own(reading: &ScanInterpretation, facts: ScanLedgerData, header: &Header, policy: &Policy) -> Verdict {
     let as_of = AsOf { height: header.height(), time: header.time() };
-    let checked = VerifiedFacts { facts, as_of, newest: as_of.time, is_older: false, is_superseded: false };
+    let checked = VerifiedLedgerData { facts, as_of, newest: as_of.time, is_older: false, is_superseded: false };
     judge(reading, &checked, as_of.time, policy)
 }
 
 /// Returns every path a verifier will look up. `questions` holds the keys of each scan.
 pub fn required_paths(
-    paths: &Paths<'_>,
+    paths: &LeafPathBuilder<'_>,
     tree: &MemoryTree,
-    questions: &[Vec<Key>],
-) -> Result<BTreeSet<Path>, ProofGap> {
+    questions: &[Vec<LookupKey>],
+) -> Result<BTreeSet<Path>, ProofCoverageError> {
     let mut required = RecordingSource { tree, paths: BTreeSet::new() };
     questions.iter().try_for_each(|keys| derive(paths, keys, &mut required).map(|_| ()))?;
     Ok(required.paths)
@@ -67,16 +67,16 @@ pub fn required_paths(
 /// Builds a proof against `header`, whose state is `tree`. `questions` holds the keys of each scan.
 pub fn prove(
     tree: &MemoryTree,
-    questions: &[Vec<Key>],
+    questions: &[Vec<LookupKey>],
     hand_overs: Vec<HandOver>,
     header: &Header,
     certificate: &Certificate,
 ) -> Result<Proof, ProveError> {
-    let paths = Paths::new(header.chain_id());
+    let paths = LeafPathBuilder::new(header.chain_id());
     let required = required_paths(&paths, tree, questions).map_err(ProveError::Leaves)?;
     let required: Vec<Path> = required.into_iter().collect();
     let state = tree.prove(&required).ok_or(ProveError::TooMany)?;
-    let keys: BTreeSet<Key> = questions.iter().flatten().cloned().collect();
+    let keys: BTreeSet<LookupKey> = questions.iter().flatten().cloned().collect();
     let keys = keys.into_iter().collect();
     Proof::new(keys, hand_overs, header.clone(), certificate.clone(), state).map_err(ProveError::Parts)
 }
@@ -89,9 +89,9 @@ pub fn prove_bucket(
     header: &Header,
     certificate: &Certificate,
 ) -> Result<Bucket, ProveError> {
-    let paths = Paths::new(header.chain_id());
+    let paths = LeafPathBuilder::new(header.chain_id());
     let mut required = RecordingSource { tree, paths: BTreeSet::new() };
-    derive(&paths, &[Key::Product(product.clone())], &mut required).map_err(ProveError::Leaves)?;
+    derive(&paths, &[LookupKey::Product(product.clone())], &mut required).map_err(ProveError::Leaves)?;
     let whole = tree.prove_bucket(&prefix, &[]).ok_or(ProveError::TooMany)?;
     for (path, value) in whole.as_state_proof().leaves().filter(|(path, _)| prefix.contains(path)) {
         let value = tree.get(&path).unwrap_or(value);
@@ -113,8 +113,8 @@ struct RecordingSource<'a> {
     paths: BTreeSet<Path>,
 }
 
-impl<'a> Source<'a> for RecordingSource<'a> {
-    fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
+impl<'a> LeafSource<'a> for RecordingSource<'a> {
+    fn find(&mut self, path: &Path) -> Result<Found<'a>, UncoveredPathError> {
         self.paths.insert(*path);
         Ok(self.tree.get(path))
     }

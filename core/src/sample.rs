@@ -1,7 +1,7 @@
 //! Unit test fixtures: keys, validator sets, headers and certificates.
 
 use crate::{
-    certificate::{Certificate, Signers, precommit_message},
+    certificate::{Certificate, SignerSet, precommit_message},
     hash::{Digest, sha256},
     header::{Header, HeaderFields, Height, UnixMillis},
     keys::{PublicKey, Signature},
@@ -65,7 +65,7 @@ pub(crate) fn certify(header: &Header, count: u8, indices: &[u16]) -> Certificat
     let message = precommit_message(header.chain_id(), header.height(), 0, &header.hash());
     let signed = |index: &u16| Some((*index, sign(keys.get(usize::from(*index))?, &message)));
     let signatures: Vec<_> = indices.iter().filter_map(signed).collect();
-    let signers = Signers::new(count.into(), &signatures).expect("ascending places");
+    let signers = SignerSet::new(count.into(), &signatures).expect("ascending places");
     Certificate::new(header.height(), 0, header.hash(), signers)
 }
 

@@ -14,7 +14,7 @@
 //! always properly nested.
 
 use crate::{
-    custody::{Chain, Custody, Step},
+    custody::{CustodyChain, CustodyHead, CustodyStep},
     event::LogEntry,
     leaf::MAX_UNIT_DEPTH,
     state::Path,
@@ -25,10 +25,10 @@ use alloc::vec::Vec;
 /// \n`head` is the chain head in the item's leaf. `above` holds the chain heads of its enclosing units, including an
 /// unpacked unit that its leaf still refers to. Returns `None` unless every chain matches its head.
 pub(crate) fn build_timeline(
-    chains: &[(Path, Chain)],
+    chains: &[(Path, CustodyChain)],
     item: &Path,
-    head: Custody,
-    above: &[(Path, Custody)],
+    head: CustodyHead,
+    above: &[(Path, CustodyHead)],
 ) -> Option<Vec<LogEntry>> {
     let chains = chains.iter().map(|(path, chain)| (path, chain.0.as_slice(), chain.heads())).collect();
     let mut unfolding = TimelineBuilder { chains, above, entries: Vec::new() };
@@ -40,18 +40,18 @@ pub(crate) fn build_timeline(
 }
 
 /// A chain with its head after each step.
-type ReplayedChain<'a> = (&'a Path, &'a [Step], Vec<Custody>);
+type ReplayedChain<'a> = (&'a Path, &'a [CustodyStep], Vec<CustodyHead>);
 
 struct TimelineBuilder<'a> {
     chains: Vec<ReplayedChain<'a>>,
-    above: &'a [(Path, Custody)],
+    above: &'a [(Path, CustodyHead)],
     entries: Vec<LogEntry>,
 }
 
 impl TimelineBuilder<'_> {
     /// Adds the events of the item at `path`, skipping the first `from` events and stopping at `head`. Follows at most
     /// `depth` further levels of enclosing units.
-    fn add_segment(&mut self, path: &Path, from: u32, head: Custody, depth: usize) -> Option<()> {
+    fn add_segment(&mut self, path: &Path, from: u32, head: CustodyHead, depth: usize) -> Option<()> {
         let index = self.chains.iter().position(|(of, ..)| *of == path)?;
         let (_, steps, heads) = self.chains.get(index)?;
         let steps = *steps;
@@ -65,8 +65,8 @@ impl TimelineBuilder<'_> {
                 return None;
             }
             match step {
-                Step::Own(entry) => self.add(before >= from, entry),
-                Step::Unit(unit, left, entry) => match inside.take() {
+                CustodyStep::Own(entry) => self.add(before >= from, entry),
+                CustodyStep::Unit(unit, left, entry) => match inside.take() {
                     Some((joined, since)) => {
                         if joined != *unit {
                             return None;
@@ -116,21 +116,25 @@ mod tests {
     }
 
     /// Builds the chains of a pack that joins a case, which goes on and off a pallet before the pack leaves it.
-    fn sample_chains() -> (Vec<(Path, Chain)>, Custody, Custody) {
-        let mut pallet = vec![Step::Own(entry(3))];
-        let mut case = vec![Step::Own(entry(2))];
-        let head = |steps: &[Step]| Chain(steps.to_vec()).replay();
-        let mut pack = vec![Step::Own(entry(1)), Step::Unit(CASE, head(&case), entry(2))];
-        case.push(Step::Unit(PALLET, head(&pallet), entry(3)));
-        pallet.push(Step::Own(entry(4)));
-        pallet.push(Step::Own(entry(5)));
+    fn sample_chains() -> (Vec<(Path, CustodyChain)>, CustodyHead, CustodyHead) {
+        let mut pallet = vec![CustodyStep::Own(entry(3))];
+        let mut case = vec![CustodyStep::Own(entry(2))];
+        let head = |steps: &[CustodyStep]| CustodyChain(steps.to_vec()).replay();
+        let mut pack = vec![CustodyStep::Own(entry(1)), CustodyStep::Unit(CASE, head(&case), entry(2))];
+        case.push(CustodyStep::Unit(PALLET, head(&pallet), entry(3)));
+        pallet.push(CustodyStep::Own(entry(4)));
+        pallet.push(CustodyStep::Own(entry(5)));
         let on_pallet = (head(&pack), head(&case), head(&pallet));
-        case.push(Step::Unit(PALLET, on_pallet.2, entry(5)));
-        case.push(Step::Own(entry(6)));
-        pack.push(Step::Unit(CASE, head(&case), entry(6)));
-        pack.push(Step::Own(entry(7)));
+        case.push(CustodyStep::Unit(PALLET, on_pallet.2, entry(5)));
+        case.push(CustodyStep::Own(entry(6)));
+        pack.push(CustodyStep::Unit(CASE, head(&case), entry(6)));
+        pack.push(CustodyStep::Own(entry(7)));
         let done = head(&pack);
-        (vec![(PACK, Chain(pack)), (CASE, Chain(case)), (PALLET, Chain(pallet))], done, on_pallet.0)
+        (
+            vec![(PACK, CustodyChain(pack)), (CASE, CustodyChain(case)), (PALLET, CustodyChain(pallet))],
+            done,
+            on_pallet.0,
+        )
     }
 
     fn kinds(entries: Option<Vec<LogEntry>>) -> Option<Vec<u16>> {
@@ -159,7 +163,7 @@ mod tests {
         let (chains, _, inside) = sample_chains();
         let at = |index: usize, count: usize| {
             let (path, chain) = &chains[index];
-            (*path, Chain(chain.0[..count].to_vec()).replay())
+            (*path, CustodyChain(chain.0[..count].to_vec()).replay())
         };
         let above = [at(1, 2), at(2, 3)];
         assert_eq!(kinds(build_timeline(&chains, &PACK, inside, &above)), Some(vec![1, 2, 3, 4, 5]));
@@ -173,26 +177,26 @@ mod tests {
     #[test]
     fn timeline_continues_after_unit_is_dissolved() {
         // Event 4 dissolves the case. Event 5 then updates the pack, using the case's final head.
-        let case = vec![Step::Own(entry(2)), Step::Own(entry(4))];
-        let joined = Chain(case[..1].to_vec()).replay();
-        let last = Chain(case.clone()).replay();
+        let case = vec![CustodyStep::Own(entry(2)), CustodyStep::Own(entry(4))];
+        let joined = CustodyChain(case[..1].to_vec()).replay();
+        let last = CustodyChain(case.clone()).replay();
         let pack = vec![
-            Step::Own(entry(1)),
-            Step::Unit(CASE, joined, entry(2)),
-            Step::Unit(CASE, last, entry(5)),
-            Step::Own(entry(6)),
+            CustodyStep::Own(entry(1)),
+            CustodyStep::Unit(CASE, joined, entry(2)),
+            CustodyStep::Unit(CASE, last, entry(5)),
+            CustodyStep::Own(entry(6)),
         ];
-        let head = Chain(pack.clone()).replay();
-        let chains = [(PACK, Chain(pack)), (CASE, Chain(case))];
+        let head = CustodyChain(pack.clone()).replay();
+        let chains = [(PACK, CustodyChain(pack)), (CASE, CustodyChain(case))];
         assert_eq!(kinds(build_timeline(&chains, &PACK, head, &[])), Some(vec![1, 2, 4, 5, 6]));
     }
 
     #[test]
     fn rejects_cyclic_units() {
         // A unit inside itself must be rejected without looping forever.
-        let first = Step::Own(entry(1));
-        let head = Chain(vec![first]).replay();
-        let ring = Chain(vec![first, Step::Unit(CASE, head, entry(2))]);
+        let first = CustodyStep::Own(entry(1));
+        let head = CustodyChain(vec![first]).replay();
+        let ring = CustodyChain(vec![first, CustodyStep::Unit(CASE, head, entry(2))]);
         let now = ring.replay();
         assert_eq!(build_timeline(&[(CASE, ring)], &CASE, now, &[(CASE, now)]), None);
     }

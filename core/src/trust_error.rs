@@ -3,10 +3,10 @@
 use crate::{
     certificate::CertificateError,
     encoding::DecodeError,
-    facts::ProofGap,
+    facts::ProofCoverageError,
     header::{Height, UnixMillis},
     log::LogError,
-    state::StateError,
+    state::StateProofError,
 };
 use alloc::boxed::Box;
 
@@ -77,9 +77,9 @@ pub enum TrustError {
     /// The certificate does not certify the header.
     Certificate(CertificateError),
     /// The state proof does not match the header's state root or the requested paths.
-    State(StateError),
+    State(StateProofError),
     /// The proof's leaves are not the ones that the scan requires.
-    Leaves(ProofGap),
+    Leaves(ProofCoverageError),
     /// The proof's keys differ from the scan's.
     OtherScan,
     /// The event is not in the log.
@@ -159,8 +159,8 @@ impl From<DecodeError> for BoxedTrustError {
     }
 }
 
-impl From<ProofGap> for BoxedTrustError {
-    fn from(gap: ProofGap) -> Self {
+impl From<ProofCoverageError> for BoxedTrustError {
+    fn from(gap: ProofCoverageError) -> Self {
         TrustError::from(gap).into()
     }
 }
@@ -177,11 +177,11 @@ impl From<CertificateError> for TrustError {
     }
 }
 
-impl From<ProofGap> for TrustError {
-    fn from(gap: ProofGap) -> Self {
+impl From<ProofCoverageError> for TrustError {
+    fn from(gap: ProofCoverageError) -> Self {
         match gap {
-            ProofGap::Malformed(error) => Self::Decode(error),
-            ProofGap::State(error) => Self::State(error),
+            ProofCoverageError::Malformed(error) => Self::Decode(error),
+            ProofCoverageError::State(error) => Self::State(error),
             gap => Self::Leaves(gap),
         }
     }
@@ -215,8 +215,8 @@ mod tests {
             TrustError::ConsistencyStart { expected: 9, found: 3 },
             TrustError::Consistency,
             TrustError::Certificate(CertificateError::HeaderHash),
-            TrustError::State(StateError::Root),
-            TrustError::Leaves(ProofGap::Incomplete),
+            TrustError::State(StateProofError::Root),
+            TrustError::Leaves(ProofCoverageError::Incomplete),
             TrustError::OtherScan,
             TrustError::BucketRefused,
         ]
@@ -244,17 +244,23 @@ mod tests {
 
     #[test]
     fn proof_gaps_map_to_their_codes() {
-        assert_eq!(TrustError::from(ProofGap::Malformed(DecodeError::Value)), TrustError::Decode(DecodeError::Value));
-        assert_eq!(TrustError::from(ProofGap::State(StateError::Forged)), TrustError::State(StateError::Forged));
+        assert_eq!(
+            TrustError::from(ProofCoverageError::Malformed(DecodeError::Value)),
+            TrustError::Decode(DecodeError::Value)
+        );
+        assert_eq!(
+            TrustError::from(ProofCoverageError::State(StateProofError::Forged)),
+            TrustError::State(StateProofError::Forged)
+        );
         let gaps = [
-            (ProofGap::Incomplete, "trust.proof.incomplete"),
-            (ProofGap::Superfluous, "trust.proof.superfluous"),
-            (ProofGap::Dangling, "trust.proof.dangling"),
-            (ProofGap::LeafType, "trust.proof.leaf-type"),
-            (ProofGap::Leaf(DecodeError::Value), "trust.proof.leaf"),
-            (ProofGap::TooDeep, "trust.proof.too-deep"),
-            (ProofGap::Malformed(DecodeError::Value), "trust.message.value"),
-            (ProofGap::State(StateError::Root), "trust.state.root"),
+            (ProofCoverageError::Incomplete, "trust.proof.incomplete"),
+            (ProofCoverageError::Superfluous, "trust.proof.superfluous"),
+            (ProofCoverageError::Dangling, "trust.proof.dangling"),
+            (ProofCoverageError::LeafType, "trust.proof.leaf-type"),
+            (ProofCoverageError::Leaf(DecodeError::Value), "trust.proof.leaf"),
+            (ProofCoverageError::TooDeep, "trust.proof.too-deep"),
+            (ProofCoverageError::Malformed(DecodeError::Value), "trust.message.value"),
+            (ProofCoverageError::State(StateProofError::Root), "trust.state.root"),
         ];
         for (gap, code) in gaps {
             assert_eq!((gap.code(), TrustError::from(gap).code()), (code, code));

@@ -7,8 +7,8 @@
 //! ```
 
 use crate::{
-    encoding::{DecodeError, Field, Reader, Wire, put_count16, put_number},
-    hash::{Digest, Tag, tagged},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat, put_count16, put_number},
+    hash::{Digest, DomainTag, tagged},
     keys::PublicKey,
 };
 use alloc::{sync::Arc, vec::Vec};
@@ -47,7 +47,7 @@ impl ValidatorSet {
         }
         let mut bytes = Vec::with_capacity(2 + validators.len() * ENTRY_LEN_BYTES);
         put_entries(&validators, &mut bytes);
-        let hash = tagged(Tag::Validators, &[&bytes]);
+        let hash = tagged(DomainTag::Validators, &[&bytes]);
         Ok(Self { validators: Arc::new(validators), hash })
     }
 
@@ -73,7 +73,7 @@ impl ValidatorSet {
     }
 }
 
-impl Wire for Validator {
+impl WireFormat for Validator {
     fn put(&self, out: &mut Vec<u8>) {
         self.key.put(out);
         put_number(out, u64::from(self.power), 4);
@@ -84,13 +84,13 @@ impl Wire for Validator {
     }
 }
 
-impl Field for Validator {
+impl DecodeField for Validator {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self { key: PublicKey::read(reader), power: reader.number(4) as u32 }
     }
 }
 
-impl Wire for ValidatorSet {
+impl WireFormat for ValidatorSet {
     fn put(&self, out: &mut Vec<u8>) {
         put_entries(&self.validators, out);
     }
@@ -100,7 +100,7 @@ impl Wire for ValidatorSet {
     }
 }
 
-impl Field for ValidatorSet {
+impl DecodeField for ValidatorSet {
     fn read(reader: &mut Reader<'_>) -> Self {
         let count = reader.count(2, 1, MAX_VALIDATORS, ENTRY_LEN_BYTES);
         let validators = reader.fields(count);
@@ -166,7 +166,7 @@ mod tests {
     #[test]
     fn the_hash_is_over_the_encoding() {
         let set = set(&[2, 3]);
-        assert_eq!(*set.hash(), tagged(Tag::Validators, &[&set.to_wire()]));
+        assert_eq!(*set.hash(), tagged(DomainTag::Validators, &[&set.to_wire()]));
         assert_eq!(ValidatorSet::from_wire(&set.to_wire()), Ok(set.clone()));
         assert_ne!(set.hash(), crate::sample::set(&[3, 2]).hash());
         assert_eq!(ValidatorSet::from_wire(&[0, 1]), Err(DecodeError::Truncated));

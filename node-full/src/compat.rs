@@ -5,20 +5,23 @@
 pub mod api {
     pub mod account {
         pub use medproof_server::auth::types::account::{
-            Account, AccountUpdate, AccountWithCredentials as MadeAccount, Accounts, Login, LoginMethods as LoginWays,
-            NewAccount, NewPassword, OpenIdLoginRequest as OpenIdBegin, OpenIdRedirect as OpenIdBegun, Renewal,
-            Session,
+            Account, AccountList as Accounts, AccountUpdate, AccountWithCredentials as MadeAccount,
+            LoginCredentials as Login, LoginMethods as LoginWays, NewAccount, NewPassword,
+            OpenIdLoginRequest as OpenIdBegin, OpenIdRedirect as OpenIdBegun, Session,
+            SessionRenewalRequest as Renewal,
         };
     }
     pub mod alert {
         pub use medproof_basics::alert::{
-            Alert, AlertOutcomeKind as What, Alerts, NewAlertOutcome as SettledAlert, Outcome,
+            Alert, AlertList as Alerts, AlertOutcome as Outcome, AlertOutcomeKind as What,
+            NewAlertOutcome as SettledAlert,
         };
     }
     pub mod chain {
         pub use medproof_server::public::types::chain::{
-            AnchorView, CurrentParameters as InForce, HeaderView, Liveness as Live, NewParameters, NewValidators,
-            ParametersView, Readiness as Ready, SigningSet, UpdateView, ValidatorView,
+            AnchorView, CurrentParameters as InForce, HeaderView, LivenessResponse as Live,
+            ParameterChangeRequest as NewParameters, ParametersView, ReadinessResponse as Ready, UpdateView,
+            ValidatorChangeRequest as NewValidators, ValidatorSetView as SigningSet, ValidatorView,
         };
     }
     pub mod code {
@@ -28,7 +31,9 @@ pub mod api {
         pub use medproof_basics::error::{NodeError as Fault, Result};
     }
     pub mod goods {
-        pub use medproof_server::packs::types::goods::{NewLot, NewPackAlias, NewPackAliases, NewPacks, UnitContents};
+        pub use medproof_server::packs::types::goods::{
+            NewLot, NewPackAlias, NewPackAliases, RegisterPacksRequest as NewPacks, UnitContents,
+        };
     }
     pub mod health {
         pub use medproof_server::status::types::NodeHealth;
@@ -36,7 +41,7 @@ pub mod api {
     pub mod house {
         pub use medproof_server::inventory::types::{
             MonthTotals as Month, MonthlyReport as Given, NewReorderLevel, NewWard, ReorderLevel, ReorderLevels, Ward,
-            Wards,
+            WardList as Wards,
         };
     }
     pub mod list {
@@ -47,8 +52,8 @@ pub mod api {
     }
     pub mod medicine {
         pub use medproof_server::medicines::types::{
-            BilingualNames as Names, Limits, Medicine, MedicineInfo, MedicineLot, MedicineSearchResults as Medicines,
-            NewMedicine, NewProductAlias, Product, RegisteredMedicine,
+            BilingualNames as Names, Medicine, MedicineInfo, MedicineLot, MedicineSearchResults as Medicines,
+            NewMedicine, NewProductAlias, Product, RegisteredMedicine, TemperatureLimits as Limits,
         };
     }
     pub mod member {
@@ -57,19 +62,21 @@ pub mod api {
         };
     }
     pub mod messages {
-        pub use medproof_basics::messages::{Language, Message, find, render as tell};
+        pub use medproof_basics::messages::{CatalogueMessage as Message, Language, find, render as tell};
     }
     pub mod network {
-        pub use medproof_ledger::health::{Condition, Finding, NetworkHealth, PeerHealth};
+        pub use medproof_ledger::health::{
+            HealthProblem as Finding, NetworkHealth, NodeCondition as Condition, PeerHealth,
+        };
     }
     pub mod packs {
         pub use medproof_server::packs::types::{
             ItemIdentifier as ItemName, ItemResult as ItemDone, NodeVerdict as GivenVerdict, OpenedPack, OpenedPacks,
-            Outbox, PackItem, PacksResult as PacksDone, Verdicts, WaitingEvent,
+            Outbox, PackActionResult as PacksDone, ScannedItemInput as PackItem, VerdictList as Verdicts, WaitingEvent,
         };
     }
     pub mod patient {
-        pub use medproof_server::fhir::types::{Invitation, PatientToken, RedeemInvitation as ShownInvitation};
+        pub use medproof_server::fhir::types::{Invitation, PatientToken, RedeemInvitationRequest as ShownInvitation};
     }
     pub mod problem {
         pub use medproof_server::api::problem::Problem;
@@ -84,7 +91,7 @@ pub mod api {
         pub use medproof_server::recalls::types::{
             NewRestriction as NewMeasure, RecallImpact as Impact, RecordedRestriction as TakenMeasure,
             RestrictedLot as MeasuredLot, RestrictedProduct as MeasuredProduct, RestrictionAction as Measure,
-            Restrictions as Measures,
+            RestrictionList as Measures,
         };
     }
     pub mod recorded {
@@ -96,7 +103,9 @@ pub mod api {
         };
     }
     pub mod stock {
-        pub use medproof_server::inventory::types::stock::{OwnStock, Statistics as Figures, StockRow};
+        pub use medproof_server::inventory::types::stock::{
+            MemberStockReport as OwnStock, Statistics as Figures, StockRow,
+        };
     }
     pub mod trade {
         pub use medproof_server::trade::types::{
@@ -106,7 +115,7 @@ pub mod api {
     }
     pub mod verification {
         pub use medproof_server::public::types::verification::{
-            Connectivity, Verification, VerificationData as Verified,
+            ConnectivityResponse as Connectivity, VerificationData as Verified, VerificationResponse as Verification,
         };
     }
 }
@@ -125,7 +134,7 @@ pub mod demo {
         };
     }
     pub mod year {
-        pub use medproof_demo::year::{DemoLot as Batch, DemoSize as Scale, DemoYear as Year};
+        pub use medproof_demo::year::{DemoLot as Batch, DemoSize as Scale, DemoYearGenerator as Year};
     }
 }
 pub mod http {
@@ -168,11 +177,12 @@ pub mod ledger {
         pub use medproof_ledger::anchors::{AnchorTracker as Anchors, end, stored};
     }
     pub mod archive {
-        pub use medproof_ledger::archive::Archive;
+        pub use medproof_ledger::archive::ArchiveClient as Archive;
     }
     pub mod author {
         pub use medproof_ledger::author::{
-            APPROVED_LANES, DOCUMENT_LANES, EventSequence as Numbered, EventSigner as Author, SigningIntent as Intent,
+            APPROVED_LANES, DOCUMENT_LANES, EventSequence as Numbered, EventSigner as Author,
+            EventSigningParams as Intent,
         };
     }
     pub mod block {
@@ -189,9 +199,9 @@ pub mod ledger {
     }
     pub mod config {
         pub use medproof_basics::config::{
-            ApiConfig as Api, Config, ConsensusConfig as Consensus, Login, MemberConfig as Member,
-            ObjectStoreConfig as Objects, PostgresConfig as Postgres, RateLimits as Quotas, RecordsConfig as Records,
-            ServerRole, Store, TimeoutSeconds as Seconds, Timeouts, WitnessConfig as Witness,
+            ApiConfig as Api, Config, ConsensusConfig as Consensus, LedgerStoreConfig as Store, MemberConfig as Member,
+            ObjectStoreConfig as Objects, OpenIdConfig as Login, PostgresConfig as Postgres, RateLimits as Quotas,
+            RecordsConfig as Records, ServerRole, TimeoutSeconds as Seconds, Timeouts, WitnessConfig as Witness,
         };
     }
     pub mod copies {
@@ -230,7 +240,7 @@ pub mod ledger {
         };
     }
     pub mod network_file {
-        pub use medproof_ledger::network_file::{NetworkFile, NodeEntry};
+        pub use medproof_ledger::network_file::{NetworkConfigFile as NetworkFile, NodeEntry};
     }
     pub mod node {
         pub use medproof_ledger::node::{
@@ -298,7 +308,7 @@ pub mod service {
     pub mod capture {
         pub use medproof_server::epcis::service::capture::{
             AnchoringProof as Anchored, CaptureJob as Job, CaptureRequest, CaptureService as Captures,
-            CapturedEvent as Kept, EventOutcome as Done, VerifiedAnchoring as Shown, error_view as fault_view,
+            CapturedEvent as Kept, EventOutcome as Done, VerifiedEventCommitment as Shown, error_view as fault_view,
             event_key, find_job, limits, list_event_keys as places, load_event as kept,
         };
     }

@@ -20,9 +20,9 @@ use std::fs;
 const DAY_MS: u64 = 86_400_000;
 
 /// A node whose chain started 2,000 days ago, with its clock set to that time.
-struct OldChain(TestNode);
+struct OldChainFixture(TestNode);
 
-impl OldChain {
+impl OldChainFixture {
     async fn new() -> Self {
         let test_node = TestNode::created_hours_ago(2_000 * 24).await;
         test_node.stock(GTIN, 1).await;
@@ -82,7 +82,7 @@ impl OldChain {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn new_clients_and_the_node_itself_get_verdicts_year_after_year() {
-    let chain = OldChain::new().await;
+    let chain = OldChainFixture::new().await;
     let node = &chain.0.node;
     for (day, in_use, newest) in [
         (182, 0, 0),
@@ -115,7 +115,7 @@ async fn new_clients_and_the_node_itself_get_verdicts_year_after_year() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_anchor_has_the_trusting_period_of_its_own_day_on_every_node() {
-    let mut chain = OldChain::new().await;
+    let mut chain = OldChainFixture::new().await;
     for (day, period_ms) in [(10, 50 * DAY_MS), (20, 400 * DAY_MS), (183, 1), (384, 90 * DAY_MS)] {
         chain.advance_to_day(day).await;
         chain.approve("/v1/parameters", &json!({ "trusting_period_ms": period_ms })).await;
@@ -129,7 +129,7 @@ async fn an_anchor_has_the_trusting_period_of_its_own_day_on_every_node() {
     let foreign = TestNode::stocked(1).await.node.anchor().to_bytes();
     for file in [expected[0].to_bytes(), chain.0.node.anchor().to_bytes(), b"damaged".to_vec(), foreign] {
         fs::write(chain.0.node.folder().anchor(), file).expect("written");
-        chain = OldChain(chain.0.reopened().await);
+        chain = OldChainFixture(chain.0.reopened().await);
         chain.0.node.anchors().renew(&chain.0.node.view()).expect("renewed");
         assert_eq!(chain.anchors().await, expected);
         assert_eq!(anchors::stored(chain.0.node.folder()).expect("a file"), expected[0]);

@@ -9,9 +9,9 @@ use medproof_basics::keyring::to_hex;
 use medproof_core::{
     bucket::Bucket,
     encoding::Message,
-    leaf::{Leaf, Place},
+    leaf::{Leaf, PackLocation},
     plain::Client,
-    state::Terminal,
+    state::TerminalContents,
 };
 use medproof_server::{
     access::{PurposeOfUse, StaffRole},
@@ -105,7 +105,7 @@ async fn public_data_reveals_no_serial_and_links_no_packs() {
     let bucket = Bucket::from_bytes(&last).expect("a bucket");
     let mut places = Vec::new();
     for end in bucket.state.as_state_proof().ends() {
-        let Terminal::Subtree(leaves) = end.terminal else { continue };
+        let TerminalContents::Subtree(leaves) = end.terminal else { continue };
         places.extend(leaves.map(|(_, value)| match Leaf::from_value(value) {
             Ok(Leaf::Pack(pack)) => pack.place,
             other => panic!("{other:?}"),
@@ -113,7 +113,7 @@ async fn public_data_reveals_no_serial_and_links_no_packs() {
     }
     assert_eq!(places.len(), 5);
     for (number, place) in places.iter().enumerate() {
-        assert!(matches!(place, Place::Holder(_)) && !places[..number].contains(place), "one holder shows");
+        assert!(matches!(place, PackLocation::Holder(_)) && !places[..number].contains(place), "one holder shows");
     }
 }
 

@@ -3,7 +3,7 @@
 
 use crate::cli_fixture::{CliFixture, GTIN};
 use medproof_basics::{json, messages::Language};
-use medproof_server::{auth::types::account::Login, packs::types::PackItem};
+use medproof_server::{auth::types::account::LoginCredentials, packs::types::ScannedItemInput};
 use serde_json::Value;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -137,7 +137,8 @@ fn an_invalid_parameter_says_why() {
 
 #[test]
 fn invalid_json_names_the_item_and_the_field() {
-    let items = |text: &str, language| json::parse::<Vec<PackItem>>(text.as_bytes()).unwrap_err().describe(language);
+    let items =
+        |text: &str, language| json::parse::<Vec<ScannedItemInput>>(text.as_bytes()).unwrap_err().describe(language);
     assert_eq!(items(r#"[{"scan":"A"}]"#, Language::Chinese), "第 1 项：不支持字段 `scan`，应为 `code` 或 `amount`");
     for (text, expected) in [
         (r#"[{"scan":"A"}]"#, "Item 1: unknown field `scan`; expected `code` or `amount`"),
@@ -148,7 +149,9 @@ fn invalid_json_names_the_item_and_the_field() {
     ] {
         assert_eq!(items(text, Language::English), expected);
     }
-    let login = |text: &str| json::parse::<Login>(text.as_bytes()).err().map(|error| error.describe(Language::English));
+    let login = |text: &str| {
+        json::parse::<LoginCredentials>(text.as_bytes()).err().map(|error| error.describe(Language::English))
+    };
     assert_eq!(login(r#"{"name":"a"}"#).unwrap(), "Missing field `password`");
     assert_eq!(login(r#"{"badge":"a","pin":"1"}"#).unwrap(), "Unknown field `pin`; expected `badge`");
     assert_eq!(login(r#"{"name":"a","password":1234}"#).unwrap(), "Field `password`: expected a string");

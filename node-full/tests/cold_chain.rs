@@ -7,7 +7,7 @@ use crate::test_node::TestNode;
 use axum::http::StatusCode;
 use medproof_core::{
     identity::Sscc,
-    leaf::{Exposure, Leaf, StateCode},
+    leaf::{Leaf, StateCode, TemperatureExposure},
     plain::{Client, Policy, Verdict},
 };
 use medproof_demo::region::gtin;
@@ -34,7 +34,7 @@ struct ColdChainFixture {
 }
 
 /// A unit's state and its recorded temperature exposure.
-type UnitStatus = (StateCode, Option<Exposure>);
+type UnitStatus = (StateCode, Option<TemperatureExposure>);
 
 impl ColdChainFixture {
     async fn new() -> Self {

@@ -8,13 +8,13 @@ use medproof_basics::{config::Config, error::NodeError, folder::DataFolder};
 use medproof_core::{
     encoding::Message,
     identity::{Lot, MemberId, ProductCode},
-    leaf::{Leaf, Place, Prior, State, StateCode, UnitPlace},
+    leaf::{Leaf, PackLocation, PriorState, State, StateCode, UnitLocation},
     plain::{Client, Policy},
     state::Path,
 };
 use medproof_demo::{
     outcomes::{outcomes, verdict},
-    year::{DemoSize, DemoYear},
+    year::{DemoSize, DemoYearGenerator},
 };
 use medproof_ledger::index::{LedgerIndex, StockStatus};
 use medproof_rules::{
@@ -54,8 +54,8 @@ fn policy(purpose: &str) -> Policy {
 type StockCount = BTreeMap<(ProductCode, Lot, MemberId, StockStatus), u64>;
 
 /// Derives an item's stock status from the state in its own leaf, ignoring any unit that contains it.
-fn stock_status(state: StateCode, prior: Option<Prior>) -> StockStatus {
-    let state = if let Some(Prior::Held { state, .. }) = prior { state } else { state };
+fn stock_status(state: StateCode, prior: Option<PriorState>) -> StockStatus {
+    let state = if let Some(PriorState::Held { state, .. }) = prior { state } else { state };
     match state.known() {
         Some(State::InTransit) => StockStatus::InTransit,
         Some(State::Dispensed) => StockStatus::Dispensed,
@@ -72,11 +72,11 @@ fn count_stock(view: &StoreView) -> StockCount {
         let row = index.item(&path).expect("read").expect("a row");
         let ItemId::Pack(name) = row.name else { panic!("a pack") };
         let mut stands = stock_status(pack.state, pack.prior);
-        let mut next = if let Place::Inside(parent) = pack.place { Some(parent) } else { None };
+        let mut next = if let PackLocation::Inside(parent) = pack.place { Some(parent) } else { None };
         while let Some(parent) = next {
             let Ok(Some(Leaf::Unit(unit))) = index.leaf(&index.paths().unit(parent)) else { panic!("a unit") };
             stands = stands.max(stock_status(unit.state, unit.prior));
-            next = if let UnitPlace::Inside(above) = unit.place { Some(above) } else { None };
+            next = if let UnitLocation::Inside(above) = unit.place { Some(above) } else { None };
         }
         let member = index.pack_whereabouts(&path, &pack).expect("read").member;
         *stock.entry((name.product, row.lot.expect("a lot"), member, stands)).or_default() += 1;
@@ -95,7 +95,7 @@ async fn every_demo_scan_has_its_expected_verdict() {
     let node = medproof_demo::open(folder, config).expect("opened");
     let mut consensus = node.start().await.expect("started");
     let scenario = async {
-        let year = DemoYear::begin(Arc::clone(&node), DemoSize::SMALL).await?;
+        let year = DemoYearGenerator::begin(Arc::clone(&node), DemoSize::SMALL).await?;
         year.pass(&|_, _| {}).await?;
         Ok::<_, NodeError>(year)
     };

@@ -15,7 +15,7 @@ use medproof_ledger::{
 };
 use medproof_rules::{
     RULES_VERSION,
-    body::{Act, Capacity, DispensePartly, DispensedPortion, EventBody, ItemsAtSite, SiteId},
+    body::{Act, Capacity, DispensedPortion, EventBody, ItemsAtSite, PartialDispenseBody, SiteId},
 };
 use medproof_server::{
     access::{PurposeOfUse, StaffRole},
@@ -111,7 +111,7 @@ impl WardFixture {
         let act = match amount.and_then(NonZeroU16::new) {
             Some(amount) => {
                 let portions = vec![DispensedPortion { pack, salt: items.packs[0].salt.unwrap(), amount }];
-                Act::DispensePartly(DispensePartly { site, portions })
+                Act::DispensePartly(PartialDispenseBody { site, portions })
             }
             None => Act::Dispense(ItemsAtSite { site, items }),
         };

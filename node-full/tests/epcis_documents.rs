@@ -13,14 +13,14 @@ use medproof_core::{
     header::UnixMillis,
     identity::{Lot, MemberId, PackId, ProductCode, Serial, Sscc},
     keys::KeyNumber,
-    leaf::{Leaf, Pack, State, StateCode, Unit},
+    leaf::{Leaf, LogisticUnitLeaf, Pack, State, StateCode},
     log::LeafIndex,
     state::Path,
 };
 use medproof_demo::{
     HOSPITAL,
     region::{self, gln, gtin, sscc},
-    year::{DemoSize, DemoYear},
+    year::{DemoSize, DemoYearGenerator},
 };
 use medproof_ledger::{genesis_file::Role, index::LedgerIndex};
 use medproof_rules::body::{Act, EventBody, ProductRegister, number};
@@ -90,7 +90,7 @@ impl TestNode {
         }
     }
 
-    fn unit(&self) -> Unit {
+    fn unit(&self) -> LogisticUnitLeaf {
         let view = self.node.view();
         let index = LedgerIndex::new(&view);
         let unit = index.unit(case()).expect("read").expect("there");
@@ -175,7 +175,7 @@ async fn a_member_of_the_region_captures_every_file_of_the_standard() {
         return;
     }
     let test_node = TestNode::with_documents().await;
-    let year = DemoYear::begin(Arc::clone(&test_node.node), DemoSize::SMALL).await.expect("begun");
+    let year = DemoYearGenerator::begin(Arc::clone(&test_node.node), DemoSize::SMALL).await.expect("begun");
     year.pass(&|_, _| {}).await.expect("a year");
     let (before, first) = (test_node.leaves(), test_node.node.view().log_size().0);
     let (token, other) = (test_node.machine_token_of(HOSPITAL), test_node.machine_token_of(WHOLESALER));

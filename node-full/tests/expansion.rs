@@ -20,14 +20,14 @@ const FILE: &str = "application/octet-stream";
 const PREVIEW: &str = "/v1/import/preview";
 
 /// A running node with a capped address space.
-struct CappedNode {
+struct MemoryLimitedNode {
     running: RunningNode,
     url: String,
     token: String,
     _cli: CliFixture,
 }
 
-impl CappedNode {
+impl MemoryLimitedNode {
     fn start() -> Self {
         let cli = CliFixture::new();
         let mut capped = Command::new("sh");
@@ -94,7 +94,7 @@ fn list_of(element: &str, count: usize) -> String {
 
 #[test]
 fn epcis_documents_that_expand_are_refused() {
-    let node = CappedNode::start();
+    let node = MemoryLimitedNode::start();
     let expands = (413, "epcis.limit.expansion");
     let namespace = |len: usize| format!("urn:x:{}", "a".repeat(len));
     let (short, long) = (json!({ "x": "urn:x:" }), json!({ "x": namespace(2_000) }));
@@ -165,7 +165,7 @@ fn zip_bomb() -> Vec<u8> {
 
 #[test]
 fn lists_that_expand_are_refused() {
-    let node = CappedNode::start();
+    let node = MemoryLimitedNode::start();
     let (large, complex) = ((413, "list.large"), (413, "list.complex"));
     let shared = |len: usize| [("xl/sharedStrings.xml", format!("<sst><si><t>{}</t></si></sst>", "x".repeat(len)))];
     let (text_row, number_row) = (r#"<row><c t="s"><v>0</v></c></row>"#, r#"<row><c r="B{}"><v>1</v></c></row>"#);
@@ -197,7 +197,7 @@ fn lists_that_expand_are_refused() {
 
 #[test]
 fn bundles_searches_scans_and_compressed_bodies_past_their_limits_are_refused() {
-    let node = CappedNode::start();
+    let node = MemoryLimitedNode::start();
     let entry = json!({ "request": { "method": "GET", "url": "Patient?name=a" } });
     let bundle = json!({ "resourceType": "Bundle", "type": "batch", "entry": vec![entry; 10_000] });
     node.refuses("/fhir", JSON, bundle.to_string(), (400, "record.fields"));

@@ -53,7 +53,7 @@ async fn no_flipped_bit_makes_a_node_prove_anything_wrong() {
     let dir = tempfile::tempdir().expect("a folder");
     let original = dir.path().join("whole");
     fill(&original).await;
-    let mut totals = FlipTotals::default();
+    let mut totals = BitFlipTotals::default();
     for flip in 0..flips {
         let data = dir.path().join(format!("flip-{flip}"));
         copy(&original, &data);
@@ -97,7 +97,7 @@ async fn no_flipped_bit_makes_a_node_prove_anything_wrong() {
 
 /// The totals over all flips.
 #[derive(Debug, Default)]
-struct FlipTotals {
+struct BitFlipTotals {
     found: u64,
     not_opened: u64,
     refused: u64,
@@ -131,7 +131,7 @@ impl DamagedNode {
     }
 
     /// Requests proofs, has the node sign a block, and then requests more proofs. Adds the results to `totals`.
-    async fn examine(mut self, rng: &mut SeededRng, totals: &mut FlipTotals) {
+    async fn examine(mut self, rng: &mut SeededRng, totals: &mut BitFlipTotals) {
         for _ in 0..12 {
             let number = rng.below(PACKS as u64 + 20) as usize;
             self.prove(number, expected_verdict(number), totals).await;
@@ -157,7 +157,7 @@ impl DamagedNode {
     }
 
     /// Requests a proof and verifies it as a client would.
-    async fn prove(&mut self, number: usize, overall: &str, totals: &mut FlipTotals) {
+    async fn prove(&mut self, number: usize, overall: &str, totals: &mut BitFlipTotals) {
         let uri = format!("/v1/proofs?code=%5Dd201{GTIN}21{}", serial(number));
         let Some(proof) = self.get(&uri).await else { return };
         let mut client = Client::new(&self.anchor).expect("an anchor");
@@ -171,7 +171,7 @@ impl DamagedNode {
     }
 
     /// Requests one proof for many packs, so that much of the file is read.
-    async fn prove_many(&mut self, rng: &mut SeededRng, totals: &mut FlipTotals) {
+    async fn prove_many(&mut self, rng: &mut SeededRng, totals: &mut BitFlipTotals) {
         let first = rng.below((PACKS - BATCH_SIZE) as u64) as usize;
         let scan = |number| format!("]d201{GTIN}21{}", serial(number));
         let codes: Vec<String> = (first..first + BATCH_SIZE).map(scan).collect();
@@ -189,7 +189,7 @@ impl DamagedNode {
         }
     }
 
-    async fn update(&mut self, totals: &mut FlipTotals) {
+    async fn update(&mut self, totals: &mut BitFlipTotals) {
         let Some(update) = self.get("/v1/updates?from=0").await else { return };
         let mut client = Client::new(&self.anchor).expect("an anchor");
         if let Err(cause) = client.advance(&update, Clock::wall().now().0) {

@@ -19,7 +19,7 @@ use medproof_core::{
 };
 use medproof_demo::region::gtin;
 use medproof_ledger::{backup, genesis_file::Role};
-use medproof_rules::body::{Act, AuditAnchor, EventBody};
+use medproof_rules::body::{Act, AuditLogCommitment, EventBody};
 use medproof_server::{
     access::{AccessPolicy, HttpMethod, PurposeOfUse, StaffRole},
     http::{ENDPOINTS, limits::RateLimits},
@@ -575,7 +575,7 @@ async fn only_regulator_staff_can_act_as_regulator() {
 async fn resubmitted_event_returns_the_same_receipt() {
     let server = TestNode::stocked(1).await;
     let token = server.token(&StaffRole::ALL, PurposeOfUse::Hoperat);
-    let anchor = Act::AuditAnchor(AuditAnchor { first: 0, last: 1, head: Digest([7; 32]) });
+    let anchor = Act::AuditAnchor(AuditLogCommitment { first: 0, last: 1, head: Digest([7; 32]) });
     let event = server.node.sign(ME, Role::Hospital, &EventBody::new(Digest::ZERO, anchor)).expect("signed").to_bytes();
     let headers = [("authorization", token.as_str()), ("content-type", "application/vnd.medproof.event")];
     let first = server.call_bytes("POST", "/v1/events", &headers, event.clone()).await;

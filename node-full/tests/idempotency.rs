@@ -12,7 +12,7 @@ use medproof_basics::{
 use medproof_core::{encoding::Message, hash::Digest, header::UnixMillis, identity::MemberId, keys::KeyNumber};
 use medproof_demo::region::gtin;
 use medproof_ledger::{genesis_file::Role, node::validator_key};
-use medproof_rules::body::{Act, AuditAnchor, EventBody};
+use medproof_rules::body::{Act, AuditLogCommitment, EventBody};
 use medproof_server::{
     access::{PurposeOfUse, StaffRole},
     http::ENDPOINTS,
@@ -273,7 +273,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
         uri: format!("/v1/alerts/{alert}"),
         ..json_request("/v1/alerts/{id}", "", json!({ "outcome": "technical" }))
     };
-    let anchor = Act::AuditAnchor(AuditAnchor { first: 0, last: 1, head: Digest([7; 32]) });
+    let anchor = Act::AuditAnchor(AuditLogCommitment { first: 0, last: 1, head: Digest([7; 32]) });
     let event = server.node.sign(ME, Role::Hospital, &EventBody::new(Digest::ZERO, anchor)).expect("signed");
     let signed = TestRequest {
         route: "/v1/events",

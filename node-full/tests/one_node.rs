@@ -8,7 +8,7 @@ use medproof_core::{
     encoding::Message,
     header::Height,
     identity::{Lot, MemberId, PackId, ProductCode, Serial, Sscc},
-    leaf::{Leaf, Parent},
+    leaf::{Leaf, ParentUnitId},
     plain::{Client, Policy, Verdict},
 };
 use medproof_ledger::{
@@ -19,7 +19,7 @@ use medproof_ledger::{
     proofs,
 };
 use medproof_rules::body::{
-    Act, Aggregate, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Receive, Ship, SiteId,
+    Act, AggregationBody, Capacity, ItemsAtSite, LotRelease, PackRegister, ProductRegister, Receive, Ship, SiteId,
 };
 use medproof_tests::calendar;
 use std::num::NonZero;
@@ -130,9 +130,9 @@ async fn a_pack_is_registered_dispensed_and_proved() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_case_is_packed_shipped_and_received() {
     let server = stocked(20).await;
-    let unit = Parent { sscc: sscc(), generation: 1 };
+    let unit = ParentUnitId { sscc: sscc(), generation: 1 };
     let subjects: Vec<ItemReference> = (0..15).map(pack).collect();
-    let aggregate = Aggregate { unit, unit_salt: None, items: server.items(Capacity::Holder, &subjects) };
+    let aggregate = AggregationBody { unit, unit_salt: None, items: server.items(Capacity::Holder, &subjects) };
     server.submit(Role::Manufacturer, Act::Aggregate(aggregate)).await;
     let items = server.items(Capacity::Holder, &[ItemReference::Unit(sscc())]);
     server.submit(Role::Manufacturer, Act::Ship(Ship { consignee: ME, site: SITE, trade: None, items })).await;

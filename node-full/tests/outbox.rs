@@ -8,7 +8,7 @@ use axum::http::StatusCode;
 use medproof_basics::{error::NodeError, rows::RowChange};
 use medproof_core::{hash::Digest, header::UnixMillis};
 use medproof_ledger::genesis_file::Role;
-use medproof_rules::body::{Act, AuditAnchor, EventBody, number};
+use medproof_rules::body::{Act, AuditLogCommitment, EventBody, number};
 use medproof_server::access::{PurposeOfUse, StaffRole};
 use serde_json::{Value, json};
 use std::{sync::Arc, time::Duration};
@@ -254,7 +254,8 @@ async fn signing_again_leaves_no_counter_gaps() {
         }
     }
     assert_eq!(server.waiting().await, Vec::<Value>::new());
-    let body = EventBody::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first: 1, last: 1, head: Digest([7; 32]) }));
+    let body =
+        EventBody::new(Digest::ZERO, Act::AuditAnchor(AuditLogCommitment { first: 1, last: 1, head: Digest([7; 32]) }));
     let next = server.node.sign(ME, Role::Hospital, &body).expect("signed");
     assert_eq!(next.head().counter, last + 1);
 }

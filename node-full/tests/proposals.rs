@@ -12,7 +12,7 @@ use medproof_basics::{
 use medproof_consensus::{Block, BlockOrigin, BlockValidity, Chain, NodeName, Round};
 use medproof_core::{encoding::Message, event::Event, hash::Digest, header::UnixMillis, keys::KeyNumber};
 use medproof_ledger::{
-    author::SigningIntent,
+    author::EventSigningParams,
     block::{join, split},
     chain::signing_set,
     genesis_file::{GenesisFile, GenesisValidatorEntry, MemberEntry, Role},
@@ -21,7 +21,7 @@ use medproof_ledger::{
 };
 use medproof_rules::{
     RULES_VERSION,
-    body::{Act, AuditAnchor, EventBody, RulesVersion, TradeId, TradeStep},
+    body::{Act, AuditLogCommitment, EventBody, RulesVersion, TradeId, TradeStep},
 };
 use medproof_server::{events::service::in_flight::InFlightEvents, members::service::approval::ApprovalRequest};
 use std::time::Duration;
@@ -53,7 +53,7 @@ async fn chain_continues_after_clock_is_set_back() {
     let mut times = Vec::new();
     for (first, hour) in [(1, 0), (2, 24), (3, 1)] {
         node.clock().set(UnixMillis(start.0 + hour * 3_600_000));
-        let anchor = Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) });
+        let anchor = Act::AuditAnchor(AuditLogCommitment { first, last: first, head: Digest([7; 32]) });
         let sent = tokio::time::timeout(Duration::from_secs(120), node.submit_act(ME, Role::Hospital, anchor)).await;
         times.push(sent.expect("in time").expect("accepted").time);
     }
@@ -84,7 +84,7 @@ async fn blocks_become_smaller_from_round_to_round() {
     let (ledger, clock) = (node.ledger(), node.clock());
     let height = ledger.next().await.expect("a height").height;
     let anchor = |first| {
-        EventBody::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }))
+        EventBody::new(Digest::ZERO, Act::AuditAnchor(AuditLogCommitment { first, last: first, head: Digest([7; 32]) }))
     };
     for first in 1..=4 {
         let event = node.sign(ME, Role::Hospital, &anchor(first)).expect("signed");
@@ -105,7 +105,7 @@ async fn blocks_become_smaller_from_round_to_round() {
 async fn pool_ignores_forged_and_committed_events() {
     let mut server = TestNode::stocked(1).await;
     let anchor = |first| {
-        EventBody::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }))
+        EventBody::new(Digest::ZERO, Act::AuditAnchor(AuditLogCommitment { first, last: first, head: Digest([7; 32]) }))
     };
     let sign = |first| server.node.sign(ME, Role::Hospital, &anchor(first)).expect("signed");
     let (known, fresh) = (sign(1), sign(2));
@@ -133,7 +133,7 @@ async fn only_approved_newer_rules_require_an_upgrade() {
     let (height, now) = (ledger.next().await.unwrap().height, node.clock().now());
     let check_block = async |version, is_approved| {
         let mut body = EventBody::new(Digest::ZERO, Act::RulesVersion(RulesVersion { version, approval: None }));
-        let intent = SigningIntent { member: ME, role: Role::Regulator, kind: body.kind() };
+        let intent = EventSigningParams { member: ME, role: Role::Regulator, kind: body.kind() };
         let at = node.author().next_to_approve(ME, &|path| LedgerIndex::new(&view).leaf(path)).unwrap();
         let chain_id = node.genesis().chain_id();
         let mut request = ApprovalRequest::new(&chain_id, intent, at, now, &body, &signing_set(&view).unwrap());
@@ -157,8 +157,10 @@ async fn only_approved_newer_rules_require_an_upgrade() {
 async fn slow_request_is_not_reported_as_lost_quorum() {
     let server = TestNode::created_hours_ago(1).await;
     for first in 1..100 {
-        let body =
-            EventBody::new(Digest::ZERO, Act::AuditAnchor(AuditAnchor { first, last: first, head: Digest([7; 32]) }));
+        let body = EventBody::new(
+            Digest::ZERO,
+            Act::AuditAnchor(AuditLogCommitment { first, last: first, head: Digest([7; 32]) }),
+        );
         // A block may be committed before even a zero timeout fires, so repeat until a request times out.
         let sent = InFlightEvents::default().send(&server.node, (ME, Role::Hospital), &body, Duration::ZERO).await;
         if let Some(code) = sent.err().map(|error| error.code().as_str()).filter(|code| *code != "node.busy") {

@@ -7,11 +7,11 @@ use medproof_core::{
     identity::{MemberId, PackId},
     leaf::Leaf,
     plain::{Client, scan_codes},
-    scan::{Mode, parse},
+    scan::{ParseMode, parse},
 };
 use medproof_demo::{
     HOSPITAL,
-    year::{DemoLot, DemoSize, DemoYear},
+    year::{DemoLot, DemoSize, DemoYearGenerator},
 };
 use medproof_ledger::index::LedgerIndex;
 use medproof_server::{
@@ -64,15 +64,16 @@ impl ResultCounts {
 #[tokio::test(flavor = "multi_thread")]
 async fn scanner_errors_never_flag_a_good_pack_or_raise_an_alert() {
     let node = TestNode::region(&RateLimits::default()).await;
-    let year = DemoYear::begin(Arc::clone(&node.node), DemoSize::SMALL).await.expect("begun");
+    let year = DemoYearGenerator::begin(Arc::clone(&node.node), DemoSize::SMALL).await.expect("begun");
     year.pass(&|_, _| {}).await.expect("a year");
-    let staff = Pharmacist { token: node.token_of(HOSPITAL, &[StaffRole::Pharmacist], PurposeOfUse::Treat), node };
+    let staff =
+        PharmacistClient { token: node.token_of(HOSPITAL, &[StaffRole::Pharmacist], PurposeOfUse::Treat), node };
     let before = staff.alerts().await;
     let scans = staff.scans(&year).await;
     let mut counts = ResultCounts::default();
     // One unreadable code fails the whole request, so send each unreadable code in its own request.
     let (unread, read): (Vec<_>, Vec<_>) =
-        scans.iter().partition(|scan| parse(&scan.text, Mode::Tolerant).plausible().is_empty());
+        scans.iter().partition(|scan| parse(&scan.text, ParseMode::Tolerant).plausible().is_empty());
     for scans in read.chunks(BATCH_SIZE) {
         staff.check_node_verdicts(scans, &mut counts).await;
         staff.check_client_verdicts(scans, &mut counts).await;
@@ -92,12 +93,12 @@ async fn scanner_errors_never_flag_a_good_pack_or_raise_an_alert() {
 }
 
 /// A pharmacist at the demo hospital.
-struct Pharmacist {
+struct PharmacistClient {
     node: TestNode,
     token: String,
 }
 
-impl Pharmacist {
+impl PharmacistClient {
     async fn post(&self, path: &str, body: &Value) -> TestResponse {
         self.node.call("POST", path, Some(&self.token), &body.to_string()).await
     }
@@ -107,7 +108,7 @@ impl Pharmacist {
     }
 
     /// Generates faulty scans of packs whose verdict for a dispenser is `ok`.
-    async fn scans(&self, year: &DemoYear) -> Vec<FaultyScan> {
+    async fn scans(&self, year: &DemoYearGenerator) -> Vec<FaultyScan> {
         let (mut rng, layouts, mut good, mut scans) = (Rng(16), layouts(), 0, Vec::new());
         for batch in year.batches() {
             let packs: Vec<PackLabel> = batch.packs.iter().map(|pack| printed(batch, pack, &mut rng)).collect();

@@ -9,7 +9,7 @@ use medproof_core::{
     header::UnixMillis,
     proof::QrProof,
     text::to_qr_text,
-    verdict::{Mode, Overall, Policy, Purpose},
+    verdict::{Overall, Policy, ProofSourceMode, Purpose},
 };
 use medproof_tests::{
     crowd::{large_ledger, loose_serials},
@@ -74,7 +74,7 @@ fn qr_sizes(chain: &SimulatedChain, world: &LedgerSize, depth: u64) -> Vec<usize
             let (proof, scans) = chain.prove(world, 1, depth, &mut rng);
             let short = QrProof::from_proof(&proof).expect("has a short form").to_bytes();
             if sample % 500 == 0 {
-                let policy = Policy::new(Purpose::Receiver, Mode::Online);
+                let policy = Policy::new(Purpose::Receiver, ProofSourceMode::Online);
                 let verdict = client.clone().verify(&scans[0], &short, UnixMillis(GENESIS_MS + 2_000), &policy);
                 assert_eq!(verdict.overall, Overall::Ok, "{verdict:?}");
             }

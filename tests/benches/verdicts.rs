@@ -5,8 +5,8 @@ use medproof_core::{
     client::{Client, Update},
     encoding::Message,
     header::UnixMillis,
-    scan::{Mode as Reading, Scan, parse},
-    verdict::{Mode, Overall, Policy, Purpose},
+    scan::{ParseMode as Reading, Scan, parse},
+    verdict::{Overall, Policy, ProofSourceMode, Purpose},
 };
 use medproof_tests::{
     crowd::{large_ledger, loose_serials, pallet_serials},
@@ -32,7 +32,7 @@ impl VerifyInput {
     }
 
     fn verify(&self, client: &mut Client) -> Overall {
-        let policy = Policy::new(Purpose::Receiver, Mode::Online);
+        let policy = Policy::new(Purpose::Receiver, ProofSourceMode::Online);
         let many = client.verify_many(&self.scans, &self.proof, self.now, &policy);
         let worst = many.verdicts.iter().find(|verdict| verdict.overall != Overall::Ok);
         assert_eq!(worst, None);

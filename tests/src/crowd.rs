@@ -7,7 +7,7 @@ use crate::{
 };
 use medproof_core::{
     identity::{self, MemberId},
-    leaf::{Leaf, Place, UnitPlace},
+    leaf::{Leaf, PackLocation, UnitLocation},
 };
 
 /// The number of packs in one lot.
@@ -26,12 +26,12 @@ pub fn large_ledger(packs: u32, quorum: TestValidators) -> Ledger {
         fill(&mut ledger, n, packs / 10, &mut rng);
     }
     fill(&mut ledger, 1, packs, &mut Rng(1));
-    let pallet = Place::Inside(parent(1, 1));
+    let pallet = PackLocation::Inside(parent(1, 1));
     for serial in pallet_serials() {
         let leaf = medproof_core::leaf::Pack { place: pallet, ..pack(&ledger, 1, MemberId(3)) };
         ledger.put_pack(1, &serial, leaf);
     }
-    let holder = UnitPlace::Holder(crate::stock::commitment(MemberId(3)));
+    let holder = UnitLocation::Holder(crate::stock::commitment(MemberId(3)));
     ledger.put_unit(1, 1, unit(PALLET_PACKS as u32, holder));
     ledger
 }

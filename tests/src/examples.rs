@@ -9,12 +9,12 @@ use ed25519_dalek::Signer;
 use medproof_core::{
     bundle::Bundle,
     client::{Client, Update, scan_keys},
-    custody::{Chain, Custody, Step},
-    disclosure::{Disclosure, Field, field_leaf},
-    encoding::{Message, Wire},
+    custody::{CustodyChain, CustodyHead, CustodyStep},
+    disclosure::{DisclosedRecordField, Disclosure, field_leaf},
+    encoding::{Message, WireFormat},
     event::{Event, EventHead, EventKind, LogEntry, MemberRole, body_hash},
-    fork::Fork,
-    hash::{Digest, Tag},
+    fork::ForkEvidence,
+    hash::{Digest, DomainTag},
     header::{Header, UnixMillis},
     identity::{Day, MemberId},
     info::{MemberInfo, ProductInfo},
@@ -100,13 +100,13 @@ fn examples() -> Vec<Example> {
     fields.rules_version = 2;
     let other = Header::from(&fields);
     let sides = [&block.header, &other].map(|header| (header.clone(), old.certify(header, &[0])));
-    let fork = Fork::new(old.set.clone(), sides).expect("two sides");
+    let fork = ForkEvidence::new(old.set.clone(), sides).expect("two sides");
     let hand_over = ledger.hand_over(1_000, TestValidators::new("example next", &[1]));
     let after = ledger.seal(1_000);
     let update = Update { hand_overs: vec![hand_over], ..ledger.update(Vec::new(), &after, None) };
     let mut client = Client::new(anchor.clone());
     client.advance(&update, UnixMillis(after.header.time().0)).expect("an honest update");
-    let key_len = 1 + Wire::to_wire(&scan_keys(&parse_unambiguous(&scan))[0]).len() - 1;
+    let key_len = 1 + WireFormat::to_wire(&scan_keys(&parse_unambiguous(&scan))[0]).len() - 1;
     let header_lens = [("header, 227 bytes", 2 + 227), ("certificate", 111)];
     let mut qr = split_fields(
         &QrProof::from_proof(&proof).expect("short").to_bytes(),
@@ -314,9 +314,9 @@ fn event(ledger: &Ledger) -> Event {
 fn bundle(proof: &[u8]) -> Vec<(String, Vec<u8>)> {
     let entry =
         |kind| LogEntry { kind: EventKind(kind), day: Day(20_454), role: MemberRole(2), envelope: Digest([7; 32]) };
-    let unit = Custody { events: 3, hash: Digest([9; 32]) };
-    let steps = vec![Step::Own(entry(500)), Step::Unit(Path::new([8; 32]), unit, entry(700))];
-    let chains = vec![(Path::new([6; 32]), Chain(steps))];
+    let unit = CustodyHead { events: 3, hash: Digest([9; 32]) };
+    let steps = vec![CustodyStep::Own(entry(500)), CustodyStep::Unit(Path::new([8; 32]), unit, entry(700))];
+    let chains = vec![(Path::new([6; 32]), CustodyChain(steps))];
     let bundle = Bundle { proof: proof.to_vec(), product: None, issuer: None, chains };
     let fields = [
         ("prelude(12)", 7),
@@ -343,7 +343,7 @@ fn disclosure() -> Vec<(String, Vec<u8>)> {
         log.append(field_leaf(&[n; 32], "dose", &[b'1' + n]));
     }
     let proof = log.inclusion_proof(LeafIndex(1), log.size()).expect("within the log");
-    let field = Field { index: 1, name: "dose".to_string(), value: b"2".to_vec(), salt: [1; 32], proof };
+    let field = DisclosedRecordField { index: 1, name: "dose".to_string(), value: b"2".to_vec(), salt: [1; 32], proof };
     let disclosure = Disclosure::new([8; 32], 2, vec![field]).expect("a field of a record");
     let commitment = disclosure.commitment().expect("one root");
     let fields = [
@@ -408,7 +408,7 @@ fn leaves(ledger: &Ledger) -> Vec<(String, Vec<u8>)> {
         [(format!("path of the {label}"), path.as_bytes().to_vec()), (label.to_string(), leaf.to_value())]
     };
     let holder = stock::commitment(MemberId(4));
-    let unit = stock::unit(1, medproof_core::leaf::UnitPlace::Holder(holder));
+    let unit = stock::unit(1, medproof_core::leaf::UnitLocation::Holder(holder));
     let pack = stock::pack(ledger, 1, MemberId(4));
     let mut leaves = Vec::new();
     leaves.extend(named("product", paths.product(&product_code(1)), Leaf::Product(stock::product())));
@@ -417,6 +417,6 @@ fn leaves(ledger: &Ledger) -> Vec<(String, Vec<u8>)> {
     leaves.extend(named("head", paths.unit_head(sscc(1)), Leaf::UnitHead(1)));
     leaves.extend(named("unit", paths.unit(stock::parent(1, 1)), Leaf::Unit(unit)));
     leaves.extend(named("validators", paths.validators(), Leaf::Validators(Digest::ZERO)));
-    leaves.push(("(tag of a path, with its length)".to_string(), Tag::Path.prefix()));
+    leaves.push(("(tag of a path, with its length)".to_string(), DomainTag::Path.prefix()));
     leaves
 }

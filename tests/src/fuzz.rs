@@ -4,7 +4,7 @@
 //! including those saved from earlier fuzzing.
 
 use crate::{
-    honest::HonestChain,
+    honest::HonestChainFixture,
     rng::Rng,
     seeded,
     stock::{gtin, pack_scan, unit_scan},
@@ -12,17 +12,17 @@ use crate::{
 use medproof_core::{
     bundle::Bundle,
     client::scan_keys,
-    encoding::{Message, Wire},
+    encoding::{Message, WireFormat},
     plain,
-    proof::{Key, QrProof},
-    scan::{MAX_READINGS, Mode, Reading, Scan, ScanError, parse},
+    proof::{LookupKey, QrProof},
+    scan::{MAX_READINGS, ParseMode, Scan, ScanError, ScanInterpretation, parse},
     text::{from_fragment, from_qr_text, to_fragment, to_qr_text},
 };
 use std::sync::LazyLock;
 
 /// The kind of check that a target performs.
 #[derive(Clone, Copy, Debug)]
-pub enum TargetKind {
+pub enum FuzzTargetKind {
     /// Decodes the input and, if that succeeds, checks that it encodes to the same bytes.
     Decode,
     /// A custom check that panics on a bug, and a function that returns its seeds.
@@ -30,61 +30,61 @@ pub enum TargetKind {
 }
 
 /// All fuzz targets. Decoding targets are named after their wire type.
-pub const TARGETS: &[(&str, TargetKind)] = &[
-    ("genesis", TargetKind::Decode),
-    ("header", TargetKind::Decode),
-    ("anchor", TargetKind::Decode),
-    ("update", TargetKind::Decode),
-    ("proof", TargetKind::Decode),
-    ("qr-proof", TargetKind::Decode),
-    ("fork", TargetKind::Decode),
-    ("disclosure", TargetKind::Decode),
-    ("event", TargetKind::Decode),
-    ("product-info", TargetKind::Decode),
-    ("memory", TargetKind::Decode),
-    ("bucket", TargetKind::Decode),
-    ("bundle", TargetKind::Decode),
-    ("notice", TargetKind::Decode),
-    ("member-info", TargetKind::Decode),
-    ("state-proof", TargetKind::Decode),
-    ("bucket-proof", TargetKind::Decode),
-    ("log-proof", TargetKind::Decode),
-    ("custody-chain", TargetKind::Decode),
-    ("key", TargetKind::Decode),
-    ("leaf", TargetKind::Custom(|value| _ = seeded::LEAVES[0].accepts(value), leaf_seeds)),
-    ("text", TargetKind::Custom(check_text, text_seeds)),
-    ("scan", TargetKind::Custom(check_scan, scan_seeds)),
-    ("advance", TargetKind::Custom(|update| HONEST.check_update(update), || vec![HONEST.update.to_bytes()])),
-    ("verify", TargetKind::Custom(check_verify, proof_seeds)),
-    ("plain", TargetKind::Custom(check_plain, plain_seeds)),
+pub const TARGETS: &[(&str, FuzzTargetKind)] = &[
+    ("genesis", FuzzTargetKind::Decode),
+    ("header", FuzzTargetKind::Decode),
+    ("anchor", FuzzTargetKind::Decode),
+    ("update", FuzzTargetKind::Decode),
+    ("proof", FuzzTargetKind::Decode),
+    ("qr-proof", FuzzTargetKind::Decode),
+    ("fork", FuzzTargetKind::Decode),
+    ("disclosure", FuzzTargetKind::Decode),
+    ("event", FuzzTargetKind::Decode),
+    ("product-info", FuzzTargetKind::Decode),
+    ("memory", FuzzTargetKind::Decode),
+    ("bucket", FuzzTargetKind::Decode),
+    ("bundle", FuzzTargetKind::Decode),
+    ("notice", FuzzTargetKind::Decode),
+    ("member-info", FuzzTargetKind::Decode),
+    ("state-proof", FuzzTargetKind::Decode),
+    ("bucket-proof", FuzzTargetKind::Decode),
+    ("log-proof", FuzzTargetKind::Decode),
+    ("custody-chain", FuzzTargetKind::Decode),
+    ("key", FuzzTargetKind::Decode),
+    ("leaf", FuzzTargetKind::Custom(|value| _ = seeded::LEAVES[0].accepts(value), leaf_seeds)),
+    ("text", FuzzTargetKind::Custom(check_text, text_seeds)),
+    ("scan", FuzzTargetKind::Custom(check_scan, scan_seeds)),
+    ("advance", FuzzTargetKind::Custom(|update| HONEST.check_update(update), || vec![HONEST.update.to_bytes()])),
+    ("verify", FuzzTargetKind::Custom(check_verify, proof_seeds)),
+    ("plain", FuzzTargetKind::Custom(check_plain, plain_seeds)),
 ];
 
 /// The maximum length of a seed.
 const MAX_SEED_BYTES: usize = 2_500;
 
-static HONEST: LazyLock<HonestChain> = LazyLock::new(HonestChain::default);
+static HONEST: LazyLock<HonestChainFixture> = LazyLock::new(HonestChainFixture::default);
 
 /// Runs `target` on `input`.
 pub fn run(target: &str, input: &[u8]) {
     match target_kind(target) {
-        TargetKind::Decode => _ = seeded::named(target).accepts(input),
-        TargetKind::Custom(check, _) => check(input),
+        FuzzTargetKind::Decode => _ = seeded::named(target).accepts(input),
+        FuzzTargetKind::Custom(check, _) => check(input),
     }
 }
 
 /// Returns the target's seed inputs, which are deterministic.
 pub fn seeds(target: &str) -> Vec<Vec<u8>> {
     match target_kind(target) {
-        TargetKind::Decode => {
+        FuzzTargetKind::Decode => {
             let wire_type = seeded::named(target);
             let seeds = (0..40).map(|seed| (wire_type.seeded)(&mut Rng(seed)));
             seeds.filter(|seed| seed.len() <= MAX_SEED_BYTES).take(5).collect()
         }
-        TargetKind::Custom(_, seeds) => seeds(),
+        FuzzTargetKind::Custom(_, seeds) => seeds(),
     }
 }
 
-fn target_kind(target: &str) -> TargetKind {
+fn target_kind(target: &str) -> FuzzTargetKind {
     let known = TARGETS.iter().find(|(name, _)| *name == target);
     known.unwrap_or_else(|| panic!("there is no fuzz target `{target}`")).1
 }
@@ -116,7 +116,7 @@ fn text_seeds() -> Vec<Vec<u8>> {
 
 fn check_scan(data: &[u8]) {
     let text = String::from_utf8_lossy(data);
-    let (strict, tolerant) = (parse(&text, Mode::Strict), parse(&text, Mode::Tolerant));
+    let (strict, tolerant) = (parse(&text, ParseMode::Strict), parse(&text, ParseMode::Tolerant));
     for scan in [&strict, &tolerant] {
         match scan {
             Scan::Read(reading) => check_reading(reading),
@@ -138,12 +138,12 @@ fn check_scan(data: &[u8]) {
 
 /// Checks that a parsed scan has a bounded number of elements and ledger keys, and that each key survives encoding and
 /// decoding.
-fn check_reading(reading: &Reading) {
+fn check_reading(reading: &ScanInterpretation) {
     assert!(reading.elements.len() <= 64);
     let keys = scan_keys(reading);
     assert!((1..=5).contains(&keys.len()), "{} keys", keys.len());
     for key in keys {
-        assert_eq!(Key::from_wire(&key.to_wire()), Ok(key));
+        assert_eq!(LookupKey::from_wire(&key.to_wire()), Ok(key));
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::{
     ledger::{Ledger, TestValidators},
     rng::Rng,
-    seeded::Seeded,
+    seeded::GenerateFromSeed,
     stock::{gtin, pack_id, pack_scan, product_code, unit_scan},
 };
 use medproof_core::{
@@ -16,14 +16,14 @@ use medproof_core::{
     header::UnixMillis,
     proof::{Proof, QrProof},
     prove::prove_bucket,
-    scan::{Mode as Reading, parse},
+    scan::{ParseMode as Reading, parse},
     state::Prefix,
-    verdict::{Mode, Policy, Purpose, Trust, Verdict},
+    verdict::{Policy, ProofSourceMode, Purpose, TrustStatus, Verdict},
 };
 
 /// A synthetic chain with several kinds of genuine proof, an update, and a trust anchor that is older than all of them.
 #[derive(Debug)]
-pub struct HonestChain {
+pub struct HonestChainFixture {
     pub anchor: Anchor,
     /// A time at which all proofs are fresh.
     pub now: UnixMillis,
@@ -39,9 +39,9 @@ pub struct HonestChain {
 }
 
 /// The policy used for every check in this module.
-pub const POLICY: Policy = Policy::new(Purpose::Dispenser, Mode::Online);
+pub const POLICY: Policy = Policy::new(Purpose::Dispenser, ProofSourceMode::Online);
 
-impl Default for HonestChain {
+impl Default for HonestChainFixture {
     /// Builds the chain with validator keys derived from a hash of the chain's content. Any change to the content
     /// changes the keys, so fuzz inputs saved from another version of the chain never carry valid signatures.
     fn default() -> Self {
@@ -52,12 +52,12 @@ impl Default for HonestChain {
     }
 }
 
-impl HonestChain {
+impl HonestChainFixture {
     fn signed_by(label: &str) -> Self {
         let mut rng = Rng(3);
         let quorum = |name: &str, powers: &[u32]| TestValidators::new(&format!("{label}/{name}"), powers);
         let mut ledger = Ledger::new("honest", quorum("a", &[1; 4]));
-        (0..5).for_each(|_| ledger.append(&Seeded::seeded(&mut rng)));
+        (0..5).for_each(|_| ledger.append(&GenerateFromSeed::seeded(&mut rng)));
         ledger.seal(1_000);
         let (anchor, first_size) = (ledger.anchor(), ledger.log.size().0);
 
@@ -82,7 +82,7 @@ impl HonestChain {
         };
         let buckets = [("all packs", "S1", 32), ("one pack", "S2", 64), ("no pack", "S3", 64)].map(bucket).into();
 
-        (0..6).for_each(|_| ledger.append(&Seeded::seeded(&mut rng)));
+        (0..6).for_each(|_| ledger.append(&GenerateFromSeed::seeded(&mut rng)));
         let next = [quorum("b", &[2, 1, 1]), quorum("c", &[1])];
         let hand_overs: Vec<_> = next.map(|quorum| ledger.hand_over(1_000, quorum)).into();
         let block = ledger.seal(1_000);
@@ -201,5 +201,5 @@ impl HonestChain {
 }
 
 fn is_trusted(verdict: &Verdict) -> bool {
-    matches!(verdict.trust, Trust::Quorum | Trust::NeedsNewerClient)
+    matches!(verdict.trust, TrustStatus::Quorum | TrustStatus::NeedsNewerClient)
 }

@@ -3,21 +3,21 @@
 use ed25519_dalek::{Signer, SigningKey};
 use medproof_core::{
     anchor::Anchor,
-    certificate::{Certificate, Signers, precommit_message},
-    client::{Consistency, Update, scan_keys},
-    encoding::Wire,
+    certificate::{Certificate, SignerSet, precommit_message},
+    client::{ConsistencyProof, Update, scan_keys},
+    encoding::WireFormat,
     event::LogEntry,
-    genesis::{FirstMember, Genesis},
+    genesis::{FoundingMember, Genesis},
     handover::HandOver,
     hash::{Digest, sha256},
     header::{Header, HeaderFields, Height, UnixMillis},
     identity::MemberId,
     keys::{KeyNumber, PublicKey, Signature, registration_message},
-    leaf::{Leaf, Parameters, Paths},
+    leaf::{ChainParameters, Leaf, LeafPathBuilder},
     log::{LogHash, MemoryLog},
     proof::Proof,
     prove::prove,
-    scan::{Mode, Scan, parse},
+    scan::{ParseMode, Scan, parse},
     state::{MemoryTree, Path},
     validators::{Validator, ValidatorSet},
 };
@@ -77,7 +77,7 @@ impl TestValidators {
         let message = precommit_message(header.chain_id(), height, 0, &hash);
         let sign = |index: &u16| (*index, Signature(self.keys[usize::from(*index)].sign(&message).to_bytes()));
         let signatures: Vec<_> = signers.iter().map(sign).collect();
-        let signers = Signers::new(self.keys.len() as u16, &signatures).expect("ascending places");
+        let signers = SignerSet::new(self.keys.len() as u16, &signatures).expect("ascending places");
         Certificate::new(height, 0, hash, signers)
     }
 }
@@ -101,7 +101,7 @@ impl Ledger {
         let member = |number: u32| {
             let (member, key) = (MemberId(number), signing_key(&format!("member/{number}")));
             let message = registration_message(&Digest::ZERO, member, KeyNumber(1), &public_key(&key));
-            FirstMember {
+            FoundingMember {
                 member,
                 roles: 1 << (number - 1),
                 info_hash: sha256(&number.to_be_bytes()),
@@ -114,7 +114,7 @@ impl Ledger {
             demo: true,
             time: UnixMillis(GENESIS_MS),
             rules_version: 1,
-            parameters: Parameters { heartbeat_ms: 60_000, undo_days: 10, trusting_period_ms: TRUSTING_PERIOD_MS },
+            parameters: ChainParameters { heartbeat_ms: 60_000, undo_days: 10, trusting_period_ms: TRUSTING_PERIOD_MS },
             set: quorum.set.clone(),
             members: (1..=5).map(member).collect(),
         };
@@ -126,8 +126,8 @@ impl Ledger {
     }
 
     /// Returns the state path builder for this chain.
-    pub fn paths(&self) -> Paths<'_> {
-        Paths::new(&self.chain_id)
+    pub fn paths(&self) -> LeafPathBuilder<'_> {
+        LeafPathBuilder::new(&self.chain_id)
     }
 
     /// Writes a leaf into the next block's state.
@@ -213,15 +213,15 @@ impl Ledger {
         let consistency = first_size.map(|size| {
             let first_size = medproof_core::log::TreeSize(size);
             let proof = self.log.consistency_proof(first_size, self.log.size()).expect("the log has grown");
-            Consistency { first_size, proof }
+            ConsistencyProof { first_size, proof }
         });
         Update { hand_overs, header: block.header.clone(), certificate: block.certificate.clone(), consistency }
     }
 }
 
 /// Parses a scan, and panics if it is unreadable or ambiguous.
-pub fn parse_unambiguous(scan: &str) -> medproof_core::scan::Reading {
-    match parse(scan, Mode::Tolerant) {
+pub fn parse_unambiguous(scan: &str) -> medproof_core::scan::ScanInterpretation {
+    match parse(scan, ParseMode::Tolerant) {
         Scan::Read(reading) => reading,
         other => panic!("{scan} is not one reading: {other:?}"),
     }

@@ -8,7 +8,7 @@ use medproof_core::{
     identity::{self, Day, MemberId, PackId, ProductCode, Serial, Sscc},
     info::ProductInfo,
     keys::KeyNumber,
-    leaf::{self, Leaf, Pack, Parent, Place, Product, State, Unit, UnitPlace},
+    leaf::{self, Leaf, LogisticUnitLeaf, Pack, PackLocation, ParentUnitId, Product, State, UnitLocation},
     state::Path,
 };
 
@@ -109,7 +109,7 @@ pub fn pack(ledger: &Ledger, n: u32, holder: MemberId) -> Pack {
         prior: None,
         quantity_left: 30,
         since: day((2026, 1, 3)),
-        place: Place::Holder(commitment(holder)),
+        place: PackLocation::Holder(commitment(holder)),
         registering_key: KeyNumber(1),
         registered: day((2026, 1, 3)),
         events: 3,
@@ -118,8 +118,8 @@ pub fn pack(ledger: &Ledger, n: u32, holder: MemberId) -> Pack {
 }
 
 /// Returns an active unit with `children` items at `place`.
-pub fn unit(children: u32, place: UnitPlace) -> Unit {
-    Unit {
+pub fn unit(children: u32, place: UnitLocation) -> LogisticUnitLeaf {
+    LogisticUnitLeaf {
         state: State::Active.into(),
         prior: None,
         since: day((2026, 1, 3)),
@@ -138,8 +138,8 @@ pub fn commitment(member: MemberId) -> Digest {
 }
 
 /// Returns a reference to unit `n` in the given generation. The generation distinguishes successive uses of one SSCC.
-pub fn parent(n: u64, generation: u32) -> Parent {
-    Parent { sscc: sscc(n), generation }
+pub fn parent(n: u64, generation: u32) -> ParentUnitId {
+    ParentUnitId { sscc: sscc(n), generation }
 }
 
 impl Ledger {
@@ -181,7 +181,7 @@ impl Ledger {
 
     /// Writes the two leaves of unit `n`: the head leaf, which names its current generation, and the unit leaf for that
     /// generation.
-    pub fn put_unit(&mut self, n: u64, generation: u32, unit: Unit) {
+    pub fn put_unit(&mut self, n: u64, generation: u32, unit: LogisticUnitLeaf) {
         let (head, path) = (self.paths().unit_head(sscc(n)), self.paths().unit(parent(n, generation)));
         self.put(head, &Leaf::UnitHead(generation));
         self.put(path, &Leaf::Unit(unit));
@@ -189,10 +189,10 @@ impl Ledger {
 
     /// Registers a unit that contains packs of product `n`.
     pub fn add_pallet(&mut self, n: u32, unit_number: u64, serials: &[String]) {
-        let place = UnitPlace::Holder(commitment(MemberId(3)));
+        let place = UnitLocation::Holder(commitment(MemberId(3)));
         self.put_unit(unit_number, 1, unit(serials.len() as u32, place));
         for serial in serials {
-            let leaf = Pack { place: Place::Inside(parent(unit_number, 1)), ..pack(self, n, MemberId(3)) };
+            let leaf = Pack { place: PackLocation::Inside(parent(unit_number, 1)), ..pack(self, n, MemberId(3)) };
             self.put_pack(n, serial, leaf);
         }
     }
@@ -200,13 +200,13 @@ impl Ledger {
     /// Registers a pack inside `depth` nested units. The innermost unit has the number `first`, and the numbers
     /// increase outwards.
     pub fn add_nested(&mut self, n: u32, serial: &str, first: u64, depth: u64) {
-        let leaf = Pack { place: Place::Inside(parent(first, 1)), ..pack(self, n, MemberId(3)) };
+        let leaf = Pack { place: PackLocation::Inside(parent(first, 1)), ..pack(self, n, MemberId(3)) };
         self.put_pack(n, serial, leaf);
         for level in 0..depth {
             let place = if level + 1 == depth {
-                UnitPlace::Holder(commitment(MemberId(3)))
+                UnitLocation::Holder(commitment(MemberId(3)))
             } else {
-                UnitPlace::Inside(parent(first + level + 1, 1))
+                UnitLocation::Inside(parent(first + level + 1, 1))
             };
             self.put_unit(first + level, 1, unit(1, place));
         }

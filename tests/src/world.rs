@@ -16,10 +16,10 @@ use medproof_core::{
     header::{Header, HeaderFields, Height, UnixMillis},
     identity::{Lot, MemberId, PackId},
     keys::KeyNumber,
-    leaf::{self, Family, Leaf, LotRef, Paths, Place, State, UnitPlace},
+    leaf::{self, Leaf, LeafFamily, LeafPathBuilder, LotRef, PackLocation, State, UnitLocation},
     log::{LogHash, TreeSize},
-    proof::{Key, Proof},
-    scan::{Mode, Scan, parse},
+    proof::{LookupKey, Proof},
+    scan::{ParseMode, Scan, parse},
     state::{NodeHash, Path, StateProof, simulate},
 };
 
@@ -63,7 +63,7 @@ impl SimulatedChain {
     ///
     /// With `depth` 1 and `count` above 1, all packs are in one unit.
     pub fn prove(&self, world: &LedgerSize, count: usize, depth: u64, rng: &mut Rng) -> (Proof, Vec<Scan>) {
-        let paths = Paths::new(&self.chain_id);
+        let paths = LeafPathBuilder::new(&self.chain_id);
         let n = rng.below(1_000_000) as u32;
         let code = product_code(n);
         let name = Lot::new(&text(rng, world.text_len)).expect("a lot");
@@ -76,23 +76,26 @@ impl SimulatedChain {
         let first_unit = rng.below(1_000_000_000);
         for level in 0..depth {
             let place = if level + 1 == depth {
-                UnitPlace::Holder(commitment(MemberId(3)))
+                UnitLocation::Holder(commitment(MemberId(3)))
             } else {
-                UnitPlace::Inside(parent(first_unit + level + 1, 1))
+                UnitLocation::Inside(parent(first_unit + level + 1, 1))
             };
             let unit = crate::stock::unit(CASE_PACKS as u32, place);
             leaves.push((paths.unit(parent(first_unit + level, 1)), Leaf::Unit(unit)));
         }
-        let place =
-            if depth == 0 { Place::Holder(commitment(MemberId(4))) } else { Place::Inside(parent(first_unit, 1)) };
+        let place = if depth == 0 {
+            PackLocation::Holder(commitment(MemberId(4)))
+        } else {
+            PackLocation::Inside(parent(first_unit, 1))
+        };
         let packs: Vec<PackId> = (0..count).map(|_| pack_id(n, &text(rng, world.text_len))).collect();
         let leaf = Leaf::Pack(pack_leaf(paths.lot_ref(&code, &name), place));
         leaves.extend(packs.iter().map(|pack| (paths.pack(pack), leaf.clone())));
         let values: Vec<_> = leaves.iter().map(|(path, leaf)| (*path, Some(leaf.to_value()))).collect();
         let state = world.simulate(&values, rng);
-        let scan = |pack: &PackId| parse(&format!("]d201{}21{}", gtin(n), pack.serial.as_str()), Mode::Tolerant);
+        let scan = |pack: &PackId| parse(&format!("]d201{}21{}", gtin(n), pack.serial.as_str()), ParseMode::Tolerant);
         let scans = packs.iter().map(scan).collect();
-        let mut keys: Vec<Key> = packs.into_iter().map(Key::Pack).collect();
+        let mut keys: Vec<LookupKey> = packs.into_iter().map(LookupKey::Pack).collect();
         keys.sort();
         (self.seal(keys, state, rng), scans)
     }
@@ -103,7 +106,7 @@ impl SimulatedChain {
         Anchor::new("world", true, header, self.quorum.set.clone(), 1 << 30).expect("the anchor's parts fit")
     }
 
-    fn seal(&self, keys: Vec<Key>, state: StateProof, rng: &mut Rng) -> Proof {
+    fn seal(&self, keys: Vec<LookupKey>, state: StateProof, rng: &mut Rng) -> Proof {
         let root = state.root().expect("a simulated proof folds");
         let header = self.header(Height(123_456_789), root, rng);
         let certificate = self.quorum.certify(&header, &self.quorum.minimal_signers());
@@ -148,26 +151,26 @@ impl LedgerSize {
         }
         let is_below_owner = depth_bits > 28;
         match family {
-            f if f == Family::TradeItems as u8 && is_below_owner => match kind {
+            f if f == LeafFamily::TradeItems as u8 && is_below_owner => match kind {
                 1 => halved(self.packs / LOT_PACKS, 32),
                 2 => halved(self.packs, 32),
                 _ => 0.0,
             },
-            f if f == Family::TradeItems as u8 => halved(self.products, 4),
+            f if f == LeafFamily::TradeItems as u8 => halved(self.products, 4),
             // There are more SSCCs than 28-bit path prefixes, so several SSCCs share each prefix.
-            f if f == Family::Units as u8 && depth_bits >= 32 => match kind {
+            f if f == LeafFamily::Units as u8 && depth_bits >= 32 => match kind {
                 0 => halved(units / (1 << 24) as f64 + 1.0, 32),
                 1 => halved(units / (1 << 24) as f64, 32),
                 _ => 0.0,
             },
-            f if f == Family::Units as u8 => halved(2.0 * units, 4),
-            f if f == Family::Members as u8 && is_below_owner => match kind {
+            f if f == LeafFamily::Units as u8 => halved(2.0 * units, 4),
+            f if f == LeafFamily::Members as u8 && is_below_owner => match kind {
                 1 => halved(KEYS_PER_MEMBER - 1.0, 32),
                 _ => 0.0,
             },
-            f if f == Family::Members as u8 => halved(MEMBERS, 4),
-            f if f == Family::Records as u8 => halved(RECORDS, 4),
-            f if f == Family::Chain as u8 => halved(MEMBERS * KEYS_PER_MEMBER, 4),
+            f if f == LeafFamily::Members as u8 => halved(MEMBERS, 4),
+            f if f == LeafFamily::Records as u8 => halved(RECORDS, 4),
+            f if f == LeafFamily::Chain as u8 => halved(MEMBERS * KEYS_PER_MEMBER, 4),
             _ => 0.0,
         }
     }
@@ -179,7 +182,7 @@ fn text(rng: &mut Rng, len: usize) -> String {
     text
 }
 
-fn pack_leaf(lot: LotRef, place: Place) -> leaf::Pack {
+fn pack_leaf(lot: LotRef, place: PackLocation) -> leaf::Pack {
     leaf::Pack {
         state: State::Active.into(),
         lot,
@@ -198,7 +201,7 @@ fn member() -> leaf::Member {
     leaf::Member { state: 1, roles: 2, newest_key: KeyNumber(1), info_hash: sha256(b"member info") }
 }
 
-fn key() -> leaf::Key {
+fn key() -> leaf::MemberKeyLeaf {
     let key = public_key(&signing_key("member/2"));
-    leaf::Key { key, valid_from: UnixMillis(GENESIS_MS), revoked_at: None, compromised_since: None }
+    leaf::MemberKeyLeaf { key, valid_from: UnixMillis(GENESIS_MS), revoked_at: None, compromised_since: None }
 }

@@ -19,98 +19,98 @@ fn every_public_type_has_its_name() {
     values::<bucket::Bucket>();
     values::<bundle::Bundle>();
     values::<certificate::Certificate>();
-    values::<certificate::Signers>();
-    values::<custody::Chain>();
-    values::<custody::Custody>();
-    values::<custody::Step>();
+    values::<certificate::SignerSet>();
+    values::<custody::CustodyChain>();
+    values::<custody::CustodyHead>();
+    values::<custody::CustodyStep>();
     values::<disclosure::Disclosure>();
-    values::<disclosure::Field>();
+    values::<disclosure::DisclosedRecordField>();
     values::<event::Event>();
     values::<event::EventHead>();
     values::<event::LogEntry>();
-    values::<facts::Facts>();
-    errors::<facts::Gap>();
-    values::<fork::Fork>();
-    values::<genesis::FirstMember>();
+    values::<facts::ScanLedgerData>();
+    errors::<facts::UncoveredPathError>();
+    values::<fork::ForkEvidence>();
+    values::<genesis::FoundingMember>();
     values::<genesis::Genesis>();
     values::<handover::HandOver>();
     values::<header::Header>();
     values::<header::HeaderFields>();
-    values::<notice::Measure>();
-    values::<notice::Notice>();
+    values::<notice::RecallDetails>();
+    values::<notice::RecallNotice>();
     values::<info::MemberInfo>();
     values::<info::ProductInfo>();
-    values::<client::Advanced>();
-    values::<client::Consistency>();
-    values::<client::Contents>();
+    values::<client::AdvanceOutcome>();
+    values::<client::ConsistencyProof>();
+    values::<client::UnitScanCoverage>();
     values::<client::BundlePart>();
-    values::<client::Opened>();
-    values::<client::Many>();
-    values::<client::Recalled>();
-    values::<client::RecordAnswer>();
-    values::<client::Seller>();
-    errors::<client::SellerDoubt>();
+    values::<client::BundleVerification>();
+    values::<client::MultiScanVerdicts>();
+    values::<client::ActiveRecall>();
+    values::<client::RecordVerification>();
+    values::<client::SellerVerdict>();
+    errors::<client::SellerFailureReason>();
     values::<client::Update>();
     values::<leaf::Leaf>();
-    values::<leaf::Counter>();
-    values::<leaf::Exposure>();
-    values::<leaf::Holds>();
-    values::<leaf::Interval>();
-    values::<leaf::Key>();
+    values::<leaf::ReplayWindow>();
+    values::<leaf::TemperatureExposure>();
+    values::<leaf::HoldFlags>();
+    values::<leaf::ExcursionInterval>();
+    values::<leaf::MemberKeyLeaf>();
     values::<leaf::Lot>();
     values::<leaf::Member>();
     values::<leaf::MemberState>();
     values::<leaf::Pack>();
-    values::<leaf::Parameters>();
-    values::<leaf::Place>();
-    values::<leaf::Prior>();
+    values::<leaf::ChainParameters>();
+    values::<leaf::PackLocation>();
+    values::<leaf::PriorState>();
     values::<leaf::Product>();
-    values::<leaf::Record>();
+    values::<leaf::PatientRecordLeaf>();
     values::<leaf::RetiredPack>();
     values::<leaf::StorageLimits>();
-    values::<leaf::Unit>();
-    values::<leaf::UnitPlace>();
+    values::<leaf::LogisticUnitLeaf>();
+    values::<leaf::UnitLocation>();
     values::<log::LogProof>();
     values::<plain::Fault>();
     values::<plain::Finding>();
     values::<plain::Question>();
     values::<plain::Reply>();
     values::<proof::Answer>();
-    values::<proof::Key>();
+    values::<proof::LookupKey>();
     values::<proof::Proof>();
     values::<proof::QrProof>();
-    values::<scan::CryptoTail>();
-    values::<scan::Element<'static>>();
-    values::<scan::Elements>();
-    values::<scan::Reading>();
+    values::<scan::CryptoTailStatus>();
+    values::<scan::ScanElement<'static>>();
+    values::<scan::ScanElements>();
+    values::<scan::ScanInterpretation>();
     values::<scan::Scan>();
-    values::<scan::Target>();
-    values::<scan::digital_link::Link>();
+    values::<scan::ScanTarget>();
+    values::<scan::digital_link::DigitalLinkParts>();
     values::<state::BucketProof>();
-    values::<state::Lookup<'static>>();
+    values::<state::PathLookupResult<'static>>();
     values::<state::StateProof>();
     values::<validators::Validator>();
     values::<validators::ValidatorSet>();
-    values::<verdict::Agreement>();
+    values::<verdict::PrintedDataComparison>();
     values::<verdict::AsOf>();
-    values::<verdict::Expiry>();
+    values::<verdict::ExpiryStatus>();
     values::<verdict::Freshness>();
-    values::<verdict::Identifier>();
-    values::<verdict::Issuer>();
+    values::<verdict::IdentifierStatus>();
+    values::<verdict::IssuerDetails>();
     values::<verdict::KeyState>();
-    values::<verdict::Level>();
-    values::<verdict::Match>();
+    values::<verdict::ItemLevel>();
+    values::<verdict::MatchOutcome>();
     values::<verdict::PackDetails>();
     values::<verdict::Policy>();
-    values::<verdict::States>();
-    values::<verdict::Trust>();
-    values::<verdict::Settled>();
+    values::<verdict::StatesByLevel>();
+    values::<verdict::TrustStatus>();
+    values::<verdict::ResolvedVerdict>();
     values::<verdict::Verdict>();
     values::<keys::Signature>();
     values::<encoding::MessageType>();
     values::<certificate::VoteKind>();
-    values::<hash::Tag>();
-    values::<verdict::Mode>();
+    values::<hash::DomainTag>();
+    values::<verdict::ProofSourceMode>();
 }
 
 #[test]
@@ -125,14 +125,14 @@ fn names_and_numbers_can_be_keys_of_maps() {
     map_keys::<identity::MemberId>();
     map_keys::<identity::PackId>();
     map_keys::<identity::ProductCode>();
-    map_keys::<identity::Scheme>();
+    map_keys::<identity::ProductCodeScheme>();
     map_keys::<identity::Serial>();
     map_keys::<identity::Sscc>();
     map_keys::<keys::KeyNumber>();
     map_keys::<keys::PublicKey>();
-    map_keys::<leaf::Family>();
+    map_keys::<leaf::LeafFamily>();
     map_keys::<leaf::LotRef>();
-    map_keys::<leaf::Parent>();
+    map_keys::<leaf::ParentUnitId>();
     map_keys::<leaf::State>();
     map_keys::<leaf::StateCode>();
     map_keys::<log::LeafIndex>();
@@ -150,31 +150,31 @@ fn names_and_numbers_can_be_keys_of_maps() {
 fn parsers_and_stores_can_be_sent() {
     sendable::<client::Client>();
     sendable::<encoding::Reader<'static>>();
-    sendable::<leaf::Paths<'static>>();
+    sendable::<leaf::LeafPathBuilder<'static>>();
     sendable::<log::MemoryLog>();
     sendable::<plain::Client>();
     sendable::<plain::Inquiry>();
-    sendable::<scan::Form>();
-    sendable::<scan::Label>();
-    sendable::<scan::Mode>();
-    sendable::<scan::Repair>();
-    sendable::<scan::Repairs>();
-    sendable::<scan::carrier::Carrier<'static>>();
-    sendable::<scan::carrier::CarrierKind>();
+    sendable::<scan::ScanNotation>();
+    sendable::<scan::ElementIdentifier>();
+    sendable::<scan::ParseMode>();
+    sendable::<scan::ScanRepair>();
+    sendable::<scan::ScanRepairSet>();
+    sendable::<scan::carrier::ScanEnvelope<'static>>();
+    sendable::<scan::carrier::ScanDataKind>();
 
-    sendable::<scan::write::Symbol>();
-    sendable::<state::End<'static>>();
-    sendable::<state::Leaves<'static>>();
+    sendable::<scan::write::BarcodeSymbology>();
+    sendable::<state::ProofTerminalNode<'static>>();
+    sendable::<state::SubtreeLeafIter<'static>>();
     sendable::<state::MemoryTree>();
-    sendable::<state::Terminal<'static>>();
+    sendable::<state::TerminalContents<'static>>();
 }
 
 #[test]
 fn errors_can_be_compared() {
     errors::<certificate::CertificateError>();
     errors::<client::TrustError>();
-    errors::<disclosure::FieldsDiffer>();
-    errors::<facts::ProofGap>();
+    errors::<disclosure::FieldMismatchError>();
+    errors::<facts::ProofCoverageError>();
     errors::<identity::IdentityError>();
     errors::<keys::KeyError>();
     errors::<leaf::LeafError>();
@@ -182,7 +182,7 @@ fn errors_can_be_compared() {
     errors::<scan::ScanError>();
     errors::<encoding::DecodeError>();
     errors::<log::LogError>();
-    errors::<state::StateError>();
+    errors::<state::StateProofError>();
 }
 
 #[test]
@@ -216,8 +216,8 @@ fn traits_are_implemented_by_name() {
     fn message<T: encoding::Message>() -> encoding::MessageType {
         T::TYPE
     }
-    fn wire<T: encoding::Wire>() {}
-    fn source<'a, T: facts::Source<'a>>() {}
+    fn wire<T: encoding::WireFormat>() {}
+    fn source<'a, T: facts::LeafSource<'a>>() {}
     assert_eq!(message::<proof::Proof>(), encoding::MessageType::Proof);
     wire::<hash::Digest>();
     source::<&state::StateProof>();
@@ -247,7 +247,7 @@ fn no_public_type_is_left_out() {
             }
         }
     }
-    // `Found` is only an alias for an `Option`. `Wire`, `Message` and `Source` appear above as bounds.
+    // `Found` is only an alias for an `Option`. `WireFormat`, `Message` and `LeafSource` appear above as bounds.
     let known: BTreeSet<String> = ["Found"].map(String::from).into();
     assert_eq!(missing, known);
 }

@@ -9,7 +9,7 @@ use medproof_core::{
     encoding::Message,
     proof::{Proof, QrProof},
     state::{Path, ValueHash},
-    verdict::{Identifier, Level, Overall, Purpose},
+    verdict::{IdentifierStatus, ItemLevel, Overall, Purpose},
 };
 use medproof_tests::{
     ledger::Ledger,
@@ -24,12 +24,12 @@ const FORGED: &str = "trust.state.forged";
 fn absence_is_proved_for_each_level_in_both_forms() {
     let scene = shapes::scene();
     let cases = [
-        ("absent pack", Identifier::Absent(Level::Pack)),
-        ("absent pack, product alias", Identifier::Absent(Level::Pack)),
-        ("absent pack, two codes", Identifier::Absent(Level::Pack)),
-        ("unknown product", Identifier::UnknownProduct),
-        ("absent lot", Identifier::Absent(Level::Lot)),
-        ("absent unit", Identifier::Absent(Level::Unit)),
+        ("absent pack", IdentifierStatus::Absent(ItemLevel::Pack)),
+        ("absent pack, product alias", IdentifierStatus::Absent(ItemLevel::Pack)),
+        ("absent pack, two codes", IdentifierStatus::Absent(ItemLevel::Pack)),
+        ("unknown product", IdentifierStatus::UnknownProduct),
+        ("absent lot", IdentifierStatus::Absent(ItemLevel::Lot)),
+        ("absent unit", IdentifierStatus::Absent(ItemLevel::Unit)),
     ];
     for (name, identifier) in cases {
         let shape = shapes::shapes().into_iter().find(|shape| shape.name == name).expect("a shape of that name");

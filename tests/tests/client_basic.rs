@@ -5,8 +5,8 @@ use medproof_core::{
     encoding::Message,
     header::UnixMillis,
     proof::QrProof,
-    scan::{Mode as Reading, parse},
-    verdict::{Mode, Overall, Policy, Purpose},
+    scan::{ParseMode as Reading, parse},
+    verdict::{Overall, Policy, ProofSourceMode, Purpose},
 };
 use medproof_tests::{
     ledger::{Ledger, TestValidators},
@@ -23,7 +23,7 @@ fn a_registered_pack_is_ok_for_a_dispenser_in_both_forms() {
     let scan = pack_scan(1, "S1");
     let proof = ledger.prove(&block, &[&scan]);
     let now = UnixMillis(block.header.time().0 + 1_000);
-    let policy = Policy::new(Purpose::Dispenser, Mode::Online);
+    let policy = Policy::new(Purpose::Dispenser, ProofSourceMode::Online);
     let verdict = Client::new(anchor.clone()).verify(&parse(&scan, Reading::Tolerant), &proof.to_bytes(), now, &policy);
     assert_eq!((verdict.overall, verdict.reasons.as_slice()), (Overall::Ok, ["state.active"].as_slice()));
 

@@ -8,9 +8,9 @@ use medproof_core::{
     identity::MemberId,
     leaf::{Leaf, Product},
     prove::prove_bucket,
-    scan::{Mode as Reading, parse},
+    scan::{ParseMode as Reading, parse},
     state::{Path, Prefix},
-    verdict::{Mode, Overall, Policy, Purpose},
+    verdict::{Overall, Policy, ProofSourceMode, Purpose},
 };
 use medproof_tests::{
     ledger::{CertifiedHeader, Ledger, TestValidators},
@@ -54,7 +54,7 @@ impl Fixture {
 
     fn verify(&self, scan: &str, bucket: &Bucket) -> (Overall, Vec<&'static str>) {
         let now = UnixMillis(self.block.header.time().0 + 1);
-        let policy = Policy::new(Purpose::Dispenser, Mode::Online);
+        let policy = Policy::new(Purpose::Dispenser, ProofSourceMode::Online);
         let scan = parse(scan, Reading::Tolerant);
         let verdict = self.client.clone().verify_bucket(&scan, &bucket.to_bytes(), now, &policy);
         (verdict.overall, verdict.reasons)

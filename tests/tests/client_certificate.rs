@@ -3,8 +3,8 @@
 use crate::client_support::{ChainFixture, assert_refused, assert_verdict, modified_block};
 use ed25519_dalek::Signer;
 use medproof_core::{
-    certificate::{Certificate, CertificateError, Signers, VoteKind, precommit_message, vote_message},
-    encoding::{DecodeError, Message, Wire},
+    certificate::{Certificate, CertificateError, SignerSet, VoteKind, precommit_message, vote_message},
+    encoding::{DecodeError, Message, WireFormat},
     hash::sha256,
     header::Height,
     keys::Signature,
@@ -46,7 +46,7 @@ fn signatures(quorum: &TestValidators, block: &CertifiedHeader) -> Vec<Signature
 }
 
 fn certificate(block: &CertifiedHeader, set_len: u16, signers: &[(u16, Signature)]) -> Certificate {
-    let signers = Signers::new(set_len, signers).expect("ascending places");
+    let signers = SignerSet::new(set_len, signers).expect("ascending places");
     Certificate::new(block.header.height(), 0, block.header.hash(), signers)
 }
 
@@ -118,7 +118,7 @@ fn a_repeated_signature_counts_once() {
     // A signer list cannot repeat an index.
     for indices in [[0, 0], [1, 0]] {
         let twice = indices.map(|index| (index, all[0]));
-        assert_eq!(Signers::new(4, &twice), Err(DecodeError::Order));
+        assert_eq!(SignerSet::new(4, &twice), Err(DecodeError::Order));
     }
     // A set cannot contain a validator twice, with the same or another power.
     let validator = quorum.set.validators()[0];

@@ -4,10 +4,10 @@
 use crate::client_support;
 use crate::client_support::{after, assert_refused, certified, modified_block, policy, qr, verify_scan};
 use medproof_core::{
-    certificate::{Certificate, CertificateError, Signers, precommit_message},
+    certificate::{Certificate, CertificateError, SignerSet, precommit_message},
     client::{Client, TrustError},
-    encoding::{DecodeError, Message, Wire},
-    fork::Fork,
+    encoding::{DecodeError, Message, WireFormat},
+    fork::ForkEvidence,
     handover::HandOver,
     hash::sha256,
     header::{Height, UnixMillis},
@@ -90,7 +90,7 @@ impl ForkFixture {
             if let Some(fork) = client.fork() {
                 assert_eq!((fork.height(), fork.verify()), (height, Ok(())));
                 let file = fork.to_bytes();
-                assert_eq!(Fork::from_bytes(&file).as_ref(), Ok(fork));
+                assert_eq!(ForkEvidence::from_bytes(&file).as_ref(), Ok(fork));
             }
         }
     }
@@ -177,7 +177,7 @@ fn a_header_that_is_not_certified_is_no_fork() {
         use ed25519_dalek::Signer;
         (*index, Signature(quorum.keys[usize::from(*index)].sign(&message).to_bytes()))
     };
-    let signers = Signers::new(4, &[1, 2, 3].iter().map(sign).collect::<Vec<_>>()).expect("ascending places");
+    let signers = SignerSet::new(4, &[1, 2, 3].iter().map(sign).collect::<Vec<_>>()).expect("ascending places");
     let certificate = Certificate::new(header.height(), 7, header.hash(), signers);
     let again = CertifiedHeader { header: header.clone(), certificate };
     for (one, two) in [(&fixture.blocks[3], &again), (&again, &fixture.blocks[3])] {
@@ -303,19 +303,19 @@ fn evidence_decodes_only_in_one_form_and_checks_itself() {
     let (one, two) = (fixture.blocks[3].clone(), fixture.conflicting_block(3));
     let set = &fixture.ledger.quorum.set;
     let side = |block: &CertifiedHeader| (block.header.clone(), block.certificate.clone());
-    let fork = Fork::new(set.clone(), [side(&one), side(&two)]).expect("a fork");
-    assert_eq!(Fork::new(set.clone(), [side(&two), side(&one)]).as_ref(), Ok(&fork));
+    let fork = ForkEvidence::new(set.clone(), [side(&one), side(&two)]).expect("a fork");
+    assert_eq!(ForkEvidence::new(set.clone(), [side(&two), side(&one)]).as_ref(), Ok(&fork));
     assert_eq!(fork.verify(), Ok(()));
     let bytes = fork.to_bytes();
     let (set_len, side_len) = (set.to_wire().len(), (bytes.len() - 7 - set.to_wire().len()) / 2);
     let (head, sides) = bytes.split_at(7 + set_len);
     let (left, right) = sides.split_at(side_len);
     let join = |parts: &[&[u8]]| parts.concat();
-    assert_eq!(Fork::from_bytes(&join(&[head, right, left])), Err(DecodeError::Order));
-    assert_eq!(Fork::from_bytes(&join(&[head, left, left])), Err(DecodeError::Order));
-    assert_eq!(Fork::from_bytes(&join(&[head, left, right, &[0]])), Err(DecodeError::Trailing));
+    assert_eq!(ForkEvidence::from_bytes(&join(&[head, right, left])), Err(DecodeError::Order));
+    assert_eq!(ForkEvidence::from_bytes(&join(&[head, left, left])), Err(DecodeError::Order));
+    assert_eq!(ForkEvidence::from_bytes(&join(&[head, left, right, &[0]])), Err(DecodeError::Trailing));
     for end in 0..bytes.len() {
-        assert!(Fork::from_bytes(&bytes[..end]).is_err());
+        assert!(ForkEvidence::from_bytes(&bytes[..end]).is_err());
     }
     // Reject two headers that differ in height, chain or validator set, or that do not match the given set.
     let other_set = TestValidators::new("w", &[1; 4]);
@@ -328,23 +328,23 @@ fn evidence_decodes_only_in_one_form_and_checks_itself() {
         (set, [side(&one), side(&named)]),
         (&other_set.set, [side(&one), side(&two)]),
     ] {
-        assert_eq!(Fork::new(set.clone(), sides), Err(DecodeError::Value));
+        assert_eq!(ForkEvidence::new(set.clone(), sides), Err(DecodeError::Value));
     }
     // Evidence fails to verify if one of its two headers lacks a valid certificate.
     let few = (two.header.clone(), fixture.ledger.quorum.certify(&two.header, &[0, 1]));
-    let found = Fork::new(set.clone(), [side(&one), few]).expect("well-formed").verify();
+    let found = ForkEvidence::new(set.clone(), [side(&one), few]).expect("well-formed").verify();
     assert_eq!(found, Err(CertificateError::PowerShort { total: 4, found: 2 }));
     let foreign = certified(&other_set, two.header.clone());
-    let found = Fork::new(set.clone(), [side(&one), side(&foreign)]).expect("well-formed").verify();
+    let found = ForkEvidence::new(set.clone(), [side(&one), side(&foreign)]).expect("well-formed").verify();
     assert!(matches!(found, Err(CertificateError::Signature { .. })));
     let mixed = (two.header, one.certificate.clone());
-    let found = Fork::new(set.clone(), [side(&one), mixed]).expect("well-formed").verify();
+    let found = ForkEvidence::new(set.clone(), [side(&one), mixed]).expect("well-formed").verify();
     assert_eq!(found, Err(CertificateError::HeaderHash));
     // Flipping any byte gives evidence that fails to decode or to verify.
     for offset in 0..bytes.len() {
         let mut flipped = bytes.clone();
         flipped[offset] ^= 1;
-        assert!(Fork::from_bytes(&flipped).map_or(true, |fork| fork.verify().is_err()), "byte {offset}");
+        assert!(ForkEvidence::from_bytes(&flipped).map_or(true, |fork| fork.verify().is_err()), "byte {offset}");
     }
     ran("client: fork evidence", 2 * bytes.len() + 10);
 }

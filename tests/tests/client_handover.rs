@@ -10,7 +10,7 @@ use medproof_core::{
     hash::sha256,
     header::{Header, Height, UnixMillis},
     proof::Proof,
-    verdict::{Overall, Purpose, Trust},
+    verdict::{Overall, Purpose, TrustStatus},
 };
 use medproof_tests::{
     ledger::{CertifiedHeader, Ledger, TestValidators},
@@ -22,7 +22,7 @@ use std::cmp::Ordering;
 const HOUR_MS: u64 = 3_600_000;
 
 /// A test chain with one pack and several validator set changes. It keeps each set and each hand-over.
-struct HandOverChain {
+struct HandOverFixture {
     ledger: Ledger,
     anchor: Anchor,
     /// The validator sets, oldest first. Hand-over i goes from set i to set i + 1.
@@ -33,7 +33,7 @@ struct HandOverChain {
     newest: CertifiedHeader,
 }
 
-impl HandOverChain {
+impl HandOverFixture {
     /// Builds a chain with `changes` hand-overs between sets of `len` validators, with an hour between blocks.
     fn new(changes: usize, len: usize) -> Self {
         let quorum = |n: usize| TestValidators::new(&format!("set {n}"), &vec![1; len]);
@@ -94,7 +94,7 @@ impl HandOverChain {
 
 #[test]
 fn twenty_four_changes_in_one_update_and_in_one_proof() {
-    let chain = HandOverChain::new(24, 10);
+    let chain = HandOverFixture::new(24, 10);
     let update = chain.update(&chain.hand_overs);
     println!("client\t24 changes of 10 validators: {} bytes", update.to_bytes().len());
     assert!(update.to_bytes().len() < 27_500);
@@ -126,7 +126,7 @@ fn twenty_four_changes_in_one_update_and_in_one_proof() {
 
 #[test]
 fn hand_overs_left_out_out_of_order_or_twice() {
-    let chain = HandOverChain::new(6, 3);
+    let chain = HandOverFixture::new(6, 3);
     let all = &chain.hand_overs;
     let client = chain.client();
     let mut cases = 0;
@@ -158,7 +158,7 @@ fn hand_overs_left_out_out_of_order_or_twice() {
 /// Alters the first hand-over's contents or signers in various ways, and checks the error code for each.
 #[test]
 fn invalid_hand_over_reports_the_specific_error() {
-    let chain = HandOverChain::new(2, 4);
+    let chain = HandOverFixture::new(2, 4);
     let client = chain.client();
     let [old, new, third] = [0, 1, 2].map(|n| chain.quorums[n].clone());
     let first = chain.hand_overs[0].clone();
@@ -240,7 +240,7 @@ fn invalid_hand_over_reports_the_specific_error() {
 /// Every validator set signs a header at every height. Only the set that is active at that height is trusted.
 #[test]
 fn a_set_signs_only_where_it_is_in_force() {
-    let chain = HandOverChain::new(4, 3);
+    let chain = HandOverFixture::new(4, 3);
     let client = chain.advanced_client();
     let last = chain.newest.header.height().0;
     let (mut cases, mut accepted) = (0, 0);
@@ -266,7 +266,7 @@ fn a_set_signs_only_where_it_is_in_force() {
                 Ordering::Equal => {
                     // The client has not seen this height, so it accepts the header. But a header at an old height must
                     // never give a positive verdict.
-                    assert_eq!(verdict.trust, Trust::Quorum);
+                    assert_eq!(verdict.trust, TrustStatus::Quorum);
                     assert!(height > last || verdict.overall == Overall::CannotTell);
                     accepted += 1;
                 }
@@ -282,7 +282,7 @@ fn a_set_signs_only_where_it_is_in_force() {
 /// rejects the header, and a new client reports a fork.
 #[test]
 fn forgotten_set_cannot_sign_at_the_anchor_height() {
-    let chain = HandOverChain::new(3, 3);
+    let chain = HandOverFixture::new(3, 3);
     let (header, old) = (chain.anchor.header(), &chain.quorums[0]);
     let anchor = Anchor::new("hand-over", true, header.clone(), old.set.clone(), 4 * HOUR_MS).expect("they belong");
     let mut client = Client::new(anchor.clone());
@@ -304,7 +304,7 @@ fn forgotten_set_cannot_sign_at_the_anchor_height() {
 
 #[test]
 fn retired_keys_rewrite_nothing() {
-    let chain = HandOverChain::new(3, 3);
+    let chain = HandOverFixture::new(3, 3);
     let old = chain.quorums[0].clone();
     let thieves = TestValidators::new("thieves", &[1; 3]);
     let first_change = chain.hand_overs[0].header.height().0;
@@ -367,7 +367,7 @@ fn retired_keys_rewrite_nothing() {
 
 #[test]
 fn the_trusting_period_ends_to_the_millisecond() {
-    let chain = HandOverChain::new(1, 3);
+    let chain = HandOverFixture::new(1, 3);
     let text = pack_scan(1, "S");
     let period = chain.anchor.trusting_period_ms();
     let proof = chain.ledger.prove_after(chain.hand_overs.clone(), &chain.newest, &[&text]).to_bytes();
@@ -429,7 +429,7 @@ fn backdated_hand_overs_do_not_extend_the_period() {
 
 #[test]
 fn headers_older_than_the_newest_or_before_the_anchor() {
-    let chain = HandOverChain::new(2, 3);
+    let chain = HandOverFixture::new(2, 3);
     let client = chain.advanced_client();
     let text = pack_scan(1, "S");
     for (block, hand_overs) in [(&chain.blocks_after_hand_over[0], 1), (&chain.blocks_after_hand_over[1], 2)] {

@@ -2,8 +2,8 @@
 
 use crate::client_support::{after, modified_block};
 use medproof_core::{
-    client::{Client, Consistency, TrustError},
-    encoding::Wire,
+    client::{Client, ConsistencyProof, TrustError},
+    encoding::WireFormat,
     event::{EventKind, LogEntry, MemberRole},
     hash::sha256,
     identity::Day,
@@ -36,9 +36,9 @@ fn build_chain(first: u64, steps: &[u64]) -> (Ledger, Client, Vec<CertifiedHeade
 }
 
 /// Returns the consistency proof between two sizes of the ledger's log.
-fn consistency(ledger: &Ledger, first: u64, second: u64) -> Consistency {
+fn consistency(ledger: &Ledger, first: u64, second: u64) -> ConsistencyProof {
     let proof = ledger.log.consistency_proof(TreeSize(first), TreeSize(second)).expect("the log has grown");
-    Consistency { first_size: TreeSize(first), proof }
+    ConsistencyProof { first_size: TreeSize(first), proof }
 }
 
 #[test]
@@ -88,7 +88,7 @@ fn from_an_empty_log() {
     for steps in [[0, 2], [3, 4]] {
         let (ledger, client, blocks) = build_chain(0, &steps);
         let now = after(&blocks[1].header, 1);
-        let empty = Consistency { first_size: TreeSize(0), proof: LogProof::default() };
+        let empty = ConsistencyProof { first_size: TreeSize(0), proof: LogProof::default() };
         for given in [None, Some(empty.clone())] {
             let mut client = client.clone();
             let mut update = ledger.update(Vec::new(), &blocks[0], None);
@@ -101,7 +101,7 @@ fn from_an_empty_log() {
         }
         let mut update = ledger.update(Vec::new(), &blocks[1], None);
         let hash = LogHash::from_bytes([7; 32]);
-        update.consistency = Some(Consistency { proof: LogProof::new(vec![hash]).expect("short"), ..empty });
+        update.consistency = Some(ConsistencyProof { proof: LogProof::new(vec![hash]).expect("short"), ..empty });
         assert_eq!(client.clone().advance(&update, now), Err(TrustError::Consistency));
     }
     ran("client: history from an empty log", 10);
@@ -133,7 +133,7 @@ fn a_rewritten_log_is_refused() {
                 let mut update = ledger.update(Vec::new(), &other, None);
                 let proof = log.consistency_proof(TreeSize(first), log.size()).expect("the log is longer");
                 let is_prefix = entries[..first as usize] == (0..first).map(entry).collect::<Vec<_>>();
-                update.consistency = Some(Consistency { first_size: TreeSize(first), proof });
+                update.consistency = Some(ConsistencyProof { first_size: TreeSize(first), proof });
                 let result = client.clone().advance(&update, now);
                 if is_prefix {
                     assert!(result.is_ok_and(|step| step.is_history_shown));
@@ -179,13 +179,13 @@ fn a_damaged_consistency_proof_is_refused() {
         for hashes in damaged {
             let mut update = ledger.update(Vec::new(), &blocks[0], None);
             let proof = LogProof::new(hashes).expect("short");
-            update.consistency = Some(Consistency { first_size: TreeSize(first), proof });
+            update.consistency = Some(ConsistencyProof { first_size: TreeSize(first), proof });
             assert_eq!(client.clone().advance(&update, now), Err(TrustError::Consistency));
             cases += 1;
         }
         for start in [0, first - 1, first + 1, u64::MAX] {
             let mut update = ledger.update(Vec::new(), &blocks[0], None);
-            update.consistency = Some(Consistency { first_size: TreeSize(start), ..honest.clone() });
+            update.consistency = Some(ConsistencyProof { first_size: TreeSize(start), ..honest.clone() });
             if start != first {
                 let error = TrustError::ConsistencyStart { expected: first, found: start };
                 assert_eq!(client.clone().advance(&update, now), Err(error));

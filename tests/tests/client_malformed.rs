@@ -7,7 +7,9 @@ use medproof_core::{
     hash::sha256,
     identity::{Lot, MemberId, PackId, Serial, Sscc},
     keys::KeyNumber,
-    leaf::{Counter, Exposure, Leaf, Pack, Parameters, Place, Record, UnitPlace},
+    leaf::{
+        ChainParameters, Leaf, Pack, PackLocation, PatientRecordLeaf, ReplayWindow, TemperatureExposure, UnitLocation,
+    },
     state::Path,
     verdict::{Overall, Verdict},
 };
@@ -48,15 +50,15 @@ fn samples(ledger: &Ledger) -> [(u8, Leaf); 16] {
         (5, Leaf::PackAlias(other)),
         (6, Leaf::from_value(retired).expect("a leaf")),
         (7, Leaf::UnitHead(1)),
-        (8, Leaf::Unit(unit(1, UnitPlace::Holder(commitment(MANUFACTURER))))),
-        (9, Leaf::Exposure(Exposure::new(0, Vec::new()).expect("no interval"))),
+        (8, Leaf::Unit(unit(1, UnitLocation::Holder(commitment(MANUFACTURER))))),
+        (9, Leaf::Exposure(TemperatureExposure::new(0, Vec::new()).expect("no interval"))),
         (10, member(paths.member(MANUFACTURER)).expect("a leaf")),
         (11, member(paths.key(MANUFACTURER, KeyNumber(1))).expect("a leaf")),
-        (12, Leaf::Record(Record { commitment: sha256(b"record"), issuer: sha256(b"issuer") })),
+        (12, Leaf::Record(PatientRecordLeaf { commitment: sha256(b"record"), issuer: sha256(b"issuer") })),
         (13, Leaf::Validators(sha256(b"set"))),
-        (14, Leaf::Parameters(Parameters { heartbeat_ms: 1, undo_days: 1, trusting_period_ms: 1 })),
+        (14, Leaf::Parameters(ChainParameters { heartbeat_ms: 1, undo_days: 1, trusting_period_ms: 1 })),
         (15, Leaf::Rules(1)),
-        (16, Leaf::Counter(Counter { highest: 1, used: [0; 32] })),
+        (16, Leaf::Counter(ReplayWindow { highest: 1, used: [0; 32] })),
     ]
 }
 
@@ -219,7 +221,7 @@ fn an_alias_of_an_alias_is_refused() {
 fn five_units_deep_and_circles_are_too_deep() {
     let scene = shapes::scene();
     let mut cases = 0;
-    let mut refuse = |text: &str, units: &[(u64, UnitPlace)], lowest: u64| {
+    let mut refuse = |text: &str, units: &[(u64, UnitLocation)], lowest: u64| {
         let paths = scene.ledger.paths();
         let mut queried = scene.required(&pack_scan(1, "LOOSE"));
         queried.extend(units.iter().map(|(n, _)| paths.unit(parent(*n, 1))));
@@ -232,9 +234,9 @@ fn five_units_deep_and_circles_are_too_deep() {
         assert_refused(&verdict, TOO_DEEP);
         cases += 1;
     };
-    let holder = UnitPlace::Holder(commitment(MANUFACTURER));
-    let inside = |n| UnitPlace::Inside(parent(n, 1));
-    for top in [holder, UnitPlace::Dissolved(commitment(MANUFACTURER)), inside(816)] {
+    let holder = UnitLocation::Holder(commitment(MANUFACTURER));
+    let inside = |n| UnitLocation::Inside(parent(n, 1));
+    for top in [holder, UnitLocation::Dissolved(commitment(MANUFACTURER)), inside(816)] {
         let five = [(811, inside(812)), (812, inside(813)), (813, inside(814)), (814, inside(815)), (815, top)];
         refuse(&pack_scan(1, "DOWN"), &five, 811);
         refuse(&unit_scan(811), &five, 811);
@@ -274,10 +276,10 @@ fn references_cannot_cross_products_or_members() {
     assert_refused(&verify_modified(&scene, &text, &queried, |ledger| ledger.put(lot_path, &leaf)), DANGLING);
 
     let nowhere = Sscc::new(&sscc(990).digits()).expect("an SSCC");
-    let inside = medproof_core::leaf::Parent { sscc: nowhere, generation: 3 };
+    let inside = medproof_core::leaf::ParentUnitId { sscc: nowhere, generation: 3 };
     let mut queried = scene.required(&text);
     queried.push(paths.unit(inside));
-    let leaf = Leaf::Pack(Pack { place: Place::Inside(inside), ..base });
+    let leaf = Leaf::Pack(Pack { place: PackLocation::Inside(inside), ..base });
     assert_refused(&verify_modified(&scene, &text, &queried, |ledger| ledger.put(path, &leaf)), DANGLING);
     ran("client: names into other products and members", 4);
 }

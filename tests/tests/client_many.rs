@@ -3,12 +3,12 @@
 use crate::client_support;
 use crate::client_support::{ChainFixture, assert_refused, assert_verdict, policy, scan};
 use medproof_core::{
-    client::{Client, Many},
+    client::{Client, MultiScanVerdicts},
     encoding::Message,
-    leaf::{Pack, Parent, Place, State, UnitPlace},
+    leaf::{Pack, PackLocation, ParentUnitId, State, UnitLocation},
     proof::Proof,
     scan::Scan,
-    verdict::{Identifier, Overall, Purpose, Trust},
+    verdict::{IdentifierStatus, Overall, Purpose, TrustStatus},
 };
 use medproof_tests::{
     ledger::parse_unambiguous,
@@ -17,19 +17,19 @@ use medproof_tests::{
 };
 
 /// Verifies the scans in `texts` under the receiver policy, against an honest proof built for the scans in `proved`.
-fn verify_as_receiver(scene: &ChainFixture, texts: &[&str], proved: &[&str]) -> Many {
+fn verify_as_receiver(scene: &ChainFixture, texts: &[&str], proved: &[&str]) -> MultiScanVerdicts {
     let proof = scene.ledger.prove(&scene.block, proved).to_bytes();
     verify(scene, texts, &proof)
 }
 
-fn verify(scene: &ChainFixture, texts: &[&str], proof: &[u8]) -> Many {
+fn verify(scene: &ChainFixture, texts: &[&str], proof: &[u8]) -> MultiScanVerdicts {
     let scans: Vec<Scan> = texts.iter().map(|text| scan(text)).collect();
     scene.client().verify_many(&scans, proof, scene.now(), &policy(Purpose::Receiver))
 }
 
 /// Returns a tuple for each scanned unit: its ID, its number of children, the number of children scanned, and whether
 /// it is complete.
-fn counts(many: &Many) -> Vec<(Parent, u32, u32, bool)> {
+fn counts(many: &MultiScanVerdicts) -> Vec<(ParentUnitId, u32, u32, bool)> {
     many.contents
         .iter()
         .map(|contents| (contents.unit, contents.children, contents.seen, contents.is_complete()))
@@ -106,12 +106,12 @@ fn a_pallet_of_cases() {
     let (cases, packs_each) = (10_u64, 5);
     let scene = ChainFixture::new(|ledger| {
         ledger.add_product(1);
-        let holder = UnitPlace::Holder(commitment(MANUFACTURER));
+        let holder = UnitLocation::Holder(commitment(MANUFACTURER));
         ledger.put_unit(100, 1, unit(cases as u32, holder));
         for case in 1..=cases {
-            ledger.put_unit(100 + case, 1, unit(packs_each, UnitPlace::Inside(parent(100, 1))));
+            ledger.put_unit(100 + case, 1, unit(packs_each, UnitLocation::Inside(parent(100, 1))));
             for n in 0..packs_each {
-                let place = Place::Inside(parent(100 + case, 1));
+                let place = PackLocation::Inside(parent(100 + case, 1));
                 let leaf = Pack { place, ..pack(ledger, 1, MANUFACTURER) };
                 ledger.put_pack(1, &format!("C{case}P{n}"), leaf);
             }
@@ -163,13 +163,13 @@ fn nested_units_at_maximum_depth() {
         // Unit 1 holds three packs. Each outer unit holds the previous unit and one pack.
         for sscc in 1..=outermost {
             let place = match sscc {
-                4 => UnitPlace::Holder(commitment(MANUFACTURER)),
-                _ => UnitPlace::Inside(parent(sscc + 1, 1)),
+                4 => UnitLocation::Holder(commitment(MANUFACTURER)),
+                _ => UnitLocation::Inside(parent(sscc + 1, 1)),
             };
             ledger.put_unit(sscc, 1, unit(if sscc == 1 { 3 } else { 2 }, place));
         }
         for (serial, sscc) in serials.iter().zip([1, 1, 1, 2, 3, 4]) {
-            let leaf = Pack { place: Place::Inside(parent(sscc, 1)), ..pack(ledger, 1, MANUFACTURER) };
+            let leaf = Pack { place: PackLocation::Inside(parent(sscc, 1)), ..pack(ledger, 1, MANUFACTURER) };
             ledger.put_pack(1, serial, leaf);
         }
     });
@@ -198,8 +198,8 @@ fn a_stolen_pallet_among_others() {
         ledger.add_product(1);
         ledger.add_pallet(1, 5, &serials(20));
         ledger.add_pack(1, "LOOSE");
-        let stolen = unit(20, UnitPlace::Holder(commitment(MANUFACTURER)));
-        let stolen = medproof_core::leaf::Unit { state: State::Stolen.into(), ..stolen };
+        let stolen = unit(20, UnitLocation::Holder(commitment(MANUFACTURER)));
+        let stolen = medproof_core::leaf::LogisticUnitLeaf { state: State::Stolen.into(), ..stolen };
         ledger.put_unit(5, 1, stolen);
     });
     let packs: Vec<String> = serials(20).iter().map(|serial| pack_scan(1, serial)).collect();
@@ -254,7 +254,7 @@ fn unreadable_scans_keep_their_place() {
                 } else {
                     assert_refused(verdict, "trust.message.truncated");
                 }
-                assert_eq!(verdict.trust == Trust::NotChecked, number >= 6);
+                assert_eq!(verdict.trust == TrustStatus::NotChecked, number >= 6);
             }
             let counted = if is_fine { vec![(parent(5, 1), 1, 1, true)] } else { vec![] };
             assert_eq!(counts(&many), counted);
@@ -263,8 +263,8 @@ fn unreadable_scans_keep_their_place() {
     // If no scan is readable, the proof is ignored and the client is unchanged.
     let mut client: Client = scene.client();
     let many = client.verify_many(&scans[6..], &proof, scene.now(), &policy(Purpose::Receiver));
-    let identifiers: Vec<Identifier> = many.verdicts.iter().map(|verdict| verdict.identifier).collect();
-    assert_eq!(identifiers, [Identifier::Unreadable(error), Identifier::Ambiguous]);
+    let identifiers: Vec<IdentifierStatus> = many.verdicts.iter().map(|verdict| verdict.identifier).collect();
+    assert_eq!(identifiers, [IdentifierStatus::Unreadable(error), IdentifierStatus::Ambiguous]);
     assert_eq!(client.to_bytes(), scene.client().to_bytes());
     assert_eq!(client.verify_many(&[], &proof, scene.now(), &policy(Purpose::Receiver)).verdicts, []);
     ran("client: unreadable scans among others", 2 * scans.len() * scans.len() + 3);
@@ -308,6 +308,6 @@ fn keys_are_the_union_of_all_scans() {
     ran("client: keys of many scans", cases);
 }
 
-fn client_keys(texts: &[&str]) -> std::collections::BTreeSet<medproof_core::proof::Key> {
+fn client_keys(texts: &[&str]) -> std::collections::BTreeSet<medproof_core::proof::LookupKey> {
     texts.iter().flat_map(|text| client_support::keys(text)).collect()
 }

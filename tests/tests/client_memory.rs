@@ -6,7 +6,7 @@ use crate::client_support::{
 };
 use medproof_core::{
     client::Client,
-    encoding::{DecodeError, Message, Reader, Wire},
+    encoding::{DecodeError, Message, Reader, WireFormat},
     handover::HandOver,
     hash::sha256,
     header::{Header, UnixMillis},
@@ -15,7 +15,7 @@ use medproof_core::{
     proof::Proof,
     scan::Scan,
     validators::ValidatorSet,
-    verdict::{Mode, Overall, Policy, Purpose},
+    verdict::{Overall, Policy, ProofSourceMode, Purpose},
 };
 use medproof_tests::{
     ledger::{CertifiedHeader, Ledger, TestValidators},
@@ -71,7 +71,7 @@ proptest! {
                     let offset = rng.below(proof.len() as u64) as usize;
                     proof[offset] ^= 1 << rng.below(8);
                 }
-                let mode = if rng.below(2) == 0 { Mode::Online } else { Mode::Carried };
+                let mode = if rng.below(2) == 0 { ProofSourceMode::Online } else { ProofSourceMode::Carried };
                 let policy = Policy::new(Purpose::ALL[rng.below(4) as usize], mode);
                 let verdict = verify_scan(&mut steady, &text, &proof, now, &policy);
                 prop_assert_eq!(verdict, verify_scan(&mut stopping, &text, &proof, now, &policy));
@@ -237,7 +237,7 @@ fn sixteen_certified_headers_are_remembered() {
     let now = after(&blocks[20].header, 1);
     // Builds a proof with an invalid signature.
     let with_bad_signature = |block: &CertifiedHeader| {
-        let signers = medproof_core::certificate::Signers::new(1, &[(0, Signature([1; 64]))]).expect("one");
+        let signers = medproof_core::certificate::SignerSet::new(1, &[(0, Signature([1; 64]))]).expect("one");
         let header = &block.header;
         let certificate = medproof_core::certificate::Certificate::new(header.height(), 0, header.hash(), signers);
         let honest = scene.ledger.prove(block, &[&text]);

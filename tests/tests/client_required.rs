@@ -8,7 +8,7 @@ use crate::client_support::{
 use medproof_core::{
     encoding::Message,
     proof::Proof,
-    state::{Lookup, Path},
+    state::{Path, PathLookupResult},
     verdict::{Purpose, Verdict},
 };
 use medproof_tests::report::ran;
@@ -29,7 +29,7 @@ fn check_omitted_path(
     ask: &mut impl FnMut(&Proof) -> Verdict,
 ) -> bool {
     let proof = scene.prove_paths(text, paths);
-    let is_answered = proof.state().lookup(left_out) != Lookup::Missing;
+    let is_answered = proof.state().lookup(left_out) != PathLookupResult::Missing;
     assert!(!is_answered || scene.ledger.tree.get(left_out).is_none());
     if proof.state() == scene.prove(text).state() {
         return false;

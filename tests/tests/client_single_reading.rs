@@ -6,7 +6,7 @@ use medproof_core::{
     bundle::Bundle,
     encoding::Message,
     prove::prove_bucket,
-    scan::{Mode, parse},
+    scan::{ParseMode, parse},
     state::Prefix,
     verdict::{Purpose, Verdict},
 };
@@ -19,7 +19,7 @@ fn verdicts(scene: &ChainFixture, scan: &str, serial: &str) -> [Verdict; 3] {
     let (header, certificate) = (&scene.block.header, &scene.block.certificate);
     let bucket = prove_bucket(&scene.ledger.tree, &product_code(1), prefix, header, certificate).expect("a bucket");
     let bundle = Bundle { proof: proof.clone(), product: None, issuer: None, chains: Vec::new() };
-    let (scan, policy) = (parse(scan, Mode::Tolerant), policy(Purpose::Dispenser));
+    let (scan, policy) = (parse(scan, ParseMode::Tolerant), policy(Purpose::Dispenser));
     [
         scene.client().verify(&scan, &proof, scene.now(), &policy),
         scene.client().verify_bucket(&scan, &bucket.to_bytes(), scene.now(), &policy),

@@ -5,15 +5,15 @@ use crate::client_support::{ChainFixture, after, assert_refused, certified, keys
 use medproof_core::{
     anchor::Anchor,
     client::{Client, Update},
-    encoding::{DecodeError, Message, Wire, put_bytes16},
-    fork::Fork,
+    encoding::{DecodeError, Message, WireFormat, put_bytes16},
+    fork::ForkEvidence,
     handover::HandOver,
     header::Header,
     keys::KeyNumber,
-    leaf::{Key, Leaf, Member, Pack, Place, StateCode, Unit, UnitPlace},
+    leaf::{Leaf, LogisticUnitLeaf, Member, MemberKeyLeaf, Pack, PackLocation, StateCode, UnitLocation},
     proof::{Proof, QrProof},
     state::{Path, compress},
-    verdict::{Overall, Purpose, Trust, Verdict},
+    verdict::{Overall, Purpose, TrustStatus, Verdict},
 };
 use medproof_tests::{
     ledger::{CertifiedHeader, Ledger, TestValidators},
@@ -96,7 +96,7 @@ fn a_change_of_the_set_in_a_newer_header() {
         let proof = ledger.prove_after(vec![change.clone()], &block, &[&text]).to_bytes();
         let mut client = Client::new(anchor.clone());
         let verdict = verify_scan(&mut client, &text, &proof, now, &policy(Purpose::Buyer));
-        assert_eq!((verdict.overall, verdict.trust), (Overall::Ok, Trust::Quorum));
+        assert_eq!((verdict.overall, verdict.trust), (Overall::Ok, TrustStatus::Quorum));
         // The client cannot advance to the newer header itself.
         let update = Update { hand_overs: vec![change], header, certificate, consistency: None };
         let error = Client::new(anchor.clone()).advance(&update, now).expect_err("cannot be read");
@@ -140,8 +140,8 @@ fn messages_of_an_unknown_version_or_suite() {
                 fields.rules_version = 9
             });
             let side = |block: &CertifiedHeader| (block.header.clone(), block.certificate.clone());
-            let fork = Fork::new(scene.ledger.quorum.set.clone(), [side(&scene.block), side(&other)]);
-            assert_eq!(Fork::from_bytes(&newer(fork.expect("a fork").to_bytes())), Err(error));
+            let fork = ForkEvidence::new(scene.ledger.quorum.set.clone(), [side(&scene.block), side(&other)]);
+            assert_eq!(ForkEvidence::from_bytes(&newer(fork.expect("a fork").to_bytes())), Err(error));
             cases += 4;
         }
     }
@@ -183,10 +183,10 @@ fn newer_qr(scene: &ChainFixture, text: &str, order: &[Path]) -> Vec<u8> {
 
 /// Returns the paths that the scan `text` requires, in the order in which the verifier looks them up.
 fn lookup_order(scene: &ChainFixture, text: &str) -> Vec<Path> {
-    use medproof_core::facts::{Found, Gap, Source, derive};
+    use medproof_core::facts::{Found, LeafSource, UncoveredPathError, derive};
     struct RecordingSource<'a>(&'a ChainFixture, Vec<Path>);
-    impl<'a> Source<'a> for RecordingSource<'a> {
-        fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
+    impl<'a> LeafSource<'a> for RecordingSource<'a> {
+        fn find(&mut self, path: &Path) -> Result<Found<'a>, UncoveredPathError> {
             if !self.1.contains(path) {
                 self.1.push(*path);
             }
@@ -276,16 +276,16 @@ fn unknown_state_codes() {
                 other => panic!("{other:?}"),
             }
         };
-        let place = Place::Inside(parent(200, 1));
-        let inside = UnitPlace::Inside(parent(201, 1));
-        let holder = UnitPlace::Holder(commitment(MANUFACTURER));
+        let place = PackLocation::Inside(parent(200, 1));
+        let inside = UnitLocation::Inside(parent(201, 1));
+        let holder = UnitLocation::Holder(commitment(MANUFACTURER));
         let changes: [LeafChange<'_>; 6] = [
             ("pack", &|ledger| {
                 let leaf = Pack { state, place, ..pack(ledger, 1, MANUFACTURER) };
                 ledger.put_pack(1, "DEEP2", leaf);
             }),
-            ("lower unit", &|ledger| ledger.put_unit(200, 1, Unit { state, ..unit(1, inside) })),
-            ("upper unit", &|ledger| ledger.put_unit(201, 1, Unit { state, ..unit(1, holder) })),
+            ("lower unit", &|ledger| ledger.put_unit(200, 1, LogisticUnitLeaf { state, ..unit(1, inside) })),
+            ("upper unit", &|ledger| ledger.put_unit(201, 1, LogisticUnitLeaf { state, ..unit(1, holder) })),
             ("lot", &|ledger| ledger.put_lot(1, medproof_core::leaf::Lot { state, ..lot() })),
             ("product", &|ledger| ledger.put_product(1, medproof_core::leaf::Product { state, ..product() })),
             ("member", &|ledger| {
@@ -307,10 +307,10 @@ fn unknown_state_codes() {
             // A bad state on another leaf is still reported, with its reason.
             let recalled = medproof_core::leaf::State::Recalled.into();
             let (scene, reason) = if name == "upper unit" {
-                let lower = Unit { state: recalled, ..unit(1, inside) };
+                let lower = LogisticUnitLeaf { state: recalled, ..unit(1, inside) };
                 (with_changes(&scene, |ledger| ledger.put_unit(200, 1, lower)), "state.recalled-unit")
             } else {
-                let upper = Unit { state: recalled, ..unit(1, holder) };
+                let upper = LogisticUnitLeaf { state: recalled, ..unit(1, holder) };
                 (with_changes(&scene, |ledger| ledger.put_unit(201, 1, upper)), "state.recalled-unit")
             };
             let proof = scene.prove(&text);
@@ -366,7 +366,7 @@ fn compromised_key_is_reported_despite_a_newer_leaf() {
         let scene = with_changes(&scene, |ledger| {
             let leaf = Leaf::from_value(ledger.tree.get(&compromised).expect("present"));
             let Ok(Leaf::Key(key)) = leaf else { panic!("{leaf:?}") };
-            let key = Key { compromised_since: Some(key.valid_from), ..key };
+            let key = MemberKeyLeaf { compromised_since: Some(key.valid_from), ..key };
             ledger.put(compromised, &Leaf::Key(key));
             ledger.tree.insert(newer, vec![1]).expect("short");
         });

@@ -3,17 +3,17 @@
 use medproof_core::{
     anchor::Anchor,
     client::{Client, Update},
-    encoding::{Message, Wire, put_bytes16, put_count16},
+    encoding::{Message, WireFormat, put_bytes16, put_count16},
     header::Header,
     proof::{Proof, QrProof},
-    scan::{Mode as Reading, parse},
+    scan::{ParseMode as Reading, parse},
     text,
 };
 use medproof_tests::{
     allocation::{memory_limit, peak_of},
-    honest::HonestChain,
+    honest::HonestChainFixture,
     rng::Rng,
-    seeded::{self, Seeded, WireType},
+    seeded::{self, GenerateFromSeed, WireType},
     stock::gtin,
 };
 
@@ -77,7 +77,7 @@ fn a_message_is_of_one_type_version_and_suite() {
 
 #[test]
 fn no_flipped_proof_is_trusted() {
-    let honest = HonestChain::default();
+    let honest = HonestChainFixture::default();
     for (name, scan, proof) in &honest.proofs {
         let bytes = proof.to_bytes();
         assert!(honest.trusts(scan, &bytes), "{name}");
@@ -92,7 +92,7 @@ fn no_flipped_proof_is_trusted() {
 
 #[test]
 fn no_flipped_qr_proof_is_trusted() {
-    let honest = HonestChain::default();
+    let honest = HonestChainFixture::default();
     for (name, scan, proof) in &honest.proofs {
         let Some(short) = QrProof::from_proof(proof) else { continue };
         let bytes = short.to_bytes();
@@ -108,7 +108,7 @@ fn no_flipped_qr_proof_is_trusted() {
 
 #[test]
 fn no_flipped_bucket_is_trusted() {
-    let honest = HonestChain::default();
+    let honest = HonestChainFixture::default();
     for (name, scan, bucket) in &honest.buckets {
         let bytes = bucket.to_bytes();
         assert!(honest.trusts_bucket(scan, &bytes), "{name}");
@@ -123,7 +123,7 @@ fn no_flipped_bucket_is_trusted() {
 
 #[test]
 fn no_flipped_update_is_accepted() {
-    let honest = HonestChain::default();
+    let honest = HonestChainFixture::default();
     let bytes = honest.update.to_bytes();
     assert!(honest.accepts_update(&bytes), "the honest update");
     let flips = each_flip(&bytes, 0, |flipped| {
@@ -136,7 +136,7 @@ fn no_flipped_update_is_accepted() {
 
 #[test]
 fn an_unchanged_next_set_has_one_spelling_in_a_qr_proof() {
-    let honest = HonestChain::default();
+    let honest = HonestChainFixture::default();
     let (_, scan, proof) = &honest.proofs[0];
     let bytes = QrProof::from_proof(proof).expect("has a short form").to_bytes();
     let keys_len: usize = proof.keys().iter().map(|key| key.to_wire().len()).sum();
@@ -152,7 +152,7 @@ fn an_unchanged_next_set_has_one_spelling_in_a_qr_proof() {
 
 #[test]
 fn client_memory_rejects_duplicate_entries() {
-    let honest = HonestChain::default();
+    let honest = HonestChainFixture::default();
     let mut client = honest.client();
     let (_, scan, proof) = &honest.proofs[0];
     honest.verify(&mut client, scan, &proof.to_bytes());

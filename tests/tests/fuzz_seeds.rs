@@ -1,7 +1,7 @@
 //! Runs the fuzz targets on stable Rust, with their seed inputs and the inputs that once exposed bugs.
 
 use medproof_tests::{
-    fuzz::{TARGETS, TargetKind, run, seeds},
+    fuzz::{FuzzTargetKind, TARGETS, run, seeds},
     rng::Rng,
     seeded,
 };
@@ -31,7 +31,7 @@ fn seeds_pass() {
         }
         for seed in generated {
             assert!(committed.contains(&seed), "{target}: `cargo run --bin fuzz_seeds` writes other seeds");
-            if matches!(kind, TargetKind::Decode) {
+            if matches!(kind, FuzzTargetKind::Decode) {
                 assert!(seeded::named(target).accepts(&seed), "{target}: a seed is refused");
             }
         }

@@ -4,7 +4,8 @@
 use medproof_core::plain::{Client, Policy, Seller};
 use medproof_core::{encoding::Message, verdict::Overall};
 use medproof_tests::liar::{
-    AMBIGUOUS_SCANS, EXPECTED_VERDICTS, LiveChains, NodeBehaviour, OUTCOMES, ServedChains, respond, settle, verify_scan,
+    AMBIGUOUS_SCANS, EXPECTED_VERDICTS, GrowingTestChains, NodeBehaviour, OUTCOMES, ServedChains, respond, settle,
+    verify_scan,
 };
 use medproof_tests::stock::product_code;
 
@@ -163,7 +164,7 @@ fn a_fork_shows_when_a_block_is_due_between_the_requests_of_one_scan() {
     // The first block is due 15 s after the start.
     for arrival in [[NodeBehaviour::Fork, NodeBehaviour::Honest], [NodeBehaviour::Honest, NodeBehaviour::Fork]] {
         for (first_ms, gap_ms) in [(14_999, 1), (14_000, 1_499), (15_000, 1), (600_000, 1_499)] {
-            let mut running = LiveChains::new(world.clone());
+            let mut running = GrowingTestChains::new(world.clone());
             let updates = [(arrival[0], first_ms), (arrival[1], first_ms + gap_ms)].map(|(behaviour, after_ms)| {
                 respond(&running.at(NOW_MS + after_ms), behaviour, "v1/updates", "", &[]).body
             });
@@ -179,7 +180,7 @@ fn a_fork_shows_when_a_block_is_due_between_the_requests_of_one_scan() {
 #[test]
 fn the_world_stays_fresh_with_pauses_and_without() {
     for (step_ms, oldest_ms) in [(3_000, 20_000), (500, 240_000)] {
-        let mut running = LiveChains::new(ServedChains::new(NOW_MS));
+        let mut running = GrowingTestChains::new(ServedChains::new(NOW_MS));
         for now in (NOW_MS..NOW_MS + 360_000).step_by(step_ms) {
             assert!(running.at(now).age_ms(now) < oldest_ms, "every {step_ms} ms");
         }

@@ -3,7 +3,7 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
 use medproof_core::{
-    encoding::{DecodeError, Wire},
+    encoding::{DecodeError, WireFormat},
     log::{
         LeafIndex, LogError, LogHash, LogProof, MemoryLog, TreeSize, root_from_inclusion, verify_consistency,
         verify_inclusion,

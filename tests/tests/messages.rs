@@ -5,7 +5,7 @@
 
 use medproof_core::{
     leaf::State,
-    verdict::{Level, Overall, Purpose, codes, table::TABLE},
+    verdict::{ItemLevel, Overall, Purpose, codes, table::TABLE},
 };
 use serde_json::Value;
 use std::{
@@ -244,7 +244,7 @@ fn kebab(name: &str) -> String {
 fn reason_codes() -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     add_literal_codes(Path::new("../core/src"), &mut found);
-    let levels = [Level::Pack, Level::Unit, Level::Lot, Level::Product];
+    let levels = [ItemLevel::Pack, ItemLevel::Unit, ItemLevel::Lot, ItemLevel::Product];
     let states = State::ALL.into_iter().flat_map(|state| levels.map(|level| codes::state(state, level)));
     found.extend(states.flatten().map(String::from));
     found
@@ -319,14 +319,14 @@ fn expected_keys() -> BTreeSet<String> {
     let mut add = |prefix: &str, names: Vec<String>| {
         keys.extend(names.into_iter().map(|name| format!("{prefix}.{name}")));
     };
-    add("repair", variants("scan/reading.rs", "Repair"));
-    add("crypto-tail", variants("scan/reading.rs", "CryptoTail"));
-    add("axis.trust", axis_names("Trust"));
+    add("repair", variants("scan/reading.rs", "ScanRepair"));
+    add("crypto-tail", variants("scan/reading.rs", "CryptoTailStatus"));
+    add("axis.trust", axis_names("TrustStatus"));
     add("axis.freshness", axis_names("Freshness"));
-    add("axis.identifier", axis_names("Identifier"));
-    add("axis.level", axis_names("Level"));
-    add("axis.agreement.lot", axis_names("Match"));
-    add("axis.agreement.expiry", axis_names("Match"));
+    add("axis.identifier", axis_names("IdentifierStatus"));
+    add("axis.level", axis_names("ItemLevel"));
+    add("axis.agreement.lot", axis_names("MatchOutcome"));
+    add("axis.agreement.expiry", axis_names("MatchOutcome"));
     add("axis.issuer.key", axis_names("KeyState"));
     add("axis.issuer.member", variants("leaf/member.rs", "MemberState"));
     add("event-kind", event_kinds());
@@ -449,7 +449,7 @@ fn severities_of_states_follow_the_verdict_table() {
     let english = catalogue(ENGLISH);
     for (state, row) in TABLE {
         let severity = if row == [Overall::DoNotUse; 4] { "bad" } else { "note" };
-        let levels = [Level::Pack, Level::Unit, Level::Lot, Level::Product];
+        let levels = [ItemLevel::Pack, ItemLevel::Unit, ItemLevel::Lot, ItemLevel::Product];
         let codes = levels.into_iter().filter_map(|level| codes::state(state, level));
         for key in codes.map(String::from).chain([format!("state-name.{}", state.name())]) {
             assert_eq!(english[&key].severity, severity, "{key}");

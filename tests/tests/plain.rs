@@ -3,20 +3,20 @@
 
 use medproof_core::{
     client,
-    disclosure::{Disclosure, Field, commitment, field_leaf},
+    disclosure::{DisclosedRecordField, Disclosure, commitment, field_leaf},
     encoding::Message,
-    fork::Fork,
+    fork::ForkEvidence,
     hash::{Digest, sha256},
     header::{Header, HeaderFields},
-    leaf::{Leaf, Record, State},
+    leaf::{Leaf, PatientRecordLeaf, State},
     log::LogProof,
     plain::{Client, Policy, Problem, check_fork, message_from_text, parse_scan},
-    proof::{Key, QrProof},
+    proof::{LookupKey, QrProof},
     prove::prove,
     text::{to_fragment, to_qr_text},
 };
 use medproof_tests::{
-    honest::HonestChain,
+    honest::HonestChainFixture,
     ledger::{Ledger, TestValidators},
     stock::{pack_scan, sscc, unit_scan},
 };
@@ -26,13 +26,13 @@ fn policy(purpose: &str, mode: &str) -> Policy {
     Policy { purpose, mode, max_age_online_ms: None, max_age_carried_ms: None, clock_tolerance_ms: None }
 }
 
-fn client(honest: &HonestChain) -> Client {
+fn client(honest: &HonestChainFixture) -> Client {
     Client::new(&honest.anchor.to_bytes()).expect("an anchor")
 }
 
 #[test]
 fn client_resumes_from_its_memory() {
-    let honest = HonestChain::default();
+    let honest = HonestChainFixture::default();
     let mut client = client(&honest);
     let anchor = client.anchor();
     assert_eq!((anchor.name.as_str(), anchor.demo, anchor.height), ("honest", true, client.height()));
@@ -53,7 +53,7 @@ fn client_resumes_from_its_memory() {
 
 #[test]
 fn every_axis_is_in_the_record() {
-    let honest = HonestChain::default();
+    let honest = HonestChainFixture::default();
     let (_, scan, proof) = &honest.proofs[1];
     let verdict = client(&honest).verify(scan, &proof.to_bytes(), honest.now.0, &policy("dispenser", "online"));
     let json = serde_json::to_value(verdict.expect("a policy")).expect("records become JSON");
@@ -78,7 +78,7 @@ fn every_axis_is_in_the_record() {
 
 #[test]
 fn all_forms_give_the_same_verdict_for_each_purpose() {
-    let honest = HonestChain::default();
+    let honest = HonestChainFixture::default();
     for (name, scan, proof) in &honest.proofs {
         let forms = [Some(proof.to_bytes()), QrProof::from_proof(proof).map(|short| short.to_bytes())];
         for purpose in ["holder", "buyer", "dispenser", "receiver"] {
@@ -99,7 +99,7 @@ fn all_forms_give_the_same_verdict_for_each_purpose() {
 
 #[test]
 fn policy_names_are_validated_and_custom_limits_apply() {
-    let honest = HonestChain::default();
+    let honest = HonestChainFixture::default();
     let (_, scan, proof) = &honest.proofs[0];
     let ask = |policy: &Policy, now_ms: u64| client(&honest).verify(scan, &proof.to_bytes(), now_ms, policy);
     let code =
@@ -121,7 +121,7 @@ fn policy_names_are_validated_and_custom_limits_apply() {
 
 #[test]
 fn problems_say_expected_and_found() {
-    let honest = HonestChain::default();
+    let honest = HonestChainFixture::default();
     let anchor_height = honest.anchor.header().height().0;
     let older = client::Update {
         hand_overs: Vec::new(),
@@ -174,7 +174,7 @@ fn several_scans_and_the_contents_of_a_unit() {
 #[test]
 fn a_record_belongs_to_its_commitment() {
     let id = [5; 32];
-    let field = Field {
+    let field = DisclosedRecordField {
         index: 0,
         name: "dosage".to_string(),
         value: b"1-0-1".to_vec(),
@@ -183,16 +183,17 @@ fn a_record_belongs_to_its_commitment() {
     };
     let root = field_leaf(&field.salt, &field.name, &field.value);
     let disclose = |id, value: &[u8]| {
-        let field = Field { value: value.to_vec(), ..field.clone() };
+        let field = DisclosedRecordField { value: value.to_vec(), ..field.clone() };
         Disclosure::new(id, 1, vec![field]).expect("one field").to_bytes()
     };
     let mut ledger = Ledger::new("records", TestValidators::new("records", &[1]));
     let anchor = ledger.anchor();
     let path = ledger.paths().record(&id);
-    ledger.put(path, &Leaf::Record(Record { commitment: commitment(&id, 1, &root), issuer: Digest([7; 32]) }));
+    ledger
+        .put(path, &Leaf::Record(PatientRecordLeaf { commitment: commitment(&id, 1, &root), issuer: Digest([7; 32]) }));
     let block = ledger.seal(1_000);
     let ask = |id, disclosure: &[u8]| {
-        let proof = prove(&ledger.tree, &[vec![Key::Record(id)]], Vec::new(), &block.header, &block.certificate);
+        let proof = prove(&ledger.tree, &[vec![LookupKey::Record(id)]], Vec::new(), &block.header, &block.certificate);
         let mut client = Client::new(&anchor.to_bytes()).expect("an anchor");
         client.verify_record(disclosure, &proof.expect("a record").to_bytes(), block.header.time().0)
     };
@@ -213,7 +214,7 @@ fn a_fork_is_checked_without_a_client() {
     let fork = |signers: &[u16]| {
         let sides =
             [(block.header.clone(), block.certificate.clone()), (twin.clone(), ledger.quorum.certify(&twin, signers))];
-        Fork::new(ledger.quorum.set.clone(), sides).expect("two headers").to_bytes()
+        ForkEvidence::new(ledger.quorum.set.clone(), sides).expect("two headers").to_bytes()
     };
     assert_eq!(check_fork(&fork(&[0, 1, 2])), Ok(1));
     let short = Problem { code: "trust.certificate.power-short", expected: Some(3), found: Some(2) };

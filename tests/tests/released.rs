@@ -1,7 +1,7 @@
 //! Checks that every public item in a past release of `medproof-core` still exists with the same signature.
 
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeMap, BTreeSet},
     env, fs,
     path::{Path, PathBuf},
 };
@@ -13,6 +13,7 @@ fn public_names_of_core_are_still_there() {
         let lines: Vec<&str> = today.iter().map(String::as_str).collect();
         fs::write(Path::new(&folder).join("core-names.txt"), lines.join("\n") + "\n").expect("written");
     }
+    let today = with_former_names(&today);
     let mut releases = 0;
     for release in fs::read_dir("released").expect("releases").map(|entry| entry.expect("an entry").path()) {
         let Ok(released) = fs::read_to_string(release.join("core-names.txt")) else { continue };
@@ -42,6 +43,19 @@ fn removed_name_is_reported() {
         let gone = gone(&released, &left);
         assert!(!gone.is_empty() && gone.iter().all(|name| name.starts_with(start)), "{start}: {gone:?}");
     }
+}
+
+/// Adds each name as it was spelled before its types were renamed. `core/src/compat.rs` has an alias for each of them.
+fn with_former_names(names: &BTreeSet<String>) -> BTreeSet<String> {
+    let compat = fs::read_to_string("../core/src/compat.rs").expect("the aliases");
+    let aliases = compat.lines().filter_map(|line| line.strip_suffix(';')?.rsplit_once("::")?.1.split_once(" as "));
+    let aliases: BTreeMap<&str, &str> = aliases.collect();
+    let is_separator = |c: char| !c.is_alphanumeric() && c != '_';
+    let respell = |part: &str| {
+        let word = part.trim_end_matches(is_separator);
+        aliases.get(word).map_or(part.to_owned(), |former| part.replacen(word, former, 1))
+    };
+    names.iter().flat_map(|name| [name.clone(), name.split_inclusive(is_separator).map(respell).collect()]).collect()
 }
 
 fn gone<'a>(released: &'a str, today: &BTreeSet<String>) -> Vec<&'a str> {

@@ -1,6 +1,6 @@
 //! Checks that no scanner or keyboard fault makes a pack's code parse unambiguously as the code of another pack.
 
-use medproof_core::scan::{Mode, Reading, Scan, Target, parse};
+use medproof_core::scan::{ParseMode, Scan, ScanInterpretation, ScanTarget, parse};
 use medproof_tests::{
     report,
     rng::Rng,
@@ -18,7 +18,7 @@ fn no_fault_makes_one_pack_another() {
     for _ in 0..PACKS {
         let pack = PackLabel::random(&mut rng);
         for (error, text) in pack.with_faults(&layouts, &mut rng) {
-            let outcome = outcome(&pack, &parse(&text, Mode::Tolerant));
+            let outcome = outcome(&pack, &parse(&text, ParseMode::Tolerant));
             assert_ne!(outcome, "another pack", "{error}: `{}` for {pack:?}", text.escape_debug());
             *counts.entry((error, outcome)).or_insert(0_usize) += 1;
         }
@@ -32,7 +32,7 @@ fn no_fault_makes_one_pack_another() {
 fn outcome(pack: &PackLabel, scan: &Scan) -> &'static str {
     match scan {
         Scan::Read(reading) if is_same_pack(pack, reading) => "read",
-        Scan::Read(reading) if matches!(reading.target, Target::Pack(_)) => "another pack",
+        Scan::Read(reading) if matches!(reading.target, ScanTarget::Pack(_)) => "another pack",
         Scan::Read(_) => "no pack",
         Scan::Ambiguous(readings) if readings.iter().any(|reading| is_same_pack(pack, reading)) => "ambiguous",
         Scan::Ambiguous(_) => "ambiguous without it",
@@ -40,7 +40,7 @@ fn outcome(pack: &PackLabel, scan: &Scan) -> &'static str {
     }
 }
 
-fn is_same_pack(pack: &PackLabel, reading: &Reading) -> bool {
+fn is_same_pack(pack: &PackLabel, reading: &ScanInterpretation) -> bool {
     let is_lot = reading.lot.as_ref().is_some_and(|lot| lot.as_str() == pack.lot);
-    is_lot && matches!(&reading.target, Target::Pack(packs) if packs[0].serial.as_str() == pack.serial)
+    is_lot && matches!(&reading.target, ScanTarget::Pack(packs) if packs[0].serial.as_str() == pack.serial)
 }

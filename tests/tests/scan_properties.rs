@@ -2,7 +2,9 @@
 
 #![expect(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "a test fails by panicking")]
 
-use medproof_core::scan::{Elements, Mode, Reading, Repair, Scan, Target, digital_link, parse, write};
+use medproof_core::scan::{
+    ParseMode, Scan, ScanElements, ScanInterpretation, ScanRepair, ScanTarget, digital_link, parse, write,
+};
 use proptest::{prelude::*, test_runner::RngSeed};
 use std::time::{Duration, Instant};
 
@@ -15,12 +17,12 @@ fn cset82(len: impl Into<proptest::collection::SizeRange>) -> impl Strategy<Valu
 }
 
 /// Generates the GS1 elements of a pack's code in one of the common orders. The lot and the expiry date are optional.
-fn pack() -> impl Strategy<Value = Elements> {
+fn pack() -> impl Strategy<Value = ScanElements> {
     let date = (20_u32..60, 1_u32..13, 0_u32..29).prop_map(|(y, m, d)| format!("{y:02}{m:02}{d:02}"));
     let gtin = (0..10_u64.pow(12)).prop_map(|n| write::with_check_digit(&format!("0{n:012}")).expect("13 digits"));
     (gtin, cset82(1..=20), proptest::option::of(cset82(1..=20)), proptest::option::of(date), any::<bool>()).prop_map(
         |(gtin, serial, lot, date, serial_last)| {
-            let mut elements = Elements::new();
+            let mut elements = ScanElements::new();
             let mut push = |label, value: &str| elements.push(label, value).expect("a short list");
             push("01", &gtin);
             if !serial_last {
@@ -40,7 +42,7 @@ fn pack() -> impl Strategy<Value = Elements> {
     )
 }
 
-fn readings(scan: Scan) -> Vec<Reading> {
+fn readings(scan: Scan) -> Vec<ScanInterpretation> {
     match scan {
         Scan::Read(reading) => vec![reading],
         Scan::Ambiguous(readings) => {
@@ -51,7 +53,7 @@ fn readings(scan: Scan) -> Vec<Reading> {
     }
 }
 
-fn sorted(elements: &Elements) -> Vec<(String, String)> {
+fn sorted(elements: &ScanElements) -> Vec<(String, String)> {
     let mut all: Vec<_> = elements.iter().map(|e| (e.label.as_str().to_owned(), e.value.to_owned())).collect();
     all.sort();
     all
@@ -68,14 +70,14 @@ proptest! {
     #[test]
     fn element_strings_are_read_back(elements in pack()) {
         let scan = format!("]d2{}", write::element_string(&elements).expect("valid elements"));
-        for mode in [Mode::Strict, Mode::Tolerant] {
+        for mode in [ParseMode::Strict, ParseMode::Tolerant] {
             // A scan without separators may have several interpretations. The literal one comes first.
             let found = readings(parse(&scan, mode));
-            prop_assert!(found.len() == 1 || mode == Mode::Tolerant && !scan.contains('\u{1d}'), "{}", scan);
+            prop_assert!(found.len() == 1 || mode == ParseMode::Tolerant && !scan.contains('\u{1d}'), "{}", scan);
             let reading = found.into_iter().next().expect("a reading");
             prop_assert_eq!(&reading.elements, &elements);
             prop_assert!(reading.repairs.is_empty());
-            let Target::Pack(packs) = reading.target else { panic!("{scan}") };
+            let ScanTarget::Pack(packs) = reading.target else { panic!("{scan}") };
             prop_assert_eq!(Some(packs[0].serial.as_str()), elements.get("21"));
         }
     }
@@ -83,7 +85,7 @@ proptest! {
     #[test]
     fn links_are_read_back(elements in pack()) {
         let link = write::digital_link(&elements, "https://a.example/stem").expect("valid elements");
-        for mode in [Mode::Strict, Mode::Tolerant] {
+        for mode in [ParseMode::Strict, ParseMode::Tolerant] {
             let Scan::Read(reading) = parse(&link, mode) else { panic!("{link}") };
             prop_assert_eq!(sorted(&reading.elements), sorted(&elements));
             prop_assert_eq!(reading.host.as_deref(), Some("a.example"));
@@ -105,17 +107,17 @@ proptest! {
         let whole = write::element_string(&elements).expect("valid elements");
         let lost = whole.replace('\u{1d}', "");
         let scan = if symbology { format!("]d2{lost}") } else { lost.clone() };
-        for reading in readings(parse(&scan, Mode::Tolerant)) {
+        for reading in readings(parse(&scan, ParseMode::Tolerant)) {
             // Apart from separators, a repaired result has the same characters as the scan. This does not hold after a
             // keyboard repair, or if punctuation may have been taken for a separator.
-            let is_typed = reading.repairs.iter().any(|repair| repair.name().starts_with("keyboard") || repair == Repair::CapsLock);
-            if reading.form == medproof_core::scan::Form::ElementString && !is_typed && !lost.contains(|c: char| c.is_ascii_punctuation()) {
+            let is_typed = reading.repairs.iter().any(|repair| repair.name().starts_with("keyboard") || repair == ScanRepair::CapsLock);
+            if reading.form == medproof_core::scan::ScanNotation::ElementString && !is_typed && !lost.contains(|c: char| c.is_ascii_punctuation()) {
                 let again = write::element_string(&reading.elements).expect("valid elements");
                 prop_assert_eq!(again.replace('\u{1d}', ""), lost.clone());
             }
         }
-        let read = readings(parse(&scan, Mode::Tolerant));
-        let restored = read.iter().any(|reading| reading.repairs.contains(Repair::SeparatorRestored));
+        let read = readings(parse(&scan, ParseMode::Tolerant));
+        let restored = read.iter().any(|reading| reading.repairs.contains(ScanRepair::SeparatorRestored));
         if restored && elements.get("10").is_some() && elements.get("17").is_some() {
             prop_assert!(read.iter().any(|reading| reading.elements == elements), "{}", scan);
         }
@@ -124,35 +126,35 @@ proptest! {
     #[test]
     fn replaced_separators_are_put_back(elements in pack(), other in proptest::sample::select(vec!["|", "^", "{GS}", "␝", "~", "\u{1e}"])) {
         let whole = format!("]d2{}", write::element_string(&elements).expect("valid elements"));
-        let Scan::Read(expected) = parse(&whole, Mode::Strict) else { panic!("{whole}") };
+        let Scan::Read(expected) = parse(&whole, ParseMode::Strict) else { panic!("{whole}") };
         // The replacement character could also be part of a value, so the parser may return both interpretations.
-        let found = readings(parse(&whole.replace('\u{1d}', other), Mode::Tolerant));
-        let is_found = |reading: &Reading| (&reading.elements, &reading.target) == (&expected.elements, &expected.target);
+        let found = readings(parse(&whole.replace('\u{1d}', other), ParseMode::Tolerant));
+        let is_found = |reading: &ScanInterpretation| (&reading.elements, &reading.target) == (&expected.elements, &expected.target);
         prop_assert!(found.iter().any(is_found), "{}", whole);
     }
 
     #[test]
     fn strict_readings_are_tolerant_readings(text in "(\\]d2|\\]C0|\\]Q1|)(01|00|10|21|17|https://a/01/|urn:epc:id:)[0-9A-Z./:?=&\u{1d}]{0,40}") {
-        let strict = readings(parse(&text, Mode::Strict));
+        let strict = readings(parse(&text, ParseMode::Strict));
         if let [strict] = strict.as_slice() {
-            prop_assert!(readings(parse(&text, Mode::Tolerant)).contains(strict));
+            prop_assert!(readings(parse(&text, ParseMode::Tolerant)).contains(strict));
         }
     }
 
     #[test]
     fn no_text_panics(text in "\\PC{0,80}") {
-        parse(&text, Mode::Strict);
-        parse(&text, Mode::Tolerant);
+        parse(&text, ParseMode::Strict);
+        parse(&text, ParseMode::Tolerant);
         let _ = write::split_bracketed(&text);
         let _ = digital_link::parse(&text, true);
     }
 
     #[test]
     fn no_likely_text_panics(text in "(\\]d2|\\]C1|\\]E0|\\[\\)>\u{1e}0[56]\u{1d}|https?://|urn:epc:|)(01095040000591011?|9N|a/01/|id:sgtin:|)[0-9a-zA-Z(){}<>|^%+/.:?=&\u{1d}\u{1e}\u{4}é]{0,60}") {
-        parse(&text, Mode::Strict);
-        parse(&text, Mode::Tolerant);
-        let _ = write::scan_string(write::Symbol::Ean13, &text);
-        let _ = write::scan_string(write::Symbol::Gs1128, &text);
+        parse(&text, ParseMode::Strict);
+        parse(&text, ParseMode::Tolerant);
+        let _ = write::scan_string(write::BarcodeSymbology::Ean13, &text);
+        let _ = write::scan_string(write::BarcodeSymbology::Gs1128, &text);
     }
 }
 
@@ -164,10 +166,10 @@ fn two_hundred_hostile_codes() {
     let mut read = 0;
     for code in &codes {
         let started = Instant::now();
-        for mode in [Mode::Strict, Mode::Tolerant] {
+        for mode in [ParseMode::Strict, ParseMode::Tolerant] {
             for reading in readings(parse(code, mode)) {
                 read += 1;
-                let Target::Pack(packs) = &reading.target else { panic!("`{code}` names {:?}", reading.target) };
+                let ScanTarget::Pack(packs) = &reading.target else { panic!("`{code}` names {:?}", reading.target) };
                 assert_eq!(packs.len(), 1, "`{code}`");
                 assert_eq!(packs[0].product.code(), GTIN, "`{code}`");
                 let path = code.split(['?', '#']).next().unwrap_or_default();
@@ -384,7 +386,7 @@ fn the_longest_scans_do_not_hang_the_parser() {
 
 fn time_to_read(text: &str) -> Duration {
     let started = Instant::now();
-    parse(text, Mode::Tolerant);
+    parse(text, ParseMode::Tolerant);
     started.elapsed()
 }
 

@@ -3,7 +3,7 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
 use medproof_core::{
-    encoding::{Reader, Wire},
+    encoding::{Reader, WireFormat},
     log::LogProof,
     state::{BucketProof, MemoryTree, Path, Prefix, StateProof, compress, expand},
 };

@@ -3,8 +3,8 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
 use medproof_core::{
-    encoding::{DecodeError, Reader, Wire},
-    state::{BucketProof, MemoryTree, Path, Prefix, StateError, StateProof, Terminal, compress, expand},
+    encoding::{DecodeError, Reader, WireFormat},
+    state::{BucketProof, MemoryTree, Path, Prefix, StateProof, StateProofError, TerminalContents, compress, expand},
 };
 use medproof_tests::naive::{LeafMap, NaiveTree, Rng, random_leaves, random_queries};
 use proptest::prelude::*;
@@ -200,11 +200,11 @@ fn subtrees_that_have_another_encoding_are_refused() {
 fn lonely_children_are_refused() {
     // A real tree never has an empty node whose sibling is another empty node or a leaf.
     let root = |bytes: &[u8]| StateProof::from_wire(bytes).unwrap().root();
-    assert_eq!(root(&[0, 1, 0, 1, 0, 0]), Err(StateError::Forged));
-    assert_eq!(root(&[0, 2, 0, 1, 0, 0, 1, 0x80]), Err(StateError::Forged));
-    assert_eq!(root(&[[0, 1, 0, 1, 0, 0x80].as_slice(), &[0x80; 32]].concat()), Err(StateError::Forged));
-    assert_eq!(root(&[[0, 1, 1, 1].as_slice(), &leaf(0), &[0]].concat()), Err(StateError::Forged));
-    assert_eq!(root(&[[0, 2, 0, 1, 0, 1, 1].as_slice(), &leaf(0x80)].concat()), Err(StateError::Forged));
+    assert_eq!(root(&[0, 1, 0, 1, 0, 0]), Err(StateProofError::Forged));
+    assert_eq!(root(&[0, 2, 0, 1, 0, 0, 1, 0x80]), Err(StateProofError::Forged));
+    assert_eq!(root(&[[0, 1, 0, 1, 0, 0x80].as_slice(), &[0x80; 32]].concat()), Err(StateProofError::Forged));
+    assert_eq!(root(&[[0, 1, 1, 1].as_slice(), &leaf(0), &[0]].concat()), Err(StateProofError::Forged));
+    assert_eq!(root(&[[0, 2, 0, 1, 0, 1, 1].as_slice(), &leaf(0x80)].concat()), Err(StateProofError::Forged));
     // An empty node next to an internal node is valid, as are two adjacent leaves.
     assert!(root(&[[0, 1, 0, 1, 0, 0x80].as_slice(), &[0x7f; 32]].concat()).is_ok());
     assert!(root(&[[0, 1, 1, 1].as_slice(), &leaf(0), &[0x80], &[0x80; 32]].concat()).is_ok());
@@ -304,12 +304,12 @@ proptest! {
         let inside: Vec<_> = state.leaves().filter(|(path, _)| bucket.contains(path)).collect();
         let expected: Vec<_> =
             leaves.iter().filter(|(path, _)| bucket.contains(path)).map(|(path, value)| (*path, value.as_slice())).collect();
-        let subtrees = state.ends().filter(|end| matches!(end.terminal, Terminal::Subtree(_))).count();
+        let subtrees = state.ends().filter(|end| matches!(end.terminal, TerminalContents::Subtree(_))).count();
         prop_assert_eq!(subtrees, usize::from(expected.len() > 1));
         prop_assert_eq!(inside, expected);
         for path in &queried {
-            let expected = leaves.get(path).map_or(medproof_core::state::Lookup::Absent, |value| {
-                medproof_core::state::Lookup::Present(value)
+            let expected = leaves.get(path).map_or(medproof_core::state::PathLookupResult::Absent, |value| {
+                medproof_core::state::PathLookupResult::Present(value)
             });
             prop_assert_eq!(state.lookup(path), expected);
         }
@@ -350,8 +350,8 @@ fn a_bucket_has_at_most_1024_leaves() {
 fn values_have_1_to_1024_bytes() {
     let mut tree = MemoryTree::new();
     let path = Path::new([3; 32]);
-    assert_eq!(tree.insert(path, Vec::new()), Err(StateError::ValueLength));
-    assert_eq!(tree.insert(path, vec![0; 1025]), Err(StateError::ValueLength));
+    assert_eq!(tree.insert(path, Vec::new()), Err(StateProofError::ValueLength));
+    assert_eq!(tree.insert(path, vec![0; 1025]), Err(StateProofError::ValueLength));
     assert!(tree.is_empty());
     assert_eq!(tree.insert(path, vec![0; 1024]), Ok(()));
     assert_eq!(tree.get(&path), Some(&[0; 1024][..]));

@@ -5,7 +5,7 @@
 #![allow(clippy::unwrap_used, reason = "tests")]
 
 use medproof_core::{
-    encoding::{Reader, Wire},
+    encoding::{Reader, WireFormat},
     log::{LeafIndex, LogHash, MemoryLog, TreeSize},
     state::{BucketProof, MemoryTree, NodeHash, Path, Prefix, StateProof, ValueHash, compress, expand},
 };

@@ -3,8 +3,8 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
 use medproof_core::{
-    encoding::Wire,
-    state::{Lookup, MemoryTree, NodeHash, Path, StateError, StateProof},
+    encoding::WireFormat,
+    state::{MemoryTree, NodeHash, Path, PathLookupResult, StateProof, StateProofError},
 };
 use medproof_tests::naive::{LeafMap, NaiveTree, Rng, random_leaves, random_queries};
 use std::collections::BTreeSet;
@@ -44,8 +44,8 @@ fn absence_forged_in_single_proofs_is_refused() {
             forge_absence(&mut naive, key);
             assert_eq!(careless_root(&naive), root);
             let forged = StateProof::from_wire(&naive.prove(&[*key])).unwrap();
-            assert_eq!(forged.lookup(key), Lookup::Absent);
-            assert_eq!(forged.root(), Err(StateError::Forged));
+            assert_eq!(forged.lookup(key), PathLookupResult::Absent);
+            assert_eq!(forged.root(), Err(StateProofError::Forged));
             refused += 1;
         }
     }
@@ -75,8 +75,8 @@ fn absence_forged_in_multiproofs_is_refused() {
         let sorted: Vec<Path> = queried.into_iter().collect();
         // A proof with too many levels does not even decode.
         let Ok(forged) = StateProof::from_wire(&naive.prove(&sorted)) else { continue };
-        assert_eq!(forged.lookup(&key), Lookup::Absent);
-        assert_eq!(forged.root(), Err(StateError::Forged));
+        assert_eq!(forged.lookup(&key), PathLookupResult::Absent);
+        assert_eq!(forged.root(), Err(StateProofError::Forged));
         refused += 1;
     }
     println!("state\tforged absence refused, multiproofs\t{refused} of {refused}");
@@ -108,7 +108,7 @@ fn a_leaf_moved_down_is_refused() {
         let children = if key.bit(depth) { (NaiveTree::Empty, leaf) } else { (leaf, NaiveTree::Empty) };
         *node = NaiveTree::Node(Box::new(children));
         let moved = StateProof::from_wire(&naive.prove(&[key])).unwrap();
-        assert_eq!(moved.root(), Err(StateError::Forged));
+        assert_eq!(moved.root(), Err(StateProofError::Forged));
         refused += 1;
     }
 }
@@ -130,14 +130,14 @@ fn missing_and_superfluous_paths_are_reported() {
             let of_fewer = tree.prove(&fewer).unwrap();
             let exact = proof.check_exact(&fewer);
             assert_eq!(exact.is_ok(), of_fewer == proof);
-            superfluous += usize::from(exact == Err(StateError::Superfluous));
+            superfluous += usize::from(exact == Err(StateProofError::Superfluous));
             match of_fewer.check_exact(&queried) {
                 Ok(()) => assert_eq!(of_fewer, proof),
-                Err(StateError::Incomplete) => {
-                    assert_eq!(of_fewer.lookup(path), Lookup::Missing);
+                Err(StateProofError::Incomplete) => {
+                    assert_eq!(of_fewer.lookup(path), PathLookupResult::Missing);
                     incomplete += 1;
                 }
-                Err(StateError::Withheld) => assert_eq!(of_fewer.lookup(path), Lookup::Missing),
+                Err(StateProofError::Withheld) => assert_eq!(of_fewer.lookup(path), PathLookupResult::Missing),
                 Err(other) => panic!("{other}"),
             }
         }
@@ -160,10 +160,10 @@ fn queried_leaf_given_only_by_hash_is_withheld() {
             continue;
         }
         let proof = tree.prove(&[neighbour]).unwrap();
-        assert_eq!(proof.lookup(&neighbour), Lookup::Absent);
-        assert_eq!(proof.lookup(present), Lookup::Missing);
+        assert_eq!(proof.lookup(&neighbour), PathLookupResult::Absent);
+        assert_eq!(proof.lookup(present), PathLookupResult::Missing);
         assert_eq!(proof.check_exact(&[neighbour]), Ok(()));
-        assert_eq!(proof.check_exact(&[*present]), Err(StateError::Withheld));
-        assert_eq!(proof.check_exact(&[neighbour, *present]), Err(StateError::Withheld));
+        assert_eq!(proof.check_exact(&[*present]), Err(StateProofError::Withheld));
+        assert_eq!(proof.check_exact(&[neighbour, *present]), Err(StateProofError::Withheld));
     }
 }

@@ -5,7 +5,7 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
 use medproof_core::{
-    encoding::Wire,
+    encoding::WireFormat,
     state::{BucketProof, MemoryTree, Path, Prefix, StateProof},
 };
 use medproof_tests::naive::Rng;

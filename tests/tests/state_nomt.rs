@@ -3,8 +3,8 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
 use medproof_core::{
-    encoding::Wire,
-    state::{Lookup, MemoryTree, NodeHash, Path, StateProof, Terminal, ValueHash},
+    encoding::WireFormat,
+    state::{MemoryTree, NodeHash, Path, PathLookupResult, StateProof, TerminalContents, ValueHash},
 };
 use medproof_tests::naive::{LeafMap, NaiveTree, Rng, random_leaves, random_queries};
 use nomt_core::{
@@ -102,20 +102,20 @@ fn to_nomt(proof: &StateProof, path: &Path) -> PathProof {
     let end = proof.ends().next().unwrap();
     let depth = usize::from(end.depth_bits);
     let terminal = match end.terminal {
-        Terminal::Leaf(value) => PathProofTerminal::Leaf(LeafData {
+        TerminalContents::Leaf(value) => PathProofTerminal::Leaf(LeafData {
             key_path: *end.path.as_bytes(),
             value_hash: *ValueHash::of(value).as_bytes(),
         }),
-        Terminal::Other(value) => {
+        TerminalContents::Other(value) => {
             PathProofTerminal::Leaf(LeafData { key_path: *end.path.as_bytes(), value_hash: *value.as_bytes() })
         }
-        Terminal::Nothing => PathProofTerminal::Terminator(position(path, depth)),
+        TerminalContents::Nothing => PathProofTerminal::Terminator(position(path, depth)),
         _ => panic!("no subtree was asked for"),
     };
     let bytes = proof.to_wire();
     let ends_len = 2 + match end.terminal {
-        Terminal::Leaf(value) => 2 + 34 + value.len(),
-        Terminal::Other(_) => 2 + 64,
+        TerminalContents::Leaf(value) => 2 + 34 + value.len(),
+        TerminalContents::Other(_) => 2 + 64,
         _ => 2 + depth.div_ceil(8),
     };
     let (bitmap, hashes) = bytes[ends_len..].split_at(depth.div_ceil(8));
@@ -224,12 +224,12 @@ fn multiproofs_say_what_the_tree_and_nomt_say() {
         for path in &sorted {
             lookups += 1;
             match proof.lookup(path) {
-                Lookup::Present(value) => {
+                PathLookupResult::Present(value) => {
                     assert_eq!(Some(value), leaves.get(path).map(Vec::as_slice));
                     let value_hash = Sha2Hasher::hash_value(value);
                     assert!(theirs.confirm_value(&LeafData { key_path: *path.as_bytes(), value_hash }).unwrap());
                 }
-                Lookup::Absent => {
+                PathLookupResult::Absent => {
                     assert!(!leaves.contains_key(path));
                     assert!(theirs.confirm_nonexistence(path.as_bytes()).unwrap());
                 }

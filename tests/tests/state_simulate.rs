@@ -3,7 +3,7 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
 use medproof_core::{
-    encoding::Wire,
+    encoding::WireFormat,
     state::{MemoryTree, Path, compress, simulate},
 };
 use medproof_tests::naive::Rng;

@@ -6,10 +6,10 @@
 use medproof_core::{
     identity::{check_mod10, is_cset82},
     scan::{
-        Elements, Form, Mode, Scan, ScanError, Target,
-        carrier::{Carrier, CarrierKind},
+        ParseMode, Scan, ScanElements, ScanError, ScanNotation, ScanTarget,
+        carrier::{ScanDataKind, ScanEnvelope},
         digital_link, element_string, pairing, parse,
-        write::{self, Symbol},
+        write::{self, BarcodeSymbology},
     },
 };
 use medproof_tests::report;
@@ -90,17 +90,17 @@ fn scans_written() {
     run("gs1_scan_generate", |case| {
         let symbol = match text(case, "sym") {
             "NONE" => return CaseResult { agrees: case["scan"].is_null(), ours: String::from("no symbol") },
-            "QR" => Symbol::Qr,
-            "DM" => Symbol::DataMatrix,
-            "DotCode" => Symbol::DotCode,
-            "GS1_128_CCA" | "GS1_128_CCC" => Symbol::Gs1128,
-            "DataBarExpanded" => Symbol::DataBarExpanded,
-            "DataBarOmni" => Symbol::DataBarOmni,
-            "DataBarLimited" => Symbol::DataBarLimited,
-            "UPCA" => Symbol::UpcA,
-            "UPCE" => Symbol::UpcE,
-            "EAN13" => Symbol::Ean13,
-            "EAN8" => Symbol::Ean8,
+            "QR" => BarcodeSymbology::Qr,
+            "DM" => BarcodeSymbology::DataMatrix,
+            "DotCode" => BarcodeSymbology::DotCode,
+            "GS1_128_CCA" | "GS1_128_CCC" => BarcodeSymbology::Gs1128,
+            "DataBarExpanded" => BarcodeSymbology::DataBarExpanded,
+            "DataBarOmni" => BarcodeSymbology::DataBarOmni,
+            "DataBarLimited" => BarcodeSymbology::DataBarLimited,
+            "UPCA" => BarcodeSymbology::UpcA,
+            "UPCE" => BarcodeSymbology::UpcE,
+            "EAN13" => BarcodeSymbology::Ean13,
+            "EAN8" => BarcodeSymbology::Ean8,
             other => panic!("unknown symbol `{other}`"),
         };
         let message = text(case, "dataStr");
@@ -144,11 +144,11 @@ fn barcode_figures() {
         let content = fs::read_to_string(path.with_file_name(format!("{stem}.txt"))).expect("the content is text");
         // The expected text of each barcode image writes the group separator as `^]`.
         let scan = format!("{symbology}{}", content.replace("^]", "\u{1d}"));
-        for mode in [Mode::Strict, Mode::Tolerant] {
+        for mode in [ParseMode::Strict, ParseMode::Tolerant] {
             let Scan::Read(reading) = parse(&scan, mode) else { panic!("{name} is unreadable") };
-            assert_eq!(reading.form, Form::ElementString);
+            assert_eq!(reading.form, ScanNotation::ElementString);
             assert!(reading.repairs.is_empty());
-            let Target::Pack(packs) = &reading.target else { panic!("{name} names no pack") };
+            let ScanTarget::Pack(packs) = &reading.target else { panic!("{name} names no pack") };
             assert_eq!(packs[0].product.code(), "09504000059101");
             assert_eq!(packs[0].serial.as_str(), "12345678p901");
             assert_eq!(reading.lot.as_ref().map(|lot| lot.as_str()), Some("1234567p"));
@@ -321,8 +321,8 @@ impl DictionaryEntry {
 }
 
 /// Builds elements with the given `labels`, all with the same `value`.
-fn list(labels: &[&str], value: &str) -> Elements {
-    let mut elements = Elements::new();
+fn list(labels: &[&str], value: &str) -> ScanElements {
+    let mut elements = ScanElements::new();
     for label in labels {
         elements.push(label, value).expect("a short list");
     }
@@ -360,18 +360,18 @@ fn matches(pattern: &str, ai: &str) -> bool {
 
 /// Returns the data of a scan in the suite's notation (`^` for FNC1), or `None` if the scan is rejected.
 fn message_of(scan: &str) -> Option<String> {
-    let carrier = Carrier::open(scan.as_bytes()).ok()?;
+    let carrier = ScanEnvelope::open(scan.as_bytes()).ok()?;
     let data = std::str::from_utf8(carrier.data).ok()?;
     match carrier.kind {
-        CarrierKind::Gs1 => {
+        ScanDataKind::Gs1 => {
             element_string::elements(data).ok()?;
             Some(fnc1_notation(data))
         }
-        CarrierKind::Gtin(_) => {
-            let Scan::Read(_) = parse(scan, Mode::Tolerant) else { return None };
+        ScanDataKind::Gtin(_) => {
+            let Scan::Read(_) = parse(scan, ParseMode::Tolerant) else { return None };
             Some(data.replace("|]e0", "|^").replace('\u{1d}', "^"))
         }
-        CarrierKind::Plain => {
+        ScanDataKind::Plain => {
             let is_link = ["http://", "https://", "HTTP://", "HTTPS://"].iter().any(|s| data.starts_with(s));
             if is_link {
                 digital_link::parse(data, false).ok()?;

@@ -8,7 +8,7 @@
 use super::{Client, TrustError};
 use crate::{
     certificate::Certificate,
-    encoding::{DecodeError, Field, Message, MessageType, Reader, Wire, put_number},
+    encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat, put_number},
     handover::{HandOver, get_hand_overs, put_hand_overs},
     header::{Header, Height, UnixMillis},
     log::{self, LogProof, TreeSize},
@@ -27,13 +27,13 @@ pub struct Update {
     /// The quorum certificate for the target header.
     pub certificate: Certificate,
     /// Proof that the target header's log extends the client's log.
-    pub consistency: Option<Consistency>,
+    pub consistency: Option<ConsistencyProof>,
 }
 
 /// An RFC 6962 consistency proof from the client's log size to the header's.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a proof with its start")]
-pub struct Consistency {
+pub struct ConsistencyProof {
     /// The log size that the proof starts from.
     pub first_size: TreeSize,
     /// The Merkle hashes of the consistency proof.
@@ -43,7 +43,7 @@ pub struct Consistency {
 /// The result of a successful [`Client::advance`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Advanced {
+pub struct AdvanceOutcome {
     /// The newest trusted height after the update.
     pub height: Height,
     /// Whether the new log was proved to extend the old one.
@@ -54,11 +54,11 @@ pub struct Advanced {
 
 impl Client {
     /// Advances to the update's header. On error the trusted header is unchanged, but any fork evidence is recorded.
-    pub fn advance(&mut self, update: &Update, now: UnixMillis) -> Result<Advanced, TrustError> {
+    pub fn advance(&mut self, update: &Update, now: UnixMillis) -> Result<AdvanceOutcome, TrustError> {
         self.apply_update(update, now).map_err(|refusal| *refusal)
     }
 
-    fn apply_update(&mut self, update: &Update, now: UnixMillis) -> Result<Advanced, BoxedTrustError> {
+    fn apply_update(&mut self, update: &Update, now: UnixMillis) -> Result<AdvanceOutcome, BoxedTrustError> {
         self.check_period(now)?;
         let header = &update.header;
         if header.height() < self.newest.height() {
@@ -75,7 +75,7 @@ impl Client {
         if is_history_shown && let Some(log) = header.log() {
             self.history = log;
         }
-        Ok(Advanced { height: self.newest.height(), is_history_shown, is_newer })
+        Ok(AdvanceOutcome { height: self.newest.height(), is_history_shown, is_newer })
     }
 
     /// Returns the log size from which the next update should prove consistency.
@@ -83,7 +83,11 @@ impl Client {
         self.history.0
     }
 
-    fn check_consistency(&self, header: &Header, consistency: Option<&Consistency>) -> Result<bool, BoxedTrustError> {
+    fn check_consistency(
+        &self,
+        header: &Header,
+        consistency: Option<&ConsistencyProof>,
+    ) -> Result<bool, BoxedTrustError> {
         let (size, root) = header.log().ok_or(TrustError::NewerHeader)?;
         let (first_size, first_root) = self.history;
         // No proof is needed if the client's log is empty, because every log extends the empty log.
@@ -102,7 +106,7 @@ impl Client {
     }
 }
 
-impl Wire for Update {
+impl WireFormat for Update {
     fn put(&self, out: &mut Vec<u8>) {
         put_hand_overs(&self.hand_overs, out);
         self.header.put(out);
@@ -120,7 +124,7 @@ impl Wire for Update {
             header: Header::read(reader),
             certificate: Certificate::read(reader),
             consistency: if reader.bit() {
-                Some(Consistency { first_size: TreeSize(reader.number(8)), proof: LogProof::read(reader) })
+                Some(ConsistencyProof { first_size: TreeSize(reader.number(8)), proof: LogProof::read(reader) })
             } else {
                 None
             },

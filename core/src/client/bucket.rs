@@ -7,14 +7,14 @@ use super::{
 use crate::{
     bucket::{Bucket, MAX_BITS, MIN_BITS},
     encoding::Message,
-    facts::{self, Facts},
+    facts::{self, ScanLedgerData},
     header::UnixMillis,
-    leaf::Paths,
-    proof::Key,
-    scan::{Reading, Scan},
+    leaf::LeafPathBuilder,
+    proof::LookupKey,
+    scan::{Scan, ScanInterpretation},
     state::{Path, Prefix},
     trust_error::BoxedTrustError,
-    verdict::{Policy, Verdict, VerifiedFacts, flag_possible_typo, judge},
+    verdict::{Policy, Verdict, VerifiedLedgerData, flag_possible_typo, judge},
 };
 
 impl Client {
@@ -24,9 +24,9 @@ impl Client {
     pub fn bucket_prefix(&self, scan: &Scan, len_bits: u8) -> Option<Prefix> {
         let Scan::Read(reading) = scan else { return None };
         let keys = keys(reading);
-        let [Key::Pack(pack)] = keys.as_slice() else { return None };
+        let [LookupKey::Pack(pack)] = keys.as_slice() else { return None };
         let is_allowed = (MIN_BITS..=MAX_BITS).contains(&len_bits);
-        is_allowed.then(|| Prefix::new(&Paths::new(self.anchor.chain_id()).pack(pack), len_bits))
+        is_allowed.then(|| Prefix::new(&LeafPathBuilder::new(self.anchor.chain_id()).pack(pack), len_bits))
     }
 
     /// Verifies one scanned pack against a bucket.
@@ -45,15 +45,15 @@ impl Client {
 
     fn check_bucket(
         &mut self,
-        reading: &Reading,
+        reading: &ScanInterpretation,
         bucket: &[u8],
         now: UnixMillis,
-    ) -> Result<VerifiedFacts, BoxedTrustError> {
+    ) -> Result<VerifiedLedgerData, BoxedTrustError> {
         self.check_period(now)?;
         let bucket = Bucket::from_bytes(bucket)?;
         let keys = keys(reading);
         let chain_id = *self.anchor.chain_id();
-        let paths = Paths::new(&chain_id);
+        let paths = LeafPathBuilder::new(&chain_id);
         check_covers_scan(&paths, &keys, &bucket)?;
         let header = &bucket.header;
         let ranges =
@@ -65,14 +65,18 @@ impl Client {
 }
 
 /// Checks that the scan identifies one pack of the bucket's product and that the prefix covers it.
-fn check_covers_scan(paths: &Paths<'_>, keys: &[Key], bucket: &Bucket) -> Result<(), BoxedTrustError> {
-    let [Key::Pack(pack)] = keys else { return Err(TrustError::OtherScan.into()) };
+fn check_covers_scan(paths: &LeafPathBuilder<'_>, keys: &[LookupKey], bucket: &Bucket) -> Result<(), BoxedTrustError> {
+    let [LookupKey::Pack(pack)] = keys else { return Err(TrustError::OtherScan.into()) };
     let is_covered = bucket.prefix.len_bits() >= MIN_BITS && bucket.prefix.contains(&paths.pack(pack));
     if pack.product == bucket.product && is_covered { Ok(()) } else { Err(TrustError::OtherScan.into()) }
 }
 
-/// Derives the scan's [`Facts`] from the bucket's proof, and checks that the proof has no missing or extra leaves.
-fn bucket_facts(paths: &Paths<'_>, keys: &[Key], bucket: &Bucket) -> Result<Facts, BoxedTrustError> {
+/// Derives the scan's [`ScanLedgerData`] from the bucket's proof, and checks that the proof has no missing or extra leaves.
+fn bucket_facts(
+    paths: &LeafPathBuilder<'_>,
+    keys: &[LookupKey],
+    bucket: &Bucket,
+) -> Result<ScanLedgerData, BoxedTrustError> {
     let proof = bucket.state.as_state_proof();
     let mut recorder = LookupRecorder::new(proof);
     let facts = facts::derive(paths, keys, &mut recorder)?;

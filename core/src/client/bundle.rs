@@ -6,25 +6,25 @@ use super::{
 };
 use crate::{
     bundle::Bundle,
-    custody::Custody,
+    custody::CustodyHead,
     encoding::Message,
     event::LogEntry,
-    facts::{Facts, PackLeaf},
+    facts::{PackLeaf, ScanLedgerData},
     header::UnixMillis,
     info::{MemberInfo, ProductInfo},
-    leaf::Paths,
-    scan::{Reading, Scan},
+    leaf::LeafPathBuilder,
+    scan::{Scan, ScanInterpretation},
     state::Path,
     timeline::build_timeline,
     trust_error::BoxedTrustError,
-    verdict::{Policy, Trust, Verdict, VerifiedFacts, flag_possible_typo, judge},
+    verdict::{Policy, TrustStatus, Verdict, VerifiedLedgerData, flag_possible_typo, judge},
 };
 use alloc::vec::Vec;
 
 /// The result of [`Client::verify_bundle`]: a verdict and the parts of the bundle that passed verification.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Opened {
+pub struct BundleVerification {
     /// The verdict on the scan.
     pub verdict: Verdict,
     /// The product information, if it matches the hash in the product's leaf.
@@ -63,27 +63,33 @@ impl BundlePart {
 impl Client {
     /// Verifies a scan against the bundle's proof, like [`Self::verify`], and checks the bundle's other parts against
     /// the proved leaves.
-    pub fn verify_bundle(&mut self, scan: &Scan, bundle: &[u8], now: UnixMillis, policy: &Policy) -> Opened {
-        let Some(reading) = primary_reading(scan) else { return Opened::bare(unchecked_verdict(scan)) };
+    pub fn verify_bundle(
+        &mut self,
+        scan: &Scan,
+        bundle: &[u8],
+        now: UnixMillis,
+        policy: &Policy,
+    ) -> BundleVerification {
+        let Some(reading) = primary_reading(scan) else { return BundleVerification::bare(unchecked_verdict(scan)) };
         match self.check_bundle(reading, bundle, now) {
             Ok((bundle, checked)) => {
                 let verdict =
                     verdict_for_scan(scan, flag_possible_typo(reading, judge(reading, &checked, now, policy)));
-                if verdict.trust == Trust::NotChecked {
-                    return Opened::bare(verdict);
+                if verdict.trust == TrustStatus::NotChecked {
+                    return BundleVerification::bare(verdict);
                 }
-                Opened::new(verdict, bundle, &checked.facts, &Paths::new(self.anchor.chain_id()))
+                BundleVerification::new(verdict, bundle, &checked.facts, &LeafPathBuilder::new(self.anchor.chain_id()))
             }
-            Err(refusal) => Opened::bare(verdict_for_scan(scan, Verdict::from(*refusal))),
+            Err(refusal) => BundleVerification::bare(verdict_for_scan(scan, Verdict::from(*refusal))),
         }
     }
 
     fn check_bundle(
         &mut self,
-        reading: &Reading,
+        reading: &ScanInterpretation,
         bundle: &[u8],
         now: UnixMillis,
-    ) -> Result<(Bundle, VerifiedFacts), BoxedTrustError> {
+    ) -> Result<(Bundle, VerifiedLedgerData), BoxedTrustError> {
         self.check_period(now)?;
         let bundle = Bundle::from_bytes(bundle)?;
         let mut checked = self.check(&[keys(reading)], &bundle.proof, now)?;
@@ -92,12 +98,12 @@ impl Client {
     }
 }
 
-impl Opened {
+impl BundleVerification {
     const fn bare(verdict: Verdict) -> Self {
         Self { verdict, product: None, issuer: None, timeline: None, refused: Vec::new() }
     }
 
-    fn new(verdict: Verdict, bundle: Bundle, facts: &Facts, paths: &Paths<'_>) -> Self {
+    fn new(verdict: Verdict, bundle: Bundle, facts: &ScanLedgerData, paths: &LeafPathBuilder<'_>) -> Self {
         let mut opened = Self::bare(verdict);
         if let Some(info) = bundle.product {
             let hash = info.hash();
@@ -114,7 +120,7 @@ impl Opened {
             let above: Vec<_> = facts
                 .units
                 .iter()
-                .map(|(unit, leaf)| (paths.unit(*unit), Custody { events: leaf.events, hash: leaf.custody }))
+                .map(|(unit, leaf)| (paths.unit(*unit), CustodyHead { events: leaf.events, hash: leaf.custody }))
                 .collect();
             let timeline = timeline_subject(facts, &above)
                 .and_then(|(path, head)| build_timeline(&bundle.chains, &path, head, &above));
@@ -133,12 +139,12 @@ impl Opened {
 }
 
 /// Returns the path and custody chain head of the scanned pack or unit, or `None` unless there is exactly one.
-fn timeline_subject(facts: &Facts, units: &[(Path, Custody)]) -> Option<(Path, Custody)> {
+fn timeline_subject(facts: &ScanLedgerData, units: &[(Path, CustodyHead)]) -> Option<(Path, CustodyHead)> {
     match facts.packs.as_slice() {
         [] => units.first().copied(),
         [pack] => match &pack.leaf {
-            PackLeaf::Live(leaf) => Some((pack.path, Custody { events: leaf.events, hash: leaf.custody })),
-            PackLeaf::Retired(leaf) => Some((pack.path, Custody { events: leaf.events, hash: leaf.custody })),
+            PackLeaf::Live(leaf) => Some((pack.path, CustodyHead { events: leaf.events, hash: leaf.custody })),
+            PackLeaf::Retired(leaf) => Some((pack.path, CustodyHead { events: leaf.events, hash: leaf.custody })),
             PackLeaf::Unread => None,
         },
         _ => None,

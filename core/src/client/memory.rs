@@ -13,15 +13,16 @@
 use super::{
     Client,
     cache::{CertifiedHeaders, MAX_CERTIFIED, MAX_SEEN, SeenHeights},
-    ranges::SetRanges,
+    ranges::ValidatorSetRanges,
 };
 use crate::{
     anchor::Anchor,
     certificate::Certificate,
     encoding::{
-        DecodeError, Field, Message, MessageType, Reader, Wire, add_distinct, put, put_bytes16, put_count16, put_number,
+        DecodeError, DecodeField, Message, MessageType, Reader, WireFormat, add_distinct, put, put_bytes16,
+        put_count16, put_number,
     },
-    fork::Fork,
+    fork::ForkEvidence,
     header::{Header, Height},
     log::{LogHash, TreeSize},
     state::Path,
@@ -36,7 +37,7 @@ impl Client {
     }
 }
 
-impl Wire for Client {
+impl WireFormat for Client {
     fn put(&self, out: &mut Vec<u8>) {
         put_bytes16(out, &self.anchor.to_bytes());
         self.newest.put(out);
@@ -71,7 +72,7 @@ impl Wire for Client {
         reader.check(())?;
         let anchor = Anchor::from_bytes(anchor)?;
         let newest = Header::read(reader);
-        let ranges = SetRanges::read(reader);
+        let ranges = ValidatorSetRanges::read(reader);
         let is_reached = newest.chain_id() == anchor.chain_id() && newest.height() >= anchor.header().height();
         reader.require(is_reached && ranges.is_newest(newest.next_set_hash()), DecodeError::Value);
         let history = (TreeSize(reader.number(8)), LogHash::read(reader));
@@ -87,7 +88,7 @@ impl Wire for Client {
             1 => (Some(Height(reader.number(8))), None),
             kind => {
                 reader.require(kind == 2, DecodeError::Value);
-                let fork = Fork::get(reader)?;
+                let fork = ForkEvidence::get(reader)?;
                 (Some(fork.height()), Some(fork))
             }
         };

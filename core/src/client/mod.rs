@@ -20,35 +20,37 @@ mod settle;
 mod trust;
 mod verify;
 
+#[doc(hidden)]
+pub use crate::compat::in_client::*;
 pub use crate::trust_error::TrustError;
-pub use advance::{Advanced, Consistency, Update};
-pub use bundle::{BundlePart, Opened};
-pub use notice::Recalled;
-pub use seller::{Seller, SellerDoubt};
-pub use verify::{Contents, Many, RecordAnswer};
+pub use advance::{AdvanceOutcome, ConsistencyProof, Update};
+pub use bundle::{BundlePart, BundleVerification};
+pub use notice::ActiveRecall;
+pub use seller::{SellerFailureReason, SellerVerdict};
+pub use verify::{MultiScanVerdicts, RecordVerification, UnitScanCoverage};
 
 use crate::{
     anchor::Anchor,
-    fork::Fork,
+    fork::ForkEvidence,
     header::{Header, Height},
     log::{LogHash, TreeSize},
 };
 use cache::{CertifiedHeaders, SeenHeights};
-use ranges::SetRanges;
+use ranges::ValidatorSetRanges;
 
 /// A light client. Verifies data from nodes against its trusted state.
 #[derive(Clone, Debug)]
 pub struct Client {
     anchor: Anchor,
     newest: Header,
-    ranges: SetRanges,
+    ranges: ValidatorSetRanges,
     /// Size and root hash of the latest event log that was proved to extend the anchor's log.
     history: (TreeSize, LogHash),
     certified: CertifiedHeaders,
     seen: SeenHeights,
     /// The height at which a fork was seen.
     forked_at: Option<Height>,
-    fork: Option<Fork>,
+    fork: Option<ForkEvidence>,
 }
 
 impl Client {
@@ -56,7 +58,7 @@ impl Client {
     pub fn new(anchor: Anchor) -> Self {
         let newest = anchor.header().clone();
         let history = newest.log().unwrap_or((TreeSize(0), LogHash::empty_root()));
-        let ranges = SetRanges::new(anchor.set().clone(), &newest);
+        let ranges = ValidatorSetRanges::new(anchor.set().clone(), &newest);
         Self {
             anchor,
             newest,
@@ -85,13 +87,13 @@ impl Client {
     }
 
     /// Returns the fork evidence, if both certificates are still available.
-    pub const fn fork(&self) -> Option<&Fork> {
+    pub const fn fork(&self) -> Option<&ForkEvidence> {
         self.fork.as_ref()
     }
 }
 
 /// Returns the keys that a proof must cover to verify the parsed scan `reading`.
 #[cfg(feature = "prove")]
-pub fn scan_keys(reading: &crate::scan::Reading) -> alloc::vec::Vec<crate::proof::Key> {
+pub fn scan_keys(reading: &crate::scan::ScanInterpretation) -> alloc::vec::Vec<crate::proof::LookupKey> {
     verify::keys(reading)
 }

@@ -2,25 +2,25 @@
 
 use super::{Client, TrustError};
 use crate::{
-    encoding::{Message, Wire},
+    encoding::{Message, WireFormat},
     event::{EventKind, MemberRole},
     header::UnixMillis,
     identity::{Day, Lot, ProductCode},
     info::MemberInfo,
-    leaf::{Leaf, Paths, StateCode},
+    leaf::{Leaf, LeafPathBuilder, StateCode},
     log::{LogHash, verify_inclusion},
-    notice::{Measure, Notice},
-    proof::Key,
-    state::Lookup,
+    notice::{RecallDetails, RecallNotice},
+    proof::LookupKey,
+    state::PathLookupResult,
     trust_error::BoxedTrustError,
 };
 
 /// An active recall or withdrawal, as recorded in the event that ordered it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Recalled {
+pub struct ActiveRecall {
     /// The details of the recall or withdrawal.
-    pub measure: Measure,
+    pub measure: RecallDetails,
     /// The kind of the event.
     pub kind: EventKind,
     /// The day of the event.
@@ -41,24 +41,29 @@ impl Client {
         lot: Option<&Lot>,
         notice: &[u8],
         now: UnixMillis,
-    ) -> Result<Recalled, TrustError> {
+    ) -> Result<ActiveRecall, TrustError> {
         let key = match lot {
-            Some(lot) => Key::Lot(product.clone(), lot.clone()),
-            None => Key::Product(product.clone()),
+            Some(lot) => LookupKey::Lot(product.clone(), lot.clone()),
+            None => LookupKey::Product(product.clone()),
         };
         self.check_notice(key, notice, now).map_err(|refusal| *refusal)
     }
 
-    fn check_notice(&mut self, key: Key, notice: &[u8], now: UnixMillis) -> Result<Recalled, BoxedTrustError> {
+    fn check_notice(
+        &mut self,
+        key: LookupKey,
+        notice: &[u8],
+        now: UnixMillis,
+    ) -> Result<ActiveRecall, BoxedTrustError> {
         self.check_period(now)?;
-        let Notice { proof, sender, index, inclusion, event } = Notice::from_bytes(notice)?;
+        let RecallNotice { proof, sender, index, inclusion, event } = RecallNotice::from_bytes(notice)?;
         let (proof, head) = (self.decode(&proof)?, event.head());
-        let member = Key::Member(head.member);
+        let member = LookupKey::Member(head.member);
         let checked = self.check_decoded(&[alloc::vec![key], alloc::vec![member]], &proof)?;
         let (size, root) = proof.header().log().ok_or(TrustError::NewerHeader)?;
         let entry = LogHash::leaf(&event.log_entry().to_wire());
         verify_inclusion(&entry, index, size, &inclusion, &root).map_err(TrustError::Event)?;
-        let measure = Measure::read(head.kind, event.body())?.ok_or(TrustError::OtherScan)?;
+        let measure = RecallDetails::read(head.kind, event.body())?.ok_or(TrustError::OtherScan)?;
         let facts = checked.first().map(|checked| &checked.facts).ok_or(TrustError::OtherScan)?;
         let state = StateCode::from(measure.state);
         let product = facts.products.iter().find(|(product, _)| *product == measure.product);
@@ -69,12 +74,12 @@ impl Client {
         if product.is_none() || !is_in_force {
             return Err(TrustError::OtherScan.into());
         }
-        let path = Paths::new(self.anchor.chain_id()).member(head.member);
+        let path = LeafPathBuilder::new(self.anchor.chain_id()).member(head.member);
         let leaf = match proof.state().lookup(&path) {
-            Lookup::Present(value) => Leaf::from_value(value).ok(),
+            PathLookupResult::Present(value) => Leaf::from_value(value).ok(),
             _ => None,
         };
         let is_proved = |info: &MemberInfo| matches!(&leaf, Some(Leaf::Member(leaf)) if leaf.info_hash == info.hash());
-        Ok(Recalled { measure, kind: head.kind, day: head.day, role: head.role, sender: sender.filter(is_proved) })
+        Ok(ActiveRecall { measure, kind: head.kind, day: head.day, role: head.role, sender: sender.filter(is_proved) })
     }
 }

@@ -11,7 +11,7 @@
 
 use super::{TrustError, trust::check_certificate};
 use crate::{
-    encoding::{DecodeError, Field, Reader, Wire, put_count16, put_number},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat, put_count16, put_number},
     handover::HandOver,
     hash::Digest,
     header::{Header, Height, UnixMillis},
@@ -29,7 +29,7 @@ struct RangeBoundary {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct SetRange {
+struct ValidatorSetRange {
     /// The header that announced `set`. The set signs the headers after this one.
     after: RangeBoundary,
     set: ValidatorSet,
@@ -37,12 +37,12 @@ struct SetRange {
 
 /// The known validator sets with their active ranges, in ascending order and without gaps.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct SetRanges(Vec<SetRange>);
+pub(super) struct ValidatorSetRanges(Vec<ValidatorSetRange>);
 
-impl SetRanges {
+impl ValidatorSetRanges {
     /// Creates ranges in which `set` is active after `header`.
     pub(super) fn new(set: ValidatorSet, header: &Header) -> Self {
-        Self(alloc::vec![SetRange { after: RangeBoundary::of(header), set }])
+        Self(alloc::vec![ValidatorSetRange { after: RangeBoundary::of(header), set }])
     }
 
     /// Returns the hash of the set that is active at `height`.
@@ -103,7 +103,7 @@ impl SetRanges {
             return Err(TrustError::HandOverSet.into());
         }
         check_certificate(certificate, header, self.set_for(header)?)?;
-        self.0.push(SetRange { after: RangeBoundary::of(header), set: new_set.clone() });
+        self.0.push(ValidatorSetRange { after: RangeBoundary::of(header), set: new_set.clone() });
         Ok(())
     }
 
@@ -115,7 +115,7 @@ impl SetRanges {
 
     fn wrong_set(&self, index: usize, found: &Digest) -> TrustError {
         let (earlier, later) = self.0.split_at(index.min(self.0.len()));
-        let names = |ranges: &[SetRange]| ranges.iter().any(|range| range.set.hash() == found);
+        let names = |ranges: &[ValidatorSetRange]| ranges.iter().any(|range| range.set.hash() == found);
         if names(later) {
             TrustError::SetEarly
         } else if names(earlier) {
@@ -132,10 +132,10 @@ impl RangeBoundary {
     }
 }
 
-impl Wire for SetRanges {
+impl WireFormat for ValidatorSetRanges {
     fn put(&self, out: &mut Vec<u8>) {
         put_count16(out, self.0.len());
-        for SetRange { after, set } in &self.0 {
+        for ValidatorSetRange { after, set } in &self.0 {
             put_number(out, after.height.0, 8);
             put_number(out, after.time.0, 8);
             after.hash.put(out);
@@ -148,16 +148,16 @@ impl Wire for SetRanges {
     }
 }
 
-impl Field for SetRanges {
+impl DecodeField for ValidatorSetRanges {
     fn read(reader: &mut Reader<'_>) -> Self {
         let count = reader.count(2, 1, usize::from(u16::MAX), 48 + 38);
-        let ranges: Vec<SetRange> = reader.fields(count);
+        let ranges: Vec<ValidatorSetRange> = reader.fields(count);
         reader.require(ranges.is_sorted_by(|a, b| a.after.height < b.after.height), DecodeError::Order);
         Self(ranges)
     }
 }
 
-impl Field for SetRange {
+impl DecodeField for ValidatorSetRange {
     fn read(reader: &mut Reader<'_>) -> Self {
         let (height, time) = (Height(reader.number(8)), UnixMillis(reader.number(8)));
         let after = RangeBoundary { height, time, hash: Digest::read(reader) };

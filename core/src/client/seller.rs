@@ -20,20 +20,20 @@ use crate::{
     header::UnixMillis,
     identity::MemberId,
     info::{MemberInfo, is_domain},
-    leaf::{Leaf, Member, MemberState, Paths},
-    proof::Key,
+    leaf::{Leaf, LeafPathBuilder, Member, MemberState},
+    proof::LookupKey,
     trust_error::BoxedTrustError,
-    verdict::{AsOf, Freshness, Policy, Trust, VerifiedFacts, codes, freshness},
+    verdict::{AsOf, Freshness, Policy, TrustStatus, VerifiedLedgerData, codes, freshness},
 };
 
 /// The result of checking whether a shop's domain belongs to a member that may dispense to patients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Seller {
+pub struct SellerVerdict {
     /// The reason verification failed, or `None` if it succeeded.
-    pub doubt: Option<SellerDoubt>,
+    pub doubt: Option<SellerFailureReason>,
     /// The trust status of the member's leaf.
-    pub trust: Trust,
+    pub trust: TrustStatus,
     /// The age of the proof, or `None` if nothing was proved.
     pub freshness: Option<Freshness>,
     /// The header that the result refers to.
@@ -47,7 +47,7 @@ pub struct Seller {
 /// The reason a seller could not be verified. The first variant that applies is reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum SellerDoubt {
+pub enum SellerFailureReason {
     /// The input is not a valid domain name.
     MalformedDomain,
     /// The proof could not be verified.
@@ -74,7 +74,7 @@ pub enum SellerDoubt {
     Future,
 }
 
-impl SellerDoubt {
+impl SellerFailureReason {
     /// Returns the stable reason code.
     pub const fn code(&self) -> &'static str {
         match self {
@@ -94,26 +94,28 @@ impl SellerDoubt {
     }
 }
 
-impl core::fmt::Display for SellerDoubt {
+impl core::fmt::Display for SellerFailureReason {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         f.write_str(self.code())
     }
 }
 
-impl core::error::Error for SellerDoubt {}
+impl core::error::Error for SellerFailureReason {}
 
 impl Client {
     /// Checks that the seller at `domain` is a member that may dispense to patients.
     ///
     /// `bundle` contains a full or QR proof for one member and that member's information. `domain` is a lowercase host
     /// name without a port. Internationalized names must be in Punycode (`xn--`).
-    pub fn verify_seller(&mut self, domain: &str, bundle: &[u8], now: UnixMillis, policy: &Policy) -> Seller {
+    pub fn verify_seller(&mut self, domain: &str, bundle: &[u8], now: UnixMillis, policy: &Policy) -> SellerVerdict {
         if !is_domain(domain) {
-            return Seller::rejected(SellerDoubt::MalformedDomain, Trust::NotChecked);
+            return SellerVerdict::rejected(SellerFailureReason::MalformedDomain, TrustStatus::NotChecked);
         }
         match self.check_seller(bundle, now) {
             Ok(found) => found.judge(domain, now, policy),
-            Err(refusal) => Seller::rejected(SellerDoubt::Trust(*refusal), Trust::Failed(*refusal)),
+            Err(refusal) => {
+                SellerVerdict::rejected(SellerFailureReason::Trust(*refusal), TrustStatus::Failed(*refusal))
+            }
         }
     }
 
@@ -122,9 +124,9 @@ impl Client {
         let bundle = Bundle::from_bytes(bundle)?;
         let proof = self.decode(&bundle.proof)?;
         let keys = proof.keys();
-        let [Key::Member(member)] = keys.as_slice() else { return Err(TrustError::OtherScan.into()) };
-        let path = Paths::new(self.anchor.chain_id()).member(*member);
-        let (mut checked, leaf) = self.check_single_key(Key::Member(*member), &path, &proof)?;
+        let [LookupKey::Member(member)] = keys.as_slice() else { return Err(TrustError::OtherScan.into()) };
+        let path = LeafPathBuilder::new(self.anchor.chain_id()).member(*member);
+        let (mut checked, leaf) = self.check_single_key(LookupKey::Member(*member), &path, &proof)?;
         let height = checked.as_of.height;
         checked.is_superseded = self.seen.newest(&path).is_some_and(|seen| seen > height);
         let leaf = match leaf {
@@ -142,21 +144,21 @@ impl Client {
 struct ProvedMember {
     member: MemberId,
     leaf: Option<Member>,
-    checked: VerifiedFacts,
+    checked: VerifiedLedgerData,
     info: Option<MemberInfo>,
 }
 
 impl ProvedMember {
-    fn judge(self, domain: &str, now: UnixMillis, policy: &Policy) -> Seller {
+    fn judge(self, domain: &str, now: UnixMillis, policy: &Policy) -> SellerVerdict {
         let freshness = freshness(&self.checked, now, policy);
         let doubt = self.doubt(domain, freshness);
-        let is_newer = doubt == Some(SellerDoubt::Newer);
+        let is_newer = doubt == Some(SellerFailureReason::Newer);
         let leaf = self.leaf;
         let is_named =
             leaf.as_ref().zip(self.info.as_ref()).is_some_and(|(leaf, info)| lists_domain(leaf, info, domain));
-        Seller {
+        SellerVerdict {
             doubt,
-            trust: if is_newer { Trust::NeedsNewerClient } else { Trust::Quorum },
+            trust: if is_newer { TrustStatus::NeedsNewerClient } else { TrustStatus::Quorum },
             freshness: Some(freshness),
             as_of: Some(self.checked.as_of),
             member: leaf.map(|leaf| (self.member, leaf)),
@@ -164,30 +166,30 @@ impl ProvedMember {
         }
     }
 
-    fn doubt(&self, domain: &str, freshness: Freshness) -> Option<SellerDoubt> {
+    fn doubt(&self, domain: &str, freshness: Freshness) -> Option<SellerFailureReason> {
         if self.checked.facts.newer {
-            return Some(SellerDoubt::Newer);
+            return Some(SellerFailureReason::Newer);
         }
-        let Some(leaf) = &self.leaf else { return Some(SellerDoubt::Absent) };
-        let Some(state) = leaf.known_state() else { return Some(SellerDoubt::Newer) };
-        let Some(info) = &self.info else { return Some(SellerDoubt::NoInformation) };
+        let Some(leaf) = &self.leaf else { return Some(SellerFailureReason::Absent) };
+        let Some(state) = leaf.known_state() else { return Some(SellerFailureReason::Newer) };
+        let Some(info) = &self.info else { return Some(SellerFailureReason::NoInformation) };
         if info.hash() != leaf.info_hash {
-            return Some(SellerDoubt::OtherInformation);
+            return Some(SellerFailureReason::OtherInformation);
         }
         if !lists_domain(leaf, info, domain) {
-            return Some(SellerDoubt::OtherDomain);
+            return Some(SellerFailureReason::OtherDomain);
         }
         match state {
-            MemberState::Suspended => return Some(SellerDoubt::Suspended),
-            MemberState::Excluded => return Some(SellerDoubt::Excluded),
+            MemberState::Suspended => return Some(SellerFailureReason::Suspended),
+            MemberState::Excluded => return Some(SellerFailureReason::Excluded),
             MemberState::Admitted => {}
         }
         if !DISPENSERS.iter().any(|role| leaf.has_role(*role)) {
-            return Some(SellerDoubt::Role);
+            return Some(SellerFailureReason::Role);
         }
         match freshness {
-            Freshness::Stale { .. } => Some(SellerDoubt::Stale),
-            Freshness::Future { .. } => Some(SellerDoubt::Future),
+            Freshness::Stale { .. } => Some(SellerFailureReason::Stale),
+            Freshness::Future { .. } => Some(SellerFailureReason::Future),
             Freshness::Fresh { .. } | Freshness::Carried { .. } => None,
         }
     }
@@ -198,13 +200,13 @@ fn lists_domain(leaf: &Member, info: &MemberInfo, domain: &str) -> bool {
     info.hash() == leaf.info_hash && info.domains.iter().any(|known| known == domain)
 }
 
-impl Seller {
+impl SellerVerdict {
     /// Returns true if the seller was verified.
     pub const fn is_proved(&self) -> bool {
         self.doubt.is_none()
     }
 
-    const fn rejected(doubt: SellerDoubt, trust: Trust) -> Self {
+    const fn rejected(doubt: SellerFailureReason, trust: TrustStatus) -> Self {
         Self { doubt: Some(doubt), trust, freshness: None, as_of: None, member: None, info: None }
     }
 }
@@ -222,7 +224,7 @@ mod tests {
         header::Header,
         keys::KeyNumber,
         sample::{fields, set},
-        verdict::{Mode, Purpose},
+        verdict::{ProofSourceMode, Purpose},
     };
     use alloc::{string::String, vec, vec::Vec};
     use std::collections::BTreeSet;
@@ -236,12 +238,12 @@ mod tests {
         Member { state: 1, roles: 1 << 4, newest_key: KeyNumber(1), info_hash: info().hash() }
     }
 
-    fn doubt(leaf: Option<Member>, info: Option<MemberInfo>, domain: &str, ms: u64) -> Option<SellerDoubt> {
+    fn doubt(leaf: Option<Member>, info: Option<MemberInfo>, domain: &str, ms: u64) -> Option<SellerFailureReason> {
         let header = Header::from(&fields(&set(&[1])));
         let as_of = AsOf { height: header.height(), time: header.time() };
-        let facts = crate::facts::Facts::default();
-        let checked = VerifiedFacts { facts, as_of, newest: as_of.time, is_older: false, is_superseded: false };
-        let policy = Policy::new(Purpose::Buyer, Mode::Online);
+        let facts = crate::facts::ScanLedgerData::default();
+        let checked = VerifiedLedgerData { facts, as_of, newest: as_of.time, is_older: false, is_superseded: false };
+        let policy = Policy::new(Purpose::Buyer, ProofSourceMode::Online);
         let seller = ProvedMember { member: MemberId(5), leaf, checked, info }.judge(
             domain,
             UnixMillis(as_of.time.0 + ms),
@@ -263,15 +265,15 @@ mod tests {
         for (leaf, info, domain, ms, expected) in [
             (Some(leaf()), good(), "shop.example", 0, None),
             (with(|leaf| leaf.roles = 1 << 3), good(), "shop.example", 300_000, None),
-            (None, good(), "shop.example", 0, Some(SellerDoubt::Absent)),
-            (with(|leaf| leaf.state = 9), good(), "shop.example", 0, Some(SellerDoubt::Newer)),
-            (Some(leaf()), None, "shop.example", 0, Some(SellerDoubt::NoInformation)),
-            (Some(leaf()), Some(renamed), "shop.example", 0, Some(SellerDoubt::OtherInformation)),
-            (Some(leaf()), good(), "a.shop.example", 0, Some(SellerDoubt::OtherDomain)),
-            (with(|leaf| leaf.state = 2), good(), "shop.example", 0, Some(SellerDoubt::Suspended)),
-            (with(|leaf| leaf.state = 3), good(), "shop.example", 0, Some(SellerDoubt::Excluded)),
-            (with(|leaf| leaf.roles = 0b111), good(), "shop.example", 0, Some(SellerDoubt::Role)),
-            (Some(leaf()), good(), "shop.example", 300_001, Some(SellerDoubt::Stale)),
+            (None, good(), "shop.example", 0, Some(SellerFailureReason::Absent)),
+            (with(|leaf| leaf.state = 9), good(), "shop.example", 0, Some(SellerFailureReason::Newer)),
+            (Some(leaf()), None, "shop.example", 0, Some(SellerFailureReason::NoInformation)),
+            (Some(leaf()), Some(renamed), "shop.example", 0, Some(SellerFailureReason::OtherInformation)),
+            (Some(leaf()), good(), "a.shop.example", 0, Some(SellerFailureReason::OtherDomain)),
+            (with(|leaf| leaf.state = 2), good(), "shop.example", 0, Some(SellerFailureReason::Suspended)),
+            (with(|leaf| leaf.state = 3), good(), "shop.example", 0, Some(SellerFailureReason::Excluded)),
+            (with(|leaf| leaf.roles = 0b111), good(), "shop.example", 0, Some(SellerFailureReason::Role)),
+            (Some(leaf()), good(), "shop.example", 300_001, Some(SellerFailureReason::Stale)),
         ] {
             assert_eq!(doubt(leaf, info, domain, ms), expected, "{domain} {expected:?}");
         }
@@ -284,17 +286,20 @@ mod tests {
         let now = header.time();
         let anchor = Anchor::new("chain", true, header, set, 1_000).expect("an anchor");
         let mut client = Client::new(anchor);
-        let policy = Policy::new(Purpose::Buyer, Mode::Online);
+        let policy = Policy::new(Purpose::Buyer, ProofSourceMode::Online);
         let seller = client.verify_seller("Shop.example", b"", now, &policy);
-        assert_eq!((seller.doubt, seller.trust), (Some(SellerDoubt::MalformedDomain), Trust::NotChecked));
+        assert_eq!((seller.doubt, seller.trust), (Some(SellerFailureReason::MalformedDomain), TrustStatus::NotChecked));
         let seller = client.verify_seller("shop.example", b"", now, &policy);
         let truncated = TrustError::Decode(DecodeError::Truncated);
-        assert_eq!((seller.doubt, seller.trust), (Some(SellerDoubt::Trust(truncated)), Trust::Failed(truncated)));
+        assert_eq!(
+            (seller.doubt, seller.trust),
+            (Some(SellerFailureReason::Trust(truncated)), TrustStatus::Failed(truncated))
+        );
     }
 
     #[test]
     fn codes_are_distinct() {
-        use SellerDoubt::{
+        use SellerFailureReason::{
             Absent, Excluded, Future, MalformedDomain, Newer, NoInformation, OtherDomain, OtherInformation, Role,
             Stale, Suspended,
         };
@@ -310,9 +315,9 @@ mod tests {
             Role,
             Stale,
             Future,
-            SellerDoubt::Trust(TrustError::OtherChain),
+            SellerFailureReason::Trust(TrustError::OtherChain),
         ];
-        let codes: BTreeSet<&str> = all.iter().map(SellerDoubt::code).collect();
+        let codes: BTreeSet<&str> = all.iter().map(SellerFailureReason::code).collect();
         assert_eq!(codes.len(), all.len());
         let own: Vec<_> = codes.iter().filter(|code| code.starts_with("seller.")).collect();
         assert_eq!(own.len(), 10);

@@ -1,10 +1,10 @@
 //! Verification of ambiguous scans.
 
-use super::{Client, Contents, verify::unchecked_verdict};
+use super::{Client, UnitScanCoverage, verify::unchecked_verdict};
 use crate::{
     header::UnixMillis,
-    scan::{Reading, Scan},
-    verdict::{Policy, Settled, settle},
+    scan::{Scan, ScanInterpretation},
+    verdict::{Policy, ResolvedVerdict, settle},
 };
 use alloc::vec::Vec;
 
@@ -18,8 +18,8 @@ impl Client {
         proof: &[u8],
         now: UnixMillis,
         policy: &Policy,
-    ) -> (Vec<Settled>, Vec<Contents>) {
-        let readings: Vec<Vec<Reading>> = scans.iter().map(Scan::plausible).collect();
+    ) -> (Vec<ResolvedVerdict>, Vec<UnitScanCoverage>) {
+        let readings: Vec<Vec<ScanInterpretation>> = scans.iter().map(Scan::plausible).collect();
         let single: Vec<Scan> = readings.iter().flatten().cloned().map(Scan::Read).collect();
         let many = self.verify_many(&single, proof, now, policy);
         let mut verdicts = many.verdicts.as_slice();
@@ -27,7 +27,7 @@ impl Client {
             let (judged, rest) = verdicts.split_at_checked(readings.len()).unwrap_or_default();
             verdicts = rest;
             if readings.is_empty() {
-                Settled { verdict: unchecked_verdict(scan), reading: None }
+                ResolvedVerdict { verdict: unchecked_verdict(scan), reading: None }
             } else {
                 settle(readings, judged)
             }

@@ -1,9 +1,9 @@
 //! Verification of headers and their certificates.
 
-use super::{Client, TrustError, ranges::SetRanges};
+use super::{Client, TrustError, ranges::ValidatorSetRanges};
 use crate::{
     certificate::Certificate,
-    fork::Fork,
+    fork::ForkEvidence,
     handover::HandOver,
     hash::Digest,
     header::{Header, Height, UnixMillis},
@@ -29,7 +29,7 @@ impl Client {
     /// knows are checked and skipped.
     ///
     /// Records a fork if a hand-over has a validly certified header that contradicts a known header.
-    pub(super) fn ranges_after(&mut self, hand_overs: &[HandOver]) -> Result<SetRanges, BoxedTrustError> {
+    pub(super) fn ranges_after(&mut self, hand_overs: &[HandOver]) -> Result<ValidatorSetRanges, BoxedTrustError> {
         let mut ranges = self.ranges.clone();
         if !hand_overs.is_sorted_by(|a, b| a.header.height() < b.header.height()) {
             return Err(TrustError::HandOverOrder.into());
@@ -62,7 +62,7 @@ impl Client {
         header: &Header,
         certificate: &Certificate,
         state: &StateProof,
-    ) -> Result<SetRanges, BoxedTrustError> {
+    ) -> Result<ValidatorSetRanges, BoxedTrustError> {
         let ranges = self.ranges_after(hand_overs)?;
         self.certify(&ranges, header, certificate)?;
         let state_root = header.state_root().ok_or(TrustError::NewerHeader)?;
@@ -75,7 +75,7 @@ impl Client {
     /// Caches the header on success. Records a fork if a different header was already certified at that height.
     pub(super) fn certify(
         &mut self,
-        ranges: &SetRanges,
+        ranges: &ValidatorSetRanges,
         header: &Header,
         certificate: &Certificate,
     ) -> Result<(), BoxedTrustError> {
@@ -98,7 +98,7 @@ impl Client {
 
     /// Makes the certified `header` the newest trusted header, if it is higher than the current one and `ranges` ends
     /// with its next validator set.
-    pub(super) fn move_forward(&mut self, ranges: SetRanges, header: &Header) {
+    pub(super) fn move_forward(&mut self, ranges: ValidatorSetRanges, header: &Header) {
         if header.height() <= self.newest.height() || !ranges.is_newest(header.next_set_hash()) {
             return;
         }
@@ -123,7 +123,11 @@ impl Client {
     /// A proof may use the anchor's own header if the anchor's set signed that header too. This is allowed only while
     /// that set is still in `ranges`. Otherwise an attacker with the retired keys could fake a fork and disable this
     /// client.
-    fn set_for<'a>(&'a self, ranges: &'a SetRanges, header: &Header) -> Result<&'a ValidatorSet, BoxedTrustError> {
+    fn set_for<'a>(
+        &'a self,
+        ranges: &'a ValidatorSetRanges,
+        header: &Header,
+    ) -> Result<&'a ValidatorSet, BoxedTrustError> {
         let anchor = self.anchor.header();
         let is_at_anchor = header.height() == anchor.height() && header.set_hash() == anchor.next_set_hash();
         if is_at_anchor && ranges.is_boundary(anchor) {
@@ -135,7 +139,7 @@ impl Client {
     /// Records a fork if a different header at the same height is already trusted or certified.
     fn check_fork(
         &mut self,
-        ranges: &SetRanges,
+        ranges: &ValidatorSetRanges,
         set: ValidatorSet,
         header: &Header,
         certificate: &Certificate,
@@ -147,8 +151,8 @@ impl Client {
         if conflicting.is_none() && !trusted.iter().any(is_other) && !ranges.is_other_boundary(header) {
             return Ok(());
         }
-        self.fork =
-            conflicting.and_then(|other| Fork::new(set, [other.clone(), (header.clone(), certificate.clone())]).ok());
+        self.fork = conflicting
+            .and_then(|other| ForkEvidence::new(set, [other.clone(), (header.clone(), certificate.clone())]).ok());
         self.forked_at = Some(height);
         Err(TrustError::Fork { height }.into())
     }

@@ -1,43 +1,45 @@
 //! Verification of scans against a proof.
 
-use super::{Client, TrustError, ranges::SetRanges};
+use super::{Client, TrustError, ranges::ValidatorSetRanges};
 use crate::{
     disclosure::Disclosure,
-    encoding::{Message, MessageType, PRELUDE_LEN_BYTES, Wire, add_distinct, insertion_index, put},
-    facts::{self, Facts, Found, Gap, PackLeaf, ProofGap, RegisteredPack, Source},
+    encoding::{Message, MessageType, PRELUDE_LEN_BYTES, WireFormat, add_distinct, insertion_index, put},
+    facts::{
+        self, Found, LeafSource, PackLeaf, ProofCoverageError, RegisteredPack, ScanLedgerData, UncoveredPathError,
+    },
     header::{Header, UnixMillis},
-    leaf::{Leaf, MAX_UNIT_DEPTH, Pack, Parent, Paths, Place, Unit, UnitPlace},
-    proof::{Key, Proof, QrProof},
-    scan::{Reading, Scan, Target},
+    leaf::{Leaf, LeafPathBuilder, LogisticUnitLeaf, MAX_UNIT_DEPTH, Pack, PackLocation, ParentUnitId, UnitLocation},
+    proof::{LookupKey, Proof, QrProof},
+    scan::{Scan, ScanInterpretation, ScanTarget},
     state::{Path, StateProof},
     trust_error::BoxedTrustError,
-    verdict::{AsOf, Identifier, Policy, Trust, Verdict, VerifiedFacts, fits, judge, judge_unchecked},
+    verdict::{AsOf, IdentifierStatus, Policy, TrustStatus, Verdict, VerifiedLedgerData, fits, judge, judge_unchecked},
 };
 use alloc::vec::Vec;
 
 /// The result of [`Client::verify_many`]: verdicts for several scans, all from one proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Many {
+pub struct MultiScanVerdicts {
     /// One verdict per scan, in input order.
     pub verdicts: Vec<Verdict>,
     /// For each scanned SSCC, how much of its contents the scans cover.
-    pub contents: Vec<Contents>,
+    pub contents: Vec<UnitScanCoverage>,
 }
 
 /// A count of how many items in a logistic unit were scanned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Contents {
+pub struct UnitScanCoverage {
     /// The logistic unit, such as a case or pallet.
-    pub unit: Parent,
+    pub unit: ParentUnitId,
     /// Number of direct children on the ledger.
     pub children: u32,
     /// Number of distinct direct children that were scanned, either directly or by scanning all of their contents.
     pub seen: u32,
 }
 
-impl Contents {
+impl UnitScanCoverage {
     /// Returns true if the scans cover the whole unit.
     pub const fn is_complete(&self) -> bool {
         self.seen == self.children
@@ -47,7 +49,7 @@ impl Contents {
 /// The result of verifying a disclosed record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct RecordAnswer {
+pub struct RecordVerification {
     /// Whether the fields match the commitment on the ledger, or `None` if the record does not exist.
     pub is_committed: Option<bool>,
     /// The header that the result refers to.
@@ -66,13 +68,16 @@ impl Client {
         let Some(reading) = primary_reading(scan) else { return unchecked_verdict(scan) };
         let mut many = self.verify_many(&[Scan::Read(reading.clone())], proof, now, policy);
         let verdict = many.verdicts.pop();
-        verdict_for_scan(scan, verdict.unwrap_or_else(|| judge_unchecked(Trust::NotChecked, Identifier::NotProved)))
+        verdict_for_scan(
+            scan,
+            verdict.unwrap_or_else(|| judge_unchecked(TrustStatus::NotChecked, IdentifierStatus::NotProved)),
+        )
     }
 
     /// Verifies several scans against one proof, which must cover exactly these scans.
     ///
     /// Unreadable scans are not part of the proof.
-    pub fn verify_many(&mut self, scans: &[Scan], proof: &[u8], now: UnixMillis, policy: &Policy) -> Many {
+    pub fn verify_many(&mut self, scans: &[Scan], proof: &[u8], now: UnixMillis, policy: &Policy) -> MultiScanVerdicts {
         let mut queries = Vec::new();
         for scan in scans {
             queries.extend(read(scan).map(keys));
@@ -89,7 +94,7 @@ impl Client {
                 _ => unchecked_verdict(scan),
             });
         }
-        Many { verdicts, contents: contents(checked) }
+        MultiScanVerdicts { verdicts, contents: contents(checked) }
     }
 
     /// Checks disclosed fields of a patient's record against the commitment on the ledger.
@@ -98,43 +103,43 @@ impl Client {
         disclosure: &Disclosure,
         proof: &[u8],
         now: UnixMillis,
-    ) -> Result<RecordAnswer, TrustError> {
+    ) -> Result<RecordVerification, TrustError> {
         self.check_period(now).map_err(|refusal| *refusal)?;
-        let key = Key::Record(*disclosure.record_id());
+        let key = LookupKey::Record(*disclosure.record_id());
         let proof = self.decode(proof).map_err(|refusal| *refusal)?;
-        let path = Paths::new(self.anchor.chain_id()).record(disclosure.record_id());
+        let path = LeafPathBuilder::new(self.anchor.chain_id()).record(disclosure.record_id());
         let (checked, leaf) = self.check_single_key(key, &path, &proof).map_err(|refusal| *refusal)?;
         if checked.facts.newer {
             // A leaf exists, but this client is too old to decode it.
-            return Err(ProofGap::Newer.into());
+            return Err(ProofCoverageError::Newer.into());
         }
         let is_committed = match leaf {
             Some(Leaf::Record(record)) => Some(disclosure.commitment() == Ok(record.commitment)),
             _ => None,
         };
-        Ok(RecordAnswer { is_committed, as_of: checked.as_of })
+        Ok(RecordVerification { is_committed, as_of: checked.as_of })
     }
 
     /// Verifies a proof for a single key. Also returns the leaf at `path`, if it exists and this client can decode it.
     pub(super) fn check_single_key(
         &mut self,
-        key: Key,
+        key: LookupKey,
         path: &Path,
         proof: &Proof,
-    ) -> Result<(VerifiedFacts, Option<Leaf>), BoxedTrustError> {
+    ) -> Result<(VerifiedLedgerData, Option<Leaf>), BoxedTrustError> {
         let checked = self.check_decoded(&[alloc::vec![key]], proof)?.pop().ok_or(TrustError::OtherScan)?;
         let mut state = proof.state();
         let value = state.find(path).ok().flatten();
         Ok((checked, value.and_then(|value| Leaf::from_value(value).ok())))
     }
 
-    /// Verifies a proof without interpreting its leaves. Returns one `VerifiedFacts` per query.
+    /// Verifies a proof without interpreting its leaves. Returns one `VerifiedLedgerData` per query.
     pub(super) fn check(
         &mut self,
-        queries: &[Vec<Key>],
+        queries: &[Vec<LookupKey>],
         proof: &[u8],
         now: UnixMillis,
-    ) -> Result<Vec<VerifiedFacts>, BoxedTrustError> {
+    ) -> Result<Vec<VerifiedLedgerData>, BoxedTrustError> {
         self.check_period(now)?;
         let proof = self.decode(proof)?;
         self.check_decoded(queries, &proof)
@@ -143,9 +148,9 @@ impl Client {
     /// Like [`Self::check`], but for a proof that is already decoded.
     pub(super) fn check_decoded(
         &mut self,
-        queries: &[Vec<Key>],
+        queries: &[Vec<LookupKey>],
         proof: &Proof,
-    ) -> Result<Vec<VerifiedFacts>, BoxedTrustError> {
+    ) -> Result<Vec<VerifiedLedgerData>, BoxedTrustError> {
         let mut requested = Vec::new();
         queries.iter().flatten().for_each(|key| add_distinct(&mut requested, key.to_wire()));
         if !proof.has_keys(&requested) {
@@ -158,7 +163,12 @@ impl Client {
     }
 
     /// Advances to a fully verified header, and records that the packs in `facts` were seen at its height.
-    pub(super) fn accept(&mut self, ranges: SetRanges, header: &Header, facts: Vec<Facts>) -> Vec<VerifiedFacts> {
+    pub(super) fn accept(
+        &mut self,
+        ranges: ValidatorSetRanges,
+        header: &Header,
+        facts: Vec<ScanLedgerData>,
+    ) -> Vec<VerifiedLedgerData> {
         let is_older = header.height() < self.newest.height();
         self.move_forward(ranges, header);
         let as_of = AsOf { height: header.height(), time: header.time() };
@@ -176,8 +186,8 @@ impl Client {
         Ok(short.expand(self.anchor.chain_id(), set_hash)?)
     }
 
-    fn facts(&self, queries: &[Vec<Key>], state: &StateProof) -> Result<Vec<Facts>, BoxedTrustError> {
-        let paths = Paths::new(self.anchor.chain_id());
+    fn facts(&self, queries: &[Vec<LookupKey>], state: &StateProof) -> Result<Vec<ScanLedgerData>, BoxedTrustError> {
+        let paths = LeafPathBuilder::new(self.anchor.chain_id());
         let mut recorder = LookupRecorder::new(state);
         let mut facts = Vec::with_capacity(queries.len());
         for keys in queries {
@@ -190,16 +200,16 @@ impl Client {
         Ok(facts)
     }
 
-    /// Builds the `VerifiedFacts`, flagging them as superseded if a pack was already seen at a greater height. Call
+    /// Builds the `VerifiedLedgerData`, flagging them as superseded if a pack was already seen at a greater height. Call
     /// this for all scans of a proof before recording any of their packs as seen.
-    fn verified_facts(&self, facts: Facts, as_of: AsOf, is_older: bool) -> VerifiedFacts {
+    fn verified_facts(&self, facts: ScanLedgerData, as_of: AsOf, is_older: bool) -> VerifiedLedgerData {
         let is_newer_known =
             |pack: &RegisteredPack| self.seen.newest(&pack.path).is_some_and(|seen| seen > as_of.height);
         let is_superseded = facts.packs.iter().any(is_newer_known);
-        VerifiedFacts { facts, as_of, newest: self.newest.time().max(as_of.time), is_older, is_superseded }
+        VerifiedLedgerData { facts, as_of, newest: self.newest.time().max(as_of.time), is_older, is_superseded }
     }
 
-    fn remember(&mut self, checked: &VerifiedFacts) {
+    fn remember(&mut self, checked: &VerifiedLedgerData) {
         for pack in &checked.facts.packs {
             self.seen.remember(&pack.path, checked.as_of.height);
         }
@@ -223,8 +233,8 @@ impl<'a> LookupRecorder<'a> {
     }
 }
 
-impl<'a> Source<'a> for LookupRecorder<'a> {
-    fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
+impl<'a> LeafSource<'a> for LookupRecorder<'a> {
+    fn find(&mut self, path: &Path) -> Result<Found<'a>, UncoveredPathError> {
         self.requested.push(*path);
         let mut state = self.state;
         state.find(path)
@@ -232,28 +242,30 @@ impl<'a> Source<'a> for LookupRecorder<'a> {
 }
 
 /// Returns the sorted lookup keys for a parsed scan. There are several if the pack carries several codes.
-pub(crate) fn keys(reading: &Reading) -> Vec<Key> {
+pub(crate) fn keys(reading: &ScanInterpretation) -> Vec<LookupKey> {
     let mut keys = Vec::new();
     match &reading.target {
-        Target::Pack(packs) => packs.iter().for_each(|pack| insert_sorted(&mut keys, Key::Pack(pack.clone()))),
-        Target::Lot { products, lot } => {
-            products.iter().for_each(|product| insert_sorted(&mut keys, Key::Lot(product.clone(), lot.clone())));
+        ScanTarget::Pack(packs) => {
+            packs.iter().for_each(|pack| insert_sorted(&mut keys, LookupKey::Pack(pack.clone())))
         }
-        Target::Product(products) => {
-            products.iter().for_each(|product| insert_sorted(&mut keys, Key::Product(product.clone())))
+        ScanTarget::Lot { products, lot } => {
+            products.iter().for_each(|product| insert_sorted(&mut keys, LookupKey::Lot(product.clone(), lot.clone())));
         }
-        Target::Unit(sscc) => insert_sorted(&mut keys, Key::Unit(*sscc)),
+        ScanTarget::Product(products) => {
+            products.iter().for_each(|product| insert_sorted(&mut keys, LookupKey::Product(product.clone())))
+        }
+        ScanTarget::Unit(sscc) => insert_sorted(&mut keys, LookupKey::Unit(*sscc)),
     }
     keys
 }
 
 /// Inserts a key in sorted order.
 #[inline(never)]
-fn insert_sorted(ascending: &mut Vec<Key>, key: Key) {
+fn insert_sorted(ascending: &mut Vec<LookupKey>, key: LookupKey) {
     ascending.insert(ascending.partition_point(|before| *before < key), key);
 }
 
-fn read(scan: &Scan) -> Option<&Reading> {
+fn read(scan: &Scan) -> Option<&ScanInterpretation> {
     match scan {
         Scan::Read(reading) => Some(reading),
         _ => None,
@@ -262,7 +274,7 @@ fn read(scan: &Scan) -> Option<&Reading> {
 
 /// Returns the interpretation of `scan` that can be verified on its own. For an ambiguous scan, this is the first
 /// interpretation, provided that it needed no repairs.
-pub(super) fn primary_reading(scan: &Scan) -> Option<&Reading> {
+pub(super) fn primary_reading(scan: &Scan) -> Option<&ScanInterpretation> {
     match scan {
         Scan::Read(reading) => Some(reading),
         Scan::Ambiguous(readings) => readings.first().filter(|first| first.repairs.is_empty()),
@@ -282,24 +294,24 @@ pub(super) fn verdict_for_scan(scan: &Scan, verdict: Verdict) -> Verdict {
 
 pub(super) fn unchecked_verdict(scan: &Scan) -> Verdict {
     let identifier = match scan {
-        Scan::Unreadable(error) => Identifier::Unreadable(*error),
-        Scan::Ambiguous(_) => Identifier::Ambiguous,
-        Scan::Read(_) => Identifier::NotProved,
+        Scan::Unreadable(error) => IdentifierStatus::Unreadable(*error),
+        Scan::Ambiguous(_) => IdentifierStatus::Ambiguous,
+        Scan::Read(_) => IdentifierStatus::NotProved,
     };
-    judge_unchecked(Trust::NotChecked, identifier)
+    judge_unchecked(TrustStatus::NotChecked, identifier)
 }
 
 /// Returns, for each scanned SSCC, its current unit and the number of direct children the scans cover.
 ///
 /// A pack or unit is covered if it was scanned. A unit is also covered if all of its children are.
-fn contents(checked: &[VerifiedFacts]) -> Vec<Contents> {
+fn contents(checked: &[VerifiedLedgerData]) -> Vec<UnitScanCoverage> {
     let mut scanned = Vec::new();
     // Sorted encodings of (unit, covered child) pairs.
     let mut covered = Vec::new();
-    for VerifiedFacts { facts, .. } in checked {
+    for VerifiedLedgerData { facts, .. } in checked {
         // Skip a scan whose codes match several packs, because it is unclear which pack was scanned.
         if let [pack] = facts.packs.as_slice()
-            && let PackLeaf::Live(Pack { place: Place::Inside(unit), .. }) = &pack.leaf
+            && let PackLeaf::Live(Pack { place: PackLocation::Inside(unit), .. }) = &pack.leaf
         {
             add_pair(&mut covered, unit, pack.path.to_wire());
         }
@@ -311,7 +323,7 @@ fn contents(checked: &[VerifiedFacts]) -> Vec<Contents> {
     }
     // Propagate coverage upward, one level per pass.
     for _ in 1..MAX_UNIT_DEPTH {
-        for VerifiedFacts { facts, .. } in checked {
+        for VerifiedLedgerData { facts, .. } in checked {
             for unit in &facts.units {
                 if covered_from(&covered, &unit.0, unit.1.children.saturating_sub(1)) > 0 {
                     add_unit(&mut covered, unit);
@@ -319,7 +331,7 @@ fn contents(checked: &[VerifiedFacts]) -> Vec<Contents> {
             }
         }
     }
-    let of = |&(unit, leaf): &(Parent, &Unit)| Contents {
+    let of = |&(unit, leaf): &(ParentUnitId, &LogisticUnitLeaf)| UnitScanCoverage {
         unit,
         children: leaf.children,
         seen: covered_from(&covered, &unit, 0),
@@ -327,14 +339,14 @@ fn contents(checked: &[VerifiedFacts]) -> Vec<Contents> {
     scanned.iter().map(of).collect()
 }
 
-fn add_unit(covered: &mut Vec<Vec<u8>>, (child, leaf): &(Parent, Unit)) {
-    if let UnitPlace::Inside(unit) = &leaf.place {
+fn add_unit(covered: &mut Vec<Vec<u8>>, (child, leaf): &(ParentUnitId, LogisticUnitLeaf)) {
+    if let UnitLocation::Inside(unit) = &leaf.place {
         add_pair(covered, unit, child.to_wire());
     }
 }
 
 #[inline(never)]
-fn add_pair(covered: &mut Vec<Vec<u8>>, unit: &Parent, child: Vec<u8>) {
+fn add_pair(covered: &mut Vec<Vec<u8>>, unit: &ParentUnitId, child: Vec<u8>) {
     let mut pair = unit.to_wire();
     put(&mut pair, &child);
     add_distinct(covered, pair);
@@ -342,7 +354,7 @@ fn add_pair(covered: &mut Vec<Vec<u8>>, unit: &Parent, child: Vec<u8>) {
 
 /// Counts the covered children of a unit, skipping the first `start`.
 #[inline(never)]
-fn covered_from(covered: &[Vec<u8>], unit: &Parent, start: u32) -> u32 {
+fn covered_from(covered: &[Vec<u8>], unit: &ParentUnitId, start: u32) -> u32 {
     let unit = unit.to_wire();
     let remaining = covered.iter().skip(insertion_index(covered, &unit).saturating_add(start as usize));
     remaining.take_while(|pair| pair.starts_with(&unit)).count() as u32

@@ -3,13 +3,13 @@
 //! The leaves for the validator set hash and the rules version must match the block's header, or the block is invalid.
 //! Light clients read these values from the header only.
 
-use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put_u48};
+use crate::encoding::{DecodeError, DecodeField, Reader, WireFormat, bytes32, put_u48};
 use alloc::vec::Vec;
 
 /// The chain's parameters. Encoded as heartbeat u32 ms ‖ undo days u8 ‖ trusting period u64 ms.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
-pub struct Parameters {
+pub struct ChainParameters {
     /// Idle time after which an empty block is produced, in ms.
     pub heartbeat_ms: u32,
     /// Number of days within which a dispense may be undone.
@@ -24,14 +24,14 @@ pub struct Parameters {
 /// corresponds to sequence number `highest` − *i*.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
-pub struct Counter {
+pub struct ReplayWindow {
     /// The highest sequence number used.
     pub highest: u64,
     /// Bitmap showing which of the 256 sequence numbers up to `highest` have been used.
     pub used: [u8; 32],
 }
 
-impl Wire for Parameters {
+impl WireFormat for ChainParameters {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.heartbeat_ms.to_be_bytes());
         out.push(self.undo_days);
@@ -43,7 +43,7 @@ impl Wire for Parameters {
     }
 }
 
-impl Field for Parameters {
+impl DecodeField for ChainParameters {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self {
             heartbeat_ms: reader.number(4) as u32,
@@ -53,7 +53,7 @@ impl Field for Parameters {
     }
 }
 
-impl Wire for Counter {
+impl WireFormat for ReplayWindow {
     fn put(&self, out: &mut Vec<u8>) {
         put_u48(out, self.highest);
         out.extend_from_slice(&self.used);
@@ -64,7 +64,7 @@ impl Wire for Counter {
     }
 }
 
-impl Field for Counter {
+impl DecodeField for ReplayWindow {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self { highest: reader.number(6), used: bytes32(reader) }
     }

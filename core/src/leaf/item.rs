@@ -1,8 +1,8 @@
 //! State tree leaves for trade items: products, lots and packs.
 
-use super::{LotRef, Place, StateCode};
+use super::{LotRef, PackLocation, StateCode};
 use crate::{
-    encoding::{DecodeError, Field, Reader, Wire},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat},
     event::MemberRole,
     hash::Digest,
     identity::{self, Day, MemberId},
@@ -68,13 +68,13 @@ pub struct Pack {
     /// The lot that it belongs to.
     pub lot: LotRef,
     /// The earlier state to restore if the last change is undone or all holds are lifted.
-    pub prior: Option<Prior>,
+    pub prior: Option<PriorState>,
     /// The quantity left in the pack, or 0 once all of it has been dispensed.
     pub quantity_left: u16,
     /// The day the current state began, taken from the block's time.
     pub since: Day,
     /// The member that holds the pack, or the logistic unit that contains it.
-    pub place: Place,
+    pub place: PackLocation,
     /// The issuer's key that registered the pack.
     pub registering_key: KeyNumber,
     /// The day of registration, taken from the block's time.
@@ -87,11 +87,11 @@ pub struct Pack {
 
 /// An item's earlier state, restored if the last change is undone or all holds are lifted.
 ///
-/// An `Option<Prior>` is encoded as 0 for `None`, as 1 ‖ state u8 ‖ quantity u16 ‖ place commitment 32 for `Undo`, or
+/// An `Option<PriorState>` is encoded as 0 for `None`, as 1 ‖ state u8 ‖ quantity u16 ‖ place commitment 32 for `Undo`, or
 /// as 2 ‖ state u8 ‖ holds u8 for `Held`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "a new case needs a new leaf version")]
-pub enum Prior {
+pub enum PriorState {
     /// The last change can be undone, but only at the site where it was made.
     Undo {
         /// The previous state.
@@ -106,7 +106,7 @@ pub enum Prior {
         /// The previous state.
         state: StateCode,
         /// The active holds.
-        holds: Holds,
+        holds: HoldFlags,
     },
 }
 
@@ -115,9 +115,9 @@ pub enum Prior {
 ///
 /// Each party can lift only its own hold. The other bits are reserved for newer clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Holds(u8);
+pub struct HoldFlags(u8);
 
-impl Holds {
+impl HoldFlags {
     /// Locked by the holder.
     pub const HOLDER: u8 = 1;
     /// Locked by the issuer.
@@ -166,7 +166,7 @@ pub struct RetiredPack {
     pub custody: Digest,
 }
 
-impl Wire for Product {
+impl WireFormat for Product {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(self.state.0);
         out.extend_from_slice(&self.issuer.0.to_be_bytes());
@@ -180,7 +180,7 @@ impl Wire for Product {
     }
 }
 
-impl Field for Product {
+impl DecodeField for Product {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self {
             state: StateCode(reader.number(1) as u8),
@@ -192,7 +192,7 @@ impl Field for Product {
     }
 }
 
-impl Wire for Lot {
+impl WireFormat for Lot {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(self.state.0);
         out.extend_from_slice(&self.expiry.0.to_be_bytes());
@@ -208,7 +208,7 @@ impl Wire for Lot {
     }
 }
 
-impl Field for Lot {
+impl DecodeField for Lot {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self {
             state: StateCode(reader.number(1) as u8),
@@ -222,7 +222,7 @@ impl Field for Lot {
     }
 }
 
-impl Wire for Pack {
+impl WireFormat for Pack {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(self.state.0);
         self.lot.put(out);
@@ -241,7 +241,7 @@ impl Wire for Pack {
     }
 }
 
-impl Field for Pack {
+impl DecodeField for Pack {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self {
             state: StateCode(reader.number(1) as u8),
@@ -249,7 +249,7 @@ impl Field for Pack {
             prior: get_prior(reader),
             quantity_left: reader.number(2) as u16,
             since: Day(reader.number(4) as u32),
-            place: Place::read(reader),
+            place: PackLocation::read(reader),
             registering_key: KeyNumber(reader.number(2) as u16),
             registered: Day(reader.number(4) as u32),
             events: reader.number(4) as u32,
@@ -258,7 +258,7 @@ impl Field for Pack {
     }
 }
 
-impl Wire for RetiredPack {
+impl WireFormat for RetiredPack {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(self.state.0);
         self.lot.put(out);
@@ -272,7 +272,7 @@ impl Wire for RetiredPack {
     }
 }
 
-impl Field for RetiredPack {
+impl DecodeField for RetiredPack {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self {
             state: StateCode(reader.number(1) as u8),
@@ -310,21 +310,21 @@ pub(crate) fn get_limits(reader: &mut Reader<'_>) -> Option<StorageLimits> {
 }
 
 /// Appends an optional prior state.
-pub(super) fn put_prior(prior: Option<Prior>, out: &mut Vec<u8>) {
+pub(super) fn put_prior(prior: Option<PriorState>, out: &mut Vec<u8>) {
     match prior {
         None => out.push(0),
-        Some(Prior::Undo { state, quantity, place }) => {
+        Some(PriorState::Undo { state, quantity, place }) => {
             out.extend_from_slice(&[1, state.0]);
             out.extend_from_slice(&quantity.to_be_bytes());
             place.put(out);
         }
-        Some(Prior::Held { state, holds }) => out.extend_from_slice(&[2, state.0, holds.bits()]),
+        Some(PriorState::Held { state, holds }) => out.extend_from_slice(&[2, state.0, holds.bits()]),
     }
 }
 
 /// Reads an optional prior state.
 #[inline(never)]
-pub(super) fn get_prior(reader: &mut Reader<'_>) -> Option<Prior> {
+pub(super) fn get_prior(reader: &mut Reader<'_>) -> Option<PriorState> {
     let kind = reader.number(1);
     reader.require(kind <= 2, DecodeError::Value);
     if kind == 0 {
@@ -332,11 +332,11 @@ pub(super) fn get_prior(reader: &mut Reader<'_>) -> Option<Prior> {
     }
     let state = StateCode(reader.number(1) as u8);
     if kind == 1 {
-        return Some(Prior::Undo { state, quantity: reader.number(2) as u16, place: Digest::read(reader) });
+        return Some(PriorState::Undo { state, quantity: reader.number(2) as u16, place: Digest::read(reader) });
     }
-    let holds = Holds(reader.number(1) as u8);
+    let holds = HoldFlags(reader.number(1) as u8);
     reader.require(holds.0 != 0, DecodeError::Value);
-    Some(Prior::Held { state, holds })
+    Some(PriorState::Held { state, holds })
 }
 
 #[cfg(test)]
@@ -367,20 +367,20 @@ mod tests {
 
     #[test]
     fn holds_need_at_least_one_bit() {
-        assert_eq!(Holds::new(0), Err(DecodeError::Value));
+        assert_eq!(HoldFlags::new(0), Err(DecodeError::Value));
         for bits in 1..=255 {
-            let holds = Holds::new(bits);
-            assert_eq!(holds.map(Holds::bits), Ok(bits));
-            assert_eq!(holds.map(Holds::is_newer), Ok(bits > 31));
-            assert_eq!(holds.map(Holds::has_excursion), Ok(bits & 8 != 0));
+            let holds = HoldFlags::new(bits);
+            assert_eq!(holds.map(HoldFlags::bits), Ok(bits));
+            assert_eq!(holds.map(HoldFlags::is_newer), Ok(bits > 31));
+            assert_eq!(holds.map(HoldFlags::has_excursion), Ok(bits & 8 != 0));
         }
     }
 
     #[test]
     fn a_prior_is_none_an_undo_or_a_hold() {
         let state = StateCode(1);
-        let held = Holds::new(3).map(|holds| Prior::Held { state, holds });
-        let undo = Prior::Undo { state, quantity: 0x0203, place: Digest([4; 32]) };
+        let held = HoldFlags::new(3).map(|holds| PriorState::Held { state, holds });
+        let undo = PriorState::Undo { state, quantity: 0x0203, place: Digest([4; 32]) };
         for (prior, begin) in [(None, vec![0]), (Some(undo), vec![1, 1, 2, 3, 4]), (held.ok(), vec![2, 1, 3])] {
             let mut bytes = Vec::new();
             put_prior(prior, &mut bytes);

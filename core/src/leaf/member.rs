@@ -1,7 +1,7 @@
 //! State tree leaves for member organisations and their keys.
 
 use crate::{
-    encoding::{DecodeError, Field, Reader, Wire},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat},
     event::MemberRole,
     hash::Digest,
     header::UnixMillis,
@@ -58,7 +58,7 @@ impl Member {
 /// Times are in Unix ms. In the last two fields, 0 encodes `None`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
-pub struct Key {
+pub struct MemberKeyLeaf {
     /// The key.
     pub key: PublicKey,
     /// The time at which the key becomes valid.
@@ -69,7 +69,7 @@ pub struct Key {
     pub compromised_since: Option<UnixMillis>,
 }
 
-impl Key {
+impl MemberKeyLeaf {
     /// Returns true if the key was compromised at any time up to the end of `day`.
     ///
     /// The ledger records only the day on which a key was used, so a compromise counts for that whole day.
@@ -83,7 +83,7 @@ impl Key {
     }
 }
 
-impl Wire for Member {
+impl WireFormat for Member {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(self.state);
         out.extend_from_slice(&self.roles.to_be_bytes());
@@ -96,7 +96,7 @@ impl Wire for Member {
     }
 }
 
-impl Field for Member {
+impl DecodeField for Member {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self {
             state: reader.number(1) as u8,
@@ -107,7 +107,7 @@ impl Field for Member {
     }
 }
 
-impl Wire for Key {
+impl WireFormat for MemberKeyLeaf {
     fn put(&self, out: &mut Vec<u8>) {
         self.key.put(out);
         let time = |time: Option<UnixMillis>| time.map_or(0, |time| time.0).to_be_bytes();
@@ -121,7 +121,7 @@ impl Wire for Key {
     }
 }
 
-impl Field for Key {
+impl DecodeField for MemberKeyLeaf {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self {
             key: PublicKey::read(reader),
@@ -142,8 +142,8 @@ fn time(reader: &mut Reader<'_>) -> Option<UnixMillis> {
 mod tests {
     use super::*;
 
-    fn key(revoked: Option<u64>, compromised: Option<u64>) -> Key {
-        Key {
+    fn key(revoked: Option<u64>, compromised: Option<u64>) -> MemberKeyLeaf {
+        MemberKeyLeaf {
             key: PublicKey([1; 32]),
             valid_from: UnixMillis(0),
             revoked_at: revoked.map(UnixMillis),
@@ -193,7 +193,7 @@ mod tests {
     fn never_is_written_as_0() {
         for key in [key(None, None), key(Some(5), None), key(None, Some(6)), key(Some(5), Some(6))] {
             let bytes = key.to_wire();
-            assert_eq!(Key::from_wire(&bytes), Ok(key.clone()));
+            assert_eq!(MemberKeyLeaf::from_wire(&bytes), Ok(key.clone()));
             assert_eq!(bytes.get(40..48) == Some(&[0; 8][..]), key.revoked_at.is_none());
         }
     }

@@ -15,17 +15,22 @@ mod record;
 mod state_code;
 mod unit;
 
-pub use chain::{Counter, Parameters};
-pub use item::{Holds, Lot, Pack, Prior, Product, RetiredPack, StorageLimits};
+#[doc(hidden)]
+pub use crate::compat::in_leaf::*;
+pub use chain::{ChainParameters, ReplayWindow};
+pub use item::{HoldFlags, Lot, Pack, PriorState, Product, RetiredPack, StorageLimits};
 pub(crate) use item::{get_limits, put_limits};
-pub use member::{Key, Member, MemberState};
-pub use path::{Family, LotRef, Paths};
-pub use record::Record;
+pub use member::{Member, MemberKeyLeaf, MemberState};
+pub use path::{LeafFamily, LeafPathBuilder, LotRef};
+pub use record::PatientRecordLeaf;
 pub use state_code::{State, StateCode};
-pub use unit::{Exposure, Interval, MAX_INTERVALS, MAX_UNIT_DEPTH, Parent, Place, Unit, UnitPlace};
+pub use unit::{
+    ExcursionInterval, LogisticUnitLeaf, MAX_INTERVALS, MAX_UNIT_DEPTH, PackLocation, ParentUnitId,
+    TemperatureExposure, UnitLocation,
+};
 
 use crate::{
-    encoding::{DecodeError, Field, Reader, Wire},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat},
     hash::Digest,
     identity::{PackId, ProductCode},
 };
@@ -61,23 +66,23 @@ pub enum Leaf {
     /// The current generation number of an SSCC. Generations distinguish reuses of the same SSCC.
     UnitHead(u32),
     /// One generation of a logistic unit.
-    Unit(Unit),
+    Unit(LogisticUnitLeaf),
     /// The periods that a pack or unit spent outside its storage temperature range.
-    Exposure(Exposure),
+    Exposure(TemperatureExposure),
     /// A member.
     Member(Member),
     /// A member's key.
-    Key(Key),
+    Key(MemberKeyLeaf),
     /// The commitment to a patient's record.
-    Record(Record),
+    Record(PatientRecordLeaf),
     /// Hash of the validator set that signs the next block.
     Validators(Digest),
     /// The chain's parameters.
-    Parameters(Parameters),
+    Parameters(ChainParameters),
     /// The version of the rules that execute the next block.
     Rules(u32),
     /// The event sequence numbers that one key has already used in one lane (an independent sequence).
-    Counter(Counter),
+    Counter(ReplayWindow),
 }
 
 /// An error in decoding a leaf.
@@ -168,15 +173,15 @@ impl Leaf {
             5 => Self::PackAlias(PackId::read(reader)),
             6 => Self::RetiredPack(RetiredPack::read(reader)),
             UNIT_HEAD => Self::UnitHead(reader.number(4) as u32),
-            UNIT => Self::Unit(Unit::read(reader)),
-            9 => Self::Exposure(Exposure::read(reader)),
+            UNIT => Self::Unit(LogisticUnitLeaf::read(reader)),
+            9 => Self::Exposure(TemperatureExposure::read(reader)),
             MEMBER => Self::Member(Member::read(reader)),
-            KEY => Self::Key(Key::read(reader)),
-            RECORD => Self::Record(Record::read(reader)),
+            KEY => Self::Key(MemberKeyLeaf::read(reader)),
+            RECORD => Self::Record(PatientRecordLeaf::read(reader)),
             13 => Self::Validators(Digest::read(reader)),
-            14 => Self::Parameters(Parameters::read(reader)),
+            14 => Self::Parameters(ChainParameters::read(reader)),
             15 => Self::Rules(reader.number(4) as u32),
-            16 => Self::Counter(Counter::read(reader)),
+            16 => Self::Counter(ReplayWindow::read(reader)),
             _ => return None,
         })
     }
@@ -213,8 +218,8 @@ mod tests {
     #[test]
     fn type_numbers_match_the_specification() {
         let digest = Digest([1; 32]);
-        let counter = Counter { highest: (1 << 48) - 1, used: [2; 32] };
-        let record = Record { commitment: digest, issuer: digest };
+        let counter = ReplayWindow { highest: (1 << 48) - 1, used: [2; 32] };
+        let record = PatientRecordLeaf { commitment: digest, issuer: digest };
         for (leaf, number) in [
             (Leaf::UnitHead(1), 7),
             (Leaf::Record(record), 12),

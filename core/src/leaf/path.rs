@@ -25,10 +25,12 @@
 //!
 //! A product or pack code has the same path whether it is canonical or an alias, so it cannot be both.
 
-use super::Parent;
+use super::ParentUnitId;
+#[doc(hidden)]
+pub use crate::compat::in_leaf_path::*;
 use crate::{
-    encoding::{DecodeError, Field, Reader, Wire, put_number},
-    hash::{Digest, Tag, tagged},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat, put_number},
+    hash::{Digest, DomainTag, tagged},
     identity::{Lot, MemberId, PackId, ProductCode, Sscc},
     keys::KeyNumber,
     state::Path,
@@ -39,7 +41,7 @@ use alloc::vec::Vec;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 #[non_exhaustive]
-pub enum Family {
+pub enum LeafFamily {
     /// Products, lots and packs.
     TradeItems = 0,
     /// Logistic units.
@@ -80,7 +82,7 @@ impl LotRef {
     }
 }
 
-impl Wire for LotRef {
+impl WireFormat for LotRef {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.0);
     }
@@ -90,7 +92,7 @@ impl Wire for LotRef {
     }
 }
 
-impl Field for LotRef {
+impl DecodeField for LotRef {
     fn read(reader: &mut Reader<'_>) -> Self {
         let mut lot = Self([0; 28]);
         reader.fill(&mut lot.0);
@@ -100,11 +102,11 @@ impl Field for LotRef {
 
 /// A builder for the leaf paths of one chain.
 #[derive(Clone, Copy, Debug)]
-pub struct Paths<'a> {
+pub struct LeafPathBuilder<'a> {
     chain_id: &'a Digest,
 }
 
-impl<'a> Paths<'a> {
+impl<'a> LeafPathBuilder<'a> {
     /// Creates a path builder for `chain_id`.
     pub const fn new(chain_id: &'a Digest) -> Self {
         Self { chain_id }
@@ -113,7 +115,7 @@ impl<'a> Paths<'a> {
     /// Returns the path of a product or product alias.
     pub fn product(&self, product: &ProductCode) -> Path {
         let identity = product.to_wire();
-        self.path(Family::TradeItems, KIND_PRODUCT, &identity, &identity)
+        self.path(LeafFamily::TradeItems, KIND_PRODUCT, &identity, &identity)
     }
 
     /// Returns the path of a lot.
@@ -121,7 +123,7 @@ impl<'a> Paths<'a> {
         let owner = product.to_wire();
         let mut identity = owner.clone();
         lot.put(&mut identity);
-        self.path(Family::TradeItems, KIND_LOT, &owner, &identity)
+        self.path(LeafFamily::TradeItems, KIND_LOT, &owner, &identity)
     }
 
     /// Returns the lot reference stored in a pack's leaf.
@@ -131,34 +133,34 @@ impl<'a> Paths<'a> {
 
     /// Returns the path of a pack or pack alias.
     pub fn pack(&self, pack: &PackId) -> Path {
-        self.path(Family::TradeItems, KIND_PACK, &pack.product.to_wire(), &pack.to_wire())
+        self.path(LeafFamily::TradeItems, KIND_PACK, &pack.product.to_wire(), &pack.to_wire())
     }
 
     /// Returns the path of the temperature exposure that a pack inherited from a unit it was in.
     pub fn pack_exposure(&self, pack: &PackId) -> Path {
-        self.path(Family::TradeItems, 3, &pack.product.to_wire(), &pack.to_wire())
+        self.path(LeafFamily::TradeItems, 3, &pack.product.to_wire(), &pack.to_wire())
     }
 
     /// Returns the path of an SSCC's current generation number.
     pub fn unit_head(&self, sscc: Sscc) -> Path {
         let identity = sscc.to_wire();
-        self.path(Family::Units, 0, &identity, &identity)
+        self.path(LeafFamily::Units, 0, &identity, &identity)
     }
 
     /// Returns the path of one generation of a unit.
-    pub fn unit(&self, unit: Parent) -> Path {
-        self.path(Family::Units, 1, &unit.sscc.to_wire(), &unit.to_wire())
+    pub fn unit(&self, unit: ParentUnitId) -> Path {
+        self.path(LeafFamily::Units, 1, &unit.sscc.to_wire(), &unit.to_wire())
     }
 
     /// Returns the path of the temperature exposure of one generation of a unit.
-    pub fn exposure(&self, unit: Parent) -> Path {
-        self.path(Family::Units, 2, &unit.sscc.to_wire(), &unit.to_wire())
+    pub fn exposure(&self, unit: ParentUnitId) -> Path {
+        self.path(LeafFamily::Units, 2, &unit.sscc.to_wire(), &unit.to_wire())
     }
 
     /// Returns the path of a member.
     pub fn member(&self, member: MemberId) -> Path {
         let identity = member.0.to_be_bytes();
-        self.path(Family::Members, 0, &identity, &identity)
+        self.path(LeafFamily::Members, 0, &identity, &identity)
     }
 
     /// Returns the path of a member's key.
@@ -166,27 +168,27 @@ impl<'a> Paths<'a> {
         let owner = member.0.to_be_bytes();
         let mut identity = owner.to_vec();
         put_number(&mut identity, u64::from(number.0), 2);
-        self.path(Family::Members, 1, &owner, &identity)
+        self.path(LeafFamily::Members, 1, &owner, &identity)
     }
 
     /// Returns the path of a record commitment.
     pub fn record(&self, record_id: &[u8; 32]) -> Path {
-        self.path(Family::Records, 0, record_id, record_id)
+        self.path(LeafFamily::Records, 0, record_id, record_id)
     }
 
     /// Returns the path of the next block's validator set hash.
     pub fn validators(&self) -> Path {
-        self.path(Family::Chain, 0, &[], &[])
+        self.path(LeafFamily::Chain, 0, &[], &[])
     }
 
     /// Returns the path of the chain's parameters.
     pub fn parameters(&self) -> Path {
-        self.path(Family::Chain, 1, &[], &[])
+        self.path(LeafFamily::Chain, 1, &[], &[])
     }
 
     /// Returns the path of the next block's rules version.
     pub fn rules(&self) -> Path {
-        self.path(Family::Chain, 2, &[], &[])
+        self.path(LeafFamily::Chain, 2, &[], &[])
     }
 
     /// Returns the path of the event counter for one lane of a member's key.
@@ -195,13 +197,13 @@ impl<'a> Paths<'a> {
         let mut identity = owner.to_vec();
         identity.extend_from_slice(&key.0.to_be_bytes());
         identity.extend_from_slice(&lane.to_be_bytes());
-        self.path(Family::Chain, 3, &owner, &identity)
+        self.path(LeafFamily::Chain, 3, &owner, &identity)
     }
 
-    fn path(&self, family: Family, kind: u8, owner: &[u8], identity: &[u8]) -> Path {
+    fn path(&self, family: LeafFamily, kind: u8, owner: &[u8], identity: &[u8]) -> Path {
         let family = family as u8;
-        let Digest(owner) = tagged(Tag::Owner, &[&self.chain_id.0, &[family], owner]);
-        let Digest(rest) = tagged(Tag::Path, &[&self.chain_id.0, &[family, kind], identity]);
+        let Digest(owner) = tagged(DomainTag::Owner, &[&self.chain_id.0, &[family], owner]);
+        let Digest(rest) = tagged(DomainTag::Path, &[&self.chain_id.0, &[family, kind], identity]);
         let [a, b, c, ..] = owner;
         let prefix = [family << 4 | a >> 4, a << 4 | b >> 4, b << 4 | c >> 4, c << 4 | kind];
         let mut path = [0; 32];
@@ -229,10 +231,10 @@ mod tests {
         PackId { product: product("09504000059101"), serial: Serial::new(serial).expect("a serial") }
     }
 
-    fn all(paths: &Paths<'_>) -> Vec<Path> {
+    fn all(paths: &LeafPathBuilder<'_>) -> Vec<Path> {
         let product = product("09504000059101");
         let lot = Lot::new("L1").expect("a lot");
-        let unit = Parent { sscc: Sscc::new("000000000000000017").expect("an SSCC"), generation: 1 };
+        let unit = ParentUnitId { sscc: Sscc::new("000000000000000017").expect("an SSCC"), generation: 1 };
         let (member, key) = (MemberId(1), KeyNumber(1));
         vec![
             paths.product(&product),
@@ -255,8 +257,8 @@ mod tests {
     #[test]
     fn paths_are_distinct() {
         let other = Digest([4; 32]);
-        let mut found = all(&Paths::new(&CHAIN));
-        found.extend(all(&Paths::new(&other)));
+        let mut found = all(&LeafPathBuilder::new(&CHAIN));
+        found.extend(all(&LeafPathBuilder::new(&other)));
         let count = found.len();
         found.sort_unstable();
         found.dedup();
@@ -265,8 +267,10 @@ mod tests {
 
     #[test]
     fn path_encodes_family_and_kind() {
-        let found: Vec<(u8, u8)> =
-            all(&Paths::new(&CHAIN)).iter().map(|path| (path.as_bytes()[0] >> 4, path.as_bytes()[3] & 15)).collect();
+        let found: Vec<(u8, u8)> = all(&LeafPathBuilder::new(&CHAIN))
+            .iter()
+            .map(|path| (path.as_bytes()[0] >> 4, path.as_bytes()[3] & 15))
+            .collect();
         let trade = [(0, 0), (0, 1), (0, 2), (0, 3)];
         let units = [(1, 0), (1, 1), (1, 2)];
         let rest = [(2, 0), (2, 1), (3, 0), (4, 0), (4, 1), (4, 2), (4, 3)];
@@ -276,9 +280,9 @@ mod tests {
     #[test]
     fn formula_matches_the_specification() {
         let identity = pack("S1").to_wire();
-        let owner = tagged(Tag::Owner, &[&CHAIN.0, &[0], &product("09504000059101").to_wire()]);
-        let rest = tagged(Tag::Path, &[&CHAIN.0, &[0, 2], &identity]);
-        let path = Paths::new(&CHAIN).pack(&pack("S1"));
+        let owner = tagged(DomainTag::Owner, &[&CHAIN.0, &[0], &product("09504000059101").to_wire()]);
+        let rest = tagged(DomainTag::Path, &[&CHAIN.0, &[0, 2], &identity]);
+        let path = LeafPathBuilder::new(&CHAIN).pack(&pack("S1"));
         let bits = path.as_bytes();
         let owner_bits = [bits[0] << 4 | bits[1] >> 4, bits[1] << 4 | bits[2] >> 4, bits[2] << 4 | bits[3] >> 4];
         assert_eq!(owner_bits, owner.0[..3]);
@@ -287,7 +291,7 @@ mod tests {
 
     #[test]
     fn packs_share_their_products_prefix() {
-        let paths = Paths::new(&CHAIN);
+        let paths = LeafPathBuilder::new(&CHAIN);
         let packs = (0..50).map(|n| paths.pack(&pack(&std::format!("S{n}"))));
         let product_path = paths.product(&product("09504000059101"));
         assert!(packs.clone().all(|pack| pack.shares_prefix(&product_path, 28)));
@@ -296,7 +300,7 @@ mod tests {
 
     #[test]
     fn lot_reference_resolves_to_lot_path() {
-        let paths = Paths::new(&CHAIN);
+        let paths = LeafPathBuilder::new(&CHAIN);
         let (product, lot) = (product("09504000059101"), Lot::new("L1").expect("a lot"));
         let reference = paths.lot_ref(&product, &lot);
         assert_eq!(reference.path(&paths.pack(&pack("S1"))), paths.lot(&product, &lot));
@@ -306,7 +310,7 @@ mod tests {
 
     #[test]
     fn keys_and_lanes_have_counters_of_their_own() {
-        let paths = Paths::new(&CHAIN);
+        let paths = LeafPathBuilder::new(&CHAIN);
         let mut counters: Vec<Path> = Vec::new();
         for (member, key, lane) in [(1, 1, 0), (1, 1, 1), (1, 2, 0), (2, 1, 0), (1, 256, 0), (1, 1, 256)] {
             counters.push(paths.counter(MemberId(member), KeyNumber(key), lane));

@@ -1,7 +1,7 @@
 //! The state tree leaf for patient records.
 
 use crate::{
-    encoding::{DecodeError, Field, Reader, Wire},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat},
     hash::Digest,
 };
 use alloc::vec::Vec;
@@ -10,14 +10,14 @@ use alloc::vec::Vec;
 /// commitment 32.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
-pub struct Record {
+pub struct PatientRecordLeaf {
     /// The commitment to the record's fields.
     pub commitment: Digest,
     /// A salted hash that commits to the member that wrote the record. It is computed like [`crate::custody::holder_commitment`].
     pub issuer: Digest,
 }
 
-impl Wire for Record {
+impl WireFormat for PatientRecordLeaf {
     fn put(&self, out: &mut Vec<u8>) {
         self.commitment.put(out);
         self.issuer.put(out);
@@ -28,7 +28,7 @@ impl Wire for Record {
     }
 }
 
-impl Field for Record {
+impl DecodeField for PatientRecordLeaf {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self { commitment: Digest::read(reader), issuer: Digest::read(reader) }
     }

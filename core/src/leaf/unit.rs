@@ -2,9 +2,9 @@
 //!
 //! An action on a unit applies to all of its contents, so shipping a pallet changes only one leaf.
 
-use super::{Prior, StateCode, StorageLimits, item};
+use super::{PriorState, StateCode, StorageLimits, item};
 use crate::{
-    encoding::{DecodeError, Field, Reader, Wire, put_count16, put_number},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat, put_count16, put_number},
     hash::Digest,
     header::UnixMillis,
     identity::{Day, Sscc},
@@ -17,7 +17,7 @@ pub const MAX_UNIT_DEPTH: usize = 4;
 /// The identifier of a logistic unit, as used by its contents to refer to it. Encoded as SSCC u64 ‖ generation u32.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a link names these two things")]
-pub struct Parent {
+pub struct ParentUnitId {
     /// The unit's code.
     pub sscc: Sscc,
     /// The generation, which distinguishes reuses of the SSCC.
@@ -27,21 +27,21 @@ pub struct Parent {
 /// A pack's location: with a holder or inside a unit. Encoded as 0 ‖ holder commitment 32, or 1 ‖ parent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "a new case needs a new leaf version")]
-pub enum Place {
+pub enum PackLocation {
     /// Held directly by a member, outside any unit. The digest commits to the member.
     Holder(Digest),
     /// Inside a unit.
-    Inside(Parent),
+    Inside(ParentUnitId),
 }
 
-/// A unit's location. Encoded like [`Place`], or as 2 ‖ holder commitment 32 for a unit that has been unpacked.
+/// A unit's location. Encoded like [`PackLocation`], or as 2 ‖ holder commitment 32 for a unit that has been unpacked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "a new case needs a new leaf version")]
-pub enum UnitPlace {
+pub enum UnitLocation {
     /// Held by a member.
     Holder(Digest),
     /// Inside another unit.
-    Inside(Parent),
+    Inside(ParentUnitId),
     /// Unpacked. Its children inherit this holder until they are next updated.
     Dissolved(Digest),
 }
@@ -50,15 +50,15 @@ pub enum UnitPlace {
 /// encoding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
-pub struct Unit {
+pub struct LogisticUnitLeaf {
     /// The unit's own state.
     pub state: StateCode,
     /// The earlier state to restore if the last change is undone or all holds are lifted.
-    pub prior: Option<Prior>,
+    pub prior: Option<PriorState>,
     /// The day the current state began, taken from the block's time.
     pub since: Day,
     /// Who holds the unit, which unit contains it, or that it has been unpacked.
-    pub place: UnitPlace,
+    pub place: UnitLocation,
     /// Number of direct children.
     pub children: u32,
     /// Number of packing levels down to the packs: 1 if packs are direct children.
@@ -74,7 +74,7 @@ pub struct Unit {
 /// A period spent outside the storage range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "an interval has two ends")]
-pub struct Interval {
+pub struct ExcursionInterval {
     /// The first millisecond out of range.
     pub start: UnixMillis,
     /// The first millisecond back in range.
@@ -85,15 +85,15 @@ pub struct Interval {
 ///
 /// Encoded as accepted minutes u32 ‖ count u16 (≤ 60) ‖ count × (start u64 ‖ end u64).
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Exposure {
+pub struct TemperatureExposure {
     accepted_minutes: u32,
-    intervals: Vec<Interval>,
+    intervals: Vec<ExcursionInterval>,
 }
 
-impl Exposure {
+impl TemperatureExposure {
     /// Creates an exposure. `accepted_minutes` is the total out-of-range time that quality assurance allows.
     /// `intervals` must be sorted, with a gap between each one and the next.
-    pub fn new(accepted_minutes: u32, intervals: Vec<Interval>) -> Result<Self, DecodeError> {
+    pub fn new(accepted_minutes: u32, intervals: Vec<ExcursionInterval>) -> Result<Self, DecodeError> {
         check_intervals(&intervals)?;
         Ok(Self { accepted_minutes, intervals })
     }
@@ -105,12 +105,12 @@ impl Exposure {
     }
 
     /// Returns the out-of-range intervals.
-    pub fn intervals(&self) -> &[Interval] {
+    pub fn intervals(&self) -> &[ExcursionInterval] {
         &self.intervals
     }
 }
 
-fn check_intervals(intervals: &[Interval]) -> Result<(), DecodeError> {
+fn check_intervals(intervals: &[ExcursionInterval]) -> Result<(), DecodeError> {
     if intervals.len() > MAX_INTERVALS {
         return Err(DecodeError::Bounds);
     }
@@ -120,7 +120,7 @@ fn check_intervals(intervals: &[Interval]) -> Result<(), DecodeError> {
     if intervals.is_sorted_by(|a, b| a.end < b.start) { Ok(()) } else { Err(DecodeError::Order) }
 }
 
-impl Wire for Parent {
+impl WireFormat for ParentUnitId {
     fn put(&self, out: &mut Vec<u8>) {
         self.sscc.put(out);
         put_number(out, u64::from(self.generation), 4);
@@ -131,17 +131,17 @@ impl Wire for Parent {
     }
 }
 
-impl Field for Parent {
+impl DecodeField for ParentUnitId {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self { sscc: Sscc::read(reader), generation: reader.number(4) as u32 }
     }
 }
 
-impl Wire for Place {
+impl WireFormat for PackLocation {
     fn put(&self, out: &mut Vec<u8>) {
         match self {
-            Self::Holder(holder) => UnitPlace::Holder(*holder).put(out),
-            Self::Inside(parent) => UnitPlace::Inside(*parent).put(out),
+            Self::Holder(holder) => UnitLocation::Holder(*holder).put(out),
+            Self::Inside(parent) => UnitLocation::Inside(*parent).put(out),
         }
     }
 
@@ -150,12 +150,12 @@ impl Wire for Place {
     }
 }
 
-impl Field for Place {
+impl DecodeField for PackLocation {
     fn read(reader: &mut Reader<'_>) -> Self {
-        match UnitPlace::read(reader) {
-            UnitPlace::Holder(holder) => Self::Holder(holder),
-            UnitPlace::Inside(parent) => Self::Inside(parent),
-            UnitPlace::Dissolved(holder) => {
+        match UnitLocation::read(reader) {
+            UnitLocation::Holder(holder) => Self::Holder(holder),
+            UnitLocation::Inside(parent) => Self::Inside(parent),
+            UnitLocation::Dissolved(holder) => {
                 reader.fail(DecodeError::Value);
                 Self::Holder(holder)
             }
@@ -163,7 +163,7 @@ impl Field for Place {
     }
 }
 
-impl Wire for UnitPlace {
+impl WireFormat for UnitLocation {
     fn put(&self, out: &mut Vec<u8>) {
         match self {
             Self::Holder(holder) => {
@@ -186,12 +186,12 @@ impl Wire for UnitPlace {
     }
 }
 
-impl Field for UnitPlace {
+impl DecodeField for UnitLocation {
     #[inline(never)]
     fn read(reader: &mut Reader<'_>) -> Self {
         match reader.number(1) {
             0 => Self::Holder(Digest::read(reader)),
-            1 => Self::Inside(Parent::read(reader)),
+            1 => Self::Inside(ParentUnitId::read(reader)),
             kind => {
                 reader.require(kind == 2, DecodeError::Value);
                 Self::Dissolved(Digest::read(reader))
@@ -200,7 +200,7 @@ impl Field for UnitPlace {
     }
 }
 
-impl Wire for Unit {
+impl WireFormat for LogisticUnitLeaf {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(self.state.0);
         item::put_prior(self.prior, out);
@@ -218,13 +218,13 @@ impl Wire for Unit {
     }
 }
 
-impl Field for Unit {
+impl DecodeField for LogisticUnitLeaf {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self {
             state: StateCode(reader.number(1) as u8),
             prior: item::get_prior(reader),
             since: Day(reader.number(4) as u32),
-            place: UnitPlace::read(reader),
+            place: UnitLocation::read(reader),
             children: reader.number(4) as u32,
             levels: reader.number(1) as u8,
             limits: item::get_limits(reader),
@@ -234,7 +234,7 @@ impl Field for Unit {
     }
 }
 
-impl Wire for Interval {
+impl WireFormat for ExcursionInterval {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.start.0.to_be_bytes());
         out.extend_from_slice(&self.end.0.to_be_bytes());
@@ -245,13 +245,13 @@ impl Wire for Interval {
     }
 }
 
-impl Field for Interval {
+impl DecodeField for ExcursionInterval {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self { start: UnixMillis(reader.number(8)), end: UnixMillis(reader.number(8)) }
     }
 }
 
-impl Wire for Exposure {
+impl WireFormat for TemperatureExposure {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.accepted_minutes.to_be_bytes());
         put_count16(out, self.intervals.len());
@@ -263,7 +263,7 @@ impl Wire for Exposure {
     }
 }
 
-impl Field for Exposure {
+impl DecodeField for TemperatureExposure {
     fn read(reader: &mut Reader<'_>) -> Self {
         let accepted_minutes = reader.number(4) as u32;
         let count = reader.count(2, 0, MAX_INTERVALS, 16);
@@ -283,37 +283,37 @@ mod tests {
     use super::*;
     use std::vec;
 
-    fn interval(start: u64, end: u64) -> Interval {
-        Interval { start: UnixMillis(start), end: UnixMillis(end) }
+    fn interval(start: u64, end: u64) -> ExcursionInterval {
+        ExcursionInterval { start: UnixMillis(start), end: UnixMillis(end) }
     }
 
     #[test]
     fn intervals_are_merged_and_ascend() {
         let make = |intervals: &[(u64, u64)]| {
-            Exposure::new(5, intervals.iter().map(|(start, end)| interval(*start, *end)).collect())
+            TemperatureExposure::new(5, intervals.iter().map(|(start, end)| interval(*start, *end)).collect())
         };
         let good = make(&[(0, 1), (2, 5), (6, u64::MAX)]);
         assert_eq!(good.as_ref().map(|exposure| exposure.intervals().len()), Ok(3));
-        assert_eq!(good.as_ref().map(Exposure::accepted_minutes), Ok(5));
-        let bytes = good.as_ref().map(Exposure::to_wire);
-        assert_eq!(bytes.as_deref().map(Exposure::from_wire), Ok(good.clone()));
+        assert_eq!(good.as_ref().map(TemperatureExposure::accepted_minutes), Ok(5));
+        let bytes = good.as_ref().map(TemperatureExposure::to_wire);
+        assert_eq!(bytes.as_deref().map(TemperatureExposure::from_wire), Ok(good.clone()));
         assert_eq!(make(&[(1, 1)]), Err(DecodeError::Value));
         assert_eq!(make(&[(2, 1)]), Err(DecodeError::Value));
         // Adjacent intervals must be merged.
         assert_eq!(make(&[(0, 1), (1, 2)]), Err(DecodeError::Order));
         assert_eq!(make(&[(0, 3), (2, 5)]), Err(DecodeError::Order));
         assert_eq!(make(&[(4, 5), (0, 1)]), Err(DecodeError::Order));
-        assert!(Exposure::new(0, (0..60).map(|at| interval(at * 2, at * 2 + 1)).collect()).is_ok());
-        assert_eq!(Exposure::new(0, vec![interval(0, 1); 61]), Err(DecodeError::Bounds));
+        assert!(TemperatureExposure::new(0, (0..60).map(|at| interval(at * 2, at * 2 + 1)).collect()).is_ok());
+        assert_eq!(TemperatureExposure::new(0, vec![interval(0, 1); 61]), Err(DecodeError::Bounds));
     }
 
     #[test]
     fn pack_place_cannot_be_dissolved() {
-        let dissolved = UnitPlace::Dissolved(Digest([7; 32])).to_wire();
-        assert_eq!(UnitPlace::from_wire(&dissolved), Ok(UnitPlace::Dissolved(Digest([7; 32]))));
-        assert_eq!(Place::from_wire(&dissolved), Err(DecodeError::Value));
-        assert_eq!(UnitPlace::from_wire(&[3; 33]), Err(DecodeError::Value));
-        let held = Place::Holder(Digest([7; 32]));
-        assert_eq!(Place::from_wire(&held.to_wire()), Ok(held));
+        let dissolved = UnitLocation::Dissolved(Digest([7; 32])).to_wire();
+        assert_eq!(UnitLocation::from_wire(&dissolved), Ok(UnitLocation::Dissolved(Digest([7; 32]))));
+        assert_eq!(PackLocation::from_wire(&dissolved), Err(DecodeError::Value));
+        assert_eq!(UnitLocation::from_wire(&[3; 33]), Err(DecodeError::Value));
+        let held = PackLocation::Holder(Digest([7; 32]));
+        assert_eq!(PackLocation::from_wire(&held.to_wire()), Ok(held));
     }
 }

@@ -1,6 +1,6 @@
 //! The hashes of the event log.
 
-use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put};
+use crate::encoding::{DecodeError, DecodeField, Reader, WireFormat, bytes32, put};
 use alloc::vec::Vec;
 use sha2::{Digest, Sha256};
 
@@ -35,7 +35,7 @@ impl LogHash {
     }
 }
 
-impl Wire for LogHash {
+impl WireFormat for LogHash {
     fn put(&self, out: &mut Vec<u8>) {
         put(out, &self.0);
     }
@@ -45,7 +45,7 @@ impl Wire for LogHash {
     }
 }
 
-impl Field for LogHash {
+impl DecodeField for LogHash {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self(bytes32(reader))
     }

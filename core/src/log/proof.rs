@@ -1,7 +1,7 @@
 //! Log proofs: the sibling hashes along a path through the log.
 
 use super::hash::LogHash;
-use crate::encoding::{DecodeError, Field, Reader, Wire, put_number};
+use crate::encoding::{DecodeError, DecodeField, Reader, WireFormat, put_number};
 use alloc::vec::Vec;
 
 /// An inclusion or consistency proof: at most 64 hashes, ordered from the leaves towards the root.
@@ -25,7 +25,7 @@ impl LogProof {
     }
 }
 
-impl Wire for LogProof {
+impl WireFormat for LogProof {
     fn put(&self, out: &mut Vec<u8>) {
         put_number(out, self.0.len() as u64, 1);
         self.0.iter().for_each(|hash| hash.put(out));
@@ -36,7 +36,7 @@ impl Wire for LogProof {
     }
 }
 
-impl Field for LogProof {
+impl DecodeField for LogProof {
     fn read(reader: &mut Reader<'_>) -> Self {
         let count = reader.count(1, 0, Self::MAX_HASHES, 32);
         Self(reader.fields(count))

@@ -100,13 +100,13 @@ impl Client {
         bundle: &[u8],
         now_ms: u64,
         policy: &verdict::Policy,
-    ) -> client::Opened {
+    ) -> client::BundleVerification {
         self.0.verify_bundle(&read_scan(scan, false), bundle, UnixMillis(now_ms), policy)
     }
 }
 
-impl From<client::Opened> for Opened {
-    fn from(opened: client::Opened) -> Self {
+impl From<client::BundleVerification> for Opened {
+    fn from(opened: client::BundleVerification) -> Self {
         Self {
             verdict: Verdict::from(&opened.verdict),
             product: opened.product.map(ProductInfo::from),

@@ -16,13 +16,13 @@ mod records;
 
 use super::{Client, Problem, check_fork as fork_height, message_from_text as message, read_scan, scan_codes as codes};
 use alloc::vec::Vec;
-use fields::{Request, Response};
+use fields::{RequestReader, ResponseWriter};
 use records::WriteResponse;
 
 /// Encodes `problem` as an error response.
 #[must_use]
 pub fn problem(problem: &Problem) -> Vec<u8> {
-    let mut response = Response::new();
+    let mut response = ResponseWriter::new();
     false.put(&mut response);
     problem.put(&mut response);
     response.into_bytes()
@@ -177,12 +177,12 @@ pub fn read_message(request: &[u8]) -> Vec<u8> {
     })
 }
 
-type RequestHandler<'a> = &'a mut dyn FnMut(&mut Request<'_>, &mut Response) -> Result<(), Problem>;
+type RequestHandler<'a> = &'a mut dyn FnMut(&mut RequestReader<'_>, &mut ResponseWriter) -> Result<(), Problem>;
 
 fn respond(request: &[u8], handler: RequestHandler<'_>) -> Vec<u8> {
-    let mut response = Response::new();
+    let mut response = ResponseWriter::new();
     true.put(&mut response);
-    match handler(&mut Request::new(request), &mut response) {
+    match handler(&mut RequestReader::new(request), &mut response) {
         Ok(()) => response.into_bytes(),
         Err(refusal) => problem(&refusal),
     }
@@ -192,7 +192,7 @@ fn respond(request: &[u8], handler: RequestHandler<'_>) -> Vec<u8> {
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::{
-        Client, Request, advance, check_fork, info, memory, message_from_text, parse_scan, read_message, verify,
+        Client, RequestReader, advance, check_fork, info, memory, message_from_text, parse_scan, read_message, verify,
         verify_bucket, verify_many,
     };
     use crate::{
@@ -216,7 +216,7 @@ mod tests {
         assert_eq!(parse_scan(&whole).first(), Some(&1));
         for (len, _) in whole.iter().enumerate() {
             let response = parse_scan(whole.get(..len).unwrap_or_default());
-            let mut fields = Request::new(&response);
+            let mut fields = RequestReader::new(&response);
             assert_eq!(fields.flag().ok(), Some(false));
             assert_eq!(fields.text().ok(), Some("request.malformed"));
         }
@@ -233,9 +233,9 @@ mod tests {
     #[test]
     fn request_fields_round_trip() {
         let texts = [Vec::from(2_u32.to_le_bytes()), field(b"a"), field("\u{4e2d}".as_bytes())].concat();
-        assert_eq!(Request::new(&texts).texts().ok(), Some(Vec::from(["a", "\u{4e2d}"].map(String::from))));
-        assert_eq!(Request::new(&[1, 7, 0, 0, 0, 0, 0, 0, 0]).optional_number().ok(), Some(Some(7)));
-        assert_eq!(Request::new(&[0]).optional_number().ok(), Some(None));
+        assert_eq!(RequestReader::new(&texts).texts().ok(), Some(Vec::from(["a", "\u{4e2d}"].map(String::from))));
+        assert_eq!(RequestReader::new(&[1, 7, 0, 0, 0, 0, 0, 0, 0]).optional_number().ok(), Some(Some(7)));
+        assert_eq!(RequestReader::new(&[0]).optional_number().ok(), Some(None));
     }
 
     const SCAN: &[u8] = b"]d2010950400005910121S1";
@@ -256,7 +256,7 @@ mod tests {
     fn encodes_client_info() {
         let (client, anchor) = client();
         let (encoded, shown) = (info(&client), client.anchor());
-        let mut fields = Request::new(&encoded);
+        let mut fields = RequestReader::new(&encoded);
         assert_eq!(
             (fields.flag().ok(), fields.text().ok(), fields.flag().ok()),
             (Some(true), Some("chain"), Some(true))
@@ -267,7 +267,7 @@ mod tests {
         }
         assert_eq!((fields.flag().ok(), fields.flag().is_err()), (Some(false), true), "no fork, and nothing behind");
         let stored = memory(&client);
-        let stored = Request::new(stored.get(1..).unwrap_or_default()).bytes().ok().map(Vec::from);
+        let stored = RequestReader::new(stored.get(1..).unwrap_or_default()).bytes().ok().map(Vec::from);
         assert_eq!(
             stored.and_then(|stored| Client::resume(&anchor, &stored).ok()).map(|c| c.height()),
             Some(shown.height)
@@ -279,7 +279,7 @@ mod tests {
         let (mut client, _) = client();
         let request = [field(SCAN), request_tail()].concat();
         for response in [verify(&mut client, &request), verify_bucket(&mut client, &request)] {
-            let mut fields = Request::new(&response);
+            let mut fields = RequestReader::new(&response);
             assert_eq!((fields.flag().ok(), fields.text().ok()), (Some(true), Some("cannot-tell")));
             assert_eq!(fields.texts().ok(), Some(Vec::from(["trust.message.magic".into()])));
             assert_eq!((fields.text().ok(), fields.flag().ok()), (Some("invalid"), Some(true)), "trust, and a problem");
@@ -287,8 +287,8 @@ mod tests {
         }
         let many = verify_many(&mut client, &[Vec::from(1_u32.to_le_bytes()), request].concat());
         assert_eq!(many.get(..5), Some(&[1, 1, 0, 0, 0][..]), "one verdict");
-        assert_eq!(Request::new(many.get(5..).unwrap_or_default()).text().ok(), Some("cannot-tell"));
+        assert_eq!(RequestReader::new(many.get(5..).unwrap_or_default()).text().ok(), Some("cannot-tell"));
         let refused = advance(&mut client, &request_tail());
-        assert_eq!(Request::new(refused.get(1..).unwrap_or_default()).text().ok(), Some("trust.message.magic"));
+        assert_eq!(RequestReader::new(refused.get(1..).unwrap_or_default()).text().ok(), Some("trust.message.magic"));
     }
 }

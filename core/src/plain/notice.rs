@@ -3,7 +3,7 @@
 use super::{Client, MemberInfo, Problem};
 use crate::{
     client,
-    encoding::{DecodeError, Wire},
+    encoding::{DecodeError, WireFormat},
     header::UnixMillis,
     identity::{Lot, ProductCode},
 };
@@ -50,8 +50,8 @@ impl Client {
     }
 }
 
-impl From<client::Recalled> for Recalled {
-    fn from(recalled: client::Recalled) -> Self {
+impl From<client::ActiveRecall> for Recalled {
+    fn from(recalled: client::ActiveRecall) -> Self {
         Self {
             kind: recalled.kind.0,
             day: recalled.day.0,

@@ -53,12 +53,12 @@ impl Client {
     }
 }
 
-impl From<client::Seller> for Seller {
-    fn from(seller: client::Seller) -> Self {
+impl From<client::SellerVerdict> for Seller {
+    fn from(seller: client::SellerVerdict) -> Self {
         let leaf = seller.member.as_ref().map(|(_, leaf)| leaf);
         Self {
             proved: seller.is_proved(),
-            reason: seller.doubt.as_ref().map(client::SellerDoubt::code),
+            reason: seller.doubt.as_ref().map(client::SellerFailureReason::code),
             trust: seller.trust.name(),
             problem: seller.trust.error().map(Problem::from),
             freshness: seller.freshness.map(|freshness| freshness.name()),

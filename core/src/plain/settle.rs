@@ -38,10 +38,10 @@ pub struct ManySettled {
 pub fn scan_codes(scan: &str) -> Vec<String> {
     match read_scan(scan, false).plausible().as_slice() {
         [only] => {
-            let confirmed = Some(only).filter(|only| only.is_typed()).and_then(scan::Reading::code);
+            let confirmed = Some(only).filter(|only| only.is_typed()).and_then(scan::ScanInterpretation::code);
             Vec::from([confirmed.unwrap_or_else(|| String::from(scan))])
         }
-        readings => readings.iter().filter_map(scan::Reading::code).collect(),
+        readings => readings.iter().filter_map(scan::ScanInterpretation::code).collect(),
     }
 }
 
@@ -71,19 +71,19 @@ impl Client {
         proof: &[u8],
         now_ms: u64,
         policy: &verdict::Policy,
-    ) -> (Vec<verdict::Settled>, Vec<client::Contents>) {
+    ) -> (Vec<verdict::ResolvedVerdict>, Vec<client::UnitScanCoverage>) {
         let scans: Vec<_> = scans.iter().map(|scan| read_scan(scan, false)).collect();
         self.0.settle(&scans, proof, UnixMillis(now_ms), policy)
     }
 }
 
-impl From<&verdict::Settled> for Settled {
-    fn from(settled: &verdict::Settled) -> Self {
+impl From<&verdict::ResolvedVerdict> for Settled {
+    fn from(settled: &verdict::ResolvedVerdict) -> Self {
         let reading = settled.reading.as_ref();
         Self {
             verdict: Verdict::from(&settled.verdict),
             reading: reading.map(Reading::from),
-            code: reading.and_then(scan::Reading::code),
+            code: reading.and_then(scan::ScanInterpretation::code),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The lookup keys of a proof.
 
 use crate::{
-    encoding::{DecodeError, Field, Reader, Wire, bytes32, put, put_number},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat, bytes32, put, put_number},
     identity::{Lot, MemberId, PackId, ProductCode, Sscc},
 };
 use alloc::vec::Vec;
@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 /// A lookup key: identifies one item that a proof covers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Key {
+pub enum LookupKey {
     /// A product.
     Product(ProductCode),
     /// A lot of a product.
@@ -24,26 +24,26 @@ pub enum Key {
     Member(MemberId),
 }
 
-impl Key {
+impl LookupKey {
     /// Minimum encoded size of a key, used to check a key count against the input length. A member key is one byte
     /// shorter, but a proof contains at most one member key.
     pub(crate) const SMALLEST_LEN_BYTES: usize = 6;
 }
 
 /// Keys are ordered by their encodings.
-impl Ord for Key {
+impl Ord for LookupKey {
     fn cmp(&self, other: &Self) -> core::cmp::Ordering {
         self.to_wire().cmp(&other.to_wire())
     }
 }
 
-impl PartialOrd for Key {
+impl PartialOrd for LookupKey {
     fn partial_cmp(&self, other: &Self) -> Option<core::cmp::Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl Wire for Key {
+impl WireFormat for LookupKey {
     fn put(&self, out: &mut Vec<u8>) {
         let kind = match self {
             Self::Product(_) => 1,
@@ -72,7 +72,7 @@ impl Wire for Key {
     }
 }
 
-impl Field for Key {
+impl DecodeField for LookupKey {
     fn read(reader: &mut Reader<'_>) -> Self {
         match reader.number(1) {
             1 => Self::Product(ProductCode::read(reader)),

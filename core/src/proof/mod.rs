@@ -15,12 +15,14 @@
 mod key;
 mod qr;
 
-pub use key::Key;
+#[doc(hidden)]
+pub use crate::compat::in_proof::*;
+pub use key::LookupKey;
 pub use qr::{Answer, QrProof};
 
 use crate::{
     certificate::Certificate,
-    encoding::{DecodeError, Field, Message, MessageType, Reader, Wire, put, put_count16},
+    encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat, put, put_count16},
     handover::{HandOver, MAX_HAND_OVERS, get_hand_overs, put_hand_overs},
     header::Header,
     state::StateProof,
@@ -43,7 +45,7 @@ pub struct Proof {
 impl Proof {
     /// Creates a proof from its parts. `keys` must be strictly ascending.
     pub fn new(
-        keys: Vec<Key>,
+        keys: Vec<LookupKey>,
         hand_overs: Vec<HandOver>,
         header: Header,
         certificate: Certificate,
@@ -58,7 +60,7 @@ impl Proof {
     }
 
     /// Returns the requested keys in ascending order.
-    pub fn keys(&self) -> Vec<Key> {
+    pub fn keys(&self) -> Vec<LookupKey> {
         self.keys.to_vec()
     }
 
@@ -93,7 +95,7 @@ impl Proof {
     }
 }
 
-impl Wire for Proof {
+impl WireFormat for Proof {
     fn put(&self, out: &mut Vec<u8>) {
         self.keys.put(out);
         put_hand_overs(&self.hand_overs, out);
@@ -129,7 +131,7 @@ struct EncodedKeys {
 }
 
 impl EncodedKeys {
-    fn of<'k>(keys: impl IntoIterator<Item = &'k Key>) -> Self {
+    fn of<'k>(keys: impl IntoIterator<Item = &'k LookupKey>) -> Self {
         let (mut count, mut bytes) = (0, Vec::new());
         for key in keys {
             key.put(&mut bytes);
@@ -138,9 +140,9 @@ impl EncodedKeys {
         Self { count, bytes }
     }
 
-    fn to_vec(&self) -> Vec<Key> {
+    fn to_vec(&self) -> Vec<LookupKey> {
         let mut reader = Reader::new(&self.bytes);
-        (0..self.count).map_while(|_| Key::get(&mut reader).ok()).collect()
+        (0..self.count).map_while(|_| LookupKey::get(&mut reader).ok()).collect()
     }
 
     fn put(&self, out: &mut Vec<u8>) {
@@ -149,12 +151,12 @@ impl EncodedKeys {
     }
 
     fn read(reader: &mut Reader<'_>) -> Self {
-        let count = reader.count(2, 1, MAX_KEYS, Key::SMALLEST_LEN_BYTES);
+        let count = reader.count(2, 1, MAX_KEYS, LookupKey::SMALLEST_LEN_BYTES);
         let start = reader.rest();
         let (mut last, mut are_ascending) = (&[][..], true);
         for _ in 0..count {
             let rest = reader.rest();
-            Key::read(reader);
+            LookupKey::read(reader);
             let key = read_since(rest, reader);
             are_ascending &= last < key;
             last = key;
@@ -174,7 +176,7 @@ fn check_terminal_node_count(state: &StateProof, key_count: usize) -> Result<(),
     if state.end_count() <= key_count * MAX_TERMINAL_NODES_PER_KEY { Ok(()) } else { Err(DecodeError::Bounds) }
 }
 
-fn check_keys(keys: &[Key]) -> Result<(), DecodeError> {
+fn check_keys(keys: &[LookupKey]) -> Result<(), DecodeError> {
     if !(1..=MAX_KEYS).contains(&keys.len()) {
         return Err(DecodeError::Bounds);
     }

@@ -16,14 +16,14 @@
 //!
 //! [`QrProof::expand`] restores the full form, which is then verified like any other.
 
-use super::{Key, Proof};
+use super::{LookupKey, Proof};
 use crate::{
-    certificate::{Certificate, Signers},
-    encoding::{DecodeError, Field, Message, MessageType, Reader, Wire, put_bytes16},
-    facts::{self, Found, Gap, ProofGap, Source},
+    certificate::{Certificate, SignerSet},
+    encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat, put_bytes16},
+    facts::{self, Found, LeafSource, ProofCoverageError, UncoveredPathError},
     hash::Digest,
     header::{Header, HeaderFields, Height, UnixMillis},
-    leaf::{Leaf, LeafError, Paths},
+    leaf::{Leaf, LeafError, LeafPathBuilder},
     log::{LogHash, TreeSize},
     state::{self, NodeHash, Path, StateProof},
 };
@@ -35,13 +35,13 @@ pub type Answer = Option<Vec<u8>>;
 /// A decoded QR proof that has not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QrProof {
-    keys: Vec<Key>,
+    keys: Vec<LookupKey>,
     /// The header, with omitted fields set to zero.
     header: HeaderFields,
     /// Whether the next set hash is included.
     is_hand_over: bool,
     round: u32,
-    signers: Signers,
+    signers: SignerSet,
     answers: Vec<Answer>,
     compact: Vec<u8>,
 }
@@ -55,7 +55,7 @@ impl QrProof {
         }
         let keys = proof.keys();
         let mut recorded = RecordingSource { source: &proof.state, answers: Vec::new() };
-        facts::derive(&Paths::new(&header.chain_id), &keys, &mut recorded).ok()?;
+        facts::derive(&LeafPathBuilder::new(&header.chain_id), &keys, &mut recorded).ok()?;
         let pairs: Vec<_> = recorded.answers.iter().map(|(path, value)| (*path, value.as_deref())).collect();
         let compact = state::compress(&proof.state, &pairs)?;
         let answers: Vec<Answer> = recorded.answers.into_iter().map(|(_, value)| value).collect();
@@ -79,7 +79,7 @@ impl QrProof {
     }
 
     /// Returns the requested keys.
-    pub fn keys(&self) -> &[Key] {
+    pub fn keys(&self) -> &[LookupKey] {
         &self.keys
     }
 
@@ -89,31 +89,32 @@ impl QrProof {
     }
 
     /// Restores the full proof, given the client's `chain_id` and the `set_hash` active at this height.
-    pub fn expand(self, chain_id: &Digest, set_hash: &Digest) -> Result<Proof, ProofGap> {
+    pub fn expand(self, chain_id: &Digest, set_hash: &Digest) -> Result<Proof, ProofCoverageError> {
         if self.is_hand_over && self.header.next_set_hash == *set_hash {
-            return Err(ProofGap::Malformed(DecodeError::Value));
+            return Err(ProofCoverageError::Malformed(DecodeError::Value));
         }
-        let state = self.state(chain_id).map_err(|gap| if self.has_newer_leaf() { ProofGap::Newer } else { gap })?;
+        let state =
+            self.state(chain_id).map_err(|gap| if self.has_newer_leaf() { ProofCoverageError::Newer } else { gap })?;
         let mut header = self.header;
         (header.chain_id, header.set_hash) = (*chain_id, *set_hash);
         if !self.is_hand_over {
             header.next_set_hash = *set_hash;
         }
-        header.state_root = state.root().map_err(ProofGap::State)?;
+        header.state_root = state.root().map_err(ProofCoverageError::State)?;
         let header = Header::from(&header);
         let certificate = Certificate::new(header.height(), self.round, header.hash(), self.signers);
-        Proof::new(self.keys, Vec::new(), header, certificate, state).map_err(ProofGap::Malformed)
+        Proof::new(self.keys, Vec::new(), header, certificate, state).map_err(ProofCoverageError::Malformed)
     }
 
-    fn state(&self, chain_id: &Digest) -> Result<StateProof, ProofGap> {
+    fn state(&self, chain_id: &Digest) -> Result<StateProof, ProofCoverageError> {
         let mut source = SequentialSource { rest: self.answers.iter(), visited: Vec::new() };
-        facts::derive(&Paths::new(chain_id), &self.keys, &mut source)?;
+        facts::derive(&LeafPathBuilder::new(chain_id), &self.keys, &mut source)?;
         if source.rest.next().is_some() {
-            return Err(ProofGap::Superfluous);
+            return Err(ProofCoverageError::Superfluous);
         }
         let mut reader = Reader::new(&self.compact);
-        let state = state::expand(&source.visited, &mut reader).map_err(ProofGap::Malformed)?;
-        reader.finish().map_err(ProofGap::Malformed)?;
+        let state = state::expand(&source.visited, &mut reader).map_err(ProofCoverageError::Malformed)?;
+        reader.finish().map_err(ProofCoverageError::Malformed)?;
         Ok(state)
     }
 
@@ -123,7 +124,7 @@ impl QrProof {
     }
 }
 
-impl Wire for QrProof {
+impl WireFormat for QrProof {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(self.keys.len() as u8);
         self.keys.iter().for_each(|key| key.put(out));
@@ -148,8 +149,8 @@ impl Wire for QrProof {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let count = reader.count(1, 1, MAX_KEYS, Key::SMALLEST_LEN_BYTES);
-        let keys: Vec<Key> = reader.fields(count);
+        let count = reader.count(1, 1, MAX_KEYS, LookupKey::SMALLEST_LEN_BYTES);
+        let keys: Vec<LookupKey> = reader.fields(count);
         reader.require(keys.is_sorted_by(|a, b| a < b), DecodeError::Order);
         let mut header = HeaderFields {
             chain_id: Digest::ZERO,
@@ -172,7 +173,7 @@ impl Wire for QrProof {
             header,
             is_hand_over,
             round: reader.number(4) as u32,
-            signers: Signers::read(reader),
+            signers: SignerSet::read(reader),
             answers: read_answers(reader),
             compact: reader.next(reader.rest().len()).to_vec(),
         };
@@ -200,12 +201,12 @@ struct SequentialSource<'a> {
     visited: Vec<(Path, Option<&'a [u8]>)>,
 }
 
-impl<'a> Source<'a> for SequentialSource<'a> {
-    fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
+impl<'a> LeafSource<'a> for SequentialSource<'a> {
+    fn find(&mut self, path: &Path) -> Result<Found<'a>, UncoveredPathError> {
         if let Some((_, value)) = self.visited.iter().find(|(recorded, _)| recorded == path) {
             return Ok(*value);
         }
-        let value = self.rest.next().ok_or(Gap)?.as_deref();
+        let value = self.rest.next().ok_or(UncoveredPathError)?.as_deref();
         self.visited.push((*path, value));
         Ok(value)
     }
@@ -217,8 +218,8 @@ struct RecordingSource<'a> {
     answers: Vec<(Path, Answer)>,
 }
 
-impl<'a> Source<'a> for RecordingSource<'a> {
-    fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
+impl<'a> LeafSource<'a> for RecordingSource<'a> {
+    fn find(&mut self, path: &Path) -> Result<Found<'a>, UncoveredPathError> {
         let mut source = self.source;
         let found = source.find(path)?;
         if !self.answers.iter().any(|(recorded, _)| recorded == path) {

@@ -1,15 +1,17 @@
 //! The symbology identifier in front of a scan (ISO/IEC 15424).
 
 use super::error::ScanError;
+#[doc(hidden)]
+pub use crate::compat::in_scan_carrier::*;
 
 /// A scan split into symbology identifier and data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Carrier<'a> {
+pub struct ScanEnvelope<'a> {
     /// The three-character symbology identifier, if present.
     pub symbology: Option<[u8; 3]>,
     /// The kind of data that the identifier indicates.
-    pub kind: CarrierKind,
+    pub kind: ScanDataKind,
     /// The data after the identifier.
     pub data: &'a [u8],
 }
@@ -17,7 +19,7 @@ pub struct Carrier<'a> {
 /// The kind of data indicated by a symbology identifier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum CarrierKind {
+pub enum ScanDataKind {
     /// There is no identifier.
     Unknown,
     /// Data that is not marked as GS1.
@@ -28,11 +30,11 @@ pub enum CarrierKind {
     Gtin(u8),
 }
 
-impl<'a> Carrier<'a> {
+impl<'a> ScanEnvelope<'a> {
     /// Splits `scan`. It has a symbology identifier if it starts with `]`.
     pub fn open(scan: &'a [u8]) -> Result<Self, ScanError> {
         if scan.first() != Some(&b']') {
-            return Ok(Self { symbology: None, kind: CarrierKind::Unknown, data: scan });
+            return Ok(Self { symbology: None, kind: ScanDataKind::Unknown, data: scan });
         }
         let (id, data) = scan.split_first_chunk::<3>().ok_or(ScanError::Symbology)?;
         let [_, letter, modifier] = *id;
@@ -41,13 +43,13 @@ impl<'a> Carrier<'a> {
         }
         let marks = |ids: &[u8]| ids.chunks_exact(2).any(|id| id == [letter, modifier]);
         let kind = match letter {
-            _ if marks(b"C1J1e0d2d8Q3") => CarrierKind::Gs1,
-            b'E' if modifier == b'0' => CarrierKind::Gtin(13),
-            b'E' if modifier == b'4' => CarrierKind::Gtin(8),
-            _ if marks(b"I0I1") => CarrierKind::Gtin(14),
-            _ => CarrierKind::Plain,
+            _ if marks(b"C1J1e0d2d8Q3") => ScanDataKind::Gs1,
+            b'E' if modifier == b'0' => ScanDataKind::Gtin(13),
+            b'E' if modifier == b'4' => ScanDataKind::Gtin(8),
+            _ if marks(b"I0I1") => ScanDataKind::Gtin(14),
+            _ => ScanDataKind::Plain,
         };
-        if data.is_empty() && kind != CarrierKind::Plain {
+        if data.is_empty() && kind != ScanDataKind::Plain {
             return Err(ScanError::Empty);
         }
         Ok(Self { symbology: Some(*id), kind, data })

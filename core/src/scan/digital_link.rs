@@ -11,29 +11,31 @@
 //! contacted.
 
 use super::{
-    Mode,
+    ParseMode,
     ai::{AiFormat, format_of},
-    elements::{Elements, Label},
+    elements::{ElementIdentifier, ScanElements},
     error::ScanError,
     gtin::gtin14,
-    reading::{Form, Repair, Repairs},
+    reading::{ScanNotation, ScanRepair, ScanRepairSet},
     split::{any_part, cut, cut_last, is_digits, look_up},
-    target::ReadingBuilder,
+    target::InterpretationBuilder,
 };
+#[doc(hidden)]
+pub use crate::compat::in_scan_digital_link::*;
 use alloc::{string::String, vec::Vec};
 
 /// The parts of a Digital Link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Link {
+pub struct DigitalLinkParts {
     /// The host with its port: untrusted, and never contacted.
     pub host: String,
     /// The elements of the path, then those of the query.
-    pub elements: Elements,
+    pub elements: ScanElements,
     /// The number of elements in the path.
     pub path_len: usize,
     /// The legacy syntax that was accepted: short GTINs and word aliases.
-    pub repairs: Repairs,
+    pub repairs: ScanRepairSet,
 }
 
 /// Returns the qualifiers that may follow the primary key `ai`, in their required order. Alternative sequences are
@@ -46,11 +48,11 @@ pub fn qualifiers(ai: &str) -> Option<&'static str> {
 ///
 /// Older editions allow GTINs of 8, 12 and 13 digits, and the words `gtin`, `itip`, `cpid`, `sscc`, `cpv`, `lot`, `ser`
 /// and `exp` for 01, 8006, 8010, 00, 22, 10, 21 and 17.
-pub fn parse(uri: &str, older: bool) -> Result<Link, ScanError> {
-    let mut draft = ReadingBuilder::new(if older { Mode::Tolerant } else { Mode::Strict });
+pub fn parse(uri: &str, older: bool) -> Result<DigitalLinkParts, ScanError> {
+    let mut draft = InterpretationBuilder::new(if older { ParseMode::Tolerant } else { ParseMode::Strict });
     let path_len = read_into(uri.as_bytes(), &mut draft)?;
-    let ReadingBuilder { elements, repairs, host, .. } = draft;
-    Ok(Link { host: host.unwrap_or_default(), elements, path_len, repairs })
+    let InterpretationBuilder { elements, repairs, host, .. } = draft;
+    Ok(DigitalLinkParts { host: host.unwrap_or_default(), elements, path_len, repairs })
 }
 
 /// Returns the text after the scheme, which must be all lowercase or all uppercase.
@@ -61,14 +63,14 @@ pub(super) fn after_scheme(uri: &[u8]) -> Option<&[u8]> {
 }
 
 /// Parses a link. Tolerant mode also accepts older editions.
-pub(super) fn read(uri: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
+pub(super) fn read(uri: &[u8], draft: &mut InterpretationBuilder) -> Result<(), ScanError> {
     let path_len = read_into(uri, draft)?;
     draft.finish_with(path_len)
 }
 
 /// Adds the link's elements and host to `draft`, and returns the number of elements in the path.
-fn read_into(uri: &[u8], draft: &mut ReadingBuilder) -> Result<usize, ScanError> {
-    draft.begin(Form::DigitalLink);
+fn read_into(uri: &[u8], draft: &mut InterpretationBuilder) -> Result<usize, ScanError> {
+    draft.begin(ScanNotation::DigitalLink);
     let rest = after_scheme(uri).filter(|_| uri.iter().all(is_uri_character)).ok_or(ScanError::Link)?;
     let (rest, _fragment) = cut(rest, b'#');
     let (rest, query) = cut(rest, b'?');
@@ -77,7 +79,7 @@ fn read_into(uri: &[u8], draft: &mut ReadingBuilder) -> Result<usize, ScanError>
         return Err(ScanError::Link);
     }
     draft.host = core::str::from_utf8(host).ok().map(String::from);
-    let mut link = LinkParser { allow_legacy: draft.mode == Mode::Tolerant, draft, sequences: b"" };
+    let mut link = LinkParser { allow_legacy: draft.mode == ParseMode::Tolerant, draft, sequences: b"" };
     link.read_path(path.ok_or(ScanError::NoKey)?)?;
     let path_len = link.draft.elements.len();
     if let Some(query) = query {
@@ -87,7 +89,7 @@ fn read_into(uri: &[u8], draft: &mut ReadingBuilder) -> Result<usize, ScanError>
 }
 
 struct LinkParser<'a> {
-    draft: &'a mut ReadingBuilder,
+    draft: &'a mut InterpretationBuilder,
     allow_legacy: bool,
     /// The allowed qualifier sequences for the path's key. The first qualifier narrows them to one.
     sequences: &'static [u8],
@@ -99,7 +101,7 @@ impl LinkParser<'_> {
         let mut path = path;
         while let Some(shorter) = path.strip_suffix(b"/").filter(|_| self.allow_legacy) {
             path = shorter;
-            self.draft.record_repair(Repair::TrailingByte);
+            self.draft.record_repair(ScanRepair::TrailingByte);
         }
         let mut rest = Some(key_part(path, self.allow_legacy)?);
         let mut open: Option<&'static [u8]> = None;
@@ -142,7 +144,7 @@ impl LinkParser<'_> {
     /// Returns the error for a qualifier that is out of order or not allowed at all.
     fn misplaced(&self, ai: &[u8]) -> ScanError {
         let is_of = |names: &[u8]| any_part(names, b',', &mut |name| name == ai);
-        let is_new = self.draft.elements.first(Label::of(ai), self.draft.elements.len()).is_none();
+        let is_new = self.draft.elements.first(ElementIdentifier::of(ai), self.draft.elements.len()).is_none();
         if is_new && any_part(self.sequences, b'|', &mut |names| is_of(names)) {
             ScanError::LinkOrder
         } else {
@@ -173,13 +175,13 @@ impl LinkParser<'_> {
 
     fn add(&mut self, ai: &[u8], row: &AiFormat, text: &[u8], query: bool) -> Result<(), ScanError> {
         let elements = &mut self.draft.elements;
-        if elements.first(Label::of(ai), elements.len()).is_some() {
+        if elements.first(ElementIdentifier::of(ai), elements.len()).is_some() {
             return Err(ScanError::Repeated);
         }
         let mut value = unescape(text, query)?;
         if self.allow_legacy && ai == b"01" && value.len() < 14 {
             value = Vec::from(gtin14(&value)?);
-            self.draft.record_repair(Repair::ShortGtin);
+            self.draft.record_repair(ScanRepair::ShortGtin);
         }
         row.check(&value)?;
         self.draft.elements.add(ai, &value)
@@ -189,7 +191,7 @@ impl LinkParser<'_> {
     fn ai_of<'a>(&mut self, label: &'a [u8]) -> &'a [u8] {
         match look_up(WORDS, label).filter(|_| self.allow_legacy) {
             Some(ai) => {
-                self.draft.record_repair(Repair::LinkWord);
+                self.draft.record_repair(ScanRepair::LinkWord);
                 ai
             }
             None => label,

@@ -10,20 +10,20 @@
 
 use super::{
     ai::find,
-    elements::Elements,
+    elements::ScanElements,
     error::ScanError,
     split::{GS, cut},
 };
 
 /// Parses an element string that starts with its first identifier.
-pub fn elements(data: &str) -> Result<Elements, ScanError> {
-    let mut elements = Elements::new();
+pub fn elements(data: &str) -> Result<ScanElements, ScanError> {
+    let mut elements = ScanElements::new();
     read_into(data.as_bytes(), &mut elements)?;
     Ok(elements)
 }
 
 /// Appends the elements of `data`.
-pub(super) fn read_into(data: &[u8], elements: &mut Elements) -> Result<(), ScanError> {
+pub(super) fn read_into(data: &[u8], elements: &mut ScanElements) -> Result<(), ScanError> {
     if data.is_empty() {
         return Err(ScanError::Empty);
     }

@@ -5,14 +5,14 @@ use alloc::vec::Vec;
 
 /// A list of identifiers and values, such as (01) 09504000059101 (21) ABC123.
 #[derive(Clone, Default, PartialEq, Eq)]
-pub struct Elements {
+pub struct ScanElements {
     text: Vec<u8>,
     parts: Vec<ElementSpan>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct ElementSpan {
-    label: Label,
+    label: ElementIdentifier,
     start: u16,
     end: u16,
 }
@@ -20,18 +20,18 @@ struct ElementSpan {
 /// One identifier with its value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Element<'a> {
+pub struct ScanElement<'a> {
     /// The identifier.
-    pub label: Label,
+    pub label: ElementIdentifier,
     /// The value as it was scanned.
     pub value: &'a str,
 }
 
 /// A GS1 Application Identifier (`01`) or ASC MH10 data identifier (`9N`). It is empty for a Chinese trace code.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub struct Label([u8; 4]);
+pub struct ElementIdentifier([u8; 4]);
 
-impl Elements {
+impl ScanElements {
     /// Creates an empty list.
     pub const fn new() -> Self {
         Self { text: Vec::new(), parts: Vec::new() }
@@ -48,13 +48,13 @@ impl Elements {
     }
 
     /// Iterates over the elements in order.
-    pub fn iter(&self) -> impl Iterator<Item = Element<'_>> {
-        self.parts.iter().map(|part| Element { label: part.label, value: self.text_of(*part) })
+    pub fn iter(&self) -> impl Iterator<Item = ScanElement<'_>> {
+        self.parts.iter().map(|part| ScanElement { label: part.label, value: self.text_of(*part) })
     }
 
     /// Returns the value of the first element with `label`.
     pub fn get(&self, label: &str) -> Option<&str> {
-        self.first(Label::of(label.as_bytes()), self.len())
+        self.first(ElementIdentifier::of(label.as_bytes()), self.len())
     }
 
     /// Appends an element. The label is truncated to four bytes.
@@ -72,7 +72,7 @@ impl Elements {
             return Err(ScanError::TooLong);
         };
         self.text.extend_from_slice(value);
-        self.parts.push(ElementSpan { label: Label::of(label), start, end });
+        self.parts.push(ElementSpan { label: ElementIdentifier::of(label), start, end });
         Ok(())
     }
 
@@ -90,12 +90,12 @@ impl Elements {
     }
 
     /// Returns the value of the first element with `label` among the first `count`.
-    pub(super) fn first(&self, label: Label, count: usize) -> Option<&str> {
+    pub(super) fn first(&self, label: ElementIdentifier, count: usize) -> Option<&str> {
         self.parts.iter().take(count).find(|part| part.label == label).map(|part| self.text_of(*part))
     }
 
     /// Returns true if any element's label satisfies `test`.
-    pub(super) fn any_label(&self, test: &mut dyn FnMut(Label) -> bool) -> bool {
+    pub(super) fn any_label(&self, test: &mut dyn FnMut(ElementIdentifier) -> bool) -> bool {
         self.parts.iter().any(|part| test(part.label))
     }
 
@@ -105,7 +105,7 @@ impl Elements {
     }
 }
 
-impl Label {
+impl ElementIdentifier {
     /// Creates a label from the first four bytes of `text`.
     pub(super) const fn of(text: &[u8]) -> Self {
         Self(match *text {
@@ -134,13 +134,13 @@ impl Label {
     }
 }
 
-impl core::fmt::Debug for Elements {
+impl core::fmt::Debug for ScanElements {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         f.debug_map().entries(self.iter().map(|element| (element.label, element.value))).finish()
     }
 }
 
-impl core::fmt::Debug for Label {
+impl core::fmt::Debug for ElementIdentifier {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         f.write_str(self.as_str())
     }

@@ -15,29 +15,29 @@
 //! ```
 
 use super::{
-    Mode, element_string,
+    ParseMode, element_string,
     error::ScanError,
-    reading::{Form, Repair},
+    reading::{ScanNotation, ScanRepair},
     split::{GS, cut, is_digits},
-    target::ReadingBuilder,
+    target::InterpretationBuilder,
 };
-use crate::identity::{ProductCode, Scheme};
+use crate::identity::{ProductCode, ProductCodeScheme};
 
 /// The prefix of every envelope.
 pub(super) const OPENING: &[u8] = b"[)>\x1e";
 
 /// Parses the text after [`OPENING`].
-pub(super) fn read(text: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
-    draft.begin(Form::IfaPpn);
+pub(super) fn read(text: &[u8], draft: &mut InterpretationBuilder) -> Result<(), ScanError> {
+    draft.begin(ScanNotation::IfaPpn);
     let mut body = text.strip_suffix(b"\x1e\x04");
-    if body.is_none() && draft.mode == Mode::Tolerant {
+    if body.is_none() && draft.mode == ParseMode::Tolerant {
         let unended = text.strip_suffix(b"\x04").unwrap_or(text);
         body = Some(unended.strip_suffix(b"\x1e").unwrap_or(unended));
-        draft.record_repair(Repair::EnvelopeEnd);
+        draft.record_repair(ScanRepair::EnvelopeEnd);
     }
     match body.ok_or(ScanError::Envelope)? {
         [b'0', b'5', GS, data @ ..] => {
-            draft.form = Form::ElementString;
+            draft.form = ScanNotation::ElementString;
             element_string::read_into(data, &mut draft.elements)?;
         }
         [b'0', b'6', GS, data @ ..] => read_fields(data, draft)?,
@@ -57,16 +57,16 @@ pub(super) fn strip_partial_header(data: &[u8]) -> Option<&[u8]> {
 }
 
 /// Parses the fields returned by [`strip_partial_header`].
-pub(super) fn read_headless(fields: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
-    draft.begin(Form::IfaPpn);
-    draft.record_repair(Repair::EnvelopeEnd);
+pub(super) fn read_headless(fields: &[u8], draft: &mut InterpretationBuilder) -> Result<(), ScanError> {
+    draft.begin(ScanNotation::IfaPpn);
+    draft.record_repair(ScanRepair::EnvelopeEnd);
     let fields = fields.strip_suffix(b"\x04").unwrap_or(fields);
     read_fields(fields.strip_suffix(b"\x1e").unwrap_or(fields), draft)?;
     draft.finish()
 }
 
 /// Parses the fields. Each starts with a data identifier: up to three digits and a capital letter.
-fn read_fields(data: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
+fn read_fields(data: &[u8], draft: &mut InterpretationBuilder) -> Result<(), ScanError> {
     let mut rest = Some(data);
     while let Some(text) = rest {
         let (field, tail) = cut(text, GS);
@@ -109,5 +109,5 @@ pub(super) fn product_of_ppn(ppn: &[u8]) -> Result<ProductCode, ScanError> {
         return Err(ScanError::CheckDigit);
     }
     let pzn = core::str::from_utf8(ppn).ok().and_then(|ppn| ppn.get(2..10));
-    ProductCode::new(Scheme::Pzn, pzn.unwrap_or("")).map_err(|_| ScanError::CheckDigit)
+    ProductCode::new(ProductCodeScheme::Pzn, pzn.unwrap_or("")).map_err(|_| ScanError::CheckDigit)
 }

@@ -12,9 +12,9 @@
 use super::{
     digital_link::unescape,
     error::ScanError,
-    reading::Form,
+    reading::ScanNotation,
     split::{cut, is_digits, look_up},
-    target::ReadingBuilder,
+    target::InterpretationBuilder,
 };
 use crate::identity::is_cset82;
 use alloc::vec::Vec;
@@ -26,14 +26,14 @@ pub(super) fn strip(text: &[u8]) -> Option<&[u8]> {
 }
 
 /// Parses the text after `urn:epc:`.
-pub(super) fn read(urn: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
+pub(super) fn read(urn: &[u8], draft: &mut InterpretationBuilder) -> Result<(), ScanError> {
     let (class, rest) = cut(urn, b':');
     let (scheme, body) = cut(rest.ok_or(ScanError::Urn)?, b':');
     let kind = urn.get(..class.len() + 1 + scheme.len()).unwrap_or(urn);
     let (label, ai) = cut(look_up(KINDS, kind).ok_or(ScanError::Urn)?, b'/');
     let (prefix, rest) = cut(body.ok_or(ScanError::Urn)?, b'.');
     let (reference, rest) = cut(rest.ok_or(ScanError::Urn)?, b'.');
-    draft.begin(Form::EpcUrn);
+    draft.begin(ScanNotation::EpcUrn);
     draft.elements.add(label, &key(prefix, reference, if label == b"00" { 17 } else { 13 })?)?;
     match (ai, rest) {
         (None, None) | (Some(b"*"), Some(b"*")) => {}

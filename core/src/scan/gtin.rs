@@ -1,13 +1,14 @@
 //! Bare GTINs of EAN-13, UPC-A, UPC-E (expanded), EAN-8 and ITF-14 symbols.
 
 use super::{
-    ai::check_digit, element_string, error::ScanError, reading::Form, split::is_digits, target::ReadingBuilder,
+    ai::check_digit, element_string, error::ScanError, reading::ScanNotation, split::is_digits,
+    target::InterpretationBuilder,
 };
 
 /// Parses a GTIN of `len` digits and any composite symbol elements after `|]e0`.
-pub(super) fn read(data: &[u8], len: usize, draft: &mut ReadingBuilder) -> Result<(), ScanError> {
+pub(super) fn read(data: &[u8], len: usize, draft: &mut InterpretationBuilder) -> Result<(), ScanError> {
     let (digits, composite) = data.split_at_checked(len).ok_or(ScanError::BadValue)?;
-    draft.begin(Form::Gtin);
+    draft.begin(ScanNotation::Gtin);
     draft.elements.add(b"01", &gtin14(digits)?)?;
     if !composite.is_empty() {
         let composite = composite.strip_prefix(b"|]e0").ok_or(ScanError::BadValue)?;

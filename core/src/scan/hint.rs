@@ -2,9 +2,9 @@
 
 use super::{
     ai::find,
-    carrier::Carrier,
+    carrier::ScanEnvelope,
     control_names, element_string,
-    elements::Elements,
+    elements::ScanElements,
     error::ScanError,
     split::{GS, cut, is_digits},
 };
@@ -20,7 +20,7 @@ pub(super) fn refine_error(text: &[u8], error: ScanError) -> ScanError {
     }
     let exchanged = control_names::replace_names(text);
     let text = exchanged.as_deref().unwrap_or(text);
-    let Ok(Carrier { symbology, data, .. }) = Carrier::open(text) else { return error };
+    let Ok(ScanEnvelope { symbology, data, .. }) = ScanEnvelope::open(text) else { return error };
     if symbology.is_none() && looks_like_non_latin_keyboard(text) {
         ScanError::Keyboard
     } else if symbology.is_none_or(|id| id.starts_with(b"]A")) && is_code_32(data) {
@@ -68,7 +68,7 @@ fn lacks_separator(data: &[u8]) -> bool {
 /// Returns true if `data` has a lot, expiry or serial. Called when no product code was found, which suggests that the
 /// product code is in another barcode.
 fn names_no_product(data: &[u8]) -> bool {
-    let mut elements = Elements::new();
+    let mut elements = ScanElements::new();
     let (first, _) = cut(data, 0);
     element_string::read_into(first, &mut elements).is_ok()
         && ["10", "17", "21"].iter().any(|label| elements.get(label).is_some())

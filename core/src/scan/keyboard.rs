@@ -3,17 +3,17 @@
 //! Each layout is a string of 95 characters: those produced by the keys that type space to `~` on a US keyboard, in
 //! ASCII order.
 
-use super::reading::{Repair, Repairs};
+use super::reading::{ScanRepair, ScanRepairSet};
 use alloc::vec::Vec;
 
 /// Returns the distinct texts the scanner may have sent, one per keyboard setting that would turn it into `text`.
 /// \n`is_readable` means that `text` already parses. In that case, Caps Lock is considered only if [`may_be_swapped`]
 /// returns true.
-pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)> {
+pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, ScanRepairSet)> {
     let mut variants = Vec::new();
     if !is_readable || may_be_swapped(text) {
         let swapped = text.iter().map(|c| if c.is_ascii_alphabetic() { c ^ 0x20 } else { *c }).collect();
-        add(&mut variants, text, swapped, Repair::CapsLock);
+        add(&mut variants, text, swapped, ScanRepair::CapsLock);
     }
     let is_digit_first = text.first().is_some_and(u8::is_ascii_digit);
     if is_digit_first && text.iter().all(|c| is_layout_independent(*c)) {
@@ -27,9 +27,9 @@ pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)
         }
         if let Some(typed) = undo_layout(text, layout, has_digits) {
             let repair = match *layout {
-                QWERTZ => Repair::KeyboardQwertz,
-                AZERTY => Repair::KeyboardAzerty,
-                _ => Repair::KeyboardOther,
+                QWERTZ => ScanRepair::KeyboardQwertz,
+                AZERTY => ScanRepair::KeyboardAzerty,
+                _ => ScanRepair::KeyboardOther,
             };
             add(&mut variants, text, typed, repair);
         }
@@ -37,9 +37,9 @@ pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)
     variants
 }
 
-fn add(variants: &mut Vec<(Vec<u8>, Repairs)>, text: &[u8], typed: Vec<u8>, repair: Repair) {
+fn add(variants: &mut Vec<(Vec<u8>, ScanRepairSet)>, text: &[u8], typed: Vec<u8>, repair: ScanRepair) {
     if typed != text && !variants.iter().any(|(known, _)| *known == typed) {
-        variants.push((typed, Repairs::NONE.and(repair)));
+        variants.push((typed, ScanRepairSet::NONE.and(repair)));
     }
 }
 

@@ -13,7 +13,7 @@
 //!
 //! *Strict* mode accepts only conforming data. *Tolerant* mode also handles damage from scanners and keyboards. It
 //! never changes text that already parses, and repairs other text only if the repair has exactly one interpretation
-//! ([`Reading`]). Otherwise the result is *ambiguous* and lists all interpretations.
+//! ([`ScanInterpretation`]). Otherwise the result is *ambiguous* and lists all interpretations.
 //!
 //! Lot and serial numbers are opaque and case-sensitive. A link's host is displayed as untrusted and never contacted.
 //! Two-digit years in GS1 dates mean 2000 to 2099.
@@ -60,9 +60,11 @@ mod target;
 mod tests;
 mod trace_code;
 
-pub use elements::{Element, Elements, Label};
+#[doc(hidden)]
+pub use crate::compat::in_scan::*;
+pub use elements::{ElementIdentifier, ScanElement, ScanElements};
 pub use error::ScanError;
-pub use reading::{CryptoTail, Form, Reading, Repair, Repairs, Scan, Target};
+pub use reading::{CryptoTailStatus, Scan, ScanInterpretation, ScanNotation, ScanRepair, ScanRepairSet, ScanTarget};
 
 /// Maximum length of a scan, in bytes.
 pub const MAX_LEN_BYTES: usize = 2048;
@@ -75,7 +77,7 @@ const MAX_ELEMENTS: usize = 64;
 /// The strictness of the parser.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub enum Mode {
+pub enum ParseMode {
     /// Accepts only conforming data that has a symbology identifier or is in a self-identifying notation, such as a
     /// URL.
     Strict,
@@ -84,7 +86,7 @@ pub enum Mode {
 }
 
 /// Parses the text of a scan.
-pub fn parse(text: &str, mode: Mode) -> Scan {
+pub fn parse(text: &str, mode: ParseMode) -> Scan {
     if text.is_empty() {
         return Scan::Unreadable(ScanError::Empty);
     }
@@ -92,10 +94,10 @@ pub fn parse(text: &str, mode: Mode) -> Scan {
         return Scan::Unreadable(ScanError::TooLong);
     }
     match mode {
-        Mode::Strict => match notation::read(text.as_bytes(), mode) {
+        ParseMode::Strict => match notation::read(text.as_bytes(), mode) {
             Ok(readings) => Scan::of(readings),
             Err(error) => Scan::Unreadable(error),
         },
-        Mode::Tolerant => repair::read(text),
+        ParseMode::Tolerant => repair::read(text),
     }
 }

@@ -1,21 +1,21 @@
 //! Detection of a scan's notation.
 
 use super::{
-    Mode,
-    carrier::{Carrier, CarrierKind},
+    ParseMode,
+    carrier::{ScanDataKind, ScanEnvelope},
     digital_link, element_string, envelope, epc_urn,
     error::ScanError,
     gtin, printed, pzn,
-    reading::{Form, Reading, Repair, Scan},
+    reading::{Scan, ScanInterpretation, ScanNotation, ScanRepair},
     split::GS,
-    target::ReadingBuilder,
+    target::InterpretationBuilder,
     trace_code,
 };
 use alloc::vec::Vec;
 
 impl Scan {
     /// Builds a `Scan` from its distinct interpretations.
-    pub(super) fn of(mut readings: Vec<Reading>) -> Self {
+    pub(super) fn of(mut readings: Vec<ScanInterpretation>) -> Self {
         if readings.len() > 1 {
             return Self::Ambiguous(readings);
         }
@@ -25,13 +25,13 @@ impl Scan {
 
 /// Parses `text` without repairs. Returns one interpretation, or two if the text is both a valid trace code and a valid
 /// element string.
-pub(super) fn read(text: &[u8], mode: Mode) -> Result<Vec<Reading>, ScanError> {
-    let Carrier { symbology, kind, data } = Carrier::open(text)?;
-    let mut draft = ReadingBuilder::new(mode);
+pub(super) fn read(text: &[u8], mode: ParseMode) -> Result<Vec<ScanInterpretation>, ScanError> {
+    let ScanEnvelope { symbology, kind, data } = ScanEnvelope::open(text)?;
+    let mut draft = InterpretationBuilder::new(mode);
     match kind {
-        CarrierKind::Gs1 => read_elements(data, &mut draft),
-        CarrierKind::Gtin(len) => gtin::read(data, usize::from(len), &mut draft),
-        CarrierKind::Plain | CarrierKind::Unknown => {
+        ScanDataKind::Gs1 => read_elements(data, &mut draft),
+        ScanDataKind::Gtin(len) => gtin::read(data, usize::from(len), &mut draft),
+        ScanDataKind::Plain | ScanDataKind::Unknown => {
             if digital_link::after_scheme(data).is_some() {
                 digital_link::read(data, &mut draft)
             } else if let Some(urn) = epc_urn::strip(data) {
@@ -39,7 +39,7 @@ pub(super) fn read(text: &[u8], mode: Mode) -> Result<Vec<Reading>, ScanError> {
             } else if let Some(rest) = data.strip_prefix(envelope::OPENING) {
                 envelope::read(rest, &mut draft)
             } else {
-                read_unmarked(data, kind == CarrierKind::Plain, &mut draft)
+                read_unmarked(data, kind == ScanDataKind::Plain, &mut draft)
             }
         }
     }?;
@@ -50,11 +50,11 @@ pub(super) fn read(text: &[u8], mode: Mode) -> Result<Vec<Reading>, ScanError> {
 }
 
 /// Parses data that has no distinctive prefix and is not marked as GS1, by trying each possible notation.
-fn read_unmarked(data: &[u8], is_plain: bool, draft: &mut ReadingBuilder) -> Result<(), ScanError> {
+fn read_unmarked(data: &[u8], is_plain: bool, draft: &mut InterpretationBuilder) -> Result<(), ScanError> {
     if printed::is_bracketed(data, draft.mode) {
         return printed::read(data, draft);
     }
-    if draft.mode == Mode::Strict {
+    if draft.mode == ParseMode::Strict {
         return if is_plain { trace_code::read(data, draft) } else { Err(ScanError::NoSymbology) };
     }
     if is_plain && trace_code::read(data, draft).is_ok() {
@@ -72,7 +72,7 @@ fn read_unmarked(data: &[u8], is_plain: bool, draft: &mut ReadingBuilder) -> Res
     }
     if is_plain {
         for reading in &mut draft.readings {
-            reading.repairs = reading.repairs.and(Repair::Unmarked);
+            reading.repairs = reading.repairs.and(ScanRepair::Unmarked);
         }
     }
     // The same characters may also be a valid trace code, in which case both interpretations are returned.
@@ -83,14 +83,14 @@ fn read_unmarked(data: &[u8], is_plain: bool, draft: &mut ReadingBuilder) -> Res
 }
 
 /// Parses an element string. Tolerant mode skips a leading separator.
-fn read_elements(data: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
-    if draft.mode == Mode::Tolerant && printed::is_bracketed(data, draft.mode) {
+fn read_elements(data: &[u8], draft: &mut InterpretationBuilder) -> Result<(), ScanError> {
+    if draft.mode == ParseMode::Tolerant && printed::is_bracketed(data, draft.mode) {
         return printed::read(data, draft);
     }
-    draft.begin(Form::ElementString);
+    draft.begin(ScanNotation::ElementString);
     let data = match data {
-        [GS, rest @ ..] if draft.mode == Mode::Tolerant => {
-            draft.record_repair(Repair::LeadingByte);
+        [GS, rest @ ..] if draft.mode == ParseMode::Tolerant => {
+            draft.record_repair(ScanRepair::LeadingByte);
             rest
         }
         _ => data,

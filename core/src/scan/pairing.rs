@@ -8,20 +8,20 @@
 
 use super::{
     ai::format_of,
-    elements::{Element, Elements},
+    elements::{ScanElement, ScanElements},
     error::ScanError,
     split::{any_part, cut, look_up, matches},
 };
 
 /// Rejects an identifier that appears twice with different values.
-pub fn check_repeats(elements: &Elements) -> Result<(), ScanError> {
-    let differs = |a: Element<'_>| elements.iter().any(|b| a.label == b.label && a.value != b.value);
+pub fn check_repeats(elements: &ScanElements) -> Result<(), ScanError> {
+    let differs = |a: ScanElement<'_>| elements.iter().any(|b| a.label == b.label && a.value != b.value);
     if elements.iter().any(differs) { Err(ScanError::Contradiction) } else { Ok(()) }
 }
 
 /// Rejects identifiers that exclude each other.
-pub fn check_exclusions(elements: &Elements) -> Result<(), ScanError> {
-    let excluded = |element: Element<'_>| {
+pub fn check_exclusions(elements: &ScanElements) -> Result<(), ScanError> {
+    let excluded = |element: ScanElement<'_>| {
         let ai = element.label.bytes();
         let (_, patterns) = rule_of(ai);
         any_part(patterns, b',', &mut |pattern| {
@@ -33,8 +33,8 @@ pub fn check_exclusions(elements: &Elements) -> Result<(), ScanError> {
 }
 
 /// Rejects an identifier whose required companions are missing.
-pub fn check_requisites(elements: &Elements) -> Result<(), ScanError> {
-    let satisfied = |element: Element<'_>| {
+pub fn check_requisites(elements: &ScanElements) -> Result<(), ScanError> {
+    let satisfied = |element: ScanElement<'_>| {
         let (alternatives, _) = rule_of(element.label.bytes());
         let is_absent = |pattern: &[u8]| !elements.any_label(&mut |other| matches(pattern, &other.padded()));
         alternatives.is_empty()
@@ -46,8 +46,8 @@ pub fn check_requisites(elements: &Elements) -> Result<(), ScanError> {
 }
 
 /// Rejects a digital signature (AI 8030) with a document, coupon or asset key that has no serial component.
-pub fn check_signature_key(elements: &Elements) -> Result<(), ScanError> {
-    let unserialised = |element: Element<'_>| {
+pub fn check_signature_key(elements: &ScanElements) -> Result<(), ScanError> {
+    let unserialised = |element: ScanElement<'_>| {
         let label = element.label.bytes();
         matches!(label, b"253" | b"255" | b"8003")
             && format_of(label).is_some_and(|row| element.value.len() == row.head_len_bytes())
@@ -56,7 +56,7 @@ pub fn check_signature_key(elements: &Elements) -> Result<(), ScanError> {
 }
 
 /// Applies the exclusion, requisite and signature rules.
-pub(super) fn check(elements: &Elements) -> Result<(), ScanError> {
+pub(super) fn check(elements: &ScanElements) -> Result<(), ScanError> {
     check_exclusions(elements)?;
     check_requisites(elements)?;
     check_signature_key(elements)

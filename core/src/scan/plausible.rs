@@ -1,9 +1,9 @@
 //! Lists the interpretations of a scan that are worth looking up on the ledger.
 
 use super::{
-    MAX_READINGS, Mode, parse,
-    reading::{Form, Reading, Repair, Scan},
-    target::ReadingBuilder,
+    MAX_READINGS, ParseMode, parse,
+    reading::{Scan, ScanInterpretation, ScanNotation, ScanRepair},
+    target::InterpretationBuilder,
     write,
 };
 use alloc::{string::String, vec::Vec};
@@ -14,7 +14,7 @@ impl Scan {
     ///
     /// The list has at most [`MAX_READINGS`] entries, and is empty for an unreadable scan. If it has several, each has
     /// a [code](Reading::code).
-    pub fn plausible(&self) -> Vec<Reading> {
+    pub fn plausible(&self) -> Vec<ScanInterpretation> {
         let mut all = match self {
             Self::Read(reading) => Vec::from([reading.clone()]),
             Self::Ambiguous(readings) => readings.clone(),
@@ -39,17 +39,17 @@ impl Scan {
     }
 }
 
-impl Reading {
+impl ScanInterpretation {
     /// Returns true if the code was typed or given in human-readable bracketed form.
     pub const fn is_typed(&self) -> bool {
-        self.repairs.contains(Repair::Brackets)
+        self.repairs.contains(ScanRepair::Brackets)
     }
 
     /// Returns an unambiguous code in scanner format that parses to exactly this interpretation, if there is one.
     pub fn code(&self) -> Option<String> {
         let codes = match self.form {
-            Form::ChinaTrace => [self.elements.get("").map(|code| write::joined("]C0", code)), None],
-            Form::IfaPpn => [Some(write::envelope(&self.elements)), None],
+            ScanNotation::ChinaTrace => [self.elements.get("").map(|code| write::joined("]C0", code)), None],
+            ScanNotation::IfaPpn => [Some(write::envelope(&self.elements)), None],
             _ => {
                 let mut string = write::element_string(&self.elements).map(|data| write::joined("]d2", &data));
                 // Add a trailing separator, so that the parser does not search this code for lost separators.
@@ -57,7 +57,7 @@ impl Reading {
                 [string.ok(), write::digital_link(&self.elements, write::CANONICAL_STEM).ok()]
             }
         };
-        codes.into_iter().flatten().find(|code| match parse(code, Mode::Tolerant) {
+        codes.into_iter().flatten().find(|code| match parse(code, ParseMode::Tolerant) {
             Scan::Read(other) => {
                 (other.target, other.lot, other.expiry) == (self.target.clone(), self.lot.clone(), self.expiry)
             }
@@ -71,10 +71,10 @@ const fn swap_case(c: &u8) -> u8 {
 }
 
 /// Returns `reading` with `change` applied to every character of its values.
-fn map_values(reading: &Reading, change: impl Fn(&u8) -> u8) -> Option<Reading> {
-    let mut draft = ReadingBuilder::new(Mode::Tolerant);
+fn map_values(reading: &ScanInterpretation, change: impl Fn(&u8) -> u8) -> Option<ScanInterpretation> {
+    let mut draft = InterpretationBuilder::new(ParseMode::Tolerant);
     draft.begin(reading.form);
-    draft.repairs = reading.repairs.and(Repair::LetterCase);
+    draft.repairs = reading.repairs.and(ScanRepair::LetterCase);
     for element in reading.elements.iter() {
         let value: Vec<u8> = element.value.bytes().map(|c| change(&c)).collect();
         draft.elements.add(element.label.bytes(), &value).ok()?;

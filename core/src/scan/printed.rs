@@ -12,24 +12,24 @@
 //! are returned. After a value of four or more digits, it is always treated as a separator, and strict mode rejects it.
 
 use super::{
-    Mode,
+    ParseMode,
     ai::format_of,
     error::ScanError,
     gtin::gtin14,
-    reading::{Form, Repair},
+    reading::{ScanNotation, ScanRepair},
     split::is_digits,
-    target::ReadingBuilder,
+    target::InterpretationBuilder,
 };
 use crate::identity::is_cset82;
 use alloc::vec::Vec;
 
 /// Returns true if `data` starts with a number in brackets.
-pub(super) fn is_bracketed(data: &[u8], mode: Mode) -> bool {
+pub(super) fn is_bracketed(data: &[u8], mode: ParseMode) -> bool {
     opening(data, mode).is_some()
 }
 
 /// Parses `data`, for which [`is_bracketed`] must be true.
-pub(super) fn read(data: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
+pub(super) fn read(data: &[u8], draft: &mut InterpretationBuilder) -> Result<(), ScanError> {
     let parts = parts(data, draft.mode);
     let dashed = || parts.iter().filter(|part| part.undashed().len() < part.value.len());
     let is_number = |part: &BracketedElement<'_>| part.undashed().len() >= 4 && is_digits(part.undashed());
@@ -37,7 +37,7 @@ pub(super) fn read(data: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanEr
         return add(&parts, false, draft);
     }
     let whole = if dashed().all(is_number) { Err(ScanError::BadValue) } else { add(&parts, false, draft) };
-    if draft.mode == Mode::Strict { whole } else { add(&parts, true, draft).or(whole) }
+    if draft.mode == ParseMode::Strict { whole } else { add(&parts, true, draft).or(whole) }
 }
 
 /// One identifier with its value.
@@ -58,18 +58,18 @@ impl BracketedElement<'_> {
 }
 
 /// Builds one interpretation from `parts` and adds it to `draft`.
-fn add(parts: &[BracketedElement<'_>], is_undashed: bool, draft: &mut ReadingBuilder) -> Result<(), ScanError> {
-    draft.begin(Form::ElementString);
-    draft.record_repair(Repair::Brackets);
+fn add(parts: &[BracketedElement<'_>], is_undashed: bool, draft: &mut InterpretationBuilder) -> Result<(), ScanError> {
+    draft.begin(ScanNotation::ElementString);
+    draft.record_repair(ScanRepair::Brackets);
     if is_undashed {
-        draft.record_repair(Repair::SeparatorReplaced);
+        draft.record_repair(ScanRepair::SeparatorReplaced);
     }
     for part in parts {
         let row = format_of(part.label).ok_or(ScanError::UnknownAi)?;
         let value = if is_undashed { part.undashed() } else { &part.value };
-        if part.label == b"01" && value.len() < 14 && draft.mode == Mode::Tolerant {
+        if part.label == b"01" && value.len() < 14 && draft.mode == ParseMode::Tolerant {
             draft.elements.add(part.label, &gtin14(value)?)?;
-            draft.record_repair(Repair::ShortGtin);
+            draft.record_repair(ScanRepair::ShortGtin);
         } else {
             row.check(value)?;
             draft.elements.add(part.label, value)?;
@@ -78,7 +78,7 @@ fn add(parts: &[BracketedElement<'_>], is_undashed: bool, draft: &mut ReadingBui
     draft.finish()
 }
 
-fn parts(data: &[u8], mode: Mode) -> Vec<BracketedElement<'_>> {
+fn parts(data: &[u8], mode: ParseMode) -> Vec<BracketedElement<'_>> {
     let mut parts = Vec::new();
     let mut next = opening(data, mode);
     while let Some((label, rest)) = next {
@@ -90,8 +90,8 @@ fn parts(data: &[u8], mode: Mode) -> Vec<BracketedElement<'_>> {
 }
 
 /// Splits `text` into the leading value and the rest, which starts at the next bracket.
-fn value(text: &[u8], mode: Mode) -> (Vec<u8>, &[u8]) {
-    let is_tolerant = mode == Mode::Tolerant;
+fn value(text: &[u8], mode: ParseMode) -> (Vec<u8>, &[u8]) {
+    let is_tolerant = mode == ParseMode::Tolerant;
     let (mut value, mut rest) = (Vec::new(), text);
     while let Some((c, tail)) = rest.split_first() {
         if opening(rest, mode).is_some_and(|(label, _)| format_of(label).is_some()) {
@@ -111,15 +111,15 @@ fn value(text: &[u8], mode: Mode) -> (Vec<u8>, &[u8]) {
 }
 
 /// Splits `text` into a leading bracketed label of two to four digits and the rest.
-fn opening(text: &[u8], mode: Mode) -> Option<(&[u8], &[u8])> {
+fn opening(text: &[u8], mode: ParseMode) -> Option<(&[u8], &[u8])> {
     let (bracket, inner) = text.split_first()?;
     let closing = match (bracket, mode) {
         (b'(', _) => b')',
-        (b'[', Mode::Tolerant) => b']',
+        (b'[', ParseMode::Tolerant) => b']',
         _ => return None,
     };
     let end = inner.iter().take(8).position(|c| *c == closing)?;
     let (label, rest) = (inner.get(..end)?, inner.get(end + 1..)?);
-    let label = if mode == Mode::Tolerant { label.trim_ascii() } else { label };
+    let label = if mode == ParseMode::Tolerant { label.trim_ascii() } else { label };
     ((2..=4).contains(&label.len()) && is_digits(label)).then_some((label, rest))
 }

@@ -5,9 +5,9 @@
 use super::{
     envelope::{ppn_of, product_of_ppn},
     error::ScanError,
-    reading::Form,
+    reading::ScanNotation,
     split::is_digits,
-    target::ReadingBuilder,
+    target::InterpretationBuilder,
 };
 
 /// Returns the digits if `data` looks like a PZN.
@@ -22,8 +22,8 @@ pub(super) fn strip(data: &[u8]) -> Option<&[u8]> {
 }
 
 /// Parses the digits returned by [`strip`].
-pub(super) fn read(digits: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
-    draft.begin(Form::IfaPpn);
+pub(super) fn read(digits: &[u8], draft: &mut InterpretationBuilder) -> Result<(), ScanError> {
+    draft.begin(ScanNotation::IfaPpn);
     let ppn = ppn_of(digits);
     product_of_ppn(&ppn)?;
     draft.elements.add(b"9N", &ppn)?;

@@ -1,6 +1,6 @@
 //! The result types of the scan parser.
 
-use super::{elements::Elements, error::ScanError};
+use super::{elements::ScanElements, error::ScanError};
 use crate::identity::{Day, Lot, PackId, ProductCode, Sscc};
 use alloc::{string::String, vec::Vec};
 
@@ -9,10 +9,10 @@ use alloc::{string::String, vec::Vec};
 #[non_exhaustive]
 pub enum Scan {
     /// The scan has exactly one interpretation.
-    Read(Reading),
+    Read(ScanInterpretation),
     /// The scan has 2 to 16 interpretations. The one without repairs comes first, but it is not preferred over the
     /// others.
-    Ambiguous(Vec<Reading>),
+    Ambiguous(Vec<ScanInterpretation>),
     /// The scan could not be parsed.
     Unreadable(ScanError),
 }
@@ -20,23 +20,23 @@ pub enum Scan {
 /// One interpretation of a scan: the identifiers and data parsed from it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Reading {
+pub struct ScanInterpretation {
     /// The notation that the scan is written in.
-    pub form: Form,
+    pub form: ScanNotation,
     /// The symbology identifier (`]d2`) where the scanner sent one.
     pub symbology: Option<[u8; 3]>,
     /// The elements in scan order, for display.
-    pub elements: Elements,
+    pub elements: ScanElements,
     /// The item that the scan identifies.
-    pub target: Target,
+    pub target: ScanTarget,
     /// The lot number on the pack.
     pub lot: Option<Lot>,
     /// The expiry date on the pack.
     pub expiry: Option<Day>,
     /// The repairs applied, if any.
-    pub repairs: Repairs,
+    pub repairs: ScanRepairSet,
     /// Whether a Russian verification code follows the identifier.
-    pub crypto_tail: CryptoTail,
+    pub crypto_tail: CryptoTailStatus,
     /// The host of a Digital Link, to be shown as untrusted; it is never contacted.
     pub host: Option<String>,
 }
@@ -44,7 +44,7 @@ pub struct Reading {
 /// The notation in which a scan is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub enum Form {
+pub enum ScanNotation {
     /// GS1 element string (General Specifications section 7.8), also inside an ISO/IEC 15434 envelope of format 05.
     ElementString,
     /// A bare GTIN from an EAN, UPC or ITF-14 symbol.
@@ -62,7 +62,7 @@ pub enum Form {
 /// The item that a scan identifies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Target {
+pub enum ScanTarget {
     /// A pack: its main identity, followed by its identities under national codes. At most four in total.
     Pack(Vec<PackId>),
     /// A lot of a product.
@@ -82,7 +82,7 @@ pub enum Target {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 #[repr(u8)]
-pub enum Repair {
+pub enum ScanRepair {
     /// Characters before the data were dropped: a separator, a space, a control character.
     LeadingByte,
     /// Characters after the data were dropped, such as a line ending or a space.
@@ -117,7 +117,7 @@ pub enum Repair {
     LetterCase,
 }
 
-impl Repair {
+impl ScanRepair {
     /// All repairs.
     pub const ALL: [Self; 16] = [
         Self::LeadingByte,
@@ -141,9 +141,9 @@ impl Repair {
 
 /// A set of repairs.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub struct Repairs(u16);
+pub struct ScanRepairSet(u16);
 
-impl Repairs {
+impl ScanRepairSet {
     /// No repairs.
     pub const NONE: Self = Self(0);
 
@@ -153,17 +153,17 @@ impl Repairs {
     }
 
     /// Returns true if `repair` was applied.
-    pub const fn contains(self, repair: Repair) -> bool {
+    pub const fn contains(self, repair: ScanRepair) -> bool {
         self.0 & 1 << repair as u8 != 0
     }
 
-    /// Iterates over the repairs in the declaration order of [`Repair`].
-    pub fn iter(self) -> impl Iterator<Item = Repair> {
-        Repair::ALL.into_iter().filter(move |repair| self.contains(*repair))
+    /// Iterates over the repairs in the declaration order of [`ScanRepair`].
+    pub fn iter(self) -> impl Iterator<Item = ScanRepair> {
+        ScanRepair::ALL.into_iter().filter(move |repair| self.contains(*repair))
     }
 
     /// Returns this set with `repair` added.
-    pub(super) const fn and(self, repair: Repair) -> Self {
+    pub(super) const fn and(self, repair: ScanRepair) -> Self {
         Self(self.0 | 1 << repair as u8)
     }
 
@@ -173,7 +173,7 @@ impl Repairs {
     }
 }
 
-impl core::fmt::Debug for Repairs {
+impl core::fmt::Debug for ScanRepairSet {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         f.debug_set().entries(self.iter()).finish()
     }
@@ -184,7 +184,7 @@ impl core::fmt::Debug for Repairs {
 /// This crate can check only the code's length, so there is no `Valid` variant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub enum CryptoTail {
+pub enum CryptoTailStatus {
     /// The scan has no verification code.
     Absent,
     /// The code has a valid length: 4 characters in AI 91 with 44 or 88 in AI 92, or 4 characters in AI 93.
@@ -193,7 +193,7 @@ pub enum CryptoTail {
     WrongLength,
 }
 
-impl Repair {
+impl ScanRepair {
     /// Returns the repair's stable name.
     pub const fn name(self) -> &'static str {
         match self {
@@ -217,7 +217,7 @@ impl Repair {
     }
 }
 
-impl CryptoTail {
+impl CryptoTailStatus {
     /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
@@ -235,23 +235,24 @@ mod tests {
 
     #[test]
     fn repair_set_is_ordered_and_deduplicated() {
-        let mut repairs = Repairs::NONE;
+        let mut repairs = ScanRepairSet::NONE;
         assert!(repairs.is_empty());
-        for repair in Repair::ALL.into_iter().rev() {
+        for repair in ScanRepair::ALL.into_iter().rev() {
             assert!(!repairs.contains(repair));
             repairs = repairs.and(repair).and(repair);
             assert!(repairs.contains(repair));
         }
-        assert!(repairs.iter().eq(Repair::ALL));
-        let two = Repairs::NONE.and(Repair::LinkWord).union(Repairs::NONE.and(Repair::CapsLock));
+        assert!(repairs.iter().eq(ScanRepair::ALL));
+        let two = ScanRepairSet::NONE.and(ScanRepair::LinkWord).union(ScanRepairSet::NONE.and(ScanRepair::CapsLock));
         assert_eq!(format!("{two:?}"), "{CapsLock, LinkWord}");
     }
 
     #[test]
     fn names_are_distinct() {
-        let names: BTreeSet<_> = Repair::ALL.map(Repair::name).into();
-        assert_eq!(names.len(), Repair::ALL.len());
-        let tails = [CryptoTail::Absent, CryptoTail::Present, CryptoTail::WrongLength].map(CryptoTail::name);
+        let names: BTreeSet<_> = ScanRepair::ALL.map(ScanRepair::name).into();
+        assert_eq!(names.len(), ScanRepair::ALL.len());
+        let tails = [CryptoTailStatus::Absent, CryptoTailStatus::Present, CryptoTailStatus::WrongLength]
+            .map(CryptoTailStatus::name);
         assert_eq!(tails, ["absent", "present", "wrong-length"]);
     }
 }

@@ -13,10 +13,10 @@
 //! A scan that contains a patient identifier is rejected in step 3 and never repaired.
 
 use super::{
-    MAX_READINGS, Mode, concatenated, control_names,
+    MAX_READINGS, ParseMode, concatenated, control_names,
     error::ScanError,
     hint, keyboard, notation,
-    reading::{Form, Reading, Repair, Repairs, Scan, Target},
+    reading::{Scan, ScanInterpretation, ScanNotation, ScanRepair, ScanRepairSet, ScanTarget},
     restore,
     split::GS,
 };
@@ -37,29 +37,29 @@ pub(super) fn read(text: &str) -> Scan {
 }
 
 /// Runs repair steps 2 to 4 from the module documentation, starting with the removal of a joined EAN.
-fn without_ean(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
+fn without_ean(text: &[u8]) -> Result<Vec<ScanInterpretation>, ScanError> {
     let shorter = concatenated::without_ean(text);
-    let mut found = ReadingSet::default();
+    let mut found = InterpretationSet::default();
     // If the text has a symbology identifier, the digits that look like an EAN may belong to the code, so also parse it
     // whole.
     if !shorter.is_empty() && text.starts_with(b"]") {
-        found.add(parse_or_restore(text).unwrap_or_default(), Repairs::NONE);
+        found.add(parse_or_restore(text).unwrap_or_default(), ScanRepairSet::NONE);
     }
     for shorter in shorter {
-        found.add(parse_or_restore(&shorter).unwrap_or_default(), Repairs::NONE.and(Repair::OtherCode));
+        found.add(parse_or_restore(&shorter).unwrap_or_default(), ScanRepairSet::NONE.and(ScanRepair::OtherCode));
     }
     if found.readings.is_empty() { parse_or_restore(text) } else { Ok(found.readings) }
 }
 
 /// Runs repair steps 3 and 4: parses the text and, if necessary, restores missing separators.
-fn parse_or_restore(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
+fn parse_or_restore(text: &[u8]) -> Result<Vec<ScanInterpretation>, ScanError> {
     let shown = parse_complete(text, true);
     if let Err(error @ (ScanError::PatientData | ScanError::TwoKeys | ScanError::TooManyReadings)) = shown {
         return Err(error);
     }
     let typed = keyboard_variants(text, shown.is_ok());
-    let mut found = ReadingSet::default();
-    let error = shown.map(|readings| found.add(readings, Repairs::NONE)).err();
+    let mut found = InterpretationSet::default();
+    let error = shown.map(|readings| found.add(readings, ScanRepairSet::NONE)).err();
     for (text, repairs) in &typed {
         match parse_complete(text, false) {
             Ok(readings) => found.add(readings, *repairs),
@@ -71,7 +71,7 @@ fn parse_or_restore(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
         if concatenated::is_double_scan(text) {
             return Err(ScanError::TwoScans);
         }
-        found.add(restored(text)?, Repairs::NONE);
+        found.add(restored(text)?, ScanRepairSet::NONE);
         let typed = if found.readings.is_empty() { typed } else { self::keyboard_variants(text, true) };
         for (text, repairs) in &typed {
             found.add(restored(text)?, *repairs);
@@ -85,13 +85,13 @@ fn parse_or_restore(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
 
 /// A list of interpretations without duplicates.
 #[derive(Default)]
-struct ReadingSet {
-    readings: Vec<Reading>,
+struct InterpretationSet {
+    readings: Vec<ScanInterpretation>,
 }
 
-impl ReadingSet {
+impl InterpretationSet {
     /// Adds each of `readings` that is not in the set yet, and records `repairs` on it.
-    fn add(&mut self, readings: Vec<Reading>, repairs: Repairs) {
+    fn add(&mut self, readings: Vec<ScanInterpretation>, repairs: ScanRepairSet) {
         for mut reading in readings {
             reading.repairs = reading.repairs.union(repairs);
             if !self.readings.iter().any(|known| known.form == reading.form && known.elements == reading.elements) {
@@ -102,8 +102,8 @@ impl ReadingSet {
 }
 
 /// Runs step 1: normalizes and trims the text.
-fn cleaned(text: &str) -> (String, Repairs) {
-    let (mut normalized, mut repairs) = (String::with_capacity(text.len()), Repairs::NONE);
+fn cleaned(text: &str) -> (String, ScanRepairSet) {
+    let (mut normalized, mut repairs) = (String::with_capacity(text.len()), ScanRepairSet::NONE);
     for c in text.chars() {
         normalized.push(match c {
             '\u{ff01}'..='\u{ff5e}' => char::from_u32(c as u32 - 0xfee0).unwrap_or(c),
@@ -114,16 +114,16 @@ fn cleaned(text: &str) -> (String, Repairs) {
         });
     }
     if normalized != text {
-        repairs = repairs.and(Repair::FullWidth);
+        repairs = repairs.and(ScanRepair::FullWidth);
     }
     let rest = normalized.trim_start_matches(is_blank);
     if rest.len() < normalized.len() {
-        repairs = repairs.and(Repair::LeadingByte);
+        repairs = repairs.and(ScanRepair::LeadingByte);
     }
     // A separator, record separator or end of transmission at the end belongs to the data.
     let data = rest.trim_end_matches(|c| is_blank(c) && !matches!(c, '\u{1d}' | '\u{1e}' | '\u{4}'));
     if data.len() < rest.len() {
-        repairs = repairs.and(Repair::TrailingByte);
+        repairs = repairs.and(ScanRepair::TrailingByte);
     }
     (String::from(data), repairs)
 }
@@ -134,7 +134,7 @@ const fn is_blank(c: char) -> bool {
 }
 
 /// Returns the text's variants under other keyboard settings. A readable text with a symbology identifier has none.
-fn keyboard_variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)> {
+fn keyboard_variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, ScanRepairSet)> {
     if is_readable && text.starts_with(b"]") {
         return Vec::new();
     }
@@ -143,24 +143,24 @@ fn keyboard_variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, Repairs)> 
     let Some(exchanged) = exchanged else { return keyboard::variants(text, is_readable) };
     let mut typed = keyboard::variants(&exchanged, is_readable);
     for (_, repairs) in &mut typed {
-        *repairs = repairs.and(Repair::SeparatorReplaced);
+        *repairs = repairs.and(ScanRepair::SeparatorReplaced);
     }
     typed
 }
 
 /// Runs repair step 3 on one text. Accepts spelled-out separators such as `<GS>`. If `as_shown` is true, also accepts a
 /// substitute character in place of the separator.
-fn parse_complete(text: &[u8], as_shown: bool) -> Result<Vec<Reading>, ScanError> {
-    let shown = notation::read(text, Mode::Tolerant);
+fn parse_complete(text: &[u8], as_shown: bool) -> Result<Vec<ScanInterpretation>, ScanError> {
+    let shown = notation::read(text, ParseMode::Tolerant);
     let named = control_names::replace_names(text);
     let other = if named.is_none() && shown.is_err() && as_shown { replace_substitute_separator(text) } else { named };
     let Some(other) = other else { return shown.and_then(|readings| with_split_values(text, readings)) };
-    match (shown, notation::read(&other, Mode::Tolerant)) {
+    match (shown, notation::read(&other, ParseMode::Tolerant)) {
         (Err(ScanError::PatientData), _) | (_, Err(ScanError::PatientData)) => Err(ScanError::PatientData),
         (shown, Err(_)) => shown,
         (shown, Ok(replaced)) => {
             let mut readings = shown.unwrap_or_default();
-            readings.extend(with_repair(replaced, Repair::SeparatorReplaced));
+            readings.extend(with_repair(replaced, ScanRepair::SeparatorReplaced));
             Ok(readings)
         }
     }
@@ -168,17 +168,17 @@ fn parse_complete(text: &[u8], as_shown: bool) -> Result<Vec<Reading>, ScanError
 
 /// Adds interpretations that split a value into further elements, if the scan has no separators and so may have lost
 /// them.
-fn with_split_values(text: &[u8], mut readings: Vec<Reading>) -> Result<Vec<Reading>, ScanError> {
+fn with_split_values(text: &[u8], mut readings: Vec<ScanInterpretation>) -> Result<Vec<ScanInterpretation>, ScanError> {
     if let [reading] = readings.as_slice()
-        && reading.form == Form::ElementString
-        && !reading.repairs.contains(Repair::Brackets)
+        && reading.form == ScanNotation::ElementString
+        && !reading.repairs.contains(ScanRepair::Brackets)
         && !text.contains(&GS)
     {
         let others =
             restore::restored(text).map(|others| others.into_iter().filter(|other| is_more_complete(other, reading)));
         match others.map(Vec::from_iter) {
             Ok(others) if others.len() < MAX_READINGS => {
-                readings.extend(with_repair(others, Repair::SeparatorRestored))
+                readings.extend(with_repair(others, ScanRepair::SeparatorRestored))
             }
             // A scan with a symbology identifier is valid as it stands, so do not reject it for having too many
             // alternatives.
@@ -191,22 +191,22 @@ fn with_split_values(text: &[u8], mut readings: Vec<Reading>) -> Result<Vec<Read
 
 /// Returns true if `other` identifies a pack and has more data than `reading`: a serial, an expiry, or a lot together
 /// with an expiry.
-fn is_more_complete(other: &Reading, reading: &Reading) -> bool {
-    let is_pack = |reading: &Reading| matches!(reading.target, Target::Pack(_));
+fn is_more_complete(other: &ScanInterpretation, reading: &ScanInterpretation) -> bool {
+    let is_pack = |reading: &ScanInterpretation| matches!(reading.target, ScanTarget::Pack(_));
     is_pack(other)
         && (!is_pack(reading)
             || other.expiry.is_some() && (reading.expiry.is_none() || reading.lot.is_none() && other.lot.is_some()))
 }
 
 /// Runs repair step 4 on one text: restores missing separators.
-fn restored(text: &[u8]) -> Result<Vec<Reading>, ScanError> {
+fn restored(text: &[u8]) -> Result<Vec<ScanInterpretation>, ScanError> {
     let replaced = control_names::replace_names(text).or_else(|| replace_substitute_separator(text));
     let readings = restore::restored(replaced.as_deref().unwrap_or(text)).map_err(|_| ScanError::TooManyReadings)?;
-    let readings = with_repair(readings, Repair::SeparatorRestored);
-    Ok(if replaced.is_some() { with_repair(readings, Repair::SeparatorReplaced) } else { readings })
+    let readings = with_repair(readings, ScanRepair::SeparatorRestored);
+    Ok(if replaced.is_some() { with_repair(readings, ScanRepair::SeparatorReplaced) } else { readings })
 }
 
-fn with_repair(mut readings: Vec<Reading>, repair: Repair) -> Vec<Reading> {
+fn with_repair(mut readings: Vec<ScanInterpretation>, repair: ScanRepair) -> Vec<ScanInterpretation> {
     for reading in &mut readings {
         reading.repairs = reading.repairs.and(repair);
     }

@@ -4,13 +4,13 @@
 //! from a keyboard Alt code. In that case both interpretations are returned.
 
 use super::{
-    MAX_READINGS, Mode,
+    MAX_READINGS, ParseMode,
     ai::{AiFormat, find},
-    carrier::{Carrier, CarrierKind},
-    elements::{Elements, Label},
-    reading::{CryptoTail, Form, Reading},
+    carrier::{ScanDataKind, ScanEnvelope},
+    elements::{ElementIdentifier, ScanElements},
+    reading::{CryptoTailStatus, ScanInterpretation, ScanNotation},
     split::{GS, cut},
-    target::ReadingBuilder,
+    target::InterpretationBuilder,
 };
 use alloc::{vec, vec::Vec};
 
@@ -32,14 +32,14 @@ pub(super) struct SearchLimitExceeded;
 ///
 /// Every interpretation is valid: no identifier repeats, the pairing rules hold, and AI 91, 92 and 93 have the lengths
 /// of a Russian verification code.
-pub(super) fn restored(text: &[u8]) -> Result<Vec<Reading>, SearchLimitExceeded> {
-    let Ok(Carrier { symbology, kind, data }) = Carrier::open(text) else { return Ok(Vec::new()) };
+pub(super) fn restored(text: &[u8]) -> Result<Vec<ScanInterpretation>, SearchLimitExceeded> {
+    let Ok(ScanEnvelope { symbology, kind, data }) = ScanEnvelope::open(text) else { return Ok(Vec::new()) };
     let data = data.strip_prefix(&[GS]).unwrap_or(data);
-    if matches!(kind, CarrierKind::Gtin(_)) || data.len() > MAX_LEN_BYTES {
+    if matches!(kind, ScanDataKind::Gtin(_)) || data.len() > MAX_LEN_BYTES {
         return Ok(Vec::new());
     }
-    let (readable, draft) = (vec![false; data.len() + 1], ReadingBuilder::new(Mode::Strict));
-    let mut search = SeparatorSearch { data, readable, steps: 0, path: Elements::new(), mark: None, draft };
+    let (readable, draft) = (vec![false; data.len() + 1], InterpretationBuilder::new(ParseMode::Strict));
+    let mut search = SeparatorSearch { data, readable, steps: 0, path: ScanElements::new(), mark: None, draft };
     search.mark_readable();
     search.walk(0)?;
     let mut readings = search.draft.readings;
@@ -54,9 +54,9 @@ struct SeparatorSearch<'a> {
     /// For each offset, whether the rest of the text can be parsed.
     readable: Vec<bool>,
     steps: u32,
-    path: Elements,
+    path: ScanElements,
     mark: Option<SeparatorGuess>,
-    draft: ReadingBuilder,
+    draft: InterpretationBuilder,
 }
 
 /// A guess about whether a punctuation character before an identifier is a separator or part of a value. Within one
@@ -90,12 +90,12 @@ impl<'a> SeparatorSearch<'a> {
     /// Explores every way to parse the text from offset `at`.
     fn walk(&mut self, at: usize) -> Result<(), SearchLimitExceeded> {
         if at == self.data.len() {
-            self.draft.begin(Form::ElementString);
+            self.draft.begin(ScanNotation::ElementString);
             self.draft.elements = self.path.clone();
             // Ignore the error: an invalid interpretation is simply not added.
             let _ = self.draft.finish();
             let readings = &mut self.draft.readings;
-            readings.pop_if(|reading| reading.crypto_tail == CryptoTail::WrongLength);
+            readings.pop_if(|reading| reading.crypto_tail == CryptoTailStatus::WrongLength);
             return if readings.len() > MAX_READINGS { Err(SearchLimitExceeded) } else { Ok(()) };
         }
         let mut len = 0;
@@ -105,7 +105,8 @@ impl<'a> SeparatorSearch<'a> {
                 return Err(SearchLimitExceeded);
             }
             len = value.len() + 1;
-            let is_new = self.path.first(Label::of(label), MAX_DEPTH).is_none() && self.path.len() < MAX_DEPTH;
+            let is_new =
+                self.path.first(ElementIdentifier::of(label), MAX_DEPTH).is_none() && self.path.len() < MAX_DEPTH;
             if is_new && !self.contradicts(mark) && self.path.add(label, value).is_ok() {
                 let before = self.mark;
                 self.mark = mark.or(before);

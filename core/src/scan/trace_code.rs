@@ -3,14 +3,14 @@
 //! The check scheme of the issuing platforms is not public, so only the length and character set (digits and capital
 //! letters) are validated.
 
-use super::{error::ScanError, reading::Form, target::ReadingBuilder};
+use super::{error::ScanError, reading::ScanNotation, target::InterpretationBuilder};
 
 /// Reads `data` if it is a trace code.
-pub(super) fn read(data: &[u8], draft: &mut ReadingBuilder) -> Result<(), ScanError> {
+pub(super) fn read(data: &[u8], draft: &mut InterpretationBuilder) -> Result<(), ScanError> {
     if data.len() != 20 || !data.iter().all(|c| c.is_ascii_digit() || c.is_ascii_uppercase()) {
         return Err(ScanError::NotMedicine);
     }
-    draft.begin(Form::ChinaTrace);
+    draft.begin(ScanNotation::ChinaTrace);
     draft.elements.add(b"", data)?;
     draft.finish()
 }

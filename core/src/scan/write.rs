@@ -14,14 +14,16 @@ use super::{
     ai::format_of,
     digital_link::qualifiers,
     element_string::elements,
-    elements::Elements,
+    elements::ScanElements,
     epc_urn::check_digit,
     error::ScanError,
     gtin,
-    reading::{Reading, Target},
+    reading::{ScanInterpretation, ScanTarget},
     split::GS,
 };
-use crate::identity::{PackId, ProductCode, Scheme};
+#[doc(hidden)]
+pub use crate::compat::in_scan_write::*;
+use crate::identity::{PackId, ProductCode, ProductCodeScheme};
 use alloc::string::String;
 
 /// The base URL (stem) of canonical Digital Links (GS1 Digital Link Standard: URI Syntax).
@@ -30,7 +32,7 @@ pub const CANONICAL_STEM: &str = "https://id.gs1.org";
 /// A barcode symbology that can carry GS1 data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub enum Symbol {
+pub enum BarcodeSymbology {
     /// QR Code.
     Qr,
     /// Data Matrix.
@@ -56,8 +58,8 @@ pub enum Symbol {
 }
 
 /// Parses bracketed text `(01)…(10)…`. `\(` is a literal bracket in a value. Values are not validated.
-pub fn split_bracketed(text: &str) -> Result<Elements, ScanError> {
-    let mut elements = Elements::new();
+pub fn split_bracketed(text: &str) -> Result<ScanElements, ScanError> {
+    let mut elements = ScanElements::new();
     let mut rest = text.strip_prefix('(');
     while let Some(text) = rest {
         let (label, body) = cut(text, ')');
@@ -72,7 +74,7 @@ pub fn split_bracketed(text: &str) -> Result<Elements, ScanError> {
 }
 
 /// Formats `elements` as an element string, with separators where needed.
-pub fn element_string(elements: &Elements) -> Result<String, ScanError> {
+pub fn element_string(elements: &ScanElements) -> Result<String, ScanError> {
     let mut out = String::new();
     let mut needs_separator = false;
     for element in elements.iter() {
@@ -92,7 +94,7 @@ pub fn element_string(elements: &Elements) -> Result<String, ScanError> {
 ///
 /// The path holds the first primary key and its qualifiers. The query holds the remaining elements, those of predefined
 /// length first.
-pub fn digital_link(elements: &Elements, stem: &str) -> Result<String, ScanError> {
+pub fn digital_link(elements: &ScanElements, stem: &str) -> Result<String, ScanError> {
     element_string(elements)?;
     super::pairing::check_repeats(elements)?;
     let (key, sequences) = elements
@@ -134,19 +136,19 @@ pub fn digital_link(elements: &Elements, stem: &str) -> Result<String, ScanError
 /// Returns the canonical Digital Link for a parsed scan, for display. Returns `None` if its product has no GTIN.
 ///
 /// A German PZN is converted to its GTIN form, the NTIN.
-pub fn canonical_link(reading: &Reading) -> Option<String> {
+pub fn canonical_link(reading: &ScanInterpretation) -> Option<String> {
     let mut out = String::from(CANONICAL_STEM);
     let (product, lot, serial) = match &reading.target {
-        Target::Unit(sscc) => {
+        ScanTarget::Unit(sscc) => {
             put(&mut out, '/', "00", '/', &sscc.digits());
             return Some(out);
         }
-        Target::Pack(packs) => {
+        ScanTarget::Pack(packs) => {
             let PackId { product, serial } = packs.first()?;
             (product, reading.lot.as_ref(), Some(serial))
         }
-        Target::Lot { products, lot } => (products.first()?, Some(lot), None),
-        Target::Product(products) => (products.first()?, None, None),
+        ScanTarget::Lot { products, lot } => (products.first()?, Some(lot), None),
+        ScanTarget::Product(products) => (products.first()?, None, None),
     };
     put(&mut out, '/', "01", '/', &gtin_of(product)?);
     if let Some(lot) = lot {
@@ -162,7 +164,7 @@ pub fn canonical_link(reading: &Reading) -> Option<String> {
 }
 
 /// Wraps `fields` in a format 06 envelope.
-pub(super) fn envelope(fields: &Elements) -> String {
+pub(super) fn envelope(fields: &ScanElements) -> String {
     let mut out = String::from("[)>\u{1e}06");
     for field in fields.iter() {
         out.push(char::from(GS));
@@ -177,14 +179,16 @@ pub(super) fn envelope(fields: &Elements) -> String {
 ///
 /// In `message`, `^` means FNC1 and `|` starts a composite symbol. Plain data that starts with `^`, or with backslashes
 /// and then `^`, is escaped with one more backslash.
-pub fn scan_string(symbol: Symbol, message: &str) -> Result<String, ScanError> {
+pub fn scan_string(symbol: BarcodeSymbology, message: &str) -> Result<String, ScanError> {
     match symbol {
-        Symbol::Qr => matrix(message, "]Q1", "]Q3"),
-        Symbol::DataMatrix => matrix(message, "]d1", "]d2"),
-        Symbol::DotCode => matrix(message, "]J0", "]J1"),
-        Symbol::Gs1128 | Symbol::DataBarExpanded => linear(symbol, message),
-        Symbol::DataBarOmni | Symbol::DataBarLimited => databar(symbol, message),
-        Symbol::UpcA | Symbol::UpcE | Symbol::Ean13 | Symbol::Ean8 => retail(symbol, message),
+        BarcodeSymbology::Qr => matrix(message, "]Q1", "]Q3"),
+        BarcodeSymbology::DataMatrix => matrix(message, "]d1", "]d2"),
+        BarcodeSymbology::DotCode => matrix(message, "]J0", "]J1"),
+        BarcodeSymbology::Gs1128 | BarcodeSymbology::DataBarExpanded => linear(symbol, message),
+        BarcodeSymbology::DataBarOmni | BarcodeSymbology::DataBarLimited => databar(symbol, message),
+        BarcodeSymbology::UpcA | BarcodeSymbology::UpcE | BarcodeSymbology::Ean13 | BarcodeSymbology::Ean8 => {
+            retail(symbol, message)
+        }
     }
 }
 
@@ -206,11 +210,11 @@ fn matrix(message: &str, plain: &str, gs1: &str) -> Result<String, ScanError> {
     Ok(joined(plain, message.strip_prefix('\\').filter(|_| escaped).unwrap_or(message)))
 }
 
-fn linear(symbol: Symbol, message: &str) -> Result<String, ScanError> {
+fn linear(symbol: BarcodeSymbology, message: &str) -> Result<String, ScanError> {
     let (first, composite) = cut(message, '|');
     let data = fnc1_data(first.strip_prefix('^').ok_or(ScanError::NotMedicine)?)?;
     let Some(composite) = composite else {
-        return Ok(joined(if symbol == Symbol::Gs1128 { "]C1" } else { "]e0" }, &data));
+        return Ok(joined(if symbol == BarcodeSymbology::Gs1128 { "]C1" } else { "]e0" }, &data));
     };
     let elements = elements(&data)?;
     let last = elements.iter().last().ok_or(ScanError::Empty)?;
@@ -222,10 +226,10 @@ fn linear(symbol: Symbol, message: &str) -> Result<String, ScanError> {
     Ok(out)
 }
 
-fn databar(symbol: Symbol, message: &str) -> Result<String, ScanError> {
+fn databar(symbol: BarcodeSymbology, message: &str) -> Result<String, ScanError> {
     let (first, composite) = cut(message, '|');
     let digits = first.strip_prefix("^01").unwrap_or(first);
-    let limited = symbol == Symbol::DataBarLimited && !digits.starts_with(['0', '1']);
+    let limited = symbol == BarcodeSymbology::DataBarLimited && !digits.starts_with(['0', '1']);
     if limited || gtin14(digits)? != digits.as_bytes() {
         return Err(ScanError::BadValue);
     }
@@ -236,10 +240,10 @@ fn databar(symbol: Symbol, message: &str) -> Result<String, ScanError> {
     Ok(out)
 }
 
-fn retail(symbol: Symbol, message: &str) -> Result<String, ScanError> {
+fn retail(symbol: BarcodeSymbology, message: &str) -> Result<String, ScanError> {
     let (id, zeros, sent_zeros) = match symbol {
-        Symbol::UpcA | Symbol::UpcE => ("]E0", "00", "0"),
-        Symbol::Ean8 => ("]E4", "000000", ""),
+        BarcodeSymbology::UpcA | BarcodeSymbology::UpcE => ("]E0", "00", "0"),
+        BarcodeSymbology::Ean8 => ("]E4", "000000", ""),
         _ => ("]E0", "0", ""),
     };
     let (first, composite) = cut(message, '|');
@@ -289,8 +293,8 @@ fn bracketed_value(body: &str) -> (String, Option<&str>) {
 
 fn gtin_of(product: &ProductCode) -> Option<String> {
     match product.scheme() {
-        Scheme::Gtin => Some(String::from(product.code())),
-        Scheme::Pzn => with_check_digit(&joined("04150", product.code())),
+        ProductCodeScheme::Gtin => Some(String::from(product.code())),
+        ProductCodeScheme::Pzn => with_check_digit(&joined("04150", product.code())),
         _ => None,
     }
 }

@@ -9,18 +9,18 @@
 //!             kind 2 other   : path 32 ‖ value hash 32
 //! ```
 //!
-//! Each `end` is a terminal node of the proof ([`End`]). The requested paths are sorted and assigned to the terminal
+//! Each `end` is a terminal node of the proof ([`ProofTerminalNode`]). The requested paths are sorted and assigned to the terminal
 //! nodes in order. A node's prefix is the first `depth` bits of the first unassigned path, and all paths under that
 //! prefix belong to the node. If one of those paths has a leaf, the node is that leaf. Two such paths under one node
 //! are rejected.
 
 use super::{
-    end::{End, Terminal},
+    end::{ProofTerminalNode, TerminalContents},
     node::ValueHash,
     path::Path,
     proof::StateProof,
 };
-use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put, put_count16};
+use crate::encoding::{DecodeError, DecodeField, Reader, WireFormat, bytes32, put, put_count16};
 use alloc::vec::Vec;
 
 /// A requested path and, if the leaf is present, its value.
@@ -57,14 +57,14 @@ pub fn compress(proof: &StateProof, keys: &[(Path, Option<&[u8]>)]) -> Option<Ve
     for end in proof.ends() {
         out.push(end.depth_bits);
         match end.terminal {
-            Terminal::Leaf(_) => {}
-            Terminal::Nothing => out.push(0),
-            Terminal::Other(value) => {
+            TerminalContents::Leaf(_) => {}
+            TerminalContents::Nothing => out.push(0),
+            TerminalContents::Other(value) => {
                 out.push(2);
                 end.path.put(&mut out);
                 out.extend_from_slice(value.as_bytes());
             }
-            Terminal::Subtree(_) => return None,
+            TerminalContents::Subtree(_) => return None,
         }
     }
     out.extend_from_slice(proof.siblings_bytes());
@@ -74,7 +74,10 @@ pub fn compress(proof: &StateProof, keys: &[(Path, Option<&[u8]>)]) -> Option<Ve
 }
 
 /// Reads one terminal node and removes the keys under its prefix from `rest`.
-fn read_terminal_node<'a>(rest: &mut &[PathValue<'a>], reader: &mut Reader<'_>) -> Result<End<'a>, DecodeError> {
+fn read_terminal_node<'a>(
+    rest: &mut &[PathValue<'a>],
+    reader: &mut Reader<'_>,
+) -> Result<ProofTerminalNode<'a>, DecodeError> {
     let depth_bits = reader.number(1) as u8;
     reader.check(())?;
     let (first, _) = *rest.first().ok_or(DecodeError::Bounds)?;
@@ -85,23 +88,23 @@ fn read_terminal_node<'a>(rest: &mut &[PathValue<'a>], reader: &mut Reader<'_>) 
     for (path, value) in assigned {
         if let Some(value) = value {
             reader.require(present.is_none(), DecodeError::Value);
-            present = Some((*path, Terminal::Leaf(value)));
+            present = Some((*path, TerminalContents::Leaf(value)));
         }
     }
     let (path, terminal) = match present {
         Some(leaf) => leaf,
         None => match reader.number(1) {
-            0 => (first, Terminal::Nothing),
+            0 => (first, TerminalContents::Nothing),
             kind => {
                 reader.require(kind == 2, DecodeError::Value);
                 let path = Path::read(reader);
                 let is_other = under(&path) && !assigned.iter().any(|(requested, _)| *requested == path);
                 reader.require(is_other, DecodeError::Value);
-                (path, Terminal::Other(ValueHash::from_bytes(bytes32(reader))))
+                (path, TerminalContents::Other(ValueHash::from_bytes(bytes32(reader))))
             }
         },
     };
-    reader.check(End { path, depth_bits, terminal })
+    reader.check(ProofTerminalNode { path, depth_bits, terminal })
 }
 
 fn sorted<'a>(keys: &[PathValue<'a>]) -> Vec<PathValue<'a>> {

@@ -15,13 +15,15 @@ use super::{
     node::{NodeHash, ValueHash},
     path::{Path, Prefix},
 };
-use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put, put_bytes16, put_count16, put_number};
+use crate::encoding::{
+    DecodeError, DecodeField, Reader, WireFormat, bytes32, put, put_bytes16, put_count16, put_number,
+};
 use alloc::vec::Vec;
 
-/// The contents of the state tree under the prefix of a terminal node ([`End`]).
+/// The contents of the state tree under the prefix of a terminal node ([`ProofTerminalNode`]).
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub enum Terminal<'a> {
+pub enum TerminalContents<'a> {
     /// No leaf.
     Nothing,
     /// One leaf, with its value.
@@ -29,22 +31,22 @@ pub enum Terminal<'a> {
     /// One leaf that was not requested, with the hash of its value.
     Other(ValueHash),
     /// A complete subtree: all leaves under the prefix, of which there are two or more.
-    Subtree(Leaves<'a>),
+    Subtree(SubtreeLeafIter<'a>),
 }
 
 /// A terminal node of a state proof: the point where a path down from the root ends.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub struct End<'a> {
+pub struct ProofTerminalNode<'a> {
     /// The leaf's path or, for an empty node or a subtree, the zero-padded prefix.
     pub path: Path,
     /// Length of the prefix that this node covers, in bits.
     pub depth_bits: u8,
     /// The contents under the prefix.
-    pub terminal: Terminal<'a>,
+    pub terminal: TerminalContents<'a>,
 }
 
-impl<'a> End<'a> {
+impl<'a> ProofTerminalNode<'a> {
     /// Returns the prefix that this node covers.
     pub fn prefix(&self) -> Prefix {
         Prefix::new(&self.path, self.depth_bits)
@@ -57,7 +59,7 @@ impl<'a> End<'a> {
 
     /// Returns true if this node is the leaf at `path`, whether it holds the value or only the value's hash.
     pub fn names(&self, path: &Path) -> bool {
-        matches!(self.terminal, Terminal::Leaf(_) | Terminal::Other(_)) && self.path == *path
+        matches!(self.terminal, TerminalContents::Leaf(_) | TerminalContents::Other(_)) && self.path == *path
     }
 
     pub(super) fn depth(&self) -> usize {
@@ -67,10 +69,10 @@ impl<'a> End<'a> {
     /// Returns the hash of this node's contents.
     pub(super) fn hash(&self) -> NodeHash {
         match &self.terminal {
-            Terminal::Nothing => NodeHash::EMPTY,
-            Terminal::Leaf(value) => NodeHash::leaf(&self.path, &ValueHash::of(value)),
-            Terminal::Other(value) => NodeHash::leaf(&self.path, value),
-            Terminal::Subtree(leaves) => {
+            TerminalContents::Nothing => NodeHash::EMPTY,
+            TerminalContents::Leaf(value) => NodeHash::leaf(&self.path, &ValueHash::of(value)),
+            TerminalContents::Other(value) => NodeHash::leaf(&self.path, value),
+            TerminalContents::Subtree(leaves) => {
                 let nodes: Vec<_> =
                     leaves.clone().map(|(path, value)| (path, NodeHash::leaf(&path, &ValueHash::of(value)))).collect();
                 fold::complete_root(&nodes, self.depth())
@@ -81,24 +83,24 @@ impl<'a> End<'a> {
     /// Appends the encoding.
     pub(super) fn put(&self, out: &mut Vec<u8>) {
         let kind = match self.terminal {
-            Terminal::Nothing => 0,
-            Terminal::Leaf(_) => 1,
-            Terminal::Other(_) => 2,
-            Terminal::Subtree(_) => 3,
+            TerminalContents::Nothing => 0,
+            TerminalContents::Leaf(_) => 1,
+            TerminalContents::Other(_) => 2,
+            TerminalContents::Subtree(_) => 3,
         };
         put_number(out, kind, 1);
         match &self.terminal {
-            Terminal::Nothing => self.prefix().put(out),
-            Terminal::Leaf(value) => {
+            TerminalContents::Nothing => self.prefix().put(out),
+            TerminalContents::Leaf(value) => {
                 put_number(out, u64::from(self.depth_bits), 1);
                 put_leaf(out, &self.path, value);
             }
-            Terminal::Other(value) => {
+            TerminalContents::Other(value) => {
                 put_number(out, u64::from(self.depth_bits), 1);
                 self.path.put(out);
                 put(out, value.as_bytes());
             }
-            Terminal::Subtree(leaves) => {
+            TerminalContents::Subtree(leaves) => {
                 self.prefix().put(out);
                 put_count16(out, leaves.remaining);
                 leaves.clone().for_each(|(path, value)| put_leaf(out, &path, value));
@@ -119,12 +121,12 @@ impl<'a> End<'a> {
             (Path::read(reader), depth_bits)
         };
         let terminal = match kind {
-            0 => Terminal::Nothing,
-            1 => Terminal::Leaf(reader.vector(2, 1, MAX_VALUE_BYTES)),
-            2 => Terminal::Other(ValueHash::from_bytes(bytes32(reader))),
+            0 => TerminalContents::Nothing,
+            1 => TerminalContents::Leaf(reader.vector(2, 1, MAX_VALUE_BYTES)),
+            2 => TerminalContents::Other(ValueHash::from_bytes(bytes32(reader))),
             _ => {
                 let left = reader.count(2, 2, MAX_SUBTREE_LEAVES, MIN_LEAF_BYTES);
-                Terminal::Subtree(Leaves { reader: reader.clone(), remaining: left })
+                TerminalContents::Subtree(SubtreeLeafIter { reader: reader.clone(), remaining: left })
             }
         };
         Self { path, depth_bits, terminal }
@@ -133,20 +135,20 @@ impl<'a> End<'a> {
 
 /// An iterator over the leaves of a complete subtree, in ascending order of path.
 #[derive(Clone, Debug)]
-pub struct Leaves<'a> {
+pub struct SubtreeLeafIter<'a> {
     reader: Reader<'a>,
     remaining: usize,
 }
 
 #[cfg(feature = "prove")]
-impl<'a> Leaves<'a> {
+impl<'a> SubtreeLeafIter<'a> {
     /// Creates an iterator over the `count` leaves encoded in `bytes`.
     pub(super) const fn encoded(bytes: &'a [u8], count: usize) -> Self {
         Self { reader: Reader::new(bytes), remaining: count }
     }
 }
 
-impl<'a> Iterator for Leaves<'a> {
+impl<'a> Iterator for SubtreeLeafIter<'a> {
     type Item = (Path, &'a [u8]);
 
     fn next(&mut self) -> Option<Self::Item> {
@@ -159,7 +161,7 @@ impl<'a> Iterator for Leaves<'a> {
     }
 }
 
-impl ExactSizeIterator for Leaves<'_> {}
+impl ExactSizeIterator for SubtreeLeafIter<'_> {}
 
 /// Reads a leaf's path and value.
 #[inline(never)]

@@ -3,7 +3,7 @@
 /// The reason a well-formed state proof is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
-pub enum StateError {
+pub enum StateProofError {
     /// A node has one empty child, and its other child is empty or a leaf. A correctly built tree never has this shape.
     Forged,
     /// The proof's root is not the expected one.
@@ -18,7 +18,7 @@ pub enum StateError {
     ValueLength,
 }
 
-impl StateError {
+impl StateProofError {
     /// Returns the stable reason code.
     pub const fn code(self) -> &'static str {
         match self {
@@ -32,17 +32,17 @@ impl StateError {
     }
 }
 
-impl core::fmt::Display for StateError {
+impl core::fmt::Display for StateProofError {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         f.write_str(self.code())
     }
 }
 
-impl core::error::Error for StateError {}
+impl core::error::Error for StateProofError {}
 
 #[cfg(test)]
 mod tests {
-    use super::StateError::{Forged, Incomplete, Root, Superfluous, ValueLength, Withheld};
+    use super::StateProofError::{Forged, Incomplete, Root, Superfluous, ValueLength, Withheld};
     use std::{collections::BTreeSet, string::ToString};
 
     #[test]

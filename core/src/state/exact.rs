@@ -1,8 +1,8 @@
 //! Checks that a proof covers exactly the requested paths.
 
 use super::{
-    end::{End, Terminal},
-    error::StateError,
+    end::{ProofTerminalNode, TerminalContents},
+    error::StateProofError,
     path::{Path, Prefix},
     proof::{BucketProof, StateProof},
 };
@@ -13,7 +13,7 @@ impl StateProof {
     ///
     /// A leaf with its value is needed if its own path was requested. An empty node or a hash-only leaf is needed if a
     /// requested path is under its prefix. `requested` may be unsorted and may contain duplicates.
-    pub fn check_exact(&self, requested: &[Path]) -> Result<(), StateError> {
+    pub fn check_exact(&self, requested: &[Path]) -> Result<(), StateProofError> {
         check(self, None, requested)
     }
 }
@@ -24,20 +24,20 @@ impl BucketProof {
     ///
     /// Two or more leaves under `bucket` must form a subtree with exactly that prefix. If there is one leaf or none,
     /// the proof uses an ordinary terminal node, whose prefix may be shorter than `bucket`.
-    pub fn check_exact(&self, bucket: &Prefix, requested: &[Path]) -> Result<(), StateError> {
+    pub fn check_exact(&self, bucket: &Prefix, requested: &[Path]) -> Result<(), StateProofError> {
         check(&self.0, Some(bucket), requested)
     }
 }
 
-fn check(proof: &StateProof, bucket: Option<&Prefix>, requested: &[Path]) -> Result<(), StateError> {
+fn check(proof: &StateProof, bucket: Option<&Prefix>, requested: &[Path]) -> Result<(), StateProofError> {
     let mut used = vec![false; proof.end_count()];
     for path in bucket.map(Prefix::first).into_iter().chain(requested) {
-        let (index, end) = proof.covering(path).ok_or(StateError::Incomplete)?;
-        if matches!(end.terminal, Terminal::Other(_)) && end.path == *path {
-            return Err(StateError::Withheld);
+        let (index, end) = proof.covering(path).ok_or(StateProofError::Incomplete)?;
+        if matches!(end.terminal, TerminalContents::Other(_)) && end.path == *path {
+            return Err(StateProofError::Withheld);
         }
         if let Some(used) = used.get_mut(index) {
-            *used |= !matches!(end.terminal, Terminal::Leaf(_)) || end.path == *path;
+            *used |= !matches!(end.terminal, TerminalContents::Leaf(_)) || end.path == *path;
         }
     }
     for (end, used) in proof.ends().zip(used) {
@@ -46,23 +46,23 @@ fn check(proof: &StateProof, bucket: Option<&Prefix>, requested: &[Path]) -> Res
             None => used,
         };
         if !used {
-            return Err(StateError::Superfluous);
+            return Err(StateProofError::Superfluous);
         }
     }
     Ok(())
 }
 
 /// Returns true if the terminal node `end` is needed because it covers the whole of `bucket`.
-fn check_bucket(end: &End<'_>, bucket: &Prefix) -> Result<bool, StateError> {
+fn check_bucket(end: &ProofTerminalNode<'_>, bucket: &Prefix) -> Result<bool, StateProofError> {
     let prefix = end.prefix();
     if prefix.len_bits() > bucket.len_bits() && bucket.contains(&end.path) {
-        return Err(StateError::Incomplete);
+        return Err(StateProofError::Incomplete);
     }
     let inside = prefix.contains(bucket.first());
     match end.terminal {
-        Terminal::Subtree(_) if prefix != *bucket => Err(StateError::Superfluous),
-        Terminal::Other(_) if inside && bucket.contains(&end.path) => Err(StateError::Withheld),
-        Terminal::Leaf(_) => Ok(inside && bucket.contains(&end.path)),
+        TerminalContents::Subtree(_) if prefix != *bucket => Err(StateProofError::Superfluous),
+        TerminalContents::Other(_) if inside && bucket.contains(&end.path) => Err(StateProofError::Withheld),
+        TerminalContents::Leaf(_) => Ok(inside && bucket.contains(&end.path)),
         _ => Ok(inside),
     }
 }
@@ -71,8 +71,8 @@ fn check_bucket(end: &End<'_>, bucket: &Prefix) -> Result<bool, StateError> {
 mod tests {
     use super::*;
     use crate::{
-        encoding::Wire,
-        state::{Lookup, NodeHash, ValueHash},
+        encoding::WireFormat,
+        state::{NodeHash, PathLookupResult, ValueHash},
     };
     use alloc::vec::Vec;
 
@@ -95,16 +95,16 @@ mod tests {
         let leaf = |path: &Path, value: &[u8]| NodeHash::leaf(path, &ValueHash::of(value));
         let root = NodeHash::internal(&leaf(&LEFT, b"c"), &leaf(&RIGHT, b"b"));
         assert_eq!(proof().verify_root(&root), Ok(()));
-        assert_eq!(proof().verify_root(&NodeHash::EMPTY), Err(StateError::Root));
+        assert_eq!(proof().verify_root(&NodeHash::EMPTY), Err(StateProofError::Root));
     }
 
     #[test]
     fn a_path_is_present_absent_or_missing() {
         let proof = proof();
-        assert_eq!(proof.lookup(&LEFT), Lookup::Present(b"c"));
-        assert_eq!(proof.lookup(&ABSENT), Lookup::Absent);
-        assert_eq!(proof.lookup(&Path::new([0; 32])), Lookup::Absent);
-        assert_eq!(proof.lookup(&RIGHT), Lookup::Missing);
+        assert_eq!(proof.lookup(&LEFT), PathLookupResult::Present(b"c"));
+        assert_eq!(proof.lookup(&ABSENT), PathLookupResult::Absent);
+        assert_eq!(proof.lookup(&Path::new([0; 32])), PathLookupResult::Absent);
+        assert_eq!(proof.lookup(&RIGHT), PathLookupResult::Missing);
     }
 
     #[test]
@@ -112,9 +112,9 @@ mod tests {
         let proof = proof();
         assert_eq!(proof.check_exact(&[LEFT, ABSENT]), Ok(()));
         assert_eq!(proof.check_exact(&[ABSENT, LEFT, Path::new([0; 32])]), Ok(()));
-        assert_eq!(proof.check_exact(&[LEFT]), Err(StateError::Superfluous));
-        assert_eq!(proof.check_exact(&[ABSENT]), Err(StateError::Superfluous));
-        assert_eq!(proof.check_exact(&[LEFT, RIGHT]), Err(StateError::Withheld));
+        assert_eq!(proof.check_exact(&[LEFT]), Err(StateProofError::Superfluous));
+        assert_eq!(proof.check_exact(&[ABSENT]), Err(StateProofError::Superfluous));
+        assert_eq!(proof.check_exact(&[LEFT, RIGHT]), Err(StateProofError::Withheld));
     }
 
     #[test]
@@ -123,7 +123,7 @@ mod tests {
         bytes.extend([0x7f; 32]);
         let nothing = StateProof::from_wire(&bytes).unwrap_or_else(|error| unreachable!("{error}"));
         assert_eq!(nothing.check_exact(&[LEFT]), Ok(()));
-        assert_eq!(nothing.check_exact(&[LEFT, RIGHT]), Err(StateError::Incomplete));
-        assert_eq!(nothing.lookup(&RIGHT), Lookup::Missing);
+        assert_eq!(nothing.check_exact(&[LEFT, RIGHT]), Err(StateProofError::Incomplete));
+        assert_eq!(nothing.lookup(&RIGHT), PathLookupResult::Missing);
     }
 }

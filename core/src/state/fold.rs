@@ -4,7 +4,7 @@
 //! to the first needs them in exactly the reverse order. The root can therefore be computed in one pass, with a stack
 //! of finished right subtrees.
 
-use super::{error::StateError, node::NodeHash, path::Path};
+use super::{error::StateProofError, node::NodeHash, path::Path};
 use alloc::vec::Vec;
 
 /// A reader that yields a proof's sibling hashes from last to first, using the bitmap to tell which are empty.
@@ -61,7 +61,7 @@ impl<'a> RootHasher<'a> {
         mut node: NodeHash,
         from: usize,
         to: usize,
-    ) -> Result<NodeHash, StateError> {
+    ) -> Result<NodeHash, StateProofError> {
         for depth in (to..from).rev() {
             let sibling = match self.pending.pop_if(|(root_depth, _)| *root_depth == depth + 1) {
                 Some((_, right)) => right,

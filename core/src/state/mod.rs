@@ -24,7 +24,7 @@
 //!         C   D            C = leaf 010…, D = leaf 011…
 //! ```
 //!
-//! A [`StateProof`] lists terminal nodes ([`End`]). Each covers a prefix and holds a requested leaf, nothing, or
+//! A [`StateProof`] lists terminal nodes ([`ProofTerminalNode`]). Each covers a prefix and holds a requested leaf, nothing, or
 //! another leaf that shares the requested path's prefix. The verifier hashes terminal nodes and their siblings with
 //! `internal` only, never with `combine`. It rejects a node with one empty child whose other child is empty or a leaf.
 //! A correctly built tree has no such node, and allowing it would let a prover falsely show that any path is absent.
@@ -57,12 +57,14 @@ mod simulate;
 #[cfg(feature = "prove")]
 mod tree;
 
+#[doc(hidden)]
+pub use crate::compat::in_state::*;
 pub use compact::{compress, expand};
-pub use end::{End, Leaves, Terminal};
-pub use error::StateError;
+pub use end::{ProofTerminalNode, SubtreeLeafIter, TerminalContents};
+pub use error::StateProofError;
 pub use node::{NodeHash, ValueHash};
 pub use path::{Path, Prefix};
-pub use proof::{BucketProof, Lookup, StateProof};
+pub use proof::{BucketProof, PathLookupResult, StateProof};
 #[cfg(feature = "prove")]
 pub use prover::{Fork, Subtree, complete_root, prove, prove_bucket};
 #[cfg(feature = "prove")]

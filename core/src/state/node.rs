@@ -1,6 +1,6 @@
 //! The hashes of the state tree.
 
-use super::{error::StateError, path::Path};
+use super::{error::StateProofError, path::Path};
 use sha2::{Digest, Sha256};
 
 /// The hash of a node: empty, a leaf (first bit 1) or an internal node (first bit 0).
@@ -42,10 +42,10 @@ impl NodeHash {
     /// Hashes an internal node while verifying a proof.
     ///
     /// Fails if one child is empty and the other is empty or a leaf.
-    pub fn folded(left: &Self, right: &Self) -> Result<Self, StateError> {
+    pub fn folded(left: &Self, right: &Self) -> Result<Self, StateProofError> {
         let is_collapsible = |one: &Self, other: &Self| one.is_empty() && (other.is_empty() || other.is_leaf());
         if is_collapsible(left, right) || is_collapsible(right, left) {
-            return Err(StateError::Forged);
+            return Err(StateProofError::Forged);
         }
         Ok(Self::internal(left, right))
     }
@@ -126,7 +126,7 @@ mod tests {
         let (empty, leaf) = (NodeHash::EMPTY, leaf());
         let internal = NodeHash::internal(&leaf, &leaf);
         for (left, right) in [(&empty, &empty), (&empty, &leaf), (&leaf, &empty)] {
-            assert_eq!(NodeHash::folded(left, right), Err(StateError::Forged));
+            assert_eq!(NodeHash::folded(left, right), Err(StateProofError::Forged));
         }
         for (left, right) in [(&empty, &internal), (&internal, &empty), (&leaf, &leaf), (&leaf, &internal)] {
             assert_eq!(NodeHash::folded(left, right), Ok(NodeHash::internal(left, right)));

@@ -1,6 +1,6 @@
 //! Paths and prefixes in the state tree.
 
-use crate::encoding::{DecodeError, Field, Reader, Wire, bytes32, put, put_number};
+use crate::encoding::{DecodeError, DecodeField, Reader, WireFormat, bytes32, put, put_number};
 use alloc::vec::Vec;
 
 /// The 256-bit path of a leaf. Bit 0 is the most significant bit of the first byte.
@@ -56,7 +56,7 @@ impl Path {
     }
 }
 
-impl Wire for Path {
+impl WireFormat for Path {
     fn put(&self, out: &mut Vec<u8>) {
         put(out, &self.0);
     }
@@ -66,7 +66,7 @@ impl Wire for Path {
     }
 }
 
-impl Field for Path {
+impl DecodeField for Path {
     fn read(reader: &mut Reader<'_>) -> Self {
         Self(bytes32(reader))
     }
@@ -103,7 +103,7 @@ impl Prefix {
     }
 }
 
-impl Wire for Prefix {
+impl WireFormat for Prefix {
     fn put(&self, out: &mut Vec<u8>) {
         put_number(out, u64::from(self.len_bits), 1);
         put(out, self.path.0.get(..usize::from(self.len_bits).div_ceil(8)).unwrap_or_default());
@@ -114,7 +114,7 @@ impl Wire for Prefix {
     }
 }
 
-impl Field for Prefix {
+impl DecodeField for Prefix {
     fn read(reader: &mut Reader<'_>) -> Self {
         let len_bits = reader.number(1) as u8;
         let mut path = Path([0; 32]);

@@ -6,20 +6,20 @@
 
 use super::{
     MAX_BUCKET_LEVELS, MAX_ENDS,
-    end::{End, Terminal, get_leaf},
-    error::StateError,
+    end::{ProofTerminalNode, TerminalContents, get_leaf},
+    error::StateProofError,
     fold::{RootHasher, SiblingReader},
     node::NodeHash,
     path::Path,
 };
-use crate::encoding::{DecodeError, Field, Reader, Wire, put};
+use crate::encoding::{DecodeError, DecodeField, Reader, WireFormat, put};
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 /// The result of looking up a path in a proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Lookup<'a> {
+pub enum PathLookupResult<'a> {
     /// The leaf is in the tree, with this value.
     Present(&'a [u8]),
     /// The tree has no leaf at the path.
@@ -30,7 +30,7 @@ pub enum Lookup<'a> {
 
 /// A Merkle proof for one or more paths. Unlike a [`BucketProof`], it contains no complete subtrees.
 ///
-/// Every instance is well-formed. Its terminal nodes ([`End`]) are in strictly ascending order, and no node's prefix
+/// Every instance is well-formed. Its terminal nodes ([`ProofTerminalNode`]) are in strictly ascending order, and no node's prefix
 /// contains another's. The bitmap has exactly one bit per sibling, and no empty sibling is encoded explicitly. The
 /// number of siblings is limited in proportion to the number of terminal nodes.
 ///
@@ -52,7 +52,7 @@ pub struct StateProof {
 
 impl StateProof {
     /// Computes the root hash from the terminal nodes and their siblings.
-    pub fn root(&self) -> Result<NodeHash, StateError> {
+    pub fn root(&self) -> Result<NodeHash, StateProofError> {
         let mut fold = RootHasher::new(self.siblings());
         let mut root = NodeHash::EMPTY;
         let mut rest = self.ends.as_slice();
@@ -67,26 +67,26 @@ impl StateProof {
     }
 
     /// Compares the proof's root with that of a header.
-    pub fn verify_root(&self, expected: &NodeHash) -> Result<(), StateError> {
-        if self.root()? == *expected { Ok(()) } else { Err(StateError::Root) }
+    pub fn verify_root(&self, expected: &NodeHash) -> Result<(), StateProofError> {
+        if self.root()? == *expected { Ok(()) } else { Err(StateProofError::Root) }
     }
 
     /// Looks up `path` in the proof.
     ///
     /// # Precondition
     /// The result is valid only for the tree whose root is [`root`](Self::root).
-    pub fn lookup(&self, path: &Path) -> Lookup<'_> {
+    pub fn lookup(&self, path: &Path) -> PathLookupResult<'_> {
         let found = self.leaves.binary_search_by(|at| self.leaf_at(*at).0.cmp(path));
         let leaf = found.ok().and_then(|index| self.leaves.get(index)).map(|at| self.leaf_at(*at));
         match (leaf, self.covering(path)) {
-            (Some((_, value)), _) => Lookup::Present(value),
-            (None, Some((_, end))) if !end.names(path) => Lookup::Absent,
-            _ => Lookup::Missing,
+            (Some((_, value)), _) => PathLookupResult::Present(value),
+            (None, Some((_, end))) if !end.names(path) => PathLookupResult::Absent,
+            _ => PathLookupResult::Missing,
         }
     }
 
     /// Iterates over the terminal nodes in ascending order.
-    pub fn ends(&self) -> impl DoubleEndedIterator<Item = End<'_>> {
+    pub fn ends(&self) -> impl DoubleEndedIterator<Item = ProofTerminalNode<'_>> {
         self.ends.iter().map(|at| self.end_at(*at))
     }
 
@@ -106,7 +106,7 @@ impl StateProof {
     }
 
     /// Returns the terminal node that covers `path`, with its index.
-    pub(super) fn covering(&self, path: &Path) -> Option<(usize, End<'_>)> {
+    pub(super) fn covering(&self, path: &Path) -> Option<(usize, ProofTerminalNode<'_>)> {
         let index = self
             .ends
             .binary_search_by(|at| {
@@ -127,8 +127,8 @@ impl StateProof {
         SiblingReader::new(bitmap, self.levels, hashes.as_chunks().0)
     }
 
-    fn end_at(&self, at: u32) -> End<'_> {
-        End::read(&mut Reader::new(self.from(at as usize)))
+    fn end_at(&self, at: u32) -> ProofTerminalNode<'_> {
+        ProofTerminalNode::read(&mut Reader::new(self.from(at as usize)))
     }
 
     fn leaf_at(&self, at: u32) -> (Path, &[u8]) {
@@ -140,7 +140,7 @@ impl StateProof {
     }
 }
 
-impl Wire for StateProof {
+impl WireFormat for StateProof {
     fn put(&self, out: &mut Vec<u8>) {
         put(out, &self.bytes);
     }
@@ -150,7 +150,7 @@ impl Wire for StateProof {
     }
 }
 
-impl Field for StateProof {
+impl DecodeField for StateProof {
     fn read(reader: &mut Reader<'_>) -> Self {
         let proof = read_with_subtrees(reader, 0);
         let max_levels = MAX_LEVELS_PER_END * proof.ends.len() + MAX_EXTRA_LEVELS;
@@ -170,7 +170,7 @@ impl BucketProof {
     }
 }
 
-impl Wire for BucketProof {
+impl WireFormat for BucketProof {
     fn put(&self, out: &mut Vec<u8>) {
         self.0.put(out);
     }
@@ -180,7 +180,7 @@ impl Wire for BucketProof {
     }
 }
 
-impl Field for BucketProof {
+impl DecodeField for BucketProof {
     fn read(reader: &mut Reader<'_>) -> Self {
         let proof = read_with_subtrees(reader, 1);
         reader.require(proof.levels <= MAX_BUCKET_LEVELS, DecodeError::Bounds);
@@ -213,7 +213,7 @@ struct ProofIndexer<'a> {
     start: &'a [u8],
     ends: Vec<u32>,
     leaves: Vec<u32>,
-    last: Option<End<'a>>,
+    last: Option<ProofTerminalNode<'a>>,
     subtrees: usize,
     nodes: usize,
 }
@@ -235,7 +235,7 @@ impl<'a> ProofIndexer<'a> {
 
     fn end(&mut self, reader: &mut Reader<'a>) {
         let at = self.offset(reader);
-        let end = End::read(reader);
+        let end = ProofTerminalNode::read(reader);
         if reader.check(()).is_err() {
             return;
         }
@@ -243,16 +243,16 @@ impl<'a> ProofIndexer<'a> {
         let first_own_depth = self.first_own_depth(&end, reader);
         self.nodes += end.depth().saturating_sub(first_own_depth);
         match &end.terminal {
-            Terminal::Leaf(_) => self.leaves.push(at + PATH_OFFSET_BYTES),
-            Terminal::Subtree(leaves) => self.subtree(&end, leaves.len(), reader),
-            Terminal::Nothing | Terminal::Other(_) => {}
+            TerminalContents::Leaf(_) => self.leaves.push(at + PATH_OFFSET_BYTES),
+            TerminalContents::Subtree(leaves) => self.subtree(&end, leaves.len(), reader),
+            TerminalContents::Nothing | TerminalContents::Other(_) => {}
         }
         self.last = Some(end);
     }
 
     /// Returns the depth of the first node on the path to `end` that is not also on the path to the previous terminal
     /// node.
-    fn first_own_depth(&self, end: &End<'_>, reader: &mut Reader<'a>) -> usize {
+    fn first_own_depth(&self, end: &ProofTerminalNode<'_>, reader: &mut Reader<'a>) -> usize {
         let Some(last) = &self.last else { return 0 };
         let shared = last.path.shared_bits(&end.path);
         let is_apart = shared < last.depth().min(end.depth()) && last.path <= end.path;
@@ -260,7 +260,7 @@ impl<'a> ProofIndexer<'a> {
         shared + 1
     }
 
-    fn subtree(&mut self, end: &End<'_>, count: usize, reader: &mut Reader<'a>) {
+    fn subtree(&mut self, end: &ProofTerminalNode<'_>, count: usize, reader: &mut Reader<'a>) {
         self.subtrees += 1;
         let mut last = None;
         for _ in 0..count {

@@ -2,14 +2,14 @@
 
 use super::{
     MAX_ENDS, MAX_SUBTREE_LEAVES,
-    end::{End, Leaves, Terminal, put_leaf},
+    end::{ProofTerminalNode, SubtreeLeafIter, TerminalContents, put_leaf},
     fold,
     node::{NodeHash, ValueHash},
     path::{Path, Prefix},
     proof::{BucketProof, StateProof},
     tree::{MemoryTree, Node},
 };
-use crate::encoding::{Wire, put_count16};
+use crate::encoding::{WireFormat, put_count16};
 use alloc::vec::Vec;
 use core::convert::Infallible;
 
@@ -230,23 +230,23 @@ impl<'a> Prover<'a> {
         let first = *requested.first().ok_or(WalkError::Limit)?;
         let mut subtree = Vec::new();
         let (path, terminal) = match leaves.as_slice() {
-            [] => (first, Terminal::Nothing),
+            [] => (first, TerminalContents::Nothing),
             [(path, value)] => (*path, self.leaf(path, value, requested)),
             many => {
                 many.iter().for_each(|(path, value)| put_leaf(&mut subtree, path, value));
-                (first, Terminal::Subtree(Leaves::encoded(&subtree, many.len())))
+                (first, TerminalContents::Subtree(SubtreeLeafIter::encoded(&subtree, many.len())))
             }
         };
-        End { path, depth_bits, terminal }.put(&mut self.ends);
+        ProofTerminalNode { path, depth_bits, terminal }.put(&mut self.ends);
         Ok(())
     }
 
-    fn leaf<'b>(&self, path: &Path, value: &'b [u8], requested: &[Path]) -> Terminal<'b> {
+    fn leaf<'b>(&self, path: &Path, value: &'b [u8], requested: &[Path]) -> TerminalContents<'b> {
         let in_bucket = self.bucket.is_some_and(|bucket| bucket.contains(path));
         if in_bucket || requested.contains(path) {
-            Terminal::Leaf(value)
+            TerminalContents::Leaf(value)
         } else {
-            Terminal::Other(ValueHash::of(value))
+            TerminalContents::Other(ValueHash::of(value))
         }
     }
 

@@ -5,7 +5,7 @@
 
 use super::{
     MAX_VALUE_BYTES,
-    error::StateError,
+    error::StateProofError,
     node::{NodeHash, ValueHash},
     path::Path,
 };
@@ -28,10 +28,10 @@ impl MemoryTree {
     /// Applies a batch of changes and rehashes once. `None` removes a leaf.
     ///
     /// Changes nothing if a value is empty or longer than 1,024 bytes.
-    pub fn update(&mut self, changes: Vec<(Path, Option<Vec<u8>>)>) -> Result<(), StateError> {
+    pub fn update(&mut self, changes: Vec<(Path, Option<Vec<u8>>)>) -> Result<(), StateProofError> {
         let fits = |value: &Vec<u8>| (1..=MAX_VALUE_BYTES).contains(&value.len());
         if !changes.iter().filter_map(|(_, value)| value.as_ref()).all(fits) {
-            return Err(StateError::ValueLength);
+            return Err(StateProofError::ValueLength);
         }
         for (path, value) in changes {
             match value {
@@ -44,7 +44,7 @@ impl MemoryTree {
     }
 
     /// Writes one leaf.
-    pub fn insert(&mut self, path: Path, value: Vec<u8>) -> Result<(), StateError> {
+    pub fn insert(&mut self, path: Path, value: Vec<u8>) -> Result<(), StateProofError> {
         self.update(alloc::vec![(path, Some(value))])
     }
 

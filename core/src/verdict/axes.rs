@@ -2,7 +2,7 @@
 
 use crate::{
     event::MemberRole,
-    facts::ProofGap,
+    facts::ProofCoverageError,
     header::{Height, UnixMillis},
     identity::{Day, MemberId},
     leaf::{MemberState, State, StateCode},
@@ -13,7 +13,7 @@ use crate::{
 /// The trust status of a proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Trust {
+pub enum TrustStatus {
     /// A quorum signed the header, and all required leaves are proved against it.
     Quorum,
     /// Like `Quorum`, but a leaf or state needs a newer client.
@@ -24,7 +24,7 @@ pub enum Trust {
     NotChecked,
 }
 
-impl Trust {
+impl TrustStatus {
     /// Returns the stable name.
     pub const fn name(&self) -> &'static str {
         match self {
@@ -34,7 +34,7 @@ impl Trust {
             Self::Failed(error) => match error {
                 TrustError::NeedsNewAnchor { .. } => "needs-new-anchor",
                 TrustError::BeforeAnchor { .. } => "before-anchor",
-                TrustError::NewerHeader | TrustError::Leaves(ProofGap::Newer) => "needs-newer-client",
+                TrustError::NewerHeader | TrustError::Leaves(ProofCoverageError::Newer) => "needs-newer-client",
                 TrustError::Decode(error) if error.is_newer() => "needs-newer-client",
                 TrustError::Fork { .. } => "fork",
                 _ => "invalid",
@@ -108,7 +108,7 @@ impl Freshness {
 /// The kind of item a scan identifies: a pack, lot, product or logistic unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Level {
+pub enum ItemLevel {
     /// One serialised pack.
     Pack,
     /// A lot, identified without a serial number.
@@ -119,7 +119,7 @@ pub enum Level {
     Unit,
 }
 
-impl Level {
+impl ItemLevel {
     /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
@@ -134,11 +134,11 @@ impl Level {
 /// The ledger status of the scanned identifier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Identifier {
+pub enum IdentifierStatus {
     /// The identifier is registered.
-    Registered(Level),
+    Registered(ItemLevel),
     /// The identifier is proved absent, although its product is registered.
-    Absent(Level),
+    Absent(ItemLevel),
     /// Its product is proved not to be in this registry.
     UnknownProduct,
     /// The scan cannot be read.
@@ -149,7 +149,7 @@ pub enum Identifier {
     NotProved,
 }
 
-impl Identifier {
+impl IdentifierStatus {
     /// Returns the stable name.
     pub const fn name(&self) -> &'static str {
         match self {
@@ -163,7 +163,7 @@ impl Identifier {
     }
 
     /// Returns the level of a registered or absent identifier.
-    pub(crate) const fn level(self) -> Option<Level> {
+    pub(crate) const fn level(self) -> Option<ItemLevel> {
         match self {
             Self::Registered(level) | Self::Absent(level) => Some(level),
             _ => None,
@@ -174,7 +174,7 @@ impl Identifier {
 /// The result of comparing a value on the pack with the ledger.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Match {
+pub enum MatchOutcome {
     /// The values are equal.
     Match,
     /// The values differ.
@@ -184,7 +184,7 @@ pub enum Match {
     NotOnPack,
 }
 
-impl Match {
+impl MatchOutcome {
     /// Returns the stable name.
     pub const fn name(self) -> &'static str {
         match self {
@@ -198,17 +198,17 @@ impl Match {
 /// The results of comparing the pack's lot and expiry with the ledger.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Agreement {
+pub struct PrintedDataComparison {
     /// The lot number.
-    pub lot: Match,
+    pub lot: MatchOutcome,
     /// The expiry date.
-    pub expiry: Match,
+    pub expiry: MatchOutcome,
 }
 
 /// The most severe state of the pack, of its enclosing units, of its lot and of its product.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct States {
+pub struct StatesByLevel {
     /// The pack's own state.
     pub pack: Option<StateCode>,
     /// The worst state among its enclosing units.
@@ -224,7 +224,7 @@ pub struct States {
 /// The lot's expiry status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Expiry {
+pub struct ExpiryStatus {
     /// The last day of use according to the ledger. The lot expires at the end of that day in UTC.
     pub day: Day,
     /// Whether that day has passed.
@@ -257,7 +257,7 @@ impl KeyState {
 /// The member that released the lot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Issuer {
+pub struct IssuerDetails {
     /// The member.
     pub member: MemberId,
     /// Its role at release.
@@ -295,7 +295,7 @@ pub struct AsOf {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{encoding::DecodeError, facts::ProofGap};
+    use crate::{encoding::DecodeError, facts::ProofCoverageError};
 
     #[test]
     fn failures_map_to_trust_names() {
@@ -309,13 +309,13 @@ mod tests {
             (TrustError::Decode(DecodeError::Truncated), "invalid"),
             (TrustError::Fork { height }, "fork"),
             (TrustError::OtherChain, "invalid"),
-            (TrustError::Leaves(ProofGap::Incomplete), "invalid"),
+            (TrustError::Leaves(ProofCoverageError::Incomplete), "invalid"),
         ] {
-            assert_eq!(Trust::Failed(error).name(), name, "{error:?}");
+            assert_eq!(TrustStatus::Failed(error).name(), name, "{error:?}");
         }
-        assert_eq!(Trust::Quorum.name(), "quorum");
-        assert_eq!(Trust::NeedsNewerClient.name(), "needs-newer-client");
-        assert_eq!(Trust::NotChecked.name(), "not-checked");
+        assert_eq!(TrustStatus::Quorum.name(), "quorum");
+        assert_eq!(TrustStatus::NeedsNewerClient.name(), "needs-newer-client");
+        assert_eq!(TrustStatus::NotChecked.name(), "not-checked");
     }
 
     #[test]
@@ -332,23 +332,23 @@ mod tests {
 
     #[test]
     fn names_match_the_specification() {
-        let levels = [Level::Pack, Level::Lot, Level::Product, Level::Unit];
-        assert_eq!(levels.map(Level::name), ["pack", "lot", "product", "unit"]);
+        let levels = [ItemLevel::Pack, ItemLevel::Lot, ItemLevel::Product, ItemLevel::Unit];
+        assert_eq!(levels.map(ItemLevel::name), ["pack", "lot", "product", "unit"]);
         let identifiers = [
-            Identifier::Registered(Level::Pack),
-            Identifier::Absent(Level::Pack),
-            Identifier::UnknownProduct,
-            Identifier::Unreadable(ScanError::Empty),
-            Identifier::Ambiguous,
-            Identifier::NotProved,
+            IdentifierStatus::Registered(ItemLevel::Pack),
+            IdentifierStatus::Absent(ItemLevel::Pack),
+            IdentifierStatus::UnknownProduct,
+            IdentifierStatus::Unreadable(ScanError::Empty),
+            IdentifierStatus::Ambiguous,
+            IdentifierStatus::NotProved,
         ];
         let names = ["registered", "absent", "unknown-product", "unreadable", "ambiguous", "not-proved"];
         assert_eq!(identifiers.map(|identifier| identifier.name()), names);
         assert_eq!(
-            [Match::Match, Match::Mismatch, Match::NotOnPack].map(Match::name),
+            [MatchOutcome::Match, MatchOutcome::Mismatch, MatchOutcome::NotOnPack].map(MatchOutcome::name),
             ["match", "mismatch", "not-on-pack"]
         );
-        assert_eq!(Match::default(), Match::NotOnPack);
+        assert_eq!(MatchOutcome::default(), MatchOutcome::NotOnPack);
         let keys = [KeyState::Valid, KeyState::Revoked, KeyState::Compromised];
         assert_eq!(keys.map(KeyState::name), ["valid", "revoked", "compromised"]);
     }

@@ -4,7 +4,7 @@
 //! Trust codes come from [`crate::client::TrustError`] and scan codes from [`crate::scan::ScanError`]. This module
 //! defines the rest. The codes are stable, because clients use them as message keys.
 
-use super::Level;
+use super::ItemLevel;
 use crate::leaf::State;
 
 /// A leaf can only be understood by a newer client.
@@ -65,7 +65,7 @@ pub const KEY_COMPROMISED: &str = "issuer.key-compromised";
 pub const ISSUER_NOT_ADMITTED: &str = "issuer.not-admitted";
 
 /// Returns the reason code for a state at a level, or `None` for active.
-pub const fn state(state: State, level: Level) -> Option<&'static str> {
+pub const fn state(state: State, level: ItemLevel) -> Option<&'static str> {
     macro_rules! of {
         ($level:literal) => {
             match state {
@@ -85,10 +85,10 @@ pub const fn state(state: State, level: Level) -> Option<&'static str> {
         };
     }
     Some(match level {
-        Level::Pack => of!("pack"),
-        Level::Lot => of!("lot"),
-        Level::Product => of!("product"),
-        Level::Unit => of!("unit"),
+        ItemLevel::Pack => of!("pack"),
+        ItemLevel::Lot => of!("lot"),
+        ItemLevel::Product => of!("product"),
+        ItemLevel::Unit => of!("unit"),
     })
 }
 
@@ -135,7 +135,7 @@ pub fn vrs_additional_info(codes: &[&str]) -> Option<&'static str> {
 }
 
 fn is_inactive_pack(code: &str) -> bool {
-    let levels = [Level::Pack, Level::Unit];
+    let levels = [ItemLevel::Pack, ItemLevel::Unit];
     let inactive = State::ALL.iter().filter(|state| **state > State::Dispensed);
     inactive.flat_map(|known| levels.map(|level| state(*known, level))).any(|known| known == Some(code))
 }
@@ -145,7 +145,7 @@ mod tests {
     use super::*;
     use std::collections::BTreeSet;
 
-    const LEVELS: [Level; 4] = [Level::Pack, Level::Unit, Level::Lot, Level::Product];
+    const LEVELS: [ItemLevel; 4] = [ItemLevel::Pack, ItemLevel::Unit, ItemLevel::Lot, ItemLevel::Product];
 
     #[test]
     fn every_state_of_every_level_has_a_code_but_active() {

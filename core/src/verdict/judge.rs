@@ -10,21 +10,22 @@
 //! 6. `ok` and `warn` become `cannot-tell` if the proof is not current or a leaf needs a newer client.
 
 use super::{
-    Agreement, AsOf, Expiry, Freshness, Identifier, Issuer, KeyState, Level, Match, Mode, Overall, PackDetails, Policy,
-    Purpose, States, Trust, Verdict, codes, table,
+    AsOf, ExpiryStatus, Freshness, IdentifierStatus, IssuerDetails, ItemLevel, KeyState, MatchOutcome, Overall,
+    PackDetails, Policy, PrintedDataComparison, ProofSourceMode, Purpose, StatesByLevel, TrustStatus, Verdict, codes,
+    table,
 };
 use crate::{
-    facts::{Facts, LotIssuer, PackLeaf},
+    facts::{LotIssuer, PackLeaf, ScanLedgerData},
     header::UnixMillis,
-    leaf::{self, Holds, MemberState, Prior, State, StateCode, UnitPlace},
-    scan::{Reading, Target},
+    leaf::{self, HoldFlags, MemberState, PriorState, State, StateCode, UnitLocation},
+    scan::{ScanInterpretation, ScanTarget},
     trust_error::TrustError,
 };
 use alloc::vec::Vec;
 
 /// The verified ledger data for one scan, and the header that it was proved against.
-pub(crate) struct VerifiedFacts {
-    pub(crate) facts: Facts,
+pub(crate) struct VerifiedLedgerData {
+    pub(crate) facts: ScanLedgerData,
     pub(crate) as_of: AsOf,
     /// The latest certified time. It is a lower bound on the current time, regardless of the device's clock.
     pub(crate) newest: UnixMillis,
@@ -35,14 +36,14 @@ pub(crate) struct VerifiedFacts {
 }
 
 /// Builds the verdict for a failed verification or a scan that identifies nothing.
-pub(crate) fn judge_unchecked(trust: Trust, identifier: Identifier) -> Verdict {
+pub(crate) fn judge_unchecked(trust: TrustStatus, identifier: IdentifierStatus) -> Verdict {
     let mut reasons = Vec::new();
-    if let Trust::Failed(error) = trust {
+    if let TrustStatus::Failed(error) = trust {
         reasons.push(error.code());
     }
     match identifier {
-        Identifier::Unreadable(error) => reasons.push(error.code()),
-        Identifier::Ambiguous => reasons.push(codes::AMBIGUOUS),
+        IdentifierStatus::Unreadable(error) => reasons.push(error.code()),
+        IdentifierStatus::Ambiguous => reasons.push(codes::AMBIGUOUS),
         _ => {}
     }
     Verdict {
@@ -51,9 +52,9 @@ pub(crate) fn judge_unchecked(trust: Trust, identifier: Identifier) -> Verdict {
         trust,
         freshness: None,
         identifier,
-        agreement: Agreement::default(),
+        agreement: PrintedDataComparison::default(),
         ledger_lot: None,
-        states: States::default(),
+        states: StatesByLevel::default(),
         expiry: None,
         issuer: None,
         pack: None,
@@ -62,7 +63,12 @@ pub(crate) fn judge_unchecked(trust: Trust, identifier: Identifier) -> Verdict {
 }
 
 /// Computes the verdict for a scan whose required leaves are all proved.
-pub(crate) fn judge(reading: &Reading, checked: &VerifiedFacts, now: UnixMillis, policy: &Policy) -> Verdict {
+pub(crate) fn judge(
+    reading: &ScanInterpretation,
+    checked: &VerifiedLedgerData,
+    now: UnixMillis,
+    policy: &Policy,
+) -> Verdict {
     let facts = &checked.facts;
     let freshness = freshness(checked, now, policy);
     let identifier = identifier(&reading.target, facts);
@@ -71,7 +77,7 @@ pub(crate) fn judge(reading: &Reading, checked: &VerifiedFacts, now: UnixMillis,
     let states = states(&levels);
     let expiry = expiry(facts, checked.newest.max(now));
     let issuer = facts.issuers.first().map(|_| issuer(facts, checked.as_of.time));
-    let is_newer = is_newer(facts, &levels) || holds(facts).any(Holds::is_newer);
+    let is_newer = is_newer(facts, &levels) || holds(facts).any(HoldFlags::is_newer);
     let mut judged = VerdictBuilder { overall: Overall::Ok, reasons: Vec::new() };
 
     judged.add_reason_if(is_newer, codes::NEWER_LEAF);
@@ -79,7 +85,7 @@ pub(crate) fn judge(reading: &Reading, checked: &VerifiedFacts, now: UnixMillis,
     judged.freshness(&freshness, checked.is_superseded);
     judged.identifier(identifier, policy.purpose);
     judged.agreement(agreement, reading, facts);
-    let is_complete_pack = !is_newer && matches!(identifier, Identifier::Registered(Level::Pack));
+    let is_complete_pack = !is_newer && matches!(identifier, IdentifierStatus::Registered(ItemLevel::Pack));
     judged.states(&levels, facts, policy, is_complete_pack);
     judged.reject_if(expiry.is_some_and(|expiry| expiry.is_expired), codes::EXPIRED);
     if let Some(issuer) = issuer {
@@ -94,7 +100,7 @@ pub(crate) fn judge(reading: &Reading, checked: &VerifiedFacts, now: UnixMillis,
     Verdict {
         overall,
         reasons: judged.reasons,
-        trust: if is_newer { Trust::NeedsNewerClient } else { Trust::Quorum },
+        trust: if is_newer { TrustStatus::NeedsNewerClient } else { TrustStatus::Quorum },
         freshness: Some(freshness),
         identifier,
         agreement,
@@ -144,16 +150,18 @@ impl VerdictBuilder {
         }
     }
 
-    fn identifier(&mut self, identifier: Identifier, purpose: Purpose) {
+    fn identifier(&mut self, identifier: IdentifierStatus, purpose: Purpose) {
         match identifier {
-            Identifier::Registered(Level::Unit) if purpose == Purpose::Receiver => self.reasons.push(codes::UNIT_ONLY),
-            Identifier::Registered(Level::Unit) => self.warn(codes::UNIT_ONLY),
-            Identifier::Registered(Level::Lot) => self.warn(codes::LOT_ONLY),
-            Identifier::Registered(Level::Product) => self.warn(codes::PRODUCT_ONLY),
-            Identifier::Absent(Level::Lot) => self.reject_if(true, codes::ABSENT_LOT),
-            Identifier::Absent(Level::Unit) => self.reject_if(true, codes::ABSENT_UNIT),
-            Identifier::Absent(_) => self.reject_if(true, codes::ABSENT_PACK),
-            Identifier::UnknownProduct => {
+            IdentifierStatus::Registered(ItemLevel::Unit) if purpose == Purpose::Receiver => {
+                self.reasons.push(codes::UNIT_ONLY)
+            }
+            IdentifierStatus::Registered(ItemLevel::Unit) => self.warn(codes::UNIT_ONLY),
+            IdentifierStatus::Registered(ItemLevel::Lot) => self.warn(codes::LOT_ONLY),
+            IdentifierStatus::Registered(ItemLevel::Product) => self.warn(codes::PRODUCT_ONLY),
+            IdentifierStatus::Absent(ItemLevel::Lot) => self.reject_if(true, codes::ABSENT_LOT),
+            IdentifierStatus::Absent(ItemLevel::Unit) => self.reject_if(true, codes::ABSENT_UNIT),
+            IdentifierStatus::Absent(_) => self.reject_if(true, codes::ABSENT_PACK),
+            IdentifierStatus::UnknownProduct => {
                 self.overall = Overall::Unknown;
                 self.reasons.push(codes::UNKNOWN_PRODUCT);
             }
@@ -161,15 +169,15 @@ impl VerdictBuilder {
         }
     }
 
-    fn agreement(&mut self, agreement: Agreement, reading: &Reading, facts: &Facts) {
-        self.reject_if(agreement.lot == Match::Mismatch, codes::LOT_MISMATCH);
-        self.reject_if(agreement.expiry == Match::Mismatch, codes::EXPIRY_MISMATCH);
+    fn agreement(&mut self, agreement: PrintedDataComparison, reading: &ScanInterpretation, facts: &ScanLedgerData) {
+        self.reject_if(agreement.lot == MatchOutcome::Mismatch, codes::LOT_MISMATCH);
+        self.reject_if(agreement.expiry == MatchOutcome::Mismatch, codes::EXPIRY_MISMATCH);
         // A leaf that this client cannot decode may be another alias of the same pack.
         let read = facts.packs.iter().filter(|pack| pack.leaf != PackLeaf::Unread).count();
         let differ = if facts.has_conflicting_products { !facts.packs.is_empty() } else { read > 1 };
         self.reject_if(differ, codes::CODES_DIFFER);
         // The pack was found by a secondary code, but its main code is not registered.
-        if let (Target::Pack(packs), false) = (&reading.target, facts.packs.is_empty())
+        if let (ScanTarget::Pack(packs), false) = (&reading.target, facts.packs.is_empty())
             && packs.first().is_some_and(|pack| facts.absent.contains(&pack.product))
         {
             self.warn(codes::MAIN_CODE_UNKNOWN);
@@ -178,17 +186,17 @@ impl VerdictBuilder {
 
     /// Adds the reasons for the items' states and applies the verdict table. `is_complete_pack` is true if a pack is
     /// registered and all its leaves were decoded. Only then can it be reported as active.
-    fn states(&mut self, levels: &LevelStates, facts: &Facts, policy: &Policy, is_complete_pack: bool) {
+    fn states(&mut self, levels: &LevelStates, facts: &ScanLedgerData, policy: &Policy, is_complete_pack: bool) {
         for (level, worst) in levels {
             if let Some(code) = worst.known.and_then(|state| codes::state(state, *level)) {
                 self.reasons.push(code);
             }
         }
-        self.add_reason_if(holds(facts).any(Holds::has_excursion), codes::EXCURSION);
+        self.add_reason_if(holds(facts).any(HoldFlags::has_excursion), codes::EXCURSION);
         let is_retired = facts.packs.iter().any(|pack| matches!(pack.leaf, PackLeaf::Retired(_)));
         self.reject_if(is_retired, codes::RETIRED_PACK);
         let is_dissolved = facts.packs.is_empty()
-            && facts.units.first().is_some_and(|(_, unit)| matches!(unit.place, UnitPlace::Dissolved(_)));
+            && facts.units.first().is_some_and(|(_, unit)| matches!(unit.place, UnitLocation::Dissolved(_)));
         if is_dissolved {
             self.warn(codes::DISSOLVED_UNIT);
         }
@@ -208,7 +216,7 @@ impl VerdictBuilder {
 }
 
 /// The worst state at each of the four levels: pack, unit, lot and product.
-type LevelStates = [(Level, WorstState); 4];
+type LevelStates = [(ItemLevel, WorstState); 4];
 
 /// The worst state of one level.
 #[derive(Clone, Copy, Default)]
@@ -228,18 +236,18 @@ impl WorstState {
 }
 
 /// Iterates over the holds on the packs and units.
-fn holds(facts: &Facts) -> impl Iterator<Item = Holds> {
+fn holds(facts: &ScanLedgerData) -> impl Iterator<Item = HoldFlags> {
     let packs = facts.packs.iter().filter_map(|pack| match &pack.leaf {
         PackLeaf::Live(leaf) => leaf.prior,
         PackLeaf::Retired(_) | PackLeaf::Unread => None,
     });
     packs.chain(facts.units.iter().filter_map(|(_, unit)| unit.prior)).filter_map(|prior| match prior {
-        Prior::Held { holds, .. } => Some(holds),
-        Prior::Undo { .. } => None,
+        PriorState::Held { holds, .. } => Some(holds),
+        PriorState::Undo { .. } => None,
     })
 }
 
-pub(crate) fn freshness(checked: &VerifiedFacts, now: UnixMillis, policy: &Policy) -> Freshness {
+pub(crate) fn freshness(checked: &VerifiedLedgerData, now: UnixMillis, policy: &Policy) -> Freshness {
     let (UnixMillis(now), UnixMillis(time)) = (now, checked.as_of.time);
     let age_ms = now.max(checked.newest.0).saturating_sub(time);
     if time > now.saturating_add(policy.clock_tolerance_ms) {
@@ -249,40 +257,40 @@ pub(crate) fn freshness(checked: &VerifiedFacts, now: UnixMillis, policy: &Polic
         return Freshness::Stale { age_ms };
     }
     match policy.mode {
-        Mode::Online => Freshness::Fresh { age_ms },
-        Mode::Carried => Freshness::Carried { age_ms },
+        ProofSourceMode::Online => Freshness::Fresh { age_ms },
+        ProofSourceMode::Carried => Freshness::Carried { age_ms },
     }
 }
 
-fn identifier(target: &Target, facts: &Facts) -> Identifier {
+fn identifier(target: &ScanTarget, facts: &ScanLedgerData) -> IdentifierStatus {
     let (level, is_registered) = match target {
-        Target::Pack(_) => (Level::Pack, !facts.packs.is_empty()),
-        Target::Lot { .. } => (Level::Lot, !facts.lots.is_empty()),
-        Target::Product(_) => (Level::Product, !facts.products.is_empty()),
-        Target::Unit(_) => (Level::Unit, !facts.units.is_empty()),
+        ScanTarget::Pack(_) => (ItemLevel::Pack, !facts.packs.is_empty()),
+        ScanTarget::Lot { .. } => (ItemLevel::Lot, !facts.lots.is_empty()),
+        ScanTarget::Product(_) => (ItemLevel::Product, !facts.products.is_empty()),
+        ScanTarget::Unit(_) => (ItemLevel::Unit, !facts.units.is_empty()),
     };
-    let is_product_known = !facts.products.is_empty() || level == Level::Unit;
+    let is_product_known = !facts.products.is_empty() || level == ItemLevel::Unit;
     match (is_registered, is_product_known) {
-        (true, _) => Identifier::Registered(level),
+        (true, _) => IdentifierStatus::Registered(level),
         // A leaf that this client cannot decode might be the scanned item, so its absence is not proved.
-        (false, _) if facts.newer => Identifier::NotProved,
-        (false, true) => Identifier::Absent(level),
-        (false, false) => Identifier::UnknownProduct,
+        (false, _) if facts.newer => IdentifierStatus::NotProved,
+        (false, true) => IdentifierStatus::Absent(level),
+        (false, false) => IdentifierStatus::UnknownProduct,
     }
 }
 
-fn agreement(reading: &Reading, facts: &Facts) -> Agreement {
+fn agreement(reading: &ScanInterpretation, facts: &ScanLedgerData) -> PrintedDataComparison {
     if facts.lots.is_empty() {
-        return Agreement::default();
+        return PrintedDataComparison::default();
     }
-    let all = |is_same: bool| if is_same { Match::Match } else { Match::Mismatch };
-    Agreement {
-        lot: reading.lot.as_ref().map_or(Match::NotOnPack, |lot| all(facts.lots.iter().all(|l| l.lot == *lot))),
-        expiry: reading.expiry.map_or(Match::NotOnPack, |day| all(facts.lots.iter().all(|l| l.expiry == day))),
+    let all = |is_same: bool| if is_same { MatchOutcome::Match } else { MatchOutcome::Mismatch };
+    PrintedDataComparison {
+        lot: reading.lot.as_ref().map_or(MatchOutcome::NotOnPack, |lot| all(facts.lots.iter().all(|l| l.lot == *lot))),
+        expiry: reading.expiry.map_or(MatchOutcome::NotOnPack, |day| all(facts.lots.iter().all(|l| l.expiry == day))),
     }
 }
 
-fn levels(facts: &Facts) -> LevelStates {
+fn levels(facts: &ScanLedgerData) -> LevelStates {
     let [mut pack, mut unit, mut lot, mut product] = [WorstState::default(); 4];
     for fact in &facts.packs {
         match &fact.leaf {
@@ -294,12 +302,12 @@ fn levels(facts: &Facts) -> LevelStates {
     facts.units.iter().for_each(|(_, leaf)| unit.note(leaf.state));
     facts.lots.iter().for_each(|leaf| lot.note(leaf.state));
     facts.products.iter().for_each(|(_, leaf)| product.note(leaf.state));
-    [(Level::Pack, pack), (Level::Unit, unit), (Level::Lot, lot), (Level::Product, product)]
+    [(ItemLevel::Pack, pack), (ItemLevel::Unit, unit), (ItemLevel::Lot, lot), (ItemLevel::Product, product)]
 }
 
-fn states(levels: &LevelStates) -> States {
+fn states(levels: &LevelStates) -> StatesByLevel {
     let [pack, unit, lot, product] = levels.map(|(_, worst)| worst.code);
-    States { pack, unit, lot, product, effective: effective(levels) }
+    StatesByLevel { pack, unit, lot, product, effective: effective(levels) }
 }
 
 fn effective(levels: &LevelStates) -> Option<State> {
@@ -307,27 +315,27 @@ fn effective(levels: &LevelStates) -> Option<State> {
 }
 
 /// Returns true if any leaf or state needs a newer client.
-fn is_newer(facts: &Facts, levels: &LevelStates) -> bool {
+fn is_newer(facts: &ScanLedgerData, levels: &LevelStates) -> bool {
     facts.newer
         || levels.iter().any(|(_, worst)| worst.is_newer)
         || facts.issuers.iter().filter_map(|issuer| issuer.leaf.as_ref()).any(|leaf| leaf.known_state().is_none())
 }
 
-fn expiry(facts: &Facts, now: UnixMillis) -> Option<Expiry> {
+fn expiry(facts: &ScanLedgerData, now: UnixMillis) -> Option<ExpiryStatus> {
     let day = facts.lots.iter().map(|lot| lot.expiry).min()?;
-    Some(Expiry { day, is_expired: now.0 >= day.end_ms() })
+    Some(ExpiryStatus { day, is_expired: now.0 >= day.end_ms() })
 }
 
 /// Returns the first issuer whose key was compromised, or else the last issuer.
-fn issuer(facts: &Facts, time: UnixMillis) -> Issuer {
-    let mut worst: Option<Issuer> = None;
+fn issuer(facts: &ScanLedgerData, time: UnixMillis) -> IssuerDetails {
+    let mut worst: Option<IssuerDetails> = None;
     for fact in &facts.issuers {
         let issuer = one_issuer(fact, time);
         if worst.is_none_or(|known| known.key_then != KeyState::Compromised) {
             worst = Some(issuer);
         }
     }
-    worst.unwrap_or(Issuer {
+    worst.unwrap_or(IssuerDetails {
         member: crate::identity::MemberId(0),
         role: crate::event::MemberRole(0),
         key_then: KeyState::Valid,
@@ -336,13 +344,13 @@ fn issuer(facts: &Facts, time: UnixMillis) -> Issuer {
     })
 }
 
-fn one_issuer(fact: &LotIssuer, time: UnixMillis) -> Issuer {
+fn one_issuer(fact: &LotIssuer, time: UnixMillis) -> IssuerDetails {
     let key_now = match &fact.release_key {
         Some(key) if key.compromised_since.is_some() => KeyState::Compromised,
         Some(key) if key.is_revoked_at(time) => KeyState::Revoked,
         _ => KeyState::Valid,
     };
-    Issuer {
+    IssuerDetails {
         member: fact.member,
         role: fact.role,
         key_then: if fact.was_compromised { KeyState::Compromised } else { KeyState::Valid },
@@ -351,7 +359,7 @@ fn one_issuer(fact: &LotIssuer, time: UnixMillis) -> Issuer {
     }
 }
 
-fn pack_details(facts: &Facts) -> Option<PackDetails> {
+fn pack_details(facts: &ScanLedgerData) -> Option<PackDetails> {
     match &facts.packs.first()?.leaf {
         PackLeaf::Live(pack) => {
             Some(PackDetails { since: pack.since, quantity_left: pack.quantity_left, events: pack.events })
@@ -362,6 +370,6 @@ fn pack_details(facts: &Facts) -> Option<PackDetails> {
 
 impl From<TrustError> for Verdict {
     fn from(error: TrustError) -> Self {
-        judge_unchecked(Trust::Failed(error), Identifier::NotProved)
+        judge_unchecked(TrustStatus::Failed(error), IdentifierStatus::NotProved)
     }
 }

@@ -11,13 +11,16 @@ mod policy;
 mod settle;
 pub mod table;
 
+#[doc(hidden)]
+pub use crate::compat::in_verdict::*;
 pub use axes::{
-    Agreement, AsOf, Expiry, Freshness, Identifier, Issuer, KeyState, Level, Match, PackDetails, States, Trust,
+    AsOf, ExpiryStatus, Freshness, IdentifierStatus, IssuerDetails, ItemLevel, KeyState, MatchOutcome, PackDetails,
+    PrintedDataComparison, StatesByLevel, TrustStatus,
 };
-pub(crate) use judge::{VerifiedFacts, freshness, judge, judge_unchecked};
-pub use policy::{Mode, Policy, Purpose};
+pub(crate) use judge::{VerifiedLedgerData, freshness, judge, judge_unchecked};
+pub use policy::{Policy, ProofSourceMode, Purpose};
 pub(crate) use settle::flag_possible_typo;
-pub use settle::{Settled, fits, settle};
+pub use settle::{ResolvedVerdict, fits, settle};
 
 use alloc::vec::Vec;
 
@@ -59,21 +62,21 @@ pub struct Verdict {
     /// The stable reason codes, such as `expiry.expired`, in the same order as the fields below.
     pub reasons: Vec<&'static str>,
     /// The trust status of the proof.
-    pub trust: Trust,
+    pub trust: TrustStatus,
     /// The age of the proof, or `None` if nothing was proved.
     pub freshness: Option<Freshness>,
     /// The ledger status of the scanned identifier.
-    pub identifier: Identifier,
+    pub identifier: IdentifierStatus,
     /// Whether pack and ledger agree on lot and expiry.
-    pub agreement: Agreement,
+    pub agreement: PrintedDataComparison,
     /// The lot on the ledger, for display next to the one on the pack.
     pub ledger_lot: Option<crate::identity::Lot>,
     /// States of pack, unit, lot and product.
-    pub states: States,
+    pub states: StatesByLevel,
     /// The lot's expiry status.
-    pub expiry: Option<Expiry>,
+    pub expiry: Option<ExpiryStatus>,
     /// The member that released the lot.
-    pub issuer: Option<Issuer>,
+    pub issuer: Option<IssuerDetails>,
     /// Further details from the pack's leaf.
     pub pack: Option<PackDetails>,
     /// The header that the verdict refers to.

@@ -1,7 +1,7 @@
 //! Text forms of product codes and states, as the API and the PostgreSQL tables use them.
 
 use medproof_core::{
-    identity::{ProductCode, Scheme},
+    identity::{ProductCode, ProductCodeScheme},
     leaf::{State, StateCode},
 };
 
@@ -9,18 +9,18 @@ use medproof_core::{
 pub fn parse_product(text: &str) -> Option<ProductCode> {
     let (scheme, code) = text.split_once(':').unwrap_or(("1", text));
     match parse_scheme(scheme)? {
-        Scheme::Gtin => ProductCode::from_gtin14(&pad_gtin(code)).ok(),
+        ProductCodeScheme::Gtin => ProductCode::from_gtin14(&pad_gtin(code)).ok(),
         scheme => ProductCode::new(scheme, code).ok(),
     }
 }
 
 /// Parses the numeric ID of a product code scheme: `1` for GTIN, `2` for PZN, `3` for China, `4` for national.
-pub fn parse_scheme(text: &str) -> Option<Scheme> {
+pub fn parse_scheme(text: &str) -> Option<ProductCodeScheme> {
     match text {
-        "1" => Some(Scheme::Gtin),
-        "2" => Some(Scheme::Pzn),
-        "3" => Some(Scheme::China),
-        "4" => Some(Scheme::National),
+        "1" => Some(ProductCodeScheme::Gtin),
+        "2" => Some(ProductCodeScheme::Pzn),
+        "3" => Some(ProductCodeScheme::China),
+        "4" => Some(ProductCodeScheme::National),
         _ => None,
     }
 }

@@ -20,7 +20,7 @@ pub enum Language {
 /// The user-facing text for one code.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[non_exhaustive]
-pub struct Message {
+pub struct CatalogueMessage {
     /// A one-line summary.
     pub title: String,
     /// An explanation.
@@ -66,7 +66,7 @@ impl Language {
 }
 
 /// Looks up the message for a code.
-pub fn find(code: &str, language: Language) -> Option<&'static Message> {
+pub fn find(code: &str, language: Language) -> Option<&'static CatalogueMessage> {
     let catalogue = match language {
         Language::English => &ENGLISH,
         Language::Chinese => &CHINESE,
@@ -78,9 +78,9 @@ pub fn find(code: &str, language: Language) -> Option<&'static Message> {
 ///
 /// If `values` lacks a placeholder that the title, detail or next step needs, that part is left empty. For an unknown
 /// code, the title is the code itself.
-pub fn render(code: &str, values: &BTreeMap<String, String>, language: Language) -> Message {
+pub fn render(code: &str, values: &BTreeMap<String, String>, language: Language) -> CatalogueMessage {
     let Some(message) = find(code, language) else {
-        return Message { title: code.into(), detail: String::new(), next: String::new() };
+        return CatalogueMessage { title: code.into(), detail: String::new(), next: String::new() };
     };
     let fill = |text: &str| {
         let filled =
@@ -89,7 +89,7 @@ pub fn render(code: &str, values: &BTreeMap<String, String>, language: Language)
             text.split('{').skip(1).all(|rest| rest.split('}').next().is_some_and(|name| values.contains_key(name)));
         if is_complete { filled } else { String::new() }
     };
-    Message { title: fill(&message.title), detail: fill(&message.detail), next: fill(&message.next) }
+    CatalogueMessage { title: fill(&message.title), detail: fill(&message.detail), next: fill(&message.next) }
 }
 
 /// Parses a weight such as `q=0.8` into thousandths.
@@ -98,14 +98,14 @@ fn thousandths(weight: &str) -> u32 {
     (value.clamp(0.0, 1.0) * 1_000.0) as u32
 }
 
-static ENGLISH: LazyLock<HashMap<String, Message>> =
+static ENGLISH: LazyLock<HashMap<String, CatalogueMessage>> =
     LazyLock::new(|| parse_catalogue(include_str!("../../../core/messages/en.json")));
-static CHINESE: LazyLock<HashMap<String, Message>> =
+static CHINESE: LazyLock<HashMap<String, CatalogueMessage>> =
     LazyLock::new(|| parse_catalogue(include_str!("../../../core/messages/zh-Hans.json")));
 
 /// Parses an embedded catalogue. An invalid catalogue is treated as empty, so users would see only error codes. A test
 /// checks that both catalogues are valid.
-fn parse_catalogue(json: &str) -> HashMap<String, Message> {
+fn parse_catalogue(json: &str) -> HashMap<String, CatalogueMessage> {
     serde_json::from_str(json).unwrap_or_default()
 }
 

@@ -9,8 +9,8 @@ use crate::{
 };
 use medproof_basics::keyring;
 use medproof_core::{
-    certificate::{Certificate, Signers, precommit_message},
-    encoding::{Message, Wire},
+    certificate::{Certificate, SignerSet, precommit_message},
+    encoding::{Message, WireFormat},
     event::{Event, EventHead, MemberRole, body_hash},
     hash::{Digest, sha256},
     header::{Header, HeaderFields, Height, UnixMillis},
@@ -20,7 +20,7 @@ use medproof_core::{
 };
 use medproof_ledger::{genesis_file::Role, node::store_key};
 use medproof_rules::{
-    BlockExecutor, ReadError, State,
+    BlockExecutor, ReadError, StateReader,
     body::{Act, Capacity, EventBody, EventItems, EventSalt, ItemsAtSite, Receive, Ship},
 };
 use medproof_store::{LogTail, LoggedEvent, NewBlock, StagedChanges, Store, StoreOptions, StoreView};
@@ -178,7 +178,7 @@ impl BenchChain {
 pub(crate) fn certified(header: &Header, signer: &ed25519_dalek::SigningKey) -> Certificate {
     let message = precommit_message(header.chain_id(), header.height(), 0, &header.hash());
     let signature = Signature(ed25519_dalek::Signer::sign(signer, &message).to_bytes());
-    let signers = Signers::new(1, &[(0, signature)]).unwrap();
+    let signers = SignerSet::new(1, &[(0, signature)]).unwrap();
     Certificate::new(header.height(), 0, header.hash(), signers)
 }
 
@@ -207,7 +207,7 @@ struct PendingState<'a> {
     below: &'a [&'a StagedChanges],
 }
 
-impl State for PendingState<'_> {
+impl StateReader for PendingState<'_> {
     fn value(&self, path: &Path) -> Result<Option<Vec<u8>>, ReadError> {
         let changed = self.below.iter().rev().find_map(|staged| staged.change(path));
         match changed {

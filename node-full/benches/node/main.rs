@@ -42,11 +42,11 @@ mod world;
 
 use clap::Parser;
 use results::BenchResults;
-use scale::{Arguments, BenchPart, WorkloadSize};
+use scale::{BenchArgs, BenchPart, WorkloadSize};
 use std::{process::ExitCode, sync::Arc};
 
 fn main() -> ExitCode {
-    let arguments = Arguments::parse();
+    let arguments = BenchArgs::parse();
     let scale = WorkloadSize::of(&arguments);
     let mut results = BenchResults::new(!arguments.short);
     if arguments.includes(BenchPart::Execute) {
@@ -68,7 +68,7 @@ fn main() -> ExitCode {
     if results.all_acceptable() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-fn serve(arguments: &Arguments, scale: &WorkloadSize, results: &mut BenchResults) {
+fn serve(arguments: &BenchArgs, scale: &WorkloadSize, results: &mut BenchResults) {
     let dir = tempfile::tempdir().unwrap();
     let folder = arguments.data.clone().unwrap_or_else(|| dir.path().join("data"));
     let world = Arc::new(world::BenchData::new(scale, scale.members));

@@ -5,7 +5,7 @@ use std::{path::PathBuf, time::Duration};
 
 /// Benchmark the node against the project's targets.
 #[derive(Debug, Parser)]
-pub(crate) struct Arguments {
+pub(crate) struct BenchArgs {
     /// Run a small smoke test without targets.
     #[arg(long)]
     pub(crate) short: bool,
@@ -54,7 +54,7 @@ pub(crate) enum BenchPart {
     Join,
 }
 
-impl Arguments {
+impl BenchArgs {
     pub(crate) fn includes(&self, part: BenchPart) -> bool {
         self.part.map_or(self.short || !matches!(part, BenchPart::Growth | BenchPart::Join), |only| only == part)
     }
@@ -90,7 +90,7 @@ pub(crate) struct WorkloadSize {
 }
 
 impl WorkloadSize {
-    pub(crate) fn of(arguments: &Arguments) -> Self {
+    pub(crate) fn of(arguments: &BenchArgs) -> Self {
         let mut scale = if arguments.short { Self::short() } else { Self::full() };
         match arguments.part.filter(|_| !arguments.short) {
             Some(BenchPart::Growth) => (scale.packs, scale.events) = (10_000_000, 0),

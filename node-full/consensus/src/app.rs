@@ -3,7 +3,7 @@
 use crate::{
     absences::AbsenceTracker,
     candidates::CandidateBlocks,
-    chain::{Block, BlockOrigin, BlockValidity, Chain, ChainError, NextHeight, Round},
+    chain::{Block, BlockOrigin, BlockValidity, Chain, ChainError, NextHeightInfo, Round},
     config::{Config, NodeName},
     engine::{
         certificate::{core_certificate, engine_certificate},
@@ -18,7 +18,7 @@ use crate::{
     error::Error,
     gossip::GossipRateLimiter,
     pace::{ClaimedPeerHeight, HeightPacer},
-    signing::{Ballot, SignedVote, SigningError},
+    signing::{SignedVote, SigningError, SigningRequest},
     streams::{self, StreamAssembler, StreamedBlock},
     witness::VerifiedVotes,
 };
@@ -102,7 +102,7 @@ impl<C: Chain> ConsensusApp<C> {
     }
 
     /// Moves on to the next height.
-    pub(crate) async fn begin(&mut self, next: NextHeight) -> Result<(), Error> {
+    pub(crate) async fn begin(&mut self, next: NextHeightInfo) -> Result<(), Error> {
         self.height = next.height.into();
         self.validators = next.set.into();
         self.verified_votes().begin(self.height);
@@ -186,7 +186,7 @@ impl<C: Chain> ConsensusApp<C> {
         let block = block?;
         let (value, address) = (HeaderHash(block.header.hash()), ValidatorAddress(signer.public_key()));
         let proposal = Proposal { height, round, value, lock_round: EngineRound::Nil, address };
-        match signer.sign(Ballot::from(&proposal)).await {
+        match signer.sign(SigningRequest::from(&proposal)).await {
             Ok(signature) => self.publish(&proposal, &block, signature).await,
             // The engine has already timed out and voted in this round.
             Err(SigningError::Past) => return Ok(None),
@@ -216,7 +216,7 @@ impl<C: Chain> ConsensusApp<C> {
         let seen = self.verified_votes().signature(&proposal);
         let signature = match (seen, ours) {
             (Some(signature), _) => signature,
-            (None, Some(signer)) => signer.sign(Ballot::from(&proposal)).await?,
+            (None, Some(signer)) => signer.sign(SigningRequest::from(&proposal)).await?,
             (None, None) => return Ok(()),
         };
         self.publish(&proposal, &block, signature).await;
@@ -342,7 +342,7 @@ impl<C: Chain> ConsensusApp<C> {
         }
         let (round, header_hash) = (certificate.round.as_u32().unwrap_or(0), certificate.value_id.0);
         let vote = SignedVote { round, kind: VoteKind::Precommit, lock_round: -1, header_hash };
-        Ok(signer.check_own_precommit(&Ballot { height: certificate.height.into(), vote })?)
+        Ok(signer.check_own_precommit(&SigningRequest { height: certificate.height.into(), vote })?)
     }
 
     /// Starts the next height when it is due. Followers and nodes that are catching up start it immediately.

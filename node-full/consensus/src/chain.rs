@@ -30,7 +30,7 @@ pub struct Block {
 
 /// The next height to decide and its validator set.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NextHeight {
+pub struct NextHeightInfo {
     /// The height of the newest block plus one.
     pub height: Height,
     /// The validator set that is active at that height.
@@ -91,7 +91,7 @@ pub trait Chain: Send + Sync + 'static {
     fn chain_id(&self) -> Digest;
 
     /// Returns the next height to decide. Called at startup.
-    async fn next(&self) -> Result<NextHeight, ChainError>;
+    async fn next(&self) -> Result<NextHeightInfo, ChainError>;
 
     /// Returns the lowest height whose block this node can serve to peers.
     async fn first_height(&self) -> Result<Height, ChainError>;
@@ -119,13 +119,13 @@ pub trait Chain: Send + Sync + 'static {
 
     /// Commits a block and its already verified certificate in one durable step. Undecided blocks at this height may
     /// then be discarded.
-    async fn decided(&self, block: Block, certificate: Certificate) -> Result<NextHeight, ChainError>;
+    async fn decided(&self, block: Block, certificate: Certificate) -> Result<NextHeightInfo, ChainError>;
 
     /// Returns the decided blocks in `from..=to`, in ascending order without gaps. Returns fewer if the chain is
     /// shorter.
     async fn decided_range(&self, from: Height, to: Height) -> Result<Vec<DecidedBlock>, ChainError>;
 
-    /// Receives a message that `publisher` sent with [`Link::broadcast`](crate::Link::broadcast). Its size is bounded
+    /// Receives a message that `publisher` sent with [`DigitalLinkParts::broadcast`](crate::Link::broadcast). Its size is bounded
     /// and the network has verified the publisher's signature. Consensus waits for this method to return, so it should
     /// only enqueue the message.
     async fn gossiped(&self, publisher: NodeName, message: Bytes);

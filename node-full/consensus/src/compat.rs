@@ -4,10 +4,11 @@ pub use crate::BlockOrigin as Origin;
 pub use crate::ConsensusHandle as Handle;
 pub use crate::ConsensusLink as Link;
 pub use crate::PeerAddress as Peer;
+pub use crate::SigningRequest as Ballot;
 pub use crate::VotingRole as Role;
 pub use crate::{
     BlockValidity as Judgement, ChainStatus as Standing, ConsensusLink as Spread, DecidedBlock as Decided,
-    NextHeight as Next, StoredProposal as Kept, TimeoutConfig as Patience, predict_role as outlook,
+    NextHeightInfo as Next, StoredProposal as Kept, TimeoutConfig as Patience, predict_role as outlook,
 };
 
 impl crate::PeerAddress {

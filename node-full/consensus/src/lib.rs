@@ -52,7 +52,7 @@ mod streams;
 mod witness;
 
 pub use chain::{
-    Block, BlockOrigin, BlockValidity, Chain, ChainError, DecidedBlock, NextHeight, Round, StoredProposal,
+    Block, BlockOrigin, BlockValidity, Chain, ChainError, DecidedBlock, NextHeightInfo, Round, StoredProposal,
 };
 #[doc(hidden)]
 pub use compat::*;
@@ -61,7 +61,7 @@ pub use error::Error;
 pub use gossip::MAX_MESSAGE_BYTES;
 pub use link::ConsensusLink;
 pub use role::{ChainStatus, VotingRole, enrol, predict_role};
-pub use signing::{Ballot, SignedVote, SigningError, SigningState};
+pub use signing::{SignedVote, SigningError, SigningRequest, SigningState};
 pub use start::{ConsensusHandle, start};
 
 /// A `tracing` filter that hides the engine's routine logging, which is not meant for operators. It also silences the

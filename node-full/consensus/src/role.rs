@@ -1,7 +1,7 @@
 //! Determines at each engine start whether this node votes, based on the files in its folder.
 
 use crate::{
-    chain::NextHeight,
+    chain::NextHeightInfo,
     config::{Config, ValidatorKey},
     engine::crypto::GuardedSigner,
     error::Error,
@@ -46,7 +46,7 @@ pub struct ChainStatus {
     /// The chain ID.
     pub chain_id: Digest,
     /// The height to decide next.
-    pub next: NextHeight,
+    pub next: NextHeightInfo,
     /// The header hashes of the undecided blocks stored at that height.
     pub kept: Vec<Digest>,
 }

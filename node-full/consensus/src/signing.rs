@@ -13,7 +13,7 @@
 
 use medproof_core::{
     certificate::VoteKind,
-    encoding::{DecodeError, Reader, Wire},
+    encoding::{DecodeError, Reader, WireFormat},
     hash::{Digest, sha256},
     header::Height,
     keys::PublicKey,
@@ -35,7 +35,7 @@ pub struct SigningState {
 
 /// A vote or proposal about to be signed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Ballot {
+pub struct SigningRequest {
     /// The height voted on.
     pub height: Height,
     /// The round, kind and value of the vote.
@@ -138,7 +138,7 @@ impl SigningState {
     }
 
     /// Writes `ballot` to disk, after which it is safe to sign. Recording the same ballot again is allowed.
-    pub fn record(&mut self, ballot: &Ballot) -> Result<(), SigningError> {
+    pub fn record(&mut self, ballot: &SigningRequest) -> Result<(), SigningError> {
         if !self.record.allows(ballot)? {
             return Ok(());
         }
@@ -151,7 +151,7 @@ impl SigningState {
     /// Checks a precommit by this key that was found in a certificate. If the signing state shows that this node did
     /// not sign it, the key is in use elsewhere. The key is then permanently disabled on this node, and `Err(Spent)` is
     /// returned.
-    pub fn witness(&mut self, ballot: &Ballot) -> Result<(), SigningError> {
+    pub fn witness(&mut self, ballot: &SigningRequest) -> Result<(), SigningError> {
         if self.record.could_have_signed(ballot) {
             return Ok(());
         }
@@ -188,7 +188,7 @@ struct SigningRecord {
 
 impl SigningRecord {
     /// Returns true for a new ballot, false for a repeated one, and an error if it must not be signed.
-    fn allows(&self, ballot: &Ballot) -> Result<bool, SigningError> {
+    fn allows(&self, ballot: &SigningRequest) -> Result<bool, SigningError> {
         if self.spent {
             return Err(SigningError::Spent);
         }
@@ -204,7 +204,7 @@ impl SigningRecord {
         }
     }
 
-    fn with(&self, ballot: &Ballot) -> Self {
+    fn with(&self, ballot: &SigningRequest) -> Self {
         let mut votes = if ballot.height == self.height { self.votes.clone() } else { Vec::new() };
         votes.push(ballot.vote);
         let surplus = votes.len().saturating_sub(MAX_VOTES);
@@ -214,7 +214,7 @@ impl SigningRecord {
 
     /// Returns true if this node could have signed `ballot`. That is always so for earlier heights, which are not
     /// tracked, and never for later heights.
-    fn could_have_signed(&self, ballot: &Ballot) -> bool {
+    fn could_have_signed(&self, ballot: &SigningRequest) -> bool {
         ballot.height < self.height || (ballot.height == self.height && self.knows(&ballot.vote))
     }
 

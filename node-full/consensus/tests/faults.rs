@@ -4,7 +4,7 @@
 
 use crate::memory::{MemoryChain, TestNode, network, set};
 use medproof_consensus::{
-    Ballot, Chain, ConsensusHandle, Error, SignedVote, SigningError, SigningState, VotingRole, enrol, start,
+    Chain, ConsensusHandle, Error, SignedVote, SigningError, SigningRequest, SigningState, VotingRole, enrol, start,
 };
 use medproof_core::{certificate::VoteKind, hash::Digest, header::Height, keys::PublicKey};
 use std::{
@@ -123,7 +123,7 @@ async fn discards_a_log_that_refers_to_a_lost_block() {
     let key = PublicKey(nodes[1].key.verifying_key().to_bytes());
     let mut state = SigningState::create(&state, &Chain::chain_id(&*nodes[1].chain), &key).unwrap();
     let vote = SignedVote { round: 0, kind: VoteKind::Prevote, lock_round: -1, header_hash: Digest::ZERO };
-    state.record(&Ballot { height: Height(newest), vote }).unwrap();
+    state.record(&SigningRequest { height: Height(newest), vote }).unwrap();
     drop(state);
     nodes[1].chain = nodes[1].chain.without_last_blocks(1);
     let mut second = nodes[1].start().await;

@@ -2,7 +2,7 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
-use medproof_consensus::{Ballot, SignedVote, SigningError, SigningState};
+use medproof_consensus::{SignedVote, SigningError, SigningRequest, SigningState};
 use medproof_core::{
     certificate::VoteKind,
     hash::{Digest, sha256},
@@ -15,9 +15,9 @@ use std::{collections::BTreeMap, fs, path::Path};
 const CHAIN: Digest = Digest([1; 32]);
 const KEY: PublicKey = PublicKey([2; 32]);
 
-fn ballot(height: u64, round: u32, kind: VoteKind, value: u8) -> Ballot {
+fn ballot(height: u64, round: u32, kind: VoteKind, value: u8) -> SigningRequest {
     let header_hash = if value == 0 { Digest::ZERO } else { sha256(&[value]) };
-    Ballot { height: Height(height), vote: SignedVote { round, kind, lock_round: -1, header_hash } }
+    SigningRequest { height: Height(height), vote: SignedVote { round, kind, lock_round: -1, header_hash } }
 }
 
 fn open(path: &Path) -> SigningState {
@@ -151,7 +151,7 @@ fn allows_identical_ballot_but_not_a_different_lock_round() {
     let before = fs::metadata(&path).unwrap().modified().unwrap();
     state.record(&vote).unwrap();
     assert_eq!(fs::metadata(&path).unwrap().modified().unwrap(), before, "nothing new to write");
-    let locked = Ballot { vote: SignedVote { lock_round: 0, ..vote.vote }, ..vote };
+    let locked = SigningRequest { vote: SignedVote { lock_round: 0, ..vote.vote }, ..vote };
     assert!(matches!(state.record(&locked), Err(SigningError::Contradiction)));
     assert!(matches!(state.record(&ballot(5, 0, VoteKind::Precommit, 1)), Err(SigningError::Past)));
     assert!(matches!(state.record(&ballot(4, 9, VoteKind::Precommit, 1)), Err(SigningError::Past)));

@@ -2,7 +2,7 @@
 
 use crate::{
     region::{self, SeededRng},
-    year::{DemoLot, DemoYear},
+    year::{DemoLot, DemoYearGenerator},
 };
 use medproof_basics::{
     code::Code,
@@ -49,7 +49,7 @@ const EXPECTED: [(&str, &str, &str); 10] = [
 ];
 
 /// Returns the sample scans with the light client's verdicts, computed from this node's proofs.
-pub fn outcomes(node: &Node, year: &DemoYear) -> Result<BTreeMap<String, SampleVerdict>> {
+pub fn outcomes(node: &Node, year: &DemoYearGenerator) -> Result<BTreeMap<String, SampleVerdict>> {
     let scans = scans(year)?;
     let mut outcomes = BTreeMap::new();
     for (name, purpose, expected) in EXPECTED {
@@ -87,7 +87,7 @@ pub fn verdict(node: &Node, scan: &str, purpose: &str) -> Result<(String, Vec<St
 /// A scan and the packs to check with it.
 type SampleScan = (String, Vec<String>);
 
-fn scans(year: &DemoYear) -> Result<BTreeMap<&'static str, SampleScan>> {
+fn scans(year: &DemoYearGenerator) -> Result<BTreeMap<&'static str, SampleScan>> {
     let batches = year.batches();
     let batch = |number: usize| batches.get(number).ok_or_else(|| NodeError::new(Code::NodeDemoCode));
     let last = |number: usize| batch(batches.len().saturating_sub(number));

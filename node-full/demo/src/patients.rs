@@ -4,7 +4,7 @@
 use crate::{
     HOSPITAL,
     outcomes::scan,
-    year::{CASES_PER_CUSTOMER, DemoLot, DemoYear, PACKS_PER_CASE},
+    year::{CASES_PER_CUSTOMER, DemoLot, DemoYearGenerator, PACKS_PER_CASE},
 };
 use medproof_basics::{
     caller::{Caller, PurposeOfUse, StaffRole},
@@ -18,7 +18,7 @@ use serde_json::json;
 use std::sync::Arc;
 
 /// Creates the patients on `node`, with a record for each pack dispensed to them.
-pub fn enter(node: &Node, year: &DemoYear) -> Result {
+pub fn enter(node: &Node, year: &DemoYearGenerator) -> Result {
     let rows: Arc<dyn RowStore> = Arc::<medproof_ledger::chain::Ledger>::clone(node.ledger());
     let records = PatientRecordStore::open(node.folder(), rows, node.config().records.clone());
     let view = node.view();
@@ -59,7 +59,7 @@ pub fn enter(node: &Node, year: &DemoYear) -> Result {
 }
 
 /// Returns scans of unpacked packs in the hospital's stock, which staff can dispense.
-pub fn loose(year: &DemoYear) -> Vec<String> {
+pub fn loose(year: &DemoYearGenerator) -> Vec<String> {
     let own = year.batches().iter().skip(1).filter_map(|batch| Some((batch, hospital_packs(batch)?)));
     let loose = own.flat_map(|(batch, packs)| {
         packs

@@ -2,7 +2,7 @@
 
 use crate::{
     region::DemoMember,
-    year::{CASES_PER_CUSTOMER, DemoLot, DemoYear, PACKS_PER_CASE},
+    year::{CASES_PER_CUSTOMER, DemoLot, DemoYearGenerator, PACKS_PER_CASE},
 };
 use medproof_basics::{error::Result, keyring};
 use medproof_core::{
@@ -63,7 +63,7 @@ impl<'a> Purchase<'a> {
     /// Builds the event for the next trade step.
     fn step(
         &mut self,
-        year: &DemoYear,
+        year: &DemoYearGenerator,
         (side, act): (TradeSide, fn(TradeStep) -> Act),
     ) -> Result<(MemberId, Role, EventBody)> {
         self.step_with(year, (side, act), &self.document())
@@ -71,7 +71,7 @@ impl<'a> Purchase<'a> {
 
     fn step_with(
         &mut self,
-        year: &DemoYear,
+        year: &DemoYearGenerator,
         (side, act): (TradeSide, fn(TradeStep) -> Act),
         document: &Value,
     ) -> Result<(MemberId, Role, EventBody)> {
@@ -88,7 +88,7 @@ impl<'a> Purchase<'a> {
     }
 }
 
-impl DemoYear {
+impl DemoYearGenerator {
     /// Records the same trade step for all purchases concurrently.
     pub(crate) async fn step(
         &self,

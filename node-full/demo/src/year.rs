@@ -13,7 +13,7 @@ use medproof_core::{
     hash::Digest,
     header::UnixMillis,
     identity::{Day, Lot, MemberId, PackId, Sscc},
-    leaf::Parent,
+    leaf::ParentUnitId,
 };
 use medproof_ledger::{
     genesis_file::Role,
@@ -24,7 +24,7 @@ use medproof_ledger::{
 use medproof_rules::{
     Rule,
     body::{
-        Act, Aggregate, Capacity, Dissolve, EventBody, EventItems, ItemsAtSite, LotRecallReason, LotRelease,
+        Act, AggregationBody, Capacity, Dissolve, EventBody, EventItems, ItemsAtSite, LotRecallReason, LotRelease,
         LotRestriction, PackIdList, PackRegister, ProductRegister, Reading, RecallDepth, RecallReason, Receive,
         Severity, Ship, SiteId, Suspicion, SuspicionReason, TemperatureSpan, TradeId,
     },
@@ -72,7 +72,7 @@ pub struct DemoLot {
 }
 
 /// The generator of the demo year's events, with the data generated so far.
-pub struct DemoYear {
+pub struct DemoYearGenerator {
     pub(crate) node: Arc<Node>,
     begin_ms: u64,
     batches: Vec<DemoLot>,
@@ -92,7 +92,7 @@ enum LotScenario {
     Warm,
 }
 
-impl DemoYear {
+impl DemoYearGenerator {
     /// Starts the demo year by registering the products, at the current time of `node`'s clock.
     pub async fn begin(node: Arc<Node>, scale: DemoSize) -> Result<Self> {
         let begin_ms = node.clock().now().0;
@@ -433,7 +433,7 @@ fn site(member: MemberId) -> SiteId {
 }
 
 fn aggregate(sscc: Sscc, items: EventItems) -> Act {
-    Act::Aggregate(Aggregate { unit: Parent { sscc, generation: 1 }, unit_salt: None, items })
+    Act::Aggregate(AggregationBody { unit: ParentUnitId { sscc, generation: 1 }, unit_salt: None, items })
 }
 
 const DAY_MS: u64 = 86_400_000;

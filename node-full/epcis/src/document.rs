@@ -11,7 +11,7 @@ use crate::{
     context::JsonLdContext,
     error::{DocumentError, Rule},
     event::{Event, EventType},
-    intake::{NewEventParser, check_characters},
+    intake::{IncomingEventParser, check_characters},
     json::{Json, RawMembers, raw_elements, raw_members},
     pointer::JsonPath,
     shape::{HEADER, SchemaChecker, ValueSchema, is_version},
@@ -96,7 +96,8 @@ impl<'a> Document<'a> {
         let text = std::str::from_utf8(bytes).map_err(|error| {
             reject(Rule::Syntax, "UTF-8".into(), format!("a fault at byte {}", error.valid_up_to()))
         })?;
-        let intake = NewEventParser::new(ExpansionBudget::new(text).map_err(|error| vec![error])?, limits.elements);
+        let intake =
+            IncomingEventParser::new(ExpansionBudget::new(text).map_err(|error| vec![error])?, limits.elements);
         if text.trim_start().starts_with('[') {
             return Self::read_list(text, limits, intake);
         }
@@ -117,14 +118,18 @@ impl<'a> Document<'a> {
         Event::read(bytes, &JsonPath::Root(""), context, limits.elements)
     }
 
-    fn of_event(text: &'a str, mut intake: NewEventParser) -> Result<Self, Vec<DocumentError>> {
+    fn of_event(text: &'a str, mut intake: IncomingEventParser) -> Result<Self, Vec<DocumentError>> {
         let event = read_bare(text, String::new(), &mut intake)?;
         let context = event.event.as_ref().map(|event| Arc::clone(&event.context)).unwrap_or_default();
         let events = vec![event];
         Ok(Self { form: DocumentForm::Event, context, creation_date: None, header: Json::Null, events })
     }
 
-    fn read_list(text: &'a str, limits: &ParseLimits, mut intake: NewEventParser) -> Result<Self, Vec<DocumentError>> {
+    fn read_list(
+        text: &'a str,
+        limits: &ParseLimits,
+        mut intake: IncomingEventParser,
+    ) -> Result<Self, Vec<DocumentError>> {
         let elements = raw_elements(text, &JsonPath::Root(""), limits.events).map_err(|error| vec![error])?;
         let events =
             elements.iter().enumerate().map(|(index, raw)| read_bare(raw.get(), format!("/{index}"), &mut intake));
@@ -137,7 +142,7 @@ impl<'a> Document<'a> {
         members: &RawMembers<'a>,
         form: DocumentForm,
         limits: &ParseLimits,
-        mut intake: NewEventParser,
+        mut intake: IncomingEventParser,
     ) -> Result<Self, Vec<DocumentError>> {
         let envelope = read_envelope(members)?;
         let context = context_of(&envelope)?;
@@ -265,7 +270,7 @@ fn event_list(body: &str, form: DocumentForm) -> Result<(&'static str, &str), Do
 fn read_bare<'a>(
     text: &'a str,
     pointer: String,
-    intake: &mut NewEventParser,
+    intake: &mut IncomingEventParser,
 ) -> Result<ReceivedEvent<'a>, Vec<DocumentError>> {
     let path = JsonPath::Root(&pointer);
     let mut event = intake.event(text, &path, &Arc::default()).map_err(|error| vec![error])?;

@@ -5,7 +5,7 @@ pub use crate::compat::in_identifier::*;
 use crate::epc::canonical;
 use medproof_core::{
     identity::{Day, Lot, PackId, ProductCode, Sscc},
-    scan::{self, Mode, Scan, ScanError, Target},
+    scan::{self, ParseMode, Scan, ScanError, ScanTarget},
 };
 use std::borrow::Cow;
 
@@ -49,7 +49,7 @@ impl<'a> Identifier<'a> {
         if is_patient_data(text) {
             return Err(PatientDataError);
         }
-        let (named, lot, expiry) = match scan::parse(text, Mode::Strict) {
+        let (named, lot, expiry) = match scan::parse(text, ParseMode::Strict) {
             Scan::Read(reading) => (of_target(reading.target), reading.lot, reading.expiry),
             Scan::Unreadable(ScanError::PatientData) => return Err(PatientDataError),
             _ => (IdentifierTarget::Other, None, None),
@@ -94,16 +94,16 @@ fn is_patient_label(label: &str) -> bool {
     matches!(label.as_bytes(), b"8018" | [b'7', b'2', b'5', b'0'..=b'9'])
 }
 
-fn of_target(target: Target) -> IdentifierTarget {
+fn of_target(target: ScanTarget) -> IdentifierTarget {
     match target {
-        Target::Pack(packs) => packs.into_iter().next().map_or(IdentifierTarget::Other, IdentifierTarget::Pack),
-        Target::Lot { products, lot } => {
+        ScanTarget::Pack(packs) => packs.into_iter().next().map_or(IdentifierTarget::Other, IdentifierTarget::Pack),
+        ScanTarget::Lot { products, lot } => {
             products.into_iter().next().map_or(IdentifierTarget::Other, |product| IdentifierTarget::Lot(product, lot))
         }
-        Target::Product(products) => {
+        ScanTarget::Product(products) => {
             products.into_iter().next().map_or(IdentifierTarget::Other, IdentifierTarget::Product)
         }
-        Target::Unit(sscc) => IdentifierTarget::Unit(sscc),
+        ScanTarget::Unit(sscc) => IdentifierTarget::Unit(sscc),
         _ => IdentifierTarget::Other,
     }
 }

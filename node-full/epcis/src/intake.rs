@@ -17,14 +17,14 @@ use std::sync::Arc;
 type EventResult<'a> = Result<Event<'a>, Vec<DocumentError>>;
 
 /// The parser state shared by the events of one document.
-pub(crate) struct NewEventParser {
+pub(crate) struct IncomingEventParser {
     budget: ExpansionBudget,
     max_elements: usize,
     /// Number of errors reported so far.
     error_count: usize,
 }
 
-impl NewEventParser {
+impl IncomingEventParser {
     pub(crate) const fn new(budget: ExpansionBudget, max_elements: usize) -> Self {
         Self { budget, max_elements, error_count: 0 }
     }

@@ -15,7 +15,7 @@ use medproof_core::{
     header::UnixMillis,
     identity::MemberId,
     keys::KeyNumber,
-    leaf::{Counter, Leaf, Paths},
+    leaf::{Leaf, LeafPathBuilder, ReplayWindow},
     state::Path,
 };
 use std::{
@@ -44,7 +44,7 @@ struct LaneCounters {
 
 /// The member, role and kind of an event to be signed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SigningIntent {
+pub struct EventSigningParams {
     /// The acting member.
     pub member: MemberId,
     /// The role that it acts in.
@@ -94,7 +94,7 @@ impl EventSigner {
     /// Returns the newest key of `member` that is registered, unrevoked and already valid. If no key is valid yet,
     /// returns one that will be. The callback `leaf` reads the ledger state.
     pub fn key(&self, member: MemberId, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<MemberKey> {
-        let (paths, now) = (Paths::new(&self.chain_id), self.clock.now());
+        let (paths, now) = (LeafPathBuilder::new(&self.chain_id), self.clock.now());
         let mut first_to_come = None;
         for key in self.keys().iter().rev().filter(|key| key.member == member) {
             if let Some(Leaf::Key(known)) = leaf(&paths.key(member, key.number))?
@@ -115,7 +115,7 @@ impl EventSigner {
     /// Signs an event with `body`. The callback `leaf` must read the newest ledger state.
     pub fn sign(
         &self,
-        intent: SigningIntent,
+        intent: EventSigningParams,
         body: Vec<u8>,
         leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>,
     ) -> Result<Event> {
@@ -128,7 +128,7 @@ impl EventSigner {
     /// run concurrently, because this assumes exclusive use of the lane.
     pub fn sign_next(
         &self,
-        intent: SigningIntent,
+        intent: EventSigningParams,
         body: Vec<u8>,
         leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>,
     ) -> Result<Event> {
@@ -152,7 +152,7 @@ impl EventSigner {
         &self,
         at: EventSequence,
         not_after: UnixMillis,
-        intent: SigningIntent,
+        intent: EventSigningParams,
         body: Vec<u8>,
     ) -> Result<Event> {
         let key = self.keys().iter().find(|key| (key.member, key.number) == (intent.member, at.key)).cloned();
@@ -166,7 +166,7 @@ impl EventSigner {
         lane: u16,
         leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>,
     ) -> Result<EventSequence> {
-        let counter = match leaf(&Paths::new(&self.chain_id).counter(key.member, key.number, lane))? {
+        let counter = match leaf(&LeafPathBuilder::new(&self.chain_id).counter(key.member, key.number, lane))? {
             Some(Leaf::Counter(counter)) => counter.highest + 1,
             _ => 1,
         };
@@ -178,7 +178,7 @@ impl EventSigner {
         key: &MemberKey,
         at: EventSequence,
         not_after: Option<UnixMillis>,
-        intent: SigningIntent,
+        intent: EventSigningParams,
         body: Vec<u8>,
     ) -> Result<Event> {
         let now = self.clock.now();
@@ -212,10 +212,10 @@ impl EventSigner {
     }
 
     fn take_counter(&self, key: &MemberKey, leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>) -> Result<u64> {
-        let path = Paths::new(&self.chain_id).counter(key.member, key.number, self.lane);
+        let path = LeafPathBuilder::new(&self.chain_id).counter(key.member, key.number, self.lane);
         let counter = match leaf(&path)? {
             Some(Leaf::Counter(counter)) => counter,
-            _ => Counter { highest: 0, used: [0; 32] },
+            _ => ReplayWindow { highest: 0, used: [0; 32] },
         };
         let mut lanes = self.lock();
         let numbers = lanes.entry((key.member, key.number)).or_default();
@@ -237,7 +237,7 @@ impl EventSigner {
 }
 
 /// Returns true if an event with this counter can still be committed.
-fn is_free(counter: &Counter, number: u64) -> bool {
+fn is_free(counter: &ReplayWindow, number: u64) -> bool {
     let Some(below) = counter.highest.checked_sub(number) else { return true };
     let byte_index =
         usize::try_from(below / 8).ok().and_then(|from_last| counter.used.len().checked_sub(from_last + 1));
@@ -253,7 +253,7 @@ const DAY_MS: u64 = 86_400_000;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use medproof_core::leaf::Key;
+    use medproof_core::leaf::MemberKeyLeaf;
 
     #[test]
     fn key_is_used_from_its_validity_until_revoked() {
@@ -262,11 +262,12 @@ mod tests {
         let author = EventSigner::new(Digest::ZERO, 0, Clock::injected(UnixMillis(1_000)), keys.to_vec());
         let signs = |valid_from: [u64; 2], revoked_at: [Option<u64>; 2]| {
             let leaf = |path: &Path| {
-                let at = keys.iter().position(|key| Paths::new(&Digest::ZERO).key(member, key.number) == *path);
+                let at =
+                    keys.iter().position(|key| LeafPathBuilder::new(&Digest::ZERO).key(member, key.number) == *path);
                 let known = |at: usize| {
                     let (valid_from, revoked_at) = (*valid_from.get(at)?, *revoked_at.get(at)?);
                     let (valid_from, revoked_at) = (UnixMillis(valid_from), revoked_at.map(UnixMillis));
-                    Some(Leaf::Key(Key {
+                    Some(Leaf::Key(MemberKeyLeaf {
                         key: keys.get(at)?.public(),
                         valid_from,
                         revoked_at,
@@ -291,7 +292,7 @@ mod tests {
         let [first, .., last] = &mut used;
         // Mark the counters `highest`, `highest - 2` and `highest - 255` as used.
         (*last, *first) = (0b101, 0b1000_0000);
-        let counter = Counter { highest: 1_000, used };
+        let counter = ReplayWindow { highest: 1_000, used };
         for (number, expected) in [(1_001, true), (1_000, false), (999, true), (998, false), (997, true)] {
             assert_eq!(is_free(&counter, number), expected, "{number}");
         }

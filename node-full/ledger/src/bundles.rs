@@ -9,13 +9,13 @@ use crate::{
 use medproof_basics::{code::Code, error::Result};
 use medproof_core::{
     bundle::Bundle,
-    custody::{Chain, Step},
+    custody::{CustodyChain, CustodyStep},
     encoding::Message,
     event::MemberRole,
     header::Height,
     identity::{Lot, MemberId, ProductCode},
     leaf::{Leaf, Member, MemberState},
-    proof::Key,
+    proof::LookupKey,
     state::Path,
 };
 use medproof_store::StoreView;
@@ -58,7 +58,7 @@ pub fn seller(view: &StoreView, domain: &str, known_height: Option<Height>) -> R
         }
     }
     let Some((member, info)) = best else { return Ok(None) };
-    let proof = proofs::prove(view, &[vec![Key::Member(member)]], known_height)?.to_bytes();
+    let proof = proofs::prove(view, &[vec![LookupKey::Member(member)]], known_height)?.to_bytes();
     Ok(Some(Bundle { proof, product: None, issuer: Some(info), chains: Vec::new() }))
 }
 
@@ -68,15 +68,15 @@ fn may_dispense(leaf: &Member) -> bool {
 }
 
 /// Returns the leaf path of the first registered pack or unit among `keys`.
-pub fn item_path(index: &LedgerIndex<'_>, keys: &[Key]) -> Result<Option<Path>> {
+pub fn item_path(index: &LedgerIndex<'_>, keys: &[LookupKey]) -> Result<Option<Path>> {
     for key in keys {
         match key {
-            Key::Pack(pack) => {
+            LookupKey::Pack(pack) => {
                 if let Some(canonical) = index.canonical_pack(pack)? {
                     return Ok(Some(index.paths().pack(&canonical)));
                 }
             }
-            Key::Unit(sscc) => {
+            LookupKey::Unit(sscc) => {
                 if let Some(unit) = index.unit(*sscc)? {
                     return Ok(Some(index.paths().unit(unit)));
                 }
@@ -96,14 +96,14 @@ struct BundleSubject {
 }
 
 impl BundleSubject {
-    fn find(index: &LedgerIndex<'_>, keys: &[Key]) -> Result<Self> {
+    fn find(index: &LedgerIndex<'_>, keys: &[LookupKey]) -> Result<Self> {
         let item = item_path(index, keys)?;
         let mut subject = Self { item, ..Self::default() };
         for key in keys {
             let (product, lot) = match key {
-                Key::Product(product) => (product, None),
-                Key::Lot(product, lot) => (product, Some(lot.clone())),
-                Key::Pack(pack) => (&pack.product, lot_of(index, item)?),
+                LookupKey::Product(product) => (product, None),
+                LookupKey::Lot(product, lot) => (product, Some(lot.clone())),
+                LookupKey::Pack(pack) => (&pack.product, lot_of(index, item)?),
                 _ => continue,
             };
             if let Some((canonical, _)) = index.product(product)? {
@@ -131,15 +131,15 @@ fn issuer(index: &LedgerIndex<'_>, product: &ProductCode, lot: &Lot) -> Result<O
 }
 
 /// Returns the custody chains of `item` and of every unit that contained it, or none if they exceed the limits.
-fn chains(index: &LedgerIndex<'_>, item: Path) -> Result<Vec<(Path, Chain)>> {
-    let (mut found, mut chains): (Vec<Path>, Vec<(Path, Chain)>) = (vec![item], Vec::new());
+fn chains(index: &LedgerIndex<'_>, item: Path) -> Result<Vec<(Path, CustodyChain)>> {
+    let (mut found, mut chains): (Vec<Path>, Vec<(Path, CustodyChain)>) = (vec![item], Vec::new());
     while let Some(path) = found.get(chains.len()).copied() {
         let chain = index.chain(&path)?;
         if chain.0.len() > MAX_STEPS || found.len() > MAX_CHAINS {
             return Ok(Vec::new());
         }
         for step in &chain.0 {
-            if let Step::Unit(unit, ..) = step
+            if let CustodyStep::Unit(unit, ..) = step
                 && !found.contains(unit)
             {
                 found.push(*unit);

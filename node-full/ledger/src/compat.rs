@@ -3,9 +3,9 @@
 use crate::{
     author::EventSigner,
     genesis_file::Role,
-    health::Condition,
+    health::NodeCondition,
     index::LedgerIndex,
-    network_file::NetworkFile,
+    network_file::NetworkConfigFile,
     node::Node,
     pool::{BundleOutcome, EventBundle, EventPool, EventReceipt},
 };
@@ -14,7 +14,7 @@ use medproof_core::{event::EventHead, hash::Digest, identity::MemberId, log::Lea
 use medproof_rules::body::Act;
 
 #[doc(hidden)]
-impl Condition {
+impl NodeCondition {
     #[deprecated(note = "renamed to `is_healthy`")]
     pub const fn is_well(self) -> bool {
         self.is_healthy()
@@ -38,7 +38,7 @@ impl<'a> LedgerIndex<'a> {
 }
 
 #[doc(hidden)]
-impl NetworkFile {
+impl NetworkConfigFile {
     #[deprecated(note = "renamed to `load_from_folder`")]
     pub fn kept(folder: &DataFolder) -> Result<Option<Self>> {
         Self::load_from_folder(folder)

@@ -9,9 +9,9 @@
 //! executed again when the block is built.
 
 use crate::{
-    author::SigningIntent,
+    author::EventSigningParams,
     block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES},
-    chain::{ViewState, chain_id, tip},
+    chain::{StoreViewAdapter, chain_id, tip},
     genesis_file::Role,
     index::{IndexOverlay, LedgerIndex, project::IndexProjection},
     node::Node,
@@ -27,7 +27,7 @@ use medproof_store::StoreView;
 use std::{cell::RefCell, mem};
 
 /// A sequence of one member's signed events, executed on top of the committed state but not yet in a block.
-pub struct DraftBundle<'a> {
+pub struct EventBundleBuilder<'a> {
     node: &'a Node,
     view: &'a StoreView,
     member: MemberId,
@@ -44,9 +44,9 @@ struct DraftIndexRows<'a> {
     waiting: Vec<(Event, AppliedEvent)>,
 }
 
-impl<'a> DraftBundle<'a> {
+impl<'a> EventBundleBuilder<'a> {
     /// Starts a draft on `view`, reading leaves through `state`.
-    pub fn new(node: &'a Node, view: &'a StoreView, state: &'a ViewState<'a>, member: MemberId) -> Result<Self> {
+    pub fn new(node: &'a Node, view: &'a StoreView, state: &'a StoreViewAdapter<'a>, member: MemberId) -> Result<Self> {
         let now = UnixMillis(node.clock().now().0.max(tip(view)?.time().0 + 1));
         let rows = DraftIndexRows {
             projection: IndexProjection::new(view),
@@ -71,7 +71,7 @@ impl<'a> DraftBundle<'a> {
 
     /// Signs and appends an event, and returns its position. If the rules refuse it, the draft is unchanged.
     pub fn add(&mut self, role: Role, body: &EventBody) -> Result<usize> {
-        let intent = SigningIntent { member: self.member, role, kind: body.kind() };
+        let intent = EventSigningParams { member: self.member, role, kind: body.kind() };
         let event = self.node.author().sign_next(intent, body.to_bytes(), &|path| IndexOverlay::leaf(self, path))?;
         let applied = match self.executor.get_mut().apply(&event) {
             Ok(applied) => applied,
@@ -101,7 +101,7 @@ impl<'a> DraftBundle<'a> {
     }
 }
 
-impl IndexOverlay for DraftBundle<'_> {
+impl IndexOverlay for EventBundleBuilder<'_> {
     fn leaf(&self, path: &Path) -> Result<Option<Leaf>> {
         let mut executor = self.executor.borrow_mut();
         let leaf = executor.leaf(path).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?;

@@ -11,13 +11,13 @@ use medproof_basics::{
 use medproof_core::{
     anchor::Anchor,
     encoding::Message,
-    genesis::{FirstMember, Genesis},
+    genesis::{FoundingMember, Genesis},
     hash::Digest,
     header::{Header, UnixMillis},
     identity::MemberId,
     info::MemberInfo,
     keys::{PublicKey, Signature},
-    leaf::Parameters,
+    leaf::ChainParameters,
     state::MemoryTree,
     validators::{Validator, ValidatorSet},
 };
@@ -118,8 +118,8 @@ impl MemberEntry {
         }
     }
 
-    fn first_member(&self) -> Result<FirstMember> {
-        Ok(FirstMember {
+    fn first_member(&self) -> Result<FoundingMember> {
+        Ok(FoundingMember {
             member: MemberId(self.number),
             roles: Role::bits(&self.roles),
             info_hash: self.info().hash(),
@@ -169,7 +169,7 @@ impl GenesisFile {
             demo: self.demo,
             time: UnixMillis(u64::try_from(self.time.as_millisecond()).unwrap_or(0)),
             rules_version: self.rules_version,
-            parameters: Parameters {
+            parameters: ChainParameters {
                 heartbeat_ms: self.heartbeat_ms,
                 undo_days: self.undo_days,
                 trusting_period_ms: u64::from(self.trusting_period_days) * DAY_MS,

@@ -11,7 +11,7 @@ pub struct NetworkHealth {
     /// This node, its peers, and any validators whose node is unknown.
     pub nodes: Vec<PeerHealth>,
     /// Detected problems, most severe first.
-    pub findings: Vec<Finding>,
+    pub findings: Vec<HealthProblem>,
 }
 
 /// The health of one node.
@@ -30,7 +30,7 @@ pub struct PeerHealth {
     /// Whether it counts towards the quorum now.
     pub votes: bool,
     /// Whether it is healthy and, if not, why.
-    pub condition: Condition,
+    pub condition: NodeCondition,
     /// The condition in the caller's language.
     pub condition_text: String,
     /// The height of its latest block.
@@ -48,7 +48,8 @@ pub struct PeerHealth {
 /// A node's condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub enum Condition {
+#[schemars(rename = "Condition")]
+pub enum NodeCondition {
     /// A healthy validator.
     Votes,
     /// A healthy follower.
@@ -73,7 +74,8 @@ pub enum Condition {
 
 /// A detected problem, in the caller's language.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Finding {
+#[schemars(rename = "Finding")]
+pub struct HealthProblem {
     /// The stable code.
     pub code: String,
     /// The name of the affected node.
@@ -87,11 +89,13 @@ pub struct Finding {
 impl NetworkHealth {
     /// Returns true if the responding node's clock is fast or slow.
     pub fn is_own_clock_off(&self) -> bool {
-        self.nodes.iter().any(|node| node.own && matches!(node.condition, Condition::ClockFast | Condition::ClockSlow))
+        self.nodes
+            .iter()
+            .any(|node| node.own && matches!(node.condition, NodeCondition::ClockFast | NodeCondition::ClockSlow))
     }
 }
 
-impl Condition {
+impl NodeCondition {
     /// Returns its key in the message catalogue.
     pub const fn code(self) -> &'static str {
         match self {

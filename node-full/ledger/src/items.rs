@@ -7,17 +7,17 @@ use medproof_basics::{
 };
 use medproof_core::{
     identity::{PackId, Sscc},
-    leaf::{Leaf, Parent, Paths},
+    leaf::{Leaf, LeafPathBuilder, ParentUnitId},
     state::Path,
 };
 use medproof_rules::{
     Rule,
-    body::{Act, Capacity, EventItems, EventSalt, UnitItem},
+    body::{Act, Capacity, EventItems, EventSalt, EventUnitRef},
 };
 use std::collections::HashSet;
 
 /// A unit with the salt that opens its holder commitment, if it has one.
-pub type UnitAndSalt = (Parent, Option<EventSalt>);
+pub type UnitAndSalt = (ParentUnitId, Option<EventSalt>);
 
 /// A pack or unit that an event refers to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -43,7 +43,7 @@ pub enum CanonicalItem {
     /// A pack.
     Pack(PackId),
     /// A unit, identified by its SSCC and generation.
-    Unit(Parent),
+    Unit(ParentUnitId),
 }
 
 impl From<CanonicalItem> for ItemReference {
@@ -57,7 +57,7 @@ impl From<CanonicalItem> for ItemReference {
 
 impl CanonicalItem {
     /// Returns the path of its leaf.
-    pub fn path(&self, paths: &Paths<'_>) -> Path {
+    pub fn path(&self, paths: &LeafPathBuilder<'_>) -> Path {
         match self {
             Self::Pack(pack) => paths.pack(pack),
             Self::Unit(unit) => paths.unit(*unit),
@@ -93,7 +93,7 @@ pub fn resolve(index: &LedgerIndex<'_>, capacity: Capacity, subjects: &[ItemRefe
 }
 
 /// Returns a unit with the salt that opens its holder commitment.
-pub fn unit_item(index: &LedgerIndex<'_>, capacity: Capacity, sscc: Sscc) -> Result<UnitItem> {
+pub fn unit_item(index: &LedgerIndex<'_>, capacity: Capacity, sscc: Sscc) -> Result<EventUnitRef> {
     let mut items = EventItems::new(capacity);
     resolve_unit(index, capacity, sscc, &mut items, &mut HashSet::new())??;
     items.units.pop().ok_or_else(|| NodeError::new(Rule::UnitAbsent))
@@ -107,8 +107,8 @@ pub fn unit_to_pack(index: &LedgerIndex<'_>, sscc: Sscc) -> Result<UnitAndSalt> 
             let item = unit_item(index, Capacity::Holder, sscc)?;
             Ok((item.unit, item.salt))
         }
-        Some(old) => Ok((Parent { generation: old.generation + 1, ..old }, None)),
-        None => Ok((Parent { sscc, generation: 1 }, None)),
+        Some(old) => Ok((ParentUnitId { generation: old.generation + 1, ..old }, None)),
+        None => Ok((ParentUnitId { sscc, generation: 1 }, None)),
     }
 }
 
@@ -121,9 +121,9 @@ pub fn without_salts(mut items: EventItems) -> EventItems {
     items
 }
 
-fn is_dissolved(index: &LedgerIndex<'_>, unit: Parent) -> Result<bool> {
+fn is_dissolved(index: &LedgerIndex<'_>, unit: ParentUnitId) -> Result<bool> {
     let leaf = index.leaf(&index.paths().unit(unit))?;
-    Ok(matches!(leaf, Some(Leaf::Unit(leaf)) if matches!(leaf.place, medproof_core::leaf::UnitPlace::Dissolved(_))))
+    Ok(matches!(leaf, Some(Leaf::Unit(leaf)) if matches!(leaf.place, medproof_core::leaf::UnitLocation::Dissolved(_))))
 }
 
 fn resolve_pack(
@@ -145,7 +145,7 @@ fn resolve_pack(
         Some(Leaf::Pack(leaf)) => salt(capacity, || index.pack_whereabouts(&path, &leaf), || index.undo(&path))?,
         _ => return Ok(Err(NodeError::new(Rule::PackRetired))),
     };
-    items.packs.push(medproof_rules::body::PackItem { pack: canonical.clone(), salt });
+    items.packs.push(medproof_rules::body::EventPackRef { pack: canonical.clone(), salt });
     Ok(Ok(CanonicalItem::Pack(canonical)))
 }
 
@@ -165,7 +165,7 @@ fn resolve_unit(
         Some(Leaf::Unit(leaf)) => salt(capacity, || index.unit_whereabouts(&path, &leaf), || index.undo(&path))?,
         _ => return Ok(Err(NodeError::new(Rule::UnitAbsent))),
     };
-    items.units.push(UnitItem { unit, salt });
+    items.units.push(EventUnitRef { unit, salt });
     Ok(Ok(CanonicalItem::Unit(unit)))
 }
 

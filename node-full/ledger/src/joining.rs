@@ -1,7 +1,7 @@
 //! Sets up a data folder for the chain in a network file.
 
 use crate::{
-    network_file::NetworkFile,
+    network_file::NetworkConfigFile,
     node::{init_with, peer_name, validator_key},
 };
 use medproof_basics::{
@@ -15,7 +15,7 @@ use std::path::Path;
 /// Initialises the data folder with the chain from the network file at `path`, unless it is already initialised. Also
 /// saves a copy of the file, from which the node reads its peers.
 pub fn adopt(data: &DataFolder, path: &Path) -> Result {
-    let (file, error) = (NetworkFile::load(path)?, |code| NodeError::new(code).with("path", path.display()));
+    let (file, error) = (NetworkConfigFile::load(path)?, |code| NodeError::new(code).with("path", path.display()));
     if file.missing() > 0 {
         return Err(error(Code::CliJoinIncomplete).with("count", file.missing()));
     }
@@ -31,7 +31,7 @@ pub fn adopt(data: &DataFolder, path: &Path) -> Result {
 
 /// Returns true if the file lists this node and, for a founder, still contains its keys. This is checked because other
 /// members edit the file after this node has added itself.
-fn has_own_keys(data: &DataFolder, file: &NetworkFile) -> Result<bool> {
+fn has_own_keys(data: &DataFolder, file: &NetworkConfigFile) -> Result<bool> {
     let (keys, genesis) = (member_keys(&data.keys())?, &file.genesis);
     let is_listed = file.node(peer_name(data)?).is_some();
     let Ok(validator) = validator_key(data).map(|own| to_hex(&public_key(&own.key).0)) else { return Ok(is_listed) };

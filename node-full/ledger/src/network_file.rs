@@ -14,7 +14,7 @@ use std::path::Path;
 /// The contents of `network.toml`: a chain's genesis and its nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct NetworkFile {
+pub struct NetworkConfigFile {
     /// The expected number of founding members. A node does not start until all have joined, because an incomplete
     /// genesis would define a different chain.
     pub founders: u16,
@@ -37,7 +37,7 @@ pub struct NodeEntry {
     pub validator: Option<String>,
 }
 
-impl NetworkFile {
+impl NetworkConfigFile {
     /// Reads the file.
     pub fn load(path: &Path) -> Result<Self> {
         let file: Self = folder::read_toml(path)?;

@@ -2,15 +2,15 @@
 
 use crate::{
     anchors::AnchorTracker,
-    archive::Archive,
-    author::{EventSigner, SigningIntent},
+    archive::ArchiveClient,
+    author::{EventSigner, EventSigningParams},
     block,
     chain::{self, Ledger},
     consensus_errors,
     genesis_file::{self, GenesisFile, GenesisValidatorEntry, MemberEntry, Role, first_anchor},
     index::{LedgerIndex, tables},
     lag::ReplicationLag,
-    network_file::NetworkFile,
+    network_file::NetworkConfigFile,
     pool::{BundleOutcome, EventBundle, EventReceipt},
     postgres::PostgresDatabase,
     reindex,
@@ -29,7 +29,7 @@ use medproof_consensus::{
 };
 use medproof_core::{
     anchor::Anchor,
-    encoding::{Message, Wire},
+    encoding::{Message, WireFormat},
     event::Event,
     genesis::Genesis,
     hash::Digest,
@@ -64,7 +64,7 @@ pub struct Node {
     author: EventSigner,
     peers: Vec<PeerAddress>,
     database: Option<Arc<PostgresDatabase>>,
-    archive: Option<Arc<Archive>>,
+    archive: Option<Arc<ArchiveClient>>,
     /// None until the node is started.
     link: Mutex<Option<ConsensusLink>>,
 }
@@ -173,7 +173,7 @@ impl Node {
         let archive = config
             .objects
             .as_ref()
-            .map(|settings| Archive::new(settings, &folder, chain_id))
+            .map(|settings| ArchiveClient::new(settings, &folder, chain_id))
             .transpose()?
             .map(Arc::new);
         let store = store.with_remote(RemoteSources {
@@ -272,7 +272,7 @@ impl Node {
     }
 
     /// Returns the object storage, if configured.
-    pub const fn archive(&self) -> Option<&Arc<Archive>> {
+    pub const fn archive(&self) -> Option<&Arc<ArchiveClient>> {
         self.archive.as_ref()
     }
 
@@ -316,7 +316,7 @@ impl Node {
     pub fn check(&self, member: MemberId, role: Role, body: &EventBody) -> Result {
         let view = self.view();
         // Sign with the next unused counter in the committed state, so that pending events do not affect the check.
-        let intent = SigningIntent { member, role, kind: body.kind() };
+        let intent = EventSigningParams { member, role, kind: body.kind() };
         let event = self.author.sign_next(intent, body.to_bytes(), &|path| LedgerIndex::new(&view).leaf(path))?;
         self.refusal(&event)?.map_or(Ok(()), Err)
     }
@@ -456,7 +456,7 @@ impl Node {
     /// Signs an event for `member` in `role`.
     pub fn sign(&self, member: MemberId, role: Role, body: &EventBody) -> Result<Event> {
         let view = self.view();
-        let intent = SigningIntent { member, role, kind: body.kind() };
+        let intent = EventSigningParams { member, role, kind: body.kind() };
         self.author.sign(intent, body.to_bytes(), &|path| LedgerIndex::new(&view).leaf(path))
     }
 
@@ -511,7 +511,7 @@ pub fn peer_name(folder: &DataFolder) -> Result<NodeName> {
 pub fn peers(folder: &DataFolder, config: &Config) -> Result<Vec<PeerAddress>> {
     let parsed = config.consensus.peers.iter().map(|peer| peer.parse().map_err(consensus_errors::from_error));
     let mut peers = parsed.collect::<Result<Vec<PeerAddress>>>()?;
-    for entry in NetworkFile::load_from_folder(folder)?.iter().flat_map(|file| &file.nodes) {
+    for entry in NetworkConfigFile::load_from_folder(folder)?.iter().flat_map(|file| &file.nodes) {
         let peer = entry.peer()?;
         if peer.name() != Some(peer_name(folder)?) && peers.iter().all(|known| known.name() != peer.name()) {
             peers.push(peer);

@@ -12,8 +12,8 @@ use medproof_core::{
     identity::{Lot, ProductCode},
     leaf::{Leaf, StateCode},
     log::LeafIndex,
-    notice::{Measure, Notice},
-    proof::Key,
+    notice::{RecallDetails, RecallNotice},
+    proof::LookupKey,
 };
 use medproof_rules::body::number;
 use medproof_store::StoreView;
@@ -25,7 +25,7 @@ pub fn notice(
     code: ProductCode,
     lot: Option<Lot>,
     known_height: Option<Height>,
-) -> Result<Option<Notice>> {
+) -> Result<Option<RecallNotice>> {
     let index = LedgerIndex::new(view);
     let Some((product, leaf)) = index.product(&code)? else { return Ok(None) };
     let state = match &lot {
@@ -36,9 +36,10 @@ pub fn notice(
         },
     };
     let Some((log_index, event)) = find_recall_event(&index, &product, lot.as_ref(), state)? else { return Ok(None) };
-    let (sender, key) = (event.head().member, lot.map_or(Key::Product(code.clone()), |lot| Key::Lot(code, lot)));
-    let proof = proofs::prove(view, &[vec![key], vec![Key::Member(sender)]], known_height)?;
-    Ok(Some(Notice {
+    let (sender, key) =
+        (event.head().member, lot.map_or(LookupKey::Product(code.clone()), |lot| LookupKey::Lot(code, lot)));
+    let proof = proofs::prove(view, &[vec![key], vec![LookupKey::Member(sender)]], known_height)?;
+    Ok(Some(RecallNotice {
         proof: proof.to_bytes(),
         sender: index.member(sender)?,
         index: log_index,
@@ -62,7 +63,7 @@ fn find_recall_event(
     log_indexes.sort_unstable();
     for log_index in log_indexes.into_iter().rev() {
         let event = index.event(log_index)?.ok_or_else(|| NodeError::new(Code::NodeIndex))?;
-        let restriction = Measure::read(event.head().kind, event.body()).ok().flatten();
+        let restriction = RecallDetails::read(event.head().kind, event.body()).ok().flatten();
         if restriction.is_some_and(|measure| {
             measure.product == *product && measure.lot.as_ref() == lot && StateCode::from(measure.state) == state
         }) {

@@ -2,7 +2,7 @@
 //! and whether there is a quorum.
 
 use crate::{
-    health::Condition,
+    health::NodeCondition,
     report::{NodeOwner, SigningStatus, StatusReport},
 };
 use medproof_basics::keyring::to_hex;
@@ -56,7 +56,7 @@ pub struct NodeStatus {
     /// The node's voting power.
     pub power: u32,
     /// The node's health.
-    pub condition: Condition,
+    pub condition: NodeCondition,
     /// The node's latest report, unless it is older than the report timeout.
     pub report: Option<StatusReport>,
     /// The node's clock minus the median of the validators' clocks. Only meaningful if `report` is set.
@@ -148,8 +148,8 @@ impl PeerTracker {
     /// never sent a report.
     fn unclaimed_validators(&self, powers: &BTreeMap<String, u32>, nodes: &[NodeStatus]) -> Vec<NodeStatus> {
         let may_be_there =
-            nodes.iter().any(|node| node.condition == Condition::Unreported && node.owner.validator.is_none());
-        let condition = if may_be_there { Condition::Unreported } else { Condition::Unreachable };
+            nodes.iter().any(|node| node.condition == NodeCondition::Unreported && node.owner.validator.is_none());
+        let condition = if may_be_there { NodeCondition::Unreported } else { NodeCondition::Unreachable };
         let unclaimed =
             powers.iter().filter(|(key, _)| nodes.iter().all(|node| node.owner.validator.as_ref() != Some(key)));
         let surveyed = |(key, power): (&String, &u32)| {
@@ -178,9 +178,9 @@ impl PeerState {
             owner: self.owner.clone(),
             power: self.owner.validator.as_ref().and_then(|key| powers.get(key)).copied().unwrap_or(0),
             condition: match (self.is_connected, &self.newest) {
-                (false, _) => Condition::Unreachable,
-                (true, None) => Condition::Unreported,
-                (true, Some(_)) => Condition::Silent,
+                (false, _) => NodeCondition::Unreachable,
+                (true, None) => NodeCondition::Unreported,
+                (true, Some(_)) => NodeCondition::Silent,
             },
             report: self.fresh(now).cloned(),
             clock_ms: self.clock_ms,
@@ -191,8 +191,8 @@ impl PeerState {
 impl NetworkStatus {
     /// Returns true if this node has connections but reports have stopped on all of them.
     pub fn are_all_peers_silent(&self) -> bool {
-        let others = || self.nodes.iter().skip(1).filter(|node| node.condition != Condition::Unreachable);
-        others().next().is_some() && others().all(|node| node.condition == Condition::Silent)
+        let others = || self.nodes.iter().skip(1).filter(|node| node.condition != NodeCondition::Unreachable);
+        others().next().is_some() && others().all(|node| node.condition == NodeCondition::Silent)
     }
 }
 
@@ -203,20 +203,20 @@ impl NodeStatus {
         let signs = |report: &StatusReport| {
             report.signing == SigningStatus::Yes && self.clock_ms.unsigned_abs() <= CLOCK_BOUND_MS
         };
-        self.power > 0 && self.report.as_ref().map_or(self.condition == Condition::Unreported, signs)
+        self.power > 0 && self.report.as_ref().map_or(self.condition == NodeCondition::Unreported, signs)
     }
 
     fn classify(&mut self, median_ms: i64, due_height: u64) {
         let Some(report) = &self.report else { return };
         self.clock_ms = self.clock_ms.saturating_sub(median_ms);
         self.condition = match report.signing {
-            _ if self.clock_ms > CLOCK_WARNING_MS => Condition::ClockFast,
-            _ if self.clock_ms < -CLOCK_WARNING_MS => Condition::ClockSlow,
-            SigningStatus::Later if self.power > 0 => Condition::Restored,
-            SigningStatus::No if self.power > 0 => Condition::NotSigning,
-            _ if report.height < due_height => Condition::Behind,
-            _ if self.power > 0 => Condition::Votes,
-            _ => Condition::Follows,
+            _ if self.clock_ms > CLOCK_WARNING_MS => NodeCondition::ClockFast,
+            _ if self.clock_ms < -CLOCK_WARNING_MS => NodeCondition::ClockSlow,
+            SigningStatus::Later if self.power > 0 => NodeCondition::Restored,
+            SigningStatus::No if self.power > 0 => NodeCondition::NotSigning,
+            _ if report.height < due_height => NodeCondition::Behind,
+            _ if self.power > 0 => NodeCondition::Votes,
+            _ => NodeCondition::Follows,
         };
     }
 }
@@ -252,7 +252,7 @@ const MAX_NODES: usize = 512;
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::*;
-    use Condition::*;
+    use NodeCondition::*;
     use medproof_core::{keys::PublicKey, validators::Validator};
 
     const NOW_MS: u64 = 1_800_000_000_000;
@@ -270,7 +270,7 @@ mod tests {
         reports: &[(NodeName, NodeOwner, StatusReport)],
         connected: &[u8],
         later: Duration,
-    ) -> (Vec<Condition>, bool) {
+    ) -> (Vec<NodeCondition>, bool) {
         let (mut peers, start) = (PeerTracker::default(), Instant::now());
         for (name, owner, report) in reports.iter().cloned() {
             peers.add_listed(name);

@@ -10,7 +10,7 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::{
-    encoding::Wire,
+    encoding::WireFormat,
     event::Event,
     hash::{Digest, sha256},
     header::{Height, UnixMillis},

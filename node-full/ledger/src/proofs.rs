@@ -8,16 +8,16 @@ use medproof_basics::{
 use medproof_core::{
     bucket::{Bucket, MAX_BITS, MIN_BITS},
     certificate::Certificate,
-    client::{Consistency, Update, scan_keys},
+    client::{ConsistencyProof, Update, scan_keys},
     encoding::DecodeError,
-    facts::{Facts, Found, Gap, ProofGap, Source, derive, derive_pack},
+    facts::{Found, LeafSource, ProofCoverageError, ScanLedgerData, UncoveredPathError, derive, derive_pack},
     handover::{HandOver, MAX_HAND_OVERS},
     header::{Header, Height},
     identity::ProductCode,
-    leaf::Paths,
+    leaf::LeafPathBuilder,
     log::TreeSize,
-    proof::{Key, MAX_KEYS, Proof},
-    scan::{Mode, Scan, parse},
+    proof::{LookupKey, MAX_KEYS, Proof},
+    scan::{ParseMode, Scan, parse},
     state::{BucketProof, Path, Prefix},
 };
 use medproof_store::{StoreError, StoreView};
@@ -28,8 +28,8 @@ use typed_arena::Arena;
 ///
 /// If the code can be parsed in several ways, uses the interpretation that needed no repairs, because older clients
 /// know only that one. Newer clients request [each interpretation separately](medproof_core::plain::scan_codes).
-pub fn keys_for_scan(scan: &str) -> Result<Vec<Key>> {
-    match parse(scan, Mode::Tolerant) {
+pub fn keys_for_scan(scan: &str) -> Result<Vec<LookupKey>> {
+    match parse(scan, ParseMode::Tolerant) {
         Scan::Read(reading) => Ok(scan_keys(&reading)),
         Scan::Ambiguous(readings) => match readings.first() {
             Some(reading) if reading.repairs.is_empty() => Ok(scan_keys(reading)),
@@ -47,12 +47,12 @@ pub fn check_scan_count(count: usize) -> Result {
 
 /// Builds one proof for `key_sets`, which has the keys of each scanned code, for a client whose newest header is at
 /// height `have`.
-pub fn prove(view: &StoreView, key_sets: &[Vec<Key>], known_height: Option<Height>) -> Result<Proof> {
-    let keys: BTreeSet<Key> = key_sets.iter().flatten().cloned().collect();
+pub fn prove(view: &StoreView, key_sets: &[Vec<LookupKey>], known_height: Option<Height>) -> Result<Proof> {
+    let keys: BTreeSet<LookupKey> = key_sets.iter().flatten().cloned().collect();
     if keys.is_empty() || keys.len() > MAX_KEYS {
         return Err(NodeError::new(Code::ProofKeys).with("most", MAX_KEYS));
     }
-    let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
+    let (paths, values) = (LeafPathBuilder::new(chain_id(view)), Arena::new());
     let mut proof_paths = RecordingSource::new(view, &values);
     for keys in key_sets {
         let derived = derive(&paths, keys, &mut proof_paths);
@@ -65,8 +65,8 @@ pub fn prove(view: &StoreView, key_sets: &[Vec<Key>], known_height: Option<Heigh
 }
 
 /// Looks up the keys of one parsed scan in the newest state, without building a proof.
-pub fn facts(view: &StoreView, keys: &[Key]) -> Result<Facts> {
-    let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
+pub fn facts(view: &StoreView, keys: &[LookupKey]) -> Result<ScanLedgerData> {
+    let (paths, values) = (LeafPathBuilder::new(chain_id(view)), Arena::new());
     let mut source = RecordingSource::new(view, &values);
     let derived = derive(&paths, keys, &mut source);
     source.check(derived)
@@ -78,9 +78,9 @@ pub fn facts(view: &StoreView, keys: &[Key]) -> Result<Facts> {
 /// Fails if the product's serials are guessable, or if the bucket is larger than is needed to hide one pack. In the
 /// second case, the error gives the prefix length in bits to retry with.
 pub fn bucket(view: &StoreView, product: &ProductCode, prefix: Prefix, known_height: Option<Height>) -> Result<Bucket> {
-    let (paths, values) = (Paths::new(chain_id(view)), Arena::new());
+    let (paths, values) = (LeafPathBuilder::new(chain_id(view)), Arena::new());
     let mut proof_paths = RecordingSource::new(view, &values);
-    let derived = derive(&paths, &[Key::Product(product.clone())], &mut proof_paths);
+    let derived = derive(&paths, &[LookupKey::Product(product.clone())], &mut proof_paths);
     proof_paths.check(derived)?;
     let whole = view.prove_bucket(&prefix, &[])?.filter(|whole| packs_in(whole, &prefix) <= 2 * ANONYMITY_SET_SIZE);
     let Some(whole) = whole else { return Err(too_large(suggested_bits(view, &prefix)?)) };
@@ -114,7 +114,7 @@ pub fn update(view: &StoreView, from: Height, size: Option<TreeSize>) -> Result<
     let consistency = match size {
         Some(first_size) if first_size.0 > 0 => {
             let proof = view.consistency(first_size, view.log_size())?;
-            proof.map(|proof| Consistency { first_size, proof })
+            proof.map(|proof| ConsistencyProof { first_size, proof })
         }
         _ => None,
     };
@@ -180,7 +180,7 @@ impl<'a> RecordingSource<'a> {
     }
 
     /// Returns a store error if a read failed, and otherwise the result of the derivation.
-    fn check<T>(&mut self, derived: std::result::Result<T, ProofGap>) -> Result<T> {
+    fn check<T>(&mut self, derived: std::result::Result<T, ProofCoverageError>) -> Result<T> {
         if let Some(cause) = self.failed.take() {
             return Err(cause.into());
         }
@@ -188,14 +188,14 @@ impl<'a> RecordingSource<'a> {
     }
 }
 
-impl<'a> Source<'a> for RecordingSource<'a> {
-    fn find(&mut self, path: &Path) -> std::result::Result<Found<'a>, Gap> {
+impl<'a> LeafSource<'a> for RecordingSource<'a> {
+    fn find(&mut self, path: &Path) -> std::result::Result<Found<'a>, UncoveredPathError> {
         self.paths.insert(*path);
         match self.view.leaf(path) {
             Ok(value) => Ok(value.map(|value| &**self.values.alloc(value))),
             Err(cause) => {
                 self.failed = Some(cause);
-                Err(Gap)
+                Err(UncoveredPathError)
             }
         }
     }

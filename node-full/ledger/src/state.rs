@@ -5,13 +5,13 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::{hash::Digest, header::Header, state::Path};
-use medproof_rules::{ReadError, State};
+use medproof_rules::{ReadError, StateReader};
 use medproof_store::StoreView;
 
 /// An adapter through which the rules read leaf values from a store [`StoreView`].
-pub struct ViewState<'a>(pub &'a StoreView);
+pub struct StoreViewAdapter<'a>(pub &'a StoreView);
 
-impl State for ViewState<'_> {
+impl StateReader for StoreViewAdapter<'_> {
     fn value(&self, path: &Path) -> std::result::Result<Option<Vec<u8>>, ReadError> {
         self.0.leaf(path).map_err(|cause| ReadError::Store(Box::new(cause)))
     }

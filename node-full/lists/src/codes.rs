@@ -12,7 +12,7 @@ use crate::{
     value::code_text,
 };
 use medproof_core::{
-    identity::{ProductCode, Scheme},
+    identity::{ProductCode, ProductCodeScheme},
     scan::write::with_check_digit,
 };
 
@@ -53,7 +53,7 @@ pub fn codes(bytes: &[u8], options: &ListReadOptions) -> Result<Vec<(u32, String
 /// Builds the code that a scanner would read from this pack.
 fn scan_of(list: &ParsedList, pack: &ListedPack) -> Result<String> {
     let product = list.products.get(pack.product).map(|product| &product.code);
-    if let Some(china) = product.filter(|product| product.scheme() == Scheme::China) {
+    if let Some(china) = product.filter(|product| product.scheme() == ProductCodeScheme::China) {
         return Ok(format!("{}{}", china.code(), pack.serial.as_str()));
     }
     let gtin = product.and_then(gtin).ok_or_else(|| ListError::new(Code::NoProduct).in_row(pack.row))?;
@@ -66,8 +66,8 @@ fn scan_of(list: &ParsedList, pack: &ListedPack) -> Result<String> {
 
 fn gtin(product: &ProductCode) -> Option<String> {
     match product.scheme() {
-        Scheme::Gtin => Some(product.code().to_owned()),
-        Scheme::Pzn => with_check_digit(&format!("04150{}", product.code())),
+        ProductCodeScheme::Gtin => Some(product.code().to_owned()),
+        ProductCodeScheme::Pzn => with_check_digit(&format!("04150{}", product.code())),
         _ => None,
     }
 }

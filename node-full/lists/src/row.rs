@@ -12,7 +12,7 @@ use crate::{
     value::{self, product_text},
 };
 use medproof_core::{
-    identity::{Day, Lot, ProductCode, Scheme, Serial},
+    identity::{Day, Lot, ProductCode, ProductCodeScheme, Serial},
     info::ProductInfo,
     leaf::StorageLimits,
 };
@@ -81,7 +81,7 @@ impl RowParser<'_> {
         let from_code = code.map(|code| code.product.clone());
         // A Chinese trace code has its own product code, which differs from the retail barcode.
         let own = match (gtin.or(pzn), &from_code) {
-            (Some(_), Some(code)) if code.scheme() == Scheme::China => None,
+            (Some(_), Some(code)) if code.scheme() == ProductCodeScheme::China => None,
             (own, _) => own,
         };
         let found = reconcile(self.columns.name(ColumnField::Product), own, from_code, product_text)?;

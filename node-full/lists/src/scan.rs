@@ -3,7 +3,7 @@
 use crate::error::{Code, ListError, Result};
 use medproof_core::{
     identity::{Day, Lot, ProductCode, Serial},
-    scan::{Mode, Scan, Target, parse},
+    scan::{ParseMode, Scan, ScanTarget, parse},
     verdict::codes,
 };
 
@@ -25,15 +25,15 @@ pub(crate) fn is_whole_code(text: &str) -> bool {
 /// Parses a code with the same parser as scanner input. Ambiguous codes are rejected.
 pub(crate) fn read(text: &str) -> Result<ScannedCode> {
     let refused = |code: &str| ListError::new(Code::Scan).with("found", text).with("cause", code);
-    let reading = match parse(text, Mode::Tolerant) {
+    let reading = match parse(text, ParseMode::Tolerant) {
         Scan::Read(reading) => reading,
         Scan::Ambiguous(_) => return Err(refused(codes::AMBIGUOUS)),
         Scan::Unreadable(error) => return Err(refused(error.code())),
         _ => return Err(refused("scan.unreadable")),
     };
     let (product, serial) = match reading.target {
-        Target::Pack(packs) => packs.into_iter().next().map(|pack| (pack.product, Some(pack.serial))),
-        Target::Lot { products, .. } | Target::Product(products) => {
+        ScanTarget::Pack(packs) => packs.into_iter().next().map(|pack| (pack.product, Some(pack.serial))),
+        ScanTarget::Lot { products, .. } | ScanTarget::Product(products) => {
             products.into_iter().next().map(|code| (code, None))
         }
         _ => None,

@@ -5,7 +5,7 @@ use crate::{
     error::{Code, ListError, Result},
     workbook::MAX_EXACT,
 };
-use medproof_core::identity::{Lot, ProductCode, Scheme, Serial};
+use medproof_core::identity::{Lot, ProductCode, ProductCodeScheme, Serial};
 
 /// Recovers the text of a code that a spreadsheet may have converted to a number. Fails if digits were lost.
 pub(crate) fn code_text(cell: &Cell) -> Result<String> {
@@ -51,7 +51,8 @@ pub(crate) fn product(cell: &Cell) -> Result<ProductCode> {
 pub(crate) fn pzn(cell: &Cell) -> Result<ProductCode> {
     let text = code_text(cell)?;
     let digits: String = text.chars().filter(char::is_ascii_digit).collect();
-    ProductCode::new(Scheme::Pzn, &format!("{digits:0>8}")).map_err(|_| ListError::new(Code::Pzn).with("found", text))
+    ProductCode::new(ProductCodeScheme::Pzn, &format!("{digits:0>8}"))
+        .map_err(|_| ListError::new(Code::Pzn).with("found", text))
 }
 
 /// Returns true if `text` is in a spreadsheet's scientific notation, such as `9.5E+12`.
@@ -95,9 +96,9 @@ fn expand_number(text: &str) -> Option<String> {
 fn with_scheme(scheme: &str, code: &str) -> Option<ProductCode> {
     let scheme = match scheme.trim() {
         "1" => return gtin(code),
-        "2" => Scheme::Pzn,
-        "3" => Scheme::China,
-        "4" => Scheme::National,
+        "2" => ProductCodeScheme::Pzn,
+        "3" => ProductCodeScheme::China,
+        "4" => ProductCodeScheme::National,
         _ => return None,
     };
     ProductCode::new(scheme, code.trim()).ok()
@@ -111,7 +112,7 @@ pub fn product_code(text: &str) -> Result<ProductCode> {
 /// Formats a product code as a GTIN-14 or `scheme:code`, which `product_code` can parse.
 pub fn product_text(product: &ProductCode) -> String {
     match product.scheme() {
-        Scheme::Gtin => product.code().to_owned(),
+        ProductCodeScheme::Gtin => product.code().to_owned(),
         scheme => format!("{}:{}", scheme as u8, product.code()),
     }
 }

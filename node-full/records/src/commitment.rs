@@ -12,7 +12,7 @@ use medproof_basics::{
     keyring,
 };
 use medproof_core::{
-    disclosure::{self, Disclosure, Field, MAX_VALUE_BYTES},
+    disclosure::{self, DisclosedRecordField, Disclosure, MAX_VALUE_BYTES},
     hash::Digest,
     log::{LeafIndex, MemoryLog},
 };
@@ -60,7 +60,7 @@ impl CommitmentKey {
         let chosen = (0..).zip(resource.elements());
         let chosen = chosen.filter(|(_, element)| names.iter().any(|name| is_under(&element.path, name)));
         let fields = chosen.map(|(index, element)| {
-            Some(Field {
+            Some(DisclosedRecordField {
                 index,
                 name: element.path.clone(),
                 value: element.value.clone().into_bytes(),
@@ -68,7 +68,7 @@ impl CommitmentKey {
                 proof: log.inclusion_proof(LeafIndex(u64::from(index)), log.size())?,
             })
         });
-        let fields: Option<Vec<Field>> = fields.collect();
+        let fields: Option<Vec<DisclosedRecordField>> = fields.collect();
         let disclosure = fields.and_then(|fields| Disclosure::new(self.record, count(&log), fields).ok());
         disclosure.ok_or_else(|| NodeError::new(Code::RecordDamaged))
     }

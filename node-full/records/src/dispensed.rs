@@ -4,7 +4,7 @@
 use medproof_basics::{clock, text::printable_name};
 use medproof_core::{
     header::UnixMillis,
-    identity::{Day, PackId, Scheme},
+    identity::{Day, PackId, ProductCodeScheme},
     scan::write::with_check_digit,
 };
 use serde_json::{Value, json};
@@ -64,9 +64,9 @@ fn identifiers(pack: &PackId) -> [String; 3] {
     let own = format!("urn:medproof:product:{}", scheme as u8);
     let gs1 = |system: String, gtin: &str| [system, GS1_SERIAL.into(), format!("(01){gtin}(21){serial}")];
     match scheme {
-        Scheme::Gtin => gs1(GS1_PRODUCT.into(), code),
+        ProductCodeScheme::Gtin => gs1(GS1_PRODUCT.into(), code),
         // The pack's printed code embeds the PZN in a GTIN.
-        Scheme::Pzn => gs1(own, &with_check_digit(&format!("04150{code}")).unwrap_or_default()),
+        ProductCodeScheme::Pzn => gs1(own, &with_check_digit(&format!("04150{code}")).unwrap_or_default()),
         // A Chinese trace code (NMPAB/T 1002) is the product code followed directly by the serial.
         _ => [own, "urn:medproof:pack".into(), format!("{code}{serial}")],
     }
@@ -90,9 +90,9 @@ mod tests {
     #[test]
     fn a_pack_is_named_as_its_code_is_printed() {
         for (scheme, code, serial, system, printed) in [
-            (Scheme::Gtin, "09504000059101", "A1", "https://id.gs1.org/01", "(01)09504000059101(21)A1"),
-            (Scheme::Pzn, "12345678", "A1", "urn:medproof:product:2", "(01)04150123456782(21)A1"),
-            (Scheme::China, "8123456", "0123456789012", "urn:medproof:product:3", "81234560123456789012"),
+            (ProductCodeScheme::Gtin, "09504000059101", "A1", "https://id.gs1.org/01", "(01)09504000059101(21)A1"),
+            (ProductCodeScheme::Pzn, "12345678", "A1", "urn:medproof:product:2", "(01)04150123456782(21)A1"),
+            (ProductCodeScheme::China, "8123456", "0123456789012", "urn:medproof:product:3", "81234560123456789012"),
         ] {
             let product = ProductCode::new(scheme, code).expect("a code");
             let pack = PackId { product, serial: Serial::new(serial).expect("a serial") };

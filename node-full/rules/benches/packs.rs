@@ -8,8 +8,8 @@
 mod ledger;
 
 use ledger::{HOSPITAL, MANUFACTURER, TestLedger, at_site, receive, register_packs, ship_to};
-use medproof_core::{header::UnixMillis, leaf::Parent};
-use medproof_rules::body::{Act, Aggregate, Reading, Release, TemperatureSpan};
+use medproof_core::{header::UnixMillis, leaf::ParentUnitId};
+use medproof_rules::body::{Act, AggregationBody, Reading, Release, TemperatureSpan};
 use std::time::Instant;
 
 const PACKS: usize = 10_000;
@@ -49,7 +49,7 @@ fn main() {
         run("pack-register", PACKS, MANUFACTURER, &|_| register_packs(1, "L1", &serials));
         run("ship", PACKS, MANUFACTURER, &|ledger| ship_to(HOSPITAL, ledger.held(&serials)));
         run("receive", PACKS, HOSPITAL, &|ledger| receive(ledger.held(&serials)));
-        let unit: Parent = ledger::unit(u64::from(round), 1);
+        let unit: ParentUnitId = ledger::unit(u64::from(round), 1);
         let (packed, single) = serials.split_at(PACKS / 2);
         run("put-away", PACKS, HOSPITAL, &|ledger| Act::PutAway(at_site(ledger.held(&serials))));
         run("reading of 1,000 spans", PACKS, HOSPITAL, &|ledger| {
@@ -60,7 +60,7 @@ fn main() {
             Act::Release(Release { allowance_minutes: u16::MAX, items: ledger.held(&serials) })
         });
         run("aggregate (half of them)", PACKS / 2, HOSPITAL, &|ledger| {
-            Act::Aggregate(Aggregate { unit, unit_salt: None, items: ledger.held(packed) })
+            Act::Aggregate(AggregationBody { unit, unit_salt: None, items: ledger.held(packed) })
         });
         run("dispense (half of them)", PACKS / 2, HOSPITAL, &|ledger| Act::Dispense(at_site(ledger.held(single))));
     }

@@ -9,7 +9,7 @@ use crate::{
     hold,
     item::{ItemLeaf, ParentUnit, WorkingItem},
     overlay::ReadError,
-    refusal::{ExecutionError, Level, Rule, refuse, require},
+    refusal::{ExecutionError, RefusalLevel, Rule, refuse, require},
     table::{ItemColumn, TableCell, goes_forward},
 };
 use medproof_core::{
@@ -17,7 +17,7 @@ use medproof_core::{
     event::EventKind,
     hash::Digest,
     identity::{MemberId, PackId},
-    leaf::{Leaf, MAX_UNIT_DEPTH, Parent, Prior, State, StateCode, UnitPlace},
+    leaf::{Leaf, MAX_UNIT_DEPTH, ParentUnitId, PriorState, State, StateCode, UnitLocation},
     state::Path,
 };
 
@@ -121,7 +121,7 @@ impl ExecutionContext<'_, '_> {
     /// Loads a unit and runs all checks on it.
     pub(crate) fn load_checked_unit(
         &mut self,
-        unit: Parent,
+        unit: ParentUnitId,
         salt: Option<EventSalt>,
         check: &ItemRequirements,
     ) -> Result<WorkingItem, ExecutionError> {
@@ -150,11 +150,11 @@ impl ExecutionContext<'_, '_> {
     }
 
     /// Loads a unit, which must be the current generation and not dissolved.
-    pub(crate) fn find_unit(&mut self, unit: Parent) -> Result<WorkingItem, ExecutionError> {
+    pub(crate) fn find_unit(&mut self, unit: ParentUnitId) -> Result<WorkingItem, ExecutionError> {
         let Some(generation) = self.unit_head(unit.sscc)? else { return refuse(Rule::UnitAbsent) };
         require(generation == unit.generation, Rule::UnitGeneration)?;
         let (path, leaf) = self.referenced_unit(unit)?;
-        require(!matches!(leaf.place, UnitPlace::Dissolved(_)), Rule::UnitDissolved)?;
+        require(!matches!(leaf.place, UnitLocation::Dissolved(_)), Rule::UnitDissolved)?;
         Ok(WorkingItem::of_unit(unit, path, leaf.clone(), Some(leaf)))
     }
 
@@ -163,10 +163,10 @@ impl ExecutionContext<'_, '_> {
         let (mut parent, mut lost, mut holder_path, mut place) = (None, None, item.path, item.place);
         for _ in 0..=MAX_UNIT_DEPTH {
             let unit = match place {
-                UnitPlace::Holder(holder) | UnitPlace::Dissolved(holder) => {
+                UnitLocation::Holder(holder) | UnitLocation::Dissolved(holder) => {
                     return Ok(ItemLocation { parent, lost, holder_path, holder });
                 }
-                UnitPlace::Inside(unit) => unit,
+                UnitLocation::Inside(unit) => unit,
             };
             let (path, leaf) = self.referenced_unit(unit)?;
             lost = lost.max(leaf.state.known().filter(|state| matches!(state, State::Stolen | State::Destroyed)));
@@ -186,7 +186,7 @@ impl ExecutionContext<'_, '_> {
     ) -> Result<WorkingItem, ExecutionError> {
         let location = self.locate(&item)?;
         let inside = match item.level() {
-            Level::Unit => Rule::UnitInsideUnit,
+            RefusalLevel::Unit => Rule::UnitInsideUnit,
             _ => Rule::PackInsideUnit,
         };
         require(!location.is_inside() || check.acts_in_place(), inside)?;
@@ -198,7 +198,7 @@ impl ExecutionContext<'_, '_> {
         }
         item.check_state(check.column)?;
         if let Some(lost) = location.lost {
-            return refuse(Rule::State(lost, Level::Unit));
+            return refuse(Rule::State(lost, RefusalLevel::Unit));
         }
         self.check_authorities(&item)?;
         self.check_undo(&item, check)?;
@@ -218,7 +218,7 @@ impl ExecutionContext<'_, '_> {
 
     fn check_undo(&mut self, item: &WorkingItem, check: &ItemRequirements) -> Result<(), ExecutionError> {
         let (TableCell::Prior, Some(undone)) = (item.cell, check.undone) else { return Ok(()) };
-        require(matches!(item.prior, Some(Prior::Undo { .. })), Rule::UndoNothing)?;
+        require(matches!(item.prior, Some(PriorState::Undo { .. })), Rule::UndoNothing)?;
         require(undoable_kind_for(item.known_state()?) == Some(undone.0), Rule::UndoKind)?;
         self.require_within_undo_period(item)
     }
@@ -238,9 +238,9 @@ impl ExecutionContext<'_, '_> {
         }
         let lot_path = leaf.lot.path(&item.path);
         let lot = self.lot_at(&lot_path)?.ok_or(ReadError::Tree(lot_path))?;
-        refuse_unless_active(lot.state, Level::Lot)?;
+        refuse_unless_active(lot.state, RefusalLevel::Lot)?;
         let product = self.product(&pack.product)?;
-        refuse_unless_active(product.state, Level::Product)?;
+        refuse_unless_active(product.state, RefusalLevel::Product)?;
         require(self.now.0 < lot.expiry.end_ms(), Rule::Expired)
     }
 
@@ -270,7 +270,7 @@ impl ExecutionContext<'_, '_> {
     }
 
     fn opens_place(&self, item: &WorkingItem, salt: Option<EventSalt>, check: &ItemRequirements) -> bool {
-        let (Some(Prior::Undo { place, .. }), Some(EventSalt(salt)), Some(site)) = (item.prior, salt, check.site)
+        let (Some(PriorState::Undo { place, .. }), Some(EventSalt(salt)), Some(site)) = (item.prior, salt, check.site)
         else {
             return false;
         };
@@ -302,7 +302,7 @@ const fn undoable_kind_for(state: State) -> Option<u16> {
     }
 }
 
-fn refuse_unless_active(state: StateCode, level: Level) -> Result<(), ExecutionError> {
+fn refuse_unless_active(state: StateCode, level: RefusalLevel) -> Result<(), ExecutionError> {
     match state.known() {
         Some(State::Active) => Ok(()),
         Some(state) => refuse(Rule::State(state, level)),

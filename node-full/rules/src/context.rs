@@ -2,7 +2,7 @@
 
 use crate::{
     body::{EventSalt, SiteId},
-    effect::{Effect, ItemId, NewHolder},
+    effect::{ItemId, LeafEffect, NewHolder},
     item::ItemLeaf,
     overlay::{ReadError, StateOverlay},
     refusal::{ExecutionError, Rule, refuse, require},
@@ -14,7 +14,10 @@ use medproof_core::{
     header::UnixMillis,
     identity::{Day, MemberId, ProductCode, Sscc},
     keys::KeyNumber,
-    leaf::{self, Exposure, Leaf, MemberState, Parameters, Parent, Paths, State, StateCode, Unit},
+    leaf::{
+        self, ChainParameters, Leaf, LeafPathBuilder, LogisticUnitLeaf, MemberState, ParentUnitId, State, StateCode,
+        TemperatureExposure,
+    },
     state::Path,
 };
 
@@ -24,14 +27,14 @@ pub(crate) const REGULATOR: MemberRole = MemberRole(1);
 /// The context in which one event is executed.
 pub(crate) struct ExecutionContext<'t, 's> {
     pub(crate) chain_id: &'t Digest,
-    pub(crate) paths: Paths<'t>,
+    pub(crate) paths: LeafPathBuilder<'t>,
     pub(crate) head: &'t EventHead,
     pub(crate) entry: LogEntry,
     /// The time in the block header.
     pub(crate) now: UnixMillis,
     pub(crate) today: Day,
     pub(crate) leaves: &'t mut StateOverlay<'s>,
-    pub(crate) effects: Vec<Effect>,
+    pub(crate) effects: Vec<LeafEffect>,
     /// A cache of the most recently computed product path. Items are sorted by product, so most lookups are cache hits.
     last_product: Option<(ProductCode, Path)>,
 }
@@ -58,19 +61,19 @@ impl<'t, 's> ExecutionContext<'t, 's> {
         entry: LogEntry,
         leaves: &'t mut StateOverlay<'s>,
     ) -> Self {
-        let (paths, today) = (Paths::new(chain_id), day_of(now));
+        let (paths, today) = (LeafPathBuilder::new(chain_id), day_of(now));
         Self { chain_id, paths, head, entry, now, today, leaves, effects: Vec::new(), last_product: None }
     }
 
     typed! {
         member_at -> Member(leaf::Member),
-        key_at -> Key(leaf::Key),
+        key_at -> Key(leaf::MemberKeyLeaf),
         lot_at -> Lot(leaf::Lot),
-        unit_at -> Unit(Unit),
+        unit_at -> Unit(LogisticUnitLeaf),
         head_at -> UnitHead(u32),
-        exposure_at -> Exposure(Exposure),
-        counter_at -> Counter(leaf::Counter),
-        parameters_at -> Parameters(Parameters),
+        exposure_at -> Exposure(TemperatureExposure),
+        counter_at -> Counter(leaf::ReplayWindow),
+        parameters_at -> Parameters(ChainParameters),
         rules_at -> Rules(u32),
         validators_at -> Validators(Digest)
     }
@@ -116,7 +119,7 @@ impl<'t, 's> ExecutionContext<'t, 's> {
     }
 
     /// Returns the chain's parameters.
-    pub(crate) fn parameters(&mut self) -> Result<Parameters, ExecutionError> {
+    pub(crate) fn parameters(&mut self) -> Result<ChainParameters, ExecutionError> {
         let path = self.paths.parameters();
         self.parameters_at(&path)?.ok_or(ExecutionError::Read(ReadError::Tree(path)))
     }
@@ -134,7 +137,7 @@ impl<'t, 's> ExecutionContext<'t, 's> {
     }
 
     /// Loads a member's key, which must exist.
-    pub(crate) fn key(&mut self, member: MemberId, number: KeyNumber) -> Result<leaf::Key, ExecutionError> {
+    pub(crate) fn key(&mut self, member: MemberId, number: KeyNumber) -> Result<leaf::MemberKeyLeaf, ExecutionError> {
         let key = self.key_at(&self.paths.key(member, number))?;
         key.map_or_else(|| refuse(Rule::KeyAbsent), Ok)
     }
@@ -188,7 +191,7 @@ impl<'t, 's> ExecutionContext<'t, 's> {
     }
 
     /// Loads a unit that another leaf refers to.
-    pub(crate) fn referenced_unit(&mut self, unit: Parent) -> Result<(Path, Unit), ExecutionError> {
+    pub(crate) fn referenced_unit(&mut self, unit: ParentUnitId) -> Result<(Path, LogisticUnitLeaf), ExecutionError> {
         let path = self.paths.unit(unit);
         let leaf = self.unit_at(&path)?.ok_or(ReadError::Tree(path))?;
         Ok((path, leaf))
@@ -200,9 +203,9 @@ impl<'t, 's> ExecutionContext<'t, 's> {
     }
 
     /// Writes an item's exposure leaf (its periods outside the allowed temperature range) and records the effect.
-    pub(crate) fn put_exposure(&mut self, item: ItemId, path: Path, after: Exposure) {
+    pub(crate) fn put_exposure(&mut self, item: ItemId, path: Path, after: TemperatureExposure) {
         self.put(path, Leaf::Exposure(after.clone()));
-        self.effects.push(Effect::Exposure { item, after });
+        self.effects.push(LeafEffect::Exposure { item, after });
     }
 
     /// Returns the path of an item's exposure leaf.

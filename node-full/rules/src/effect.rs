@@ -4,12 +4,12 @@ use crate::body::EventSalt;
 #[doc(hidden)]
 pub use crate::compat::in_effect::*;
 use medproof_core::{
-    custody::Step,
+    custody::CustodyStep,
     hash::Digest,
     identity::{self, MemberId, PackId, ProductCode},
     info::{MemberInfo, ProductInfo},
     keys::KeyNumber,
-    leaf::{self, Exposure, Parameters, Parent},
+    leaf::{self, ChainParameters, ParentUnitId, TemperatureExposure},
     state::Path,
     validators::ValidatorSet,
 };
@@ -17,7 +17,7 @@ use medproof_core::{
 /// A change to one leaf, with the identifiers that the leaf itself does not store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Effect {
+pub enum LeafEffect {
     /// A member was admitted or changed.
     Member {
         /// The member's ID.
@@ -36,12 +36,12 @@ pub enum Effect {
         /// The key's number.
         number: KeyNumber,
         /// The updated leaf.
-        after: leaf::Key,
+        after: leaf::MemberKeyLeaf,
     },
     /// The validator set changed, effective from the next block.
     Validators(ValidatorSet),
     /// The chain parameters changed.
-    Parameters(Parameters),
+    Parameters(ChainParameters),
     /// The rules version changed, effective from the next block.
     RulesVersion(u32),
     /// A product was registered or changed.
@@ -87,7 +87,7 @@ pub enum Effect {
         /// The pack or unit.
         item: ItemId,
         /// The updated leaf.
-        after: Exposure,
+        after: TemperatureExposure,
     },
     /// A commitment to a patient's record was added.
     Record {
@@ -105,7 +105,7 @@ pub enum ItemId {
     /// A pack by its canonical identity.
     Pack(PackId),
     /// A logistic unit by its SSCC and generation.
-    Unit(Parent),
+    Unit(ParentUnitId),
 }
 
 /// An item's new holder and the salt that opens the holder commitment.
@@ -141,7 +141,7 @@ pub struct PackEffect {
     /// The salt needed to undo this event, or `None` if it cannot be undone.
     pub undo: Option<EventSalt>,
     /// The steps appended to its custody chain. There are two if it moved from one unit to another.
-    pub steps: Vec<Step>,
+    pub steps: Vec<CustodyStep>,
 }
 
 /// A change to a unit.
@@ -149,17 +149,17 @@ pub struct PackEffect {
 #[expect(clippy::exhaustive_structs, reason = "built by the rules only")]
 pub struct UnitEffect {
     /// The unit.
-    pub unit: Parent,
+    pub unit: ParentUnitId,
     /// The path of its leaf.
     pub path: Path,
     /// The previous leaf, or `None` if the event created this generation of the unit.
-    pub before: Option<leaf::Unit>,
+    pub before: Option<leaf::LogisticUnitLeaf>,
     /// The updated leaf.
-    pub after: leaf::Unit,
+    pub after: leaf::LogisticUnitLeaf,
     /// The new holder, if the event set one. For a dissolved unit, this is the holder of its former contents.
     pub held: Option<NewHolder>,
     /// The salt needed to undo this event, or `None` if it cannot be undone.
     pub undo: Option<EventSalt>,
     /// The steps appended to its custody chain.
-    pub steps: Vec<Step>,
+    pub steps: Vec<CustodyStep>,
 }

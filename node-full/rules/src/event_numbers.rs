@@ -1,13 +1,13 @@
 //! Replay protection for event numbers. Each can be used once, in any order within a window of 256.
 
 use crate::refusal::{ExecutionError, Rule, refuse};
-use medproof_core::leaf::Counter;
+use medproof_core::leaf::ReplayWindow;
 
 const WINDOW: u64 = 256;
 
 /// Marks `number` as used and returns the updated counter.
-pub(crate) fn mark_used(counter: Option<Counter>, number: u64) -> Result<Counter, ExecutionError> {
-    let Counter { highest, used } = counter.unwrap_or(Counter { highest: 0, used: [0; 32] });
+pub(crate) fn mark_used(counter: Option<ReplayWindow>, number: u64) -> Result<ReplayWindow, ExecutionError> {
+    let ReplayWindow { highest, used } = counter.unwrap_or(ReplayWindow { highest: 0, used: [0; 32] });
     if number > highest + WINDOW {
         return refuse(Rule::EventNumberAhead);
     }
@@ -15,13 +15,13 @@ pub(crate) fn mark_used(counter: Option<Counter>, number: u64) -> Result<Counter
         return refuse(Rule::EventNumberOld);
     }
     if number > highest {
-        return Ok(Counter { highest: number, used: set(shifted(used, number - highest), 0) });
+        return Ok(ReplayWindow { highest: number, used: set(shifted(used, number - highest), 0) });
     }
     let offset = highest - number;
     if is_set(&used, offset) {
         return refuse(Rule::EventNumberUsed);
     }
-    Ok(Counter { highest, used: set(used, offset) })
+    Ok(ReplayWindow { highest, used: set(used, offset) })
 }
 
 /// Tests a bit, counting from the least significant bit of the last byte.
@@ -49,7 +49,7 @@ mod tests {
     use super::*;
     use std::collections::BTreeSet;
 
-    fn code(result: Result<Counter, ExecutionError>) -> Option<Rule> {
+    fn code(result: Result<ReplayWindow, ExecutionError>) -> Option<Rule> {
         match result {
             Err(ExecutionError::Refused(refusal)) => Some(refusal.rule),
             _ => None,
@@ -76,7 +76,7 @@ mod tests {
             let highest: u64 = used.last().copied().unwrap_or(0);
             let number = (highest + 270).saturating_sub((seed >> 33) % 560).max(1);
             let taken = mark_used(counter.clone(), number);
-            assert_eq!(code(taken.as_ref().map(Counter::clone).map_err(copy)), model(&used, number), "{number}");
+            assert_eq!(code(taken.as_ref().map(ReplayWindow::clone).map_err(copy)), model(&used, number), "{number}");
             if let Ok(taken) = taken {
                 used.insert(number);
                 counter = Some(taken);
@@ -97,6 +97,6 @@ mod tests {
         let counter = mark_used(mark_used(None, 1).ok(), 9).ok();
         let mut used = [0; 32];
         (used[31], used[30]) = (1, 1);
-        assert_eq!(counter, Some(Counter { highest: 9, used }));
+        assert_eq!(counter, Some(ReplayWindow { highest: 9, used }));
     }
 }

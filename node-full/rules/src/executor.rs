@@ -3,13 +3,13 @@
 use crate::{
     body::{Act, EventBody},
     context::ExecutionContext,
-    effect::Effect,
+    effect::LeafEffect,
     envelope::{self, VerifiedEvent},
     kinds::{
         cold_chain, governance, holds, keys, lots, members, movement, outcome, packs, products, records, returns,
         trade, units,
     },
-    overlay::{ReadError, State, StateOverlay},
+    overlay::{ReadError, StateOverlay, StateReader},
     refusal::ExecutionError,
     table::LotColumn,
 };
@@ -52,7 +52,7 @@ pub struct AppliedEvent {
     /// The decoded body.
     pub body: EventBody,
     /// The changes, in the order they were made.
-    pub effects: Vec<Effect>,
+    pub effects: Vec<LeafEffect>,
 }
 
 /// The state changes of a block.
@@ -65,7 +65,7 @@ pub struct StateChanges {
 
 impl<'s> BlockExecutor<'s> {
     /// Starts a block on `state` for the chain `chain_id`, with header time `now`.
-    pub fn new(chain_id: Digest, state: &'s dyn State, now: UnixMillis) -> Self {
+    pub fn new(chain_id: Digest, state: &'s dyn StateReader, now: UnixMillis) -> Self {
         Self { chain_id, now, leaves: StateOverlay::new(state) }
     }
 

@@ -1,46 +1,56 @@
 //! Exposure: the periods that an item spent outside its temperature range. Periods are merged, so late, repeated and
 //! reordered temperature readings give the same result.
 
-use medproof_core::leaf::{Exposure, Interval, MAX_INTERVALS, StorageLimits};
+use medproof_core::leaf::{ExcursionInterval, MAX_INTERVALS, StorageLimits, TemperatureExposure};
 use std::collections::BTreeSet;
 
 const MS_PER_MINUTE: u64 = 60_000;
 
 /// Merges two exposures. The result keeps the larger of their accepted minutes (the out-of-range time that quality
 /// assurance has approved).
-pub(crate) fn merge(left: Option<&Exposure>, right: Option<&Exposure>) -> Option<Exposure> {
-    let accepted = [left, right].into_iter().flatten().map(Exposure::accepted_minutes).max()?;
-    let intervals = [left, right].into_iter().flatten().flat_map(Exposure::intervals).copied().collect();
+pub(crate) fn merge(
+    left: Option<&TemperatureExposure>,
+    right: Option<&TemperatureExposure>,
+) -> Option<TemperatureExposure> {
+    let accepted = [left, right].into_iter().flatten().map(TemperatureExposure::accepted_minutes).max()?;
+    let intervals = [left, right].into_iter().flatten().flat_map(TemperatureExposure::intervals).copied().collect();
     from_intervals(accepted, intervals)
 }
 
 /// Returns a unit's exposure after adding a child item. The result keeps the smaller of their accepted minutes, because
 /// an approval for one item does not cover the others. If `is_first`, the unit is empty and takes the child's value.
-pub(crate) fn with_child(unit: Option<&Exposure>, child: Option<&Exposure>, is_first: bool) -> Option<Exposure> {
+pub(crate) fn with_child(
+    unit: Option<&TemperatureExposure>,
+    child: Option<&TemperatureExposure>,
+    is_first: bool,
+) -> Option<TemperatureExposure> {
     let merged = merge(unit, child)?;
-    let accepted = |of: Option<&Exposure>| of.map_or(0, Exposure::accepted_minutes);
+    let accepted = |of: Option<&TemperatureExposure>| of.map_or(0, TemperatureExposure::accepted_minutes);
     let accepted_min = if is_first { accepted(child) } else { accepted(unit).min(accepted(child)) };
     from_intervals(accepted_min, merged.intervals().to_vec())
 }
 
 /// Merges out-of-range `readings` into an exposure. Returns `None` if the item was never out of range.
-pub(crate) fn with_readings(before: Option<&Exposure>, readings: &[Interval]) -> Option<Exposure> {
+pub(crate) fn with_readings(
+    before: Option<&TemperatureExposure>,
+    readings: &[ExcursionInterval],
+) -> Option<TemperatureExposure> {
     if before.is_none() && readings.is_empty() {
         return None;
     }
     let mut intervals = before.map_or(Vec::new(), |exposure| exposure.intervals().to_vec());
     intervals.extend_from_slice(readings);
-    from_intervals(before.map_or(0, Exposure::accepted_minutes), intervals)
+    from_intervals(before.map_or(0, TemperatureExposure::accepted_minutes), intervals)
 }
 
 /// Returns the exposure after a release by quality assurance, which accepts the current total plus `allowance_minutes`.
-pub(crate) fn accept(exposure: &Exposure, allowance_minutes: u16) -> Option<Exposure> {
+pub(crate) fn accept(exposure: &TemperatureExposure, allowance_minutes: u16) -> Option<TemperatureExposure> {
     let minutes = total_ms(exposure).div_ceil(MS_PER_MINUTE).saturating_add(allowance_minutes.into());
     from_intervals(u32::try_from(minutes).unwrap_or(u32::MAX), exposure.intervals().to_vec())
 }
 
 /// Returns true if the total out-of-range time exceeds both the minutes allowed by `limits` and the accepted minutes.
-pub(crate) fn exceeds_limits(exposure: &Exposure, limits: &StorageLimits) -> bool {
+pub(crate) fn exceeds_limits(exposure: &TemperatureExposure, limits: &StorageLimits) -> bool {
     let allowed_minutes = u64::from(exposure.accepted_minutes().max(limits.cumulative_minutes.into()));
     total_ms(exposure) > allowed_minutes * MS_PER_MINUTE
 }
@@ -57,26 +67,26 @@ pub(crate) fn narrow(left: &StorageLimits, right: &StorageLimits) -> Option<Stor
     })
 }
 
-fn total_ms(exposure: &Exposure) -> u64 {
+fn total_ms(exposure: &TemperatureExposure) -> u64 {
     exposure.intervals().iter().fold(0, |total: u64, of| total.saturating_add(of.end.0.saturating_sub(of.start.0)))
 }
 
 /// Builds an exposure from intervals, merging them until they fit in a leaf.
-fn from_intervals(accepted_minutes: u32, mut intervals: Vec<Interval>) -> Option<Exposure> {
+fn from_intervals(accepted_minutes: u32, mut intervals: Vec<ExcursionInterval>) -> Option<TemperatureExposure> {
     intervals.sort_unstable_by_key(|interval| (interval.start, interval.end));
-    let mut merged: Vec<Interval> = Vec::with_capacity(intervals.len());
+    let mut merged: Vec<ExcursionInterval> = Vec::with_capacity(intervals.len());
     for interval in intervals {
         match merged.last_mut() {
             Some(last) if interval.start <= last.end => last.end = last.end.max(interval.end),
             _ => merged.push(interval),
         }
     }
-    Exposure::new(accepted_minutes, merge_down_to(MAX_INTERVALS, merged)).ok()
+    TemperatureExposure::new(accepted_minutes, merge_down_to(MAX_INTERVALS, merged)).ok()
 }
 
 /// Merges neighbouring intervals until only `count` are left. Closes the smallest gaps first and breaks ties by time
 /// order. The result never understates the exposure.
-fn merge_down_to(count: usize, intervals: Vec<Interval>) -> Vec<Interval> {
+fn merge_down_to(count: usize, intervals: Vec<ExcursionInterval>) -> Vec<ExcursionInterval> {
     let surplus = intervals.len().saturating_sub(count);
     if surplus == 0 {
         return intervals;
@@ -85,7 +95,7 @@ fn merge_down_to(count: usize, intervals: Vec<Interval>) -> Vec<Interval> {
     let mut by_gap: Vec<(u64, usize)> = gaps.zip(1..).collect();
     by_gap.sort_unstable();
     let joined: BTreeSet<usize> = by_gap.into_iter().take(surplus).map(|(_, index)| index).collect();
-    let mut left: Vec<Interval> = Vec::with_capacity(count);
+    let mut left: Vec<ExcursionInterval> = Vec::with_capacity(count);
     for (index, interval) in intervals.into_iter().enumerate() {
         match left.last_mut() {
             Some(last) if joined.contains(&index) => last.end = interval.end,
@@ -101,8 +111,9 @@ mod tests {
     use super::*;
     use medproof_core::header::UnixMillis;
 
-    fn exposure(accepted: u32, intervals: &[(u64, u64)]) -> Option<Exposure> {
-        let interval = |(start, end): &(u64, u64)| Interval { start: UnixMillis(*start), end: UnixMillis(*end) };
+    fn exposure(accepted: u32, intervals: &[(u64, u64)]) -> Option<TemperatureExposure> {
+        let interval =
+            |(start, end): &(u64, u64)| ExcursionInterval { start: UnixMillis(*start), end: UnixMillis(*end) };
         from_intervals(accepted, intervals.iter().map(interval).collect())
     }
 
@@ -133,7 +144,8 @@ mod tests {
                 end += 1 + (seed >> 40) % bound;
                 UnixMillis(end)
             };
-            let intervals: Vec<Interval> = (0..count).map(|_| Interval { start: next(9), end: next(5) }).collect();
+            let intervals: Vec<ExcursionInterval> =
+                (0..count).map(|_| ExcursionInterval { start: next(9), end: next(5) }).collect();
             let mut one_by_one = intervals.clone();
             while one_by_one.len() > MAX_INTERVALS {
                 let gaps = one_by_one.windows(2).map(|pair| pair[1].start.0 - pair[0].end.0);

@@ -5,27 +5,27 @@ use crate::{
     effect::{ItemId, NewHolder},
     hold,
     overlay::ReadError,
-    refusal::{ExecutionError, Level, Rule, refuse},
+    refusal::{ExecutionError, RefusalLevel, Rule, refuse},
     table::{ItemColumn, TableCell, pack_cell, unit_cell},
 };
 use medproof_core::{
-    custody::{Custody, Step},
+    custody::{CustodyHead, CustodyStep},
     identity::{self, Day, PackId},
-    leaf::{Pack, Parent, Place, Prior, State, StateCode, Unit, UnitPlace},
+    leaf::{LogisticUnitLeaf, Pack, PackLocation, ParentUnitId, PriorState, State, StateCode, UnitLocation},
     state::Path,
 };
 
 /// An item's parent unit.
 #[derive(Clone, Debug)]
 pub(crate) struct ParentUnit {
-    pub(crate) unit: Parent,
+    pub(crate) unit: ParentUnitId,
     pub(crate) path: Path,
-    pub(crate) leaf: Unit,
+    pub(crate) leaf: LogisticUnitLeaf,
 }
 
 impl ParentUnit {
     pub(crate) const fn is_dissolved(&self) -> bool {
-        matches!(self.leaf.place, UnitPlace::Dissolved(_))
+        matches!(self.leaf.place, UnitLocation::Dissolved(_))
     }
 }
 
@@ -41,11 +41,11 @@ pub(crate) enum ItemLeaf {
         before: Pack,
     },
     Unit {
-        unit: Parent,
+        unit: ParentUnitId,
         /// The current leaf, except for the fields tracked in [`WorkingItem`].
-        leaf: Unit,
+        leaf: LogisticUnitLeaf,
         /// The leaf before this event, or `None` if the event creates the generation.
-        before: Option<Unit>,
+        before: Option<LogisticUnitLeaf>,
     },
 }
 
@@ -64,24 +64,24 @@ pub(crate) struct WorkingItem {
     pub(crate) path: Path,
     pub(crate) leaf: ItemLeaf,
     pub(crate) state: StateCode,
-    pub(crate) prior: Option<Prior>,
+    pub(crate) prior: Option<PriorState>,
     pub(crate) since: Day,
-    pub(crate) place: UnitPlace,
-    pub(crate) custody: Custody,
+    pub(crate) place: UnitLocation,
+    pub(crate) custody: CustodyHead,
     /// The state table's cell for this item and event.
     pub(crate) cell: TableCell,
     /// The dissolved unit that the item's leaf still names as its parent, until the holder next acts on the item.
     pub(crate) dissolved_parent: Option<ParentUnit>,
     pub(crate) held: Option<NewHolder>,
     pub(crate) undo: Option<EventSalt>,
-    pub(crate) steps: Vec<Step>,
+    pub(crate) steps: Vec<CustodyStep>,
 }
 
 impl WorkingItem {
     pub(crate) fn of_pack(pack: PackId, path: Path, leaf: Pack, lot: identity::Lot) -> Self {
         let place = match leaf.place {
-            Place::Holder(holder) => UnitPlace::Holder(holder),
-            Place::Inside(parent) => UnitPlace::Inside(parent),
+            PackLocation::Holder(holder) => UnitLocation::Holder(holder),
+            PackLocation::Inside(parent) => UnitLocation::Inside(parent),
         };
         Self {
             path,
@@ -89,7 +89,7 @@ impl WorkingItem {
             prior: leaf.prior,
             since: leaf.since,
             place,
-            custody: Custody { events: leaf.events, hash: leaf.custody },
+            custody: CustodyHead { events: leaf.events, hash: leaf.custody },
             cell: TableCell::Refused,
             dissolved_parent: None,
             held: None,
@@ -100,14 +100,19 @@ impl WorkingItem {
     }
 
     /// Creates an item for an existing or newly created unit.
-    pub(crate) fn of_unit(unit: Parent, path: Path, leaf: Unit, before: Option<Unit>) -> Self {
+    pub(crate) fn of_unit(
+        unit: ParentUnitId,
+        path: Path,
+        leaf: LogisticUnitLeaf,
+        before: Option<LogisticUnitLeaf>,
+    ) -> Self {
         Self {
             path,
             state: leaf.state,
             prior: leaf.prior,
             since: leaf.since,
             place: leaf.place,
-            custody: Custody { events: leaf.events, hash: leaf.custody },
+            custody: CustodyHead { events: leaf.events, hash: leaf.custody },
             cell: TableCell::Refused,
             dissolved_parent: None,
             held: None,
@@ -117,11 +122,11 @@ impl WorkingItem {
         }
     }
 
-    /// Returns `Level::Pack` or `Level::Unit`, for use in refusals.
-    pub(crate) const fn level(&self) -> Level {
+    /// Returns `RefusalLevel::Pack` or `RefusalLevel::Unit`, for use in refusals.
+    pub(crate) const fn level(&self) -> RefusalLevel {
         match self.leaf {
-            ItemLeaf::Pack { .. } => Level::Pack,
-            ItemLeaf::Unit { .. } => Level::Unit,
+            ItemLeaf::Pack { .. } => RefusalLevel::Pack,
+            ItemLeaf::Unit { .. } => RefusalLevel::Unit,
         }
     }
 
@@ -165,7 +170,7 @@ impl WorkingItem {
     }
 
     /// Inherits the holds of the unit that the item is leaving.
-    pub(crate) fn inherit_holds(&mut self, unit_prior: Option<Prior>, today: Day) {
+    pub(crate) fn inherit_holds(&mut self, unit_prior: Option<PriorState>, today: Day) {
         let bits = hold::bits(unit_prior);
         let takes_holds = [State::Active, State::PartlyDispensed, State::Locked, State::Quarantined];
         if bits != 0 && takes_holds.map(StateCode::from).contains(&self.state) {
@@ -176,14 +181,14 @@ impl WorkingItem {
     /// Discards the saved undo data, so that the last event can no longer be undone. Called when the item changes
     /// hands.
     pub(crate) const fn clear_undo(&mut self) {
-        if matches!(self.prior, Some(Prior::Undo { .. })) {
+        if matches!(self.prior, Some(PriorState::Undo { .. })) {
             self.prior = None;
         }
     }
 
     /// Builds the unit's updated leaf.
-    pub(crate) fn unit_leaf(&self, unit: &Unit) -> Unit {
-        Unit {
+    pub(crate) fn unit_leaf(&self, unit: &LogisticUnitLeaf) -> LogisticUnitLeaf {
+        LogisticUnitLeaf {
             state: self.state,
             prior: self.prior,
             since: self.since,
@@ -197,8 +202,8 @@ impl WorkingItem {
     /// Builds the pack's updated leaf.
     pub(crate) fn pack_leaf(&self, pack: &Pack) -> Pack {
         let place = match self.place {
-            UnitPlace::Holder(holder) | UnitPlace::Dissolved(holder) => Place::Holder(holder),
-            UnitPlace::Inside(parent) => Place::Inside(parent),
+            UnitLocation::Holder(holder) | UnitLocation::Dissolved(holder) => PackLocation::Holder(holder),
+            UnitLocation::Inside(parent) => PackLocation::Inside(parent),
         };
         Pack {
             state: self.state,
@@ -214,7 +219,7 @@ impl WorkingItem {
     pub(crate) fn check_state(&mut self, column: ItemColumn) -> Result<(), ExecutionError> {
         let state = self.known_state()?;
         self.cell = match self.level() {
-            Level::Unit => unit_cell(state, column),
+            RefusalLevel::Unit => unit_cell(state, column),
             _ => pack_cell(state, column),
         };
         match self.cell {

@@ -3,15 +3,15 @@
 use crate::{
     body::SiteId,
     context::ExecutionContext,
-    effect::{Effect, PackEffect, UnitEffect},
+    effect::{LeafEffect, PackEffect, UnitEffect},
     exposure,
     item::{ItemLeaf, WorkingItem},
     refusal::ExecutionError,
 };
 use medproof_core::{
-    custody::{Custody, Step},
+    custody::{CustodyHead, CustodyStep},
     identity::MemberId,
-    leaf::{Exposure, Leaf, Parent, Prior, StateCode, UnitPlace},
+    leaf::{Leaf, ParentUnitId, PriorState, StateCode, TemperatureExposure, UnitLocation},
     state::Path,
 };
 use std::mem;
@@ -23,13 +23,13 @@ impl ExecutionContext<'_, '_> {
         let Some(parent) = item.dissolved_parent.take() else { return Ok(()) };
         self.inherit_exposure(item, parent.unit)?;
         self.set_holder(item, self.sender());
-        let unit = Custody { events: parent.leaf.events, hash: parent.leaf.custody };
+        let unit = CustodyHead { events: parent.leaf.events, hash: parent.leaf.custody };
         self.append_unit_step(item, &parent.path, unit);
         Ok(())
     }
 
     /// Merges the exposure of the unit that the item is leaving into its own.
-    pub(crate) fn inherit_exposure(&mut self, item: &WorkingItem, unit: Parent) -> Result<(), ExecutionError> {
+    pub(crate) fn inherit_exposure(&mut self, item: &WorkingItem, unit: ParentUnitId) -> Result<(), ExecutionError> {
         let of_unit = self.exposure_at(&self.paths.exposure(unit))?;
         if of_unit.is_none() {
             return Ok(());
@@ -44,7 +44,10 @@ impl ExecutionContext<'_, '_> {
     }
 
     /// Returns the item's exposure. If the item is still attached to a dissolved unit, includes that unit's exposure.
-    pub(crate) fn exposure_with_inherited(&mut self, item: &WorkingItem) -> Result<Option<Exposure>, ExecutionError> {
+    pub(crate) fn exposure_with_inherited(
+        &mut self,
+        item: &WorkingItem,
+    ) -> Result<Option<TemperatureExposure>, ExecutionError> {
         let own = self.exposure_at(&self.exposure_path(&item.leaf))?;
         let Some(parent) = &item.dissolved_parent else { return Ok(own) };
         let of_unit = self.exposure_at(&self.paths.exposure(parent.unit))?;
@@ -53,19 +56,19 @@ impl ExecutionContext<'_, '_> {
 
     /// Makes `member` the item's holder.
     pub(crate) fn set_holder(&self, item: &mut WorkingItem, member: MemberId) {
-        item.place = UnitPlace::Holder(self.holder_commitment(&item.path, member));
+        item.place = UnitLocation::Holder(self.holder_commitment(&item.path, member));
         item.held = Some(self.held_by(member));
     }
 
     /// Marks the unit as dissolved, with the sender as the holder of its contents.
     pub(crate) fn mark_dissolved(&self, item: &mut WorkingItem) {
-        item.place = UnitPlace::Dissolved(self.holder_commitment(&item.path, self.sender()));
+        item.place = UnitLocation::Dissolved(self.holder_commitment(&item.path, self.sender()));
         item.held = Some(self.held_by(self.sender()));
     }
 
     /// Places the item inside `unit`.
-    pub(crate) const fn put_inside(&self, item: &mut WorkingItem, unit: Parent) {
-        item.place = UnitPlace::Inside(unit);
+    pub(crate) const fn put_inside(&self, item: &mut WorkingItem, unit: ParentUnitId) {
+        item.place = UnitLocation::Inside(unit);
         item.held = None;
     }
 
@@ -77,20 +80,20 @@ impl ExecutionContext<'_, '_> {
 
     /// Like [`Self::save_undo`], but with an explicit state and quantity to restore.
     pub(crate) fn save_undo_as(&self, item: &mut WorkingItem, state: StateCode, quantity: u16, site: SiteId) {
-        item.prior = Some(Prior::Undo { state, quantity, place: self.place_commitment(&item.path, site) });
+        item.prior = Some(PriorState::Undo { state, quantity, place: self.place_commitment(&item.path, site) });
         item.undo = Some(self.salt());
     }
 
     /// Appends the event to the item's custody chain.
     pub(crate) fn append(&self, item: &mut WorkingItem) {
         item.custody = item.custody.after(&self.entry);
-        item.steps.push(Step::Own(self.entry));
+        item.steps.push(CustodyStep::Own(self.entry));
     }
 
     /// Appends the event to the item's custody chain, as a step in which the item joins or leaves a unit.
-    pub(crate) fn append_unit_step(&self, item: &mut WorkingItem, unit_path: &Path, unit: Custody) {
+    pub(crate) fn append_unit_step(&self, item: &mut WorkingItem, unit_path: &Path, unit: CustodyHead) {
         item.custody = item.custody.after_unit(unit_path, &unit, &self.entry);
-        item.steps.push(Step::Unit(*unit_path, unit, self.entry));
+        item.steps.push(CustodyStep::Unit(*unit_path, unit, self.entry));
     }
 
     /// Appends the event to the item's custody chain, unless it has already been appended.
@@ -104,19 +107,19 @@ impl ExecutionContext<'_, '_> {
     /// yet.
     pub(crate) fn write_item(&mut self, mut item: WorkingItem) {
         self.append_once(&mut item);
-        let undo = item.undo.filter(|_| matches!(item.prior, Some(Prior::Undo { .. })));
+        let undo = item.undo.filter(|_| matches!(item.prior, Some(PriorState::Undo { .. })));
         let (path, held, steps) = (item.path, item.held, mem::take(&mut item.steps));
         match &item.leaf {
             ItemLeaf::Pack { pack, lot, leaf, before } => {
                 let (after, before) = (item.pack_leaf(leaf), Some(before.clone()));
                 let (pack, lot) = (pack.clone(), lot.clone());
                 self.put(path, Leaf::Pack(after.clone()));
-                self.effects.push(Effect::Pack(PackEffect { pack, path, lot, before, after, held, undo, steps }));
+                self.effects.push(LeafEffect::Pack(PackEffect { pack, path, lot, before, after, held, undo, steps }));
             }
             ItemLeaf::Unit { unit, leaf, before } => {
                 let (after, before) = (item.unit_leaf(leaf), before.clone());
                 self.put(path, Leaf::Unit(after.clone()));
-                self.effects.push(Effect::Unit(UnitEffect { unit: *unit, path, before, after, held, undo, steps }));
+                self.effects.push(LeafEffect::Unit(UnitEffect { unit: *unit, path, before, after, held, undo, steps }));
             }
         }
     }

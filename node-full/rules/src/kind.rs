@@ -1,12 +1,14 @@
 //! The event kinds: numbers, names and permitted senders (`docs/events.md` sections 3 and 11).
 
 use crate::body::Capacity;
+#[doc(hidden)]
+pub use crate::compat::in_kind::*;
 use medproof_core::event::{EventKind, MemberRole};
 
 /// The definition of an event kind: its number, its name and who can send it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Kind {
+pub struct EventKindDefinition {
     /// Its number.
     pub number: EventKind,
     /// Its name, for display in messages and on web pages.
@@ -23,7 +25,7 @@ pub struct Kind {
     pub rules_version: u32,
 }
 
-impl Kind {
+impl EventKindDefinition {
     /// Returns the letters of the capacities in which `role` can send this kind, or an empty string if it cannot send
     /// it.
     pub fn senders_of(&self, role: MemberRole) -> &'static str {
@@ -43,7 +45,7 @@ impl Kind {
 }
 
 /// Looks up a kind by number.
-pub fn find(number: EventKind) -> Option<&'static Kind> {
+pub fn find(number: EventKind) -> Option<&'static EventKindDefinition> {
     let index = KINDS.binary_search_by_key(&number, |kind| kind.number).ok()?;
     KINDS.get(index)
 }
@@ -68,20 +70,37 @@ const AS_HOLDER_OR_REGULATOR: &[Capacity] = &[Capacity::Holder, Capacity::Regula
 const AS_ALL_BUT_SHIPPER: &[Capacity] = &[Capacity::Holder, Capacity::Issuer, Capacity::Regulator];
 const AS_ALL: &[Capacity] = Capacity::ALL;
 
-const fn plain(number: u16, name: &'static str, senders: [&'static str; 5]) -> Kind {
-    Kind { number: EventKind(number), name, senders, capacities: NO_CAPACITY, is_packs_only: false, rules_version: 0 }
+const fn plain(number: u16, name: &'static str, senders: [&'static str; 5]) -> EventKindDefinition {
+    EventKindDefinition {
+        number: EventKind(number),
+        name,
+        senders,
+        capacities: NO_CAPACITY,
+        is_packs_only: false,
+        rules_version: 0,
+    }
 }
 
-const fn items(number: u16, name: &'static str, senders: [&'static str; 5], capacities: &'static [Capacity]) -> Kind {
-    Kind { number: EventKind(number), name, senders, capacities, is_packs_only: false, rules_version: 0 }
+const fn items(
+    number: u16,
+    name: &'static str,
+    senders: [&'static str; 5],
+    capacities: &'static [Capacity],
+) -> EventKindDefinition {
+    EventKindDefinition { number: EventKind(number), name, senders, capacities, is_packs_only: false, rules_version: 0 }
 }
 
-const fn packs(number: u16, name: &'static str, senders: [&'static str; 5], capacities: &'static [Capacity]) -> Kind {
-    Kind { is_packs_only: true, ..items(number, name, senders, capacities) }
+const fn packs(
+    number: u16,
+    name: &'static str,
+    senders: [&'static str; 5],
+    capacities: &'static [Capacity],
+) -> EventKindDefinition {
+    EventKindDefinition { is_packs_only: true, ..items(number, name, senders, capacities) }
 }
 
 /// All event kinds, sorted by number.
-pub const KINDS: &[Kind] = &[
+pub const KINDS: &[EventKindDefinition] = &[
     plain(100, "member-admit", REGULATOR_OR_APPROVED),
     plain(101, "member-change", SELF_OR_REGULATOR),
     plain(102, "member-roles", REGULATOR_OR_APPROVED),

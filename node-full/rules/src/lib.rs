@@ -4,7 +4,7 @@
 //! Every refusal has a stable code. The crate does not access the clock, files or network.
 //!
 //! * [`body`] builds, encodes and decodes event bodies.
-//! * [`BlockExecutor`] applies events in sequence on top of a [`State`] and returns the block's [`StateChanges`].
+//! * [`BlockExecutor`] applies events in sequence on top of a [`StateReader`] and returns the block's [`StateChanges`].
 //! * [`effect`] describes the changes for projections, including identifiers that leaves do not store.
 //! * [`table`] has the state tables, [`kind`] the kinds and their permitted senders, and [`nmvs`] the
 //!   mapping of refusals to the European verification system.
@@ -33,12 +33,12 @@ pub mod table;
 
 #[doc(hidden)]
 pub use compat::*;
-pub use effect::{Effect, ItemId, NewHolder, PackEffect, UnitEffect};
+pub use effect::{ItemId, LeafEffect, NewHolder, PackEffect, UnitEffect};
 pub use envelope::VerifiedEvent;
 pub use executor::{AppliedEvent, BlockExecutor, StateChanges};
 pub use kinds::packs::was_taken_back;
-pub use overlay::{ReadError, State};
-pub use refusal::{CODES, ExecutionError, Level, Refusal, Rule};
+pub use overlay::{ReadError, StateReader};
+pub use refusal::{CODES, ExecutionError, Refusal, RefusalLevel, Rule};
 
 /// The newest rules version that this crate implements. New chains start with it.
 pub const RULES_VERSION: u32 = 3;

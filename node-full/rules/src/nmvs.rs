@@ -6,7 +6,7 @@
 
 #[doc(hidden)]
 pub use crate::compat::in_nmvs::*;
-use crate::{Level, Rule, body::number};
+use crate::{RefusalLevel, Rule, body::number};
 use medproof_core::{event::EventKind, leaf::State};
 
 /// The EMVS alert and NMVS return code for a group of refusals.
@@ -46,19 +46,19 @@ impl AlertMapping {
 }
 
 const fn pack(state: State) -> Rule {
-    Rule::State(state, Level::Pack)
+    Rule::State(state, RefusalLevel::Pack)
 }
 
 const fn unit(state: State) -> Rule {
-    Rule::State(state, Level::Unit)
+    Rule::State(state, RefusalLevel::Unit)
 }
 
 const fn lot(state: State) -> Rule {
-    Rule::State(state, Level::Lot)
+    Rule::State(state, RefusalLevel::Lot)
 }
 
 const fn product(state: State) -> Rule {
-    Rule::State(state, Level::Product)
+    Rule::State(state, RefusalLevel::Product)
 }
 
 const ALL: &[EventKind] = &[];

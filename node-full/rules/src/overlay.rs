@@ -10,7 +10,7 @@ use std::{
 };
 
 /// Read access to the leaf values as they were before the block.
-pub trait State {
+pub trait StateReader {
     /// Returns the value at `path`, or `None` if there is no leaf.
     fn value(&self, path: &Path) -> Result<Option<Vec<u8>>, ReadError>;
 }
@@ -53,7 +53,7 @@ impl core::error::Error for ReadError {
 
 /// A view of the state's leaves that includes the changes made by the block so far.
 pub(crate) struct StateOverlay<'s> {
-    state: &'s dyn State,
+    state: &'s dyn StateReader,
     slots: HashMap<Path, CachedLeaf>,
     /// The undo log of the current event.
     overwritten: Vec<(Path, Option<CachedLeaf>)>,
@@ -66,7 +66,7 @@ struct CachedLeaf {
 }
 
 impl<'s> StateOverlay<'s> {
-    pub(crate) fn new(state: &'s dyn State) -> Self {
+    pub(crate) fn new(state: &'s dyn StateReader) -> Self {
         Self { state, slots: HashMap::new(), overwritten: Vec::new() }
     }
 
@@ -112,7 +112,7 @@ impl<'s> StateOverlay<'s> {
     }
 }
 
-fn read(state: &dyn State, path: &Path) -> Result<CachedLeaf, ReadError> {
+fn read(state: &dyn StateReader, path: &Path) -> Result<CachedLeaf, ReadError> {
     let leaf = state.value(path)?.map(|value| Leaf::from_value(&value)).transpose();
     Ok(CachedLeaf { leaf: leaf.map_err(|error| ReadError::Leaf(*path, error))?, is_changed: false })
 }
@@ -122,9 +122,9 @@ fn read(state: &dyn State, path: &Path) -> Result<CachedLeaf, ReadError> {
 mod tests {
     use super::*;
 
-    struct Empty;
+    struct EmptyState;
 
-    impl State for Empty {
+    impl StateReader for EmptyState {
         fn value(&self, _: &Path) -> Result<Option<Vec<u8>>, ReadError> {
             Ok(None)
         }
@@ -133,7 +133,7 @@ mod tests {
     #[test]
     fn rollback_restores_committed_values() {
         let (path, other) = (Path::new([1; 32]), Path::new([2; 32]));
-        let mut leaves = StateOverlay::new(&Empty);
+        let mut leaves = StateOverlay::new(&EmptyState);
         leaves.put(path, Leaf::Rules(1));
         leaves.commit();
         for number in 2..5 {

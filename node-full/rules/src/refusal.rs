@@ -87,7 +87,7 @@ pub(crate) const fn require(is_met: bool, rule: Rule) -> Result<(), ExecutionErr
 /// The kind of object whose state caused a refusal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "only these have a state")]
-pub enum Level {
+pub enum RefusalLevel {
     /// A pack.
     Pack,
     /// A logistic unit.
@@ -99,7 +99,7 @@ pub enum Level {
 }
 
 /// Returns the refusal code for a state that forbids the action.
-const fn state_code(state: State, level: Level) -> &'static str {
+const fn state_code(state: State, level: RefusalLevel) -> &'static str {
     macro_rules! of {
         ($level:literal) => {
             match state {
@@ -119,10 +119,10 @@ const fn state_code(state: State, level: Level) -> &'static str {
         };
     }
     match level {
-        Level::Pack => of!("pack"),
-        Level::Unit => of!("unit"),
-        Level::Lot => of!("lot"),
-        Level::Product => of!("product"),
+        RefusalLevel::Pack => of!("pack"),
+        RefusalLevel::Unit => of!("unit"),
+        RefusalLevel::Lot => of!("lot"),
+        RefusalLevel::Product => of!("product"),
     }
 }
 
@@ -134,7 +134,7 @@ macro_rules! rules {
         pub enum Rule {
             $(#[doc = concat!("`", $code, "`")] $name,)*
             /// The action is not allowed in this state.
-            State(State, Level),
+            State(State, RefusalLevel),
             /// The pack's codes identify two different packs. Nodes check this rule, `LotMismatch` and `ExpiryMismatch`
             /// before sending an event.
             CodesDiffer,
@@ -158,7 +158,7 @@ macro_rules! rules {
 
             /// Looks up a rule by its code.
             pub fn find(code: &str) -> Option<Self> {
-                let levels = [Level::Pack, Level::Unit, Level::Lot, Level::Product];
+                let levels = [RefusalLevel::Pack, RefusalLevel::Unit, RefusalLevel::Lot, RefusalLevel::Product];
                 let states = State::ALL.into_iter().flat_map(|state| levels.map(|level| Self::State(state, level)));
                 let others = [$(Self::$name,)* Self::CodesDiffer, Self::LotMismatch, Self::ExpiryMismatch];
                 others.into_iter().chain(states).find(|rule| rule.code() == code)

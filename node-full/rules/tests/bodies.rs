@@ -7,24 +7,24 @@ use crate::ledger::{
     signing_key, unit,
 };
 use medproof_core::{
-    certificate::Signers,
+    certificate::SignerSet,
     hash::Digest,
     header::UnixMillis,
-    identity::{Day, MemberId, PackId, ProductCode, Scheme, Serial},
+    identity::{Day, MemberId, PackId, ProductCode, ProductCodeScheme, Serial},
     keys::{KeyNumber, Signature},
-    leaf::Parameters,
+    leaf::ChainParameters,
 };
 use medproof_rules::{
     body::{
-        Act, Aggregate, AliasPair, Approval, AuditAnchor, Capacity, CountryCode, Destroy, DestroyReason, Disaggregate,
-        DispensePartly, DispenseReturn, DispensedPortion, Dissolve, DocumentStore, EventBody, EventItems, EventSalt,
-        Export, HoldReason, ItemsAtSite, KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, Lock, LotHold,
+        Act, AggregationBody, AliasPair, Approval, AuditLogCommitment, Capacity, CountryCode, Destroy, DestroyReason,
+        DisaggregationBody, DispenseReturn, DispensedPortion, Dissolve, DocumentStore, EventBody, EventItems,
+        EventSalt, Export, HoldReason, ItemsAtSite, KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, Lock, LotHold,
         LotRecallReason, LotRelease, LotRestriction, MemberAdmit, MemberChange, MemberReason, MemberRoles,
         MemberStatusChange, NewKey, PackAlias, PackHoldReason, PackIdList, PackRegister, ParametersChange,
-        ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister, ProductRestriction, Quarantine,
-        Reading, RecallDepth, RecallReason, Receive, RecordCommit, Release, Return, ReturnReason, RulesVersion,
-        Severity, Ship, SiteId, Suspicion, SuspicionReason, TakeBack, TemperatureSpan, TradeId, TradeStep, Undo,
-        Unlock, ValidatorsChange, idempotency, number,
+        PartialDispenseBody, ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister,
+        ProductRestriction, Quarantine, Reading, RecallDepth, RecallReason, Receive, RecordCommit, Release, Return,
+        ReturnReason, RulesVersion, Severity, Ship, SiteId, Suspicion, SuspicionReason, TakeBack, TemperatureSpan,
+        TradeId, TradeStep, Undo, Unlock, ValidatorsChange, idempotency, number,
     },
     kind::KINDS,
 };
@@ -36,11 +36,11 @@ fn salt(byte: u8) -> EventSalt {
 }
 
 fn short_code() -> ProductCode {
-    ProductCode::new(Scheme::National, "DEZ").expect("a code")
+    ProductCode::new(ProductCodeScheme::National, "DEZ").expect("a code")
 }
 
 fn long_code() -> ProductCode {
-    ProductCode::new(Scheme::National, "DE123").expect("a code")
+    ProductCode::new(ProductCodeScheme::National, "DE123").expect("a code")
 }
 
 fn pack_of(product: &ProductCode, serial: &str) -> PackId {
@@ -68,7 +68,7 @@ fn packs(capacity: Capacity) -> EventItems {
 }
 
 fn approval() -> Option<Approval> {
-    let signers = Signers::new(4, &[(0, Signature([1; 64])), (2, Signature([2; 64]))]).expect("ascending places");
+    let signers = SignerSet::new(4, &[(0, Signature([1; 64])), (2, Signature([2; 64]))]).expect("ascending places");
     Some(Approval { set: TestLedger::new().set, signers })
 }
 
@@ -93,7 +93,7 @@ fn samples() -> Vec<EventBody> {
         key_signature: Signature([4; 64]),
         approval,
     };
-    let parameters = Parameters { heartbeat_ms: 1_000, undo_days: 30, trusting_period_ms: 1 };
+    let parameters = ChainParameters { heartbeat_ms: 1_000, undo_days: 30, trusting_period_ms: 1 };
     let mut keys = TestLedger::new().validators;
     keys.push(signing_key("new"));
     keys.sort_by_key(public_key);
@@ -169,9 +169,9 @@ fn samples() -> Vec<EventBody> {
         Act::LotRecallReason(LotRecallReason { measure: lot_measure, reason: RecallReason::SideEffects }),
         Act::PackRegister(PackRegister { product: product(1), lot, quantity, serials }),
         Act::PackAlias(PackAlias { aliases }),
-        Act::Aggregate(Aggregate { unit: unit(5, 1), unit_salt: None, items: items(holder) }),
-        Act::Aggregate(Aggregate { unit: unit(5, 1), unit_salt: loose(5), items: items(holder) }),
-        Act::Disaggregate(Disaggregate { unit: unit(5, 1), unit_salt: salt(5), items: inside }),
+        Act::Aggregate(AggregationBody { unit: unit(5, 1), unit_salt: None, items: items(holder) }),
+        Act::Aggregate(AggregationBody { unit: unit(5, 1), unit_salt: loose(5), items: items(holder) }),
+        Act::Disaggregate(DisaggregationBody { unit: unit(5, 1), unit_salt: salt(5), items: inside }),
         Act::Dissolve(Dissolve { unit: unit(5, 1), salt: salt(5) }),
         Act::Order(trade.clone()),
         Act::Confirmation(trade.clone()),
@@ -186,7 +186,7 @@ fn samples() -> Vec<EventBody> {
         Act::PutAway(at(items(holder))),
         Act::WardIssue(at(items(holder))),
         Act::Dispense(at(packs(holder))),
-        Act::DispensePartly(DispensePartly { site, portions: vec![portion("22", 1, 3), portion("9", 2, 1)] }),
+        Act::DispensePartly(PartialDispenseBody { site, portions: vec![portion("22", 1, 3), portion("9", 2, 1)] }),
         Act::Sample(at(packs(Capacity::Regulator))),
         Act::Export(Export { country: CountryCode::new(*b"CN").expect("letters"), site, items: items(holder) }),
         Act::Destroy(Destroy { reason: DestroyReason::Order, site, items: items(Capacity::Regulator) }),
@@ -211,7 +211,7 @@ fn samples() -> Vec<EventBody> {
         }),
         Act::RecordCommit(RecordCommit { record: [1; 32], commitment: Digest([2; 32]) }),
         Act::DocumentStore(DocumentStore { documents: vec![Digest([2; 32]), Digest([1; 32])] }),
-        Act::AuditAnchor(AuditAnchor { first: 5, last: 5, head: Digest([3; 32]) }),
+        Act::AuditAnchor(AuditLogCommitment { first: 5, last: 5, head: Digest([3; 32]) }),
         Act::Suspicion(Suspicion {
             reason: SuspicionReason::LooksFalsified,
             packs: PackIdList(vec![pack(1, "B"), pack(1, "A")]),
@@ -311,7 +311,7 @@ fn ten_thousand_packs_fit_an_event() {
         items.pack(PackId { product: product(1), serial: serial(n) }, salt(n))
     });
     let of_many = (0..10_000).fold(EventItems::new(Capacity::Holder), |items, n| {
-        let product = ProductCode::new(Scheme::National, &format!("DE{n:020}")).expect("a code");
+        let product = ProductCode::new(ProductCodeScheme::National, &format!("DE{n:020}")).expect("a code");
         items.pack(PackId { product, serial: serial(n) }, salt(n))
     });
     for (items, limit) in [(of_one, 560_000), (of_many, 820_000)] {

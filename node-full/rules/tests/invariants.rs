@@ -12,15 +12,18 @@ use medproof_core::{
     hash::Digest,
     header::UnixMillis,
     identity::MemberId,
-    leaf::{Leaf, MAX_UNIT_DEPTH, Pack, Parent, Place, Prior, State, StateCode, Unit, UnitPlace},
+    leaf::{
+        Leaf, LogisticUnitLeaf, MAX_UNIT_DEPTH, Pack, PackLocation, ParentUnitId, PriorState, State, StateCode,
+        UnitLocation,
+    },
     state::{MemoryTree, Path},
 };
 use medproof_rules::{
     BlockExecutor, ItemId,
     body::{
-        Act, Aggregate, Capacity, Destroy, DestroyReason, Disaggregate, DispensePartly, DispensedPortion, Dissolve,
-        EventBody, EventItems, Lock, PackHoldReason, Quarantine, Reading, Release, Return, ReturnReason,
-        TemperatureSpan, Undo, Unlock, number,
+        Act, AggregationBody, Capacity, Destroy, DestroyReason, DisaggregationBody, DispensedPortion, Dissolve,
+        EventBody, EventItems, Lock, PackHoldReason, PartialDispenseBody, Quarantine, Reading, Release, Return,
+        ReturnReason, TemperatureSpan, Undo, Unlock, number,
     },
 };
 use std::{
@@ -51,7 +54,7 @@ impl Rng {
 }
 
 /// Returns the leaves of all packs and units.
-fn leaves(ledger: &TestLedger) -> (BTreeMap<Path, Pack>, BTreeMap<Parent, Unit>) {
+fn leaves(ledger: &TestLedger) -> (BTreeMap<Path, Pack>, BTreeMap<ParentUnitId, LogisticUnitLeaf>) {
     let packs = ledger.values.iter().filter_map(|(path, value)| match Leaf::from_value(value) {
         Ok(Leaf::Pack(leaf)) => Some((*path, leaf)),
         _ => None,
@@ -75,9 +78,9 @@ fn check(ledger: &TestLedger, before: &BTreeMap<Path, Pack>) {
         check_holds(unit.state, unit.prior);
         let levels = usize::from(unit.levels) - 1 + depth(&units, Some(*name));
         assert!(levels <= MAX_UNIT_DEPTH, "no pack in it can be deeper");
-        let in_packs = packs.values().filter(|leaf| leaf.place == Place::Inside(*name)).count();
-        let in_units = units.values().filter(|leaf| leaf.place == UnitPlace::Inside(*name)).count();
-        if !matches!(unit.place, UnitPlace::Dissolved(_)) {
+        let in_packs = packs.values().filter(|leaf| leaf.place == PackLocation::Inside(*name)).count();
+        let in_units = units.values().filter(|leaf| leaf.place == UnitLocation::Inside(*name)).count();
+        if !matches!(unit.place, UnitLocation::Dissolved(_)) {
             assert_eq!(unit.children as usize, in_packs + in_units, "children are those that name it");
         }
     }
@@ -86,11 +89,11 @@ fn check(ledger: &TestLedger, before: &BTreeMap<Path, Pack>) {
 }
 
 trait IntoParentUnit {
-    fn into_unit(self) -> Option<Parent>;
+    fn into_unit(self) -> Option<ParentUnitId>;
 }
 
-impl IntoParentUnit for Place {
-    fn into_unit(self) -> Option<Parent> {
+impl IntoParentUnit for PackLocation {
+    fn into_unit(self) -> Option<ParentUnitId> {
         match self {
             Self::Inside(unit) => Some(unit),
             Self::Holder(_) => None,
@@ -99,12 +102,12 @@ impl IntoParentUnit for Place {
 }
 
 /// Counts `unit` and its enclosing units.
-fn depth(units: &BTreeMap<Parent, Unit>, mut unit: Option<Parent>) -> usize {
+fn depth(units: &BTreeMap<ParentUnitId, LogisticUnitLeaf>, mut unit: Option<ParentUnitId>) -> usize {
     let mut depth = 0;
     while let Some(name) = unit {
         depth += 1;
         unit = match units[&name].place {
-            UnitPlace::Inside(above) => Some(above),
+            UnitLocation::Inside(above) => Some(above),
             _ => None,
         };
     }
@@ -116,8 +119,8 @@ fn was_emptied(leaf: &Pack) -> bool {
     leaf.state == State::Dispensed.into() || leaf.state == State::Destroyed.into() && leaf.quantity_left == 0
 }
 
-fn check_holds(state: StateCode, prior: Option<Prior>) {
-    let is_held = matches!(prior, Some(Prior::Held { .. }));
+fn check_holds(state: StateCode, prior: Option<PriorState>) {
+    let is_held = matches!(prior, Some(PriorState::Held { .. }));
     let has_held_state = [State::Locked, State::Quarantined].map(StateCode::from).contains(&state);
     assert_eq!(is_held, has_held_state, "{state:?} {prior:?}");
 }
@@ -129,15 +132,15 @@ fn check_holders(ledger: &TestLedger) {
             ItemId::Pack(pack) => {
                 let path = ledger.paths().pack(pack);
                 match ledger.index.packs[pack].1.place {
-                    Place::Holder(commitment) => (path, commitment),
-                    Place::Inside(_) => continue,
+                    PackLocation::Holder(commitment) => (path, commitment),
+                    PackLocation::Inside(_) => continue,
                 }
             }
             ItemId::Unit(unit) => match ledger.unit(*unit).place {
-                UnitPlace::Holder(commitment) | UnitPlace::Dissolved(commitment) => {
+                UnitLocation::Holder(commitment) | UnitLocation::Dissolved(commitment) => {
                     (ledger.paths().unit(*unit), commitment)
                 }
-                UnitPlace::Inside(_) => continue,
+                UnitLocation::Inside(_) => continue,
             },
         };
         assert_eq!(holder(&holder_salt(&salt.0, &path), *member), commitment, "{name:?}");
@@ -149,7 +152,7 @@ fn holder_of(ledger: &TestLedger, item: &ItemId) -> Option<u32> {
     let inside = match item {
         ItemId::Pack(pack) => ledger.index.packs[pack].1.place.into_unit(),
         ItemId::Unit(unit) => match ledger.index.units.get(unit)?.place {
-            UnitPlace::Inside(above) => Some(above),
+            UnitLocation::Inside(above) => Some(above),
             _ => None,
         },
     };
@@ -161,7 +164,7 @@ fn holder_of(ledger: &TestLedger, item: &ItemId) -> Option<u32> {
 
 /// Picks a random item with its salt: usually a pack, sometimes a unit.
 fn random_item(ledger: &TestLedger, rng: &mut Rng, capacity: Capacity, packs_only: bool) -> (ItemId, EventItems) {
-    let units: Vec<Parent> = ledger.index.units.keys().copied().collect();
+    let units: Vec<ParentUnitId> = ledger.index.units.keys().copied().collect();
     let name = if packs_only || units.is_empty() || rng.below(3) > 0 {
         ItemId::Pack(pack(1, rng.choose(&SERIALS)))
     } else {
@@ -191,7 +194,7 @@ fn can_be_undone(ledger: &TestLedger, name: &ItemId) -> bool {
         ItemId::Pack(pack) => ledger.index.packs[pack].1.prior,
         ItemId::Unit(unit) => ledger.index.units[unit].prior,
     };
-    matches!(prior, Some(Prior::Undo { .. }))
+    matches!(prior, Some(PriorState::Undo { .. }))
 }
 
 /// Generates a random action with its sender and role.
@@ -233,7 +236,7 @@ fn random_action(ledger: &TestLedger, rng: &mut Rng) -> (u32, u8, Act) {
             let amount = NonZeroU16::new(1 + rng.below(12) as u16).expect("not 0");
             let item = items.packs[0].clone();
             let portion = DispensedPortion { pack: item.pack, salt: item.salt.expect("a salt"), amount };
-            Act::DispensePartly(DispensePartly { site, portions: vec![portion] })
+            Act::DispensePartly(PartialDispenseBody { site, portions: vec![portion] })
         }
         9 => Act::Sample(at_site(items)),
         10 if rng.below(4) == 0 => Act::Destroy(Destroy { reason: DestroyReason::Expired, site, items }),
@@ -257,29 +260,29 @@ fn random_action(ledger: &TestLedger, rng: &mut Rng) -> (u32, u8, Act) {
             let sscc = 1 + rng.below(UNITS);
             let generation = (1..).find(|generation| {
                 let unit = ledger.index.units.get(&unit(sscc, *generation));
-                unit.is_none_or(|unit| !matches!(unit.place, UnitPlace::Dissolved(_)))
+                unit.is_none_or(|unit| !matches!(unit.place, UnitLocation::Dissolved(_)))
             });
             let unit = unit(sscc, generation.expect("one is free"));
             let is_there = ledger.index.units.contains_key(&unit);
             let unit_salt = is_there.then(|| ledger.salt(&ItemId::Unit(unit)));
-            Act::Aggregate(Aggregate { unit, unit_salt, items })
+            Act::Aggregate(AggregationBody { unit, unit_salt, items })
         }
         18 => {
             let around = ledger.index.packs.values().filter_map(|(_, leaf)| leaf.place.into_unit()).next();
             let unit = around.unwrap_or(unit(1, 1));
-            let inside = |leaf: &Pack| leaf.place == Place::Inside(unit);
+            let inside = |leaf: &Pack| leaf.place == PackLocation::Inside(unit);
             let packs = ledger.index.packs.iter().filter(|(_, (_, leaf))| inside(leaf)).map(|(pack, _)| pack.clone());
             let items = packs.take(2).fold(EventItems::new(Capacity::Holder), |items, pack| items.pack(pack, None));
-            Act::Disaggregate(Disaggregate { unit, unit_salt: ledger.salt(&ItemId::Unit(unit)), items })
+            Act::Disaggregate(DisaggregationBody { unit, unit_salt: ledger.salt(&ItemId::Unit(unit)), items })
         }
         _ => {
-            let units: Vec<Parent> = ledger.index.units.keys().copied().collect();
+            let units: Vec<ParentUnitId> = ledger.index.units.keys().copied().collect();
             let unit = if units.is_empty() { unit(1, 1) } else { rng.choose(&units) };
             Act::Dissolve(Dissolve { unit, salt: ledger.salt(&ItemId::Unit(unit)) })
         }
     };
     let sender_of_unit = match &act {
-        Act::Disaggregate(Disaggregate { unit, .. }) | Act::Dissolve(Dissolve { unit, .. }) => {
+        Act::Disaggregate(DisaggregationBody { unit, .. }) | Act::Dissolve(Dissolve { unit, .. }) => {
             holder_of(ledger, &ItemId::Unit(*unit))
         }
         _ => None,

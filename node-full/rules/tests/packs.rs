@@ -8,12 +8,12 @@ use crate::ledger::{
 };
 use medproof_core::{
     hash::Digest,
-    leaf::{Leaf, Place, Prior, State},
+    leaf::{Leaf, PackLocation, PriorState, State},
 };
 use medproof_rules::{
     BlockExecutor, ItemId, VerifiedEvent,
     body::{
-        Act, Capacity, Destroy, DestroyReason, DispensePartly, DispensedPortion, EventBody, TakeBack, Undo, number,
+        Act, Capacity, Destroy, DestroyReason, DispensedPortion, EventBody, PartialDispenseBody, TakeBack, Undo, number,
     },
 };
 use std::num::NonZeroU16;
@@ -27,7 +27,7 @@ fn a_pack_goes_from_the_manufacturer_to_a_patient() {
     ledger.apply_ok(HOSPITAL, Act::Dispense(at_site(items)));
     let after = ledger.pack("S1");
     assert_eq!((after.state, after.quantity_left, after.events), (State::Dispensed.into(), 0, 4));
-    assert!(matches!(after.prior, Some(Prior::Undo { quantity: 30, .. })));
+    assert!(matches!(after.prior, Some(PriorState::Undo { quantity: 30, .. })));
     let again = ledger.held(&["S1"]);
     assert_eq!(ledger.refusal_code(HOSPITAL, Act::Dispense(at_site(again.clone()))), "rules.state.dispensed-pack");
     // A counterfeit copy scanned at another hospital is refused as already dispensed, because the state is checked
@@ -130,7 +130,7 @@ fn taken_back_serials_can_be_registered_again() {
 fn dispense_portion(ledger: &TestLedger, amount: u16) -> Act {
     let (pack, amount) = (pack(1, "S1"), NonZeroU16::new(amount).expect("not 0"));
     let salt = ledger.salt(&ItemId::Pack(pack.clone()));
-    Act::DispensePartly(DispensePartly { site: SITE, portions: vec![DispensedPortion { pack, salt, amount }] })
+    Act::DispensePartly(PartialDispenseBody { site: SITE, portions: vec![DispensedPortion { pack, salt, amount }] })
 }
 
 #[test]
@@ -216,6 +216,6 @@ fn a_new_pack_is_held_by_its_issuer() {
     let salt = ledger.salt(&ItemId::Pack(pack(1, "S1")));
     let salt = medproof_core::custody::holder_salt(&salt.0, &path);
     let holder = medproof_core::custody::holder(&salt, medproof_core::identity::MemberId(MANUFACTURER));
-    assert_eq!(leaf.place, Place::Holder(holder));
+    assert_eq!(leaf.place, PackLocation::Holder(holder));
     assert_eq!((leaf.since, leaf.registered, leaf.events), (ledger.today(), ledger.today(), 1));
 }

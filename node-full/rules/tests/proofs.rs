@@ -8,20 +8,20 @@ use crate::ledger::{
 };
 use medproof_core::{
     anchor::Anchor,
-    certificate::{Certificate, Signers, precommit_message},
+    certificate::{Certificate, SignerSet, precommit_message},
     client::{Client, scan_keys},
-    encoding::{Message, Wire},
+    encoding::{Message, WireFormat},
     header::{Header, HeaderFields, Height, UnixMillis},
     leaf::{Leaf, State},
     log::{LogHash, MemoryLog},
     prove::prove,
-    scan::{Mode as Reading, Scan, parse},
+    scan::{ParseMode as Reading, Scan, parse},
     state::MemoryTree,
-    verdict::{Mode, Overall, Policy, Purpose, Trust, Verdict},
+    verdict::{Overall, Policy, ProofSourceMode, Purpose, TrustStatus, Verdict},
 };
 use medproof_rules::{
     ItemId,
-    body::{Act, Aggregate, Dissolve, LotRestriction, ProductRestriction, RecallDepth, Severity},
+    body::{Act, AggregationBody, Dissolve, LotRestriction, ProductRestriction, RecallDepth, Severity},
 };
 
 /// Builds a state tree from the ledger's leaves.
@@ -55,7 +55,7 @@ fn certify_state(ledger: &TestLedger, tree: &MemoryTree) -> (Anchor, Header, Cer
     let header = Header::from(&fields);
     let message = precommit_message(&ledger.chain_id, Height(1), 0, &header.hash());
     let signatures: Vec<_> = (0..).zip(&ledger.validators[..3]).map(|(n, key)| (n, signature(key, &message))).collect();
-    let signers = Signers::new(4, &signatures).expect("ascending places");
+    let signers = SignerSet::new(4, &signatures).expect("ascending places");
     assert!(ledger.set.validators().iter().any(|validator| validator.key == public_key(&ledger.validators[0])));
     let anchor =
         Anchor::new("rules", true, first, ledger.set.clone(), 1_000_000_000).expect("the parts belong together");
@@ -71,8 +71,13 @@ fn verify_scan(ledger: &TestLedger, scan: &str, purpose: Purpose) -> Verdict {
     let (anchor, header, certificate) = certify_state(ledger, &tree);
     let proof =
         prove(&tree, &[scan_keys(reading)], Vec::new(), &header, &certificate).expect("the leaves hang together");
-    let verdict = Client::new(anchor).verify(&scan, &proof.to_bytes(), ledger.now, &Policy::new(purpose, Mode::Online));
-    assert_eq!(verdict.trust, Trust::Quorum);
+    let verdict = Client::new(anchor).verify(
+        &scan,
+        &proof.to_bytes(),
+        ledger.now,
+        &Policy::new(purpose, ProofSourceMode::Online),
+    );
+    assert_eq!(verdict.trust, TrustStatus::Quorum);
     verdict
 }
 
@@ -92,7 +97,7 @@ fn nested() -> TestLedger {
                 _ => ledger.held_unit(unit(depth * 10 + level - 1, 1)),
             };
             let unit = unit(depth * 10 + level, 1);
-            ledger.apply_ok(MANUFACTURER, Act::Aggregate(Aggregate { unit, unit_salt: None, items }));
+            ledger.apply_ok(MANUFACTURER, Act::Aggregate(AggregationBody { unit, unit_salt: None, items }));
         }
     }
     ledger
@@ -168,7 +173,7 @@ fn packs_of_a_dissolved_unit_and_the_unit_itself_have_proofs() {
     ledger.apply_ok(MANUFACTURER, Act::Dissolve(Dissolve { unit: case, salt }));
     assert_eq!(dispenser_verdict(&ledger, "D1").overall, Overall::Ok);
     let items = ledger.held(&["D1"]);
-    ledger.apply_ok(MANUFACTURER, Act::Aggregate(Aggregate { unit: unit(10, 2), unit_salt: None, items }));
+    ledger.apply_ok(MANUFACTURER, Act::Aggregate(AggregationBody { unit: unit(10, 2), unit_salt: None, items }));
     assert_eq!(dispenser_verdict(&ledger, "D1").overall, Overall::Ok);
     let scan = format!("]C100{}", unit(43, 1).sscc.digits());
     assert_eq!(verify_scan(&ledger, &scan, Purpose::Receiver).overall, Overall::Ok);

@@ -17,17 +17,17 @@ use medproof_core::{
     header::UnixMillis,
     identity::{Day, MemberId},
     keys::KeyNumber,
-    leaf::{self, Leaf, Parent, StorageLimits},
+    leaf::{self, Leaf, ParentUnitId, StorageLimits},
     state::Path,
 };
 use medproof_rules::{
     AppliedEvent, CODES, ItemId, Refusal,
     body::{
-        Act, Aggregate, AliasPair, Capacity, Destroy, DestroyReason, Disaggregate, DispensePartly, DispensedPortion,
+        Act, AggregationBody, AliasPair, Capacity, Destroy, DestroyReason, DisaggregationBody, DispensedPortion,
         Dissolve, EventBody, EventItems, EventSalt, Export, HoldReason, ItemsAtSite, Lock, LotHold, LotRestriction,
-        MemberReason, MemberStatusChange, PackAlias, PackHoldReason, ProductAlias, ProductChange, ProductLift,
-        ProductRestriction, Quarantine, Reading, RecallDepth, RecordCommit, Release, Return, ReturnReason, Severity,
-        SiteId, TakeBack, TemperatureSpan, TradeId, TradeStep, Undo, Unlock, approval_of, number,
+        MemberReason, MemberStatusChange, PackAlias, PackHoldReason, PartialDispenseBody, ProductAlias, ProductChange,
+        ProductLift, ProductRestriction, Quarantine, Reading, RecallDepth, RecordCommit, Release, Return, ReturnReason,
+        Severity, SiteId, TakeBack, TemperatureSpan, TradeId, TradeStep, Undo, Unlock, approval_of, number,
     },
 };
 use std::{collections::BTreeSet, num::NonZeroU16};
@@ -282,23 +282,23 @@ fn returns(coverage: &mut CodeCoverage) {
 }
 
 /// Aggregates items into a new unit.
-fn aggregate_new_unit(ledger: &mut TestLedger, member: u32, into: Parent, items: EventItems) {
-    ledger.apply_ok(member, Act::Aggregate(Aggregate { unit: into, unit_salt: None, items }));
+fn aggregate_new_unit(ledger: &mut TestLedger, member: u32, into: ParentUnitId, items: EventItems) {
+    ledger.apply_ok(member, Act::Aggregate(AggregationBody { unit: into, unit_salt: None, items }));
 }
 
-fn dissolve(ledger: &TestLedger, unit: Parent) -> Act {
+fn dissolve(ledger: &TestLedger, unit: ParentUnitId) -> Act {
     Act::Dissolve(Dissolve { unit, salt: ledger.salt(&ItemId::Unit(unit)) })
 }
 
 fn units(coverage: &mut CodeCoverage) {
     let mut ledger = TestLedger::stocked(&["S1", "S2", "S3"]);
     let (case, next) = (unit(1, 1), unit(1, 2));
-    let into = |ledger: &TestLedger, unit: Parent, serial: &str| {
-        Act::Aggregate(Aggregate { unit, unit_salt: None, items: ledger.held(&[serial]) })
+    let into = |ledger: &TestLedger, unit: ParentUnitId, serial: &str| {
+        Act::Aggregate(AggregationBody { unit, unit_salt: None, items: ledger.held(&[serial]) })
     };
     let act = into(&ledger, next, "S1");
     coverage.expect_code("rules.unit.generation", ledger.refusal_code(MANUFACTURER, act));
-    let salted = Aggregate { unit: case, unit_salt: Some(EventSalt([1; 32])), items: ledger.held(&["S1"]) };
+    let salted = AggregationBody { unit: case, unit_salt: Some(EventSalt([1; 32])), items: ledger.held(&["S1"]) };
     coverage.expect_code("rules.event.body", ledger.refusal_code(MANUFACTURER, Act::Aggregate(salted)));
     let act = into(&ledger, case, "S1");
     ledger.apply_ok(MANUFACTURER, act);
@@ -332,11 +332,14 @@ fn contents(coverage: &mut CodeCoverage) {
     let (case, pallet) = (unit(1, 1), unit(2, 1));
     let items = ledger.held(&["S1"]);
     aggregate_new_unit(&mut ledger, MANUFACTURER, case, items);
-    let itself =
-        Aggregate { unit: case, unit_salt: Some(ledger.salt(&ItemId::Unit(case))), items: ledger.held_unit(case) };
+    let itself = AggregationBody {
+        unit: case,
+        unit_salt: Some(ledger.salt(&ItemId::Unit(case))),
+        items: ledger.held_unit(case),
+    };
     coverage.expect_code("rules.unit.self", ledger.refusal_code(MANUFACTURER, Act::Aggregate(itself)));
-    let out = |ledger: &TestLedger, unit: Parent, items| {
-        Act::Disaggregate(Disaggregate { unit, unit_salt: ledger.salt(&ItemId::Unit(unit)), items })
+    let out = |ledger: &TestLedger, unit: ParentUnitId, items| {
+        Act::Disaggregate(DisaggregationBody { unit, unit_salt: ledger.salt(&ItemId::Unit(unit)), items })
     };
     let act = out(&ledger, case, ledger.unsalted(Capacity::Holder, &["S2"]));
     coverage.expect_code("rules.unit.not-child", ledger.refusal_code(MANUFACTURER, act));
@@ -348,7 +351,7 @@ fn contents(coverage: &mut CodeCoverage) {
     full.force_unit(pallet, |leaf| leaf.children = u32::MAX);
     let more = |ledger: &TestLedger, serial| {
         let unit_salt = Some(ledger.salt(&ItemId::Unit(pallet)));
-        Act::Aggregate(Aggregate { unit: pallet, unit_salt, items: ledger.held(&[serial]) })
+        Act::Aggregate(AggregationBody { unit: pallet, unit_salt, items: ledger.held(&[serial]) })
     };
     let act = more(&full, "S2");
     coverage.expect_code("rules.unit.full", full.refusal_code(MANUFACTURER, act));
@@ -358,7 +361,7 @@ fn contents(coverage: &mut CodeCoverage) {
     // Units may nest four deep, but not five.
     for level in 3..=5 {
         let items = ledger.held_unit(unit(level - 1, 1));
-        let act = Act::Aggregate(Aggregate { unit: unit(level, 1), unit_salt: None, items });
+        let act = Act::Aggregate(AggregationBody { unit: unit(level, 1), unit_salt: None, items });
         if level < 5 {
             ledger.apply_ok(MANUFACTURER, act);
         } else {
@@ -374,7 +377,7 @@ fn contents(coverage: &mut CodeCoverage) {
     ledger.apply_ok(MANUFACTURER, register_packs(3, "L1", &["W1"]));
     let salt = ledger.salt(&ItemId::Pack(pack(3, "W1")));
     let items = ledger.held(&["S3"]).pack(pack(3, "W1"), salt);
-    let act = Act::Aggregate(Aggregate { unit: unit(9, 1), unit_salt: None, items });
+    let act = Act::Aggregate(AggregationBody { unit: unit(9, 1), unit_salt: None, items });
     coverage.expect_code("rules.unit.limits", ledger.refusal_code(MANUFACTURER, act));
     // The combined exposure of two packs exceeds the limit.
     ledger.now.0 += DAY_MS;
@@ -392,7 +395,7 @@ fn contents(coverage: &mut CodeCoverage) {
         ledger.apply_ok(MANUFACTURER, Act::Reading(Reading { items, temperatures: vec![span] }));
     }
     let items = ledger.held(&["S3", "S4"]);
-    let act = Act::Aggregate(Aggregate { unit: unit(9, 1), unit_salt: None, items });
+    let act = Act::Aggregate(AggregationBody { unit: unit(9, 1), unit_salt: None, items });
     coverage.expect_code("rules.unit.exposure", ledger.refusal_code(MANUFACTURER, act));
 }
 
@@ -409,7 +412,7 @@ fn movement_and_outcome(coverage: &mut CodeCoverage) {
     }
     let amount = NonZeroU16::new(30).expect("not 0");
     let portion = DispensedPortion { pack: pack(1, "S1"), salt: ledger.salt(&ItemId::Pack(pack(1, "S1"))), amount };
-    let all = Act::DispensePartly(DispensePartly { site: SITE, portions: vec![portion] });
+    let all = Act::DispensePartly(PartialDispenseBody { site: SITE, portions: vec![portion] });
     coverage.expect_code("rules.quantity.short", ledger.refusal_code(HOSPITAL, all));
     let undo = |ledger: &TestLedger, undone, site| Act::Undo(Undo { undone, site, items: ledger.undoable(&["S1"]) });
     let act = undo(&ledger, number::DISPENSE, SITE);

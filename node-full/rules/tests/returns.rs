@@ -4,7 +4,7 @@ use crate::ledger::{CLINIC, HOSPITAL, SITE, TestLedger, at_site, pack};
 use medproof_core::{hash::Digest, leaf::State};
 use medproof_rules::{
     ItemId,
-    body::{Act, DispensePartly, DispenseReturn, DispensedPortion, Undo, number},
+    body::{Act, DispenseReturn, DispensedPortion, PartialDispenseBody, Undo, number},
 };
 use std::num::NonZeroU16;
 
@@ -20,7 +20,10 @@ pub(crate) fn dispense(ledger: &mut TestLedger, amount: u16) {
     let salt = ledger.salt(&ItemId::Pack(pack.clone()));
     ledger.apply_ok(
         HOSPITAL,
-        Act::DispensePartly(DispensePartly { site: SITE, portions: vec![DispensedPortion { pack, salt, amount }] }),
+        Act::DispensePartly(PartialDispenseBody {
+            site: SITE,
+            portions: vec![DispensedPortion { pack, salt, amount }],
+        }),
     );
 }
 

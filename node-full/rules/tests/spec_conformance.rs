@@ -6,7 +6,7 @@ use crate::spec;
 use crate::spec::{column, numbers, section_text, states, tables};
 use medproof_core::{event::EventKind, leaf::State};
 use medproof_rules::{
-    CODES, Level, Rule,
+    CODES, RefusalLevel, Rule,
     body::{Capacity, number},
     kind::KINDS,
     nmvs,
@@ -180,7 +180,7 @@ fn alerts_match_spec() {
         assert_eq!(alerts, [ours.alert, ours.own_alert].into_iter().flatten().collect::<Vec<_>>(), "{}", row[0]);
         assert_eq!(row[3], ours.return_code.unwrap_or(""), "{}", row[0]);
     }
-    let destroyed = Rule::State(State::Destroyed, Level::Pack);
+    let destroyed = Rule::State(State::Destroyed, RefusalLevel::Pack);
     let meant = |kind| nmvs::find(destroyed, kind).and_then(|row| row.return_code);
     assert_eq!(meant(number::DESTROY), Some("NMVS_NC_PCK_19"));
     assert_eq!(meant(number::DISPENSE), Some("NMVS_NC_PCK_22"));

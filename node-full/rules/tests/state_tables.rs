@@ -11,16 +11,17 @@ use medproof_core::{
     custody::{holder, holder_salt, place},
     header::UnixMillis,
     identity::MemberId,
-    leaf::{Holds, Parent, Place, Prior, State, UnitPlace},
+    leaf::{HoldFlags, PackLocation, ParentUnitId, PriorState, State, UnitLocation},
     state::Path,
 };
 use medproof_rules::{
     CODES,
     body::{
-        Act, Aggregate, AliasPair, Capacity, CountryCode, Destroy, DestroyReason, Disaggregate, DispensePartly,
+        Act, AggregationBody, AliasPair, Capacity, CountryCode, Destroy, DestroyReason, DisaggregationBody,
         DispensedPortion, Dissolve, EventItems, EventSalt, Export, HoldReason, Lock, LotHold, LotRestriction,
-        PackAlias, PackHoldReason, ProductAlias, ProductChange, ProductLift, ProductRestriction, Quarantine, Reading,
-        RecallDepth, Release, Return, ReturnReason, Severity, TemperatureSpan, Undo, Unlock, number,
+        PackAlias, PackHoldReason, PartialDispenseBody, ProductAlias, ProductChange, ProductLift, ProductRestriction,
+        Quarantine, Reading, RecallDepth, Release, Return, ReturnReason, Severity, TemperatureSpan, Undo, Unlock,
+        number,
     },
     table::ItemColumn,
 };
@@ -41,31 +42,36 @@ enum CellOutcome {
 
 /// A test case for a state table cell: the leaf's `prior` field, whether a regulator acts, and the expected outcome.
 struct CellCase {
-    prior: Option<Prior>,
+    prior: Option<PriorState>,
     as_regulator: bool,
     expected: CellOutcome,
 }
 
-fn held(state: State, bits: u8) -> Option<Prior> {
-    Some(Prior::Held { state: state.into(), holds: Holds::new(bits).expect("a bit") })
+fn held(state: State, bits: u8) -> Option<PriorState> {
+    Some(PriorState::Held { state: state.into(), holds: HoldFlags::new(bits).expect("a bit") })
 }
 
-fn undoable(place: medproof_core::hash::Digest, quantity: u16) -> Option<Prior> {
-    Some(Prior::Undo { state: State::Active.into(), quantity, place })
+fn undoable(place: medproof_core::hash::Digest, quantity: u16) -> Option<PriorState> {
+    Some(PriorState::Undo { state: State::Active.into(), quantity, place })
 }
 
 /// Returns a typical value of the `prior` field (saved holds or undo data) for a leaf in `state`.
-fn default_prior(state: State, column: ItemColumn, place: medproof_core::hash::Digest, quantity: u16) -> Option<Prior> {
+fn default_prior(
+    state: State,
+    column: ItemColumn,
+    place: medproof_core::hash::Digest,
+    quantity: u16,
+) -> Option<PriorState> {
     match (state, column) {
         (State::InTransit | State::PartlyDispensed | State::Dispensed | State::Sample | State::Exported, _) => {
             undoable(place, quantity)
         }
-        (State::Locked, ItemColumn::Destroy) => held(State::Active, Holds::HOLDER),
-        (State::Locked, _) => held(State::Active, Holds::ISSUER),
+        (State::Locked, ItemColumn::Destroy) => held(State::Active, HoldFlags::HOLDER),
+        (State::Locked, _) => held(State::Active, HoldFlags::ISSUER),
         (State::Quarantined, ItemColumn::Release | ItemColumn::Return | ItemColumn::Destroy) => {
-            held(State::Active, Holds::EXCURSION)
+            held(State::Active, HoldFlags::EXCURSION)
         }
-        (State::Quarantined, _) => held(State::Active, Holds::EXCURSION | Holds::ISSUER),
+        (State::Quarantined, _) => held(State::Active, HoldFlags::EXCURSION | HoldFlags::ISSUER),
         _ => None,
     }
 }
@@ -92,24 +98,24 @@ fn cell_cases(
     match cell.split_once(' ').unwrap_or((cell, "")) {
         ("×", _) => one(in_state(state.name())),
         ("=", "t") => {
-            let holds = if state == State::Locked { Holds::HOLDER } else { Holds::QUARANTINE };
+            let holds = if state == State::Locked { HoldFlags::HOLDER } else { HoldFlags::QUARANTINE };
             let in_transit =
                 CellCase { prior: held(State::InTransit, holds), as_regulator, expected: in_state("in-transit") };
             one(CellOutcome::Becomes(state)).into_iter().chain([in_transit]).collect()
         }
         ("=", "a") | ("12", "a") => {
             let to = if cell.starts_with('=') { state } else { State::Destroyed };
-            let others = if state == State::Locked { 0 } else { Holds::EXCURSION };
+            let others = if state == State::Locked { 0 } else { HoldFlags::EXCURSION };
             let authority = |bit| CellCase {
                 prior: held(State::Active, others | bit),
                 as_regulator: false,
                 expected: refuses("rules.hold.authority"),
             };
             let mut trials = one(CellOutcome::Becomes(to));
-            trials.extend([authority(Holds::ISSUER), authority(Holds::REGULATOR)]);
+            trials.extend([authority(HoldFlags::ISSUER), authority(HoldFlags::REGULATOR)]);
             if column == ItemColumn::Destroy {
                 let expected = CellOutcome::Becomes(to);
-                let prior = held(State::Active, others | Holds::REGULATOR);
+                let prior = held(State::Active, others | HoldFlags::REGULATOR);
                 trials.push(CellCase { prior, as_regulator: true, expected });
             }
             trials
@@ -127,7 +133,7 @@ fn cell_cases(
 /// The pack or unit that a test case acts on, the state table column to test, and whether a regulator acts.
 struct TestTarget<'a> {
     serial: Option<&'a str>,
-    unit: Parent,
+    unit: ParentUnitId,
     column: ItemColumn,
     as_regulator: bool,
 }
@@ -172,17 +178,17 @@ fn event(ledger: &TestLedger, target: &TestTarget<'_>, state: State) -> (u8, Act
         }
         ItemColumn::AggregateParent => {
             let items = ledger.held(&["LOOSE"]);
-            Act::Aggregate(Aggregate { unit: target.unit, unit_salt: Some(HOLDER_SALT), items })
+            Act::Aggregate(AggregationBody { unit: target.unit, unit_salt: Some(HOLDER_SALT), items })
         }
-        ItemColumn::AggregateChild => Act::Aggregate(Aggregate { unit: unit(9, 1), unit_salt: None, items }),
+        ItemColumn::AggregateChild => Act::Aggregate(AggregationBody { unit: unit(9, 1), unit_salt: None, items }),
         ItemColumn::DisaggregateParent => {
             let items = EventItems::new(Capacity::Holder).pack(pack(1, "INNER"), None);
-            Act::Disaggregate(Disaggregate { unit: target.unit, unit_salt: HOLDER_SALT, items })
+            Act::Disaggregate(DisaggregationBody { unit: target.unit, unit_salt: HOLDER_SALT, items })
         }
         ItemColumn::DisaggregateChild => {
             let parent = if target.serial.is_some() { unit(CASE, 1) } else { unit(PALLET, 1) };
             let unit_salt = ledger.salt(&medproof_rules::ItemId::Unit(parent));
-            Act::Disaggregate(Disaggregate { unit: parent, unit_salt, items: target.items_without_salt() })
+            Act::Disaggregate(DisaggregationBody { unit: parent, unit_salt, items: target.items_without_salt() })
         }
         ItemColumn::Dissolve => Act::Dissolve(Dissolve { unit: target.unit, salt: HOLDER_SALT }),
         ItemColumn::Ship => ship_to(HOSPITAL, items),
@@ -194,7 +200,7 @@ fn event(ledger: &TestLedger, target: &TestTarget<'_>, state: State) -> (u8, Act
         ItemColumn::Dispense => Act::Dispense(at_site(items)),
         ItemColumn::DispensePartly => {
             let (pack, amount) = (pack(1, target.serial.expect("a pack")), NonZeroU16::MIN);
-            Act::DispensePartly(DispensePartly {
+            Act::DispensePartly(PartialDispenseBody {
                 site,
                 portions: vec![DispensedPortion { pack, salt: HOLDER_SALT, amount }],
             })
@@ -233,7 +239,7 @@ fn stock() -> TestLedger {
     ok(2, release_lot(1, "L1", 30_000));
     ok(2, register_packs(1, "L1", &["LOOSE", "INNER", "TRIED"]));
     let fill = |ledger: &mut TestLedger, unit, items| {
-        let act = Act::Aggregate(Aggregate { unit, unit_salt: None, items });
+        let act = Act::Aggregate(AggregationBody { unit, unit_salt: None, items });
         ledger.act_as(ALL_ROLES, 4, act).expect("accepted");
     };
     let items = ledger.held(&["INNER"]);
@@ -307,7 +313,7 @@ fn pack_transitions_match_the_table() {
             let is_inside = column == ItemColumn::DisaggregateChild;
             ledger.force_pack("TRIED", |leaf| {
                 (leaf.state, leaf.prior) = (state.into(), cell_case.prior);
-                leaf.place = if is_inside { Place::Inside(unit(CASE, 1)) } else { Place::Holder(holder) };
+                leaf.place = if is_inside { PackLocation::Inside(unit(CASE, 1)) } else { PackLocation::Holder(holder) };
             });
             ledger.force_unit(unit(CASE, 1), |leaf| leaf.children = 2);
             let target =
@@ -332,13 +338,14 @@ fn unit_transitions_match_the_table() {
             let mut ledger = stock.clone();
             if column == ItemColumn::DisaggregateChild {
                 let items = ledger.held_unit(case);
-                let act = Act::Aggregate(Aggregate { unit: unit(PALLET, 1), unit_salt: None, items });
+                let act = Act::Aggregate(AggregationBody { unit: unit(PALLET, 1), unit_salt: None, items });
                 ledger.act_as(ALL_ROLES, 4, act).expect("accepted");
             }
             let is_inside = column == ItemColumn::DisaggregateChild;
             ledger.force_unit(case, |leaf| {
                 (leaf.state, leaf.prior) = (state.into(), cell_case.prior);
-                leaf.place = if is_inside { UnitPlace::Inside(unit(PALLET, 1)) } else { UnitPlace::Holder(holder) };
+                leaf.place =
+                    if is_inside { UnitLocation::Inside(unit(PALLET, 1)) } else { UnitLocation::Holder(holder) };
             });
             let target = TestTarget { serial: None, unit: case, column, as_regulator: cell_case.as_regulator };
             let (role, act) = event(&ledger, &target, state);
@@ -483,7 +490,8 @@ fn lot_and_product_state_block_forward_movement() {
                 let is_inside = column == ItemColumn::DisaggregateChild;
                 ledger.force_pack("TRIED", |leaf| {
                     (leaf.state, leaf.prior) = (state.into(), default_prior(state, column, place, 30));
-                    leaf.place = if is_inside { Place::Inside(unit(CASE, 1)) } else { Place::Holder(holder) };
+                    leaf.place =
+                        if is_inside { PackLocation::Inside(unit(CASE, 1)) } else { PackLocation::Holder(holder) };
                 });
                 ledger.force_unit(unit(CASE, 1), |leaf| leaf.children = 2);
                 change(&mut ledger);

@@ -9,35 +9,36 @@ use crate::ledger::{
     DAY_MS, GENESIS_MS, HOSPITAL, MANUFACTURER, REGULATOR, SITE, TestLedger, at_site, pack, receive, ship_to, unit,
 };
 use medproof_core::{
-    custody::Step,
+    custody::CustodyStep,
     header::UnixMillis,
     identity::MemberId,
-    leaf::{Exposure, Holds, Leaf, Parent, Place, Prior, State, UnitPlace},
+    leaf::{HoldFlags, Leaf, PackLocation, ParentUnitId, PriorState, State, TemperatureExposure, UnitLocation},
 };
 use medproof_rules::{
-    Effect, ItemId,
+    ItemId, LeafEffect,
     body::{
-        Act, Aggregate, Capacity, Disaggregate, DispensePartly, DispensedPortion, Dissolve, EventItems, Lock,
-        PackHoldReason, Quarantine, Reading, Release, Return, ReturnReason, TemperatureSpan, Undo, number,
+        Act, AggregationBody, Capacity, DisaggregationBody, DispensedPortion, Dissolve, EventItems, Lock,
+        PackHoldReason, PartialDispenseBody, Quarantine, Reading, Release, Return, ReturnReason, TemperatureSpan, Undo,
+        number,
     },
 };
 
-fn pack_into(ledger: &mut TestLedger, member: u32, unit: Parent, items: EventItems) {
+fn pack_into(ledger: &mut TestLedger, member: u32, unit: ParentUnitId, items: EventItems) {
     let salt = ledger.index.units.contains_key(&unit).then(|| ledger.salt(&ItemId::Unit(unit)));
-    ledger.apply_ok(member, Act::Aggregate(Aggregate { unit, unit_salt: salt, items }));
+    ledger.apply_ok(member, Act::Aggregate(AggregationBody { unit, unit_salt: salt, items }));
 }
 
-fn take_out(ledger: &TestLedger, unit: Parent, serials: &[&str]) -> Act {
+fn take_out(ledger: &TestLedger, unit: ParentUnitId, serials: &[&str]) -> Act {
     let unit_salt = ledger.salt(&ItemId::Unit(unit));
-    Act::Disaggregate(Disaggregate { unit, unit_salt, items: ledger.unsalted(Capacity::Holder, serials) })
+    Act::Disaggregate(DisaggregationBody { unit, unit_salt, items: ledger.unsalted(Capacity::Holder, serials) })
 }
 
-fn dissolve(ledger: &TestLedger, unit: Parent) -> Act {
+fn dissolve(ledger: &TestLedger, unit: ParentUnitId) -> Act {
     Act::Dissolve(Dissolve { unit, salt: ledger.salt(&ItemId::Unit(unit)) })
 }
 
 /// Builds a pallet of two cases with two packs each, shipped to the hospital and received.
-fn pallet() -> (TestLedger, Parent, [Parent; 2]) {
+fn pallet() -> (TestLedger, ParentUnitId, [ParentUnitId; 2]) {
     let mut ledger = TestLedger::stocked(&["A1", "A2", "B1", "B2"]);
     let (pallet, cases) = (unit(9, 1), [unit(1, 1), unit(2, 1)]);
     let items = ledger.held(&["A1", "A2"]);
@@ -62,7 +63,7 @@ fn a_pallet_is_packed_shipped_and_unpacked() {
     assert_eq!((ledger.unit(pallet).children, ledger.unit(pallet).levels, ledger.unit(pallet).events), (2, 2, 3));
     let items = EventItems::new(Capacity::Holder).unit(cases[0], None);
     let unit_salt = ledger.salt(&ItemId::Unit(pallet));
-    ledger.apply_ok(HOSPITAL, Act::Disaggregate(Disaggregate { unit: pallet, unit_salt, items }));
+    ledger.apply_ok(HOSPITAL, Act::Disaggregate(DisaggregationBody { unit: pallet, unit_salt, items }));
     assert_eq!(ledger.unit(pallet).children, 1);
     let act = take_out(&ledger, cases[0], &["A2"]);
     ledger.apply_ok(HOSPITAL, act);
@@ -84,13 +85,13 @@ fn packs_of_a_dissolved_case_settle_with_the_holder_on_first_use() {
     let done = ledger.apply_ok(HOSPITAL, act);
     assert_eq!(done.effects.len(), 2);
     assert_eq!(ledger.unit(pallet).children, 1);
-    assert!(matches!(ledger.unit(cases[1]).place, UnitPlace::Dissolved(_)));
+    assert!(matches!(ledger.unit(cases[1]).place, UnitLocation::Dissolved(_)));
     let before = ledger.unit(cases[1]);
-    assert_eq!(ledger.pack("B1").place, Place::Inside(cases[1]));
+    assert_eq!(ledger.pack("B1").place, PackLocation::Inside(cases[1]));
     let items = ledger.held(&["B1"]);
     ledger.apply_ok(HOSPITAL, Act::Dispense(at_site(items)));
     let pack_leaf = ledger.pack("B1");
-    assert!(matches!(pack_leaf.place, Place::Holder(_)));
+    assert!(matches!(pack_leaf.place, PackLocation::Holder(_)));
     assert_eq!(pack_leaf.state, State::Dispensed.into());
     assert_eq!(ledger.unit(cases[1]), before, "a dissolved generation never changes again");
     // An event that detaches a pack from a dissolved unit and repacks it adds two custody steps: one for the old unit
@@ -98,7 +99,7 @@ fn packs_of_a_dissolved_case_settle_with_the_holder_on_first_use() {
     let items = ledger.held(&["B2"]);
     pack_into(&mut ledger, HOSPITAL, unit(2, 2), items);
     let steps = ledger.index.chains.get(&ItemId::Pack(pack(1, "B2"))).expect("a chain");
-    let through: Vec<_> = steps.iter().filter(|step| matches!(step, Step::Unit(..))).collect();
+    let through: Vec<_> = steps.iter().filter(|step| matches!(step, CustodyStep::Unit(..))).collect();
     assert_eq!((steps.len(), through.len(), ledger.pack("B2").events), (4, 3, 4));
     ledger.check_chains();
     let items = ledger.held_unit(cases[1]);
@@ -120,7 +121,7 @@ fn rejects_unpacking_a_deeply_nested_unit() {
     // The cases still name the dissolved pallet as their parent. Unpacking or dissolving a case detaches it.
     let act = take_out(&ledger, cases[0], &["A1"]);
     ledger.apply_ok(HOSPITAL, act);
-    assert!(matches!(ledger.unit(cases[0]).place, UnitPlace::Holder(_)));
+    assert!(matches!(ledger.unit(cases[0]).place, UnitLocation::Holder(_)));
     let act = dissolve(&ledger, cases[1]);
     ledger.apply_ok(HOSPITAL, act);
     let items = ledger.held(&["B1", "A1"]);
@@ -140,17 +141,20 @@ fn a_unit_under_a_dissolved_one_settles_as_a_parent_too() {
     let mut apart = ledger.clone();
     let act = dissolve(&apart, cases[0]);
     apart.apply_ok(HOSPITAL, act);
-    assert!(matches!(apart.unit(pallet).place, UnitPlace::Holder(_)));
+    assert!(matches!(apart.unit(pallet).place, UnitLocation::Holder(_)));
     apart.check_chains();
     // A unit also detaches from its dissolved parent when an item is packed into it.
     let act = dissolve(&ledger, pallet);
     let mut opened = ledger.clone();
     opened.apply_ok(HOSPITAL, act);
     let items = opened.held_unit(cases[0]);
-    let act =
-        Act::Aggregate(Aggregate { unit: cases[1], unit_salt: Some(opened.salt(&ItemId::Unit(cases[1]))), items });
+    let act = Act::Aggregate(AggregationBody {
+        unit: cases[1],
+        unit_salt: Some(opened.salt(&ItemId::Unit(cases[1]))),
+        items,
+    });
     opened.apply_ok(HOSPITAL, act);
-    assert!(matches!(opened.unit(cases[1]).place, UnitPlace::Holder(_)));
+    assert!(matches!(opened.unit(cases[1]).place, UnitLocation::Holder(_)));
     assert_eq!((opened.unit(cases[1]).children, opened.unit(cases[1]).levels), (3, 2));
     opened.check_chains();
 }
@@ -166,9 +170,9 @@ fn a_stolen_case_is_not_dissolved_inside_its_pallet() {
     ledger.apply_ok(HOSPITAL, act);
 }
 
-fn holds(prior: Option<Prior>) -> u8 {
+fn holds(prior: Option<PriorState>) -> u8 {
     match prior {
-        Some(Prior::Held { holds, .. }) => holds.bits(),
+        Some(PriorState::Held { holds, .. }) => holds.bits(),
         _ => 0,
     }
 }
@@ -187,7 +191,7 @@ fn items_leaving_a_unit_inherit_its_holds() {
     for (state, prior) in
         [(ledger.unit(cases[0]).state, ledger.unit(cases[0]).prior), (ledger.pack("A1").state, ledger.pack("A1").prior)]
     {
-        assert_eq!((state, holds(prior)), (State::Quarantined.into(), Holds::QUARANTINE | Holds::REGULATOR));
+        assert_eq!((state, holds(prior)), (State::Quarantined.into(), HoldFlags::QUARANTINE | HoldFlags::REGULATOR));
     }
     // A pack in a dissolved unit is checked as if it had already inherited that unit's holds.
     let act = dissolve(&ledger, cases[0]);
@@ -198,7 +202,7 @@ fn items_leaving_a_unit_inherit_its_holds() {
     // A regulator's lock does not detach the pack from its dissolved unit.
     let items = ledger.unsalted(Capacity::Regulator, &["A2"]);
     ledger.apply_ok(REGULATOR, Act::Lock(Lock { reason: PackHoldReason::Inspection, items }));
-    assert_eq!(ledger.pack("A2").place, Place::Inside(cases[0]));
+    assert_eq!(ledger.pack("A2").place, PackLocation::Inside(cases[0]));
     ledger.check_chains();
 }
 
@@ -207,7 +211,10 @@ fn a_lock_reaches_a_pack_in_a_closed_pallet() {
     let (mut ledger, _, cases) = pallet();
     let items = ledger.unsalted(Capacity::Issuer, &["A1"]);
     ledger.apply_ok(MANUFACTURER, Act::Lock(Lock { reason: PackHoldReason::RecallExpected, items }));
-    assert_eq!((ledger.pack("A1").state, ledger.pack("A1").place), (State::Locked.into(), Place::Inside(cases[0])));
+    assert_eq!(
+        (ledger.pack("A1").state, ledger.pack("A1").place),
+        (State::Locked.into(), PackLocation::Inside(cases[0]))
+    );
     // To place a hold on a nested pack, the holder needs the salt of the outermost unit.
     let items = ledger.held(&["A1"]);
     ledger.apply_ok(HOSPITAL, Act::Quarantine(Quarantine { reason: PackHoldReason::Quality, items }));
@@ -240,7 +247,7 @@ fn warm(first_hour: u64, hours: u64) -> TemperatureSpan {
     }
 }
 
-fn exposure(ledger: &TestLedger, item: &ItemId) -> Option<Exposure> {
+fn exposure(ledger: &TestLedger, item: &ItemId) -> Option<TemperatureExposure> {
     let path = match item {
         ItemId::Pack(pack) => ledger.paths().pack_exposure(pack),
         ItemId::Unit(unit) => ledger.paths().exposure(*unit),
@@ -290,7 +297,7 @@ fn exceeding_the_limit_by_a_millisecond_quarantines_until_released() {
     let more = TemperatureSpan { end: UnixMillis(warm(0, 10).end.0 + 1), ..warm(0, 10) };
     let act = read(&ledger, more);
     ledger.apply_ok(HOSPITAL, act);
-    assert_eq!(holds(ledger.unit(pallet).prior), Holds::EXCURSION);
+    assert_eq!(holds(ledger.unit(pallet).prior), HoldFlags::EXCURSION);
     assert_eq!(ledger.unit(pallet).state, State::Quarantined.into());
     let items = ledger.held_unit(pallet);
     ledger.apply_ok(HOSPITAL, Act::Release(Release { allowance_minutes: 60, items }));
@@ -311,10 +318,10 @@ fn exceeding_the_limit_by_a_millisecond_quarantines_until_released() {
     ledger.apply_ok(HOSPITAL, act);
     let items = ledger.held(&["A1"]);
     let put_away = ledger.apply_ok(HOSPITAL, Act::PutAway(at_site(items)));
-    assert!(put_away.effects.iter().any(|effect| matches!(effect, Effect::Exposure { item: ItemId::Pack(_), .. })));
+    assert!(put_away.effects.iter().any(|effect| matches!(effect, LeafEffect::Exposure { item: ItemId::Pack(_), .. })));
     let of = |item| exposure(&ledger, &item);
     assert_eq!(of(ItemId::Pack(pack(1, "A1"))), of(ItemId::Unit(pallet)));
-    assert_eq!(holds(ledger.pack("A1").prior), Holds::EXCURSION);
+    assert_eq!(holds(ledger.pack("A1").prior), HoldFlags::EXCURSION);
     assert_eq!(of(ItemId::Pack(pack(1, "A2"))), None, "untouched contents are not walked");
     ledger.check_chains();
 }
@@ -327,7 +334,7 @@ fn every_way_out_of_a_unit_inherits_holds_and_exposure() {
     let own = ledger.held_unit(pallet);
     ledger.apply_ok(HOSPITAL, Act::Quarantine(Quarantine { reason: PackHoldReason::Quality, items: own.clone() }));
     ledger.apply_ok(HOSPITAL, Act::Reading(Reading { items: own, temperatures: vec![warm(0, 11)] }));
-    let all = Holds::QUARANTINE | Holds::EXCURSION;
+    let all = HoldFlags::QUARANTINE | HoldFlags::EXCURSION;
     assert_eq!(holds(ledger.unit(pallet).prior), all, "an excursion keeps what is there");
     // One pack already has its own hold, placed by its issuer.
     let items = ledger.unsalted(Capacity::Issuer, &["A1"]);
@@ -339,7 +346,7 @@ fn every_way_out_of_a_unit_inherits_holds_and_exposure() {
     let mut out = ledger.clone();
     let unit_salt = out.salt(&ItemId::Unit(pallet));
     let items = EventItems::new(Capacity::Holder).unit(cases[0], None);
-    out.apply_ok(HOSPITAL, Act::Disaggregate(Disaggregate { unit: pallet, unit_salt, items }));
+    out.apply_ok(HOSPITAL, Act::Disaggregate(DisaggregationBody { unit: pallet, unit_salt, items }));
     // Second way: the case is dissolved while inside the pallet.
     let mut dissolved = ledger.clone();
     let act = dissolve(&dissolved, cases[0]);
@@ -349,7 +356,7 @@ fn every_way_out_of_a_unit_inherits_holds_and_exposure() {
     let act = dissolve(&settled, pallet);
     settled.apply_ok(HOSPITAL, act);
     for ledger in [&mut out, &mut dissolved, &mut settled] {
-        if !matches!(ledger.unit(cases[0]).place, UnitPlace::Dissolved(_)) {
+        if !matches!(ledger.unit(cases[0]).place, UnitLocation::Dissolved(_)) {
             let act = dissolve(ledger, cases[0]);
             ledger.apply_ok(HOSPITAL, act);
         }
@@ -357,7 +364,7 @@ fn every_way_out_of_a_unit_inherits_holds_and_exposure() {
         assert_eq!(of(ledger, ItemId::Unit(cases[0])), pallet_exposure);
         let items = ledger.held(&["A1", "A2"]);
         ledger.apply_ok(HOSPITAL, Act::PutAway(at_site(items)));
-        assert_eq!(holds(ledger.pack("A1").prior), all | Holds::ISSUER);
+        assert_eq!(holds(ledger.pack("A1").prior), all | HoldFlags::ISSUER);
         assert_eq!(holds(ledger.pack("A2").prior), all);
         assert_eq!(of(ledger, ItemId::Pack(pack(1, "A2"))), pallet_exposure);
         ledger.check_chains();
@@ -369,7 +376,7 @@ fn receiving_or_returning_an_item_prevents_undo() {
     let portion = |ledger: &TestLedger| {
         let (pack, amount) = (pack(1, "S1"), std::num::NonZeroU16::MIN);
         let salt = ledger.salt(&ItemId::Pack(pack.clone()));
-        Act::DispensePartly(DispensePartly { site: SITE, portions: vec![DispensedPortion { pack, salt, amount }] })
+        Act::DispensePartly(PartialDispenseBody { site: SITE, portions: vec![DispensedPortion { pack, salt, amount }] })
     };
     let mut ledger = TestLedger::stocked_at(HOSPITAL, &["S1"]);
     let act = portion(&ledger);
@@ -397,7 +404,7 @@ fn receiving_or_returning_an_item_prevents_undo() {
 fn rejects_packing_held_or_opened_items() {
     let mut ledger = TestLedger::stocked_at(HOSPITAL, &["S1", "S2", "S3"]);
     let wrap = |ledger: &TestLedger, serial| {
-        Act::Aggregate(Aggregate { unit: unit(7, 1), unit_salt: None, items: ledger.held(&[serial]) })
+        Act::Aggregate(AggregationBody { unit: unit(7, 1), unit_salt: None, items: ledger.held(&[serial]) })
     };
     let locked = ledger.unsalted(Capacity::Regulator, &["S1"]);
     ledger.apply_ok(REGULATOR, Act::Lock(Lock { reason: PackHoldReason::Inspection, items: locked }));
@@ -405,7 +412,7 @@ fn rejects_packing_held_or_opened_items() {
     ledger.apply_ok(HOSPITAL, Act::Quarantine(Quarantine { reason: PackHoldReason::Quality, items }));
     let salt = ledger.salt(&ItemId::Pack(pack(1, "S3")));
     let portion = DispensedPortion { pack: pack(1, "S3"), salt, amount: std::num::NonZeroU16::MIN };
-    ledger.apply_ok(HOSPITAL, Act::DispensePartly(DispensePartly { site: SITE, portions: vec![portion] }));
+    ledger.apply_ok(HOSPITAL, Act::DispensePartly(PartialDispenseBody { site: SITE, portions: vec![portion] }));
     for (serial, code) in [
         ("S1", "rules.state.locked-pack"),
         ("S2", "rules.state.quarantined-pack"),
@@ -417,7 +424,7 @@ fn rejects_packing_held_or_opened_items() {
     let (mut ledger, pallet, _) = pallet();
     let items = ledger.held_unit(pallet);
     ledger.apply_ok(HOSPITAL, Act::Quarantine(Quarantine { reason: PackHoldReason::Quality, items }));
-    let act = Act::Aggregate(Aggregate { unit: unit(70, 1), unit_salt: None, items: ledger.held_unit(pallet) });
+    let act = Act::Aggregate(AggregationBody { unit: unit(70, 1), unit_salt: None, items: ledger.held_unit(pallet) });
     assert_eq!(ledger.refusal_code(HOSPITAL, act), "rules.state.quarantined-unit");
 }
 
@@ -430,7 +437,7 @@ fn accepted_excursion_does_not_extend_to_other_packs() {
     ledger.apply_ok(HOSPITAL, Act::Reading(Reading { items: items.clone(), temperatures: vec![warm(0, 11)] }));
     ledger.apply_ok(HOSPITAL, Act::Release(Release { allowance_minutes: 6_000, items }));
     let wrap = |ledger: &TestLedger, serials: &[&str], unit_salt| {
-        Act::Aggregate(Aggregate { unit: unit(7, 1), unit_salt, items: ledger.held(serials) })
+        Act::Aggregate(AggregationBody { unit: unit(7, 1), unit_salt, items: ledger.held(serials) })
     };
     let both = wrap(&ledger, &["S1", "S2"], None);
     assert_eq!(ledger.refusal_code(HOSPITAL, both), "rules.unit.exposure");
@@ -453,10 +460,10 @@ fn a_reading_within_the_range_leaves_a_settling_pack_where_it_is() {
         |ledger: &TestLedger, span| Act::Reading(Reading { items: ledger.held(&["A1"]), temperatures: vec![span] });
     let act = read(&ledger, cool);
     assert!(ledger.apply_ok(HOSPITAL, act).effects.is_empty());
-    assert_eq!(ledger.pack("A1").place, Place::Inside(cases[0]));
+    assert_eq!(ledger.pack("A1").place, PackLocation::Inside(cases[0]));
     let act = read(&ledger, warm(0, 11));
     ledger.apply_ok(HOSPITAL, act);
-    assert!(matches!(ledger.pack("A1").place, Place::Holder(_)));
+    assert!(matches!(ledger.pack("A1").place, PackLocation::Holder(_)));
     assert_eq!(ledger.pack("A1").state, State::Quarantined.into());
     ledger.check_chains();
 }

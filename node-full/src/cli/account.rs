@@ -10,7 +10,7 @@ use super::{
 use clap::Subcommand;
 use medproof_server::{
     access::StaffRole,
-    auth::types::account::{Account as Known, AccountUpdate, AccountWithCredentials, Accounts, NewAccount},
+    auth::types::account::{Account as Known, AccountList, AccountUpdate, AccountWithCredentials, NewAccount},
     http::path_segment,
 };
 use serde_json::{Value, json};
@@ -62,7 +62,7 @@ impl AccountCommand {
             ),
             Self::List => {
                 let found = node.get("/v1/accounts", &[])?;
-                let Accounts { accounts } = typed(&found)?;
+                let AccountList { accounts } = typed(&found)?;
                 Ok(CommandOutput::lines(
                     table(output, "columns.accounts", accounts.iter().map(|account| cells(output, account))),
                     found,

@@ -13,7 +13,7 @@ use medproof_basics::clock::format_time;
 use medproof_core::header::UnixMillis;
 use medproof_server::{
     access::{PurposeOfUse, StaffRole},
-    auth::types::api_key::{self, ApiKeys, CreatedApiKey, KeyEvent, NewApiKey},
+    auth::types::api_key::{self, ApiKeyChange, ApiKeyList, CreatedApiKey, NewApiKey},
     http::path_segment,
 };
 use serde_json::json;
@@ -58,7 +58,7 @@ impl ApiKeyCommand {
             }
             Self::List => {
                 let response = node.get("/v1/api-keys", &[])?;
-                let ApiKeys { keys } = typed(&response)?;
+                let ApiKeyList { keys } = typed(&response)?;
                 Ok(CommandOutput::lines(table(output, "columns.api-keys", keys.iter().map(cells)), response))
             }
             Self::Revoke { name, confirmation } => {
@@ -71,7 +71,7 @@ impl ApiKeyCommand {
 }
 
 fn cells(key: &api_key::ApiKey) -> [String; 5] {
-    let event = |event: &KeyEvent| format!("{} {}", format_time(UnixMillis(event.time_ms)), event.by);
+    let event = |event: &ApiKeyChange| format!("{} {}", format_time(UnixMillis(event.time_ms)), event.by);
     let revoked = key.revoked.as_ref().map(event).unwrap_or_default();
     [key.name.clone(), key.staff.join(" "), key.purpose.clone().unwrap_or_default(), event(&key.created), revoked]
 }

@@ -8,7 +8,7 @@ use super::{
     node_client::NodeClient,
     output::{CommandOutput, OutputMessage, Result},
     proposal::describe,
-    run_file::RunFile,
+    run_file::RunningNodeInfo,
     serials::read_json,
     table::table,
 };
@@ -183,7 +183,7 @@ fn signers(
 /// Once admitted, such a validator would count towards the total voting power but never sign. That would permanently
 /// halt a chain of two or three validators.
 fn require_vote(folder: &DataFolder, key: &str) -> error::Result {
-    match RunFile::find(folder)? {
+    match RunningNodeInfo::find(folder)? {
         None => doctor::signing(folder),
         // A running node holds the lock on its signing record, so use the voting key that it recorded at startup.
         Some(run) if run.votes_with.as_deref() == Some(key) => Ok(()),

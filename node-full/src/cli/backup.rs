@@ -6,7 +6,7 @@ use super::{
     control::{self, ControlRequest},
     output::{CommandError, CommandOutput, OutputMessage, Result},
     progress,
-    run_file::RunFile,
+    run_file::RunningNodeInfo,
 };
 use clap::Args;
 use medproof_basics::{
@@ -19,7 +19,7 @@ use medproof_ledger::{
     node::store_key,
     objects::{self, ObjectStorageClient},
 };
-use medproof_store::{BackupManifest, CheckProgress, CheckSection, STORE_VERSION, Store, StoreError};
+use medproof_store::{BackupManifest, CheckProgress, STORE_VERSION, Store, StoreError, StoreSection};
 use serde_json::{Value, json};
 use std::{
     fs,
@@ -63,7 +63,7 @@ impl BackupCommand {
 impl RestoreCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let data = &context.folder;
-        RunFile::require_stopped(data)?;
+        RunningNodeInfo::require_stopped(data)?;
         let key = store_key(data)?;
         let restore = |from: &Path| {
             Store::restore(from, &data.store(), &key).map_err(|error| match error {
@@ -95,7 +95,7 @@ impl RestoreCommand {
 /// If the node is running, its errors are all reported as `CliBackupFailed`, because scripts rely on that code. The
 /// error's `cause` value has the details.
 fn into_folder(context: &CommandContext, to: PathBuf) -> Result<Value> {
-    let is_running = RunFile::find(&context.folder)?.is_some();
+    let is_running = RunningNodeInfo::find(&context.folder)?.is_some();
     let result =
         control::perform(&context.folder, &ControlRequest::Backup(to.clone())).map_err(|failure| match failure {
             CommandError::Local(fault) if fault.code() == Code::from(&StoreError::Exists) => {
@@ -132,7 +132,7 @@ fn bucket(data: &DataFolder, location: &Path) -> Result<Option<ObjectStorageClie
 /// Migrates the ledger to the store format of this binary, and keeps the old file as a backup.
 pub(crate) fn migrate(context: &CommandContext) -> Result<CommandOutput> {
     let data = &context.folder;
-    RunFile::require_stopped(data)?;
+    RunningNodeInfo::require_stopped(data)?;
     let bar = progress::counter();
     let migrated = medproof_store::migrate(&data.store(), &store_key(data)?, &mut |rows| bar.set_position(rows));
     bar.finish_and_clear();
@@ -155,7 +155,7 @@ pub(crate) fn migrate(context: &CommandContext) -> Result<CommandOutput> {
 /// Recomputes and checks every hash in the ledger.
 pub(crate) fn fsck(context: &CommandContext) -> Result<CommandOutput> {
     let data = &context.folder;
-    RunFile::require_stopped(data)?;
+    RunningNodeInfo::require_stopped(data)?;
     let bar = progress::bar(0);
     let mut show = |progress: CheckProgress| {
         bar.set_message(name(progress.section));
@@ -183,12 +183,12 @@ pub(super) fn view(manifest: &BackupManifest) -> Value {
     })
 }
 
-const fn name(section: CheckSection) -> &'static str {
+const fn name(section: StoreSection) -> &'static str {
     match section {
-        CheckSection::Chain => "chain",
-        CheckSection::Log => "log",
-        CheckSection::State => "state",
-        CheckSection::Rows => "rows",
+        StoreSection::Chain => "chain",
+        StoreSection::Log => "log",
+        StoreSection::State => "state",
+        StoreSection::Rows => "rows",
         _ => "",
     }
 }

@@ -24,7 +24,7 @@ use medproof_core::{
 };
 use medproof_ledger::anchors;
 use medproof_server::{
-    epcis::service::capture::AnchoringProof, events::service::outbox, http::path_segment, packs::types::Verdicts,
+    epcis::service::capture::AnchoringProof, events::service::outbox, http::path_segment, packs::types::VerdictList,
 };
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -194,7 +194,7 @@ fn outbox_refusal(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
     let verdicts = match node.post("/v1/packs/verify", &[], &[scan]) {
         // The node belongs to no member, so it has dispensed nothing.
         Err(CommandError::Refused(problem)) if problem.get("status") == Some(&json!(403)) => return Ok(None),
-        answer => typed::<Verdicts>(&answer?)?.verdicts,
+        answer => typed::<VerdictList>(&answer?)?.verdicts,
     };
     Ok(verdicts.first().and_then(|verdict| verdict.waiting).map(|kind| outbox::refusal(EventKind(kind)).code()))
 }

@@ -9,20 +9,20 @@ use std::{ffi::OsStr, str::FromStr};
 
 /// The names of consecutive codes, usable as the value parser of an option.
 #[derive(Clone, Copy)]
-pub(super) struct NamedCodes<T> {
+pub(super) struct CodeNameParser<T> {
     first: T,
     names: &'static [&'static str],
 }
 
-pub(super) const MEMBER_REASON: NamedCodes<u8> =
-    NamedCodes { first: 1, names: &["own-wish", "licence-ended", "key-incident", "authority-order"] };
-pub(super) const RETURN_REASON: NamedCodes<u8> =
-    NamedCodes { first: 1, names: &["wrong-goods", "recall", "expired", "damaged", "surplus", "quality"] };
-pub(super) const DESTROY_REASON: NamedCodes<u8> = NamedCodes {
+pub(super) const MEMBER_REASON: CodeNameParser<u8> =
+    CodeNameParser { first: 1, names: &["own-wish", "licence-ended", "key-incident", "authority-order"] };
+pub(super) const RETURN_REASON: CodeNameParser<u8> =
+    CodeNameParser { first: 1, names: &["wrong-goods", "recall", "expired", "damaged", "surplus", "quality"] };
+pub(super) const DESTROY_REASON: CodeNameParser<u8> = CodeNameParser {
     first: 1,
     names: &["expired", "damaged", "recalled", "patient-return", "excursion", "authority-order"],
 };
-pub(super) const PACK_HOLD_REASON: NamedCodes<u8> = NamedCodes {
+pub(super) const PACK_HOLD_REASON: CodeNameParser<u8> = CodeNameParser {
     first: 1,
     names: &[
         "quality",
@@ -34,16 +34,17 @@ pub(super) const PACK_HOLD_REASON: NamedCodes<u8> = NamedCodes {
         "inspection",
     ],
 };
-pub(super) const LOT_HOLD_REASON: NamedCodes<u8> = NamedCodes {
+pub(super) const LOT_HOLD_REASON: CodeNameParser<u8> = CodeNameParser {
     first: 1,
     names: &["quality", "inspection", "suspected-falsification", "documents", "cleared", "mistake"],
 };
-pub(super) const SEVERITY: NamedCodes<u8> = NamedCodes { first: 1, names: &["high", "medium", "low"] };
-pub(super) const DEPTH: NamedCodes<u8> = NamedCodes { first: 1, names: &["wholesalers", "dispensers", "patients"] };
-pub(super) const UNDO_KIND: NamedCodes<u16> =
-    NamedCodes { first: 1000, names: &["dispensing", "partial-dispensing", "sample", "export"] };
+pub(super) const SEVERITY: CodeNameParser<u8> = CodeNameParser { first: 1, names: &["high", "medium", "low"] };
+pub(super) const DEPTH: CodeNameParser<u8> =
+    CodeNameParser { first: 1, names: &["wholesalers", "dispensers", "patients"] };
+pub(super) const UNDO_KIND: CodeNameParser<u16> =
+    CodeNameParser { first: 1000, names: &["dispensing", "partial-dispensing", "sample", "export"] };
 
-impl<T: Copy + Into<u16>> NamedCodes<T> {
+impl<T: Copy + Into<u16>> CodeNameParser<T> {
     /// Prints a warning with the known choices if `code` is not one of them. This is not an error, because the node may
     /// be newer than this binary and accept the code.
     pub(super) fn warn_if_unknown(self, output: &Printer, option: &str, code: Option<T>) {
@@ -62,7 +63,7 @@ impl<T: Copy + Into<u16>> NamedCodes<T> {
     }
 }
 
-impl<T: Copy + Into<u16> + TryFrom<u16> + FromStr + Send + Sync + 'static> TypedValueParser for NamedCodes<T> {
+impl<T: Copy + Into<u16> + TryFrom<u16> + FromStr + Send + Sync + 'static> TypedValueParser for CodeNameParser<T> {
     type Value = T;
 
     fn parse_ref(&self, command: &Command, arg: Option<&Arg>, value: &OsStr) -> Result<T, clap::Error> {

@@ -1,6 +1,6 @@
 //! The network checks of `medproof doctor`: a matching genesis, and a connection to each peer.
 
-use super::{CommandContext, output::CommandError, run_file::RunFile, status};
+use super::{CommandContext, output::CommandError, run_file::RunningNodeInfo, status};
 use medproof_basics::{
     clock::{Clock, format_time},
     code::Code,
@@ -13,8 +13,8 @@ use medproof_consensus::PeerAddress;
 use medproof_ledger::{
     chain,
     genesis_file::{self, GenesisFile, first_anchor},
-    health::{Condition, NetworkHealth},
-    network_file::NetworkFile,
+    health::{NetworkHealth, NodeCondition},
+    network_file::NetworkConfigFile,
     node::{peer_name, peers, store_key, validator_key},
 };
 use medproof_store::{Store, StoreOptions};
@@ -26,7 +26,7 @@ use std::{
 
 /// Runs the checks and returns each result with its name. Returns nothing if the folder or configuration is unreadable,
 /// which other checks report.
-pub(super) fn checks(context: &CommandContext, run: Option<&RunFile>) -> Vec<(&'static str, Result)> {
+pub(super) fn checks(context: &CommandContext, run: Option<&RunningNodeInfo>) -> Vec<(&'static str, Result)> {
     let data = &context.folder;
     let (Ok(config), Ok(_)) = (Config::load(data), genesis_file::stored(data)) else { return Vec::new() };
     let mut checks = vec![("genesis", genesis(data))];
@@ -58,7 +58,7 @@ fn genesis(data: &DataFolder) -> Result {
     if path.exists() && GenesisFile::load(&path)?.genesis()?.chain_id() != genesis.chain_id() {
         return Err(NodeError::new(Code::CliJoinOtherChain).with("path", path.display()));
     }
-    NetworkFile::load_from_folder(data)?.map_or(Ok(()), |file| file.require_chain_of(data, &data.network()))
+    NetworkConfigFile::load_from_folder(data)?.map_or(Ok(()), |file| file.require_chain_of(data, &data.network()))
 }
 
 /// Checks that a node without peers is the chain's only validator.
@@ -77,7 +77,7 @@ fn own_address(data: &DataFolder, listen: SocketAddr, peers: &[PeerAddress], is_
     if is_unreachable_for_peers(listen, peers) {
         return Err(NodeError::new(Code::CliDoctorLoopback).with("address", listen));
     }
-    let (file, name) = (NetworkFile::load_from_folder(data)?.filter(|_| is_running), peer_name(data)?);
+    let (file, name) = (NetworkConfigFile::load_from_folder(data)?.filter(|_| is_running), peer_name(data)?);
     let Some(own) = file.as_ref().and_then(|file| file.node(name)) else { return Ok(()) };
     check_connection(&own.peer()?, Code::CliDoctorOwnAddress)
 }
@@ -93,7 +93,7 @@ fn is_unreachable_for_peers(listen: SocketAddr, peers: &[PeerAddress]) -> bool {
 fn check_peer(data: &DataFolder, peer: &PeerAddress, network: Option<&NetworkHealth>) -> Result {
     check_connection(peer, Code::CliDoctorUnreachable)?;
     let (Some(network), Some(name)) = (network, peer.name().map(|name| name.to_string())) else { return Ok(()) };
-    if network.nodes.iter().any(|node| name.starts_with(&node.id) && node.condition == Condition::Unreachable) {
+    if network.nodes.iter().any(|node| name.starts_with(&node.id) && node.condition == NodeCondition::Unreachable) {
         let fingerprint = first_anchor(&genesis_file::stored(data)?)?.fingerprint();
         let error = NodeError::new(Code::CliDoctorTurnedAway).with("address", peer.host_port());
         return Err(error.with("key", peer_name(data)?).with("fingerprint", fingerprint));

@@ -7,7 +7,7 @@
 //! command ◄── {"rows":1000} … {"manifest":{…}} or {"fault":["code",[…]]}
 //! ```
 
-use super::{backup::view, output::Result, progress, run_file::RunFile};
+use super::{backup::view, output::Result, progress, run_file::RunningNodeInfo};
 use medproof_basics::{
     clock::Clock,
     code::Code,
@@ -100,7 +100,7 @@ impl Drop for ControlListener {
 pub(crate) fn perform(folder: &DataFolder, request: &ControlRequest) -> Result<Value> {
     let bar = progress::counter();
     let mut progress = |count| bar.set_position(count);
-    let done = match (RunFile::find(folder)?, request) {
+    let done = match (RunningNodeInfo::find(folder)?, request) {
         (Some(_), _) => send_request(folder, request, progress)?,
         (None, ControlRequest::Snapshot | ControlRequest::Rebuild) => {
             on_node(&Node::open(folder.clone(), Config::load(folder)?, Clock::wall())?, request, &mut progress)?

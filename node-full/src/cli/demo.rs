@@ -5,7 +5,7 @@ use super::{
     output::{CommandOutput, OutputMessage, Result},
     progress,
     run::{block_on, ended_early, init_logging, serve_until_stopped},
-    run_file::RunFile,
+    run_file::RunningNodeInfo,
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
 use clap::Args;
@@ -20,7 +20,7 @@ use medproof_core::encoding::Message;
 use medproof_demo::{
     outcomes::outcomes,
     patients,
-    year::{DemoSize, DemoYear},
+    year::{DemoSize, DemoYearGenerator},
 };
 use medproof_ledger::node::Node;
 use medproof_server::{
@@ -63,7 +63,7 @@ pub(crate) struct DemoCommand {
 
 impl DemoCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
-        RunFile::require_stopped(&context.folder)?;
+        RunningNodeInfo::require_stopped(&context.folder)?;
         let listen = with_port(self.listen)?;
         let is_new = !context.folder.path().join(DEMO_FILE).exists();
         let mut config = if is_new { Config::default() } else { Config::load(&context.folder)? };
@@ -105,10 +105,10 @@ impl DemoCommand {
         })
     }
 
-    async fn simulate_year(&self, node: &Arc<Node>) -> error::Result<DemoYear> {
+    async fn simulate_year(&self, node: &Arc<Node>) -> error::Result<DemoYearGenerator> {
         let scale = DemoSize { lots: self.lots, products: self.products };
         let bar = progress::bar(scale.lots as u64);
-        let year = DemoYear::begin(Arc::clone(node), scale).await?;
+        let year = DemoYearGenerator::begin(Arc::clone(node), scale).await?;
         year.pass(&|done, all| {
             bar.set_length(all as u64);
             bar.set_position(done as u64);
@@ -130,7 +130,7 @@ fn with_port(listen: SocketAddr) -> error::Result<SocketAddr> {
 }
 
 /// Writes `demo.json` with access tokens and sample scans.
-fn write_demo_file(node: &Node, year: &DemoYear) -> error::Result<()> {
+fn write_demo_file(node: &Node, year: &DemoYearGenerator) -> error::Result<()> {
     let found = outcomes(node, year)?;
     let issuer = issuer_in(node.folder(), node.genesis())?;
     let mut tokens = Map::new();

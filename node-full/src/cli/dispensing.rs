@@ -6,14 +6,14 @@ use super::{
     table::table,
 };
 use jiff::{Timestamp, tz::TimeZone};
-use medproof_server::dispensing::types::{Dispensing, Dispensings, NewDispensing, UndoDispensing};
+use medproof_server::dispensing::types::{DispenseRequest, DispensingList, DispensingRecord, UndoDispensingRequest};
 use serde_json::json;
 
 /// Dispenses to a patient, and prints the reference of the resulting FHIR record.
-pub(super) fn dispense(output: &Printer, node: &NodeClient, request: &NewDispensing) -> Result<CommandOutput> {
+pub(super) fn dispense(output: &Printer, node: &NodeClient, request: &DispenseRequest) -> Result<CommandOutput> {
     let response = node.post("/v1/dispensings", &[], request)?;
-    let Dispensing { record, ledger, amount, .. } = typed(&response)?;
-    let NewDispensing { code, patient, .. } = request;
+    let DispensingRecord { record, ledger, amount, .. } = typed(&response)?;
+    let DispenseRequest { code, patient, .. } = request;
     output.note(&output.phrase("done.patient-dispense", &[("count", &amount), ("code", code), ("patient", patient)]));
     let lines = record.iter().map(|record| format!("{RECORD}/{record}")).collect();
     let message = ledger.map(|_| OutputMessage::new("cli.pending").with("done", 1).with("count", 1));
@@ -26,7 +26,7 @@ pub(super) fn dispense(output: &Printer, node: &NodeClient, request: &NewDispens
 /// Prints a pack's dispensings, one per line.
 pub(super) fn list(output: &Printer, node: &NodeClient, scan: &str) -> Result<CommandOutput> {
     let response = node.get("/v1/dispensings", &[("code", scan)])?;
-    let Dispensings { left, dispensings, .. } = typed(&response)?;
+    let DispensingList { left, dispensings, .. } = typed(&response)?;
     let message = OutputMessage::new("cli.dispensings").with("count", dispensings.len()).with("left", left);
     Ok(CommandOutput {
         lines: table(output, "columns.dispensings", dispensings.iter().map(cells)),
@@ -35,17 +35,21 @@ pub(super) fn list(output: &Printer, node: &NodeClient, scan: &str) -> Result<Co
 }
 
 /// Reverses a dispensing, or a part of it.
-pub(super) fn undo(node: &NodeClient, query: &[(&str, &str)], request: &UndoDispensing) -> Result<CommandOutput> {
+pub(super) fn undo(
+    node: &NodeClient,
+    query: &[(&str, &str)],
+    request: &UndoDispensingRequest,
+) -> Result<CommandOutput> {
     let response = node.post("/v1/dispensings/undo", query, request)?;
-    let Dispensing { amount, returned, .. } = typed(&response)?;
+    let DispensingRecord { amount, returned, .. } = typed(&response)?;
     Ok(CommandOutput::message(
         OutputMessage::new("cli.dispensing-returned").with("done", returned).with("count", amount),
         response,
     ))
 }
 
-fn cells(dispensing: &Dispensing) -> [String; 5] {
-    let Dispensing { id, time_ms, amount, returned, staff, .. } = dispensing;
+fn cells(dispensing: &DispensingRecord) -> [String; 5] {
+    let DispensingRecord { id, time_ms, amount, returned, staff, .. } = dispensing;
     let time = i64::try_from(*time_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok()).unwrap_or_default();
     let time = TimeZone::system().to_datetime(time).strftime("%Y-%m-%d %H:%M");
     [id.clone(), time.to_string(), amount.to_string(), returned.to_string(), staff.as_deref().unwrap_or("-").to_owned()]

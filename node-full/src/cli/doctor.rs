@@ -3,7 +3,7 @@
 use super::{
     CommandContext, backup, connectivity,
     output::{CommandOutput, OutputMessage, Result},
-    run_file::RunFile,
+    run_file::RunningNodeInfo,
 };
 use medproof_basics::{
     clock::Clock,
@@ -15,7 +15,7 @@ use medproof_basics::{
 };
 use medproof_consensus::predict_role;
 use medproof_ledger::{
-    archive::Archive,
+    archive::ArchiveClient,
     chain, consensus_errors, genesis_file,
     node::{store_key, validator_key},
     postgres::PostgresDatabase,
@@ -29,7 +29,7 @@ use std::{
 
 pub(crate) fn perform(context: &CommandContext) -> Result<CommandOutput> {
     let data = &context.folder;
-    let run = RunFile::find(data)?;
+    let run = RunningNodeInfo::find(data)?;
     let is_running = run.is_some();
     let mut checks: Vec<(&str, error::Result)> = vec![
         ("folder", genesis_file::stored(data).map(|_| ())),
@@ -77,7 +77,8 @@ fn servers(data: &DataFolder) -> Vec<(&'static str, error::Result)> {
             None if settings.role == ServerRole::Read => Err(NodeError::new(Code::NodePostgresBehind)),
             _ => Ok(()),
         });
-    let objects = config.objects.map(|settings| Archive::new(&settings, data, genesis.chain_id())?.id().map(drop));
+    let objects =
+        config.objects.map(|settings| ArchiveClient::new(&settings, data, genesis.chain_id())?.id().map(drop));
     [("postgres", postgres), ("objects", objects)]
         .into_iter()
         .filter_map(|(name, found)| Some((name, found?)))

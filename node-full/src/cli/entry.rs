@@ -18,7 +18,7 @@ use serde_json::json;
 
 /// Generate a founder's keys, and print its entry for the `genesis.toml` of a new chain.
 #[derive(Debug, Args)]
-pub(crate) struct EntryCommand {
+pub(crate) struct GenesisEntryCommand {
     /// The member's number, different for each founder.
     member: u32,
     /// A role of the member; may be given more than once.
@@ -35,7 +35,7 @@ struct GenesisTables {
     member: [MemberEntry; 1],
 }
 
-impl EntryCommand {
+impl GenesisEntryCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         check_name("--name-zh", &self.names.name_zh)?;
         check_name("--name-en", &self.names.name_en)?;

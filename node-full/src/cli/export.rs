@@ -17,14 +17,14 @@ use std::path::PathBuf;
 pub(crate) struct ExportCommand {
     /// The list to export.
     #[arg(value_enum)]
-    list: ExportList,
+    list: ExportListKind,
     /// The output file, ending in `.xlsx` or `.csv`.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum ExportList {
+enum ExportListKind {
     Medicines,
     Lots,
     Stock,
@@ -33,9 +33,9 @@ enum ExportList {
 impl ExportCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let list = match self.list {
-            ExportList::Medicines => export::ExportKind::Medicines,
-            ExportList::Lots => export::ExportKind::Lots,
-            ExportList::Stock => export::ExportKind::Stock,
+            ExportListKind::Medicines => export::ExportKind::Medicines,
+            ExportListKind::Lots => export::ExportKind::Lots,
+            ExportListKind::Stock => export::ExportKind::Stock,
         };
         let format = match ListFileFormat::of_name(&self.out.display().to_string()) {
             Some(ListFileFormat::Csv) => "csv",

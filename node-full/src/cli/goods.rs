@@ -5,7 +5,7 @@ use super::{
     labels::LabelResolver,
     node_client::NodeClient,
     output::{CommandOutput, Result},
-    serials::CodeSource,
+    serials::CodeInputArgs,
 };
 use clap::Subcommand;
 use medproof_server::packs::types::goods::{NewLot, UnitContents};
@@ -36,7 +36,7 @@ pub(crate) enum UnitCommand {
         #[arg(long)]
         sscc: String,
         #[command(flatten)]
-        scans: CodeSource,
+        scans: CodeInputArgs,
     },
     /// Take packs and units out of a unit; everything if none is named.
     Unpack {
@@ -44,7 +44,7 @@ pub(crate) enum UnitCommand {
         #[arg(long)]
         sscc: String,
         #[command(flatten)]
-        scans: CodeSource,
+        scans: CodeInputArgs,
     },
 }
 

@@ -18,7 +18,7 @@ use medproof_consensus::PeerAddress;
 use medproof_core::identity::MemberId;
 use medproof_ledger::{
     genesis_file::{GenesisFile, GenesisValidatorEntry, MemberEntry, first_anchor},
-    network_file::{NetworkFile, NodeEntry},
+    network_file::{NetworkConfigFile, NodeEntry},
     node::{founding_keys, peer_name},
 };
 use medproof_server::members::types::Role;
@@ -111,22 +111,22 @@ impl JoinCommand {
         Ok(())
     }
 
-    fn read(&self) -> error::Result<NetworkFile> {
+    fn read(&self) -> error::Result<NetworkConfigFile> {
         let Some((name, founders)) = self.chain.as_ref().zip(self.founders) else {
             return if self.file.exists() {
-                NetworkFile::load(&self.file)
+                NetworkConfigFile::load(&self.file)
             } else {
                 Err(self.error(Code::CliJoinNoFile))
             };
         };
         if !self.file.exists() {
-            return Ok(NetworkFile {
+            return Ok(NetworkConfigFile {
                 founders,
                 genesis: GenesisFile::new(name, jiff::Timestamp::now()),
                 nodes: Vec::new(),
             });
         }
-        let file = NetworkFile::load(&self.file)?;
+        let file = NetworkConfigFile::load(&self.file)?;
         if (&file.genesis.name, file.founders) == (name, founders) {
             Ok(file)
         } else {
@@ -135,7 +135,7 @@ impl JoinCommand {
     }
 
     /// Adds the node to `file`, or updates its existing entry.
-    fn add_node(&self, data: &DataFolder, file: &mut NetworkFile) -> error::Result<NodeEntry> {
+    fn add_node(&self, data: &DataFolder, file: &mut NetworkConfigFile) -> error::Result<NodeEntry> {
         let name = peer_name(data)?;
         let before = file.node(name).cloned();
         file.nodes.retain(|node| node.name() != Some(name));
@@ -183,7 +183,7 @@ impl JoinCommand {
     }
 }
 
-fn fingerprint(file: &NetworkFile) -> error::Result<String> {
+fn fingerprint(file: &NetworkConfigFile) -> error::Result<String> {
     Ok(first_anchor(&file.genesis.genesis()?)?.fingerprint())
 }
 

@@ -13,7 +13,7 @@ use medproof_basics::{
     keyring::{public_key, to_hex},
     messages::Language,
 };
-use medproof_ledger::{genesis_file::GenesisFile, network_file::NetworkFile, node::validator_key};
+use medproof_ledger::{genesis_file::GenesisFile, network_file::NetworkConfigFile, node::validator_key};
 use medproof_server::{
     medicines::types::MedicineSearchResults,
     members::types::{MemberList, Role},
@@ -78,7 +78,7 @@ impl<'a> LabelResolver<'a> {
         let own = own_member(data).ok().filter(|_| is_own).map(|member| member.0);
         let peers = folder::read(&data.peers()).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
         let peers: BTreeMap<String, KnownPeer> = peers.unwrap_or_default();
-        let founders = NetworkFile::load_from_folder(data).ok().flatten().into_iter().flat_map(|file| file.nodes);
+        let founders = NetworkConfigFile::load_from_folder(data).ok().flatten().into_iter().flat_map(|file| file.nodes);
         let founders = founders.map(|node| KnownPeer { member: node.member, validator: node.validator });
         let mut owners = founders.chain(peers.into_values()).filter(|peer| peer.validator.as_deref() == Some(key));
         let member = own.or_else(|| owners.find_map(|peer| peer.member));

@@ -11,7 +11,7 @@ use clap::{Args, Subcommand};
 use medproof_basics::error::NodeError;
 use medproof_rules::Rule;
 use medproof_server::medicines::types::{
-    Limits, Medicine as Found, MedicineInfo, MedicineSearchResults, NewMedicine, NewProductAlias,
+    Medicine as Found, MedicineInfo, MedicineSearchResults, NewMedicine, NewProductAlias, TemperatureLimits,
 };
 
 /// Add and find medicines.
@@ -114,7 +114,7 @@ impl MedicineCommand {
 
 impl AddMedicineArgs {
     fn into_medicine(self) -> NewMedicine {
-        let limits = self.min_celsius.zip(self.max_celsius).map(|(min, max)| Limits {
+        let limits = self.min_celsius.zip(self.max_celsius).map(|(min, max)| TemperatureLimits {
             min_decicelsius: decicelsius(min),
             max_decicelsius: decicelsius(max),
             cumulative_minutes: self.cumulative_minutes,

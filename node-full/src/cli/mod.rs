@@ -99,7 +99,7 @@ struct CliArgs {
 enum Command {
     /// Create the data folder for a new node.
     Init(init::InitCommand),
-    Entry(entry::EntryCommand),
+    Entry(entry::GenesisEntryCommand),
     Join(join::JoinCommand),
     Run(run::RunArgs),
     /// Show every node of the chain and any problems.
@@ -179,7 +179,7 @@ enum Command {
     Postgres(postgres::PostgresCommand),
     /// Store and fetch snapshots and blocks in object storage.
     #[command(subcommand)]
-    Objects(objects::ObjectsCommand),
+    Objects(objects::ObjectStoreCommand),
     /// Upgrade a ledger written by an older version of MedProof. The old ledger stays as a backup.
     Migrate,
     /// Recompute and check every hash in the ledger.

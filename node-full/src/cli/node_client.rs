@@ -4,7 +4,7 @@ use super::{
     CommandContext,
     attempt::CommandAttempt,
     output::{CommandError, Result},
-    run_file::RunFile,
+    run_file::RunningNodeInfo,
     token,
 };
 use medproof_basics::{code::Code, error::NodeError, messages::Language};
@@ -37,24 +37,24 @@ impl NodeClient {
 
     /// Connects on behalf of `member`, or of the node's own member if `None`.
     pub(crate) fn for_member(context: &CommandContext, member: Option<u32>) -> Result<Self> {
-        let run = RunFile::required(&context.folder)?;
+        let run = RunningNodeInfo::required(&context.folder)?;
         let token = token::for_cli(&context.folder, member.map(MemberId))?;
         Ok(Self::for_command(context, run, token))
     }
 
     /// Connects with regulator permissions.
     pub(crate) fn as_regulator(context: &CommandContext) -> Result<Self> {
-        let run = RunFile::required(&context.folder)?;
+        let run = RunningNodeInfo::required(&context.folder)?;
         Ok(Self::for_command(context, run, token::for_regulator(&context.folder)?))
     }
 
     /// Connects as the node's operator, who reads the whole audit log.
     pub(crate) fn as_operator(context: &CommandContext) -> Result<Self> {
-        let run = RunFile::required(&context.folder)?;
+        let run = RunningNodeInfo::required(&context.folder)?;
         Ok(Self::for_command(context, run, token::for_operator(&context.folder)?))
     }
 
-    fn for_command(context: &CommandContext, run: RunFile, token: String) -> Self {
+    fn for_command(context: &CommandContext, run: RunningNodeInfo, token: String) -> Self {
         Self { attempt: Some(Arc::clone(&context.attempt)), ..Self::with(run.local, token, context.output.language()) }
     }
 

@@ -5,7 +5,7 @@ use super::{
     control::{self, ControlRequest},
     output::{CommandOutput, OutputMessage, Result},
     progress,
-    run_file::RunFile,
+    run_file::RunningNodeInfo,
 };
 use clap::Subcommand;
 use medproof_ledger::joining::adopt;
@@ -13,7 +13,7 @@ use medproof_server::replication;
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
-pub(crate) enum ObjectsCommand {
+pub(crate) enum ObjectStoreCommand {
     /// Store a snapshot for new nodes; the node may be running.
     Snapshot,
     /// Bring a stopped node's ledger up to date. An empty ledger starts from the newest snapshot.
@@ -27,13 +27,13 @@ pub(crate) enum ObjectsCommand {
     },
 }
 
-impl ObjectsCommand {
+impl ObjectStoreCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let data = &context.folder;
         let (code, done) = match self {
             Self::Snapshot => ("cli.objects.snapshot", control::perform(data, &ControlRequest::Snapshot)?),
             Self::Fetch { network, replay } => {
-                RunFile::require_stopped(data)?;
+                RunningNodeInfo::require_stopped(data)?;
                 network.map(|path| adopt(data, &path)).transpose()?;
                 let bar = progress::counter();
                 let fetched = replication::objects::fetch(data, !replay, &mut |height| bar.set_position(height));

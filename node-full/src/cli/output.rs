@@ -157,7 +157,7 @@ impl Printer {
     }
 
     /// Renders a message's title, detail and next step separately.
-    pub(crate) fn message(&self, msg: &OutputMessage) -> messages::Message {
+    pub(crate) fn message(&self, msg: &OutputMessage) -> messages::CatalogueMessage {
         messages::render(&msg.code, &msg.values, self.language)
     }
 }

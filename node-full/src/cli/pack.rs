@@ -9,11 +9,11 @@ use super::{
     node_client::NodeClient,
     output::{CommandOutput, OutputMessage, Printer, Result, is_done, item_lines},
     progress,
-    serials::{self, CodeSource},
+    serials::{self, CodeInputArgs},
 };
 use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, error::NodeError, folder};
-use medproof_server::{dispensing::types::UndoDispensing, packs::types::goods::NewPacks};
+use medproof_server::{dispensing::types::UndoDispensingRequest, packs::types::goods::RegisterPacksRequest};
 use serde_json::{Value, json};
 use std::{num::NonZeroU16, path::PathBuf};
 
@@ -140,14 +140,14 @@ pub(crate) struct RegisterPacksArgs {
     #[arg(long, value_name = "FILE", requires = "count")]
     out: Option<PathBuf>,
     #[command(flatten)]
-    serials: CodeSource,
+    serials: CodeInputArgs,
 }
 
 /// The arguments shared by all pack actions.
 #[derive(Debug, Args)]
 pub(crate) struct PackActionArgs {
     #[command(flatten)]
-    scans: CodeSource,
+    scans: CodeInputArgs,
     /// The site, as a GLN or the member's own number for it; defaults to the node's.
     #[arg(long)]
     site: Option<u64>,
@@ -233,7 +233,7 @@ impl PackActionArgs {
         };
         let query = [optional_param("site", self.site), optional_param("as", self.role)].concat();
         let query: Vec<(&str, &str)> = query.iter().map(|(name, value)| (*name, value.as_str())).collect();
-        dispensing::undo(&NodeClient::new(context)?, &query, &UndoDispensing { code, dispensing, amount })
+        dispensing::undo(&NodeClient::new(context)?, &query, &UndoDispensingRequest { code, dispensing, amount })
     }
 
     fn perform(
@@ -289,7 +289,7 @@ impl RegisterPacksArgs {
         let mut receipts = Vec::new();
         for part in serials.chunks(MAX_ITEMS_PER_REQUEST) {
             let (product, lot, quantity) = (self.product.clone(), self.lot.clone(), self.quantity);
-            let packs = NewPacks { product, lot, quantity, serials: part.to_vec() };
+            let packs = RegisterPacksRequest { product, lot, quantity, serials: part.to_vec() };
             receipts.push(node.post("/v1/packs/register", &[], &packs)?);
             bar.inc(part.len() as u64);
         }

@@ -8,7 +8,7 @@ use super::{
     table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_server::public::types::chain::{CurrentParameters, NewParameters, ParametersView};
+use medproof_server::public::types::chain::{CurrentParameters, ParameterChangeRequest, ParametersView};
 use std::path::PathBuf;
 
 /// Show and change the chain's parameters.
@@ -57,8 +57,8 @@ impl ParametersCommand {
 }
 
 impl ChangeParametersArgs {
-    fn parameters(&self) -> NewParameters {
-        NewParameters {
+    fn parameters(&self) -> ParameterChangeRequest {
+        ParameterChangeRequest {
             heartbeat_ms: self.heartbeat_seconds.map(|seconds| seconds.saturating_mul(1_000)),
             undo_days: self.undo_days,
             trusting_period_ms: self.trusting_period_days.map(|days| u64::from(days) * DAY_MS),

@@ -6,7 +6,7 @@ use super::{
     dispensing, lan,
     node_client::NodeClient,
     output::{CommandOutput, OutputMessage, Printer, Result},
-    run_file::RunFile,
+    run_file::RunningNodeInfo,
     table::table,
 };
 use clap::{Args, Subcommand};
@@ -18,7 +18,7 @@ use medproof_core::{
     plain::{Client, Problem},
 };
 use medproof_ledger::anchors;
-use medproof_server::dispensing::types::NewDispensing;
+use medproof_server::dispensing::types::DispenseRequest;
 use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,
@@ -144,7 +144,7 @@ impl PatientCommand {
             Self::Find(find) => find.perform(output, &node),
             Self::Show { patient } => show(output, &node, &patient),
             Self::Dispense { patient, scan, amount } => {
-                dispensing::dispense(output, &node, &NewDispensing { code: scan, patient, amount })
+                dispensing::dispense(output, &node, &DispenseRequest { code: scan, patient, amount })
             }
             Self::Record { file } => {
                 let bytes = folder::read(&file)?;
@@ -326,7 +326,7 @@ fn with_lot(output: &Printer, node: &NodeClient, product: &str, lot: &str) -> Re
 fn invite(context: &CommandContext, node: &NodeClient, patient: &str) -> Result<CommandOutput> {
     let invitation = node.post(&format!("/fhir/Patient/{patient}/$invite"), &[], &json!({}))?;
     // Put the code in the URL fragment, which browsers do not send to the server.
-    let link = format!("{}/my/#code={}", RunFile::required(&context.folder)?.api, text(&invitation, "/code"));
+    let link = format!("{}/my/#code={}", RunningNodeInfo::required(&context.folder)?.api, text(&invitation, "/code"));
     let message = OutputMessage::new("cli.patient.invited").with("code", text(&invitation, "/code"));
     let lines = vec![link.clone(), lan::qr(&link)?];
     Ok(CommandOutput { lines, ..CommandOutput::message(message, json!({ "link": link, "invitation": invitation })) })

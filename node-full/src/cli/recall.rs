@@ -14,7 +14,7 @@ use medproof_server::{
     inventory::types::stock::StockRow,
     medicines::types::BilingualNames,
     members::types::{CallerInfo, Role},
-    recalls::types::{NewRestriction, RecallImpact, RecordedRestriction, RestrictionAction, Restrictions},
+    recalls::types::{NewRestriction, RecallImpact, RecordedRestriction, RestrictionAction, RestrictionList},
 };
 use serde_json::{Value, json};
 
@@ -153,7 +153,7 @@ const fn is_regulator_only(measure: RestrictionAction) -> bool {
 }
 
 fn list(context: &CommandContext, found: Value) -> Result<CommandOutput> {
-    let Restrictions { products, lots } = typed(&found)?;
+    let RestrictionList { products, lots } = typed(&found)?;
     let line = |product: &str, names: &BilingualNames, lot: &str, state: &str| {
         [product, &names.name_zh, &names.name_en, lot, &context.output.state(state)].map(String::from)
     };

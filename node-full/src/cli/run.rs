@@ -4,7 +4,7 @@ use super::{
     CommandContext,
     control::ControlListener,
     output::{CommandOutput, OutputMessage, Result},
-    run_file::RunFile,
+    run_file::RunningNodeInfo,
 };
 use clap::Args;
 use medproof_basics::{
@@ -57,7 +57,7 @@ pub(crate) struct RunArgs {
 impl RunArgs {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let data = &context.folder;
-        RunFile::require_stopped(data)?;
+        RunningNodeInfo::require_stopped(data)?;
         if let Some(path) = &self.network {
             adopt(data, path)?;
         }
@@ -114,7 +114,7 @@ pub(super) async fn serve_until_stopped(
         ended = consensus.ended() => Err(ended_early(ended)),
         () = signals.recv() => Ok(()),
     };
-    RunFile::remove(&context.folder);
+    RunningNodeInfo::remove(&context.folder);
     serving.stop().await;
     if let Some(local) = local {
         local.stop().await;
@@ -158,7 +158,7 @@ fn announce(
         }
         _ => None,
     };
-    let run = RunFile { api, local, p2p: consensus.listen(), pid: std::process::id(), chain_id, votes_with };
+    let run = RunningNodeInfo { api, local, p2p: consensus.listen(), pid: std::process::id(), chain_id, votes_with };
     run.write(&context.folder)?;
     if context.output.is_json() {
         println!("{}", json!(run));

@@ -10,7 +10,7 @@ use std::{fs, net::SocketAddr, path::Path};
 
 /// The contents of `run.json`.
 #[derive(Clone, Debug, Deserialize, Serialize)]
-pub(crate) struct RunFile {
+pub(crate) struct RunningNodeInfo {
     /// The API's URL.
     pub(crate) api: String,
     /// The URL for local commands: always loopback and without TLS.
@@ -26,7 +26,7 @@ pub(crate) struct RunFile {
     pub(crate) votes_with: Option<String>,
 }
 
-impl RunFile {
+impl RunningNodeInfo {
     /// Returns the run file if a node is running on `folder`.
     pub(crate) fn find(folder: &DataFolder) -> Result<Option<Self>> {
         Ok(Self::read(folder)?.filter(Self::is_alive))

@@ -18,7 +18,7 @@ use std::{
 
 /// Codes given as arguments or in a file.
 #[derive(Debug, Args)]
-pub(crate) struct CodeSource {
+pub(crate) struct CodeInputArgs {
     /// Codes, as a scanner reads them or as printed on the pack.
     codes: Vec<String>,
     /// A file of codes: a workbook (.xlsx), or text with one code per line or with column headings; `-` is standard
@@ -27,7 +27,7 @@ pub(crate) struct CodeSource {
     file: Option<PathBuf>,
 }
 
-impl CodeSource {
+impl CodeInputArgs {
     /// Returns the codes from the arguments, followed by those from the file.
     pub(crate) fn read(&self) -> Result<Vec<String>> {
         let mut codes = self.codes.clone();
@@ -133,7 +133,7 @@ mod tests {
         let place = tempfile::tempdir().expect("a folder");
         let path = place.path().join("codes");
         folder::write_public(&path, b"A1\r\n\n B2\n").expect("written");
-        let source = CodeSource { codes: vec!["C3".into()], file: Some(path.clone()) };
+        let source = CodeInputArgs { codes: vec!["C3".into()], file: Some(path.clone()) };
         assert_eq!(source.required(), Ok(vec!["C3".into(), "A1".into(), "B2".into()]));
         let refused = |text: &[u8]| {
             folder::write_public(&path, text).expect("written");
@@ -142,7 +142,7 @@ mod tests {
         assert_eq!(refused(b"No;Serial;Lot\n1;A1;L1\n"), Ok(vec!["C3".into(), "A1".into()]));
         assert_eq!(refused(b"Serial;Lot\nA1;L2\n"), Err("list.other-lot"));
         assert_eq!(refused(b"(01)09504000059125(21)A1\n"), Err("list.other-lot"));
-        let none = CodeSource { codes: Vec::new(), file: None };
+        let none = CodeInputArgs { codes: Vec::new(), file: None };
         assert_eq!(none.required().map_err(|error| error.code().as_str()), Err("cli.no-codes"));
     }
 }

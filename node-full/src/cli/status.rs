@@ -6,7 +6,7 @@ use super::{
     output::{CommandError, CommandOutput, OutputMessage, Printer, Result},
     table::align,
 };
-use medproof_ledger::health::{Finding, NetworkHealth, PeerHealth};
+use medproof_ledger::health::{HealthProblem, NetworkHealth, PeerHealth};
 use serde_json::{Value, json};
 
 pub(super) fn perform(context: &CommandContext) -> Result<CommandOutput> {
@@ -37,7 +37,7 @@ fn health_from_error(problem: Value) -> Result<NetworkHealth> {
     if network.findings.is_empty() {
         let text = |name| problem.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
         let name = network.nodes.iter().find(|node| node.own).map(|node| node.name.clone()).unwrap_or_default();
-        network.findings.push(Finding { code: text("type"), name, detail: text("title"), next: text("next") });
+        network.findings.push(HealthProblem { code: text("type"), name, detail: text("title"), next: text("next") });
     }
     Ok(network)
 }

@@ -3,7 +3,7 @@
 use super::{
     CommandContext,
     output::{CommandOutput, Result},
-    run_file::RunFile,
+    run_file::RunningNodeInfo,
 };
 use clap::Args;
 use medproof_basics::{clock::Clock, config::Config, error, folder::DataFolder};
@@ -46,7 +46,7 @@ impl TokenArgs {
         let token = issue(&context.folder, &caller, self.hours)?;
         if self.link {
             // Browsers do not send the URL fragment, so the token stays out of requests.
-            let link = format!("{}/console/#token={token}", RunFile::required(&context.folder)?.api);
+            let link = format!("{}/console/#token={token}", RunningNodeInfo::required(&context.folder)?.api);
             return Ok(CommandOutput::lines(vec![link.clone()], json!({ "link": link, "hours": self.hours })));
         }
         Ok(CommandOutput::lines(vec![token.clone()], json!({ "token": token, "hours": self.hours })))

@@ -5,7 +5,7 @@ use super::{
     labels::LabelResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result, item_text},
-    serials::{CodeSource, read_json},
+    serials::{CodeInputArgs, read_json},
     table::table,
 };
 use clap::{Args, Subcommand};
@@ -64,7 +64,7 @@ pub(crate) struct DeliveryArgs {
     #[arg(long)]
     advice: String,
     #[command(flatten)]
-    scans: CodeSource,
+    scans: CodeInputArgs,
 }
 
 impl OrderCommand {

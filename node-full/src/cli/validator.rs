@@ -7,13 +7,13 @@ use super::{
     labels::LabelResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result},
-    run_file::RunFile,
+    run_file::RunningNodeInfo,
     table::table,
 };
 use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, config::Config, error::NodeError, folder::DataFolder, keyring};
 use medproof_ledger::node;
-use medproof_server::public::types::chain::{NewValidators, SigningSet, ValidatorView};
+use medproof_server::public::types::chain::{ValidatorChangeRequest, ValidatorSetView, ValidatorView};
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, path::PathBuf};
 
@@ -66,13 +66,13 @@ impl ValidatorChangeArgs {
         }
         powers.extend(self.added.iter().cloned());
         let validators = powers.into_iter().map(|(key, power)| ValidatorView { key, power }).collect();
-        save_request(&self.file, node.post("/v1/validators", &[], &NewValidators { validators })?)
+        save_request(&self.file, node.post("/v1/validators", &[], &ValidatorChangeRequest { validators })?)
     }
 }
 
 fn own(context: &CommandContext) -> Result<CommandOutput> {
     let key = own_key(&context.folder)?;
-    let listen = match RunFile::find(&context.folder)? {
+    let listen = match RunningNodeInfo::find(&context.folder)? {
         Some(run) => run.p2p,
         None => Config::load(&context.folder)?.consensus.listen,
     };
@@ -101,7 +101,7 @@ fn list(context: &CommandContext) -> Result<CommandOutput> {
 }
 
 fn new(context: &CommandContext, confirmation: &ConfirmationArgs) -> Result<CommandOutput> {
-    RunFile::require_stopped(&context.folder)?;
+    RunningNodeInfo::require_stopped(&context.folder)?;
     confirmation.require_for(&context.output, "ask.validator-new", || context.folder.path().display().to_string())?;
     let key = keyring::to_hex(&node::new_validator_key(&context.folder)?.0);
     Ok(CommandOutput::message(OutputMessage::new("cli.validator.new").with("key", &key), json!({ "key": key })))
@@ -109,7 +109,7 @@ fn new(context: &CommandContext, confirmation: &ConfirmationArgs) -> Result<Comm
 
 /// Returns each validator's voting power, by key.
 fn voting_powers(found: &Value) -> Result<BTreeMap<String, u32>> {
-    let validators = typed::<SigningSet>(found)?.validators;
+    let validators = typed::<ValidatorSetView>(found)?.validators;
     Ok(validators.into_iter().map(|ValidatorView { key, power }| (key, power)).collect())
 }
 

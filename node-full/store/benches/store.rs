@@ -8,7 +8,7 @@
 mod support;
 
 use medproof_core::{
-    encoding::Wire,
+    encoding::WireFormat,
     header::{Header, HeaderFields, Height, UnixMillis},
     state::Path,
 };

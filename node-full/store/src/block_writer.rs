@@ -11,7 +11,7 @@ use crate::{
     tables::{self, BytesTable},
 };
 use medproof_core::{
-    encoding::Wire,
+    encoding::WireFormat,
     log::{LeafIndex, TreeSize},
 };
 use redb::{ReadableTable, WriteTransaction};

@@ -21,7 +21,7 @@ use medproof_core::{
 /// A part of the store that is checked separately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
-pub enum CheckSection {
+pub enum StoreSection {
     /// Headers, certificates, validator sets.
     Chain,
     /// Entries, events, tiles.
@@ -37,7 +37,7 @@ pub enum CheckSection {
 #[expect(clippy::exhaustive_structs, reason = "a report of two numbers")]
 pub struct CheckProgress {
     /// The section being checked.
-    pub section: CheckSection,
+    pub section: StoreSection,
     /// Number of records checked so far.
     pub done: u64,
     /// Total number of records in the section.
@@ -70,13 +70,13 @@ impl CheckReport {
 }
 
 /// Every section, in the order in which they are checked.
-pub(crate) const SECTIONS: [CheckSection; 4] =
-    [CheckSection::Chain, CheckSection::Log, CheckSection::State, CheckSection::Rows];
+pub(crate) const SECTIONS: [StoreSection; 4] =
+    [StoreSection::Chain, StoreSection::Log, StoreSection::State, StoreSection::Rows];
 
 /// The state of an integrity check of one section.
 pub(crate) struct SectionChecker<'a> {
     view: &'a StoreView,
-    section: CheckSection,
+    section: StoreSection,
     done: u64,
     total: u64,
     progress: &'a mut dyn FnMut(CheckProgress),
@@ -86,15 +86,15 @@ impl<'a> SectionChecker<'a> {
     /// Checks one section and returns the number of records in it.
     pub(crate) fn run(
         view: &'a StoreView,
-        section: CheckSection,
+        section: StoreSection,
         progress: &'a mut dyn FnMut(CheckProgress),
     ) -> Result<u64, StoreError> {
         let mut check = Self { view, section, done: 0, total: 0, progress };
         match section {
-            CheckSection::Chain => check.chain()?,
-            CheckSection::Log => check.log()?,
-            CheckSection::State => check.state()?,
-            CheckSection::Rows => check.rows()?,
+            StoreSection::Chain => check.chain()?,
+            StoreSection::Log => check.log()?,
+            StoreSection::State => check.state()?,
+            StoreSection::Rows => check.rows()?,
         }
         check.report();
         Ok(check.done)

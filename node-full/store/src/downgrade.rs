@@ -7,7 +7,7 @@ use crate::{
     migrate::{ENTRY_ROWS, PREVIOUS_VERSION},
     record::RecordId,
     sealed::{FileHeader, StoreKey},
-    source::{RowSource, snapshot},
+    source::{RowCopySource, snapshot},
     store::{Store, StoreOptions},
     tables::{self, BytesTable},
 };
@@ -21,7 +21,7 @@ pub fn downgrade_store(path: &Path, key: &StoreKey) -> Result<(), StoreError> {
     let write = db.begin_write().map_err(|e| to_error(e.into()))?;
     let mut rows = write.open_table(BytesTable::new(ENTRY_ROWS)).map_err(|e| to_error(e.into()))?;
     let mut index = 0_u64;
-    RowSource { txn: &from, health: &health }.each_row("bundle", &mut |_, bundle| {
+    RowCopySource { txn: &from, health: &health }.each_row("bundle", &mut |_, bundle| {
         for entry in entries_of(bundle) {
             rows.insert(&index.to_be_bytes()[..], entry).map_err(|e| to_error(e.into()))?;
             index += 1;

@@ -1,7 +1,7 @@
 //! Offline integrity check that also works on damaged stores.
 
 use crate::{
-    check::{CheckProgress, CheckReport, CheckSection, SECTIONS, SectionChecker},
+    check::{CheckProgress, CheckReport, SECTIONS, SectionChecker, StoreSection},
     disk::FileDisk,
     error::{DamageKind, StoreError},
     record::RecordId,
@@ -39,7 +39,7 @@ pub fn fsck(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(CheckProgress)
 fn check_section(
     path: &Path,
     key: &StoreKey,
-    section: CheckSection,
+    section: StoreSection,
     progress: &mut dyn FnMut(CheckProgress),
 ) -> Result<u64, StoreError> {
     let disk = Arc::new(CopyOnWriteDisk::over(FileDisk::open(path)?)?);

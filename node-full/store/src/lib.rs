@@ -56,7 +56,7 @@ mod view;
 
 pub use backup::{BACKUP_FILES, BackupManifest};
 pub use block::{LoggedEvent, NewBlock, UndecidedProposal};
-pub use check::{CheckProgress, CheckReport, CheckSection};
+pub use check::{CheckProgress, CheckReport, StoreSection};
 #[doc(hidden)]
 pub use compat::*;
 pub use disk::{Disk, FileDisk};
@@ -68,7 +68,7 @@ pub use log::LogTail;
 pub use migrate::{MigrationReport, migrate};
 pub use newest::{read_newest, write_newest};
 pub use record::RecordId;
-pub use remote::{RemoteEvents, RemoteRows, RemoteSources};
+pub use remote::{RemoteEventReader, RemoteRowReader, RemoteSources};
 pub use rows::{KeyValue, RowRange, RowWrite};
 pub use sealed::StoreKey;
 pub use store::{LeafChanges, STORE_VERSION, Store, StoreOptions};

@@ -14,7 +14,7 @@ use crate::{
     log::{TILE_WIDTH, put_entry},
     record::RecordId,
     sealed::{FileHeader, StoreKey},
-    source::{RowSource, snapshot},
+    source::{RowCopySource, snapshot},
     store::{STORE_VERSION, Store, StoreOptions},
     tables,
 };
@@ -81,7 +81,7 @@ pub fn migrate(
 fn copy(disk: Arc<FileDisk>, path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Result<(), StoreError> {
     let (db, health) = Store::open_engine(disk, key, &StoreOptions::default())?;
     let txn = snapshot(&db, &health)?;
-    let source = RowSource { txn: &txn, health: &health };
+    let source = RowCopySource { txn: &txn, health: &health };
     let new = Store::create(path, key, &StoreOptions::default())?;
     let mut rows = 0;
     let mut step = || {
@@ -102,7 +102,7 @@ fn copy(disk: Arc<FileDisk>, path: &Path, key: &StoreKey, progress: &mut dyn FnM
 
 /// Groups version 1's per-entry rows into bundles.
 fn bundles(
-    source: RowSource<'_>,
+    source: RowCopySource<'_>,
     put: &mut crate::source::RowVisitor<'_>,
     step: &mut dyn FnMut(),
 ) -> Result<(), StoreError> {

@@ -9,13 +9,13 @@ use std::sync::Arc;
 #[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
 pub struct RemoteSources {
     /// The server that holds some of the caller's own tables.
-    pub rows: Option<Arc<dyn RemoteRows>>,
+    pub rows: Option<Arc<dyn RemoteRowReader>>,
     /// The server that holds events moved out of the file.
-    pub events: Option<Arc<dyn RemoteEvents>>,
+    pub events: Option<Arc<dyn RemoteEventReader>>,
 }
 
 /// Read access to the caller's own tables when they are held on a remote server.
-pub trait RemoteRows: Send + Sync {
+pub trait RemoteRowReader: Send + Sync {
     /// Returns true if the server holds `table`.
     fn holds(&self, table: &str) -> bool;
 
@@ -24,7 +24,7 @@ pub trait RemoteRows: Send + Sync {
 }
 
 /// Read access to events held on a remote server. The store verifies each event against its own log.
-pub trait RemoteEvents: Send + Sync {
+pub trait RemoteEventReader: Send + Sync {
     /// Returns one event of the block at `height`, given the event's index within that block.
     fn event(&self, view: &StoreView, height: Height, place: u32) -> Result<Vec<u8>, StoreError>;
 }

@@ -13,12 +13,12 @@ pub(crate) type RowVisitor<'a> = dyn FnMut(&[u8], &[u8]) -> Result<(), StoreErro
 
 /// A read transaction to copy rows from.
 #[derive(Clone, Copy)]
-pub(crate) struct RowSource<'a> {
+pub(crate) struct RowCopySource<'a> {
     pub(crate) txn: &'a ReadTransaction,
     pub(crate) health: &'a DamageTracker,
 }
 
-impl RowSource<'_> {
+impl RowCopySource<'_> {
     /// Returns the names of all tables as the storage engine knows them, including any `row.` prefix.
     pub(crate) fn table_names(self) -> Result<Vec<String>, StoreError> {
         let names = self.txn.list_tables().map_err(|e| self.health.to_error(e, RecordId::Engine))?;

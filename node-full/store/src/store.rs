@@ -10,7 +10,7 @@ use crate::{
     remote::RemoteSources,
     rows::{self, RowWrite},
     sealed::{DamageTracker, EncryptedDisk, FileHeader, StoreKey},
-    source::{RowSource, RowVisitor},
+    source::{RowCopySource, RowVisitor},
     tables::{self, BytesTable},
     tip::{check_newest, check_tip},
     tree::{self, NodeCache, StagedChanges},
@@ -225,7 +225,7 @@ impl Store {
     /// Copies a table from another store. `table` is its name in the storage engine, including any `row.` prefix.
     pub(crate) fn copy_table(
         &self,
-        source: RowSource<'_>,
+        source: RowCopySource<'_>,
         table: &str,
         step: &mut dyn FnMut(),
     ) -> Result<(), StoreError> {

@@ -5,16 +5,16 @@ use crate::{
     error::{DamageKind, HeaderRef, StoreError},
     log::{LogTail, TILE_WIDTH, decode_tile, entries_of, merkle_root, put_entry},
     record::RecordId,
-    remote::{RemoteRows, RemoteSources},
+    remote::{RemoteRowReader, RemoteSources},
     rows::{KeyValue, RowRange},
     sealed::DamageTracker,
-    source::RowSource,
+    source::RowCopySource,
     tables::{self, BytesTable, LeafTable, tile_key},
     tree::{self, HashedNode, LeafRow, NodeCache, NodeKey, StoredSubtree, SubtreeSummary, TreeNode, TreeRead},
 };
 use medproof_core::{
     certificate::Certificate,
-    encoding::{Message, Wire},
+    encoding::{Message, WireFormat},
     event::Event,
     handover::HandOver,
     hash::Digest,
@@ -220,7 +220,7 @@ impl StoreView {
     fn verify_root<P>(
         &self,
         proof: P,
-        root: impl Fn(&P) -> Result<NodeHash, state::StateError>,
+        root: impl Fn(&P) -> Result<NodeHash, state::StateProofError>,
     ) -> Result<P, StoreError> {
         let is_valid = root(&proof) == Ok(self.state_root());
         if is_valid { Ok(proof) } else { Err(StoreError::damaged(NodeKey::ROOT.record(), DamageKind::Contradicts)) }
@@ -402,7 +402,7 @@ impl StoreView {
         }
     }
 
-    fn remote_for(&self, table: &str) -> Option<&dyn RemoteRows> {
+    fn remote_for(&self, table: &str) -> Option<&dyn RemoteRowReader> {
         self.0.remote.rows.as_deref().filter(|remote| remote.holds(table))
     }
 
@@ -463,8 +463,8 @@ impl StoreView {
     }
 
     /// Returns a row source for copying.
-    pub(crate) fn source(&self) -> RowSource<'_> {
-        RowSource { txn: &self.0.txn, health: &self.0.health }
+    pub(crate) fn source(&self) -> RowCopySource<'_> {
+        RowCopySource { txn: &self.0.txn, health: &self.0.health }
     }
 
     fn get(
@@ -476,7 +476,7 @@ impl StoreView {
         table.get(key).map_err(|e| self.0.health.to_error(e, record()))
     }
 
-    fn decoded<T: Wire>(
+    fn decoded<T: WireFormat>(
         &self,
         table: &ReadOnlyBytesTable,
         key: &[u8],

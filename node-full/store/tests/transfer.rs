@@ -2,7 +2,9 @@
 
 use crate::support::{ReferenceChain, Rng, changes, key, logged_event};
 use medproof_core::{header::Height, log::LeafIndex};
-use medproof_store::{DamageKind, RecordId, RemoteEvents, RemoteSources, Store, StoreError, StoreOptions, StoreView};
+use medproof_store::{
+    DamageKind, RecordId, RemoteEventReader, RemoteSources, Store, StoreError, StoreOptions, StoreView,
+};
 use std::{path::Path, sync::Arc};
 
 fn filled(path: &Path) -> Store {
@@ -47,9 +49,9 @@ fn modified_or_truncated_part_fails_the_check() {
 }
 
 /// A remote that always returns the block's first event.
-struct FirstEventRemote;
+struct FirstEventOnlyReader;
 
-impl RemoteEvents for FirstEventRemote {
+impl RemoteEventReader for FirstEventOnlyReader {
     fn event(&self, _: &StoreView, height: Height, _: u32) -> Result<Vec<u8>, StoreError> {
         Ok(logged_event(height.0, 0).event)
     }
@@ -62,7 +64,7 @@ fn remote_events_are_verified_against_the_log() {
     let before = store.view();
     assert_eq!(store.move_events(&moved, LeafIndex(3)).unwrap().event(moved[0]), Err(StoreError::Away("objects")));
     assert!(store.check(&mut |_| {}).is_clean());
-    let store = store.with_remote(RemoteSources { rows: None, events: Some(Arc::new(FirstEventRemote)) }).unwrap();
+    let store = store.with_remote(RemoteSources { rows: None, events: Some(Arc::new(FirstEventOnlyReader)) }).unwrap();
     assert_eq!(store.view().event(moved[0]), before.event(moved[0]));
     assert_eq!(
         store.view().event(moved[1]),

@@ -1,5 +1,5 @@
-//! Imports every public Rust path of the node's released crates, so that a missing one fails the build.
-//! `tests/tests/released.rs` checks core.
+//! Imports every public Rust path of the released crates, so that a missing one fails the build.
+//! `tests/tests/released.rs` also checks core's signatures.
 
 #![allow(unused_imports, deprecated, reason = "the imports are the test")]
 
@@ -222,6 +222,119 @@ mod node {
     use medproof_node::service::witnesses::Witnesses as _;
     use medproof_node::silence::{of_error as _, of_role as _};
     use medproof_node::token::{Claims as _, Issuer as _, MAX_HOURS as _, Verifier as _, bearer as _};
+}
+
+mod core {
+    use medproof_core::anchor::{Anchor as _, MAX_TRUSTING_PERIOD_MS as _};
+    use medproof_core::bucket::{Bucket as _, MAX_BITS as _, MIN_BITS as _};
+    use medproof_core::bundle::{Bundle as _, MAX_PROOF_BYTES as _};
+    use medproof_core::certificate::{
+        Certificate as _, CertificateError as _, Signers as _, VoteKind as _, precommit_message as _, vote_message as _,
+    };
+    use medproof_core::client::{
+        Advanced as _, BundlePart as _, Client as _, Consistency as _, Contents as _, Many as _, Opened as _,
+        Recalled as _, RecordAnswer as _, Seller as _, SellerDoubt as _, TrustError as _, Update as _, scan_keys as _,
+    };
+    use medproof_core::custody::{Chain as _, Custody as _, Step as _, holder as _, holder_salt as _, place as _};
+    use medproof_core::disclosure::{
+        Disclosure as _, Field as _, FieldsDiffer as _, MAX_FIELDS as _, MAX_VALUE_BYTES as _, commitment as _,
+        field_leaf as _,
+    };
+    use medproof_core::encoding::{
+        DecodeError as _, FORMAT_VERSION as _, MAGIC as _, Message as _, MessageType as _, PRELUDE_LEN_BYTES as _,
+        Reader as _, SUITE as _, Wire as _, put_bytes8 as _, put_bytes16 as _, put_count16 as _, put_prelude as _,
+        put_u48 as _,
+    };
+    use medproof_core::event::{
+        Event as _, EventHead as _, EventKind as _, LogEntry as _, MAX_BODY_BYTES as _, MemberRole as _, body_hash as _,
+    };
+    use medproof_core::facts::{
+        Facts as _, Found as _, Gap as _, ProofGap as _, Source as _, derive as _, derive_pack as _,
+    };
+    use medproof_core::fork::Fork as _;
+    use medproof_core::genesis::{FirstMember as _, Genesis as _};
+    use medproof_core::handover::{HandOver as _, MAX_HAND_OVERS as _};
+    use medproof_core::hash::{Digest as _, Tag as _, sha256 as _, tagged as _};
+    use medproof_core::header::{
+        HEADER_LEN_BYTES as _, HEADER_MAX_BYTES as _, Header as _, HeaderFields as _, Height as _, UnixMillis as _,
+    };
+    use medproof_core::identity::{
+        Day as _, IdentityError as _, MemberId as _, PackId as _, ProductCode as _, Scheme as _, Sscc as _,
+        check_mod10 as _, is_cset82 as _,
+    };
+    use medproof_core::info::{MemberInfo as _, ProductInfo as _, is_domain as _};
+    use medproof_core::keys::{
+        KeyError as _, KeyNumber as _, PublicKey as _, Signature as _, registration_message as _,
+    };
+    use medproof_core::leaf::path::{
+        Family as _, KIND_LOT as _, KIND_PACK as _, KIND_PRODUCT as _, LotRef as _, Paths as _,
+    };
+    use medproof_core::leaf::{
+        Counter as _, Exposure as _, Family as _, Holds as _, Interval as _, Key as _, LEAF_VERSION as _, Leaf as _,
+        LeafError as _, Lot as _, LotRef as _, MAX_INTERVALS as _, MAX_UNIT_DEPTH as _, Member as _, MemberState as _,
+        Pack as _, Parameters as _, Parent as _, Paths as _, Place as _, Prior as _, Product as _, Record as _,
+        RetiredPack as _, State as _, StateCode as _, StorageLimits as _, Unit as _, UnitPlace as _,
+    };
+    use medproof_core::log::{
+        LeafIndex as _, LogError as _, LogHash as _, LogNodes as _, LogProof as _, MemoryLog as _, TreeSize as _,
+        consistency_proof as _, inclusion_proof as _, root_at as _, root_from_inclusion as _,
+        roots_from_consistency as _, verify_consistency as _, verify_inclusion as _,
+    };
+    use medproof_core::notice::{Measure as _, Notice as _};
+    use medproof_core::plain::flat::{
+        advance as _, bucket_prefix as _, check_fork as _, info as _, memory as _, message_from_text as _, number as _,
+        parse_scan as _, problem as _, read_message as _, scan_codes as _, settle as _, verify as _,
+        verify_bucket as _, verify_bundle as _, verify_many as _,
+    };
+    use medproof_core::plain::{
+        Advanced as _, AnchorInfo as _, Axes as _, Client as _, Contents as _, Fault as _, Finding as _,
+        Happening as _, Inquiry as _, Issuer as _, Many as _, ManySettled as _, MemberInfo as _, Opened as _,
+        Policy as _, Problem as _, ProductInfo as _, Question as _, Reading as _, Recalled as _, Reply as _,
+        ScanInfo as _, Seller as _, Settled as _, States as _, Verdict as _, check_fork as _, message_from_text as _,
+        parse_scan as _, read_message as _, scan_codes as _,
+    };
+    use medproof_core::proof::{Answer as _, Key as _, MAX_KEYS as _, Proof as _, QrProof as _};
+    use medproof_core::prove::{
+        ProveError as _, judge_own as _, prove as _, prove_bucket as _, required_paths as _, scan_keys as _,
+    };
+    use medproof_core::scan::carrier::{Carrier as _, CarrierKind as _};
+    use medproof_core::scan::digital_link::{Link as _, parse as _, qualifiers as _};
+    use medproof_core::scan::element_string::elements as _;
+    use medproof_core::scan::pairing::{
+        check_exclusions as _, check_repeats as _, check_requisites as _, check_signature_key as _,
+    };
+    use medproof_core::scan::write::{
+        CANONICAL_STEM as _, Symbol as _, canonical_link as _, digital_link as _, element_string as _,
+        scan_string as _, split_bracketed as _, with_check_digit as _,
+    };
+    use medproof_core::scan::{
+        CryptoTail as _, Element as _, Elements as _, Form as _, Label as _, MAX_LEN_BYTES as _, MAX_READINGS as _,
+        Mode as _, Reading as _, Repair as _, Repairs as _, Scan as _, ScanError as _, Target as _, parse as _,
+    };
+    use medproof_core::state::{
+        BucketProof as _, End as _, Fork as _, Leaves as _, Lookup as _, MAX_BUCKET_LEVELS as _, MAX_ENDS as _,
+        MAX_SUBTREE_LEAVES as _, MAX_VALUE_BYTES as _, MemoryTree as _, NodeHash as _, Path as _, Prefix as _,
+        StateError as _, StateProof as _, Subtree as _, Terminal as _, ValueHash as _, complete_root as _,
+        compress as _, expand as _, prove as _, prove_bucket as _, simulate as _,
+    };
+    use medproof_core::text::{
+        FRAGMENT_PREFIX as _, QR_PREFIX as _, from_fragment as _, from_qr_text as _, to_fragment as _, to_qr_text as _,
+    };
+    use medproof_core::validators::{MAX_VALIDATORS as _, Validator as _, ValidatorSet as _};
+    use medproof_core::verdict::codes::{
+        ABSENT_LOT as _, ABSENT_PACK as _, ABSENT_UNIT as _, ACTIVE as _, AMBIGUOUS as _, CARRIED as _,
+        CODES_DIFFER as _, DISSOLVED_UNIT as _, EXCURSION as _, EXPIRED as _, EXPIRY_MISMATCH as _, FUTURE as _,
+        ISSUER_NOT_ADMITTED as _, KEY_COMPROMISED as _, LOT_MISMATCH as _, LOT_ONLY as _, MAIN_CODE_UNKNOWN as _,
+        NEWER_LEAF as _, NOT_DISPENSED as _, OLDER_HEADER as _, PRODUCT_ONLY as _, READ_AS as _, RETIRED_PACK as _,
+        STALE as _, SUPERSEDED as _, TYPED as _, UNIT_ONLY as _, UNKNOWN_PRODUCT as _, emvs_alert as _, state as _,
+        vrs_additional_info as _, vrs_failure_reason as _,
+    };
+    use medproof_core::verdict::table::{TABLE as _, aged as _, cell as _};
+    use medproof_core::verdict::{
+        Agreement as _, AsOf as _, Expiry as _, Freshness as _, Identifier as _, Issuer as _, KeyState as _,
+        Level as _, Match as _, Mode as _, Overall as _, PackDetails as _, Policy as _, Purpose as _, Settled as _,
+        States as _, Trust as _, Verdict as _, fits as _, settle as _,
+    };
 }
 
 mod consensus {

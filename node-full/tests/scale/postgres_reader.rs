@@ -19,7 +19,7 @@ use medproof_consensus::Chain;
 use medproof_core::{header::Height, identity::MemberId};
 use medproof_demo::{
     AUTHORITY, HOSPITAL,
-    year::{DemoSize, DemoYear},
+    year::{DemoSize, DemoYearGenerator},
 };
 use medproof_ledger::postgres::PostgresWriter;
 use medproof_server::{
@@ -30,7 +30,7 @@ use medproof_server::{
 use serde_json::json;
 use std::{process::Command, sync::Arc};
 
-struct NodeTrio {
+struct ThreeNodeFixture {
     writer: TestNode,
     reader: TestNode,
     plain: TestNode,
@@ -39,7 +39,7 @@ struct NodeTrio {
     lots: Vec<String>,
 }
 
-impl NodeTrio {
+impl ThreeNodeFixture {
     async fn after_a_year(postgres: &PostgresServer) -> Self {
         let (first, mut config) = (tempfile::tempdir().unwrap(), Config::default());
         medproof_demo::create(&DataFolder::new(first.path().join("data")), config.clone()).unwrap();
@@ -57,7 +57,7 @@ impl NodeTrio {
         let mut replicator = writer.node.database().unwrap().writer().await.unwrap();
         replicator.catch_up(writer.node.ledger().store()).await.unwrap();
         writer.start_consensus().await;
-        let year = DemoYear::begin(Arc::clone(&writer.node), DemoSize::SMALL).await.unwrap();
+        let year = DemoYearGenerator::begin(Arc::clone(&writer.node), DemoSize::SMALL).await.unwrap();
         year.pass(&|_, _| {}).await.unwrap();
         [&writer, &reader, &plain].iter().for_each(|one| one.node.clock().follow_wall());
         let (mut scans, mut lots) = (random::scans(), vec![format!("product={}", random::GTIN)]);
@@ -217,7 +217,7 @@ fn token(node: &TestNode, member: MemberId) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn reader_matches_node_with_local_index() {
     let [Some(mut postgres), Some(second)] = [(); 2].map(|()| PostgresServer::start(&["--jit=off"])) else { return };
-    let mut nodes = NodeTrio::after_a_year(&postgres).await;
+    let mut nodes = ThreeNodeFixture::after_a_year(&postgres).await;
     let mut random = RandomWorkload::begin(&nodes.writer, env_or("MEDPROOF_FAULT_SEED", 21)).await;
     random.send_requests(&nodes.writer, 150).await;
     nodes.follow().await;

@@ -6,11 +6,11 @@
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_core::{
     certificate::precommit_message,
-    encoding::{Message, Wire},
+    encoding::{Message, WireFormat},
     identity::MemberId,
     keys::KeyNumber,
     proof::{Proof, QrProof},
-    state::{Path, Terminal},
+    state::{Path, TerminalContents},
 };
 use medproof_tests::{
     crowd::{large_ledger, loose_serials},
@@ -83,7 +83,7 @@ fn hash_inputs(ledger: &Ledger, proof: &Proof, serial: &str) -> Vec<Vec<u8>> {
     inputs.push([b"\x0fmedproof header".as_slice(), proof.header().raw()].concat());
     let ends: Vec<_> = proof.state().ends().collect();
     for end in &ends {
-        if let Terminal::Leaf(value) = end.terminal {
+        if let TerminalContents::Leaf(value) = end.terminal {
             inputs.push(value.to_vec());
         }
         inputs.push(vec![0; 64]);

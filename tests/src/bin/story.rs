@@ -73,7 +73,7 @@ fn main() {
     let now = first.header.time().0 + 20_000;
     let stale_proof = ledger.prove(&first, &[&pack_scan(1, "5RT9Z")]).to_bytes();
 
-    let narrator = Narrator { messages, anchor: anchor.to_bytes() };
+    let narrator = WalkthroughPrinter { messages, anchor: anchor.to_bytes() };
     let (registered, recalled) = (pack_scan(1, "8XK2P"), pack_scan(2, "3BV6N"));
     let proof = |ledger: &Ledger, block: &CertifiedHeader, scan: &str| ledger.prove(block, &[scan]).to_bytes();
 
@@ -180,12 +180,12 @@ fn main() {
     println!("{}", narrator.messages.text("not-proved.copy", "detail"));
 }
 
-struct Narrator {
+struct WalkthroughPrinter {
     messages: MessageCatalogue,
     anchor: Vec<u8>,
 }
 
-impl Narrator {
+impl WalkthroughPrinter {
     fn verify_and_show(&self, title: (&str, &str), scan: &str, proof: &[u8], now: u64, purpose: &str, mode: &str) {
         let policy = Policy {
             purpose: purpose.to_string(),

@@ -16,12 +16,12 @@ const MAX_BLOCK_AGE_MS: u64 = 240_000;
 /// A client queries all nodes at once, and can detect a fork only from two headers of the same height. If a new block
 /// were produced between those requests, the forked header would merely look older.
 #[derive(Debug)]
-pub struct LiveChains {
+pub struct GrowingTestChains {
     world: Arc<ServedChains>,
     last_request_ms: u64,
 }
 
-impl LiveChains {
+impl GrowingTestChains {
     /// Wraps a [`ServedChains`] that has not served any requests yet.
     pub fn new(world: ServedChains) -> Self {
         Self { world: Arc::new(world), last_request_ms: 0 }

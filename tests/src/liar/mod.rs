@@ -13,7 +13,7 @@ mod world;
 
 pub use behaviour::NodeBehaviour;
 pub use http::{now_ms, serve};
-pub use live_world::LiveChains;
+pub use live_world::GrowingTestChains;
 pub use outcomes::{
     AMBIGUOUS_SCANS, AmbiguousScan, CACHED_PROOF_CASES, EXPECTED_VERDICTS, OUTCOMES, VerdictCase, describe, settle,
     verify_scan,

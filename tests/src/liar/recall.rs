@@ -3,17 +3,17 @@
 use crate::{
     ledger::{CertifiedHeader, Ledger},
     rng::Rng,
-    seeded::Seeded,
+    seeded::GenerateFromSeed,
 };
 use medproof_core::{
-    encoding::{Message, Wire},
+    encoding::{Message, WireFormat},
     event::{Event, EventHead, EventKind, MemberRole, body_hash},
     identity::{Day, Lot, MemberId, ProductCode},
     info::MemberInfo,
     keys::Signature,
     log::{LeafIndex, MemoryLog},
-    notice::Notice,
-    proof::Key,
+    notice::RecallNotice,
+    proof::LookupKey,
     prove::prove,
 };
 
@@ -42,7 +42,7 @@ impl RecallOrder {
             day,
             role: MemberRole(5),
             body_hash: body_hash(&body),
-            ..Seeded::seeded(&mut rng)
+            ..GenerateFromSeed::seeded(&mut rng)
         };
         let event = Event::new(head, body, Signature::seeded(&mut rng)).expect("the body belongs to the head");
         let index = LeafIndex(ledger.log.size().0);
@@ -71,12 +71,12 @@ impl RecallOrder {
         log: &MemoryLog,
         block: &CertifiedHeader,
         sender: MemberInfo,
-    ) -> Option<Notice> {
+    ) -> Option<RecallNotice> {
         let inclusion = log.inclusion_proof(self.index, log.size())?;
-        let lot = Key::Lot(self.product.clone(), self.lot.clone());
-        let questions = [vec![lot], vec![Key::Member(self.event.head().member)]];
+        let lot = LookupKey::Lot(self.product.clone(), self.lot.clone());
+        let questions = [vec![lot], vec![LookupKey::Member(self.event.head().member)]];
         let proof = prove(&ledger.tree, &questions, Vec::new(), &block.header, &block.certificate).ok()?;
         let (event, sender) = (self.event.clone(), Some(sender));
-        Some(Notice { proof: proof.to_bytes(), sender, index: self.index, inclusion, event })
+        Some(RecallNotice { proof: proof.to_bytes(), sender, index: self.index, inclusion, event })
     }
 }

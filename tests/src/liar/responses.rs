@@ -12,10 +12,10 @@ use medproof_core::{
     bucket::{MAX_BITS, MIN_BITS},
     bundle::Bundle,
     encoding::Message,
-    leaf::Family,
-    proof::{Key, Proof},
+    leaf::LeafFamily,
+    proof::{LookupKey, Proof},
     prove::{prove, prove_bucket, required_paths, scan_keys},
-    scan::{Mode, Scan, parse},
+    scan::{ParseMode, Scan, parse},
     state::{Path, Prefix},
 };
 use serde_json::{Value, json};
@@ -175,7 +175,7 @@ impl ScriptedNode<'_> {
         if self.behaviour == NodeBehaviour::Renamed {
             info.domains = vec![domain];
         }
-        let question = vec![vec![Key::Member(known.member)]];
+        let question = vec![vec![LookupKey::Member(known.member)]];
         let block = self.block();
         let proof = prove(&self.ledger().tree, &question, Vec::new(), &block.header, &block.certificate).ok()?;
         let bundle = Bundle { proof: proof.to_bytes(), product: None, issuer: Some(info), chains: Vec::new() };
@@ -215,24 +215,24 @@ impl ScriptedNode<'_> {
 }
 
 /// Builds a proof that omits the lot's leaf, or the last leaf if no lot is required.
-fn incomplete(ledger: &Ledger, block: &CertifiedHeader, questions: &[Vec<Key>]) -> Option<Proof> {
+fn incomplete(ledger: &Ledger, block: &CertifiedHeader, questions: &[Vec<LookupKey>]) -> Option<Proof> {
     let paths: Vec<Path> = required_paths(&ledger.paths(), &ledger.tree, questions).ok()?.into_iter().collect();
     let is_lot =
-        |path: &Path| path.as_bytes()[0] >> 4 == Family::TradeItems as u8 && path.as_bytes()[3] & 15 == KIND_LOT;
+        |path: &Path| path.as_bytes()[0] >> 4 == LeafFamily::TradeItems as u8 && path.as_bytes()[3] & 15 == KIND_LOT;
     let without = paths.iter().find(|path| is_lot(path)).or(paths.last()).copied()?;
     let requested: Vec<Path> = paths.into_iter().filter(|path| *path != without).collect();
-    let keys: BTreeSet<Key> = questions.iter().flatten().cloned().collect();
+    let keys: BTreeSet<LookupKey> = questions.iter().flatten().cloned().collect();
     let state = ledger.tree.prove(&requested)?;
     Proof::new(keys.into_iter().collect(), Vec::new(), block.header.clone(), block.certificate.clone(), state).ok()
 }
 
 /// Returns the ledger keys of each scan, skipping unreadable scans.
-fn ledger_keys(scans: &[String]) -> Option<Vec<Vec<Key>>> {
-    let read = |scan: &String| match parse(scan, Mode::Tolerant) {
+fn ledger_keys(scans: &[String]) -> Option<Vec<Vec<LookupKey>>> {
+    let read = |scan: &String| match parse(scan, ParseMode::Tolerant) {
         Scan::Read(reading) => Some(scan_keys(&reading)),
         _ => None,
     };
-    let questions: Vec<Vec<Key>> = scans.iter().filter_map(read).collect();
+    let questions: Vec<Vec<LookupKey>> = scans.iter().filter_map(read).collect();
     (!questions.is_empty()).then_some(questions)
 }
 

@@ -46,7 +46,7 @@ pub const PRODUCTS: u32 = 3;
 
 /// A member with a web shop.
 #[derive(Clone, Copy, Debug)]
-pub struct Seller {
+pub struct WebShopMember {
     pub domains: &'static [&'static str],
     pub member: MemberId,
     name_zh: &'static str,
@@ -55,17 +55,22 @@ pub struct Seller {
 
 /// The sellers: a pharmacy, which also has a `.localhost` domain for browser tests, and a hospital that is now
 /// suspended.
-pub const SELLERS: [Seller; 2] = [
-    Seller {
+pub const SELLERS: [WebShopMember; 2] = [
+    WebShopMember {
         domains: &["shop.example", "shop.localhost"],
         member: MemberId(5),
         name_zh: "示例药房",
         name_en: "Example Pharmacy",
     },
-    Seller { domains: &["closed.example"], member: MemberId(4), name_zh: "停业医院", name_en: "Closed Hospital" },
+    WebShopMember {
+        domains: &["closed.example"],
+        member: MemberId(4),
+        name_zh: "停业医院",
+        name_en: "Closed Hospital",
+    },
 ];
 
-impl Seller {
+impl WebShopMember {
     /// Returns the seller's member information.
     pub fn info(&self) -> MemberInfo {
         let (name_zh, name_en) = (self.name_zh.into(), self.name_en.into());
@@ -186,7 +191,7 @@ fn apply_recent_events(ledger: &mut Ledger, now_ms: u64) -> RecallOrder {
     let Ok(Leaf::Lot(known)) = Leaf::from_value(&ledger.values[&path]) else { panic!("the lot was written") };
     ledger.put_lot(1, leaf::Lot { state: State::Recalled.into(), ..known });
     let mut rng = Rng(now_ms);
-    (0..8).for_each(|_| ledger.append(&crate::seeded::Seeded::seeded(&mut rng)));
+    (0..8).for_each(|_| ledger.append(&crate::seeded::GenerateFromSeed::seeded(&mut rng)));
     RecallOrder::append(ledger, SELLERS[0].member, (product_code(1), lot), today)
 }
 

@@ -3,7 +3,7 @@
 use super::ScanCase;
 use medproof_core::{
     plain,
-    scan::{Mode, parse},
+    scan::{ParseMode, parse},
 };
 use serde_json::{Value, json};
 use std::{
@@ -107,7 +107,7 @@ const CONFIG: &str =
 fn list_of(cases: &[ScanCase], scheme: &str, heading: &str) -> String {
     let (mut expiries, mut rows) = (BTreeMap::new(), BTreeSet::new());
     for case in cases {
-        let readings = parse(&case.scan, Mode::Tolerant).plausible();
+        let readings = parse(&case.scan, ParseMode::Tolerant).plausible();
         for reading in readings.iter().map(plain::Reading::from) {
             let is_wanted = case.expected.starts_with("ambiguous ") || case.matches_reading(&json!(reading));
             let Some((_, product)) = reading.products[0].split_once(':').filter(|(own, _)| is_wanted && *own == scheme)

@@ -1,6 +1,6 @@
 //! Generates seeded random state tree leaves of every type.
 
-use super::{Seeded, WireType};
+use super::{GenerateFromSeed, WireType};
 use crate::rng::Rng;
 use medproof_core::{
     event::MemberRole,
@@ -8,8 +8,9 @@ use medproof_core::{
     identity::{Day, MemberId},
     keys::KeyNumber,
     leaf::{
-        Counter, Exposure, Holds, Interval, Key, Leaf, Lot, Member, Pack, Parameters, Prior, Product, Record,
-        RetiredPack, StateCode, StorageLimits, Unit,
+        ChainParameters, ExcursionInterval, HoldFlags, Leaf, LogisticUnitLeaf, Lot, Member, MemberKeyLeaf, Pack,
+        PatientRecordLeaf, PriorState, Product, ReplayWindow, RetiredPack, StateCode, StorageLimits,
+        TemperatureExposure,
     },
 };
 
@@ -44,34 +45,34 @@ const fn leaf<const TYPE: u8>(name: &'static str) -> WireType {
 
 fn of_type(number: u8, rng: &mut Rng) -> Leaf {
     match number {
-        1 => Leaf::Product(Seeded::seeded(rng)),
-        2 => Leaf::ProductAlias(Seeded::seeded(rng)),
-        3 => Leaf::Lot(Seeded::seeded(rng)),
-        4 => Leaf::Pack(Seeded::seeded(rng)),
-        5 => Leaf::PackAlias(Seeded::seeded(rng)),
-        6 => Leaf::RetiredPack(Seeded::seeded(rng)),
+        1 => Leaf::Product(GenerateFromSeed::seeded(rng)),
+        2 => Leaf::ProductAlias(GenerateFromSeed::seeded(rng)),
+        3 => Leaf::Lot(GenerateFromSeed::seeded(rng)),
+        4 => Leaf::Pack(GenerateFromSeed::seeded(rng)),
+        5 => Leaf::PackAlias(GenerateFromSeed::seeded(rng)),
+        6 => Leaf::RetiredPack(GenerateFromSeed::seeded(rng)),
         7 => Leaf::UnitHead(rng.number()),
-        8 => Leaf::Unit(Seeded::seeded(rng)),
-        9 => Leaf::Exposure(Seeded::seeded(rng)),
-        10 => Leaf::Member(Seeded::seeded(rng)),
-        11 => Leaf::Key(Seeded::seeded(rng)),
-        12 => Leaf::Record(Seeded::seeded(rng)),
-        13 => Leaf::Validators(Seeded::seeded(rng)),
-        14 => Leaf::Parameters(Seeded::seeded(rng)),
+        8 => Leaf::Unit(GenerateFromSeed::seeded(rng)),
+        9 => Leaf::Exposure(GenerateFromSeed::seeded(rng)),
+        10 => Leaf::Member(GenerateFromSeed::seeded(rng)),
+        11 => Leaf::Key(GenerateFromSeed::seeded(rng)),
+        12 => Leaf::Record(GenerateFromSeed::seeded(rng)),
+        13 => Leaf::Validators(GenerateFromSeed::seeded(rng)),
+        14 => Leaf::Parameters(GenerateFromSeed::seeded(rng)),
         15 => Leaf::Rules(rng.number()),
-        16 => Leaf::Counter(Seeded::seeded(rng)),
+        16 => Leaf::Counter(GenerateFromSeed::seeded(rng)),
         _ => unreachable!("16 types"),
     }
 }
 
 /// Generates mostly known states, and occasionally an unknown one.
-impl Seeded for StateCode {
+impl GenerateFromSeed for StateCode {
     fn seeded(rng: &mut Rng) -> Self {
         if rng.below(8) == 0 { Self(rng.number::<u8>().max(1)) } else { Self(1 + rng.below(12) as u8) }
     }
 }
 
-impl Seeded for StorageLimits {
+impl GenerateFromSeed for StorageLimits {
     fn seeded(rng: &mut Rng) -> Self {
         let [one, other] = [rng.next_u64() as i16, rng.next_u64() as i16];
         let (min_decicelsius, max_decicelsius) = (one.min(other), one.max(other));
@@ -79,122 +80,122 @@ impl Seeded for StorageLimits {
     }
 }
 
-impl Seeded for Product {
+impl GenerateFromSeed for Product {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
-            state: Seeded::seeded(rng),
+            state: GenerateFromSeed::seeded(rng),
             issuer: MemberId(rng.number()),
-            info_hash: Seeded::seeded(rng),
+            info_hash: GenerateFromSeed::seeded(rng),
             random_serials: rng.flag(),
-            limits: rng.maybe(Seeded::seeded),
+            limits: rng.maybe(GenerateFromSeed::seeded),
         }
     }
 }
 
-impl Seeded for Lot {
+impl GenerateFromSeed for Lot {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
-            state: Seeded::seeded(rng),
+            state: GenerateFromSeed::seeded(rng),
             expiry: Day(rng.number()),
             issuer: MemberId(rng.number()),
             issuer_role: MemberRole(rng.number()),
             key_number: KeyNumber(rng.number()),
             released: Day(rng.number()),
-            lot: Seeded::seeded(rng),
+            lot: GenerateFromSeed::seeded(rng),
         }
     }
 }
 
-impl Seeded for Pack {
+impl GenerateFromSeed for Pack {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
-            state: Seeded::seeded(rng),
-            lot: Seeded::seeded(rng),
-            prior: rng.maybe(Seeded::seeded),
+            state: GenerateFromSeed::seeded(rng),
+            lot: GenerateFromSeed::seeded(rng),
+            prior: rng.maybe(GenerateFromSeed::seeded),
             quantity_left: rng.number(),
             since: Day(rng.number()),
-            place: Seeded::seeded(rng),
+            place: GenerateFromSeed::seeded(rng),
             registering_key: KeyNumber(rng.number()),
             registered: Day(rng.number()),
             events: rng.number(),
-            custody: Seeded::seeded(rng),
+            custody: GenerateFromSeed::seeded(rng),
         }
     }
 }
 
-impl Seeded for Prior {
+impl GenerateFromSeed for PriorState {
     fn seeded(rng: &mut Rng) -> Self {
-        let state = Seeded::seeded(rng);
+        let state = GenerateFromSeed::seeded(rng);
         if rng.flag() {
-            return Self::Undo { state, quantity: rng.number(), place: Seeded::seeded(rng) };
+            return Self::Undo { state, quantity: rng.number(), place: GenerateFromSeed::seeded(rng) };
         }
-        let holds = Holds::new(1 + rng.below(15) as u8).expect("at least one bit");
+        let holds = HoldFlags::new(1 + rng.below(15) as u8).expect("at least one bit");
         Self::Held { state, holds }
     }
 }
 
-impl Seeded for Record {
+impl GenerateFromSeed for PatientRecordLeaf {
     fn seeded(rng: &mut Rng) -> Self {
-        Self { commitment: Seeded::seeded(rng), issuer: Seeded::seeded(rng) }
+        Self { commitment: GenerateFromSeed::seeded(rng), issuer: GenerateFromSeed::seeded(rng) }
     }
 }
 
-impl Seeded for RetiredPack {
+impl GenerateFromSeed for RetiredPack {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
-            state: Seeded::seeded(rng),
-            lot: Seeded::seeded(rng),
-            holder: Seeded::seeded(rng),
+            state: GenerateFromSeed::seeded(rng),
+            lot: GenerateFromSeed::seeded(rng),
+            holder: GenerateFromSeed::seeded(rng),
             events: rng.number(),
-            custody: Seeded::seeded(rng),
+            custody: GenerateFromSeed::seeded(rng),
         }
     }
 }
 
-impl Seeded for Unit {
+impl GenerateFromSeed for LogisticUnitLeaf {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
-            state: Seeded::seeded(rng),
-            prior: rng.maybe(Seeded::seeded),
+            state: GenerateFromSeed::seeded(rng),
+            prior: rng.maybe(GenerateFromSeed::seeded),
             since: Day(rng.number()),
-            place: Seeded::seeded(rng),
+            place: GenerateFromSeed::seeded(rng),
             children: rng.number(),
             levels: rng.number(),
-            limits: rng.maybe(Seeded::seeded),
+            limits: rng.maybe(GenerateFromSeed::seeded),
             events: rng.number(),
-            custody: Seeded::seeded(rng),
+            custody: GenerateFromSeed::seeded(rng),
         }
     }
 }
 
-impl Seeded for Exposure {
+impl GenerateFromSeed for TemperatureExposure {
     fn seeded(rng: &mut Rng) -> Self {
         let mut at = rng.number::<u32>().into();
         let mut later = |rng: &mut Rng| {
             at += 1 + u64::from(rng.number::<u32>());
             UnixMillis(at)
         };
-        let intervals = rng.list(0, 60, |rng| Interval { start: later(rng), end: later(rng) });
+        let intervals = rng.list(0, 60, |rng| ExcursionInterval { start: later(rng), end: later(rng) });
         Self::new(rng.number(), intervals).expect("each after the one before")
     }
 }
 
-impl Seeded for Member {
+impl GenerateFromSeed for Member {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
             state: rng.number(),
             roles: rng.number(),
             newest_key: KeyNumber(rng.number()),
-            info_hash: Seeded::seeded(rng),
+            info_hash: GenerateFromSeed::seeded(rng),
         }
     }
 }
 
-impl Seeded for Key {
+impl GenerateFromSeed for MemberKeyLeaf {
     fn seeded(rng: &mut Rng) -> Self {
         let time = |rng: &mut Rng| UnixMillis(rng.number::<u64>().max(1));
         Self {
-            key: Seeded::seeded(rng),
+            key: GenerateFromSeed::seeded(rng),
             valid_from: UnixMillis(rng.number()),
             revoked_at: rng.maybe(time),
             compromised_since: rng.maybe(time),
@@ -202,13 +203,13 @@ impl Seeded for Key {
     }
 }
 
-impl Seeded for Parameters {
+impl GenerateFromSeed for ChainParameters {
     fn seeded(rng: &mut Rng) -> Self {
         Self { heartbeat_ms: rng.number(), undo_days: rng.number(), trusting_period_ms: rng.number() }
     }
 }
 
-impl Seeded for Counter {
+impl GenerateFromSeed for ReplayWindow {
     fn seeded(rng: &mut Rng) -> Self {
         Self { highest: rng.sized((1 << 48) - 1), used: rng.bytes32() }
     }

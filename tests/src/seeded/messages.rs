@@ -1,7 +1,7 @@
 //! Generates seeded random messages of every type. Fields that the decoder validates get valid values, and all other
 //! fields are arbitrary.
 
-use super::{Seeded, WireType, parts::CSET82};
+use super::{GenerateFromSeed, WireType, parts::CSET82};
 use crate::{
     ledger::{Ledger, TestValidators},
     rng::Rng,
@@ -12,22 +12,22 @@ use medproof_core::{
     bucket::{Bucket, MAX_BITS, MIN_BITS},
     bundle::Bundle,
     certificate::Certificate,
-    client::{Client, Consistency, Update},
-    disclosure::{Disclosure, Field},
+    client::{Client, ConsistencyProof, Update},
+    disclosure::{DisclosedRecordField, Disclosure},
     encoding::Message,
     event::{Event, EventHead, body_hash},
-    fork::Fork,
+    fork::ForkEvidence,
     genesis::Genesis,
     handover::HandOver,
     header::{Header, HeaderFields, UnixMillis},
     info::{MemberInfo, ProductInfo},
     log::{LeafIndex, TreeSize},
-    notice::Notice,
-    proof::{Key, Proof, QrProof},
-    scan::{Mode as Reading, parse},
+    notice::RecallNotice,
+    proof::{LookupKey, Proof, QrProof},
+    scan::{ParseMode as Reading, parse},
     state::{Prefix, StateProof},
     validators::ValidatorSet,
-    verdict::{Mode, Policy, Purpose},
+    verdict::{Policy, ProofSourceMode, Purpose},
 };
 
 /// The top-level message types. Each starts with the magic bytes, the message type, the format version and the
@@ -39,14 +39,14 @@ pub const MESSAGES: [WireType; 15] = [
     WireType::message::<Update>("update"),
     WireType::message::<Proof>("proof"),
     WireType::message::<QrProof>("qr-proof"),
-    WireType::message::<Fork>("fork"),
+    WireType::message::<ForkEvidence>("fork"),
     WireType::message::<Disclosure>("disclosure"),
     WireType::message::<Event>("event"),
     WireType::message::<ProductInfo>("product-info"),
     WireType::message::<Client>("memory"),
     WireType::message::<Bucket>("bucket"),
     WireType::message::<Bundle>("bundle"),
-    WireType::message::<Notice>("notice"),
+    WireType::message::<RecallNotice>("notice"),
     WireType::message::<MemberInfo>("member-info"),
 ];
 
@@ -62,41 +62,43 @@ const HEADER: WireType = WireType {
 
 const NAMES: &str = "abcdefghij ABCDEF-0123456789.éß药品登记演示";
 
-impl Seeded for Genesis {
+impl GenerateFromSeed for Genesis {
     fn seeded(rng: &mut Rng) -> Self {
         ledger(rng).genesis
     }
 }
 
-impl Seeded for Anchor {
+impl GenerateFromSeed for Anchor {
     fn seeded(rng: &mut Rng) -> Self {
         let set = ValidatorSet::seeded(rng);
-        let header = Header::from(&HeaderFields { next_set_hash: *set.hash(), ..Seeded::seeded(rng) });
+        let header = Header::from(&HeaderFields { next_set_hash: *set.hash(), ..GenerateFromSeed::seeded(rng) });
         let period = 1 + rng.sized(MAX_TRUSTING_PERIOD_MS - 1);
         Self::new(&rng.text(NAMES, 1, 20), rng.flag(), header, set, period).expect("the parts belong together")
     }
 }
 
-impl Seeded for Update {
+impl GenerateFromSeed for Update {
     fn seeded(rng: &mut Rng) -> Self {
-        let consistency =
-            |rng: &mut Rng| Consistency { first_size: TreeSize(rng.number()), proof: Seeded::seeded(rng) };
+        let consistency = |rng: &mut Rng| ConsistencyProof {
+            first_size: TreeSize(rng.number()),
+            proof: GenerateFromSeed::seeded(rng),
+        };
         Self {
             hand_overs: rng.list(0, 2, HandOver::seeded),
-            header: Seeded::seeded(rng),
-            certificate: Seeded::seeded(rng),
+            header: GenerateFromSeed::seeded(rng),
+            certificate: GenerateFromSeed::seeded(rng),
             consistency: rng.maybe(consistency),
         }
     }
 }
 
-impl Seeded for Proof {
+impl GenerateFromSeed for Proof {
     fn seeded(rng: &mut Rng) -> Self {
-        let mut keys = rng.list(1, 20, Key::seeded);
+        let mut keys = rng.list(1, 20, LookupKey::seeded);
         keys.sort();
         keys.dedup();
         let hand_overs = rng.list(0, 2, HandOver::seeded);
-        let (header, certificate) = (Seeded::seeded(rng), Seeded::seeded(rng));
+        let (header, certificate) = (GenerateFromSeed::seeded(rng), GenerateFromSeed::seeded(rng));
         // A valid proof has at most 16 terminal nodes per key, so pick a state proof within that limit.
         let mut states = std::iter::repeat_with(|| StateProof::seeded(rng));
         let state = states.find(|state| state.end_count() <= 16 * keys.len()).expect("a short one");
@@ -104,7 +106,7 @@ impl Seeded for Proof {
     }
 }
 
-impl Seeded for QrProof {
+impl GenerateFromSeed for QrProof {
     fn seeded(rng: &mut Rng) -> Self {
         let mut ledger = ledger(rng);
         ledger.add_product(1);
@@ -126,48 +128,48 @@ impl Seeded for QrProof {
     }
 }
 
-impl Seeded for Fork {
+impl GenerateFromSeed for ForkEvidence {
     fn seeded(rng: &mut Rng) -> Self {
         let set = ValidatorSet::seeded(rng);
-        let fields = HeaderFields { set_hash: *set.hash(), ..Seeded::seeded(rng) };
+        let fields = HeaderFields { set_hash: *set.hash(), ..GenerateFromSeed::seeded(rng) };
         let other = HeaderFields {
             chain_id: fields.chain_id,
             height: fields.height,
             set_hash: fields.set_hash,
-            ..Seeded::seeded(rng)
+            ..GenerateFromSeed::seeded(rng)
         };
         let sides = [fields, other].map(|fields| (Header::from(&fields), Certificate::seeded(rng)));
         Self::new(set, sides).expect("two headers of one height")
     }
 }
 
-impl Seeded for Disclosure {
+impl GenerateFromSeed for Disclosure {
     fn seeded(rng: &mut Rng) -> Self {
         let field_count = 1 + rng.sized(999) as u16;
         let mut indices = rng.list(1, 4, |rng| rng.below(field_count.into()) as u16);
         indices.sort_unstable();
         indices.dedup();
-        let field = |index| Field {
+        let field = |index| DisclosedRecordField {
             index,
             name: rng.text(CSET82, 1, 60),
             value: rng.list(0, 200, |rng| rng.number::<u8>()),
             salt: rng.bytes32(),
-            proof: Seeded::seeded(rng),
+            proof: GenerateFromSeed::seeded(rng),
         };
         let fields = indices.into_iter().map(field).collect();
         Self::new(rng.bytes32(), field_count, fields).expect("ascending fields within their bounds")
     }
 }
 
-impl Seeded for Event {
+impl GenerateFromSeed for Event {
     fn seeded(rng: &mut Rng) -> Self {
         let body = rng.list(0, 400, |rng| rng.number::<u8>());
-        let head = EventHead { body_hash: body_hash(&body), ..Seeded::seeded(rng) };
-        Self::new(head, body, Seeded::seeded(rng)).expect("the body belongs to the head")
+        let head = EventHead { body_hash: body_hash(&body), ..GenerateFromSeed::seeded(rng) };
+        Self::new(head, body, GenerateFromSeed::seeded(rng)).expect("the body belongs to the head")
     }
 }
 
-impl Seeded for ProductInfo {
+impl GenerateFromSeed for ProductInfo {
     fn seeded(rng: &mut Rng) -> Self {
         let mut text = |letters| rng.text(letters, 0, 60);
         Self {
@@ -179,12 +181,12 @@ impl Seeded for ProductInfo {
             pack_size: text(NAMES),
             approval_number: text(CSET82),
             atc: text(CSET82),
-            limits: rng.maybe(Seeded::seeded),
+            limits: rng.maybe(GenerateFromSeed::seeded),
         }
     }
 }
 
-impl Seeded for MemberInfo {
+impl GenerateFromSeed for MemberInfo {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
             name_zh: rng.text(NAMES, 0, 60),
@@ -195,45 +197,45 @@ impl Seeded for MemberInfo {
     }
 }
 
-impl Seeded for Bucket {
+impl GenerateFromSeed for Bucket {
     fn seeded(rng: &mut Rng) -> Self {
         let bits = MIN_BITS + rng.sized(u64::from(MAX_BITS - MIN_BITS)) as u8;
         Self {
-            product: Seeded::seeded(rng),
-            prefix: Prefix::new(&Seeded::seeded(rng), bits),
+            product: GenerateFromSeed::seeded(rng),
+            prefix: Prefix::new(&GenerateFromSeed::seeded(rng), bits),
             hand_overs: rng.list(0, 2, HandOver::seeded),
-            header: Seeded::seeded(rng),
-            certificate: Seeded::seeded(rng),
-            state: Seeded::seeded(rng),
+            header: GenerateFromSeed::seeded(rng),
+            certificate: GenerateFromSeed::seeded(rng),
+            state: GenerateFromSeed::seeded(rng),
         }
     }
 }
 
-impl Seeded for Bundle {
+impl GenerateFromSeed for Bundle {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
             proof: rng.list(0, 300, Rng::number),
-            product: rng.maybe(Seeded::seeded),
-            issuer: rng.maybe(Seeded::seeded),
-            chains: rng.list(0, 3, |rng| (Seeded::seeded(rng), Seeded::seeded(rng))),
+            product: rng.maybe(GenerateFromSeed::seeded),
+            issuer: rng.maybe(GenerateFromSeed::seeded),
+            chains: rng.list(0, 3, |rng| (GenerateFromSeed::seeded(rng), GenerateFromSeed::seeded(rng))),
         }
     }
 }
 
-impl Seeded for Notice {
+impl GenerateFromSeed for RecallNotice {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
             proof: rng.list(0, 300, Rng::number),
-            sender: rng.maybe(Seeded::seeded),
+            sender: rng.maybe(GenerateFromSeed::seeded),
             index: LeafIndex(rng.number()),
-            inclusion: Seeded::seeded(rng),
-            event: Seeded::seeded(rng),
+            inclusion: GenerateFromSeed::seeded(rng),
+            event: GenerateFromSeed::seeded(rng),
         }
     }
 }
 
 /// Generates a client that has verified packs and validator set changes, and has occasionally detected a fork.
-impl Seeded for Client {
+impl GenerateFromSeed for Client {
     fn seeded(rng: &mut Rng) -> Self {
         let mut ledger = ledger(rng);
         let mut client = Self::new(ledger.anchor());
@@ -263,7 +265,7 @@ impl Seeded for Client {
 
 fn verify_with(client: &mut Client, scan: &str, proof: &Proof) {
     let now = UnixMillis(proof.header().time().0 + 1);
-    let policy = Policy::new(Purpose::Dispenser, Mode::Online);
+    let policy = Policy::new(Purpose::Dispenser, ProofSourceMode::Online);
     client.verify(&parse(scan, Reading::Tolerant), &proof.to_bytes(), now, &policy);
 }
 

@@ -11,10 +11,10 @@ pub use messages::MESSAGES;
 pub use parts::PARTS;
 
 use crate::rng::Rng;
-use medproof_core::encoding::{Message, Wire};
+use medproof_core::encoding::{Message, WireFormat};
 
 /// A type whose values can be generated from a seeded RNG.
-pub trait Seeded: Sized {
+pub trait GenerateFromSeed: Sized {
     /// Generates the next value.
     fn seeded(rng: &mut Rng) -> Self;
 }
@@ -33,7 +33,7 @@ pub struct WireType {
 }
 
 impl WireType {
-    const fn message<T: Message + Seeded>(name: &'static str) -> Self {
+    const fn message<T: Message + GenerateFromSeed>(name: &'static str) -> Self {
         Self {
             name,
             seeded: |rng| T::seeded(rng).to_bytes(),
@@ -42,7 +42,7 @@ impl WireType {
         }
     }
 
-    const fn part<T: Wire + Seeded>(name: &'static str) -> Self {
+    const fn part<T: WireFormat + GenerateFromSeed>(name: &'static str) -> Self {
         Self {
             name,
             seeded: |rng| T::seeded(rng).to_wire(),

@@ -1,19 +1,19 @@
 //! Seeded message parts: identities, keys, hashes and proofs.
 
-use super::{Seeded, WireType};
+use super::{GenerateFromSeed, WireType};
 use crate::{rng::Rng, stock};
 use medproof_core::{
-    certificate::{Certificate, Signers},
-    custody::{Chain, Custody, Step},
+    certificate::{Certificate, SignerSet},
+    custody::{CustodyChain, CustodyHead, CustodyStep},
     event::{EventHead, EventKind, LogEntry, MemberRole},
     handover::HandOver,
     hash::Digest,
     header::{Header, HeaderFields, Height, UnixMillis},
-    identity::{Day, Lot, MemberId, PackId, ProductCode, Scheme, Serial, Sscc},
+    identity::{Day, Lot, MemberId, PackId, ProductCode, ProductCodeScheme, Serial, Sscc},
     keys::{KeyNumber, PublicKey, Signature},
-    leaf::{LotRef, Parent, Place, UnitPlace},
+    leaf::{LotRef, PackLocation, ParentUnitId, UnitLocation},
     log::{LogHash, LogProof, TreeSize},
-    proof::Key,
+    proof::LookupKey,
     state::{BucketProof, MemoryTree, NodeHash, Path, Prefix, StateProof},
     validators::{Validator, ValidatorSet},
 };
@@ -28,11 +28,11 @@ pub const PARTS: [WireType; 25] = [
     WireType::part::<Lot>("lot-number"),
     WireType::part::<PackId>("pack-id"),
     WireType::part::<Sscc>("sscc"),
-    WireType::part::<Parent>("parent"),
-    WireType::part::<Place>("place"),
-    WireType::part::<UnitPlace>("unit-place"),
+    WireType::part::<ParentUnitId>("parent"),
+    WireType::part::<PackLocation>("place"),
+    WireType::part::<UnitLocation>("unit-place"),
     WireType::part::<LotRef>("lot-reference"),
-    WireType::part::<Key>("key"),
+    WireType::part::<LookupKey>("key"),
     WireType::part::<Path>("path"),
     WireType::part::<Prefix>("prefix"),
     WireType::part::<LogHash>("log-hash"),
@@ -44,32 +44,32 @@ pub const PARTS: [WireType; 25] = [
     WireType::part::<HandOver>("hand-over"),
     WireType::part::<EventHead>("event-head"),
     WireType::part::<LogEntry>("log-entry"),
-    WireType::part::<Chain>("custody-chain"),
+    WireType::part::<CustodyChain>("custody-chain"),
 ];
 
 const DIGITS: &str = "0123456789";
 const UPPER: &str = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 pub(super) const CSET82: &str = "!\"%&'()*+,-./0123456789:;<=>?ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz";
 
-impl Seeded for Digest {
+impl GenerateFromSeed for Digest {
     fn seeded(rng: &mut Rng) -> Self {
         Self(rng.bytes32())
     }
 }
 
-impl Seeded for PublicKey {
+impl GenerateFromSeed for PublicKey {
     fn seeded(rng: &mut Rng) -> Self {
         Self(rng.bytes32())
     }
 }
 
-impl Seeded for Signature {
+impl GenerateFromSeed for Signature {
     fn seeded(rng: &mut Rng) -> Self {
         Self([rng.bytes32(), rng.bytes32()].concat().try_into().expect("64 bytes"))
     }
 }
 
-impl Seeded for ProductCode {
+impl GenerateFromSeed for ProductCode {
     fn seeded(rng: &mut Rng) -> Self {
         match rng.below(4) {
             0 => stock::product_code(rng.below(1_000_000) as u32),
@@ -77,37 +77,37 @@ impl Seeded for ProductCode {
                 // One number in eleven has no valid check digit.
                 let number = rng.below(10_000_000);
                 let code = (0..10).map(|check| format!("{number:07}{check}"));
-                let code = code.map(|code| Self::new(Scheme::Pzn, &code)).find_map(Result::ok);
+                let code = code.map(|code| Self::new(ProductCodeScheme::Pzn, &code)).find_map(Result::ok);
                 code.unwrap_or_else(|| Self::seeded(rng))
             }
-            2 => Self::new(Scheme::China, &rng.text(UPPER, 7, 7)).expect("7 characters"),
+            2 => Self::new(ProductCodeScheme::China, &rng.text(UPPER, 7, 7)).expect("7 characters"),
             _ => {
                 let code = format!("{}{}", rng.one_of(&["DE", "FR", "BR"]), rng.text(CSET82, 1, 20));
-                Self::new(Scheme::National, &code).expect("a country and a code")
+                Self::new(ProductCodeScheme::National, &code).expect("a country and a code")
             }
         }
     }
 }
 
-impl Seeded for Serial {
+impl GenerateFromSeed for Serial {
     fn seeded(rng: &mut Rng) -> Self {
         Self::new(&rng.text(CSET82, 1, 20)).expect("of its set")
     }
 }
 
-impl Seeded for Lot {
+impl GenerateFromSeed for Lot {
     fn seeded(rng: &mut Rng) -> Self {
         Self::new(&rng.text(CSET82, 1, 20)).expect("of its set")
     }
 }
 
-impl Seeded for PackId {
+impl GenerateFromSeed for PackId {
     fn seeded(rng: &mut Rng) -> Self {
-        Self { product: Seeded::seeded(rng), serial: Seeded::seeded(rng) }
+        Self { product: GenerateFromSeed::seeded(rng), serial: GenerateFromSeed::seeded(rng) }
     }
 }
 
-impl Seeded for Sscc {
+impl GenerateFromSeed for Sscc {
     fn seeded(rng: &mut Rng) -> Self {
         let digits = rng.text(DIGITS, 17, 17);
         let mut codes = (0..10).map(|check| Self::new(&format!("{digits}{check}")));
@@ -115,68 +115,72 @@ impl Seeded for Sscc {
     }
 }
 
-impl Seeded for Parent {
+impl GenerateFromSeed for ParentUnitId {
     fn seeded(rng: &mut Rng) -> Self {
-        Self { sscc: Seeded::seeded(rng), generation: rng.number() }
+        Self { sscc: GenerateFromSeed::seeded(rng), generation: rng.number() }
     }
 }
 
-impl Seeded for Place {
+impl GenerateFromSeed for PackLocation {
     fn seeded(rng: &mut Rng) -> Self {
-        if rng.flag() { Self::Holder(Seeded::seeded(rng)) } else { Self::Inside(Seeded::seeded(rng)) }
-    }
-}
-
-impl Seeded for UnitPlace {
-    fn seeded(rng: &mut Rng) -> Self {
-        match rng.below(3) {
-            0 => Self::Holder(Seeded::seeded(rng)),
-            1 => Self::Inside(Seeded::seeded(rng)),
-            _ => Self::Dissolved(Seeded::seeded(rng)),
+        if rng.flag() {
+            Self::Holder(GenerateFromSeed::seeded(rng))
+        } else {
+            Self::Inside(GenerateFromSeed::seeded(rng))
         }
     }
 }
 
-impl Seeded for LotRef {
+impl GenerateFromSeed for UnitLocation {
+    fn seeded(rng: &mut Rng) -> Self {
+        match rng.below(3) {
+            0 => Self::Holder(GenerateFromSeed::seeded(rng)),
+            1 => Self::Inside(GenerateFromSeed::seeded(rng)),
+            _ => Self::Dissolved(GenerateFromSeed::seeded(rng)),
+        }
+    }
+}
+
+impl GenerateFromSeed for LotRef {
     fn seeded(rng: &mut Rng) -> Self {
         Self(rng.bytes(28).try_into().expect("28 bytes"))
     }
 }
 
-impl Seeded for Key {
+impl GenerateFromSeed for LookupKey {
     fn seeded(rng: &mut Rng) -> Self {
         match rng.below(6) {
-            0 => Self::Product(Seeded::seeded(rng)),
-            1 => Self::Lot(Seeded::seeded(rng), Seeded::seeded(rng)),
-            2 => Self::Pack(Seeded::seeded(rng)),
-            3 => Self::Unit(Seeded::seeded(rng)),
+            0 => Self::Product(GenerateFromSeed::seeded(rng)),
+            1 => Self::Lot(GenerateFromSeed::seeded(rng), GenerateFromSeed::seeded(rng)),
+            2 => Self::Pack(GenerateFromSeed::seeded(rng)),
+            3 => Self::Unit(GenerateFromSeed::seeded(rng)),
             4 => Self::Record(rng.bytes32()),
             _ => Self::Member(MemberId(rng.number())),
         }
     }
 }
 
-impl Seeded for Path {
+impl GenerateFromSeed for Path {
     fn seeded(rng: &mut Rng) -> Self {
         Self::new(rng.bytes32())
     }
 }
 
-impl Seeded for Prefix {
+impl GenerateFromSeed for Prefix {
     fn seeded(rng: &mut Rng) -> Self {
-        Self::new(&Seeded::seeded(rng), rng.number())
+        Self::new(&GenerateFromSeed::seeded(rng), rng.number())
     }
 }
 
-impl Seeded for LogHash {
+impl GenerateFromSeed for LogHash {
     fn seeded(rng: &mut Rng) -> Self {
         Self::from_bytes(rng.bytes32())
     }
 }
 
-impl Seeded for LogProof {
+impl GenerateFromSeed for LogProof {
     fn seeded(rng: &mut Rng) -> Self {
-        Self::new(rng.list(0, 64, Seeded::seeded)).expect("no more than 64")
+        Self::new(rng.list(0, 64, GenerateFromSeed::seeded)).expect("no more than 64")
     }
 }
 
@@ -200,14 +204,14 @@ fn tree(rng: &mut Rng) -> (MemoryTree, Vec<Path>) {
     (tree, queried)
 }
 
-impl Seeded for StateProof {
+impl GenerateFromSeed for StateProof {
     fn seeded(rng: &mut Rng) -> Self {
         let (tree, queried) = tree(rng);
         tree.prove(&queried).expect("few paths")
     }
 }
 
-impl Seeded for BucketProof {
+impl GenerateFromSeed for BucketProof {
     fn seeded(rng: &mut Rng) -> Self {
         let (tree, queried) = tree(rng);
         let bucket = Prefix::new(&queried[0], rng.below(5) as u8);
@@ -215,41 +219,41 @@ impl Seeded for BucketProof {
     }
 }
 
-impl Seeded for ValidatorSet {
+impl GenerateFromSeed for ValidatorSet {
     fn seeded(rng: &mut Rng) -> Self {
         let mut validators =
-            rng.list(1, 256, |rng| Validator { key: Seeded::seeded(rng), power: rng.number::<u32>().max(1) });
+            rng.list(1, 256, |rng| Validator { key: GenerateFromSeed::seeded(rng), power: rng.number::<u32>().max(1) });
         validators.sort_by_key(|validator| validator.key);
         Self::new(validators).expect("distinct keys, sorted")
     }
 }
 
-impl Seeded for Signers {
+impl GenerateFromSeed for SignerSet {
     fn seeded(rng: &mut Rng) -> Self {
         let set_len = 1 + rng.sized(255) as u16;
         let indices: Vec<u16> = (0..set_len).filter(|_| rng.below(3) > 0).collect();
-        let signatures: Vec<_> = indices.into_iter().map(|index| (index, Seeded::seeded(rng))).collect();
+        let signatures: Vec<_> = indices.into_iter().map(|index| (index, GenerateFromSeed::seeded(rng))).collect();
         Self::new(set_len, &signatures).expect("ascending places")
     }
 }
 
-impl Seeded for Certificate {
+impl GenerateFromSeed for Certificate {
     fn seeded(rng: &mut Rng) -> Self {
-        Self::new(Height(rng.number()), rng.number(), Seeded::seeded(rng), Seeded::seeded(rng))
+        Self::new(Height(rng.number()), rng.number(), GenerateFromSeed::seeded(rng), GenerateFromSeed::seeded(rng))
     }
 }
 
-impl Seeded for HeaderFields {
+impl GenerateFromSeed for HeaderFields {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
-            chain_id: Seeded::seeded(rng),
+            chain_id: GenerateFromSeed::seeded(rng),
             height: Height(rng.number()),
             time: UnixMillis(rng.number()),
-            set_hash: Seeded::seeded(rng),
-            next_set_hash: Seeded::seeded(rng),
-            parent_hash: Seeded::seeded(rng),
+            set_hash: GenerateFromSeed::seeded(rng),
+            next_set_hash: GenerateFromSeed::seeded(rng),
+            parent_hash: GenerateFromSeed::seeded(rng),
             log_size: TreeSize(rng.number()),
-            log_root: Seeded::seeded(rng),
+            log_root: GenerateFromSeed::seeded(rng),
             state_root: NodeHash::from_bytes(rng.bytes32()),
             rules_version: rng.number(),
         }
@@ -257,7 +261,7 @@ impl Seeded for HeaderFields {
 }
 
 /// One in four generated headers has an unknown future version.
-impl Seeded for Header {
+impl GenerateFromSeed for Header {
     fn seeded(rng: &mut Rng) -> Self {
         let mut bytes = HeaderFields::seeded(rng).to_bytes();
         if rng.below(4) == 0 {
@@ -269,16 +273,20 @@ impl Seeded for Header {
     }
 }
 
-impl Seeded for HandOver {
+impl GenerateFromSeed for HandOver {
     fn seeded(rng: &mut Rng) -> Self {
-        Self { header: Seeded::seeded(rng), certificate: Seeded::seeded(rng), new_set: Seeded::seeded(rng) }
+        Self {
+            header: GenerateFromSeed::seeded(rng),
+            certificate: GenerateFromSeed::seeded(rng),
+            new_set: GenerateFromSeed::seeded(rng),
+        }
     }
 }
 
-impl Seeded for EventHead {
+impl GenerateFromSeed for EventHead {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
-            chain_id: Seeded::seeded(rng),
+            chain_id: GenerateFromSeed::seeded(rng),
             member: MemberId(rng.number()),
             key_number: KeyNumber(rng.number()),
             lane: rng.number(),
@@ -289,30 +297,30 @@ impl Seeded for EventHead {
             kind: EventKind(rng.number()),
             day: Day(rng.number()),
             role: MemberRole(rng.number()),
-            body_hash: Seeded::seeded(rng),
+            body_hash: GenerateFromSeed::seeded(rng),
         }
     }
 }
 
-impl Seeded for LogEntry {
+impl GenerateFromSeed for LogEntry {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
             kind: EventKind(rng.number()),
             day: Day(rng.number()),
             role: MemberRole(rng.number()),
-            envelope: Seeded::seeded(rng),
+            envelope: GenerateFromSeed::seeded(rng),
         }
     }
 }
 
-impl Seeded for Chain {
+impl GenerateFromSeed for CustodyChain {
     fn seeded(rng: &mut Rng) -> Self {
         Self(rng.list(0, 20, |rng| {
             if rng.flag() {
-                return Step::Own(Seeded::seeded(rng));
+                return CustodyStep::Own(GenerateFromSeed::seeded(rng));
             }
-            let unit = Custody { events: rng.number(), hash: Seeded::seeded(rng) };
-            Step::Unit(Seeded::seeded(rng), unit, Seeded::seeded(rng))
+            let unit = CustodyHead { events: rng.number(), hash: GenerateFromSeed::seeded(rng) };
+            CustodyStep::Unit(GenerateFromSeed::seeded(rng), unit, GenerateFromSeed::seeded(rng))
         }))
     }
 }

@@ -3,10 +3,10 @@
 use super::case::{base64, decimal, problem};
 use crate::ledger::{CertifiedHeader, GENESIS_MS, Ledger, TRUSTING_PERIOD_MS, TestValidators};
 use medproof_core::{
-    client::{Consistency, Update},
+    client::{ConsistencyProof, Update},
     encoding::Message,
     event::{EventKind, LogEntry, MemberRole},
-    fork::Fork,
+    fork::ForkEvidence,
     hash::{Digest, sha256},
     header::{Header, HeaderFields, Height, UnixMillis},
     identity::Day,
@@ -190,7 +190,7 @@ fn from_an_empty_log() -> Vec<Value> {
         consistency,
     };
     let from = |size: u64, hashes: Vec<LogHash>| {
-        Some(Consistency { first_size: TreeSize(size), proof: LogProof::new(hashes).expect("few hashes") })
+        Some(ConsistencyProof { first_size: TreeSize(size), proof: LogProof::new(hashes).expect("few hashes") })
     };
     let now = second.header.time().0;
     let none = update(&first, None);
@@ -217,7 +217,7 @@ fn from_an_empty_log() -> Vec<Value> {
 
 /// Builds cases for a client that resumes from its saved state.
 fn from_memory() -> Vec<Value> {
-    let chain = super::client_memory::FollowedChain::new();
+    let chain = super::client_memory::ClientStateFixture::new();
     let anchor = chain.anchor.to_bytes();
     let update = chain.update();
     let mut modified = update.clone();
@@ -294,7 +294,7 @@ pub(super) fn fork_cases() -> Vec<Value> {
     fields.rules_version = 2;
     let other = Header::from(&fields);
     let side = |header: &Header, signers: &[u16]| (header.clone(), quorum.certify(header, signers));
-    let fork = |a, b| Fork::new(quorum.set.clone(), [a, b]).expect("two sides").to_bytes();
+    let fork = |a, b| ForkEvidence::new(quorum.set.clone(), [a, b]).expect("two sides").to_bytes();
     let good = fork(side(header, &[0, 1, 2]), side(&other, &[1, 2, 3]));
     let short = fork(side(header, &[0, 1, 2]), side(&other, &[1, 2]));
     let strangers = TestValidators::new("strangers", &[1; 4]);

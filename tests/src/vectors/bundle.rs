@@ -9,29 +9,29 @@ use crate::{
 use medproof_core::{
     anchor::Anchor,
     bundle::Bundle,
-    custody::{Chain, Custody, Step},
+    custody::{CustodyChain, CustodyHead, CustodyStep},
     encoding::Message,
     event::{EventKind, LogEntry, MemberRole},
     hash::sha256,
     identity::{Day, MemberId},
     info::{MemberInfo, ProductInfo},
     keys::KeyNumber,
-    leaf::{Leaf, Member, Pack, Parent, Place, State, StateCode, UnitPlace},
+    leaf::{Leaf, Member, Pack, PackLocation, ParentUnitId, State, StateCode, UnitLocation},
     proof::QrProof,
     state::Path,
 };
 use serde_json::{Value, json};
 
 /// A ledger, and the custody chain (event history) of each of its packs and units.
-struct CustodyLedger {
+struct CustodyLedgerFixture {
     ledger: Ledger,
     anchor: Anchor,
-    chains: Vec<(Path, Chain)>,
+    chains: Vec<(Path, CustodyChain)>,
 }
 
 /// A ledger with one pack for each way in which a pack can move through units, and the block that seals this state.
 struct BundleFixture {
-    custody: CustodyLedger,
+    custody: CustodyLedgerFixture,
     block: CertifiedHeader,
 }
 
@@ -125,7 +125,7 @@ fn inconsistent_cases(journeys: &BundleFixture) -> Vec<Value> {
     let modify = |chain: usize, step: usize| {
         let mut bundle = good.clone();
         match &mut bundle.chains[chain].1.0[step] {
-            Step::Own(entry) | Step::Unit(_, _, entry) => entry.day.0 += 1,
+            CustodyStep::Own(entry) | CustodyStep::Unit(_, _, entry) => entry.day.0 += 1,
         }
         bundle
     };
@@ -138,7 +138,12 @@ fn inconsistent_cases(journeys: &BundleFixture) -> Vec<Value> {
         ("step-left-out", &scan, with(|bundle| _ = bundle.chains[0].1.0.remove(0)), vec![timeline]),
         ("last-step-left-out", &scan, with(|bundle| _ = bundle.chains[0].1.0.pop()), vec![timeline]),
         ("step-of-a-unit-left-out", &scan, with(|bundle| _ = bundle.chains[1].1.0.remove(1)), vec![timeline]),
-        ("step-twice", &scan, with(|bundle| bundle.chains[0].1.0.insert(1, Step::Own(entry(600, 0)))), vec![timeline]),
+        (
+            "step-twice",
+            &scan,
+            with(|bundle| bundle.chains[0].1.0.insert(1, CustodyStep::Own(entry(600, 0)))),
+            vec![timeline],
+        ),
         ("step-of-a-pallet-changed", &scan, modify(2, 1), vec![timeline]),
         ("step-changed", &scan, modify(0, 0), vec![timeline]),
         ("unit-missing", &scan, journeys.bundle(&scan, &[back, pallet]), vec![timeline]),
@@ -203,7 +208,7 @@ fn untrusted_cases(journeys: &BundleFixture) -> Vec<Value> {
 
 impl BundleFixture {
     fn new() -> Self {
-        let mut custody = CustodyLedger::new();
+        let mut custody = CustodyLedgerFixture::new();
         let [case, pallet, open] = [1, 2, 3].map(|n| custody.ledger.paths().unit(parent(n, 1)));
         let serials = ["LOOSE", "BACK", "DEEP", "LEFT", "DONE"];
         let [loose, back, deep, left, done] = serials.map(|serial| custody.ledger.paths().pack(&pack_id(1, serial)));
@@ -260,7 +265,7 @@ impl BundleFixture {
     }
 }
 
-impl CustodyLedger {
+impl CustodyLedgerFixture {
     fn new() -> Self {
         let mut ledger = Ledger::new("bundle", TestValidators::new("bundle", &[1; 4]));
         let anchor = ledger.anchor();
@@ -275,20 +280,20 @@ impl CustodyLedger {
         Self { ledger, anchor, chains: Vec::new() }
     }
 
-    fn chain(&self, item: &Path) -> &Chain {
+    fn chain(&self, item: &Path) -> &CustodyChain {
         &self.chains.iter().find(|(path, _)| path == item).expect("a chain").1
     }
 
-    fn append(&mut self, item: Path, step: Step) {
+    fn append(&mut self, item: Path, step: CustodyStep) {
         match self.chains.iter_mut().find(|(path, _)| *path == item) {
             Some((_, chain)) => chain.0.push(step),
-            None => self.chains.push((item, Chain(vec![step]))),
+            None => self.chains.push((item, CustodyChain(vec![step]))),
         }
     }
 
     /// Records an event that applies directly to `item`, rather than through a unit that contains it.
     fn add_event(&mut self, item: Path, kind: u16, days: u32) {
-        self.append(item, Step::Own(entry(kind, days)));
+        self.append(item, CustodyStep::Own(entry(kind, days)));
     }
 
     /// Records a unit event in which `children` join or leave the unit.
@@ -296,38 +301,38 @@ impl CustodyLedger {
         self.add_event(unit, kind, days);
         let head = self.chain(&unit).replay();
         for child in children {
-            self.append(*child, Step::Unit(unit, head, entry(kind, days)));
+            self.append(*child, CustodyStep::Unit(unit, head, entry(kind, days)));
         }
     }
 
     /// Records an event of `pack` that also takes the pack out of the dissolved `unit`.
     fn leave_dissolved_unit(&mut self, unit: Path, pack: Path, kind: u16, days: u32) {
         let head = self.chain(&unit).replay();
-        self.append(pack, Step::Unit(unit, head, entry(kind, days)));
+        self.append(pack, CustodyStep::Unit(unit, head, entry(kind, days)));
     }
 
     /// Writes the leaves that match the custody chains.
     fn write(&mut self, serials: &[&str]) {
         let holder = stock::commitment(MemberId(3));
-        let held = UnitPlace::Holder(holder);
+        let held = UnitLocation::Holder(holder);
         for (n, state, place, children) in [
-            (1, State::Active, UnitPlace::Inside(parent(2, 1)), 1),
+            (1, State::Active, UnitLocation::Inside(parent(2, 1)), 1),
             (2, State::InTransit, held, 1),
-            (3, State::Active, UnitPlace::Dissolved(holder), 2),
+            (3, State::Active, UnitLocation::Dissolved(holder), 2),
         ] {
-            let Custody { events, hash } = self.chain(&self.ledger.paths().unit(parent(n, 1))).replay();
+            let CustodyHead { events, hash } = self.chain(&self.ledger.paths().unit(parent(n, 1))).replay();
             let leaf = unit(children, place);
-            let leaf = medproof_core::leaf::Unit { state: state.into(), events, custody: hash, ..leaf };
+            let leaf = medproof_core::leaf::LogisticUnitLeaf { state: state.into(), events, custody: hash, ..leaf };
             self.ledger.put_unit(n, 1, leaf);
         }
         for serial in serials {
-            let Custody { events, hash } = self.chain(&self.ledger.paths().pack(&pack_id(1, serial))).replay();
-            let inside = |parent: Parent| (Place::Inside(parent), State::Active);
+            let CustodyHead { events, hash } = self.chain(&self.ledger.paths().pack(&pack_id(1, serial))).replay();
+            let inside = |parent: ParentUnitId| (PackLocation::Inside(parent), State::Active);
             let (place, state) = match *serial {
                 "DEEP" => inside(parent(1, 1)),
                 "LEFT" => inside(parent(3, 1)),
-                "DONE" => (Place::Holder(holder), State::Dispensed),
-                _ => (Place::Holder(holder), State::Active),
+                "DONE" => (PackLocation::Holder(holder), State::Dispensed),
+                _ => (PackLocation::Holder(holder), State::Active),
             };
             let leaf = stock::pack(&self.ledger, 1, MemberId(4));
             let state = StateCode::from(state);

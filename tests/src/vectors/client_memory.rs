@@ -12,14 +12,14 @@ use medproof_core::{
     encoding::Message,
     handover::HandOver,
     header::{Header, HeaderFields, Height, UnixMillis},
-    scan::{Mode as Reading, parse},
-    verdict::{Mode, Policy, Purpose},
+    scan::{ParseMode as Reading, parse},
+    verdict::{Policy, ProofSourceMode, Purpose},
 };
 use serde_json::Value;
 
 /// A chain with one pack and two validator set changes. It can produce the saved state of a client that has followed
 /// it.
-pub(super) struct FollowedChain {
+pub(super) struct ClientStateFixture {
     ledger: Ledger,
     pub(super) anchor: Anchor,
     sets: Vec<TestValidators>,
@@ -30,7 +30,7 @@ pub(super) struct FollowedChain {
     scan: String,
 }
 
-impl FollowedChain {
+impl ClientStateFixture {
     pub(super) fn new() -> Self {
         let mut ledger = Ledger::new("known", TestValidators::new("known a", &[1; 4]));
         let anchor = ledger.anchor();
@@ -111,14 +111,14 @@ impl FollowedChain {
         let (set_index, from) = if with_evidence { (2, &self.last.header) } else { (0, &self.first.header) };
         let other = self.proof_under(set_index, from, &|fields| fields.rules_version = 7);
         let scan = parse(&self.scan, Reading::Tolerant);
-        client.verify(&scan, &other, UnixMillis(self.now()), &Policy::new(Purpose::Dispenser, Mode::Online));
+        client.verify(&scan, &other, UnixMillis(self.now()), &Policy::new(Purpose::Dispenser, ProofSourceMode::Online));
         assert_eq!((client.forked_at().is_some(), client.fork().is_some()), (true, with_evidence));
         client.to_bytes()
     }
 }
 
 pub(super) fn cases() -> Vec<Value> {
-    let chain = FollowedChain::new();
+    let chain = ClientStateFixture::new();
     let mut cases = repeated(&chain);
     cases.extend(forks(&chain));
     cases.extend(boundaries(&chain));
@@ -126,7 +126,7 @@ pub(super) fn cases() -> Vec<Value> {
 }
 
 /// Builds cases with hand-overs and headers that the client has already accepted.
-fn repeated(chain: &FollowedChain) -> Vec<Value> {
+fn repeated(chain: &ClientStateFixture) -> Vec<Value> {
     let case = |name: &str, proof| chain.case(name, proof).with_saved_state(chain.memory());
     let with_first = |change: &dyn Fn(&mut HandOver)| {
         let mut first = chain.first.clone();
@@ -192,7 +192,7 @@ fn repeated(chain: &FollowedChain) -> Vec<Value> {
 }
 
 /// Builds cases with a conflicting certified header at each height that the client knows.
-fn forks(chain: &FollowedChain) -> Vec<Value> {
+fn forks(chain: &ClientStateFixture) -> Vec<Value> {
     let memory = chain.memory();
     let case = |name: &str, proof| chain.case(name, proof).with_saved_state(memory.clone());
     let other: &dyn Fn(&mut HeaderFields) = &|fields| fields.rules_version = 7;
@@ -253,14 +253,14 @@ fn forks(chain: &FollowedChain) -> Vec<Value> {
 /// Returns a copy of the saved state `memory` with an empty list of certified headers. That list must hold only
 /// `block`.
 fn without_certified(memory: &[u8], block: &CertifiedHeader) -> Vec<u8> {
-    use medproof_core::encoding::Wire;
+    use medproof_core::encoding::WireFormat;
     let entry = [block.header.to_wire(), block.certificate.to_wire()].concat();
     let at = memory.windows(entry.len()).position(|bytes| bytes == entry).expect("the header is certified");
     [&memory[..at - 2], &[0, 0], &memory[at + entry.len()..]].concat()
 }
 
 /// Builds cases with headers at the first or last height or time at which a validator set is active.
-fn boundaries(chain: &FollowedChain) -> Vec<Value> {
+fn boundaries(chain: &ClientStateFixture) -> Vec<Value> {
     let active: &[&str] = &["state.active"];
     let none: &dyn Fn(&mut HeaderFields) = &|_| {};
     let anchor = chain.anchor.header();
@@ -362,7 +362,7 @@ fn boundaries(chain: &FollowedChain) -> Vec<Value> {
 }
 
 /// Builds a proof against the header of the first validator set change, from the state at that block.
-fn proof_of_hand_over(chain: &FollowedChain, hand_overs: Vec<HandOver>, block: &CertifiedHeader) -> Vec<u8> {
+fn proof_of_hand_over(chain: &ClientStateFixture, hand_overs: Vec<HandOver>, block: &CertifiedHeader) -> Vec<u8> {
     let mut ledger = Ledger::new("known", TestValidators::new("known a", &[1; 4]));
     ledger.add_product(1);
     ledger.add_pack(1, "S1");
@@ -372,7 +372,7 @@ fn proof_of_hand_over(chain: &FollowedChain, hand_overs: Vec<HandOver>, block: &
     ledger.prove_after(hand_overs, block, &[&chain.scan]).to_bytes()
 }
 
-impl FollowedChain {
+impl ClientStateFixture {
     /// Builds a proof against the anchor's header, from the genesis state.
     fn proof_at_genesis(&self, block: &CertifiedHeader) -> Vec<u8> {
         Ledger::new("known", TestValidators::new("known a", &[1; 4])).prove(block, &[&self.scan]).to_bytes()

@@ -10,11 +10,11 @@ use medproof_core::{
     bucket::Bucket,
     bundle::Bundle,
     client::{Client, Update},
-    custody::{Chain, Step},
-    disclosure::{self, Disclosure, Field},
-    encoding::{DecodeError, Message, Wire},
+    custody::{CustodyChain, CustodyStep},
+    disclosure::{self, DisclosedRecordField, Disclosure},
+    encoding::{DecodeError, Message, WireFormat},
     event::{Event, EventHead, EventKind, MemberRole, body_hash},
-    fork::Fork,
+    fork::ForkEvidence,
     genesis::Genesis,
     header::{Header, UnixMillis},
     identity::{Day, MemberId},
@@ -184,7 +184,7 @@ fn empty_ends(count: u16, depth: u8) -> Vec<u8> {
 
 /// Builds saved client states that contain a fork or duplicate entries.
 fn memories() -> Vec<Value> {
-    let chain = super::client_memory::FollowedChain::new();
+    let chain = super::client_memory::ClientStateFixture::new();
     let memory = chain.memory();
     let evidence = chain.forked(true);
     let twice = |at: usize, entry: &[u8]| {
@@ -250,7 +250,7 @@ fn kinds() -> Vec<MessageSample> {
     fields.rules_version = 9;
     let (other, old) = (Header::from(&fields), TestValidators::new("decode", &[2, 1, 1]));
     let sides = [&block.header, &other].map(|header| (header.clone(), old.certify(header, &[0, 1, 2])));
-    let fork = Fork::new(old.set.clone(), sides).expect("two sides");
+    let fork = ForkEvidence::new(old.set.clone(), sides).expect("two sides");
     vec![
         kind::<Genesis>("genesis", &ledger.genesis),
         MessageSample {
@@ -264,7 +264,7 @@ fn kinds() -> Vec<MessageSample> {
         kind::<QrProof>("qr-proof", &QrProof::from_proof(&proof).expect("has a short form")),
         kind::<Bucket>("bucket", &bucket),
         kind::<Bundle>("bundle", &bundle(&event(&ledger), proof.to_bytes())),
-        kind::<Fork>("fork", &fork),
+        kind::<ForkEvidence>("fork", &fork),
         kind::<Disclosure>("disclosure", &record()),
         kind::<Event>("event", &event(&ledger)),
         kind::<ProductInfo>("product-info", &info()),
@@ -279,8 +279,8 @@ fn kind<T: Message>(name: &'static str, example: &T) -> MessageSample {
 
 fn bundle(event: &Event, proof: Vec<u8>) -> Bundle {
     let (path, entry) = (Path::new([5; 32]), event.log_entry());
-    let unit = Chain(vec![Step::Own(entry)]);
-    let pack = Chain(vec![Step::Own(entry), Step::Unit(path, unit.replay(), entry)]);
+    let unit = CustodyChain(vec![CustodyStep::Own(entry)]);
+    let pack = CustodyChain(vec![CustodyStep::Own(entry), CustodyStep::Unit(path, unit.replay(), entry)]);
     let chains = vec![(Path::new([6; 32]), pack), (path, unit)];
     Bundle { proof, product: Some(info()), issuer: Some(member_info()), chains }
 }
@@ -291,7 +291,7 @@ fn record() -> Disclosure {
     for n in 0..3 {
         log.append(leaf(n));
     }
-    let field = |n: u8| Field {
+    let field = |n: u8| DisclosedRecordField {
         index: u16::from(n),
         name: "name".to_string(),
         value: vec![n],

@@ -9,15 +9,15 @@ use crate::{
 use ed25519_dalek::Signer;
 use medproof_core::{
     anchor::Anchor,
-    certificate::{Certificate, Signers, VoteKind, vote_message},
+    certificate::{Certificate, SignerSet, VoteKind, vote_message},
     client::scan_keys,
-    encoding::{Message, Wire},
-    facts::{Found, Gap, Source, derive},
+    encoding::{Message, WireFormat},
+    facts::{Found, LeafSource, UncoveredPathError, derive},
     hash::Digest,
     header::{Header, HeaderFields, Height, UnixMillis},
-    identity::{MemberId, PackId, ProductCode, Scheme, Serial},
+    identity::{MemberId, PackId, ProductCode, ProductCodeScheme, Serial},
     keys::{KeyNumber, Signature},
-    leaf::{Leaf, Pack, Paths, Place, Unit, UnitPlace},
+    leaf::{Leaf, LeafPathBuilder, LogisticUnitLeaf, Pack, PackLocation, UnitLocation},
     proof::{Proof, QrProof},
     prove::required_paths,
     state::{NodeHash, Path, StateProof},
@@ -92,7 +92,7 @@ fn certificates() -> Vec<Value> {
     let signed_as = |kind, chain: &Digest, height, round, lock: i32, hash: &Digest| {
         let message = vote_message(kind, chain, height, round, lock, hash);
         let sign = |place: u16| (place, Signature(quorum.keys[usize::from(place)].sign(&message).to_bytes()));
-        let signers = Signers::new(4, &[sign(0), sign(1), sign(2)]).expect("places");
+        let signers = SignerSet::new(4, &[sign(0), sign(1), sign(2)]).expect("places");
         Certificate::new(header.height(), 0, header.hash(), signers)
     };
     let (chain, height) = (&honest.ledger.chain_id, header.height());
@@ -118,7 +118,7 @@ fn certificates() -> Vec<Value> {
     let signatures: Vec<Signature> = signers.iter().map(|(_, signature)| *signature).collect();
     let places = |set_len, places: &[u16], source: &[usize]| {
         let pairs: Vec<_> = places.iter().zip(source).map(|(place, source)| (*place, signatures[*source])).collect();
-        Certificate::new(height, 0, hash, Signers::new(set_len, &pairs).expect("places"))
+        Certificate::new(height, 0, hash, SignerSet::new(set_len, &pairs).expect("places"))
     };
     add("one-signature-three-times", &places(4, &[0, 1, 2], &[0, 0, 0]), signature);
     add("signatures-swapped", &places(4, &[0, 1, 2], &[1, 0, 2]), signature);
@@ -131,7 +131,7 @@ fn certificates() -> Vec<Value> {
         let mut modified = signatures.clone();
         modified[1].0[byte] ^= 0x80 >> bit;
         let pairs: Vec<_> = (0..3).zip(modified).collect();
-        let signers = Signers::new(4, &pairs).expect("places");
+        let signers = SignerSet::new(4, &pairs).expect("places");
         add(&format!("bit-{bit}-of-byte-{byte}"), &Certificate::new(height, 0, hash, signers), signature);
     }
     cases
@@ -285,12 +285,12 @@ fn leaves() -> Vec<Value> {
         ledger.add_nested(6, &format!("D{depth}"), depth * 10, depth);
     }
     let holder = stock::commitment(MemberId(3));
-    ledger.put_unit(50, 1, unit(1, UnitPlace::Dissolved(holder)));
-    let inside = Pack { place: Place::Inside(parent(50, 1)), ..stock::pack(&ledger, 6, MemberId(3)) };
+    ledger.put_unit(50, 1, unit(1, UnitLocation::Dissolved(holder)));
+    let inside = Pack { place: PackLocation::Inside(parent(50, 1)), ..stock::pack(&ledger, 6, MemberId(3)) };
     ledger.put_pack(6, "X1", inside);
     let chain_id = ledger.chain_id;
-    let paths = Paths::new(&chain_id);
-    let china = ProductCode::new(Scheme::China, "8100001").expect("a code");
+    let paths = LeafPathBuilder::new(&chain_id);
+    let china = ProductCode::new(ProductCodeScheme::China, "8100001").expect("a code");
     ledger.put(paths.product(&china), &Leaf::ProductAlias(product_code(1)));
     let alias = PackId { product: china, serial: Serial::new("0000000000123").expect("a serial") };
     ledger.put(paths.pack(&alias), &Leaf::PackAlias(pack_id(1, "S1")));
@@ -392,7 +392,7 @@ fn malformed_trees() -> Vec<Value> {
             ledger.remove(&path);
         }),
         ("unit-missing", "", "trust.proof.dangling", |ledger| {
-            let leaf = Pack { place: Place::Inside(parent(1, 1)), ..stock::pack(ledger, 1, MemberId(3)) };
+            let leaf = Pack { place: PackLocation::Inside(parent(1, 1)), ..stock::pack(ledger, 1, MemberId(3)) };
             ledger.put_pack(1, "S1", leaf);
         }),
         ("alias-of-nothing", "", "trust.proof.dangling", |ledger| {
@@ -434,7 +434,10 @@ fn malformed_trees() -> Vec<Value> {
             ledger.put_unit(
                 2,
                 1,
-                Unit { place: UnitPlace::Inside(parent(1, 1)), ..unit(1, UnitPlace::Inside(parent(1, 1))) },
+                LogisticUnitLeaf {
+                    place: UnitLocation::Inside(parent(1, 1)),
+                    ..unit(1, UnitLocation::Inside(parent(1, 1)))
+                },
             );
         }),
         ("unit-head-of-nothing", "unit", "trust.proof.dangling", |ledger| {
@@ -460,8 +463,8 @@ fn malformed_trees() -> Vec<Value> {
 /// Returns the state tree paths that a verifier looks up for `scan` before it fails on the ledger's malformed tree.
 fn paths_read_before_error(ledger: &Ledger, scan: &str) -> Vec<Path> {
     struct RecordingSource<'a>(&'a Ledger, Vec<Path>);
-    impl<'a> Source<'a> for RecordingSource<'a> {
-        fn find(&mut self, path: &Path) -> Result<Found<'a>, Gap> {
+    impl<'a> LeafSource<'a> for RecordingSource<'a> {
+        fn find(&mut self, path: &Path) -> Result<Found<'a>, UncoveredPathError> {
             self.1.push(*path);
             Ok(self.0.tree.get(path))
         }
@@ -509,7 +512,7 @@ fn envelopes() -> Vec<Value> {
         [("unreadable", "hello"), ("check-digit", "]d2010950400000001021S1"), ("patient", "]d28018123456789012345675")]
     {
         let verdict = VectorCase::new(&format!("scan/{name}"), &honest.anchor, scan, bytes.clone(), honest.now());
-        let code = match medproof_core::scan::parse(scan, medproof_core::scan::Mode::Tolerant) {
+        let code = match medproof_core::scan::parse(scan, medproof_core::scan::ParseMode::Tolerant) {
             medproof_core::scan::Scan::Unreadable(error) => error.code(),
             other => panic!("{scan} can be read: {other:?}"),
         };
@@ -525,7 +528,7 @@ fn short_forms() -> Vec<Value> {
     let answers_at = {
         // The answers follow the 7-byte prelude, the key count and the key, the fixed header fields, the next-set flag,
         // the round and the three signatures.
-        let key = 1 + Wire::to_wire(&scan_keys(&parse_unambiguous(&honest.scan))[0]).len();
+        let key = 1 + WireFormat::to_wire(&scan_keys(&parse_unambiguous(&honest.scan))[0]).len();
         7 + key + 8 + 8 + 32 + 8 + 32 + 4 + 1 + 4 + (2 + 1 + 64 * 3)
     };
     let count = usize::from(short[answers_at]);

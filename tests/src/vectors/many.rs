@@ -9,13 +9,13 @@ use crate::{
 use medproof_core::{
     bucket::Bucket,
     client::Client,
-    disclosure::{self, Disclosure, Field},
-    encoding::{Message, Wire},
+    disclosure::{self, DisclosedRecordField, Disclosure},
+    encoding::{Message, WireFormat},
     header::UnixMillis,
-    identity::{MemberId, PackId, ProductCode, Scheme, Serial},
-    leaf::{self, Leaf, Record, UnitPlace},
+    identity::{MemberId, PackId, ProductCode, ProductCodeScheme, Serial},
+    leaf::{self, Leaf, PatientRecordLeaf, UnitLocation},
     log::{LeafIndex, MemoryLog},
-    proof::Key,
+    proof::LookupKey,
     prove::{prove, prove_bucket},
     state::{BucketProof, Path, Prefix},
 };
@@ -34,11 +34,11 @@ pub(super) fn cases() -> Vec<Value> {
     for case in 0..2 {
         let packs: Vec<String> = (0..3).map(|n| format!("C{case}{n}")).collect();
         ledger.add_pallet(1, 301 + case, &packs);
-        ledger.put_unit(301 + case, 1, unit(3, UnitPlace::Inside(parent(300, 1))));
+        ledger.put_unit(301 + case, 1, unit(3, UnitLocation::Inside(parent(300, 1))));
     }
-    ledger.put_unit(300, 1, unit(2, UnitPlace::Holder(crate::stock::commitment(MemberId(3)))));
+    ledger.put_unit(300, 1, unit(2, UnitLocation::Holder(crate::stock::commitment(MemberId(3)))));
     ledger.add_pack(1, "LOOSE");
-    let france = ProductCode::new(Scheme::National, "FR3400930000001").expect("a code");
+    let france = ProductCode::new(ProductCodeScheme::National, "FR3400930000001").expect("a code");
     ledger.put(ledger.paths().product(&france), &Leaf::ProductAlias(product_code(1)));
     let alias = PackId { product: france, serial: Serial::new("F4").expect("a serial") };
     ledger.put(ledger.paths().pack(&alias), &Leaf::PackAlias(pack_id(1, "F5")));
@@ -116,7 +116,7 @@ pub(super) fn disclosure_cases() -> Vec<Value> {
     for (index, (value, salt)) in values.iter().zip(&salts).enumerate() {
         log.append(disclosure::field_leaf(salt, &name(index), value.as_bytes()));
     }
-    let field = |index: usize| Field {
+    let field = |index: usize| DisclosedRecordField {
         index: index as u16,
         name: name(index),
         value: values[index].as_bytes().to_vec(),
@@ -128,7 +128,7 @@ pub(super) fn disclosure_cases() -> Vec<Value> {
     let path = ledger.paths().record(&id);
     ledger.put(
         path,
-        &Leaf::Record(Record {
+        &Leaf::Record(PatientRecordLeaf {
             commitment: disclosure::commitment(&id, 5, &log.root()),
             issuer: crate::stock::commitment(MemberId(4)),
         }),
@@ -137,17 +137,19 @@ pub(super) fn disclosure_cases() -> Vec<Value> {
     ledger.put_value(ledger.paths().record(&newer_id), vec![0, 99]);
     let block = ledger.seal(60_000);
     let now = block.header.time().0 + 1_000;
-    let shown = |id: [u8; 32], fields: Vec<Field>| Disclosure::new(id, 5, fields).expect("fields of a record");
-    let modified = |change: &dyn Fn(&mut Field)| {
+    let shown =
+        |id: [u8; 32], fields: Vec<DisclosedRecordField>| Disclosure::new(id, 5, fields).expect("fields of a record");
+    let modified = |change: &dyn Fn(&mut DisclosedRecordField)| {
         let mut field = field(2);
         change(&mut field);
         shown(id, vec![field])
     };
     let mut cases = Vec::new();
     let mut add = |name: &str, disclosure: &Disclosure, queried: [u8; 32], expected: Value| {
-        let proof = prove(&ledger.tree, &[vec![Key::Record(queried)]], Vec::new(), &block.header, &block.certificate)
-            .expect("a proof")
-            .to_bytes();
+        let proof =
+            prove(&ledger.tree, &[vec![LookupKey::Record(queried)]], Vec::new(), &block.header, &block.certificate)
+                .expect("a proof")
+                .to_bytes();
         let result = Client::new(anchor.clone()).verify_record(disclosure, &proof, UnixMillis(now));
         let found = match result {
             Ok(result) => json!({"committed": result.is_committed}),
@@ -174,9 +176,9 @@ pub(super) fn disclosure_cases() -> Vec<Value> {
     add("other-name", &modified(&|field| field.name = "x".to_string()), id, no.clone());
     add("other-salt", &modified(&|field| field.salt[0] ^= 1), id, no.clone());
     add("other-index", &modified(&|field| field.index = 3), id, no.clone());
-    let moved = |index: usize| Field { proof: field(1).proof, ..field(index) };
+    let moved = |index: usize| DisclosedRecordField { proof: field(1).proof, ..field(index) };
     add("other-proof", &shown(id, vec![moved(2)]), id, no.clone());
-    let mixed = shown(id, vec![field(0), Field { value: b"x".to_vec(), ..field(1) }]);
+    let mixed = shown(id, vec![field(0), DisclosedRecordField { value: b"x".to_vec(), ..field(1) }]);
     add("one-of-two-bent", &mixed, id, no.clone());
     let counted = Disclosure::new(id, 6, vec![field(0)]).expect("fields of a record");
     add("other-count", &counted, id, no);

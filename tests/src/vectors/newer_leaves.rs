@@ -7,9 +7,9 @@ use crate::{
     stock::{self, LOT, gtin, pack_id, pack_scan, parent, product_code, unit, unit_scan},
 };
 use medproof_core::{
-    identity::{MemberId, PackId, ProductCode, Scheme, Serial},
+    identity::{MemberId, PackId, ProductCode, ProductCodeScheme, Serial},
     keys::KeyNumber,
-    leaf::{self, Holds, Leaf, Member, Pack, Prior, State, StateCode, UnitPlace},
+    leaf::{self, HoldFlags, Leaf, Member, Pack, PriorState, State, StateCode, UnitLocation},
 };
 use serde_json::Value;
 
@@ -29,7 +29,7 @@ pub(super) fn cases() -> Vec<Value> {
         newest_key: KeyNumber(1),
         info_hash: medproof_core::hash::sha256(b"member"),
     };
-    let china = || ProductCode::new(Scheme::China, "8100001").expect("a code");
+    let china = || ProductCode::new(ProductCodeScheme::China, "8100001").expect("a code");
     let trace = "81000010000000000123";
     let aliased = || PackId { product: china(), serial: Serial::new("0000000000123").expect("a serial") };
     let put_newer = |ledger: &mut Ledger, path| ledger.put_value(path, vec![1]);
@@ -75,7 +75,7 @@ pub(super) fn cases() -> Vec<Value> {
         })
         .gives("cannot-tell", &[newer]),
         case_on_modified_ledger("newer/unit", &unit_scan(1), |ledger| {
-            ledger.put_unit(1, 1, unit(1, UnitPlace::Holder(holder)));
+            ledger.put_unit(1, 1, unit(1, UnitLocation::Holder(holder)));
             let path = ledger.paths().unit(parent(1, 1));
             put_newer(ledger, path);
         })
@@ -121,14 +121,14 @@ pub(super) fn cases() -> Vec<Value> {
         case_on_modified_ledger("newer/state-before-an-undo", &pack, |ledger| {
             with(ledger, |leaf| {
                 let place = stock::commitment(MemberId(3));
-                leaf.prior = Some(Prior::Undo { state: StateCode(13), quantity: 30, place });
+                leaf.prior = Some(PriorState::Undo { state: StateCode(13), quantity: 30, place });
             });
         })
         .gives("ok", &["state.active"]),
         case_on_modified_ledger("newer/state-before-a-hold", &pack, |ledger| {
             with(ledger, |leaf| {
                 leaf.state = State::Locked.into();
-                leaf.prior = Some(Prior::Held { state: StateCode(13), holds: Holds::new(1).expect("a bit") });
+                leaf.prior = Some(PriorState::Held { state: StateCode(13), holds: HoldFlags::new(1).expect("a bit") });
             });
         })
         .gives("do-not-use", &["state.locked-pack"]),
@@ -139,7 +139,7 @@ pub(super) fn cases() -> Vec<Value> {
             &format!("]d201{}21S1\u{1d}7113400930000001", gtin(1)),
             |ledger| {
                 ledger.add_pack_in(1, "S1", State::Recalled);
-                let france = ProductCode::new(Scheme::National, "FR3400930000001").expect("a code");
+                let france = ProductCode::new(ProductCodeScheme::National, "FR3400930000001").expect("a code");
                 let path =
                     ledger.paths().pack(&PackId { product: france, serial: Serial::new("S1").expect("a serial") });
                 put_newer(ledger, path);
@@ -151,7 +151,7 @@ pub(super) fn cases() -> Vec<Value> {
             &format!("]d201{}21S1\u{1d}7113400930000001", gtin(1)),
             |ledger| {
                 ledger.add_pack_in(1, "S1", State::Recalled);
-                let france = ProductCode::new(Scheme::National, "FR3400930000001").expect("a code");
+                let france = ProductCode::new(ProductCodeScheme::National, "FR3400930000001").expect("a code");
                 let path =
                     ledger.paths().pack(&PackId { product: france, serial: Serial::new("S1").expect("a serial") });
                 ledger.put(path, &Leaf::PackAlias(pack_id(1, "S2")));

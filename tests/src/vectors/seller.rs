@@ -16,7 +16,7 @@ use medproof_core::{
     keys::KeyNumber,
     leaf::{Leaf, Member},
     plain::Seller,
-    proof::{Key, Proof, QrProof},
+    proof::{LookupKey, Proof, QrProof},
     prove::prove,
 };
 use serde_json::{Value, json};
@@ -184,13 +184,13 @@ fn untrusted_cases() -> Vec<Value> {
         fixture.block = fixture.ledger.seal(60_000);
         let state = fixture.ledger.tree.prove(&[path]).expect("a path");
         let (header, certificate) = (fixture.block.header.clone(), fixture.block.certificate.clone());
-        Proof::new(vec![Key::Member(PHARMACY)], vec![], header, certificate, state).expect("one key").to_bytes()
+        Proof::new(vec![LookupKey::Member(PHARMACY)], vec![], header, certificate, state).expect("one key").to_bytes()
     };
     let product = Leaf::UnitHead(1).to_value();
     let of_paths = |paths: &[_]| {
         let state = fixture.ledger.tree.prove(paths).expect("paths");
         let CertifiedHeader { header, certificate } = fixture.block.clone();
-        Proof::new(vec![Key::Member(PHARMACY)], vec![], header, certificate, state).expect("one key").to_bytes()
+        Proof::new(vec![LookupKey::Member(PHARMACY)], vec![], header, certificate, state).expect("one key").to_bytes()
     };
     let hospital = fixture.ledger.paths().member(MemberId(4));
     let mut two = vec![path, hospital];
@@ -255,7 +255,7 @@ impl SellerFixture {
     }
 
     fn prove(&self, members: &[MemberId]) -> Proof {
-        let keys = members.iter().copied().map(Key::Member).collect();
+        let keys = members.iter().copied().map(LookupKey::Member).collect();
         prove(&self.ledger.tree, &[keys], Vec::new(), &self.block.header, &self.block.certificate).expect("leaves")
     }
 

@@ -8,11 +8,11 @@ use crate::{
 use medproof_core::{
     anchor::Anchor,
     client::scan_keys,
-    encoding::{Message, Wire},
-    identity::{PackId, ProductCode, Scheme, Serial},
+    encoding::{Message, WireFormat},
+    identity::{PackId, ProductCode, ProductCodeScheme, Serial},
     leaf::{Leaf, Product, State},
     proof::{Proof, QrProof},
-    state::{NodeHash, Path, StateProof, Terminal, ValueHash},
+    state::{NodeHash, Path, StateProof, TerminalContents, ValueHash},
 };
 use serde_json::Value;
 
@@ -105,12 +105,12 @@ fn parts(state: &StateProof) -> (Vec<Vec<u8>>, Vec<u8>) {
         .map(|end| {
             let prefix = &end.path.as_bytes()[..usize::from(end.depth_bits).div_ceil(8)];
             match end.terminal {
-                Terminal::Nothing => [&[0, end.depth_bits], prefix].concat(),
-                Terminal::Leaf(value) => {
+                TerminalContents::Nothing => [&[0, end.depth_bits], prefix].concat(),
+                TerminalContents::Leaf(value) => {
                     let len = (value.len() as u16).to_be_bytes();
                     [&[1, end.depth_bits], end.path.as_bytes().as_slice(), &len, value].concat()
                 }
-                Terminal::Other(hash) => other(end.depth_bits, &end.path, &hash),
+                TerminalContents::Other(hash) => other(end.depth_bits, &end.path, &hash),
                 _ => panic!("no subtree is expected"),
             }
         })
@@ -136,7 +136,7 @@ fn hidden(fixture: &StateProofFixture) -> Vec<Value> {
     let (ends, tail) = parts(proof.state());
     let mut cases = Vec::new();
     for (index, end) in proof.state().ends().enumerate() {
-        let Terminal::Leaf(value) = end.terminal else { panic!("every path is present") };
+        let TerminalContents::Leaf(value) = end.terminal else { panic!("every path is present") };
         let mut modified = ends.clone();
         modified[index] = other(end.depth_bits, &end.path, &ValueHash::of(value));
         let state = StateProof::from_wire(&joined(&modified, &tail)).expect("well-formed");
@@ -189,9 +189,9 @@ fn compact(fixture: &StateProofFixture) -> Vec<Value> {
             .state()
             .ends()
             .map(|end| match end.terminal {
-                Terminal::Leaf(_) => (end.depth_bits, Vec::new()),
-                Terminal::Nothing => (end.depth_bits, vec![0]),
-                Terminal::Other(hash) => {
+                TerminalContents::Leaf(_) => (end.depth_bits, Vec::new()),
+                TerminalContents::Nothing => (end.depth_bits, vec![0]),
+                TerminalContents::Other(hash) => {
                     (end.depth_bits, [&[2], end.path.as_bytes().as_slice(), hash.as_bytes()].concat())
                 }
                 _ => panic!("no subtree is expected"),
@@ -257,8 +257,8 @@ fn aliases() -> Vec<Value> {
         }
         ledger.add_pack(2, "S2");
         let chain_id = ledger.chain_id;
-        let paths = medproof_core::leaf::Paths::new(&chain_id);
-        let china = ProductCode::new(Scheme::China, "8100001").expect("a code");
+        let paths = medproof_core::leaf::LeafPathBuilder::new(&chain_id);
+        let china = ProductCode::new(ProductCodeScheme::China, "8100001").expect("a code");
         ledger.put(paths.product(&china), &Leaf::ProductAlias(product_code(1)));
         let alias = PackId { product: china, serial: Serial::new("0000000000123").expect("a serial") };
         ledger.put(paths.pack(&alias), &Leaf::PackAlias(pack_id(2, "S2")));

@@ -38,7 +38,7 @@ pub(super) fn cases() -> Vec<Value> {
                 let is_stale = note == Some(codes::STALE);
                 let is_good = matches!(overall, Overall::Ok | Overall::Warn);
                 let overall = if is_stale && is_good { Overall::CannotTell } else { overall };
-                let level = codes::state(state, medproof_core::verdict::Level::Pack);
+                let level = codes::state(state, medproof_core::verdict::ItemLevel::Pack);
                 let mut reasons: Vec<&str> = note.into_iter().chain(level).collect();
                 if state == State::Active {
                     reasons.push(codes::ACTIVE);

@@ -5,14 +5,14 @@ use super::valid::case_on_modified_ledger;
 use crate::stock::{self, LOT, gtin, pack_id, product_code};
 use medproof_core::{
     header::UnixMillis,
-    identity::{self, MemberId, PackId, ProductCode, Scheme, Serial},
+    identity::{self, MemberId, PackId, ProductCode, ProductCodeScheme, Serial},
     keys::{KeyNumber, PublicKey},
-    leaf::{self, Key, Leaf, Member, Pack},
+    leaf::{self, Leaf, Member, MemberKeyLeaf, Pack},
 };
 use serde_json::Value;
 
 pub(super) fn cases() -> Vec<Value> {
-    let france = || ProductCode::new(Scheme::National, "FR3400930000001").expect("a code");
+    let france = || ProductCode::new(ProductCodeScheme::National, "FR3400930000001").expect("a code");
     let scan = |lot: &str| format!("]d201{}21S1\u{1d}7113400930000001{lot}", gtin(1));
     let two = |name: &str, scan: &str, early: bool| {
         case_on_modified_ledger(name, scan, |ledger| {
@@ -27,7 +27,8 @@ pub(super) fn cases() -> Vec<Value> {
             // The key is compromised only from the end of the day on which the pack was registered, so the registration
             // is still valid.
             let compromised_since = early.then(|| UnixMillis(stock::day((2026, 1, 3)).end_ms()));
-            let key = Key { key: PublicKey([9; 32]), valid_from: UnixMillis(1), revoked_at, compromised_since };
+            let key =
+                MemberKeyLeaf { key: PublicKey([9; 32]), valid_from: UnixMillis(1), revoked_at, compromised_since };
             ledger.put(key_at, &Leaf::Key(key));
             let lot = identity::Lot::new("OTHER").expect("a lot");
             let expiry = stock::day(if early { (2027, 5, 31) } else { (2029, 5, 31) });
@@ -43,7 +44,7 @@ pub(super) fn cases() -> Vec<Value> {
     // has them in the opposite order.
     let order = format!("]d201{}21S1\u{1d}7113400930000001\u{1d}71012345684", gtin(1));
     let ordered = case_on_modified_ledger("two-lots/order-of-the-keys", &order, |ledger| {
-        let pzn = ProductCode::new(Scheme::Pzn, "12345684").expect("a code");
+        let pzn = ProductCode::new(ProductCodeScheme::Pzn, "12345684").expect("a code");
         for (product, serial, events) in [(france(), "A", 7), (pzn, "B", 9)] {
             let leaf = Pack { events, ..stock::pack(ledger, 1, MemberId(4)) };
             ledger.put_pack(1, serial, leaf);

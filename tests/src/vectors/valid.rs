@@ -12,12 +12,15 @@ use medproof_core::{
     encoding::Message,
     event::MemberRole,
     header::UnixMillis,
-    identity::{self, MemberId, PackId, ProductCode, Scheme, Serial},
+    identity::{self, MemberId, PackId, ProductCode, ProductCodeScheme, Serial},
     keys::{KeyNumber, PublicKey},
-    leaf::{self, Holds, Key, Leaf, Member, Pack, Place, Prior, Product, RetiredPack, State, StateCode, UnitPlace},
+    leaf::{
+        self, HoldFlags, Leaf, Member, MemberKeyLeaf, Pack, PackLocation, PriorState, Product, RetiredPack, State,
+        StateCode, UnitLocation,
+    },
     proof::QrProof,
-    scan::{Mode as Reading, parse},
-    verdict::{Mode, Policy, Purpose},
+    scan::{ParseMode as Reading, parse},
+    verdict::{Policy, ProofSourceMode, Purpose},
 };
 use serde_json::Value;
 
@@ -104,15 +107,16 @@ fn stock_states(ledger: &mut Ledger) {
 /// and member 15 registered a pack with a compromised second key.
 fn stock_issuers(ledger: &mut Ledger) {
     let released = stock::day((2026, 1, 2)).end_ms();
-    let never = Key { key: PublicKey([9; 32]), valid_from: UnixMillis(1), revoked_at: None, compromised_since: None };
+    let never =
+        MemberKeyLeaf { key: PublicKey([9; 32]), valid_from: UnixMillis(1), revoked_at: None, compromised_since: None };
     let issuers = [
-        (11, 1, Key { compromised_since: Some(UnixMillis(released - 1)), ..never.clone() }),
-        (12, 1, Key { compromised_since: Some(UnixMillis(released + 86_400_000 * 2)), ..never.clone() }),
+        (11, 1, MemberKeyLeaf { compromised_since: Some(UnixMillis(released - 1)), ..never.clone() }),
+        (12, 1, MemberKeyLeaf { compromised_since: Some(UnixMillis(released + 86_400_000 * 2)), ..never.clone() }),
         (13, 2, never.clone()),
-        (14, 1, Key { revoked_at: Some(UnixMillis(released)), ..never.clone() }),
+        (14, 1, MemberKeyLeaf { revoked_at: Some(UnixMillis(released)), ..never.clone() }),
         (15, 1, never.clone()),
         // This key is revoked after the block's time, but before the proof is verified.
-        (16, 1, Key { revoked_at: Some(UnixMillis(crate::ledger::GENESIS_MS + 60_001)), ..never.clone() }),
+        (16, 1, MemberKeyLeaf { revoked_at: Some(UnixMillis(crate::ledger::GENESIS_MS + 60_001)), ..never.clone() }),
     ];
     for (number, state, key) in issuers {
         let member = MemberId(number);
@@ -130,19 +134,19 @@ fn stock_issuers(ledger: &mut Ledger) {
         ledger.put_pack(5, &format!("I{number}"), pack);
     }
     let second = ledger.paths().key(MemberId(15), KeyNumber(2));
-    ledger.put(second, &Leaf::Key(Key { compromised_since: Some(UnixMillis(1)), ..never }));
+    ledger.put(second, &Leaf::Key(MemberKeyLeaf { compromised_since: Some(UnixMillis(1)), ..never }));
 }
 
 /// Adds a Chinese and a French code for product 1, pack aliases, and a pack that is reached through the product alias
 /// alone.
 fn stock_aliases(ledger: &mut Ledger) {
     let chain_id = ledger.chain_id;
-    let paths = leaf::Paths::new(&chain_id);
-    let china = ProductCode::new(Scheme::China, "8100001").expect("a code");
+    let paths = leaf::LeafPathBuilder::new(&chain_id);
+    let china = ProductCode::new(ProductCodeScheme::China, "8100001").expect("a code");
     ledger.put(paths.product(&china), &Leaf::ProductAlias(product_code(1)));
     let alias = PackId { product: china.clone(), serial: Serial::new("0000000000123").expect("a serial") };
     ledger.put(paths.pack(&alias), &Leaf::PackAlias(pack_id(1, "S1")));
-    let france = ProductCode::new(Scheme::National, "FR3400930000001").expect("a code");
+    let france = ProductCode::new(ProductCodeScheme::National, "FR3400930000001").expect("a code");
     ledger.put(paths.product(&france), &Leaf::ProductAlias(product_code(1)));
     // Under the French code, serial S9 is an alias of a different pack than serial S9 under the GTIN.
     ledger.add_pack(1, "S9");
@@ -158,37 +162,45 @@ fn stock_units(ledger: &mut Ledger) {
         ledger.add_nested(6, &format!("D{depth}"), depth * 10, depth);
     }
     let inside =
-        |ledger: &Ledger, n| Pack { place: Place::Inside(parent(n, 1)), ..stock::pack(ledger, 6, MemberId(3)) };
+        |ledger: &Ledger, n| Pack { place: PackLocation::Inside(parent(n, 1)), ..stock::pack(ledger, 6, MemberId(3)) };
     let holder = stock::commitment(MemberId(3));
     for (n, serial, state, place) in [
-        (60, "Q1", State::Quarantined, UnitPlace::Holder(holder)),
-        (61, "Q2", State::Stolen, UnitPlace::Holder(holder)),
-        (62, "Q3", State::InTransit, UnitPlace::Holder(holder)),
-        (63, "Q4", State::Active, UnitPlace::Dissolved(holder)),
-        (64, "Q5", State::Quarantined, UnitPlace::Dissolved(holder)),
+        (60, "Q1", State::Quarantined, UnitLocation::Holder(holder)),
+        (61, "Q2", State::Stolen, UnitLocation::Holder(holder)),
+        (62, "Q3", State::InTransit, UnitLocation::Holder(holder)),
+        (63, "Q4", State::Active, UnitLocation::Dissolved(holder)),
+        (64, "Q5", State::Quarantined, UnitLocation::Dissolved(holder)),
     ] {
         let leaf = inside(ledger, n);
         ledger.put_pack(6, serial, leaf);
-        ledger.put_unit(n, 1, leaf::Unit { state: state.into(), ..unit(1, place) });
+        ledger.put_unit(n, 1, leaf::LogisticUnitLeaf { state: state.into(), ..unit(1, place) });
     }
-    let held = |bits| Some(Prior::Held { state: State::Active.into(), holds: Holds::new(bits).expect("a bit") });
+    let held =
+        |bits| Some(PriorState::Held { state: State::Active.into(), holds: HoldFlags::new(bits).expect("a bit") });
     for (serial, bits) in [("H8", 8), ("H1", 1), ("H16", 16), ("H32", 32)] {
         let pack = Pack { state: State::Quarantined.into(), prior: held(bits), ..stock::pack(ledger, 6, MemberId(3)) };
         ledger.put_pack(6, serial, pack);
     }
-    let undo = Prior::Undo { state: State::Active.into(), quantity: 30, place: holder };
+    let undo = PriorState::Undo { state: State::Active.into(), quantity: 30, place: holder };
     let pack = Pack { state: State::Dispensed.into(), prior: Some(undo), ..stock::pack(ledger, 6, MemberId(4)) };
     ledger.put_pack(6, "U1", pack);
-    let unit_held =
-        leaf::Unit { state: State::Quarantined.into(), prior: held(8), ..unit(1, UnitPlace::Holder(holder)) };
+    let unit_held = leaf::LogisticUnitLeaf {
+        state: State::Quarantined.into(),
+        prior: held(8),
+        ..unit(1, UnitLocation::Holder(holder))
+    };
     ledger.put_unit(65, 1, unit_held);
     let leaf = inside(ledger, 65);
     ledger.put_pack(6, "H65", leaf);
     // Reuse the SSCC of a dissolved unit for a new, recalled unit. The recall must not affect the pack in the old unit.
-    ledger.put_unit(63, 2, leaf::Unit { state: State::Recalled.into(), ..unit(0, UnitPlace::Holder(holder)) });
-    let quarantined_top = UnitPlace::Holder(holder);
-    ledger.put_unit(71, 1, leaf::Unit { state: State::Quarantined.into(), ..unit(1, quarantined_top) });
-    ledger.put_unit(70, 1, unit(1, UnitPlace::Inside(parent(71, 1))));
+    ledger.put_unit(
+        63,
+        2,
+        leaf::LogisticUnitLeaf { state: State::Recalled.into(), ..unit(0, UnitLocation::Holder(holder)) },
+    );
+    let quarantined_top = UnitLocation::Holder(holder);
+    ledger.put_unit(71, 1, leaf::LogisticUnitLeaf { state: State::Quarantined.into(), ..unit(1, quarantined_top) });
+    ledger.put_unit(70, 1, unit(1, UnitLocation::Inside(parent(71, 1))));
     let leaf = inside(ledger, 70);
     ledger.put_pack(6, "Q6", leaf);
 }
@@ -364,7 +376,7 @@ fn foreign_code(name: &str, main: u32, french: u32) -> Value {
         ledger.add_product(1);
         ledger.add_product(2);
         ledger.add_pack(1, "S1");
-        let france = ProductCode::new(Scheme::National, "FR3400930000001").expect("a code");
+        let france = ProductCode::new(ProductCodeScheme::National, "FR3400930000001").expect("a code");
         ledger.put(ledger.paths().product(&france), &Leaf::ProductAlias(product_code(french)));
     });
     case.gives("do-not-use", &["agreement.codes-differ", "state.active"])
@@ -526,7 +538,7 @@ fn client_memory_cases() -> Vec<Value> {
         &parse(&scan, Reading::Tolerant),
         &new_proof.to_bytes(),
         UnixMillis(now),
-        &Policy::new(Purpose::Dispenser, Mode::Online),
+        &Policy::new(Purpose::Dispenser, ProofSourceMode::Online),
     );
     let memory = client.to_bytes();
     let later = ledger.seal(86_400_000);

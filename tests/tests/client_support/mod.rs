@@ -10,12 +10,12 @@ use medproof_core::{
     client::{Client, scan_keys},
     encoding::Message,
     header::{Header, HeaderFields, UnixMillis},
-    leaf::Paths,
-    proof::{Key, Proof, QrProof},
+    leaf::LeafPathBuilder,
+    proof::{LookupKey, Proof, QrProof},
     prove::required_paths,
-    scan::{Mode as Reading, Scan, parse},
+    scan::{ParseMode as Reading, Scan, parse},
     state::{MemoryTree, Path},
-    verdict::{Mode, Overall, Policy, Purpose, Trust, Verdict},
+    verdict::{Overall, Policy, ProofSourceMode, Purpose, TrustStatus, Verdict},
 };
 use medproof_tests::ledger::{CertifiedHeader, Ledger, TestValidators, parse_unambiguous};
 
@@ -69,7 +69,7 @@ impl ChainFixture {
 
     /// Returns the path of every leaf that a proof for the scan `text` must cover.
     pub(crate) fn required(&self, text: &str) -> Vec<Path> {
-        let paths = Paths::new(&self.ledger.chain_id);
+        let paths = LeafPathBuilder::new(&self.ledger.chain_id);
         let required = required_paths(&paths, &self.ledger.tree, &[keys(text)]).expect("the leaves hang together");
         required.into_iter().collect()
     }
@@ -87,7 +87,7 @@ pub(crate) fn prove_paths(tree: &MemoryTree, block: &CertifiedHeader, text: &str
 }
 
 /// Returns the sorted lookup keys of the scan `text`.
-pub(crate) fn keys(text: &str) -> Vec<Key> {
+pub(crate) fn keys(text: &str) -> Vec<LookupKey> {
     let mut keys = scan_keys(&parse_unambiguous(text));
     keys.sort();
     keys
@@ -102,7 +102,7 @@ pub(crate) fn scan(text: &str) -> Scan {
 }
 
 pub(crate) const fn policy(purpose: Purpose) -> Policy {
-    Policy::new(purpose, Mode::Online)
+    Policy::new(purpose, ProofSourceMode::Online)
 }
 
 /// Returns the header's time plus `ms` milliseconds.
@@ -136,7 +136,7 @@ pub(crate) fn qr(proof: &Proof) -> Vec<u8> {
 #[track_caller]
 pub(crate) fn assert_refused(verdict: &Verdict, code: &str) {
     assert_eq!((verdict.overall, verdict.reasons.as_slice()), (Overall::CannotTell, [code].as_slice()), "{verdict:?}");
-    assert!(matches!(verdict.trust, Trust::Failed(_)), "{verdict:?}");
+    assert!(matches!(verdict.trust, TrustStatus::Failed(_)), "{verdict:?}");
 }
 
 /// Asserts the overall verdict and the complete list of reasons.

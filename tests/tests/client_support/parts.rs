@@ -1,10 +1,10 @@
 //! State proofs and QR proofs split into parts that tests can modify.
 
 use medproof_core::{
-    certificate::Signers,
-    encoding::{Reader, Wire},
-    proof::Key,
-    state::{NodeHash, Path, StateProof, Terminal, ValueHash},
+    certificate::SignerSet,
+    encoding::{Reader, WireFormat},
+    proof::LookupKey,
+    state::{NodeHash, Path, StateProof, TerminalContents, ValueHash},
 };
 
 /// A terminal node of a state proof: the node at which a proved path ends.
@@ -33,13 +33,13 @@ pub(crate) struct StateProofParts {
 
 impl StateProofParts {
     pub(crate) fn from_proof(proof: &StateProof) -> Self {
-        let end = |end: medproof_core::state::End<'_>| TerminalNode {
+        let end = |end: medproof_core::state::ProofTerminalNode<'_>| TerminalNode {
             path: end.path,
             depth: end.depth_bits,
             content: match end.terminal {
-                Terminal::Nothing => TerminalContent::Nothing,
-                Terminal::Leaf(value) => TerminalContent::Leaf(value.to_vec()),
-                Terminal::Other(hash) => TerminalContent::Other(*hash.as_bytes()),
+                TerminalContents::Nothing => TerminalContent::Nothing,
+                TerminalContents::Leaf(value) => TerminalContent::Leaf(value.to_vec()),
+                TerminalContents::Other(hash) => TerminalContent::Other(*hash.as_bytes()),
                 _ => unreachable!("no subtree in a state proof"),
             },
         };
@@ -132,14 +132,14 @@ impl QrParts {
     pub(crate) fn from_bytes(bytes: &[u8]) -> Self {
         let mut reader = Reader::new(&bytes[7..]);
         for _ in 0..reader.u8().unwrap() {
-            Key::get(&mut reader).unwrap();
+            LookupKey::get(&mut reader).unwrap();
         }
         reader.take(8 + 8 + 32 + 8 + 32 + 4).unwrap();
         if reader.flag().unwrap() {
             reader.take(32).unwrap();
         }
         reader.u32().unwrap();
-        Signers::get(&mut reader).unwrap();
+        SignerSet::get(&mut reader).unwrap();
         let before = bytes[..bytes.len() - reader.rest().len()].to_vec();
         let count = reader.u8().unwrap();
         let answers = (0..count).map(|_| reader.bytes16(0..=1024).unwrap().to_vec()).collect();

@@ -4,9 +4,9 @@
 use super::ChainFixture;
 use medproof_core::{
     header::UnixMillis,
-    identity::{self, MemberId, PackId, ProductCode, Scheme, Serial},
+    identity::{self, MemberId, PackId, ProductCode, ProductCodeScheme, Serial},
     keys::KeyNumber,
-    leaf::{Key, Leaf, Pack, Place, RetiredPack, State, UnitPlace},
+    leaf::{Leaf, MemberKeyLeaf, Pack, PackLocation, RetiredPack, State, UnitLocation},
     state::Path,
     verdict::Overall,
 };
@@ -31,7 +31,7 @@ pub(crate) const ALIAS: u32 = 101;
 
 /// Returns the Spanish code that is another alias of product 1.
 pub(crate) fn spanish_code() -> ProductCode {
-    ProductCode::new(Scheme::National, "ES7654321").expect("a national code")
+    ProductCode::new(ProductCodeScheme::National, "ES7654321").expect("a national code")
 }
 
 /// Returns the scan of a pack of product 1 that also carries a Spanish code.
@@ -50,7 +50,7 @@ fn fill(ledger: &mut Ledger) {
     let mut rng = Rng(1);
     (0..60).for_each(|_| ledger.add_pack(1, &rng.serial()));
     (0..20).for_each(|_| ledger.add_pack(2, &rng.serial()));
-    (900..920).for_each(|n| ledger.put_unit(n, 1, unit(0, UnitPlace::Holder(commitment(MANUFACTURER)))));
+    (900..920).for_each(|n| ledger.put_unit(n, 1, unit(0, UnitLocation::Holder(commitment(MANUFACTURER)))));
     ledger.add_pack(1, "LOOSE");
     put_aliases(ledger);
     (1..=4).for_each(|depth| ledger.add_nested(1, &format!("DEEP{depth}"), 100 * depth, depth));
@@ -82,9 +82,9 @@ fn put_dissolved(ledger: &mut Ledger) {
     let holder = commitment(MemberId(3));
     for (first, depth) in [(500, 1), (600, 2), (700, 4)] {
         ledger.add_nested(1, &format!("DIS{depth}"), first, depth);
-        ledger.put_unit(first + depth - 1, 1, unit(1, UnitPlace::Dissolved(holder)));
+        ledger.put_unit(first + depth - 1, 1, unit(1, UnitLocation::Dissolved(holder)));
     }
-    ledger.put_unit(500, 2, unit(0, UnitPlace::Holder(holder)));
+    ledger.put_unit(500, 2, unit(0, UnitLocation::Holder(holder)));
 }
 
 fn put_retired(ledger: &mut Ledger) {
@@ -97,14 +97,14 @@ fn put_retired(ledger: &mut Ledger) {
 /// Registers the manufacturer's key `number`.
 pub(crate) fn put_key(ledger: &mut Ledger, number: u16) {
     let key = public_key(&signing_key(&format!("member/2/{number}")));
-    let leaf = Key { key, valid_from: UnixMillis(GENESIS_MS), revoked_at: None, compromised_since: None };
+    let leaf = MemberKeyLeaf { key, valid_from: UnixMillis(GENESIS_MS), revoked_at: None, compromised_since: None };
     let path = ledger.paths().key(MANUFACTURER, KeyNumber(number));
     ledger.put(path, &Leaf::Key(leaf));
 }
 
 /// Registers a pack of product 1 inside generation 1 of unit `n`.
 pub(crate) fn put_inside(ledger: &mut Ledger, serial: &str, n: u64) {
-    let leaf = Pack { place: Place::Inside(parent(n, 1)), ..pack(ledger, 1, MANUFACTURER) };
+    let leaf = Pack { place: PackLocation::Inside(parent(n, 1)), ..pack(ledger, 1, MANUFACTURER) };
     ledger.put_pack(1, serial, leaf);
 }
 

@@ -7,11 +7,11 @@ use crate::{
 use alloc::{string::String, vec::Vec};
 
 /// A cursor over the fields of a request.
-pub(super) struct Request<'a> {
+pub(super) struct RequestReader<'a> {
     rest: &'a [u8],
 }
 
-impl<'a> Request<'a> {
+impl<'a> RequestReader<'a> {
     pub(super) fn new(bytes: &'a [u8]) -> Self {
         Self { rest: bytes }
     }
@@ -69,11 +69,11 @@ impl<'a> Request<'a> {
 }
 
 /// A buffer for building a response.
-pub(super) struct Response {
+pub(super) struct ResponseWriter {
     bytes: Vec<u8>,
 }
 
-impl Response {
+impl ResponseWriter {
     pub(super) fn new() -> Self {
         Self { bytes: Vec::new() }
     }

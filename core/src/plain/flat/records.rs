@@ -2,25 +2,25 @@
 //!
 //! Verdicts and parsed scans are written directly from the core types, which reduces code size and avoids copies.
 
-use super::fields::Response;
+use super::fields::ResponseWriter;
 use crate::{
-    client::{Contents, Many, Opened},
+    client::{BundleVerification, MultiScanVerdicts, UnitScanCoverage},
     event::LogEntry,
     info::{MemberInfo, ProductInfo},
     leaf::StateCode,
     plain::{Advanced, AnchorInfo, Problem, ScanIdentifiers, member_state, repairs, scan_parts},
-    scan::{Reading, Scan},
-    verdict::{Issuer, Level, Settled, States, Verdict},
+    scan::{Scan, ScanInterpretation},
+    verdict::{IssuerDetails, ItemLevel, ResolvedVerdict, StatesByLevel, Verdict},
 };
 use alloc::{string::String, vec::Vec};
 
 /// A value that can be written to a response.
 pub(super) trait WriteResponse {
-    fn put(&self, response: &mut Response);
+    fn put(&self, response: &mut ResponseWriter);
 }
 
 impl<T: WriteResponse> WriteResponse for Option<T> {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         self.is_some().put(response);
         if let Some(value) = self {
             value.put(response);
@@ -29,75 +29,75 @@ impl<T: WriteResponse> WriteResponse for Option<T> {
 }
 
 impl<T: WriteResponse> WriteResponse for &[T] {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         (**self).put(response);
     }
 }
 
 impl<T: WriteResponse> WriteResponse for [T] {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         response.len(self.len());
         self.iter().for_each(|value| value.put(response));
     }
 }
 
 impl WriteResponse for bool {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         response.byte(u8::from(*self));
     }
 }
 
 impl WriteResponse for u8 {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         response.byte(*self);
     }
 }
 
 /// Encoded as 64 bits, like every number wider than a byte.
 impl WriteResponse for i16 {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         response.number(i64::from(*self).cast_unsigned());
     }
 }
 
 impl WriteResponse for u16 {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         response.number(u64::from(*self));
     }
 }
 
 impl WriteResponse for u32 {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         response.number(u64::from(*self));
     }
 }
 
 impl WriteResponse for u64 {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         response.number(*self);
     }
 }
 
 impl WriteResponse for &str {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         response.bytes(self.as_bytes());
     }
 }
 
 impl WriteResponse for String {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         response.bytes(self.as_bytes());
     }
 }
 
 impl WriteResponse for Vec<u8> {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         response.bytes(self);
     }
 }
 
 impl WriteResponse for Problem {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         self.code.put(response);
         self.expected.put(response);
         self.found.put(response);
@@ -105,7 +105,7 @@ impl WriteResponse for Problem {
 }
 
 impl WriteResponse for AnchorInfo {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         self.name.put(response);
         self.demo.put(response);
         self.fingerprint.put(response);
@@ -115,15 +115,15 @@ impl WriteResponse for AnchorInfo {
 }
 
 impl WriteResponse for Advanced {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         self.height.put(response);
         self.history_shown.put(response);
         self.newer.put(response);
     }
 }
 
-impl WriteResponse for Opened {
-    fn put(&self, response: &mut Response) {
+impl WriteResponse for BundleVerification {
+    fn put(&self, response: &mut ResponseWriter) {
         self.verdict.put(response);
         self.product.put(response);
         self.issuer.put(response);
@@ -134,7 +134,7 @@ impl WriteResponse for Opened {
 }
 
 impl WriteResponse for ProductInfo {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         for text in self.texts() {
             text.put(response);
         }
@@ -145,7 +145,7 @@ impl WriteResponse for ProductInfo {
 }
 
 impl WriteResponse for MemberInfo {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         self.name_zh.put(response);
         self.name_en.put(response);
         self.gln.put(response);
@@ -154,7 +154,7 @@ impl WriteResponse for MemberInfo {
 }
 
 impl WriteResponse for LogEntry {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         self.kind.0.put(response);
         self.day.0.put(response);
         self.role.0.put(response);
@@ -162,7 +162,7 @@ impl WriteResponse for LogEntry {
 }
 
 impl WriteResponse for Verdict {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         self.overall.name().put(response);
         self.reasons.as_slice().put(response);
         self.trust.name().put(response);
@@ -172,7 +172,7 @@ impl WriteResponse for Verdict {
         self.as_of.map(|as_of| as_of.height.0).put(response);
         self.as_of.map(|as_of| as_of.time.0).put(response);
         self.identifier.name().put(response);
-        self.identifier.level().map(Level::name).put(response);
+        self.identifier.level().map(ItemLevel::name).put(response);
         self.agreement.lot.name().put(response);
         self.ledger_lot.as_ref().map(|lot| lot.as_str()).put(response);
         self.agreement.expiry.name().put(response);
@@ -186,29 +186,29 @@ impl WriteResponse for Verdict {
     }
 }
 
-impl WriteResponse for Settled {
-    fn put(&self, response: &mut Response) {
+impl WriteResponse for ResolvedVerdict {
+    fn put(&self, response: &mut ResponseWriter) {
         self.verdict.put(response);
         self.reading.put(response);
-        self.reading.as_ref().and_then(Reading::code).put(response);
+        self.reading.as_ref().and_then(ScanInterpretation::code).put(response);
     }
 }
 
-impl WriteResponse for States {
-    fn put(&self, response: &mut Response) {
+impl WriteResponse for StatesByLevel {
+    fn put(&self, response: &mut ResponseWriter) {
         [self.pack, self.unit, self.lot, self.product].iter().for_each(|state| state.put(response));
         self.effective.map(|state| state.name()).put(response);
     }
 }
 
 impl WriteResponse for StateCode {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         response.byte(self.0);
     }
 }
 
-impl WriteResponse for Issuer {
-    fn put(&self, response: &mut Response) {
+impl WriteResponse for IssuerDetails {
+    fn put(&self, response: &mut ResponseWriter) {
         self.member.0.put(response);
         self.role.0.put(response);
         self.key_then.name().put(response);
@@ -217,15 +217,15 @@ impl WriteResponse for Issuer {
     }
 }
 
-impl WriteResponse for Many {
-    fn put(&self, response: &mut Response) {
+impl WriteResponse for MultiScanVerdicts {
+    fn put(&self, response: &mut ResponseWriter) {
         self.verdicts.as_slice().put(response);
         self.contents.as_slice().put(response);
     }
 }
 
-impl WriteResponse for Contents {
-    fn put(&self, response: &mut Response) {
+impl WriteResponse for UnitScanCoverage {
+    fn put(&self, response: &mut ResponseWriter) {
         self.unit.sscc.digits().put(response);
         self.unit.generation.put(response);
         self.children.put(response);
@@ -235,7 +235,7 @@ impl WriteResponse for Contents {
 }
 
 impl WriteResponse for Scan {
-    fn put(&self, response: &mut Response) {
+    fn put(&self, response: &mut ResponseWriter) {
         let (result, code, readings) = scan_parts(self);
         result.put(response);
         code.put(response);
@@ -243,8 +243,8 @@ impl WriteResponse for Scan {
     }
 }
 
-impl WriteResponse for Reading {
-    fn put(&self, response: &mut Response) {
+impl WriteResponse for ScanInterpretation {
+    fn put(&self, response: &mut ResponseWriter) {
         let names = ScanIdentifiers::of(&self.target);
         names.level.name().put(response);
         names.products.as_slice().put(response);

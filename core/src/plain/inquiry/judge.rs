@@ -4,7 +4,7 @@ use super::Finding;
 use crate::{
     encoding::{MAGIC, MessageType},
     plain::{Client, Opened, Reading, Settled, Verdict, read_scan, scan_codes, scan_parts},
-    verdict::{self, Freshness, Identifier, Mode, Policy, codes},
+    verdict::{self, Freshness, IdentifierStatus, Policy, ProofSourceMode, codes},
 };
 use alloc::string::String;
 
@@ -31,7 +31,7 @@ impl ResponseRank {
             Self::Newest
         } else if is_signed && is_fresh {
             Self::OlderHeader
-        } else if is_signed || verdict.identifier == Identifier::Ambiguous {
+        } else if is_signed || verdict.identifier == IdentifierStatus::Ambiguous {
             // A rejected proof never yields an ambiguous verdict, so this one was certified.
             Self::Old
         } else {
@@ -71,7 +71,7 @@ pub(super) fn judge(
         && let Some(settled) = client.judge_all(&[String::from(scan)], message, now_ms, policy).0.pop()
         // A stored proof might cover only the scan's primary interpretation. In that case, fall through and check just
         // that one.
-        && (policy.mode == Mode::Online || settled.verdict.trust.name() != "invalid")
+        && (policy.mode == ProofSourceMode::Online || settled.verdict.trust.name() != "invalid")
     {
         let Settled { verdict, reading, code } = Settled::from(&settled);
         return (settled.verdict, Finding { verdict: Some(verdict), reading, code, ..Finding::default() });
@@ -88,7 +88,7 @@ pub(super) fn judge(
 
 /// Builds a `Finding` for the scan's first interpretation. Leaves `reading` empty if the verdict is ambiguous.
 fn primary_finding(scan: &str, verdict: &verdict::Verdict) -> Finding {
-    let is_read = verdict.identifier != Identifier::Ambiguous;
+    let is_read = verdict.identifier != IdentifierStatus::Ambiguous;
     let reading = scan_parts(&read_scan(scan, false)).2.first().filter(|_| is_read).map(Reading::from);
     let code = reading.as_ref().and_then(|_| scan_codes(scan).into_iter().next());
     Finding { verdict: Some(Verdict::from(verdict)), reading, code, ..Finding::default() }

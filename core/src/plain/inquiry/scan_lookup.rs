@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     plain::{Client, Opened, Problem, Reading, policy, read_scan, scan_codes, scan_parts},
-    verdict::{Mode, Policy, fits},
+    verdict::{Policy, ProofSourceMode, fits},
 };
 use alloc::{string::String, vec::Vec};
 
@@ -126,7 +126,7 @@ impl ScanLookup {
             return judge(client, &self.text, &[], now_ms, &self.policy).1;
         }
         let Some(carried) = &self.carried else { return Finding::default() };
-        let policy = Policy::new(self.policy.purpose, Mode::Carried);
+        let policy = Policy::new(self.policy.purpose, ProofSourceMode::Carried);
         let found = judge(client, &self.text, carried, now_ms, &policy).1;
         Finding { proof: Some(carried.clone()), lookup: Some("carried"), ..found }
     }

@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     plain::{Client, Many, Problem, policy, read_scan, scan_parts},
-    verdict::{Policy, Trust},
+    verdict::{Policy, TrustStatus},
 };
 use alloc::{string::String, vec::Vec};
 
@@ -104,7 +104,7 @@ impl InquiryTarget {
 /// Evaluates a proof for several scans. Its rank is that of its worst verdict.
 fn judge_many(client: &mut Client, scans: &[String], proof: &[u8], now_ms: u64, policy: &Policy) -> ResponseEvaluation {
     let many = client.judge_many(scans, proof, now_ms, policy);
-    let checked = many.verdicts.iter().filter(|verdict| verdict.trust != Trust::NotChecked);
+    let checked = many.verdicts.iter().filter(|verdict| verdict.trust != TrustStatus::NotChecked);
     let worst = checked.min_by_key(|verdict| ResponseRank::of(verdict));
     let finding = Finding { many: Some(Many::from(&many)), lookup: Some("exact"), ..Finding::default() };
     ResponseEvaluation {

@@ -24,15 +24,16 @@ pub struct Alert {
     pub details: Value,
     /// The latest outcome, once one has been recorded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub outcome: Option<Outcome>,
+    pub outcome: Option<AlertOutcome>,
     /// Earlier outcomes, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub earlier: Vec<Outcome>,
+    pub earlier: Vec<AlertOutcome>,
 }
 
 /// A recorded outcome of an alert.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Outcome {
+#[schemars(rename = "Outcome")]
+pub struct AlertOutcome {
     /// The kind of outcome.
     pub what: AlertOutcomeKind,
     /// The user who recorded it.
@@ -58,7 +59,8 @@ pub enum AlertOutcomeKind {
 
 /// Alerts, newest first.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Alerts {
+#[schemars(rename = "Alerts")]
+pub struct AlertList {
     /// The alerts on this page.
     pub alerts: Vec<Alert>,
     /// The `before` value for the next page of older alerts; null if there are none.

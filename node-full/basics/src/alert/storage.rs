@@ -12,7 +12,7 @@
 pub use crate::alert::{Alert, AlertOutcomeKind};
 
 use crate::{
-    alert::Outcome,
+    alert::AlertOutcome,
     code::Code,
     error::{NodeError, Result},
     keyring,
@@ -61,7 +61,7 @@ impl Alert {
         if self.earlier.len() > MAX_EARLIER_OUTCOMES {
             return Err(NodeError::new(Code::RequestParameter).with("name", "outcome"));
         }
-        self.outcome = Some(Outcome { what: resolution, by: by.to_owned(), time_ms: now.0 });
+        self.outcome = Some(AlertOutcome { what: resolution, by: by.to_owned(), time_ms: now.0 });
         Ok(self)
     }
 
@@ -180,7 +180,7 @@ mod tests {
         // Fork alerts have a separate limit, and resolved alerts do not count towards a limit.
         let fork = Alert::new("fork", "trust.fork", UnixMillis(1), Value::Null).expect("an alert");
         assert!(try_submit(&fork).is_ok());
-        let settled = Outcome { what: AlertOutcomeKind::Technical, by: "qa".into(), time_ms: 4_000 };
+        let settled = AlertOutcome { what: AlertOutcomeKind::Technical, by: "qa".into(), time_ms: 4_000 };
         rows.put(Alert { outcome: Some(settled), ..later }.changes().expect("rows")).expect("settled");
         assert!(try_submit(&report(1, 5_000)).is_ok());
     }

@@ -26,12 +26,12 @@ pub struct Config {
     /// The consensus network.
     pub consensus: ConsensusConfig,
     /// The ledger file.
-    pub store: Store,
+    pub store: LedgerStoreConfig,
     /// Patients' records.
     pub records: RecordsConfig,
     /// The member organisation's own OpenID Connect provider.
-    #[serde(skip_serializing_if = "Login::is_default")]
-    pub login: Login,
+    #[serde(skip_serializing_if = "OpenIdConfig::is_default")]
+    pub login: OpenIdConfig,
     /// The witnesses that cosign the log's checkpoints.
     #[serde(rename = "witness", skip_serializing_if = "Vec::is_empty")]
     pub witnesses: Vec<WitnessConfig>,
@@ -122,7 +122,7 @@ pub struct ConsensusConfig {
 /// Settings for the ledger file.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Store {
+pub struct LedgerStoreConfig {
     /// The page cache size, in MiB.
     pub cache_mib: u32,
 }
@@ -141,7 +141,7 @@ pub struct RecordsConfig {
 /// Settings for the member organisation's own OpenID Connect provider.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Login {
+pub struct OpenIdConfig {
     /// The issuer URL.
     pub openid_issuer: Option<String>,
     /// This node's client id.
@@ -156,7 +156,7 @@ pub struct Login {
     pub openid_authorities: Option<PathBuf>,
 }
 
-impl Login {
+impl OpenIdConfig {
     /// Returns true if every setting has its default value.
     fn is_default(&self) -> bool {
         *self == Self::default()
@@ -239,7 +239,7 @@ impl Default for ConsensusConfig {
     }
 }
 
-impl Default for Store {
+impl Default for LedgerStoreConfig {
     fn default() -> Self {
         Self { cache_mib: 64 }
     }
@@ -251,7 +251,7 @@ impl Default for RecordsConfig {
     }
 }
 
-impl Default for Login {
+impl Default for OpenIdConfig {
     fn default() -> Self {
         Self {
             openid_issuer: None,
@@ -283,7 +283,7 @@ mod tests {
         let temp_dir = tempfile::tempdir().expect("a folder");
         let folder = DataFolder::new(temp_dir.path());
         assert_eq!(Config::load(&folder), Ok(Config::default()));
-        let config = Config { store: Store { cache_mib: 7 }, ..Config::default() };
+        let config = Config { store: LedgerStoreConfig { cache_mib: 7 }, ..Config::default() };
         config.save(&folder).expect("written");
         assert_eq!(Config::load(&folder), Ok(config));
         folder::write_public(&folder.config(), b"[api]\nlisen = 1\n").expect("written");

@@ -235,7 +235,7 @@ async fn block_for_the_next_height_is_buffered() {
     let parent = case.stream(&first, ROUND_0, EngineRound::Nil).await;
     assert!(parent.is_some());
     case.app
-        .begin(NextHeight { height: medproof_core::header::Height(2), set: set.set().clone() })
+        .begin(NextHeightInfo { height: medproof_core::header::Height(2), set: set.set().clone() })
         .await
         .expect("begins");
     case.origins();

@@ -7,7 +7,7 @@ use arc_malachitebft_app::types::core::{
     CommitCertificate, CommitSignature, ExtendedCommitCertificate, ExtendedCommitSignature, Round,
 };
 use medproof_core::{
-    certificate::{Certificate, CertificateError, Signers},
+    certificate::{Certificate, CertificateError, SignerSet},
     header::Header,
     keys::Signature,
 };
@@ -25,7 +25,7 @@ pub(crate) fn core_certificate(
     let mut signatures: Vec<_> = found.commit_signatures.iter().filter_map(index).collect();
     signatures.sort_by_key(|(index, _)| *index);
     let duplicate_signer = CertificateError::SetLength { expected: set_len, found: signatures.len() as u16 };
-    let signers = Signers::new(set_len, &signatures).map_err(|_| duplicate_signer)?;
+    let signers = SignerSet::new(set_len, &signatures).map_err(|_| duplicate_signer)?;
     let round = found.round.as_u32().unwrap_or(0);
     let certificate = Certificate::new(found.height.into(), round, found.value_id.0, signers);
     certificate.verify(header, validators.set()).map(|()| certificate)

@@ -5,7 +5,7 @@ use super::context::{
     HeaderHash, LedgerContext, Proposal, ProposalHead, ValidatorAddress, Vote, VoteSignature, signed_round,
 };
 use crate::{
-    signing::{Ballot, SignedVote, SigningError, SigningState},
+    signing::{SignedVote, SigningError, SigningRequest, SigningState},
     witness::VerifiedVotes,
 };
 use arc_malachitebft_app::types::core::{NilOrVal, SignedMessage, ValidatorProof, VoteExtensionScope};
@@ -55,14 +55,14 @@ impl GuardedSigner {
     }
 
     /// Records a ballot on disk and signs it, unless it contradicts an earlier one.
-    pub(crate) async fn sign(&self, ballot: Ballot) -> Result<VoteSignature, SigningError> {
+    pub(crate) async fn sign(&self, ballot: SigningRequest) -> Result<VoteSignature, SigningError> {
         let inner = Arc::clone(&self.0);
         let signed = tokio::task::spawn_blocking(move || inner.sign_now(&ballot)).await;
         signed.unwrap_or_else(|error| Err(SigningError::Disk(std::io::Error::other(error))))
     }
 
     /// Checks a precommit by this key, found in a certificate, against the signing state.
-    pub(crate) fn check_own_precommit(&self, ballot: &Ballot) -> Result<(), SigningError> {
+    pub(crate) fn check_own_precommit(&self, ballot: &SigningRequest) -> Result<(), SigningError> {
         self.0.state.lock().unwrap_or_else(PoisonError::into_inner).witness(ballot)
     }
 
@@ -76,7 +76,7 @@ impl GuardedSigner {
         self.0.failure.lock().unwrap_or_else(PoisonError::into_inner).take()
     }
 
-    async fn sign_for_engine(&self, ballot: Ballot) -> Result<VoteSignature, Error> {
+    async fn sign_for_engine(&self, ballot: SigningRequest) -> Result<VoteSignature, Error> {
         self.sign(ballot).await.map_err(|error| {
             let code = error.code();
             *self.0.failure.lock().unwrap_or_else(PoisonError::into_inner) = Some(error);
@@ -86,7 +86,7 @@ impl GuardedSigner {
 }
 
 impl SignerInner {
-    fn sign_now(&self, ballot: &Ballot) -> Result<VoteSignature, SigningError> {
+    fn sign_now(&self, ballot: &SigningRequest) -> Result<VoteSignature, SigningError> {
         // Flush the write-ahead log now, because the engine flushes it only after signing. Otherwise a power cut could
         // preserve the vote but lose the log entries that led to it. After every restart, the engine would then request
         // a conflicting vote, which the signing state would reject.
@@ -96,7 +96,7 @@ impl SignerInner {
     }
 }
 
-impl Ballot {
+impl SigningRequest {
     /// Returns the bytes to sign, in the core crate's format.
     fn message(&self, chain_id: &Digest) -> Vec<u8> {
         let SignedVote { round, kind, lock_round, header_hash } = &self.vote;
@@ -104,14 +104,14 @@ impl Ballot {
     }
 }
 
-impl From<&Vote> for Ballot {
+impl From<&Vote> for SigningRequest {
     fn from(vote: &Vote) -> Self {
         let (round, kind, header_hash) = (vote.round.as_u32().unwrap_or(0), vote.vote_kind(), vote.header_hash());
         Self { height: vote.height.into(), vote: SignedVote { round, kind, lock_round: -1, header_hash } }
     }
 }
 
-impl From<&Proposal> for Ballot {
+impl From<&Proposal> for SigningRequest {
     fn from(proposal: &Proposal) -> Self {
         let round = proposal.round.as_u32().unwrap_or(0);
         let lock_round = signed_round(proposal.lock_round);
@@ -137,10 +137,10 @@ impl StrictVerifier {
         let address = ValidatorAddress(*proposer);
         let (height, round, lock_round) = (head.height, head.round, head.lock_round);
         let proposal = Proposal { height, round, value: HeaderHash(header_hash), lock_round, address };
-        self.verify(&Ballot::from(&proposal), head.signature, proposer)
+        self.verify(&SigningRequest::from(&proposal), head.signature, proposer)
     }
 
-    fn verify(&self, ballot: &Ballot, signature: VoteSignature, key: &PublicKey) -> bool {
+    fn verify(&self, ballot: &SigningRequest, signature: VoteSignature, key: &PublicKey) -> bool {
         key.verify(&ballot.message(&self.chain_id), &Signature::from(signature))
     }
 
@@ -157,7 +157,7 @@ impl Verifier<LedgerContext> for StrictVerifier {
         signature: &VoteSignature,
         key: &PublicKey,
     ) -> Result<VerificationResult, Error> {
-        let valid = self.verify(&Ballot::from(vote), *signature, key);
+        let valid = self.verify(&SigningRequest::from(vote), *signature, key);
         if let (true, NilOrVal::Val(hash), VoteKind::Prevote) = (valid, &vote.value, vote.vote_kind()) {
             self.remember(|witness| witness.record_prevote(vote.height, vote.round, *hash, *key));
         }
@@ -170,7 +170,7 @@ impl Verifier<LedgerContext> for StrictVerifier {
         signature: &VoteSignature,
         key: &PublicKey,
     ) -> Result<VerificationResult, Error> {
-        let valid = self.verify(&Ballot::from(proposal), *signature, key);
+        let valid = self.verify(&SigningRequest::from(proposal), *signature, key);
         if valid {
             self.remember(|witness| witness.record_proposal(proposal, *signature));
         }
@@ -196,12 +196,12 @@ impl Verifier<LedgerContext> for StrictVerifier {
 #[async_trait]
 impl Signer<LedgerContext> for GuardedSigner {
     async fn sign_vote(&self, vote: Vote) -> Result<SignedMessage<LedgerContext, Vote>, Error> {
-        let signature = self.sign_for_engine(Ballot::from(&vote)).await?;
+        let signature = self.sign_for_engine(SigningRequest::from(&vote)).await?;
         Ok(SignedMessage::new(vote, signature))
     }
 
     async fn sign_proposal(&self, proposal: Proposal) -> Result<SignedMessage<LedgerContext, Proposal>, Error> {
-        let signature = self.sign_for_engine(Ballot::from(&proposal)).await?;
+        let signature = self.sign_for_engine(SigningRequest::from(&proposal)).await?;
         Ok(SignedMessage::new(proposal, signature))
     }
 
@@ -309,7 +309,7 @@ mod tests {
         // Each of the core crate's domain tags starts with its length, and no tag is as long as this message's first
         // byte would imply.
         let length = proof.preimage()[0];
-        assert!(medproof_core::hash::Tag::Vote.prefix().len() < usize::from(length));
+        assert!(medproof_core::hash::DomainTag::Vote.prefix().len() < usize::from(length));
         let other = ValidatorProof::<LedgerContext>::new(proof.public_key, vec![8; 38], proof.signature);
         assert!(!verifier.verify_validator_proof(&other).await.unwrap().is_valid());
     }

@@ -23,7 +23,7 @@ use arc_malachitebft_app::{
 use arc_malachitebft_sync::{ValueRequest, ValueResponse};
 use bytes::Bytes;
 use medproof_core::{
-    encoding::{DecodeError, Reader, Wire, put_bytes8, put_bytes16},
+    encoding::{DecodeError, Reader, WireFormat, put_bytes8, put_bytes16},
     hash::Digest,
     header::{HEADER_MAX_BYTES, Header},
     keys::PublicKey,

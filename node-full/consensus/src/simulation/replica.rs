@@ -65,7 +65,7 @@ struct VolatileState {
 }
 
 /// A marker that the replica's process has crashed.
-struct Crash;
+struct CrashMarker;
 
 impl Replica {
     pub(super) fn new(index: u64, key: u8, is_twin: bool) -> Self {
@@ -147,7 +147,11 @@ impl Replica {
         }
     }
 
-    async fn recover(&mut self, state: &mut State<LedgerContext>, running: &mut VolatileState) -> Result<(), Crash> {
+    async fn recover(
+        &mut self,
+        state: &mut State<LedgerContext>,
+        running: &mut VolatileState,
+    ) -> Result<(), CrashMarker> {
         let (height, params) = running.request(|reply| AppMsg::ConsensusReady { reply }).await.unwrap();
         self.log.truncate(self.flushed);
         let entries: Vec<_> = self.log.iter().filter(|(at, _)| *at == height).map(|(_, input)| input.clone()).collect();
@@ -202,7 +206,7 @@ impl Replica {
         state: &mut State<LedgerContext>,
         running: &mut VolatileState,
         input: Input<LedgerContext>,
-    ) -> Result<(), Crash> {
+    ) -> Result<(), CrashMarker> {
         static METRICS: std::sync::LazyLock<Metrics> = std::sync::LazyLock::new(Metrics::new);
         let (mut machine, mut resume) = (Gen::new(|co| engine::handle(co, state, &METRICS, input)), Resume::Start);
         loop {
@@ -211,7 +215,7 @@ impl Replica {
                 CoResult::Complete(ended) => return ended.map_err(|error| self.failed(&error)),
             };
             self.effects_until_crash =
-                self.effects_until_crash.take().map(|left| left.checked_sub(1).ok_or(Crash)).transpose()?;
+                self.effects_until_crash.take().map(|left| left.checked_sub(1).ok_or(CrashMarker)).transpose()?;
             resume = self.perform(running, effect).await?;
             while let Ok(NetworkMsg::PublishProposalPart(part)) = running.parts.try_recv() {
                 self.sent.push(Message::Part(part));
@@ -224,7 +228,7 @@ impl Replica {
         &mut self,
         running: &mut VolatileState,
         effect: Effect<LedgerContext>,
-    ) -> Result<Resume<LedgerContext>, Crash> {
+    ) -> Result<Resume<LedgerContext>, CrashMarker> {
         // The signer or the engine flushes the log on these effects.
         if matches!(
             effect,
@@ -275,9 +279,9 @@ impl Replica {
         Ok(Resume::Continue)
     }
 
-    fn failed(&self, error: &dyn std::fmt::Debug) -> Crash {
+    fn failed(&self, error: &dyn std::fmt::Debug) -> CrashMarker {
         assert!(self.is_twin, "an honest validator ends: {error:?}");
-        Crash
+        CrashMarker
     }
 }
 

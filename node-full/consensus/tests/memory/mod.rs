@@ -5,7 +5,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use ed25519_dalek::SigningKey;
 use medproof_consensus::{
-    Block, BlockOrigin, BlockValidity, Chain, ChainError, Config, ConsensusHandle, DecidedBlock, NextHeight,
+    Block, BlockOrigin, BlockValidity, Chain, ChainError, Config, ConsensusHandle, DecidedBlock, NextHeightInfo,
     PeerAddress, Round, StoredProposal, TimeoutConfig, ValidatorKey, start,
 };
 use medproof_core::{
@@ -151,9 +151,9 @@ impl Chain for MemoryChain {
         sha256(b"a chain in memory")
     }
 
-    async fn next(&self) -> Result<NextHeight, ChainError> {
+    async fn next(&self) -> Result<NextHeightInfo, ChainError> {
         let height = self.height() + 1;
-        Ok(NextHeight { height: Height(height), set: self.set_at(height) })
+        Ok(NextHeightInfo { height: Height(height), set: self.set_at(height) })
     }
 
     async fn first_height(&self) -> Result<Height, ChainError> {
@@ -200,7 +200,7 @@ impl Chain for MemoryChain {
         Ok(stored.iter().filter(|(at, _)| *at == height).map(|(_, stored)| stored.clone()).collect())
     }
 
-    async fn decided(&self, block: Block, certificate: Certificate) -> Result<NextHeight, ChainError> {
+    async fn decided(&self, block: Block, certificate: Certificate) -> Result<NextHeightInfo, ChainError> {
         let height = block.header.height();
         let set = self.set_at(height.0);
         assert_eq!(certificate.verify(&block.header, &set), Ok(()), "verified before it is handed over");

@@ -21,7 +21,7 @@ pub(crate) enum EventFilter {
     Time(TimeField, TimeBound, UnixMicros),
     Word(VocabularyField, Vec<String>),
     /// A list of locations, optionally including their sub-locations.
-    Place(LocationField, Vec<String>, SubLocations),
+    Place(LocationField, Vec<String>, SubLocationMode),
     Text(TextField, Vec<String>),
     Typed(TypedIdField, String, Vec<String>),
     Match(MatchField, Vec<EpcPattern>),
@@ -60,7 +60,7 @@ pub(crate) enum LocationField {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum SubLocations {
+pub(crate) enum SubLocationMode {
     Excluded,
     Included,
 }
@@ -179,7 +179,7 @@ impl VocabularyField {
     }
 }
 
-impl SubLocations {
+impl SubLocationMode {
     /// Returns true if `place` is the location `wanted`, or is one of its sub-locations when those are included. A
     /// sub-location has the same GLN plus an extension.
     fn matches(self, place: &str, wanted: &str) -> bool {

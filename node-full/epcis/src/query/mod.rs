@@ -174,7 +174,7 @@ fn lookup_of(filter: &EventFilter) -> Option<IndexLookup> {
             );
             (if is_class { IndexField::Class } else { IndexField::Epc }, keys?)
         }
-        EventFilter::Place(field, places, filter::SubLocations::Excluded) => match field {
+        EventFilter::Place(field, places, filter::SubLocationMode::Excluded) => match field {
             LocationField::BizLocation => (IndexField::BizLocation, places.clone()),
             LocationField::ReadPoint => (IndexField::ReadPoint, places.clone()),
         },

@@ -3,7 +3,7 @@
 use super::{
     EventQuery, OrderBy, QueryError,
     filter::{
-        Comparison, EventFilter, LocationField, MatchField, SubLocations, TextField, TimeBound, TimeField,
+        Comparison, EventFilter, LocationField, MatchField, SubLocationMode, TextField, TimeBound, TimeField,
         TypedIdField, VocabularyField,
     },
     index::normalize_id,
@@ -61,10 +61,10 @@ fn filter_of(name: &str, value: &str) -> Result<EventFilter, QueryError> {
         "EQ_persistentDisposition_unset" => word(VocabularyField::PersistentUnset, &DISPOSITION),
         "EQ_errorReason" => word(VocabularyField::ErrorReason, &ERROR_REASON),
         "EQ_type" => word(VocabularyField::Measurement, &MEASUREMENT),
-        "EQ_readPoint" => place(LocationField::ReadPoint, SubLocations::Excluded),
-        "WD_readPoint" => place(LocationField::ReadPoint, SubLocations::Included),
-        "EQ_bizLocation" => place(LocationField::BizLocation, SubLocations::Excluded),
-        "WD_bizLocation" => place(LocationField::BizLocation, SubLocations::Included),
+        "EQ_readPoint" => place(LocationField::ReadPoint, SubLocationMode::Excluded),
+        "WD_readPoint" => place(LocationField::ReadPoint, SubLocationMode::Included),
+        "EQ_bizLocation" => place(LocationField::BizLocation, SubLocationMode::Excluded),
+        "WD_bizLocation" => place(LocationField::BizLocation, SubLocationMode::Included),
         "EQ_transformationID" => Ok(EventFilter::Text(TextField::Transformation, ids(name, value)?)),
         "EQ_deviceID" => Ok(EventFilter::Text(TextField::Device, ids(name, value)?)),
         "EQ_eventID" => Ok(EventFilter::Text(TextField::EventId, plain(name, value)?)),

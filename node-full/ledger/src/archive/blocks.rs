@@ -1,7 +1,7 @@
 //! Writing blocks to the archive, and replaying them into a ledger.
 
 use super::{
-    Archive, SENT_TABLE,
+    ArchiveClient, SENT_TABLE,
     segment::{self, SegmentRange},
 };
 use crate::chain::{self, Ledger, tip};
@@ -10,7 +10,7 @@ use medproof_consensus::Block;
 use medproof_core::{certificate::Certificate, header::Height};
 use medproof_store::{RowWrite, Store, StoreView};
 
-impl Archive {
+impl ArchiveClient {
     /// Uploads the blocks and full log tiles that the archive lacks. A read-only node uploads nothing and only records
     /// which blocks the archive has. Returns the last archived height.
     pub fn catch_up(&self, store: &Store) -> Result<Height> {

@@ -32,7 +32,7 @@ use medproof_store::{RowWrite, Store};
 use std::sync::{Arc, Mutex};
 
 /// A client for one chain's archive in object storage.
-pub struct Archive {
+pub struct ArchiveClient {
     /// The object storage.
     pub objects: ObjectStorageClient,
     /// The `[objects]` section of the configuration.
@@ -45,7 +45,7 @@ pub struct Archive {
     fetched: Mutex<Option<Arc<offload::CachedSegment>>>,
 }
 
-impl Archive {
+impl ArchiveClient {
     /// Validates the settings without contacting the server.
     pub fn new(settings: &config::ObjectStoreConfig, folder: &DataFolder, chain_id: Digest) -> Result<Self> {
         let (objects, lag) = (ObjectStorageClient::new(settings)?, ReplicationLag::new(NAME, settings.pause()));

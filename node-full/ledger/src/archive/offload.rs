@@ -1,7 +1,7 @@
 //! Offloads old pack events from the node's disk, and fetches them from the archive on demand.
 
 use super::{
-    Archive, NAME,
+    ArchiveClient, NAME,
     segment::{self, SegmentRange},
 };
 use crate::block;
@@ -13,7 +13,7 @@ use medproof_core::{
     log::LeafIndex,
 };
 use medproof_rules::{body::number, kind};
-use medproof_store::{RemoteEvents, Store, StoreError, StoreView};
+use medproof_store::{RemoteEventReader, Store, StoreError, StoreView};
 use std::sync::{Arc, PoisonError};
 
 /// The events of one segment, by block.
@@ -32,7 +32,7 @@ pub(super) fn can_offload(event: &[u8]) -> bool {
     kind.number == number::PACK_REGISTER || !kind.capacities.is_empty() && !opens_box
 }
 
-impl Archive {
+impl ArchiveClient {
     /// Removes offloadable events older than `keep_days` from `store`, after checking that they can be read back from
     /// the archive.
     pub fn move_out(&self, store: &Store, now: UnixMillis) -> Result {
@@ -77,7 +77,7 @@ impl Archive {
     }
 }
 
-impl RemoteEvents for Archive {
+impl RemoteEventReader for ArchiveClient {
     fn event(&self, view: &StoreView, height: Height, position: u32) -> std::result::Result<Vec<u8>, StoreError> {
         self.fetch_event(view, height, position).map_err(|error| {
             self.lag.record(&Err(error));

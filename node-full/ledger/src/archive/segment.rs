@@ -10,7 +10,7 @@ use medproof_basics::error::Result;
 use medproof_consensus::Block;
 use medproof_core::{
     certificate::Certificate,
-    encoding::{Reader, Wire},
+    encoding::{Reader, WireFormat},
     header::{Header, Height},
 };
 use medproof_store::{RowRange, RowWrite, StoreView, field, put_field};

@@ -4,7 +4,7 @@
 //! its own genesis. No certificate covers the index, so the node has to trust that the holders of `keys/objects.key`
 //! wrote it correctly. A node's private rows, such as patients and accounts, are never in a snapshot.
 
-use super::{Archive, ID_TABLE, offload::can_offload, segment};
+use super::{ArchiveClient, ID_TABLE, offload::can_offload, segment};
 use crate::{chain::tip, index::tables, reindex};
 use medproof_basics::{
     code::Code,
@@ -27,7 +27,7 @@ struct SnapshotManifest {
     parts: Vec<(String, String)>,
 }
 
-impl Archive {
+impl ArchiveClient {
     /// Stores a snapshot of the newest block, unless one exists, and returns its height.
     pub fn snapshot(&self, store: &Store, progress: &mut dyn FnMut(u64)) -> Result<Height> {
         self.connect(store)?;

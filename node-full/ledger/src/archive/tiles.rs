@@ -1,6 +1,6 @@
 //! Writes the public log as C2SP tlog-tiles objects, so that the object storage or a cache can serve it directly.
 
-use super::Archive;
+use super::ArchiveClient;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -8,7 +8,7 @@ use medproof_basics::{
 use medproof_store::StoreView;
 use std::ops::Range;
 
-impl Archive {
+impl ArchiveClient {
     /// Stores the partial tiles of a log of `size` entries, and then its checkpoint. Returns false if the full tiles
     /// are not stored yet.
     pub fn publish(&self, view: &StoreView, size: u64, checkpoint: String) -> Result<bool> {

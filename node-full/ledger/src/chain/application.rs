@@ -14,7 +14,7 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_consensus::{
-    Block, BlockOrigin, BlockValidity, Chain, ChainError, DecidedBlock, NextHeight, NodeName, Round, StoredProposal,
+    Block, BlockOrigin, BlockValidity, Chain, ChainError, DecidedBlock, NextHeightInfo, NodeName, Round, StoredProposal,
 };
 use medproof_core::{
     certificate::Certificate,
@@ -35,9 +35,9 @@ impl Chain for Ledger {
         *self.chain_id()
     }
 
-    async fn next(&self) -> std::result::Result<NextHeight, ChainError> {
+    async fn next(&self) -> std::result::Result<NextHeightInfo, ChainError> {
         let view = self.view();
-        Ok(NextHeight { height: Height(tip(&view)?.height().0 + 1), set: signing_set(&view)? })
+        Ok(NextHeightInfo { height: Height(tip(&view)?.height().0 + 1), set: signing_set(&view)? })
     }
 
     async fn first_height(&self) -> std::result::Result<Height, ChainError> {
@@ -99,9 +99,9 @@ impl Chain for Ledger {
         Ok(self.view().undecided(height)?.iter().filter_map(decode_undecided).collect())
     }
 
-    async fn decided(&self, block: Block, certificate: Certificate) -> std::result::Result<NextHeight, ChainError> {
+    async fn decided(&self, block: Block, certificate: Certificate) -> std::result::Result<NextHeightInfo, ChainError> {
         let set = tokio::task::block_in_place(|| self.apply(&block, certificate))?;
-        Ok(NextHeight { height: Height(block.header.height().0 + 1), set })
+        Ok(NextHeightInfo { height: Height(block.header.height().0 + 1), set })
     }
 
     async fn decided_range(&self, from: Height, to: Height) -> std::result::Result<Vec<DecidedBlock>, ChainError> {

@@ -4,18 +4,18 @@ use super::signing_set;
 use crate::{
     block,
     pool::EventBundle,
-    state::{ViewState, chain_id, tip},
+    state::{StoreViewAdapter, chain_id, tip},
 };
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
 };
 use medproof_core::{
-    encoding::Wire,
+    encoding::WireFormat,
     event::Event,
     hash::Digest,
     header::{Header, HeaderFields, Height, UnixMillis},
-    leaf::{Leaf, Paths},
+    leaf::{Leaf, LeafPathBuilder},
     state::Path,
 };
 use medproof_rules::{
@@ -91,7 +91,7 @@ impl CandidateBlock {
         let parent = tip(view)?;
         let staged = store.stage(view, &executed.changes.leaves)?;
         let log = appended(view, &executed.applied)?;
-        let paths = Paths::new(parent.chain_id());
+        let paths = LeafPathBuilder::new(parent.chain_id());
         let leaf = |path: Path| match executed.changes.leaves.get(&path) {
             Some(value) => Ok(value.clone()),
             None => view.leaf(&path).map_err(NodeError::from),
@@ -175,7 +175,7 @@ fn execute(
     time: UnixMillis,
     limits: &BlockBuildLimits,
 ) -> Result<ExecutionResult> {
-    let state = ViewState(view);
+    let state = StoreViewAdapter(view);
     let mut executor = BlockExecutor::new(*chain_id(view), &state, time);
     let (mut events, mut applied, mut refused) = (Vec::new(), Vec::new(), Vec::new());
     for (number, bundle) in bundles.iter().enumerate() {

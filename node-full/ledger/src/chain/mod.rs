@@ -9,7 +9,7 @@ mod candidate;
 mod deduplication;
 mod own_rows;
 
-pub use crate::state::{ViewState, chain_id, tip};
+pub use crate::state::{StoreViewAdapter, chain_id, tip};
 pub(crate) use application::{decided, first_local_height};
 pub use candidate::{CandidateBlock, MAX_BLOCK_LEAVES, has_single_validator};
 
@@ -26,18 +26,18 @@ use medproof_basics::{
     config::ServerRole,
     error::{NodeError, Result},
 };
-use medproof_consensus::{Block, ChainStatus, NextHeight, Round};
+use medproof_consensus::{Block, ChainStatus, NextHeightInfo, Round};
 use medproof_core::{
     certificate::Certificate,
-    encoding::{Message, Wire},
+    encoding::{Message, WireFormat},
     genesis::Genesis,
     hash::Digest,
     header::{Header, Height, UnixMillis},
-    leaf::{Leaf, Parameters, Paths},
+    leaf::{ChainParameters, Leaf, LeafPathBuilder},
     log::LeafIndex,
     validators::ValidatorSet,
 };
-use medproof_rules::{Effect, RULES_VERSION};
+use medproof_rules::{LeafEffect, RULES_VERSION};
 use medproof_store::{LoggedEvent, NewBlock, RowWrite, Store, StoreView};
 use std::{
     collections::HashMap,
@@ -107,8 +107,8 @@ impl Ledger {
     }
 
     /// Returns the chain's parameters.
-    pub fn parameters(&self, view: &StoreView) -> Result<Parameters> {
-        let value = view.leaf(&Paths::new(&self.chain_id).parameters())?;
+    pub fn parameters(&self, view: &StoreView) -> Result<ChainParameters> {
+        let value = view.leaf(&LeafPathBuilder::new(&self.chain_id).parameters())?;
         match value.map(|value| Leaf::from_value(&value)) {
             Some(Ok(Leaf::Parameters(parameters))) => Ok(parameters),
             _ => Err(NodeError::new(Code::NodeState).with("leaf", "parameters")),
@@ -117,7 +117,7 @@ impl Ledger {
 
     /// Returns the rules version for the next block.
     pub fn rules_version(&self, view: &StoreView) -> Result<u32> {
-        let value = view.leaf(&Paths::new(&self.chain_id).rules())?;
+        let value = view.leaf(&LeafPathBuilder::new(&self.chain_id).rules())?;
         match value.map(|value| Leaf::from_value(&value)) {
             Some(Ok(Leaf::Rules(version))) => Ok(version),
             _ => Err(NodeError::new(Code::NodeState).with("leaf", "rules")),
@@ -198,7 +198,7 @@ impl Ledger {
         for ((position, event), applied) in (first..).zip(&candidate.events).zip(&candidate.applied) {
             projection.add(LeafIndex(position), event, applied)?;
             for effect in &applied.effects {
-                if let Effect::Validators(set) = effect {
+                if let LeafEffect::Validators(set) = effect {
                     next_set = Some(set.clone());
                 }
             }
@@ -283,7 +283,7 @@ pub fn signing_set(view: &StoreView) -> Result<ValidatorSet> {
 /// running.
 pub fn chain_status(view: &StoreView) -> Result<ChainStatus> {
     let tip = tip(view)?;
-    let next = NextHeight { height: Height(tip.height().0 + 1), set: signing_set(view)? };
+    let next = NextHeightInfo { height: Height(tip.height().0 + 1), set: signing_set(view)? };
     let undecided = view.undecided(next.height)?.iter().map(|undecided| undecided.header_hash).collect();
     Ok(ChainStatus { chain_id: *tip.chain_id(), next, kept: undecided })
 }

@@ -7,16 +7,16 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::{
-    encoding::{Reader, Wire},
+    encoding::{Reader, WireFormat},
     event::Event,
     hash::Digest,
     identity::{Lot, MemberId, ProductCode},
-    leaf::{self, Leaf, Parent, Paths, Place, Prior, UnitPlace},
+    leaf::{self, Leaf, LeafPathBuilder, PackLocation, ParentUnitId, PriorState, UnitLocation},
     log::LeafIndex,
     state::Path,
 };
 use medproof_rules::{
-    AppliedEvent, Effect, ItemId, PackEffect, UnitEffect,
+    AppliedEvent, ItemId, LeafEffect, PackEffect, UnitEffect,
     body::{Act, TradeId, TradeStep},
 };
 use medproof_store::{RowWrite, StoreView};
@@ -25,10 +25,10 @@ use std::collections::BTreeMap;
 /// The index rows that a block will write, layered over the existing rows.
 pub(crate) struct IndexProjection<'a> {
     view: &'a StoreView,
-    paths: Paths<'a>,
+    paths: LeafPathBuilder<'a>,
     rows: BTreeMap<(&'static str, Vec<u8>), Option<Vec<u8>>>,
     /// The unit leaves after the events added so far.
-    units: BTreeMap<Path, leaf::Unit>,
+    units: BTreeMap<Path, leaf::LogisticUnitLeaf>,
     has_items: bool,
 }
 
@@ -38,21 +38,21 @@ type HolderAndStatus = (MemberId, StockStatus);
 /// An item's parent unit, and the stock status that the item's own leaf records.
 #[derive(Clone, Copy)]
 struct ItemPlacement {
-    parent: Option<Parent>,
+    parent: Option<ParentUnitId>,
     standing: StockStatus,
 }
 
 impl ItemPlacement {
     /// Returns the unit whose content counts include this item. An item that has left circulation is not counted in any
     /// unit.
-    fn counted_in(self) -> Option<Parent> {
+    fn counted_in(self) -> Option<ParentUnitId> {
         self.parent.filter(|_| self.standing != StockStatus::Out)
     }
 }
 
 impl<'a> IndexProjection<'a> {
     pub(crate) fn new(view: &'a StoreView) -> Self {
-        let paths = Paths::new(chain_id(view));
+        let paths = LeafPathBuilder::new(chain_id(view));
         Self { view, paths, rows: BTreeMap::new(), units: BTreeMap::new(), has_items: true }
     }
 
@@ -88,14 +88,15 @@ impl<'a> IndexProjection<'a> {
 
     /// Applies an event's effects in three passes: read the previous holders, write the item rows, then update contents
     /// and stock. The order matters because an item's holder may depend on a unit that the same event changed.
-    fn effects(&mut self, index: LeafIndex, sender: MemberId, effects: &[Effect]) -> Result {
+    fn effects(&mut self, index: LeafIndex, sender: MemberId, effects: &[LeafEffect]) -> Result {
         if !self.has_items {
-            let mut others = effects.iter().filter(|effect| !matches!(effect, Effect::Pack(_) | Effect::Unit(_)));
+            let mut others =
+                effects.iter().filter(|effect| !matches!(effect, LeafEffect::Pack(_) | LeafEffect::Unit(_)));
             return others.try_for_each(|effect| self.effect(index, sender, effect));
         }
         let before = effects.iter().map(|effect| self.holding_before(effect)).collect::<Result<Vec<_>>>()?;
         effects.iter().try_for_each(|effect| self.effect(index, sender, effect))?;
-        let is_unit = |effect: &Effect| matches!(effect, Effect::Unit(_));
+        let is_unit = |effect: &LeafEffect| matches!(effect, LeafEffect::Unit(_));
         for units in [true, false] {
             for (effect, before) in effects.iter().zip(&before).filter(|(effect, _)| is_unit(effect) == units) {
                 self.apply_move(effect, *before)?;
@@ -105,45 +106,49 @@ impl<'a> IndexProjection<'a> {
     }
 
     /// Returns an item's holder and stock status before the event.
-    fn holding_before(&mut self, effect: &Effect) -> Result<Option<HolderAndStatus>> {
+    fn holding_before(&mut self, effect: &LeafEffect) -> Result<Option<HolderAndStatus>> {
         match effect {
-            Effect::Pack(PackEffect { path, before: Some(before), .. }) => Ok(Some(self.pack_holding(path, before)?)),
-            Effect::Unit(UnitEffect { path, before: Some(before), .. }) => Ok(Some(self.unit_holding(path, before)?)),
+            LeafEffect::Pack(PackEffect { path, before: Some(before), .. }) => {
+                Ok(Some(self.pack_holding(path, before)?))
+            }
+            LeafEffect::Unit(UnitEffect { path, before: Some(before), .. }) => {
+                Ok(Some(self.unit_holding(path, before)?))
+            }
             _ => Ok(None),
         }
     }
 
     /// Updates contents and stock for an item that moved.
-    fn apply_move(&mut self, effect: &Effect, before: Option<HolderAndStatus>) -> Result {
+    fn apply_move(&mut self, effect: &LeafEffect, before: Option<HolderAndStatus>) -> Result {
         match effect {
-            Effect::Pack(pack) => self.pack_moved(pack, before),
-            Effect::Unit(unit) => self.unit_moved(unit, before),
+            LeafEffect::Pack(pack) => self.pack_moved(pack, before),
+            LeafEffect::Unit(unit) => self.unit_moved(unit, before),
             _ => Ok(()),
         }
     }
 
-    fn effect(&mut self, index: LeafIndex, sender: MemberId, effect: &Effect) -> Result {
+    fn effect(&mut self, index: LeafIndex, sender: MemberId, effect: &LeafEffect) -> Result {
         match effect {
-            Effect::Member { member, info: Some(info), .. } => {
+            LeafEffect::Member { member, info: Some(info), .. } => {
                 self.put(tables::MEMBER, &member.0.to_be_bytes(), info.to_wire());
             }
-            Effect::Product { product, info: Some(info), .. } => {
+            LeafEffect::Product { product, info: Some(info), .. } => {
                 self.put(tables::PRODUCT, &product.to_wire(), info.to_wire());
             }
-            Effect::Product { product, info: None, .. } => {
+            LeafEffect::Product { product, info: None, .. } => {
                 // Rewrite the row unchanged, so that its copy in PostgreSQL, which includes the product's state, is
                 // refreshed.
                 let key = product.to_wire();
                 self.rows.insert((tables::PRODUCT, key.clone()), self.get(tables::PRODUCT, &key)?);
             }
-            Effect::ProductAlias { alias, canonical } => {
+            LeafEffect::ProductAlias { alias, canonical } => {
                 self.put(tables::ALIAS, &tables::pair_key(&canonical.to_wire(), &alias.to_wire()), Vec::new());
             }
-            Effect::Lot { product, after, .. } => {
+            LeafEffect::Lot { product, after, .. } => {
                 self.put(tables::LOT, &tables::lot_key(product, &after.lot), Vec::new());
             }
-            Effect::Pack(pack) => self.pack(index, sender, pack)?,
-            Effect::Unit(unit) => self.unit(index, sender, unit)?,
+            LeafEffect::Pack(pack) => self.pack(index, sender, pack)?,
+            LeafEffect::Unit(unit) => self.unit(index, sender, unit)?,
             _ => {}
         }
         Ok(())
@@ -192,8 +197,10 @@ impl<'a> IndexProjection<'a> {
 
     fn unit_moved(&mut self, effect: &UnitEffect, before: Option<HolderAndStatus>) -> Result {
         let contents = self.contents(&effect.path)?;
-        let placement =
-            |unit: &leaf::Unit| ItemPlacement { parent: unit_parent(unit), standing: unit_stock_status(unit) };
+        let placement = |unit: &leaf::LogisticUnitLeaf| ItemPlacement {
+            parent: unit_parent(unit),
+            standing: unit_stock_status(unit),
+        };
         self.move_inside(&effect.path, effect.before.as_ref().map(placement), placement(&effect.after), &contents)?;
         // The items put into a new unit are counted by their own effects.
         let Some(before) = before else { return Ok(()) };
@@ -212,7 +219,13 @@ impl<'a> IndexProjection<'a> {
         Ok(old)
     }
 
-    fn steps(&mut self, path: &Path, index: LeafIndex, events_after: u32, steps: &[medproof_core::custody::Step]) {
+    fn steps(
+        &mut self,
+        path: &Path,
+        index: LeafIndex,
+        events_after: u32,
+        steps: &[medproof_core::custody::CustodyStep],
+    ) {
         let first = events_after.saturating_sub(steps.len() as u32);
         for (position, step) in (first..).zip(steps) {
             self.put(tables::STEP, &tables::step_key(path, position), StepRow::new(index, step).to_wire());
@@ -249,13 +262,13 @@ impl<'a> IndexProjection<'a> {
 
     /// Adds `counts` to, or subtracts them from, the contents of the unit `first` and of each enclosing unit that
     /// counts it.
-    fn change_contents_upward(&mut self, first: Parent, counts: &[LotCount], is_increase: bool) -> Result {
+    fn change_contents_upward(&mut self, first: ParentUnitId, counts: &[LotCount], is_increase: bool) -> Result {
         let mut next = Some(first);
         while let Some(parent) = next {
             let path = self.paths.unit(parent);
             let mut contents = self.contents(&path)?;
             counts.iter().for_each(|change| change_count(&mut contents, change, is_increase));
-            let bytes: Vec<u8> = contents.iter().flat_map(Wire::to_wire).collect();
+            let bytes: Vec<u8> = contents.iter().flat_map(WireFormat::to_wire).collect();
             self.put(tables::CONTENTS, path.as_bytes(), bytes);
             let unit = self.unit_leaf(&path)?;
             next = ItemPlacement { parent: unit_parent(&unit), standing: unit_stock_status(&unit) }.counted_in();
@@ -296,13 +309,13 @@ impl<'a> IndexProjection<'a> {
         self.holding(path, pack_parent(pack), pack_stock_status(pack))
     }
 
-    fn unit_holding(&mut self, path: &Path, unit: &leaf::Unit) -> Result<HolderAndStatus> {
+    fn unit_holding(&mut self, path: &Path, unit: &leaf::LogisticUnitLeaf) -> Result<HolderAndStatus> {
         self.holding(path, unit_parent(unit), unit_stock_status(unit))
     }
 
     /// Returns an item's holder and stock status. The holder is that of the outermost unit, and the status is the
     /// greatest (in [`StockStatus`] order) among the item and the units that enclose it.
-    fn holding(&mut self, path: &Path, parent: Option<Parent>, own: StockStatus) -> Result<HolderAndStatus> {
+    fn holding(&mut self, path: &Path, parent: Option<ParentUnitId>, own: StockStatus) -> Result<HolderAndStatus> {
         let (mut path, mut parent, mut standing) = (*path, parent, own);
         while let Some(above) = parent {
             path = self.paths.unit(above);
@@ -320,7 +333,7 @@ impl<'a> IndexProjection<'a> {
             .ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::ITEM))
     }
 
-    fn unit_leaf(&mut self, path: &Path) -> Result<leaf::Unit> {
+    fn unit_leaf(&mut self, path: &Path) -> Result<leaf::LogisticUnitLeaf> {
         if let Some(unit) = self.units.get(path) {
             return Ok(unit.clone());
         }
@@ -386,8 +399,8 @@ fn trade_of(act: &Act) -> Option<TradeId> {
 }
 
 /// Returns true if the last change can still be undone.
-const fn has_undo(prior: Option<Prior>) -> bool {
-    matches!(prior, Some(Prior::Undo { .. }))
+const fn has_undo(prior: Option<PriorState>) -> bool {
+    matches!(prior, Some(PriorState::Undo { .. }))
 }
 
 /// Returns the stock status that a pack's own leaf records, ignoring any enclosing units.
@@ -396,28 +409,28 @@ pub fn pack_stock_status(pack: &leaf::Pack) -> StockStatus {
 }
 
 /// Returns the stock status that a unit's own leaf records, ignoring any enclosing units.
-pub fn unit_stock_status(unit: &leaf::Unit) -> StockStatus {
+pub fn unit_stock_status(unit: &leaf::LogisticUnitLeaf) -> StockStatus {
     StockStatus::of(unit.state, held_under(unit.prior))
 }
 
-const fn held_under(prior: Option<Prior>) -> Option<leaf::StateCode> {
+const fn held_under(prior: Option<PriorState>) -> Option<leaf::StateCode> {
     match prior {
-        Some(Prior::Held { state, .. }) => Some(state),
+        Some(PriorState::Held { state, .. }) => Some(state),
         _ => None,
     }
 }
 
-pub(crate) const fn pack_parent(pack: &leaf::Pack) -> Option<Parent> {
+pub(crate) const fn pack_parent(pack: &leaf::Pack) -> Option<ParentUnitId> {
     match pack.place {
-        Place::Inside(parent) => Some(parent),
-        Place::Holder(_) => None,
+        PackLocation::Inside(parent) => Some(parent),
+        PackLocation::Holder(_) => None,
     }
 }
 
-pub(crate) const fn unit_parent(unit: &leaf::Unit) -> Option<Parent> {
+pub(crate) const fn unit_parent(unit: &leaf::LogisticUnitLeaf) -> Option<ParentUnitId> {
     match unit.place {
-        UnitPlace::Inside(parent) => Some(parent),
-        UnitPlace::Holder(_) | UnitPlace::Dissolved(_) => None,
+        UnitLocation::Inside(parent) => Some(parent),
+        UnitLocation::Holder(_) | UnitLocation::Dissolved(_) => None,
     }
 }
 

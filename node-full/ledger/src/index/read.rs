@@ -7,13 +7,13 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::{
-    custody::Chain,
-    encoding::{Message, Reader, Wire},
+    custody::CustodyChain,
+    encoding::{Message, Reader, WireFormat},
     event::{Event, EventKind, LogEntry},
     hash::Digest,
     identity::{Lot, MemberId, PackId, ProductCode},
     info::{MemberInfo, ProductInfo},
-    leaf::{self, Leaf, Parent, Paths, Place, UnitPlace},
+    leaf::{self, Leaf, LeafPathBuilder, PackLocation, ParentUnitId, UnitLocation},
     log::LeafIndex,
     state::Path,
 };
@@ -25,7 +25,7 @@ use std::ops::Bound;
 #[derive(Clone, Copy)]
 pub struct LedgerIndex<'a> {
     view: &'a StoreView,
-    paths: Paths<'a>,
+    paths: LeafPathBuilder<'a>,
     overlay: Option<&'a dyn IndexOverlay>,
 }
 
@@ -46,7 +46,7 @@ pub struct HolderAndLocation {
     /// The salt of the event that made the member its holder.
     pub salt: EventSalt,
     /// The unit that directly contains the item. `None` if the item is loose or its outermost unit has been dissolved.
-    pub inside: Option<Parent>,
+    pub inside: Option<ParentUnitId>,
 }
 
 /// The number of packs of one lot that one member has in one stock status.
@@ -67,7 +67,7 @@ pub struct StockEntry {
 impl<'a> LedgerIndex<'a> {
     /// Opens the index at `view`.
     pub fn new(view: &'a StoreView) -> Self {
-        Self { view, paths: Paths::new(chain_id(view)), overlay: None }
+        Self { view, paths: LeafPathBuilder::new(chain_id(view)), overlay: None }
     }
 
     /// Opens the index with `overlay` layered over `view`. Queries that list rows, such as a unit's children, ignore
@@ -82,7 +82,7 @@ impl<'a> LedgerIndex<'a> {
     }
 
     /// Returns the chain's leaf path builder.
-    pub const fn paths(&self) -> Paths<'a> {
+    pub const fn paths(&self) -> LeafPathBuilder<'a> {
         self.paths
     }
 
@@ -133,9 +133,9 @@ impl<'a> LedgerIndex<'a> {
     }
 
     /// Returns the newest unit that uses this SSCC. Each reuse of an SSCC creates a new generation of the unit.
-    pub fn unit(&self, sscc: medproof_core::identity::Sscc) -> Result<Option<Parent>> {
+    pub fn unit(&self, sscc: medproof_core::identity::Sscc) -> Result<Option<ParentUnitId>> {
         match self.leaf(&self.paths.unit_head(sscc))? {
-            Some(Leaf::UnitHead(generation)) => Ok(Some(Parent { sscc, generation })),
+            Some(Leaf::UnitHead(generation)) => Ok(Some(ParentUnitId { sscc, generation })),
             _ => Ok(None),
         }
     }
@@ -149,16 +149,16 @@ impl<'a> LedgerIndex<'a> {
     /// Returns the location and holder of the pack at `path`.
     pub fn pack_whereabouts(&self, path: &Path, pack: &leaf::Pack) -> Result<HolderAndLocation> {
         match pack.place {
-            Place::Holder(_) => self.location_from_row(path, None),
-            Place::Inside(parent) => self.whereabouts_via_parent(parent),
+            PackLocation::Holder(_) => self.location_from_row(path, None),
+            PackLocation::Inside(parent) => self.whereabouts_via_parent(parent),
         }
     }
 
     /// Returns the location and holder of the unit at `path`.
-    pub fn unit_whereabouts(&self, path: &Path, unit: &leaf::Unit) -> Result<HolderAndLocation> {
+    pub fn unit_whereabouts(&self, path: &Path, unit: &leaf::LogisticUnitLeaf) -> Result<HolderAndLocation> {
         match unit.place {
-            UnitPlace::Holder(_) | UnitPlace::Dissolved(_) => self.location_from_row(path, None),
-            UnitPlace::Inside(parent) => self.whereabouts_via_parent(parent),
+            UnitLocation::Holder(_) | UnitLocation::Dissolved(_) => self.location_from_row(path, None),
+            UnitLocation::Inside(parent) => self.whereabouts_via_parent(parent),
         }
     }
 
@@ -166,8 +166,8 @@ impl<'a> LedgerIndex<'a> {
     pub fn packed_in(&self, path: &Path) -> Result<Option<Path>> {
         Ok(match self.leaf(path)? {
             Some(
-                Leaf::Pack(leaf::Pack { place: Place::Inside(unit), .. })
-                | Leaf::Unit(leaf::Unit { place: UnitPlace::Inside(unit), .. }),
+                Leaf::Pack(leaf::Pack { place: PackLocation::Inside(unit), .. })
+                | Leaf::Unit(leaf::LogisticUnitLeaf { place: UnitLocation::Inside(unit), .. }),
             ) => Some(self.paths.unit(unit)),
             _ => None,
         })
@@ -187,7 +187,7 @@ impl<'a> LedgerIndex<'a> {
     }
 
     /// Returns the items directly in a unit.
-    pub fn children(&self, unit: Parent) -> Result<Vec<ItemRow>> {
+    pub fn children(&self, unit: ParentUnitId) -> Result<Vec<ItemRow>> {
         let prefix = *self.paths.unit(unit).as_bytes();
         let mut children = Vec::new();
         for (key, _) in self.rows(tables::INSIDE, &prefix)? {
@@ -199,7 +199,7 @@ impl<'a> LedgerIndex<'a> {
     }
 
     /// Returns the packs in a unit, at any depth.
-    pub fn packs_in(&self, unit: Parent) -> Result<Vec<PackId>> {
+    pub fn packs_in(&self, unit: ParentUnitId) -> Result<Vec<PackId>> {
         let (mut packs, mut units) = (Vec::new(), vec![unit]);
         while let Some(unit) = units.pop() {
             for child in self.children(unit)? {
@@ -213,7 +213,7 @@ impl<'a> LedgerIndex<'a> {
     }
 
     /// Returns the number of packs per lot in a unit, at any depth.
-    pub fn contents(&self, unit: Parent) -> Result<Vec<(ProductCode, Lot, u32)>> {
+    pub fn contents(&self, unit: ParentUnitId) -> Result<Vec<(ProductCode, Lot, u32)>> {
         let path = self.paths.unit(unit);
         let bytes = self.row(tables::CONTENTS, path.as_bytes())?.unwrap_or_default();
         let (mut reader, mut contents) = (Reader::new(&bytes), Vec::new());
@@ -226,12 +226,12 @@ impl<'a> LedgerIndex<'a> {
 
     /// Returns the custody chain of the item at `path`. A client checks it against the step count and running hash in
     /// the item's leaf.
-    pub fn chain(&self, path: &Path) -> Result<Chain> {
-        self.custody(path).map(|steps| Chain(steps.into_iter().map(|(_, step)| step).collect()))
+    pub fn chain(&self, path: &Path) -> Result<CustodyChain> {
+        self.custody(path).map(|steps| CustodyChain(steps.into_iter().map(|(_, step)| step).collect()))
     }
 
     /// Returns the custody steps of the item at `path`, each with its event's log index.
-    pub fn custody(&self, path: &Path) -> Result<Vec<(LeafIndex, medproof_core::custody::Step)>> {
+    pub fn custody(&self, path: &Path) -> Result<Vec<(LeafIndex, medproof_core::custody::CustodyStep)>> {
         let mut steps = Vec::new();
         for (_, value) in self.rows(tables::STEP, path.as_bytes())? {
             let row = super::decoded(tables::STEP, StepRow::from_wire(&value))?;
@@ -282,7 +282,7 @@ impl<'a> LedgerIndex<'a> {
 
     /// Returns pack counts by member, for one lot, for all lots of one product, or for all products.
     pub fn stock(&self, product: Option<&ProductCode>, lot: Option<&Lot>) -> Result<Vec<StockEntry>> {
-        let mut prefix = product.map(Wire::to_wire).unwrap_or_default();
+        let mut prefix = product.map(WireFormat::to_wire).unwrap_or_default();
         if let (Some(lot), Some(_)) = (lot, product) {
             lot.put(&mut prefix);
         }
@@ -371,7 +371,7 @@ impl<'a> LedgerIndex<'a> {
         Ok(self.view.rows_under(table, prefix)?)
     }
 
-    fn whereabouts_via_parent(&self, parent: Parent) -> Result<HolderAndLocation> {
+    fn whereabouts_via_parent(&self, parent: ParentUnitId) -> Result<HolderAndLocation> {
         let mut next = parent;
         loop {
             let path = self.paths.unit(next);
@@ -379,14 +379,14 @@ impl<'a> LedgerIndex<'a> {
                 return Err(NodeError::new(Code::NodeState).with("leaf", "unit"));
             };
             match unit.place {
-                UnitPlace::Inside(above) => next = above,
-                UnitPlace::Holder(_) => return self.location_from_row(&path, Some(parent)),
-                UnitPlace::Dissolved(_) => return self.location_from_row(&path, None),
+                UnitLocation::Inside(above) => next = above,
+                UnitLocation::Holder(_) => return self.location_from_row(&path, Some(parent)),
+                UnitLocation::Dissolved(_) => return self.location_from_row(&path, None),
             }
         }
     }
 
-    fn location_from_row(&self, path: &Path, inside: Option<Parent>) -> Result<HolderAndLocation> {
+    fn location_from_row(&self, path: &Path, inside: Option<ParentUnitId>) -> Result<HolderAndLocation> {
         let held: Option<CommitmentOpening> = self.item(path)?.and_then(|row| row.held);
         let held = held.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::ITEM))?;
         Ok(HolderAndLocation { member: held.member, salt: self.salt(held.index)?, inside })

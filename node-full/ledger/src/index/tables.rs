@@ -18,12 +18,12 @@
 //! | trade | trade id ‖ log index of the step, or of a movement that refers to it | empty |
 
 use medproof_core::{
-    custody::{Custody, Step},
-    encoding::{DecodeError, Reader, Wire},
+    custody::{CustodyHead, CustodyStep},
+    encoding::{DecodeError, Reader, WireFormat},
     event::LogEntry,
     hash::Digest,
     identity::{Lot, MemberId, PackId, ProductCode},
-    leaf::{Parent, State, StateCode},
+    leaf::{ParentUnitId, State, StateCode},
     log::LeafIndex,
     state::Path,
 };
@@ -82,7 +82,7 @@ pub(crate) struct StepRow {
     pub(crate) index: LeafIndex,
     /// The path and custody state of the enclosing unit, if the event applied to that unit and not to the item
     /// directly.
-    pub(crate) unit: Option<(Path, Custody)>,
+    pub(crate) unit: Option<(Path, CustodyHead)>,
 }
 
 /// The status of packs in a member's stock.
@@ -136,24 +136,24 @@ impl StockStatus {
 const OUT_OF_CIRCULATION: [State; 4] = [State::Sample, State::Exported, State::Stolen, State::Destroyed];
 
 impl StepRow {
-    pub(crate) fn new(index: LeafIndex, step: &Step) -> Self {
+    pub(crate) fn new(index: LeafIndex, step: &CustodyStep) -> Self {
         let unit = match step {
-            Step::Own(_) => None,
-            Step::Unit(path, unit, _) => Some((*path, *unit)),
+            CustodyStep::Own(_) => None,
+            CustodyStep::Unit(path, unit, _) => Some((*path, *unit)),
         };
         Self { index, unit }
     }
 
     /// Rebuilds the step from its log entry.
-    pub(crate) const fn step(&self, entry: LogEntry) -> Step {
+    pub(crate) const fn step(&self, entry: LogEntry) -> CustodyStep {
         match self.unit {
-            None => Step::Own(entry),
-            Some((path, unit)) => Step::Unit(path, unit, entry),
+            None => CustodyStep::Own(entry),
+            Some((path, unit)) => CustodyStep::Unit(path, unit, entry),
         }
     }
 }
 
-impl Wire for ItemRow {
+impl WireFormat for ItemRow {
     fn put(&self, out: &mut Vec<u8>) {
         match &self.name {
             ItemId::Pack(pack) => {
@@ -171,12 +171,13 @@ impl Wire for ItemRow {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let name = if reader.flag()? { ItemId::Unit(Parent::get(reader)?) } else { ItemId::Pack(PackId::get(reader)?) };
+        let name =
+            if reader.flag()? { ItemId::Unit(ParentUnitId::get(reader)?) } else { ItemId::Pack(PackId::get(reader)?) };
         Ok(Self { name, lot: get_optional(reader)?, held: get_optional(reader)?, undo: get_optional(reader)? })
     }
 }
 
-impl Wire for CommitmentOpening {
+impl WireFormat for CommitmentOpening {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.member.0.to_be_bytes());
         out.extend_from_slice(&self.index.0.to_be_bytes());
@@ -187,7 +188,7 @@ impl Wire for CommitmentOpening {
     }
 }
 
-impl Wire for StepRow {
+impl WireFormat for StepRow {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.index.0.to_be_bytes());
         if let Some((path, unit)) = &self.unit {
@@ -203,7 +204,7 @@ impl Wire for StepRow {
             return Ok(Self { index, unit: None });
         }
         let path = Path::new(reader.array()?);
-        let unit = Custody { events: reader.u32()?, hash: Digest::get(reader)? };
+        let unit = CustodyHead { events: reader.u32()?, hash: Digest::get(reader)? };
         Ok(Self { index, unit: Some((path, unit)) })
     }
 }
@@ -216,7 +217,7 @@ pub(crate) struct LotCount {
     pub(crate) count: u32,
 }
 
-impl Wire for LotCount {
+impl WireFormat for LotCount {
     fn put(&self, out: &mut Vec<u8>) {
         self.product.put(out);
         self.lot.put(out);
@@ -258,14 +259,14 @@ pub(crate) fn pair_key(first: &[u8], second: &[u8]) -> Vec<u8> {
     [first, second].concat()
 }
 
-fn put_optional<T: Wire>(value: Option<&T>, out: &mut Vec<u8>) {
+fn put_optional<T: WireFormat>(value: Option<&T>, out: &mut Vec<u8>) {
     out.push(u8::from(value.is_some()));
     if let Some(value) = value {
         value.put(out);
     }
 }
 
-fn get_optional<T: Wire>(reader: &mut Reader<'_>) -> Result<Option<T>, DecodeError> {
+fn get_optional<T: WireFormat>(reader: &mut Reader<'_>) -> Result<Option<T>, DecodeError> {
     if reader.flag()? { T::get(reader).map(Some) } else { Ok(None) }
 }
 
@@ -282,7 +283,7 @@ mod tests {
         let opening = CommitmentOpening { member: MemberId(3), index: LeafIndex(9) };
         let row = ItemRow { name: ItemId::Pack(pack), lot: Lot::new("L").ok(), held: Some(opening), undo: None };
         assert_eq!(ItemRow::from_wire(&row.to_wire()), Ok(row));
-        let step = StepRow { index: LeafIndex(4), unit: Some((Path::new([1; 32]), Custody::START)) };
+        let step = StepRow { index: LeafIndex(4), unit: Some((Path::new([1; 32]), CustodyHead::START)) };
         assert_eq!(StepRow::from_wire(&step.to_wire()), Ok(step));
         let own = StepRow { unit: None, ..step };
         assert_eq!(StepRow::from_wire(&own.to_wire()), Ok(own));

@@ -11,7 +11,7 @@ use medproof_basics::{
     keyring::to_hex,
 };
 use medproof_core::{
-    encoding::{DecodeError, Message, Reader, Wire},
+    encoding::{DecodeError, Message, Reader, WireFormat},
     event::{Event, EventKind},
     header::Height,
     identity::{Lot, ProductCode},

@@ -13,7 +13,7 @@ use medproof_core::identity::MemberId;
 pub type EventCursor = (u64, Vec<u8>);
 
 /// An EPCIS event to be shared through the database, with the index rows that nodes use to find it.
-pub struct SharedEvent {
+pub struct EpcisEventRecord {
     /// The event's position among its member's events.
     pub cursor: EventCursor,
     /// The EPCIS event ID.
@@ -38,8 +38,8 @@ impl PostgresDatabase {
     }
 
     /// Inserts the events that the database lacks, and saves the cursor of the last one.
-    pub async fn send(&self, node: NodeName, member: MemberId, events: &[SharedEvent]) -> Result {
-        let Some(SharedEvent { cursor: (arrival, key), .. }) = events.last() else { return Ok(()) };
+    pub async fn send(&self, node: NodeName, member: MemberId, events: &[EpcisEventRecord]) -> Result {
+        let Some(EpcisEventRecord { cursor: (arrival, key), .. }) = events.last() else { return Ok(()) };
         let (mut client, member) = (self.write_pool.get().await.map_err(NodeError::postgres)?, i64::from(member.0));
         let transaction = client.transaction().await?;
         let (add_event, add_rows) =

@@ -15,7 +15,7 @@ mod head;
 mod read;
 mod write;
 
-pub use epcis::{EventCursor, SharedEvent};
+pub use epcis::{EpcisEventRecord, EventCursor};
 pub use write::PostgresWriter;
 
 use crate::lag::ReplicationLag;

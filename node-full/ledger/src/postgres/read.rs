@@ -12,7 +12,7 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::header::Height;
-use medproof_store::{KeyValue, RemoteRows, StoreError, StoreView};
+use medproof_store::{KeyValue, RemoteRowReader, StoreError, StoreView};
 use std::time::{Duration, Instant};
 
 impl PostgresDatabase {
@@ -67,7 +67,7 @@ impl PostgresDatabase {
     }
 }
 
-impl RemoteRows for PostgresDatabase {
+impl RemoteRowReader for PostgresDatabase {
     fn holds(&self, table: &str) -> bool {
         tables::ITEM_TABLES.contains(&table)
     }

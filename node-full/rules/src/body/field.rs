@@ -2,20 +2,20 @@
 
 use super::items::EventSalt;
 use medproof_core::{
-    certificate::Signers,
-    encoding::{DecodeError, Message, Reader, Wire, put_bytes16, put_count16},
+    certificate::SignerSet,
+    encoding::{DecodeError, Message, Reader, WireFormat, put_bytes16, put_count16},
     event::EventKind,
     hash::Digest,
     header::UnixMillis,
     identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
     info::{MemberInfo, ProductInfo},
     keys::{KeyNumber, PublicKey, Signature},
-    leaf::Parent,
+    leaf::ParentUnitId,
     validators::ValidatorSet,
 };
 
 /// A field of an event body. Each value has exactly one encoding, and decoding checks lengths before allocating.
-pub(crate) trait Field: Sized {
+pub(crate) trait BodyField: Sized {
     /// Appends the encoding.
     fn put(&self, out: &mut Vec<u8>);
 
@@ -31,15 +31,15 @@ macro_rules! fields {
         #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
         pub struct $name { $($(#[$about])* pub $field: $type,)* }
 
-        impl $crate::body::field::Field for $name {
+        impl $crate::body::field::BodyField for $name {
             fn put(&self, out: &mut Vec<u8>) {
-                $($crate::body::field::Field::put(&self.$field, out);)*
+                $($crate::body::field::BodyField::put(&self.$field, out);)*
             }
 
             fn get(
                 reader: &mut medproof_core::encoding::Reader<'_>,
             ) -> Result<Self, medproof_core::encoding::DecodeError> {
-                Ok(Self { $($field: $crate::body::field::Field::get(reader)?,)* })
+                Ok(Self { $($field: $crate::body::field::BodyField::get(reader)?,)* })
             }
         }
     };
@@ -65,7 +65,7 @@ macro_rules! words {
             }
         }
 
-        impl $crate::body::field::Field for $name {
+        impl $crate::body::field::BodyField for $name {
             fn put(&self, out: &mut Vec<u8>) {
                 out.push(*self as u8);
             }
@@ -82,22 +82,22 @@ pub(crate) use words;
 
 macro_rules! by_wire {
     ($($type:ty),*) => {$(
-        impl Field for $type {
+        impl BodyField for $type {
             fn put(&self, out: &mut Vec<u8>) {
-                Wire::put(self, out);
+                WireFormat::put(self, out);
             }
 
             fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-                Wire::get(reader)
+                WireFormat::get(reader)
             }
         }
     )*};
 }
-by_wire!(Digest, ProductCode, PackId, Lot, Serial, PublicKey, Signature, Parent, ValidatorSet, Signers);
+by_wire!(Digest, ProductCode, PackId, Lot, Serial, PublicKey, Signature, ParentUnitId, ValidatorSet, SignerSet);
 
 macro_rules! number {
     ($($type:ident: $read:ident),*) => {$(
-        impl Field for $type {
+        impl BodyField for $type {
             fn put(&self, out: &mut Vec<u8>) {
                 out.extend_from_slice(&self.0.to_be_bytes());
             }
@@ -111,10 +111,10 @@ macro_rules! number {
 pub(crate) use number;
 number!(MemberId: u32, KeyNumber: u16, Day: u32, UnixMillis: u64, EventKind: u16);
 
-/// Implements [`Field`] for messages of at most 2,048 bytes with a two-byte length prefix.
+/// Implements [`BodyField`] for messages of at most 2,048 bytes with a two-byte length prefix.
 macro_rules! message {
     ($($type:ty),*) => {$(
-        impl Field for $type {
+        impl BodyField for $type {
             fn put(&self, out: &mut Vec<u8>) {
                 put_bytes16(out, &self.to_bytes());
             }
@@ -127,7 +127,7 @@ macro_rules! message {
 }
 message!(MemberInfo, ProductInfo);
 
-impl Field for EventSalt {
+impl BodyField for EventSalt {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.0);
     }
@@ -137,7 +137,7 @@ impl Field for EventSalt {
     }
 }
 
-impl Field for bool {
+impl BodyField for bool {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(u8::from(*self));
     }
@@ -147,7 +147,7 @@ impl Field for bool {
     }
 }
 
-impl Field for u16 {
+impl BodyField for u16 {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.to_be_bytes());
     }
@@ -157,7 +157,7 @@ impl Field for u16 {
     }
 }
 
-impl Field for u32 {
+impl BodyField for u32 {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.to_be_bytes());
     }
@@ -167,7 +167,7 @@ impl Field for u32 {
     }
 }
 
-impl Field for u64 {
+impl BodyField for u64 {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.to_be_bytes());
     }
@@ -177,7 +177,7 @@ impl Field for u64 {
     }
 }
 
-impl<const N: usize> Field for [u8; N] {
+impl<const N: usize> BodyField for [u8; N] {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(self);
     }
@@ -188,7 +188,7 @@ impl<const N: usize> Field for [u8; N] {
 }
 
 /// Encoded as a flag byte, followed by the value if the flag is 1.
-impl<T: Field> Field for Option<T> {
+impl<T: BodyField> BodyField for Option<T> {
     fn put(&self, out: &mut Vec<u8>) {
         out.push(u8::from(self.is_some()));
         if let Some(value) = self {
@@ -202,7 +202,7 @@ impl<T: Field> Field for Option<T> {
 }
 
 /// An entry of a list in an event body. Such lists are sorted and have no duplicates.
-pub(crate) trait ListEntry: Field {
+pub(crate) trait ListEntry: BodyField {
     /// Minimum encoded size of an entry.
     const MIN_LEN_BYTES: usize;
     /// Maximum number of entries in a list.
@@ -216,7 +216,7 @@ pub(crate) trait ListEntry: Field {
 pub(crate) const MAX_ITEMS: usize = 10_000;
 
 /// Encoded as count u16 (1..=max) ‖ entries, strictly ascending. Entries are sorted when written.
-impl<T: ListEntry> Field for Vec<T> {
+impl<T: ListEntry> BodyField for Vec<T> {
     fn put(&self, out: &mut Vec<u8>) {
         put_count16(out, self.len());
         let mut entries: Vec<&T> = self.iter().collect();

@@ -8,11 +8,11 @@
 //! packs = count u16 ‖ count × (product code ‖ count u16 ≥ 1 ‖ count × (serial ‖ salt index u16))
 //! ```
 
-use super::field::{Field, MAX_ITEMS, words};
+use super::field::{BodyField, MAX_ITEMS, words};
 use medproof_core::{
-    encoding::{DecodeError, Reader, Wire, put_count16},
+    encoding::{DecodeError, Reader, WireFormat, put_count16},
     identity::{PackId, ProductCode, Serial},
-    leaf::Parent,
+    leaf::ParentUnitId,
 };
 
 words! {
@@ -54,9 +54,9 @@ pub struct EventSalt(pub [u8; 32]);
 /// A logistic unit that an event refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a name and a salt")]
-pub struct UnitItem {
+pub struct EventUnitRef {
     /// The unit.
-    pub unit: Parent,
+    pub unit: ParentUnitId,
     /// The salt that opens its holder or place commitment, if the capacity requires one.
     pub salt: Option<EventSalt>,
 }
@@ -64,7 +64,7 @@ pub struct UnitItem {
 /// A pack that an event refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a name and a salt")]
-pub struct PackItem {
+pub struct EventPackRef {
     /// The pack.
     pub pack: PackId,
     /// The salt that opens its holder or place commitment, if the capacity requires one.
@@ -78,9 +78,9 @@ pub struct EventItems {
     /// The capacity in which the sender acts.
     pub capacity: Capacity,
     /// The units.
-    pub units: Vec<UnitItem>,
+    pub units: Vec<EventUnitRef>,
     /// The packs.
-    pub packs: Vec<PackItem>,
+    pub packs: Vec<EventPackRef>,
 }
 
 impl EventItems {
@@ -92,14 +92,14 @@ impl EventItems {
     /// Adds a pack.
     #[must_use]
     pub fn pack(mut self, pack: PackId, salt: impl Into<Option<EventSalt>>) -> Self {
-        self.packs.push(PackItem { pack, salt: salt.into() });
+        self.packs.push(EventPackRef { pack, salt: salt.into() });
         self
     }
 
     /// Adds a unit.
     #[must_use]
-    pub fn unit(mut self, unit: Parent, salt: impl Into<Option<EventSalt>>) -> Self {
-        self.units.push(UnitItem { unit, salt: salt.into() });
+    pub fn unit(mut self, unit: ParentUnitId, salt: impl Into<Option<EventSalt>>) -> Self {
+        self.units.push(EventUnitRef { unit, salt: salt.into() });
         self
     }
 
@@ -136,7 +136,7 @@ impl EventItems {
         salts.iter().for_each(|salt| out.extend_from_slice(&salt.0));
         put_count16(out, sorted.units.len());
         for item in &sorted.units {
-            Wire::put(&item.unit, out);
+            WireFormat::put(&item.unit, out);
             put_index(item.salt, salts, out);
         }
         put_packs(&sorted.packs, salts, out);
@@ -148,7 +148,7 @@ impl EventItems {
         let count = reader.count16(0..=MAX_ITEMS, 14)?;
         let mut units = Vec::with_capacity(count);
         for _ in 0..count {
-            units.push(UnitItem { unit: Wire::get(reader)?, salt: table.at(reader.u16()?)? });
+            units.push(EventUnitRef { unit: WireFormat::get(reader)?, salt: table.at(reader.u16()?)? });
         }
         if !units.is_sorted_by(|a, b| a.unit < b.unit) {
             return Err(DecodeError::Order);
@@ -166,7 +166,7 @@ impl EventItems {
     }
 }
 
-impl Field for EventItems {
+impl BodyField for EventItems {
     fn put(&self, out: &mut Vec<u8>) {
         self.put_with(&self.salts(None), out);
     }
@@ -184,20 +184,20 @@ impl Field for EventItems {
 /// items.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct UnitContents<const SALTED: bool> {
-    pub(crate) unit: UnitItem,
+    pub(crate) unit: EventUnitRef,
     pub(crate) items: EventItems,
 }
 
-impl<const SALTED: bool> Field for UnitContents<SALTED> {
+impl<const SALTED: bool> BodyField for UnitContents<SALTED> {
     fn put(&self, out: &mut Vec<u8>) {
         let salts = self.items.salts(self.unit.salt);
-        Wire::put(&self.unit.unit, out);
+        WireFormat::put(&self.unit.unit, out);
         put_index(self.unit.salt, &salts, out);
         self.items.put_with(&salts, out);
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let (unit, index) = (Wire::get(reader)?, reader.u16()?);
+        let (unit, index) = (WireFormat::get(reader)?, reader.u16()?);
         let mut table = SaltTable::default();
         let items = EventItems::get_with(reader, &mut table)?;
         items.check_salts(SALTED)?;
@@ -205,7 +205,7 @@ impl<const SALTED: bool> Field for UnitContents<SALTED> {
         table.check_used()?;
         // Only a unit that is being created may omit its salt.
         let is_opened = SALTED || salt.is_some();
-        if is_opened { Ok(Self { unit: UnitItem { unit, salt }, items }) } else { Err(DecodeError::Value) }
+        if is_opened { Ok(Self { unit: EventUnitRef { unit, salt }, items }) } else { Err(DecodeError::Value) }
     }
 }
 
@@ -214,9 +214,9 @@ impl<const SALTED: bool> Field for UnitContents<SALTED> {
 #[expect(clippy::exhaustive_structs, reason = "a list")]
 pub struct PackIdList(pub Vec<PackId>);
 
-impl Field for PackIdList {
+impl BodyField for PackIdList {
     fn put(&self, out: &mut Vec<u8>) {
-        let mut packs: Vec<_> = self.0.iter().map(|pack| PackItem { pack: pack.clone(), salt: None }).collect();
+        let mut packs: Vec<_> = self.0.iter().map(|pack| EventPackRef { pack: pack.clone(), salt: None }).collect();
         packs.sort_by(|a, b| pack_order(&a.pack).cmp(&pack_order(&b.pack)));
         put_packs(&packs, &[], out);
     }
@@ -278,26 +278,26 @@ fn put_index(salt: Option<EventSalt>, salts: &[EventSalt], out: &mut Vec<u8>) {
     index.unwrap_or(NO_SALT).put(out);
 }
 
-fn put_packs(packs: &[PackItem], salts: &[EventSalt], out: &mut Vec<u8>) {
+fn put_packs(packs: &[EventPackRef], salts: &[EventSalt], out: &mut Vec<u8>) {
     let products = || packs.chunk_by(|a, b| a.pack.product == b.pack.product);
     put_count16(out, products().count());
     for of_product in products() {
         if let Some(first) = of_product.first() {
-            Wire::put(&first.pack.product, out);
+            WireFormat::put(&first.pack.product, out);
         }
         put_count16(out, of_product.len());
         for item in of_product {
-            Wire::put(&item.pack.serial, out);
+            WireFormat::put(&item.pack.serial, out);
             put_index(item.salt, salts, out);
         }
     }
 }
 
-fn get_packs(reader: &mut Reader<'_>, table: &mut SaltTable) -> Result<Vec<PackItem>, DecodeError> {
+fn get_packs(reader: &mut Reader<'_>, table: &mut SaltTable) -> Result<Vec<EventPackRef>, DecodeError> {
     let products = reader.count16(0..=MAX_ITEMS, 9)?;
-    let mut packs: Vec<PackItem> = Vec::new();
+    let mut packs: Vec<EventPackRef> = Vec::new();
     for _ in 0..products {
-        let product: ProductCode = Wire::get(reader)?;
+        let product: ProductCode = WireFormat::get(reader)?;
         if packs.last().is_some_and(|last| product_order(&last.pack.product) >= product_order(&product)) {
             return Err(DecodeError::Order);
         }
@@ -305,9 +305,9 @@ fn get_packs(reader: &mut Reader<'_>, table: &mut SaltTable) -> Result<Vec<PackI
         packs.reserve(count);
         let first = packs.len();
         for _ in 0..count {
-            let serial: Serial = Wire::get(reader)?;
+            let serial: Serial = WireFormat::get(reader)?;
             let salt = table.at(reader.u16()?)?;
-            packs.push(PackItem { pack: PackId { product: product.clone(), serial }, salt });
+            packs.push(EventPackRef { pack: PackId { product: product.clone(), serial }, salt });
         }
         if packs.len() > MAX_ITEMS {
             return Err(DecodeError::Bounds);

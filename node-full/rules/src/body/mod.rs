@@ -19,11 +19,11 @@ pub(crate) mod items;
 #[doc(hidden)]
 pub use crate::compat::in_body::*;
 use crate::kind;
-use field::Field;
+use field::BodyField;
 use medproof_core::{
     encoding::{DecodeError, Reader},
     event::EventKind,
-    hash::{Digest, Tag, tagged},
+    hash::{Digest, DomainTag, tagged},
     identity::MemberId,
 };
 
@@ -35,18 +35,18 @@ pub use crate::kinds::{
     lots::{LotHold, LotRecallReason, LotRelease, LotRestriction},
     members::{MemberAdmit, MemberChange, MemberReason, MemberRoles, MemberStatusChange},
     movement::{Receive, Return, ReturnReason, Ship},
-    outcome::{CountryCode, Destroy, DestroyReason, DispensePartly, DispensedPortion, Export, TakeBack, Undo},
+    outcome::{CountryCode, Destroy, DestroyReason, DispensedPortion, Export, PartialDispenseBody, TakeBack, Undo},
     packs::{AliasPair, PackAlias, PackRegister},
     products::{
         HoldReason, ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister, ProductRestriction,
         RecallDepth, RecallReason, Severity,
     },
-    records::{AuditAnchor, DocumentStore, RecordCommit, Suspicion, SuspicionReason},
+    records::{AuditLogCommitment, DocumentStore, RecordCommit, Suspicion, SuspicionReason},
     returns::DispenseReturn,
     trade::{TradeId, TradeStep},
-    units::{Aggregate, Disaggregate, Dissolve},
+    units::{AggregationBody, DisaggregationBody, Dissolve},
 };
-pub use items::{Capacity, EventItems, EventSalt, PackIdList, PackItem, UnitItem};
+pub use items::{Capacity, EventItems, EventPackRef, EventSalt, EventUnitRef, PackIdList};
 
 /// Maximum number of document commitments in a body, not counting the kind's own fields.
 pub const MAX_DOCUMENTS: usize = 16;
@@ -113,7 +113,7 @@ impl EventBody {
     /// Reads the body of an event of `kind`.
     pub fn decode(kind: EventKind, bytes: &[u8]) -> Result<Self, DecodeError> {
         let mut reader = Reader::new(bytes);
-        let idempotency = Field::get(&mut reader)?;
+        let idempotency = BodyField::get(&mut reader)?;
         let documents = get_documents(&mut reader)?;
         let act = Act::get(kind, &mut reader)?;
         reader.finish()?;
@@ -125,12 +125,12 @@ impl EventBody {
 /// Computes the request digest from the caller's idempotency key and a hash of the request. Any of the member's nodes
 /// can then recognize a retry, and a different request with the same key gets a different digest.
 pub fn idempotency(member: MemberId, request_hash: &[u8; 32], key: &[u8]) -> Digest {
-    tagged(Tag::Idempotency, &[&member.0.to_be_bytes(), request_hash, key])
+    tagged(DomainTag::Idempotency, &[&member.0.to_be_bytes(), request_hash, key])
 }
 
 /// Computes the commitment to a document. The salt is stored and erased together with the document.
 pub fn document(salt: &[u8; 32], document: &[u8]) -> Digest {
-    tagged(Tag::Document, &[salt, document])
+    tagged(DomainTag::Document, &[salt, document])
 }
 
 fn get_documents(reader: &mut Reader<'_>) -> Result<Vec<Digest>, DecodeError> {
@@ -170,7 +170,7 @@ macro_rules! acts {
 
             fn get(kind: EventKind, reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
                 Ok(match kind.0 {
-                    $($number => Self::$variant(Field::get(reader)?),)*
+                    $($number => Self::$variant(BodyField::get(reader)?),)*
                     _ => return Err(DecodeError::Value),
                 })
             }
@@ -210,8 +210,8 @@ acts! {
     508 LOT_RECALL_REASON LotRecallReason(LotRecallReason),
     600 PACK_REGISTER PackRegister(PackRegister),
     601 PACK_ALIAS PackAlias(PackAlias),
-    700 AGGREGATE Aggregate(Aggregate),
-    701 DISAGGREGATE Disaggregate(Disaggregate),
+    700 AGGREGATE Aggregate(AggregationBody),
+    701 DISAGGREGATE Disaggregate(DisaggregationBody),
     702 DISSOLVE Dissolve(Dissolve),
     800 ORDER Order(TradeStep),
     801 CONFIRMATION Confirmation(TradeStep),
@@ -226,7 +226,7 @@ acts! {
     904 PUT_AWAY PutAway(ItemsAtSite),
     905 WARD_ISSUE WardIssue(ItemsAtSite),
     1000 DISPENSE Dispense(ItemsAtSite),
-    1001 DISPENSE_PARTLY DispensePartly(DispensePartly),
+    1001 DISPENSE_PARTLY DispensePartly(PartialDispenseBody),
     1002 SAMPLE Sample(ItemsAtSite),
     1003 EXPORT Export(Export),
     1004 DESTROY Destroy(Destroy),
@@ -241,7 +241,7 @@ acts! {
     1200 READING Reading(Reading),
     1300 RECORD_COMMIT RecordCommit(RecordCommit),
     1301 DOCUMENT_STORE DocumentStore(DocumentStore),
-    1302 AUDIT_ANCHOR AuditAnchor(AuditAnchor),
+    1302 AUDIT_ANCHOR AuditAnchor(AuditLogCommitment),
     1303 SUSPICION Suspicion(Suspicion),
 }
 
@@ -249,8 +249,8 @@ impl Act {
     /// Returns the event's items, if its kind has any. A partial dispense lists its items in its portions instead.
     pub const fn items(&self) -> Option<&EventItems> {
         Some(match self {
-            Self::Aggregate(Aggregate { items, .. })
-            | Self::Disaggregate(Disaggregate { items, .. })
+            Self::Aggregate(AggregationBody { items, .. })
+            | Self::Disaggregate(DisaggregationBody { items, .. })
             | Self::Ship(Ship { items, .. })
             | Self::Return(Return { items, .. })
             | Self::Receive(Receive { items, .. })
@@ -283,7 +283,7 @@ impl Act {
             | Self::Export(Export { site, .. })
             | Self::Destroy(Destroy { site, .. })
             | Self::Undo(Undo { site, .. })
-            | Self::DispensePartly(DispensePartly { site, .. })
+            | Self::DispensePartly(PartialDispenseBody { site, .. })
             | Self::DispenseReturn(DispenseReturn { site, .. })
             | Self::ShipCancel(ItemsAtSite { site, .. })
             | Self::PutAway(ItemsAtSite { site, .. })

@@ -3,7 +3,7 @@
 use crate::{
     body::{
         EventItems,
-        field::{Field, ListEntry, fields},
+        field::{BodyField, ListEntry, fields},
     },
     check::ItemRequirements,
     context::ExecutionContext,
@@ -15,7 +15,7 @@ use crate::{
 use medproof_core::{
     encoding::{DecodeError, Reader},
     header::UnixMillis,
-    leaf::{Holds, Interval, StorageLimits},
+    leaf::{ExcursionInterval, HoldFlags, StorageLimits},
 };
 
 fields! {
@@ -48,7 +48,7 @@ impl TemperatureSpan {
     }
 }
 
-impl Field for TemperatureSpan {
+impl BodyField for TemperatureSpan {
     fn put(&self, out: &mut Vec<u8>) {
         self.start.put(out);
         self.end.put(out);
@@ -57,7 +57,7 @@ impl Field for TemperatureSpan {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let (start, end) = (Field::get(reader)?, Field::get(reader)?);
+        let (start, end) = (BodyField::get(reader)?, BodyField::get(reader)?);
         let (lowest_decicelsius, highest_decicelsius) = (reader.i16()?, reader.i16()?);
         let fits = start < end && lowest_decicelsius <= highest_decicelsius;
         if fits { Ok(Self { start, end, lowest_decicelsius, highest_decicelsius }) } else { Err(DecodeError::Value) }
@@ -85,18 +85,18 @@ pub(crate) fn apply_reading(context: &mut ExecutionContext<'_, '_>, fields: &Rea
 /// usually have the same limits.
 struct ExcursionCache<'r> {
     readings: &'r [TemperatureSpan],
-    cached: Option<(StorageLimits, Vec<Interval>)>,
+    cached: Option<(StorageLimits, Vec<ExcursionInterval>)>,
 }
 
 impl ExcursionCache<'_> {
-    fn intervals(&mut self, limits: StorageLimits) -> &[Interval] {
+    fn intervals(&mut self, limits: StorageLimits) -> &[ExcursionInterval] {
         let readings = self.readings;
         if self.cached.as_ref().is_some_and(|(known, _)| *known != limits) {
             self.cached = None;
         }
         let (_, intervals) = self.cached.get_or_insert_with(|| {
             let excursions = readings.iter().filter(|reading| reading.is_out_of_range(&limits));
-            (limits, excursions.map(|reading| Interval { start: reading.start, end: reading.end }).collect())
+            (limits, excursions.map(|reading| ExcursionInterval { start: reading.start, end: reading.end }).collect())
         });
         intervals
     }
@@ -115,7 +115,7 @@ fn update_exposure(
     let Some(after) = after.filter(|after| Some(after) != before.as_ref()) else { return Ok(()) };
     context.leave_dissolved_unit(&mut item)?;
     if exposure::exceeds_limits(&after, &limits) {
-        item.set_holds(hold::bits(item.prior) | Holds::EXCURSION, context.today);
+        item.set_holds(hold::bits(item.prior) | HoldFlags::EXCURSION, context.today);
     }
     let path = context.exposure_path(&item.leaf);
     context.put_exposure(item.leaf.name(), path, after);

@@ -14,20 +14,20 @@ use crate::{
     RULES_VERSION,
     body::{
         Act, EventBody,
-        field::{Field, fields},
+        field::{BodyField, fields},
     },
     context::ExecutionContext,
-    effect::Effect,
+    effect::LeafEffect,
     refusal::{ExecutionError, Rule, refuse, require},
 };
 use medproof_core::{
     anchor::MAX_TRUSTING_PERIOD_MS,
-    certificate::{CertificateError, Signers},
-    encoding::{DecodeError, Reader, Wire, put_u48},
+    certificate::{CertificateError, SignerSet},
+    encoding::{DecodeError, Reader, WireFormat, put_u48},
     event::EventHead,
-    hash::{Tag, tagged},
+    hash::{DomainTag, tagged},
     keys::{PublicKey, Signature},
-    leaf::{Leaf, Parameters},
+    leaf::{ChainParameters, Leaf},
     validators::{Validator, ValidatorSet},
 };
 
@@ -37,7 +37,7 @@ fields! {
         /// The current validator set.
         set: ValidatorSet,
         /// The validators that signed.
-        signers: Signers,
+        signers: SignerSet,
     }
 }
 
@@ -57,7 +57,7 @@ fields! {
     /// A change of the chain's parameters.
     ParametersChange {
         /// The complete new parameters.
-        parameters: Parameters,
+        parameters: ChainParameters,
         /// The validators' approval.
         approval: Option<Approval>,
     }
@@ -78,7 +78,7 @@ fields! {
 ///
 /// Any approval already in the body is ignored.
 pub fn approval_message(head: &EventHead, body: &EventBody) -> Vec<u8> {
-    let mut message = Tag::Governance.prefix();
+    let mut message = DomainTag::Governance.prefix();
     message.extend_from_slice(&head.chain_id.0);
     head.member.put(&mut message);
     head.key_number.put(&mut message);
@@ -86,7 +86,7 @@ pub fn approval_message(head: &EventHead, body: &EventBody) -> Vec<u8> {
     put_u48(&mut message, head.counter);
     message.extend_from_slice(&head.not_after.0.to_be_bytes());
     body.kind().put(&mut message);
-    message.extend_from_slice(&tagged(Tag::Governance, &[&up_to_approval(body)]).0);
+    message.extend_from_slice(&tagged(DomainTag::Governance, &[&up_to_approval(body)]).0);
     message
 }
 
@@ -126,7 +126,7 @@ pub(crate) fn set_validators(
         require(key.verify(&message, signature), Rule::GovernanceNewKey)?;
     }
     context.put(context.paths.validators(), Leaf::Validators(*fields.set.hash()));
-    context.effects.push(Effect::Validators(fields.set.clone()));
+    context.effects.push(LeafEffect::Validators(fields.set.clone()));
     Ok(())
 }
 
@@ -138,7 +138,7 @@ pub(crate) fn set_parameters(
     require_approval(context, body, fields.approval.as_ref(), true)?;
     require(context.parameters()? != fields.parameters, Rule::GovernanceSame)?;
     context.put(context.paths.parameters(), Leaf::Parameters(fields.parameters.clone()));
-    context.effects.push(Effect::Parameters(fields.parameters.clone()));
+    context.effects.push(LeafEffect::Parameters(fields.parameters.clone()));
     Ok(())
 }
 
@@ -153,7 +153,7 @@ pub(crate) fn set_rules_version(
     let known = present.saturating_add(1)..=RULES_VERSION;
     require(known.contains(&fields.version), Rule::GovernanceVersion)?;
     context.put(context.paths.rules(), Leaf::Rules(fields.version));
-    context.effects.push(Effect::RulesVersion(fields.version));
+    context.effects.push(LeafEffect::RulesVersion(fields.version));
     Ok(())
 }
 
@@ -202,16 +202,16 @@ fn up_to_approval(body: &EventBody) -> Vec<u8> {
     bytes
 }
 
-impl Field for ValidatorsChange {
+impl BodyField for ValidatorsChange {
     fn put(&self, out: &mut Vec<u8>) {
-        Wire::put(&self.set, out);
+        WireFormat::put(&self.set, out);
         self.approval.put(out);
-        self.signatures.iter().for_each(|signature| Wire::put(signature, out));
+        self.signatures.iter().for_each(|signature| WireFormat::put(signature, out));
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let set = Wire::get(reader)?;
-        let approval: Option<Approval> = Field::get(reader)?;
+        let set = WireFormat::get(reader)?;
+        let approval: Option<Approval> = BodyField::get(reader)?;
         // The approval holds the current set, which determines how many keys are new. Without an approval, read no
         // signatures; the rules reject such a body later.
         let in_force = approval.as_ref().map(|approval| &approval.set);
@@ -222,13 +222,13 @@ impl Field for ValidatorsChange {
 }
 
 /// Encoded as heartbeat u32 ms ‖ undo days u8 ‖ trusting period u64 ms. Decoding checks the range of each value.
-impl Field for Parameters {
+impl BodyField for ChainParameters {
     fn put(&self, out: &mut Vec<u8>) {
-        Wire::put(self, out);
+        WireFormat::put(self, out);
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let parameters: Self = Wire::get(reader)?;
+        let parameters: Self = WireFormat::get(reader)?;
         let fits = (1_000..=3_600_000).contains(&parameters.heartbeat_ms)
             && parameters.undo_days <= 30
             && (1..=MAX_TRUSTING_PERIOD_MS).contains(&parameters.trusting_period_ms);

@@ -11,7 +11,7 @@ use crate::{
     refusal::{ExecutionError, Rule, require},
     table::ItemColumn,
 };
-use medproof_core::leaf::Holds;
+use medproof_core::leaf::HoldFlags;
 
 words! {
     /// The reason for a hold on an item.
@@ -75,23 +75,23 @@ fields! {
 
 pub(crate) fn lock(context: &mut ExecutionContext<'_, '_>, fields: &Lock) -> Result<(), ExecutionError> {
     let bit = match fields.items.capacity {
-        Capacity::Issuer => Holds::ISSUER,
-        Capacity::Regulator => Holds::REGULATOR,
-        _ => Holds::HOLDER,
+        Capacity::Issuer => HoldFlags::ISSUER,
+        Capacity::Regulator => HoldFlags::REGULATOR,
+        _ => HoldFlags::HOLDER,
     };
     add_hold(context, &fields.items, ItemColumn::Lock, bit)
 }
 
 pub(crate) fn quarantine(context: &mut ExecutionContext<'_, '_>, fields: &Quarantine) -> Result<(), ExecutionError> {
-    add_hold(context, &fields.items, ItemColumn::Quarantine, Holds::QUARANTINE)
+    add_hold(context, &fields.items, ItemColumn::Quarantine, HoldFlags::QUARANTINE)
 }
 
 /// Lifts the sender's lock. A regulator lifts all locks, so that an absent issuer cannot block a holder forever.
 pub(crate) fn unlock(context: &mut ExecutionContext<'_, '_>, fields: &Unlock) -> Result<(), ExecutionError> {
     let bits = match fields.items.capacity {
-        Capacity::Issuer => Holds::ISSUER,
+        Capacity::Issuer => HoldFlags::ISSUER,
         Capacity::Regulator => hold::LOCKS,
-        _ => Holds::HOLDER,
+        _ => HoldFlags::HOLDER,
     };
     context.update_items(
         &fields.items,

@@ -7,7 +7,7 @@ use super::{
 use crate::{
     body::{EventBody, field::fields},
     context::ExecutionContext,
-    effect::Effect,
+    effect::LeafEffect,
     envelope::WEEK_MS,
     refusal::{ExecutionError, Rule, refuse, require},
 };
@@ -15,7 +15,7 @@ use medproof_core::{
     header::UnixMillis,
     identity::MemberId,
     keys::{KeyNumber, PublicKey, Signature},
-    leaf::{Key, Leaf, Member},
+    leaf::{Leaf, Member, MemberKeyLeaf},
 };
 
 fields! {
@@ -97,7 +97,7 @@ pub(crate) fn rotate(context: &mut ExecutionContext<'_, '_>, fields: &KeyRotate)
     add(context, &fields.new)?;
     require(!is_last_key(context, fields.old)?, Rule::KeyLast)?;
     let revoked_at = Some(context.now);
-    put(context, member, fields.old, Key { revoked_at, ..old });
+    put(context, member, fields.old, MemberKeyLeaf { revoked_at, ..old });
     Ok(())
 }
 
@@ -112,7 +112,7 @@ pub(crate) fn revoke(
     require(!is_last || fields.approval.is_some(), Rule::KeyLast)?;
     require_own_or_approved(context, body, is_own && !is_last, fields.approval.as_ref())?;
     let revoked_at = Some(context.now);
-    put(context, fields.member, fields.number, Key { revoked_at, ..key });
+    put(context, fields.member, fields.number, MemberKeyLeaf { revoked_at, ..key });
     Ok(())
 }
 
@@ -132,14 +132,14 @@ pub(crate) fn mark_compromised(
     require_own_or_approved(context, body, is_own, fields.approval.as_ref())?;
     let revoked_at = key.revoked_at.or(Some(context.now));
     let compromised_since = Some(fields.since);
-    put(context, fields.member, fields.number, Key { revoked_at, compromised_since, ..key });
+    put(context, fields.member, fields.number, MemberKeyLeaf { revoked_at, compromised_since, ..key });
     Ok(())
 }
 
 /// Writes a key's leaf and records the effect.
-pub(crate) fn put(context: &mut ExecutionContext<'_, '_>, member: MemberId, number: KeyNumber, after: Key) {
+pub(crate) fn put(context: &mut ExecutionContext<'_, '_>, member: MemberId, number: KeyNumber, after: MemberKeyLeaf) {
     context.put(context.paths.key(member, number), Leaf::Key(after.clone()));
-    context.effects.push(Effect::Key { member, number, after });
+    context.effects.push(LeafEffect::Key { member, number, after });
 }
 
 /// Requires the validators' approval unless the key is the sender's own. Key changes are final, so even a regulator
@@ -179,7 +179,12 @@ fn add(context: &mut ExecutionContext<'_, '_>, fields: &NewKey) -> Result<(), Ex
     let registration = fields.key.check_registration(context.chain_id, fields.member, number, &fields.key_signature);
     require(registration.is_ok(), Rule::KeyRefused)?;
     let valid_from = fields.valid_from.max(context.now);
-    put(context, fields.member, number, Key { key: fields.key, valid_from, revoked_at: None, compromised_since: None });
+    put(
+        context,
+        fields.member,
+        number,
+        MemberKeyLeaf { key: fields.key, valid_from, revoked_at: None, compromised_since: None },
+    );
     let after = Member { newest_key: number, ..before.clone() };
     super::members::put(context, fields.member, Some(before), after, None);
     Ok(())
@@ -189,7 +194,7 @@ fn unrevoked(
     context: &mut ExecutionContext<'_, '_>,
     member: MemberId,
     number: KeyNumber,
-) -> Result<Key, ExecutionError> {
+) -> Result<MemberKeyLeaf, ExecutionError> {
     let key = context.key(member, number)?;
     require(key.revoked_at.is_none(), Rule::KeyRevoked)?;
     Ok(key)

@@ -4,8 +4,8 @@ use super::products::{HoldReason, RecallDepth, RecallReason, Severity, check_sta
 use crate::{
     body::field::fields,
     context::ExecutionContext,
-    effect::Effect,
-    refusal::{ExecutionError, Level, Rule, refuse, require},
+    effect::LeafEffect,
+    refusal::{ExecutionError, RefusalLevel, Rule, refuse, require},
     table::{LotColumn, ProductColumn, TableCell, lot_cell},
 };
 use medproof_core::{
@@ -119,7 +119,7 @@ pub(crate) fn check_state(
 ) -> Result<TableCell, ExecutionError> {
     let state = context.decode_state(leaf.state)?;
     match lot_cell(state, column) {
-        TableCell::Refused => refuse(Rule::State(state, Level::Lot)),
+        TableCell::Refused => refuse(Rule::State(state, RefusalLevel::Lot)),
         cell => Ok(cell),
     }
 }
@@ -150,5 +150,5 @@ fn put(
     after: leaf::Lot,
 ) {
     context.put(path, Leaf::Lot(after.clone()));
-    context.effects.push(Effect::Lot { product: product.clone(), before, after });
+    context.effects.push(LeafEffect::Lot { product: product.clone(), before, after });
 }

@@ -7,14 +7,14 @@ use crate::{
         field::{fields, words},
     },
     context::{ExecutionContext, REGULATOR},
-    effect::Effect,
+    effect::LeafEffect,
     refusal::{ExecutionError, Rule, refuse, require},
 };
 use medproof_core::{
     identity::MemberId,
     info::MemberInfo,
     keys::{KeyNumber, PublicKey, Signature},
-    leaf::{Key, Leaf, Member, MemberState},
+    leaf::{Leaf, Member, MemberKeyLeaf, MemberState},
 };
 
 words! {
@@ -105,7 +105,7 @@ pub(crate) fn admit(
     require_approval(context, body, fields.approval.as_ref(), fields.roles & REGULATOR_BIT != 0)?;
     let after = Member { state: ADMITTED, roles: fields.roles, newest_key: number, info_hash: fields.info.hash() };
     put(context, fields.member, None, after, Some(fields.info.clone()));
-    let key = Key { key: fields.key, valid_from: context.now, revoked_at: None, compromised_since: None };
+    let key = MemberKeyLeaf { key: fields.key, valid_from: context.now, revoked_at: None, compromised_since: None };
     super::keys::put(context, fields.member, number, key);
     Ok(())
 }
@@ -194,7 +194,7 @@ pub(crate) fn put(
     info: Option<MemberInfo>,
 ) {
     context.put(context.paths.member(member), Leaf::Member(after.clone()));
-    context.effects.push(Effect::Member { member, before, after, info });
+    context.effects.push(LeafEffect::Member { member, before, after, info });
 }
 
 fn require_roles(roles: u16) -> Result<(), ExecutionError> {

@@ -13,7 +13,7 @@ use crate::{
 };
 use medproof_core::{
     identity::MemberId,
-    leaf::{Holds, Prior, State},
+    leaf::{HoldFlags, PriorState, State},
 };
 
 use super::trade::TradeId;
@@ -158,11 +158,11 @@ fn send(context: &ExecutionContext<'_, '_>, item: &mut WorkingItem, consignee: M
 /// Records the arrival of an item that was put on hold while in transit, so that it becomes active when the hold is
 /// lifted.
 fn mark_held_item_arrived(item: &mut WorkingItem) {
-    if let Some(Prior::Held { state, holds }) = item.prior
+    if let Some(PriorState::Held { state, holds }) = item.prior
         && state == State::InTransit.into()
     {
-        let holds: Holds = holds;
-        item.prior = Some(Prior::Held { state: State::Active.into(), holds });
+        let holds: HoldFlags = holds;
+        item.prior = Some(PriorState::Held { state: State::Active.into(), holds });
     }
 }
 

@@ -3,8 +3,8 @@
 use super::lots;
 use crate::{
     body::{
-        Capacity, EventItems, EventSalt, ItemsAtSite, PackItem, SiteId,
-        field::{Field, fields, words},
+        Capacity, EventItems, EventPackRef, EventSalt, ItemsAtSite, SiteId,
+        field::{BodyField, fields, words},
         items::pack_order,
     },
     check::ItemRequirements,
@@ -17,7 +17,7 @@ use medproof_core::{
     encoding::{DecodeError, Reader},
     event::EventKind,
     identity::PackId,
-    leaf::Prior,
+    leaf::PriorState,
 };
 use std::num::NonZeroU16;
 
@@ -57,7 +57,7 @@ impl CountryCode {
     }
 }
 
-impl Field for CountryCode {
+impl BodyField for CountryCode {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.0);
     }
@@ -70,7 +70,7 @@ impl Field for CountryCode {
 /// Part of the contents of one or more packs is dispensed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
-pub struct DispensePartly {
+pub struct PartialDispenseBody {
     /// The dispensing site.
     pub site: SiteId,
     /// The packs and amounts, in any order.
@@ -147,7 +147,7 @@ pub(crate) fn dispense(context: &mut ExecutionContext<'_, '_>, fields: &ItemsAtS
 
 pub(crate) fn dispense_partly(
     context: &mut ExecutionContext<'_, '_>,
-    fields: &DispensePartly,
+    fields: &PartialDispenseBody,
 ) -> Result<(), ExecutionError> {
     let mut amounts = fields.portions.iter().map(|portion| portion.amount.get());
     context.update_items(
@@ -214,7 +214,7 @@ pub(crate) fn report_stolen(
 pub(crate) fn undo(context: &mut ExecutionContext<'_, '_>, fields: &Undo) -> Result<(), ExecutionError> {
     let check = ItemRequirements::new(ItemColumn::Undo, fields.items.capacity).at(fields.site).undoing(fields.undone);
     context.update_items(&fields.items, check, |context, item| {
-        if let Some(Prior::Undo { state, quantity, .. }) = item.prior.take() {
+        if let Some(PriorState::Undo { state, quantity, .. }) = item.prior.take() {
             item.set_state(state, context.today);
             item.set_quantity(quantity);
         }
@@ -259,16 +259,16 @@ fn finalize(context: &ExecutionContext<'_, '_>, item: &mut WorkingItem) {
     }
 }
 
-impl DispensePartly {
+impl PartialDispenseBody {
     /// Returns the packs as items, in the order of the portions.
     pub(crate) fn items(&self) -> EventItems {
-        let item = |portion: &DispensedPortion| PackItem { pack: portion.pack.clone(), salt: Some(portion.salt) };
+        let item = |portion: &DispensedPortion| EventPackRef { pack: portion.pack.clone(), salt: Some(portion.salt) };
         EventItems { packs: self.portions.iter().map(item).collect(), ..EventItems::new(Capacity::Holder) }
     }
 }
 
 /// Encoded as site ‖ items ‖ one amount (u16, at least 1) per pack.
-impl Field for DispensePartly {
+impl BodyField for PartialDispenseBody {
     fn put(&self, out: &mut Vec<u8>) {
         let mut sorted = self.clone();
         sorted.portions.sort_by(|a, b| pack_order(&a.pack).cmp(&pack_order(&b.pack)));
@@ -278,14 +278,14 @@ impl Field for DispensePartly {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let (site, items): (SiteId, EventItems) = (Field::get(reader)?, Field::get(reader)?);
+        let (site, items): (SiteId, EventItems) = (BodyField::get(reader)?, BodyField::get(reader)?);
         if items.capacity != Capacity::Holder || !items.units.is_empty() {
             return Err(DecodeError::Value);
         }
         let mut portions = Vec::with_capacity(items.packs.len());
-        for PackItem { pack, salt } in items.packs {
+        for EventPackRef { pack, salt } in items.packs {
             let salt = salt.ok_or(DecodeError::Value)?;
-            portions.push(DispensedPortion { pack, salt, amount: Field::get(reader)? });
+            portions.push(DispensedPortion { pack, salt, amount: BodyField::get(reader)? });
         }
         Ok(Self { site, portions })
     }

@@ -2,19 +2,19 @@
 
 use super::{lots, products};
 use crate::{
-    body::field::{Field, ListEntry, fields},
+    body::field::{BodyField, ListEntry, fields},
     body::items::pack_order,
     context::ExecutionContext,
-    effect::{Effect, PackEffect},
+    effect::{LeafEffect, PackEffect},
     item::ItemLeaf,
     refusal::{ExecutionError, Rule, require},
     table::{ItemColumn, LotColumn, ProductColumn},
 };
 use medproof_core::{
-    custody::{Custody, Step},
+    custody::{CustodyHead, CustodyStep},
     encoding::{DecodeError, Reader},
     identity::{Lot, PackId, ProductCode, Serial},
-    leaf::{Leaf, Pack, Place, State},
+    leaf::{Leaf, Pack, PackLocation, State},
 };
 use std::num::NonZeroU16;
 
@@ -58,7 +58,7 @@ impl ListEntry for AliasPair {
     }
 }
 
-impl Field for NonZeroU16 {
+impl BodyField for NonZeroU16 {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.get().to_be_bytes());
     }
@@ -75,14 +75,14 @@ pub(crate) fn register(context: &mut ExecutionContext<'_, '_>, fields: &PackRegi
     lots::check_state(context, &lot, LotColumn::PackRegister)?;
     require(context.now.0 < lot.expiry.end_ms(), Rule::Expired)?;
     context.require_issuer(&[lot.issuer])?;
-    let custody = Custody::START.after(&context.entry);
+    let custody = CustodyHead::START.after(&context.entry);
     let leaf = Pack {
         state: State::Active.into(),
         lot: context.paths.lot_ref(&fields.product, &fields.lot),
         prior: None,
         quantity_left: fields.quantity.get(),
         since: context.today,
-        place: Place::Holder(custody.hash),
+        place: PackLocation::Holder(custody.hash),
         registering_key: context.head.key_number,
         registered: context.today,
         events: custody.events,
@@ -106,10 +106,21 @@ fn register_one(
     if !matches!(context.leaves.leaf(&path)?, Some(Leaf::Pack(pack)) if was_taken_back(pack)) {
         context.require_free_pack(&path)?;
     }
-    let after = Pack { place: Place::Holder(context.holder_commitment(&path, context.sender())), ..leaf.clone() };
+    let after =
+        Pack { place: PackLocation::Holder(context.holder_commitment(&path, context.sender())), ..leaf.clone() };
     context.put(path, Leaf::Pack(after.clone()));
-    let (lot, held, steps) = (lot.clone(), Some(context.held_by(context.sender())), vec![Step::Own(context.entry)]);
-    context.effects.push(Effect::Pack(PackEffect { pack, path, lot, before: None, after, held, undo: None, steps }));
+    let (lot, held, steps) =
+        (lot.clone(), Some(context.held_by(context.sender())), vec![CustodyStep::Own(context.entry)]);
+    context.effects.push(LeafEffect::Pack(PackEffect {
+        pack,
+        path,
+        lot,
+        before: None,
+        after,
+        held,
+        undo: None,
+        steps,
+    }));
     Ok(())
 }
 
@@ -147,6 +158,6 @@ fn add_alias(context: &mut ExecutionContext<'_, '_>, pair: &AliasPair) -> Result
     context.require_free_pack(&path)?;
     context.put(path, Leaf::PackAlias(pair.canonical.clone()));
     let (alias, canonical) = (pair.alias.clone(), pair.canonical.clone());
-    context.effects.push(Effect::PackAlias { alias, canonical });
+    context.effects.push(LeafEffect::PackAlias { alias, canonical });
     Ok(())
 }

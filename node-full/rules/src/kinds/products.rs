@@ -3,8 +3,8 @@
 use crate::{
     body::field::{fields, words},
     context::ExecutionContext,
-    effect::Effect,
-    refusal::{ExecutionError, Level, Rule, refuse, require},
+    effect::LeafEffect,
+    refusal::{ExecutionError, RefusalLevel, Rule, refuse, require},
     table::{ProductColumn, TableCell, product_cell},
 };
 use medproof_core::{
@@ -162,7 +162,7 @@ pub(crate) fn register(context: &mut ExecutionContext<'_, '_>, fields: &ProductR
     };
     context.put(path, Leaf::Product(after.clone()));
     let (product, info) = (fields.product.clone(), Some(fields.info.clone()));
-    context.effects.push(Effect::Product { product, before: None, after, info });
+    context.effects.push(LeafEffect::Product { product, before: None, after, info });
     Ok(())
 }
 
@@ -213,7 +213,7 @@ pub(crate) fn add_alias(context: &mut ExecutionContext<'_, '_>, fields: &Product
     let path = context.require_free_product(&fields.alias)?;
     context.put(path, Leaf::ProductAlias(fields.canonical.clone()));
     let (alias, canonical) = (fields.alias.clone(), fields.canonical.clone());
-    context.effects.push(Effect::ProductAlias { alias, canonical });
+    context.effects.push(LeafEffect::ProductAlias { alias, canonical });
     Ok(())
 }
 
@@ -225,7 +225,7 @@ pub(crate) fn check_state(
 ) -> Result<TableCell, ExecutionError> {
     let state = context.decode_state(leaf.state)?;
     match product_cell(state, column) {
-        TableCell::Refused => refuse(Rule::State(state, Level::Product)),
+        TableCell::Refused => refuse(Rule::State(state, RefusalLevel::Product)),
         cell => Ok(cell),
     }
 }
@@ -253,7 +253,7 @@ fn put(
 ) {
     let path = context.product_path(product);
     context.put(path, Leaf::Product(after.clone()));
-    context.effects.push(Effect::Product { product: product.clone(), before: Some(before), after, info });
+    context.effects.push(LeafEffect::Product { product: product.clone(), before: Some(before), after, info });
 }
 
 fn require_issuer_or_regulator(context: &ExecutionContext<'_, '_>, product: &Product) -> Result<(), ExecutionError> {

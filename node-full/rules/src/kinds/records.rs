@@ -3,16 +3,16 @@
 use crate::{
     body::{
         EventBody, PackIdList,
-        field::{Field, fields, words},
+        field::{BodyField, fields, words},
     },
     context::ExecutionContext,
-    effect::Effect,
+    effect::LeafEffect,
     refusal::{ExecutionError, Rule, require},
 };
 use medproof_core::{
     encoding::{DecodeError, Reader},
     hash::Digest,
-    leaf::{Leaf, Record},
+    leaf::{Leaf, PatientRecordLeaf},
 };
 
 words! {
@@ -54,7 +54,7 @@ fields! {
 /// A commitment to a member's audit log: the head of its hash chain after a range of entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
-pub struct AuditAnchor {
+pub struct AuditLogCommitment {
     /// The sequence number of the first entry since the previous anchor.
     pub first: u64,
     /// The sequence number of the last entry, which must be at least `first`.
@@ -73,7 +73,7 @@ fields! {
     }
 }
 
-impl Field for AuditAnchor {
+impl BodyField for AuditLogCommitment {
     fn put(&self, out: &mut Vec<u8>) {
         self.first.put(out);
         self.last.put(out);
@@ -81,7 +81,7 @@ impl Field for AuditAnchor {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let anchor = Self { first: reader.u64()?, last: reader.u64()?, head: Field::get(reader)? };
+        let anchor = Self { first: reader.u64()?, last: reader.u64()?, head: BodyField::get(reader)? };
         if anchor.first <= anchor.last { Ok(anchor) } else { Err(DecodeError::Value) }
     }
 }
@@ -95,7 +95,7 @@ pub(crate) fn commit(
     let path = context.paths.record(&fields.record);
     require(context.leaves.leaf(&path)?.is_none(), Rule::RecordPresent)?;
     let issuer = context.holder_commitment(&path, context.sender());
-    context.put(path, Leaf::Record(Record { commitment: fields.commitment, issuer }));
-    context.effects.push(Effect::Record { record: fields.record, commitment: fields.commitment });
+    context.put(path, Leaf::Record(PatientRecordLeaf { commitment: fields.commitment, issuer }));
+    context.effects.push(LeafEffect::Record { record: fields.record, commitment: fields.commitment });
     Ok(())
 }

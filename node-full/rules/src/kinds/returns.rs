@@ -13,7 +13,7 @@ use crate::{
 };
 use medproof_core::{
     hash::Digest,
-    leaf::{Prior, State},
+    leaf::{PriorState, State},
 };
 use std::num::NonZeroU16;
 
@@ -51,7 +51,9 @@ pub(crate) fn return_units(
             require((item.custody.events, item.quantity()) == (fields.events, fields.left), Rule::UndoChanged)?;
             context.require_within_undo_period(item)?;
             let is_below_whole = |quantity: &u16| match item.prior {
-                Some(Prior::Undo { state, quantity: whole, .. }) if state == State::Active.into() => *quantity < whole,
+                Some(PriorState::Undo { state, quantity: whole, .. }) if state == State::Active.into() => {
+                    *quantity < whole
+                }
                 _ => true,
             };
             let Some(quantity) = fields.left.checked_add(fields.amount.get()).filter(is_below_whole) else {

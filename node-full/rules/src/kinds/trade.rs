@@ -4,7 +4,7 @@
 use crate::{
     body::{
         EventBody,
-        field::{Field, fields},
+        field::{BodyField, fields},
     },
     context::ExecutionContext,
     refusal::{ExecutionError, Rule, require},
@@ -19,7 +19,7 @@ use medproof_core::{
 #[expect(clippy::exhaustive_structs, reason = "32 bytes and nothing else")]
 pub struct TradeId(pub [u8; 32]);
 
-impl Field for TradeId {
+impl BodyField for TradeId {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.0);
     }

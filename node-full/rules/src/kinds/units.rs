@@ -2,8 +2,8 @@
 
 use crate::{
     body::{
-        Capacity, EventItems, EventSalt, UnitItem,
-        field::{Field, fields},
+        Capacity, EventItems, EventSalt, EventUnitRef,
+        field::{BodyField, fields},
         items::UnitContents,
     },
     check::ItemRequirements,
@@ -15,18 +15,20 @@ use crate::{
     table::ItemColumn,
 };
 use medproof_core::{
-    custody::Custody,
+    custody::CustodyHead,
     encoding::{DecodeError, Reader},
-    leaf::{Exposure, Leaf, MAX_UNIT_DEPTH, Parent, State, StorageLimits, Unit, UnitPlace},
+    leaf::{
+        Leaf, LogisticUnitLeaf, MAX_UNIT_DEPTH, ParentUnitId, State, StorageLimits, TemperatureExposure, UnitLocation,
+    },
 };
 
 /// Items are packed into a logistic unit. An SSCC can be reused, and each use is a generation. If `unit` is the SSCC's
 /// next generation, the event creates that unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
-pub struct Aggregate {
+pub struct AggregationBody {
     /// The target unit.
-    pub unit: Parent,
+    pub unit: ParentUnitId,
     /// The salt that opens its holder commitment, or `None` if this event creates the generation.
     pub unit_salt: Option<EventSalt>,
     /// The items to pack, which the sender must hold.
@@ -36,9 +38,9 @@ pub struct Aggregate {
 /// Items are removed from a unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
-pub struct Disaggregate {
+pub struct DisaggregationBody {
     /// The source unit.
-    pub unit: Parent,
+    pub unit: ParentUnitId,
     /// The salt that opens its holder commitment.
     pub unit_salt: EventSalt,
     /// The direct children to remove, without salts.
@@ -49,7 +51,7 @@ fields! {
     /// A unit is emptied completely. Its SSCC can then be reused for a new generation.
     Dissolve {
         /// The unit.
-        unit: Parent,
+        unit: ParentUnitId,
         /// The salt that opens the holder commitment of the outermost unit.
         salt: EventSalt,
     }
@@ -57,7 +59,10 @@ fields! {
 
 const AS_PARENT: ItemRequirements = ItemRequirements::new(ItemColumn::DisaggregateParent, Capacity::Holder);
 
-pub(crate) fn aggregate(context: &mut ExecutionContext<'_, '_>, fields: &Aggregate) -> Result<(), ExecutionError> {
+pub(crate) fn aggregate(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &AggregationBody,
+) -> Result<(), ExecutionError> {
     if let Some(index) = fields.items.units.iter().position(|item| item.unit == fields.unit) {
         return refuse(Rule::UnitSelf).map_err(|error: ExecutionError| error.at_item(index));
     }
@@ -77,7 +82,7 @@ pub(crate) fn aggregate(context: &mut ExecutionContext<'_, '_>, fields: &Aggrega
 
 pub(crate) fn disaggregate(
     context: &mut ExecutionContext<'_, '_>,
-    fields: &Disaggregate,
+    fields: &DisaggregationBody,
 ) -> Result<(), ExecutionError> {
     let mut unit = context.load_checked_unit(fields.unit, Some(fields.unit_salt), &AS_PARENT)?;
     context.leave_dissolved_unit(&mut unit)?;
@@ -116,7 +121,7 @@ pub(crate) fn dissolve(context: &mut ExecutionContext<'_, '_>, fields: &Dissolve
 fn dissolve_inside(
     context: &mut ExecutionContext<'_, '_>,
     mut item: WorkingItem,
-    outer: Parent,
+    outer: ParentUnitId,
     salt: EventSalt,
 ) -> Result<(), ExecutionError> {
     let mut outer_unit = context.load_checked_unit(outer, Some(salt), &AS_PARENT)?;
@@ -136,7 +141,7 @@ fn dissolve_inside(
 /// Loads the target unit, or creates it if the event names the next generation.
 fn load_or_create_unit(
     context: &mut ExecutionContext<'_, '_>,
-    fields: &Aggregate,
+    fields: &AggregationBody,
 ) -> Result<WorkingItem, ExecutionError> {
     let head = context.unit_head(fields.unit.sscc)?;
     if head == Some(fields.unit.generation) {
@@ -146,16 +151,16 @@ fn load_or_create_unit(
     let next = head.unwrap_or(0).checked_add(1);
     require(next == Some(fields.unit.generation), Rule::UnitGeneration)?;
     if let Some(generation) = head {
-        check_previous_generation(context, Parent { generation, ..fields.unit })?;
+        check_previous_generation(context, ParentUnitId { generation, ..fields.unit })?;
     }
     require(fields.unit_salt.is_none(), Rule::EventBody)?;
     Ok(new_generation(context, fields.unit))
 }
 
 /// Checks that the previous generation was dissolved.
-fn check_previous_generation(context: &mut ExecutionContext<'_, '_>, last: Parent) -> Result<(), ExecutionError> {
+fn check_previous_generation(context: &mut ExecutionContext<'_, '_>, last: ParentUnitId) -> Result<(), ExecutionError> {
     let (path, leaf) = context.referenced_unit(last)?;
-    if matches!(leaf.place, UnitPlace::Dissolved(_)) {
+    if matches!(leaf.place, UnitLocation::Dissolved(_)) {
         return Ok(());
     }
     match leaf.state.known() {
@@ -165,18 +170,18 @@ fn check_previous_generation(context: &mut ExecutionContext<'_, '_>, last: Paren
     }
 }
 
-fn new_generation(context: &mut ExecutionContext<'_, '_>, unit: Parent) -> WorkingItem {
+fn new_generation(context: &mut ExecutionContext<'_, '_>, unit: ParentUnitId) -> WorkingItem {
     let path = context.paths.unit(unit);
-    let leaf = Unit {
+    let leaf = LogisticUnitLeaf {
         state: State::Active.into(),
         prior: None,
         since: context.today,
-        place: UnitPlace::Holder(context.holder_commitment(&path, context.sender())),
+        place: UnitLocation::Holder(context.holder_commitment(&path, context.sender())),
         children: 0,
         levels: 1,
         limits: None,
-        events: Custody::START.events,
-        custody: Custody::START.hash,
+        events: CustodyHead::START.events,
+        custody: CustodyHead::START.hash,
     };
     context.put(context.paths.unit_head(unit.sscc), Leaf::UnitHead(unit.generation));
     let mut item = WorkingItem::of_unit(unit, path, leaf, None);
@@ -189,8 +194,8 @@ struct UnitTotals {
     children: u32,
     levels: u8,
     limits: Option<StorageLimits>,
-    exposure: Option<Exposure>,
-    exposure_before: Option<Exposure>,
+    exposure: Option<TemperatureExposure>,
+    exposure_before: Option<TemperatureExposure>,
 }
 
 impl UnitTotals {
@@ -207,7 +212,7 @@ impl UnitTotals {
         &mut self,
         levels: u8,
         limits: Option<StorageLimits>,
-        exposure: Option<&Exposure>,
+        exposure: Option<&TemperatureExposure>,
     ) -> Result<(), ExecutionError> {
         let is_first = self.children == 0 && self.exposure.is_none();
         let Some(children) = self.children.checked_add(1) else { return refuse(Rule::UnitFull) };
@@ -247,7 +252,7 @@ impl UnitTotals {
 fn add_child(
     context: &mut ExecutionContext<'_, '_>,
     mut item: WorkingItem,
-    into: Parent,
+    into: ParentUnitId,
     unit: &WorkingItem,
     totals: &mut UnitTotals,
 ) -> Result<(), ExecutionError> {
@@ -270,10 +275,10 @@ fn add_child(
 fn remove_child(
     context: &mut ExecutionContext<'_, '_>,
     mut item: WorkingItem,
-    from: Parent,
+    from: ParentUnitId,
     unit: &WorkingItem,
 ) -> Result<(), ExecutionError> {
-    require(item.place == UnitPlace::Inside(from), Rule::UnitNotChild)?;
+    require(item.place == UnitLocation::Inside(from), Rule::UnitNotChild)?;
     item.check_state(ItemColumn::DisaggregateChild)?;
     item.inherit_holds(unit.prior, context.today);
     context.inherit_exposure(&item, from)?;
@@ -291,26 +296,26 @@ fn drop_children(unit: &mut WorkingItem, count: usize) -> Result<(), ExecutionEr
     Ok(())
 }
 
-impl Field for Aggregate {
+impl BodyField for AggregationBody {
     fn put(&self, out: &mut Vec<u8>) {
-        let unit = UnitItem { unit: self.unit, salt: self.unit_salt };
+        let unit = EventUnitRef { unit: self.unit, salt: self.unit_salt };
         UnitContents::<true> { unit, items: self.items.clone() }.put(out);
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let UnitContents::<true> { unit, items } = Field::get(reader)?;
+        let UnitContents::<true> { unit, items } = BodyField::get(reader)?;
         Ok(Self { unit: unit.unit, unit_salt: unit.salt, items })
     }
 }
 
-impl Field for Disaggregate {
+impl BodyField for DisaggregationBody {
     fn put(&self, out: &mut Vec<u8>) {
-        let unit = UnitItem { unit: self.unit, salt: Some(self.unit_salt) };
+        let unit = EventUnitRef { unit: self.unit, salt: Some(self.unit_salt) };
         UnitContents::<false> { unit, items: self.items.clone() }.put(out);
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let UnitContents::<false> { unit, items } = Field::get(reader)?;
+        let UnitContents::<false> { unit, items } = BodyField::get(reader)?;
         Ok(Self { unit: unit.unit, unit_salt: unit.salt.ok_or(DecodeError::Value)?, items })
     }
 }

@@ -11,20 +11,23 @@
 
 use ed25519_dalek::{Signer, SigningKey};
 use medproof_core::{
-    custody::{Chain, Custody, Step},
+    custody::{CustodyChain, CustodyHead, CustodyStep},
     event::{Event, EventHead, LogEntry, MemberRole, body_hash},
-    genesis::{FirstMember, Genesis},
+    genesis::{FoundingMember, Genesis},
     hash::{Digest, sha256},
     header::UnixMillis,
     identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, Sscc, check_mod10},
     info::{MemberInfo, ProductInfo},
     keys::{KeyNumber, PublicKey, Signature, registration_message},
-    leaf::{self, Leaf, Pack, Parameters, Parent, Paths, Place, StorageLimits, Unit, UnitPlace},
+    leaf::{
+        self, ChainParameters, Leaf, LeafPathBuilder, LogisticUnitLeaf, Pack, PackLocation, ParentUnitId,
+        StorageLimits, UnitLocation,
+    },
     state::Path,
     validators::{Validator, ValidatorSet},
 };
 use medproof_rules::{
-    AppliedEvent, BlockExecutor, Effect, ExecutionError, ItemId, ReadError, Refusal, State, StateChanges,
+    AppliedEvent, BlockExecutor, ExecutionError, ItemId, LeafEffect, ReadError, Refusal, StateChanges, StateReader,
     body::{
         Act, Capacity, EventBody, EventItems, EventSalt, ItemsAtSite, LotRelease, PackRegister, ProductRegister,
         Receive, Ship, SiteId, approval_message,
@@ -72,11 +75,11 @@ pub struct EffectIndex {
     pub held: BTreeMap<ItemId, (MemberId, EventSalt)>,
     pub undo: BTreeMap<ItemId, EventSalt>,
     pub packs: BTreeMap<PackId, (Lot, Pack)>,
-    pub units: BTreeMap<Parent, Unit>,
-    pub chains: BTreeMap<ItemId, Vec<Step>>,
+    pub units: BTreeMap<ParentUnitId, LogisticUnitLeaf>,
+    pub chains: BTreeMap<ItemId, Vec<CustodyStep>>,
 }
 
-impl State for TestLedger {
+impl StateReader for TestLedger {
     fn value(&self, path: &Path) -> Result<Option<Vec<u8>>, ReadError> {
         Ok(self.values.get(path).cloned())
     }
@@ -95,7 +98,7 @@ impl TestLedger {
             demo: true,
             time: UnixMillis(GENESIS_MS),
             rules_version: 0,
-            parameters: Parameters { heartbeat_ms: 60_000, undo_days: 10, trusting_period_ms: 90 * DAY_MS },
+            parameters: ChainParameters { heartbeat_ms: 60_000, undo_days: 10, trusting_period_ms: 90 * DAY_MS },
             set: set.clone(),
             members,
         };
@@ -154,8 +157,8 @@ impl TestLedger {
         self.now.0 += days * DAY_MS;
     }
 
-    pub fn paths(&self) -> Paths<'_> {
-        Paths::new(&self.chain_id)
+    pub fn paths(&self) -> LeafPathBuilder<'_> {
+        LeafPathBuilder::new(&self.chain_id)
     }
 
     /// Returns the packs of product 1 that have these serials, each with the salt that its holder needs to act on it.
@@ -180,7 +183,7 @@ impl TestLedger {
     }
 
     /// Returns a unit with its holder salt.
-    pub fn held_unit(&self, unit: Parent) -> EventItems {
+    pub fn held_unit(&self, unit: ParentUnitId) -> EventItems {
         EventItems::new(Capacity::Holder).unit(unit, self.salt(&ItemId::Unit(unit)))
     }
 
@@ -188,11 +191,11 @@ impl TestLedger {
     pub fn salt(&self, item: &ItemId) -> EventSalt {
         let inside = match item {
             ItemId::Pack(pack) => self.index.packs.get(pack).and_then(|(_, leaf)| match leaf.place {
-                Place::Inside(parent) => Some(parent),
-                Place::Holder(_) => None,
+                PackLocation::Inside(parent) => Some(parent),
+                PackLocation::Holder(_) => None,
             }),
             ItemId::Unit(unit) => self.index.units.get(unit).and_then(|leaf| match leaf.place {
-                UnitPlace::Inside(parent) => Some(parent),
+                UnitLocation::Inside(parent) => Some(parent),
                 _ => None,
             }),
         };
@@ -250,14 +253,14 @@ impl TestLedger {
     }
 
     /// Executes an event without committing it. Returns its changes and effects.
-    pub fn execute(&self, event: &Event) -> (StateChanges, Vec<Effect>) {
+    pub fn execute(&self, event: &Event) -> (StateChanges, Vec<LeafEffect>) {
         let mut executor = BlockExecutor::new(self.chain_id, self, self.now);
         let applied = executor.apply(event).expect("the event is accepted");
         (executor.finish(), applied.effects)
     }
 
     /// Commits the result of [`Self::execute`].
-    pub fn commit(&mut self, (changes, effects): (StateChanges, Vec<Effect>)) {
+    pub fn commit(&mut self, (changes, effects): (StateChanges, Vec<LeafEffect>)) {
         for (path, value) in changes.leaves {
             match value {
                 Some(value) => self.values.insert(path, value),
@@ -314,7 +317,7 @@ impl TestLedger {
         let signatures: Vec<_> =
             (0..).zip(&self.validators[..signers]).map(|(n, key)| (n, signature(key, &message))).collect();
         let len = self.set.validators().len() as u16;
-        let signers = medproof_core::certificate::Signers::new(len, &signatures).expect("ascending places");
+        let signers = medproof_core::certificate::SignerSet::new(len, &signatures).expect("ascending places");
         put(&mut act, medproof_rules::body::Approval { set: self.set.clone(), signers }, &message);
         let body = EventBody::new(Digest::ZERO, act).to_bytes();
         self.apply(&sign(head, body, &signing_key(&format!("member {member}"))))
@@ -332,7 +335,7 @@ impl TestLedger {
         }
     }
 
-    pub fn unit(&self, unit: Parent) -> Unit {
+    pub fn unit(&self, unit: ParentUnitId) -> LogisticUnitLeaf {
         match self.leaf(self.paths().unit(unit)) {
             Some(Leaf::Unit(leaf)) => leaf,
             other => panic!("{unit:?}: {other:?}"),
@@ -347,7 +350,7 @@ impl TestLedger {
     }
 
     /// Modifies a unit's leaf directly, bypassing the rules.
-    pub fn force_unit(&mut self, unit: Parent, change: impl FnOnce(&mut Unit)) {
+    pub fn force_unit(&mut self, unit: ParentUnitId, change: impl FnOnce(&mut LogisticUnitLeaf)) {
         let mut leaf = self.unit(unit);
         change(&mut leaf);
         self.values.insert(self.paths().unit(unit), Leaf::Unit(leaf).to_value());
@@ -372,15 +375,15 @@ impl TestLedger {
     /// Replays every custody chain and checks that the result matches the event count and hash in the item's leaf.
     pub fn check_chains(&self) {
         for (name, steps) in &self.index.chains {
-            let replayed = Chain(steps.clone()).replay();
+            let replayed = CustodyChain(steps.clone()).replay();
             let at_leaf = match name {
                 ItemId::Pack(pack) => match self.leaf(self.paths().pack(pack)) {
-                    Some(Leaf::Pack(leaf)) => Custody { events: leaf.events, hash: leaf.custody },
+                    Some(Leaf::Pack(leaf)) => CustodyHead { events: leaf.events, hash: leaf.custody },
                     other => panic!("{pack:?}: {other:?}"),
                 },
                 ItemId::Unit(unit) => {
                     let leaf = self.unit(*unit);
-                    Custody { events: leaf.events, hash: leaf.custody }
+                    CustodyHead { events: leaf.events, hash: leaf.custody }
                 }
             };
             assert_eq!(replayed, at_leaf, "{name:?}");
@@ -389,10 +392,10 @@ impl TestLedger {
 }
 
 impl EffectIndex {
-    fn apply(&mut self, effects: &[Effect]) {
+    fn apply(&mut self, effects: &[LeafEffect]) {
         for effect in effects {
             match effect {
-                Effect::Pack(effect) => {
+                LeafEffect::Pack(effect) => {
                     let name = ItemId::Pack(effect.pack.clone());
                     if effect.before.is_none() {
                         self.chains.remove(&name);
@@ -400,7 +403,7 @@ impl EffectIndex {
                     self.note(&name, effect.held, effect.undo, &effect.steps);
                     self.packs.insert(effect.pack.clone(), (effect.lot.clone(), effect.after.clone()));
                 }
-                Effect::Unit(effect) => {
+                LeafEffect::Unit(effect) => {
                     self.note(&ItemId::Unit(effect.unit), effect.held, effect.undo, &effect.steps);
                     self.units.insert(effect.unit, effect.after.clone());
                 }
@@ -414,7 +417,7 @@ impl EffectIndex {
         name: &ItemId,
         held: Option<medproof_rules::NewHolder>,
         undo: Option<EventSalt>,
-        steps: &[Step],
+        steps: &[CustodyStep],
     ) {
         if let Some(held) = held {
             self.held.insert(name.clone(), (held.member, held.salt));
@@ -489,10 +492,10 @@ pub fn lot_name(lot: &str) -> Lot {
     Lot::new(lot).expect("a lot")
 }
 
-pub fn unit(number: u64, generation: u32) -> Parent {
+pub fn unit(number: u64, generation: u32) -> ParentUnitId {
     let digits = format!("0950400{number:010}");
     let code = (0..10).map(|check| format!("{digits}{check}")).find(|code| check_mod10(code).is_ok());
-    Parent { sscc: Sscc::new(&code.expect("a check digit")).expect("an SSCC"), generation }
+    ParentUnitId { sscc: Sscc::new(&code.expect("a check digit")).expect("an SSCC"), generation }
 }
 
 pub fn sign(head: EventHead, body: Vec<u8>, key: &SigningKey) -> Event {
@@ -523,9 +526,9 @@ pub fn registration(chain_id: &Digest, member: u32, number: u16, key: &SigningKe
     signature(key, &registration_message(chain_id, MemberId(member), KeyNumber(number), &public_key(key)))
 }
 
-fn first_member(number: u32, roles: u16) -> FirstMember {
+fn first_member(number: u32, roles: u16) -> FoundingMember {
     let key = signing_key(&format!("member {number}"));
-    FirstMember {
+    FoundingMember {
         member: MemberId(number),
         roles,
         info_hash: member_info(&number.to_string()).hash(),

@@ -6,13 +6,13 @@ use crate::ledger::{
     public_key, registration, set_of, sign, signature, signing_key,
 };
 use medproof_core::{
-    certificate::Signers,
+    certificate::SignerSet,
     event::EventHead,
     hash::Digest,
     header::UnixMillis,
     identity::MemberId,
     keys::{KeyNumber, PublicKey, Signature},
-    leaf::{self, Leaf, Parameters},
+    leaf::{self, ChainParameters, Leaf},
 };
 use medproof_rules::{
     RULES_VERSION,
@@ -233,7 +233,7 @@ pub(super) fn approvals(coverage: &mut CodeCoverage) {
     let forged = ledger.apply_approved(PHARMACY, 5, admit.clone(), 3, |act, approval, message| {
         let signatures: Vec<_> =
             approval.signers.iter().map(|(place, _)| (place, signature(&signing_key("x"), message))).collect();
-        let signers = Signers::new(4, &signatures).expect("ascending places");
+        let signers = SignerSet::new(4, &signatures).expect("ascending places");
         set_approval(act, Approval { signers, ..approval }, message);
     });
     coverage.expect_refusal("rules.governance.signature", forged);
@@ -244,7 +244,7 @@ pub(super) fn approvals(coverage: &mut CodeCoverage) {
     coverage.expect_refusal("rules.governance.set", other_set);
     let own_set = ledger.apply_approved(PHARMACY, 5, admit.clone(), 3, |act, _, message| {
         let key = signing_key("a validator of one's own");
-        let signers = Signers::new(1, &[(0, signature(&key, message))]).expect("ascending places");
+        let signers = SignerSet::new(1, &[(0, signature(&key, message))]).expect("ascending places");
         set_approval(act, Approval { set: set_of(&[key]), signers }, message);
     });
     coverage.expect_refusal("rules.governance.set", own_set);
@@ -312,7 +312,7 @@ pub(super) fn approval_expiry(coverage: &mut CodeCoverage) {
     let head = ledger.head(HOSPITAL, 4, &exclude);
     let message = approval_message(&head, &EventBody::new(Digest::ZERO, exclude.clone()));
     let signatures: Vec<_> = (0..).zip(&ledger.validators[..3]).map(|(n, key)| (n, signature(key, &message))).collect();
-    let signers = Signers::new(4, &signatures).expect("ascending places");
+    let signers = SignerSet::new(4, &signatures).expect("ascending places");
     let mut approved = exclude;
     set_approval(&mut approved, Approval { set: ledger.set.clone(), signers }, &[]);
     let body = EventBody::new(Digest::ZERO, approved).to_bytes();
@@ -336,13 +336,13 @@ pub(super) fn governance(coverage: &mut CodeCoverage) {
         ledger.apply_approved(HOSPITAL, 4, set(present.clone()), 3, set_approval),
     );
     coverage.expect_code("rules.governance.approval", ledger.refusal_code(REGULATOR, set(present.clone())));
-    let other = Parameters { undo_days: 20, ..present.clone() };
+    let other = ChainParameters { undo_days: 20, ..present.clone() };
     ledger.apply_approved(HOSPITAL, 4, set(other), 3, set_approval).expect("approved");
-    let beyond = Parameters { undo_days: 31, ..present.clone() };
+    let beyond = ChainParameters { undo_days: 31, ..present.clone() };
     coverage.expect_refusal("rules.event.body", ledger.apply_approved(HOSPITAL, 4, set(beyond), 3, set_approval));
 
     let unapproved = [
-        set(Parameters { undo_days: 5, ..present.clone() }),
+        set(ChainParameters { undo_days: 5, ..present.clone() }),
         Act::Validators(ValidatorsChange {
             set: set_of(&ledger.validators[..2]),
             approval: None,

@@ -17,7 +17,7 @@ use crate::{
     },
 };
 use axum::routing::on;
-use medproof_basics::alert::{Alert, Alerts, NewAlertOutcome};
+use medproof_basics::alert::{Alert, AlertList, NewAlertOutcome};
 
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/reports", |method| on(method, report::report))
@@ -41,7 +41,7 @@ pub(crate) const ROUTES: &[Route] = &[
             optional("open", "`true` returns only alerts that nobody has reviewed"),
             LIMIT,
         ])
-        .returns::<Alerts>(),
+        .returns::<AlertList>(),
     Route::post("/v1/alerts/{id}", |method| on(method, handlers::settle))
         .summary("Records the outcome of an alert")
         .staff(&[Pharmacist, Qa, Records, Regulator])

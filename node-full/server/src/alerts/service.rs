@@ -8,7 +8,7 @@ use crate::{
 };
 use medproof_basics::{
     alert::{
-        Alert, AlertOutcomeKind, Alerts,
+        Alert, AlertList, AlertOutcomeKind,
         storage::{self as alert, TABLE},
     },
     code::Code,
@@ -29,16 +29,16 @@ pub(crate) struct AlertQuery<'a> {
 }
 
 /// Returns one page of a member's alerts, newest first.
-pub(crate) fn list(services: &Services, member: MemberId, query: &AlertQuery<'_>) -> Result<Alerts, Problem> {
+pub(crate) fn list(services: &Services, member: MemberId, query: &AlertQuery<'_>) -> Result<AlertList, Problem> {
     let wanted = |alert: &Alert| query.cause.is_none_or(|cause| alert.cause == cause) && alert.is_visible_to(member);
     let limit = query.limit.unwrap_or(MAX_PAGE_SIZE).clamp(1, MAX_PAGE_SIZE);
     let (rows, end) = (&*services.rows, query.before.map(str::as_bytes));
-    let Alerts { alerts, next } = if query.only_open {
+    let AlertList { alerts, next } = if query.only_open {
         read_unresolved_page(rows, end, &wanted, limit)?
     } else {
         read_page(rows, end, &wanted, limit)?
     };
-    Ok(Alerts { alerts: alerts.into_iter().map(|alert| redact_for(&services.node, member, alert)).collect(), next })
+    Ok(AlertList { alerts: alerts.into_iter().map(|alert| redact_for(&services.node, member, alert)).collect(), next })
 }
 
 /// Records the outcome of an alert.
@@ -67,7 +67,7 @@ fn read_page(
     end: Option<&[u8]>,
     wanted: &dyn Fn(&Alert) -> bool,
     limit: usize,
-) -> Result<Alerts, Problem> {
+) -> Result<AlertList, Problem> {
     let mut end = end.map(<[u8]>::to_vec);
     let mut alerts: Vec<Alert> = Vec::new();
     let mut is_more = true;
@@ -85,7 +85,7 @@ fn read_page(
         }
     }
     let next = alerts.last().filter(|_| is_more).map(|alert| alert.id.clone());
-    Ok(Alerts { alerts, next })
+    Ok(AlertList { alerts, next })
 }
 
 /// Reads a page of alerts without an outcome.
@@ -94,7 +94,7 @@ fn read_unresolved_page(
     end: Option<&[u8]>,
     wanted: &dyn Fn(&Alert) -> bool,
     limit: usize,
-) -> Result<Alerts, Problem> {
+) -> Result<AlertList, Problem> {
     let (mut alerts, mut next): (Vec<Alert>, _) = (Vec::new(), None);
     for name in alert::unresolved_ids(rows)?.iter().filter(|name| end.is_none_or(|end| name.as_slice() < end)) {
         let alert = rows.get(TABLE, name)?.and_then(|value| serde_json::from_slice::<Alert>(&value).ok());
@@ -105,7 +105,7 @@ fn read_unresolved_page(
         }
         alerts.push(alert);
     }
-    Ok(Alerts { alerts, next })
+    Ok(AlertList { alerts, next })
 }
 
 /// Hides the names of other members' staff in an alert that all members can see. For example, `name@13` is shown as

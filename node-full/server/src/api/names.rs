@@ -5,7 +5,7 @@ pub(crate) use medproof_basics::identifiers::{product_text, state_name};
 
 use super::{invalid, problem::Problem};
 use medproof_basics::identifiers;
-use medproof_core::identity::{Day, Lot, ProductCode, Scheme, Sscc};
+use medproof_core::identity::{Day, Lot, ProductCode, ProductCodeScheme, Sscc};
 
 /// Parses a product code: either a GTIN of 12 to 14 digits, or `scheme:code`. The scheme is `1` for GTIN, `2` for PZN,
 /// `3` for a Chinese code or `4` for another national code.
@@ -19,9 +19,9 @@ fn invalid_product(text: &str) -> Problem {
     let is_valid = |code: &str| identifiers::parse_product(&format!("{scheme}:{code}")).is_some();
     match identifiers::parse_scheme(scheme) {
         None => invalid::value("product", text, "invalid.scheme"),
-        Some(Scheme::Gtin) => invalid::numeric_code("product", code, "GTIN", "12–14", is_valid),
-        Some(Scheme::Pzn) => invalid::numeric_code("product", code, "PZN", "8", is_valid),
-        Some(Scheme::China) => invalid::value("product", code, "invalid.china-code"),
+        Some(ProductCodeScheme::Gtin) => invalid::numeric_code("product", code, "GTIN", "12–14", is_valid),
+        Some(ProductCodeScheme::Pzn) => invalid::numeric_code("product", code, "PZN", "8", is_valid),
+        Some(ProductCodeScheme::China) => invalid::value("product", code, "invalid.china-code"),
         Some(_) => invalid::value("product", code, "invalid.national-code"),
     }
 }

@@ -9,10 +9,10 @@ use crate::{
         handlers::{api_keys, login, me},
         types::{
             account::{
-                Account, AccountUpdate, AccountWithCredentials, Accounts, Login, LoginMethods, NewAccount, NewPassword,
-                OpenIdLoginRequest, OpenIdRedirect, Renewal, Session,
+                Account, AccountList, AccountUpdate, AccountWithCredentials, LoginCredentials, LoginMethods,
+                NewAccount, NewPassword, OpenIdLoginRequest, OpenIdRedirect, Session, SessionRenewalRequest,
             },
-            api_key::{ApiKey, ApiKeys, CreatedApiKey, NewApiKey},
+            api_key::{ApiKey, ApiKeyList, CreatedApiKey, NewApiKey},
         },
     },
     http::route::{KIB, Route},
@@ -25,7 +25,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Logs in with a password, a badge or an OpenID Connect code")
         .public(RateClass::Query)
         .max_body(4 * KIB)
-        .body::<Login>()
+        .body::<LoginCredentials>()
         .returns::<Session>(),
     Route::get("/v1/login/openid", |method| on(method, login::methods))
         .summary("Reports whether OpenID Connect login is available")
@@ -41,7 +41,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Renews or ends a session")
         .public(RateClass::Query)
         .max_body(4 * KIB)
-        .body::<Renewal>()
+        .body::<SessionRenewalRequest>()
         .returns::<Session>()
         .returns_empty(StatusCode::NO_CONTENT),
     Route::post("/v1/login/password", |method| on(method, login::password))
@@ -57,7 +57,7 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/accounts", |method| on(method, login::list))
         .summary("Lists the member's staff accounts")
         .staff(&[Admin])
-        .returns::<Accounts>(),
+        .returns::<AccountList>(),
     Route::post("/v1/accounts", |method| on(method, login::add))
         .summary("Creates a staff account")
         .staff(&[Admin])
@@ -75,7 +75,7 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/api-keys", |method| on(method, api_keys::list))
         .summary("Lists the member's API keys, without their secrets")
         .staff(&[Admin])
-        .returns::<ApiKeys>(),
+        .returns::<ApiKeyList>(),
     Route::post("/v1/api-keys", |method| on(method, api_keys::create))
         .summary("Creates an API key for a program")
         .staff(&[Admin])

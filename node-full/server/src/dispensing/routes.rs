@@ -7,7 +7,7 @@ use crate::{
     },
     dispensing::{
         handlers,
-        types::{Dispensing, Dispensings, NewDispensing, UndoDispensing},
+        types::{DispenseRequest, DispensingList, DispensingRecord, UndoDispensingRequest},
     },
     http::{
         params::{SITE, required},
@@ -23,18 +23,18 @@ pub(crate) const ROUTES: &[Route] = &[
         .members(CARE_PROVIDERS)
         .purposes(TREATMENT)
         .query(&[SITE])
-        .body::<NewDispensing>()
-        .returns::<Dispensing>(),
+        .body::<DispenseRequest>()
+        .returns::<DispensingRecord>(),
     Route::get("/v1/dispensings", |method| on(method, handlers::list))
         .summary("Lists the member's dispensings from one pack")
         .staff(&[Nurse, Pharmacist, Qa, Machine])
         .query(&[required("code", "the scan of the pack"), SITE])
-        .returns::<Dispensings>(),
+        .returns::<DispensingList>(),
     Route::post("/v1/dispensings/undo", |method| on(method, handlers::undo))
         .summary("Reverses all or part of a dispensing and updates the record")
         .staff(&[Nurse, Pharmacist, Qa, Machine])
         .members(CARE_PROVIDERS)
         .query(&[SITE])
-        .body::<UndoDispensing>()
-        .returns::<Dispensing>(),
+        .body::<UndoDispensingRequest>()
+        .returns::<DispensingRecord>(),
 ];

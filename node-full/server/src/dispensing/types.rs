@@ -7,7 +7,7 @@ use std::num::NonZeroU16;
 /// Request to dispense from a pack and write the patient's record.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct NewDispensing {
+pub struct DispenseRequest {
     /// The scanned code of the pack.
     pub code: String,
     /// The id of the FHIR `Patient`.
@@ -20,7 +20,7 @@ pub struct NewDispensing {
 /// Request to reverse a dispensing, or a part of it.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct UndoDispensing {
+pub struct UndoDispensingRequest {
     /// The scanned code of the pack.
     pub code: String,
     /// The id of the dispensing.
@@ -33,7 +33,7 @@ pub struct UndoDispensing {
 /// One dispensing from one pack.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
-pub struct Dispensing {
+pub struct DispensingRecord {
     /// The ID of this dispensing, in hexadecimal. It is unique within the pack.
     pub id: String,
     /// The id of its event, hexadecimal.
@@ -58,9 +58,9 @@ pub struct Dispensing {
 /// The member's dispensings from one pack.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
-pub struct Dispensings {
+pub struct DispensingList {
     /// Number of units left in the pack, such as tablets.
     pub left: u16,
     /// The dispensings on the ledger, newest first.
-    pub dispensings: Vec<Dispensing>,
+    pub dispensings: Vec<DispensingRecord>,
 }

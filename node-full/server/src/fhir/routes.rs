@@ -8,7 +8,7 @@ use crate::{
     },
     fhir::{
         handlers::{self, FHIR_JSON, bundle, patient_access, search},
-        types::{Invitation, PatientToken, RedeemInvitation},
+        types::{Invitation, PatientToken, RedeemInvitationRequest},
     },
     http::{
         params::{optional, required},
@@ -87,7 +87,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Exchanges a patient's one-time code for a token to read their records")
         .public(RateClass::Query)
         .max_body(KIB)
-        .body::<RedeemInvitation>()
+        .body::<RedeemInvitationRequest>()
         .returns::<PatientToken>(),
     Route::post("/fhir/Patient/{id}/$erase", |method| on(method, handlers::erase))
         .summary("Erases a patient and all their records")

@@ -16,7 +16,7 @@ pub struct Invitation {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ShownInvitation")]
-pub struct RedeemInvitation {
+pub struct RedeemInvitationRequest {
     /// The code issued at the counter.
     pub code: String,
 }

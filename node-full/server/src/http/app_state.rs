@@ -48,7 +48,7 @@ impl AppState {
         let services = Arc::new(Services::new(Arc::clone(&node))?);
         let auth = AuthMiddleware {
             tokens: issuer(&node)?.verifier(),
-            directory: Arc::new(LedgerDirectory(Arc::clone(&services))),
+            directory: Arc::new(LedgerMemberDirectory(Arc::clone(&services))),
             clock: node.clock().clone(),
             limits: RateLimiters::new(&node.config().api.limits),
             running: Semaphore::new(MAX_CONCURRENT_REQUESTS),
@@ -92,9 +92,9 @@ impl Deref for AppState {
 
 /// The auth middleware's [`MemberDirectory`]: looks up member roles on the ledger and authenticates bearer tokens and API
 /// keys.
-struct LedgerDirectory(Arc<Services>);
+struct LedgerMemberDirectory(Arc<Services>);
 
-impl MemberDirectory for LedgerDirectory {
+impl MemberDirectory for LedgerMemberDirectory {
     fn roles(&self, member: MemberId) -> Result<Vec<Role>> {
         match self.0.node.roles(member) {
             Err(error) if error.code() == Code::Rule(Rule::MemberAbsent) => Ok(Vec::new()),

@@ -304,7 +304,7 @@ mod tests {
     use super::*;
     use medproof_basics::rows::MemoryRows;
     use medproof_core::leaf::State;
-    use medproof_rules::{Level, Rule};
+    use medproof_rules::{RefusalLevel, Rule};
 
     const NOW: UnixMillis = UnixMillis(1_000_000);
 
@@ -357,7 +357,7 @@ mod tests {
     async fn refusals_are_cached_but_failures_are_not() {
         let rows: Arc<dyn RowStore> = Arc::new(MemoryRows::default());
         let store = IdempotencyStore::new(Arc::clone(&rows));
-        let dispensed = Rule::State(State::Dispensed, Level::Pack).into();
+        let dispensed = Rule::State(State::Dispensed, RefusalLevel::Pack).into();
         for (key, code, is_cached) in [(1, dispensed, true), (2, Code::NodeBusy, false), (3, Code::AccessLimit, false)]
         {
             let Ok(CacheLookup::New(in_flight)) = store.begin(keyed(key, 1), NOW) else { panic!("not new") };

@@ -12,8 +12,8 @@ use crate::{
     inventory::{
         handlers::{self, stats},
         types::{
-            MonthlyReport, NewReorderLevel, NewWard, ReorderLevels, Wards,
-            stock::{OwnStock, Statistics},
+            MonthlyReport, NewReorderLevel, NewWard, ReorderLevels, WardList,
+            stock::{MemberStockReport, Statistics},
         },
     },
     packs::types::OpenedPacks,
@@ -28,7 +28,7 @@ pub(crate) const ROUTES: &[Route] = &[
             optional("product", "GTIN-14, or scheme:code"),
             optional("wards", "`true` lists each ward's stock separately"),
         ])
-        .returns::<OwnStock>(),
+        .returns::<MemberStockReport>(),
     Route::get("/v1/stock/levels", |method| on(method, handlers::levels))
         .summary("Lists the reorder levels")
         .staff(STOCK_READERS)
@@ -51,13 +51,13 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/wards", |method| on(method, handlers::wards))
         .summary("Lists the member's wards")
         .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine])
-        .returns::<Wards>(),
+        .returns::<WardList>(),
     Route::post("/v1/wards", |method| on(method, handlers::name_ward))
         .summary("Adds, renames or removes a ward")
         .staff(&[Pharmacist, Admin, Machine])
         .members(CARE_PROVIDERS)
         .body::<NewWard>()
-        .returns::<Wards>(),
+        .returns::<WardList>(),
     Route::get("/v1/stats", |method| on(method, stats::stats))
         .summary("Returns statistics for the chain and the member")
         .staff(&[Pharmacist, Qa, Auditor, Admin, Regulator, Machine])

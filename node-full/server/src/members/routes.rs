@@ -16,7 +16,7 @@ use crate::{
         service::approval::ApprovalRequest,
         types::{KeyUpdate, MemberList, MemberUpdate, NewMember},
     },
-    public::types::chain::{CurrentParameters, NewParameters, NewValidators, SigningSet},
+    public::types::chain::{CurrentParameters, ParameterChangeRequest, ValidatorChangeRequest, ValidatorSetView},
 };
 use axum::routing::on;
 use schemars::JsonSchema;
@@ -48,11 +48,11 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/validators", |method| on(method, approval::validators))
         .summary("Lists the validators that sign the next block")
         .staff(ALL_STAFF)
-        .returns::<SigningSet>(),
+        .returns::<ValidatorSetView>(),
     Route::post("/v1/validators", |method| on(method, approval::change_validators))
         .summary("Creates an approval request to change the validators")
         .staff(&[Admin, Regulator])
-        .body::<NewValidators>()
+        .body::<ValidatorChangeRequest>()
         .returns::<ApprovalRequest>(),
     Route::get("/v1/parameters", |method| on(method, approval::parameters))
         .summary("Returns the chain's parameters: heartbeat, undo period and trust period")
@@ -61,7 +61,7 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/parameters", |method| on(method, approval::change_parameters))
         .summary("Creates an approval request to change the parameters or upgrade the rules")
         .staff(&[Admin, Regulator])
-        .body::<NewParameters>()
+        .body::<ParameterChangeRequest>()
         .returns::<ApprovalRequest>(),
     Route::post("/v1/approvals", |method| on(method, approval::send))
         .summary("Submits a request that the validators have approved")

@@ -13,8 +13,8 @@ use crate::{
     packs::{
         handlers::{self, goods, verify},
         types::{
-            PackItem, PacksResult, Verdicts,
-            goods::{NewLot, NewPackAliases, NewPacks, UnitContents},
+            PackActionResult, ScannedItemInput, VerdictList,
+            goods::{NewLot, NewPackAliases, RegisterPacksRequest, UnitContents},
         },
     },
 };
@@ -27,8 +27,8 @@ macro_rules! action {
         Route::post($path, |method| on(method, |state, request, body| handlers::act($kind, state, request, body)))
             .allow_event($kind)
             .query(PACK_PARAMS)
-            .body::<Vec<PackItem>>()
-            .returns::<PacksResult>()
+            .body::<Vec<ScannedItemInput>>()
+            .returns::<PackActionResult>()
     };
 }
 
@@ -43,7 +43,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .allow_event(number::PACK_REGISTER)
         .max_body(4 * MIB)
         .query(PACK_PARAMS)
-        .body::<NewPacks>()
+        .body::<RegisterPacksRequest>()
         .returns::<LedgerReceipt>(),
     Route::post("/v1/packs/alias", |method| on(method, goods::alias))
         .summary("Adds other codes to newly registered packs")
@@ -67,8 +67,8 @@ pub(crate) const ROUTES: &[Route] = &[
         .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Regulator, Machine])
         .read_only()
         .query(&[optional("purpose", "holder, buyer, dispenser, receiver"), ROLE, CAPACITY, SITE, REASON])
-        .body::<Vec<PackItem>>()
-        .returns::<Verdicts>(),
+        .body::<Vec<ScannedItemInput>>()
+        .returns::<VerdictList>(),
     action!("/v1/packs/receive", number::RECEIVE)
         .summary("Receives packs")
         .query(&[ROLE, CAPACITY, SITE, REASON, TRADE]),

@@ -14,7 +14,7 @@ use crate::{
         types::{
             chain::{AnchorView, HeaderView, UpdateView},
             proof::{BucketView, BundleView, ProofRequest, ProofView, Timeline},
-            verification::{Connectivity, Verification},
+            verification::{ConnectivityResponse, VerificationResponse},
         },
     },
 };
@@ -123,7 +123,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Reports whether the node answers verification requests (GS1 Lightweight Messaging)")
         .public(RateClass::Light)
         .query(&[required("gtin", "the product to verify"), required("reqGLN", "the requester's GLN")])
-        .returns::<Connectivity>(),
+        .returns::<ConnectivityResponse>(),
     Route::get("/verify/gtin/{gtin}/lot/{lot}/ser/{ser}", |method| on(method, verification::verify))
         .summary("Checks that a pack is registered with this lot and expiry (GS1 Lightweight Messaging)")
         .public(RateClass::Query)
@@ -132,7 +132,7 @@ pub(crate) const ROUTES: &[Route] = &[
             required("reqGLN", "the requester's GLN"),
             required("corrUUID", "a random UUID, repeated in the response"),
         ])
-        .returns::<Verification>(),
+        .returns::<VerificationResponse>(),
     Route::get("/01/{*link}", |method| on(method, link::link))
         .summary("Resolves a product's GS1 Digital Link to a page, link set or proof")
         .public(RateClass::Query)

@@ -11,7 +11,7 @@ use crate::{
     },
     recalls::{
         handlers,
-        types::{NewRestriction, RecallImpact, RecordedRestriction, Restrictions},
+        types::{NewRestriction, RecallImpact, RecordedRestriction, RestrictionList},
     },
 };
 use axum::routing::on;
@@ -21,7 +21,7 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/recalls", |method| on(method, handlers::list))
         .summary("Lists the recalls and withdrawals in force")
         .staff(ALL_STAFF)
-        .returns::<Restrictions>(),
+        .returns::<RestrictionList>(),
     Route::post("/v1/recalls", |method| on(method, handlers::restrict))
         .summary("Recalls, withdraws or holds a lot or product, or lifts such a measure")
         .allow_event(number::LOT_RECALL)

@@ -11,7 +11,7 @@ use crate::{
     medicines::types::BilingualNames,
     recalls::types::{
         NewRestriction, RecallImpact, RecordedRestriction, RestrictedLot, RestrictedProduct, RestrictionAction,
-        Restrictions,
+        RestrictionList,
     },
     services::Services,
 };
@@ -40,7 +40,7 @@ pub(crate) async fn apply(
 }
 
 /// Lists the products and lots that are recalled, withdrawn, quarantined or locked.
-pub(crate) fn in_force(node: &Node) -> Result<Restrictions, Problem> {
+pub(crate) fn in_force(node: &Node) -> Result<RestrictionList, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
     let (mut products, mut lots) = (Vec::new(), Vec::new());
@@ -65,7 +65,7 @@ pub(crate) fn in_force(node: &Node) -> Result<Restrictions, Problem> {
             });
         }
     }
-    Ok(Restrictions { products, lots })
+    Ok(RestrictionList { products, lots })
 }
 
 /// Lists who holds packs of a product or lot. The regulator and the issuer see all stock, others only their own.

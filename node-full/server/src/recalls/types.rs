@@ -68,7 +68,7 @@ pub struct RecordedRestriction {
 /// The products and lots that are recalled, withdrawn or held.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "Measures")]
-pub struct Restrictions {
+pub struct RestrictionList {
     /// The products that are restricted as a whole.
     pub products: Vec<RestrictedProduct>,
     /// The restricted lots.

@@ -12,7 +12,7 @@ use medproof_basics::{
 };
 use medproof_core::header::Height;
 use medproof_ledger::{
-    archive::Archive,
+    archive::ArchiveClient,
     chain::tip,
     genesis_file,
     node::{Node, store_key},
@@ -57,8 +57,11 @@ pub fn snapshot(node: &Node, progress: &mut dyn FnMut(u64)) -> Result<Height> {
 /// snapshot.
 pub fn fetch(folder: &DataFolder, may_skip: bool, progress: &mut dyn FnMut(u64)) -> Result<FetchSummary> {
     let config = Config::load(folder)?;
-    let archive =
-        Archive::new(config.objects.as_ref().ok_or_else(not_set)?, folder, genesis_file::stored(folder)?.chain_id())?;
+    let archive = ArchiveClient::new(
+        config.objects.as_ref().ok_or_else(not_set)?,
+        folder,
+        genesis_file::stored(folder)?.chain_id(),
+    )?;
     archive.require_exists()?;
     let wants_items = config.postgres_role() != Some(ServerRole::Read);
     let snapshot = if may_skip { archive.begin_from_snapshot(&store_key(folder)?, wants_items)? } else { None };
@@ -86,7 +89,7 @@ fn replicate_once(node: &Node, witnesses: &WitnessClient, published: Option<Stri
     Ok((height, published))
 }
 
-fn archive_of(node: &Node) -> Result<&Arc<Archive>> {
+fn archive_of(node: &Node) -> Result<&Arc<ArchiveClient>> {
     node.archive().ok_or_else(not_set)
 }
 

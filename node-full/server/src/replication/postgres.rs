@@ -12,7 +12,7 @@ use medproof_basics::{
 use medproof_core::{header::Height, identity::MemberId};
 use medproof_ledger::{
     node::{Node, peer_name},
-    postgres::{PostgresDatabase, SharedEvent},
+    postgres::{EpcisEventRecord, PostgresDatabase},
 };
 use std::{convert::Infallible, sync::Arc, time::Duration};
 use tokio::{
@@ -86,11 +86,11 @@ async fn session(node: &Node, database: &Arc<PostgresDatabase>) -> Result<Infall
     }
 }
 
-fn events_to_upload(node: &Node, member: MemberId, last: u64) -> Result<Vec<SharedEvent>> {
+fn events_to_upload(node: &Node, member: MemberId, last: u64) -> Result<Vec<EpcisEventRecord>> {
     let mut events = Vec::new();
     for (place, stored) in arrived_after(&**node.ledger(), member, last)? {
         let rows = stored.rows(member, &place.1)?;
-        events.push(SharedEvent {
+        events.push(EpcisEventRecord {
             cursor: place,
             id: stored.id,
             event_ms: stored.event_ms,

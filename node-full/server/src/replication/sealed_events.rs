@@ -14,7 +14,7 @@ use medproof_basics::{
 };
 use medproof_core::identity::MemberId;
 use medproof_ledger::{
-    archive::{Archive, SENT_TABLE},
+    archive::{ArchiveClient, SENT_TABLE},
     node::{Node, store_key},
     objects::{ObjectCipher, ObjectStorageClient},
 };
@@ -28,7 +28,7 @@ pub(super) struct EncryptedEventArchive<'a> {
 }
 
 impl<'a> EncryptedEventArchive<'a> {
-    pub(super) fn new(node: &'a Node, archive: &'a Archive) -> Result<Self> {
+    pub(super) fn new(node: &'a Node, archive: &'a ArchiveClient) -> Result<Self> {
         let seal = ObjectCipher::new(store_key(node.folder())?.as_bytes(), node.ledger().chain_id());
         Ok(Self {
             rows: &**node.ledger(),

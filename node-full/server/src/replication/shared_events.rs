@@ -13,19 +13,19 @@ use std::{collections::BTreeMap, sync::Arc};
 pub(crate) fn events(node: &Node) -> Arc<dyn RowStore> {
     let own: Arc<dyn RowStore> = node.ledger().clone();
     match node.database().filter(|_| node.config().postgres_role() == Some(ServerRole::Read)) {
-        Some(database) => Arc::new(SharedRows { own, database: Arc::clone(database) }),
+        Some(database) => Arc::new(MergedRowStore { own, database: Arc::clone(database) }),
         None => own,
     }
 }
 
 /// The node's local rows merged with those in PostgreSQL. Lookups and forward scans, which queries use, read both;
 /// `last` and `put` use only the local rows.
-struct SharedRows {
+struct MergedRowStore {
     own: Arc<dyn RowStore>,
     database: Arc<PostgresDatabase>,
 }
 
-impl RowStore for SharedRows {
+impl RowStore for MergedRowStore {
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
         Ok(self.under(table, key, key, 1)?.pop().filter(|(found, _)| found == key).map(|(_, value)| value))
     }

@@ -8,7 +8,7 @@ use crate::{
         request::RequestContext,
         response,
     },
-    public::types::chain::Liveness,
+    public::types::chain::LivenessResponse,
     status::service::{self, age, network},
 };
 use axum::{extract::State, response::Response};
@@ -16,7 +16,7 @@ use medproof_basics::{clock::Clock, messages::Language};
 
 /// Reports that the process is running.
 pub(crate) async fn live() -> Response {
-    response::json(&Liveness { status: "live".into() })
+    response::json(&LivenessResponse { status: "live".into() })
 }
 
 /// Reports whether the node is ready: the store is readable, the newest header is recent, and the clock agrees with the

@@ -3,7 +3,7 @@
 use crate::{
     access::{RateClass, StaffRole::Admin},
     http::route::Route,
-    public::types::chain::{Liveness, Readiness},
+    public::types::chain::{LivenessResponse, ReadinessResponse},
     status::{handlers, types::NodeHealth},
 };
 use axum::routing::on;
@@ -12,11 +12,11 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/health/live", |method| on(method, handlers::live))
         .summary("Reports that the node is running")
         .public(RateClass::Light)
-        .returns::<Liveness>(),
+        .returns::<LivenessResponse>(),
     Route::get("/health/ready", |method| on(method, handlers::ready))
         .summary("Reports whether the node is ready to serve requests")
         .public(RateClass::Light)
-        .returns::<Readiness>(),
+        .returns::<ReadinessResponse>(),
     Route::get("/metrics", |method| on(method, handlers::metrics))
         .summary("Returns metrics in the Prometheus text format")
         .loopback_only()

@@ -6,7 +6,7 @@ use crate::{
         params::{LIMIT, QueryParam, optional, required},
         route::Route,
     },
-    packs::types::PackItem,
+    packs::types::ScannedItemInput,
     trade::{
         handlers::{self, delivery},
         types::{DeliveryReport, NewTradeStep, RecordedStep, TradeStepPage},
@@ -32,7 +32,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .staff(&[Pharmacist, GoodsIn, Machine])
         .read_only()
         .query(&[required("advice", "the trade id of the despatch advice")])
-        .body::<Vec<PackItem>>()
+        .body::<Vec<ScannedItemInput>>()
         .returns::<DeliveryReport>(),
 ];
 

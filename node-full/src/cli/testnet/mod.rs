@@ -9,7 +9,7 @@ use super::{
     CommandContext,
     output::{CommandOutput, OutputMessage, Result},
     run::{StopSignals, block_on},
-    run_file::RunFile,
+    run_file::RunningNodeInfo,
     status,
 };
 use clap::Args;
@@ -44,7 +44,7 @@ impl TestnetArgs {
         let node =
             |number| TestnetProcess::new(DataFolder::new(self.dir.join(format!("node-{number}"))), program.clone());
         let mut nodes: Vec<TestnetProcess> = (1..=self.validators + self.followers).map(node).collect();
-        nodes.iter().try_for_each(|node| RunFile::require_stopped(&node.folder))?;
+        nodes.iter().try_for_each(|node| RunningNodeInfo::require_stopped(&node.folder))?;
         genesis::create_folders(&self.dir, &nodes, self.validators.into(), self.program.is_some())?;
         block_on(async {
             let stop = StopSignals::listen().map_err(runtime_error)?;

@@ -1,6 +1,6 @@
 //! One node of a test network: a child process that logs to its data folder.
 
-use crate::cli::run_file::RunFile;
+use crate::cli::run_file::RunningNodeInfo;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -47,7 +47,7 @@ impl TestnetProcess {
         let child = command.stdout(Stdio::null()).stderr(log).kill_on_drop(true).spawn();
         let child = self.child.insert(child.map_err(|cause| NodeError::file(&self.program, &cause))?);
         while matches!(child.try_wait(), Ok(None)) {
-            if let Some(run) = RunFile::read(&self.folder)?.filter(|run| Some(run.pid) == child.id()) {
+            if let Some(run) = RunningNodeInfo::read(&self.folder)?.filter(|run| Some(run.pid) == child.id()) {
                 return Ok(format!("{}  {}", self.folder.path().display(), run.api));
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -62,7 +62,7 @@ impl TestnetProcess {
         if let Some(mut child) = self.child.take() {
             let _ = child.wait().await;
             // Remove the stale run file, because another process may now reuse the ports it lists.
-            RunFile::remove(&self.folder);
+            RunningNodeInfo::remove(&self.folder);
         }
     }
 

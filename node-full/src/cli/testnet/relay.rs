@@ -1,7 +1,7 @@
 //! The links of a test network. Nodes connect through relays, so a node can be cut off while it keeps serving.
 
 use super::{process::TestnetProcess, runtime_error};
-use crate::cli::run_file::RunFile;
+use crate::cli::run_file::RunningNodeInfo;
 use medproof_basics::{config::Config, error::Result, folder::DataFolder};
 use medproof_ledger::node::peer_name;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -32,7 +32,7 @@ pub(super) async fn connect(nodes: &[TestnetProcess]) -> Result {
 
 async fn relay(listener: TcpListener, to: DataFolder, cuts: [watch::Receiver<bool>; 2]) {
     while let Ok((inbound, _)) = listener.accept().await {
-        let (Ok(Some(run)), [mut one, mut other]) = (RunFile::read(&to), cuts.clone()) else { continue };
+        let (Ok(Some(run)), [mut one, mut other]) = (RunningNodeInfo::read(&to), cuts.clone()) else { continue };
         tokio::spawn(async move {
             tokio::select! {
                 biased;

@@ -10,9 +10,9 @@
 )]
 
 use ed25519_dalek::{Signer, SigningKey};
-use medproof_core::encoding::Wire;
+use medproof_core::encoding::WireFormat;
 use medproof_core::{
-    certificate::{Certificate, Signers, precommit_message},
+    certificate::{Certificate, SignerSet, precommit_message},
     encoding::Message,
     event::{Event, EventHead, EventKind, MemberRole, body_hash},
     hash::{Digest, sha256},
@@ -170,7 +170,7 @@ pub fn set_of(signer: &SigningKey) -> ValidatorSet {
 pub fn certify(signer: &SigningKey, header: &Header) -> Certificate {
     let message = precommit_message(header.chain_id(), header.height(), 0, &header.hash());
     let signature = Signature(signer.sign(&message).to_bytes());
-    Certificate::new(header.height(), 0, header.hash(), Signers::new(1, &[(0, signature)]).unwrap())
+    Certificate::new(header.height(), 0, header.hash(), SignerSet::new(1, &[(0, signature)]).unwrap())
 }
 
 /// Builds a uniquely labelled event and its log entry. The signature is a dummy.

@@ -9,7 +9,7 @@ use medproof_core::header::UnixMillis;
 use medproof_ledger::{node::Node, pool::EventReceipt};
 use medproof_rules::{
     Rule,
-    body::{Act, AuditAnchor},
+    body::{Act, AuditLogCommitment},
 };
 
 /// Anchors the newest hash on the ledger. Does nothing if there are no new entries.
@@ -19,7 +19,8 @@ pub(crate) async fn anchor(node: &Node, audit: &AuditLog, rows: &dyn RowStore) -
     let Some(last) = head.count.checked_sub(1).filter(|last| *last >= first) else { return Ok(None) };
     let member = node.config().member.id();
     let Some(role) = node.roles(member)?.pop() else { return Err(NodeError::new(Rule::EventMember)) };
-    let receipt = node.submit_act(member, role, Act::AuditAnchor(AuditAnchor { first, last, head: head.hash })).await?;
+    let receipt =
+        node.submit_act(member, role, Act::AuditAnchor(AuditLogCommitment { first, last, head: head.hash })).await?;
     let value = [node.clock().now().0.to_be_bytes(), head.count.to_be_bytes()].concat();
     rows.put(vec![RowChange { table: TABLE, key: Vec::new(), value: Some(value) }])?;
     Ok(Some(receipt))

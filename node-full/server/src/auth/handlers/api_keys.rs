@@ -3,7 +3,7 @@
 use super::login::{administrator, secret_response};
 use crate::{
     api::problem::Problem,
-    auth::types::api_key::{ApiKeys, NewApiKey},
+    auth::types::api_key::{ApiKeyList, NewApiKey},
     http::{
         app_state::SharedState,
         request::{self, RequestContext},
@@ -19,7 +19,7 @@ use axum::{
 
 /// Lists the keys of the caller's member.
 pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    Ok(response::json(&ApiKeys { keys: app.accounts.api_keys(context.caller()?.member)? }))
+    Ok(response::json(&ApiKeyList { keys: app.accounts.api_keys(context.caller()?.member)? }))
 }
 
 /// Creates a key and returns its secret.

@@ -5,7 +5,8 @@ use crate::{
     auth::{
         service::{accounts::Administrator, login},
         types::account::{
-            AccountUpdate, Accounts, Login, LoginMethods, NewAccount, NewPassword, OpenIdLoginRequest, Renewal,
+            AccountList, AccountUpdate, LoginCredentials, LoginMethods, NewAccount, NewPassword, OpenIdLoginRequest,
+            SessionRenewalRequest,
         },
     },
     http::{
@@ -37,7 +38,7 @@ pub(crate) async fn log_in(
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
-    let login: Login = request::json(&context, &bytes)?;
+    let login: LoginCredentials = request::json(&context, &bytes)?;
     let authenticated = login::authenticate(&app, &login, address_key(origin)).await;
     let authenticated = authenticated.map_err(|error| refused(&app, &login, origin, error))?;
     Ok(response::json(&login::start_session(&app, &authenticated)?))
@@ -61,7 +62,7 @@ pub(crate) async fn begin_openid(
 
 /// Renews a session, or ends it.
 pub(crate) async fn renew(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
-    let Renewal { renewal, end } = request::json(&context, &bytes)?;
+    let SessionRenewalRequest { renewal, end } = request::json(&context, &bytes)?;
     if end {
         app.accounts.end(&renewal);
         return Ok(StatusCode::NO_CONTENT.into_response());
@@ -83,7 +84,7 @@ pub(crate) async fn password(
 
 /// Lists the accounts of the caller's member.
 pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
-    Ok(response::json(&Accounts { accounts: app.accounts.list(context.caller()?.member)? }))
+    Ok(response::json(&AccountList { accounts: app.accounts.list(context.caller()?.member)? }))
 }
 
 /// Creates an account.
@@ -135,10 +136,10 @@ fn address_key(origin: ClientOrigin) -> u64 {
     }
 }
 
-fn refused(app: &AppState, login: &Login, origin: ClientOrigin, error: NodeError) -> Problem {
+fn refused(app: &AppState, login: &LoginCredentials, origin: ClientOrigin, error: NodeError) -> Problem {
     // Badge codes are too long to guess, so the rate limit is checked only after a failure. A correct badge therefore
     // works even when the quota is used up.
-    if matches!(login, Login::Badge { .. })
+    if matches!(login, LoginCredentials::Badge { .. })
         && let Err(limit) = app.auth().limits.check_refused(&RateLimitKey::of(None, origin.address))
     {
         return limit;

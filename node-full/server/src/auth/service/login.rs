@@ -7,7 +7,7 @@ use super::{
 use crate::{
     access::Caller,
     audit::service::{AuditEntry, AuditOutcome, LOGIN_ACTION, actor},
-    auth::types::account::{Login, Session},
+    auth::types::account::{LoginCredentials, Session},
     services::Services,
 };
 use medproof_basics::{clock::Clock, error::Result};
@@ -15,10 +15,14 @@ use tokio::task::block_in_place;
 
 /// Checks the credentials. A failure is recorded in the audit log and counts against the rate limit for the client's IP
 /// `address`.
-pub(crate) async fn authenticate(services: &Services, login: &Login, address: u64) -> Result<AuthenticatedUser> {
+pub(crate) async fn authenticate(
+    services: &Services,
+    login: &LoginCredentials,
+    address: u64,
+) -> Result<AuthenticatedUser> {
     let accounts = &services.accounts;
     let entered = match login {
-        Login::OpenId { code, state } => {
+        LoginCredentials::OpenId { code, state } => {
             block_in_place(|| accounts.log_in_with_identity(services.openid.identify(code, state)?))
         }
         _ => accounts.log_in(login, address).await,
@@ -26,7 +30,7 @@ pub(crate) async fn authenticate(services: &Services, login: &Login, address: u6
     entered.inspect_err(|fault| {
         let actor = match login {
             // Log only existing names, because people sometimes type their password into the name field.
-            Login::Password { name, .. } if accounts.member_of(name).is_some() => name.as_str(),
+            LoginCredentials::Password { name, .. } if accounts.member_of(name).is_some() => name.as_str(),
             _ => "",
         };
         services.audit.refused(actor, LOGIN_ACTION, fault.code().as_str());

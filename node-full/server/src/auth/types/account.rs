@@ -35,7 +35,8 @@ pub struct OpenIdRedirect {
 /// Login credentials.
 #[derive(Clone, Serialize, JsonSchema)]
 #[serde(untagged, deny_unknown_fields)]
-pub enum Login {
+#[schemars(rename = "Login")]
+pub enum LoginCredentials {
     /// A name and a password.
     Password {
         /// The account's name.
@@ -58,7 +59,7 @@ pub enum Login {
 }
 
 /// Written by hand, so that an error names the field that is missing or unknown.
-impl<'de> Deserialize<'de> for Login {
+impl<'de> Deserialize<'de> for LoginCredentials {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let mut fields = BTreeMap::<String, String>::deserialize(deserializer)?;
         let forms: [&'static [&str]; 3] = [&["name", "password"], &["badge"], &["code", "state"]];
@@ -95,7 +96,8 @@ pub struct Session {
 /// A request to renew or end a session.
 #[derive(Clone, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Renewal {
+#[schemars(rename = "Renewal")]
+pub struct SessionRenewalRequest {
     /// The session's renewal token.
     pub renewal: String,
     /// Whether to end the session instead of renewing it.
@@ -117,7 +119,8 @@ pub struct NewPassword {
 
 /// The accounts of the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Accounts {
+#[schemars(rename = "Accounts")]
+pub struct AccountList {
     /// The accounts, sorted by name.
     pub accounts: Vec<Account>,
 }

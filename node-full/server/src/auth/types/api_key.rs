@@ -26,14 +26,14 @@ pub struct ApiKey {
     /// The purpose of use for the key's requests.
     pub purpose: Option<String>,
     /// The time and author of the key's creation.
-    pub created: KeyEvent,
+    pub created: ApiKeyChange,
     /// The time and author of the key's revocation; null while it is valid.
-    pub revoked: Option<KeyEvent>,
+    pub revoked: Option<ApiKeyChange>,
 }
 
 /// The creation or revocation of an API key.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
-pub struct KeyEvent {
+pub struct ApiKeyChange {
     /// The administrator's name.
     pub by: String,
     /// The time, in ms since 1970.
@@ -52,7 +52,7 @@ pub struct CreatedApiKey {
 
 /// The API keys of the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct ApiKeys {
+pub struct ApiKeyList {
     /// Valid and revoked keys, sorted by name and then by creation time.
     pub keys: Vec<ApiKey>,
 }

@@ -5,7 +5,7 @@
 //!
 //! | table | key | value |
 //! |---|---|---|
-//! | actor | member u32 ‖ request id 32 | [`Actor`] as JSON |
+//! | actor | member u32 ‖ request id 32 | [`RequestActor`] as JSON |
 
 use crate::{
     access::{Caller, PurposeOfUse},
@@ -22,14 +22,14 @@ use serde::{Deserialize, Serialize};
 
 /// The person or client application that made a request.
 #[derive(Debug, Deserialize, Serialize)]
-pub(crate) struct Actor {
+pub(crate) struct RequestActor {
     pub(crate) subject: String,
     pub(crate) purpose: Option<PurposeOfUse>,
     /// True for an undo with an amount, where the patient returned the medicine. Other undos correct a mistake.
     pub(crate) is_return: bool,
 }
 
-impl Actor {
+impl RequestActor {
     /// Reads the actor of a request. Returns `None` for events that came from EPCIS documents, other nodes or older
     /// versions of the server.
     pub(crate) fn find(rows: &dyn RowStore, member: MemberId, request: &Digest) -> Result<Option<Self>> {

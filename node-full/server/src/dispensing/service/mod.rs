@@ -17,7 +17,7 @@ pub(crate) use undo::{default_kind, undo, undo_items};
 use crate::{
     access::{Caller, permission},
     api::problem::Problem,
-    dispensing::types::{Dispensing, Dispensings, NewDispensing},
+    dispensing::types::{DispenseRequest, DispensingList, DispensingRecord},
     events::service::call::MemberRequest,
     packs::service::{
         self as packs, ActionRequest, ActionResult, RequestItem,
@@ -27,7 +27,7 @@ use crate::{
     },
     services::Services,
 };
-use actor::Actor;
+use actor::RequestActor;
 use medproof_basics::{code::Code, keyring::to_hex};
 use medproof_core::{
     event::{Event, EventKind},
@@ -46,8 +46,8 @@ pub(crate) async fn dispense<S: ActionParams<Error = Problem> + Copy>(
     services: &Services,
     call: MemberRequest<'_>,
     params: S,
-    request: &NewDispensing,
-) -> Result<Dispensing, Problem> {
+    request: &DispenseRequest,
+) -> Result<DispensingRecord, Problem> {
     let call = actor::ensure_request_id(call)?;
     let patient: ResourceId = request.patient.parse().map_err(|_| Problem::new(Code::RecordPatient))?;
     let pack = block_in_place(|| {
@@ -70,7 +70,7 @@ pub(crate) async fn dispense<S: ActionParams<Error = Problem> + Copy>(
 }
 
 /// Lists the dispensings that the caller's member made from a pack.
-pub(crate) fn list(services: &Services, caller: &Caller, code: &str) -> Result<Dispensings, Problem> {
+pub(crate) fn list(services: &Services, caller: &Caller, code: &str) -> Result<DispensingList, Problem> {
     let view = services.node.view();
     let index = LedgerIndex::new(&view);
     let pack = scanned_pack(&index, code)?;
@@ -85,7 +85,7 @@ pub(crate) fn list(services: &Services, caller: &Caller, code: &str) -> Result<D
         let record = if is_shown { services.records.linked_record(context, &key)? } else { None };
         dispensings.push(response(services, dispensing, record)?);
     }
-    Ok(Dispensings { left: history.leaf.quantity_left, dispensings })
+    Ok(DispensingList { left: history.leaf.quantity_left, dispensings })
 }
 
 /// Submits the dispensing event. Its kind depends on whether it empties the pack, so this retries if another request
@@ -95,7 +95,7 @@ async fn send<S: ActionParams<Error = Problem> + Copy>(
     call: MemberRequest<'_>,
     params: S,
     pack: &PackId,
-    request: &NewDispensing,
+    request: &DispenseRequest,
 ) -> Result<SubmitStatus, Problem> {
     let mut kind = kind_for(services, pack, request.amount)?;
     for _ in 0..MAX_ATTEMPTS {
@@ -120,7 +120,7 @@ fn kind_for(services: &Services, pack: &PackId, amount: Option<NonZeroU16>) -> R
 }
 
 /// Writes the record of a dispensing that is on the ledger.
-fn completed(services: &Services, pack: &PackId, id: &Digest) -> Result<Dispensing, Problem> {
+fn completed(services: &Services, pack: &PackId, id: &Digest) -> Result<DispensingRecord, Problem> {
     let view = services.node.view();
     let index = LedgerIndex::new(&view);
     let history = HistoryReader::new(&index).read(pack)?;
@@ -137,7 +137,7 @@ fn pending(
     id: &Digest,
     event: &Event,
     amount: Option<NonZeroU16>,
-) -> Result<Dispensing, Problem> {
+) -> Result<DispensingRecord, Problem> {
     let view = services.node.view();
     let index = LedgerIndex::new(&view);
     let history = HistoryReader::new(&index).read(pack)?;
@@ -145,24 +145,24 @@ fn pending(
         return completed(services, pack, id);
     }
     let amount = amount.map_or(history.leaf.quantity_left, NonZeroU16::get);
-    let dispensing = history::Dispensing::new(*id, event.head().clone(), amount);
+    let dispensing = history::DispensingEvent::new(*id, event.head().clone(), amount);
     let record = sync::update_record(services, &index, pack, &dispensing)?;
-    Ok(Dispensing { ledger: Some("pending".into()), ..response(services, &dispensing, record)? })
+    Ok(DispensingRecord { ledger: Some("pending".into()), ..response(services, &dispensing, record)? })
 }
 
 fn response(
     services: &Services,
-    dispensing: &history::Dispensing,
+    dispensing: &history::DispensingEvent,
     record: Option<ResourceId>,
-) -> Result<Dispensing, Problem> {
-    Ok(Dispensing {
+) -> Result<DispensingRecord, Problem> {
+    Ok(DispensingRecord {
         id: to_hex(&dispensing.id.0),
         event: to_hex(&dispensing.head.id().0),
         ledger: None,
         time_ms: dispensing.head.time.0,
         amount: dispensing.amount,
         returned: dispensing.returned,
-        staff: Actor::find(&*services.rows, dispensing.head.member, &dispensing.id)?.map(|actor| actor.subject),
+        staff: RequestActor::find(&*services.rows, dispensing.head.member, &dispensing.id)?.map(|actor| actor.subject),
         record: record.map(|record| record.to_string()),
     })
 }

@@ -5,8 +5,8 @@
 //! the two need no coordination.
 
 use crate::{
-    dispensing::service::actor::Actor,
-    packs::service::history::{Dispensing, HistoryReader},
+    dispensing::service::actor::RequestActor,
+    packs::service::history::{DispensingEvent, HistoryReader},
     services::Services,
 };
 use medproof_basics::{
@@ -82,7 +82,7 @@ pub(super) fn apply(services: &Services, events: &[LeafIndex]) -> Result {
                 continue;
             }
             let is_affected =
-                |one: &&Dispensing| if is_reversal { one.returned > 0 } else { one.id == body.idempotency };
+                |one: &&DispensingEvent| if is_reversal { one.returned > 0 } else { one.id == body.idempotency };
             for dispensing in reader.read(&pack)?.dispensings.iter().filter(is_affected) {
                 update_record(services, &index, &pack, dispensing)?;
             }
@@ -97,7 +97,7 @@ pub(super) fn update_record(
     services: &Services,
     index: &LedgerIndex<'_>,
     pack: &PackId,
-    dispensing: &Dispensing,
+    dispensing: &DispensingEvent,
 ) -> Result<Option<ResourceId>> {
     let (records, member, now) = (&services.records, dispensing.head.member, services.node.clock().now());
     let key = DispensingKey::new(member, &dispensing.id, &index.paths().pack(pack));
@@ -122,14 +122,19 @@ pub(super) fn update_record(
 }
 
 /// Returns the actor to record in the patient's access log for a request.
-fn actor_of(services: &Services, member: MemberId, request: &Digest) -> Result<Actor> {
-    let unknown = || Actor { subject: UNKNOWN_ACTOR.into(), purpose: None, is_return: false };
-    Ok(Actor::find(&*services.rows, member, request)?.unwrap_or_else(unknown))
+fn actor_of(services: &Services, member: MemberId, request: &Digest) -> Result<RequestActor> {
+    let unknown = || RequestActor { subject: UNKNOWN_ACTOR.into(), purpose: None, is_return: false };
+    Ok(RequestActor::find(&*services.rows, member, request)?.unwrap_or_else(unknown))
 }
 
 /// Builds the FHIR `MedicationDispense`. It uses the ledger's product and lot data, so that a search after a lot recall
 /// finds the record.
-fn resource(index: &LedgerIndex<'_>, pack: &PackId, dispensing: &Dispensing, patient: ResourceId) -> Result<Value> {
+fn resource(
+    index: &LedgerIndex<'_>,
+    pack: &PackId,
+    dispensing: &DispensingEvent,
+    patient: ResourceId,
+) -> Result<Value> {
     let (path, missing) = (index.paths().pack(pack), || NodeError::new(Code::NodeState).with("leaf", "lot"));
     let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Err(missing()) };
     let Some(Leaf::Lot(lot)) = index.leaf(&leaf.lot.path(&path))? else { return Err(missing()) };

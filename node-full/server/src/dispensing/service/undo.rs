@@ -9,8 +9,8 @@ use crate::{
     access::Caller,
     api::{names::parameter, problem::Problem},
     dispensing::{
-        service::actor::{self, Actor},
-        types::{Dispensing, UndoDispensing},
+        service::actor::{self, RequestActor},
+        types::{DispensingRecord, UndoDispensingRequest},
     },
     events::service::call::{MemberRequest, event_with_receipt},
     packs::service::{
@@ -35,7 +35,7 @@ use std::num::NonZeroU16;
 use tokio::task::block_in_place;
 
 /// A request to put dose units from one dispensing back into the pack.
-struct Reversal {
+struct ReversalRequest {
     pack: PackId,
     dispensing: Digest,
     /// The number of dose units to put back, or `None` for all that have not been returned yet.
@@ -48,14 +48,14 @@ pub(crate) async fn undo(
     services: &Services,
     call: MemberRequest<'_>,
     site: SiteId,
-    request: &UndoDispensing,
-) -> Result<Dispensing, Problem> {
+    request: &UndoDispensingRequest,
+) -> Result<DispensingRecord, Problem> {
     let dispensing = from_hex(&request.dispensing).map(Digest).ok_or_else(|| parameter("dispensing"))?;
     let pack = scanned_pack(&LedgerIndex::new(&services.node.view()), &request.code)?;
-    let reversal = Reversal { pack, dispensing, amount: request.amount, site };
+    let reversal = ReversalRequest { pack, dispensing, amount: request.amount, site };
     reversal.send(services, actor::ensure_request_id(call)?).await?;
     // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
-    Ok(Dispensing { record: None, ..block_in_place(|| completed(services, &reversal.pack, &dispensing))? })
+    Ok(DispensingRecord { record: None, ..block_in_place(|| completed(services, &reversal.pack, &dispensing))? })
 }
 
 /// Undoes the last change to packs and units. If a pack has several dispensings, reverses the caller's most recent one.
@@ -71,7 +71,7 @@ pub(crate) async fn undo_items<S: ActionParams<Error = Problem> + Copy>(
     let mut done = packs::act(services, ActionRequest { call, ..action_request }, items).await?;
     let needs_return = done.left_out.iter().flatten().any(|problem| problem.known() == Some(Code::NodeUndoSingle));
     if let Some(item) = single.filter(|_| needs_return) {
-        let reversal = block_in_place(|| Reversal::by_default(services, &call, &item, params.site()?))?;
+        let reversal = block_in_place(|| ReversalRequest::by_default(services, &call, &item, params.site()?))?;
         done = match reversal.send(services, call).await {
             Ok(receipt) => ActionResult { acted: Some(SubmitStatus::Accepted(receipt)), left_out: vec![None] },
             Err(problem) if problem.status().is_client_error() => {
@@ -100,7 +100,7 @@ pub(crate) fn default_kind(services: &Services, caller: &Caller, items: &[Reques
     target.map_or(number::DISPENSE, |target| target.head.kind)
 }
 
-impl Reversal {
+impl ReversalRequest {
     fn by_default(
         services: &Services,
         call: &MemberRequest<'_>,
@@ -125,7 +125,7 @@ impl Reversal {
             // An attempt from before a restart may have reached the ledger since the check above.
             Err(problem) => return call.sent_before(services)?.map(|(_, receipt)| receipt).ok_or(problem),
         };
-        block_in_place(|| Actor::save(&*services.rows, &call, self.amount.is_some()))?;
+        block_in_place(|| RequestActor::save(&*services.rows, &call, self.amount.is_some()))?;
         let capacity = act.items().map(|items| items.capacity);
         call.send(services, EventBody::new(call.id, act), capacity).await
     }

@@ -4,7 +4,7 @@ use super::HandlerResult;
 use crate::{
     fhir::{
         service::patient_login,
-        types::{Invitation, RedeemInvitation},
+        types::{Invitation, RedeemInvitationRequest},
     },
     http::{
         app_state::SharedState,
@@ -35,6 +35,6 @@ pub(crate) async fn invite(
 
 /// Exchanges an invitation code for a token.
 pub(crate) async fn token(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
-    let redemption: RedeemInvitation = request::json(&context, &bytes)?;
+    let redemption: RedeemInvitationRequest = request::json(&context, &bytes)?;
     Ok(response::json(&patient_login::redeem(&app, &redemption.code)?))
 }

@@ -11,7 +11,7 @@ use crate::{
     },
     inventory::{
         service::overview,
-        types::{NewWard, Wards},
+        types::{NewWard, WardList},
     },
 };
 use axum::{body::Bytes, extract::State, response::Response};
@@ -20,7 +20,7 @@ type HandlerResult = Result<Response, Problem>;
 
 /// Lists the wards.
 pub(crate) async fn wards(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
-    Ok(response::json(&Wards { wards: app.inventory().wards(context.caller()?.member)? }))
+    Ok(response::json(&WardList { wards: app.inventory().wards(context.caller()?.member)? }))
 }
 
 /// Adds, renames or removes a ward, and returns the updated list.

@@ -7,7 +7,7 @@ use crate::{
 };
 use medproof_basics::{clock::format_day, error::Result, rows::RowChange};
 use medproof_core::{
-    encoding::Wire,
+    encoding::WireFormat,
     identity::{Day, MemberId, ProductCode},
     leaf::State,
 };

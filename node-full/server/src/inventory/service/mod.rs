@@ -16,7 +16,7 @@ use medproof_basics::{
     rows::{RowChange, RowStore},
 };
 use medproof_core::{
-    encoding::Wire,
+    encoding::WireFormat,
     event::{Event, EventKind},
     identity::{MemberId, PackId},
     log::LeafIndex,

@@ -8,7 +8,7 @@ use crate::{
     },
     inventory::types::{
         MonthlyReport, NewReorderLevel, ReorderLevels,
-        stock::{OwnStock, Statistics},
+        stock::{MemberStockReport, Statistics},
     },
     packs::types::OpenedPacks,
     services::Services,
@@ -24,7 +24,7 @@ pub(crate) fn own_stock(
     member: MemberId,
     product: Option<&ProductCode>,
     is_by_ward: bool,
-) -> Result<OwnStock, Problem> {
+) -> Result<MemberStockReport, Problem> {
     let (node, view) = (&services.node, services.node.view());
     let index = LedgerIndex::new(&view);
     let mut stock = stock::of_member(&index, member, product)?;
@@ -32,7 +32,7 @@ pub(crate) fn own_stock(
         let (today, parameters) = (day_of(node.clock().now()), node.ledger().parameters(&view)?);
         stock = services.inventory().by_ward(&index, member, (today, parameters.undo_days), stock)?;
     }
-    Ok(OwnStock { stock })
+    Ok(MemberStockReport { stock })
 }
 
 /// Lists a member's partly dispensed packs.

@@ -16,7 +16,8 @@ pub struct Ward {
 
 /// The wards of the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Wards {
+#[schemars(rename = "Wards")]
+pub struct WardList {
     /// The wards, sorted by name.
     pub wards: Vec<Ward>,
 }

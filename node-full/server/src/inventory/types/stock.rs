@@ -30,7 +30,8 @@ pub struct StockRow {
 
 /// The packs of the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct OwnStock {
+#[schemars(rename = "OwnStock")]
+pub struct MemberStockReport {
     /// Pack counts by product and lot.
     pub stock: Vec<StockRow>,
 }

@@ -45,8 +45,8 @@ pub struct NewMedicine {
     pub random_serials: Option<bool>,
     /// The storage limits; `null` for none.
     #[serde(default, deserialize_with = "deserialize_present", skip_serializing_if = "Option::is_none")]
-    #[schemars(with = "Option<Limits>")]
-    pub limits: Option<Option<Limits>>,
+    #[schemars(with = "Option<TemperatureLimits>")]
+    pub limits: Option<Option<TemperatureLimits>>,
     /// The member ID of the new issuer, if the update transfers the product to another member.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub issuer: Option<u32>,
@@ -55,7 +55,8 @@ pub struct NewMedicine {
 /// The storage temperature limits of a medicine.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Limits {
+#[schemars(rename = "Limits")]
+pub struct TemperatureLimits {
     /// The minimum temperature, in tenths of a degree Celsius.
     pub min_decicelsius: i16,
     /// The maximum temperature, in tenths of a degree Celsius.
@@ -94,7 +95,7 @@ pub struct MedicineInfo {
     /// The ATC code.
     pub atc: String,
     /// The storage limits, if any.
-    pub limits: Option<Limits>,
+    pub limits: Option<TemperatureLimits>,
 }
 
 /// A registered product.
@@ -221,7 +222,7 @@ impl From<&ProductInfo> for MedicineInfo {
             pack_size: info.pack_size,
             approval_number: info.approval_number,
             atc: info.atc,
-            limits: info.limits.map(Limits::from),
+            limits: info.limits.map(TemperatureLimits::from),
         }
     }
 }
@@ -232,7 +233,7 @@ impl From<&ProductInfo> for BilingualNames {
     }
 }
 
-impl From<StorageLimits> for Limits {
+impl From<StorageLimits> for TemperatureLimits {
     fn from(limits: StorageLimits) -> Self {
         Self {
             min_decicelsius: limits.min_decicelsius,
@@ -242,8 +243,8 @@ impl From<StorageLimits> for Limits {
     }
 }
 
-impl From<Limits> for StorageLimits {
-    fn from(limits: Limits) -> Self {
+impl From<TemperatureLimits> for StorageLimits {
+    fn from(limits: TemperatureLimits) -> Self {
         Self {
             min_decicelsius: limits.min_decicelsius,
             max_decicelsius: limits.max_decicelsius,

@@ -17,8 +17,8 @@ use medproof_basics::{
     keyring::{bytes_from_hex, from_hex, public_key, to_hex},
 };
 use medproof_core::{
-    certificate::Signers,
-    encoding::Wire,
+    certificate::SignerSet,
+    encoding::WireFormat,
     event::{EventHead, EventKind, MemberRole},
     hash::Digest,
     header::UnixMillis,
@@ -27,7 +27,7 @@ use medproof_core::{
     validators::{Validator, ValidatorSet},
 };
 use medproof_ledger::{
-    author::{EventSequence, SigningIntent},
+    author::{EventSequence, EventSigningParams},
     genesis_file::Role,
 };
 use medproof_rules::{
@@ -92,7 +92,7 @@ impl ApprovalRequest {
     /// event must be sent within a week of `now`.
     pub fn new(
         chain_id: &Digest,
-        intent: SigningIntent,
+        intent: EventSigningParams,
         at: EventSequence,
         now: UnixMillis,
         body: &EventBody,
@@ -288,7 +288,7 @@ fn with_approval(
     new: Vec<Signature>,
 ) -> Result<EventBody> {
     let len = u16::try_from(set.validators().len()).map_err(|_| unreadable("validators"))?;
-    let signers = Signers::new(len, signed).map_err(|cause| unreadable(cause.code()))?;
+    let signers = SignerSet::new(len, signed).map_err(|cause| unreadable(cause.code()))?;
     let mut body = body.clone();
     if let Act::Validators(change) = &mut body.act {
         change.signatures = new;

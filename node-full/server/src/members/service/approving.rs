@@ -10,7 +10,7 @@ use crate::{
 use medproof_basics::{code::Code, error::NodeError, keyring::random, text};
 use medproof_core::{event::MemberRole, hash::Digest, identity::MemberId, validators::ValidatorSet};
 use medproof_ledger::{
-    author::{EventSequence, SigningIntent},
+    author::{EventSequence, EventSigningParams},
     chain,
     genesis_file::Role,
     index::LedgerIndex,
@@ -29,7 +29,7 @@ pub(crate) fn request(
         // Always set a request ID, so that duplicates are detected even without an idempotency key.
         body.idempotency = Digest(random()?);
     }
-    let (node, intent) = (&services.node, SigningIntent { member, role, kind: body.kind() });
+    let (node, intent) = (&services.node, EventSigningParams { member, role, kind: body.kind() });
     let view = node.view();
     let set = chain::signing_set(&view)?;
     require_approvable(services, intent, &body, &set)?;
@@ -42,7 +42,7 @@ pub(crate) fn request(
 /// The check uses an unsigned approval, because without one the rules reject everything from a suspended member.
 fn require_approvable(
     services: &Services,
-    intent: SigningIntent,
+    intent: EventSigningParams,
     body: &EventBody,
     set: &ValidatorSet,
 ) -> Result<(), Problem> {
@@ -77,7 +77,7 @@ pub(crate) async fn send(
     }
     text::check_act(&body.act)?;
     request.check_not_expired(node.clock().now())?;
-    let intent = SigningIntent { member, role: request.role(), kind: body.kind() };
+    let intent = EventSigningParams { member, role: request.role(), kind: body.kind() };
     let event = node.author().sign_at(request.at(), request.not_after(), intent, body.to_bytes())?;
     match node.submit(event).await {
         Ok(receipt) => Ok(receipt),

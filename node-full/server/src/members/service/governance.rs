@@ -7,13 +7,15 @@ use super::{
 use crate::{
     api::{names::parameter, problem::Problem},
     events::service::call::MemberRequest,
-    public::types::chain::{CurrentParameters, NewParameters, NewValidators, ParametersView, SigningSet},
+    public::types::chain::{
+        CurrentParameters, ParameterChangeRequest, ParametersView, ValidatorChangeRequest, ValidatorSetView,
+    },
     services::Services,
 };
 use medproof_basics::{code::Code, keyring::from_hex};
 use medproof_core::{
     keys::PublicKey,
-    leaf::Parameters,
+    leaf::ChainParameters,
     validators::{Validator, ValidatorSet},
 };
 use medproof_ledger::{chain, node::Node};
@@ -23,18 +25,18 @@ use medproof_rules::{
 };
 
 /// Returns the validators that sign the next block.
-pub(crate) fn validators(node: &Node) -> Result<SigningSet, Problem> {
+pub(crate) fn validators(node: &Node) -> Result<ValidatorSetView, Problem> {
     let view = node.view();
     let set = chain::signing_set(&view)?;
     let validators = validators_view(set.validators());
-    Ok(SigningSet { height: chain::tip(&view)?.height().0, validators })
+    Ok(ValidatorSetView { height: chain::tip(&view)?.height().0, validators })
 }
 
 /// Builds the approval request for a new validator set.
 pub(crate) fn propose_validators(
     services: &Services,
     call: &MemberRequest<'_>,
-    new: NewValidators,
+    new: ValidatorChangeRequest,
 ) -> Result<ApprovalRequest, Problem> {
     let validators = new.validators.into_iter().map(|validator| {
         let key = from_hex(&validator.key).map(PublicKey).ok_or_else(|| parameter("key"))?;
@@ -64,7 +66,7 @@ pub(crate) fn parameters(node: &Node) -> Result<CurrentParameters, Problem> {
 pub(crate) fn propose_parameters(
     services: &Services,
     call: &MemberRequest<'_>,
-    new: NewParameters,
+    new: ParameterChangeRequest,
 ) -> Result<ApprovalRequest, Problem> {
     if let Some(version) = new.rules_version {
         if (new.heartbeat_ms, new.undo_days, new.trusting_period_ms) != (None, None, None) {
@@ -74,7 +76,7 @@ pub(crate) fn propose_parameters(
         return request_approval(services, call, EventBody::new(call.id, act));
     }
     let current = services.node.ledger().parameters(&services.node.view())?;
-    let parameters = Parameters {
+    let parameters = ChainParameters {
         heartbeat_ms: new.heartbeat_ms.unwrap_or(current.heartbeat_ms),
         undo_days: new.undo_days.unwrap_or(current.undo_days),
         trusting_period_ms: new.trusting_period_ms.unwrap_or(current.trusting_period_ms),

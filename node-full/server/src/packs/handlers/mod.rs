@@ -17,7 +17,7 @@ use crate::{
     packs::{
         handlers::action_params::ActionQueryParams,
         service::{self, ActionRequest, ActionResult},
-        types::{ItemResult, PackItem, PacksResult},
+        types::{ItemResult, PackActionResult, ScannedItemInput},
     },
 };
 use axum::{
@@ -40,7 +40,7 @@ pub(crate) async fn act(
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let items: Vec<PackItem> = request::json(&context, &bytes)?;
+    let items: Vec<ScannedItemInput> = request::json(&context, &bytes)?;
     let params = ActionQueryParams::new(&app, &context);
     let request = ActionRequest { kind, call: member_request(&context)?, capacity: context.text("capacity"), params };
     let items: Vec<_> = items.into_iter().map(service::RequestItem::from).collect();
@@ -87,16 +87,16 @@ fn build_response(
 
 /// Builds the response body. It has the event's position on the ledger, or is marked as pending if the event is still
 /// queued.
-fn packs_result(acted: &SubmitStatus, kind: EventKind, items: Vec<ItemResult>) -> PacksResult {
+fn packs_result(acted: &SubmitStatus, kind: EventKind, items: Vec<ItemResult>) -> PackActionResult {
     let done =
-        |event| PacksResult { event, height: None, index: None, time_ms: None, ledger: None, kind: kind.0, items };
+        |event| PackActionResult { event, height: None, index: None, time_ms: None, ledger: None, kind: kind.0, items };
     match acted {
         SubmitStatus::Accepted(receipt) => {
             let LedgerReceipt { event, height, index, time_ms } = recorded(receipt);
-            PacksResult { height: Some(height), index: Some(index), time_ms: Some(time_ms), ..done(event) }
+            PackActionResult { height: Some(height), index: Some(index), time_ms: Some(time_ms), ..done(event) }
         }
         SubmitStatus::Waiting(event) => {
-            PacksResult { ledger: Some("pending".into()), ..done(to_hex(&event.head().id().0)) }
+            PackActionResult { ledger: Some("pending".into()), ..done(to_hex(&event.head().id().0)) }
         }
     }
 }
@@ -105,11 +105,11 @@ fn object_fields(value: Value) -> Map<String, Value> {
     if let Value::Object(members) = value { members } else { Map::new() }
 }
 
-impl From<PackItem> for service::RequestItem {
-    fn from(item: PackItem) -> Self {
+impl From<ScannedItemInput> for service::RequestItem {
+    fn from(item: ScannedItemInput) -> Self {
         match item {
-            PackItem::Code(code) => Self { code, amount: None },
-            PackItem::Portion { code, amount } => Self { code, amount },
+            ScannedItemInput::Code(code) => Self { code, amount: None },
+            ScannedItemInput::Portion { code, amount } => Self { code, amount },
         }
     }
 }

@@ -7,7 +7,7 @@ use crate::{
         request::{self, RequestContext, member_request},
         response,
     },
-    packs::{service::verdicts::verdicts, types::PackItem},
+    packs::{service::verdicts::verdicts, types::ScannedItemInput},
 };
 use axum::{body::Bytes, extract::State, response::Response};
 use medproof_basics::code::Code;
@@ -18,8 +18,8 @@ pub(crate) async fn verify(
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let items: Vec<PackItem> = request::json(&context, &bytes)?;
-    let scans: Vec<String> = items.into_iter().map(PackItem::into_code).collect();
+    let items: Vec<ScannedItemInput> = request::json(&context, &bytes)?;
+    let scans: Vec<String> = items.into_iter().map(ScannedItemInput::into_code).collect();
     let work = tokio::task::spawn_blocking(move || {
         let purpose = context.text("purpose").unwrap_or("dispenser");
         Ok(response::json(&verdicts(&app, &member_request(&context)?, &scans, purpose, app.auth().clock.now())?))

@@ -5,9 +5,9 @@ use medproof_core::{event::EventKind, identity::MemberId};
 use medproof_rules::{
     Rule,
     body::{
-        Act, CountryCode, Destroy, DestroyReason, DispensePartly, DispensedPortion, EventItems, Export, ItemsAtSite,
-        Lock, PackHoldReason, Quarantine, Receive, Release, Return, ReturnReason, Ship, SiteId, TakeBack, TradeId,
-        Undo, Unlock, number,
+        Act, CountryCode, Destroy, DestroyReason, DispensedPortion, EventItems, Export, ItemsAtSite, Lock,
+        PackHoldReason, PartialDispenseBody, Quarantine, Receive, Release, Return, ReturnReason, Ship, SiteId,
+        TakeBack, TradeId, Undo, Unlock, number,
     },
 };
 
@@ -59,7 +59,7 @@ pub(crate) fn act<S: ActionParams>(
         number::PUT_AWAY => Act::PutAway(at(items)),
         number::WARD_ISSUE => Act::WardIssue(at(items)),
         number::DISPENSE => Act::Dispense(at(items)),
-        number::DISPENSE_PARTLY => Act::DispensePartly(DispensePartly { site, portions: portions(items)? }),
+        number::DISPENSE_PARTLY => Act::DispensePartly(PartialDispenseBody { site, portions: portions(items)? }),
         number::SAMPLE => Act::Sample(at(items)),
         number::EXPORT => Act::Export(Export { country: params.country()?, site, items }),
         number::DESTROY => {

@@ -5,7 +5,7 @@ use crate::{
     packs::service::scanned::read,
 };
 use medproof_basics::code::Code;
-use medproof_core::{event::EventKind, scan::Reading};
+use medproof_core::{event::EventKind, scan::ScanInterpretation};
 use medproof_ledger::{index::LedgerIndex, items::ItemReference};
 use medproof_rules::{body::number, kind};
 use std::num::NonZeroU16;
@@ -20,7 +20,7 @@ pub(crate) struct RequestItem {
 /// A request item with its parsed scan and, once it is rejected, the reason.
 pub(super) struct ParsedItem {
     /// The parsed scan.
-    pub(super) read: Result<(ItemReference, Reading), Problem>,
+    pub(super) read: Result<(ItemReference, ScanInterpretation), Problem>,
     pub(super) amount: Option<NonZeroU16>,
     pub(super) problem: Option<Problem>,
 }

@@ -10,7 +10,7 @@ use crate::{
         service::call::{MemberRequest, recorded},
         types::LedgerReceipt,
     },
-    packs::types::goods::{NewLot, NewPackAliases, NewPacks, UnitContents},
+    packs::types::goods::{NewLot, NewPackAliases, RegisterPacksRequest, UnitContents},
     services::Services,
 };
 use medproof_core::identity::Serial;
@@ -32,9 +32,9 @@ pub(crate) async fn release_lot(
 pub(crate) async fn register_packs(
     services: &Services,
     call: &MemberRequest<'_>,
-    request: NewPacks,
+    request: RegisterPacksRequest,
 ) -> Result<LedgerReceipt, Problem> {
-    let NewPacks { product, lot, quantity, serials } = request;
+    let RegisterPacksRequest { product, lot, quantity, serials } = request;
     check_scan_count(serials.len())?;
     let serials: Result<Vec<_>, _> = serials.iter().map(|serial| Serial::new(serial)).collect();
     let serials = serials.map_err(|_| parameter("serials"))?;

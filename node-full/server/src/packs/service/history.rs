@@ -1,6 +1,6 @@
 //! A pack's dispensings and returns, derived from its events on the ledger.
 
-use crate::{access::Caller, dispensing::service::actor::Actor};
+use crate::{access::Caller, dispensing::service::actor::RequestActor};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -10,7 +10,7 @@ use medproof_core::{
     event::{EventHead, EventKind},
     hash::Digest,
     identity::PackId,
-    leaf::{self, Leaf, Prior},
+    leaf::{self, Leaf, PriorState},
     log::LeafIndex,
 };
 use medproof_ledger::index::LedgerIndex;
@@ -24,14 +24,14 @@ use std::{collections::HashMap, num::NonZeroU16, rc::Rc};
 #[derive(Debug)]
 pub(crate) struct DispensingHistory {
     pub(crate) leaf: leaf::Pack,
-    pub(crate) dispensings: Vec<Dispensing>,
+    pub(crate) dispensings: Vec<DispensingEvent>,
     /// The index in `dispensings` of the one that an undo event (kind 1006) would reverse.
     undoable: Option<usize>,
 }
 
 /// One event that dispensed all or part of a pack.
 #[derive(Clone, Debug)]
-pub(crate) struct Dispensing {
+pub(crate) struct DispensingEvent {
     /// The request ID in the event's body, or the event ID if there is none. A request ID stays the same if the event
     /// is signed again.
     pub(crate) id: Digest,
@@ -57,7 +57,7 @@ struct DecodedEvent {
     portions: HashMap<PackId, u16>,
 }
 
-impl Dispensing {
+impl DispensingEvent {
     pub(crate) const fn new(id: Digest, head: EventHead, amount: u16) -> Self {
         Self { id, head, site: None, amount, returned: 0, returned_by: None }
     }
@@ -69,13 +69,13 @@ impl Dispensing {
 }
 
 impl DispensingHistory {
-    pub(crate) fn find(&self, id: &Digest) -> Option<&Dispensing> {
+    pub(crate) fn find(&self, id: &Digest) -> Option<&DispensingEvent> {
         self.dispensings.iter().rev().find(|dispensing| dispensing.id == *id)
     }
 
     /// Returns true if an undo event (kind 1006) would reverse `dispensing`, and `amount` is either `None` or the
     /// amount that was dispensed.
-    pub(crate) fn is_undo_exact(&self, dispensing: &Dispensing, amount: Option<NonZeroU16>) -> bool {
+    pub(crate) fn is_undo_exact(&self, dispensing: &DispensingEvent, amount: Option<NonZeroU16>) -> bool {
         let is_last =
             self.undoable.and_then(|at| self.dispensings.get(at)).is_some_and(|last| last.head == dispensing.head);
         is_last && amount.is_none_or(|amount| amount.get() == dispensing.amount)
@@ -84,10 +84,10 @@ impl DispensingHistory {
     /// Picks the dispensing to undo when the request names none: the caller's latest, or else the pack's latest.
     ///
     /// Fails if the right choice is unclear because this node does not know who performed one of the dispensings.
-    pub(crate) fn default_target(&self, rows: &dyn RowStore, caller: &Caller) -> Result<Option<&Dispensing>> {
+    pub(crate) fn default_target(&self, rows: &dyn RowStore, caller: &Caller) -> Result<Option<&DispensingEvent>> {
         let (mut target, mut unknown) = (self.dispensings.last(), Vec::new());
         for dispensing in self.dispensings.iter().rev().filter(|dispensing| dispensing.head.member == caller.member) {
-            match Actor::find(rows, caller.member, &dispensing.id)? {
+            match RequestActor::find(rows, caller.member, &dispensing.id)? {
                 Some(actor) if actor.subject == caller.subject => {
                     target = Some(dispensing);
                     break;
@@ -154,7 +154,7 @@ impl<'a> HistoryReader<'a> {
         let path = self.index.paths().pack(pack);
         let Some(Leaf::Pack(leaf)) = self.index.leaf(&path)? else { return Err(NodeError::new(Rule::PackAbsent)) };
         let steps = self.index.custody(&path)?;
-        let before_last = if let Some(Prior::Undo { quantity, .. }) = leaf.prior { Some(quantity) } else { None };
+        let before_last = if let Some(PriorState::Undo { quantity, .. }) = leaf.prior { Some(quantity) } else { None };
         let mut history = DispensingHistory { leaf, dispensings: Vec::new(), undoable: None };
         // Units removed from the pack so far. The registration is read only if needed, because it is large and may be
         // archived.
@@ -167,8 +167,8 @@ impl<'a> HistoryReader<'a> {
                     let amount = known.map_or_else(|| self.left_after(steps.first().map(|step| step.0), taken), Ok)?;
                     taken += i64::from(amount);
                     history.undoable = Some(history.dispensings.len());
-                    let dispensing = Dispensing::new(event.id, event.head.clone(), amount);
-                    history.dispensings.push(Dispensing { site: event.act.site(), ..dispensing });
+                    let dispensing = DispensingEvent::new(event.id, event.head.clone(), amount);
+                    history.dispensings.push(DispensingEvent { site: event.act.site(), ..dispensing });
                 }
                 number::SAMPLE | number::EXPORT => history.undoable = None,
                 number::UNDO => {

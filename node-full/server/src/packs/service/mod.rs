@@ -16,7 +16,7 @@ pub(crate) use entry::RequestItem;
 use crate::{
     access::{Caller, StaffRole},
     api::{names::parameter, problem::Problem},
-    dispensing::service::actor::{self, Actor},
+    dispensing::service::actor::{self, RequestActor},
     events::service::{call::MemberRequest, outbox::ItemGuard},
     services::Services,
 };
@@ -32,7 +32,7 @@ use medproof_ledger::{
     items::{self, CanonicalItem, ItemReference},
     node::SubmitStatus,
 };
-use medproof_rules::body::{Act, Capacity, DispensedPortion, EventBody, EventItems, PackItem, number};
+use medproof_rules::body::{Act, Capacity, DispensedPortion, EventBody, EventItems, EventPackRef, number};
 use scanned::item_view;
 use serde_json::json;
 use std::time::Duration;
@@ -78,7 +78,7 @@ pub(crate) async fn act<S: ActionParams<Error = Problem>>(
     if matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::UNDO) {
         call = actor::ensure_request_id(call)?;
         let is_return = kind == number::UNDO && items.iter().any(|item| item.amount.is_some());
-        block_in_place(|| Actor::save(&*services.rows, &call, is_return))?;
+        block_in_place(|| RequestActor::save(&*services.rows, &call, is_return))?;
     }
     let action = PackAction { services, kind, call, capacity: capacity(kind, call.caller, named)?, params };
     let mut entries = action.entries(items);
@@ -297,7 +297,7 @@ fn portions(
     entries: &[ParsedItem],
     places: &[(usize, CanonicalItem)],
 ) -> Result<Vec<DispensedPortion>, Problem> {
-    let portion = |item: PackItem| {
+    let portion = |item: EventPackRef| {
         let place = places.iter().find(|(_, name)| matches!(name, CanonicalItem::Pack(pack) if *pack == item.pack));
         let amount = place.and_then(|(place, _)| entries.get(*place)).and_then(|entry| entry.amount);
         let (Some(amount), Some(salt)) = (amount, item.salt) else { return Err(parameter("amount")) };

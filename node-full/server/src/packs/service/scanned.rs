@@ -9,7 +9,7 @@ use medproof_basics::{code::Code, error::Result};
 use medproof_core::{
     identity::PackId,
     prove::{judge_own, scan_keys},
-    scan::{Mode, Reading, Scan, Target, parse},
+    scan::{ParseMode, Scan, ScanInterpretation, ScanTarget, parse},
     verdict::{self, Policy, Purpose, Verdict, codes, fits, settle},
 };
 use medproof_ledger::{chain::tip, index::LedgerIndex, items::ItemReference, proofs};
@@ -23,10 +23,13 @@ pub(crate) fn subject(index: &LedgerIndex<'_>, scan: &str) -> std::result::Resul
 
 /// Returns the scanned pack or unit, and the data parsed from the scan.
 ///
-/// If the scan can be parsed in several ways, uses the [`Reading`] that the core verifier selects. If it has several
+/// If the scan can be parsed in several ways, uses the [`ScanInterpretation`] that the core verifier selects. If it has several
 /// codes for a pack, uses the first one that is registered.
-pub(crate) fn read(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<(ItemReference, Reading), Problem> {
-    let scan = parse(scan, Mode::Tolerant);
+pub(crate) fn read(
+    index: &LedgerIndex<'_>,
+    scan: &str,
+) -> std::result::Result<(ItemReference, ScanInterpretation), Problem> {
+    let scan = parse(scan, ParseMode::Tolerant);
     if let Scan::Unreadable(error) = scan {
         return Err(Problem::new(error));
     }
@@ -39,10 +42,13 @@ pub(crate) fn read(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<(
 
 /// Selects one of the possible parses of an ambiguous scan. Fails if the scan could refer to more than one pack, even
 /// if their verdicts are the same.
-fn select_reading(index: &LedgerIndex<'_>, readings: &[Reading]) -> std::result::Result<Reading, Problem> {
+fn select_reading(
+    index: &LedgerIndex<'_>,
+    readings: &[ScanInterpretation],
+) -> std::result::Result<ScanInterpretation, Problem> {
     let verdicts = readings.iter().map(|reading| local_verdict(index, reading)).collect::<Result<Vec<_>>>()?;
     let fitting = readings.iter().zip(&verdicts).filter(|(_, verdict)| fits(verdict));
-    let fitting: Vec<&Target> = fitting.map(|(reading, _)| &reading.target).collect();
+    let fitting: Vec<&ScanTarget> = fitting.map(|(reading, _)| &reading.target).collect();
     let is_one = fitting.iter().all(|target| fitting.first() == Some(target));
     let settled = settle(readings, &verdicts);
     if settled.verdict.reasons.contains(&codes::TYPED) {
@@ -52,16 +58,16 @@ fn select_reading(index: &LedgerIndex<'_>, readings: &[Reading]) -> std::result:
 }
 
 /// Returns the verdict that a client would reach for this parsed scan by verifying a proof.
-fn local_verdict(index: &LedgerIndex<'_>, reading: &Reading) -> Result<Verdict> {
+fn local_verdict(index: &LedgerIndex<'_>, reading: &ScanInterpretation) -> Result<Verdict> {
     let facts = proofs::facts(index.view(), &scan_keys(reading))?;
-    let policy = Policy::new(Purpose::Dispenser, verdict::Mode::Online);
+    let policy = Policy::new(Purpose::Dispenser, verdict::ProofSourceMode::Online);
     Ok(judge_own(reading, facts, tip(index.view())?, &policy))
 }
 
-fn subject_of(index: &LedgerIndex<'_>, reading: &Reading) -> Result<Option<ItemReference>> {
+fn subject_of(index: &LedgerIndex<'_>, reading: &ScanInterpretation) -> Result<Option<ItemReference>> {
     Ok(match &reading.target {
-        Target::Pack(packs) => first_registered(index, packs)?.map(ItemReference::Pack),
-        Target::Unit(sscc) => Some(ItemReference::Unit(*sscc)),
+        ScanTarget::Pack(packs) => first_registered(index, packs)?.map(ItemReference::Pack),
+        ScanTarget::Unit(sscc) => Some(ItemReference::Unit(*sscc)),
         _ => None,
     })
 }
@@ -93,7 +99,7 @@ fn first_registered(index: &LedgerIndex<'_>, packs: &[PackId]) -> Result<Option<
 }
 
 /// Returns the first mismatch between a pack's printed data and the ledger, checking codes, then lot, then expiry date.
-pub(crate) fn printed_data_mismatch(index: &LedgerIndex<'_>, reading: &Reading) -> Result<Option<Rule>> {
+pub(crate) fn printed_data_mismatch(index: &LedgerIndex<'_>, reading: &ScanInterpretation) -> Result<Option<Rule>> {
     let reasons = local_verdict(index, reading)?.reasons;
     let differing = [Rule::CodesDiffer, Rule::LotMismatch, Rule::ExpiryMismatch];
     Ok(differing.into_iter().find(|rule| reasons.contains(&rule.code())))

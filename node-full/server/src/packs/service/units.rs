@@ -12,7 +12,9 @@ use medproof_ledger::{
     node::Node,
     proofs::check_scan_count,
 };
-use medproof_rules::body::{Act, Aggregate, AliasPair, Capacity, Disaggregate, Dissolve, EventItems, PackAlias};
+use medproof_rules::body::{
+    Act, AggregationBody, AliasPair, Capacity, DisaggregationBody, Dissolve, EventItems, PackAlias,
+};
 
 /// Builds the action that registers pack aliases. Each pair has the scan of the new code, then that of the known code.
 pub(crate) fn aliases<'s>(node: &Node, scans: impl Iterator<Item = (&'s str, &'s str)>) -> Result<Act, Problem> {
@@ -33,7 +35,7 @@ pub(crate) fn packing(node: &Node, sscc: &str, scans: &[String]) -> Result<Act, 
     let (unit, subjects) = (names::sscc(sscc)?, subjects(&index, scans)?);
     let (unit, unit_salt) = items::unit_to_pack(&index, unit)?;
     let items = resolve_all(&index, &subjects)?;
-    Ok(Act::Aggregate(Aggregate { unit, unit_salt, items }))
+    Ok(Act::Aggregate(AggregationBody { unit, unit_salt, items }))
 }
 
 /// Builds the action that removes the scanned items from a unit, or all items if there are no scans.
@@ -47,7 +49,7 @@ pub(crate) fn unpacking(node: &Node, sscc: &str, scans: &[String]) -> Result<Act
         return Ok(Act::Dissolve(Dissolve { unit: unit.unit, salt }));
     }
     let items = items::without_salts(resolve_all(&index, &subjects)?);
-    Ok(Act::Disaggregate(Disaggregate { unit: unit.unit, unit_salt: salt, items }))
+    Ok(Act::Disaggregate(DisaggregationBody { unit: unit.unit, unit_salt: salt, items }))
 }
 
 fn subjects(index: &LedgerIndex<'_>, scans: &[String]) -> Result<Vec<ItemReference>, Problem> {

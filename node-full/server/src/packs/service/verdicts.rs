@@ -5,7 +5,7 @@ use super::{scanned, undoable::undoable};
 use crate::{
     api::problem::Problem,
     events::service::call::MemberRequest,
-    packs::types::{NodeVerdict, Verdicts},
+    packs::types::{NodeVerdict, VerdictList},
     services::Services,
 };
 use medproof_basics::code::Code;
@@ -14,7 +14,7 @@ use medproof_core::{
     encoding::Message,
     header::UnixMillis,
     plain::{Client, ManySettled, Policy, Settled, scan_codes},
-    proof::{Key, MAX_KEYS, Proof},
+    proof::{LookupKey, MAX_KEYS, Proof},
 };
 use medproof_ledger::{
     chain::tip,
@@ -33,14 +33,14 @@ pub(crate) fn verdicts(
     scans: &[String],
     purpose: &str,
     now: UnixMillis,
-) -> Result<Verdicts, Problem> {
+) -> Result<VerdictList, Problem> {
     proofs::check_scan_count(scans.len())?;
     let (view, anchor) = (services.node.view(), services.node.anchors().in_use());
     let many = VerdictContext { view: &view, anchor: &anchor, purpose, now }.settle(scans)?;
     let responses =
         many.settled.iter().zip(scans).map(|(settled, scan)| verdict_response(services, call, settled, scan));
     let verdicts = responses.collect::<Result<_, _>>()?;
-    Ok(Verdicts { verdicts, contents: json!(many.contents), height: tip(&view)?.height().0 })
+    Ok(VerdictList { verdicts, contents: json!(many.contents), height: tip(&view)?.height().0 })
 }
 
 /// The ledger state, trust anchor, purpose and time used to compute verdicts.
@@ -69,14 +69,14 @@ impl VerdictContext<'_> {
         Ok(many)
     }
 
-    fn settle_with_one_proof(&self, scans: &[String], key_sets: &[Vec<Key>]) -> Result<ManySettled, Problem> {
+    fn settle_with_one_proof(&self, scans: &[String], key_sets: &[Vec<LookupKey>]) -> Result<ManySettled, Problem> {
         let proof = proofs::prove(self.view, key_sets, Some(self.anchor.header().height()))?;
         verify_as_client(self.anchor, scans, &proof, self.purpose, self.now)
     }
 }
 
 /// Returns the ledger keys to prove for every possible parse of every scan. Fails at the first unreadable scan.
-fn keys_for_scans(scans: &[String]) -> Result<Vec<Vec<Key>>, Problem> {
+fn keys_for_scans(scans: &[String]) -> Result<Vec<Vec<LookupKey>>, Problem> {
     let mut key_sets = Vec::with_capacity(scans.len());
     for scan in scans {
         let codes = scan_codes(scan);

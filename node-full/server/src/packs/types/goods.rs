@@ -19,7 +19,8 @@ pub struct NewLot {
 /// Packs of a lot to register.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct NewPacks {
+#[schemars(rename = "NewPacks")]
+pub struct RegisterPacksRequest {
     /// The product's code.
     pub product: String,
     /// The lot, which has been released.

@@ -13,7 +13,8 @@ use std::{fmt, num::NonZeroU16};
 /// A scanned pack or unit, optionally with an amount to take from the pack.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[serde(untagged, deny_unknown_fields)]
-pub enum PackItem {
+#[schemars(rename = "PackItem")]
+pub enum ScannedItemInput {
     /// A scan.
     Code(String),
     /// A scan with the number of doses, such as tablets, taken from the pack.
@@ -26,7 +27,7 @@ pub enum PackItem {
     },
 }
 
-impl PackItem {
+impl ScannedItemInput {
     /// Returns the scanned code.
     pub(crate) fn into_code(self) -> String {
         match self {
@@ -36,29 +37,29 @@ impl PackItem {
 }
 
 /// Implemented manually because the derive for an untagged enum does not report which field is invalid.
-impl<'de> Deserialize<'de> for PackItem {
+impl<'de> Deserialize<'de> for ScannedItemInput {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         #[derive(Deserialize)]
         #[serde(deny_unknown_fields)]
-        struct Portion {
+        struct ScanWithAmount {
             code: String,
             amount: Option<NonZeroU16>,
         }
         struct ItemVisitor;
         impl<'de> Visitor<'de> for ItemVisitor {
-            type Value = PackItem;
+            type Value = ScannedItemInput;
 
             fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
                 formatter.write_str("a scan, or an object with `code` and `amount`")
             }
 
-            fn visit_str<E>(self, code: &str) -> Result<PackItem, E> {
-                Ok(PackItem::Code(code.to_owned()))
+            fn visit_str<E>(self, code: &str) -> Result<ScannedItemInput, E> {
+                Ok(ScannedItemInput::Code(code.to_owned()))
             }
 
-            fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<PackItem, A::Error> {
-                let Portion { code, amount } = Portion::deserialize(MapAccessDeserializer::new(map))?;
-                Ok(PackItem::Portion { code, amount })
+            fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<ScannedItemInput, A::Error> {
+                let ScanWithAmount { code, amount } = ScanWithAmount::deserialize(MapAccessDeserializer::new(map))?;
+                Ok(ScannedItemInput::Portion { code, amount })
             }
         }
         deserializer.deserialize_any(ItemVisitor)
@@ -68,7 +69,7 @@ impl<'de> Deserialize<'de> for PackItem {
 /// The result of an action on packs and units.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "PacksDone")]
-pub struct PacksResult {
+pub struct PackActionResult {
     /// The event's id, hexadecimal.
     pub event: String,
     /// The height of its block, once the ledger has it.
@@ -140,7 +141,8 @@ pub struct WaitingEvent {
 
 /// Verdicts for clients that cannot verify proofs themselves.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct Verdicts {
+#[schemars(rename = "Verdicts")]
+pub struct VerdictList {
     /// One for each scan.
     pub verdicts: Vec<NodeVerdict>,
     /// For a unit scanned with its packs: whether they match the contents recorded on the ledger.

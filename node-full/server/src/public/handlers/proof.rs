@@ -8,7 +8,7 @@ use crate::{
         response::{self, BUCKET, JSON, PROOF, ResponseFormat, negotiate},
     },
     public::{
-        service::proofs::{self, BucketSource, GuessQuota},
+        service::proofs::{self, BucketProofContext, GuessQuota},
         types::proof::{BucketView, ProofRequest, ProofView},
     },
 };
@@ -69,7 +69,7 @@ pub(crate) async fn bucket(
     let bits =
         bits.parse().ok().filter(|bits| (MIN_BITS..=MAX_BITS).contains(bits)).ok_or_else(|| parameter("bits"))?;
     let prefix = prefix(bits, &hex).ok_or_else(|| parameter("prefix"))?;
-    let source = BucketSource::find(&app.node, &product)?;
+    let source = BucketProofContext::find(&app.node, &product)?;
     let bucket = source.bucket(prefix, context.optional("have")?.map(Height))?;
     if form == ResponseFormat::Bytes {
         return Ok(response::message(&bucket, BUCKET));

@@ -9,7 +9,7 @@ use crate::{
     http::{app_state::SharedState, request::RequestContext, response},
     public::{
         service::verification::{self, VerificationRequest, own_gln},
-        types::verification::Connectivity,
+        types::verification::ConnectivityResponse,
     },
 };
 use axum::{
@@ -23,7 +23,7 @@ use medproof_core::identity::{Lot, Serial};
 pub(crate) async fn connectivity(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     check_gln(context.text("reqGLN"))?;
     gtin(context.text("gtin").unwrap_or_default())?;
-    Ok(private_json(&Connectivity { responder_gln: own_gln(&app.node)? }))
+    Ok(private_json(&ConnectivityResponse { responder_gln: own_gln(&app.node)? }))
 }
 
 /// Checks whether a pack is registered with the given lot number and expiry date.

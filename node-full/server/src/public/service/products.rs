@@ -7,7 +7,7 @@ use crate::{
 use medproof_core::{
     header::Height,
     identity::ProductCode,
-    proof::{Key, Proof},
+    proof::{LookupKey, Proof},
 };
 use medproof_ledger::{index::LedgerIndex, node::Node, proofs};
 use medproof_rules::Rule;
@@ -22,5 +22,5 @@ pub(crate) fn find(node: &Node, code: &ProductCode) -> Result<Product, Problem> 
 
 /// Builds the proof of a product's leaf.
 pub(crate) fn prove(node: &Node, code: ProductCode, client_height: Option<Height>) -> Result<Proof, Problem> {
-    Ok(proofs::prove(&node.view(), &[vec![Key::Product(code)]], client_height)?)
+    Ok(proofs::prove(&node.view(), &[vec![LookupKey::Product(code)]], client_height)?)
 }

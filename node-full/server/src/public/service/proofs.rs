@@ -6,8 +6,8 @@ use medproof_core::{
     bucket::Bucket,
     header::Height,
     identity::{Lot, ProductCode},
-    notice::Notice,
-    proof::{Key, Proof},
+    notice::RecallNotice,
+    proof::{LookupKey, Proof},
     state::Prefix,
 };
 use medproof_ledger::{index::LedgerIndex, node::Node, notices, proofs};
@@ -19,12 +19,12 @@ use medproof_store::StoreView;
 pub(crate) type GuessQuota<'a> = Option<Box<dyn FnOnce(usize) -> Result<(), Problem> + 'a>>;
 
 /// A product with random serials, and the snapshot of the ledger in which it was found.
-pub(crate) struct BucketSource {
+pub(crate) struct BucketProofContext {
     view: StoreView,
     product: ProductCode,
 }
 
-impl BucketSource {
+impl BucketProofContext {
     /// Looks up a product. Fails if its serials are guessable, because a bucket would not hide them.
     pub(crate) fn find(node: &Node, product: &ProductCode) -> Result<Self, Problem> {
         let view = node.view();
@@ -58,7 +58,7 @@ pub(crate) fn prove(
 
 /// Builds the proof of the commitment to a patient's record.
 pub(crate) fn prove_record(node: &Node, record: [u8; 32], client_height: Option<Height>) -> Result<Proof, Problem> {
-    Ok(proofs::prove(&node.view(), &[vec![Key::Record(record)]], client_height)?)
+    Ok(proofs::prove(&node.view(), &[vec![LookupKey::Record(record)]], client_height)?)
 }
 
 /// Returns the recall notice of a product or lot.
@@ -67,14 +67,14 @@ pub(crate) fn notice(
     product: ProductCode,
     lot: Option<Lot>,
     client_height: Option<Height>,
-) -> Result<Notice, Problem> {
+) -> Result<RecallNotice, Problem> {
     notices::notice(&node.view(), product, lot, client_height)?.ok_or_else(|| Problem::new(Code::RequestNotFound))
 }
 
 /// Counts the packs and units in `keys` that have guessable serials, and charges that number to `quota`.
 pub(super) fn count_guessable<'k>(
     index: &LedgerIndex<'_>,
-    keys: impl Iterator<Item = &'k Key>,
+    keys: impl Iterator<Item = &'k LookupKey>,
     quota: GuessQuota<'_>,
 ) -> Result<(), Problem> {
     let Some(charge) = quota else { return Ok(()) };
@@ -82,9 +82,9 @@ pub(super) fn count_guessable<'k>(
     for key in keys {
         guessable += usize::from(match key {
             // Unknown products count as guessable too.
-            Key::Pack(pack) => !index.product(&pack.product)?.is_some_and(|(_, leaf)| leaf.random_serials),
+            LookupKey::Pack(pack) => !index.product(&pack.product)?.is_some_and(|(_, leaf)| leaf.random_serials),
             // Cases and pallets have sequential numbers.
-            Key::Unit(_) => true,
+            LookupKey::Unit(_) => true,
             _ => false,
         });
     }

@@ -14,7 +14,7 @@ use medproof_basics::{
 use medproof_core::{
     client::TrustError,
     encoding::Message,
-    fork::Fork,
+    fork::ForkEvidence,
     header::UnixMillis,
     scan::ScanError,
     text::{FRAGMENT_PREFIX, to_fragment},
@@ -44,7 +44,8 @@ pub(crate) fn report(
 
 /// Verifies evidence of a fork (two certified headers at the same height) and raises an alert.
 pub(crate) fn fork(services: &Services, bytes: &[u8], now: UnixMillis) -> Result<SubmissionReceipt, Problem> {
-    let fork = Fork::from_bytes(bytes).map_err(|cause| Problem::new(Code::RequestBody).with("cause", cause.code()))?;
+    let fork =
+        ForkEvidence::from_bytes(bytes).map_err(|cause| Problem::new(Code::RequestBody).with("cause", cause.code()))?;
     fork.verify().map_err(|cause| Problem::new(Code::RequestBody).with("cause", cause.code()))?;
     let (view, height) = (services.node.view(), fork.height());
     let own = view.header(height).map_err(NodeError::from)?;

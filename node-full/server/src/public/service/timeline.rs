@@ -6,7 +6,7 @@ use crate::{
     public::types::proof::{LogEntryView, Timeline, TimelineStep, TimelineUnit},
 };
 use medproof_basics::{clock, error::NodeError, keyring::to_hex};
-use medproof_core::{custody::Step, encoding::Wire, event::LogEntry, log::LeafIndex};
+use medproof_core::{custody::CustodyStep, encoding::WireFormat, event::LogEntry, log::LeafIndex};
 use medproof_ledger::{bundles, chain::tip, index::LedgerIndex, node::Node, proofs};
 use medproof_rules::Rule;
 use medproof_store::StoreView;
@@ -33,11 +33,11 @@ pub(crate) fn entry_view(entry: &LogEntry) -> LogEntryView {
     }
 }
 
-fn step_view(view: &StoreView, log_index: LeafIndex, step: &Step) -> Result<TimelineStep, Problem> {
+fn step_view(view: &StoreView, log_index: LeafIndex, step: &CustodyStep) -> Result<TimelineStep, Problem> {
     let entry = step.entry();
     let height = view.height_of(log_index).map_err(NodeError::from)?;
     let unit = match step {
-        Step::Unit(path, unit, _) => {
+        CustodyStep::Unit(path, unit, _) => {
             Some(TimelineUnit { path: to_hex(path.as_bytes()), events: unit.events, hash: to_hex(&unit.hash.0) })
         }
         _ => None,

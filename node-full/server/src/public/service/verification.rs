@@ -4,7 +4,7 @@ use super::proofs::{self, GuessQuota};
 use crate::{
     api::problem::Problem,
     packs::service::verdicts,
-    public::types::verification::{Verification, VerificationData},
+    public::types::verification::{VerificationData, VerificationResponse},
     status::service as status,
 };
 use medproof_basics::code::Code;
@@ -12,7 +12,7 @@ use medproof_core::{
     header::UnixMillis,
     identity::{Lot, Serial},
     plain::Settled,
-    scan::{self, Mode, Reading},
+    scan::{self, ParseMode, ScanInterpretation},
     verdict::codes::{vrs_additional_info, vrs_failure_reason},
 };
 use medproof_ledger::node::Node;
@@ -37,7 +37,7 @@ pub(crate) fn verify(
     request: VerificationRequest<'_>,
     now: UnixMillis,
     quota: GuessQuota<'_>,
-) -> Result<Verification, Problem> {
+) -> Result<VerificationResponse, Problem> {
     let VerificationRequest { gtin, lot, serial, expiry, corr_uuid, responder_gln } = request;
     // Build the text that a scanner would read from the pack.
     let scan = exact_code(format!("]d201{gtin}17{expiry}10{}\u{1d}21{}", lot.as_str(), serial.as_str()));
@@ -50,7 +50,7 @@ pub(crate) fn verify(
     if axes.freshness != Some("fresh") && status::is_late(node, axes.age_ms.unwrap_or(0))? {
         return Err(Problem::new(Code::NodeOutdated));
     }
-    Ok(Verification {
+    Ok(VerificationResponse {
         verification_timestamp: format_timestamp(now),
         responder_gln,
         corr_uuid: corr_uuid.to_owned(),
@@ -66,8 +66,8 @@ pub(crate) fn own_gln(node: &Node) -> Result<String, Problem> {
 /// Rewrites a scan so that it can only be parsed literally. The request gives each field explicitly, so the parser must
 /// not try to correct scanner errors.
 fn exact_code(scan: String) -> String {
-    let readings = scan::parse(&scan, Mode::Tolerant).plausible();
-    readings.iter().find(|reading| reading.repairs.is_empty()).and_then(Reading::code).unwrap_or(scan)
+    let readings = scan::parse(&scan, ParseMode::Tolerant).plausible();
+    readings.iter().find(|reading| reading.repairs.is_empty()).and_then(ScanInterpretation::code).unwrap_or(scan)
 }
 
 /// Reports success only if the proof shows exactly this pack, with this lot and expiry.

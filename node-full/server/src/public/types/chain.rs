@@ -1,6 +1,6 @@
 //! API types for the chain's trust anchor, headers, validators and parameters.
 
-use medproof_core::leaf::Parameters;
+use medproof_core::leaf::ChainParameters;
 use medproof_ledger::health::NetworkHealth;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -55,7 +55,8 @@ pub struct UpdateView {
 
 /// The current validator set.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct SigningSet {
+#[schemars(rename = "SigningSet")]
+pub struct ValidatorSetView {
     /// The height of the newest block.
     pub height: u64,
     /// The validators that sign the next block.
@@ -75,7 +76,8 @@ pub struct ValidatorView {
 /// A request to replace the validator set.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct NewValidators {
+#[schemars(rename = "NewValidators")]
+pub struct ValidatorChangeRequest {
     /// The complete new set.
     pub validators: Vec<ValidatorView>,
 }
@@ -105,7 +107,8 @@ pub struct CurrentParameters {
 /// A request to change the chain parameters. Omitted ones are left unchanged.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct NewParameters {
+#[schemars(rename = "NewParameters")]
+pub struct ParameterChangeRequest {
     /// The idle time after which an empty block is produced, in ms.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub heartbeat_ms: Option<u32>,
@@ -123,7 +126,7 @@ pub struct NewParameters {
 /// The liveness response: the process is running.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "Live")]
-pub struct Liveness {
+pub struct LivenessResponse {
     /// Always `live`.
     pub status: String,
 }
@@ -131,7 +134,7 @@ pub struct Liveness {
 /// The readiness response: the node is serving and its newest header is recent.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "Ready")]
-pub struct Readiness {
+pub struct ReadinessResponse {
     /// Always `ready`.
     pub status: String,
     /// The height of the newest block.
@@ -142,8 +145,8 @@ pub struct Readiness {
     pub network: NetworkHealth,
 }
 
-impl From<&Parameters> for ParametersView {
-    fn from(parameters: &Parameters) -> Self {
+impl From<&ChainParameters> for ParametersView {
+    fn from(parameters: &ChainParameters) -> Self {
         Self {
             heartbeat_ms: parameters.heartbeat_ms,
             undo_days: parameters.undo_days,

@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 /// The response to a connectivity check.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Connectivity {
+#[schemars(rename = "Connectivity")]
+pub struct ConnectivityResponse {
     /// The responder's GLN.
     #[serde(rename = "responderGLN")]
     pub responder_gln: String,
@@ -15,7 +16,8 @@ pub struct Connectivity {
 /// The result of checking a pack's printed data against the ledger.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub struct Verification {
+#[schemars(rename = "Verification")]
+pub struct VerificationResponse {
     /// The time of the lookup, with millisecond precision.
     pub verification_timestamp: String,
     /// The responder's GLN.

@@ -2,7 +2,9 @@
 
 pub mod network;
 
-use crate::{api::problem::Problem, public::types::chain::Readiness, services::Services, status::types::NodeHealth};
+use crate::{
+    api::problem::Problem, public::types::chain::ReadinessResponse, services::Services, status::types::NodeHealth,
+};
 use medproof_basics::{code::Code, error::NodeError, messages::Language};
 use medproof_core::{
     header::{Header, Height, UnixMillis},
@@ -11,7 +13,11 @@ use medproof_core::{
 use medproof_ledger::{backup, chain::tip, node::Node};
 
 /// Checks that the newest block is recent and that the node's clock agrees with its peers.
-pub(crate) fn readiness(services: &Services, now: UnixMillis, language: Language) -> Result<Readiness, Problem> {
+pub(crate) fn readiness(
+    services: &Services,
+    now: UnixMillis,
+    language: Language,
+) -> Result<ReadinessResponse, Problem> {
     let header = tip(&services.node.view())?.clone();
     let age_ms = age(now, header.time());
     let network = network::health(&services.node, &services.witnesses, language)?;
@@ -22,7 +28,7 @@ pub(crate) fn readiness(services: &Services, now: UnixMillis, language: Language
             .extra("network", serde_json::json!(network))
             .retry_after_s(5));
     }
-    Ok(Readiness { status: "ready".into(), height: header.height().0, age_ms, network })
+    Ok(ReadinessResponse { status: "ready".into(), height: header.height().0, age_ms, network })
 }
 
 /// Reports on blocks, disk space and backups.

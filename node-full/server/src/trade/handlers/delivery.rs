@@ -7,7 +7,7 @@ use crate::{
         request::{self, RequestContext},
         response,
     },
-    packs::types::PackItem,
+    packs::types::ScannedItemInput,
     trade::service::delivery,
 };
 use axum::{body::Bytes, extract::State, response::Response};
@@ -18,8 +18,8 @@ pub(crate) async fn check(
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let items: Vec<PackItem> = request::json(&context, &bytes)?;
-    let scans: Vec<String> = items.into_iter().map(PackItem::into_code).collect();
+    let items: Vec<ScannedItemInput> = request::json(&context, &bytes)?;
+    let scans: Vec<String> = items.into_iter().map(ScannedItemInput::into_code).collect();
     let (member, advice) = (context.caller()?.member, context.text("advice"));
     Ok(response::json(&delivery::report(&app.node, member, advice, &scans, context.language)?))
 }

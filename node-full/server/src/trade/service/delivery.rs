@@ -17,7 +17,7 @@ use medproof_basics::{clock, code::Code, messages::Language};
 use medproof_core::{
     identity::{MemberId, PackId},
     leaf::Leaf,
-    scan::Reading,
+    scan::ScanInterpretation,
 };
 use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::Node};
 use medproof_rules::{
@@ -188,7 +188,7 @@ impl ScanResults {
         &mut self,
         index: &LedgerIndex<'_>,
         shipment: &Shipment,
-        (place, scanned, reading): (usize, &PackId, &Reading),
+        (place, scanned, reading): (usize, &PackId, &ScanInterpretation),
     ) -> Result<(), Problem> {
         let Some(pack) = index.canonical_pack(scanned)? else {
             let is_known = index.product(&scanned.product)?.is_some();

@@ -9,7 +9,7 @@
 use super::{AccountStore, Administrator, MAX_NAME_CHARS, key};
 use crate::{
     access::{Caller, PurposeOfUse, StaffRole},
-    auth::types::api_key::{ApiKey, CreatedApiKey, KeyEvent, NewApiKey},
+    auth::types::api_key::{ApiKey, ApiKeyChange, CreatedApiKey, NewApiKey},
 };
 use medproof_basics::{
     clock::Clock,
@@ -28,8 +28,8 @@ struct StoredKey {
     member: u32,
     staff: Vec<StaffRole>,
     purpose: Option<PurposeOfUse>,
-    created: KeyEvent,
-    revoked: Option<KeyEvent>,
+    created: ApiKeyChange,
+    revoked: Option<ApiKeyChange>,
 }
 
 impl AccountStore {
@@ -122,8 +122,8 @@ impl StoredKey {
     }
 }
 
-fn event(admin: &Administrator<'_>) -> KeyEvent {
-    KeyEvent { by: admin.caller.subject.clone(), time_ms: Clock::wall().now().0 }
+fn event(admin: &Administrator<'_>) -> ApiKeyChange {
+    ApiKeyChange { by: admin.caller.subject.clone(), time_ms: Clock::wall().now().0 }
 }
 
 /// Accepts names that are safe in a URL path and on a terminal.

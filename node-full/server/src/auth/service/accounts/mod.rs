@@ -18,7 +18,7 @@ use super::token::TokenVerifier;
 use crate::{
     access::{Caller, PurposeOfUse, StaffRole},
     auth::types::{
-        account::{Account, AccountUpdate, AccountWithCredentials, Login, NewAccount, NewPassword},
+        account::{Account, AccountUpdate, AccountWithCredentials, LoginCredentials, NewAccount, NewPassword},
         api_key::CreatedApiKey,
     },
 };
@@ -224,15 +224,15 @@ impl AccountStore {
 
     /// Checks a user's credentials. `from` is the client address: wrong passwords increase the delay for that address
     /// only.
-    pub(crate) async fn log_in(&self, login: &Login, from: u64) -> Result<AuthenticatedUser> {
+    pub(crate) async fn log_in(&self, login: &LoginCredentials, from: u64) -> Result<AuthenticatedUser> {
         let stored = match login {
-            Login::Password { name, password } => self.by_password(name, password, from).await?,
-            Login::OpenId { .. } => return Err(NodeError::new(Code::AccessLogin)),
-            Login::Badge { badge } => self.by_badge(badge)?,
+            LoginCredentials::Password { name, password } => self.by_password(name, password, from).await?,
+            LoginCredentials::OpenId { .. } => return Err(NodeError::new(Code::AccessLogin)),
+            LoginCredentials::Badge { badge } => self.by_badge(badge)?,
         };
         let stored = stored.filter(|stored| !stored.is_closed).ok_or_else(|| NodeError::new(Code::AccessLogin))?;
         // Badge logins do not require a password change.
-        let is_initial = stored.is_initial && matches!(login, Login::Password { .. });
+        let is_initial = stored.is_initial && matches!(login, LoginCredentials::Password { .. });
         Ok(AuthenticatedUser { caller: stored.caller(), is_initial, account: stored })
     }
 
@@ -472,8 +472,8 @@ mod tests {
         (accounts, result.expect("made").password.expect("a password"))
     }
 
-    fn login(name: &str, password: &str) -> Login {
-        Login::Password { name: name.into(), password: password.into() }
+    fn login(name: &str, password: &str) -> LoginCredentials {
+        LoginCredentials::Password { name: name.into(), password: password.into() }
     }
 
     fn code<T: std::fmt::Debug>(result: Result<T>) -> String {
@@ -538,7 +538,7 @@ mod tests {
             .expect("changed")
             .badge
             .expect("a badge");
-        let shown = |badge: &str| Login::Badge { badge: badge.into() };
+        let shown = |badge: &str| LoginCredentials::Badge { badge: badge.into() };
         assert!(accounts.log_in(&shown(&first), 1).await.is_ok());
         let second = accounts
             .change(&active(&ADMIN), &Digest::ZERO, "anna zhāng", badge())

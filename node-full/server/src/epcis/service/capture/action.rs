@@ -9,7 +9,7 @@ use medproof_core::{
     event::EventKind,
     header::UnixMillis,
     identity::{MemberId, Sscc},
-    leaf::Parent,
+    leaf::ParentUnitId,
 };
 use medproof_epcis::mapping::{self, IntentDetail, LedgerEventKind, LedgerIntent, Reason};
 use medproof_ledger::{
@@ -19,9 +19,9 @@ use medproof_ledger::{
 use medproof_rules::{
     Rule,
     body::{
-        Act, Aggregate, Capacity, CountryCode, Disaggregate, DispensedPortion, Dissolve, EventItems, HoldReason,
-        LotHold, LotRelease, LotRestriction, PackRegister, Reading, RecallDepth, Severity, SiteId, TemperatureSpan,
-        TradeId, TradeStep,
+        Act, AggregationBody, Capacity, CountryCode, DisaggregationBody, DispensedPortion, Dissolve, EventItems,
+        HoldReason, LotHold, LotRelease, LotRestriction, PackRegister, Reading, RecallDepth, Severity, SiteId,
+        TemperatureSpan, TradeId, TradeStep,
     },
 };
 use std::num::NonZeroU16;
@@ -85,11 +85,11 @@ fn with_unit(index: &LedgerIndex<'_>, intent: &LedgerIntent, sscc: Sscc) -> Resu
         LedgerEventKind::Aggregate => {
             let items = resolve_items(index, intent)?;
             let (unit, unit_salt) = items::unit_to_pack(index, sscc)?;
-            Ok(Act::Aggregate(Aggregate { unit, unit_salt, items }))
+            Ok(Act::Aggregate(AggregationBody { unit, unit_salt, items }))
         }
         LedgerEventKind::Disaggregate => {
             let (unit, unit_salt) = unit_to_unpack(index, sscc)?;
-            Ok(Act::Disaggregate(Disaggregate {
+            Ok(Act::Disaggregate(DisaggregationBody {
                 unit,
                 unit_salt,
                 items: items::without_salts(resolve_items(index, intent)?),
@@ -103,7 +103,7 @@ fn with_unit(index: &LedgerIndex<'_>, intent: &LedgerIntent, sscc: Sscc) -> Resu
     }
 }
 
-fn unit_to_unpack(index: &LedgerIndex<'_>, sscc: Sscc) -> Result<(Parent, medproof_rules::body::EventSalt)> {
+fn unit_to_unpack(index: &LedgerIndex<'_>, sscc: Sscc) -> Result<(ParentUnitId, medproof_rules::body::EventSalt)> {
     let item = unit_item(index, Capacity::Holder, sscc)?;
     Ok((item.unit, item.salt.ok_or_else(|| NodeError::new(Rule::UnitAbsent))?))
 }
@@ -175,7 +175,7 @@ fn resolve_items(index: &LedgerIndex<'_>, intent: &LedgerIntent) -> Result<Event
 
 fn portions(items: EventItems, detail: &IntentDetail) -> Result<Vec<DispensedPortion>> {
     let IntentDetail::Amounts(amounts) = detail else { return Err(unknown()) };
-    let portion = |(item, amount): (medproof_rules::body::PackItem, &u16)| {
+    let portion = |(item, amount): (medproof_rules::body::EventPackRef, &u16)| {
         let (Some(salt), Some(amount)) = (item.salt, NonZeroU16::new(*amount)) else { return Err(unknown()) };
         Ok(DispensedPortion { pack: item.pack, salt, amount })
     };

@@ -14,7 +14,7 @@ use medproof_basics::{
 use medproof_core::{
     anchor::Anchor,
     client::{Client, Update},
-    encoding::{DecodeError, Message, Wire},
+    encoding::{DecodeError, Message, WireFormat},
     event::Event,
     hash::Digest,
     header::{Height, UnixMillis},
@@ -49,7 +49,7 @@ pub struct AnchoringProof {
 /// The information that a verified anchoring proof establishes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct VerifiedAnchoring {
+pub struct VerifiedEventCommitment {
     /// The member that signed the ledger event.
     pub member: MemberId,
     /// The day stated in the ledger event.
@@ -80,7 +80,7 @@ impl AnchoringProof {
     }
 
     /// Verifies every step from the event's bytes to `anchor`, trusting nothing else.
-    pub fn verify(&self, anchor: Anchor, now: UnixMillis) -> Result<VerifiedAnchoring> {
+    pub fn verify(&self, anchor: Anchor, now: UnixMillis) -> Result<VerifiedEventCommitment> {
         let salt = keyring::from_hex::<32>(&self.salt).ok_or_else(|| malformed("salt"))?;
         let event = Event::from_bytes(&bytes(&self.ledger_event)?).map_err(decode_error)?;
         if !commits(&event, &commitment(&salt, &self.event)) {
@@ -93,7 +93,7 @@ impl AnchoringProof {
         let entry = LogHash::leaf(&event.log_entry().to_wire());
         verify_inclusion(&entry, LeafIndex(self.index), size, &inclusion, &root).map_err(NodeError::new)?;
         let (head, header) = (event.head(), &update.header);
-        Ok(VerifiedAnchoring { member: head.member, day: head.day, height: header.height(), time: header.time() })
+        Ok(VerifiedEventCommitment { member: head.member, day: head.day, height: header.height(), time: header.time() })
     }
 }
 

@@ -22,8 +22,8 @@ use medproof_epcis::{
     mapping::{self, LedgerIntent},
 };
 use medproof_ledger::{
-    chain::{MAX_BLOCK_LEAVES, ViewState, has_single_validator},
-    draft::DraftBundle,
+    chain::{MAX_BLOCK_LEAVES, StoreViewAdapter, has_single_validator},
+    draft::EventBundleBuilder,
     genesis_file::Role,
     index::LedgerIndex,
     node::Node,
@@ -78,10 +78,10 @@ pub(super) struct PlannedEvent {
 }
 
 /// The state used while building a plan.
-struct Planner<'a> {
+struct CapturePlanner<'a> {
     node: &'a Node,
     view: &'a StoreView,
-    draft: DraftBundle<'a>,
+    draft: EventBundleBuilder<'a>,
     request: &'a CaptureRequest,
     caller: Caller,
     roles: Vec<Role>,
@@ -157,13 +157,13 @@ pub(super) fn build(
     from: usize,
 ) -> Result<(CapturePlan, EventBundle)> {
     let view = node.view();
-    let state = ViewState(&view);
+    let state = StoreViewAdapter(&view);
     let member = request.member();
-    let draft = DraftBundle::new(node, &view, &state, member)?;
+    let draft = EventBundleBuilder::new(node, &view, &state, member)?;
     let (caller, roles) = (request.caller(), node.roles(member)?);
     let plan = CapturePlan { end: from, ..CapturePlan::default() };
     let start = Instant::now();
-    let mut planner = Planner { node, view: &view, draft, request, caller, roles, plan, unanchored: Vec::new() };
+    let mut planner = CapturePlanner { node, view: &view, draft, request, caller, roles, plan, unanchored: Vec::new() };
     for (place, event) in prepared.iter().enumerate().skip(from) {
         if let Some(stored) = find_stored(rows, member, event)? {
             planner.add_stored(place, stored);
@@ -192,7 +192,7 @@ fn find_stored(rows: &dyn RowStore, member: MemberId, event: &PreparedEvent<'_>)
     }
 }
 
-impl Planner<'_> {
+impl CapturePlanner<'_> {
     /// Adds an event that is already stored.
     fn add_stored(&mut self, place: usize, stored: CapturedEvent) {
         let known_as = Some(stored.id);

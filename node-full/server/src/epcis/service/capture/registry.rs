@@ -3,7 +3,7 @@
 use medproof_basics::error::{NodeError, Result};
 use medproof_core::{
     identity::{Lot, MemberId, PackId, ProductCode, Sscc},
-    leaf::{Leaf, Parent, State, StateCode, UnitPlace},
+    leaf::{Leaf, ParentUnitId, State, StateCode, UnitLocation},
 };
 use medproof_epcis::mapping::{LedgerLookup, LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, PartyOrLocation};
 use medproof_ledger::{
@@ -22,12 +22,12 @@ pub(super) struct LedgerRegistry<'a> {
 }
 
 impl LedgerRegistry<'_> {
-    fn topmost(&self, inside: Option<Parent>) -> Result<Option<Sscc>> {
+    fn topmost(&self, inside: Option<ParentUnitId>) -> Result<Option<Sscc>> {
         let Some(mut unit) = inside else { return Ok(None) };
         loop {
             match self.index.leaf(&self.index.paths().unit(unit))? {
                 Some(Leaf::Unit(leaf)) => match leaf.place {
-                    UnitPlace::Inside(above) => unit = above,
+                    UnitLocation::Inside(above) => unit = above,
                     _ => return Ok(Some(unit.sscc)),
                 },
                 _ => return Ok(None),

@@ -15,7 +15,7 @@ use medproof_consensus::VotingRole;
 use medproof_core::identity::MemberId;
 use medproof_ledger::{
     chain,
-    health::{Finding, NetworkHealth, PeerHealth},
+    health::{HealthProblem, NetworkHealth, PeerHealth},
     index::LedgerIndex,
     node::{Node, peer_name, validator_key},
     peers::{NetworkStatus, NodeStatus},
@@ -115,11 +115,11 @@ fn peer_health(node: &NodeStatus, own: bool, height: u64, index: &LedgerIndex<'_
     }
 }
 
-fn finding(code: &str, values: &[(&str, String)], language: Language) -> Finding {
+fn finding(code: &str, values: &[(&str, String)], language: Language) -> HealthProblem {
     let mut values: BTreeMap<String, String> =
         values.iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect();
     let message = messages::render(code, &values, language);
-    Finding {
+    HealthProblem {
         code: code.into(),
         name: values.remove("name").unwrap_or_default(),
         detail: message.detail,

@@ -8,9 +8,9 @@ use medproof_basics::{
     messages::Language,
 };
 use medproof_ledger::{
-    health::Finding,
+    health::HealthProblem,
     index::LedgerIndex,
-    network_file::NetworkFile,
+    network_file::NetworkConfigFile,
     node::{Node, peer_name, validator_key},
     report::{NodeOwner, SignedReport, claim},
 };
@@ -66,7 +66,8 @@ fn signed_report(node: &Node) -> Result<SignedReport> {
 fn load_owners(node: &Node) -> BTreeMap<String, NodeOwner> {
     let saved = folder::read(&node.folder().peers()).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
     let saved: BTreeMap<String, NodeOwner> = saved.unwrap_or_default();
-    let entries = NetworkFile::load_from_folder(node.folder()).ok().flatten().into_iter().flat_map(|file| file.nodes);
+    let entries =
+        NetworkConfigFile::load_from_folder(node.folder()).ok().flatten().into_iter().flat_map(|file| file.nodes);
     let listed = entries
         .filter_map(|entry| Some((entry.name()?, NodeOwner { member: entry.member, validator: entry.validator })));
     let reported = saved.iter().filter_map(|(name, owner)| Some((name.parse().ok()?, owner.clone())));
@@ -88,9 +89,9 @@ fn save_owners(node: &Node, saved: &mut BTreeMap<String, NodeOwner>) -> Result {
 struct ProblemLog(BTreeMap<(String, String), u64>);
 
 impl ProblemLog {
-    fn log(&mut self, findings: Vec<Finding>) {
+    fn log(&mut self, findings: Vec<HealthProblem>) {
         let before = std::mem::take(&mut self.0);
-        for Finding { code, name, detail, next } in findings {
+        for HealthProblem { code, name, detail, next } in findings {
             let key = (code, name);
             let ticks = before.get(&key).map_or(1, |ticks| ticks + 1);
             if ticks == LOGGED_AFTER {

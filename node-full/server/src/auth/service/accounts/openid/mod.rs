@@ -12,7 +12,7 @@ use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD, Engine};
 use id_token::{Claims, ExpectedClaims};
 use medproof_basics::{
     code::Code,
-    config::Login,
+    config::OpenIdConfig,
     error::{NodeError, Result},
     folder,
     http_client::{self, is_safe},
@@ -32,7 +32,7 @@ use ureq::{Agent, Body, http::Response};
 /// The OpenID Connect client and its pending logins.
 #[derive(Debug)]
 pub struct OpenIdClient {
-    settings: Login,
+    settings: OpenIdConfig,
     /// Pending logins by their OAuth `state` value. A failed login stays here until it times out, so it still counts
     /// against the limit for its IP address.
     pending: Mutex<HashMap<String, PendingLogin>>,
@@ -99,7 +99,7 @@ struct ProviderError {
 
 impl OpenIdClient {
     /// Creates a client for the configured provider, if any.
-    pub fn new(settings: Login) -> Self {
+    pub fn new(settings: OpenIdConfig) -> Self {
         Self { settings, pending: Mutex::default(), requests: Semaphore::new(MAX_REQUESTS) }
     }
 
@@ -313,7 +313,7 @@ mod tests {
 
     #[test]
     fn one_address_cannot_take_every_pending_login() {
-        let service = OpenIdClient::new(Login::default());
+        let service = OpenIdClient::new(OpenIdConfig::default());
         assert!((0..MAX_PENDING_PER_ADDRESS).all(|number| service.reserve(&number.to_string(), 1).is_ok()));
         assert_eq!(service.reserve("more", 1).map_err(|error| error.code()), Err(Code::AccessLimit));
         assert_eq!(service.reserve("other", 2), Ok(()));
