@@ -6,8 +6,8 @@
 //! fingerprint = first 20 hexadecimal digits of SHA-256(anchor)
 //! ```
 //!
-//! `set` is the header's next validator set. The header's certificate is not included, because the anchor is trusted as
-//! shipped.
+//! In this layout, `set` is the validator set that signs the blocks after the header. The header's certificate is not
+//! included, because the anchor is trusted as shipped.
 
 use crate::{
     encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat, is_text, put_bytes8, put_number},

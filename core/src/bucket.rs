@@ -6,7 +6,7 @@
 //! ```
 //!
 //! The prefix starts with the 32 bits that all of the product's pack paths share. The proof contains the product's
-//! leaf, every leaf under the prefix (at most 1,024) and the leaves they depend on ([`crate::terms`]). Buckets are only
+//! leaf, every leaf under the prefix (at most 1,024) and the leaves they depend on ([`crate::facts`]). Buckets are only
 //! allowed for products whose serials have enough random bits. Otherwise a bucket would leak valid serials.
 
 use crate::{

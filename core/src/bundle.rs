@@ -8,7 +8,7 @@
 //! ```
 //!
 //! The custody chains belong to the scanned pack or logistic unit and to every unit that has contained it. They are
-//! omitted when there is no timeline. A bundle is untrusted, so [`crate::client::BlockingS3Client::verify_bundle`] checks its
+//! omitted when there is no timeline. A bundle is untrusted, so [`crate::client::Client::verify_bundle`] checks its
 //! names and custody chains against the hashes in the proved leaves.
 
 use crate::{

@@ -7,9 +7,9 @@
 //!             ‖ proof-of-lock round i32 (−1) ‖ header hash 32
 //! ```
 //!
-//! Bit *i* of the bitmap (most significant bit first) corresponds to validator *i* of the set. Padding bits are zero.
-//! One bad signature invalidates the whole certificate. Certificates are never hashed, so two nodes may hold different
-//! ones for the same header.
+//! Bit *i* of the bitmap (most significant bit first) corresponds to validator *i* of the validator set. Padding bits
+//! are zero. One bad signature invalidates the whole certificate. Certificates are never hashed, so two nodes may hold
+//! different ones for the same header.
 
 #[doc(hidden)]
 pub use crate::compat::in_certificate::*;
@@ -113,9 +113,9 @@ impl Certificate {
         &self.signers
     }
 
-    /// Checks that this certificate certifies `header` under `set`.
+    /// Checks that a quorum of the validators in `set` signed `header`.
     ///
-    /// Precondition: `header` names `set` as the set that signs it.
+    /// Precondition: the validator set hash in `header` is the hash of `set`.
     pub fn verify(&self, header: &Header, set: &ValidatorSet) -> Result<(), CertificateError> {
         if self.height != header.height() {
             return Err(CertificateError::Height { expected: header.height(), found: self.height });
@@ -204,7 +204,7 @@ pub enum VoteKind {
     Proposal = 3,
 }
 
-/// Returns the bytes a validator signs. The length is the same for every kind.
+/// Returns the bytes that a validator signs. The length is the same for every kind of vote.
 pub fn vote_message(
     kind: VoteKind,
     chain_id: &Digest,

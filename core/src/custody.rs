@@ -5,9 +5,9 @@
 //! joining, leaving  r' = tagged("medproof custody", r ‖ unit path ‖ unit events u32 ‖ unit r ‖ entry hash)
 //! ```
 //!
-//! A join or leave event is first appended once to the unit's own chain. Each listed child then applies the second
-//! formula, using the unit's updated values. This makes the whole history provable against the pack's leaf:
-//! [`CustodyChain::replay`] must end at the leaf's count and running hash.
+//! When items join or leave a logistic unit, the event is first appended once to the unit's own chain. Each of those
+//! items then applies the second formula, using the unit's updated values. This makes the whole history provable
+//! against the pack's leaf: [`CustodyChain::replay`] must end at the leaf's count and running hash.
 
 #[doc(hidden)]
 pub use crate::compat::in_custody::*;

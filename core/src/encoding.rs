@@ -388,7 +388,8 @@ impl<'a> Reader<'a> {
         value == 1
     }
 
-    /// Reads a `len_bytes`-byte count in `min..=max`, like [`Self::count16`]. Returns 0 after an error.
+    /// Reads an entry count that is encoded in `len_bytes` bytes and must be in `min..=max`, like [`Self::count16`].
+    /// Returns 0 after an error.
     #[inline(never)]
     pub(crate) fn count(&mut self, len_bytes: usize, min: usize, max: usize, entry_bytes: usize) -> usize {
         let count = self.number(len_bytes) as usize;
@@ -397,7 +398,8 @@ impl<'a> Reader<'a> {
         if self.error.is_none() { count } else { 0 }
     }
 
-    /// Reads bytes with a `len_bytes`-byte length prefix in `min..=max`. Returns an empty slice after an error.
+    /// Reads a length-prefixed byte string. The prefix takes `len_bytes` bytes, and the length must be in `min..=max`.
+    /// Returns an empty slice after an error.
     pub(crate) fn vector(&mut self, len_bytes: usize, min: usize, max: usize) -> &'a [u8] {
         let len = self.count(len_bytes, min, max, 1);
         self.next(len)

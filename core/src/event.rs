@@ -53,10 +53,10 @@ pub struct EventHead {
     pub counter: u64,
     /// The signer's clock, for information only.
     pub time: UnixMillis,
-    /// The expiry time. A block can include the event only if the block's time ≤ `not_after` ≤ the block's time + 7
-    /// days.
+    /// The expiry time. A block can include the event only if this time is between the block's time and 7 days later,
+    /// inclusive.
     pub not_after: UnixMillis,
-    /// A random value chosen by the signer. Holder salts are derived from it.
+    /// A random value chosen by the signer. The salts that hide who holds each pack are derived from it.
     pub salt: [u8; 32],
     /// The kind of event.
     pub kind: EventKind,

@@ -43,7 +43,7 @@ impl core::fmt::Display for UncoveredPathError {
 
 impl core::error::Error for UncoveredPathError {}
 
-/// A source of leaves, such as a state proof, the answers in a QR proof, or a tree.
+/// A source of leaves, such as a state proof, the leaf values in a QR proof, or a state tree.
 pub trait LeafSource<'a> {
     /// Looks up the value at `path`.
     fn find(&mut self, path: &Path) -> Result<Found<'a>, UncoveredPathError>;
@@ -125,7 +125,7 @@ pub struct ScanLedgerData {
     pub(crate) absent: Vec<ProductCode>,
     /// Whether the codes on one pack refer to different products.
     pub(crate) has_conflicting_products: bool,
-    /// Whether a leaf or state code can only be understood by a newer client.
+    /// Whether the proof contains a leaf or state code that this client is too old to understand.
     pub(crate) newer: bool,
 }
 
@@ -420,7 +420,8 @@ impl<'d, 'a> LedgerDataBuilder<'d, 'a> {
         })
     }
 
-    /// Looks up a leaf and checks its type, but does not add it to `self.facts`. The caller reads it from the proof.
+    /// Looks up a leaf and checks its type. The leaf is not added to `self.facts`, because the caller reads it directly
+    /// from the proof.
     fn standalone(&mut self, path: Path, wanted: u8) -> Result<(), ProofCoverageError> {
         self.optional(&path, wanted)?;
         Ok(())

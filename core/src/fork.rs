@@ -4,7 +4,7 @@
 //! fork = prelude(8) ‖ set ‖ 2 × (header ‖ certificate), ascending by header hash
 //! ```
 //!
-//! Anyone who knows that the set was active at that height can verify the evidence without a node.
+//! Anyone who knows that this validator set was active at that height can verify the evidence without a node.
 
 #[doc(hidden)]
 pub use crate::compat::in_fork::*;
@@ -55,7 +55,8 @@ impl ForkEvidence {
         &self.sides
     }
 
-    /// Checks that a quorum signed each header, which proves that more than a third of the set signed twice.
+    /// Checks that a quorum signed each header. This proves that validators with more than a third of the voting power
+    /// signed both.
     pub fn verify(&self) -> Result<(), CertificateError> {
         self.sides.iter().try_for_each(|(header, certificate)| certificate.verify(header, &self.set))
     }
@@ -126,7 +127,7 @@ mod tests {
         assert_eq!(fork.as_ref().map(ForkEvidence::height), Ok(a.height));
         assert_eq!(fork.as_ref().map(ForkEvidence::set), Ok(&set));
         assert_eq!(fork.as_ref().map(|fork| fork.sides().len()), Ok(2));
-        // The sides are stored in canonical order, regardless of the input order.
+        // The two headers are stored in canonical order, regardless of the input order.
         assert_eq!(self::fork(set, [b, a], &[0, 1, 2]), fork);
         let bytes = fork.as_ref().map(Message::to_bytes);
         assert_eq!(bytes.as_deref().map(ForkEvidence::from_bytes), Ok(fork.clone()));

@@ -4,8 +4,8 @@
 //! hand-over = header (u16 length ‖ bytes) ‖ certificate ‖ new set
 //! ```
 //!
-//! The set changes only through a header that names the next set and is signed by a quorum of the old set. A client
-//! catching up needs one hand-over per change and none of the headers in between.
+//! The validator set changes only through a header that names the next set and is signed by a quorum of the old set. A
+//! client catching up needs one hand-over per change and none of the headers in between.
 
 use crate::{
     certificate::Certificate,

@@ -4,8 +4,9 @@
 //! tagged(tag, m) = SHA-256(len(tag) u8 ‖ tag ‖ m)
 //! ```
 //!
-//! The length byte is at least 12, so tagged input never starts with the 0 or 1 prefix of RFC 6962. The two Merkle
-//! trees have their own leaf and node separation and use no tag.
+//! The first byte of tagged input is the tag's length, which is at least 12. It therefore never collides with the 0 or
+//! 1 prefix of RFC 6962. The event log and the state tree use no tag, because they have their own ways to tell leaves
+//! from internal nodes.
 
 #[doc(hidden)]
 pub use crate::compat::in_hash::*;

@@ -284,7 +284,7 @@ mod tests {
         for offset in [5, 6] {
             let mut bytes = fields.to_bytes();
             bytes[offset] ^= 2;
-            // Any amount of data may follow the set hashes.
+            // In a newer header version, any amount of data may follow the two validator set hashes.
             for len in [PARENT_OFFSET, PARENT_OFFSET + 1, HEADER_MAX_BYTES] {
                 bytes.resize(len, 0xaa);
                 let header = Header::from_bytes(&bytes);

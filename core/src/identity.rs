@@ -43,7 +43,7 @@ pub enum IdentityError {
     Character,
     /// The check digit is wrong.
     CheckDigit,
-    /// The code must be written in another scheme. For example, an NTIN must be given as its PZN.
+    /// The product code must be written in another scheme. For example, an NTIN must be given as its PZN.
     NotCanonical,
 }
 
@@ -414,7 +414,7 @@ mod tests {
             (ProductCodeScheme::Pzn, "3752864", Length),
             (ProductCodeScheme::Pzn, "0375286A", Character),
             (ProductCodeScheme::Pzn, "03752863", CheckDigit),
-            // The weighted sum modulo 11 is 10, and such a PZN is never issued.
+            // The weighted sum of these digits is 10 modulo 11. No PZN with that remainder is ever issued.
             (ProductCodeScheme::Pzn, "00000050", CheckDigit),
             (ProductCodeScheme::China, "123456", Length),
             (ProductCodeScheme::China, "12345678", Length),

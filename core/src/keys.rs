@@ -219,7 +219,8 @@ mod tests {
         assert_eq!(PublicKey(identity).check_registrable(), Err(KeyError::NotCanonical));
     }
 
-    /// Keys with a torsion component can sign with any small-order point. Strict verification rejects this.
+    /// With a key that has a torsion component, a signature whose point has small order can pass ordinary verification.
+    /// Checks that strict verification rejects every such signature.
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
     fn rejects_weak_signatures_like_verify_strict() {

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! The proof covers the lot or product and the member that sent the event. The log proof links the event to the log
-//! root in the proof's header. A notice is untrusted until [`crate::client::BlockingS3Client::verify_notice`] has checked it.
+//! root in the proof's header. A notice is untrusted until [`crate::client::Client::verify_notice`] has checked it.
 
 #[doc(hidden)]
 pub use crate::compat::in_notice::*;
@@ -60,7 +60,7 @@ impl Message for RecallNotice {
     const TYPE: MessageType = MessageType::Notice;
 }
 
-/// The details of a recall or withdrawal, decoded from the body of an event of kind 402, 403, 406, 505, 506 or 508.
+/// The details of a recall or withdrawal of a product or lot, decoded from the body of the event that ordered it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RecallDetails {

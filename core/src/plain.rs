@@ -35,7 +35,7 @@ use alloc::{string::String, vec::Vec};
 #[cfg(feature = "serde")]
 use serde::{Deserialize, Serialize};
 
-/// An error with a stable code and, where numeric, the expected and actual values.
+/// An error with a stable code. If the failed check compared numbers, it also has the expected and actual values.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
@@ -61,10 +61,10 @@ impl core::error::Error for Problem {}
 #[cfg_attr(feature = "serde", derive(Serialize, Deserialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Policy {
-    /// Who is checking the pack: `holder`, `buyer`, `dispenser` or `receiver`.
+    /// The role of the person who checks the pack: `holder`, `buyer`, `dispenser` or `receiver`.
     pub purpose: String,
-    /// `online` for a proof fetched from a node, or `carried` for a stored proof that is used because no node
-    /// responded.
+    /// The source of the proof: `online` if it was fetched from a node, or `carried` if a stored proof is used because
+    /// no node responded.
     pub mode: String,
     /// Maximum age of a proof from a node, in ms.
     pub max_age_online_ms: Option<u64>,

@@ -22,8 +22,9 @@ use crate::{
 use alloc::vec::Vec;
 
 /// Returns the complete history of `item`, sorted by day and without duplicates.
-/// \n`head` is the chain head in the item's leaf. `above` holds the chain heads of its enclosing units, including an
-/// unpacked unit that its leaf still refers to. Returns `None` unless every chain matches its head.
+///
+/// The custody chain head in the item's leaf is passed as `head`. `above` holds the chain heads of its enclosing units,
+/// including an unpacked unit that its leaf still refers to. Returns `None` unless every chain matches its head.
 pub(crate) fn build_timeline(
     chains: &[(Path, CustodyChain)],
     item: &Path,
@@ -34,7 +35,7 @@ pub(crate) fn build_timeline(
     let mut unfolding = TimelineBuilder { chains, above, entries: Vec::new() };
     unfolding.add_segment(item, 0, head, MAX_UNIT_DEPTH)?;
     let mut entries = unfolding.entries;
-    // The day is the only ordering between a pack's events and those of its unit.
+    // A pack and its units have separate chains, so their events can be ordered against each other only by day.
     entries.sort_by_key(|entry| entry.day);
     Some(entries)
 }
@@ -88,7 +89,8 @@ impl TimelineBuilder<'_> {
         self.add_segment(&unit, since, *now, depth.checked_sub(1)?)
     }
 
-    /// Adds an entry, skipping the duplicate that arises because joining and leaving appear in both chains.
+    /// Adds an entry unless it is a duplicate. Duplicates arise because an event in which an item joins or leaves a
+    /// unit is in both the item's chain and the unit's.
     fn add(&mut self, is_in_range: bool, entry: &LogEntry) {
         if is_in_range && self.entries.last() != Some(entry) {
             self.entries.push(*entry);
@@ -145,7 +147,7 @@ mod tests {
     fn timeline_includes_unit_events() {
         let (chains, head, _) = sample_chains();
         assert_eq!(kinds(build_timeline(&chains, &PACK, head, &[])), Some(vec![1, 2, 3, 4, 5, 6, 7]));
-        // Every chain and every step is required.
+        // Verification fails if any chain, or any step of a chain, is left out.
         for left_out in 0..chains.len() {
             let mut fewer = chains.clone();
             fewer.remove(left_out);
@@ -176,7 +178,7 @@ mod tests {
 
     #[test]
     fn timeline_continues_after_unit_is_dissolved() {
-        // Event 4 dissolves the case. Event 5 then updates the pack, using the case's final head.
+        // Event 4 unpacks the case. Event 5 is the pack's next event, and refers to the final head of the case's chain.
         let case = vec![CustodyStep::Own(entry(2)), CustodyStep::Own(entry(4))];
         let joined = CustodyChain(case[..1].to_vec()).replay();
         let last = CustodyChain(case.clone()).replay();

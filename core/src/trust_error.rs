@@ -84,7 +84,7 @@ pub enum TrustError {
     OtherScan,
     /// The event is not in the log.
     Event(LogError),
-    /// The bucket's product is not canonical, or its serials can be guessed.
+    /// Buckets are not allowed for this product, because its code is not canonical or its serials can be guessed.
     BucketRefused,
 }
 
@@ -236,7 +236,7 @@ mod tests {
         let certificate = |error: CertificateError| TrustError::from(error).numbers();
         assert_eq!(certificate(CertificateError::Height { expected: HIGH, found: LOW }), Some((9, 3)));
         assert_eq!(certificate(CertificateError::SetLength { expected: 9, found: 3 }), Some((9, 3)));
-        // The expected value is the smallest power above two thirds.
+        // The reported quorum is the smallest voting power above two thirds of the total.
         for (total, min_quorum) in [(3, 3), (4, 3), (6, 5), (10, 7)] {
             assert_eq!(certificate(CertificateError::PowerShort { total, found: 0 }), Some((min_quorum, 0)));
         }

@@ -138,7 +138,7 @@ mod tests {
         let full: Vec<_> = (0..=255).map(|key| validator(key, u32::MAX)).collect();
         let full = ValidatorSet::new(full);
         assert_eq!(full.as_ref().map(ValidatorSet::total_power), Ok(256 * u64::from(u32::MAX)));
-        // Power sums stay exact at the limits.
+        // Voting power does not overflow, even with 256 validators that each have the maximum power.
         assert_eq!(
             full.map(|set| [171, 170].map(|count| set.is_quorum(count * u64::from(u32::MAX)))),
             Ok([true, false])

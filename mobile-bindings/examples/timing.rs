@@ -1,4 +1,5 @@
-//! Measures the first and subsequent verifications natively, as `Timing.kt` and `timing.py` do through the bindings.
+//! Measures the time of the first and of later verifications in native code. `Timing.kt` and `timing.py` measure the
+//! same through the bindings.
 //!
 //! Run `cargo run --profile mobile --package medproof-mobile --example timing -- bench.json` on the file written by
 //! `bench_fixture`.

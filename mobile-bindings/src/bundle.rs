@@ -11,7 +11,7 @@ record! {
         product: Option<ProductInfo>,
         /// The member organisation that released the lot, if proved.
         issuer: Option<MemberInfo>,
-        /// The history of events, dated by day. Present only if it was proved to be complete.
+        /// The history of events, dated by day. Present only if the history was proved to be complete.
         timeline: Option<Vec<Happening>>,
         /// One error code for each part that does not match the proof: `bundle.product-refused`,
         /// `bundle.issuer-refused` or `bundle.timeline-refused`.

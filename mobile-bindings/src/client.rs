@@ -106,9 +106,9 @@ impl Client {
         Ok(self.with(|client| client.verify_bundle(&scan, &bundle, now_ms, &policy.into()))?.into())
     }
 
-    /// Checks that the seller at `domain` is allowed to dispense to patients. `bundle` is the bundle for the seller's
-    /// member organisation. `domain` is a lowercase host name without a port. Internationalized names must be in
-    /// Punycode (`xn--`).
+    /// Checks that the seller at `domain` is allowed to dispense to patients. `bundle` contains the proof and display
+    /// information for the seller's member organisation. `domain` is a lowercase host name without a port.
+    /// Internationalized names must be in Punycode (`xn--`).
     pub fn verify_seller(
         &self,
         domain: String,

@@ -94,7 +94,8 @@ pub struct Inquiry {
 #[uniffi::export]
 impl Inquiry {
     /// Creates an inquiry for one scan. `carried` is an earlier proof to use if no node sends one.
-    /// \n`lookup` selects what to request: `bucket` (a group of packs, with the exact pack as a fallback),
+    ///
+    /// The `lookup` argument selects what to request: `bucket` (a group of packs, with the exact pack as a fallback),
     /// `bucket-only` (no fallback), `exact` (the exact pack), or `bundle` (the exact pack with names and timeline).
     #[uniffi::constructor]
     pub fn check(

@@ -1,6 +1,6 @@
 //! The verifier for Kotlin, Swift and Python.
 //!
-//! This crate exposes [`medproof_core::decoded_columns`] under the same names, using FFI-compatible types, and adds no logic.
+//! This crate exposes [`medproof_core::plain`] under the same names, using FFI-compatible types, and adds no logic.
 //! Binary data is passed as byte arrays, times as Unix ms, and dates as days since 1970-01-01. The crate does not
 //! access the clock, files or network.
 

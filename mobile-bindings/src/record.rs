@@ -33,7 +33,7 @@ macro_rules! record {
 pub(crate) use record;
 
 record! {
-    /// An error with a stable code and, where numeric, the expected and actual values.
+    /// An error with a stable code. If the failed check compared numbers, it also has the expected and actual values.
     Problem {
         /// The stable dotted code.
         code: String,

@@ -58,8 +58,8 @@ record! {
 }
 
 record! {
-    /// The numeric state codes of a pack, its enclosing units, its lot and its product, and the name of the worst known
-    /// state.
+    /// The numeric state codes of a pack and of its enclosing units, lot and product. Also names the most severe of
+    /// these states that this client recognises.
     States {
         /// The pack's own state.
         pack: Option<u8>,

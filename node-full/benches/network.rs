@@ -30,7 +30,7 @@ type StatusCounts = BTreeMap<u16, usize>;
 
 fn main() -> ExitCode {
     let mut met = Vec::new();
-    // Use a new chain for each case, because a larger ledger makes each pack slower.
+    // Use a new chain for each case, because the time per pack grows with the size of the ledger.
     for (case, up) in [("one down", 3), ("four validators", 4)] {
         let mut net = Testnet::start(0, None);
         net.wait_until_healthy();
@@ -82,7 +82,8 @@ fn dispense(node: &NodeHandle, other: &NodeHandle) -> Duration {
 
 fn latency(case: &str, nodes: &[NodeHandle]) -> bool {
     let timed = |round: usize| {
-        // Add an extra block periodically, so that the dispense requests do not always go to the same block proposers.
+        // Validators take turns to propose blocks. Add an extra block periodically, so that the dispense requests do
+        // not always coincide with the same proposers' turns.
         if round.is_multiple_of(5) {
             register(&nodes[0], 1);
         }

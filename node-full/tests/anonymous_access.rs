@@ -72,7 +72,7 @@ async fn bucket_holds_enough_packs_to_hide_one() {
     let refused = server.call("GET", &path(&client, 32), None, "").await;
     assert_eq!(refused.code(), "proof.bucket-size");
     let bits = refused.json()["bits"].as_u64().and_then(|bits| u8::try_from(bits).ok()).expect("bits");
-    // One retry with the suggested prefix length is enough.
+    // The error suggests a prefix length. A single retry with that length must succeed.
     let bucket = server.call("GET", &path(&client, bits), None, "").await;
     let verdict = client.verify_bucket(&scan, &bucket.body, server.now_ms(), &dispenser()).expect("a policy");
     assert_eq!(verdict.overall, "ok");
@@ -94,7 +94,7 @@ async fn public_data_reveals_no_serial_and_links_no_packs() {
     paths.extend((1..=height).map(|height| format!("/v1/headers/{height}")));
     let anchor = server.call("GET", "/v1/anchor", None, "").await;
     let client = Client::new(&anchor.body).expect("an anchor");
-    // All packs of a product share the first 32 bits.
+    // The Merkle paths of all packs of a product share their first 32 bits.
     let prefix = client.bucket_prefix(&format!("]d201{RANDOM_SERIALS_GTIN}21guessed"), 32).expect("a pack");
     paths.push(format!("/v1/buckets/32/{}?product=1:{RANDOM_SERIALS_GTIN}&have=0", to_hex(&prefix)));
     let mut last = Vec::new();

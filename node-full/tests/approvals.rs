@@ -71,7 +71,7 @@ async fn suspended_member_can_request_and_send_an_approval() {
     for (uri, change, code) in [
         ("/v1/members/1", &suspend, "rules.event.suspended"),
         ("/v1/members/14?approval=request", &json!({ "change": "resume" }), "rules.event.suspended"),
-        // The missing key is reported before any validator signs.
+        // A request to revoke a key that does not exist fails at once, before any validator signs it.
         ("/v1/members/1/keys?approval=request", &absent, "rules.key.absent"),
     ] {
         assert_eq!(region.call(HOSPITAL, uri, change).await.code(), code, "{uri}");

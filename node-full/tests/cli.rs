@@ -123,7 +123,7 @@ fn a_medicine_goes_from_the_maker_to_the_ward_and_is_proved_offline() {
     assert_eq!(verify(&before, first, "dispenser"), Some(0));
     assert_eq!(verify(&after, first, "dispenser"), Some(4));
     assert_eq!(verify(&after, first, "holder"), Some(0));
-    // The proof is about another pack.
+    // Verifying the proof against a different pack's code gives the verdict "cannot tell" (exit code 6).
     assert_eq!(verify(&after, &serials[1], "holder"), Some(6));
     let bytes = fs::read(&after).expect("a proof");
     for offset in [bytes.len() / 3, bytes.len() / 2, bytes.len() - 1] {
@@ -306,7 +306,8 @@ fn older_ledger_is_migrated_and_newer_ledger_is_rejected() {
     let (mut refused, mut text) = (cli.call(&["run"]), String::new());
     for _ in 0..1_200 {
         text = String::from_utf8_lossy(&refused.stderr).into_owned();
-        // A child forked by another test holds this test's file descriptors until it calls exec.
+        // Retry while the ledger is reported as locked. A child process forked by another test inherits this test's
+        // open files, and keeps them locked until it calls `exec`.
         if !text.starts_with("Another process has the ledger open") {
             break;
         }
@@ -391,8 +392,8 @@ fn members_keys_trades_and_recalls_are_managed_on_the_command_line() {
     let marked = ["keys", "compromised", "1", "--since"];
     let an_hour_ago = (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1)).to_string();
     cli.json(&[&marked[..], &[&an_hour_ago]].concat());
-    // Marking a key as compromised since more than a week ago needs approval. This date covers everything that the key
-    // has signed.
+    // A compromise time more than a week in the past needs the validators' approval. The date used here is earlier than
+    // everything that the key has signed.
     let (long_ago, request_file) = ([&marked[..], &["2026-01-31T12:00:00Z"]].concat(), cli.file("marked.json"));
     let refused = cli.call(&long_ago);
     assert!(String::from_utf8_lossy(&refused.stderr).contains("--for-approval"), "{refused:?}");
@@ -413,8 +414,8 @@ fn members_keys_trades_and_recalls_are_managed_on_the_command_line() {
     node.stop();
 }
 
-/// Uses two nodes, of which the first has a quorum by itself. Irreversible changes need the validators' manual
-/// approval.
+/// Runs two validator nodes, where the first has enough voting power for a quorum by itself. Checks that irreversible
+/// changes need the validators' manual approval.
 #[test]
 fn validators_are_added_and_approve_irreversible_changes() {
     let (first, second) = (CliFixture::new(), CliFixture { folder: tempfile::tempdir().expect("a folder") });

@@ -161,7 +161,8 @@ async fn exceeding_the_exposure_limit_quarantines_the_unit_until_qa_releases_it(
     }
     let (state, _) = chain.capture_reading((9 * 60, 10 * 60 + 1), "a").await;
     assert_eq!(state, medproof_core::leaf::State::Quarantined.into());
-    // Every pack reports the quarantine and its cause in the same block as the reading.
+    // The quarantine takes effect in the same block as the temperature reading, so every pack's verdict already shows
+    // the quarantine and its cause.
     for serial in SERIALS {
         let verdict = chain.verdict(&chain.scan(serial), "dispenser").await;
         assert_eq!(verdict.overall, "do-not-use");
@@ -213,7 +214,8 @@ async fn late_and_repeated_readings_end_in_the_same_state_and_exposure() {
             .map(|interval| (interval.start.0 - chain.begin_ms, interval.end.0 - chain.begin_ms))
             .collect();
         ends.push((state, spans));
-        // A repeated reading changes neither the exposure, the unit nor its custody chain.
+        // Sending a temperature reading again must not change the recorded exposure, the pallet's state or its custody
+        // chain.
         let leaves = || {
             let view = chain.test_node.node.view();
             let index = LedgerIndex::new(&view);

@@ -126,7 +126,7 @@ async fn every_demo_scan_has_its_expected_verdict() {
     let Act::DespatchAdvice(step) = EventBody::decode(advice.head().kind, advice.body()).expect("a body").act else {
         panic!("another kind");
     };
-    // The despatch advice, the shipment and the receipt.
+    // The trade has three events: the despatch advice, the shipment and the receipt.
     assert_eq!(index.of_trade(&step.trade.0).expect("read").len(), 3);
     let router = AppState::new(Arc::clone(&node)).expect("a state").router();
     let mut client = Client::new(&node.anchor().to_bytes()).expect("an anchor");

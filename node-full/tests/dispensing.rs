@@ -313,7 +313,8 @@ async fn a_repeated_request_does_not_bring_an_erased_patient_back() {
     let created = ward.post_with_key("/fhir/Patient", &patient, &[prefer]).await.json();
     assert_eq!(erase(created["id"].as_str().unwrap()).await, StatusCode::NO_CONTENT);
     assert_eq!(ward.post_with_key("/fhir/Patient", &patient, &[prefer]).await.status, StatusCode::GONE);
-    // Repeating a conditional create that matched an existing patient does not restore the erased patient either.
+    // A conditional create that matched an existing patient is also safe to retry: once the patient has been erased,
+    // the retry must not create them again.
     ward.post("clerk", "/fhir/Patient", patient.clone()).await;
     let token = ward.token("clerk");
     let headers = [

@@ -47,8 +47,8 @@ fn ledger_stock_and_records_agree_after_every_kill() {
                         }
                     });
                 }
-                // Wait for a number of responses instead of a fixed time, so that a slow machine tests as much as a
-                // fast one.
+                // Before the next kill, wait until the node has sent a few more responses. With a fixed delay, a slow
+                // machine would test less than a fast one.
                 let enough = ward.count("responses") + 3 + rng.below(25);
                 let _ = eventually(|| (ward.count("responses") >= enough).then_some(()).ok_or_else(String::new));
                 thread::sleep(Duration::from_micros(rng.below(30_000)));
@@ -186,7 +186,7 @@ impl WardSimulation {
         self.undo(StaffRequest::new(staff, "/v1/dispensings/undo", body, rng), &target.id, amount);
     }
 
-    /// Undoes the staff member's newest dispensing from a box, using the endpoint that takes no dispensing ID.
+    /// Undoes the staff member's most recent dispense action on a box, using the endpoint that takes no dispensing ID.
     fn undo_newest(&self, staff: usize, serial: u64, rng: &mut SeededRng) {
         let model = self.model.lock().unwrap();
         let newest = model.dispensings.iter().rfind(|one| (one.staff, one.serial) == (staff, serial)).cloned();
@@ -220,7 +220,8 @@ impl WardSimulation {
         first.or_else(|_| eventually(|| self.send(request))).unwrap()
     }
 
-    /// Returns the response, `None` for a final refusal, or an error if the outcome is unknown.
+    /// Sends a request once. Returns the response body on success, `None` if the ledger rules reject the request, or an
+    /// error if the outcome is unknown.
     fn send(&self, request: &StaffRequest) -> Result<Option<Value>, String> {
         let api = self.api.lock().unwrap().clone().ok_or("the node is down")?;
         let sent = self.agent.post(format!("{api}{}", request.path)).content_type("application/json");

@@ -230,8 +230,9 @@ async fn repeated_document_takes_effect_once() {
     assert_eq!(test_node.find_events("/epcis/events").await.len(), 1);
 }
 
-/// Simulates a document that another node of the same member captured first, by deleting the local copy. This node
-/// finds that the actions are already on the ledger, and anchors only its own commitment to the document.
+/// Simulates a document that another node of the same member organisation captured first. The test captures the
+/// document, deletes this node's copy, and captures it again. The node finds the document's actions already on the
+/// ledger, so it records only its own commitment to the document.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_document_that_another_node_sent_first_is_anchored_here_as_well() {
     let test_node = TestNode::new(&RateLimits::default()).await;
@@ -314,9 +315,11 @@ async fn every_xml_file_is_stored_found_and_anchored_under_its_hash() {
     let test_node = TestNode::new(&RateLimits { change: 1_000_000, query: 1_000_000, ..RateLimits::default() }).await;
     let (mut events, mut hashes) = (0, 0);
     let mut files = xml_files();
-    // The standard allows neither this file's `certificationInfo` nor `ilmd` with OBSERVE.
+    // Skip one invalid example file. The EPCIS standard allows neither its form of `certificationInfo` nor its use of
+    // `ilmd` in an OBSERVE event.
     files.retain(|file| !file.ends_with("ObjectEvent_all_possible_fields.xml"));
-    // Two files use the same ID for different events, which a single node would reject.
+    // Two files use the same ID for different events. One node would reject the second of them, so one of the two files
+    // goes to a separate node.
     let other = TestNode::new(&RateLimits::default()).await;
     for file in &files {
         let node = if file.ends_with("Single_event_with_namespace.xml") { &other } else { &test_node };

@@ -333,13 +333,15 @@ async fn ship_and_receive(test_node: &TestNode) {
     buy(test_node).await;
     assert_eq!(test_node.capture_events(WHOLESALER, &[ship(WHOLESALER, HOSPITAL)]).await, [[900]]);
     assert_eq!(test_node.capture_events(HOSPITAL, &[receive(HOSPITAL, WHOLESALER)]).await, [[903]]);
-    // A second receiving event becomes a put-away, because the goods are no longer in transit.
+    // The hospital reports receiving the goods again. They are no longer in transit, so the node records a put-away (a
+    // move into storage) instead.
     let mut seen = receive(HOSPITAL, WHOLESALER);
     seen["eventTime"] = json!("2026-01-06T10:00:00.000Z");
     assert_eq!(test_node.capture_events(HOSPITAL, &[seen]).await, [[904]]);
 }
 
-/// Records the purchase. The counterparty is the party that did not send the document.
+/// Captures each step of a purchase, from order to delivery. Checks that each ledger event names the party that did not
+/// send the document as its counterparty.
 async fn buy(test_node: &TestNode) {
     for (sender, with, kind, expected) in [
         (HOSPITAL, WHOLESALER, "po", 800),

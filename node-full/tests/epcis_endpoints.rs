@@ -40,7 +40,7 @@ fn docs_list_the_implemented_endpoints() {
     let ours: BTreeSet<String> = ENDPOINTS
         .iter()
         .filter_map(|row| Some(without_parameter_names(&name(row)?)))
-        // The anchoring proof is our own extension.
+        // Leave out the proof endpoint, which is our own extension and is not in the standard.
         .filter(|endpoint| endpoint != "GET /events/{}/proof")
         .collect();
     let documented: BTreeSet<String> = documented_endpoints()

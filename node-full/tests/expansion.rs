@@ -33,8 +33,8 @@ impl MemoryLimitedNode {
         let mut capped = Command::new("sh");
         capped.args(["-c", "ulimit -v 2097152 && exec \"$0\" run", env!("CARGO_BIN_EXE_medproof")]);
         capped.env("MEDPROOF_DATA", cli.data()).env("LANG", "C.UTF-8").stdin(Stdio::null()).stderr(Stdio::null());
-        // Idle malloc arenas and thread stacks count as address space. Fix their number, which otherwise depends on the
-        // core count.
+        // The memory limit applies to address space, which includes idle malloc arenas and thread stacks. Set a fixed
+        // number of each, so that the result does not depend on the machine's core count.
         capped.env("MALLOC_ARENA_MAX", "4").env("TOKIO_WORKER_THREADS", "4");
         let running = cli.run_with(|command| {
             *command = capped;

@@ -128,7 +128,8 @@ async fn bodies_handle_extreme_numbers() {
 #[tokio::test(flavor = "multi_thread")]
 async fn maximum_number_of_scans_gets_verdicts() {
     let (test_node, token, _) = start_node().await;
-    // Without separators, a serial such as `A1017` can also be read as serial `A` of lot `17`.
+    // These scans have no separators, so many are ambiguous. For example, the serial `A1017` can also be read as serial
+    // `A` followed by lot `17`.
     let mut scans: Vec<String> = (1..10_000).map(|number| format!("01{GTIN}21A{number}")).collect();
     scans.push(format!("01{GTIN}21S00002"));
     let response = test_node.call("POST", "/v1/packs/verify", Some(&token), &json!(scans).to_string()).await;

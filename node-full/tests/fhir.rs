@@ -78,8 +78,8 @@ async fn form_search_pages_without_names_in_links() {
     }
     assert_eq!(count, 5);
     assert_eq!(ward.get("/fhir/Patient?_page=AAAA").await.code(), "request.parameter");
-    // Older clients request plain JSON and treat the first link as the next page, so the last page has no links for
-    // them.
+    // Older FHIR clients request plain JSON and assume that the first link leads to the next page. The node therefore
+    // omits all links from the last page when a client requests plain JSON.
     let headers = [("authorization", ward.nurse.as_str()), ("accept", "application/json")];
     let last = ward.server.call_with("GET", "/fhir/Patient?name=love", &headers, "").await.json();
     assert_eq!(last["link"], Value::Null);

@@ -82,7 +82,8 @@ async fn bug_report_cases_have_the_expected_outcome() {
         let starts = DOCUMENTS.iter().map(|case| case.0).chain(SEARCHES.iter().map(|case| case.0));
         starts.into_iter().any(|prefix| name.starts_with(prefix))
     };
-    // The EPCIS and list cases have their own tests.
+    // Check only the FHIR documents, whose file names start with `f`. Other tests cover the EPCIS documents and the
+    // lists.
     let is_fhir = |name: &str| name.starts_with('f');
     let unknown: Vec<_> =
         others.filter_map(|name| name.into_string().ok()).filter(|name| is_fhir(name) && !known(name)).collect();

@@ -251,7 +251,8 @@ const fn expected_verdict(number: usize) -> &'static str {
     if number >= PACKS || number.is_multiple_of(DISPENSE_EVERY) { "do-not-use" } else { "ok" }
 }
 
-/// Flips a bit of the byte at `at` modulo the current file length, since the storage engine sometimes shrinks the file.
+/// Flips one bit in the file at `path`. The byte offset `at` is taken modulo the file's current length, because the
+/// storage engine sometimes shrinks the file.
 fn flip_bit(path: &Path, at: u64, bit: u64) {
     let file = fs::File::options().read(true).write(true).open(path).expect("opened");
     let at = at % file.metadata().expect("a ledger").len();

@@ -287,7 +287,8 @@ async fn bodies_that_are_too_long_are_refused_before_they_are_read() {
     assert_eq!(unexpected_body.status, StatusCode::PAYLOAD_TOO_LARGE);
     let report = json!({ "code": format!("]d201{GTIN}21X"), "signs": ["seal-broken"] }).to_string();
     assert_eq!(server.call("POST", "/v1/reports", None, &report).await.status, StatusCode::ACCEPTED);
-    // Text that is not a code is not stored, and a malformed proof is rejected.
+    // If a report contains text that is not a pack code, the node stores only a hash of that text. A report with a
+    // malformed proof is rejected.
     let words = json!({ "code": "Li Lei, 13800000000" }).to_string();
     assert_eq!(server.call("POST", "/v1/reports", None, &words).await.status, StatusCode::ACCEPTED);
     let token = server.token(&[StaffRole::Qa], PurposeOfUse::Hoperat);
@@ -331,8 +332,8 @@ async fn a_box_with_several_codes_is_one_pack_or_none() {
     assert_eq!(given.status, StatusCode::OK, "{}", given.text());
 }
 
-/// Checks that a report from the public is stored once and is visible to all members, while an alert about a refused
-/// staff action is visible only to that staff's member organisation.
+/// Checks that a report from the public is stored once and is visible to all member organisations. An alert about a
+/// rejected staff action is visible only to the organisation where that person works.
 #[tokio::test(flavor = "multi_thread")]
 async fn alerts_are_visible_only_to_affected_members() {
     let server = TestNode::region(&RateLimits { report: 20_000, ..RateLimits::default() }).await;
@@ -561,7 +562,8 @@ async fn only_regulator_staff_can_act_as_regulator() {
     assert_eq!(lock("?capacity=regulator", StaffRole::Qa).await, "access.staff-role");
     assert_eq!(lock("?capacity=holder&as=regulator", StaffRole::Qa).await, "access.staff-role");
     assert_eq!(lock("?capacity=regulator&as=regulator", StaffRole::Regulator).await, "");
-    // Regulator staff are also required when the action is regulator-only and the request has no `capacity` parameter.
+    // Only a regulator may lock a lot, so this request needs the regulator staff role even though it has no `capacity`
+    // parameter.
     let lift = |staff: StaffRole| {
         let (server, token) = (&server, server.token(&[staff], PurposeOfUse::Hoperat));
         let lock = json!({ "measure": "lock", "product": GTIN, "lot": "L1", "reason": 3 }).to_string();
@@ -627,8 +629,8 @@ async fn stock_follows_what_is_stolen_inside_a_unit() {
     assert_eq!(stock(&server).await, [("\"held\"".into(), json!(6)), ("\"out\"".into(), json!(6))]);
 }
 
-/// Checks that fields omitted from a product update keep their values. If they were reset, `random_serials` could never
-/// be turned on again, and nobody would notice that the storage limits were lost.
+/// Checks that fields omitted from a product update keep their values. Resetting them would do harm: `random_serials`
+/// cannot be turned back on once it is off, and the storage limits would be lost unnoticed.
 #[tokio::test(flavor = "multi_thread")]
 async fn product_update_preserves_omitted_fields() {
     let server = TestNode::new(&RateLimits::default()).await;

@@ -216,7 +216,7 @@ async fn patient_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     ]
 }
 
-/// Builds the requests that dispense one pack to a patient and undo another dispensing.
+/// Builds two requests: one dispenses a pack to a patient, and the other undoes an earlier dispense action.
 async fn dispensing_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     let patient = json!({ "resourceType": "Patient", "name": [{ "text": "Mei" }] });
     let entered = server.call("POST", "/fhir/Patient", Some(token), &patient.to_string()).await;
@@ -354,9 +354,9 @@ fn clear_cached_responses(server: &TestNode) {
     server.app.rows.put(gone).expect("removed");
 }
 
-/// Checks that when no cached response exists, a different request with a previously used idempotency key is executed,
-/// not answered with the first request's result. This can happen because a member's nodes do not share their response
-/// caches.
+/// Checks that a request which reuses another request's idempotency key is executed, rather than answered with that
+/// request's result, if the node has no cached response for the key. A node can lack the response because the nodes of
+/// a member organisation do not share their caches.
 #[tokio::test(flavor = "multi_thread")]
 async fn different_request_with_the_same_key_is_executed() {
     let server = TestNode::stocked(2).await;

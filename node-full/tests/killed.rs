@@ -225,7 +225,7 @@ async fn prepare(node: &Node) -> Lot {
         limits: None,
     };
     let register = ProductRegister { product: product(), info, random_serials: false };
-    // The product already exists after the first run.
+    // Ignore the result. Registration fails in every run after the first, because the product already exists.
     let _ = node.submit_act(ME, Role::Manufacturer, Act::ProductRegister(register)).await;
     let lot = Lot::new(&format!("L{}", node.clock().now().0)).expect("a lot");
     let expiry = calendar::expiry_day();

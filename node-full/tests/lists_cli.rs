@@ -68,7 +68,7 @@ impl RunningNode {
 
 impl Drop for RunningNode {
     fn drop(&mut self) {
-        // The process has already exited if it failed.
+        // Ignore errors, because the node process may have exited already.
         let _ = self.node.as_mut().map(|node| (node.kill(), node.wait()));
     }
 }
@@ -87,7 +87,7 @@ fn import_previews_requires_confirmation_and_is_idempotent() {
     assert!(preview.contains("New medicines: 1. New lots: 1. New packs: 2."), "{preview}");
     let row = format!("\n2    {GTIN}  阿莫西林  L1   {year}-05-31  A1      to be registered");
     assert!(preview.contains("\nRow  Product  ") && preview.contains(&row), "{preview}");
-    // There is no terminal to prompt for confirmation.
+    // The import needs confirmation, and the test has no terminal on which to give it, so nothing is registered.
     assert!(fixture.text(&["import", &list], 1).starts_with("Nothing was registered"));
     assert_eq!(fixture.packs(), 0);
     assert!(

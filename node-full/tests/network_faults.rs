@@ -90,7 +90,8 @@ fn silence_peers(net: &mut Testnet) {
     let (node, others) = (net.nodes[0].clone(), 2..=net.nodes.len());
     others.clone().for_each(|other| net.send_command(&format!("pause {other}")));
     node.wait_for_output("status", "There is no connection to Member 2.");
-    // On a slow machine the connections can time out before the node decides to renew them.
+    // Node 1 should notice the silence and reconnect to its peers. Only the long run requires this, because on a slow
+    // machine the connections can time out first.
     assert!(!is_long_run() || node.log().contains("this node connects anew"));
     others.skip(1).for_each(|other| net.send_command(&format!("resume {other}")));
     report_duration("1 hears nobody", "five more blocks", wait_for_progress(&node), 20);
@@ -103,7 +104,8 @@ fn restore(net: &mut Testnet, index: usize) {
     let [node, stopped, other] = [index, (index + 1) % 4, (index + 2) % 4].map(|index| net.nodes[index].clone());
     let (number, fault) = (node.number, format!("restore {}", node.number));
     node.json(&format!("backup backup-{number}"));
-    // With another validator stopped, these blocks must contain this node's votes.
+    // Stop another validator, so that the next blocks need this node's votes. The node then has signed blocks that are
+    // newer than its backup.
     net.send_command(&format!("stop {}", stopped.number));
     wait_for_progress(&other);
     net.send_command(&format!("start {}", stopped.number));
@@ -141,8 +143,8 @@ fn nodes_upgrade_one_after_another_under_load() {
             approve_rules(&nodes[..3]);
             wait_for_progress(&nodes[0]);
             nodes[0].wait_for_output("status", "has not reported yet");
-            // Node 4 is stuck on the old rules. A graceful stop would wait ten seconds for a request that it cannot
-            // finish.
+            // Node 4 still runs the old version, so it cannot follow the new rules or finish its current request. Kill
+            // it, because a graceful stop would wait ten seconds for that request.
             net.send_command("kill 4");
         }
         let (start, order) = (Instant::now(), format!("upgrade {}", node.number));

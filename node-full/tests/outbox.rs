@@ -83,7 +83,7 @@ async fn dispensing_without_quorum_is_queued_and_recorded_once() {
     assert_eq!((server.waiting().await.len(), server.node.view().log_size().0), (2, size));
     assert_eq!(server.app.outbox.retry_all(|_, _| Ok(Vec::new())).await.expect("sent"), []);
     assert_eq!((server.waiting().await, server.node.view().log_size().0), (vec![], size + 2));
-    // The same bytes were sent, so the response names the same event.
+    // The outbox sent the queued event unchanged, so repeating the original request returns the same event ID.
     let again = server.dispense("night", &["S00000", "S00001"]).await;
     assert_eq!((again.status, &again.json()["event"]), (StatusCode::OK, &events[0]));
     assert_eq!(server.dispense("late", &["S00002"]).await.code(), "rules.state.dispensed-pack");
@@ -179,7 +179,7 @@ async fn queued_event_is_signed_again_or_raises_an_alert() {
     let one = server.dispense("one", &["S00000"]).await.json()["event"].clone();
     assert_eq!(server.dispense("two", &["S00001"]).await.status, StatusCode::ACCEPTED);
     let server = server.restarted().await;
-    // These use up the counters that the two queued events were signed with.
+    // The next two requests create events that use the same counter values as the two queued events.
     assert_eq!(server.post("/v1/packs/put-away", "three", &["S00002"]).await.status, StatusCode::OK);
     assert_eq!(server.post("/v1/packs/destroy", "four", &["S00001"]).await.status, StatusCode::OK);
     let task = tokio::spawn(Arc::clone(&server.app.services).run_maintenance());
@@ -324,7 +324,7 @@ async fn queued_event_is_done_only_when_all_its_packs_are_recorded() {
     server.node.act(ME, Role::Hospital, &one).await.expect("accepted");
     // The event above used the queued event's counter, so the first retry only signs the queued event again.
     assert_eq!(server.app.outbox.retry_all(|_, _| Ok(Vec::new())).await.expect("sent"), []);
-    // The event stays queued if its refusal cannot be reported.
+    // If the callback that reports a rejected event fails, the event stays in the queue.
     assert!(server.app.outbox.retry_all(|_, error| Err(error.clone())).await.is_err());
     assert_eq!(server.app.outbox.of_member(ME).expect("read").len(), 1);
     let on_refusal = |_: &_, error: &NodeError| {

@@ -161,7 +161,8 @@ async fn slow_request_is_not_reported_as_lost_quorum() {
             Digest::ZERO,
             Act::AuditAnchor(AuditLogCommitment { first, last: first, head: Digest([7; 32]) }),
         );
-        // A block may be committed before even a zero timeout fires, so repeat until a request times out.
+        // The test needs a request that times out. Even with a timeout of zero, the block is sometimes committed first,
+        // so keep trying until a request does time out.
         let sent = InFlightEvents::default().send(&server.node, (ME, Role::Hospital), &body, Duration::ZERO).await;
         if let Some(code) = sent.err().map(|error| error.code().as_str()).filter(|code| *code != "node.busy") {
             return assert_eq!(code, "node.slow");

@@ -105,7 +105,8 @@ async fn refuses_older_ledger_by_newest_header_and_by_signing_state() {
     write_newest(&data.newest(), &newest_header(&data)).expect("written");
     fs::remove_file(data.store()).expect("removed");
     Store::restore(&fixture.backup, &data.store(), &key(&data)).expect("restored");
-    // The newest-header file detects the rollback. If that file is deleted, the signing state detects it.
+    // The restored ledger is older than the header saved in the newest-header file, so the node refuses to start.
+    // Without that file it still refuses, because its signing state is also ahead of the ledger.
     assert_refuses(&data, "store.rolled-back").await;
     fs::remove_file(data.newest()).expect("removed");
     let signed = votes(&data);

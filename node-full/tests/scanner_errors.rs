@@ -169,7 +169,8 @@ impl PharmacistClient {
         let items = response["items"].as_array().unwrap_or_else(|| panic!("{response}"));
         for (scan, item) in here.iter().zip(items) {
             let code = item["type"].as_str().unwrap_or("given out");
-            // Some packs are still inside unopened cases.
+            // `rules.pack.inside-unit` is also a correct result, because some packs are still inside unopened cases and
+            // cannot be dispensed.
             let is_right =
                 ["given out", "rules.pack.inside-unit"].contains(&code) || code.starts_with("identifier.scan.");
             counts.add(scan, "dispense", code, is_right);

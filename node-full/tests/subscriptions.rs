@@ -199,7 +199,8 @@ async fn only_a_2xx_status_counts_as_delivered() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_413_splits_the_batch_and_skips_only_an_event_that_is_too_large_alone() {
     let member = SubscriptionFixture::new().await;
-    // One event of 3,000 bytes fits, two do not.
+    // The receiver accepts requests of up to 6,000 bytes. That is enough for a document with one event of 3,000 bytes,
+    // but not with two.
     let (receiver, dest) = MockWebhook::start(Vec::new(), 6_000).await;
     let subscription = member.subscribe(json!({ "dest": dest, "stream": true })).await;
     for (serial, len_bytes) in [("E1", 3_000), ("E2", 3_000), ("HUGE", 9_000), ("E3", 3_000), ("E4", 3_000)] {

@@ -116,7 +116,8 @@ async fn event_from_follower_reaches_validators_and_is_recorded_once() {
     let signed = |act| follower.sign(ME, Role::Manufacturer, &EventBody::new(Digest::ZERO, act)).expect("signed");
     let mut last = None;
     for act in registration_actions(&product, &lot, vec![Serial::new("S1").expect("a serial")]) {
-        // Events gossiped before the connections are up are lost, and are gossiped again later.
+        // The nodes may not be connected yet, in which case the first gossip message is lost. The event still arrives,
+        // because the follower sends it again.
         let event = signed(act);
         let outcome = tokio::time::timeout(TIMEOUT, follower.submit(event.clone())).await.expect("in time");
         last = Some((event, outcome.expect("accepted")));
@@ -160,7 +161,7 @@ async fn follower_detects_that_validators_refused_an_event() {
     let refused = follower.submit_act(ME, Role::Manufacturer, act);
     let others = async {
         tokio::time::sleep(Duration::from_secs(3)).await;
-        // Another event makes sure that a block is produced.
+        // The follower checks its event only after a new block arrives, so submit a valid event to produce one.
         let product = ProductCode::from_gtin14("09504000000011").expect("a GTIN");
         let act = Act::ProductRegister(ProductRegister { product, info: amoxicillin(), random_serials: false });
         let event = follower.sign(ME, Role::Manufacturer, &EventBody::new(Digest::ZERO, act)).expect("signed");

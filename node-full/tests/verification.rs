@@ -56,7 +56,7 @@ async fn only_the_literal_fields_of_a_request_are_verified() {
     let exp = calendar::expiry_yymmdd();
     let no_match = json!({ "verified": false, "verificationFailureReason": "No_match_GTIN_Serial" });
     for (gtin, lot, serial) in [
-        // As scanner input, these would be ambiguous.
+        // Each of these combinations would be ambiguous if it were joined into one scanned text.
         ("04012345678901", "X", "A4012345678901"),
         (GTIN, "L1", "A4012345678901"),
         (GTIN, "L1", format!("S0000017{exp}").as_str()),
@@ -76,7 +76,7 @@ async fn a_node_with_an_old_state_does_not_verify() {
     server.stock(GTIN, 1).await;
     let member = MemberConfig { site: 614_141_000_005, ..MemberConfig::default() };
     Config { member, ..Config::default() }.save(server.node.folder()).expect("written");
-    // Without consensus, no newer block is produced.
+    // Reopen the node without starting consensus, so that it produces no new block and its ledger stays outdated.
     let server = server.reopened().await;
     let exp = calendar::expiry_yymmdd();
     let path = format!("/verify/gtin/{GTIN}/lot/L1/ser/S00000?exp={exp}&{COMMON_PARAMS}&corrUUID={UUID}");

@@ -130,8 +130,8 @@ fn check_scan(data: &[u8]) {
     if let (Scan::Read(strict), Scan::Read(tolerant)) = (&strict, &tolerant) {
         assert_eq!(strict, tolerant, "what is readable as it stands was changed");
     }
-    // Tolerant mode must parse everything that strict mode parses. The exception is a scan in which a spelled-out
-    // separator precedes a patient identifier, which tolerant mode rejects.
+    // Tolerant mode must parse every scan that strict mode parses, with one exception. Tolerant mode also recognises
+    // separators written out as text, and it rejects the scan if a patient identifier follows one.
     let is_refused = matches!(tolerant, Scan::Unreadable(error) if error != ScanError::PatientData);
     assert!(!(is_refused && matches!(strict, Scan::Read(_))), "tolerant reads less than strict");
 }
@@ -166,7 +166,7 @@ fn scan_seeds() -> Vec<Vec<u8>> {
     scans.into_iter().map(String::into_bytes).collect()
 }
 
-/// Checks `message` as a bucket if its message type byte is 7, and as a proof otherwise.
+/// Checks `message` as a bucket proof if its type byte marks it as one, and as an ordinary proof otherwise.
 fn check_verify(message: &[u8]) {
     match message.get(4) {
         Some(7) => HONEST.check_bucket(message),

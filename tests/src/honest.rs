@@ -132,8 +132,9 @@ impl HonestChainFixture {
             if self.trusts(scan, bytes) {
                 assert!(self.is_known(bytes, true), "{name}: a proof that nobody made is trusted");
             }
-            // The warm client skips the certificate of a header that it has already verified, so ignore the certificate
-            // here.
+            // `warm_client` has already verified the header, so it does not check the header's certificate again. It
+            // may therefore trust a genuine proof with an altered certificate, and the comparison must ignore the
+            // certificate.
             if is_trusted(&self.verify(&mut self.warm_client.clone(), scan, bytes)) {
                 assert!(self.is_known(bytes, false), "{name}: leaves that nobody proved are trusted");
             }

@@ -96,7 +96,8 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// Creates a chain whose validators are `quorum`. It has five members, and member N has role N.
+    /// Creates a chain whose validators are `quorum`. The chain has five member organisations, each with a different
+    /// role.
     pub fn new(name: &str, quorum: TestValidators) -> Self {
         let member = |number: u32| {
             let (member, key) = (MemberId(number), signing_key(&format!("member/{number}")));

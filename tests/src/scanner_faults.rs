@@ -82,7 +82,8 @@ impl PackLabel {
             ("an EAN before", format!("{gtin}{whole}")),
             ("twice", format!("{whole}{whole}")),
         ];
-        // Caps Lock cannot be detected if all letters were lower case.
+        // Add the Caps Lock fault only if the code has an upper-case letter. Otherwise the parser has no way to detect
+        // the fault.
         if whole.contains(|c: char| c.is_ascii_uppercase()) {
             let swapped =
                 |c: char| if c.is_ascii_uppercase() { c.to_ascii_lowercase() } else { c.to_ascii_uppercase() };

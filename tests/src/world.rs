@@ -146,7 +146,8 @@ impl LedgerSize {
         let kind = path.as_bytes()[3] & 15;
         let units = self.all_packs / CASE_PACKS * (1.0 + 1.0 / PALLET_CASES);
         if depth_bits < 4 {
-            // The first 4 bits select the leaf family. Any large number will do for a family that is in use.
+            // The first 4 bits of a path select the leaf family. A family that is in use has so many leaves that the
+            // exact count does not matter here.
             return if family < 5 { 1e9 } else { 0.0 };
         }
         let is_below_owner = depth_bits > 28;

@@ -247,7 +247,8 @@ fn no_public_type_is_left_out() {
             }
         }
     }
-    // `Found` is only an alias for an `Option`. `WireFormat`, `Message` and `LeafSource` appear above as bounds.
+    // Some public names are exempt from the list of types in this file. `Found` is only an alias for an `Option`, and
+    // the traits `WireFormat`, `Message` and `LeafSource` are already named above as trait bounds.
     let known: BTreeSet<String> = ["Found"].map(String::from).into();
     assert_eq!(missing, known);
 }

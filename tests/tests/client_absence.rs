@@ -150,7 +150,7 @@ fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
     assert_refused(&scene.verify_scan(&text, &neighbour_proof.to_bytes()), "trust.proof.incomplete");
     let absent = scene.prove(&pack_scan(1, "NONE"));
     assert_refused(&scene.verify_scan(&text, &absent.to_bytes()), "trust.proof.other-scan");
-    // The QR form with an empty answer.
+    // A QR proof in which the pack's leaf value has been emptied, to claim that the pack is absent.
     let whole = scene.prove(&text);
     let mut short = QrParts::from_bytes(&qr(&whole));
     short.answers.truncate(2);

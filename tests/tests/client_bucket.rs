@@ -97,7 +97,8 @@ fn a_bucket_answers_for_one_pack_of_its_product() {
 fn buckets_of_guessable_serials_are_refused() {
     let fixture = Fixture::new();
     assert_eq!(fixture.verify(&pack_scan(2, "S0"), &fixture.bucket(2, "S0", 40)), cannot_tell("trust.bucket.refused"));
-    // A bucket under an alias of product 1 would lack the pack itself.
+    // Product 3 is an alias of product 1, and the packs are stored under product 1. A bucket for product 3 therefore
+    // lacks the pack and is incomplete.
     assert_eq!(
         fixture.verify(&pack_scan(3, "S0"), &fixture.bucket(3, "S0", 40)),
         cannot_tell("trust.proof.incomplete")

@@ -152,8 +152,8 @@ fn an_older_header_is_noted_and_a_pack_seen_later_is_superseded() {
         for mode in [ProofSourceMode::Online, ProofSourceMode::Carried] {
             let policy = Policy::new(purpose, mode);
             let mut client = scene.warm_client();
-            // The client knows the newest header but has not seen this pack's new state, so it only adds
-            // `trust.older-header`.
+            // The client knows the newest header but has not seen this pack's new state. It therefore accepts the older
+            // proof and only adds the reason `trust.older-header` to the verdict.
             let verdict = verify_scan(&mut client, &text, &older, scene.now(), &policy);
             assert_eq!(verdict.overall, fresh_verdict(State::Active, purpose));
             assert_eq!(verdict.reasons[0], "trust.older-header");
@@ -167,7 +167,8 @@ fn an_older_header_is_noted_and_a_pack_seen_later_is_superseded() {
             );
             let verdict = verify_scan(&mut client, &text, &newer, scene.now(), &policy);
             assert_eq!(verdict.overall, Overall::DoNotUse);
-            // From now on the older header is superseded, but only for this pack.
+            // The client has now seen this pack's new state, so it reports the older proof as superseded. Older proofs
+            // of other packs are not affected.
             for now in [scene.now(), UnixMillis(time), late] {
                 let verdict = verify_scan(&mut client.clone(), &text, &older, now, &policy);
                 let reasons = ["trust.older-header", "freshness.superseded", "state.active"];
@@ -223,7 +224,8 @@ fn a_clock_set_back() {
             assert_eq!((verdict.overall, verdict.reasons[0]), (Overall::CannotTell, "freshness.future"));
         }
     }
-    // The trusting period is not extended, and the newest header is unchanged.
+    // Setting the clock back does not change the client's newest header, so it does not extend the trusting period
+    // either.
     assert_eq!(client.newest(), &scene.block.header);
     let update = scene.ledger.update(Vec::new(), &scene.block, None);
     assert!(client.advance(&update, back).is_ok_and(|step| !step.is_newer));

@@ -21,7 +21,8 @@ use std::cmp::Ordering;
 
 const HOUR_MS: u64 = 3_600_000;
 
-/// A test chain with one pack and several validator set changes. It keeps each set and each hand-over.
+/// A test chain with one pack and several validator set changes. It keeps every validator set and every hand-over (the
+/// signed proof of a change).
 struct HandOverFixture {
     ledger: Ledger,
     anchor: Anchor,
@@ -177,8 +178,9 @@ fn invalid_hand_over_reports_the_specific_error() {
         &chain.newest,
         "trust.header.other-chain",
     );
-    // The next three hand-overs have the wrong signers: the new set posing as the old set, the new set under its own
-    // hash, and too few validators of the old set.
+    // The next three hand-overs have the wrong signers. The first is signed by the new validator set but names the old
+    // set in its header. The second is signed by the new set and names the new set. The third is signed by too few
+    // validators of the old set.
     let by_new = hand_over_from(certified(&new, first.header.clone()), new.set.clone());
     chain.assert_rejected(&client, &with(by_new), &chain.newest, "trust.certificate.signature");
     let as_new = modified_block(&new, &first.header, |fields| {
@@ -264,8 +266,8 @@ fn a_set_signs_only_where_it_is_in_force() {
                 Ordering::Greater => assert_refused(&verdict, "trust.header.set-early"),
                 Ordering::Equal if is_known => assert_refused(&verdict, "trust.fork"),
                 Ordering::Equal => {
-                    // The client has not seen this height, so it accepts the header. But a header at an old height must
-                    // never give a positive verdict.
+                    // The client knows no other header at this height, so it trusts this one. If the height is an old
+                    // one, the verdict must still be "cannot tell".
                     assert_eq!(verdict.trust, TrustStatus::Quorum);
                     assert!(height > last || verdict.overall == Overall::CannotTell);
                     accepted += 1;
@@ -393,7 +395,8 @@ fn the_trusting_period_ends_to_the_millisecond() {
     ran("client: trusting period, to the millisecond", 10);
 }
 
-/// Retired keys backdate 24 hand-overs, so that each falls within the trusting period of the previous one.
+/// Retired validators sign 24 backdated hand-overs, each dated within the trusting period of the one before. This must
+/// not extend the client's trusting period.
 #[test]
 fn backdated_hand_overs_do_not_extend_the_period() {
     let mut ledger = Ledger::new("backdated", TestValidators::new("v", &[1; 4]));
@@ -533,8 +536,8 @@ fn every_set_of_signers_of_four_validators_and_powers_one_to_three() {
         let powers = |quorum: &TestValidators| quorum.set.validators().iter().map(|v| v.power).collect::<Vec<u32>>();
         let (old_powers, new_powers) = (powers(&old), powers(&new));
         for old_signed in 0..16 {
-            // The new set signs in three ways: with all validators, with the indexes that did not sign in the old set,
-            // and with the indexes that did.
+            // Try three groups of signers from the new validator set: all of them, those at the indexes that did not
+            // sign in the old set, and those at the indexes that did.
             for new_signed in [15, 15 ^ old_signed, old_signed] {
                 let certificate = old.certify(&hand_over.header, &subset(old_signed));
                 let hand_over = HandOver { certificate, ..hand_over.clone() };

@@ -121,7 +121,7 @@ fn a_rewritten_log_is_refused() {
             |n: u64| (0..first + 6).flat_map(|i| [Some(entry(i)), (i == n).then(|| entry(1_000))]).flatten().collect();
         for n in 0..first {
             let rewritten: [Vec<LogEntry>; 3] = [changed(n), lost(n), gained(n)];
-            // A removed entry shifts the later ones, so the client sees it as a changed entry.
+            // Removing an entry shifts all later entries, so to the client a removal looks the same as a changed entry.
             for entries in rewritten {
                 let mut log = MemoryLog::new();
                 for entry in &entries {

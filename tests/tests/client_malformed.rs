@@ -249,7 +249,8 @@ fn five_units_deep_and_circles_are_too_deep() {
     ran("client: units too deep or in a circle", cases);
 }
 
-/// A reference to another product's lot or another member's key is dangling.
+/// A leaf that refers to another product's lot, or to another member's key, is treated as referring to a leaf that does
+/// not exist.
 #[test]
 fn references_cannot_cross_products_or_members() {
     let scene = shapes::scene();

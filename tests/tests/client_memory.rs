@@ -291,7 +291,8 @@ fn one_thousand_and_twenty_four_packs_are_remembered() {
     let [.., seen, fork, end] = section_offsets(&bytes);
     assert_eq!((fork - seen, end - fork), (2 + 1_024 * 40, 1));
     println!("client\tlargest memory of 1,024 packs: {} bytes", bytes.len());
-    // The client has evicted the six oldest packs. Verifying those six first must not evict any of the other packs.
+    // The client remembers only 1,024 packs, so it has forgotten the first six of the 1,030. Verifying those six again
+    // must not make it forget any other pack.
     for mut client in [client, Client::from_bytes(&bytes).expect("its own memory")] {
         let many = client.verify_many(&scans, &older, scene.now(), &policy(Purpose::Buyer));
         for (number, verdict) in many.verdicts.iter().enumerate() {

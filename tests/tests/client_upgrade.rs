@@ -304,7 +304,7 @@ fn unknown_state_codes() {
                     cases += 1;
                 }
             }
-            // A bad state on another leaf is still reported, with its reason.
+            // Although one leaf has an unknown state, the client still reports a recall that another leaf shows.
             let recalled = medproof_core::leaf::State::Recalled.into();
             let (scene, reason) = if name == "upper unit" {
                 let lower = LogisticUnitLeaf { state: recalled, ..unit(1, inside) };

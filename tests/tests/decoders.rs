@@ -206,7 +206,8 @@ fn hostile_lengths_and_counts_stay_within_the_allocation_bound() {
         for filler in [0x00, 0x01, 0x20, 0xff] {
             for len in [1, 10, 1_000, 65_536, 1 << 20] {
                 decode_within_bound(&wire_type, &vec![filler; len]);
-                // Keep the first bytes, so that the filler is parsed as counts and entries.
+                // Start the input with the first bytes of a valid message, so that the decoder gets far enough to parse
+                // the filler bytes as counts and entries.
                 for prefix_len in [7, 8, 40, 72, 128, 160] {
                     let mut input = vec![filler; len.max(prefix_len)];
                     input[..prefix_len.min(bytes.len())].copy_from_slice(&bytes[..prefix_len.min(bytes.len())]);

@@ -161,7 +161,8 @@ fn client_follows_the_advancing_world() {
 #[test]
 fn a_fork_shows_when_a_block_is_due_between_the_requests_of_one_scan() {
     let world = ServedChains::new(NOW_MS);
-    // The first block is due 15 s after the start.
+    // The next block is due 15 s after the chains are created. Each pair below gives the time of the first request and
+    // the delay before the second, in ms.
     for arrival in [[NodeBehaviour::Fork, NodeBehaviour::Honest], [NodeBehaviour::Honest, NodeBehaviour::Fork]] {
         for (first_ms, gap_ms) in [(14_999, 1), (14_000, 1_499), (15_000, 1), (600_000, 1_499)] {
             let mut running = GrowingTestChains::new(world.clone());

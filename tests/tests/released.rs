@@ -179,7 +179,8 @@ fn signature(first: &str, lines: &mut std::str::Lines<'_>) -> String {
         return name.split_once("[Self; ").map_or(name.to_owned(), |(name, _)| format!("{name}[Self]"));
     }
     if let Some(rest) = first.strip_prefix("struct ") {
-        // Fields are either private or listed on their own lines.
+        // Return only the struct's name, because public named fields are listed separately. For a tuple struct with a
+        // public field, include that field's type.
         let name = rest.split(['(', '{', ';', ' ']).next().unwrap_or_default();
         let only = rest.split_once("(pub ").map(|(_, kind)| kind.trim_end_matches(");"));
         return only.map_or(name.to_owned(), |kind| format!("{name}.0: {kind}"));

@@ -98,7 +98,8 @@ proptest! {
     #[test]
     fn bracketed_text_is_read_back(elements in pack()) {
         let text: String = elements.iter().map(|e| format!("({}){}", e.label.as_str(), e.value.replace('(', "\\("))).collect();
-        // Values never contain a backslash, so the escape is unambiguous.
+        // The text escapes `(` with a backslash. That is unambiguous, because the values themselves never contain a
+        // backslash.
         prop_assert_eq!(write::split_bracketed(&text), Ok(elements));
     }
 

@@ -360,8 +360,8 @@ fn values_have_1_to_1024_bytes() {
 
 #[test]
 fn paths_with_too_many_levels_have_no_proof() {
-    // Build pairs of paths that first differ at bit 250. Only one path of each pair is queried, so each of its levels
-    // needs a sibling.
+    // Build pairs of paths that first differ at bit 250, so that their leaves lie very deep in the tree. Only one path
+    // of each pair is queried, so the proof needs a sibling at every level of that path.
     let pair = |first: u8| {
         [0, 1].map(|last| {
             let mut bytes = [first; 32];
@@ -373,8 +373,8 @@ fn paths_with_too_many_levels_have_no_proof() {
     let mut tree = MemoryTree::new();
     tree.update(pairs.as_flattened().iter().map(|path| (*path, Some(vec![1]))).collect()).unwrap();
     let queried = pairs.map(|[path, _]| path);
-    // Each path has 249 levels below the two shared ones. A proof may have at most 384 levels for two terminal nodes
-    // and 448 for three.
+    // Below the top two tree levels, which the paths share, each path adds 249 levels to the proof. The limit is 384
+    // levels for two paths and 448 for three, so only a single path can be proved.
     assert!(tree.prove(&queried[..1]).is_some());
     assert_eq!(tree.prove(&queried[..2]), None);
     assert_eq!(tree.prove(&queried), None);

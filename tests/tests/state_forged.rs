@@ -125,8 +125,8 @@ fn missing_and_superfluous_paths_are_reported() {
         for (left_out, path) in queried.iter().enumerate() {
             let fewer: Vec<Path> =
                 queried.iter().enumerate().filter(|(at, _)| *at != left_out).map(|(_, path)| *path).collect();
-            // `check_exact` accepts the full proof for the shorter list only if omitting the path leaves the proof
-            // unchanged.
+            // Check the original proof against the list with one path left out. `check_exact` must accept it only if
+            // the proof for that shorter list is identical.
             let of_fewer = tree.prove(&fewer).unwrap();
             let exact = proof.check_exact(&fewer);
             assert_eq!(exact.is_ok(), of_fewer == proof);

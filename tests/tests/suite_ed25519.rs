@@ -85,7 +85,8 @@ fn no_small_order_encoding_can_be_registered() {
     for (digits, error) in LOW_ORDER {
         let key = key(digits);
         assert_eq!(key.check_registrable(), Err(error), "{digits}");
-        // With R = [S]B, a cofactored verifier would accept this signature under each of these keys.
+        // Build a signature with S = 1 and R = B, the base point. A verifier that multiplies by the cofactor would
+        // accept it for any message under any low-order key.
         let signature = Signature(
             [constants::ED25519_BASEPOINT_COMPRESSED.to_bytes(), Scalar::ONE.to_bytes()]
                 .concat()

@@ -255,7 +255,8 @@ impl DictionaryEntry {
                 (false, true) => 0,
                 (false, false) => part.min,
             };
-            // A string of zeros ends in a valid check digit.
+            // Use zeros for everything except dates. The check digit of a string of zeros is also zero, so the value is
+            // valid.
             value += &if part.date && len == 6 { String::from("280229") } else { "0".repeat(len) };
         }
         value

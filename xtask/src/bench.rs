@@ -80,8 +80,8 @@ pub(crate) fn node_bench_command() -> Command {
     cargo
 }
 
-/// Benchmarks our store against other state tree implementations. The comparison is a separate workspace, so that they
-/// do not become dependencies of the project.
+/// Benchmarks our store against other state tree implementations. The benchmark has its own Cargo workspace, so that
+/// those implementations do not become dependencies of this project.
 fn engines(flags: &[&str]) -> Result {
     machine::print();
     let mut cargo = command::cargo();

@@ -31,8 +31,8 @@ pub(crate) fn cargo() -> Command {
 pub(crate) fn nightly_cargo() -> Command {
     let mut command = program("rustup");
     command.args(["run", "nightly", "cargo"]).env_remove("CARGO").env_remove("RUSTC");
-    // Stable cargo, which runs this task, sets this variable to the stable compiler's libraries. Nightly must not load
-    // them.
+    // xtask runs under stable cargo, which points `LD_LIBRARY_PATH` at the stable compiler's libraries. Remove the
+    // variable, so that the nightly compiler does not load them.
     command.env_remove("LD_LIBRARY_PATH");
     command
 }

@@ -8,8 +8,8 @@ use crate::{Result, app, command, expect_no_arguments, paths, programs, setup, w
 /// Builds the node and the pages, then runs a demo node until it is interrupted.
 pub(crate) fn task(arguments: &[&str]) -> Result {
     let mut steps = StepProgress::new(&["tools", "the node and the pages", "the demonstration"]);
-    // Installing tools mostly waits for the network, so build `medproof-glue` meanwhile. The pages need it, and cargo
-    // cannot build it later while it is busy with the node.
+    // Installing tools mostly waits for the network, so build `medproof-glue` at the same time. The web pages need that
+    // program, and it cannot be built in the next step, when cargo is busy building the node.
     steps.next(|| with_background(|| programs::build(programs::GLUE), || setup::provide(web::NEEDS)))?;
     // The node's last crates compile on a single core for a minute, so build the pages in parallel.
     let (node, pages) = steps.next(|| with_background(|| programs::build(programs::NODE), web::build))?;

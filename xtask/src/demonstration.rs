@@ -43,8 +43,8 @@ impl DemoNode {
     pub(crate) fn start_program(program: &Path, copy: &Path, output: Stdio) -> Result<Self> {
         bindings::recreate_dir(copy)?;
         paths::copy(data()?, copy)?;
-        // A validator refuses to sign after its data directory was copied, unless this file that records the original
-        // location is removed.
+        // The file `signing/place` records where the data directory was created, and a validator refuses to sign
+        // anywhere else. Remove the file so that the copy can sign.
         fs::remove_file(copy.join("signing/place"))?;
         let node = Self::run(program, copy.to_path_buf(), output)?;
         println!("a demonstration node answers at {}", node.url);

@@ -75,7 +75,7 @@ impl BuildTarget {
         let mut cargo = command::cargo();
         cargo.args(["build", "--package", "medproof-node", "--bin", "medproof"]);
         cargo.args(["--release", "--target", self.target]).args(reproduce::path_remapping(self.target)?);
-        // Merge identical functions.
+        // Tell the linker to merge identical functions, which makes the binary smaller.
         cargo.arg("--config").arg(format!("target.{}.rustflags=['-Clink-arg=--icf=all']", self.target));
         cargo.arg("--config").arg(paths::root().join("node-full/dist.toml"));
         cargo.env("MEDPROOF_WEB", pages);

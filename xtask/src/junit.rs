@@ -1,4 +1,4 @@
-//! Finds skipped Kotlin tests in JUnit's XML reports. Maven prints only how many there were.
+//! Finds the names of skipped Kotlin tests in JUnit's XML reports, because Maven prints only their count.
 
 use crate::Result;
 use std::fs;

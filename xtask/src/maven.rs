@@ -11,7 +11,7 @@ pub(crate) fn project(folder: &Path) -> Command {
     // The user's options come last, so that they override ours.
     let own = std::env::var("MAVEN_OPTS").unwrap_or_default();
     maven.env("MAVEN_OPTS", format!("{QUICK_JIT_OPTION} {own}"));
-    // Cargo sets this variable, and JNA would use it to load the wrong build of the native library.
+    // Cargo sets `LD_LIBRARY_PATH`. Remove it, or JNA would use it to load the wrong build of the native library.
     maven.env_remove("LD_LIBRARY_PATH");
     maven
 }

@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 
 /// Returns the root of the checkout.
 pub(crate) fn root() -> PathBuf {
-    // Prefer the run-time value to the compile-time one, because checkouts that share a target directory may share this
-    // binary.
+    // Read `CARGO_MANIFEST_DIR` at run time if it is set. Checkouts that share a target directory may also share this
+    // binary, so the value compiled into it could name another checkout.
     let xtask = env::var_os("CARGO_MANIFEST_DIR").unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
     let xtask = PathBuf::from(xtask);
     xtask.parent().map(Path::to_path_buf).unwrap_or(xtask)

@@ -25,11 +25,11 @@ pub(crate) fn build_all() -> Result {
     [VECTORS, NODE, LIAR, SCANS].into_iter().try_for_each(|name| build(name).map(drop))
 }
 
-/// Builds the binary `name` and returns its path. It is built once per run, because cargo would otherwise wait for a
-/// concurrent build only to find nothing to do.
+/// Builds the binary `name` and returns its path. Cargo is called only once per run, because a second call would wait
+/// for any other running build and then find nothing to do.
 ///
-/// It uses the features of the whole workspace, as `cargo test` does. Otherwise one differing feature would recompile
-/// hundreds of dependencies.
+/// The build uses the features of the whole workspace, as `cargo test` does. Otherwise a single differing feature would
+/// make cargo recompile hundreds of dependencies.
 pub(crate) fn build(name: &str) -> Result<PathBuf> {
     build_cache::once_per_run(name, || {
         command::run(command::cargo().args(["build", "--workspace", "--all-features", "--bin", name]))

@@ -35,8 +35,9 @@ pub(crate) fn path_remapping(target: &str) -> Result<[String; 2]> {
     Ok(["--config".into(), format!("target.{target}.rustflags=[{}]", flags.collect::<Vec<_>>().join(","))])
 }
 
-/// Returns the local path of the standard library's sources, and the `/rustc/COMMIT` path to map it to. Machines
-/// without those sources use the latter in panic messages.
+/// Returns the local path of the standard library's sources, and the `/rustc/COMMIT` path to replace it with. A build
+/// on a machine without those sources has `/rustc/COMMIT` in its panic messages, so the replacement makes both builds
+/// identical.
 fn std_path_mapping() -> Result<Option<(PathBuf, String)>> {
     let about = command::stdout(command::program("rustc").arg("--verbose").arg("--version"))?;
     let commit = about.lines().find_map(|line| line.strip_prefix("commit-hash: "));
@@ -79,7 +80,7 @@ pub(crate) fn copy_checkout(to: &Path) -> Result {
     let names = command::stdout(git.args(["ls-files", "-z", "--cached", "--others", "--exclude-standard"]))?;
     for name in names.split('\0').filter(|name| !name.is_empty()) {
         let (from, to) = (paths::root().join(name), to.join(name));
-        // A tracked file may have been deleted.
+        // git also lists tracked files that have been deleted from the working tree. Skip those.
         if from.exists() {
             fs::create_dir_all(to.parent().unwrap_or(&to))?;
             fs::copy(from, to)?;

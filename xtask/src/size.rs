@@ -58,7 +58,7 @@ pub(crate) fn build_with_messages() -> Result<PathBuf> {
 /// Compiles a package for the web with extra cargo `arguments`. If given, `flags` replace the default compiler flags.
 pub(crate) fn compile(package: &str, arguments: &[&str], flags: Option<&str>) -> Result<PathBuf> {
     let mut cargo = cargo_for(setup::WASM, "build")?;
-    // Variables from the developer's shell would override `.cargo/config.toml`.
+    // Remove any compiler flags set in the developer's shell, because they would override `.cargo/config.toml`.
     cargo.env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
     if let Some(flags) = flags {
         cargo.env("RUSTFLAGS", flags);

@@ -31,7 +31,7 @@ impl TestCounts {
         }
     }
 
-    /// Records a test that did not run, and that its runner did not count as passed.
+    /// Records a skipped test. If the test runner counted the test as passed, use [`Self::skip_passed`] instead.
     pub(crate) fn skip(&mut self, name: &str, reason: &str) {
         let reason = if reason.is_empty() { "no reason given" } else { reason };
         self.skipped.entry(name.to_owned()).or_default().insert(reason.to_owned());

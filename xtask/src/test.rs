@@ -116,7 +116,8 @@ fn run_stages(run: &mut TestRun, stages: &[&TestStage]) -> Result {
         }
     }
     run.stage("set-up", |_| setup::provide(&needs).map(|()| StageOutcome::Passed))?;
-    // The linters read files that the pages' build writes, so nothing is prebuilt during the quick stages.
+    // Run the quick stages first, with no background builds. They include the linters, which read files that a
+    // background build of the web pages would be rewriting.
     let (quick, rest): (Vec<&TestStage>, Vec<&TestStage>) =
         stages.iter().partition(|stage| QUICK_STAGES.iter().any(|quick| quick.name == stage.name));
     let first = run_each(run, &quick);

@@ -48,7 +48,8 @@ fn build_into(site: &Path, package: &Path) -> Result {
     for project in [".", "src/saved"] {
         command::run(node("typescript/bin/tsc").args(["-p", project]))?;
     }
-    // Each build empties its output directory, so parents come before their subdirectories.
+    // Each build first empties its output directory. A build that writes to a parent directory must therefore run
+    // before the builds that write to its subdirectories.
     let builds = [
         ("vite.config.ts", site.to_path_buf()),
         ("vite.shops.config.ts", site.join("widget")),
@@ -117,7 +118,8 @@ fn check_page_size(site: &Path) -> Result {
     for path in std::fs::read_dir(site.join("assets"))?.map(|entry| entry.map(|entry| entry.path())) {
         let path = path?;
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        // Skip files that are loaded on demand. Also skip English: only one language is loaded, and Chinese is larger.
+        // Skip files that are loaded on demand. Also skip the English texts, because a visitor loads only one language
+        // and the Chinese texts are the larger ones.
         if LAZY_LOADED.iter().any(|start| name.starts_with(start)) {
             continue;
         }

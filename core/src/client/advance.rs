@@ -30,7 +30,7 @@ pub struct Update {
     pub consistency: Option<ConsistencyProof>,
 }
 
-/// An RFC 6962 consistency proof from the client's log size to the header's.
+/// An RFC 6962 consistency proof, which shows that the new header's event log extends the log that the client knows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a proof with its start")]
 pub struct ConsistencyProof {
@@ -78,7 +78,8 @@ impl Client {
         Ok(AdvanceOutcome { height: self.newest.height(), is_history_shown, is_newer })
     }
 
-    /// Returns the log size from which the next update should prove consistency.
+    /// Returns the size of the event log that the client has verified. The next update's consistency proof should start
+    /// from this size.
     pub const fn history_size(&self) -> TreeSize {
         self.history.0
     }

@@ -64,7 +64,8 @@ impl Client {
     }
 }
 
-/// Checks that the scan identifies one pack of the bucket's product and that the prefix covers it.
+/// Checks that the scan identifies one pack of the bucket's product, and that the pack's path starts with the bucket's
+/// prefix.
 fn check_covers_scan(paths: &LeafPathBuilder<'_>, keys: &[LookupKey], bucket: &Bucket) -> Result<(), BoxedTrustError> {
     let [LookupKey::Pack(pack)] = keys else { return Err(TrustError::OtherScan.into()) };
     let is_covered = bucket.prefix.len_bits() >= MIN_BITS && bucket.prefix.contains(&paths.pack(pack));

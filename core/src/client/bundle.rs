@@ -29,7 +29,8 @@ pub struct BundleVerification {
     pub verdict: Verdict,
     /// The product information, if it matches the hash in the product's leaf.
     pub product: Option<ProductInfo>,
-    /// The member that released the lot, if its information matches the hash in its leaf.
+    /// Display information about the member organisation that released the lot. Present only if it matches the hash in
+    /// that member's leaf.
     pub issuer: Option<MemberInfo>,
     /// The history of the pack or unit by day, if it matches the leaf's running hash.
     pub timeline: Option<Vec<LogEntry>>,

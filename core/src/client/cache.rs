@@ -39,7 +39,7 @@ impl CertifiedHeaders {
     }
 }
 
-/// The greatest height at which each pack or seller was seen, oldest entry first.
+/// A cache of the greatest block height at which each pack or seller was proved. The oldest entry comes first.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SeenHeights(Vec<(Path, Height)>);
 

@@ -27,7 +27,8 @@ pub struct ActiveRecall {
     pub day: Day,
     /// The role in which the sender acted.
     pub role: MemberRole,
-    /// The sender's information, if it matches the hash in the sender's leaf.
+    /// Display information about the member organisation that sent the event. Present only if it matches the hash in
+    /// that member's leaf.
     pub sender: Option<MemberInfo>,
 }
 

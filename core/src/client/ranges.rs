@@ -50,7 +50,7 @@ impl ValidatorSetRanges {
         self.0.iter().rfind(|range| range.after.height < height).map(|range| range.set.hash())
     }
 
-    /// Returns the set that is active at the header's height. Fails if the header names a different set.
+    /// Returns the validator set that is active at the header's height. Fails if the header names a different one.
     pub(super) fn set_for(&self, header: &Header) -> Result<&ValidatorSet, BoxedTrustError> {
         let height = header.height();
         let index = self.0.partition_point(|range| range.after.height < height);
@@ -71,13 +71,13 @@ impl ValidatorSetRanges {
         }
     }
 
-    /// Returns true if `header` is the trusted header at which a range begins.
+    /// Returns true if `header` is the trusted header at which a validator set's active range begins.
     pub(super) fn is_boundary(&self, header: &Header) -> bool {
         let boundary = RangeBoundary::of(header);
         self.0.iter().any(|range| range.after == boundary)
     }
 
-    /// Returns true if a range begins at the same height as `header` but with a different header.
+    /// Returns true if a validator set's active range begins at the height of `header`, but with a different header.
     pub(super) fn is_other_boundary(&self, header: &Header) -> bool {
         let boundary = RangeBoundary::of(header);
         self.0.iter().any(|range| range.after.height == boundary.height && range.after != boundary)

@@ -140,7 +140,7 @@ impl Client {
     }
 }
 
-/// A proved member leaf and the unverified information that came with it.
+/// A member organisation's proved leaf, together with display information that has not been checked against it yet.
 struct ProvedMember {
     member: MemberId,
     leaf: Option<Member>,

@@ -55,7 +55,8 @@ impl Client {
         Ok(ranges)
     }
 
-    /// Checks `state` against a certified header and returns the updated ranges.
+    /// Verifies a header's certificate and checks the state proof against that header. Returns the updated validator
+    /// set ranges.
     pub(super) fn verify_state(
         &mut self,
         hand_overs: &[HandOver],
@@ -96,8 +97,8 @@ impl Client {
         Ok(())
     }
 
-    /// Makes the certified `header` the newest trusted header, if it is higher than the current one and `ranges` ends
-    /// with its next validator set.
+    /// Makes the certified `header` the newest trusted header. Does nothing unless it is higher than the current one
+    /// and its next validator set is the last one in `ranges`.
     pub(super) fn move_forward(&mut self, ranges: ValidatorSetRanges, header: &Header) {
         if header.height() <= self.newest.height() || !ranges.is_newest(header.next_set_hash()) {
             return;
@@ -108,7 +109,7 @@ impl Client {
         self.ranges.prune_before(UnixMillis(cutoff));
     }
 
-    /// Returns the hash of the set that must have signed the header at `height`.
+    /// Returns the hash of the validator set that must have signed the header at `height`.
     pub(super) fn set_hash_at(&self, height: Height) -> Result<&Digest, BoxedTrustError> {
         let anchor = self.anchor.header();
         if height == anchor.height() && self.ranges.is_boundary(anchor) {
@@ -120,9 +121,9 @@ impl Client {
 
     /// Returns the validator set that must have signed `header`.
     ///
-    /// A proof may use the anchor's own header if the anchor's set signed that header too. This is allowed only while
-    /// that set is still in `ranges`. Otherwise an attacker with the retired keys could fake a fork and disable this
-    /// client.
+    /// A proof may use the trust anchor's own header, if that header was signed by the validator set stored in the
+    /// anchor. This is allowed only while that validator set is still in `ranges`. Otherwise an attacker with the
+    /// retired keys could fake a fork and disable this client.
     fn set_for<'a>(
         &'a self,
         ranges: &'a ValidatorSetRanges,

@@ -193,15 +193,18 @@ impl Client {
         for keys in queries {
             facts.push(facts::derive(&paths, keys, &mut recorder)?);
         }
-        // A leaf that this client cannot decode may require further leaves, so skip the exactness check.
+        // A leaf that this client cannot decode might refer to other leaves in the proof, which would then look
+        // unneeded. So check for unneeded leaves only if every leaf was decoded.
         if !facts.iter().any(|facts| facts.newer) {
             state.check_exact(&recorder.into_requested()).map_err(TrustError::State)?;
         }
         Ok(facts)
     }
 
-    /// Builds the `VerifiedLedgerData`, flagging them as superseded if a pack was already seen at a greater height. Call
-    /// this for all scans of a proof before recording any of their packs as seen.
+    /// Builds the `VerifiedLedgerData` for one scan. Marks them as superseded if this client has already seen one of the
+    /// packs at a greater height.
+    ///
+    /// Call this for all scans of a proof before recording any of their packs as seen.
     fn verified_facts(&self, facts: ScanLedgerData, as_of: AsOf, is_older: bool) -> VerifiedLedgerData {
         let is_newer_known =
             |pack: &RegisteredPack| self.seen.newest(&pack.path).is_some_and(|seen| seen > as_of.height);
@@ -306,7 +309,7 @@ pub(super) fn unchecked_verdict(scan: &Scan) -> Verdict {
 /// A pack or unit is covered if it was scanned. A unit is also covered if all of its children are.
 fn contents(checked: &[VerifiedLedgerData]) -> Vec<UnitScanCoverage> {
     let mut scanned = Vec::new();
-    // Sorted encodings of (unit, covered child) pairs.
+    // The children that the scans cover, as a sorted list of encoded (unit, child) pairs.
     let mut covered = Vec::new();
     for VerifiedLedgerData { facts, .. } in checked {
         // Skip a scan whose codes match several packs, because it is unclear which pack was scanned.
@@ -315,13 +318,13 @@ fn contents(checked: &[VerifiedLedgerData]) -> Vec<UnitScanCoverage> {
         {
             add_pair(&mut covered, unit, pack.path.to_wire());
         }
-        // The parent unit of a scanned pack does not count as scanned.
+        // A pack's facts also list its enclosing units. A unit counts as scanned only if the scan identifies no pack.
         if let ([], [unit, ..]) = (facts.packs.as_slice(), facts.units.as_slice()) {
             scanned.push((unit.0, &unit.1));
             add_unit(&mut covered, unit);
         }
     }
-    // Propagate coverage upward, one level per pass.
+    // A unit is covered once all of its children are. Each pass applies this to one more level of nesting.
     for _ in 1..MAX_UNIT_DEPTH {
         for VerifiedLedgerData { facts, .. } in checked {
             for unit in &facts.units {

@@ -20,7 +20,8 @@ pub struct Product {
     pub issuer: MemberId,
     /// Hash of the product information.
     pub info_hash: Digest,
-    /// Whether serials have at least 64 random bits. Only then may nodes serve buckets, which prove many packs at once.
+    /// Whether serials have at least 64 random bits. Nodes serve buckets (proofs of many packs at once) only for such
+    /// products.
     pub random_serials: bool,
     /// The storage limits, if the product has any.
     pub limits: Option<StorageLimits>,

@@ -14,7 +14,7 @@ use alloc::vec::Vec;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct Member {
-    /// The state code: 1 admitted, 2 suspended, 3 excluded. Other values need a newer client.
+    /// The member's status: 1 admitted, 2 suspended, 3 excluded. Other values need a newer client.
     pub state: u8,
     /// Role bitmap: bit r − 1 is set for role r.
     pub roles: u16,

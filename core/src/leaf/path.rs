@@ -6,7 +6,8 @@
 //! owner = first 24 bits of tagged("medproof owner", chain id ‖ family u8 ‖ owner identity)
 //! ```
 //!
-//! This keeps a pack close to its lot and product, so one multiproof with about forty siblings covers all three.
+//! With this layout, a pack's leaf is close to the leaves of its lot and product. One Merkle proof with about forty
+//! sibling hashes therefore covers all three.
 //!
 //! | family | kind | owner identity | identity |
 //! |---|---|---|---|

@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 pub struct PatientRecordLeaf {
     /// The commitment to the record's fields.
     pub commitment: Digest,
-    /// A salted hash that commits to the member that wrote the record. It is computed like [`crate::custody::holder_commitment`].
+    /// A salted hash that commits to the member that wrote the record. It is computed like [`crate::custody::holder`].
     pub issuer: Digest,
 }
 

@@ -42,7 +42,8 @@ pub enum UnitLocation {
     Holder(Digest),
     /// Inside another unit.
     Inside(ParentUnitId),
-    /// Unpacked. Its children inherit this holder until they are next updated.
+    /// The unit has been unpacked. The digest commits to its last holder, who also counts as the holder of its former
+    /// contents until their own leaves are next updated.
     Dissolved(Digest),
 }
 
@@ -57,7 +58,7 @@ pub struct LogisticUnitLeaf {
     pub prior: Option<PriorState>,
     /// The day the current state began, taken from the block's time.
     pub since: Day,
-    /// Who holds the unit, which unit contains it, or that it has been unpacked.
+    /// The unit's location: with a holder, inside another unit, or unpacked.
     pub place: UnitLocation,
     /// Number of direct children.
     pub children: u32,
@@ -299,7 +300,7 @@ mod tests {
         assert_eq!(bytes.as_deref().map(TemperatureExposure::from_wire), Ok(good.clone()));
         assert_eq!(make(&[(1, 1)]), Err(DecodeError::Value));
         assert_eq!(make(&[(2, 1)]), Err(DecodeError::Value));
-        // Adjacent intervals must be merged.
+        // Intervals that touch or overlap are rejected, because the caller must merge them first.
         assert_eq!(make(&[(0, 1), (1, 2)]), Err(DecodeError::Order));
         assert_eq!(make(&[(0, 3), (2, 5)]), Err(DecodeError::Order));
         assert_eq!(make(&[(4, 5), (0, 1)]), Err(DecodeError::Order));

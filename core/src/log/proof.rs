@@ -93,8 +93,8 @@ pub(super) fn climb_border(hash: LogHash, siblings: &[LogHash]) -> LogHash {
     siblings.iter().fold(hash, |hash, sibling| LogHash::node(sibling, &hash))
 }
 
-/// Returns two counts for the inclusion proof of `index`: the siblings below the point where its path joins the tree's
-/// right border, and the siblings along that border.
+/// Counts the sibling hashes in the inclusion proof of `index`. The path from that entry to the root joins the tree's
+/// right border at some point. Returns the number of siblings below that point, and the number above it.
 ///
 /// # Precondition
 /// `index < size`.

@@ -20,8 +20,8 @@ pub struct Opened {
     pub issuer: Option<MemberInfo>,
     /// The history by day, if proved to be complete.
     pub timeline: Option<Vec<Happening>>,
-    /// Codes of the parts that do not match the proof: `bundle.product-refused`, `bundle.issuer-refused`,
-    /// `bundle.timeline-refused`.
+    /// One error code for each part of the bundle that does not match the proof: `bundle.product-refused`,
+    /// `bundle.issuer-refused` or `bundle.timeline-refused`.
     pub refused: Vec<&'static str>,
 }
 
@@ -69,7 +69,8 @@ pub struct MemberInfo {
     pub domains: Vec<String>,
 }
 
-/// One event in a timeline. It shows the role that acted, because only members can see which organisation it was.
+/// One event in a timeline. It gives only the signer's role, because only member organisations are allowed to see who
+/// signed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]

@@ -87,8 +87,9 @@ pub fn verify(client: &mut Client, request: &[u8]) -> Vec<u8> {
     })
 }
 
-/// Takes scans, a proof for all their codes, the current time and a policy. Returns each scan's verdict, chosen
-/// interpretation and code, and then how much of each scanned logistic unit's contents was scanned.
+/// Takes scans, a proof for all their codes, the current time and a policy. For each scan, returns the verdict, the
+/// chosen interpretation and its unambiguous code. For each scanned logistic unit, also returns how much of its
+/// contents was scanned.
 #[must_use]
 pub fn settle(client: &mut Client, request: &[u8]) -> Vec<u8> {
     respond(request, &mut |request, response| {

@@ -105,10 +105,12 @@ pub struct Inquiry {
 
 impl Inquiry {
     /// Creates an inquiry for one scan.
-    /// \n`lookup` selects what is requested from nodes. `bucket-only` requests a group of packs, which hides the
-    /// scanned one. `exact` requests a proof for the pack itself. `bucket` tries the group first and falls back to
+    ///
+    /// The `lookup` argument selects what is requested from nodes. `bucket-only` requests a group of packs, which hides
+    /// the scanned one. `exact` requests a proof for the pack itself. `bucket` tries the group first and falls back to
     /// `exact`. `bundle` requests the pack's proof with its names and timeline.
-    /// \n`carried` is a stored proof to use if no node sends one.
+    ///
+    /// If no node sends a proof, the stored proof in `carried` is used.
     pub fn check(scan: &str, purpose: &str, lookup: &str, carried: Option<&[u8]>) -> Result<Self, Problem> {
         Ok(Self::new(InquiryTarget::Scan(ScanLookup::new(scan, purpose, lookup, carried)?)))
     }
@@ -125,7 +127,8 @@ impl Inquiry {
     }
 
     /// Creates an inquiry for the recall of a lot or, without `lot`, of a whole product. No pack is revealed to nodes.
-    /// \n`product` has the form `<scheme number>:<code>`.
+    ///
+    /// The `product` argument has the form `<scheme number>:<code>`.
     pub fn recalled(product: &str, lot: Option<&str>) -> Self {
         Self::new(InquiryTarget::Recall { product: product.into(), lot: lot.map(String::from) })
     }
@@ -162,7 +165,8 @@ impl Inquiry {
             let query = self.handle_reply(client, &node, &query, reply, now_ms);
             follow_up.extend(query.map(|query| (node, query)));
         }
-        // After a fork no result can be trusted, so reveal nothing more to nodes.
+        // Once a fork has been detected, no result can be trusted. Drop the follow-up queries, which would only reveal
+        // more to the nodes.
         follow_up.retain(|_| client.0.forked_at().is_none());
         self.issue_queries(client, follow_up, now_ms)
     }

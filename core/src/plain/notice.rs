@@ -33,7 +33,8 @@ pub struct Recalled {
 
 impl Client {
     /// Verifies a notice that says who recalled or withdrew a lot or product, when and why.
-    /// \n`product` has the form `<scheme number>:<code>`, as in [`super::TemperatureReading::products`].
+    ///
+    /// The `product` argument has the form `<scheme number>:<code>`, as in [`super::ScanInterpretation::products`].
     pub fn verify_notice(
         &mut self,
         product: &str,

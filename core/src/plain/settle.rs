@@ -16,7 +16,8 @@ pub struct Settled {
     pub verdict: Verdict,
     /// The chosen interpretation of the scan, if any.
     pub reading: Option<Reading>,
-    /// An unambiguous code that parses to exactly `reading`. Look it up once the user has confirmed a typed code.
+    /// An unambiguous code whose only interpretation is `reading`. If the scan was typed by hand, look up this code
+    /// once the user has confirmed it.
     pub code: Option<String>,
 }
 

@@ -10,7 +10,7 @@
 //!
 //! The keys list the items that were requested. A verifier derives the keys from its own scans and checks that they
 //! match. It then follows the references between leaves to determine which leaves the proof must contain
-//! ([`crate::terms`]).
+//! ([`crate::facts`]).
 
 mod key;
 mod qr;
@@ -167,7 +167,7 @@ impl EncodedKeys {
     }
 }
 
-/// Returns the bytes consumed since the reader's remaining input was `rest`.
+/// Returns the bytes that `reader` has consumed since an earlier point, at which its remaining input was `rest`.
 fn read_since<'a>(rest: &'a [u8], reader: &Reader<'a>) -> &'a [u8] {
     rest.get(..rest.len() - reader.rest().len()).unwrap_or_default()
 }

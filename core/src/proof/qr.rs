@@ -9,10 +9,12 @@
 //!          ‖ compact state proof to the end
 //! ```
 //!
-//! It omits the chain ID and set hash (known to the client), the next set hash if unchanged, the state root
-//! (recomputed, and covered by the signatures), the certificate's height and header hash, and the paths of present
-//! leaves. The `answers` are the leaf values, listed in the order in which the verifier derives their paths. The proof
-//! has no validator set changes and only as many signatures as a quorum needs.
+//! Several fields of a full proof are omitted. The client already knows the chain ID and the validator set hash, and
+//! also the next set hash if that is unchanged. It recomputes the state root, which the signatures cover. It also
+//! derives the certificate's height and header hash, and the paths of present leaves.
+//!
+//! The `answers` are the leaf values, listed in the order in which the verifier derives their paths. The proof has no
+//! validator set changes and only as many signatures as a quorum needs.
 //!
 //! [`QrProof::expand`] restores the full form, which is then verified like any other.
 
@@ -118,7 +120,8 @@ impl QrProof {
         Ok(state)
     }
 
-    /// Returns true if any leaf needs a newer client. Such a client might derive different paths from that leaf.
+    /// Returns true if this client is too old to decode one of the leaves. A newer client might follow that leaf to
+    /// paths that this one cannot derive.
     fn has_newer_leaf(&self) -> bool {
         self.answers.iter().flatten().any(|value| matches!(Leaf::from_value(value), Err(LeafError::Newer)))
     }

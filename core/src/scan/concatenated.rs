@@ -3,8 +3,8 @@
 use super::{ai::check_digit, gtin::gtin14, split::is_digits};
 use alloc::vec::Vec;
 
-/// Returns `text` without a leading or trailing EAN of the same product. There are several results if it is unclear
-/// which zeros belong to the EAN.
+/// Removes an EAN of the same product from the start or end of `text`, and returns the rest. There are several results
+/// if it is unclear which zeros belong to the EAN.
 ///
 /// An extra EAN appears when both barcodes on a pack are scanned into one input field. It matches the GTIN except for
 /// the packaging indicator (the first digit) and the check digit.
@@ -15,7 +15,7 @@ pub(super) fn without_ean(text: &[u8]) -> Vec<Vec<u8>> {
     };
     let is_ean = |digits: &[u8]| gtin14(digits).is_ok_and(|other| other.get(1..13) == gtin.get(1..13));
     let (front, tail) = text.split_at_checked(at).unwrap_or_default();
-    // Either code may have its own symbology identifier.
+    // The EAN comes from a separate barcode, so it can have its own symbology identifier.
     let front = front.strip_prefix(b"]E0").unwrap_or(front);
     for len in [14, 13, 12, 8] {
         if front.get(..len).is_some_and(is_ean) {
@@ -52,7 +52,8 @@ pub(super) fn is_double_scan(text: &[u8]) -> bool {
     let composites = text.windows(4).filter(|four| four == b"|]e0").count();
     let mut products = gtins(text).map(|(at, gtin)| (gtin, text.get(at + 16..).unwrap_or_default()));
     let first = products.next().map(|(gtin, _)| gtin);
-    // Digits can resemble a GTIN by chance, but are unlikely to repeat the first one or to precede a serial.
+    // Other digits can look like a second GTIN by chance. Count one only if it repeats the first GTIN or is followed by
+    // a serial number (AI 21).
     let is_again = products.any(|(gtin, tail)| Some(gtin) == first || tail.starts_with(b"21"));
     front.len() >= 8 && front == back || identifiers > composites || is_again
 }

@@ -91,7 +91,8 @@ fn read_into(uri: &[u8], draft: &mut InterpretationBuilder) -> Result<usize, Sca
 struct LinkParser<'a> {
     draft: &'a mut InterpretationBuilder,
     allow_legacy: bool,
-    /// The allowed qualifier sequences for the path's key. The first qualifier narrows them to one.
+    /// The qualifier sequences that the path's primary key allows. Once the first qualifier has been read, only one
+    /// sequence remains possible.
     sequences: &'static [u8],
 }
 
@@ -164,7 +165,7 @@ impl LinkParser<'_> {
                 continue;
             }
             let row = format_of(ai).filter(|row| row.is_link_attribute()).ok_or(ScanError::UnknownAi)?;
-            // Qualifiers of the key belong in the path.
+            // Reject a qualifier of the primary key in the query string, because it belongs in the path.
             if any_part(self.sequences, b'|', &mut |names| any_part(names, b',', &mut |name| name == ai)) {
                 return Err(ScanError::Link);
             }
@@ -199,7 +200,8 @@ impl LinkParser<'_> {
     }
 }
 
-/// Returns `path` from its rightmost key onward, checking every second segment from the end.
+/// Returns the part of `path` that starts at its rightmost GS1 primary key. Segments alternate between identifiers and
+/// values, so only every second one from the end is checked.
 fn key_part(path: &[u8], older: bool) -> Result<&[u8], ScanError> {
     let mut rest = Some(path);
     while let Some(text) = rest {

@@ -81,7 +81,7 @@ fn read_fields(data: &[u8], draft: &mut InterpretationBuilder) -> Result<(), Sca
     Ok(())
 }
 
-/// Builds the pharmacy product number for a PZN of at most eight digits.
+/// Builds the pharmacy product number (PPN) for a German PZN of at most eight digits.
 pub(super) fn ppn_of(pzn: &[u8]) -> [u8; 12] {
     let mut ppn = *b"110000000000";
     for (slot, digit) in ppn.iter_mut().take(10).rev().zip(pzn.iter().rev()) {

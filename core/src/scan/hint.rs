@@ -9,7 +9,7 @@ use super::{
     split::{GS, cut, is_digits},
 };
 
-/// Refines `error`, the error from parsing the unrepaired `text`, into a more specific one if possible.
+/// Returns a more specific error than `error` if possible. `error` is the result of parsing `text` without repairs.
 pub(super) fn refine_error(text: &[u8], error: ScanError) -> ScanError {
     let is_general = matches!(
         error,

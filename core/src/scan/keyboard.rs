@@ -1,14 +1,15 @@
 //! Correction of keyboard-wedge scans made with the wrong keyboard layout.
 //!
-//! Each layout is a string of 95 characters: those produced by the keys that type space to `~` on a US keyboard, in
-//! ASCII order.
+//! Each layout is stored as a string of 95 characters, one for each ASCII character from space to `~`. Each is the
+//! character that the layout produces for the keystroke that types that ASCII character on a US keyboard.
 
 use super::reading::{ScanRepair, ScanRepairSet};
 use alloc::vec::Vec;
 
-/// Returns the distinct texts the scanner may have sent, one per keyboard setting that would turn it into `text`.
-/// \n`is_readable` means that `text` already parses. In that case, Caps Lock is considered only if [`may_be_swapped`]
-/// returns true.
+/// Returns the distinct texts that the scanner may have sent, one per keyboard setting that would turn it into `text`.
+///
+/// Pass true for `is_readable` if `text` already parses. In that case, Caps Lock is considered only if
+/// [`may_be_swapped`] returns true.
 pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, ScanRepairSet)> {
     let mut variants = Vec::new();
     if !is_readable || may_be_swapped(text) {
@@ -21,7 +22,8 @@ pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, ScanRepa
     }
     for (at, layout) in LAYOUTS.iter().enumerate() {
         let has_digits = at < UNSHIFTED_DIGIT_LAYOUTS;
-        // If a layout needs Shift for digits, its output never starts with a digit.
+        // The remaining layouts need Shift for digits, so they turn a scan's leading digit into another character. They
+        // cannot have produced a text that starts with a digit.
         if !has_digits && is_digit_first {
             break;
         }
@@ -57,7 +59,8 @@ fn may_be_swapped(text: &[u8]) -> bool {
     has_lowercase(text) && !text.get(..front).is_some_and(has_lowercase)
 }
 
-/// Returns true if `c` is on the same key as in the US layout in all layouts with [unshifted digits](UNSHIFTED_DIGIT_LAYOUTS).
+/// Returns true if `c` is typed with the same key in the US layout and in every layout that has [unshifted
+/// digits](UNSHIFTED_DIGIT_LAYOUTS).
 const fn is_layout_independent(c: u8) -> bool {
     c < b' ' || c.is_ascii_alphanumeric() && !matches!(c, b'Y' | b'Z' | b'i' | b'y' | b'z')
 }

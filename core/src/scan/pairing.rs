@@ -45,7 +45,8 @@ pub fn check_requisites(elements: &ScanElements) -> Result<(), ScanError> {
     if elements.iter().all(satisfied) { Ok(()) } else { Err(ScanError::Pairing) }
 }
 
-/// Rejects a digital signature (AI 8030) with a document, coupon or asset key that has no serial component.
+/// Rejects a digital signature (AI 8030) if it accompanies a document, coupon or asset key that has no serial
+/// component.
 pub fn check_signature_key(elements: &ScanElements) -> Result<(), ScanError> {
     let unserialised = |element: ScanElement<'_>| {
         let label = element.label.bytes();

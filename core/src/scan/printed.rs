@@ -48,7 +48,7 @@ struct BracketedElement<'a> {
 }
 
 impl BracketedElement<'_> {
-    /// Returns the value without a dash, comma or semicolon before the next bracket.
+    /// Returns the value without its trailing dash, comma or semicolon. The last value of a scan is returned unchanged.
     fn undashed(&self) -> &[u8] {
         match self.value.as_slice() {
             [value @ .., b'-' | b',' | b';'] if !self.is_last => value,

@@ -63,7 +63,8 @@ pub enum ScanNotation {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ScanTarget {
-    /// A pack: its main identity, followed by its identities under national codes. At most four in total.
+    /// A pack, given as its main identity followed by its identities under national product codes. There are at most
+    /// four in total.
     Pack(Vec<PackId>),
     /// A lot of a product.
     Lot {
@@ -105,13 +106,13 @@ pub enum ScanRepair {
     ShortGtin,
     /// A Digital Link used a word (`gtin`) for an Application Identifier.
     LinkWord,
-    /// The keyboard was set to another Latin layout: Swiss, Italian, Spanish, Nordic …
+    /// The keyboard was set to another Latin layout, such as Swiss, Italian, Spanish or a Nordic one.
     KeyboardOther,
     /// The identifiers were in brackets, as printed on the pack.
     Brackets,
     /// Full-width characters from an Asian keyboard were converted to ASCII.
     FullWidth,
-    /// The product's EAN, scanned from another barcode on the pack, was dropped from before or after the data.
+    /// The pack's EAN barcode was scanned as well, just before or after the data. The EAN was dropped.
     OtherCode,
     /// The letter case of typed text was changed.
     LetterCase,

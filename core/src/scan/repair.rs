@@ -40,8 +40,8 @@ pub(super) fn read(text: &str) -> Scan {
 fn without_ean(text: &[u8]) -> Result<Vec<ScanInterpretation>, ScanError> {
     let shorter = concatenated::without_ean(text);
     let mut found = InterpretationSet::default();
-    // If the text has a symbology identifier, the digits that look like an EAN may belong to the code, so also parse it
-    // whole.
+    // If the text starts with a symbology identifier, the digits that look like an EAN might be part of the scanned
+    // data. So also parse the text with those digits left in.
     if !shorter.is_empty() && text.starts_with(b"]") {
         found.add(parse_or_restore(text).unwrap_or_default(), ScanRepairSet::NONE);
     }
@@ -120,7 +120,7 @@ fn cleaned(text: &str) -> (String, ScanRepairSet) {
     if rest.len() < normalized.len() {
         repairs = repairs.and(ScanRepair::LeadingByte);
     }
-    // A separator, record separator or end of transmission at the end belongs to the data.
+    // Keep a trailing GS, RS or EOT control character, because it is part of the barcode's data.
     let data = rest.trim_end_matches(|c| is_blank(c) && !matches!(c, '\u{1d}' | '\u{1e}' | '\u{4}'));
     if data.len() < rest.len() {
         repairs = repairs.and(ScanRepair::TrailingByte);
@@ -133,7 +133,8 @@ const fn is_blank(c: char) -> bool {
     matches!(c, '\0'..=' ' | '\u{7f}'..='\u{a0}' | '\u{2000}'..='\u{200f}' | '\u{2028}'..='\u{202f}' | '\u{2060}' | '\u{feff}')
 }
 
-/// Returns the text's variants under other keyboard settings. A readable text with a symbology identifier has none.
+/// Returns the texts that the scanner may have sent under other keyboard settings. Returns none if the text already
+/// parses and has a symbology identifier.
 fn keyboard_variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, ScanRepairSet)> {
     if is_readable && text.starts_with(b"]") {
         return Vec::new();
@@ -166,8 +167,8 @@ fn parse_complete(text: &[u8], as_shown: bool) -> Result<Vec<ScanInterpretation>
     }
 }
 
-/// Adds interpretations that split a value into further elements, if the scan has no separators and so may have lost
-/// them.
+/// Adds interpretations in which a value is split into further elements. This applies only to a scan without any
+/// separators, which may have lost them.
 fn with_split_values(text: &[u8], mut readings: Vec<ScanInterpretation>) -> Result<Vec<ScanInterpretation>, ScanError> {
     if let [reading] = readings.as_slice()
         && reading.form == ScanNotation::ElementString
@@ -180,8 +181,8 @@ fn with_split_values(text: &[u8], mut readings: Vec<ScanInterpretation>) -> Resu
             Ok(others) if others.len() < MAX_READINGS => {
                 readings.extend(with_repair(others, ScanRepair::SeparatorRestored))
             }
-            // A scan with a symbology identifier is valid as it stands, so do not reject it for having too many
-            // alternatives.
+            // There are too many ways to restore separators. A scan with a symbology identifier is valid as it stands,
+            // so keep its unrepaired interpretation instead of rejecting it.
             _ if text.starts_with(b"]") => {}
             _ => return Err(ScanError::TooManyReadings),
         }
@@ -213,8 +214,8 @@ fn with_repair(mut readings: Vec<ScanInterpretation>, repair: ScanRepair) -> Vec
     readings
 }
 
-/// Replaces a substitute separator with GS. Returns `None` unless exactly one distinct character in the text is invalid
-/// in GS1 values, and it is an ASCII character other than GS.
+/// Replaces a character that stands in for the separator with GS. The stand-in must be the only distinct character in
+/// the text that is invalid in GS1 values, and must be ASCII but not GS itself. Otherwise returns `None`.
 fn replace_substitute_separator(text: &[u8]) -> Option<Vec<u8>> {
     let (id, data) = text.split_at_checked(if text.starts_with(b"]") { 3 } else { 0 })?;
     let first = *data.iter().find(|c| !is_cset82(**c))?;

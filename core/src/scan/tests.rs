@@ -149,7 +149,7 @@ fn trace_codes_can_be_ambiguous() {
     }
     assert_eq!(error(code, ParseMode::Strict), ScanError::NoSymbology);
     assert_eq!(read(code, ParseMode::Tolerant).form, ScanNotation::ChinaTrace);
-    // An SSCC (00), or a GTIN (01) with a variant (20), is 20 characters long, just like a trace code.
+    // These GS1 element strings are 20 characters long, so each could also be a Chinese trace code.
     for double in ["00006141411234567890", "01095040000591012001", "010950400005910121AB"] {
         let forms: Vec<ScanNotation> = ambiguous(double).iter().map(|reading| reading.form).collect();
         assert_eq!(forms, [ScanNotation::ElementString, ScanNotation::ChinaTrace], "{double}");
@@ -248,7 +248,7 @@ fn separators_that_did_not_arrive() {
     let one = read("]d2010950400005910121ABCDEFGHJKLMNPQRSTUV10L5", ParseMode::Tolerant);
     assert_eq!(repairs(&one), [ScanRepair::SeparatorRestored]);
     assert_eq!((packs(&one)[0].2, lot(&one)), ("ABCDEFGHJKLMNPQRSTUV", Some("L5")));
-    // The lot may or may not include what looks like AI 17.
+    // The lot number contains `17` followed by a date. That could be part of the lot or a separate expiry date (AI 17).
     let lots: Vec<String> = ambiguous("]d2010950400005910121ABCDEFGHJKLMNPQRSTUV10LX17280101")
         .iter()
         .map(|reading| lot(reading).unwrap_or_default().to_string())
@@ -292,7 +292,8 @@ fn keyboards() {
     let lost = ambiguous(&lost);
     assert_eq!(repairs(&lost[0]), [ScanRepair::SeparatorRestored, ScanRepair::KeyboardQwertz]);
     assert_eq!(packs(&lost[0])[0].2, "ZBCDEFGHJKLMNPQRSTUV");
-    // The Italian layout garbles the symbology identifier in the same way, but does not swap Y and Z.
+    // The Italian layout garbles the symbology identifier just as QWERTZ does, so it gives a second interpretation. It
+    // does not swap Y and Z, so the serial differs.
     assert_eq!((repairs(&lost[1])[1], packs(&lost[1])[0].2), (ScanRepair::KeyboardOther, "YBCDEFGHJKLMNPQRSTUV"));
 }
 

@@ -54,7 +54,7 @@ impl<'a> RootHasher<'a> {
     /// Hashes `node` with its siblings along `path`, from depth `from` up to depth `to`, and returns the result.
     ///
     /// # Precondition
-    /// Everything to its right has already been folded and pushed.
+    /// All subtrees to the right of `node` have already been hashed and pushed onto the stack.
     pub(super) fn climb(
         &mut self,
         path: &Path,
@@ -92,7 +92,8 @@ pub(super) fn complete_root(leaves: &[(Path, NodeHash)], depth: usize) -> NodeHa
         let shared_before = before.last().map(|(previous, _)| previous.shared_bits(path));
         let from = shared_before.max(shared_after).map_or(depth, |shared| shared + 1);
         let to = shared_before.map_or(depth, |shared| shared + 1);
-        // A leaf sits one level below where it diverges from its nearest neighbour, so this cannot fail.
+        // `climb` fails only if a leaf has an empty sibling. That cannot happen here, because each leaf starts one
+        // level below the point where it diverges from its nearest neighbour.
         root = fold.climb(path, *leaf, from, to).unwrap_or(NodeHash::EMPTY);
         fold.push(to, root);
         shared_after = shared_before;

@@ -197,8 +197,8 @@ fn read_with_subtrees(reader: &mut Reader<'_>, max_subtrees: usize) -> StateProo
         scan.end(reader);
     }
     let bitmap_at = scan.at(reader);
-    // Each terminal node after the first adds one branch where the proof covers both children, so no sibling is needed
-    // there.
+    // Every internal node needs one sibling, except where the proof covers both of its children. There are `count - 1`
+    // such nodes: one for each terminal node after the first.
     let levels = (scan.nodes + 1).saturating_sub(count);
     let (_, count_siblings) = reader.bitmap(levels);
     let siblings = reader.next(count_siblings * 32);

@@ -8,10 +8,13 @@ use super::{path::Path, proof::StateProof, tree::MemoryTree};
 use alloc::vec::Vec;
 
 /// Simulates a proof for `keys` in a tree whose other leaves are distributed according to `population`.
-/// \n`keys` are the requested paths, each with its value if present. `population(path, depth_bits)` returns the
-/// expected number of other leaves that share the first `depth_bits` bits of `path`. Some leaves form a cluster under a
-/// common prefix, such as the packs of a product. At depths above that prefix, `population` should count the cluster as
-/// one leaf. `rng` returns uniformly distributed 64-bit numbers.
+///
+/// The `keys` are the requested paths, each with its value if present. `rng` returns uniformly distributed 64-bit
+/// numbers.
+///
+/// The function `population(path, depth_bits)` returns the expected number of other leaves that share the first
+/// `depth_bits` bits of `path`. Some leaves form a cluster under a common prefix, such as the packs of a product. At
+/// depths above that prefix, `population` should count the cluster as one leaf.
 ///
 /// Returns `None` in the same cases as [`MemoryTree::prove`], or if a value is empty or longer than 1,024 bytes.
 pub fn simulate(
@@ -80,7 +83,8 @@ fn sample_poisson(expected: f64, rng: &mut impl FnMut() -> u64) -> usize {
     usize::from(uniform >= none) + usize::from(uniform >= none * (1.0 + expected))
 }
 
-/// Approximates e^−x as (1 − x/2ᵏ + …) squared k times, because `core` has no `exp`.
+/// Approximates e^−x, because `core` has no `exp`. Computes e^−(x/1024) with a short Taylor series, then squares the
+/// result ten times.
 fn exp_minus(x: f64) -> f64 {
     if x > 64.0 {
         return 0.0;

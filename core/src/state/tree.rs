@@ -205,7 +205,7 @@ impl Node {
         }
     }
 
-    /// Marks the branch as stale and returns the child towards `path`. A leaf returns itself.
+    /// Marks this branch's hash as stale and returns the child on the side of `path`. A leaf returns itself.
     fn enter(&mut self, path: &Path) -> &mut Self {
         match self {
             Self::Leaf(_) => self,
@@ -216,7 +216,7 @@ impl Node {
         }
     }
 
-    /// Removes the child towards `path` if it is a leaf, and replaces this node with the other child.
+    /// Removes the child on the side of `path` if it is a leaf, and replaces this node with its remaining child.
     fn cut_child(&mut self, path: &Path) -> bool {
         let Self::Branch(branch) = self else { return true };
         let right = path.bit(branch.depth);

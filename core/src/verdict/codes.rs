@@ -45,7 +45,8 @@ pub const LOT_MISMATCH: &str = "agreement.lot-mismatch";
 pub const EXPIRY_MISMATCH: &str = "agreement.expiry-mismatch";
 /// Two codes on one pack identify different registered packs.
 pub const CODES_DIFFER: &str = "agreement.codes-differ";
-/// The pack was found by a secondary code, but its main product code is proved not to be registered.
+/// The pack was found by one of the secondary product codes in the scan, but the scan's main product code is proved not
+/// to be registered.
 pub const MAIN_CODE_UNKNOWN: &str = "agreement.main-code-unknown";
 /// A patient has the pack, but the ledger does not show it as dispensed.
 pub const NOT_DISPENSED: &str = "state.not-dispensed";
@@ -64,7 +65,7 @@ pub const KEY_COMPROMISED: &str = "issuer.key-compromised";
 /// The issuer is suspended or excluded now.
 pub const ISSUER_NOT_ADMITTED: &str = "issuer.not-admitted";
 
-/// Returns the reason code for a state at a level, or `None` for active.
+/// Returns the reason code for a pack, unit, lot or product (`level`) that is in `state`, or `None` if it is active.
 pub const fn state(state: State, level: ItemLevel) -> Option<&'static str> {
     macro_rules! of {
         ($level:literal) => {

@@ -172,11 +172,13 @@ impl VerdictBuilder {
     fn agreement(&mut self, agreement: PrintedDataComparison, reading: &ScanInterpretation, facts: &ScanLedgerData) {
         self.reject_if(agreement.lot == MatchOutcome::Mismatch, codes::LOT_MISMATCH);
         self.reject_if(agreement.expiry == MatchOutcome::Mismatch, codes::EXPIRY_MISMATCH);
-        // A leaf that this client cannot decode may be another alias of the same pack.
+        // Count only the pack leaves that were decoded. One that this client cannot decode might be an alias of the
+        // same pack, so it does not show that the codes identify different packs.
         let read = facts.packs.iter().filter(|pack| pack.leaf != PackLeaf::Unread).count();
         let differ = if facts.has_conflicting_products { !facts.packs.is_empty() } else { read > 1 };
         self.reject_if(differ, codes::CODES_DIFFER);
-        // The pack was found by a secondary code, but its main code is not registered.
+        // Warn if the pack was found by a secondary product code in the scan, but the main product code is not
+        // registered.
         if let (ScanTarget::Pack(packs), false) = (&reading.target, facts.packs.is_empty())
             && packs.first().is_some_and(|pack| facts.absent.contains(&pack.product))
         {

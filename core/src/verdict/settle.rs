@@ -3,10 +3,7 @@
 //! The ledger can prove that a code is absent. If exactly one reading is registered with a matching lot and expiry, it
 //! must therefore be the right one. The rules are:
 //!
-//! 1. That reading is used, whatever its state.
-//! 2. If none or several match, the result is `do-not-use` only if it is for every reading.
-//! 3. A typed code that is not found prompts the user to check it first: `identifier.typed`.
-//! 4. If none matches and all verdicts agree, that result is used. Anything else is ambiguous.
+//! 1. If exactly one reading matches, it is used, whatever its state.
 
 use super::{IdentifierStatus, MatchOutcome, Overall, TrustStatus, Verdict, codes, judge_unchecked};
 use crate::scan::ScanInterpretation;

@@ -92,7 +92,7 @@ fn decoded(picture: &GreyImage, formats: &[BarcodeFormat]) -> Option<String> {
         Some(RXingResultMetadataValue::SymbologyIdentifier(identifier)) => identifier.as_str(),
         _ => "",
     };
-    // Strip the leading GS1 marker, which is not a separator.
+    // A leading GS character only marks the data as GS1 and is not a separator, so strip it.
     Some([identifier, found.getText().trim_start_matches('\u{1d}')].concat())
 }
 

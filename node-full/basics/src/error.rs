@@ -52,7 +52,7 @@ impl NodeError {
 
     /// Creates the error for a file that could not be read or written.
     pub fn file(path: &Path, cause: &io::Error) -> Self {
-        // `io::Error` is not `Clone`.
+        // The error must own its cause, but `io::Error` is not `Clone`, so build an equivalent one.
         let copy = cause
             .raw_os_error()
             .map_or_else(|| io::Error::new(cause.kind(), cause.to_string()), io::Error::from_raw_os_error);

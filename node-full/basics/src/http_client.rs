@@ -13,8 +13,9 @@ use ureq::{
 };
 use url::{Host, Url};
 
-/// Builds an HTTP client that follows no redirects and requests only [safe](is_safe) URLs. It uses the environment's
-/// proxy, except for loopback hosts. `authorities` is a PEM file with CA certificates, and defaults to the system's.
+/// Builds an HTTP client that follows no redirects and requests only [safe](is_safe) URLs. It uses the proxy set in the
+/// environment, except for loopback hosts. `authorities` is a PEM file with CA certificates. Without it, the system's
+/// certificates are used.
 pub fn agent(authorities: Option<&Path>, timeout: Duration) -> Result<Agent> {
     agent_with_proxy(authorities, timeout, Proxy::try_from_env())
 }
@@ -27,8 +28,8 @@ fn agent_with_proxy(authorities: Option<&Path>, timeout: Duration, proxy: Option
     Ok(agent.proxy(proxy).middleware(check_and_route).build().into())
 }
 
-/// Rejects unsafe URLs before connecting, and sends loopback requests without the proxy. The proxy could read those
-/// requests, and would connect to its own loopback address.
+/// Rejects unsafe URLs before connecting, and sends loopback requests without the proxy. A proxy would be able to read
+/// those requests, and would forward them to its own machine instead of this one.
 fn check_and_route(
     request: Request<SendBody<'_>>,
     next: MiddlewareNext<'_>,
@@ -219,7 +220,7 @@ mod tests {
         let (agent, proxy_requests) = proxied();
         for host in ["127.0.0.1", "localhost"] {
             let (address, requests) = server(204);
-            // Per-request settings, as the witness and S3 clients use, must not re-enable the proxy.
+            // The witness and S3 clients change settings per request. Check that doing so does not re-enable the proxy.
             let request = agent.get(format!("http://{host}:{}/a", address.port())).config().http_status_as_error(false);
             assert_eq!(request.build().call().expect("an answer").status(), 204);
             assert_eq!(requests.try_recv().as_deref(), Ok("GET /a HTTP/1.1"));

@@ -27,7 +27,7 @@ impl JsonError {
         if !self.source.is_data() {
             return phrase("json.syntax", &[("line", &line), ("column", &column)], language);
         }
-        // serde_json exposes the kind of a data error only as text.
+        // serde_json has no separate variants for the kinds of data error, so work out the kind from the message text.
         let text = self.source.to_string();
         let text = text.strip_suffix(&format!(" at line {line} column {column}")).unwrap_or(&text);
         let mut segments: Vec<&Segment> = self.path.iter().flatten().collect();

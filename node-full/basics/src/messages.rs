@@ -1,4 +1,4 @@
-//! The message catalogue: a title, a detail and a next step for every code, in two languages.
+//! The message catalogue: a title, a detail and a next step for every error code, in two languages.
 
 use serde::Deserialize;
 use std::{

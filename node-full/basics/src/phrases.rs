@@ -10,7 +10,8 @@ use std::{collections::BTreeMap, fmt::Display, sync::LazyLock};
 pub fn phrase(key: &str, values: &[(&str, &dyn Display)], language: Language) -> String {
     let Some([english, chinese]) = PHRASES.get(key) else { return key.to_owned() };
     let template = if language == Language::Chinese { chinese } else { english };
-    // One pass over the template, so that braces in a value are never expanded.
+    // Fill all placeholders in a single pass over the template, so that braces inside a value are never treated as a
+    // placeholder.
     let mut parts = template.split('{');
     let mut text = parts.next().unwrap_or_default().to_owned();
     for (name, rest) in parts.filter_map(|part| part.split_once('}')) {
@@ -20,7 +21,8 @@ pub fn phrase(key: &str, values: &[(&str, &dyn Display)], language: Language) ->
     text
 }
 
-/// The name under which an error's values can hold a phrase key. That phrase provides the detail text of the error.
+/// The name of an error value that holds a phrase key. If an error has this value, that phrase provides its detail
+/// text.
 pub const CAUSE_PHRASE: &str = "cause_phrase";
 
 static PHRASES: LazyLock<BTreeMap<String, [String; 2]>> =

@@ -25,7 +25,7 @@ impl Role {
     /// All roles, in numeric order.
     pub const ALL: [Self; 5] = [Self::Regulator, Self::Manufacturer, Self::Wholesaler, Self::Hospital, Self::Pharmacy];
 
-    /// Returns the bit that represents this role in the role bit set of a member's ledger entry.
+    /// Returns this role's bit in the bitmask of roles that the ledger stores for each member organisation.
     pub const fn bit(self) -> u16 {
         1 << (self as u8 - 1)
     }

@@ -46,7 +46,7 @@ struct PhaseTimes {
 }
 
 pub(crate) fn measure(scale: &WorkloadSize, results: &mut BenchResults) {
-    // Use few members, so that each one's packs are spread over all products.
+    // Use only two member organisations, so that each one's packs are spread over many products.
     let world = BenchData::new(scale, 2);
     let dir = tempfile::tempdir().unwrap();
     let folder = world.create_folder(&dir.path().join("data"));
@@ -78,7 +78,8 @@ pub(crate) fn measure(scale: &WorkloadSize, results: &mut BenchResults) {
         let timing = meter.elapsed();
         let packs = events * scale.packs_per_event;
         println!("{updates} updates, {packs} a block: {}", times.summary());
-        // A node under load fills its blocks, so only the largest block size, which comes last, has a target.
+        // Only the largest block size, which comes last, has a performance target, because a node under load fills its
+        // blocks.
         let target = if number + 1 == scale.blocks.len() {
             PerformanceTarget::AtLeast(50_000.0)
         } else {
@@ -115,7 +116,8 @@ impl BenchChain {
             let executing = scope.spawn(move || {
                 let (mut view, mut below, mut times) = (first, None::<StagedChanges>, PhaseTimes::default());
                 for (number, events) in blocks.into_iter().enumerate() {
-                    // The second-to-last block has been written, but the last one may not have been.
+                    // Wait for a store view that includes the block before the previous one. The previous block might
+                    // not be written yet, so its changes are passed separately in `below`.
                     if number >= 2 {
                         view = views.recv().unwrap();
                     }

@@ -156,8 +156,9 @@ fn file_bytes(folder: &DataFolder) -> f64 {
 /// Number of lots registered concurrently.
 const CONCURRENT_LOTS: usize = 20;
 
-/// Number of packs moved concurrently per product. Each member moves two products and also receives shipments; this
-/// value keeps its pending events within the window of event counters that one lane allows.
+/// Number of packs moved concurrently per product. The ledger accepts a sender's events only within a limited window of
+/// sequence numbers. This value keeps each member within that window while it moves two products and also receives
+/// shipments.
 const CONCURRENT_PACKS: usize = 50;
 
 const MARKER_FILE: &str = "filled";

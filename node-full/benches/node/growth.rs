@@ -95,7 +95,8 @@ impl GrowthBench {
     /// Measures the median time per pack update on the writer node, the reader node and the database, one after the
     /// other.
     async fn updates(&mut self, lot: u64, results: &mut BenchResults) {
-        // Under a realistic load, PostgreSQL would have had time to vacuum and analyze automatically.
+        // In production, PostgreSQL would have had time to vacuum and analyze automatically. Do it by hand before
+        // measuring.
         self.reports.batch_execute("VACUUM ANALYZE").await.unwrap();
         for (count, blocks) in [(1, 51), (lot, 5)] {
             let mut times = [(); 3].map(|()| Vec::new());

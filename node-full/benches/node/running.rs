@@ -106,7 +106,8 @@ impl NodeProcess {
 
 impl Drop for NodeProcess {
     fn drop(&mut self) {
-        // Clean up after a panic. A stopped node has already exited.
+        // Kill the process in case the benchmark panicked. After a normal stop it has already exited, so ignore the
+        // error.
         let _ = self.child.kill();
     }
 }

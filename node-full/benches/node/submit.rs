@@ -16,7 +16,7 @@ pub(crate) fn measure(node: &NodeProcess, world: &BenchData, scale: &WorkloadSiz
     let (meter, mut client) = (node.meter(), node.client());
     let mut times: Vec<f64> = (0..scale.submissions)
         .map(|number| {
-            // A product's last packs are still with the manufacturer.
+            // Use the product's last packs, because the manufacturer that sends this request still holds them.
             let scan = world.scan(world.packs_of(0).end - 1 - number);
             let start = Instant::now();
             let body = serde_json::to_vec(&[&scan]).unwrap();

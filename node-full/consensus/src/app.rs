@@ -188,7 +188,7 @@ impl<C: Chain> ConsensusApp<C> {
         let proposal = Proposal { height, round, value, lock_round: EngineRound::Nil, address };
         match signer.sign(SigningRequest::from(&proposal)).await {
             Ok(signature) => self.publish(&proposal, &block, signature).await,
-            // The engine has already timed out and voted in this round.
+            // It is too late to propose, because the engine has already timed out and voted in this round.
             Err(SigningError::Past) => return Ok(None),
             Err(error) => return Err(error.into()),
         }
@@ -258,8 +258,9 @@ impl<C: Chain> ConsensusApp<C> {
 
     /// Returns the value to vote on if the block is signed by the proposer and valid.
     ///
-    /// A bad block is never reported as invalid, because a relay may have attached a different body to a signed header,
-    /// and that must not discredit the header. The engine votes nil on timeout instead.
+    /// A bad block is never reported to the engine as invalid. A relaying node may have attached the wrong body to a
+    /// correctly signed header, and the real block with that header must remain acceptable. If no valid block arrives,
+    /// the engine times out and votes nil.
     async fn validate_proposal(
         &mut self,
         streamed: StreamedBlock,
@@ -325,7 +326,7 @@ impl<C: Chain> ConsensusApp<C> {
         let witness = self.verified_votes.lock().unwrap_or_else(PoisonError::into_inner);
         let own = self.signer.as_ref().map(GuardedSigner::public_key);
         // A certificate holds only enough signatures for a quorum, so it rarely includes the slowest validator. Count
-        // prevotes too.
+        // prevotes too, so that a slow validator is not treated as absent.
         self.absences.decided(&self.validators, (certificate.height, certificate.round), |key| {
             own == Some(*key)
                 || witness.has_prevoted(certificate.round, certificate.value_id, key)
@@ -333,7 +334,7 @@ impl<C: Chain> ConsensusApp<C> {
         });
     }
 
-    /// Checks our own precommit in a certificate, if there is one, against the signing state.
+    /// Checks that this node really signed the precommit that a certificate attributes to its key, if there is one.
     fn check_own_precommit(&self, certificate: &CommitCertificate<LedgerContext>) -> Result<(), Error> {
         let Some(signer) = &self.signer else { return Ok(()) };
         let key = signer.public_key();
@@ -353,7 +354,8 @@ impl<C: Chain> ConsensusApp<C> {
         }
         let (chain, tips, verifier) = (Arc::clone(&self.chain), Arc::clone(&self.tips), self.verifier.clone());
         let (height, validators, events) = (self.height, self.validators.clone(), self.events.subscribe());
-        // The previous task has finished, so it is safe to drop it.
+        // Replacing the `JoinSet` aborts its tasks. That is safe, because the previous height's task has already
+        // finished.
         self.pacer_task = JoinSet::new();
         self.pacer_task.spawn(async move {
             HeightPacer { chain, tips, verifier }.wait(height, &validators, events).await;

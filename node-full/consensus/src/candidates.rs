@@ -19,8 +19,8 @@ pub(crate) struct CandidateBlocks {
 }
 
 impl CandidateBlocks {
-    /// Resets for a new height. Loads the proposals that the chain has stored, and queues blocks that arrived early for
-    /// validation.
+    /// Resets for a new height. Loads the proposals that the chain has stored. Blocks that arrived early for this
+    /// height are queued for validation.
     pub(crate) fn begin(&mut self, height: BlockHeight, stored: Vec<StoredProposal>) {
         let (ahead, parked) = self.ahead.drain(..).partition(|streamed| streamed.head.height > height);
         *self = Self { parked, ahead, ..Self::default() };

@@ -62,8 +62,8 @@ pub struct DecidedBlock {
 pub enum BlockOrigin {
     /// Proposed for the first time. Its timestamp must be within the allowed drift from this node's clock.
     First,
-    /// Proposed again, with proof that a quorum prevoted for it. Its timestamp is not checked: validators are locked on
-    /// this block, so rejecting it as too old would halt the chain.
+    /// The block is proposed again, with proof that a quorum prevoted for it. Its timestamp is not checked: validators
+    /// are locked on this block, so rejecting it as too old would halt the chain.
     Locked,
     /// Certified by a quorum, or stored by this node before a restart. Its timestamp is not checked.
     Synced,

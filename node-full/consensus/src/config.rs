@@ -111,7 +111,8 @@ impl Config {
             propose_delta: step,
             prevote_delta: step,
             precommit_delta: step,
-            // A validator that reconnects learns the current round only from rebroadcasts.
+            // A validator that reconnects learns the current round only when its peers rebroadcast their votes, so
+            // rebroadcast often.
             rebroadcast: 2 * vote,
             ..LinearTimeouts::default()
         }

@@ -14,7 +14,7 @@ pub enum Error {
     Signing(SigningError),
     /// The chain failed to store or load data.
     Chain(ChainError),
-    /// Validators decided on a header with a certificate that clients would reject.
+    /// The validators decided on a header, but light clients would reject its certificate.
     Certificate(CertificateError),
     /// Validators decided on a block that this node does not have. This can happen if the stored chain is older than
     /// the write-ahead log. The engine is first restarted without the log, to fetch the block from peers, and this

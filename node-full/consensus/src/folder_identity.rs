@@ -92,7 +92,8 @@ mod tests {
         assert!(is_copy(&copy).unwrap());
         fs::rename(&home, &renamed).unwrap();
         assert!(!is_copy(&renamed).unwrap());
-        // Deleting the marker confirms a permanent move.
+        // An operator deletes the marker file to confirm that the folder was moved for good. It then no longer counts
+        // as a copy.
         fs::remove_file(copy.join(MARKER_FILE)).unwrap();
         ensure_marked(&copy).unwrap();
         assert!(!is_copy(&copy).unwrap());

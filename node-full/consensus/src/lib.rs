@@ -17,7 +17,8 @@
 //! [stores](Chain::keep). The first two are in one folder that must be excluded from backups.
 //!
 //! The [`Chain`] implementation defines what a block means and which validator set applies at each height. This crate
-//! stores nothing outside the folder of the write-ahead log and signing state, except the key's used marker.
+//! writes only to the folder of the write-ahead log and signing state, and to the marker file that records that the
+//! validator key has been used.
 #![cfg_attr(
     test,
     allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")
@@ -65,8 +66,8 @@ pub use signing::{SignedVote, SigningError, SigningRequest, SigningState};
 pub use start::{ConsensusHandle, start};
 
 /// A `tracing` filter that hides the engine's routine logging, which is not meant for operators. It also silences the
-/// engine's application channel, whose only message is that the application has stopped. Other parts of the engine can
-/// still log a similar message at shutdown.
+/// engine's channel to the application, which only ever logs that the application has stopped. Other parts of the
+/// engine can still log a similar message at shutdown.
 pub const QUIET: &str = "arc_malachitebft=warn,arc_malachitebft_app_channel=off,libp2p=warn";
 
 /// Like [`QUIET`], but for a node without peers, which would otherwise log an error for every block it cannot publish.

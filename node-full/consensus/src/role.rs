@@ -23,14 +23,14 @@ pub enum VotingRole {
     Validator,
     /// The node has no validator key.
     Follower,
-    /// The key has been used, but its signing state is missing because the node was restored or moved. The key no
-    /// longer votes and must be replaced in the validator set. If it was the only validator, a new chain and trust
-    /// anchor are needed.
+    /// The validator key has been used, but its signing state is missing because the node was restored or moved. The
+    /// key no longer votes and must be replaced in the validator set. If it was the only validator, a new chain and
+    /// trust anchor are needed.
     LostSigningState,
     /// The signing state was copied from another folder and may be out of date. The key no longer votes on this node.
     CopiedSigningState,
-    /// The only validator has voted up to this height, but was restored from a backup with a shorter chain. No peer can
-    /// supply the missing blocks, and the node must not produce different ones.
+    /// This node is the only validator and has voted up to this height, but was restored from a backup with a shorter
+    /// chain. No peer can supply the missing blocks, and the node must not produce different ones.
     LostBlocks(Height),
     /// The key was seen signing elsewhere. It no longer votes on this node.
     SpentKey,
@@ -65,7 +65,8 @@ pub(crate) fn choose_role(config: &Config, status: &ChainStatus) -> Result<(Voti
             folder_identity::ensure_marked(&config.folder).map_err(Error::Disk)?;
             state
         }
-        // The chain already has blocks or the key was used before, so a signing state should exist.
+        // There is no signing state, although the chain already has blocks or the key was used before. Assume that the
+        // state was lost.
         None if status.next.height > Height(1) || used_marker.exists() => {
             return Ok((VotingRole::LostSigningState, None));
         }
@@ -113,12 +114,13 @@ pub fn enrol(folder: &Path, validator: &ValidatorKey, chain_id: &Digest) -> Resu
     create(&folder.join(STATE_FILE), &validator.used_marker, chain_id, &public).map(|_| ())
 }
 
-/// Creates the key's used marker and its signing state. The marker is written first, so that a crash in between
-/// disables the key instead of risking a double vote.
+/// Creates the marker file that records that the key has been used, and then the key's signing state. In this order, a
+/// crash in between disables the key instead of risking a double vote.
 fn create(path: &Path, marker: &Path, chain_id: &Digest, key: &PublicKey) -> Result<SigningState, Error> {
     write_marker(marker).map_err(Error::Disk)?;
     let state = SigningState::create(path, chain_id, key)?;
-    // Overwrite any folder marker that was copied along with an earlier key's state.
+    // Mark this folder as the original location of the new signing state. This replaces any marker that was copied here
+    // along with an earlier key's state.
     path.parent().map_or(Ok(()), folder_identity::mark).map_err(Error::Disk)?;
     Ok(state)
 }
@@ -145,8 +147,8 @@ fn has_lost_log(state: &SigningState, folder: &Path, status: &ChainStatus) -> bo
     state.height() == status.next.height && !folder.join(LOG_FILE).exists()
 }
 
-/// Deletes the write-ahead log, for when it refers to a missing block. After the next start, the node does not vote
-/// until the chain has passed the height of its old votes.
+/// Deletes the write-ahead log. This is needed when the log refers to a missing block. After the next start, the node
+/// does not vote until the chain has passed the height of its old votes.
 pub(crate) fn remove_wal(folder: &Path) -> io::Result<()> {
     std::fs::remove_file(folder.join(LOG_FILE))
 }

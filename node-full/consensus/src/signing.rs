@@ -29,7 +29,7 @@ use std::{
 pub struct SigningState {
     path: PathBuf,
     record: SigningRecord,
-    /// An exclusive lock held for this value's lifetime, because two instances could sign conflicting votes.
+    /// An exclusive file lock, held for this value's lifetime. Without it, two instances could sign conflicting votes.
     _lock: File,
 }
 
@@ -63,7 +63,7 @@ pub enum SigningError {
     Contradiction,
     /// The key has already signed for a later height, round or vote kind.
     Past,
-    /// A signature by this key was found that the signing state has no record of, so the key is in use elsewhere.
+    /// The key is in use elsewhere: it made a signature that is not recorded in this signing state.
     Spent,
     /// Another process, possibly one that is shutting down, holds the lock on the signing state file.
     InUse,

@@ -96,7 +96,8 @@ async fn supervise<C: Chain>(
             Err(Error::MissingBlock) => {
                 wait_until_released(config).await?;
                 remove_wal(&config.folder).map_err(Error::Disk)?;
-                // If a block is missing twice at the same height, the write-ahead log was not the cause, so give up.
+                // Deleting the write-ahead log should fix a missing block. If it was already deleted once at this
+                // height, the log was not the cause, so give up.
                 let height = chain.next().await?.height;
                 if log_removed_at.replace(height) == Some(height) || stopped.is_terminated() {
                     return Err(Error::MissingBlock);
@@ -197,7 +198,8 @@ impl Engine {
                 let signer = Box::new(signer.clone());
                 (identity, ConsensusContext::new_validator(address, Box::new(verifier), signer))
             }
-            // Use an address that is in no validator set, so that the engine never proposes or votes.
+            // This node has no signer. Give it an address that is in no validator set, so that the engine never
+            // proposes or votes.
             None => {
                 let address = ValidatorAddress(PublicKey(config.node_name().0));
                 let identity = NetworkIdentity::new(config.node_name().to_string(), keys, None);
@@ -268,7 +270,8 @@ impl Engine {
             }
             timeout = Duration::MAX;
         };
-        // Let the engine block on its next request. Stopping it mid-operation would log errors.
+        // Give the engine time to send its next request and start waiting for the reply. Stopping it in the middle of
+        // an operation would log errors.
         tokio::time::sleep(SETTLE_DELAY).await;
         Ok(end)
     }
@@ -339,7 +342,7 @@ async fn validator_identity(signer: &GuardedSigner, keys: Keypair) -> Result<Net
 /// Timeout for the engine's first request.
 const START_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Delay before an idle node starts a height after a peer claims to be ahead.
+/// Time that an idle node waits before starting a height, once a peer has claimed to be ahead.
 const CLAIM_DELAY: Duration = Duration::from_secs(10);
 
 /// Time allowed for the engine to become idle.

@@ -117,7 +117,8 @@ async fn a_validator_with_an_older_chain_follows_past_its_votes() {
 async fn discards_a_log_that_refers_to_a_lost_block() {
     let (mut nodes, first) = run_two_and_stop_second().await;
     let newest = nodes[1].chain.height();
-    // Simulate a nil vote at a height that the others decided, so that only the log refers to the block.
+    // Rewrite the signing state as if this node had voted nil at the newest height. Only the write-ahead log then
+    // refers to the block that the other validator decided.
     let state = nodes[1].config.folder.join("signing.state");
     fs::remove_file(&state).unwrap();
     let key = PublicKey(nodes[1].key.verifying_key().to_bytes());
@@ -219,7 +220,7 @@ async fn repeatedly_killed_sole_validator_reproposes_the_same_block() {
     let height = node.chain.height();
     run_to(&node, height + 3).await;
     node.chain.verify();
-    // Once a block is stored, no second block is built for its height.
+    // A stored block is reused after a restart, so at most one block is built for each height.
     let (proposed, decided) = (node.chain.proposed.load(Ordering::SeqCst) as u64, node.chain.height());
     assert!(proposed <= decided + 1, "{proposed} proposed, {decided} decided");
 }
@@ -250,7 +251,8 @@ async fn a_full_disk_under_the_write_ahead_log_ends_consensus() {
     assert_eq!(ended.expect_err("no log, no votes").code(), "consensus.engine");
 }
 
-/// Reruns itself with a 512-byte file size limit, which is enough to start but not to complete a height.
+/// Reruns this test in a child process with a 512-byte file size limit, which is enough to start but not to complete a
+/// height.
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
 async fn a_write_ahead_log_that_cannot_grow_ends_consensus() {
@@ -316,8 +318,8 @@ async fn a_signing_state_that_cannot_be_written_ends_consensus() {
     let node = single_validator();
     let mut handle = node.start().await;
     node.chain.wait_for_height(2, TIMEOUT).await;
-    // Put a folder at the path of the temporary file, so that writing the file fails even for root. Retry while that
-    // file exists.
+    // The signing state is saved through the temporary file `signing.next`. Create a folder at that path, so that
+    // saving fails even for root. This fails while the node is writing the file, so retry.
     while fs::create_dir(node.config.folder.join("signing.next")).is_err() {}
     let ended = tokio::time::timeout(TIMEOUT, handle.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::Signing(SigningError::Disk(_)))), "{ended:?}");

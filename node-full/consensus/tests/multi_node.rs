@@ -94,7 +94,8 @@ async fn delivers_large_blocks_and_gossip() {
 #[tokio::test(flavor = "multi_thread")]
 async fn work_on_one_node_wakes_idle_validators() {
     let nodes = network(4, 1, &vec![(1, set([1, 2, 3, 4]))]);
-    // Set the limit before starting, so that no node goes past this height, however slow the machine is.
+    // The nodes produce blocks up to height `idle` and then wait for work. Set this limit before starting them, so that
+    // none goes past it, however slow the machine is.
     let idle = 3;
     nodes.iter().for_each(|node| node.chain.eager_to.store(idle, Ordering::SeqCst));
     let handles = start_all(&nodes).await;

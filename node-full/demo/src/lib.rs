@@ -34,7 +34,8 @@ pub fn create(folder: &DataFolder, config: Config) -> Result {
 pub fn create_at(folder: &DataFolder, mut config: Config, begin: jiff::Timestamp) -> Result {
     folder.create()?;
     config.member.number = HOSPITAL.0;
-    // Send records' commitments to the ledger without the usual random delay, so that demo users do not have to wait.
+    // Send the commitments of patient records to the ledger without the usual random delay, so that demo users do not
+    // have to wait.
     config.records.window_minutes = 0;
     config.save(folder)?;
     let keys = folder.demo_keys();

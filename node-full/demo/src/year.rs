@@ -396,7 +396,7 @@ fn batches(count: usize, medicines: &[DemoMedicine], parties: &[DemoMember], beg
             packs: serials.into_iter().map(|serial| PackId { product: chosen.code.clone(), serial }).collect(),
             medicine: chosen.clone(),
             lot: Lot::new(&format!("D{number:04}")).map_err(|_| NodeError::new(Code::NodeDemoCode))?,
-            // The second lot has expired by the end of the year.
+            // Give the second lot a short shelf life, so that it has expired by the end of the demo year.
             expiry: Day(first_day + if number == 1 { 335 } else { 900 }),
             cases: (0..PACKS_PER_PALLET / PACKS_PER_CASE)
                 .map(|case| region::sscc(first_unit + case as u64))

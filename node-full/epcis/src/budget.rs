@@ -51,7 +51,8 @@ impl ExpansionBudget {
         path: &JsonPath<'_>,
     ) -> Result<(), DocumentError> {
         let len_bytes = expanded_len(event, 0, context);
-        // Computing the legacy event hash takes one pass over the event for each integer that is too large for a float.
+        // Also charge for computing the legacy event hash, which takes one pass over the event for each integer that is
+        // too large for a float.
         let passes = pre_hash::long_numbers(event).len().saturating_mul(len_bytes) / PASSES_PER_COPY;
         self.charge(len_bytes.saturating_add(passes).saturating_add(context.len_bytes()), path)
     }

@@ -18,7 +18,7 @@ pub(crate) fn case_number(case: &PackId) -> Option<Sscc> {
     let number = hash.iter().take(8).fold(0_u64, |number, byte| number << 8 | u64::from(*byte));
     let digits = format!("{:016}", number % 10_u64.pow(16));
     let (first, rest) = digits.split_at_checked(1)?;
-    // Exactly one of the ten check digits is valid.
+    // Find the check digit by trying all ten. Exactly one gives a valid SSCC.
     (0..10).find_map(|check| Sscc::new(&format!("{first}2{rest}{check}")).ok())
 }
 

@@ -234,7 +234,8 @@ fn check_envelope(envelope: &Json<'_>, form: DocumentForm, context: &JsonLdConte
             "type" | "instanceIdentifier" | "sender" | "receiver" => checker.check(&ValueSchema::Text, value, &path),
             "schemaVersion" => checker.check(&ValueSchema::Form(is_version, "a version such as 2.0"), value, &path),
             "creationDate" => checker.check(&ValueSchema::Time, value, &path),
-            // The UN/CEFACT header, which the standard only defines for XML.
+            // The UN/CEFACT Standard Business Document Header. EPCIS defines its structure only for XML, so accept any
+            // value.
             "sbdh" => checker.check(&ValueSchema::Any, value, &path),
             "epcisHeader" => checker.check(&ValueSchema::Object(&HEADER), value, &path),
             key if context.declares(key) => checker.check(&ValueSchema::Any, value, &path),

@@ -97,8 +97,8 @@ fn itip_path(body: &str) -> Option<String> {
     Some(format!("8006/{}{piece}{total}", gs1_key(class, 13, true)?))
 }
 
-/// Converts `prefix.reference.serial` to a path: `start`, the 12-digit key, its check digit, and the serial without a
-/// separator.
+/// Converts `prefix.reference.serial` to a Digital Link path. The path consists of `start`, the 12-digit key, its check
+/// digit and the serial, with no separator before the serial.
 fn appended_serial_path(body: &str, start: &str, max: usize) -> Option<String> {
     let (class, serial) = split_value(body)?;
     Some(format!("{start}{}{}", gs1_key(class, 12, false)?, escaped(serial, max)?))

@@ -180,7 +180,7 @@ impl NodeBuilder<'_> {
         nodes
     }
 
-    /// Adds the JSON value `member` as one node or, if it is a list, as one node per element.
+    /// Adds one node for the JSON value `member`. If the value is a list, adds one node per element instead.
     fn add<'a>(
         &self,
         nodes: &mut Vec<FieldNode<'a>>,

@@ -32,9 +32,10 @@ pub struct StoredEvent<'a> {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum EpcFormat {
-    /// Identifiers are returned as received. Header value `No_Preference` or `Never_Translates`.
+    /// Identifiers are returned as received. Selected by the header value `No_Preference` or `Never_Translates`.
     AsReceived,
-    /// Identifiers are converted to Digital Links. Header value `Always_GS1_Digital_Link`, which is the default.
+    /// Identifiers are converted to Digital Links. This is the default, and is also selected by the header value
+    /// `Always_GS1_Digital_Link`.
     #[default]
     DigitalLink,
 }
@@ -110,7 +111,8 @@ fn document(
 fn merge_contexts(events: &[StoredEvent<'_>]) -> JsonLdContext {
     let mut contexts = events.iter().map(|event| event.context);
     let first = contexts.next().cloned().unwrap_or_default();
-    // Contexts beyond the limit are not merged. Their events include their own context instead.
+    // Stop merging once the merged context has `MAX_JOINED` entries. An event that it does not cover includes its own
+    // context instead.
     contexts.fold(first, |joined, context| if joined.entries() < MAX_JOINED { joined.joined(context) } else { joined })
 }
 
@@ -176,7 +178,7 @@ fn translate(text: &str, key: &str, format: EpcFormat, out: &mut String) -> Resu
                 elements.push(translated);
             }
             if IDENTIFIER_KEYS.contains(&key) {
-                // Remove duplicates, because different spellings of one identifier have become identical.
+                // Two spellings of one identifier become identical when they are converted, so remove duplicates.
                 let mut seen = HashSet::new();
                 elements.retain(|element| seen.insert(element.clone()));
             }

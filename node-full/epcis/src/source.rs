@@ -11,7 +11,8 @@ pub fn to_json<'b>(
     limits: &ParseLimits,
 ) -> Result<Cow<'b, [u8]>, Vec<DocumentError>> {
     if bytes.len() > limits.bytes {
-        // The JSON parser will reject it as too large, whatever it contains.
+        // The body exceeds the size limit. Return it unconverted, because the JSON parser will reject it as too large
+        // anyway.
         return Ok(Cow::Borrowed(bytes));
     }
     let text = encoding::decode(bytes, charset).map_err(|error| vec![error])?;

@@ -13,8 +13,8 @@ pub fn is_unsafe_in_name(c: char) -> bool {
         )
 }
 
-/// Returns true for characters that free text may not contain. Unlike a name it may have tabs and line breaks, and
-/// the separators of a scanned code (ISO/IEC 15434).
+/// Returns true for characters that free text must not contain. Unlike a name, free text can contain tabs, line breaks
+/// and the separator characters of a scanned barcode (ISO/IEC 15434).
 pub fn is_unsafe_in_text(c: char) -> bool {
     is_unsafe_in_name(c) && !matches!(c, '\t' | '\n' | '\r' | '\u{4}' | '\u{1d}' | '\u{1e}')
 }

@@ -221,7 +221,8 @@ fn each_row_leads_to_its_kind() {
         (object, "OBSERVE", "picking", json!({"epcList": held}), "905"),
         (aggregation, "ADD", "packing", json!({"parentID": UNIT, "childEPCs": held}), "700"),
         (aggregation, "ADD", "packing", json!({"parentID": sgtin("H2"), "childEPCs": held}), "epcis.stored.no-unit"),
-        // An SGTIN parent is a case, unless it belongs to a registered product.
+        // A parent identified by an SGTIN (a serialised GTIN) is treated as a shipping case, unless the GTIN is that of
+        // a registered product.
         (
             aggregation,
             "ADD",

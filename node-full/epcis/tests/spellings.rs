@@ -78,7 +78,8 @@ fn an_event_is_the_same_however_its_file_was_saved() {
                 assert_eq!(hash_or_error(&bytes, charset).as_deref(), Ok(event.as_str()), "{saved}: {text}");
                 count += 1;
             }
-            // Legacy encodings cannot be detected reliably, and only XML declares its encoding.
+            // A legacy encoding cannot be detected reliably, so a document that does not declare it is rejected. Only
+            // XML documents can declare their encoding.
             let (plain, is_xml) = (text.replace("阿莫西林", "Ä"), text.starts_with("<?xml"));
             let refused = hash_or_error(&encoded(&plain, WINDOWS_1252), None).expect_err("not UTF-8");
             assert!(refused.contains("UTF-8"), "{refused}");

@@ -81,8 +81,8 @@ fn every_event_hash_and_pre_hash_string_is_that_of_the_vectors() {
         for (received, hash) in document.events.iter().zip(expected) {
             let event = received.event.as_ref().unwrap();
             if let Some(text) = texts.next() {
-                // If the suite's pre-hash string does not match the suite's own expected hash, the suite is wrong, so
-                // skip the string.
+                // The suite gives both the pre-hash string and the expected hash. If they do not match each other, the
+                // suite's string is wrong, so do not compare ours with it.
                 if hash.contains(&sha256_hex(text)) {
                     assert_eq!(pre_hash_string(event), text, "{}", file.display());
                     strings += 1;

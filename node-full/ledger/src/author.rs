@@ -37,8 +37,8 @@ pub struct EventSigner {
 #[derive(Debug, Default)]
 struct LaneCounters {
     highest: u64,
-    /// Counters of refused events. They are reused first, which ensures that the refused event can never be committed
-    /// later.
+    /// The counters of refused events. New events take these counters first. A counter can be used only once, so the
+    /// refused event can then never be committed.
     free: BTreeSet<u64>,
 }
 
@@ -124,8 +124,8 @@ impl EventSigner {
         self.sign_with(&key, EventSequence { key: key.number, lane: self.lane, counter }, None, intent, body)
     }
 
-    /// Signs the next event in the lane reserved for documents, using the counter read through `leaf`. Callers must not
-    /// run concurrently, because this assumes exclusive use of the lane.
+    /// Signs an event in the lane reserved for documents, with the next unused counter in the ledger state that `leaf`
+    /// reads. Calls must not run concurrently, because they would get the same counter.
     pub fn sign_next(
         &self,
         intent: EventSigningParams,

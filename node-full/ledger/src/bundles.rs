@@ -20,7 +20,7 @@ use medproof_core::{
 };
 use medproof_store::StoreView;
 
-/// Builds the bundle for one scanned code, for a client whose newest header is at height `known_height`.
+/// Builds the proof bundle for one scanned pack code, for a client whose newest header is at height `known_height`.
 ///
 /// The custody chains are omitted if they exceed the format's limits or their database is unavailable. The client does
 /// not need them to reach a verdict.

@@ -73,7 +73,7 @@ pub struct GenesisValidatorEntry {
 pub struct MemberEntry {
     /// Its member id.
     pub number: u32,
-    /// Its roles: any of `regulator`, `manufacturer`, `wholesaler`, `hospital` and `pharmacy`.
+    /// The member's roles: any of `regulator`, `manufacturer`, `wholesaler`, `hospital` and `pharmacy`.
     pub roles: Vec<Role>,
     /// Its name in Chinese.
     #[serde(default)]

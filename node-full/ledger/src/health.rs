@@ -37,7 +37,7 @@ pub struct PeerHealth {
     pub height: Option<u64>,
     /// The number of blocks it is behind.
     pub lag: Option<u64>,
-    /// Its clock offset from the validators' median, in ms; negative if it is behind.
+    /// The node's clock offset from the median of the validators' clocks, in ms. Negative if its clock is behind.
     pub clock_ms: Option<i64>,
     /// Its software version.
     pub version: Option<String>,
@@ -68,7 +68,7 @@ pub enum NodeCondition {
     Silent,
     /// There is no connection.
     Unreachable,
-    /// It is connected but has never sent a status report. Older versions do not send them.
+    /// The node is connected but has never sent a status report. Older software versions do not send reports.
     Unreported,
 }
 

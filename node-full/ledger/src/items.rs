@@ -178,7 +178,8 @@ fn salt(
 ) -> Result<Option<EventSalt>> {
     match capacity {
         Capacity::Holder => Ok(Some(held()?.salt)),
-        // With nothing to undo the rules refuse the event, but the body still needs a salt.
+        // If there is nothing to undo, no undo salt exists. The event body still needs one, so use a zero salt and let
+        // the rules refuse the event.
         Capacity::Shipper => Ok(Some(undo()?.map_or(ZERO_SALT, |(_, salt)| salt))),
         _ => Ok(None),
     }

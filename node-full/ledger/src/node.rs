@@ -222,7 +222,8 @@ impl Node {
         let Some(silent) = consensus_errors::from_role(&handle.role()) else { return Ok(handle) };
         let set = chain::signing_set(&self.view())?;
         if set.validators().iter().all(|validator| validator.key == public) {
-            // No other node produces blocks, so this one would look healthy while doing nothing.
+            // This node is the only validator and cannot sign, so no blocks would be produced. Fail instead of running
+            // a node that looks healthy but does nothing.
             handle.stop().await.map_err(consensus_errors::from_error)?;
             return Err(silent);
         }
@@ -543,7 +544,8 @@ pub fn new_validator_key(folder: &DataFolder) -> Result<PublicKey> {
         }
         name = public.0;
     }
-    // Move the key first: after a crash here nothing can sign, and a retry resumes.
+    // Rename the key file first. If the process crashes partway through, the old key can no longer sign, and running
+    // the command again finishes the replacement.
     let name = keyring::to_hex(name.first_chunk::<4>().unwrap_or(&[0; 4]));
     for file in [path.clone(), folder.keys().join(USED_MARKER), folder.signing()] {
         rename_with_suffix(&file, &name)?;
@@ -562,7 +564,8 @@ fn permanent_signing_error(
     status: &ChainStatus,
 ) -> Result<Option<NodeError>> {
     match predict_role(&folder.signing(), validator, status) {
-        // This is temporary: the validator runs as a follower now and will sign again later.
+        // A lost consensus log stops signing only temporarily: the validator runs as a follower now and signs again
+        // later.
         Ok(ConsensusRole::LostLog(_)) => Ok(None),
         Ok(role) => Ok(consensus_errors::from_role(&role)),
         Err(cause @ Error::Signing(SigningError::Unreadable(_) | SigningError::Foreign)) => {

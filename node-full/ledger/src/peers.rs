@@ -24,14 +24,14 @@ pub struct PeerTracker {
 #[derive(Debug, Default)]
 struct PeerState {
     owner: NodeOwner,
-    /// Whether the configuration lists it. Other nodes are known only through gossip.
+    /// Whether this node's configuration lists the peer. Unlisted peers are known only through gossip.
     is_listed: bool,
     is_connected: bool,
     newest: Option<(Instant, StatusReport)>,
     /// The peer's clock minus ours, as measured from its last report.
     sample_ms: Option<i64>,
-    /// The latest clock offset that was close to the sample before it. This filters out delayed reports, such as those
-    /// sent after a pause.
+    /// The peer's clock offset. It is updated only when two consecutive samples are close, which filters out reports
+    /// that were delayed in transit or by a pause.
     clock_ms: i64,
 }
 
@@ -111,7 +111,7 @@ impl PeerTracker {
         }
     }
 
-    /// Computes the status of all nodes, given the `set` that signs the next block.
+    /// Computes the status of all nodes. `set` is the validator set that signs the next block.
     pub fn survey(
         &self,
         (name, owner, report): (NodeName, NodeOwner, StatusReport),
@@ -170,8 +170,8 @@ impl PeerState {
         self.newest.as_ref().filter(|(at, _)| now.duration_since(*at) < REPORT_TIMEOUT).map(|(_, report)| report)
     }
 
-    /// Builds the node's status. The condition assumes that there is no recent report; `classify` replaces it if there
-    /// is one.
+    /// Builds the node's status. Its `condition` field is set as if the node had sent no recent report; `classify`
+    /// overwrites that field if it has.
     fn status(&self, name: NodeName, powers: &BTreeMap<String, u32>, now: Instant) -> NodeStatus {
         NodeStatus {
             name: Some(name),
@@ -264,8 +264,8 @@ mod tests {
         (NodeName([number; 32]), NodeOwner { member: None, validator: Some(to_hex(&[number; 32])) }, report)
     }
 
-    /// Returns the node conditions and quorum flag that node 0 of four validators computes once the duration `later`
-    /// has passed since it received `reports`.
+    /// Simulates node 0 in a network of four validators. The node receives `reports`, and then the duration `later`
+    /// passes. Returns each node's condition as node 0 sees it, and whether there is a quorum.
     fn observed_status(
         reports: &[(NodeName, NodeOwner, StatusReport)],
         connected: &[u8],

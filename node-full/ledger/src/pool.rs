@@ -25,7 +25,7 @@ use tokio::sync::{Notify, oneshot};
 /// The result of submitting a bundle: accepted or refused.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BundleOutcome {
-    /// All its events are in certified blocks on disk. Holds their receipts, in bundle order.
+    /// All of the bundle's events are in certified blocks on disk. The value lists their receipts, in bundle order.
     Accepted(Vec<EventReceipt>),
     /// The rules refused the event at this index; none of the events is in a block.
     Refused(usize, NodeError),
@@ -179,7 +179,7 @@ impl EventPool {
     pub fn refuse(&self, name: &Digest, position: usize, refusal: NodeError) {
         let entry = self.lock().remove(name);
         for waiter in entry.into_iter().flat_map(|entry| entry.waiters) {
-            // The waiter may be gone, which does not change the outcome.
+            // Sending fails if the caller has stopped waiting, which is harmless.
             let _ = waiter.send(BundleOutcome::Refused(position, refusal.clone()));
         }
     }
@@ -236,7 +236,7 @@ impl PoolEntry {
             self.bundle.events.iter().zip(0..).map(|(event, position)| (event.head().id(), position)).collect();
         self.receipts.sort_by_key(|receipt| positions.get(&receipt.id).copied());
         for waiter in self.waiters {
-            // The waiter may be gone, which does not change the outcome.
+            // Sending fails if the caller has stopped waiting, which is harmless.
             let _ = waiter.send(BundleOutcome::Accepted(self.receipts.clone()));
         }
     }

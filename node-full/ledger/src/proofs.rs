@@ -46,7 +46,7 @@ pub fn check_scan_count(count: usize) -> Result {
 }
 
 /// Builds one proof for `key_sets`, which has the keys of each scanned code, for a client whose newest header is at
-/// height `have`.
+/// height `known_height`.
 pub fn prove(view: &StoreView, key_sets: &[Vec<LookupKey>], known_height: Option<Height>) -> Result<Proof> {
     let keys: BTreeSet<LookupKey> = key_sets.iter().flatten().cloned().collect();
     if keys.is_empty() || keys.len() > MAX_KEYS {
@@ -121,7 +121,7 @@ pub fn update(view: &StoreView, from: Height, size: Option<TreeSize>) -> Result<
     Ok(Update { hand_overs: hand_overs(view, Some(from))?, header, certificate, consistency })
 }
 
-/// Returns the validator set changes after height `have`, or none if the client sent no height.
+/// Returns the validator set changes after `known_height`, or none if the client sent no height.
 fn hand_overs(view: &StoreView, known_height: Option<Height>) -> Result<Vec<HandOver>> {
     known_height
         .map_or_else(|| Ok(Vec::new()), |have| Ok(view.hand_overs(Height(have.0.saturating_add(1)), MAX_HAND_OVERS)?))
@@ -179,7 +179,8 @@ impl<'a> RecordingSource<'a> {
         Self { view, values, paths: BTreeSet::new(), failed: None }
     }
 
-    /// Returns a store error if a read failed, and otherwise the result of the derivation.
+    /// Returns the store's error if any read from this source failed. Otherwise returns `derived`, the result that was
+    /// computed from those reads.
     fn check<T>(&mut self, derived: std::result::Result<T, ProofCoverageError>) -> Result<T> {
         if let Some(cause) = self.failed.take() {
             return Err(cause.into());

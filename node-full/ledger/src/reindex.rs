@@ -50,7 +50,7 @@ fn replay(store: &Store, folder: &DataFolder, genesis: &Genesis) -> Result {
             .ok_or_else(|| NodeError::new(Code::NodeBlock).with("height", height))?;
         rebuilt.apply(&decided.block, decided.certificate)?;
     }
-    // An earlier attempt may have left rows behind.
+    // An interrupted rebuild may have left rows behind, so clear the item tables before copying.
     drop_items(store)?;
     store.copy_rows(&rebuilt.view(), |table| tables::ITEM_TABLES.contains(&table))?;
     store.replace_rows(&[tables::WITHOUT_ITEMS], &[])?;

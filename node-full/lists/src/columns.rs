@@ -84,8 +84,9 @@ fn is_data(record: &RawRow, heading: &RawRow) -> bool {
     }
 }
 
-/// Resolves columns that have the same field. Of several product columns, the one with the most valid codes is used; of
-/// several name columns, the first. Other duplicates are errors, because we would have to guess.
+/// Chooses between columns that map to the same field. If there are several product columns, uses the one with the most
+/// valid product codes. If there are several name columns, uses the first. Other duplicates are errors, because we
+/// would have to guess.
 fn resolve_duplicates(fields: &mut [ColumnField], names: &[String], rows: &[RawRow]) -> Result {
     for field in [
         ColumnField::Product,

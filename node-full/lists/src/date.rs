@@ -93,7 +93,8 @@ pub(crate) fn end_of_month(year: u32, month: u32) -> Option<Day> {
 
 /// Converts an Excel serial date in the 1900 date system.
 pub(crate) fn of_excel_number(number: u32) -> Option<Day> {
-    // Excel counts a nonexistent 29 February 1900, but no expiry date is that early.
+    // Excel counts a nonexistent 29 February 1900, which shifts earlier dates. That needs no handling, because only
+    // dates from 2000 to 2100 are accepted.
     (36_526..=73_415).contains(&number).then(|| Day(number - 25_569))
 }
 
@@ -195,7 +196,7 @@ fn month_only(first: &str, second: &str) -> Option<ParsedDate> {
         let (year, month) = if first.len() == 4 { (first, second) } else { (second, first) };
         return end_of_month(number(year)?, number(month)?).map(ParsedDate::Day);
     }
-    // `05/11` may be a day without a year.
+    // Accept a two-digit year only if it is above 12. Text such as `05/11` could be a day and month with no year.
     let year = number(second).filter(|year| *year > 12)? + 2000;
     end_of_month(year, number(first)?).map(ParsedDate::Day)
 }
@@ -208,7 +209,7 @@ fn parse_three_parts([first, second, third]: [&str; 3], has_dots: bool, is_chine
     let year = year_of(third)?;
     let day_first = Day::from_date(year, two, one);
     if third.len() == 4 {
-        // With dots the day is always first.
+        // Dates written with dots, such as `05.06.2030`, always put the day before the month.
         let month_first = if has_dots { None } else { Day::from_date(year, one, two) };
         return match (day_first, has_dots) {
             (Some(day), true) => Some(ParsedDate::Day(day)),

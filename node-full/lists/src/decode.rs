@@ -35,7 +35,8 @@ pub(crate) fn text(bytes: &[u8]) -> Result<(String, Option<&'static str>)> {
 fn guess_encoding(bytes: &[u8]) -> (&'static Encoding, bool) {
     if bytes.contains(&0) {
         let zeros = |offset: usize| bytes.iter().skip(offset).step_by(2).filter(|byte| **byte == 0).count();
-        // Separators and digits are ASCII, so the position of their zero bytes gives the byte order.
+        // Zero bytes indicate UTF-16, in which each ASCII separator or digit has one. Whether they are mostly at even
+        // or odd offsets gives the byte order.
         return (if zeros(0) > zeros(1) { UTF_16BE } else { UTF_16LE }, true);
     }
     let sample = bytes.get(..SAMPLE_BYTES).unwrap_or(bytes);
@@ -90,7 +91,7 @@ fn is_chinese(bytes: &[u8]) -> bool {
     while let Some(start) = rest.iter().position(|byte| !byte.is_ascii()) {
         let (len, is_usual) = match rest.get(start..).unwrap_or_default() {
             [0xa1..=0xf7, 0xa1..=0xfe, ..] => (2, true),
-            // Four-byte sequences encode letters of other languages.
+            // GB18030 uses four-byte sequences for letters of other languages. Count them as common characters.
             [_, b'0'..=b'9', 0x81..=0xfe, b'0'..=b'9', ..] => (4, true),
             [_, 0x40..=0xfe, ..] => (2, false),
             _ => (1, false),

@@ -31,7 +31,8 @@ impl DateParser {
             let mut fits = dates.possible;
             fits.iter_mut().zip(days).for_each(|(may_be, day)| *may_be &= day.is_some());
             if fits == [false; 3] {
-                // No single order fits all rows, so one row's order cannot be applied to another.
+                // The rows contradict each other: no date order fits them all. Discard what was inferred, and treat
+                // every order as possible again.
                 dates.possible = [true; 3];
                 break;
             }

@@ -53,7 +53,8 @@ struct WorkbookTotals {
 impl WorkbookTotals {
     fn add_part(&mut self, part: impl Read) -> Result {
         let mut reader = Reader::from_reader(BufReader::new(part).take(0));
-        // Match calamine's setting, so that this pass does not stop where calamine would continue.
+        // Calamine tolerates mismatched end tags. Do the same, or this check would stop early and miss content that
+        // calamine goes on to load.
         reader.config_mut().check_end_names = false;
         let (mut buffer, mut depth) = (Vec::new(), 0_usize);
         loop {
@@ -76,8 +77,8 @@ impl WorkbookTotals {
                 }
                 Ok(Event::Empty(tag)) => self.add_tag(&tag)?,
                 Ok(Event::End(_)) => depth = depth.saturating_sub(1),
-                // A parse error means a binary part, such as a picture, or broken XML. Calamine reports the latter if
-                // it needs the part.
+                // Stop measuring this part on a parse error. The part is either binary, such as a picture, or broken
+                // XML, which calamine will report if it needs the part.
                 Ok(Event::Eof) | Err(_) => return Ok(()),
                 Ok(text) => self.text.charge(0, text.len())?,
             }

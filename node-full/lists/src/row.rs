@@ -79,7 +79,8 @@ impl RowParser<'_> {
         let gtin = self.value(record, ColumnField::Product, value::product)?;
         let pzn = self.value(record, ColumnField::Pzn, value::pzn)?;
         let from_code = code.map(|code| code.product.clone());
-        // A Chinese trace code has its own product code, which differs from the retail barcode.
+        // A Chinese trace code contains its own product code, which differs from the retail barcode in the product
+        // column. If the row has both, ignore the column instead of reporting a mismatch.
         let own = match (gtin.or(pzn), &from_code) {
             (Some(_), Some(code)) if code.scheme() == ProductCodeScheme::China => None,
             (own, _) => own,

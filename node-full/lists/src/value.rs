@@ -143,7 +143,7 @@ mod tests {
         // A UPC that begins with 0, and a GTIN-8.
         assert_eq!(product_of("12345678905"), Ok("00012345678905".into()));
         assert_eq!(product_of("96385074"), Ok("00000096385074".into()));
-        // 9.7E+12 happens to have a valid check digit.
+        // Rounded numbers must be rejected even if, like 9.7E+12, they happen to have a valid check digit.
         for text in ["9.5E+12", "9.7E+12", "9.50400005910E+12", "9,504E+12"] {
             assert_eq!(product_of(text), Err("list.rounded"), "{text}");
         }

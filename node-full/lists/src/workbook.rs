@@ -149,7 +149,8 @@ impl MergedCells {
 fn number_format(style: Option<&Style>) -> &str {
     match style.and_then(|style| style.number_format.as_ref()) {
         None => "",
-        // Calamine reports built-in formats that depend on the locale as "General".
+        // Calamine reports built-in formats that depend on the locale as "General", so recognize the Chinese
+        // year-and-month formats by their ID.
         Some(format) if format.format_code == "General" => match format.format_id {
             Some(id) if CHINESE_MONTH_FORMATS.contains(&id) => "yyyy\"年\"m\"月\"",
             _ => "",

@@ -31,7 +31,7 @@ fn convert(folder: &Path, name: &str) -> Option<()> {
     let mut office = Command::new("soffice");
     office.arg(format!("-env:UserInstallation=file://{}", folder.join("profile").display())).arg("--headless");
     if name.ends_with("csv") {
-        // The interactive import detects commas and UTF-8, but headless mode needs them specified.
+        // LibreOffice's import dialog detects the comma separator and UTF-8. In headless mode, both must be specified.
         office.arg("--infilter=CSV:44,34,76,1");
     }
     office.args(["--convert-to", "csv:Text - txt - csv (StarCalc):44,34,76,1,,0,false,true,false"]);

@@ -65,7 +65,7 @@ fn identifiers(pack: &PackId) -> [String; 3] {
     let gs1 = |system: String, gtin: &str| [system, GS1_SERIAL.into(), format!("(01){gtin}(21){serial}")];
     match scheme {
         ProductCodeScheme::Gtin => gs1(GS1_PRODUCT.into(), code),
-        // The pack's printed code embeds the PZN in a GTIN.
+        // The barcode on a German pack embeds the PZN (pharmacy product number) in a GTIN, so build that GTIN.
         ProductCodeScheme::Pzn => gs1(own, &with_check_digit(&format!("04150{code}")).unwrap_or_default()),
         // A Chinese trace code (NMPAB/T 1002) is the product code followed directly by the serial.
         _ => [own, "urn:medproof:pack".into(), format!("{code}{serial}")],

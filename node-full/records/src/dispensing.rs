@@ -82,7 +82,9 @@ impl PatientRecordStore {
 
     /// Writes a new version of the record after the patient has returned the quantity `returned`, unless the record
     /// already reflects that.
-    /// \n`outstanding` is the quantity that the patient still has, or `None` if the dispensing was a mistake.
+    ///
+    /// The argument `outstanding` is the quantity that the patient still has, or `None` if the dispensing was a
+    /// mistake.
     pub fn record_return(
         &self,
         context: AccessContext<'_>,

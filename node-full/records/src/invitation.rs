@@ -17,7 +17,7 @@ use std::{
     sync::{Mutex, MutexGuard, PoisonError},
 };
 
-/// The unused codes. They are keyed by hash, so lookup timing reveals nothing about a code.
+/// The unused access codes. They are keyed by hash, so lookup timing reveals nothing about a code.
 #[derive(Default)]
 pub(crate) struct InvitationStore(Mutex<HashMap<[u8; 32], PendingInvitation>>);
 

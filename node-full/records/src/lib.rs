@@ -93,7 +93,8 @@ use storage::{RecordStoreState, ResourceMeta};
 pub struct PatientRecordStore {
     rows: StagedRows,
     config: config::RecordsConfig,
-    /// Held for every read and write, so that a response and its access log entry stay consistent.
+    /// The epoch secrets and the search index. The lock is held for every read and write, so that a response and its
+    /// access log entry stay consistent.
     storage: Mutex<RecordStoreState>,
     invitations: InvitationStore,
     links: PageLinkKey,
@@ -356,7 +357,8 @@ impl PatientRecordStore {
                 break;
             }
         }
-        // An empty page adds nothing to the access log, so it must not reveal the number of matches either.
+        // Only returned resources are recorded in the access log, so an empty page leaves no trace. Report a total of
+        // 0, or a caller could learn the number of matches without being logged.
         if stored.is_empty() {
             return Ok(SearchResults { total: Some(0), kept: stored, behind: None });
         }
@@ -388,7 +390,7 @@ impl PatientRecordStore {
         seen: &[(ResourceId, &ResourceMeta)],
         action: AccessAction,
     ) -> Result<Vec<RowChange>> {
-        // A standalone medication contains no patient data.
+        // Do not log access to standalone medications, because they contain no patient data.
         let seen: Vec<_> = seen.iter().filter(|(id, _)| !id.is_medicine()).collect();
         let entries = seen.iter().map(|(id, meta)| self.access_log_row(storage, context, (*id, meta), action));
         let mut changes = entries.collect::<Result<Vec<_>>>()?;

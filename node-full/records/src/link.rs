@@ -35,7 +35,7 @@ impl PatientRecordStore {
 impl PageLinkKey {
     fn secret(&self) -> Result<&RowSecret> {
         if self.0.get().is_none() {
-            // If two threads race, both use the first secret.
+            // Setting fails if another thread has just stored a secret. Both threads then use that one.
             let _ = self.0.set(RowSecret::generate()?);
         }
         self.0.get().ok_or_else(|| NodeError::new(Code::NodeRandom).with("cause", "no secret"))

@@ -122,8 +122,8 @@ impl<'a> LotMatcher<'a> {
 }
 
 impl FhirResource {
-    /// Builds the Bloom filter of the record's lot numbers and its standalone medication. It uses the medication's ID
-    /// and not its lot number, because that number may be corrected later.
+    /// Builds a Bloom filter from the record's lot numbers and the ID of the standalone medication that it references.
+    /// The medication's own lot number is not used, because it may be corrected later.
     pub(crate) fn lot_filter(&self) -> u64 {
         let lots = self.elements().filter(|element| is_lot(&element.path)).map(|element| filter_bits(&element.value));
         lots.chain(self.medicine().map(|medicine| filter_bits(&medicine.to_string())))

@@ -175,7 +175,8 @@ const MEDICINE: &str = "medicationReference.reference";
 /// Statuses that mean the patient did not receive the medicine.
 const NOT_GIVEN: [&str; 4] = ["entered-in-error", "not-done", "cancelled", "declined"];
 
-/// A patient must have at least one of these search parameters, or no search could find them.
+/// The search parameters that identify a patient. Every patient needs a value for at least one, or no search could find
+/// them.
 const IDENTIFYING_PARAMETERS: [SearchParameter; 2] = [SearchParameter::Identifier, SearchParameter::Name];
 
 /// Indexed patient elements. Their values are limited to [`MAX_TERM_BYTES`].

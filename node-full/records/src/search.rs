@@ -69,7 +69,8 @@ impl FhirSearch {
     /// Applies one parameter. Returns false if it is not recognized.
     fn apply_parameter(&mut self, name: &str, value: &str) -> Result<bool> {
         let is_record = self.kind.is_none_or(|kind| SearchParameter::of(kind).is_empty());
-        // Limit the count, because each value needs a lookup and each sort key is held for every result.
+        // Limit the number of comma-separated values. Each search value needs an index lookup, and each sort key takes
+        // memory for every result.
         let max_values = if name == "_sort" { MAX_SORT_KEYS } else { MAX_VALUES };
         if value.split(',').count() > max_values {
             return Err(invalid_parameter(&format!("{name} (≤ {max_values})")));
@@ -166,7 +167,8 @@ impl FhirSearch {
         kind: FhirResourceType,
         batch: LotQuery<'_>,
     ) -> Result<SearchResults> {
-        // Lot searches scan the records and have no total.
+        // Reject a request for only the number of matches. A search by lot scans the records page by page, so it never
+        // knows the total.
         if self.is_count {
             return Err(invalid_parameter("_count"));
         }
@@ -177,7 +179,8 @@ impl FhirSearch {
     }
 }
 
-/// Returns the searched code and all other codes of its product, since a pack may be scanned by any of them.
+/// Returns the product code `searched` and all other codes of the same product, since a pack may be scanned by any of
+/// them.
 pub fn codes(index: &LedgerIndex<'_>, searched: &str) -> Result<Vec<String>> {
     // A FHIR token has the form `system|code`; keep only the code.
     let code = searched.rsplit('|').next().unwrap_or_default().trim();

@@ -98,7 +98,7 @@ impl SearchValue {
             (word, day) => DateComparator::find(word)
                 .map_or((MatchMode::StartsWith, text), |prefix| (MatchMode::Date(prefix), day)),
         };
-        // Some clients send a timestamp for the start of the day.
+        // Some clients send a date as a timestamp at the start of the day, so drop the time part.
         let day = day.split('T').next().filter(|day| is_date(day))?;
         Some(Self { parameter: SearchParameter::Birthdate, modifier: comparison, value: day.to_owned() })
     }

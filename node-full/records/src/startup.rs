@@ -30,8 +30,8 @@ impl PatientRecordStore {
         let (loader, (locked_sender, locked_receiver)) = (Arc::clone(&records), mpsc::channel());
         thread::spawn(move || {
             let mut storage = loader.guard();
-            // Signal that the lock is held, so that requests will now wait for loading to finish. Ignore a dropped
-            // receiver.
+            // Tell `open` that this thread holds the lock, so that it can return. Requests will then wait on the lock
+            // until loading finishes.
             let _ = locked_sender.send(());
             let read = loader.load(&mut storage);
             drop(storage);
@@ -39,7 +39,8 @@ impl PatientRecordStore {
                 tracing::error!(fault = %error, "patients' records are not as they should be");
             }
         });
-        // An error means that the thread has ended, so there is nothing to wait for.
+        // Wait until the loading thread holds the lock. Receiving fails only if that thread has already ended, in which
+        // case there is nothing to wait for.
         let _ = locked_receiver.recv();
         records
     }
@@ -66,7 +67,8 @@ impl PatientRecordStore {
             self.rows.put(changes)?;
             (from, count) = (page.next, count + page.lost.len());
         }
-        // Never reuse a lost epoch number, because its file may turn up again.
+        // Start an epoch with a higher number than any lost one. A lost key file may be found again, so its number must
+        // never be reused.
         storage.begin_epoch(newest)?;
         self.load(&mut storage)?;
         Ok(count)

@@ -212,7 +212,8 @@ fn swapped_rows_fail_to_decrypt() {
         let others = fixture.rows.get(table, &row(eve)).expect("read");
         fixture.rows.put(vec![RowChange { table, key: row(ada), value: others }]).expect("written");
         assert_eq!(fixture.read(FhirResourceType::Patient, ada), Err("record.damaged"), "{table}");
-        // Neither a restart nor removing unreadable records may hide the missing patient.
+        // The damaged patient must still be reported as an error after a restart, and after an attempt to remove
+        // unreadable records.
         let folder = DataFolder::new(fixture.dir.path());
         let started = PatientRecordStore::open(&folder, Arc::clone(&fixture.rows), CONFIG);
         for _ in 0..2 {

@@ -143,7 +143,8 @@ impl PatientRecordStore {
         }
         let (newest, _) = self.version(id, &meta, meta.version)?;
         if meta.version != version {
-            // Detect a retry of a request whose response was lost.
+            // The caller's version is not the current one. If the next version is current and has the same content,
+            // this is a retry of an update that already succeeded, so return that version.
             let is_done = Some(meta.version) == version.checked_add(1) && newest.resource.text() == resource.text();
             return if is_done {
                 Ok(newest)

@@ -64,8 +64,8 @@ pub(crate) fn check_and_decode(
     require(kind.rules_version <= context.rules_version()?, Rule::EventKind)?;
     require(!kind.senders_of(head.role).is_empty(), Rule::EventSender)?;
     let mut body = EventBody::decode(head.kind, event.body()).or_else(|_| refuse(Rule::EventBody))?;
-    // A stolen regulator key could suspend every other member, so suspended members may still submit events that the
-    // validators approved.
+    // A suspended member may still submit an event that the validators approved. Otherwise a thief with a regulator's
+    // key could suspend every other member, and nobody could reverse it.
     let is_approved = approval_of(&mut body.act).is_some_and(|approval| approval.is_some());
     require(is_approved || member.known_state() == Some(MemberState::Admitted), Rule::EventSuspended)?;
     match body.act.items() {

@@ -208,7 +208,7 @@ fn run(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<(), E
         Act::Release(fields) => holds::release(context, fields),
         Act::Reading(fields) => cold_chain::apply_reading(context, fields),
         Act::RecordCommit(fields) => records::commit(context, body, fields),
-        // These are only logged. No leaf changes except the sender's counter.
+        // These event kinds are only recorded in the log. No leaf changes except the sender's counter.
         Act::DocumentStore(_) | Act::AuditAnchor(_) | Act::Suspicion(_) => Ok(()),
     }
 }

@@ -44,7 +44,7 @@ pub(crate) enum ItemLeaf {
         unit: ParentUnitId,
         /// The current leaf, except for the fields tracked in [`WorkingItem`].
         leaf: LogisticUnitLeaf,
-        /// The leaf before this event, or `None` if the event creates the generation.
+        /// The unit's leaf before this event, or `None` if the event creates this generation of the unit.
         before: Option<LogisticUnitLeaf>,
     },
 }

@@ -135,8 +135,8 @@ macro_rules! rules {
             $(#[doc = concat!("`", $code, "`")] $name,)*
             /// The action is not allowed in this state.
             State(State, RefusalLevel),
-            /// The pack's codes identify two different packs. Nodes check this rule, `LotMismatch` and `ExpiryMismatch`
-            /// before sending an event.
+            /// The identifiers printed on one pack refer to two different packs. Nodes check this before they send an
+            /// event, as they do for `LotMismatch` and `ExpiryMismatch`.
             CodesDiffer,
             /// The lot on the pack differs from the ledger.
             LotMismatch,

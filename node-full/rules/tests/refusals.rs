@@ -73,7 +73,7 @@ fn every_code_is_reached() {
     ];
     scenarios.iter().for_each(|scenario| scenario(&mut coverage));
     let missing: Vec<_> = CODES.iter().filter(|code| !coverage.0.contains(*code)).collect();
-    // The state table tests cover the state codes of packs, units, lots and products.
+    // Ignore the `rules.state.*` refusal codes, because the state table tests cover them.
     let missing: Vec<_> = missing.into_iter().filter(|code| !code.starts_with("rules.state.")).collect();
     assert_eq!(missing, Vec::<&&str>::new());
 }

@@ -1,4 +1,4 @@
-//! Tests for returning dispensed dose units to their pack (event kind 1008).
+//! Tests for the `DispenseReturn` event, which puts dispensed dose units back into their pack.
 
 use crate::ledger::{CLINIC, HOSPITAL, SITE, TestLedger, at_site, pack};
 use medproof_core::{hash::Digest, leaf::State};

@@ -187,7 +187,7 @@ fn alerts_match_spec() {
     assert_eq!(nmvs::find(Rule::EventLate, number::DISPENSE), None);
 }
 
-/// Expands a range such as `rules.state.<4…12>-pack` into the codes that exist.
+/// Expands a range such as `rules.state.<4…12>-pack` into the existing refusal codes that it covers.
 fn expand(code: &str) -> Vec<String> {
     let Some((before, rest)) = code.split_once('<') else { return vec![code.to_string()] };
     let (range, after) = rest.split_once('>').expect("a range");

@@ -71,8 +71,8 @@ fn a_pallet_is_packed_shipped_and_unpacked() {
     let items = ledger.held(&["A2"]);
     ledger.apply_ok(HOSPITAL, Act::Dispense(at_site(items)));
     ledger.check_chains();
-    // The four events are registration, packing, unpacking and dispensing. The unpacking step commits to the pallet's
-    // history.
+    // Pack A2 has four events: registration, packing, unpacking and dispensing. Its unpacking step commits to the
+    // pallet's history.
     assert_eq!(ledger.pack("A2").events, 4);
     assert_eq!(ledger.pack("A1").events, 2);
 }
@@ -136,8 +136,8 @@ fn a_unit_under_a_dissolved_one_settles_as_a_parent_too() {
     pack_into(&mut ledger, HOSPITAL, unit(20, 1), items);
     let act = dissolve(&ledger, unit(20, 1));
     ledger.apply_ok(HOSPITAL, act);
-    // Dissolving a case detaches its pallet from the dissolved outer unit. The case's custody chain still includes the
-    // pallet.
+    // The pallet still names the dissolved outer unit as its parent. Dissolving a case on the pallet detaches the
+    // pallet from that unit. The case's custody chain still includes the pallet.
     let mut apart = ledger.clone();
     let act = dissolve(&apart, cases[0]);
     apart.apply_ok(HOSPITAL, act);
@@ -304,7 +304,8 @@ fn exceeding_the_limit_by_a_millisecond_quarantines_until_released() {
     assert_eq!(ledger.unit(pallet).state, State::Active.into());
     let accepted = exposure(&ledger, &ItemId::Unit(pallet)).map(|exposure| exposure.accepted_minutes());
     assert_eq!(accepted, Some(601 + 60));
-    // A later reading within the allowance does not quarantine again, but one that exceeds it does.
+    // A later temperature reading within the allowance does not quarantine the pallet again, but one that exceeds the
+    // allowance does.
     let act = read(&ledger, warm(20, 1));
     ledger.apply_ok(HOSPITAL, act);
     assert_eq!(ledger.unit(pallet).state, State::Active.into());

@@ -96,7 +96,8 @@ impl Services {
             let mut done = self.audit.flush(now).and(queued::retry_outbox(&self.outbox, self.node.clock()).await);
             done = done.and(block_in_place(|| self.inventory().refresh(&LedgerIndex::new(&self.node.view()))));
             if round % ANCHOR_ROUNDS == 0 && anchor::is_due(&*self.rows, now) {
-                // Time out so that the outbox is not delayed. Without a quorum, this is retried in an hour.
+                // Recording the audit log's hash on the ledger needs a quorum. Use a timeout so that waiting for one
+                // does not delay the outbox retries. If it times out, it is tried again in an hour.
                 let anchored = timeout(ANCHOR_TIMEOUT, self.anchor()).await;
                 done = done.and(anchored.map_or(Ok(()), |anchored| anchored.map(|_| ())));
             }

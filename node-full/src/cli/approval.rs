@@ -185,7 +185,8 @@ fn signers(
 fn require_vote(folder: &DataFolder, key: &str) -> error::Result {
     match RunningNodeInfo::find(folder)? {
         None => doctor::signing(folder),
-        // A running node holds the lock on its signing record, so use the voting key that it recorded at startup.
+        // The node is running and has locked its signing record, so that record cannot be checked. Compare `key` with
+        // the voting key that the node wrote to its run file at startup instead.
         Some(run) if run.votes_with.as_deref() == Some(key) => Ok(()),
         Some(_) => Err(NodeError::new(Code::ApprovalSilent).with("key", key)),
     }

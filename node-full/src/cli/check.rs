@@ -98,8 +98,8 @@ impl QueryCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         let anchor = anchors::stored(&context.folder)?;
-        // Check the outbox before fetching the proof. If an event reaches the ledger in between, the proof then covers
-        // it.
+        // Check the outbox before fetching the proof. In this order, an event that moves from the outbox to the ledger
+        // between the two requests cannot be missed.
         let waiting = outbox_refusal(&node, &self.scan)?;
         let (codes, have) = (scan_codes(&self.scan), anchor.header().height().0);
         let combined_proof = match codes.as_slice() {
@@ -109,8 +109,9 @@ impl QueryCommand {
         let (mut client, policy, now) =
             (client(&anchor.to_bytes())?, policy(self.purpose, "online"), Clock::wall().now().0);
         let mut settled = client.settle(&self.scan, &combined_proof, now, &policy).map_err(refused)?;
-        // If the selected code is the scan's first interpretation (it matches the ledger, or none does), verify that
-        // code alone. Scripts rely on getting the same output as for an unambiguous scan.
+        // A scan can be parsed into several candidate codes. If the first candidate was selected (because it matches
+        // the ledger, or because none does), verify it again with a proof of its own. Scripts rely on getting the same
+        // output as for an unambiguous scan.
         if let Some(code) = settled.code.as_ref().filter(|code| **code != self.scan && codes.first() == Some(code)) {
             settled.verdict =
                 client.verify(code, &proof(&node, &anchor, ("code", code))?, now, &policy).map_err(refused)?;
@@ -118,7 +119,8 @@ impl QueryCommand {
         let code = settled.code.as_deref().unwrap_or(&self.scan);
         if let Some(waiting) = waiting {
             settled.verdict.reasons.insert(0, waiting.as_str());
-            // For its holder, a dispensed pack is in the expected state.
+            // A queued event makes the verdict "do not use". The exception is a queued dispensing checked by the pack's
+            // holder, who expects the pack to have been dispensed.
             if !matches!((self.purpose, waiting), (VerdictAudience::Holder, Code::NodeOutboxWaiting)) {
                 settled.verdict.overall = "do-not-use";
             }
@@ -188,11 +190,11 @@ impl VerdictAudience {
     }
 }
 
-/// Returns the refusal code that applies if an event for the scanned item is still in the outbox, where no proof covers
-/// it.
+/// Checks whether an event for the scanned item is still queued in the node's outbox, and if so returns the matching
+/// error code. Proofs cannot show such an event, because it is not on the ledger yet.
 fn outbox_refusal(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
     let verdicts = match node.post("/v1/packs/verify", &[], &[scan]) {
-        // The node belongs to no member, so it has dispensed nothing.
+        // Status 403 means that the node belongs to no member, so it cannot have any queued events.
         Err(CommandError::Refused(problem)) if problem.get("status") == Some(&json!(403)) => return Ok(None),
         answer => typed::<VerdictList>(&answer?)?.verdicts,
     };

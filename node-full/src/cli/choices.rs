@@ -7,7 +7,7 @@ use clap::{
 };
 use std::{ffi::OsStr, str::FromStr};
 
-/// The names of consecutive codes, usable as the value parser of an option.
+/// The names for a range of consecutive numeric codes. It can be used as the value parser of a command-line option.
 #[derive(Clone, Copy)]
 pub(super) struct CodeNameParser<T> {
     first: T,

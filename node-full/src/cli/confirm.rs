@@ -26,8 +26,8 @@ impl ConfirmationArgs {
         }
     }
 
-    /// Like `require`, but asks the translated phrase `key`. Calls `target` to fill its `{target}` placeholder only if
-    /// the question is shown.
+    /// Like `require`, but the question is the translated phrase `key`. `target` supplies the text for the phrase's
+    /// `{target}` placeholder, and is called only if the question is shown.
     pub(super) fn require_for(&self, output: &Printer, key: &str, target: impl FnOnce() -> String) -> Result<()> {
         self.require(|| output.phrase(key, &[("target", &target())]))
     }

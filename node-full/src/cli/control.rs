@@ -152,8 +152,8 @@ fn send_request(folder: &DataFolder, request: &ControlRequest, mut progress: imp
             ControlReply::Rows(rows) => progress(rows),
             ControlReply::Manifest(manifest) => return Ok(manifest),
             ControlReply::Fault(code, values) => {
-                // The error type needs `&'static str`, so leak the strings. That is harmless because the command exits
-                // next.
+                // The error type needs `&'static str`, so leak the strings. That is harmless because the command is
+                // about to exit.
                 let error = NodeError::new(Code::find(&code).unwrap_or_else(|| Code::Store(code.leak())));
                 return Err(values
                     .into_iter()

@@ -80,8 +80,8 @@ impl DemoCommand {
             [] => vec![format!("http://{listen}")],
             addresses => addresses.iter().map(|address| lan::url(address, listen.port())).collect(),
         };
-        // Apply the values that `medproof_demo::create` saves, because the first run does not load the saved
-        // configuration.
+        // `medproof_demo::create` writes these values to the configuration file, but the first run does not read that
+        // file back. Set them in memory too.
         (config.member.number, config.records.window_minutes) = (medproof_demo::HOSPITAL.0, 0);
         init_logging(context, &config);
         block_on(async {

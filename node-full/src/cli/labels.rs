@@ -110,8 +110,8 @@ impl<'a> LabelResolver<'a> {
     }
 
     fn get<T: DeserializeOwned>(&self, path: &str, query: &[(&str, &str)]) -> Option<T> {
-        // Skip the request if no label can be shown: JSON output has none, and only an interactive confirmation prompt
-        // would use one.
+        // Skip the request if no label would be shown. With JSON output, labels appear only in interactive confirmation
+        // prompts.
         if self.context.output.is_json() && !confirm::is_interactive() {
             return None;
         }

@@ -140,7 +140,8 @@ fn show(output: &Printer, node: &NodeClient, product: &str) -> Result<CommandOut
     let code = product.rsplit(':').next().unwrap_or_default();
     let found = node.get("/v1/medicines", &[("q", code)])?;
     let medicines = typed::<MedicineSearchResults>(&found)?.medicines;
-    // Filter by exact code, because the search also matches names and holders that contain these digits.
+    // Keep only products with exactly this product code, because the search also matches names and holders that contain
+    // the same digits.
     let is_code = |text: &String| text.rsplit(':').next() == Some(code);
     let is_match = |Found { product, .. }: &Found| is_code(&product.product) || product.aliases.iter().any(is_code);
     let index =

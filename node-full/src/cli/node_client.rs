@@ -24,8 +24,8 @@ pub(crate) struct NodeClient {
     api: String,
     token: String,
     language: &'static str,
-    /// The source of idempotency keys. `None` for a temporary node that exits with the command, where reruns need no
-    /// protection.
+    /// The source of idempotency keys, which make it safe to rerun a command. `None` for a temporary node that exits
+    /// with the command, because a rerun cannot reach the same node.
     attempt: Option<Arc<CommandAttempt>>,
 }
 

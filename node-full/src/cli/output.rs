@@ -47,7 +47,7 @@ pub(crate) struct OutputMessage {
 pub(crate) enum CommandError {
     /// An error in this process.
     Local(NodeError),
-    /// The node refused the request with an RFC 9457 problem, in the caller's language.
+    /// The node refused the request. The value is its RFC 9457 problem document, in the caller's language.
     Refused(Value),
 }
 
@@ -219,7 +219,7 @@ pub(crate) fn item_lines(answer: &Value) -> Vec<String> {
     lines
 }
 
-/// The name of the error value that holds the path of the input file that caused the error.
+/// The key under which an error stores the path of the input file that caused it.
 pub(crate) const INPUT_FILE: &str = "input_file";
 
 /// Maximum number of refused items in text output; JSON output has all of them.
@@ -237,7 +237,7 @@ pub(crate) fn item_text(item: &Value) -> String {
 }
 
 fn problem_text(problem: &Value) -> String {
-    // A FHIR OperationOutcome.
+    // The FHIR endpoints report errors as an `OperationOutcome`, which has a list of issues.
     if let Some(issue) = problem.pointer("/issue/0") {
         let text = |place: &str| issue.pointer(place).and_then(Value::as_str).unwrap_or_default();
         return paragraph(text("/details/text"), text("/diagnostics"), "");

@@ -317,7 +317,8 @@ fn summary(responses: Vec<Value>, describe: impl FnOnce(usize) -> String) -> Com
     CommandOutput { view, lines, message, exit: u8::from(done < all) }
 }
 
-/// Returns a label for the `done` items: the code if there is only one scan, otherwise a count.
+/// Returns a label for the items that succeeded; `done` is their number. The label is the scanned code if there is only
+/// one scan, and a count otherwise.
 fn items_label(output: &Printer, scans: &[String], done: usize) -> String {
     match scans {
         // Scanners separate fields with this control character.

@@ -325,7 +325,7 @@ fn with_lot(output: &Printer, node: &NodeClient, product: &str, lot: &str) -> Re
 
 fn invite(context: &CommandContext, node: &NodeClient, patient: &str) -> Result<CommandOutput> {
     let invitation = node.post(&format!("/fhir/Patient/{patient}/$invite"), &[], &json!({}))?;
-    // Put the code in the URL fragment, which browsers do not send to the server.
+    // Put the invitation code in the URL fragment, which browsers do not send to the server.
     let link = format!("{}/my/#code={}", RunningNodeInfo::required(&context.folder)?.api, text(&invitation, "/code"));
     let message = OutputMessage::new("cli.patient.invited").with("code", text(&invitation, "/code"));
     let lines = vec![link.clone(), lan::qr(&link)?];

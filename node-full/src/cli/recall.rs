@@ -134,8 +134,8 @@ impl TargetArgs {
     }
 }
 
-/// Returns the phrase key that reports the action as done and, if the action is hard to reverse, the key of its
-/// confirmation question.
+/// Returns two keys of translated phrases: the action's success message, and its confirmation question if the action is
+/// hard to reverse.
 const fn phrase_keys(measure: RestrictionAction) -> (&'static str, Option<&'static str>) {
     match measure {
         RestrictionAction::Recall => ("done.recall", Some("ask.recall")),

@@ -211,13 +211,13 @@ impl StopSignals {
     }
 }
 
-/// Saves a reference to the newest header in a file outside the store after each block, so that a rollback of the store
-/// can be detected.
+/// Records the newest header in a file outside the store after each block, so that a rollback of the store can be
+/// detected.
 async fn save_mark_on_each_block(node: Arc<Node>) {
     let mut tip = node.ledger().tip();
     while tip.changed().await.is_ok() {
         let node = Arc::clone(&node);
-        // `save_mark` logs failed writes.
+        // Ignore the result, because `save_mark` logs any write failure itself.
         let _ = tokio::task::spawn_blocking(move || save_mark(&node)).await;
     }
 }

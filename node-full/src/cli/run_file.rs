@@ -41,8 +41,8 @@ impl RunningNodeInfo {
         serde_json::from_slice(&folder::read(&path)?).map_err(|cause| NodeError::invalid_file(&path, cause))
     }
 
-    /// Returns true if the process exists and is another instance of this program. The pid may have been reused, even
-    /// by this process: in a container it is always 1.
+    /// Returns true if the recorded process ID belongs to another running instance of this binary. The ID may have been
+    /// reused by an unrelated process, or even by the current one: in a container, every run has process ID 1.
     fn is_alive(&self) -> bool {
         if self.pid == std::process::id() {
             return false;

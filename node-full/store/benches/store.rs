@@ -91,7 +91,8 @@ impl StoreBenchmark {
             let stager = scope.spawn(move || {
                 let (mut time, mut view, mut below): (f64, StoreView, Option<StagedChanges>) = (0.0, first, None);
                 for (number, batch) in batches.into_iter().enumerate() {
-                    // Wait until the second-to-last block is committed. The last block may still be pending.
+                    // Wait until the block before the previous one is committed. The previous block may still be
+                    // committing while this one is staged.
                     if number >= 2 {
                         view = views.recv().unwrap();
                     }
@@ -206,6 +207,6 @@ fn cpu_seconds() -> f64 {
     let stat = fs::read_to_string("/proc/self/stat").unwrap();
     let after = stat.rsplit(')').next().unwrap();
     let ticks: f64 = after.split_whitespace().skip(11).take(2).map(|ticks| ticks.parse::<f64>().unwrap()).sum();
-    // The kernel counts in hundredths of a second.
+    // `/proc/self/stat` reports CPU time in hundredths of a second.
     ticks / 100.0
 }

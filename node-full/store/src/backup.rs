@@ -256,7 +256,7 @@ mod tests {
         let older = BackupManifest { version: PREVIOUS_VERSION, file_bytes, file_hash, ..manifest };
         fs::write(backup.join(MANIFEST_FILE), older.to_json()).unwrap();
         fs::remove_file(&path).unwrap();
-        // A safety copy from `migrate`, and a leftover from an interrupted restore.
+        // Create two files next to the store: a backup left by `migrate`, and a leftover from an interrupted restore.
         fs::write(at("ledger.v1"), b"kept").unwrap();
         fs::write(at("restoring.v1"), b"left").unwrap();
         assert_eq!(Store::restore(&backup, &path, &key), Ok(older));

@@ -179,7 +179,8 @@ impl<'a> SectionChecker<'a> {
         ensure(expected.is_none_or(|expected| expected == root.hash), NodeKey::ROOT.record())?;
         let nodes = self.subtree(&NodeKey::ROOT, root)?;
         let counts = self.view.counts()?;
-        // Unreachable rows count as damage, just like missing rows.
+        // Compare the number of rows reached from the root with the number stored. A row that is not reachable counts
+        // as damage, just like a missing row.
         ensure(nodes == counts.nodes && counts.leaves == self.view.leaf_rows()?, NodeKey::ROOT.record())
     }
 

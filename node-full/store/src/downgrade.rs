@@ -13,7 +13,7 @@ use crate::{
 };
 use std::{path::Path, sync::Arc};
 
-/// Converts a closed store to the previous version, which has one row per log entry.
+/// Converts a closed store to the previous format version, which has one row per log entry.
 pub fn downgrade_store(path: &Path, key: &StoreKey) -> Result<(), StoreError> {
     let disk: Arc<dyn Disk> = Arc::new(FileDisk::open(path)?);
     let (db, health) = Store::open_engine(Arc::clone(&disk), key, &StoreOptions::default())?;

@@ -56,11 +56,11 @@ pub enum StoreError {
     },
     /// An earlier error stopped the store. It must be reopened.
     Stopped,
-    /// The store lacks a previously seen header, so it has been replaced with an older copy.
+    /// The store lacks a header that the node has seen before, which means that it was replaced with an older copy.
     RolledBack {
         /// The newest header recorded outside the store.
         newest: HeaderRef,
-        /// The store's header at that height, or its newest header if it has none there.
+        /// The store's header at the height of `newest`, or its latest header if it has none at that height.
         found: Option<HeaderRef>,
     },
     /// The block is not a valid successor of the store's newest header.

@@ -17,7 +17,8 @@ use std::{
 
 /// Checks the store at `path` section by section, without modifying it.
 ///
-/// The engine fails every operation after the first damaged page, so the store is reopened for each section.
+/// Once the storage engine has read a damaged page, all its further operations fail. The store is therefore reopened
+/// for each section.
 pub fn fsck(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(CheckProgress)) -> Result<CheckReport, StoreError> {
     let mut report = CheckReport::default();
     for copy in [0, 1] {

@@ -57,8 +57,8 @@ pub fn migrate(
         return Err(StoreError::OlderVersion { found: from, known: to });
     }
     let [new, backup] = ["migrating", "v1"].map(|ending| path.with_extension(ending));
-    // If the backup file is a hard link to the store, an earlier migration was interrupted before its final rename, so
-    // the link can be removed.
+    // A backup file may already exist. If it is a hard link to the store, it was left by a migration that was
+    // interrupted before its final rename, and can safely be removed. Any other file must not be overwritten.
     if backup.try_exists()? {
         let [same, own] =
             [fs::metadata(&backup)?, fs::metadata(path)?].map(|metadata| (metadata.dev(), metadata.ino()));

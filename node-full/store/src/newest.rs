@@ -2,7 +2,8 @@
 //! backups.
 //!
 //! An old copy of a store is still intact and correctly signed, so a rollback can only be detected with a record
-//! outside the store. [`Options::newest_event`](crate::Options) is compared with the store when it is opened.
+//! outside the store. The recorded header is passed in [`StoreOptions`](crate::StoreOptions) and compared with the
+//! store when it is opened.
 //!
 //! ```text
 //! file = "MPRFNEW1" ‖ height u64 ‖ header hash 32 ‖ SHA-256 of these

@@ -14,7 +14,7 @@ pub struct RemoteSources {
     pub events: Option<Arc<dyn RemoteEventReader>>,
 }
 
-/// Read access to the caller's own tables when they are held on a remote server.
+/// Read access to application-defined tables that are held on a remote server.
 pub trait RemoteRowReader: Send + Sync {
     /// Returns true if the server holds `table`.
     fn holds(&self, table: &str) -> bool;

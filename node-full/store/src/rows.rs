@@ -54,7 +54,8 @@ impl RowRange {
         Self { from: Bound::Included(prefix.to_vec()), to, reverse: false, limit }
     }
 
-    /// Returns true if the range contains no keys. The engine rejects ranges that end before they start.
+    /// Returns true if the range contains no keys. This check is needed because the storage engine rejects a range that
+    /// ends before it starts.
     pub(crate) fn is_empty(&self) -> bool {
         match (&self.from, &self.to) {
             (Bound::Included(from), Bound::Included(to)) => from > to,

@@ -1,6 +1,7 @@
-//! A copy-on-write disk that holds writes in memory and discards them.
+//! A copy-on-write disk that keeps all writes in memory and never saves them.
 //!
-//! The engine writes when it opens and closes a database, but a check must not modify a damaged file.
+//! The storage engine writes to a database file even when it only opens and closes it. This disk lets an integrity
+//! check open a damaged file without modifying it.
 
 use crate::disk::Disk;
 use std::{
@@ -92,8 +93,8 @@ impl<D: Disk> Disk for CopyOnWriteDisk<D> {
 
     fn set_len(&self, len_bytes: u64) -> io::Result<()> {
         let mut written = self.written();
-        // If the disk is truncated and later extended, the stale bytes need no zeroing, because the engine writes a
-        // page before it reads it again.
+        // Truncating only changes the recorded length. If the disk is later extended, the old bytes reappear instead of
+        // zeros. That is harmless, because the storage engine writes a page before it reads it again.
         written.len_bytes = len_bytes;
         Ok(())
     }

@@ -166,7 +166,7 @@ impl Store {
         self.refresh()
     }
 
-    /// Clears the caller's tables listed in `emptied` and writes `rows`, in one durable transaction.
+    /// Clears the application-defined tables listed in `emptied` and writes `rows`, in one durable transaction.
     pub fn replace_rows(&self, emptied: &[&str], rows: &[RowWrite]) -> Result<StoreView, StoreError> {
         self.write(|txn| {
             for table in emptied {
@@ -194,8 +194,8 @@ impl Store {
         self.refresh()
     }
 
-    /// Durably stores an undecided proposal alongside any others for the same height and round. Committing the block at
-    /// that height removes it.
+    /// Durably stores a block proposal that consensus has not decided yet, alongside any others for the same height and
+    /// round. The proposal is removed when a block at that height is committed.
     pub fn put_undecided(&self, height: Height, proposal: &UndecidedProposal) -> Result<(), StoreError> {
         let to_error = |e: redb::Error| self.health.to_error(e, RecordId::Undecided(height));
         self.write(|txn| {

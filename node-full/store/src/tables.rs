@@ -21,7 +21,8 @@ use redb::TableDefinition;
 /// A table of byte strings.
 pub(crate) type BytesTable<'a> = TableDefinition<'a, &'static [u8], &'static [u8]>;
 
-/// The leaf table. Its keys have a fixed length, which saves the engine one offset per row.
+/// The type of the leaf table. Its keys have a fixed length, so the storage engine does not have to store a key offset
+/// for each row.
 pub(crate) type LeafTable = TableDefinition<'static, &'static [u8; 32], &'static [u8]>;
 
 pub(crate) const META: BytesTable<'_> = TableDefinition::new("meta");
@@ -53,12 +54,12 @@ pub(crate) const META_ROOT: &[u8] = b"root";
 /// The `meta` key for the log index before which events may have been moved to a remote server.
 pub(crate) const META_MOVED: &[u8] = b"moved";
 
-/// Returns the name under which the storage engine keeps the caller's table `name`.
+/// Returns the name under which the storage engine keeps the application-defined table `name`.
 pub(crate) fn row_table(name: &str) -> String {
     format!("{ROW_PREFIX}{name}")
 }
 
-/// The prefix that separates the caller's own tables from the built-in ones in the storage engine.
+/// The name prefix that separates application-defined tables from the built-in ones in the storage engine.
 pub(crate) const ROW_PREFIX: &str = "row.";
 
 /// Builds the key of an undecided proposal.

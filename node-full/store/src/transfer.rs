@@ -17,14 +17,15 @@ use medproof_core::{
 };
 use redb::TableHandle;
 
-/// Maps a table name from [`StoreView::export`] to the caller's name for it. Returns `None` for internal tables.
+/// Converts a table name from [`StoreView::export`] to the name that the application gave the table. Returns `None` for
+/// built-in tables.
 pub fn named_table(table: &str) -> Option<&str> {
     table.strip_prefix(ROW_PREFIX)
 }
 
 impl StoreView {
-    /// Exports the chain, the log, the state, the caller's tables listed in `named`, and the events that `wants_event`
-    /// accepts. Calls `take` with a table name and a part of about 4 MiB at a time.
+    /// Exports the chain, the log, the state, the application-defined tables listed in `named`, and the events that
+    /// `wants_event` accepts. The data is passed to `take` in parts of about 4 MiB, each with the name of its table.
     pub fn export<E: From<StoreError>>(
         &self,
         named: &[&str],
@@ -57,8 +58,8 @@ impl StoreView {
 }
 
 impl Store {
-    /// Imports one part produced by [`StoreView::export`], without validating it. After the last part, reopen the store and
-    /// [`check_omitted_path`](Self::check) it.
+    /// Imports one part produced by [`StoreView::export`], without validating it. After the last part, reopen the store
+    /// and validate it with [`Self::check`].
     pub fn import(&self, table: &str, part: &[u8]) -> Result<(), StoreError> {
         if table == tables::UNDECIDED_NAME {
             return Err(StoreError::damaged(RecordId::Engine, DamageKind::Malformed));
@@ -74,7 +75,7 @@ impl Store {
         })
     }
 
-    /// Copies the caller's own tables from another store, if `wants` accepts their name.
+    /// Copies from another store every application-defined table whose name `wants` accepts.
     pub fn copy_rows(&self, from: &StoreView, wants: impl Fn(&str) -> bool) -> Result<(), StoreError> {
         for table in from.source().table_names()?.iter().filter(|table| named_table(table).is_some_and(&wants)) {
             self.copy_table(from.source(), table, &mut || {})?;

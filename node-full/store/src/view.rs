@@ -380,7 +380,7 @@ impl StoreView {
         Ok(found)
     }
 
-    /// Returns the value stored under `key` in one of the caller's own tables.
+    /// Returns the value stored under `key` in an application-defined table.
     pub fn row(&self, table: &str, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         if let Some(remote) = self.remote_for(table) {
             return Ok(remote
@@ -394,7 +394,7 @@ impl StoreView {
         Ok(value.map(|value| value.value().to_vec()))
     }
 
-    /// Returns all rows whose keys start with `prefix` from one of the caller's own tables, in ascending order.
+    /// Returns all rows of an application-defined table whose keys start with `prefix`, in ascending order.
     pub fn rows_under(&self, table: &str, prefix: &[u8]) -> Result<Vec<KeyValue>, StoreError> {
         match self.remote_for(table) {
             Some(remote) => remote.under(self, table, prefix),
@@ -406,8 +406,7 @@ impl StoreView {
         self.0.remote.rows.as_deref().filter(|remote| remote.holds(table))
     }
 
-    /// Returns the rows in `range` from one of the caller's own tables. Reads only the local file, never a remote
-    /// server.
+    /// Returns the rows in `range` from an application-defined table. Reads only the local file, never a remote server.
     pub fn rows(&self, table: &str, range: &RowRange) -> Result<Vec<KeyValue>, StoreError> {
         let to_error = |e| self.0.health.to_error(e, RecordId::Row { table: table.into(), key: Vec::new() });
         let Some(rows) = self.row_table(table)?.filter(|_| !range.is_empty()) else { return Ok(Vec::new()) };

@@ -84,7 +84,8 @@ fn a_flipped_bit_gives_no_wrong_answer() {
         assert!(report.damage.iter().all(|error| matches!(error, StoreError::Damaged { .. })));
         found += u64::from(!report.is_clean());
     }
-    // Most pages of a new file are free, so only require that both queries and `fsck` detect some damage.
+    // Most pages of a new file are unused, so many bit flips are harmless. Require only that the queries detect some
+    // flips, and that `fsck` detects at least as many.
     assert!(seen > 0 && found >= seen, "{seen} seen and {found} found of {flips}");
 }
 
@@ -124,7 +125,8 @@ fn open_waits_for_a_briefly_held_lock() {
             open(&path).is_ok()
         })
     };
-    // On a busy machine the other thread may be delayed past the store's one-second timeout.
+    // Opening waits up to one second for the lock. On a busy machine the other thread may take longer than that to
+    // release it, so allow several attempts.
     assert!((0..20).any(|_| opens()));
 }
 
@@ -137,7 +139,7 @@ fn intact_store_passes_fsck() {
     let report = fsck(&path, &key(), &mut |progress| sections.push(progress.section)).unwrap();
     assert_eq!(report.damage, []);
     assert_eq!(sections.len(), 4);
-    // Two copies of the file header, 4 headers, 120 events, every leaf, 4 rows.
+    // The check covers two copies of the file header, 4 block headers, 120 events, every leaf and 4 rows.
     assert_eq!(report.checked, 2 + 4 + 120 + chain.tree.len() as u64 + 4);
     assert!(run_queries(&open(&path).unwrap().view(), &chain, &known, &mut Rng(1)));
 }
@@ -273,7 +275,8 @@ fn stale_page_never_yields_a_wrong_proof() {
         fs::write(&path, &mixed).unwrap();
         found += u64::from(!fsck(&path, &key(), &mut |_| {}).unwrap().is_clean());
         assert!(fs::read(&path).unwrap() == mixed, "a check changes nothing");
-        // The engine may panic on a mix of old and new pages. That does not count as a wrong result.
+        // The storage engine may panic on a mix of old and new pages. The test tolerates a panic, but not a wrong
+        // result.
         let proved = catch_unwind(AssertUnwindSafe(|| {
             open(&path).map(|store| {
                 let view = store.view();

@@ -299,7 +299,7 @@ impl RunningNode {
 
 impl Drop for RunningNode {
     fn drop(&mut self) {
-        // The process has already exited if the test stopped it.
+        // Ignore errors, because the test may have stopped the process already.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }

@@ -134,8 +134,9 @@ fn fill(fixture: &ReleaseFixture) {
     run(&format!("capture {document}"));
 }
 
-/// Adds five packs of ten units each, and imports one more pack from a list. The five packs end up partly dispensed,
-/// partly dispensed and then undone, dispensed and then undone, issued to a ward, and taken back.
+/// Adds five packs of ten units each, and imports a sixth pack from a list. Each of the five gets a different history:
+/// C1 is partly dispensed, C2 has a partial dispense that is undone, C3 has a full dispense that is undone, C4 is
+/// issued to a ward, and C5 has its registration cancelled.
 fn fill_boxes(fixture: &ReleaseFixture) {
     let api = ApiClient::new(fixture);
     let boxes = json!({ "product": GTIN, "lot": "L1", "quantity": 10, "serials": ["C1", "C2", "C3", "C4", "C5"] });

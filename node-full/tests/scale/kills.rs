@@ -1,6 +1,7 @@
 //! Kills servers at random moments under load: a validator that reads from PostgreSQL and S3, a follower that writes to
 //! them, two PostgreSQL servers, and the S3 server.
-//! \n`cargo xtask faults servers` runs this test with 100 kills.
+//!
+//! `cargo xtask faults servers` runs this test with 100 kills.
 
 use super::{cluster::create_cluster, expected, move_partition};
 use crate::{

@@ -104,7 +104,8 @@ impl ThreeNodeFixture {
                 "proofs" | "bundles" | "timeline" => {
                     requests.extend(self.scans.iter().map(|scan| format!("{path}?code={scan}")))
                 }
-                // Skip the packs of the random requests, because only the writer node knows which staff dispensed them.
+                // Skip the packs that the random requests used. Only the writer node knows which staff dispensed those
+                // packs, so the two responses would differ.
                 "dispensings" => requests
                     .extend(self.scans.iter().skip(random::scans().len()).map(|scan| format!("{path}?code={scan}"))),
                 "notices" | "recalls/impact" => requests.extend(self.lots.iter().map(|lot| format!("{path}?{lot}"))),

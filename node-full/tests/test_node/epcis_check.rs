@@ -114,8 +114,8 @@ fn response_schema(standard: &Value, label: &str, content: &Value) -> Arc<Respon
     let mut known = SCHEMAS.lock().unwrap_or_else(PoisonError::into_inner);
     let build = || {
         let schema = json!({ "allOf": [content["schema"]], "components": standard["components"] });
-        // Validate formats. Otherwise an `ObjectEvent` would match two schemas: its own, and the one for extension
-        // event types.
+        // Turn on validation of the JSON Schema `format` keyword. Without it, an `ObjectEvent` would match both its own
+        // schema and the schema for extension event types.
         let options = jsonschema::options().with_draft(jsonschema::Draft::Draft4).should_validate_formats(true);
         let validator = options.build(&schema).expect("a schema");
         let example = content.get("example").or_else(|| resolved(standard, &content["schema"]).get("example"));

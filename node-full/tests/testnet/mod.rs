@@ -158,7 +158,8 @@ impl NodeHandle {
     pub(crate) fn record(&self, path: &str, key: &str, body: &Value) {
         wait_until(&format!("node {} records {key}", self.number), || match self.post(path, key, body) {
             Some((200 | 201, _)) => true,
-            // Retry on 401 too: if the node has just stopped, another process may have taken its port.
+            // Retry on status 401 too. If the node has just stopped, another process may have taken its port and
+            // rejected the token.
             None | Some((202 | 401 | 429 | 503, _)) => false,
             Some((status, body)) => panic!("node {}, {key}: {status} {}", self.number, String::from_utf8_lossy(&body)),
         });

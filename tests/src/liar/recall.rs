@@ -30,8 +30,8 @@ pub struct RecallOrder {
 const RECALLS_LOT: EventKind = EventKind(508);
 
 impl RecallOrder {
-    /// Appends an event in which `member`, a pharmacy, recalls a lot. The recall has reason code 2 and severity 1, and
-    /// extends to packs that patients hold.
+    /// Appends an event in which the pharmacy `member` recalls a lot because of contamination. The recall has severity
+    /// 1 and includes packs that patients already hold.
     pub fn append(ledger: &mut Ledger, member: MemberId, (product, lot): (ProductCode, Lot), day: Day) -> Self {
         let body = [&[0; 33][..], &product.to_wire(), &lot.to_wire(), &[1, 3, 2]].concat();
         let mut rng = Rng(u64::from(day.0));

@@ -167,7 +167,7 @@ impl ScriptedNode<'_> {
         Some(MockResponse::of("bundle", bundle.to_bytes()))
     }
 
-    /// Builds a bundle for the member that claims the domain, with its member information.
+    /// Builds a seller bundle: the proof and the details of the member organisation that claims `domain`.
     fn seller(&self, domain: String) -> Option<MockResponse> {
         let is_lie = matches!(self.behaviour, NodeBehaviour::Impostor | NodeBehaviour::Renamed);
         let known = SELLERS.iter().find(|seller| is_lie || seller.domains.contains(&domain.as_str()))?;

@@ -92,7 +92,7 @@ impl NodeProcess {
 
 impl Drop for NodeProcess {
     fn drop(&mut self) {
-        // The process has already exited if it failed.
+        // Ignore errors, because the node process may have exited already.
         let _ = self.process.as_mut().map(|process| (process.kill(), process.wait()));
         let _ = fs::remove_dir_all(&self.folder);
     }

@@ -74,7 +74,8 @@ impl GenerateFromSeed for ProductCode {
         match rng.below(4) {
             0 => stock::product_code(rng.below(1_000_000) as u32),
             1 => {
-                // One number in eleven has no valid check digit.
+                // Try each possible check digit. One PZN number in eleven has no valid check digit, and in that case a
+                // new code is generated.
                 let number = rng.below(10_000_000);
                 let code = (0..10).map(|check| format!("{number:07}{check}"));
                 let code = code.map(|code| Self::new(ProductCodeScheme::Pzn, &code)).find_map(Result::ok);

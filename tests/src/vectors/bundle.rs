@@ -216,7 +216,8 @@ impl BundleFixture {
             custody.add_event(pack, 600, 0);
         }
         custody.add_event(loose, 903, 4);
-        // A pack travels in a case on a pallet and is taken out. Another is put in, and the pallet ships again.
+        // One pack travels in a case on a pallet and is then unpacked. A second pack is put into the same case, and the
+        // pallet is shipped again.
         custody.add_unit_event(case, &[back], 700, 1);
         custody.add_unit_event(pallet, &[case], 700, 2);
         custody.add_event(pallet, 900, 3);

@@ -188,7 +188,7 @@ fn memories() -> Vec<Value> {
     let memory = chain.memory();
     let evidence = chain.forked(true);
     let twice = |at: usize, entry: &[u8]| {
-        // The list's count is in the two bytes before its only entry.
+        // Duplicate the only entry of a list, and set the list's count (the two bytes before the entry) to 2.
         [&memory[..at - 2], &[0, 2], entry, entry, &memory[at + entry.len()..]].concat()
     };
     let certified = [chain.update().header.to_wire(), chain.update().certificate.to_wire()].concat();

@@ -526,8 +526,8 @@ fn short_forms() -> Vec<Value> {
     let honest = HonestLedger::new("short forms", &[1; 4]);
     let short = QrProof::from_proof(&honest.proof()).expect("has a short form").to_bytes();
     let answers_at = {
-        // The answers follow the 7-byte prelude, the key count and the key, the fixed header fields, the next-set flag,
-        // the round and the three signatures.
+        // Compute the offset of the leaf values. They follow the 7-byte message prelude, the key count, the key, the
+        // fixed header fields, the flag for a validator set change, the round and the three signatures.
         let key = 1 + WireFormat::to_wire(&scan_keys(&parse_unambiguous(&honest.scan))[0]).len();
         7 + key + 8 + 8 + 32 + 8 + 32 + 4 + 1 + 4 + (2 + 1 + 64 * 3)
     };

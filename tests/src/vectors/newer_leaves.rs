@@ -132,8 +132,9 @@ pub(super) fn cases() -> Vec<Value> {
             });
         })
         .gives("do-not-use", &["state.locked-pack"]),
-        // One code in the scan leads to a recalled pack and the other to an unreadable leaf. That leaf could be an
-        // alias of the recalled pack, so the codes are not reported as differing.
+        // One product code in the scan leads to a recalled pack, and a second code leads to a leaf that this client
+        // cannot read. That leaf could be an alias of the recalled pack, so the verdict does not claim that the codes
+        // identify different packs.
         case_on_modified_ledger(
             "newer/pack-beside-a-recalled-one",
             &format!("]d201{}21S1\u{1d}7113400930000001", gtin(1)),

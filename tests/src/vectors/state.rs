@@ -43,8 +43,8 @@ fn newer() -> Vec<Value> {
     let more = [queried.as_slice(), &[fixture.ledger.paths().pack(&pack_id(1, "S5"))]].concat();
     let more = fixture.ledger.tree.prove(&more).expect("paths");
     let short = QrProof::from_proof(&proof).expect("has a short form").to_bytes();
-    // Locate the next-set flag, which follows the prelude, the key and the fixed header fields. The leaf values
-    // (answers) follow that flag, the round and the single signature.
+    // Compute the offset of the flag for a validator set change. It follows the message prelude, the key and the fixed
+    // header fields. After the flag come the round, the single signature and then the leaf values (answers).
     let flag_at = 7 + 1 + scan_keys(&parse_unambiguous(&scan))[0].to_wire().len() + 8 + 8 + 32 + 8 + 32 + 4;
     let answers_at = flag_at + 1 + 4 + 2 + 1 + 64;
     let mut end = answers_at + 1;
@@ -233,7 +233,8 @@ fn compact(fixture: &StateProofFixture) -> Vec<Value> {
         }
         add("other-is-asked", modified(absent, (depth, others(&pack))), "trust.message.value");
         add("other-is-elsewhere", modified(absent, (depth, others(&queried[0]))), "trust.message.value");
-        // Claim that the absent path ends in an empty node, so the proof no longer hashes to a signed root.
+        // Alter the proof to claim that the path of an absent leaf ends in an empty node, so that the proof no longer
+        // hashes to a signed root.
         add("other-of-nothing", modified(absent, (depth, vec![0])), "trust.state.forged");
     }
     cases

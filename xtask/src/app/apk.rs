@@ -8,7 +8,8 @@ use crate::{Result, command, paths};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Links the manifest, the resources, the anchor and the node list. Returns an APK without classes.
+/// Combines the manifest, the resources, the trust anchor and the list of nodes into an APK that has no classes yet,
+/// and returns its path.
 pub(super) fn link(anchor: &Path, nodes: &[String], options: &AppOptions) -> Result<PathBuf> {
     let assets = folder().join("assets");
     recreate_dir(&assets)?;

@@ -10,7 +10,8 @@ use std::process::Command;
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     install()?;
     let tests = tests();
-    // Check the stubs against the generated module, then type-check the package and the tests against them.
+    // Check the type stubs against the generated Python module. Then use the stubs to type-check the package and its
+    // tests.
     for check in [CHECK_STUBS, CHECK_PACKAGE_TYPES, CHECK_TEST_TYPES] {
         command::run(setup::package_python().args(check).current_dir(&tests))?;
     }

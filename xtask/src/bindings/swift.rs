@@ -64,8 +64,8 @@ pub(crate) fn timing(fixture: &Path) -> Result<Command> {
     let arguments = ["test", "--configuration", "release", "--disable-sandbox", "--filter", "TimingTests"];
     let mut swift = setup::swift(&folders(), &arguments);
     swift.arg("--package-path").arg(package).env("MEDPROOF_FIXTURE", fixture);
-    // Swift lists all tests before it applies the filter, and listing some of them reads the test vectors from the
-    // checkout.
+    // Swift lists all tests before it applies the filter, and building that list reads the test vectors. It therefore
+    // needs the checkout's path even for this benchmark.
     swift.env("MEDPROOF_CHECKOUT", paths::root());
     Ok(swift)
 }

@@ -12,7 +12,7 @@ pub(crate) const NEEDS: &[&Prerequisite] =
 
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let site = web::build()?;
-    // Building the pages has already built the package.
+    // `web::build` also builds the npm package, so the package is already in the target directory.
     let package = paths::target().join("npm/verify");
     super::reference::write(&package)?;
     unpack(&super::pack(&package)?)?;

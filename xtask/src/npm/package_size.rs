@@ -9,8 +9,9 @@ use std::path::Path;
 /// and pack timelines, because a separate module for that would add 98 KB.
 const MAX_GZIP_BYTES: u64 = 150 * 1024;
 
-/// The maximum gzipped size that the widget's script may add to the package. The widget is one file with both English
-/// and Chinese texts, because browsers check the integrity hash of a script but not of its imports.
+/// The maximum gzipped size that the widget's script may add to the package. Browsers check the integrity hash of a
+/// script but not of its imports, so the widget must be a single file that includes both the English and the Chinese
+/// texts.
 const MAX_WIDGET_GZIP_BYTES: u64 = 40 * 1024;
 
 pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {

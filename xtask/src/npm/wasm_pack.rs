@@ -21,7 +21,7 @@ pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
         .arg(&theirs)
         .arg(paths::root().join("wasm"));
     wasm_pack.args(["--", "--locked"]).args(reproduce::path_remapping(setup::WASM)?);
-    // Variables from the developer's shell would override `.cargo/config.toml`.
+    // Remove any compiler flags set in the developer's shell, because they would override `.cargo/config.toml`.
     wasm_pack.env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
     command::run(wasm_pack.env("CARGO_TARGET_DIR", paths::target()))?;
     let mut files = 0;

@@ -15,6 +15,6 @@ pub(crate) const ICU: Prerequisite = Prerequisite {
 
 fn present() -> bool {
     let libraries = command::stdout(command::program("/sbin/ldconfig").arg("--print-cache"));
-    // The app's tests run only on Linux.
+    // Only the Android app's tests need ICU, and they run only on Linux. On other systems, report it as present.
     !cfg!(target_os = "linux") || libraries.is_ok_and(|libraries| libraries.contains("libicui18n.so"))
 }

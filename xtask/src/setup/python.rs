@@ -1,5 +1,6 @@
-//! Two Python environments. One provides the `cryptography` package: the system's Python if it has the package, or else
-//! a virtual environment in the tools directory. The project's own Python package is installed into the other.
+//! Sets up two Python environments. The first provides the `cryptography` package; it is the system's Python if that
+//! has the package, and otherwise a virtual environment in the tools directory. The second environment holds MedProof's
+//! own Python package.
 
 use super::{InstallOutcome, Prerequisite};
 use crate::{Result, command, paths};

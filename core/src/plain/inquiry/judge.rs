@@ -13,11 +13,11 @@ use alloc::string::String;
 pub(super) enum ResponseRank {
     /// The response proves nothing.
     Refused,
-    /// Certified, but either too old or unable to resolve an ambiguous scan.
+    /// The proof is certified, but it is too old or does not resolve an ambiguous scan.
     Old,
     /// Fresh, but under an older header than the newest trusted one.
     OlderHeader,
-    /// Fresh and under the newest header, or evidence of a fork. No other node can improve on it.
+    /// The proof is fresh and uses the newest header, or it is evidence of a fork. No other node can improve on it.
     Newest,
 }
 
@@ -32,7 +32,8 @@ impl ResponseRank {
         } else if is_signed && is_fresh {
             Self::OlderHeader
         } else if is_signed || verdict.identifier == IdentifierStatus::Ambiguous {
-            // A rejected proof never yields an ambiguous verdict, so this one was certified.
+            // An ambiguous verdict does not say whether the proof was signed. It must have been, because a rejected
+            // proof never yields an ambiguous verdict.
             Self::Old
         } else {
             Self::Refused
@@ -69,8 +70,8 @@ pub(super) fn judge(
     if !is_bucket
         && !is_bundle
         && let Some(settled) = client.judge_all(&[String::from(scan)], message, now_ms, policy).0.pop()
-        // A stored proof might cover only the scan's primary interpretation. In that case, fall through and check just
-        // that one.
+        // A stored proof might cover only the scan's primary interpretation, which makes it invalid for the full list.
+        // In that case, fall through and check only the primary interpretation.
         && (policy.mode == ProofSourceMode::Online || settled.verdict.trust.name() != "invalid")
     {
         let Settled { verdict, reading, code } = Settled::from(&settled);

@@ -17,7 +17,7 @@ pub struct Question {
     pub url: String,
     /// The JSON body of a POST request, or `None` for a GET.
     pub body: Option<Vec<u8>>,
-    /// Maximum response size in bytes. Report a longer response as [`ControlReply::Broken`](super::Reply::Broken).
+    /// Maximum response size in bytes. Report a longer response as [`Reply::Broken`](super::Reply::Broken).
     pub most_bytes: u32,
 }
 
@@ -35,7 +35,7 @@ pub(super) enum NodeQuery {
     Proofs { codes: Vec<String> },
     /// A proof about one code, with names and timeline.
     Bundle { code: String },
-    /// Only the names and timeline, for a code that this node has already proved.
+    /// A request for only the display names and timeline, for a scanned code that this node has already proved.
     Names { code: String },
     /// The recall notice for a lot or product.
     Notice { product: String, lot: Option<String> },
@@ -50,7 +50,8 @@ impl NodeQuery {
         Self::Bucket { scan, product, bits: Self::MIN_BITS, step: 1 }
     }
 
-    /// Returns the same query with a longer prefix, if the node requested one and it still hides the pack.
+    /// Returns the same bucket query with a longer prefix, if the node refused the bucket as too large. Returns `None`
+    /// if the longer prefix would reveal the pack, or after too many attempts.
     pub(super) fn with_longer_prefix(&self, refusal: Option<&str>, wanted: Option<u32>) -> Option<Self> {
         let Self::Bucket { scan, product, bits, step } = self else { return None };
         let wanted = wanted.map_or(Some(bits + STEP_BITS), |wanted| u8::try_from(wanted).ok())?;

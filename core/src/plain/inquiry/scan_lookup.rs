@@ -80,8 +80,8 @@ impl ScanLookup {
         is_allowed.then(|| self.exact())
     }
 
-    /// Returns a follow-up query for the display names of the code that matched. A proof for several codes includes no
-    /// names.
+    /// Returns a follow-up query for the display names of the interpretation that matched the ledger. It is needed
+    /// because a proof for several interpretations includes no names.
     pub(super) fn names_query(&self, query: &NodeQuery, found: &Finding) -> Option<NodeQuery> {
         let is_wanted = self.lookup == LookupMode::Bundle && matches!(query, NodeQuery::Proofs { .. });
         found.code.clone().filter(|_| is_wanted).map(|code| NodeQuery::Names { code })
@@ -106,7 +106,8 @@ impl ScanLookup {
             NodeQuery::Bundle { .. } => "bundle",
             _ => "exact",
         };
-        // A bucket covers only the code exactly as typed, but the pack may be registered in a different letter case.
+        // A bucket covers only the code exactly as typed, but the pack might be registered in a different letter case.
+        // If the bucket has no match, report no result instead of calling the pack unregistered.
         let is_other = lookup == "bucket" && self.codes.len() > 1 && rank > ResponseRank::Refused && !fits(&verdict);
         if is_other {
             return ResponseEvaluation { rank, finding: None, retry_reason: None };

@@ -42,7 +42,8 @@ pub struct AlertOutcome {
     pub time_ms: u64,
 }
 
-/// The classification of an alert. As in EMVS, an alert is only a potential suspicion until it is classified.
+/// The classification of an alert. As in the European Medicines Verification System (EMVS), an alert does not count as
+/// a suspected falsification until someone has classified it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "What")]

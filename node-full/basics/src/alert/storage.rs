@@ -6,8 +6,8 @@
 //! | alert-open | cause ‖ 0 ‖ id, until the alert is resolved | nothing |
 //! | alert-same | SHA-256(cause ‖ 0 ‖ code ‖ 0 ‖ details), for deduplication | time, ms, u64 ‖ id, of the newest |
 //!
-//! An alert about a refusal or a failed queued action is visible only to the member organisation whose staff was
-//! involved. An alert submitted by the public is visible to every member that the node serves.
+//! An alert about a refused request or a failed queued action is visible only to the member organisation whose staff
+//! was involved. An alert submitted by the public is visible to every member that the node serves.
 
 pub use crate::alert::{Alert, AlertOutcomeKind};
 
@@ -111,9 +111,9 @@ pub fn unresolved_ids(rows: &dyn RowStore) -> Result<Vec<Vec<u8>>> {
 
 /// Adds an alert submitted by the public to the inbox, and returns its ID.
 ///
-/// If an identical alert was submitted recently, returns that alert's ID instead. Older duplicates do not count,
-/// because several people might report the same copied code. Fails while too many alerts with this cause are
-/// unresolved, so that flooding cannot fill the disk.
+/// If an identical alert was submitted recently, returns that alert's ID instead. After a longer gap it is stored as a
+/// new alert, because several people might report the same copied barcode. Fails while too many alerts with this cause
+/// are unresolved, so that flooding cannot fill the disk.
 pub fn submit(rows: &dyn RowStore, alert: &Alert) -> Result<String> {
     let digest = alert.digest();
     let known = rows.get(DEDUP, &digest)?;

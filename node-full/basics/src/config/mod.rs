@@ -57,8 +57,8 @@ pub struct WitnessConfig {
 pub struct MemberConfig {
     /// The member's ID on the ledger.
     pub number: u32,
-    /// The lane, below 16,384, in which this system numbers its events. Systems that share a signing key must use
-    /// different lanes.
+    /// The lane (an independent sequence of event numbers) that this system uses, below 16,384. Systems that share a
+    /// signing key must use different lanes.
     pub lane: u16,
     /// The site to record in events: either a GLN written as an integer, or an ID of at least 10^13 that the member
     /// chooses.
@@ -71,7 +71,7 @@ pub struct MemberConfig {
 pub struct ApiConfig {
     /// The listen address.
     pub listen: SocketAddr,
-    /// A PEM file with the certificate chain. It and `tls_key` are needed to listen on a non-loopback address.
+    /// A PEM file with the TLS certificate chain. Listening on a non-loopback address requires both this and `tls_key`.
     pub tls_certificate: Option<PathBuf>,
     /// A PEM file with the certificate's private key.
     pub tls_key: Option<PathBuf>,
@@ -131,7 +131,8 @@ pub struct LedgerStoreConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct RecordsConfig {
-    /// The maximum delay, in minutes, before a record's commitment is sent to the ledger. The actual delay is random.
+    /// The maximum delay, in minutes, before a patient record's commitment is sent to the ledger. The actual delay is
+    /// random.
     pub window_minutes: u32,
     /// The retention period: the number of days after a patient's newest record during which their data cannot be
     /// erased.
@@ -152,7 +153,7 @@ pub struct OpenIdConfig {
     pub openid_claim: String,
     /// The scopes that the node asks for. It always adds `openid`.
     pub openid_scopes: Vec<String>,
-    /// A PEM file with the CA certificates for the provider. Defaults to the system's.
+    /// A PEM file with the CA certificates for the OpenID provider. Defaults to the system's CA certificates.
     pub openid_authorities: Option<PathBuf>,
 }
 
@@ -188,8 +189,8 @@ impl Config {
             return Ok(Self::default());
         }
         let config: Self = folder::read_toml(&path)?;
-        // Reserved lanes are used for events from documents and for approved events. This system's event counters would
-        // collide with theirs.
+        // Some lanes are reserved for events from documents and for approved events. Reject a configuration that uses
+        // one, because two sources would then assign the same event numbers.
         if config.member.lane & (DOCUMENT_LANES | APPROVED_LANES) != 0 {
             return Err(NodeError::new(Code::NodeMemberLane).with("found", config.member.lane));
         }

@@ -61,7 +61,8 @@ impl GuardedSigner {
         signed.unwrap_or_else(|error| Err(SigningError::Disk(std::io::Error::other(error))))
     }
 
-    /// Checks a precommit by this key, found in a certificate, against the signing state.
+    /// Checks a precommit that a certificate attributes to this key. Fails if the signing state shows that this node
+    /// did not sign it.
     pub(crate) fn check_own_precommit(&self, ballot: &SigningRequest) -> Result<(), SigningError> {
         self.0.state.lock().unwrap_or_else(PoisonError::into_inner).witness(ballot)
     }
@@ -248,7 +249,7 @@ mod tests {
     async fn no_vote_is_recorded_before_the_log_is_synced() {
         let folder = tempfile::tempdir().unwrap();
         let ((guarded, public), log) = (guarded(&folder), folder.path().join("log"));
-        // `/dev/null` can be opened but not synced.
+        // Make syncing the log fail by pointing it at `/dev/null`, which can be opened but not synced.
         std::fs::remove_file(&log).unwrap();
         std::os::unix::fs::symlink("/dev/null", &log).unwrap();
         let (height, round, address) = (BlockHeight(7), Round::ZERO, ValidatorAddress(public));
@@ -306,8 +307,8 @@ mod tests {
         let proof = guarded.sign_validator_proof(public.0.to_vec(), vec![9; 38]).await.unwrap();
         let verifier = StrictVerifier::new(CHAIN, Arc::default());
         assert!(verifier.verify_validator_proof(&proof).await.unwrap().is_valid());
-        // Each of the core crate's domain tags starts with its length, and no tag is as long as this message's first
-        // byte would imply.
+        // The core crate's signed messages start with the length of a domain tag. This message's first byte is larger
+        // than any such length, so the two cannot be confused.
         let length = proof.preimage()[0];
         assert!(medproof_core::hash::DomainTag::Vote.prefix().len() < usize::from(length));
         let other = ValidatorProof::<LedgerContext>::new(proof.public_key, vec![8; 38], proof.signature);

@@ -281,7 +281,7 @@ impl EngineEncoding for RoundCertificate<LedgerContext> {
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let (height, round) = (EngineEncoding::get(reader)?, get_defined_round(reader)?);
         let cert_type = if reader.flag()? { RoundCertificateType::Precommit } else { RoundCertificateType::Skip };
-        // A validator can appear twice: once with a prevote and once with a precommit.
+        // Allow twice the number of validators, because each can appear once with a prevote and once with a precommit.
         let round_signatures = get_list(reader, 2 * MAX_VALIDATORS, SIGNER_LEN_BYTES)?;
         Ok(Self { height, round, cert_type, round_signatures })
     }

@@ -108,7 +108,8 @@ impl Replica {
     pub(super) async fn start(&mut self, now_ms: u64) {
         let TestNode { config, chain, .. } = &self.node;
         if self.is_twin {
-            // A twin is a double-signing replica, so it forgets its votes and locks on every start.
+            // A twin models a validator that signs conflicting votes. Erase its signing state and log on every start,
+            // so that it forgets its earlier votes and the blocks it was locked on.
             let validator = config.validator.as_ref().unwrap();
             let _ = [config.folder.join("signing.state"), validator.used_marker.clone()].map(std::fs::remove_file);
             crate::enrol(&config.folder, validator, &chain.chain_id()).unwrap();
@@ -229,7 +230,8 @@ impl Replica {
         running: &mut VolatileState,
         effect: Effect<LedgerContext>,
     ) -> Result<Resume<LedgerContext>, CrashMarker> {
-        // The signer or the engine flushes the log on these effects.
+        // A real node flushes the write-ahead log on each of these effects, so the entries so far would survive a
+        // crash.
         if matches!(
             effect,
             Effect::SignVote(..)
@@ -266,8 +268,8 @@ impl Replica {
             Effect::PublishLivenessMsg(LivenessMsg::SkipRoundCertificate(round), _)
             | Effect::RepublishRoundCertificate(round, _) => Input::RoundCertificate(round),
             Effect::Decide(certificate, extensions, _) => {
-                // Remove a twin's signer temporarily, so that it does not stop when it sees a signature by the other
-                // replica with its key.
+                // A twin shares its key with another replica, and would stop if it saw that replica's signature in the
+                // certificate. Remove its signer temporarily to skip that check.
                 running.app.signer.take_if(|_| self.is_twin);
                 running.request(|reply| AppMsg::Decided { certificate, extensions, reply }).await;
                 running.app.signer = Some(signer);

@@ -39,7 +39,7 @@ pub(crate) struct MemoryChain {
     pub(crate) checks: Mutex<Vec<(Height, BlockOrigin)>>,
     pub(crate) gossip: Mutex<Vec<Bytes>>,
     pub(crate) equivocations: Mutex<Vec<PublicKey>>,
-    /// Heights up to this one start immediately. Later ones wait for `work` to be notified.
+    /// The last height that starts immediately. Later heights wait until `work` is notified.
     pub(crate) eager_to: AtomicU64,
     pub(crate) work: Notify,
     /// Whether the disk has failed.
@@ -168,7 +168,8 @@ impl Chain for MemoryChain {
     }
 
     async fn propose(&self, height: Height, round: Round) -> Result<Block, ChainError> {
-        // Count only proposals in round 0, because on a busy machine a round can time out before its proposal arrives.
+        // Count only proposals in round 0. On a busy machine a round can time out, and the extra proposals in later
+        // rounds would make the count unpredictable.
         let number = self.proposed.fetch_add(usize::from(round == Round(0)), Ordering::SeqCst);
         let mut body = format!("{height:?} {round:?} {number}").into_bytes();
         body.resize(self.body_len.max(body.len()), 7);

@@ -9,7 +9,7 @@ use std::num::NonZeroU16;
 pub struct LedgerIntent {
     /// Its kind.
     pub kind: LedgerEventKind,
-    /// The packs and units that it acts on, with aliases resolved and duplicates removed.
+    /// The packs and units that the ledger event acts on, with aliases resolved and duplicates removed.
     pub items: PacksAndUnits,
     /// The data specific to its kind.
     pub detail: IntentDetail,
@@ -51,16 +51,16 @@ pub enum IntentDetail {
         /// The serials, ascending.
         serials: Vec<Serial>,
     },
-    /// For recalling a lot or lifting its recall (event kinds 506 and 507): the lot.
+    /// The lot to recall, or whose recall to lift.
     Lot {
         /// The product.
         product: ProductCode,
         /// The lot.
         lot: Lot,
     },
-    /// For packing and unpacking (event kinds 700 to 702): the unit that contains the items.
+    /// The logistic unit that the items are packed into or unpacked from.
     Unit(Sscc),
-    /// For a trade step (event kinds 800 to 804): the counterparty and the trade document.
+    /// The counterparty and the document of a trade step.
     Trade {
         /// The other party.
         counterparty: MemberId,
@@ -76,13 +76,13 @@ pub enum IntentDetail {
         /// The reason code.
         reason: u8,
     },
-    /// For partial dispensing (event kind 1001): the amount taken from each pack, in the order of the packs.
+    /// The amount taken from each pack in a partial dispensing, in the order of the packs.
     Amounts(Vec<u16>),
-    /// For an export (event kind 1003): a two-letter ISO 3166-1 country code.
+    /// The country of an export, as a two-letter ISO 3166-1 code.
     Country([u8; 2]),
-    /// For destruction or quarantine (event kinds 1004 and 1102): the reason code.
+    /// The reason code for a destruction or quarantine.
     Reason(u8),
-    /// For temperature readings (event kind 1200): up to 1,000 readings, sorted by start time.
+    /// Up to 1,000 temperature readings, sorted by start time.
     Readings(Vec<TemperatureReading>),
 }
 
@@ -178,7 +178,8 @@ pub struct StoredOnlyExplanation {
     pub reason: Reason,
     /// The identifier concerned, as written in the event.
     pub identifier: Option<String>,
-    /// If the event declares an earlier event erroneous: the kind of ledger event that could reverse the earlier one.
+    /// The kind of ledger event that could reverse an earlier event. Set only if this EPCIS event declares the earlier
+    /// one erroneous.
     pub take_back: Option<LedgerEventKind>,
 }
 

@@ -59,7 +59,8 @@ pub fn map<R: LedgerLookup>(event: &Event<'_>, registry: &R) -> Result<MappingRe
                     .filter(|stored_only_reason| readings.is_empty() || stored_only_reason.reason != Reason::NoKind);
                 intents.extend(readings);
             }
-            // Ignore this reason, because mapping the event itself has already reported one.
+            // The sensor readings cannot be mapped. Ignore the reason, because mapping the rest of the event has
+            // already reported one.
             Err(MappingError::StoredOnly(_)) => {}
             Err(MappingError::Registry(error)) => return Err(error),
         }
@@ -240,8 +241,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
     }
 
     fn register(&self) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
-        // Invalid lot data is rejected on submission, so it occurs only in events that an earlier software version
-        // accepted.
+        // Ignore errors in the lot data. New events with invalid lot data are rejected on submission, so such errors
+        // occur only in events that an earlier software version accepted.
         let LotData { lot: ilmd_lot, expiry } = LotData::read(self.event, &JsonPath::Root("")).unwrap_or_default();
         let mut groups: BTreeMap<(&ProductCode, &Lot), Vec<Serial>> = BTreeMap::new();
         for identifier in &self.event.epcs {
@@ -387,8 +388,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         Ok(None)
     }
 
-    /// Returns an explanation for the first entry in the event's quantity list that the ledger events in `intents`
-    /// leave unused, if there is one.
+    /// Finds the first entry in the event's quantity list that none of the ledger events in `intents` uses. Returns an
+    /// explanation of why it was left out, or `None` if there is no such entry.
     fn unmapped_class(&self, intents: &[LedgerIntent]) -> Option<StoredOnlyExplanation> {
         let is_used = |quantity: &ClassQuantity<'_>, intent: &LedgerIntent| match intent.kind {
             LedgerEventKind::DispensePartly => true,
@@ -446,7 +447,7 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         self.event.extension(&MASTER_DATA, name).and_then(|value| value.as_text())
     }
 
-    /// Returns the reason code for a return (event kind 902): 2 recalled, 3 expired, 4 damaged, or 0 if not stated.
+    /// Returns the reason code for returning goods: 2 recalled, 3 expired, 4 damaged, or 0 if not stated.
     fn return_reason(&self) -> u8 {
         match self.marks() {
             marks if marks("recalled") => 2,
@@ -456,8 +457,7 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         }
     }
 
-    /// Returns the reason code for a destruction (event kind 1004): 1 expired, 2 damaged, 3 recalled, or 0 if not
-    /// stated.
+    /// Returns the reason code for destroying goods: 1 expired, 2 damaged, 3 recalled, or 0 if not stated.
     fn destroy_reason(&self) -> u8 {
         match self.marks() {
             marks if marks("recalled") => 3,
@@ -467,8 +467,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         }
     }
 
-    /// Returns the reason code for a quarantine (event kind 1102): 1 quality, 2 suspected falsification, 3 damaged, 4
-    /// documents do not match, 5 recall expected, or 0 if not stated.
+    /// Returns the reason code for quarantining goods: 1 quality, 2 suspected falsification, 3 damaged, 4 documents do
+    /// not match, 5 recall expected, or 0 if not stated.
     fn quarantine_reason(&self) -> u8 {
         match self.marks() {
             marks if marks("recalled") => 5,

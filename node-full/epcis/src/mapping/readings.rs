@@ -1,4 +1,4 @@
-//! Converts EPCIS temperature sensor reports to the ledger's temperature readings (event kind 1200).
+//! Converts EPCIS temperature sensor reports to the ledger's temperature readings.
 //!
 //! A report that covers a time span becomes one reading. Each pair of consecutive point-in-time reports becomes a
 //! reading whose range includes both temperatures, so a temperature excursion is never understated. If there is only

@@ -46,7 +46,7 @@ pub struct LedgerPack {
     pub lot: Lot,
     /// The lot's expiry date.
     pub expiry: Day,
-    /// Whether the sender holds the pack, directly or through its unit, and it is not in transit.
+    /// Whether the sender holds the pack, directly or through its logistic unit. False while the pack is in transit.
     pub is_held: bool,
     /// Whether the pack is in quarantine (state code 8).
     pub is_quarantined: bool,
@@ -58,7 +58,7 @@ pub struct LedgerPack {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the node")]
 pub struct LedgerUnit {
-    /// Whether the sender holds the unit, directly or through its parent, and it is not in transit.
+    /// Whether the sender holds the unit, directly or through an enclosing unit. False while the unit is in transit.
     pub is_held: bool,
     /// Whether the unit is in quarantine (state code 8).
     pub is_quarantined: bool,

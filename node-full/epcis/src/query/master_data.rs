@@ -36,7 +36,7 @@ fn passes(value: &Json<'_>, test: &impl Fn(&str) -> bool) -> bool {
         Json::Text(text) => test(text),
         Json::Number(number) => test(&number.to_string()),
         Json::List(elements) => elements.iter().any(|element| passes(element, test)),
-        // An XML element with both text and attributes.
+        // An XML element with both text and attributes is converted to an object. Test its text.
         Json::Object(_) => value.text("#text").is_some_and(|text| test(text)),
         _ => false,
     }

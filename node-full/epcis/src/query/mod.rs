@@ -30,7 +30,7 @@ pub struct EventQuery {
     pub is_descending: bool,
     /// Number of events after which the results are truncated.
     pub event_count_limit: Option<usize>,
-    /// The result count above which the query fails with [`ProblemType::QueryTooLarge`].
+    /// The maximum number of results. A query with more fails with [`ProblemType::QueryTooLarge`].
     pub max_event_count: Option<usize>,
     /// Number of events per page.
     pub per_page: usize,

@@ -29,7 +29,7 @@ impl EventQuery {
             "maxEventCount" => self.max_event_count = Some(count(name, value, usize::MAX)?),
             "perPage" => self.per_page = count(name, value, usize::MAX)?.min(Self::MAX_PER_PAGE),
             "nextPageToken" => self.next_page_token = Some(value.into()),
-            // `false` adds no filter: as by default, events match with or without an error declaration.
+            // The value `false` adds no filter, so events match whether or not they have an error declaration.
             "EXISTS_errorDeclaration" if value == "false" => {}
             _ => {
                 let filter = filter_of(name, value)?;

@@ -19,7 +19,8 @@ type OwnedJson = Json<'static>;
 pub(super) fn event(element: XmlElement) -> Vec<(Cow<'static, str>, OwnedJson)> {
     let mut members = ObjectBuilder::default();
     members.add("type".into(), text(element.key));
-    // An event that is the root element also has the document's attributes. Keep only prefixed (extension) attributes.
+    // If the event is the root element, it also carries document-level attributes, which are not part of the event.
+    // Keep only extension attributes, which have a prefix.
     let own = element.attributes.into_iter().filter(|(key, _)| key.contains(':'));
     own.for_each(|(key, value)| members.add(key, text(value)));
     members.add_all(element.children);

@@ -9,7 +9,8 @@ use std::{borrow::Cow, collections::HashSet};
 
 /// The namespaces of a document.
 pub(super) struct NamespaceTable<'x> {
-    /// The text before the first colon of each value, such as `urn`. These cannot be used as prefixes.
+    /// The text before the first colon of each value in the document, such as `urn`. None of these can be declared as a
+    /// JSON-LD prefix.
     schemes: HashSet<&'x str>,
     /// The prefix and URI of each namespace to declare in `@context`.
     declared: Vec<(String, String)>,
@@ -63,7 +64,8 @@ impl<'x> NamespaceTable<'x> {
 
     /// Builds the `@context` that declares all namespaces used.
     pub(super) fn context(&self) -> Json<'static> {
-        // Default to EPCIS 2.0.0, because `gs1:` has the same meaning in all XML versions up to that one.
+        // If no namespace identified the edition, assume EPCIS 2.0.0. The edition affects only the meaning of `gs1:`,
+        // which is the same in all XML versions up to that one.
         let edition = self.edition.unwrap_or(ContextEdition::V2_0_0);
         let prefixes = self
             .declared

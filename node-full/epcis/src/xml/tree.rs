@@ -29,7 +29,7 @@ pub(super) struct XmlElement {
     pub(super) children: Vec<XmlElement>,
     /// Whether the element has `xsi:nil` set, in which case it is treated as absent.
     is_nil: bool,
-    /// The value of `TreeBuilder::left` before this element's start tag was read.
+    /// The value of `TreeBuilder::nodes_left` before this element's start tag was read.
     nodes_left: usize,
 }
 
@@ -191,7 +191,8 @@ pub(super) const EVENT_LIST: &str = "EventList";
 /// Maximum nesting depth. Standard documents reach 20.
 const MAX_DEPTH: usize = 64;
 
-/// XML nodes allowed for each list item that [`ParseLimits`] permits. One quantity item takes four XML elements.
+/// The number of XML nodes allowed for each list item that [`ParseLimits`] permits. It is this high because one entry
+/// in a quantity list takes four XML elements.
 const NODES_PER_ELEMENT: usize = 5;
 
 const WELL_FORMED: &str = "well-formed XML";

@@ -79,8 +79,9 @@ impl ArchiveClient {
         Ok(SegmentRange { first, last: first + blocks.len() as u64 - 1 })
     }
 
-    /// Uploads or reads the segment that starts at height `first`. If another node or an earlier run has already
-    /// uploaded it, the existing segment's height range is used.
+    /// Returns the height range of the segment that starts at height `first`, uploading the segment if this node is a
+    /// writer. If the segment already exists, it is checked against the ledger instead. Returns `None` if there is no
+    /// such segment, or if it extends past this node's newest block.
     fn next_segment(&self, view: &StoreView, first: u64) -> Result<Option<SegmentRange>> {
         if self.writes() {
             let (span, bytes) = segment::write(view, first)?;

@@ -82,7 +82,8 @@ impl ArchiveClient {
     pub fn connect(&self, store: &Store) -> Result {
         let (id, view) = (self.id()?, store.view());
         if view.row(ID_TABLE, ID.as_bytes())?.as_ref() != Some(&id) {
-            // Offloaded events exist only in the previous archive, so the node cannot switch to a different one.
+            // This is not the archive that the node used before. Events that the node has offloaded exist only in the
+            // previous archive, so refuse to switch if there are any.
             if view.moved_before().0 > 0 {
                 return Err(self.objects.error(Code::NodeObjectsDiffers, ID));
             }

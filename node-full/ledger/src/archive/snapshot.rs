@@ -38,8 +38,8 @@ impl ArchiveClient {
         if self.get(&name)?.is_some() {
             return Ok(height);
         }
-        // Use a random suffix, because two attempts to write a snapshot at the same height can contain different
-        // certificates and segment lists.
+        // Two attempts to write a snapshot at the same height can contain different certificates and segment lists.
+        // Give each attempt a random folder name, so that their parts are never mixed.
         let prefix = format!("parts/{:020}-{}", height.0, keyring::random_readable_text(10)?);
         let (moved_before, mut parts) = (segment::log_size(&view, segment::last_archived_height(&view)?)?, Vec::new());
         let stays = |index: LeafIndex, event: &[u8]| index.0 >= moved_before || !can_offload(event);
@@ -62,7 +62,8 @@ impl ArchiveClient {
     /// Restores the newest snapshot into the node's ledger, which must not be open, and returns the snapshot's height.
     /// Does nothing if the ledger already has blocks or there is no snapshot.
     pub fn begin_from_snapshot(&self, key: &StoreKey, wants_items: bool) -> Result<Option<Height>> {
-        // Hold the old store open until the end, so that no node can start on it in the meantime.
+        // Keep the existing store open until this function returns. That locks it, so no node can start on it while it
+        // is being replaced.
         let old = Store::open(&self.folder.store(), key, &StoreOptions::default())?;
         let genesis = tip(&old.view())?.clone();
         let newest = self.objects.list(FOLDER, "")?.pop();

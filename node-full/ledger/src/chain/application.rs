@@ -61,7 +61,8 @@ impl Chain for Ledger {
                     self.cache_candidate(candidate);
                     return;
                 }
-                // Any error will surface in `propose`.
+                // Building failed, or the block is for a different height. Stop waiting; `propose` will report any
+                // error.
                 _ => return,
             }
         }
@@ -107,7 +108,8 @@ impl Chain for Ledger {
     async fn decided_range(&self, from: Height, to: Height) -> std::result::Result<Vec<DecidedBlock>, ChainError> {
         let view = self.view();
         let mut blocks = Vec::new();
-        // Do not serve blocks with offloaded events, because consensus must never wait for object storage.
+        // Older blocks contain events that were offloaded to object storage. Consensus must never wait for that
+        // storage, so return no blocks if the range starts among them.
         if from < first_local_height(&view)? {
             return Ok(blocks);
         }
@@ -128,7 +130,8 @@ impl Chain for Ledger {
         let Ok(events) = crate::block::split(&message) else { return };
         let bundle = EventBundle::new(events);
         if !self.pool().holds(&bundle) && tokio::task::block_in_place(|| self.is_from_members(bundle.events())) {
-            // A full pool drops gossiped events; the sender will broadcast them again.
+            // Adding fails if the pool is full. That is safe to ignore, because the sender will broadcast the events
+            // again.
             let _ = self.pool().add(bundle);
         }
     }

@@ -37,7 +37,7 @@ pub struct CandidateBlock {
     pub(crate) refused: Vec<RefusedBundle>,
 }
 
-/// A bundle's identifier, the index of the event that the rules refused, and the reason.
+/// An event bundle that the rules refused: its identifier, the index of the refused event, and the reason.
 pub(crate) type RefusedBundle = (Digest, usize, NodeError);
 
 /// The result of executing events.
@@ -49,8 +49,8 @@ struct ExecutionResult {
 }
 
 impl CandidateBlock {
-    /// Builds the next block from the bundles that the rules accept at `time`. It includes only as many as the other
-    /// validators can execute before the round times out.
+    /// Builds the next block from the event bundles that the rules accept at `time`. The block includes only as many
+    /// bundles as the other validators can execute before the consensus round times out.
     pub(crate) fn build(store: &Store, view: &StoreView, bundles: &[EventBundle], time: UnixMillis) -> Result<Self> {
         let executed = execute(view, bundles, time, &BlockBuildLimits::of(view)?)?;
         Self::seal(store, view, executed, time)
@@ -73,8 +73,9 @@ impl CandidateBlock {
         Ok((candidate.header == *header).then_some(candidate))
     }
 
-    /// Returns the new rules version that a block sets, if the block is refused only because of that version. The rules
-    /// check the validators' approval before the version, so a single node cannot fake an upgrade.
+    /// Returns the rules version that a block upgrades to, if the block is refused because this binary does not accept
+    /// that version. The rules check the validators' approval before the version, so a single node cannot fake an
+    /// upgrade.
     pub(crate) fn approved_rules(view: &StoreView, header: &Header, body: &[u8]) -> Result<Option<u32>> {
         let bundle = EventBundle::new(block::split(body).unwrap_or_default());
         let refused =
@@ -138,7 +139,8 @@ struct BlockBuildLimits {
 }
 
 impl BlockBuildLimits {
-    /// No limits, for other validators' blocks: their validity must not depend on this node's speed.
+    /// The absence of limits. This is used to execute other validators' blocks, whose validity must not depend on this
+    /// node's speed.
     const NONE: Self = Self { start_deadline: None, finish_deadline: None, leaves: usize::MAX };
 
     fn of(view: &StoreView) -> Result<Self> {

@@ -24,7 +24,8 @@ use medproof_rules::body::{EventBody, number};
 use medproof_store::StoreView;
 use std::collections::HashSet;
 
-/// Returns `bundles` with at most one event per request. Duplicates of committed events are removed from `pool`.
+/// Filters `bundles` so that at most one event remains for each request. A bundle that duplicates a committed event is
+/// also removed from `pool`.
 pub(super) fn deduplicate(view: &StoreView, pool: &EventPool, bundles: Vec<EventBundle>) -> Result<Vec<EventBundle>> {
     let (mut requests, mut unique) = (HashSet::new(), Vec::new());
     for bundle in bundles {
@@ -40,8 +41,8 @@ pub(super) fn deduplicate(view: &StoreView, pool: &EventPool, bundles: Vec<Event
 /// Returns an error if the bundle's event duplicates one that the ledger already has for the same request.
 pub(super) fn refusal(view: &StoreView, bundle: &EventBundle) -> Result<Option<NodeError>> {
     let (Some((member, request)), [event]) = (request(bundle), bundle.events()) else { return Ok(None) };
-    // Read only local events, because consensus must never wait for object storage. An offloaded event is old enough
-    // that the retry finds it before signing a duplicate.
+    // Look for the original event only on the local disk, because consensus must never wait for object storage. This is
+    // safe: an offloaded event was committed long ago, so a retried request finds it and never signs a duplicate.
     let first = LedgerIndex::new(view)
         .find_by_request(member, &request)?
         .map(|index| view.own_event(index))
@@ -54,8 +55,8 @@ pub(super) fn refusal(view: &StoreView, bundle: &EventBundle) -> Result<Option<N
 fn is_repeat(first: &Event, second: &Event) -> bool {
     let kinds = [first, second].map(|event| event.head().kind);
     if kinds.iter().any(|kind| [number::DISPENSE_PARTLY, number::DISPENSE_RETURN].contains(kind)) {
-        // The retry may have seen a different remaining quantity, so its kind and body can differ from the first
-        // event's.
+        // A partial dispense or a return is built from the quantity left in the pack, which may have changed before the
+        // retry. The two events can then differ in kind and body, so compare only their items.
         return shares_item(first, second);
     }
     let [first_kind, second_kind] = kinds;

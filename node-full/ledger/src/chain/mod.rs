@@ -137,8 +137,8 @@ impl Ledger {
         let time = UnixMillis(self.clock.now().0.max(parent.0 + 1));
         let mut candidate = CandidateBlock::build(&self.store, &view, &bundles, time)?;
         if halves > 0 {
-            // Do not report these refusals: a bundle may have been refused only because one that it depends on was
-            // skipped.
+            // The reduced size limit may have left some bundles out, and other bundles may have been refused only
+            // because they depend on those. So do not report any refusals in this round.
             candidate.refused.clear();
         }
         if candidate.events.is_empty() {
@@ -279,8 +279,8 @@ pub fn signing_set(view: &StoreView) -> Result<ValidatorSet> {
     set.ok_or_else(|| NodeError::new(Code::NodeState).with("leaf", "validators"))
 }
 
-/// Returns the chain id, the next height and its undecided blocks. These are used to check a validator that is not
-/// running.
+/// Returns the chain id, the next height and the undecided blocks at that height. The caller uses them to check whether
+/// a stopped validator is still able to sign.
 pub fn chain_status(view: &StoreView) -> Result<ChainStatus> {
     let tip = tip(view)?;
     let next = NextHeightInfo { height: Height(tip.height().0 + 1), set: signing_set(view)? };

@@ -136,8 +136,8 @@ impl<'a> IndexProjection<'a> {
                 self.put(tables::PRODUCT, &product.to_wire(), info.to_wire());
             }
             LeafEffect::Product { product, info: None, .. } => {
-                // Rewrite the row unchanged, so that its copy in PostgreSQL, which includes the product's state, is
-                // refreshed.
+                // The product's row in PostgreSQL also includes the product's state, which may have changed. Rewrite
+                // the local row unchanged, so that it is copied to PostgreSQL again.
                 let key = product.to_wire();
                 self.rows.insert((tables::PRODUCT, key.clone()), self.get(tables::PRODUCT, &key)?);
             }
@@ -202,7 +202,8 @@ impl<'a> IndexProjection<'a> {
             standing: unit_stock_status(unit),
         };
         self.move_inside(&effect.path, effect.before.as_ref().map(placement), placement(&effect.after), &contents)?;
-        // The items put into a new unit are counted by their own effects.
+        // A newly created unit has no previous holder, so there is no stock to move. Each item packed into it has its
+        // own effect, which updates the stock.
         let Some(before) = before else { return Ok(()) };
         let after = self.unit_holding(&effect.path, &effect.after)?;
         self.restock(Some(before), after, &contents)

@@ -60,9 +60,9 @@ pub struct ItemRow {
     pub name: ItemId,
     /// A pack's lot.
     pub lot: Option<Lot>,
-    /// The member and event that open the holder commitment in the item's own leaf.
+    /// The data needed to open (reveal) the holder commitment in the item's own leaf.
     pub held: Option<CommitmentOpening>,
-    /// The member and event that open the undo commitment, if the item's last change can be undone.
+    /// The data needed to open (reveal) the undo commitment, if the item's last change can be undone.
     pub undo: Option<CommitmentOpening>,
 }
 

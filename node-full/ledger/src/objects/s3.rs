@@ -59,7 +59,7 @@ fn is_name(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte))
 }
 
-/// A blocking HTTP client; [`ObjectStoreConfig`](super::ObjectStoreConfig) runs each request on the caller's thread.
+/// An HTTP client for S3. It can block, because `ObjectStorageClient` runs each request on the caller's thread.
 #[derive(Clone, Debug)]
 struct BlockingS3Client(Agent);
 

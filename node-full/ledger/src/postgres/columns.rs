@@ -187,8 +187,8 @@ fn event(view: &StoreView, key: &[u8], value: &[u8]) -> Result<Vec<ColumnValue>>
 fn trade(view: &StoreView, key: &[u8]) -> Result<Vec<ColumnValue>> {
     let mut key = Reader::new(key);
     let (trade, log_index) = (decoded(tables::TRADE, key.take(32))?, decoded(tables::TRADE, key.u64())?);
-    // A shipment, return or receipt may have been offloaded to the archive. That does not matter, because the last two
-    // columns are null for those events.
+    // The event is not on the local disk if it is a shipment, return or receipt that was offloaded to the archive. It
+    // need not be fetched, because the two columns taken from the event are null for those kinds anyway.
     let event = view.own_event(LeafIndex(log_index))?.and_then(|bytes| Event::from_bytes(&bytes).ok());
     let body = event.and_then(|event| EventBody::decode(event.head().kind, event.body()).ok());
     let step = body.as_ref().and_then(|body| project::trade_step(&body.act));

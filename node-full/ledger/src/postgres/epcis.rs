@@ -81,6 +81,7 @@ const ADD_ROWS: &str =
 const SAVE_CURSOR: &str = "INSERT INTO medproof_rows.epcis_sent VALUES ($1, $2, $3, $4)
     ON CONFLICT (node, member) DO UPDATE SET arrival = $3, key = $4";
 
-/// Checks the chain id, because the same member number means a different member on another chain.
+/// The query for a range of EPCIS rows. It also checks the chain id, because the same member number means a different
+/// member on another chain.
 const FIND: &str = "SELECT key, value FROM medproof_rows.epcis
     WHERE name = $1 AND key BETWEEN $2 AND $3 AND (SELECT chain FROM medproof_rows.head) = $5 ORDER BY key LIMIT $4";

@@ -73,7 +73,8 @@ impl RemoteRowReader for PostgresDatabase {
     }
 
     fn under(&self, view: &StoreView, table: &str, prefix: &[u8]) -> std::result::Result<Vec<KeyValue>, StoreError> {
-        // Limit requests that wait for an unhealthy database, so that they cannot starve proof requests.
+        // While the database is lagging or unreachable, let only a few requests wait for it. Otherwise the waiting
+        // requests could occupy the threads that proof requests need.
         let _waiting = if self.lag.is_late() {
             Some(self.probe_permits.try_acquire().map_err(|_| StoreError::Away(NAME))?)
         } else {

@@ -47,8 +47,8 @@ impl PostgresDatabase {
                 .await?;
         }
         if let Some(head) = lock_head(&transaction, &self.chain_id).await? {
-            // Rows whose `until` is above the head need no repair, because copying the same block again sets the same
-            // value.
+            // A crash can also leave older rows marked as replaced (`until`) by a block above the head row's height.
+            // These need no repair, because copying that block again sets `until` to the same value.
             remove(&transaction, "since >", head.height).await?;
         }
         transaction.commit().await?;
@@ -90,8 +90,8 @@ impl PostgresWriter {
         Ok(self.client.batch_execute(&format!("{RESET}; DELETE FROM medproof_rows.epcis_sent")).await?)
     }
 
-    /// Raises the oldest height that readers can query to `oldest`. Deletes only the row versions that had already
-    /// expired at the previous limit.
+    /// Raises the oldest height that readers can query to `oldest`. Deletion lags one call behind: this deletes only
+    /// the row versions that were already replaced at the previous oldest height.
     pub async fn prune(&mut self, oldest: Height) -> Result {
         let transaction = self.client.transaction().await?;
         let Some(head) = lock_head(&transaction, &self.chain_id).await? else { return Ok(()) };

@@ -24,7 +24,8 @@ words! {
         Issuer = 2,
         /// The sender is a regulator.
         Regulator = 3,
-        /// The sender made the last change, at the same site. The salts open the place commitments.
+        /// The sender made the item's last change, at the same site. Each item's salt proves this by opening the item's
+        /// place commitment (a salted hash of that member and site).
         Shipper = 4,
     }
 }
@@ -57,7 +58,7 @@ pub struct EventSalt(pub [u8; 32]);
 pub struct EventUnitRef {
     /// The unit.
     pub unit: ParentUnitId,
-    /// The salt that opens its holder or place commitment, if the capacity requires one.
+    /// The salt that opens the item's holder or place commitment, if the sender's capacity requires one.
     pub salt: Option<EventSalt>,
 }
 
@@ -67,7 +68,7 @@ pub struct EventUnitRef {
 pub struct EventPackRef {
     /// The pack.
     pub pack: PackId,
-    /// The salt that opens its holder or place commitment, if the capacity requires one.
+    /// The salt that opens the item's holder or place commitment, if the sender's capacity requires one.
     pub salt: Option<EventSalt>,
 }
 

@@ -48,7 +48,8 @@ pub use crate::kinds::{
 };
 pub use items::{Capacity, EventItems, EventPackRef, EventSalt, EventUnitRef, PackIdList};
 
-/// Maximum number of document commitments in a body, not counting the kind's own fields.
+/// Maximum number of document commitments attached to an event body. Commitments in the fields specific to the event
+/// kind do not count.
 pub const MAX_DOCUMENTS: usize = 16;
 
 /// A site's identifier: a GS1 location number (GLN) or, from 10^13 upward, a number assigned by the member.

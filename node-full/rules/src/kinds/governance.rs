@@ -1,5 +1,5 @@
-//! Event kinds 300 to 302 (changes to validators, parameters and rules version), and the validator approvals that they
-//! need. Approvals are also needed to change a regulator's status or another member's keys.
+//! Governance events, which change the validators, the parameters or the rules version, and the validator approvals
+//! that they need. Approvals are also needed to change a regulator's status or another member's keys.
 //!
 //! ```text
 //! approval = flag ‖ (set ‖ signers, if 1)
@@ -197,7 +197,7 @@ fn up_to_approval(body: &EventBody) -> Vec<u8> {
         fields.signatures.clear();
     }
     let mut bytes = bare.to_bytes();
-    // Drop the "no approval" flag.
+    // The encoded body ends with a flag byte that says it has no approval. That byte is not signed, so drop it.
     bytes.pop();
     bytes
 }
@@ -212,8 +212,9 @@ impl BodyField for ValidatorsChange {
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let set = WireFormat::get(reader)?;
         let approval: Option<Approval> = BodyField::get(reader)?;
-        // The approval holds the current set, which determines how many keys are new. Without an approval, read no
-        // signatures; the rules reject such a body later.
+        // One signature follows for each new validator key. To count the new keys, compare with the current validator
+        // set, which is part of the approval. Without an approval, read no signatures; the rules reject such a body
+        // later.
         let in_force = approval.as_ref().map(|approval| &approval.set);
         let count = in_force.map_or(0, |in_force| new_keys(&set, Some(in_force)).count());
         let signatures = reader.list(count)?;

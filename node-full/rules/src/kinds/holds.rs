@@ -1,4 +1,5 @@
-//! Event kinds 1100 to 1103: placing and lifting holds on items. Each party has its own hold bit.
+//! Events that place and lift holds (locks and quarantines) on items. The holder, the issuer and regulators each have
+//! their own lock bit.
 
 use crate::{
     body::{

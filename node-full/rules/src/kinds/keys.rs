@@ -1,4 +1,4 @@
-//! Event kinds 200 to 203: members' keys are registered, rotated, revoked and marked as compromised.
+//! Events that register, rotate and revoke members' keys, or mark them as compromised.
 
 use super::{
     governance::{Approval, require_approval},
@@ -37,7 +37,7 @@ fields! {
     KeyRegister {
         /// The key.
         new: NewKey,
-        /// The validators' approval, required if and only if the sender is not the member.
+        /// The validators' approval, required if and only if the sender is changing another member's keys.
         approval: Option<Approval>,
     }
 }
@@ -74,8 +74,8 @@ fields! {
         number: KeyNumber,
         /// The start of the compromise.
         since: UnixMillis,
-        /// The validators' approval, required if and only if the sender is not the member or `since` is more than a
-        /// week ago.
+        /// The validators' approval, required if and only if the key belongs to another member or `since` is more than
+        /// a week ago.
         approval: Option<Approval>,
     }
 }
@@ -116,9 +116,9 @@ pub(crate) fn revoke(
     Ok(())
 }
 
-/// Marks a key as compromised since a given time. That time can never be moved later or removed, so everything that the
-/// key released after it is permanently unusable. The sender's key could itself be stolen, so backdating by more than a
-/// week needs the validators' approval.
+/// Marks a key as compromised since a given time. That time can never be moved later or removed, so every lot that was
+/// released with the key after that time is permanently unusable. The sender's key could itself be stolen, so
+/// backdating by more than a week needs the validators' approval.
 pub(crate) fn mark_compromised(
     context: &mut ExecutionContext<'_, '_>,
     body: &EventBody,

@@ -1,4 +1,4 @@
-//! Event kinds 500 to 508: releasing lots, and placing and lifting restrictions on them.
+//! Events that release lots, and that place and lift restrictions on them.
 
 use super::products::{HoldReason, RecallDepth, RecallReason, Severity, check_state as check_product};
 use crate::{

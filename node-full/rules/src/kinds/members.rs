@@ -1,4 +1,4 @@
-//! Event kinds 100 to 105: members are admitted, changed, suspended and excluded.
+//! Events that admit, change, suspend and exclude member organizations.
 
 use super::governance::{Approval, require_approval};
 use crate::{

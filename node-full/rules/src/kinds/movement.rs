@@ -1,4 +1,4 @@
-//! Event kinds 900 to 905: movement of goods between members and within one member's organization.
+//! Events that move goods between members or within one member's organization.
 
 use crate::{
     body::{

@@ -1,4 +1,4 @@
-//! Event kinds 1000 to 1007: final outcomes of packs, such as dispensing or destruction, and undoing mistakes.
+//! Events that record the final outcome of a pack, such as dispensing or destruction, and events that undo mistakes.
 
 use super::lots;
 use crate::{
@@ -114,7 +114,7 @@ fields! {
 }
 
 fields! {
-    /// A mistake is undone at the site where it was made, within the undo period.
+    /// An event that undoes a mistake. It must be made at the same site as the mistake, within the undo period.
     Undo {
         /// The kind of event that is undone.
         undone: EventKind,
@@ -126,7 +126,8 @@ fields! {
 }
 
 fields! {
-    /// The registration of packs is cancelled. This is only possible while registration is their only event.
+    /// An event that cancels the registration of packs. It is allowed only for packs that have had no event since their
+    /// registration.
     TakeBack {
         /// The packs that were registered by mistake.
         items: EventItems,
@@ -230,8 +231,8 @@ pub(crate) fn take_back(context: &mut ExecutionContext<'_, '_>, fields: &TakeBac
             // A pack with a single event is still held by the member that registered it.
             require(item.custody.events == 1, Rule::PackMoved)?;
             if let ItemLeaf::Pack { pack, lot, .. } = &item.leaf {
-                // Cancelling frees the serial number. Refuse if the lot is locked, withdrawn or recalled, or its packs
-                // could be registered again under another lot.
+                // Cancelling frees the serial number, so the pack could be registered again under another lot. That
+                // would bypass a lock, withdrawal or recall of its lot, so refuse in those cases.
                 let (_, lot) = lots::find(context, &pack.product, lot)?;
                 lots::check_state(context, &lot, LotColumn::PackRegister)?;
             }

@@ -33,7 +33,8 @@ fields! {
 }
 
 fields! {
-    /// Aliases are added to packs. This is only possible while registration is their only event.
+    /// An event that adds aliases to packs. It is allowed only for packs that have had no event since their
+    /// registration.
     PackAlias {
         /// The aliases with their canonical identities, 1 to 10,000.
         aliases: Vec<AliasPair>,

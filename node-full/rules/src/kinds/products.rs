@@ -1,4 +1,4 @@
-//! Event kinds 400 to 406: registering, changing, withdrawing and recalling products.
+//! Events that register, change, withdraw and recall products.
 
 use crate::{
     body::field::{fields, words},

@@ -1,4 +1,4 @@
-//! Event kinds 1300 to 1303: commitments to patient records, documents and audit logs, and reports of suspicious packs.
+//! Events that store commitments to patient records, documents and audit logs, and events that report suspicious packs.
 
 use crate::{
     body::{

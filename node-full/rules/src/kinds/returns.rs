@@ -1,8 +1,8 @@
-//! Event kind 1008: dispensed dose units (such as tablets) are returned to their pack.
+//! The `DispenseReturn` event, which puts dispensed dose units (such as tablets) back into their pack.
 //!
-//! An undo (kind 1006) restores the pack to its state before the last event, so it can reverse only the latest
-//! dispensing, and only in full. A return instead adds an amount to the quantity left. The pack remains partly
-//! dispensed; only an undo can make it unopened again.
+//! An `Undo` event restores the pack to its state before the last event, so it can reverse only the latest dispensing,
+//! and only in full. A return instead adds an amount to the quantity left. The pack remains partly dispensed; only an
+//! undo can make it unopened again.
 
 use crate::{
     body::{EventItems, SiteId, field::fields},

@@ -1,5 +1,5 @@
-//! Event kinds 800 to 805: orders and later trade steps. The line items are not in the events, but in documents that
-//! the two parties exchange.
+//! Events that record orders and later trade steps. The line items are not in the events, but in documents that the two
+//! parties exchange.
 
 use crate::{
     body::{

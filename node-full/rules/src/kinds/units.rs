@@ -1,4 +1,5 @@
-//! Event kinds 700 to 702: aggregation and disaggregation of packs and units (`docs/events.md` section 5).
+//! Events that pack items into logistic units (aggregation) and take them out again (disaggregation). See
+//! `docs/events.md` section 5.
 
 use crate::{
     body::{
@@ -22,14 +23,14 @@ use medproof_core::{
     },
 };
 
-/// Items are packed into a logistic unit. An SSCC can be reused, and each use is a generation. If `unit` is the SSCC's
-/// next generation, the event creates that unit.
+/// An event that packs items into a logistic unit. A unit's SSCC (shipping container code) can be reused, and each use
+/// is called a generation. If `unit` is the SSCC's next generation, the event creates that unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
 pub struct AggregationBody {
     /// The target unit.
     pub unit: ParentUnitId,
-    /// The salt that opens its holder commitment, or `None` if this event creates the generation.
+    /// The salt that opens the unit's holder commitment, or `None` if this event creates the unit.
     pub unit_salt: Option<EventSalt>,
     /// The items to pack, which the sender must hold.
     pub items: EventItems,
@@ -48,7 +49,7 @@ pub struct DisaggregationBody {
 }
 
 fields! {
-    /// A unit is emptied completely. Its SSCC can then be reused for a new generation.
+    /// An event that empties a unit completely. The unit's SSCC can then be reused for a new unit.
     Dissolve {
         /// The unit.
         unit: ParentUnitId,
@@ -138,7 +139,8 @@ fn dissolve_inside(
     Ok(())
 }
 
-/// Loads the target unit, or creates it if the event names the next generation.
+/// Loads the unit that the items are being packed into. Creates it if the event names the next generation (reuse) of
+/// its SSCC.
 fn load_or_create_unit(
     context: &mut ExecutionContext<'_, '_>,
     fields: &AggregationBody,

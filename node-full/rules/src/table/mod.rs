@@ -25,7 +25,7 @@ pub enum TableCell {
     Refused,
     /// `=`: allowed, and the state is unchanged.
     Stays,
-    /// `= t`: allowed without a state change, unless the item was in transit when it was put on hold.
+    /// `= t`: allowed, and the state is unchanged. Refused if the item was in transit when it was put on hold.
     StaysUnlessInTransit,
     /// `= a`: allowed for a regulator, or if neither the issuer nor a regulator has locked the item.
     StaysByAuthority,

@@ -285,7 +285,7 @@ pub(super) fn stolen_key_recovery(coverage: &mut CodeCoverage) {
         "rules.governance.power-short",
         ledger.apply_approved(HOSPITAL, 4, suspend_thief.clone(), 2, set_approval),
     );
-    // An unnecessary approval does not bypass the suspension.
+    // A suspended member cannot lift its own suspension by attaching an approval to an event that needs none.
     let resume = |member| Act::MemberResume(status_change(member, MemberReason::OwnWish));
     coverage.expect_refusal(
         "rules.governance.approval",

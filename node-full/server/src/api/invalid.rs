@@ -5,7 +5,7 @@ use super::problem::Problem;
 use medproof_basics::{code::Code, text::printable_name};
 use medproof_core::identity::{IdentityError, is_cset82};
 
-/// Reports an invalid parameter. If parameters with this name always have the same format, the error describes it.
+/// Reports an invalid parameter. For parameter names with a fixed format, the error also describes the expected format.
 pub(crate) fn parameter(name: &str) -> Problem {
     let problem = Problem::new(Code::RequestParameter).with("name", name);
     let choices = |choices: &str| problem.clone().because("invalid.choice").with("expected", choices);

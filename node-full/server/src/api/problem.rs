@@ -237,7 +237,8 @@ impl From<NodeError> for Problem {
 /// index of the offending item).
 const NUMERIC_VALUES: [&str; 2] = ["bits", "item"];
 
-/// Lets handlers return a problem. The texts are added later, where the caller's language is known.
+/// Lets handlers return a problem. The response gets only its status here; the body is added later, when the caller's
+/// language is known.
 impl IntoResponse for Problem {
     fn into_response(self) -> Response {
         let mut response = self.status().into_response();

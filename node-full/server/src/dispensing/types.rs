@@ -47,10 +47,11 @@ pub struct DispensingRecord {
     pub amount: u16,
     /// Number of those units that have been returned.
     pub returned: u16,
-    /// The person or client application that dispensed, if the request was made at this node.
+    /// The person or client application that performed the dispensing. Only known if the request was made at this node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub staff: Option<String>,
-    /// The id of its FHIR `MedicationDispense`, if the node wrote one and the caller may read records.
+    /// The ID of the FHIR `MedicationDispense` record for this dispensing, if the node wrote one and the caller may
+    /// read records.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
 }

@@ -52,8 +52,8 @@ impl ConnectionCounts {
 
     fn take(&self, address: IpAddr) -> io::Result<ConnectionPermit> {
         let mut taken = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        // Loopback is exempt from the per-address limit, because a local proxy connects from there on behalf of many
-        // clients.
+        // The loopback address is exempt from the per-address limit, because a proxy on this machine uses it on behalf
+        // of many clients.
         let limit = if address.is_loopback() { MAX_CONNECTIONS } else { MAX_PER_ADDRESS };
         let total: usize = taken.values().sum();
         if total >= MAX_CONNECTIONS || taken.get(&address).is_some_and(|count| *count >= limit) {

@@ -64,7 +64,8 @@ pub enum RequestIdentity {
     Keyed {
         /// A hash of the idempotency key and the caller's member ID.
         key: Digest,
-        /// The request digest stored on the ledger. It reveals nothing about the request without the key.
+        /// The request digest that is stored on the ledger. It reveals nothing about the request to anyone who does not
+        /// know the idempotency key.
         call: Digest,
     },
 }

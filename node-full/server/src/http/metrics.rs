@@ -66,7 +66,7 @@ impl Metrics {
     pub fn render(&self, gauges: &[GaugeSample]) -> String {
         let mut registry = Registry::with_prefix("medproof");
         for gauge in gauges {
-            // The registry adds a full stop to each help text.
+            // Strip the final full stop from the help text, because the registry adds its own.
             registry.register(gauge.name, gauge.about.trim_end_matches('.'), ConstGauge::new(saturate(gauge.value)));
         }
         registry.register("http_requests", "Number of requests", self.requests.clone());
@@ -74,7 +74,8 @@ impl Metrics {
         encode(&registry)
             // The text format requires the counter's `_total` suffix in the HELP and TYPE lines too.
             .replace(" medproof_http_requests ", " medproof_http_requests_total ")
-            // Prometheus 2 compares bucket bounds as text, so `1.0` would start a new series.
+            // Write whole-number bucket bounds without `.0`. Prometheus 2 compares the bounds as text, so it would
+            // treat `1.0` and `1` as different series.
             .replace("le=\"1.0\"", "le=\"1\"")
             .replace("le=\"5.0\"", "le=\"5\"")
     }

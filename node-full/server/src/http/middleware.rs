@@ -258,7 +258,8 @@ fn find_endpoint(request: &Request, path: &str) -> std::result::Result<&'static 
         return Ok(&route.endpoint);
     }
     let allowed: Vec<_> = router::endpoints_at(path).map(|endpoint| endpoint.verb.name()).collect();
-    // The pages' catch-all route matches every path, so it does not imply that the resource exists.
+    // Report an unknown path rather than a wrong method if no endpoint has this path, or if only the catch-all route
+    // for web pages matched. That route matches every path, whether or not the resource exists.
     if allowed.is_empty() || path == PAGES {
         return Err(Problem::new(Code::RequestPath));
     }

@@ -25,7 +25,7 @@ pub(crate) struct Route {
     pub(crate) accepts: &'static [&'static str],
     pub(crate) request_schema: Option<SchemaFn>,
     pub(crate) response_schema: Option<SchemaFn>,
-    /// Media type of the binary response, which is the one that clients verify.
+    /// Media type of the binary form of the response. Clients verify the binary form, not the JSON one.
     pub(crate) binary_response: Option<&'static str>,
     /// Media types of responses without a schema.
     pub(crate) produces: &'static [&'static str],

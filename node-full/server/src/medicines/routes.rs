@@ -87,7 +87,8 @@ pub(crate) const ROUTES: &[Route] = &[
         .produces(&["text/csv", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"]),
 ];
 
-/// The search parameters. `POST /v1/medicines` declares them too, because published OpenAPI documents list them there.
+/// The query parameters for searching medicines. `POST /v1/medicines` also declares them, to stay compatible with
+/// OpenAPI documents that have already been published.
 const SEARCH_PARAMS: &[QueryParam] = &[
     optional("q", "search words: names, initials, codes or holder"),
     optional("codes", "up to 200 comma-separated product codes; returns only these, without lots"),

@@ -53,7 +53,7 @@ pub enum MemberUpdate {
     },
     /// Suspends the member.
     Suspend {
-        /// The reason: 1 own request, 2 licence ended, 3 key incident, 4 order of an authority.
+        /// The reason: 1 the member's own request, 2 licence ended, 3 key incident, 4 order of an authority.
         #[serde(default)]
         reason: u8,
     },

@@ -166,5 +166,5 @@ impl NewRestriction {
     }
 }
 
-/// The rules version that introduced recalls with a cause (event kinds 406 and 508).
+/// The rules version that introduced recalls with a cause (the events `product-recall-reason` and `lot-recall-reason`).
 const CAUSES_SINCE: u32 = 2;

@@ -23,10 +23,12 @@ pub struct NewRestriction {
     /// The recall depth: 1 wholesalers, 2 dispensers, 3 patients.
     #[serde(default = "patients")]
     pub depth: u8,
-    /// The reason code for a quarantine, a lock or the lifting of a restriction, as numbered in `docs/events.md`.
+    /// The numeric reason code for a quarantine, a lock or the lifting of a restriction. The codes are listed in
+    /// `docs/events.md`.
     #[serde(default)]
     pub reason: u8,
-    /// The public cause of the recall, as numbered for event kinds 406 and 508.
+    /// The public cause of the recall: 1 quality, 2 contaminated, 3 wrong contents, 4 wrong label, 5 damaged pack, 6
+    /// wrong storage, 7 falsified, 8 side effects.
     // Omitted when unset, because older nodes do not know the field.
     #[serde(default, skip_serializing_if = "is_unspecified")]
     pub cause: u8,

@@ -65,8 +65,8 @@ pub fn fetch(folder: &DataFolder, may_skip: bool, progress: &mut dyn FnMut(u64))
     archive.require_exists()?;
     let wants_items = config.postgres_role() != Some(ServerRole::Read);
     let snapshot = if may_skip { archive.begin_from_snapshot(&store_key(folder)?, wants_items)? } else { None };
-    // Open the node without checking that its ledger has the newest header it has ever seen. A restored ledger lacks
-    // that header until this fetch completes.
+    // Open the node without the rollback check, which requires the ledger to contain the newest header that the node
+    // has ever seen. A ledger restored from a backup lacks that header until this fetch completes.
     let node = Node::open_at(folder.clone(), config, Clock::wall(), None)?;
     archive.connect(node.ledger().store())?;
     archive.replay(node.ledger(), progress)?;

@@ -54,7 +54,9 @@ async fn send_events(node: &Node, database: &PostgresDatabase) -> Result<bool> {
     for member in capture::owners(rows)? {
         let name = peer_name(node.folder())?;
         let last = match database.last_sent(name, member).await? {
-            // A restored ledger reuses sequence numbers for different events, so compare the event key too.
+            // Resume after the last uploaded event, but only if its sequence number still refers to the same event key.
+            // A ledger restored from a backup reuses sequence numbers for different events; in that case, start from
+            // the beginning.
             Some(last) if capture::events_since(rows, member, last.0, 1)?.first() == Some(&last) => last.0,
             _ => 0,
         };

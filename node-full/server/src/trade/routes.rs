@@ -36,8 +36,8 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<DeliveryReport>(),
 ];
 
-/// The filters for listing trade steps. `POST /v1/orders` declares them too, because published OpenAPI documents list
-/// them there.
+/// The query parameters for listing trade steps. `POST /v1/orders` also declares them, to stay compatible with OpenAPI
+/// documents that have already been published.
 const LIST_PARAMS: &[QueryParam] = &[
     optional("awaited", "`true` returns only incoming despatches that have not been received"),
     optional("unsent", "`true` returns only incoming orders with no despatch yet"),

@@ -17,8 +17,8 @@ pub struct NewTradeStep {
     pub counterparty: u32,
     /// The id of the step that this one follows.
     pub follows: Option<String>,
-    /// The step's id (64 random hexadecimal digits), if goods were already shipped under it. By default the node
-    /// generates one.
+    /// The ID to give this step (64 random hexadecimal digits). Set it if goods were already shipped under that ID;
+    /// otherwise the node generates one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trade: Option<String>,
     /// The document: lines, volumes, whatever the two parties agreed on.

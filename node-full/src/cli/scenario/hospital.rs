@@ -192,8 +192,8 @@ impl HospitalScenario {
         self.prove_pack("ward", &self.dispensed_pack(), VerdictAudience::Dispenser, "ok")
     }
 
-    /// Dispenses a pack once. A second scan is refused as already dispensed here, and a copy of the code at another
-    /// hospital is refused as suspicious.
+    /// Dispenses a pack, then checks that it cannot be dispensed again. A second scan at the same hospital is refused
+    /// as already dispensed, and a copy of the pack's code at another hospital is refused as suspicious.
     fn dispense(&mut self) -> Result<()> {
         let (nurse, given) = (self.recorder.client(HOSPITAL, StaffRole::Nurse)?, self.dispensed_pack());
         let dispense = || nurse.post("/v1/packs/dispense", &[("site", WARD)], &json!([given.scan()]));
@@ -295,7 +295,7 @@ fn number(member: MemberId) -> String {
 /// The rule that refuses a second dispensing.
 const ALREADY_DISPENSED: Rule = Rule::State(State::Dispensed, RefusalLevel::Pack);
 
-/// The manufacturer. It and the next two members are the hospital's counterparts in the scenario.
+/// The member ID of the manufacturer in the scenario.
 const MAKER: MemberId = MemberId(2);
 const WHOLESALER: MemberId = MemberId(7);
 const OTHER_HOSPITAL: MemberId = MemberId(14);

@@ -67,8 +67,8 @@ impl ScenarioRecorder {
         Ok(())
     }
 
-    /// Fetches and saves the proof for `code`, and verifies it as `medproof verify` does. Fails unless the overall
-    /// verdict equals the expected value, `overall`.
+    /// Fetches and saves the proof for the scanned `code`, and verifies it as `medproof verify` does. Fails unless the
+    /// overall verdict equals `overall`.
     pub(super) fn prove(&mut self, name: &str, code: &str, purpose: VerdictAudience, overall: &str) -> Result<()> {
         let file = format!("{:02}-{name}.mproof", self.steps.len());
         // Proofs are public, so any token will do.

@@ -10,7 +10,7 @@ use std::path::Path;
 
 /// The results of one scenario step.
 pub(super) struct StepReport {
-    /// The code of the catalogue message that gives the step's title, the problem it illustrates and the solution.
+    /// The key in the message catalogue for this step's texts: its title, the problem it illustrates and the solution.
     pub(super) code: &'static str,
     /// The name and block height of each event.
     pub(super) events: Vec<(&'static str, u64)>,

@@ -14,8 +14,8 @@ use medproof_ledger::{
 use medproof_server::members::types::Role;
 use std::path::Path;
 
-/// Creates the genesis file and any missing data folders. Each ledger is initialised by the binary that will run it,
-/// because an older binary might not open a ledger created by this one.
+/// Creates the genesis file and any missing data folders. Each node's ledger is initialised by the binary that will run
+/// that node, because an older binary might be unable to open a ledger created by the current one.
 pub(super) fn create_folders(dir: &Path, nodes: &[TestnetProcess], validators: usize, has_first_rules: bool) -> Result {
     let path = dir.join("genesis.toml");
     if !path.exists() {

@@ -68,7 +68,8 @@ impl EncryptedDisk {
 impl redb::StorageBackend for EncryptedDisk {
     fn len(&self) -> io::Result<u64> {
         let pages = self.disk.len_bytes()?.saturating_sub(PAGES_OFFSET_BYTES) / SEALED_BYTES as u64;
-        // A new file has no pages, not even page 0.
+        // `pages` excludes page 0, which is stored separately, so add one for it. The exception is a new file, which
+        // must be reported as empty.
         Ok(if pages == 0 { 0 } else { (pages + 1) * PAGE_BYTES as u64 })
     }
 

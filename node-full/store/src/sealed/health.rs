@@ -1,7 +1,7 @@
 //! Tracks the first damaged page.
 //!
-//! After one failed read, the engine fails every operation with a generic error. The original cause is recorded here so
-//! that later errors can report it.
+//! After one failed read, the storage engine fails every operation with a generic error. The original cause is recorded
+//! here so that later errors can report it.
 
 use crate::{
     error::{DamageKind, PageIndex, StoreError},

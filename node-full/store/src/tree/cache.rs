@@ -72,7 +72,8 @@ impl NodeCache {
         }
         let node = Arc::new(read()?);
         let mut nodes = self.0.write().unwrap_or_else(PoisonError::into_inner);
-        // Nodes superseded by later blocks are only evicted here, when the cache is full.
+        // Clear the whole cache when it is full. This is the only eviction, so nodes that later blocks have replaced
+        // stay cached until then.
         if nodes.len() >= MAX_NODES {
             nodes.clear();
         }

@@ -168,7 +168,8 @@ fn rejects_invalid_rounds() {
         assert_eq!(decode::<Round>(&round.to_be_bytes()), Err(DecodeError::Value));
     }
     assert_eq!(decode::<Round>(&(-1_i32).to_be_bytes()), Ok(Round::Nil));
-    // The engine's timeouts panic on a vote with a nil round.
+    // A vote with a nil round must be rejected when it is decoded, because it would make the engine's timeout code
+    // panic.
     let vote = Vote {
         kind: VoteType::Prevote,
         height: BlockHeight(1),

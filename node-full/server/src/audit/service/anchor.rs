@@ -12,7 +12,7 @@ use medproof_rules::{
     body::{Act, AuditLogCommitment},
 };
 
-/// Anchors the newest hash on the ledger. Does nothing if there are no new entries.
+/// Records the audit log's newest hash on the ledger. Does nothing if there are no new entries.
 pub(crate) async fn anchor(node: &Node, audit: &AuditLog, rows: &dyn RowStore) -> Result<Option<EventReceipt>> {
     audit.flush(node.clock().now())?;
     let (head, (_, first)) = (audit.head(), last_anchoring(rows)?);
@@ -31,7 +31,7 @@ pub(crate) fn is_due(rows: &dyn RowStore, now: UnixMillis) -> bool {
     last_anchoring(rows).is_ok_and(|(time_ms, _)| time_ms + DAY_MS <= now.0)
 }
 
-/// Returns the time of the last anchoring and the number of entries at that time.
+/// Returns the time at which a hash was last recorded on the ledger, and the number of audit entries at that time.
 fn last_anchoring(rows: &dyn RowStore) -> Result<(u64, u64)> {
     let row = rows.get(TABLE, &[])?;
     let numbers = row.and_then(|row| Some((row.get(..8)?.try_into().ok()?, row.get(8..)?.try_into().ok()?)));

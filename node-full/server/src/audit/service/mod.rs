@@ -73,7 +73,8 @@ impl AuditLog {
     pub fn refused(&self, actor: &str, action: &str, code: &str) {
         let mut state = self.lock();
         let key = (actor.to_owned(), action.to_owned(), code.to_owned());
-        // Past the limit, group further refusals by code only.
+        // Once `MAX_REFUSED` different keys are being counted, group further refusals by error code only, to limit
+        // memory use.
         let key = if state.refused.len() < MAX_REFUSED { key } else { (String::new(), "many".into(), code.into()) };
         let count = state.refused.entry(key).or_default();
         *count = count.saturating_add(1);
@@ -270,8 +271,8 @@ mod tests {
     }
 
     impl TamperCheck for std::result::Result<VerifiedExport, VerifyError> {
-        /// Returns true if verification failed or the result differs from the real log. The hash anchored on the ledger
-        /// would reveal a different head.
+        /// Returns true if the export fails verification, does not start at the first entry, or does not end with the
+        /// hash `head`. An auditor would notice a different final hash by comparing it with the one on the ledger.
         fn detects_tampering(&self, head: &Digest) -> bool {
             self.as_ref().map_or(true, |verified| verified.head != *head || verified.first != 0)
         }

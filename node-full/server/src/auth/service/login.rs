@@ -29,7 +29,8 @@ pub(crate) async fn authenticate(
     };
     entered.inspect_err(|fault| {
         let actor = match login {
-            // Log only existing names, because people sometimes type their password into the name field.
+            // Log the name only if such an account exists, because people sometimes type their password into the name
+            // field.
             LoginCredentials::Password { name, .. } if accounts.member_of(name).is_some() => name.as_str(),
             _ => "",
         };

@@ -27,8 +27,8 @@ pub struct OpenIdLoginRequest {
 pub struct OpenIdRedirect {
     /// The provider's authorization URL for this login.
     pub address: String,
-    /// A value that the provider sends back with the code. The page checks that it matches, to reject a code from
-    /// another login.
+    /// A value that the provider sends back with the authorization code. The page checks that it matches, to reject an
+    /// authorization code from another login.
     pub state: String,
 }
 
@@ -58,7 +58,7 @@ pub enum LoginCredentials {
     },
 }
 
-/// Written by hand, so that an error names the field that is missing or unknown.
+/// Deserializes a login. This is not derived, so that an error can name the field that is missing or unknown.
 impl<'de> Deserialize<'de> for LoginCredentials {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let mut fields = BTreeMap::<String, String>::deserialize(deserializer)?;

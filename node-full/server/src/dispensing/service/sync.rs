@@ -1,8 +1,8 @@
 //! Synchronizes patient records with the dispensings and returns on the ledger.
 //!
-//! A request updates its own record before it responds. A background task also reads the log from a stored cursor. It covers
-//! events that arrive after a crash or a timeout, and undos that were sent through another node. Updates are idempotent, so
-//! the two need no coordination.
+//! A request updates its own record before it responds. A background task also reads the log from a stored cursor. It
+//! covers events that arrive after a crash or a timeout, and undos that were sent through another node. Updates are
+//! idempotent, so requests and the background task need no coordination.
 
 use crate::{
     dispensing::service::actor::RequestActor,

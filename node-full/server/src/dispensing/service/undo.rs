@@ -1,8 +1,8 @@
-//! Reversing one dispensing, or a part of it, on the ledger and in the patient's record.
+//! Reverses one dispensing, or a part of it, on the ledger and in the patient's record.
 //!
-//! An undo (event kind 1006) reverses a pack's newest dispensing in full, and exists in every rules version. Any other
-//! reversal needs a return (event kind 1008), which requires rules version 3. On older chains such a request is
-//! rejected, because an undo would change the pack's quantity by the wrong amount.
+//! An `Undo` event reverses a pack's newest dispensing in full, and exists in every rules version. Any other reversal
+//! needs a `DispenseReturn` event, which requires rules version 3. On older chains such a request is rejected, because
+//! an undo would change the pack's quantity by the wrong amount.
 
 use super::{completed, scanned_pack, sync};
 use crate::{
@@ -82,7 +82,8 @@ pub(crate) async fn undo_items<S: ActionParams<Error = Problem> + Copy>(
     }
     let Some(SubmitStatus::Accepted(receipt)) = &done.acted else { return Ok((number::UNDO, done)) };
     if let Err(error) = block_in_place(|| sync::apply(services, &[receipt.index])) {
-        // The undo is on the ledger, and the background task updates the records as soon as it can.
+        // Updating the records failed, but the undo is already on the ledger. Only log the error, because the
+        // background task will retry the update.
         tracing::error!(code = error.code().as_str(), "patients' records were not updated after an undo");
     }
     Ok((event_with_receipt(services, receipt.index)?.0.head().kind, done))
@@ -122,7 +123,8 @@ impl ReversalRequest {
         let _held = services.outbox.hold(&[CanonicalItem::Pack(self.pack.clone())]).await?;
         let act = match block_in_place(|| self.plan(services, &call)) {
             Ok(act) => act,
-            // An attempt from before a restart may have reached the ledger since the check above.
+            // Planning can fail because this same request, sent before a restart, has reached the ledger since the
+            // check above. In that case, return its receipt instead of the error.
             Err(problem) => return call.sent_before(services)?.map(|(_, receipt)| receipt).ok_or(problem),
         };
         block_in_place(|| RequestActor::save(&*services.rows, &call, self.amount.is_some()))?;

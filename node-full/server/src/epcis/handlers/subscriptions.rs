@@ -103,7 +103,8 @@ fn find(app: &SharedState, context: &RequestContext, (name, id): &(String, Strin
     Ok(found.next().ok_or_else(not_found)?)
 }
 
-/// Returns the delivery trigger. The client must choose exactly one of streaming and a schedule; there is no default.
+/// Returns the delivery trigger. The client must request either streaming or a schedule, but not both; there is no
+/// default.
 pub(super) fn delivery_mode(is_stream: bool, schedule: Option<Schedule>) -> Result<DeliveryTrigger, Problem> {
     match (is_stream, schedule) {
         (true, None) => Ok(DeliveryTrigger::Stream),

@@ -64,7 +64,8 @@ impl MemberRequest<'_> {
         let role = role(kind)?;
         let sent =
             services.sent.send(&services.node, (self.caller.member, role), &body, commit_timeout(services)).await;
-        // An attempt from before a restart may have been committed in the meantime.
+        // If sending failed, look for this request on the ledger again. An attempt made before the node restarted may
+        // have been committed in the meantime, in which case the request succeeded.
         if sent.is_err()
             && let Some((_, receipt)) = self.sent_before(services)?
         {

@@ -52,8 +52,8 @@ impl InFlightEvents {
         if let Some(event) = self.waiting(node, &call) {
             match timeout(commit_timeout, node.submit(event)).await {
                 Err(_) => return Err(delay_reason(node)),
-                // An event from before a restart has already used this event's number, so sign the body again with a
-                // new number.
+                // The pending event's sequence number was taken by an event sent before the node restarted. Continue
+                // below, where the body is signed again with a new number.
                 Ok(Err(error)) if is_counter_error(&error) => {}
                 Ok(sent) => return self.finish(&call, sent),
             }

@@ -32,7 +32,8 @@ pub(crate) async fn submit(services: &Services, member: MemberId, event: Event) 
     let receipt = match services.node.submit(event).await {
         Ok(receipt) => receipt,
         Err(fault) => match LedgerIndex::new(&services.node.view()).event_index(&id)? {
-            // The event is already committed, so this is a retry.
+            // The submission failed, but the event is already on the ledger. The request is therefore a retry, so
+            // return the original receipt.
             Some(index) => event_with_receipt(services, index)?.1,
             None => return Err(Problem::from(fault).of_kind(kind)),
         },

@@ -91,8 +91,9 @@ impl Outbox {
     /// event.
     pub async fn hold(&self, items: &[CanonicalItem]) -> Result<ItemGuard<'_>> {
         if let Some(height) = self.interrupted {
-            // Wait for the block that the restart interrupted, because it may change these items. The outbox cannot
-            // tell, since a node without peers does not queue events before sending them.
+            // The node stopped in the middle of a block, and that block may change these items, so wait for it to be
+            // committed. Its events cannot be found in the outbox, because a node without peers does not queue events
+            // before sending them.
             let mut tip = self.node.ledger().tip();
             let _ = timeout(RESUME_TIMEOUT, tip.wait_for(|header| header.height() >= height)).await;
         }
@@ -136,7 +137,8 @@ impl Outbox {
         let acted = self.node.act_within(member, role, body, commit_timeout, &before_send).await;
         match &acted {
             Ok(SubmitStatus::Waiting(event)) => save(event)?,
-            // The node may be stopping, for example. Leave the event queued, because other validators may have it.
+            // The error is temporary (for example, the node is stopping). Leave the event queued, because other
+            // validators may have received it and may still commit it.
             Err(error) if !is_final(error) => {}
             _ => saved
                 .into_inner()
@@ -195,7 +197,8 @@ impl Outbox {
         all.sort_by_key(|waiting| waiting.event.head().counter);
         for waiting in all {
             if self.rows.get(OUTBOX, &waiting.event.head().id().0)?.is_none() {
-                // The original request got its outcome after the queue was read.
+                // The event has left the queue since the queue was read above, because the request that created it has
+                // finished.
                 continue;
             }
             if self.is_on_ledger(&waiting.event)? {
@@ -218,16 +221,18 @@ impl Outbox {
                 Ok(sent) => sent.map(|_| ()),
                 Err(_) => match self.skip_reason(&waiting.event)? {
                     Some(error) => Err(error),
-                    // There is still no quorum.
+                    // The submission timed out without a rejection, so there is still no quorum. Leave the event
+                    // queued.
                     None => continue,
                 },
             };
             match sent {
                 Ok(()) => self.remove(&waiting.event)?,
-                // The event was committed between the check and the submission.
+                // The submission failed, but the event is on the ledger: it was committed just after the `is_on_ledger`
+                // check in the first loop.
                 Err(_) if self.is_on_ledger(&waiting.event)? => self.remove(&waiting.event)?,
-                // The event's number is too far ahead, but becomes valid once the earlier events are committed. Signing
-                // it again could apply it twice.
+                // The event's sequence number is too far ahead, but becomes valid once the earlier events are
+                // committed. Leave the event queued as it is: if it were signed again, both copies could be applied.
                 Err(error) if node::is_counter_ahead(&error) => {}
                 Err(error) if node::is_counter_error(&error) || FIXED_BY_SIGNING_AGAIN.contains(&error.code()) => {
                     self.renew(waiting)
@@ -239,15 +244,16 @@ impl Outbox {
                     self.rows.put(changes)?;
                     refused.push((waiting.event, error));
                 }
-                // A temporary error, such as a full pool.
+                // The error is temporary, such as a full event pool. Leave the event queued for the next retry.
                 Err(_) => {}
             }
         }
         Ok(refused)
     }
 
-    /// Returns the error with which the newest state rejects `event`, if blocks were committed without it since its
-    /// resubmission. This check is needed because block proposers do not report the events that they drop.
+    /// Finds out why `event` is being left out of blocks, since block proposers do not report the events that they
+    /// drop. If a block has been committed since the event was resubmitted, checks the event against the newest state
+    /// and returns the error, if any.
     fn skip_reason(&self, event: &Event) -> Result<Option<NodeError>> {
         let resubmitted_at = self.resubmitted_at().get(&event.head().id()).copied();
         let height = chain::tip(&self.node.view())?.height();
@@ -265,8 +271,8 @@ impl Outbox {
         let head = waiting.event.head();
         let role = Role::ALL.into_iter().find(|role| *role as u8 == head.role.0).ok_or_else(broken)?;
         let body = EventBody::decode(head.kind, waiting.event.body()).map_err(|_| broken())?;
-        // Release the old event number for reuse. Otherwise hundreds of unused numbers could put all later events too
-        // far ahead to be accepted.
+        // Release the old event's sequence number for reuse. The rules refuse numbers that are too far ahead of the
+        // committed ones, so hundreds of unused numbers could block all later events.
         self.node.author().release_counter(head);
         let event = self.node.sign(head.member, role, &body)?;
         let mut changes = self.delete_changes(&waiting.event)?;

@@ -47,7 +47,8 @@ pub fn default_role(node: &Node, caller: &Caller, kind: EventKind, capacity: Opt
         let number = MemberRole(*role as u8);
         capacity.map_or_else(|| !kind.senders_of(number).is_empty(), |capacity| kind.allows(number, capacity))
     };
-    // Try the regulator role last, so that a member with several roles acts in its trade role.
+    // Try the regulator role last, so that a regulator that also has another role, such as pharmacy, acts in that other
+    // role by default.
     let mut roles = node.roles(caller.member)?.into_iter().rev().filter(allows).peekable();
     if roles.peek().is_none() {
         return Err(NodeError::new(Rule::EventSender));

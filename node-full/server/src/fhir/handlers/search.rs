@@ -59,7 +59,8 @@ pub(crate) async fn search_by_form(
     run_search(&app, &kind, &preferences, (&context, &raw_search), |found| fhir_response(&context, found))
 }
 
-/// Runs a search from a bundle entry. As with a form search, the search terms are encrypted in the next-page link.
+/// Runs a search that is an entry of a FHIR bundle. The search terms are encrypted in the next-page link, as they are
+/// for a search submitted as a form.
 pub(super) fn in_bundle(
     app: &AppState,
     preferences: &ClientPreferences,
@@ -131,7 +132,8 @@ impl RawSearch {
             let search = rest.fold(format!("{name}={value}"), |search, pair| search + "&" + pair);
             links.push(link("next", self.seal_if_hidden(app, search)?));
         }
-        // Older MedProof clients follow the first link whatever its relation, so they get no `self` link.
+        // Omit the `self` link for clients that ask for plain JSON. Older MedProof clients follow the first link
+        // whatever its relation, so they would mistake it for the `next` link.
         if !preferences.is_plain() {
             links.push(link("self", used.iter().map(|(_, pair)| *pair).collect::<Vec<_>>().join("&")));
         }

@@ -31,7 +31,8 @@ pub(crate) async fn commit(node: &Node, records: &PatientRecordStore, now: UnixM
                 continue;
             }
             if let Err(error) = commit_one(node, records, due).await {
-                // The member is suspended or has no key, so its other commitments would fail too.
+                // A failure usually means that the member is suspended or has no key. Its other commitments would fail
+                // too, so skip them in this run.
                 tracing::warn!(fault = %error, member = member.0, "commitments to records wait");
                 failed_members.insert(member);
             }
@@ -43,7 +44,7 @@ async fn commit_one(node: &Node, records: &PatientRecordStore, due: PendingCommi
     let roles = node.roles(due.member)?;
     let role = roles.into_iter().find(|role| matches!(role, Role::Hospital | Role::Pharmacy));
     let role = role.ok_or_else(|| NodeError::new(Rule::EventSender))?;
-    // The event has no request ID, because that would be a hash of the patient's record.
+    // Send the event without a request ID, because the ID would put a hash of the patient's record on the ledger.
     let act = Act::RecordCommit(RecordCommit { record: due.record, commitment: due.commitment });
     match node.submit_act(due.member, role, act).await {
         // `RecordPresent` counts as success: an earlier attempt reached the ledger, but this node crashed before it

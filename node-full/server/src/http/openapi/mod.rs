@@ -47,8 +47,8 @@ pub fn document() -> Value {
                 "description": "The refusal as a FHIR R4 `OperationOutcome`. Its `details.coding` has the stable code.",
                 "content": {
                     crate::fhir::handlers::FHIR_JSON: { "schema": { "type": "object" } },
-                    // Still listed because clients generated from an earlier OpenAPI document have a type for this
-                    // response.
+                    // Keep this media type in the list, because clients generated from an earlier OpenAPI document have
+                    // a type for it.
                     "application/problem+json": { "schema": { "$ref": "#/components/schemas/Problem" } },
                 },
             } },

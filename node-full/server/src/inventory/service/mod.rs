@@ -93,7 +93,8 @@ impl Inventory {
                 break;
             }
             if let Err(error) = state.add_all(index, &batch).and_then(|changes| self.write(changes)) {
-                // The cache is now ahead of the rows, so reload it next time.
+                // The update failed, so the cache may contain changes that were never stored. Discard it, so that the
+                // next call reloads it from the stored rows.
                 *guard = None;
                 return Err(error);
             }
@@ -164,8 +165,8 @@ impl InventoryState {
             }
             Act::Receive(_) => self.count(event, changes, |flow| flow.received += packs.len() as u64),
             Act::Dispense(_) => self.count(event, changes, |flow| flow.dispensed += packs.len() as u64),
-            // A return to a pack that had been emptied puts it back in stock. It counts as dispensed again when it is
-            // next emptied.
+            // A patient returned medicine to an empty pack, which puts the pack back in stock. Subtract it from the
+            // dispensed count; it is counted again when it is next emptied.
             Act::DispenseReturn(fields) if fields.left == 0 => {
                 self.count(event, changes, |flow| flow.dispensed = flow.dispensed.saturating_sub(1));
             }

@@ -85,5 +85,6 @@ fn opened_pack(index: &LedgerIndex<'_>, member: MemberId, pack: &PackId) -> Resu
     }))
 }
 
-/// Number of recent events searched for opened packs. Older packs can still be looked up by their code.
+/// Maximum number of recent events, per event kind, that are searched for partly dispensed packs. Packs opened before
+/// those events can still be looked up by scanning them.
 const MAX_EVENTS: usize = 10_000;

@@ -13,7 +13,7 @@ pub enum RowOutcome {
     New,
     /// It is already registered with the same data.
     Known,
-    /// It cannot be registered; an error in the preview's `refused` list gives the reason.
+    /// The row cannot be registered. An error in the preview's `refused` list gives the reason.
     Refused,
 }
 

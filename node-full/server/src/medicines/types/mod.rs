@@ -113,7 +113,8 @@ pub struct Product {
     pub random_serials: bool,
     /// The details that should be printed on its box.
     pub info: Option<MedicineInfo>,
-    /// `info` as an encoded message. The ledger holds its hash, which clients check before they show the names.
+    /// The binary encoding of `info`. The ledger holds the hash of this encoding, which clients check before they show
+    /// the product's names.
     pub info_message: Option<String>,
 }
 

@@ -274,8 +274,8 @@ impl DecodedRequest {
     }
 }
 
-/// Attaches an approval by `set`, without signatures, to `body` for a dry run. The rules check signatures last, so the
-/// dry run reveals any other problem before the validators start signing.
+/// Returns `body` with an approval that names the validator set `set` but has no signatures, for use in a dry run. The
+/// rules check signatures last, so the dry run reveals any other problem before the validators start signing.
 pub fn unsigned(body: &EventBody, set: &ValidatorSet) -> Result<EventBody> {
     let new = new_keys(body, set).map(|_| Signature([0; 64])).collect();
     with_approval(body, set, &[], new)
@@ -299,7 +299,7 @@ fn with_approval(
     Ok(body)
 }
 
-/// Returns the validator keys that `body` adds to the set `in_force`, in order.
+/// Returns the keys of the validators that `body` would add to the current validator set, `in_force`, in order.
 fn new_keys<'k>(body: &'k EventBody, in_force: &'k ValidatorSet) -> impl Iterator<Item = &'k PublicKey> {
     let change = match &body.act {
         Act::Validators(change) => Some(change),
@@ -350,7 +350,8 @@ fn unreadable(field: &str) -> NodeError {
     NodeError::new(Code::ApprovalUnreadable).with("cause", field)
 }
 
-/// Returns the last whole hour within a week of `now`, so that a retry produces the same request.
+/// Returns the expiry time for a new request: just under a week from `now`, rounded down to a whole hour so that a
+/// retry produces the same request.
 const fn expiry_ms(now: UnixMillis) -> u64 {
     let latest = now.0.saturating_add(WEEK_MS - CLOCK_SKEW_MS);
     latest - latest % HOUR_MS

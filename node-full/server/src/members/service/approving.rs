@@ -66,7 +66,8 @@ pub(crate) async fn send(
         return Err(Problem::new(Code::AccessMemberOther));
     }
     let body = request.approved(&request.read(&node.genesis().chain_id())?)?;
-    // Check the caller's right to use the role here, because the validators' signatures do not cover the role.
+    // The validators' signatures do not cover the role named in the request, so check here that the caller may act in
+    // that role.
     let needs_regulator = request.role() == Role::Regulator
         && kind::find(body.kind()).is_some_and(|kind| kind.senders_of(MemberRole(1)).contains('r'));
     if needs_regulator && !caller.staff.contains(&StaffRole::Regulator) {
@@ -81,7 +82,8 @@ pub(crate) async fn send(
     let event = node.author().sign_at(request.at(), request.not_after(), intent, body.to_bytes())?;
     match node.submit(event).await {
         Ok(receipt) => Ok(receipt),
-        // A concurrent request may have submitted the same event.
+        // The submission failed, but a concurrent request may have submitted the same event. If so, return that event's
+        // receipt.
         Err(error) => {
             existing_receipt(services, request, &body)?.ok_or_else(|| rejection_problem(error).of_kind(body.kind()))
         }

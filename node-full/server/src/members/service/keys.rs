@@ -6,11 +6,12 @@ use medproof_core::{header::UnixMillis, identity::MemberId, keys::KeyNumber, lea
 use medproof_ledger::{index::LedgerIndex, node::Node};
 use medproof_rules::body::{KeyRotate, NewKey};
 
-/// Stops a member from giving up its own last key, before the event is signed.
+/// Checks, before the event is signed, that a member is not giving up its own last key.
 ///
-/// Revoking the last key is always refused here, because the ledger rules refuse it only from version 3 on. Marking the
-/// last key as compromised is refused only if the chain has no other member, because another member must submit the
-/// approval of a replacement key.
+/// Revoking the last key is always refused here, because rules versions before 3 do not refuse it themselves.
+///
+/// Marking the last key as compromised is refused only if the chain has no other member. In that case nobody would be
+/// left to submit the event that registers a replacement key.
 pub(crate) fn protect_last(index: &LedgerIndex<'_>, member: MemberId, update: &KeyUpdate) -> Result<(), Problem> {
     let number = match update {
         KeyUpdate::Revoke { number } => *number,

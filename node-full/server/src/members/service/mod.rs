@@ -142,8 +142,8 @@ pub(crate) async fn change_keys(
         // Return early on a retry: rotating again would create another key.
         return Ok(ChangeOutcome::Recorded(recorded(&receipt)));
     }
-    // Skip this check for approval requests and let the ledger rules answer: rules versions 0 to 2 reply that no
-    // approval is needed.
+    // Stop a member from giving up its own last key. Approval requests skip this check and get the ledger rules' own
+    // error instead; under rules versions 0 to 2, that error says that no approval is needed.
     if member == call.caller.member && approval.is_none() {
         keys::protect_last(&LedgerIndex::new(&services.node.view()), member, &update)?;
     }

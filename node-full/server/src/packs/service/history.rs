@@ -25,7 +25,7 @@ use std::{collections::HashMap, num::NonZeroU16, rc::Rc};
 pub(crate) struct DispensingHistory {
     pub(crate) leaf: leaf::Pack,
     pub(crate) dispensings: Vec<DispensingEvent>,
-    /// The index in `dispensings` of the one that an undo event (kind 1006) would reverse.
+    /// The index in `dispensings` of the dispensing that an `Undo` event would reverse.
     undoable: Option<usize>,
 }
 
@@ -73,8 +73,8 @@ impl DispensingHistory {
         self.dispensings.iter().rev().find(|dispensing| dispensing.id == *id)
     }
 
-    /// Returns true if an undo event (kind 1006) would reverse `dispensing`, and `amount` is either `None` or the
-    /// amount that was dispensed.
+    /// Returns true if an `Undo` event would reverse `dispensing`, and `amount` is either `None` or the amount that was
+    /// dispensed.
     pub(crate) fn is_undo_exact(&self, dispensing: &DispensingEvent, amount: Option<NonZeroU16>) -> bool {
         let is_last =
             self.undoable.and_then(|at| self.dispensings.get(at)).is_some_and(|last| last.head == dispensing.head);
@@ -102,8 +102,8 @@ impl DispensingHistory {
         Ok(target)
     }
 
-    /// Returns an error code if an undo event (kind 1006) for the event kind `undone` would not reverse exactly the
-    /// dispensing that `caller` intends.
+    /// Checks that an `Undo` event would reverse exactly the dispensing that `caller` intends, and returns an error
+    /// code if it would not. `undone` is the event kind that the request asks to undo.
     pub(crate) fn undo_refusal(
         &self,
         rows: &dyn RowStore,
@@ -113,8 +113,8 @@ impl DispensingHistory {
     ) -> Result<Option<Code>> {
         let target = match self.default_target(rows, caller) {
             Ok(Some(target)) if target.head.member == caller.member => target,
-            // The caller's member has no dispensing to undo. Let the ledger rules refuse it, because they use the error
-            // codes that the European system (EMVS) expects.
+            // The caller's member has no dispensing to undo. Report no error here and let the ledger rules refuse the
+            // request, because they use the error codes that the European system (EMVS) expects.
             Ok(_) => return Ok(None),
             Err(error) if error.code() == Code::NodeUndoAmbiguous => return Ok(Some(error.code())),
             Err(error) => return Err(error),
@@ -156,8 +156,8 @@ impl<'a> HistoryReader<'a> {
         let steps = self.index.custody(&path)?;
         let before_last = if let Some(PriorState::Undo { quantity, .. }) = leaf.prior { Some(quantity) } else { None };
         let mut history = DispensingHistory { leaf, dispensings: Vec::new(), undoable: None };
-        // Units removed from the pack so far. The registration is read only if needed, because it is large and may be
-        // archived.
+        // `taken` counts the units removed from the pack so far. The pack's original quantity is read from its
+        // registration event only when needed, because that event is large and may be archived.
         let mut taken = 0_i64;
         for (at, (index, step)) in steps.iter().enumerate() {
             match step.entry().kind {
@@ -186,7 +186,7 @@ impl<'a> HistoryReader<'a> {
                 _ => {}
             }
         }
-        // The last dispensing can no longer be undone if the pack was put on hold or changed holder since.
+        // The last dispensing can no longer be undone if the pack has since been put on hold or changed holder.
         history.undoable = history.undoable.filter(|_| before_last.is_some());
         Ok(history)
     }

@@ -1,5 +1,5 @@
-//! Item checks that the node runs before the ledger rules. The rules cannot make them, because they need data from the
-//! request or the outbox.
+//! Checks on a request's items that the node runs before the ledger rules. They cannot be part of the rules, because
+//! they need data from the request or the outbox.
 
 use super::{PackAction, entry::ParsedItem, uses_outbox};
 use crate::{
@@ -56,8 +56,8 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             return Ok(history.undo_refusal(&*self.services.rows, self.call.caller, undone, entry.amount)?);
         }
         let Some(amount) = entry.amount.filter(|_| kind != number::DISPENSE_PARTLY) else { return Ok(None) };
-        // Let the ledger rules refuse the dispensing of an empty pack: their "already dispensed" error raises an alert,
-        // but the amount error below does not.
+        // Skip the amount check if the request dispenses an empty pack. The ledger rules then refuse it as "already
+        // dispensed", which raises an alert; the amount error below would not raise one.
         let left = index.quantity_left(pack)?.filter(|left| *left > 0 || kind != number::DISPENSE);
         Ok(left.is_some_and(|left| left != amount.get()).then_some(Code::RequestAmount))
     }

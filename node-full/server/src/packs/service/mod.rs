@@ -108,8 +108,8 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         }
         let problems: Vec<_> = entries.iter().map(|entry| entry.problem.clone()).collect();
         let sent = self.send_valid_items(entries).await;
-        // If sending failed, check again for an earlier attempt. One sent before a restart may have reached the ledger
-        // meanwhile and caused the refusal.
+        // If sending failed, look for this request on the ledger again. An attempt made before the node restarted may
+        // have been committed in the meantime, and may be the reason why this attempt was refused.
         if !matches!(sent, Ok(Some(_)))
             && let Some((event, receipt)) = call.sent_before(services)?
         {
@@ -159,6 +159,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             let order = in_body_order(&body);
             let sent = match self.lock_items(&order).await {
                 // Another request may have changed the packs' quantity or history while this one waited for the lock.
+                // If so, start over with the new state.
                 Ok(Some(_)) if self.depends_on_quantity(entries) && self.resolve_items(entries)?.0 != items => continue,
                 Ok(Some(held)) if uses_outbox(self.kind) => self.send_or_queue(&held, &body).await,
                 Ok(_held) => self.call.send(self.services, body, Some(self.capacity)).await.map(SubmitStatus::Accepted),

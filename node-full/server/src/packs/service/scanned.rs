@@ -1,5 +1,5 @@
-//! Resolves scans and compares a pack's printed data with the ledger, by applying core's verdict rules to the node's
-//! state.
+//! Resolves scans and compares a pack's printed data with the ledger, by applying the verdict rules of `medproof_core`
+//! to the node's state.
 
 use crate::{
     api::{names::product_text, problem::Problem},

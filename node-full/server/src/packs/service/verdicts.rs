@@ -62,7 +62,8 @@ impl VerdictContext<'_> {
         let (mut many, rest) = (self.settle(first)?, self.settle(second)?);
         many.settled.extend(rest.settled);
         if !many.contents.is_empty() || !rest.contents.is_empty() {
-            // Recount each unit's contents over both halves, using the code that was selected for each scan.
+            // A unit and its packs may have ended up in different halves of the list. Check the units' contents again
+            // over the whole list, using only the code that was selected for each scan.
             let codes: Vec<String> = many.settled.iter().filter_map(|settled| settled.code.clone()).collect();
             many.contents = self.settle_with_one_proof(&codes, &self::keys_for_scans(&codes)?)?.contents;
         }

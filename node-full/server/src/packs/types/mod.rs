@@ -81,7 +81,7 @@ pub struct PackActionResult {
     /// The event time, in ms since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_ms: Option<u64>,
-    /// `pending` if the event is not on the ledger yet because no quorum is reachable.
+    /// Set to `pending` if the event is not on the ledger yet because too few validators are reachable.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ledger: Option<String>,
     /// The event's kind.
@@ -145,7 +145,8 @@ pub struct WaitingEvent {
 pub struct VerdictList {
     /// One for each scan.
     pub verdicts: Vec<NodeVerdict>,
-    /// For a unit scanned with its packs: whether they match the contents recorded on the ledger.
+    /// The result of comparing the scanned packs with the unit's contents on the ledger, if a unit was scanned together
+    /// with its packs.
     pub contents: Value,
     /// The height of the block that the verdicts are based on.
     pub height: u64,
@@ -160,8 +161,8 @@ pub struct NodeVerdict {
     pub verdict: Map<String, Value>,
     /// The parsed scan, or null.
     pub reading: Value,
-    /// The kind of a queued event by which this node dispensed, quarantined or locked the item. Null unless such an
-    /// event is waiting to reach the ledger.
+    /// The kind of the dispensing, quarantine or lock event for this item that is queued at this node and has not
+    /// reached the ledger yet. Null if there is no such event.
     pub waiting: Option<u16>,
     /// The kind of the event that removed the pack from stock, if the caller's member can still undo it.
     pub undoable: Option<u16>,

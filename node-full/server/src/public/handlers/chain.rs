@@ -29,8 +29,8 @@ pub(crate) async fn anchor(State(app): State<SharedState>, context: RequestConte
     Ok(response::json(&chain::anchor_view(&app.node, &anchor, app.auth().clock.now())?))
 }
 
-/// Returns the update that takes a client from height `from` to the newest header. The client sends `size` only if its
-/// log size differs from the one in its header.
+/// Returns the update that takes a light client from height `from` to the newest header. The optional `size` parameter
+/// is the client's log size; it defaults to the log size in the header at height `from`.
 pub(crate) async fn update(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let form = negotiate(&context.headers, &[(ResponseFormat::Bytes, UPDATE), (ResponseFormat::Json, JSON)])?;
     let from = Height(context.optional("from")?.unwrap_or(0));

@@ -34,8 +34,8 @@ pub(crate) async fn file(State(app): State<SharedState>, context: RequestContext
     page.ok_or_else(|| Problem::new(Code::RequestPath))
 }
 
-/// Serves the trust anchor as the static file `anchor.mpanchor`. A user who loads a page from this node already trusts
-/// the node for the page's code, so the anchor can come from it too.
+/// Serves the trust anchor as the static file `anchor.mpanchor`. A user who loads a web page from this node already
+/// trusts the node to supply the page's scripts, so the node can supply the trust anchor too.
 fn anchor(app: &AppState, context: &RequestContext) -> Option<Response> {
     let name = Some(context.path.trim_start_matches('/')).filter(|name| *name == "anchor.mpanchor")?;
     StaticPages::default().with(name, app.node.anchors().in_use().to_bytes()).find(name, &context.headers)

@@ -44,7 +44,7 @@ pub(crate) async fn verify(
 }
 
 fn check_gln(text: Option<&str>) -> Result<(), Problem> {
-    // Skip the check digit, because the standard's own example has a wrong one.
+    // Do not validate the GLN's check digit, because the example in the GS1 standard itself has a wrong one.
     let is_valid = text.is_some_and(|text| text.len() == 13 && is_digits(text));
     if is_valid { Ok(()) } else { Err(parameter("reqGLN")) }
 }

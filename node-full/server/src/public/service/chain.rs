@@ -52,7 +52,7 @@ pub(crate) fn certified_header(node: &Node, height: Option<Height>) -> Result<Up
     let view = node.view();
     let header = find_header(&view, height)?;
     let certificate = view.certificate(header.height())?;
-    // The genesis header never has a certificate.
+    // Choose the error to report if the header has no certificate, as is always the case for the genesis header.
     let code = if header.height() < tip(&view)?.height() { Code::RequestNotFound } else { Code::ProofNoBlock };
     let certificate = certificate.ok_or_else(|| NodeError::new(code))?;
     Ok(Update { hand_overs: Vec::new(), header, certificate, consistency: None })

@@ -25,7 +25,8 @@ pub(crate) struct BucketProofContext {
 }
 
 impl BucketProofContext {
-    /// Looks up a product. Fails if its serials are guessable, because a bucket would not hide them.
+    /// Looks up a product. Fails if its serials are guessable, because a bucket proof would reveal them to anyone who
+    /// tries likely values.
     pub(crate) fn find(node: &Node, product: &ProductCode) -> Result<Self, Problem> {
         let view = node.view();
         let (product, leaf) =
@@ -83,7 +84,7 @@ pub(super) fn count_guessable<'k>(
         guessable += usize::from(match key {
             // Unknown products count as guessable too.
             LookupKey::Pack(pack) => !index.product(&pack.product)?.is_some_and(|(_, leaf)| leaf.random_serials),
-            // Cases and pallets have sequential numbers.
+            // Cases and pallets are numbered sequentially, so their numbers are always guessable.
             LookupKey::Unit(_) => true,
             _ => false,
         });

@@ -50,7 +50,8 @@ pub(crate) fn fork(services: &Services, bytes: &[u8], now: UnixMillis) -> Result
     let (view, height) = (services.node.view(), fork.height());
     let own = view.header(height).map_err(NodeError::from)?;
     let [(header, _), _] = fork.sides();
-    // For a height that this node has not reached yet, expect the validator set that signs the next block.
+    // The evidence must be signed by this chain's validator set at that height. If this node has not reached the height
+    // yet, use the validator set that will sign its next block.
     let next = chain::tip(&view)?.next_set_hash();
     let set_hash = own.as_ref().map_or(next, |own| own.set_hash());
     let is_ours = header.chain_id() == services.node.ledger().chain_id() && set_hash == fork.set().hash();
@@ -63,7 +64,8 @@ pub(crate) fn fork(services: &Services, bytes: &[u8], now: UnixMillis) -> Result
     Ok(SubmissionReceipt { id: file_alert(services, &alert)?, height: Some(height.0) })
 }
 
-/// Rejects a report that has free text where a code belongs, or longer lists than the web pages ever send.
+/// Rejects a report if its reason codes or proof look like free text, or if its lists are longer than any that the web
+/// pages send.
 fn validate_report(report: &SuspiciousPackReport) -> Result<(), Problem> {
     let refused = |cause| Err(Problem::new(Code::RequestBody).with("cause", cause));
     let is_short = report.reasons.iter().chain(&report.overall).all(|code| code.len() <= 64 && code.is_ascii());

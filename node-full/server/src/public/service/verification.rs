@@ -44,8 +44,9 @@ pub(crate) fn verify(
     let anchor = node.anchors().in_use();
     let proof = proofs::prove(node, &[&scan], Some(anchor.header().height()), quota)?;
     let settled = verdicts::for_receiver(&anchor, &scan, &proof, now)?;
-    // Refuse to answer from stale state, which may lack the pack or its recall. An old block alone does not prove
-    // staleness, because the heartbeat interval may be long: the next block must also be overdue.
+    // Refuse to answer from stale state, which may lack the pack or its recall. The state counts as stale only if the
+    // newest block is old and the next one is overdue. Age alone is not enough, because an idle chain may be configured
+    // to produce blocks rarely.
     let axes = &settled.verdict.axes;
     if axes.freshness != Some("fresh") && status::is_late(node, axes.age_ms.unwrap_or(0))? {
         return Err(Problem::new(Code::NodeOutdated));

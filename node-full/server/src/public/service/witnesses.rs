@@ -41,7 +41,8 @@ struct CosignRound {
 
 struct CosignFailure {
     fault: NodeError,
-    /// The log size that the witness saw at another node. The error no longer applies once this node reaches that size.
+    /// The log size that the witness has already seen from another node, if that is ahead of this node's log. The error
+    /// no longer applies once this node's log reaches that size.
     ends_at: Option<TreeSize>,
 }
 
@@ -169,7 +170,7 @@ impl Witness {
 
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
-/// Cosignatures are timestamped, so an unchanged log is cosigned again after this long.
+/// The interval at which an unchanged log is cosigned again, to keep the timestamps in its cosignatures recent.
 const RENEWAL_INTERVAL: Duration = Duration::from_secs(300);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 const MAX_ATTEMPTS: usize = 4;

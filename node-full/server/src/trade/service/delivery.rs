@@ -145,7 +145,8 @@ impl Shipment {
         if !is_known {
             return Err(parameter("advice"));
         }
-        // Packs that were cancelled or passed on since then are no longer expected.
+        // Expect only the packs that the ledger still assigns to this member. The others have since had their shipment
+        // cancelled, or have been passed on.
         let mut own = BTreeSet::new();
         for pack in packs {
             if holder(index, &pack)? == Some(member) {

@@ -27,8 +27,8 @@ use serde_json::{
     value::{RawValue, to_raw_value},
 };
 
-/// A page of trade steps with the same JSON form as [`TradeStepPage`](crate::trade::types::Trades). Each step is already
-/// serialised, because a parsed document can use 80 times as much memory as its text.
+/// A page of trade steps with the same JSON form as [`TradeStepPage`](crate::trade::types::TradeStepPage). Each step is
+/// already serialised, because a parsed document can use 80 times as much memory as its text.
 #[derive(Serialize)]
 pub(crate) struct SerializedTradePage {
     steps: Vec<Box<RawValue>>,
@@ -108,8 +108,8 @@ async fn submit_step(
     sent
 }
 
-/// Returns true if a failed step can never be accepted. Other validators may have a newer state and accept a step that
-/// this node rejected.
+/// Returns true if a failed step can never be accepted. A rejection by the ledger rules is permanent only on a node
+/// without peers, because other validators may have a newer state and still accept the step.
 fn is_permanent_failure(services: &Services, problem: &Problem) -> bool {
     match problem.known() {
         Some(Code::NodeStopped | Code::NodeQuorum | Code::NodeSlow) => false,

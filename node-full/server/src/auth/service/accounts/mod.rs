@@ -73,8 +73,8 @@ pub(crate) struct AuthenticatedUser {
 /// An administrator who changes accounts or API keys.
 pub(crate) struct Administrator<'a> {
     pub(crate) caller: &'a Caller,
-    /// Authenticates the request again under the write lock. If the administrator's account was closed in the meantime,
-    /// the request fails without changing anything.
+    /// A callback that authenticates the request again under the write lock. If the administrator's account was closed
+    /// in the meantime, the request fails without changing anything.
     pub(crate) reauthenticate: Box<dyn Fn() -> Result + Send + Sync + 'a>,
 }
 
@@ -231,13 +231,14 @@ impl AccountStore {
             LoginCredentials::Badge { badge } => self.by_badge(badge)?,
         };
         let stored = stored.filter(|stored| !stored.is_closed).ok_or_else(|| NodeError::new(Code::AccessLogin))?;
-        // Badge logins do not require a password change.
+        // Ask the user to change an initial password only if they logged in with it, and not with a badge.
         let is_initial = stored.is_initial && matches!(login, LoginCredentials::Password { .. });
         Ok(AuthenticatedUser { caller: stored.caller(), is_initial, account: stored })
     }
 
     /// Logs in a user identified by the OpenID provider. The first login finds the account by name and links it to the
-    /// subject. Later logins use only the subject, because a provider may reassign a name.
+    /// user's permanent identifier at the provider (the subject). Later logins use only that identifier, because a
+    /// provider may reassign a name.
     pub(crate) fn log_in_with_identity(
         &self,
         OpenIdIdentity { subject, name }: OpenIdIdentity,

@@ -1,4 +1,4 @@
-//! Converts an `LedgerIntent` (the ledger change that an EPCIS event maps to) into a ledger action.
+//! Converts a `LedgerIntent` (the ledger change that an EPCIS event maps to) into a ledger action.
 
 use crate::packs::service::action::{self, ActionParams};
 use medproof_basics::{

@@ -26,8 +26,8 @@ use medproof_rules::body::{Act, EventBody};
 use medproof_store::StoreView;
 use serde::{Deserialize, Serialize};
 
-/// A proof that the ledger holds a commitment to an EPCIS event. It contains the event itself, so the member decides
-/// who receives it.
+/// A proof that the ledger holds a commitment to an EPCIS event. The proof reveals the event itself, so the member that
+/// captured the event decides whom to share it with.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct AnchoringProof {

@@ -49,7 +49,7 @@ pub(crate) fn number_legacy_events(rows: &dyn RowStore, member: MemberId) -> Res
         }
     }
     earlier.sort();
-    // If this is interrupted, the next run assigns the same numbers.
+    // The numbering is deterministic, so if this loop is interrupted, the next run assigns the same numbers.
     for (part, first) in earlier.chunks(BATCH_SIZE).zip((1..).step_by(BATCH_SIZE)) {
         rows.put(part.iter().zip(first..).map(|((_, event), number)| row(member, number, event)).collect())?;
     }

@@ -9,7 +9,8 @@ use medproof_basics::{
     rows::{RowChange, RowStore},
 };
 
-/// One run of a capture job. It is recorded on disk as a crash until it is finished or dropped normally.
+/// One run of a capture job. Starting the run increments the job's crash count on disk. The increment is undone when
+/// the run finishes, or is dropped without a panic.
 pub(super) struct JobAttempt<'r> {
     rows: &'r dyn RowStore,
     /// The row that restores the earlier count.

@@ -69,8 +69,8 @@ pub struct CaptureService {
     node: Arc<Node>,
     rows: Arc<dyn RowStore>,
     member_locks: Mutex<HashMap<MemberId, Arc<AsyncMutex<()>>>>,
-    /// Makes jobs that were running during a crash retry one at a time, so that a second crash is blamed only on the
-    /// job that caused it.
+    /// A lock held while retrying a job that was running when the node crashed. Such jobs are retried one at a time, so
+    /// that a second crash is blamed only on the job that caused it.
     retry_lock: AsyncMutex<()>,
 }
 
@@ -168,7 +168,8 @@ impl CaptureService {
         let attempt = JobAttempt::begin(&*self.rows, &request, crashes)?;
         let document = match block_in_place(|| Self::check(bytes, request.proceed)) {
             Ok(document) => document,
-            // The document is invalid now, but an earlier version with different limits accepted it.
+            // The saved document no longer passes validation. This can happen if an earlier version of the node, with
+            // different limits, accepted it.
             Err(errors) => {
                 drop(attempt);
                 job.errors.extend(errors.iter().map(error_view));
@@ -214,8 +215,8 @@ impl CaptureService {
         rows
     }
 
-    /// Returns the events to plan. If an event ID is already in use, rejects the document and returns no events. In
-    /// `proceed` mode, leaves out only the conflicting events.
+    /// Returns the events to plan. If an event's ID is already in use, `proceed` mode leaves out only that event,
+    /// whereas `rollback` mode rejects the whole document and returns no events.
     fn prepare<'d>(
         &self,
         document: &'d Document<'d>,
@@ -240,7 +241,8 @@ impl CaptureService {
     ) -> Result {
         let mut from = 0;
         if let Some((plan, bundle)) = storage::plan(&*self.rows, request)? {
-            // Resend the same bytes, because other validators may already have them.
+            // An interrupted run of this job left signed events behind. Resend them unchanged, because other validators
+            // may already have them.
             if let Some(receipts) = self.send(bundle, true).await? {
                 block_in_place(|| self.store_part(request, prepared, plan, &receipts, &mut request.initial_job()))?;
             }

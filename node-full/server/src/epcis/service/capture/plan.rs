@@ -72,8 +72,8 @@ pub(super) struct PlannedEvent {
     /// The event kind of each ledger action, and its index in the bundle of signed events.
     #[serde(rename = "deeds")]
     actions: Vec<(u16, usize)>,
-    /// If this event produced no ledger action, the bundle index of the `DocumentStore` event that contains its
-    /// commitment.
+    /// The position in the signed bundle of the `DocumentStore` event that carries this EPCIS event's commitment. Only
+    /// set if the EPCIS event produced no ledger action of its own.
     carrier: Option<usize>,
 }
 
@@ -263,9 +263,9 @@ impl CapturePlanner<'_> {
         body::idempotency(self.request.member(), &event.key, &number.to_be_bytes())
     }
 
-    /// Returns the actions that the ledger already has for this event. Another of the member's nodes may have sent
-    /// them, or this node before it lost its data. They are reused because mapping the event again on the newer state
-    /// could give different actions.
+    /// Returns the actions that the ledger already has for this EPCIS event. They may have been sent by another of the
+    /// member's nodes, or by this node before it lost its data. They are reused because mapping the event again on the
+    /// newer state could give different actions.
     fn sent_before(&self, event: &PreparedEvent<'_>) -> Result<EventOutcome> {
         let (index, mut done) = (LedgerIndex::new(self.view), EventOutcome::default());
         for number in 0.. {
@@ -275,8 +275,8 @@ impl CapturePlanner<'_> {
             let found = index.event(place)?.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", "events"))?;
             let body = EventBody::decode(found.head().kind, found.body());
             done.kinds.push((found.head().kind.0, place.0));
-            // Count the event as anchored only if the commitment uses this node's salt. Otherwise this node could not
-            // prove it.
+            // Another node may have computed the commitment with a different salt, and this node cannot build a proof
+            // for such a commitment. Count the event as anchored only if the ledger has this node's own commitment.
             if body.is_ok_and(|body| body.documents.contains(&event.commitment())) {
                 done.anchored.get_or_insert(place.0);
             }

@@ -35,7 +35,7 @@ impl LedgerRegistry<'_> {
         }
     }
 
-    /// Returns true if the sender holds the item. Items in transit must be received first.
+    /// Returns true if the sender holds the item. An item in transit does not count as held until it has been received.
     fn holds(&self, whereabouts: &HolderAndLocation, status: StockStatus) -> bool {
         whereabouts.member == self.sender && status != StockStatus::InTransit
     }

@@ -32,8 +32,8 @@ pub struct SubscriptionCursor {
     report_if_empty: bool,
     /// The arrival number of the next event to read. Each member's events are numbered in order of arrival.
     next: u64,
-    /// The filter for a requested start time, as (start time, arrival number). An event with a lower arrival number is
-    /// skipped if it was recorded before the start time.
+    /// A filter for subscribers that requested a start time, as (start time, arrival number limit). An event is skipped
+    /// if its arrival number is below the limit and it was recorded before the start time.
     earlier: Option<(u64, u64)>,
     /// The next scheduled time.
     due_ms: Option<u64>,
@@ -164,7 +164,8 @@ impl SubscriptionCursor {
         Ok(batch)
     }
 
-    /// Returns the matching events among the next arrivals, and the arrival number at which to continue.
+    /// Scans the next events in order of arrival. Returns those that match the query, and the arrival number at which
+    /// the next scan should start.
     fn read_batch(
         &self,
         rows: &dyn RowStore,

@@ -240,7 +240,8 @@ impl SubscriptionService {
         let Some(named) = named_queries::find(&*self.rows, member, &subscription.query)? else {
             return Ok(self.delete(member, &subscription.id)?);
         };
-        // The host allowlist may have changed.
+        // Check the destination again, because the list of allowed hosts may have changed since the subscription was
+        // created.
         if !self.may_send_to(&subscription.dest) {
             return Err(NodeError::new(Code::RequestWebhook).into());
         }

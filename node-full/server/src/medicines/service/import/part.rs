@@ -175,8 +175,8 @@ impl ListPart {
         self.len() == 0
     }
 
-    /// Counts the import outcomes of this part's products and of its lots, skipping those that an earlier part also
-    /// contains.
+    /// Counts the import outcomes in this part, separately for products and for lots. Skips products and lots that also
+    /// appear in an earlier part.
     pub fn counts(&self, products: &[RowOutcome], lots: &[RowOutcome]) -> [OutcomeCounts; 2] {
         let first = self.products.iter().zip(products).filter(|(product, _)| !product.is_again);
         let lots = self.lots.iter().zip(lots).filter(|(lot, _)| !lot.is_again);

@@ -37,7 +37,7 @@ pub(crate) async fn register(
                     *done += count;
                     registered.height = registered.height.max(at);
                 }
-                // Stop on a server error. Importing the same list again submits the rest.
+                // Stop on a server error. The user can import the same list again to submit the remaining events.
                 Err(problem) if problem.status().is_server_error() => return Err(problem),
                 Err(problem) => registered.refused.push((row, problem)),
             }

@@ -91,7 +91,7 @@ fn report(node: &Node) -> Result<StatusReport> {
 fn peer_health(node: &NodeStatus, own: bool, height: u64, index: &LedgerIndex<'_>, language: Language) -> PeerHealth {
     let id = node.name.map(|name| name.to_string()).or_else(|| node.owner.validator.clone());
     let id: String = id.unwrap_or_default().chars().take(ID_DIGITS).collect();
-    // An unreadable name must not hide the node's status.
+    // Ignore errors when looking up the member's name, so that the node's status is still reported.
     let info = node.owner.member.and_then(|member| index.member(MemberId(member)).ok()?);
     let names = info.map(|info| {
         if language == Language::Chinese { [info.name_zh, info.name_en] } else { [info.name_en, info.name_zh] }

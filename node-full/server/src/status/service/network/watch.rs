@@ -59,10 +59,10 @@ fn signed_report(node: &Node) -> Result<SignedReport> {
     Ok(SignedReport::new(report(node)?, &claim, &validator_key(node.folder())?.key, member.as_ref()))
 }
 
-/// Loads which member and validator run each peer, so that peers can be named before they send a report.
+/// Loads the owner (member and validator) of each peer, so that peers can be named before they send a status report.
 ///
-/// Reads the network file and the owners saved from earlier reports, and returns the saved ones. If either source is
-/// missing, the node just shows fewer names.
+/// The owners come from the network file and from a saved copy of earlier reports; only the latter are returned. If
+/// either source is missing, the node just shows fewer names.
 fn load_owners(node: &Node) -> BTreeMap<String, NodeOwner> {
     let saved = folder::read(&node.folder().peers()).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
     let saved: BTreeMap<String, NodeOwner> = saved.unwrap_or_default();

@@ -220,7 +220,8 @@ impl OpenIdClient {
         }
         let userinfo: Map<String, Value>;
         let mut source = &claims.others;
-        // Most providers return this claim only from the userinfo endpoint.
+        // Most providers leave the claim with the user's name out of the ID token. In that case, fetch it from the
+        // userinfo endpoint.
         if let Some(endpoint) =
             service.userinfo_endpoint.as_ref().filter(|_| !source.get(claim).is_some_and(Value::is_string))
         {

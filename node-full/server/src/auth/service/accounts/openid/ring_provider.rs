@@ -60,7 +60,8 @@ fn rsa(parameters: &'static RsaParameters, key: &DecodingKey) -> Result<PublicKe
     let DecodingKeyKind::RsaModulusExponent { n, e } = key.kind() else {
         return Err(ErrorKind::InvalidKeyFormat.into());
     };
-    // Some providers write a leading zero byte, which `ring` refuses (RFC 7518, section 6.3.1.1).
+    // Some OpenID providers publish RSA key components with a leading zero byte. Strip it, because `ring` rejects it
+    // (RFC 7518, section 6.3.1.1).
     let trim = |number: &[u8]| number.iter().copied().skip_while(|byte| *byte == 0).collect();
     Ok(PublicKey::Rsa(parameters, RsaPublicKeyComponents { n: trim(n), e: trim(e) }))
 }
