@@ -121,14 +121,18 @@ fn other_commands_read_the_same_files() {
         let output = fixture.text(&["pack", "register", "--product", GTIN, "--lot", "L1", "--file", file], exit);
         output.lines().nth(1).unwrap_or_default().to_owned()
     };
-    assert_eq!(register(&fixture.file("a.txt", b"\xef\xbb\xbfSerial\r\nA1\r\nA2\r\n"), 0), "There are 2 of them.");
+    assert_eq!(register(&fixture.file("a.txt", b"\xef\xbb\xbfSerial\r\nA1\r\nA2\r\n"), 0), added(2));
     assert_eq!(
         register(&fixture.file("b.csv", format!("A3;L1;31.05.{}\r\n", calendar::expiry_year()).as_bytes()), 0),
-        "There are 1 of them."
+        added(1)
     );
     assert!(register(&fixture.file("c.csv", b"A4;L2\r\n"), 1).starts_with("From row 1 on"));
     assert_eq!(fixture.packs(), 3);
     register_sample_lists(&register);
+}
+
+fn added(count: usize) -> String {
+    format!("Packs added to lot L1 of Amoxicillin ({GTIN}): {count}.")
 }
 
 /// Tries to register each sample list from `cases/documents` (file names that start with `h`) as the serials of one
@@ -142,7 +146,7 @@ fn register_sample_lists(register: &dyn Fn(&str, i32) -> String) {
         // One sample lists medicines instead of serials, so it must be rejected.
         let is_serials = path.to_string_lossy().contains("serials");
         let output = register(&path.display().to_string(), i32::from(!is_serials));
-        assert!(!is_serials || output == "There are 2 of them.", "{}: {output}", path.display());
+        assert!(!is_serials || output == added(2), "{}: {output}", path.display());
         count += 1;
     }
     assert!(count > 0);

@@ -17,7 +17,7 @@ use serde_json::value::RawValue;
 use sha2::{Digest as _, Sha256};
 use std::collections::BTreeMap;
 
-/// A FHIR `FhirBundle`: several resources in one request.
+/// A FHIR `Bundle`: several resources in one request.
 #[derive(Debug)]
 pub struct FhirBundle {
     entries: Vec<FhirBundleEntry>,
@@ -47,7 +47,7 @@ struct EntryRequest {
 type ReferenceMap = BTreeMap<String, String>;
 
 impl FhirBundle {
-    /// Reads a `FhirBundle` of type `transaction` or `batch`.
+    /// Reads a FHIR `Bundle` of type `transaction` or `batch`.
     pub fn read(text: &str) -> Result<Self> {
         let members = element::members(text)?;
         let find = |name: &str| members.iter().find(|(member, _)| member == name).map(|(_, value)| value.get());
