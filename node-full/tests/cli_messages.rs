@@ -79,6 +79,38 @@ fn changes_say_what_was_done_and_to_what() {
 }
 
 #[test]
+fn refusals_name_the_scan_or_the_slip() {
+    let cli = CliFixture::new();
+    let _node = cli.run();
+    cli.add_medicine();
+    add_wholesaler(&cli);
+    let (pack, sscc) = (format!("(01){GTIN}(21)A"), "095040000000000011");
+    let register = format!("pack register --product {GTIN} --lot L1");
+    prints(&cli, &format!("{register} A1 A2 A2"), 1, "`A2` is given twice");
+    prints(&cli, &format!("{register} A1 A2 A2"), 1, "Error code: rules.event.body");
+    run(&cli, &format!("{register} A1 A2 A3"), 0);
+    run(&cli, &format!("pack dispense {pack}1"), 0);
+    let again = run(&cli, &format!("pack dispense {pack}1"), 1);
+    assert!(again.contains(&format!("Code: {pack}1")) && again.matches("Nothing was recorded").count() == 1, "{again}");
+    prints(&cli, &format!("pack lock {pack}3 {pack}9"), 1, &format!("2: {pack}9: "));
+    prints(&cli, &format!("unit pack --sscc {sscc} {pack}2 {pack}9"), 1, &format!("Code: {pack}9"));
+    run(&cli, &format!("unit pack --sscc {sscc} {pack}2"), 0);
+    run(&cli, "member suspend 3", 0);
+    prints(&cli, &format!("pack ship --to 3 {sscc}"), 1, "suspended");
+    run(&cli, "member resume 3", 0);
+    prints(&cli, &format!("pack ship --to 3 {sscc}"), 0, &format!("Shipped (00){sscc}"));
+    prints(&cli, &format!("query {pack}1 --purpose holder"), 0, "Day         Event");
+    prints(&cli, "member rename 3 --name-zh 示例 --name-en Example --gln 1234567890123", 1, "expected 8");
+    let medicine = "--name-zh 药 --name-en Medicine --holder Maker --form tablet --strength 1mg --pack-size 1";
+    let line = format!("medicine add --product 09504000059118 {medicine} --min-celsius 8 --max-celsius 2");
+    prints(&cli, &line, 1, "minimum storage temperature is above the maximum");
+    let validator = cli.json(&["validator", "own"])["key"].as_str().unwrap().to_owned();
+    prints(&cli, &format!("validator change --remove {validator} --for-approval v.json"), 1, "must remain");
+    prints(&cli, "lot add --product 1 --language zh", 2, "缺少必填参数 --lot");
+    prints(&cli, &format!("recall add --product {GTIN} --lot L1 --reason quality"), 0, "Use `--cause`");
+}
+
+#[test]
 fn drastic_changes_ask_first_on_a_terminal() {
     let cli = CliFixture::new();
     let _node = cli.run();

@@ -220,7 +220,7 @@ impl<'a> Event<'a> {
         if !errors.is_empty() {
             return Err(errors);
         }
-        let mut reader = EventReader { json: &json, context: &context, path: path, errors: &mut errors };
+        let mut reader = EventReader { json: &json, context: &context, path, errors: &mut errors };
         let event = reader.event(kind);
         match event {
             Some(event) if errors.is_empty() => Ok(Self { json, context, ..event }),

@@ -6,6 +6,7 @@ use super::{
     output::{CommandError, CommandOutput, INPUT_FILE, OutputMessage, Printer, Result},
     patient,
     serials::read_json,
+    table::table,
 };
 use clap::{Args, ValueEnum};
 use medproof_basics::{
@@ -130,11 +131,15 @@ impl QueryCommand {
             .lines
             .extend(settled.reading.as_ref().filter(|_| settled.verdict.reasons.contains(&READ_AS)).map(read_as));
         let timeline = node.get("/v1/timeline", &[("code", code)]).unwrap_or(Value::Null);
+        let mut rows = Vec::new();
         for step in timeline.get("steps").and_then(Value::as_array).into_iter().flatten() {
             let [day, role, kind] = ["day", "role", "kind"].map(|name| step.get(name).map(plain).unwrap_or_default());
             let [role, kind] =
                 [format!("role.{role}"), kind_code(&kind)].map(|code| context.output.title(&OutputMessage::new(code)));
-            answer.lines.push(format!("{day}  {kind}  {role}"));
+            rows.push([day, kind, role]);
+        }
+        if !rows.is_empty() {
+            answer.lines.extend(table(&context.output, "columns.timeline", rows));
         }
         if let Value::Object(members) = &mut answer.view {
             members.insert("timeline".into(), timeline);

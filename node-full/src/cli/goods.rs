@@ -4,8 +4,8 @@ use super::{
     CommandContext,
     labels::LabelResolver,
     node_client::NodeClient,
-    output::{CommandOutput, Result},
-    serials::CodeInputArgs,
+    output::{CommandOutput, Result, with_scans},
+    serials::{CodeInputArgs, prefix_ssccs},
 };
 use clap::Subcommand;
 use medproof_server::packs::types::goods::{NewLot, UnitContents};
@@ -65,7 +65,8 @@ impl UnitCommand {
             Self::Unpack { sscc, scans } => ("/v1/units/unpack", "done.unit-unpack", sscc, scans.read()?),
         };
         let (done, count) = (if items.is_empty() { "done.unit-empty" } else { done }, items.len());
-        let receipt = NodeClient::new(context)?.post(path, &[], &UnitContents { sscc: sscc.clone(), items })?;
+        let contents = UnitContents { sscc: sscc.clone(), items: prefix_ssccs(items) };
+        let receipt = with_scans(NodeClient::new(context)?.post(path, &[], &contents), &contents.items)?;
         Ok(context.output.recorded(done, &[("sscc", &sscc), ("count", &count)], receipt))
     }
 }

@@ -50,6 +50,9 @@ pub(super) fn explain(error: &clap::Error, language: Language) -> ExitCode {
         {
             cause = output.phrase("invalid.argument", &[("value", &cause), ("expected", &choices)]);
         }
+        if error.kind() == ErrorKind::MissingRequiredArgument {
+            cause = output.phrase("invalid.missing-arguments", &[("value", &cause)]);
+        }
         eprintln!("{}", output.render(&OutputMessage::new(Code::CliArguments.as_str()).with("cause", cause)));
     }
     ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2))

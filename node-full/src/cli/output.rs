@@ -94,7 +94,7 @@ impl Printer {
             (CommandError::Local(error), true) => self.view(&error.into()).to_string(),
             (CommandError::Local(error), false) => self.render_with_file(error),
             (CommandError::Refused(problem), true) => problem.to_string(),
-            (CommandError::Refused(problem), false) => refused_lines(problem).join("\n"),
+            (CommandError::Refused(problem), false) => self.refused_lines(problem).join("\n"),
         };
         eprintln!("{}", if self.is_json { printable_json(&text) } else { printable(&text) });
         ExitCode::FAILURE
@@ -111,6 +111,23 @@ impl Printer {
         let files = fault.values().iter().filter(|(name, _)| *name == INPUT_FILE);
         let files = files.map(|(_, path)| self.phrase("label.file", &[("path", path)]));
         [self.render(&fault.into())].into_iter().chain(files).collect::<Vec<_>>().join("\n")
+    }
+
+    /// Formats a problem, the scan that caused it, and each refused item if there are several.
+    fn refused_lines(&self, problem: &Value) -> Vec<String> {
+        let mut lines = vec![problem_text(problem)];
+        let items = problem.get("items").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
+        let subject = if let [item] = items { item } else { problem };
+        lines.extend(scan_of(subject).map(|code| self.phrase("label.scan", &[("code", &code)])));
+        if items.len() > 1 {
+            lines.extend(item_lines(problem));
+        }
+        // Print the error code only if the message asks the user to pass it on.
+        let code = problem.get("type").and_then(Value::as_str).unwrap_or_default();
+        if messages::render(code, &BTreeMap::new(), Language::English).next.contains("error code") {
+            lines.push(self.phrase("label.error-code", &[("code", &code)]));
+        }
+        lines
     }
 
     /// Renders a phrase in the user's language.
@@ -199,24 +216,51 @@ impl From<NodeError> for CommandError {
     }
 }
 
-/// Formats a problem and each of its refused items.
-fn refused_lines(problem: &Value) -> Vec<String> {
-    let mut lines = vec![problem_text(problem)];
-    lines.extend(item_lines(problem));
-    lines
-}
-
 /// Formats the refused items of a response, numbered from 1. A long list ends with a count of the rest.
 pub(crate) fn item_lines(answer: &Value) -> Vec<String> {
     let items = answer.get("items").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     let refused = items.iter().zip(1..).filter(|(item, _)| !is_done(item));
-    let mut lines: Vec<String> = refused.map(|(item, number)| format!("{number}: {}", item_text(item))).collect();
+    let line = |(item, number): (&Value, u32)| match scan_of(item) {
+        Some(scan) => format!("{number}: {scan}: {}", item_text(item)),
+        None => format!("{number}: {}", item_text(item)),
+    };
+    let mut lines: Vec<String> = refused.map(line).collect();
     let more = lines.len().saturating_sub(MAX_LINES);
     if more > 0 {
         lines.truncate(MAX_LINES);
         lines.push(format!("… +{more}"));
     }
     lines
+}
+
+/// Adds each refused item's scan to the response for a list of `scans`, so that messages can name it.
+pub(crate) fn with_scans(response: Result<Value>, scans: &[String]) -> Result<Value> {
+    let annotate = |mut response: Value| {
+        let items = response.get_mut("items").and_then(Value::as_array_mut).into_iter().flatten();
+        for (item, scan) in items.zip(scans).filter(|(item, _)| !is_done(item)) {
+            set_scan(item, scan);
+        }
+        let position = response.get("item").and_then(Value::as_u64).and_then(|index| usize::try_from(index).ok());
+        if let Some(scan) = position.and_then(|position| scans.get(position)) {
+            set_scan(&mut response, scan);
+        }
+        response
+    };
+    match response {
+        Err(CommandError::Refused(problem)) => Err(CommandError::Refused(annotate(problem))),
+        other => other.map(annotate),
+    }
+}
+
+fn set_scan(problem: &mut Value, scan: &str) {
+    if let Value::Object(fields) = problem {
+        fields.entry("scan").or_insert_with(|| scan.into());
+    }
+}
+
+/// Returns the scan that [`with_scans`] added, with its field separators as spaces.
+fn scan_of(problem: &Value) -> Option<String> {
+    Some(problem.get("scan")?.as_str()?.replace('\u{1d}', " "))
 }
 
 /// The key under which an error stores the path of the input file that caused it.

@@ -7,7 +7,7 @@ use super::{
     dispensing,
     labels::LabelResolver,
     node_client::NodeClient,
-    output::{CommandOutput, OutputMessage, Printer, Result, is_done, item_lines},
+    output::{CommandOutput, OutputMessage, Printer, Result, is_done, item_lines, with_scans},
     progress,
     serials::{self, CodeInputArgs},
 };
@@ -243,7 +243,7 @@ impl PackActionArgs {
         mut query: Vec<(&'static str, String)>,
         question: Option<(ConfirmationArgs, &str)>,
     ) -> Result<CommandOutput> {
-        let scans = self.scans.required()?;
+        let scans = serials::prefix_ssccs(self.scans.required()?);
         query.extend(optional_param("site", self.site));
         query.extend(optional_param("as", self.role));
         let query: Vec<(&str, &str)> = query.iter().map(|(name, value)| (*name, value.as_str())).collect();
@@ -255,7 +255,7 @@ impl PackActionArgs {
         let bar = progress::bar(scans.len() as u64);
         let mut responses = Vec::new();
         for part in scans.chunks(MAX_ITEMS_PER_REQUEST) {
-            responses.push(node.post(&path, &query, &part)?);
+            responses.push(with_scans(node.post(&path, &query, &part), part)?);
             bar.inc(part.len() as u64);
         }
         bar.finish_and_clear();

@@ -100,6 +100,9 @@ impl RecallCommand {
                 SEVERITY.warn_if_unknown(output, "--severity", Some(severity));
                 DEPTH.warn_if_unknown(output, "--depth", Some(depth));
                 LOT_HOLD_REASON.warn_if_unknown(output, "--reason", Some(reason));
+                if reason != 0 && matches!(measure, RestrictionAction::Recall | RestrictionAction::Withdraw) {
+                    output.note(&output.phrase("invalid.recall-reason", &[]));
+                }
                 let label = LabelResolver::new(context).lot(&target.product, target.lot.as_deref());
                 let (done, question) = phrase_keys(measure);
                 if let Some(question) = question {

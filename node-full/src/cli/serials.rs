@@ -7,7 +7,10 @@ use medproof_basics::{
     error::{NodeError, Result},
     folder, json,
 };
-use medproof_core::{hash::sha256, identity::Lot};
+use medproof_core::{
+    hash::sha256,
+    identity::{Lot, check_mod10},
+};
 use medproof_lists::{Code as ListCode, ListReadOptions, product_text};
 use medproof_server::medicines::service::import;
 use serde::de::DeserializeOwned;
@@ -59,6 +62,12 @@ impl CodeInputArgs {
         let codes = self.read()?;
         if codes.is_empty() { Err(NodeError::new(Code::CliNoCodes)) } else { Ok(codes) }
     }
+}
+
+/// Adds the identifier `(00)` to each bare SSCC, which is the form that `--sscc` takes. No valid scan is 18 digits long.
+pub(super) fn prefix_ssccs(codes: Vec<String>) -> Vec<String> {
+    let is_sscc = |code: &str| code.len() == 18 && check_mod10(code).is_ok();
+    codes.into_iter().map(|code| if is_sscc(&code) { format!("(00){code}") } else { code }).collect()
 }
 
 /// Derives `count` serials of 16 letters and digits (80 bits each), which cannot be guessed without `seed`.

@@ -30,7 +30,10 @@ use medproof_core::{
     leaf,
 };
 use medproof_ledger::{index::LedgerIndex, node::Node};
-use medproof_rules::body::{Act, ProductAlias, ProductChange, ProductRegister};
+use medproof_rules::{
+    Rule,
+    body::{Act, ProductAlias, ProductChange, ProductRegister},
+};
 
 /// Parameters of a medicine search.
 pub(crate) struct MedicineQuery<'a> {
@@ -84,6 +87,7 @@ pub(crate) async fn register(
         return Err(parameter("issuer"));
     }
     let random_serials = medicine.random_serials.unwrap_or_default();
+    check_limits(&medicine)?;
     let info = medicine.into_info(None);
     let registered = MedicineInfo::from(&info);
     let recorded =
@@ -201,6 +205,7 @@ fn has_words(
 /// the storage limits are not reset by accident.
 fn change_action(index: &LedgerIndex<'_>, medicine: NewMedicine) -> Result<Act, Problem> {
     let product = names::product(&medicine.product)?;
+    check_limits(&medicine)?;
     // If `product` is an alias or is unknown, the ledger rules will reject the change later.
     let current = index.product(&product)?.filter(|(canonical, _)| *canonical == product);
     let is_random = current.is_some_and(|(_, leaf)| leaf.random_serials);
@@ -210,6 +215,14 @@ fn change_action(index: &LedgerIndex<'_>, medicine: NewMedicine) -> Result<Act, 
         info: medicine.into_info(index.product_info(&product)?),
         product,
     }))
+}
+
+/// Names a reversed temperature range, which the rules would only report as a malformed event.
+fn check_limits(medicine: &NewMedicine) -> Result<(), Problem> {
+    if medicine.limits.flatten().is_some_and(|limits| limits.min_decicelsius > limits.max_decicelsius) {
+        return Err(Problem::new(Rule::EventBody).because("invalid.temperature-range"));
+    }
+    Ok(())
 }
 
 /// Maximum number of products in one response.

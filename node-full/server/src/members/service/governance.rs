@@ -44,6 +44,9 @@ pub(crate) fn propose_validators(
     });
     let mut validators: Vec<Validator> = validators.collect::<Result<_, Problem>>()?;
     validators.sort_by_key(|validator| validator.key);
+    if validators.is_empty() {
+        return Err(parameter("validators").because("invalid.no-validators"));
+    }
     let set = ValidatorSet::new(validators).map_err(|_| parameter("validators"))?;
     if set == chain::signing_set(&services.node.view())? {
         return Err(Problem::new(Rule::GovernanceSame));

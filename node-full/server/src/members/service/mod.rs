@@ -10,7 +10,7 @@ pub(crate) mod keys;
 
 use crate::{
     access::Caller,
-    api::{names::parameter, problem::Problem},
+    api::{invalid, names::parameter, problem::Problem},
     events::{
         service::{
             call::{MemberRequest, recorded},
@@ -29,7 +29,7 @@ use medproof_basics::{
 };
 use medproof_core::{
     header::UnixMillis,
-    identity::MemberId,
+    identity::{MemberId, check_mod10},
     info::MemberInfo,
     keys::{KeyNumber, PublicKey, Signature},
     leaf::{Leaf, MemberState},
@@ -96,12 +96,26 @@ pub(crate) async fn admit(
     let act = Act::MemberAdmit(MemberAdmit {
         member: MemberId(new.member),
         roles: Role::bits(&new.roles),
-        info: MemberInfo { name_zh: new.name_zh, name_en: new.name_en, gln: new.gln, domains: new.domains },
+        info: MemberInfo {
+            name_zh: new.name_zh,
+            name_en: new.name_en,
+            gln: checked_gln(new.gln)?,
+            domains: new.domains,
+        },
         key: parse_public_key(&new.key)?,
         key_signature: parse_signature(&new.signature)?,
         approval: None,
     });
     submit(services, call, act, approval).await
+}
+
+/// Refuses a 13-digit GLN with a wrong check digit. Other text passes, because the ledger stores the field as free text.
+fn checked_gln(gln: String) -> Result<String, Problem> {
+    let is_valid = |gln: &str| check_mod10(gln).is_ok();
+    if gln.len() == 13 && gln.bytes().all(|byte| byte.is_ascii_digit()) && !is_valid(&gln) {
+        return Err(invalid::numeric_code("gln", &gln, "GLN", "13", is_valid));
+    }
+    Ok(gln)
 }
 
 /// Changes a member's information, roles or status.
@@ -117,9 +131,10 @@ pub(crate) async fn change(
         Ok::<_, Problem>(MemberStatusChange { member, reason, approval: None })
     };
     let act = match update {
-        MemberUpdate::Info { name_zh, name_en, gln, domains } => {
-            Act::MemberChange(MemberChange { member, info: MemberInfo { name_zh, name_en, gln, domains } })
-        }
+        MemberUpdate::Info { name_zh, name_en, gln, domains } => Act::MemberChange(MemberChange {
+            member,
+            info: MemberInfo { name_zh, name_en, gln: checked_gln(gln)?, domains },
+        }),
         MemberUpdate::Roles { roles } => {
             Act::MemberRoles(MemberRoles { member, roles: Role::bits(&roles), approval: None })
         }

@@ -15,7 +15,11 @@ use crate::{
 };
 use medproof_core::identity::Serial;
 use medproof_ledger::proofs::check_scan_count;
-use medproof_rules::body::{Act, LotRelease, PackRegister};
+use medproof_rules::{
+    Rule,
+    body::{Act, LotRelease, PackRegister},
+};
+use std::collections::HashSet;
 
 /// Releases a lot.
 pub(crate) async fn release_lot(
@@ -36,6 +40,10 @@ pub(crate) async fn register_packs(
 ) -> Result<LedgerReceipt, Problem> {
     let RegisterPacksRequest { product, lot, quantity, serials } = request;
     check_scan_count(serials.len())?;
+    let mut seen = HashSet::new();
+    if let Some(twice) = serials.iter().find(|serial| !seen.insert(*serial) && Serial::new(serial).is_ok()) {
+        return Err(Problem::new(Rule::EventBody).because("invalid.duplicate-serial").with("value", twice));
+    }
     let serials: Result<Vec<_>, _> = serials.iter().map(|serial| Serial::new(serial)).collect();
     let serials = serials.map_err(|_| parameter("serials"))?;
     let packs = PackRegister { product: names::product(&product)?, lot: names::lot(&lot)?, quantity, serials };
