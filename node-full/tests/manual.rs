@@ -5,7 +5,7 @@ use medproof_tests::{calendar, report};
 use std::{fs, path::Path, process::Command};
 
 /// The pages in reading order. `LANGUAGE` is a placeholder for the language suffix.
-const PAGES: [&str; 7] = [
+const PAGES: [&str; 8] = [
     "README.LANGUAGE.md",
     "docs/lists.LANGUAGE.md",
     "docs/patients.LANGUAGE.md",
@@ -13,6 +13,7 @@ const PAGES: [&str; 7] = [
     "docs/operate.LANGUAGE.md",
     "docs/scenario.LANGUAGE.md",
     "docs/network.LANGUAGE.md",
+    "docs/supply_chain.LANGUAGE.md",
 ];
 
 /// Prefixes of the commands to skip, because other checks cover them or because they would modify the machine.
@@ -20,7 +21,9 @@ const SKIPPED_PREFIXES: [&str; 3] = ["cargo ", "sudo ", "curl -s https://NODE"];
 
 /// Setup steps that the manual describes only in prose, as (command prefix, shell code). The shell code runs before the
 /// first command that starts with the prefix.
-const SETUP_STEPS: [(&str, &str); 17] = [
+const SETUP_STEPS: [(&str, &str); 19] = [
+    ("medproof --data C pack receive", "catch_up C B"),
+    ("medproof --data D pack receive", "catch_up D C"),
     (
         "medproof --data A join",
         r#"read a b c d e < <(python3 -c 'import socket
@@ -107,6 +110,15 @@ typed() {
         *"keys new"*) cp said keys ;;
     esac
     if [ $code != "$2" ]; then echo "$1: $3"; echo "ended with $code instead of $2:"; cat said; exit 1; fi
+}
+height() {
+    medproof --data "$1" --json status |
+        python3 -c 'import json, sys; print(*(node["height"] for node in json.load(sys.stdin)["nodes"] if node["own"]))'
+}
+# Waits until the first node has the second node's newest block.
+catch_up() {
+    local target=$(height "$2")
+    for _ in {1..300}; do [ "$(height "$1")" -ge "$target" ] && return; sleep 0.2; done
 }
 serves() {
     eval "$2" > log 2>&1 < /dev/null &
