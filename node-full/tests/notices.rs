@@ -54,3 +54,21 @@ async fn recall_notice_proves_sender_date_and_reason() {
     assert_eq!(server.call("POST", "/v1/recalls", Some(&regulator), &lift).await.status, StatusCode::CREATED);
     assert_eq!(server.call("GET", &uri, None, "").await.status, StatusCode::NOT_FOUND, "lifted");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn anyone_can_list_the_lots_that_are_recalled_now() {
+    let server = TestNode::stocked(2).await;
+    let uri = format!("/v1/recalled-lots?product={GTIN}");
+    assert_eq!(server.call("GET", &uri, None, "").await.json(), json!({ "lots": [] }));
+
+    let regulator = server.token(&[StaffRole::Regulator], PurposeOfUse::Hoperat);
+    for (measure, lots) in [("lock", &[][..]), ("unlock", &[]), ("recall", &["L1"]), ("lift", &[])] {
+        let body = json!({ "measure": measure, "product": GTIN, "lot": "L1" }).to_string();
+        let response = server.call("POST", "/v1/recalls", Some(&regulator), &body).await;
+        assert_eq!(response.status, StatusCode::CREATED, "{measure}: {}", response.text());
+        assert_eq!(server.call("GET", &uri, None, "").await.json(), json!({ "lots": lots }), "{measure}");
+    }
+
+    let unknown = server.call("GET", "/v1/recalled-lots?product=09504000000019", None, "").await;
+    assert!(unknown.status.is_client_error(), "{}", unknown.text());
+}

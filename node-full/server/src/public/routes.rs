@@ -13,7 +13,7 @@ use crate::{
         handlers::{bundle, chain, link, notice, page, product, proof, tile, timeline, verification},
         types::{
             chain::{AnchorView, HeaderView, UpdateView},
-            proof::{BucketView, BundleView, ProofRequest, ProofView, Timeline},
+            proof::{BucketView, BundleView, ProofRequest, ProofView, RecalledLots, Timeline},
             verification::{ConnectivityResponse, VerificationResponse},
         },
     },
@@ -109,6 +109,11 @@ pub(crate) const ROUTES: &[Route] = &[
             HAVE,
         ])
         .produces(&[NOTICE]),
+    Route::get("/v1/recalled-lots", |method| on(method, product::recalled_lots))
+        .summary("Lists a product's recalled or withdrawn lots, without proof")
+        .public(RateClass::Query)
+        .query(&[required("product", "GTIN-14, or scheme:code")])
+        .returns::<RecalledLots>(),
     Route::get("/v1/products/{scheme}/{code}", |method| on(method, product::product))
         .summary("Returns a product's information with its proof")
         .public(RateClass::Query)

@@ -4,7 +4,7 @@ use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext},
+        request::{self, RequestContext, parameter},
         response::{self, JSON, PROOF, ResponseFormat, negotiate},
     },
     public::service::products,
@@ -28,4 +28,13 @@ pub(crate) async fn product(
         return Ok(response::message(&proof, PROOF));
     }
     Ok(response::json(&products::find(&app.node, &code)?))
+}
+
+/// Lists a product's recalled or withdrawn lots.
+pub(crate) async fn recalled_lots(
+    State(app): State<SharedState>,
+    context: RequestContext,
+) -> Result<Response, Problem> {
+    let code = request::product(context.text("product").ok_or_else(|| parameter("product"))?)?;
+    Ok(response::json(&products::recalled_lots(&app.node, &code)?))
 }

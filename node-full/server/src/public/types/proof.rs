@@ -120,3 +120,10 @@ pub struct TimelineUnit {
     /// Their running hash, hexadecimal.
     pub hash: String,
 }
+
+/// The recalled or withdrawn lots of a product. The list has no proof: a client proves each lot before it shows it.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct RecalledLots {
+    /// At most 100 lot numbers, latest expiry first.
+    pub lots: Vec<String>,
+}
