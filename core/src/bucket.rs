@@ -12,7 +12,7 @@
 use crate::{
     certificate::Certificate,
     encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat},
-    handover::{HandOver, get_hand_overs, put_hand_overs},
+    handover::{ValidatorSetChange, get_hand_overs, put_hand_overs},
     header::Header,
     identity::ProductCode,
     state::{BucketProof, Prefix},
@@ -34,7 +34,7 @@ pub struct Bucket {
     /// The path prefix shared by all packs in the bucket.
     pub prefix: Prefix,
     /// The validator set changes that lead up to `header`.
-    pub hand_overs: Vec<HandOver>,
+    pub hand_overs: Vec<ValidatorSetChange>,
     /// The header that the leaves are proved against.
     pub header: Header,
     /// The quorum certificate over the header.

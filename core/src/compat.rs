@@ -13,12 +13,12 @@ pub(crate) mod in_client {
     pub use crate::client::RecordVerification as RecordAnswer;
     pub use crate::client::SellerFailureReason as SellerDoubt;
     pub use crate::client::SellerVerdict as Seller;
-    pub use crate::client::UnitScanCoverage as Contents;
+    pub use crate::client::UnitScanCount as Contents;
 }
 
 pub(crate) mod in_custody {
     pub use crate::custody::CustodyChain as Chain;
-    pub use crate::custody::CustodyHead as Custody;
+    pub use crate::custody::CustodyChainHead as Custody;
     pub use crate::custody::CustodyStep as Step;
 }
 
@@ -33,8 +33,8 @@ pub(crate) mod in_encoding {
 
 pub(crate) mod in_facts {
     pub use crate::facts::LeafSource as Source;
+    pub use crate::facts::LedgerDataForScan as Facts;
     pub use crate::facts::ProofCoverageError as ProofGap;
-    pub use crate::facts::ScanLedgerData as Facts;
     pub use crate::facts::UncoveredPathError as Gap;
 }
 
@@ -107,21 +107,23 @@ pub(crate) mod in_scan_write {
 }
 
 pub(crate) mod in_state {
+    pub use crate::state::InMemoryTree as MemoryTree;
     pub use crate::state::PathLookupResult as Lookup;
     pub use crate::state::ProofTerminalNode as End;
     pub use crate::state::StateProofError as StateError;
     pub use crate::state::SubtreeLeafIter as Leaves;
-    pub use crate::state::TerminalContents as Terminal;
+    pub use crate::state::TerminalNodeContents as Terminal;
 }
 
 pub(crate) mod in_verdict {
+    pub use crate::verdict::BlockHeightAndTime as AsOf;
     pub use crate::verdict::ExpiryStatus as Expiry;
     pub use crate::verdict::IdentifierStatus as Identifier;
     pub use crate::verdict::IssuerDetails as Issuer;
     pub use crate::verdict::ItemLevel as Level;
     pub use crate::verdict::MatchOutcome as Match;
     pub use crate::verdict::PrintedDataComparison as Agreement;
-    pub use crate::verdict::ProofSourceMode as Mode;
+    pub use crate::verdict::ProofOrigin as Mode;
     pub use crate::verdict::ResolvedVerdict as Settled;
     pub use crate::verdict::StatesByLevel as States;
     pub use crate::verdict::TrustStatus as Trust;
@@ -130,4 +132,17 @@ pub(crate) mod in_verdict {
 pub(crate) mod in_notice {
     pub use crate::notice::RecallDetails as Measure;
     pub use crate::notice::RecallNotice as Notice;
+}
+
+pub(crate) mod in_event {
+    pub use crate::event::EventHeader as EventHead;
+}
+
+pub(crate) mod in_handover {
+    pub use crate::handover::ValidatorSetChange as HandOver;
+}
+
+pub(crate) mod in_log {
+    pub use crate::log::InMemoryLog as MemoryLog;
+    pub use crate::log::LogNodeSource as LogNodes;
 }

@@ -24,14 +24,14 @@ use alloc::vec::Vec;
 /// The head of a custody chain, as stored in a leaf: the event count and the running hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a count and a hash")]
-pub struct CustodyHead {
+pub struct CustodyChainHead {
     /// Number of events.
     pub events: u32,
     /// Running hash.
     pub hash: Digest,
 }
 
-impl CustodyHead {
+impl CustodyChainHead {
     /// The head of an empty chain.
     pub const START: Self = Self { events: 0, hash: Digest::ZERO };
 
@@ -63,7 +63,7 @@ pub enum CustodyStep {
     Own(LogEntry),
     /// An event in which the item joins or leaves a unit. Encoded as 1 ‖ unit path 32 ‖ unit events u32 ‖ unit hash 32
     /// ‖ entry 39.
-    Unit(Path, CustodyHead, LogEntry),
+    Unit(Path, CustodyChainHead, LogEntry),
 }
 
 impl CustodyStep {
@@ -74,7 +74,7 @@ impl CustodyStep {
         }
     }
 
-    fn after(&self, custody: &CustodyHead) -> CustodyHead {
+    fn after(&self, custody: &CustodyChainHead) -> CustodyChainHead {
         match self {
             Self::Own(entry) => custody.after(entry),
             Self::Unit(path, unit, entry) => custody.after_unit(path, unit, entry),
@@ -89,13 +89,13 @@ pub struct CustodyChain(pub Vec<CustodyStep>);
 
 impl CustodyChain {
     /// Replays the steps and returns the resulting head.
-    pub fn replay(&self) -> CustodyHead {
-        self.0.iter().fold(CustodyHead::START, |custody, step| step.after(&custody))
+    pub fn replay(&self) -> CustodyChainHead {
+        self.0.iter().fold(CustodyChainHead::START, |custody, step| step.after(&custody))
     }
 
     /// Returns the initial head, followed by the head after each step.
-    pub(crate) fn heads(&self) -> Vec<CustodyHead> {
-        let mut head = CustodyHead::START;
+    pub(crate) fn heads(&self) -> Vec<CustodyChainHead> {
+        let mut head = CustodyChainHead::START;
         let mut heads = Vec::with_capacity(self.0.len() + 1);
         heads.push(head);
         for step in &self.0 {
@@ -134,7 +134,7 @@ impl WireFormat for CustodyChain {
                 0 => CustodyStep::Own(LogEntry::get(reader)?),
                 1 => CustodyStep::Unit(
                     Path::new(reader.array()?),
-                    CustodyHead { events: reader.u32()?, hash: Digest::get(reader)? },
+                    CustodyChainHead { events: reader.u32()?, hash: Digest::get(reader)? },
                     LogEntry::get(reader)?,
                 ),
                 _ => return Err(DecodeError::Value),
@@ -176,29 +176,29 @@ mod tests {
     #[test]
     fn a_replayed_chain_ends_at_the_leaf() {
         let path = Path::new([5; 32]);
-        let unit = CustodyHead::START.after(&entry(1)).after(&entry(2));
+        let unit = CustodyChainHead::START.after(&entry(1)).after(&entry(2));
         let steps =
             vec![CustodyStep::Own(entry(1)), CustodyStep::Unit(path, unit, entry(2)), CustodyStep::Own(entry(3))];
-        let expected = CustodyHead::START.after(&entry(1)).after_unit(&path, &unit, &entry(2)).after(&entry(3));
+        let expected = CustodyChainHead::START.after(&entry(1)).after_unit(&path, &unit, &entry(2)).after(&entry(3));
         let chain = CustodyChain(steps);
         assert_eq!((chain.replay(), expected.events), (expected, 3));
         assert_eq!(CustodyChain::from_wire(&chain.to_wire()), Ok(chain));
-        assert_eq!(CustodyChain::default().replay(), CustodyHead::START);
+        assert_eq!(CustodyChain::default().replay(), CustodyChainHead::START);
     }
 
     #[test]
     fn hash_covers_every_part_of_a_step() {
-        let (path, unit) = (Path::new([5; 32]), CustodyHead { events: 4, hash: Digest([6; 32]) });
-        let start = CustodyHead { events: 9, hash: Digest([7; 32]) };
+        let (path, unit) = (Path::new([5; 32]), CustodyChainHead { events: 4, hash: Digest([6; 32]) });
+        let start = CustodyChainHead { events: 9, hash: Digest([7; 32]) };
         let base = start.after_unit(&path, &unit, &entry(1));
         assert_eq!(base.events, 10);
         for other in [
             start.after(&entry(1)),
             start.after_unit(&path, &unit, &entry(2)),
             start.after_unit(&Path::new([4; 32]), &unit, &entry(1)),
-            start.after_unit(&path, &CustodyHead { events: 5, ..unit }, &entry(1)),
-            start.after_unit(&path, &CustodyHead { hash: Digest::ZERO, ..unit }, &entry(1)),
-            CustodyHead::START.after_unit(&path, &unit, &entry(1)),
+            start.after_unit(&path, &CustodyChainHead { events: 5, ..unit }, &entry(1)),
+            start.after_unit(&path, &CustodyChainHead { hash: Digest::ZERO, ..unit }, &entry(1)),
+            CustodyChainHead::START.after_unit(&path, &unit, &entry(1)),
         ] {
             assert_ne!(base.hash, other.hash);
         }
@@ -206,17 +206,20 @@ mod tests {
 
     #[test]
     fn formulas_match_the_specification() {
-        let (path, unit) = (Path::new([5; 32]), CustodyHead { events: 4, hash: Digest([6; 32]) });
+        let (path, unit) = (Path::new([5; 32]), CustodyChainHead { events: 4, hash: Digest([6; 32]) });
         let entry_hash = LogHash::leaf(&entry(1).to_wire());
         let own = tagged(DomainTag::Custody, &[&[&[0; 32][..], entry_hash.as_bytes()].concat()]);
-        assert_eq!(CustodyHead::START.after(&entry(1)), CustodyHead { events: 1, hash: own });
+        assert_eq!(CustodyChainHead::START.after(&entry(1)), CustodyChainHead { events: 1, hash: own });
         let parts = [&[0; 32][..], &[5; 32], &[0, 0, 0, 4], &[6; 32], entry_hash.as_bytes()].concat();
-        assert_eq!(CustodyHead::START.after_unit(&path, &unit, &entry(1)).hash, tagged(DomainTag::Custody, &[&parts]));
+        assert_eq!(
+            CustodyChainHead::START.after_unit(&path, &unit, &entry(1)).hash,
+            tagged(DomainTag::Custody, &[&parts])
+        );
     }
 
     #[test]
     fn the_count_of_events_does_not_wrap() {
-        let last = CustodyHead { events: u32::MAX, hash: Digest::ZERO };
+        let last = CustodyChainHead { events: u32::MAX, hash: Digest::ZERO };
         assert_eq!(last.after(&entry(1)).events, u32::MAX);
     }
 

@@ -13,6 +13,8 @@
 //! Only log entries go into the event log, timelines and running hashes, so anyone can verify an event's kind, day and
 //! role. The rules define the kinds and bodies. A client displays an unknown kind as "other".
 
+#[doc(hidden)]
+pub use crate::compat::in_event::*;
 use crate::{
     encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat, put_u48},
     hash::{Digest, DomainTag, tagged},
@@ -40,7 +42,7 @@ pub struct EventKind(pub u16);
 /// The signed part of an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "the head has these fields in format version 0")]
-pub struct EventHead {
+pub struct EventHeader {
     /// The chain that the event is meant for.
     pub chain_id: Digest,
     /// The member organisation that signs the event.
@@ -68,7 +70,7 @@ pub struct EventHead {
     pub body_hash: Digest,
 }
 
-impl EventHead {
+impl EventHeader {
     /// Returns the event ID.
     pub fn id(&self) -> Digest {
         tagged(DomainTag::EventId, &[&self.to_wire()])
@@ -82,7 +84,7 @@ impl EventHead {
     }
 }
 
-impl WireFormat for EventHead {
+impl WireFormat for EventHeader {
     fn put(&self, out: &mut Vec<u8>) {
         self.chain_id.put(out);
         out.extend_from_slice(&self.member.0.to_be_bytes());
@@ -103,7 +105,7 @@ impl WireFormat for EventHead {
     }
 }
 
-impl DecodeField for EventHead {
+impl DecodeField for EventHeader {
     fn read(reader: &mut Reader<'_>) -> Self {
         let head = Self {
             chain_id: Digest::read(reader),
@@ -127,14 +129,14 @@ impl DecodeField for EventHead {
 /// A decoded event. The body matches the head, but the signature has not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
-    head: EventHead,
+    head: EventHeader,
     body: Vec<u8>,
     signature: Signature,
 }
 
 impl Event {
     /// Creates an event. The body must match the hash in the head.
-    pub fn new(head: EventHead, body: Vec<u8>, signature: Signature) -> Result<Self, DecodeError> {
+    pub fn new(head: EventHeader, body: Vec<u8>, signature: Signature) -> Result<Self, DecodeError> {
         if !(1..1 << 48).contains(&head.counter) {
             return Err(DecodeError::Value);
         }
@@ -148,7 +150,7 @@ impl Event {
     }
 
     /// Returns the signed head.
-    pub const fn head(&self) -> &EventHead {
+    pub const fn head(&self) -> &EventHeader {
         &self.head
     }
 
@@ -178,7 +180,7 @@ impl WireFormat for Event {
     }
 
     fn get(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        let head = EventHead::read(reader);
+        let head = EventHeader::read(reader);
         let body = reader.vector(4, 0, MAX_BODY_BYTES).to_vec();
         let signature = Signature::get(reader)?;
         Self::new(head, body, signature)
@@ -232,8 +234,8 @@ mod tests {
     use crate::sample::{public_key, sign, signing_keys};
     use std::vec;
 
-    fn head(body: &[u8]) -> EventHead {
-        EventHead {
+    fn head(body: &[u8]) -> EventHeader {
+        EventHeader {
             chain_id: Digest([1; 32]),
             member: MemberId(2),
             key_number: KeyNumber(3),
@@ -278,14 +280,14 @@ mod tests {
         for at in 0..bytes.len() {
             let mut other = bytes.clone();
             other.iter_mut().skip(at).take(1).for_each(|byte| *byte ^= 0x10);
-            let other = EventHead::from_wire(&other).map(|head| head.id());
+            let other = EventHeader::from_wire(&other).map(|head| head.id());
             assert!(other.is_ok_and(|id| id != base.id()), "{at}");
         }
     }
 
     #[test]
     fn counters_begin_at_one_and_have_48_bits() {
-        let with = |counter| EventHead { counter, ..head(b"") };
+        let with = |counter| EventHeader { counter, ..head(b"") };
         for counter in [0, 1 << 48, u64::MAX] {
             assert_eq!(Event::new(with(counter), vec![], Signature([0; 64])), Err(DecodeError::Value));
         }
@@ -294,7 +296,7 @@ mod tests {
             let bytes = event.as_ref().map(Message::to_bytes);
             assert_eq!(bytes.as_deref().map(Event::from_bytes), Ok(event.clone()));
         }
-        assert_eq!(EventHead::from_wire(&with(0).to_wire()), Err(DecodeError::Value));
+        assert_eq!(EventHeader::from_wire(&with(0).to_wire()), Err(DecodeError::Value));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Determines which leaves a verdict needs and collects their contents into [`ScanLedgerData`].
+//! Determines which leaves a verdict needs and collects their contents into [`LedgerDataForScan`].
 //!
 //! The verifier derives every path itself and never takes one from the proof. Starting from a scan's keys, it fetches
 //! leaves from a [`LeafSource`], each one determined by the previous one:
@@ -110,7 +110,7 @@ impl core::error::Error for ProofCoverageError {}
 
 /// The ledger data about one scan, collected from the leaves that its verdict needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ScanLedgerData {
+pub struct LedgerDataForScan {
     /// The registered products, under their canonical codes.
     pub(crate) products: Vec<(ProductCode, leaf::Product)>,
     /// The registered packs, under their canonical paths.
@@ -162,7 +162,7 @@ pub fn derive<'a>(
     paths: &LeafPathBuilder<'_>,
     keys: &[LookupKey],
     source: &mut dyn LeafSource<'a>,
-) -> Result<ScanLedgerData, ProofCoverageError> {
+) -> Result<LedgerDataForScan, ProofCoverageError> {
     let mut derivation = LedgerDataBuilder::new(paths, source);
     for key in keys {
         match key {
@@ -185,7 +185,7 @@ pub fn derive_pack<'a>(
     path: &Path,
     value: &'a [u8],
     source: &mut dyn LeafSource<'a>,
-) -> Result<ScanLedgerData, ProofCoverageError> {
+) -> Result<LedgerDataForScan, ProofCoverageError> {
     let mut derivation = LedgerDataBuilder::new(paths, source);
     match Leaf::from_value(value) {
         Ok(Leaf::PackAlias(canonical)) => derivation.canonical_pack(&canonical)?,
@@ -199,7 +199,7 @@ pub fn derive_pack<'a>(
 struct LedgerDataBuilder<'d, 'a> {
     paths: &'d LeafPathBuilder<'d>,
     source: &'d mut dyn LeafSource<'a>,
-    facts: ScanLedgerData,
+    facts: LedgerDataForScan,
     /// Whether the last leaf looked up needs a newer client.
     unread: bool,
     /// The product of the first pack key.
@@ -208,7 +208,7 @@ struct LedgerDataBuilder<'d, 'a> {
 
 impl<'d, 'a> LedgerDataBuilder<'d, 'a> {
     fn new(paths: &'d LeafPathBuilder<'d>, source: &'d mut dyn LeafSource<'a>) -> Self {
-        Self { paths, source, facts: ScanLedgerData::default(), unread: false, first_product: None }
+        Self { paths, source, facts: LedgerDataForScan::default(), unread: false, first_product: None }
     }
 
     /// Returns the leaf at `path`, or `None` if it is absent or needs a newer client.

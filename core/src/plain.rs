@@ -419,8 +419,8 @@ fn policy(purpose: &str, mode: &str, limits: [Option<u64>; 3]) -> Result<verdict
     let purpose = verdict::Purpose::ALL.into_iter().find(|known| known.name() == purpose);
     let purpose = purpose.ok_or_else(|| Problem::new("policy.purpose"))?;
     let mode = match mode {
-        "online" => verdict::ProofSourceMode::Online,
-        "carried" => verdict::ProofSourceMode::Carried,
+        "online" => verdict::ProofOrigin::Online,
+        "carried" => verdict::ProofOrigin::Carried,
         _ => return Err(Problem::new("policy.mode")),
     };
     let mut policy = verdict::Policy::new(purpose, mode);
@@ -525,8 +525,8 @@ impl From<&client::MultiScanVerdicts> for Many {
     }
 }
 
-impl From<&client::UnitScanCoverage> for Contents {
-    fn from(contents: &client::UnitScanCoverage) -> Self {
+impl From<&client::UnitScanCount> for Contents {
+    fn from(contents: &client::UnitScanCount) -> Self {
         Self {
             sscc: contents.unit.sscc.digits(),
             generation: contents.unit.generation,

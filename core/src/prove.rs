@@ -7,15 +7,15 @@ use crate::{
     bucket::Bucket,
     certificate::Certificate,
     encoding::DecodeError,
-    facts::{Found, LeafSource, ProofCoverageError, ScanLedgerData, UncoveredPathError, derive, derive_pack},
-    handover::HandOver,
+    facts::{Found, LeafSource, LedgerDataForScan, ProofCoverageError, UncoveredPathError, derive, derive_pack},
+    handover::ValidatorSetChange,
     header::Header,
     identity::ProductCode,
     leaf::LeafPathBuilder,
     proof::{LookupKey, Proof},
     scan::ScanInterpretation,
-    state::{MemoryTree, Path, Prefix},
-    verdict::{AsOf, Policy, Verdict, VerifiedLedgerData, judge},
+    state::{InMemoryTree, Path, Prefix},
+    verdict::{BlockHeightAndTime, Policy, Verdict, VerifiedLedgerData, judge},
 };
 use alloc::{collections::BTreeSet, vec::Vec};
 
@@ -47,8 +47,8 @@ impl core::error::Error for ProveError {}
 
 /// Computes a verdict directly from the ledger state at `header`. This is for nodes, which trust their own state and
 /// need no proof.
-pub fn judge_own(reading: &ScanInterpretation, facts: ScanLedgerData, header: &Header, policy: &Policy) -> Verdict {
-    let as_of = AsOf { height: header.height(), time: header.time() };
+pub fn judge_own(reading: &ScanInterpretation, facts: LedgerDataForScan, header: &Header, policy: &Policy) -> Verdict {
+    let as_of = BlockHeightAndTime { height: header.height(), time: header.time() };
     let checked = VerifiedLedgerData { facts, as_of, newest: as_of.time, is_older: false, is_superseded: false };
     judge(reading, &checked, as_of.time, policy)
 }
@@ -56,7 +56,7 @@ pub fn judge_own(reading: &ScanInterpretation, facts: ScanLedgerData, header: &H
 /// Returns every path a verifier will look up. `questions` holds the keys of each scan.
 pub fn required_paths(
     paths: &LeafPathBuilder<'_>,
-    tree: &MemoryTree,
+    tree: &InMemoryTree,
     questions: &[Vec<LookupKey>],
 ) -> Result<BTreeSet<Path>, ProofCoverageError> {
     let mut required = RecordingSource { tree, paths: BTreeSet::new() };
@@ -66,9 +66,9 @@ pub fn required_paths(
 
 /// Builds a proof against `header`, whose state is `tree`. `questions` holds the keys of each scan.
 pub fn prove(
-    tree: &MemoryTree,
+    tree: &InMemoryTree,
     questions: &[Vec<LookupKey>],
-    hand_overs: Vec<HandOver>,
+    hand_overs: Vec<ValidatorSetChange>,
     header: &Header,
     certificate: &Certificate,
 ) -> Result<Proof, ProveError> {
@@ -83,7 +83,7 @@ pub fn prove(
 
 /// Builds the bucket of all packs of `product` (a canonical code) whose paths start with `prefix`.
 pub fn prove_bucket(
-    tree: &MemoryTree,
+    tree: &InMemoryTree,
     product: &ProductCode,
     prefix: Prefix,
     header: &Header,
@@ -109,7 +109,7 @@ pub fn prove_bucket(
 }
 
 struct RecordingSource<'a> {
-    tree: &'a MemoryTree,
+    tree: &'a InMemoryTree,
     paths: BTreeSet<Path>,
 }
 

@@ -14,7 +14,7 @@
 //! always properly nested.
 
 use crate::{
-    custody::{CustodyChain, CustodyHead, CustodyStep},
+    custody::{CustodyChain, CustodyChainHead, CustodyStep},
     event::LogEntry,
     leaf::MAX_UNIT_DEPTH,
     state::Path,
@@ -28,8 +28,8 @@ use alloc::vec::Vec;
 pub(crate) fn build_timeline(
     chains: &[(Path, CustodyChain)],
     item: &Path,
-    head: CustodyHead,
-    above: &[(Path, CustodyHead)],
+    head: CustodyChainHead,
+    above: &[(Path, CustodyChainHead)],
 ) -> Option<Vec<LogEntry>> {
     let chains = chains.iter().map(|(path, chain)| (path, chain.0.as_slice(), chain.heads())).collect();
     let mut unfolding = TimelineBuilder { chains, above, entries: Vec::new() };
@@ -41,18 +41,18 @@ pub(crate) fn build_timeline(
 }
 
 /// A chain with its head after each step.
-type ReplayedChain<'a> = (&'a Path, &'a [CustodyStep], Vec<CustodyHead>);
+type ReplayedChain<'a> = (&'a Path, &'a [CustodyStep], Vec<CustodyChainHead>);
 
 struct TimelineBuilder<'a> {
     chains: Vec<ReplayedChain<'a>>,
-    above: &'a [(Path, CustodyHead)],
+    above: &'a [(Path, CustodyChainHead)],
     entries: Vec<LogEntry>,
 }
 
 impl TimelineBuilder<'_> {
     /// Adds the events of the item at `path`, skipping the first `from` events and stopping at `head`. Follows at most
     /// `depth` further levels of enclosing units.
-    fn add_segment(&mut self, path: &Path, from: u32, head: CustodyHead, depth: usize) -> Option<()> {
+    fn add_segment(&mut self, path: &Path, from: u32, head: CustodyChainHead, depth: usize) -> Option<()> {
         let index = self.chains.iter().position(|(of, ..)| *of == path)?;
         let (_, steps, heads) = self.chains.get(index)?;
         let steps = *steps;
@@ -118,7 +118,7 @@ mod tests {
     }
 
     /// Builds the chains of a pack that joins a case, which goes on and off a pallet before the pack leaves it.
-    fn sample_chains() -> (Vec<(Path, CustodyChain)>, CustodyHead, CustodyHead) {
+    fn sample_chains() -> (Vec<(Path, CustodyChain)>, CustodyChainHead, CustodyChainHead) {
         let mut pallet = vec![CustodyStep::Own(entry(3))];
         let mut case = vec![CustodyStep::Own(entry(2))];
         let head = |steps: &[CustodyStep]| CustodyChain(steps.to_vec()).replay();

@@ -19,9 +19,10 @@ pub mod api {
     }
     pub mod chain {
         pub use medproof_server::public::types::chain::{
-            AnchorView, CurrentParameters as InForce, HeaderView, LivenessResponse as Live,
-            ParameterChangeRequest as NewParameters, ParametersView, ReadinessResponse as Ready, UpdateView,
-            ValidatorChangeRequest as NewValidators, ValidatorSetView as SigningSet, ValidatorView,
+            AnchorSummary as AnchorView, ChainParameterValues as ParametersView, CurrentParameters as InForce,
+            HeaderSummary as HeaderView, LivenessResponse as Live, ParameterChangeRequest as NewParameters,
+            ReadinessResponse as Ready, UpdateSummary as UpdateView, ValidatorChangeRequest as NewValidators,
+            ValidatorSetResponse as SigningSet, ValidatorSummary as ValidatorView,
         };
     }
     pub mod code {
@@ -83,8 +84,9 @@ pub mod api {
     }
     pub mod proof {
         pub use medproof_server::public::types::proof::{
-            BucketView, BundleView, LogEntryView, ProofRequest, ProofView, StreamedEvent, Timeline, TimelineStep,
-            TimelineUnit,
+            BucketProofSummary as BucketView, ProofBundleSummary as BundleView, ProofRequest,
+            ProofSummary as ProofView, PublicLogEntry as LogEntryView, StreamedEvent, Timeline, TimelineStep,
+            UnitCustodySnapshot as TimelineUnit,
         };
     }
     pub mod recall {
@@ -109,7 +111,7 @@ pub mod api {
     }
     pub mod trade {
         pub use medproof_server::trade::types::{
-            DeliveryReport as Delivery, NewTradeStep as NewStep, RecordedStep as TakenStep,
+            DeliveryReport as Delivery, NewTradeStep as NewStep, RecordedTradeStep as TakenStep,
             TradeDocument as KeptDocument, TradeStep, TradeStepKind as Step, TradeStepPage as Trades,
         };
     }
@@ -281,7 +283,7 @@ pub mod service {
             PACK_ACTIONS as DEEDS,
             access::{
                 AccessPolicy as Access, Caller, Endpoint, HttpMethod as Verb, PurposeOfUse as Purpose,
-                RateClass as Rate, StaffRole as Staff, TOKEN_QUERY_PARAMS as CARRIES_TOKEN_IN_QUERY,
+                RateLimitClass as Rate, StaffRole as Staff, TOKEN_QUERY_PARAMS as CARRIES_TOKEN_IN_QUERY,
                 role_name as page_role,
             },
             http::{ENDPOINTS as TABLE, endpoints_at as rows, find_endpoint as find, render_access_page as render},
@@ -301,15 +303,15 @@ pub mod service {
     }
     pub mod audit {
         pub use medproof_server::audit::service::{
-            AuditEntry as Entry, AuditHead as Head, AuditLog as Audit, AuditOutcome as Decision, MAX_EXPORT,
+            AuditEntry as Entry, AuditLog as Audit, AuditLogHead as Head, AuditOutcome as Decision, MAX_EXPORT,
             VerifiedExport as Verified, VerifyError, verify,
         };
     }
     pub mod capture {
         pub use medproof_server::epcis::service::capture::{
-            AnchoringProof as Anchored, CaptureJob as Job, CaptureRequest, CaptureService as Captures,
-            CapturedEvent as Kept, EventOutcome as Done, VerifiedEventCommitment as Shown, error_view as fault_view,
-            event_key, find_job, limits, list_event_keys as places, load_event as kept,
+            CaptureJob as Job, CaptureRequest, CaptureService as Captures, CapturedEvent as Kept,
+            EventCommitmentProof as Anchored, EventOutcome as Done, VerifiedEventCommitment as Shown,
+            error_view as fault_view, event_key, find_job, limits, list_event_keys as places, load_event as kept,
         };
     }
     pub mod documents {
@@ -323,7 +325,7 @@ pub mod service {
     }
     pub mod import {
         pub use medproof_server::medicines::service::import::{
-            ImportPlan as Plan, ImportStep as Step, ListPart as Part, OutcomeCounts as Count, RowOutcome as Fate,
+            ImportChunk as Part, ImportPlan as Plan, ImportStep as Step, OutcomeCounts as Count, RowOutcome as Fate,
             RowPreview as Outcome, parts, to_node_error as fault, view,
         };
     }
@@ -340,7 +342,7 @@ pub mod service {
     }
     pub mod outbox {
         pub use medproof_server::events::service::outbox::{
-            ItemGuard as Held, Outbox, QueuedEvent as Waiting, items, refusal,
+            ItemLockGuard as Held, Outbox, QueuedEvent as Waiting, items, refusal,
         };
     }
     pub mod parties {

@@ -11,7 +11,7 @@ use medproof_core::{
     encoding::Message,
     leaf::{Leaf, PackLocation},
     plain::Client,
-    state::TerminalContents,
+    state::TerminalNodeContents,
 };
 use medproof_server::{
     access::{PurposeOfUse, StaffRole},
@@ -105,7 +105,7 @@ async fn public_data_reveals_no_serial_and_links_no_packs() {
     let bucket = Bucket::from_bytes(&last).expect("a bucket");
     let mut places = Vec::new();
     for end in bucket.state.as_state_proof().ends() {
-        let TerminalContents::Subtree(leaves) = end.terminal else { continue };
+        let TerminalNodeContents::Subtree(leaves) = end.terminal else { continue };
         places.extend(leaves.map(|(_, value)| match Leaf::from_value(value) {
             Ok(Leaf::Pack(pack)) => pack.place,
             other => panic!("{other:?}"),

@@ -17,7 +17,7 @@ use medproof_ledger::index::LedgerIndex;
 use medproof_rules::body::{Act, EventBody};
 use medproof_server::{
     access::{Caller, PurposeOfUse, StaffRole},
-    epcis::service::capture::AnchoringProof,
+    epcis::service::capture::EventCommitmentProof,
     http::limits::RateLimits,
 };
 use medproof_tests::calendar;
@@ -250,7 +250,7 @@ async fn a_document_that_another_node_sent_first_is_anchored_here_as_well() {
     let id: String = second["eventID"].as_str().expect("text").bytes().map(|byte| format!("%{byte:02X}")).collect();
     let response =
         test_node.call("GET", &format!("/epcis/events/{id}/proof"), Some(&test_node.own_machine_token()), "").await;
-    let anchored: AnchoringProof = serde_json::from_value(response.json()).expect("a proof");
+    let anchored: EventCommitmentProof = serde_json::from_value(response.json()).expect("a proof");
     anchored.verify(test_node.node.anchor().clone(), test_node.node.clock().now()).expect("it holds");
 }
 
@@ -339,7 +339,7 @@ async fn every_xml_file_is_stored_found_and_anchored_under_its_hash() {
             assert!(!node.find_events(&format!("/epcis/events?EQ_eventID={id}")).await.is_empty(), "{file:?}");
             let response =
                 node.call("GET", &format!("/epcis/events/{id}/proof"), Some(&node.own_machine_token()), "").await;
-            let anchored: AnchoringProof = serde_json::from_value(response.json()).expect("a proof");
+            let anchored: EventCommitmentProof = serde_json::from_value(response.json()).expect("a proof");
             anchored.verify(node.node.anchor().clone(), node.node.clock().now()).expect("it holds");
             events += 1;
         }

@@ -26,7 +26,7 @@ use medproof_ledger::{genesis_file::Role, index::LedgerIndex};
 use medproof_rules::body::{Act, EventBody, ProductRegister, number};
 use medproof_server::{
     access::{PurposeOfUse, StaffRole},
-    epcis::service::capture::{AnchoringProof, list_event_keys, load_event},
+    epcis::service::capture::{EventCommitmentProof, list_event_keys, load_event},
     http::limits::RateLimits,
 };
 use medproof_tests::calendar;
@@ -52,7 +52,7 @@ impl TestNode {
         found.into_iter().collect()
     }
 
-    async fn anchoring_proof(&self, token: &str, id: &str) -> AnchoringProof {
+    async fn anchoring_proof(&self, token: &str, id: &str) -> EventCommitmentProof {
         let id: String = id.bytes().map(|byte| format!("%{byte:02X}")).collect();
         let response = self.call("GET", &format!("/epcis/events/{id}/proof"), Some(token), "").await;
         assert_eq!(response.status, StatusCode::OK, "{}", response.text());
@@ -209,7 +209,7 @@ async fn a_member_of_the_region_captures_every_file_of_the_standard() {
     assert_eq!((changed, after.len()), (vec![&counter], before.len() + 1));
 
     let texts: Vec<String> = files.iter().map(|file| fs::read_to_string(file).expect("read")).collect();
-    let is_anchored = |anchored: &AnchoringProof| {
+    let is_anchored = |anchored: &EventCommitmentProof| {
         let verified =
             anchored.verify(test_node.node.anchor().clone(), test_node.node.clock().now()).expect("anchored");
         assert_eq!(verified.member, HOSPITAL);
@@ -228,7 +228,7 @@ async fn a_member_of_the_region_captures_every_file_of_the_standard() {
     for (_, key) in &places {
         let stored = load_event(rows, HOSPITAL, key).expect("read").expect("there");
         is_anchored(
-            &AnchoringProof::build(&test_node.node.view(), test_node.node.anchor(), &stored)
+            &EventCommitmentProof::build(&test_node.node.view(), test_node.node.anchor(), &stored)
                 .expect("read")
                 .expect("anchored"),
         );
@@ -250,20 +250,20 @@ async fn modified_anchoring_proof_is_rejected() {
     }
     let (one, two) =
         (test_node.anchoring_proof(&token, &ids[0]).await, test_node.anchoring_proof(&token, &ids[1]).await);
-    let verify = |anchored: &AnchoringProof| {
+    let verify = |anchored: &EventCommitmentProof| {
         let verified = anchored.verify(test_node.node.anchor().clone(), test_node.node.clock().now());
         verified.map(|verified| verified.member).map_err(|error| error.code().as_str())
     };
     assert_eq!((verify(&one), verify(&two)), (Ok(HOSPITAL), Ok(HOSPITAL)));
     for (changed, code) in [
-        (AnchoringProof { event: one.event.replace("X1", "X2"), ..one.clone() }, "node.anchored.other-event"),
-        (AnchoringProof { event: two.event.clone(), ..one.clone() }, "node.anchored.other-event"),
-        (AnchoringProof { salt: two.salt.clone(), ..one.clone() }, "node.anchored.other-event"),
-        (AnchoringProof { ledger_event: two.ledger_event.clone(), ..one.clone() }, "node.anchored.other-event"),
-        (AnchoringProof { index: two.index, ..one.clone() }, "trust.log.length"),
-        (AnchoringProof { inclusion: two.inclusion.clone(), ..one.clone() }, "trust.log.length"),
-        (AnchoringProof { salt: "00".into(), ..one.clone() }, "node.anchored.broken"),
-        (AnchoringProof { update: one.inclusion.clone(), ..one.clone() }, "trust.message.magic"),
+        (EventCommitmentProof { event: one.event.replace("X1", "X2"), ..one.clone() }, "node.anchored.other-event"),
+        (EventCommitmentProof { event: two.event.clone(), ..one.clone() }, "node.anchored.other-event"),
+        (EventCommitmentProof { salt: two.salt.clone(), ..one.clone() }, "node.anchored.other-event"),
+        (EventCommitmentProof { ledger_event: two.ledger_event.clone(), ..one.clone() }, "node.anchored.other-event"),
+        (EventCommitmentProof { index: two.index, ..one.clone() }, "trust.log.length"),
+        (EventCommitmentProof { inclusion: two.inclusion.clone(), ..one.clone() }, "trust.log.length"),
+        (EventCommitmentProof { salt: "00".into(), ..one.clone() }, "node.anchored.broken"),
+        (EventCommitmentProof { update: one.inclusion.clone(), ..one.clone() }, "trust.message.magic"),
     ] {
         let found = verify(&changed).expect_err("changed");
         let is_about_log = |code: &str| code.starts_with("trust.log.");

@@ -52,7 +52,7 @@ fn what_was_acknowledged_survives_every_kill() {
         return;
     }
     let (kills, mut rng) = (env_or("MEDPROOF_NODE_KILLS", 10), SeededRng::new("kills"));
-    let mut stats = KillStats::default();
+    let mut stats = CrashTestTotals::default();
     let mut done = 0;
     while done < kills {
         let mut victim = NodeUnderTest::new();
@@ -73,7 +73,7 @@ fn what_was_acknowledged_survives_every_kill() {
 
 /// Totals over all runs.
 #[derive(Default)]
-struct KillStats {
+struct CrashTestTotals {
     acknowledged: usize,
     votes: usize,
     lone_votes: usize,
@@ -130,7 +130,7 @@ impl NodeUnderTest {
 
     /// Checks that all hashes in the store are correct, no votes conflict, and every acknowledged event is on the
     /// chain.
-    fn check(&mut self, stats: &mut KillStats) {
+    fn check(&mut self, stats: &mut CrashTestTotals) {
         let folder = DataFolder::new(&self.data);
         let report = fsck(&folder.store(), &store_key(&folder).expect("a key"), &mut |_| {}).expect("read");
         assert!(report.is_clean(), "{report:?}");

@@ -9,14 +9,14 @@ use medproof_core::{
     header::UnixMillis,
     proof::QrProof,
     text::to_qr_text,
-    verdict::{Overall, Policy, ProofSourceMode, Purpose},
+    verdict::{Overall, Policy, ProofOrigin, Purpose},
 };
 use medproof_tests::{
     crowd::{large_ledger, loose_serials},
     ledger::{GENESIS_MS, TestValidators},
     rng::Rng,
     stock::pack_scan,
-    world::{LARGE, LedgerSize, SimulatedChain},
+    world::{LARGE, SimulatedChain, SimulatedLedgerSize},
 };
 
 const SAMPLES: usize = 2_000;
@@ -36,9 +36,9 @@ fn main() {
 
 /// Prints the table of QR proof sizes. Returns true if the 99th percentile in the first row is at most [`BOUND_BYTES`].
 fn qr_forms() -> bool {
-    let long = LedgerSize { text_len: 20, ..LARGE };
-    let many_products = LedgerSize { products: 65_536.0, ..LARGE };
-    let rows: [(&str, &LedgerSize, usize, u64); 8] = [
+    let long = SimulatedLedgerSize { text_len: 20, ..LARGE };
+    let many_products = SimulatedLedgerSize { products: 65_536.0, ..LARGE };
+    let rows: [(&str, &SimulatedLedgerSize, usize, u64); 8] = [
         ("loose", &LARGE, 10, 0),
         ("one unit deep", &LARGE, 10, 1),
         ("two units deep", &LARGE, 10, 2),
@@ -66,7 +66,7 @@ fn qr_forms() -> bool {
 
 /// Returns the sizes of sampled QR proofs in ascending order. Verifies a few of the proofs, to make sure that the
 /// measured proofs are valid.
-fn qr_sizes(chain: &SimulatedChain, world: &LedgerSize, depth: u64) -> Vec<usize> {
+fn qr_sizes(chain: &SimulatedChain, world: &SimulatedLedgerSize, depth: u64) -> Vec<usize> {
     let mut rng = Rng(33);
     let mut client = Client::new(chain.anchor());
     let mut sizes: Vec<usize> = (0..SAMPLES)
@@ -74,7 +74,7 @@ fn qr_sizes(chain: &SimulatedChain, world: &LedgerSize, depth: u64) -> Vec<usize
             let (proof, scans) = chain.prove(world, 1, depth, &mut rng);
             let short = QrProof::from_proof(&proof).expect("has a short form").to_bytes();
             if sample % 500 == 0 {
-                let policy = Policy::new(Purpose::Receiver, ProofSourceMode::Online);
+                let policy = Policy::new(Purpose::Receiver, ProofOrigin::Online);
                 let verdict = client.clone().verify(&scans[0], &short, UnixMillis(GENESIS_MS + 2_000), &policy);
                 assert_eq!(verdict.overall, Overall::Ok, "{verdict:?}");
             }

@@ -6,7 +6,7 @@ use medproof_core::{
     encoding::Message,
     header::UnixMillis,
     scan::{ParseMode as Reading, Scan, parse},
-    verdict::{Overall, Policy, ProofSourceMode, Purpose},
+    verdict::{Overall, Policy, ProofOrigin, Purpose},
 };
 use medproof_tests::{
     crowd::{large_ledger, loose_serials, pallet_serials},
@@ -16,14 +16,14 @@ use medproof_tests::{
 use std::{hint::black_box, time::Duration};
 
 /// Scans, their proof and the time of verification.
-struct VerifyInput {
+struct VerificationInput {
     client: Client,
     scans: Vec<Scan>,
     proof: Vec<u8>,
     now: UnixMillis,
 }
 
-impl VerifyInput {
+impl VerificationInput {
     fn new(ledger: &Ledger, client: Client, block: &CertifiedHeader, scans: &[String]) -> Self {
         let texts: Vec<&str> = scans.iter().map(String::as_str).collect();
         let proof = ledger.prove(block, &texts).to_bytes();
@@ -32,7 +32,7 @@ impl VerifyInput {
     }
 
     fn verify(&self, client: &mut Client) -> Overall {
-        let policy = Policy::new(Purpose::Receiver, ProofSourceMode::Online);
+        let policy = Policy::new(Purpose::Receiver, ProofOrigin::Online);
         let many = client.verify_many(&self.scans, &self.proof, self.now, &policy);
         let worst = many.verdicts.iter().find(|verdict| verdict.overall != Overall::Ok);
         assert_eq!(worst, None);
@@ -50,7 +50,7 @@ fn verdicts(criterion: &mut Criterion) {
         let block = ledger.seal(1_000);
         let signatures = block.certificate.signers().iter().count();
         let scans: Vec<String> = loose_serials(1).iter().map(|serial| pack_scan(1, serial)).collect();
-        let input = VerifyInput::new(&ledger, client, &block, &scans);
+        let input = VerificationInput::new(&ledger, client, &block, &scans);
         group.bench_function(format!("first, {signatures} signatures"), |bencher| {
             let fresh = || input.client.clone();
             bencher.iter_batched_ref(fresh, |client| input.verify(client), BatchSize::SmallInput);
@@ -70,7 +70,7 @@ fn pallet(criterion: &mut Criterion) {
     let client = Client::new(ledger.anchor());
     let block = ledger.seal(1_000);
     let scans = std::iter::once(unit_scan(1)).chain(pallet_serials().into_iter().map(|serial| pack_scan(1, &serial)));
-    let input = VerifyInput::new(&ledger, client, &block, &scans.collect::<Vec<_>>());
+    let input = VerificationInput::new(&ledger, client, &block, &scans.collect::<Vec<_>>());
     println!("1,000 packs of one pallet, with it: {} bytes", input.proof.len());
     let mut group = criterion.benchmark_group("pallet");
     group.sample_size(20);

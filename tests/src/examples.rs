@@ -9,10 +9,10 @@ use ed25519_dalek::Signer;
 use medproof_core::{
     bundle::Bundle,
     client::{Client, Update, scan_keys},
-    custody::{CustodyChain, CustodyHead, CustodyStep},
+    custody::{CustodyChain, CustodyChainHead, CustodyStep},
     disclosure::{DisclosedRecordField, Disclosure, field_leaf},
     encoding::{Message, WireFormat},
-    event::{Event, EventHead, EventKind, LogEntry, MemberRole, body_hash},
+    event::{Event, EventHeader, EventKind, LogEntry, MemberRole, body_hash},
     fork::ForkEvidence,
     hash::{Digest, DomainTag},
     header::{Header, UnixMillis},
@@ -20,7 +20,7 @@ use medproof_core::{
     info::{MemberInfo, ProductInfo},
     keys::{KeyNumber, Signature},
     leaf::Leaf,
-    log::{LeafIndex, MemoryLog},
+    log::{InMemoryLog, LeafIndex},
     proof::QrProof,
     prove::prove_bucket,
     state::{Path, Prefix},
@@ -289,7 +289,7 @@ fn genesis(ledger: &Ledger) -> Vec<(String, Vec<u8>)> {
 fn event(ledger: &Ledger) -> Event {
     let body = b"body".to_vec();
     let key = signing_key("member/2");
-    let head = EventHead {
+    let head = EventHeader {
         chain_id: ledger.chain_id,
         member: MemberId(2),
         key_number: KeyNumber(1),
@@ -314,7 +314,7 @@ fn event(ledger: &Ledger) -> Event {
 fn bundle(proof: &[u8]) -> Vec<(String, Vec<u8>)> {
     let entry =
         |kind| LogEntry { kind: EventKind(kind), day: Day(20_454), role: MemberRole(2), envelope: Digest([7; 32]) };
-    let unit = CustodyHead { events: 3, hash: Digest([9; 32]) };
+    let unit = CustodyChainHead { events: 3, hash: Digest([9; 32]) };
     let steps = vec![CustodyStep::Own(entry(500)), CustodyStep::Unit(Path::new([8; 32]), unit, entry(700))];
     let chains = vec![(Path::new([6; 32]), CustodyChain(steps))];
     let bundle = Bundle { proof: proof.to_vec(), product: None, issuer: None, chains };
@@ -338,7 +338,7 @@ fn bundle(proof: &[u8]) -> Vec<(String, Vec<u8>)> {
 }
 
 fn disclosure() -> Vec<(String, Vec<u8>)> {
-    let mut log = MemoryLog::new();
+    let mut log = InMemoryLog::new();
     for n in 0..2 {
         log.append(field_leaf(&[n; 32], "dose", &[b'1' + n]));
     }

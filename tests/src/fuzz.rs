@@ -90,7 +90,7 @@ fn target_kind(target: &str) -> FuzzTargetKind {
 }
 
 fn leaf_seeds() -> Vec<Vec<u8>> {
-    let seeds = |wire_type: seeded::WireType| (0..2).map(move |seed| (wire_type.seeded)(&mut Rng(seed)));
+    let seeds = |wire_type: seeded::WireFormatCase| (0..2).map(move |seed| (wire_type.seeded)(&mut Rng(seed)));
     seeded::LEAVES.into_iter().flat_map(seeds).collect()
 }
 

@@ -11,14 +11,14 @@ use medproof_core::{
     bucket::Bucket,
     client::{Client, Update},
     encoding::Message,
-    handover::HandOver,
+    handover::ValidatorSetChange,
     hash::sha256,
     header::UnixMillis,
     proof::{Proof, QrProof},
     prove::prove_bucket,
     scan::{ParseMode as Reading, parse},
     state::Prefix,
-    verdict::{Policy, ProofSourceMode, Purpose, TrustStatus, Verdict},
+    verdict::{Policy, ProofOrigin, Purpose, TrustStatus, Verdict},
 };
 
 /// A synthetic chain with several kinds of genuine proof, an update, and a trust anchor that is older than all of them.
@@ -33,13 +33,13 @@ pub struct HonestChainFixture {
     pub buckets: Vec<(&'static str, String, Bucket)>,
     /// An update that starts at the anchor and spans two validator set changes. It includes a log consistency proof.
     pub update: Update,
-    hand_overs: Vec<HandOver>,
+    hand_overs: Vec<ValidatorSetChange>,
     /// A client that has already verified all proofs.
     warm_client: Client,
 }
 
 /// The policy used for every check in this module.
-pub const POLICY: Policy = Policy::new(Purpose::Dispenser, ProofSourceMode::Online);
+pub const POLICY: Policy = Policy::new(Purpose::Dispenser, ProofOrigin::Online);
 
 impl Default for HonestChainFixture {
     /// Builds the chain with validator keys derived from a hash of the chain's content. Any change to the content

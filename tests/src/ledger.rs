@@ -8,17 +8,17 @@ use medproof_core::{
     encoding::WireFormat,
     event::LogEntry,
     genesis::{FoundingMember, Genesis},
-    handover::HandOver,
+    handover::ValidatorSetChange,
     hash::{Digest, sha256},
     header::{Header, HeaderFields, Height, UnixMillis},
     identity::MemberId,
     keys::{KeyNumber, PublicKey, Signature, registration_message},
     leaf::{ChainParameters, Leaf, LeafPathBuilder},
-    log::{LogHash, MemoryLog},
+    log::{InMemoryLog, LogHash},
     proof::Proof,
     prove::prove,
     scan::{ParseMode, Scan, parse},
-    state::{MemoryTree, Path},
+    state::{InMemoryTree, Path},
     validators::{Validator, ValidatorSet},
 };
 use std::collections::BTreeMap;
@@ -87,10 +87,10 @@ impl TestValidators {
 pub struct Ledger {
     pub genesis: Genesis,
     pub chain_id: Digest,
-    pub tree: MemoryTree,
+    pub tree: InMemoryTree,
     /// The tree's leaves as a plain map, for provers that do not use the tree.
     pub values: BTreeMap<Path, Vec<u8>>,
-    pub log: MemoryLog,
+    pub log: InMemoryLog,
     pub quorum: TestValidators,
     pub newest: Header,
 }
@@ -120,10 +120,10 @@ impl Ledger {
             members: (1..=5).map(member).collect(),
         };
         let values: BTreeMap<_, _> = genesis.leaves().into_iter().map(|(path, leaf)| (path, leaf.to_value())).collect();
-        let mut tree = MemoryTree::new();
+        let mut tree = InMemoryTree::new();
         tree.update(values.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).expect("short leaves");
         let newest = Header::from(&genesis.header(tree.root()));
-        Self { chain_id: genesis.chain_id(), genesis, tree, values, log: MemoryLog::new(), quorum, newest }
+        Self { chain_id: genesis.chain_id(), genesis, tree, values, log: InMemoryLog::new(), quorum, newest }
     }
 
     /// Returns the state path builder for this chain.
@@ -179,14 +179,14 @@ impl Ledger {
     }
 
     /// Creates the next block, which changes the validator set to `next`, and returns the proof of that change.
-    pub fn hand_over(&mut self, after_ms: u64, next: TestValidators) -> HandOver {
+    pub fn hand_over(&mut self, after_ms: u64, next: TestValidators) -> ValidatorSetChange {
         let path = self.paths().validators();
         self.put(path, &Leaf::Validators(*next.set.hash()));
         let header = Header::from(&self.next_fields(after_ms, *next.set.hash()));
         let certificate = self.quorum.certify(&header, &self.quorum.minimal_signers());
         self.newest = header.clone();
         self.quorum = next;
-        HandOver { header, certificate, new_set: self.quorum.set.clone() }
+        ValidatorSetChange { header, certificate, new_set: self.quorum.set.clone() }
     }
 
     /// Returns an anchor at the newest header.
@@ -203,14 +203,19 @@ impl Ledger {
     }
 
     /// Builds a proof like [`Ledger::prove`], preceded by `hand_overs`.
-    pub fn prove_after(&self, hand_overs: Vec<HandOver>, block: &CertifiedHeader, scans: &[&str]) -> Proof {
+    pub fn prove_after(&self, hand_overs: Vec<ValidatorSetChange>, block: &CertifiedHeader, scans: &[&str]) -> Proof {
         let keys: Vec<_> = scans.iter().map(|scan| scan_keys(&parse_unambiguous(scan))).collect();
         prove(&self.tree, &keys, hand_overs, &block.header, &block.certificate).expect("the leaves hang together")
     }
 
     /// Builds a client update to `block`. If `first_size` is given, the update proves that the log is consistent with
     /// its first `first_size` entries.
-    pub fn update(&self, hand_overs: Vec<HandOver>, block: &CertifiedHeader, first_size: Option<u64>) -> Update {
+    pub fn update(
+        &self,
+        hand_overs: Vec<ValidatorSetChange>,
+        block: &CertifiedHeader,
+        first_size: Option<u64>,
+    ) -> Update {
         let consistency = first_size.map(|size| {
             let first_size = medproof_core::log::TreeSize(size);
             let proof = self.log.consistency_proof(first_size, self.log.size()).expect("the log has grown");

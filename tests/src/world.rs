@@ -25,7 +25,7 @@ use medproof_core::{
 
 /// The size parameters of the simulated ledger.
 #[derive(Clone, Copy, Debug)]
-pub struct LedgerSize {
+pub struct SimulatedLedgerSize {
     /// The number of products that have packs.
     pub products: f64,
     /// The number of packs of the queried product.
@@ -37,8 +37,12 @@ pub struct LedgerSize {
 }
 
 /// The ledger size at which a proof must still fit in one QR code.
-pub const LARGE: LedgerSize =
-    LedgerSize { products: 8_192.0, packs: (1_u64 << 20) as f64, all_packs: (1_u64 << 33) as f64, text_len: 13 };
+pub const LARGE: SimulatedLedgerSize = SimulatedLedgerSize {
+    products: 8_192.0,
+    packs: (1_u64 << 20) as f64,
+    all_packs: (1_u64 << 33) as f64,
+    text_len: 13,
+};
 
 const LOT_PACKS: f64 = 10_000.0;
 const CASE_PACKS: f64 = 50.0;
@@ -62,7 +66,7 @@ impl SimulatedChain {
     /// Builds the proof for `count` packs of one product, nested `depth` units deep.
     ///
     /// With `depth` 1 and `count` above 1, all packs are in one unit.
-    pub fn prove(&self, world: &LedgerSize, count: usize, depth: u64, rng: &mut Rng) -> (Proof, Vec<Scan>) {
+    pub fn prove(&self, world: &SimulatedLedgerSize, count: usize, depth: u64, rng: &mut Rng) -> (Proof, Vec<Scan>) {
         let paths = LeafPathBuilder::new(&self.chain_id);
         let n = rng.below(1_000_000) as u32;
         let code = product_code(n);
@@ -129,7 +133,7 @@ impl SimulatedChain {
     }
 }
 
-impl LedgerSize {
+impl SimulatedLedgerSize {
     fn simulate(&self, values: &[(Path, Option<Vec<u8>>)], rng: &mut Rng) -> StateProof {
         simulate(values, |path, depth_bits| self.population(path, depth_bits), || rng.next_u64())
             .expect("few and short leaves")

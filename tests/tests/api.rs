@@ -21,19 +21,19 @@ fn every_public_type_has_its_name() {
     values::<certificate::Certificate>();
     values::<certificate::SignerSet>();
     values::<custody::CustodyChain>();
-    values::<custody::CustodyHead>();
+    values::<custody::CustodyChainHead>();
     values::<custody::CustodyStep>();
     values::<disclosure::Disclosure>();
     values::<disclosure::DisclosedRecordField>();
     values::<event::Event>();
-    values::<event::EventHead>();
+    values::<event::EventHeader>();
     values::<event::LogEntry>();
-    values::<facts::ScanLedgerData>();
+    values::<facts::LedgerDataForScan>();
     errors::<facts::UncoveredPathError>();
     values::<fork::ForkEvidence>();
     values::<genesis::FoundingMember>();
     values::<genesis::Genesis>();
-    values::<handover::HandOver>();
+    values::<handover::ValidatorSetChange>();
     values::<header::Header>();
     values::<header::HeaderFields>();
     values::<notice::RecallDetails>();
@@ -42,7 +42,7 @@ fn every_public_type_has_its_name() {
     values::<info::ProductInfo>();
     values::<client::AdvanceOutcome>();
     values::<client::ConsistencyProof>();
-    values::<client::UnitScanCoverage>();
+    values::<client::UnitScanCount>();
     values::<client::BundlePart>();
     values::<client::BundleVerification>();
     values::<client::MultiScanVerdicts>();
@@ -92,7 +92,7 @@ fn every_public_type_has_its_name() {
     values::<validators::Validator>();
     values::<validators::ValidatorSet>();
     values::<verdict::PrintedDataComparison>();
-    values::<verdict::AsOf>();
+    values::<verdict::BlockHeightAndTime>();
     values::<verdict::ExpiryStatus>();
     values::<verdict::Freshness>();
     values::<verdict::IdentifierStatus>();
@@ -110,7 +110,7 @@ fn every_public_type_has_its_name() {
     values::<encoding::MessageType>();
     values::<certificate::VoteKind>();
     values::<hash::DomainTag>();
-    values::<verdict::ProofSourceMode>();
+    values::<verdict::ProofOrigin>();
 }
 
 #[test]
@@ -151,7 +151,7 @@ fn parsers_and_stores_can_be_sent() {
     sendable::<client::Client>();
     sendable::<encoding::Reader<'static>>();
     sendable::<leaf::LeafPathBuilder<'static>>();
-    sendable::<log::MemoryLog>();
+    sendable::<log::InMemoryLog>();
     sendable::<plain::Client>();
     sendable::<plain::Inquiry>();
     sendable::<scan::ScanNotation>();
@@ -165,8 +165,8 @@ fn parsers_and_stores_can_be_sent() {
     sendable::<scan::write::BarcodeSymbology>();
     sendable::<state::ProofTerminalNode<'static>>();
     sendable::<state::SubtreeLeafIter<'static>>();
-    sendable::<state::MemoryTree>();
-    sendable::<state::TerminalContents<'static>>();
+    sendable::<state::InMemoryTree>();
+    sendable::<state::TerminalNodeContents<'static>>();
 }
 
 #[test]
@@ -221,8 +221,8 @@ fn traits_are_implemented_by_name() {
     assert_eq!(message::<proof::Proof>(), encoding::MessageType::Proof);
     wire::<hash::Digest>();
     source::<&state::StateProof>();
-    fn log_nodes<T: log::LogNodes>() {}
-    log_nodes::<log::MemoryLog>();
+    fn log_nodes<T: log::LogNodeSource>() {}
+    log_nodes::<log::InMemoryLog>();
     #[expect(dead_code, reason = "the trait's implementors are private to core")]
     fn subtree<T: state::Subtree>() -> Option<state::Fork<T>> {
         None

@@ -2,7 +2,7 @@
 
 use crate::client_support::{
     ChainFixture, assert_refused, assert_verdict,
-    parts::{QrParts, StateProofParts, TerminalContent},
+    parts::{QrParts, StateProofParts, TerminalNodeContent},
     policy, prove_paths, qr, shapes, verify_scan,
 };
 use medproof_core::{
@@ -130,16 +130,16 @@ fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
         path[byte] ^= 1;
         Path::new(path)
     };
-    let TerminalContent::Leaf(value) = parts.ends[at].content.clone() else { panic!("the pack is present") };
+    let TerminalNodeContent::Leaf(value) = parts.ends[at].content.clone() else { panic!("the pack is present") };
     let hash = *ValueHash::of(&value).as_bytes();
     // Replace the leaf with an empty terminal node, then with only its hash, then move it to another path. (In a real
     // tree, an empty terminal node is never the sibling of a leaf.)
-    assert_refused(&with(&|parts| parts.ends[at].content = TerminalContent::Nothing), FORGED);
-    assert_refused(&with(&|parts| parts.ends[at].content = TerminalContent::Other(hash)), "trust.proof.incomplete");
+    assert_refused(&with(&|parts| parts.ends[at].content = TerminalNodeContent::Nothing), FORGED);
+    assert_refused(&with(&|parts| parts.ends[at].content = TerminalNodeContent::Other(hash)), "trust.proof.incomplete");
     for byte in [8, 31] {
         let other = |parts: &mut StateProofParts| {
             parts.ends[at].path = neighbour(byte);
-            parts.ends[at].content = TerminalContent::Other(hash);
+            parts.ends[at].content = TerminalNodeContent::Other(hash);
         };
         assert_refused(&with(&other), "trust.state.root");
         let leaf = |parts: &mut StateProofParts| parts.ends[at].path = neighbour(byte);

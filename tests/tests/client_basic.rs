@@ -6,7 +6,7 @@ use medproof_core::{
     header::UnixMillis,
     proof::QrProof,
     scan::{ParseMode as Reading, parse},
-    verdict::{Overall, Policy, ProofSourceMode, Purpose},
+    verdict::{Overall, Policy, ProofOrigin, Purpose},
 };
 use medproof_tests::{
     ledger::{Ledger, TestValidators},
@@ -23,7 +23,7 @@ fn a_registered_pack_is_ok_for_a_dispenser_in_both_forms() {
     let scan = pack_scan(1, "S1");
     let proof = ledger.prove(&block, &[&scan]);
     let now = UnixMillis(block.header.time().0 + 1_000);
-    let policy = Policy::new(Purpose::Dispenser, ProofSourceMode::Online);
+    let policy = Policy::new(Purpose::Dispenser, ProofOrigin::Online);
     let verdict = Client::new(anchor.clone()).verify(&parse(&scan, Reading::Tolerant), &proof.to_bytes(), now, &policy);
     assert_eq!((verdict.overall, verdict.reasons.as_slice()), (Overall::Ok, ["state.active"].as_slice()));
 

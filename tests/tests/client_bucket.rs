@@ -10,7 +10,7 @@ use medproof_core::{
     prove::prove_bucket,
     scan::{ParseMode as Reading, parse},
     state::{Path, Prefix},
-    verdict::{Overall, Policy, ProofSourceMode, Purpose},
+    verdict::{Overall, Policy, ProofOrigin, Purpose},
 };
 use medproof_tests::{
     ledger::{CertifiedHeader, Ledger, TestValidators},
@@ -54,7 +54,7 @@ impl Fixture {
 
     fn verify(&self, scan: &str, bucket: &Bucket) -> (Overall, Vec<&'static str>) {
         let now = UnixMillis(self.block.header.time().0 + 1);
-        let policy = Policy::new(Purpose::Dispenser, ProofSourceMode::Online);
+        let policy = Policy::new(Purpose::Dispenser, ProofOrigin::Online);
         let scan = parse(scan, Reading::Tolerant);
         let verdict = self.client.clone().verify_bucket(&scan, &bucket.to_bytes(), now, &policy);
         (verdict.overall, verdict.reasons)

@@ -8,7 +8,7 @@ use medproof_core::{
     client::{Client, TrustError},
     encoding::{DecodeError, Message, WireFormat},
     fork::ForkEvidence,
-    handover::HandOver,
+    handover::ValidatorSetChange,
     hash::sha256,
     header::{Height, UnixMillis},
     keys::Signature,
@@ -222,7 +222,7 @@ fn a_fork_by_a_hand_over() {
     for index in [1, 3] {
         let change =
             modified_block(&quorum, &fixture.blocks[index].header, |fields| fields.next_set_hash = *taken.set.hash());
-        let hand_over = HandOver {
+        let hand_over = ValidatorSetChange {
             header: change.header.clone(),
             certificate: change.certificate.clone(),
             new_set: taken.set.clone(),
@@ -259,12 +259,12 @@ fn two_hand_overs_at_one_height() {
     ledger.add_pack(1, "S");
     let text = pack_scan(1, "S");
     let first = ledger.hand_over(1_000, b);
-    let as_block = |hand_over: &HandOver| CertifiedHeader {
+    let as_block = |hand_over: &ValidatorSetChange| CertifiedHeader {
         header: hand_over.header.clone(),
         certificate: hand_over.certificate.clone(),
     };
     let second = modified_block(&a, &first.header, |fields| fields.next_set_hash = *c.set.hash());
-    let second = HandOver { header: second.header, certificate: second.certificate, new_set: c.set.clone() };
+    let second = ValidatorSetChange { header: second.header, certificate: second.certificate, new_set: c.set.clone() };
     let next = modified_block(&c, &first.header, |fields| {
         (fields.height, fields.time) = (Height(2), UnixMillis(fields.time.0 + 1_000));
         (fields.set_hash, fields.next_set_hash) = (*c.set.hash(), *c.set.hash());

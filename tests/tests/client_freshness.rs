@@ -6,7 +6,7 @@ use medproof_core::{
     encoding::Message,
     header::UnixMillis,
     leaf::State,
-    verdict::{Freshness, Overall, Policy, ProofSourceMode, Purpose},
+    verdict::{Freshness, Overall, Policy, ProofOrigin, Purpose},
 };
 use medproof_tests::{ledger::Ledger, report::ran, stock::pack_scan};
 
@@ -36,8 +36,8 @@ fn ages_at_the_limit_for_every_purpose_mode_and_state() {
     let mut cases = 0;
     for purpose in Purpose::ALL {
         for (mode, limit) in [
-            (ProofSourceMode::Online, 300_000),
-            (ProofSourceMode::Carried, if purpose as u8 <= Purpose::Buyer as u8 { 86_400_000 } else { 900_000 }),
+            (ProofOrigin::Online, 300_000),
+            (ProofOrigin::Carried, if purpose as u8 <= Purpose::Buyer as u8 { 86_400_000 } else { 900_000 }),
         ] {
             let policy = Policy::new(purpose, mode);
             for state in STATES {
@@ -49,8 +49,8 @@ fn ages_at_the_limit_for_every_purpose_mode_and_state() {
                     let is_stale = age_ms > limit;
                     let expected = match (is_stale, mode) {
                         (true, _) => Freshness::Stale { age_ms },
-                        (false, ProofSourceMode::Online) => Freshness::Fresh { age_ms },
-                        (false, ProofSourceMode::Carried) => Freshness::Carried { age_ms },
+                        (false, ProofOrigin::Online) => Freshness::Fresh { age_ms },
+                        (false, ProofOrigin::Carried) => Freshness::Carried { age_ms },
                     };
                     assert_eq!(verdict.freshness, Some(expected));
                     let current = fresh_verdict(state, purpose);
@@ -58,8 +58,8 @@ fn ages_at_the_limit_for_every_purpose_mode_and_state() {
                     let overall = if is_stale && is_good { Overall::CannotTell } else { current };
                     let mut reasons = match (is_stale, mode) {
                         (true, _) => vec!["freshness.stale"],
-                        (false, ProofSourceMode::Carried) => vec!["freshness.carried"],
-                        (false, ProofSourceMode::Online) => vec![],
+                        (false, ProofOrigin::Carried) => vec!["freshness.carried"],
+                        (false, ProofOrigin::Online) => vec![],
                     };
                     let own = format!("state.{}-pack", state.name());
                     reasons.push(if state == State::Active { "state.active" } else { &own });
@@ -81,7 +81,7 @@ fn future_header_has_its_own_verdict() {
     let time = scene.block.header.time().0;
     let mut cases = 0;
     for purpose in Purpose::ALL {
-        for mode in [ProofSourceMode::Online, ProofSourceMode::Carried] {
+        for mode in [ProofOrigin::Online, ProofOrigin::Carried] {
             for state in STATES {
                 let text = pack_scan(1, state.name());
                 let proof = scene.prove(&text).to_bytes();
@@ -90,8 +90,8 @@ fn future_header_has_its_own_verdict() {
                     let verdict = verify_scan(&mut scene.client(), &text, &proof, UnixMillis(time - ahead_ms), &policy);
                     let expected = match (ahead_ms > 30_000, mode) {
                         (true, _) => Freshness::Future { ahead_ms },
-                        (false, ProofSourceMode::Online) => Freshness::Fresh { age_ms: 0 },
-                        (false, ProofSourceMode::Carried) => Freshness::Carried { age_ms: 0 },
+                        (false, ProofOrigin::Online) => Freshness::Fresh { age_ms: 0 },
+                        (false, ProofOrigin::Carried) => Freshness::Carried { age_ms: 0 },
                     };
                     assert_eq!(verdict.freshness, Some(expected));
                     let current = fresh_verdict(state, purpose);
@@ -100,8 +100,8 @@ fn future_header_has_its_own_verdict() {
                     assert_eq!(verdict.overall, overall);
                     let first = match (ahead_ms > 30_000, mode) {
                         (true, _) => Some("freshness.future"),
-                        (false, ProofSourceMode::Carried) => Some("freshness.carried"),
-                        (false, ProofSourceMode::Online) => None,
+                        (false, ProofOrigin::Carried) => Some("freshness.carried"),
+                        (false, ProofOrigin::Online) => None,
                     };
                     assert_eq!(verdict.reasons.iter().copied().find(|code| code.starts_with("fresh")), first);
                     cases += 1;
@@ -117,7 +117,7 @@ fn custom_policy_limits_are_applied() {
     let scene = ChainFixture::new(add_pack_per_state);
     let text = pack_scan(1, "active");
     let proof = scene.prove(&text).to_bytes();
-    let mut policy = Policy::new(Purpose::Buyer, ProofSourceMode::Online);
+    let mut policy = Policy::new(Purpose::Buyer, ProofOrigin::Online);
     (policy.max_age_online_ms, policy.max_age_carried_ms, policy.clock_tolerance_ms) = (0, u64::MAX, 0);
     let at = |now: UnixMillis, policy: &Policy| verify_scan(&mut scene.client(), &text, &proof, now, policy);
     let time = scene.block.header.time();
@@ -129,7 +129,7 @@ fn custom_policy_limits_are_applied() {
     assert_verdict(&at(UnixMillis(0), &policy), Overall::CannotTell, &future);
     policy.clock_tolerance_ms = u64::MAX;
     assert_verdict(&at(UnixMillis(0), &policy), Overall::Ok, &["state.active"]);
-    policy.mode = ProofSourceMode::Carried;
+    policy.mode = ProofOrigin::Carried;
     let carried = ["freshness.carried", "state.active"];
     assert_verdict(&at(UnixMillis(time.0 + 80 * 86_400_000), &policy), Overall::Ok, &carried);
     // A custom limit cannot extend the trusting period.
@@ -149,7 +149,7 @@ fn an_older_header_is_noted_and_a_pack_seen_later_is_superseded() {
     let newer = scene.prove(&text).to_bytes();
     let mut cases = 0;
     for purpose in Purpose::ALL {
-        for mode in [ProofSourceMode::Online, ProofSourceMode::Carried] {
+        for mode in [ProofOrigin::Online, ProofOrigin::Carried] {
             let policy = Policy::new(purpose, mode);
             let mut client = scene.warm_client();
             // The client knows the newest header but has not seen this pack's new state. It therefore accepts the older
@@ -197,7 +197,7 @@ fn a_pack_is_superseded_under_each_of_its_codes() {
     let mut client = scene.warm_client();
     let own = pack_scan(1, "OTHER");
     let newer = scene.prove(&own).to_bytes();
-    let policy = Policy::new(Purpose::Buyer, ProofSourceMode::Online);
+    let policy = Policy::new(Purpose::Buyer, ProofOrigin::Online);
     assert_verdict(
         &verify_scan(&mut client, &own, &newer, scene.now(), &policy),
         Overall::DoNotUse,
@@ -218,7 +218,7 @@ fn a_clock_set_back() {
     let proof = scene.prove(&text).to_bytes();
     let mut client = scene.warm_client();
     let back = UnixMillis(scene.now().0 - 3_600_000);
-    for mode in [ProofSourceMode::Online, ProofSourceMode::Carried] {
+    for mode in [ProofOrigin::Online, ProofOrigin::Carried] {
         for purpose in Purpose::ALL {
             let verdict = verify_scan(&mut client, &text, &proof, back, &Policy::new(purpose, mode));
             assert_eq!((verdict.overall, verdict.reasons[0]), (Overall::CannotTell, "freshness.future"));

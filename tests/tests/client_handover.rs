@@ -6,7 +6,7 @@ use medproof_core::{
     anchor::Anchor,
     client::{Client, TrustError, Update},
     encoding::Message,
-    handover::HandOver,
+    handover::ValidatorSetChange,
     hash::sha256,
     header::{Header, Height, UnixMillis},
     proof::Proof,
@@ -23,18 +23,18 @@ const HOUR_MS: u64 = 3_600_000;
 
 /// A test chain with one pack and several validator set changes. It keeps every validator set and every hand-over (the
 /// signed proof of a change).
-struct HandOverFixture {
+struct ValidatorChangeFixture {
     ledger: Ledger,
     anchor: Anchor,
     /// The validator sets, oldest first. Hand-over i goes from set i to set i + 1.
     quorums: Vec<TestValidators>,
-    hand_overs: Vec<HandOver>,
+    hand_overs: Vec<ValidatorSetChange>,
     /// The block after each hand-over.
     blocks_after_hand_over: Vec<CertifiedHeader>,
     newest: CertifiedHeader,
 }
 
-impl HandOverFixture {
+impl ValidatorChangeFixture {
     /// Builds a chain with `changes` hand-overs between sets of `len` validators, with an hour between blocks.
     fn new(changes: usize, len: usize) -> Self {
         let quorum = |n: usize| TestValidators::new(&format!("set {n}"), &vec![1; len]);
@@ -61,7 +61,7 @@ impl HandOverFixture {
         after(&self.newest.header, 1_000)
     }
 
-    fn update(&self, hand_overs: &[HandOver]) -> Update {
+    fn update(&self, hand_overs: &[ValidatorSetChange]) -> Update {
         self.ledger.update(hand_overs.to_vec(), &self.newest, None)
     }
 
@@ -74,7 +74,7 @@ impl HandOverFixture {
 
     /// Asserts that `client` rejects the hand-overs with `code`, both in an update and in a proof.
     #[track_caller]
-    fn assert_rejected(&self, client: &Client, hand_overs: &[HandOver], block: &CertifiedHeader, code: &str) {
+    fn assert_rejected(&self, client: &Client, hand_overs: &[ValidatorSetChange], block: &CertifiedHeader, code: &str) {
         let update = self.ledger.update(hand_overs.to_vec(), block, None);
         let mut updated = client.clone();
         let error = updated.advance(&update, self.now()).expect_err("refused");
@@ -84,7 +84,13 @@ impl HandOverFixture {
     }
 
     #[track_caller]
-    fn assert_proof_rejected(&self, client: &Client, hand_overs: &[HandOver], block: &CertifiedHeader, code: &str) {
+    fn assert_proof_rejected(
+        &self,
+        client: &Client,
+        hand_overs: &[ValidatorSetChange],
+        block: &CertifiedHeader,
+        code: &str,
+    ) {
         let mut verifier = client.clone();
         let text = pack_scan(1, "S");
         let proof = self.ledger.prove_after(hand_overs.to_vec(), block, &[&text]).to_bytes();
@@ -95,7 +101,7 @@ impl HandOverFixture {
 
 #[test]
 fn twenty_four_changes_in_one_update_and_in_one_proof() {
-    let chain = HandOverFixture::new(24, 10);
+    let chain = ValidatorChangeFixture::new(24, 10);
     let update = chain.update(&chain.hand_overs);
     println!("client\t24 changes of 10 validators: {} bytes", update.to_bytes().len());
     assert!(update.to_bytes().len() < 27_500);
@@ -127,7 +133,7 @@ fn twenty_four_changes_in_one_update_and_in_one_proof() {
 
 #[test]
 fn hand_overs_left_out_out_of_order_or_twice() {
-    let chain = HandOverFixture::new(6, 3);
+    let chain = ValidatorChangeFixture::new(6, 3);
     let all = &chain.hand_overs;
     let client = chain.client();
     let mut cases = 0;
@@ -159,15 +165,18 @@ fn hand_overs_left_out_out_of_order_or_twice() {
 /// Alters the first hand-over's contents or signers in various ways, and checks the error code for each.
 #[test]
 fn invalid_hand_over_reports_the_specific_error() {
-    let chain = HandOverFixture::new(2, 4);
+    let chain = ValidatorChangeFixture::new(2, 4);
     let client = chain.client();
     let [old, new, third] = [0, 1, 2].map(|n| chain.quorums[n].clone());
     let first = chain.hand_overs[0].clone();
-    let with = |changed: HandOver| vec![changed, chain.hand_overs[1].clone()];
-    let hand_over_from =
-        |block: CertifiedHeader, new_set| HandOver { header: block.header, certificate: block.certificate, new_set };
+    let with = |changed: ValidatorSetChange| vec![changed, chain.hand_overs[1].clone()];
+    let hand_over_from = |block: CertifiedHeader, new_set| ValidatorSetChange {
+        header: block.header,
+        certificate: block.certificate,
+        new_set,
+    };
 
-    let wrong_set = HandOver { new_set: third.set.clone(), ..first.clone() };
+    let wrong_set = ValidatorSetChange { new_set: third.set.clone(), ..first.clone() };
     chain.assert_rejected(&client, &with(wrong_set), &chain.newest, "trust.hand-over.set");
     let idle = modified_block(&old, &first.header, |fields| fields.next_set_hash = *old.set.hash());
     chain.assert_rejected(&client, &with(hand_over_from(idle, old.set.clone())), &chain.newest, "trust.hand-over.idle");
@@ -192,7 +201,7 @@ fn invalid_hand_over_reports_the_specific_error() {
         &chain.newest,
         "trust.header.set-unknown",
     );
-    let few = HandOver { certificate: old.certify(&first.header, &[0, 1]), ..first.clone() };
+    let few = ValidatorSetChange { certificate: old.certify(&first.header, &[0, 1]), ..first.clone() };
     chain.assert_rejected(&client, &with(few), &chain.newest, "trust.certificate.power-short");
     // Reject a hand-over whose time is not later than the trusted header's time.
     for earlier_ms in [0, 1, HOUR_MS] {
@@ -232,9 +241,9 @@ fn invalid_hand_over_reports_the_specific_error() {
         });
         chain.assert_rejected(&client, &[hand_over_from(other, third.set.clone())], &chain.newest, code);
     }
-    let uncertified = HandOver { certificate: old.certify(&first.header, &[]), ..first.clone() };
+    let uncertified = ValidatorSetChange { certificate: old.certify(&first.header, &[]), ..first.clone() };
     chain.assert_rejected(&client, &[uncertified], &chain.newest, "trust.certificate.power-short");
-    let other_set = HandOver { new_set: third.set.clone(), ..first };
+    let other_set = ValidatorSetChange { new_set: third.set.clone(), ..first };
     chain.assert_rejected(&client, &[other_set], &chain.newest, "trust.hand-over.order");
     ran("client: wrong hand-overs", 35);
 }
@@ -242,7 +251,7 @@ fn invalid_hand_over_reports_the_specific_error() {
 /// Every validator set signs a header at every height. Only the set that is active at that height is trusted.
 #[test]
 fn a_set_signs_only_where_it_is_in_force() {
-    let chain = HandOverFixture::new(4, 3);
+    let chain = ValidatorChangeFixture::new(4, 3);
     let client = chain.advanced_client();
     let last = chain.newest.header.height().0;
     let (mut cases, mut accepted) = (0, 0);
@@ -284,7 +293,7 @@ fn a_set_signs_only_where_it_is_in_force() {
 /// rejects the header, and a new client reports a fork.
 #[test]
 fn forgotten_set_cannot_sign_at_the_anchor_height() {
-    let chain = HandOverFixture::new(3, 3);
+    let chain = ValidatorChangeFixture::new(3, 3);
     let (header, old) = (chain.anchor.header(), &chain.quorums[0]);
     let anchor = Anchor::new("hand-over", true, header.clone(), old.set.clone(), 4 * HOUR_MS).expect("they belong");
     let mut client = Client::new(anchor.clone());
@@ -306,7 +315,7 @@ fn forgotten_set_cannot_sign_at_the_anchor_height() {
 
 #[test]
 fn retired_keys_rewrite_nothing() {
-    let chain = HandOverFixture::new(3, 3);
+    let chain = ValidatorChangeFixture::new(3, 3);
     let old = chain.quorums[0].clone();
     let thieves = TestValidators::new("thieves", &[1; 3]);
     let first_change = chain.hand_overs[0].header.height().0;
@@ -330,7 +339,7 @@ fn retired_keys_rewrite_nothing() {
             (fields.next_set_hash, fields.parent_hash) = (*new_set.hash(), sha256(&number.to_be_bytes()));
         });
         let CertifiedHeader { header, certificate } = block.clone();
-        let hand_over = HandOver { header, certificate, new_set: new_set.clone() };
+        let hand_over = ValidatorSetChange { header, certificate, new_set: new_set.clone() };
         let update = chain.ledger.update(vec![hand_over], &block, None);
         let CertifiedHeader { header, certificate } = block;
         let proof = Proof::new(honest.keys().to_vec(), Vec::new(), header, certificate, honest.state().clone());
@@ -369,7 +378,7 @@ fn retired_keys_rewrite_nothing() {
 
 #[test]
 fn the_trusting_period_ends_to_the_millisecond() {
-    let chain = HandOverFixture::new(1, 3);
+    let chain = ValidatorChangeFixture::new(1, 3);
     let text = pack_scan(1, "S");
     let period = chain.anchor.trusting_period_ms();
     let proof = chain.ledger.prove_after(chain.hand_overs.clone(), &chain.newest, &[&text]).to_bytes();
@@ -404,7 +413,7 @@ fn backdated_hand_overs_do_not_extend_the_period() {
     ledger.add_product(1);
     ledger.add_pack(1, "S");
     let step = anchor.trusting_period_ms() - 1;
-    let hand_overs: Vec<HandOver> =
+    let hand_overs: Vec<ValidatorSetChange> =
         (0..24).map(|n| ledger.hand_over(step, TestValidators::new(&format!("t{n}"), &[1; 4]))).collect();
     let block = ledger.seal(step);
     let now = after(&block.header, 1_000);
@@ -432,7 +441,7 @@ fn backdated_hand_overs_do_not_extend_the_period() {
 
 #[test]
 fn headers_older_than_the_newest_or_before_the_anchor() {
-    let chain = HandOverFixture::new(2, 3);
+    let chain = ValidatorChangeFixture::new(2, 3);
     let client = chain.advanced_client();
     let text = pack_scan(1, "S");
     for (block, hand_overs) in [(&chain.blocks_after_hand_over[0], 1), (&chain.blocks_after_hand_over[1], 2)] {
@@ -540,7 +549,7 @@ fn every_set_of_signers_of_four_validators_and_powers_one_to_three() {
             // sign in the old set, and those at the indexes that did.
             for new_signed in [15, 15 ^ old_signed, old_signed] {
                 let certificate = old.certify(&hand_over.header, &subset(old_signed));
-                let hand_over = HandOver { certificate, ..hand_over.clone() };
+                let hand_over = ValidatorSetChange { certificate, ..hand_over.clone() };
                 let certificate = new.certify(&block.header, &subset(new_signed));
                 let block = CertifiedHeader { header: block.header.clone(), certificate };
                 let update = ledger.update(vec![hand_over], &block, None);

@@ -7,7 +7,7 @@ use medproof_core::{
     event::{EventKind, LogEntry, MemberRole},
     hash::sha256,
     identity::Day,
-    log::{LogHash, LogProof, MemoryLog, TreeSize},
+    log::{InMemoryLog, LogHash, LogProof, TreeSize},
 };
 use medproof_tests::{
     ledger::{CertifiedHeader, Ledger, TestValidators},
@@ -123,7 +123,7 @@ fn a_rewritten_log_is_refused() {
             let rewritten: [Vec<LogEntry>; 3] = [changed(n), lost(n), gained(n)];
             // Removing an entry shifts all later entries, so to the client a removal looks the same as a changed entry.
             for entries in rewritten {
-                let mut log = MemoryLog::new();
+                let mut log = InMemoryLog::new();
                 for entry in &entries {
                     log.append(LogHash::leaf(&entry.to_wire()));
                 }

@@ -7,7 +7,7 @@ use crate::client_support::{
 use medproof_core::{
     client::Client,
     encoding::{DecodeError, Message, Reader, WireFormat},
-    handover::HandOver,
+    handover::ValidatorSetChange,
     hash::sha256,
     header::{Header, UnixMillis},
     keys::Signature,
@@ -15,7 +15,7 @@ use medproof_core::{
     proof::Proof,
     scan::Scan,
     validators::ValidatorSet,
-    verdict::{Overall, Policy, ProofSourceMode, Purpose},
+    verdict::{Overall, Policy, ProofOrigin, Purpose},
 };
 use medproof_tests::{
     ledger::{CertifiedHeader, Ledger, TestValidators},
@@ -37,7 +37,7 @@ proptest! {
         ledger.add_product(1);
         ledger.add_pack(1, "A");
         let mut moments: Vec<(Ledger, CertifiedHeader, usize, u64)> = Vec::new();
-        let mut changes: Vec<HandOver> = Vec::new();
+        let mut changes: Vec<ValidatorSetChange> = Vec::new();
         for n in 1..8 {
             ledger.add_pack_in(1, "A", State::ALL[rng.below(12) as usize]);
             ledger.append(&entry(n));
@@ -71,7 +71,7 @@ proptest! {
                     let offset = rng.below(proof.len() as u64) as usize;
                     proof[offset] ^= 1 << rng.below(8);
                 }
-                let mode = if rng.below(2) == 0 { ProofSourceMode::Online } else { ProofSourceMode::Carried };
+                let mode = if rng.below(2) == 0 { ProofOrigin::Online } else { ProofOrigin::Carried };
                 let policy = Policy::new(Purpose::ALL[rng.below(4) as usize], mode);
                 let verdict = verify_scan(&mut steady, &text, &proof, now, &policy);
                 prop_assert_eq!(verdict, verify_scan(&mut stopping, &text, &proof, now, &policy));

@@ -2,7 +2,7 @@
 
 use crate::client_support::{
     ChainFixture, assert_refused, assert_verdict,
-    parts::{StateProofParts, TerminalContent},
+    parts::{StateProofParts, TerminalNodeContent},
     policy, prove_paths, shapes, verify_scan,
 };
 use medproof_core::{
@@ -138,7 +138,7 @@ fn a_value_exchanged_does_not_fold_to_the_root() {
                     continue;
                 }
                 let mut parts = StateProofParts::from_proof(honest.state());
-                parts.end_mut(&path).expect("the leaf's end").content = TerminalContent::Leaf(value.to_vec());
+                parts.end_mut(&path).expect("the leaf's end").content = TerminalNodeContent::Leaf(value.to_vec());
                 let (header, certificate) = (honest.header().clone(), honest.certificate().clone());
                 let keys = honest.keys().to_vec();
                 let proof = Proof::new(keys, Vec::new(), header, certificate, parts.to_proof()).expect("sorted keys");

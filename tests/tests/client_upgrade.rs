@@ -7,7 +7,7 @@ use medproof_core::{
     client::{Client, Update},
     encoding::{DecodeError, Message, WireFormat, put_bytes16},
     fork::ForkEvidence,
-    handover::HandOver,
+    handover::ValidatorSetChange,
     header::Header,
     keys::KeyNumber,
     leaf::{Leaf, LogisticUnitLeaf, Member, MemberKeyLeaf, Pack, PackLocation, StateCode, UnitLocation},
@@ -87,8 +87,11 @@ fn a_change_of_the_set_in_a_newer_header() {
     let headers = newer_headers(&change.header);
     for header in &headers {
         let CertifiedHeader { header, certificate } = certified(&old, header.clone());
-        let change =
-            HandOver { header: header.clone(), certificate: certificate.clone(), new_set: change.new_set.clone() };
+        let change = ValidatorSetChange {
+            header: header.clone(),
+            certificate: certificate.clone(),
+            new_set: change.new_set.clone(),
+        };
         let mut client = Client::new(anchor.clone());
         let update = ledger.update(vec![change.clone()], &block, None);
         assert!(client.advance(&update, now).is_ok_and(|step| step.is_newer));

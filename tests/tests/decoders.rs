@@ -13,7 +13,7 @@ use medproof_tests::{
     allocation::{memory_limit, peak_of},
     honest::HonestChainFixture,
     rng::Rng,
-    seeded::{self, GenerateFromSeed, WireType},
+    seeded::{self, GenerateFromSeed, WireFormatCase},
     stock::gtin,
 };
 
@@ -351,7 +351,7 @@ fn each_flip(bytes: &[u8], small_bytes: usize, mut check: impl FnMut(&[u8])) -> 
 }
 
 /// Decodes `bytes` and asserts that peak allocation stays within the limit. Returns true if the bytes were accepted.
-fn decode_within_bound(wire_type: &WireType, bytes: &[u8]) -> bool {
+fn decode_within_bound(wire_type: &WireFormatCase, bytes: &[u8]) -> bool {
     let (accepted, peak) = peak_of(|| (wire_type.decode)(bytes));
     assert!(peak <= memory_limit(bytes.len()), "{}: {peak} for {}", wire_type.name, bytes.len());
     accepted

@@ -5,7 +5,7 @@ use medproof_core::{
     plain::{Client, Finding, Inquiry, Question, Reply},
 };
 use medproof_tests::{
-    liar::{AMBIGUOUS_SCANS, CACHED_PROOF_CASES, NodeBehaviour, OUTCOMES, ServedChains, respond},
+    liar::{AMBIGUOUS_SCANS, CACHED_PROOF_CASES, LyingNodeChains, NodeBehaviour, OUTCOMES, respond},
     stock::{LOT, gtin, unit_scan},
 };
 use serde_json::Value;
@@ -15,13 +15,13 @@ const HOST: &str = "http://liar.example";
 
 /// A simulated device with its client and a record of every request that it sent.
 struct TestDevice<'a> {
-    world: &'a ServedChains,
+    world: &'a LyingNodeChains,
     client: Client,
     sent: Vec<Question>,
 }
 
 impl<'a> TestDevice<'a> {
-    fn new(world: &'a ServedChains) -> Self {
+    fn new(world: &'a LyingNodeChains) -> Self {
         let client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
         Self { world, client, sent: Vec::new() }
     }
@@ -45,7 +45,7 @@ impl<'a> TestDevice<'a> {
 }
 
 /// Sends `question` to the simulated node and converts the response into a `Reply`, as a correct HTTP transport would.
-fn reply(world: &ServedChains, question: &Question) -> Reply {
+fn reply(world: &LyingNodeChains, question: &Question) -> Reply {
     let target = question.url.strip_prefix(HOST).expect("a path below the node's address");
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
     let (behaviour, path) = NodeBehaviour::split_path(path).expect("a node");
@@ -76,7 +76,7 @@ fn overall(finding: &Finding) -> &str {
 
 #[test]
 fn the_honest_node_gives_each_outcome_and_learns_no_pack() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     for outcome in &OUTCOMES {
         let mut device = TestDevice::new(&world);
         let found = device.ask(check(&outcome.scan(), outcome.purpose, "bucket", None), &[NodeBehaviour::Honest]);
@@ -90,7 +90,7 @@ fn the_honest_node_gives_each_outcome_and_learns_no_pack() {
 
 #[test]
 fn each_lie_is_rejected_alone_and_harmless_with_an_honest_node() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     let honest = [
         NodeBehaviour::Honest,
         NodeBehaviour::NoHistory,
@@ -118,7 +118,7 @@ fn each_lie_is_rejected_alone_and_harmless_with_an_honest_node() {
 
 #[test]
 fn a_fork_is_remembered_and_from_then_on_no_node_learns_the_pack() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     let mut device = TestDevice::new(&world);
     let cached = device.ask(check(&scan("ok"), "holder", "exact", None), &[NodeBehaviour::Honest]).proof;
     let forked = [NodeBehaviour::Honest, NodeBehaviour::Fork];
@@ -136,7 +136,7 @@ fn a_fork_is_remembered_and_from_then_on_no_node_learns_the_pack() {
 
 #[test]
 fn only_buckets_means_that_no_node_learns_the_pack() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     for node in NodeBehaviour::ALL {
         let mut device = TestDevice::new(&world);
         let found = device.ask(check(&scan("recalled"), "holder", "bucket-only", None), &[node, NodeBehaviour::Nosy]);
@@ -151,7 +151,7 @@ fn only_buckets_means_that_no_node_learns_the_pack() {
 
 #[test]
 fn ledger_resolves_ambiguous_scans() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     for case in &AMBIGUOUS_SCANS {
         for nodes in [&[NodeBehaviour::Honest][..], &[NodeBehaviour::Tampered, NodeBehaviour::Honest]] {
             let found = TestDevice::new(&world).ask(check(&case.text(), "buyer", "bucket", None), nodes);
@@ -173,7 +173,7 @@ fn ledger_resolves_ambiguous_scans() {
 
 #[test]
 fn cached_proof_is_used_only_if_no_node_sends_one() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     for lookup in ["bucket", "exact", "bundle"] {
         let cached =
             TestDevice::new(&world).ask(check(&scan("ok"), "holder", lookup, None), &[NodeBehaviour::Honest]).proof;
@@ -192,7 +192,7 @@ fn cached_proof_is_used_only_if_no_node_sends_one() {
 
 #[test]
 fn a_pallet_and_its_packs_are_checked_by_one_proof() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     let pack = |number| format!("]d201{}21PALLET-{number:04}\u{1d}10{LOT}", gtin(3));
     let scans: Vec<String> = (0..1_000).map(pack).chain([unit_scan(1), "hello".into()]).collect();
     let ask = |nodes: &[NodeBehaviour]| {
@@ -215,7 +215,7 @@ fn a_pallet_and_its_packs_are_checked_by_one_proof() {
 
 #[test]
 fn recall_comes_from_the_first_node_that_proves_it() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     let order = &world.recall;
     for node in NodeBehaviour::ALL {
         let mut device = TestDevice::new(&world);
@@ -236,7 +236,7 @@ fn recall_comes_from_the_first_node_that_proves_it() {
 
 #[test]
 fn unreadable_scan_sends_no_request_and_stores_nothing() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     let mut device = TestDevice::new(&world);
     let unread = check("hello", "holder", "bucket", None);
     assert_eq!(unread.memory(&device.client), None);

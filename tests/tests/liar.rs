@@ -4,8 +4,8 @@
 use medproof_core::plain::{Client, Policy, Seller};
 use medproof_core::{encoding::Message, verdict::Overall};
 use medproof_tests::liar::{
-    AMBIGUOUS_SCANS, EXPECTED_VERDICTS, GrowingTestChains, NodeBehaviour, OUTCOMES, ServedChains, respond, settle,
-    verify_scan,
+    AMBIGUOUS_SCANS, BlockProducingChains, EXPECTED_VERDICTS, LyingNodeChains, NodeBehaviour, OUTCOMES, respond,
+    settle, verify_scan,
 };
 use medproof_tests::stock::product_code;
 
@@ -17,7 +17,7 @@ fn recalled() -> String {
 
 #[test]
 fn the_honest_node_gives_each_outcome() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     for outcome in &OUTCOMES {
         let verdict = verify_scan(&world, NodeBehaviour::Honest, &outcome.scan(), outcome.purpose, NOW_MS);
         assert_eq!(verdict.overall, outcome.overall, "{}: {:?}", outcome.name, verdict.reasons);
@@ -27,7 +27,7 @@ fn the_honest_node_gives_each_outcome() {
 
 #[test]
 fn the_honest_node_settles_scans_with_several_readings() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     for case in &AMBIGUOUS_SCANS {
         let settled = settle(&world, &case.text(), NOW_MS);
         let serial = settled.reading.and_then(|reading| reading.serial);
@@ -48,7 +48,7 @@ fn the_page_lists_the_answers_that_clients_are_tested_for() {
 
 #[test]
 fn each_lie_is_refused_by_its_own_check() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     for (behaviour, code) in [
         (NodeBehaviour::Tampered, "trust.state.root"),
         (NodeBehaviour::Incomplete, "trust.proof.incomplete"),
@@ -67,7 +67,7 @@ fn each_lie_is_refused_by_its_own_check() {
 
 #[test]
 fn forged_then_error_forges_buckets_and_fails_exact_proofs() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     let prefix = client.bucket_prefix(&recalled(), 44).expect("a pack");
     let hex: String = prefix.iter().map(|byte| format!("{byte:02x}")).collect();
@@ -90,7 +90,7 @@ fn forged_then_error_forges_buckets_and_fails_exact_proofs() {
 
 /// Verifies the seller bundle that a node with `behaviour` returns for `domain`. The client first advances using the
 /// honest node, except for `WeakQuorum`: a client that already knew the header would not check the weak certificate.
-fn verify_seller_bundle(world: &ServedChains, behaviour: NodeBehaviour, domain: &str) -> Seller {
+fn verify_seller_bundle(world: &LyingNodeChains, behaviour: NodeBehaviour, domain: &str) -> Seller {
     let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     let update = respond(world, NodeBehaviour::Honest, "v1/updates", "from=0&size=0", &[]).body;
     if behaviour != NodeBehaviour::WeakQuorum {
@@ -104,7 +104,7 @@ fn verify_seller_bundle(world: &ServedChains, behaviour: NodeBehaviour, domain: 
 
 #[test]
 fn no_node_can_lend_a_shop_another_sellers_name() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     let honest = verify_seller_bundle(&world, NodeBehaviour::Honest, "shop.example");
     assert_eq!((honest.proved, honest.info.map(|info| info.name_en).as_deref()), (true, Some("Example Pharmacy")));
     for (behaviour, domain, reason) in [
@@ -131,7 +131,7 @@ fn no_node_can_lend_a_shop_another_sellers_name() {
 
 #[test]
 fn two_honest_looking_headers_of_one_height_are_a_fork() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     let update = |behaviour, client: &Client| {
         let query = format!("from={}&size={}", client.height(), client.history_size());
@@ -147,7 +147,7 @@ fn two_honest_looking_headers_of_one_height_are_a_fork() {
 
 #[test]
 fn client_follows_the_advancing_world() {
-    let mut world = ServedChains::new(NOW_MS);
+    let mut world = LyingNodeChains::new(NOW_MS);
     let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     for minutes in 0..3 {
         let now = NOW_MS + minutes * 60_000;
@@ -160,12 +160,12 @@ fn client_follows_the_advancing_world() {
 
 #[test]
 fn a_fork_shows_when_a_block_is_due_between_the_requests_of_one_scan() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     // The next block is due 15 s after the chains are created. Each pair below gives the time of the first request and
     // the delay before the second, in ms.
     for arrival in [[NodeBehaviour::Fork, NodeBehaviour::Honest], [NodeBehaviour::Honest, NodeBehaviour::Fork]] {
         for (first_ms, gap_ms) in [(14_999, 1), (14_000, 1_499), (15_000, 1), (600_000, 1_499)] {
-            let mut running = GrowingTestChains::new(world.clone());
+            let mut running = BlockProducingChains::new(world.clone());
             let updates = [(arrival[0], first_ms), (arrival[1], first_ms + gap_ms)].map(|(behaviour, after_ms)| {
                 respond(&running.at(NOW_MS + after_ms), behaviour, "v1/updates", "", &[]).body
             });
@@ -181,7 +181,7 @@ fn a_fork_shows_when_a_block_is_due_between_the_requests_of_one_scan() {
 #[test]
 fn the_world_stays_fresh_with_pauses_and_without() {
     for (step_ms, oldest_ms) in [(3_000, 20_000), (500, 240_000)] {
-        let mut running = GrowingTestChains::new(ServedChains::new(NOW_MS));
+        let mut running = BlockProducingChains::new(LyingNodeChains::new(NOW_MS));
         for now in (NOW_MS..NOW_MS + 360_000).step_by(step_ms) {
             assert!(running.at(now).age_ms(now) < oldest_ms, "every {step_ms} ms");
         }
@@ -190,7 +190,7 @@ fn the_world_stays_fresh_with_pauses_and_without() {
 
 #[test]
 fn a_bucket_that_would_be_too_large_names_the_bits_to_use() {
-    let world = ServedChains::new(NOW_MS);
+    let world = LyingNodeChains::new(NOW_MS);
     let client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     let mut bits = 32;
     let response = loop {

@@ -5,7 +5,7 @@
 use medproof_core::{
     encoding::{DecodeError, WireFormat},
     log::{
-        LeafIndex, LogError, LogHash, LogProof, MemoryLog, TreeSize, root_from_inclusion, verify_consistency,
+        InMemoryLog, LeafIndex, LogError, LogHash, LogProof, TreeSize, root_from_inclusion, verify_consistency,
         verify_inclusion,
     },
 };
@@ -67,8 +67,8 @@ fn entries(count: usize) -> Vec<Vec<u8>> {
     (0..count).map(|i| format!("entry {i}").into_bytes()).collect()
 }
 
-fn log(entries: &[Vec<u8>]) -> MemoryLog {
-    let mut log = MemoryLog::new();
+fn log(entries: &[Vec<u8>]) -> InMemoryLog {
+    let mut log = InMemoryLog::new();
     for (index, entry) in entries.iter().enumerate() {
         assert_eq!(log.append(LogHash::leaf(entry)), LeafIndex(index as u64));
     }
@@ -218,7 +218,7 @@ fn a_proof_holds_at_most_64_hashes() {
 
 #[test]
 fn a_log_of_a_million_entries() {
-    let mut log = MemoryLog::new();
+    let mut log = InMemoryLog::new();
     for index in 0..1_u64 << 20 {
         log.append(LogHash::leaf(&index.to_be_bytes()));
     }

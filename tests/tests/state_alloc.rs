@@ -5,7 +5,7 @@
 use medproof_core::{
     encoding::{Reader, WireFormat},
     log::LogProof,
-    state::{BucketProof, MemoryTree, Path, Prefix, StateProof, compress, expand},
+    state::{BucketProof, InMemoryTree, Path, Prefix, StateProof, compress, expand},
 };
 use medproof_tests::{
     allocation::{memory_limit, peak_of},
@@ -55,7 +55,7 @@ fn many_minimal_ends_stay_within_the_bound() {
 #[test]
 fn honest_proofs_are_within_the_bound() {
     let mut rng = Rng(21);
-    let mut tree = MemoryTree::new();
+    let mut tree = InMemoryTree::new();
     let paths: Vec<Path> = (0..20_000).map(|_| Path::new(rng.bytes32())).collect();
     tree.update(paths.iter().map(|path| (*path, Some(vec![7; 3]))).collect()).unwrap();
     for count in [1, 10, 1000, 10_000, 20_000] {

@@ -4,13 +4,15 @@
 
 use medproof_core::{
     encoding::{DecodeError, Reader, WireFormat},
-    state::{BucketProof, MemoryTree, Path, Prefix, StateProof, StateProofError, TerminalContents, compress, expand},
+    state::{
+        BucketProof, InMemoryTree, Path, Prefix, StateProof, StateProofError, TerminalNodeContents, compress, expand,
+    },
 };
 use medproof_tests::naive::{LeafMap, NaiveTree, Rng, random_leaves, random_queries};
 use proptest::prelude::*;
 
-fn tree_of(leaves: &LeafMap) -> MemoryTree {
-    let mut tree = MemoryTree::new();
+fn tree_of(leaves: &LeafMap) -> InMemoryTree {
+    let mut tree = InMemoryTree::new();
     tree.update(leaves.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).unwrap();
     tree
 }
@@ -19,7 +21,7 @@ fn tree_of(leaves: &LeafMap) -> MemoryTree {
 ///
 /// Some paths share 200 bits, which real hashes never do. Their proof may exceed the limit on tree levels per proof, in
 /// which case another tree is generated.
-fn sample(seed: u64) -> (LeafMap, Vec<Path>, MemoryTree, StateProof) {
+fn sample(seed: u64) -> (LeafMap, Vec<Path>, InMemoryTree, StateProof) {
     let mut rng = Rng(seed);
     let mut next = || {
         let count = rng.below(120);
@@ -304,7 +306,7 @@ proptest! {
         let inside: Vec<_> = state.leaves().filter(|(path, _)| bucket.contains(path)).collect();
         let expected: Vec<_> =
             leaves.iter().filter(|(path, _)| bucket.contains(path)).map(|(path, value)| (*path, value.as_slice())).collect();
-        let subtrees = state.ends().filter(|end| matches!(end.terminal, TerminalContents::Subtree(_))).count();
+        let subtrees = state.ends().filter(|end| matches!(end.terminal, TerminalNodeContents::Subtree(_))).count();
         prop_assert_eq!(subtrees, usize::from(expected.len() > 1));
         prop_assert_eq!(inside, expected);
         for path in &queried {
@@ -334,7 +336,7 @@ fn expected_paths(leaves: &LeafMap, bucket: &Prefix) -> Vec<Path> {
 
 #[test]
 fn a_bucket_has_at_most_1024_leaves() {
-    let mut tree = MemoryTree::new();
+    let mut tree = InMemoryTree::new();
     let mut rng = Rng(9);
     let leaves: Vec<_> = (0..1024).map(|_| (Path::new(rng.bytes32()), Some(vec![1]))).collect();
     tree.update(leaves).unwrap();
@@ -348,7 +350,7 @@ fn a_bucket_has_at_most_1024_leaves() {
 
 #[test]
 fn values_have_1_to_1024_bytes() {
-    let mut tree = MemoryTree::new();
+    let mut tree = InMemoryTree::new();
     let path = Path::new([3; 32]);
     assert_eq!(tree.insert(path, Vec::new()), Err(StateProofError::ValueLength));
     assert_eq!(tree.insert(path, vec![0; 1025]), Err(StateProofError::ValueLength));
@@ -370,7 +372,7 @@ fn paths_with_too_many_levels_have_no_proof() {
         })
     };
     let pairs = [0x00, 0x40, 0x80, 0xc0].map(pair);
-    let mut tree = MemoryTree::new();
+    let mut tree = InMemoryTree::new();
     tree.update(pairs.as_flattened().iter().map(|path| (*path, Some(vec![1]))).collect()).unwrap();
     let queried = pairs.map(|[path, _]| path);
     // Below the top two tree levels, which the paths share, each path adds 249 levels to the proof. The limit is 384
@@ -382,7 +384,7 @@ fn paths_with_too_many_levels_have_no_proof() {
 
 #[test]
 fn neighbours_that_part_at_the_last_bit_have_no_proof() {
-    let mut tree = MemoryTree::new();
+    let mut tree = InMemoryTree::new();
     let (even, odd) = (Path::new([0; 32]), {
         let mut bytes = [0; 32];
         bytes[31] = 1;

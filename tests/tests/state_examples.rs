@@ -6,8 +6,8 @@
 
 use medproof_core::{
     encoding::{Reader, WireFormat},
-    log::{LeafIndex, LogHash, MemoryLog, TreeSize},
-    state::{BucketProof, MemoryTree, NodeHash, Path, Prefix, StateProof, ValueHash, compress, expand},
+    log::{InMemoryLog, LeafIndex, LogHash, TreeSize},
+    state::{BucketProof, InMemoryTree, NodeHash, Path, Prefix, StateProof, ValueHash, compress, expand},
 };
 use std::fs;
 
@@ -17,8 +17,8 @@ const D: Path = Path::new([0x66; 32]);
 const NOWHERE: Path = Path::new([0x00; 32]);
 const NEAR_B: Path = Path::new([0x88; 32]);
 
-fn tree() -> MemoryTree {
-    let mut tree = MemoryTree::new();
+fn tree() -> InMemoryTree {
+    let mut tree = InMemoryTree::new();
     tree.update([(B, b"b"), (C, b"c"), (D, b"d")].map(|(path, value)| (path, Some(value.to_vec()))).to_vec()).unwrap();
     tree
 }
@@ -34,7 +34,7 @@ fn examples() -> Vec<(&'static str, String)> {
     let keys = [(C, Some(b"c".as_slice())), (NEAR_B, None)];
     let leaf = |path: &Path, value: &[u8]| hex(NodeHash::leaf(path, &ValueHash::of(value)).as_bytes());
 
-    let mut log = MemoryLog::new();
+    let mut log = InMemoryLog::new();
     for entry in [b"a", b"b", b"c", b"d", b"e"] {
         log.append(LogHash::leaf(entry));
     }

@@ -4,13 +4,13 @@
 
 use medproof_core::{
     encoding::WireFormat,
-    state::{MemoryTree, NodeHash, Path, PathLookupResult, StateProof, StateProofError},
+    state::{InMemoryTree, NodeHash, Path, PathLookupResult, StateProof, StateProofError},
 };
 use medproof_tests::naive::{LeafMap, NaiveTree, Rng, random_leaves, random_queries};
 use std::collections::BTreeSet;
 
-fn tree_of(leaves: &LeafMap) -> MemoryTree {
-    let mut tree = MemoryTree::new();
+fn tree_of(leaves: &LeafMap) -> InMemoryTree {
+    let mut tree = InMemoryTree::new();
     tree.update(leaves.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).unwrap();
     tree
 }

@@ -6,7 +6,7 @@
 
 use medproof_core::{
     encoding::WireFormat,
-    state::{BucketProof, MemoryTree, Path, Prefix, StateProof},
+    state::{BucketProof, InMemoryTree, Path, Prefix, StateProof},
 };
 use medproof_tests::naive::Rng;
 use std::time::Instant;
@@ -26,7 +26,7 @@ fn timed<T>(name: &str, times: u32, mut work: impl FnMut() -> T) -> T {
 fn a_million_leaves() {
     let mut rng = Rng(41);
     let paths: Vec<Path> = (0..1 << 20).map(|_| Path::new(rng.bytes32())).collect();
-    let mut tree = MemoryTree::new();
+    let mut tree = InMemoryTree::new();
     timed("build 2^20", 1, || tree.update(paths.iter().map(|path| (*path, Some(vec![1; 80]))).collect()).unwrap());
     timed("insert one", 1000, || tree.insert(paths[rng.below(1 << 20) as usize], vec![2; 80]).unwrap());
     let root = tree.root();

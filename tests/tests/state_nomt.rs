@@ -4,7 +4,7 @@
 
 use medproof_core::{
     encoding::WireFormat,
-    state::{MemoryTree, NodeHash, Path, PathLookupResult, StateProof, TerminalContents, ValueHash},
+    state::{InMemoryTree, NodeHash, Path, PathLookupResult, StateProof, TerminalNodeContents, ValueHash},
 };
 use medproof_tests::naive::{LeafMap, NaiveTree, Rng, random_leaves, random_queries};
 use nomt_core::{
@@ -102,20 +102,20 @@ fn to_nomt(proof: &StateProof, path: &Path) -> PathProof {
     let end = proof.ends().next().unwrap();
     let depth = usize::from(end.depth_bits);
     let terminal = match end.terminal {
-        TerminalContents::Leaf(value) => PathProofTerminal::Leaf(LeafData {
+        TerminalNodeContents::Leaf(value) => PathProofTerminal::Leaf(LeafData {
             key_path: *end.path.as_bytes(),
             value_hash: *ValueHash::of(value).as_bytes(),
         }),
-        TerminalContents::Other(value) => {
+        TerminalNodeContents::Other(value) => {
             PathProofTerminal::Leaf(LeafData { key_path: *end.path.as_bytes(), value_hash: *value.as_bytes() })
         }
-        TerminalContents::Nothing => PathProofTerminal::Terminator(position(path, depth)),
+        TerminalNodeContents::Nothing => PathProofTerminal::Terminator(position(path, depth)),
         _ => panic!("no subtree was asked for"),
     };
     let bytes = proof.to_wire();
     let ends_len = 2 + match end.terminal {
-        TerminalContents::Leaf(value) => 2 + 34 + value.len(),
-        TerminalContents::Other(_) => 2 + 64,
+        TerminalNodeContents::Leaf(value) => 2 + 34 + value.len(),
+        TerminalNodeContents::Other(_) => 2 + 64,
         _ => 2 + depth.div_ceil(8),
     };
     let (bitmap, hashes) = bytes[ends_len..].split_at(depth.div_ceil(8));
@@ -135,7 +135,7 @@ fn roots_over_random_trees_with_deletions() {
     let mut compared = 0;
     for round in 0..60 {
         let mut leaves = random_leaves(&mut rng, round * 4);
-        let mut tree = MemoryTree::new();
+        let mut tree = InMemoryTree::new();
         tree.update(leaves.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).unwrap();
         for step in 0..20 {
             assert_eq!(tree.root().as_bytes(), &NomtTree::new(&leaves).root);
@@ -168,7 +168,7 @@ fn each_accepts_what_the_other_proves() {
     for round in 0..60 {
         let leaves = random_leaves(&mut rng, round * round / 4);
         let nomt = NomtTree::new(&leaves);
-        let mut tree = MemoryTree::new();
+        let mut tree = InMemoryTree::new();
         tree.update(leaves.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).unwrap();
         for path in random_queries(&mut rng, &leaves, 40) {
             let value = leaves.get(&path);
@@ -203,7 +203,7 @@ fn multiproofs_say_what_the_tree_and_nomt_say() {
         let leaves = random_leaves(&mut rng, round * 2);
         let naive = NaiveTree::from_leaves(&leaves);
         let nomt = NomtTree::new(&leaves);
-        let mut tree = MemoryTree::new();
+        let mut tree = InMemoryTree::new();
         tree.update(leaves.iter().map(|(path, value)| (*path, Some(value.clone()))).collect()).unwrap();
         let count = 1 + rng.below(60);
         let queried = random_queries(&mut rng, &leaves, count);

@@ -4,7 +4,7 @@
 
 use medproof_core::{
     encoding::WireFormat,
-    state::{MemoryTree, Path, compress, simulate},
+    state::{InMemoryTree, Path, compress, simulate},
 };
 use medproof_tests::naive::Rng;
 
@@ -44,7 +44,7 @@ fn simulated_proofs_hold_together() {
 fn a_simulated_tree_has_the_shape_of_a_real_one() {
     const LEAVES: u64 = 4096;
     let mut rng = Rng(32);
-    let mut tree = MemoryTree::new();
+    let mut tree = InMemoryTree::new();
     let paths: Vec<Path> = (0..LEAVES).map(|_| Path::new(rng.bytes32())).collect();
     tree.update(paths.iter().map(|path| (*path, Some(vec![1; 40]))).collect()).unwrap();
     for queried in [1, 3, 10] {

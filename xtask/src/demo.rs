@@ -2,12 +2,12 @@
 //! story` demonstrates only the light client.
 
 use crate::parallel::with_background;
-use crate::steps::StepProgress;
+use crate::steps::ProgressReporter;
 use crate::{Result, app, command, expect_no_arguments, paths, programs, setup, web};
 
 /// Builds the node and the pages, then runs a demo node until it is interrupted.
 pub(crate) fn task(arguments: &[&str]) -> Result {
-    let mut steps = StepProgress::new(&["tools", "the node and the pages", "the demonstration"]);
+    let mut steps = ProgressReporter::new(&["tools", "the node and the pages", "the demonstration"]);
     // Installing tools mostly waits for the network, so build `medproof-glue` at the same time. The web pages need that
     // program, and it cannot be built in the next step, when cargo is busy building the node.
     steps.next(|| with_background(|| programs::build(programs::GLUE), || setup::provide(web::NEEDS)))?;

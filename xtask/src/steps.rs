@@ -5,12 +5,12 @@ use crate::Result;
 use std::time::Instant;
 
 /// A progress reporter for the ordered steps of a task.
-pub(crate) struct StepProgress<'a> {
+pub(crate) struct ProgressReporter<'a> {
     remaining: &'a [&'a str],
     total: usize,
 }
 
-impl<'a> StepProgress<'a> {
+impl<'a> ProgressReporter<'a> {
     pub(crate) fn new(names: &'a [&'a str]) -> Self {
         Self { remaining: names, total: names.len() }
     }
@@ -39,11 +39,11 @@ fn rest(left: &[&str]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{StepProgress, rest};
+    use super::{ProgressReporter, rest};
 
     #[test]
     fn a_step_that_fails_ends_the_task() {
-        let mut steps = StepProgress::new(&["one", "two"]);
+        let mut steps = ProgressReporter::new(&["one", "two"]);
         assert_eq!(steps.next(|| Ok(7)).ok(), Some(7));
         assert!(steps.next(|| Err::<(), _>("no".into())).is_err());
         assert_eq!((rest(steps.remaining), rest(&[])), ("; left: two".into(), String::new()));

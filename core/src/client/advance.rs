@@ -9,7 +9,7 @@ use super::{Client, TrustError};
 use crate::{
     certificate::Certificate,
     encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat, put_number},
-    handover::{HandOver, get_hand_overs, put_hand_overs},
+    handover::{ValidatorSetChange, get_hand_overs, put_hand_overs},
     header::{Header, Height, UnixMillis},
     log::{self, LogProof, TreeSize},
     trust_error::BoxedTrustError,
@@ -21,7 +21,7 @@ use alloc::vec::Vec;
 #[expect(clippy::exhaustive_structs, reason = "an update has these fields in format version 0")]
 pub struct Update {
     /// Every validator set change since the client's newest header, in ascending order of height.
-    pub hand_overs: Vec<HandOver>,
+    pub hand_overs: Vec<ValidatorSetChange>,
     /// The target header. If it changes the validator set, it is also the header of the last hand-over.
     pub header: Header,
     /// The quorum certificate for the target header.

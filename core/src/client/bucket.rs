@@ -7,7 +7,7 @@ use super::{
 use crate::{
     bucket::{Bucket, MAX_BITS, MIN_BITS},
     encoding::Message,
-    facts::{self, ScanLedgerData},
+    facts::{self, LedgerDataForScan},
     header::UnixMillis,
     leaf::LeafPathBuilder,
     proof::LookupKey,
@@ -72,12 +72,12 @@ fn check_covers_scan(paths: &LeafPathBuilder<'_>, keys: &[LookupKey], bucket: &B
     if pack.product == bucket.product && is_covered { Ok(()) } else { Err(TrustError::OtherScan.into()) }
 }
 
-/// Derives the scan's [`ScanLedgerData`] from the bucket's proof, and checks that the proof has no missing or extra leaves.
+/// Derives the scan's [`LedgerDataForScan`] from the bucket's proof, and checks that the proof has no missing or extra leaves.
 fn bucket_facts(
     paths: &LeafPathBuilder<'_>,
     keys: &[LookupKey],
     bucket: &Bucket,
-) -> Result<ScanLedgerData, BoxedTrustError> {
+) -> Result<LedgerDataForScan, BoxedTrustError> {
     let proof = bucket.state.as_state_proof();
     let mut recorder = LookupRecorder::new(proof);
     let facts = facts::derive(paths, keys, &mut recorder)?;

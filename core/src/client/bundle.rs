@@ -6,10 +6,10 @@ use super::{
 };
 use crate::{
     bundle::Bundle,
-    custody::CustodyHead,
+    custody::CustodyChainHead,
     encoding::Message,
     event::LogEntry,
-    facts::{PackLeaf, ScanLedgerData},
+    facts::{LedgerDataForScan, PackLeaf},
     header::UnixMillis,
     info::{MemberInfo, ProductInfo},
     leaf::LeafPathBuilder,
@@ -104,7 +104,7 @@ impl BundleVerification {
         Self { verdict, product: None, issuer: None, timeline: None, refused: Vec::new() }
     }
 
-    fn new(verdict: Verdict, bundle: Bundle, facts: &ScanLedgerData, paths: &LeafPathBuilder<'_>) -> Self {
+    fn new(verdict: Verdict, bundle: Bundle, facts: &LedgerDataForScan, paths: &LeafPathBuilder<'_>) -> Self {
         let mut opened = Self::bare(verdict);
         if let Some(info) = bundle.product {
             let hash = info.hash();
@@ -121,7 +121,7 @@ impl BundleVerification {
             let above: Vec<_> = facts
                 .units
                 .iter()
-                .map(|(unit, leaf)| (paths.unit(*unit), CustodyHead { events: leaf.events, hash: leaf.custody }))
+                .map(|(unit, leaf)| (paths.unit(*unit), CustodyChainHead { events: leaf.events, hash: leaf.custody }))
                 .collect();
             let timeline = timeline_subject(facts, &above)
                 .and_then(|(path, head)| build_timeline(&bundle.chains, &path, head, &above));
@@ -140,12 +140,12 @@ impl BundleVerification {
 }
 
 /// Returns the path and custody chain head of the scanned pack or unit, or `None` unless there is exactly one.
-fn timeline_subject(facts: &ScanLedgerData, units: &[(Path, CustodyHead)]) -> Option<(Path, CustodyHead)> {
+fn timeline_subject(facts: &LedgerDataForScan, units: &[(Path, CustodyChainHead)]) -> Option<(Path, CustodyChainHead)> {
     match facts.packs.as_slice() {
         [] => units.first().copied(),
         [pack] => match &pack.leaf {
-            PackLeaf::Live(leaf) => Some((pack.path, CustodyHead { events: leaf.events, hash: leaf.custody })),
-            PackLeaf::Retired(leaf) => Some((pack.path, CustodyHead { events: leaf.events, hash: leaf.custody })),
+            PackLeaf::Live(leaf) => Some((pack.path, CustodyChainHead { events: leaf.events, hash: leaf.custody })),
+            PackLeaf::Retired(leaf) => Some((pack.path, CustodyChainHead { events: leaf.events, hash: leaf.custody })),
             PackLeaf::Unread => None,
         },
         _ => None,

@@ -41,9 +41,9 @@ impl CertifiedHeaders {
 
 /// A cache of the greatest block height at which each pack or seller was proved. The oldest entry comes first.
 #[derive(Clone, Debug, Default)]
-pub(super) struct SeenHeights(Vec<(Path, Height)>);
+pub(super) struct ProvedHeightCache(Vec<(Path, Height)>);
 
-impl SeenHeights {
+impl ProvedHeightCache {
     /// Restores saved entries, oldest first. The paths must be distinct.
     pub(super) const fn from_entries(entries: Vec<(Path, Height)>) -> Self {
         Self(entries)
@@ -94,7 +94,7 @@ mod tests {
     #[test]
     #[cfg_attr(miri, ignore = "a million comparisons take minutes in an interpreter")]
     fn the_oldest_pack_is_forgotten_first() {
-        let mut seen = SeenHeights::default();
+        let mut seen = ProvedHeightCache::default();
         for number in 0..MAX_SEEN {
             seen.remember(&path(number), Height(1));
         }
@@ -110,7 +110,7 @@ mod tests {
 
     #[test]
     fn the_newest_height_stays() {
-        let mut seen = SeenHeights::default();
+        let mut seen = ProvedHeightCache::default();
         for height in [5, 9, 2] {
             seen.remember(&path(1), Height(height));
         }

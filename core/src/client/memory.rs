@@ -12,7 +12,7 @@
 
 use super::{
     Client,
-    cache::{CertifiedHeaders, MAX_CERTIFIED, MAX_SEEN, SeenHeights},
+    cache::{CertifiedHeaders, MAX_CERTIFIED, MAX_SEEN, ProvedHeightCache},
     ranges::ValidatorSetRanges,
 };
 use crate::{
@@ -100,7 +100,7 @@ impl Message for Client {
     const TYPE: MessageType = MessageType::Memory;
 }
 
-fn read_seen(reader: &mut Reader<'_>) -> SeenHeights {
+fn read_seen(reader: &mut Reader<'_>) -> ProvedHeightCache {
     let count = reader.count(2, 0, MAX_SEEN, 40);
     let (mut entries, mut paths) = (Vec::with_capacity(count), Vec::new());
     for _ in 0..count {
@@ -109,5 +109,5 @@ fn read_seen(reader: &mut Reader<'_>) -> SeenHeights {
         entries.push((path, Height(reader.number(8))));
     }
     reader.require(paths.len() == count, DecodeError::Order);
-    SeenHeights::from_entries(entries)
+    ProvedHeightCache::from_entries(entries)
 }

@@ -27,7 +27,7 @@ pub use advance::{AdvanceOutcome, ConsistencyProof, Update};
 pub use bundle::{BundlePart, BundleVerification};
 pub use notice::ActiveRecall;
 pub use seller::{SellerFailureReason, SellerVerdict};
-pub use verify::{MultiScanVerdicts, RecordVerification, UnitScanCoverage};
+pub use verify::{MultiScanVerdicts, RecordVerification, UnitScanCount};
 
 use crate::{
     anchor::Anchor,
@@ -35,7 +35,7 @@ use crate::{
     header::{Header, Height},
     log::{LogHash, TreeSize},
 };
-use cache::{CertifiedHeaders, SeenHeights};
+use cache::{CertifiedHeaders, ProvedHeightCache};
 use ranges::ValidatorSetRanges;
 
 /// A light client. Verifies data from nodes against its trusted state.
@@ -47,7 +47,7 @@ pub struct Client {
     /// Size and root hash of the latest event log that was proved to extend the anchor's log.
     history: (TreeSize, LogHash),
     certified: CertifiedHeaders,
-    seen: SeenHeights,
+    seen: ProvedHeightCache,
     /// The height at which a fork was seen.
     forked_at: Option<Height>,
     fork: Option<ForkEvidence>,
@@ -65,7 +65,7 @@ impl Client {
             ranges,
             history,
             certified: CertifiedHeaders::default(),
-            seen: SeenHeights::default(),
+            seen: ProvedHeightCache::default(),
             forked_at: None,
             fork: None,
         }

@@ -12,7 +12,7 @@
 use super::{TrustError, trust::check_certificate};
 use crate::{
     encoding::{DecodeError, DecodeField, Reader, WireFormat, put_count16, put_number},
-    handover::HandOver,
+    handover::ValidatorSetChange,
     hash::Digest,
     header::{Header, Height, UnixMillis},
     trust_error::BoxedTrustError,
@@ -91,8 +91,8 @@ impl ValidatorSetRanges {
     /// Verifies a hand-over, including its certificate, and appends the new set.
     ///
     /// Precondition: the hand-over's header is higher than every trusted header.
-    pub(super) fn hand_over(&mut self, hand_over: &HandOver) -> Result<(), BoxedTrustError> {
-        let HandOver { header, certificate, new_set } = hand_over;
+    pub(super) fn hand_over(&mut self, hand_over: &ValidatorSetChange) -> Result<(), BoxedTrustError> {
+        let ValidatorSetChange { header, certificate, new_set } = hand_over;
         if self.0.last().is_none_or(|range| header.height() <= range.after.height) {
             return Err(TrustError::HandOverOrder.into());
         }

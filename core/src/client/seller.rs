@@ -23,7 +23,7 @@ use crate::{
     leaf::{Leaf, LeafPathBuilder, Member, MemberState},
     proof::LookupKey,
     trust_error::BoxedTrustError,
-    verdict::{AsOf, Freshness, Policy, TrustStatus, VerifiedLedgerData, codes, freshness},
+    verdict::{BlockHeightAndTime, Freshness, Policy, TrustStatus, VerifiedLedgerData, codes, freshness},
 };
 
 /// The result of checking whether a shop's domain belongs to a member that may dispense to patients.
@@ -37,7 +37,7 @@ pub struct SellerVerdict {
     /// The age of the proof, or `None` if nothing was proved.
     pub freshness: Option<Freshness>,
     /// The header that the result refers to.
-    pub as_of: Option<AsOf>,
+    pub as_of: Option<BlockHeightAndTime>,
     /// The member in the proof, if it has a leaf that this client can decode.
     pub member: Option<(MemberId, Member)>,
     /// The member's information, if the leaf commits to it and it lists the domain.
@@ -224,7 +224,7 @@ mod tests {
         header::Header,
         keys::KeyNumber,
         sample::{fields, set},
-        verdict::{ProofSourceMode, Purpose},
+        verdict::{ProofOrigin, Purpose},
     };
     use alloc::{string::String, vec, vec::Vec};
     use std::collections::BTreeSet;
@@ -240,10 +240,10 @@ mod tests {
 
     fn doubt(leaf: Option<Member>, info: Option<MemberInfo>, domain: &str, ms: u64) -> Option<SellerFailureReason> {
         let header = Header::from(&fields(&set(&[1])));
-        let as_of = AsOf { height: header.height(), time: header.time() };
-        let facts = crate::facts::ScanLedgerData::default();
+        let as_of = BlockHeightAndTime { height: header.height(), time: header.time() };
+        let facts = crate::facts::LedgerDataForScan::default();
         let checked = VerifiedLedgerData { facts, as_of, newest: as_of.time, is_older: false, is_superseded: false };
-        let policy = Policy::new(Purpose::Buyer, ProofSourceMode::Online);
+        let policy = Policy::new(Purpose::Buyer, ProofOrigin::Online);
         let seller = ProvedMember { member: MemberId(5), leaf, checked, info }.judge(
             domain,
             UnixMillis(as_of.time.0 + ms),
@@ -286,7 +286,7 @@ mod tests {
         let now = header.time();
         let anchor = Anchor::new("chain", true, header, set, 1_000).expect("an anchor");
         let mut client = Client::new(anchor);
-        let policy = Policy::new(Purpose::Buyer, ProofSourceMode::Online);
+        let policy = Policy::new(Purpose::Buyer, ProofOrigin::Online);
         let seller = client.verify_seller("Shop.example", b"", now, &policy);
         assert_eq!((seller.doubt, seller.trust), (Some(SellerFailureReason::MalformedDomain), TrustStatus::NotChecked));
         let seller = client.verify_seller("shop.example", b"", now, &policy);

@@ -1,6 +1,6 @@
 //! Verification of ambiguous scans.
 
-use super::{Client, UnitScanCoverage, verify::unchecked_verdict};
+use super::{Client, UnitScanCount, verify::unchecked_verdict};
 use crate::{
     header::UnixMillis,
     scan::{Scan, ScanInterpretation},
@@ -18,7 +18,7 @@ impl Client {
         proof: &[u8],
         now: UnixMillis,
         policy: &Policy,
-    ) -> (Vec<ResolvedVerdict>, Vec<UnitScanCoverage>) {
+    ) -> (Vec<ResolvedVerdict>, Vec<UnitScanCount>) {
         let readings: Vec<Vec<ScanInterpretation>> = scans.iter().map(Scan::plausible).collect();
         let single: Vec<Scan> = readings.iter().flatten().cloned().map(Scan::Read).collect();
         let many = self.verify_many(&single, proof, now, policy);

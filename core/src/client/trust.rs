@@ -4,7 +4,7 @@ use super::{Client, TrustError, ranges::ValidatorSetRanges};
 use crate::{
     certificate::Certificate,
     fork::ForkEvidence,
-    handover::HandOver,
+    handover::ValidatorSetChange,
     hash::Digest,
     header::{Header, Height, UnixMillis},
     state::StateProof,
@@ -29,13 +29,16 @@ impl Client {
     /// knows are checked and skipped.
     ///
     /// Records a fork if a hand-over has a validly certified header that contradicts a known header.
-    pub(super) fn ranges_after(&mut self, hand_overs: &[HandOver]) -> Result<ValidatorSetRanges, BoxedTrustError> {
+    pub(super) fn ranges_after(
+        &mut self,
+        hand_overs: &[ValidatorSetChange],
+    ) -> Result<ValidatorSetRanges, BoxedTrustError> {
         let mut ranges = self.ranges.clone();
         if !hand_overs.is_sorted_by(|a, b| a.header.height() < b.header.height()) {
             return Err(TrustError::HandOverOrder.into());
         }
         for hand_over in hand_overs {
-            let HandOver { header, certificate, new_set } = hand_over;
+            let ValidatorSetChange { header, certificate, new_set } = hand_over;
             if header.chain_id() != self.anchor.chain_id() {
                 return Err(TrustError::OtherChain.into());
             }
@@ -59,7 +62,7 @@ impl Client {
     /// set ranges.
     pub(super) fn verify_state(
         &mut self,
-        hand_overs: &[HandOver],
+        hand_overs: &[ValidatorSetChange],
         header: &Header,
         certificate: &Certificate,
         state: &StateProof,

@@ -5,7 +5,7 @@ use crate::{
     disclosure::Disclosure,
     encoding::{Message, MessageType, PRELUDE_LEN_BYTES, WireFormat, add_distinct, insertion_index, put},
     facts::{
-        self, Found, LeafSource, PackLeaf, ProofCoverageError, RegisteredPack, ScanLedgerData, UncoveredPathError,
+        self, Found, LeafSource, LedgerDataForScan, PackLeaf, ProofCoverageError, RegisteredPack, UncoveredPathError,
     },
     header::{Header, UnixMillis},
     leaf::{Leaf, LeafPathBuilder, LogisticUnitLeaf, MAX_UNIT_DEPTH, Pack, PackLocation, ParentUnitId, UnitLocation},
@@ -13,7 +13,10 @@ use crate::{
     scan::{Scan, ScanInterpretation, ScanTarget},
     state::{Path, StateProof},
     trust_error::BoxedTrustError,
-    verdict::{AsOf, IdentifierStatus, Policy, TrustStatus, Verdict, VerifiedLedgerData, fits, judge, judge_unchecked},
+    verdict::{
+        BlockHeightAndTime, IdentifierStatus, Policy, TrustStatus, Verdict, VerifiedLedgerData, fits, judge,
+        judge_unchecked,
+    },
 };
 use alloc::vec::Vec;
 
@@ -24,13 +27,13 @@ pub struct MultiScanVerdicts {
     /// One verdict per scan, in input order.
     pub verdicts: Vec<Verdict>,
     /// For each scanned SSCC, how much of its contents the scans cover.
-    pub contents: Vec<UnitScanCoverage>,
+    pub contents: Vec<UnitScanCount>,
 }
 
 /// A count of how many items in a logistic unit were scanned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct UnitScanCoverage {
+pub struct UnitScanCount {
     /// The logistic unit, such as a case or pallet.
     pub unit: ParentUnitId,
     /// Number of direct children on the ledger.
@@ -39,7 +42,7 @@ pub struct UnitScanCoverage {
     pub seen: u32,
 }
 
-impl UnitScanCoverage {
+impl UnitScanCount {
     /// Returns true if the scans cover the whole unit.
     pub const fn is_complete(&self) -> bool {
         self.seen == self.children
@@ -53,7 +56,7 @@ pub struct RecordVerification {
     /// Whether the fields match the commitment on the ledger, or `None` if the record does not exist.
     pub is_committed: Option<bool>,
     /// The header that the result refers to.
-    pub as_of: AsOf,
+    pub as_of: BlockHeightAndTime,
 }
 
 impl Client {
@@ -167,11 +170,11 @@ impl Client {
         &mut self,
         ranges: ValidatorSetRanges,
         header: &Header,
-        facts: Vec<ScanLedgerData>,
+        facts: Vec<LedgerDataForScan>,
     ) -> Vec<VerifiedLedgerData> {
         let is_older = header.height() < self.newest.height();
         self.move_forward(ranges, header);
-        let as_of = AsOf { height: header.height(), time: header.time() };
+        let as_of = BlockHeightAndTime { height: header.height(), time: header.time() };
         let checked: Vec<_> = facts.into_iter().map(|facts| self.verified_facts(facts, as_of, is_older)).collect();
         checked.iter().for_each(|checked| self.remember(checked));
         checked
@@ -186,7 +189,7 @@ impl Client {
         Ok(short.expand(self.anchor.chain_id(), set_hash)?)
     }
 
-    fn facts(&self, queries: &[Vec<LookupKey>], state: &StateProof) -> Result<Vec<ScanLedgerData>, BoxedTrustError> {
+    fn facts(&self, queries: &[Vec<LookupKey>], state: &StateProof) -> Result<Vec<LedgerDataForScan>, BoxedTrustError> {
         let paths = LeafPathBuilder::new(self.anchor.chain_id());
         let mut recorder = LookupRecorder::new(state);
         let mut facts = Vec::with_capacity(queries.len());
@@ -205,7 +208,12 @@ impl Client {
     /// packs at a greater height.
     ///
     /// Call this for all scans of a proof before recording any of their packs as seen.
-    fn verified_facts(&self, facts: ScanLedgerData, as_of: AsOf, is_older: bool) -> VerifiedLedgerData {
+    fn verified_facts(
+        &self,
+        facts: LedgerDataForScan,
+        as_of: BlockHeightAndTime,
+        is_older: bool,
+    ) -> VerifiedLedgerData {
         let is_newer_known =
             |pack: &RegisteredPack| self.seen.newest(&pack.path).is_some_and(|seen| seen > as_of.height);
         let is_superseded = facts.packs.iter().any(is_newer_known);
@@ -307,7 +315,7 @@ pub(super) fn unchecked_verdict(scan: &Scan) -> Verdict {
 /// Returns, for each scanned SSCC, its current unit and the number of direct children the scans cover.
 ///
 /// A pack or unit is covered if it was scanned. A unit is also covered if all of its children are.
-fn contents(checked: &[VerifiedLedgerData]) -> Vec<UnitScanCoverage> {
+fn contents(checked: &[VerifiedLedgerData]) -> Vec<UnitScanCount> {
     let mut scanned = Vec::new();
     // The children that the scans cover, as a sorted list of encoded (unit, child) pairs.
     let mut covered = Vec::new();
@@ -334,7 +342,7 @@ fn contents(checked: &[VerifiedLedgerData]) -> Vec<UnitScanCoverage> {
             }
         }
     }
-    let of = |&(unit, leaf): &(ParentUnitId, &LogisticUnitLeaf)| UnitScanCoverage {
+    let of = |&(unit, leaf): &(ParentUnitId, &LogisticUnitLeaf)| UnitScanCount {
         unit,
         children: leaf.children,
         seen: covered_from(&covered, &unit, 0),

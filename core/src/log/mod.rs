@@ -37,14 +37,16 @@ mod prover;
 #[cfg(feature = "prove")]
 mod tree;
 
+#[doc(hidden)]
+pub use crate::compat::in_log::*;
 pub use consistency::{roots_from_consistency, verify_consistency};
 pub use hash::LogHash;
 pub use inclusion::{root_from_inclusion, verify_inclusion};
 pub use proof::{LogError, LogProof};
 #[cfg(feature = "prove")]
-pub use prover::{LogNodes, consistency_proof, inclusion_proof, root_at};
+pub use prover::{LogNodeSource, consistency_proof, inclusion_proof, root_at};
 #[cfg(feature = "prove")]
-pub use tree::MemoryLog;
+pub use tree::InMemoryLog;
 
 /// The zero-based index of a log entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

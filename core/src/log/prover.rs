@@ -4,7 +4,7 @@ use super::{LeafIndex, TreeSize, hash::LogHash, proof::LogProof};
 use alloc::vec::Vec;
 
 /// Access to the roots of a log's complete subtrees, in memory or in a store.
-pub trait LogNodes {
+pub trait LogNodeSource {
     /// The error returned when a hash cannot be read.
     type Error;
 
@@ -19,7 +19,7 @@ pub trait LogNodes {
 }
 
 /// Returns the root of the first `size` entries, or `None` if the log is shorter.
-pub fn root_at<L: LogNodes>(log: &L, size: TreeSize) -> Result<Option<LogHash>, L::Error> {
+pub fn root_at<L: LogNodeSource>(log: &L, size: TreeSize) -> Result<Option<LogHash>, L::Error> {
     match size {
         TreeSize(0) => Ok(Some(LogHash::empty_root())),
         TreeSize(to) if size <= log.size() => subtree_root(log, 0, to).map(Some),
@@ -28,7 +28,11 @@ pub fn root_at<L: LogNodes>(log: &L, size: TreeSize) -> Result<Option<LogHash>, 
 }
 
 /// Builds an inclusion proof for `index` in the first `size` entries. Returns `None` if either is out of range.
-pub fn inclusion_proof<L: LogNodes>(log: &L, index: LeafIndex, size: TreeSize) -> Result<Option<LogProof>, L::Error> {
+pub fn inclusion_proof<L: LogNodeSource>(
+    log: &L,
+    index: LeafIndex,
+    size: TreeSize,
+) -> Result<Option<LogProof>, L::Error> {
     if index.0 >= size.0 || size > log.size() {
         return Ok(None);
     }
@@ -51,7 +55,11 @@ pub fn inclusion_proof<L: LogNodes>(log: &L, index: LeafIndex, size: TreeSize) -
 /// Builds a consistency proof from `size1` to `size2` entries.
 ///
 /// Returns `None` unless `1 <= size1 <= size2` and the log has at least `size2` entries.
-pub fn consistency_proof<L: LogNodes>(log: &L, size1: TreeSize, size2: TreeSize) -> Result<Option<LogProof>, L::Error> {
+pub fn consistency_proof<L: LogNodeSource>(
+    log: &L,
+    size1: TreeSize,
+    size2: TreeSize,
+) -> Result<Option<LogProof>, L::Error> {
     if size1.0 == 0 || size1 > size2 || size2 > log.size() {
         return Ok(None);
     }
@@ -78,7 +86,7 @@ pub fn consistency_proof<L: LogNodes>(log: &L, size1: TreeSize, size2: TreeSize)
 ///
 /// # Precondition
 /// The range is a non-empty subtree: `from` is a multiple of the length rounded up to a power of two.
-fn subtree_root<L: LogNodes>(log: &L, from: u64, to: u64) -> Result<LogHash, L::Error> {
+fn subtree_root<L: LogNodeSource>(log: &L, from: u64, to: u64) -> Result<LogHash, L::Error> {
     let mut roots = Vec::new();
     let mut at = from;
     while at < to {

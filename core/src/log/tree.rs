@@ -4,18 +4,18 @@ use super::{
     LeafIndex, TreeSize,
     hash::LogHash,
     proof::{LogError, LogProof},
-    prover::{self, LogNodes},
+    prover::{self, LogNodeSource},
 };
 use alloc::vec::Vec;
 
 /// A log with the hashes of all its complete subtrees.
 #[derive(Clone, Debug, Default)]
-pub struct MemoryLog {
+pub struct InMemoryLog {
     /// `levels[h][i]` is the root of the 2ʰ entries starting at i · 2ʰ.
     levels: Vec<Vec<LogHash>>,
 }
 
-impl MemoryLog {
+impl InMemoryLog {
     /// Creates an empty log.
     pub const fn new() -> Self {
         Self { levels: Vec::new() }
@@ -73,7 +73,7 @@ impl MemoryLog {
     }
 }
 
-impl LogNodes for MemoryLog {
+impl LogNodeSource for InMemoryLog {
     type Error = LogError;
 
     fn size(&self) -> TreeSize {

@@ -17,7 +17,7 @@ mod records;
 use super::{Client, Problem, check_fork as fork_height, message_from_text as message, read_scan, scan_codes as codes};
 use alloc::vec::Vec;
 use fields::{RequestReader, ResponseWriter};
-use records::WriteResponse;
+use records::ResponseValue;
 
 /// Encodes `problem` as an error response.
 #[must_use]

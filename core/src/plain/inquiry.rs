@@ -18,7 +18,7 @@ pub use question::Question;
 use super::{Client, Many, Opened, Problem, Reading, Recalled, Verdict};
 use alloc::{format, string::String, vec, vec::Vec};
 use core::mem;
-use judge::{ResponseEvaluation, ResponseRank};
+use judge::{ResponseEvaluation, ResponseQuality};
 use question::NodeQuery;
 use scan_lookup::ScanLookup;
 use subject::InquiryTarget;
@@ -96,7 +96,7 @@ pub struct Inquiry {
     /// The outstanding requests and their nodes.
     pending: Vec<(String, NodeQuery)>,
     /// The best result so far. Later failures from any node do not replace it.
-    best: Option<(ResponseRank, Finding)>,
+    best: Option<(ResponseQuality, Finding)>,
     /// Whether the pack was revealed to any node, even if the best result came from a bucket.
     is_pack_revealed: bool,
     history_shown: bool,
@@ -191,12 +191,12 @@ impl Inquiry {
         mut queries: Vec<(String, NodeQuery)>,
         now_ms: u64,
     ) -> Vec<Question> {
-        while queries.is_empty() && client.0.forked_at().is_none() && !self.has_reached(ResponseRank::Newest) {
+        while queries.is_empty() && client.0.forked_at().is_none() && !self.has_reached(ResponseQuality::Newest) {
             let Some(node) = self.order.next() else { break };
             queries.extend(self.target.first_query(client).map(|query| (node, query)));
         }
         if queries.is_empty() && self.best.is_none() {
-            self.best = Some((ResponseRank::Refused, self.target.without_nodes(client, now_ms)));
+            self.best = Some((ResponseQuality::Refused, self.target.without_nodes(client, now_ms)));
         }
         self.is_pack_revealed |= queries.iter().any(|(_, query)| query.reveals_pack());
         self.pending = queries;
@@ -269,7 +269,7 @@ impl Inquiry {
         if let Some(doubt) = doubt {
             self.record_failure(node, doubt.into());
         }
-        let is_signed = finding.is_some() && rank > ResponseRank::Refused;
+        let is_signed = finding.is_some() && rank > ResponseQuality::Refused;
         let finding = finding.filter(|_| !self.has_reached(rank));
         let follow_up = self.target.scan().and_then(|scan| match &finding {
             _ if !is_signed => scan.fallback_query(query),
@@ -283,7 +283,7 @@ impl Inquiry {
     }
 
     /// Returns true if the best result so far has at least this rank.
-    fn has_reached(&self, rank: ResponseRank) -> bool {
+    fn has_reached(&self, rank: ResponseQuality) -> bool {
         self.best.as_ref().is_some_and(|(best, _)| *best >= rank)
     }
 

@@ -72,7 +72,7 @@ impl Client {
         proof: &[u8],
         now_ms: u64,
         policy: &verdict::Policy,
-    ) -> (Vec<verdict::ResolvedVerdict>, Vec<client::UnitScanCoverage>) {
+    ) -> (Vec<verdict::ResolvedVerdict>, Vec<client::UnitScanCount>) {
         let scans: Vec<_> = scans.iter().map(|scan| read_scan(scan, false)).collect();
         self.0.settle(&scans, proof, UnixMillis(now_ms), policy)
     }

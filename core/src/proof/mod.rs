@@ -23,7 +23,7 @@ pub use qr::{Answer, QrProof};
 use crate::{
     certificate::Certificate,
     encoding::{DecodeError, DecodeField, Message, MessageType, Reader, WireFormat, put, put_count16},
-    handover::{HandOver, MAX_HAND_OVERS, get_hand_overs, put_hand_overs},
+    handover::{MAX_HAND_OVERS, ValidatorSetChange, get_hand_overs, put_hand_overs},
     header::Header,
     state::StateProof,
 };
@@ -36,7 +36,7 @@ pub const MAX_KEYS: usize = 10_000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Proof {
     keys: EncodedKeys,
-    hand_overs: Vec<HandOver>,
+    hand_overs: Vec<ValidatorSetChange>,
     header: Header,
     certificate: Certificate,
     state: StateProof,
@@ -46,7 +46,7 @@ impl Proof {
     /// Creates a proof from its parts. `keys` must be strictly ascending.
     pub fn new(
         keys: Vec<LookupKey>,
-        hand_overs: Vec<HandOver>,
+        hand_overs: Vec<ValidatorSetChange>,
         header: Header,
         certificate: Certificate,
         state: StateProof,
@@ -75,7 +75,7 @@ impl Proof {
     }
 
     /// Returns the validator set changes before the header.
-    pub fn hand_overs(&self) -> &[HandOver] {
+    pub fn hand_overs(&self) -> &[ValidatorSetChange] {
         &self.hand_overs
     }
 

@@ -109,7 +109,7 @@ impl QrProof {
     }
 
     fn state(&self, chain_id: &Digest) -> Result<StateProof, ProofCoverageError> {
-        let mut source = SequentialSource { rest: self.answers.iter(), visited: Vec::new() };
+        let mut source = SequentialLeafSource { rest: self.answers.iter(), visited: Vec::new() };
         facts::derive(&LeafPathBuilder::new(chain_id), &self.keys, &mut source)?;
         if source.rest.next().is_some() {
             return Err(ProofCoverageError::Superfluous);
@@ -199,12 +199,12 @@ fn read_answers(reader: &mut Reader<'_>) -> Vec<Answer> {
 }
 
 /// A leaf source that yields a QR proof's leaf values one by one, as their paths are looked up.
-struct SequentialSource<'a> {
+struct SequentialLeafSource<'a> {
     rest: core::slice::Iter<'a, Answer>,
     visited: Vec<(Path, Option<&'a [u8]>)>,
 }
 
-impl<'a> LeafSource<'a> for SequentialSource<'a> {
+impl<'a> LeafSource<'a> for SequentialLeafSource<'a> {
     fn find(&mut self, path: &Path) -> Result<Found<'a>, UncoveredPathError> {
         if let Some((_, value)) = self.visited.iter().find(|(recorded, _)| recorded == path) {
             return Ok(*value);

@@ -35,12 +35,12 @@ pub(super) struct AiFormat {
     last: u16,
     flags: u8,
     head: u8,
-    tail: TailFormat,
+    tail: ValueSuffixFormat,
 }
 
 /// The format of the part of a value that follows the leading digits: a character class and the allowed lengths.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct TailFormat {
+pub(super) struct ValueSuffixFormat {
     class: CharClass,
     min: u8,
     max: u8,
@@ -100,7 +100,7 @@ impl AiFormat {
     }
 }
 
-impl TailFormat {
+impl ValueSuffixFormat {
     fn fits(self, text: &[u8]) -> bool {
         let Ok(len) = u8::try_from(text.len()) else { return false };
         (self.min..=self.max).contains(&len)
@@ -164,34 +164,34 @@ pub(super) const TIME: u8 = 32;
 pub(super) const TO5: u8 = 64;
 
 /// The tail format for a value that ends after its leading digits.
-pub(super) const NONE: TailFormat = digits(0, 0);
+pub(super) const NONE: ValueSuffixFormat = digits(0, 0);
 
 /// Creates a row for the identifiers from `first` to `last`.
-pub(super) const fn row(first: u16, last: u16, flags: u8, head: u8, tail: TailFormat) -> AiFormat {
+pub(super) const fn row(first: u16, last: u16, flags: u8, head: u8, tail: ValueSuffixFormat) -> AiFormat {
     AiFormat { first, last, flags, head, tail }
 }
 
 /// Creates a tail format of `min` to `max` digits.
-pub(super) const fn digits(min: u8, max: u8) -> TailFormat {
-    TailFormat { class: CharClass::Digits, min, max, step: 1 }
+pub(super) const fn digits(min: u8, max: u8) -> ValueSuffixFormat {
+    ValueSuffixFormat { class: CharClass::Digits, min, max, step: 1 }
 }
 
 /// Creates a tail format of up to `max` digits, in groups of `step`.
-pub(super) const fn group(step: u8, max: u8) -> TailFormat {
-    TailFormat { class: CharClass::Digits, min: 0, max, step }
+pub(super) const fn group(step: u8, max: u8) -> ValueSuffixFormat {
+    ValueSuffixFormat { class: CharClass::Digits, min: 0, max, step }
 }
 
 /// Creates a tail format of `min` to `max` characters from GS1 character set 82.
-pub(super) const fn text(min: u8, max: u8) -> TailFormat {
-    TailFormat { class: CharClass::Cset82, min, max, step: 1 }
+pub(super) const fn text(min: u8, max: u8) -> ValueSuffixFormat {
+    ValueSuffixFormat { class: CharClass::Cset82, min, max, step: 1 }
 }
 
 /// Creates a tail format of `min` to `max` characters from GS1 character set 39.
-pub(super) const fn upper(min: u8, max: u8) -> TailFormat {
-    TailFormat { class: CharClass::Cset39, min, max, step: 1 }
+pub(super) const fn upper(min: u8, max: u8) -> ValueSuffixFormat {
+    ValueSuffixFormat { class: CharClass::Cset39, min, max, step: 1 }
 }
 
 /// Creates a tail format of `min` to `max` URL-safe base64 characters.
-pub(super) const fn base64(min: u8, max: u8) -> TailFormat {
-    TailFormat { class: CharClass::Base64Url, min, max, step: 1 }
+pub(super) const fn base64(min: u8, max: u8) -> ValueSuffixFormat {
+    ValueSuffixFormat { class: CharClass::Base64Url, min, max, step: 1 }
 }

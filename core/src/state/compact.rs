@@ -15,7 +15,7 @@
 //! are rejected.
 
 use super::{
-    end::{ProofTerminalNode, TerminalContents},
+    end::{ProofTerminalNode, TerminalNodeContents},
     node::ValueHash,
     path::Path,
     proof::StateProof,
@@ -57,14 +57,14 @@ pub fn compress(proof: &StateProof, keys: &[(Path, Option<&[u8]>)]) -> Option<Ve
     for end in proof.ends() {
         out.push(end.depth_bits);
         match end.terminal {
-            TerminalContents::Leaf(_) => {}
-            TerminalContents::Nothing => out.push(0),
-            TerminalContents::Other(value) => {
+            TerminalNodeContents::Leaf(_) => {}
+            TerminalNodeContents::Nothing => out.push(0),
+            TerminalNodeContents::Other(value) => {
                 out.push(2);
                 end.path.put(&mut out);
                 out.extend_from_slice(value.as_bytes());
             }
-            TerminalContents::Subtree(_) => return None,
+            TerminalNodeContents::Subtree(_) => return None,
         }
     }
     out.extend_from_slice(proof.siblings_bytes());
@@ -88,19 +88,19 @@ fn read_terminal_node<'a>(
     for (path, value) in assigned {
         if let Some(value) = value {
             reader.require(present.is_none(), DecodeError::Value);
-            present = Some((*path, TerminalContents::Leaf(value)));
+            present = Some((*path, TerminalNodeContents::Leaf(value)));
         }
     }
     let (path, terminal) = match present {
         Some(leaf) => leaf,
         None => match reader.number(1) {
-            0 => (first, TerminalContents::Nothing),
+            0 => (first, TerminalNodeContents::Nothing),
             kind => {
                 reader.require(kind == 2, DecodeError::Value);
                 let path = Path::read(reader);
                 let is_other = under(&path) && !assigned.iter().any(|(requested, _)| *requested == path);
                 reader.require(is_other, DecodeError::Value);
-                (path, TerminalContents::Other(ValueHash::from_bytes(bytes32(reader))))
+                (path, TerminalNodeContents::Other(ValueHash::from_bytes(bytes32(reader))))
             }
         },
     };

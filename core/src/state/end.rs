@@ -23,7 +23,7 @@ use alloc::vec::Vec;
 /// The contents of the state tree under the prefix of a terminal node ([`ProofTerminalNode`]).
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub enum TerminalContents<'a> {
+pub enum TerminalNodeContents<'a> {
     /// No leaf.
     Nothing,
     /// One leaf, with its value.
@@ -43,7 +43,7 @@ pub struct ProofTerminalNode<'a> {
     /// Length of the prefix that this node covers, in bits.
     pub depth_bits: u8,
     /// The contents under the prefix.
-    pub terminal: TerminalContents<'a>,
+    pub terminal: TerminalNodeContents<'a>,
 }
 
 impl<'a> ProofTerminalNode<'a> {
@@ -59,7 +59,7 @@ impl<'a> ProofTerminalNode<'a> {
 
     /// Returns true if this node is the leaf at `path`, whether it holds the value or only the value's hash.
     pub fn names(&self, path: &Path) -> bool {
-        matches!(self.terminal, TerminalContents::Leaf(_) | TerminalContents::Other(_)) && self.path == *path
+        matches!(self.terminal, TerminalNodeContents::Leaf(_) | TerminalNodeContents::Other(_)) && self.path == *path
     }
 
     pub(super) fn depth(&self) -> usize {
@@ -69,10 +69,10 @@ impl<'a> ProofTerminalNode<'a> {
     /// Returns the hash of this node's contents.
     pub(super) fn hash(&self) -> NodeHash {
         match &self.terminal {
-            TerminalContents::Nothing => NodeHash::EMPTY,
-            TerminalContents::Leaf(value) => NodeHash::leaf(&self.path, &ValueHash::of(value)),
-            TerminalContents::Other(value) => NodeHash::leaf(&self.path, value),
-            TerminalContents::Subtree(leaves) => {
+            TerminalNodeContents::Nothing => NodeHash::EMPTY,
+            TerminalNodeContents::Leaf(value) => NodeHash::leaf(&self.path, &ValueHash::of(value)),
+            TerminalNodeContents::Other(value) => NodeHash::leaf(&self.path, value),
+            TerminalNodeContents::Subtree(leaves) => {
                 let nodes: Vec<_> =
                     leaves.clone().map(|(path, value)| (path, NodeHash::leaf(&path, &ValueHash::of(value)))).collect();
                 fold::complete_root(&nodes, self.depth())
@@ -83,24 +83,24 @@ impl<'a> ProofTerminalNode<'a> {
     /// Appends the encoding.
     pub(super) fn put(&self, out: &mut Vec<u8>) {
         let kind = match self.terminal {
-            TerminalContents::Nothing => 0,
-            TerminalContents::Leaf(_) => 1,
-            TerminalContents::Other(_) => 2,
-            TerminalContents::Subtree(_) => 3,
+            TerminalNodeContents::Nothing => 0,
+            TerminalNodeContents::Leaf(_) => 1,
+            TerminalNodeContents::Other(_) => 2,
+            TerminalNodeContents::Subtree(_) => 3,
         };
         put_number(out, kind, 1);
         match &self.terminal {
-            TerminalContents::Nothing => self.prefix().put(out),
-            TerminalContents::Leaf(value) => {
+            TerminalNodeContents::Nothing => self.prefix().put(out),
+            TerminalNodeContents::Leaf(value) => {
                 put_number(out, u64::from(self.depth_bits), 1);
                 put_leaf(out, &self.path, value);
             }
-            TerminalContents::Other(value) => {
+            TerminalNodeContents::Other(value) => {
                 put_number(out, u64::from(self.depth_bits), 1);
                 self.path.put(out);
                 put(out, value.as_bytes());
             }
-            TerminalContents::Subtree(leaves) => {
+            TerminalNodeContents::Subtree(leaves) => {
                 self.prefix().put(out);
                 put_count16(out, leaves.remaining);
                 leaves.clone().for_each(|(path, value)| put_leaf(out, &path, value));
@@ -121,12 +121,12 @@ impl<'a> ProofTerminalNode<'a> {
             (Path::read(reader), depth_bits)
         };
         let terminal = match kind {
-            0 => TerminalContents::Nothing,
-            1 => TerminalContents::Leaf(reader.vector(2, 1, MAX_VALUE_BYTES)),
-            2 => TerminalContents::Other(ValueHash::from_bytes(bytes32(reader))),
+            0 => TerminalNodeContents::Nothing,
+            1 => TerminalNodeContents::Leaf(reader.vector(2, 1, MAX_VALUE_BYTES)),
+            2 => TerminalNodeContents::Other(ValueHash::from_bytes(bytes32(reader))),
             _ => {
                 let left = reader.count(2, 2, MAX_SUBTREE_LEAVES, MIN_LEAF_BYTES);
-                TerminalContents::Subtree(SubtreeLeafIter { reader: reader.clone(), remaining: left })
+                TerminalNodeContents::Subtree(SubtreeLeafIter { reader: reader.clone(), remaining: left })
             }
         };
         Self { path, depth_bits, terminal }

@@ -1,7 +1,7 @@
 //! Checks that a proof covers exactly the requested paths.
 
 use super::{
-    end::{ProofTerminalNode, TerminalContents},
+    end::{ProofTerminalNode, TerminalNodeContents},
     error::StateProofError,
     path::{Path, Prefix},
     proof::{BucketProof, StateProof},
@@ -33,11 +33,11 @@ fn check(proof: &StateProof, bucket: Option<&Prefix>, requested: &[Path]) -> Res
     let mut used = vec![false; proof.end_count()];
     for path in bucket.map(Prefix::first).into_iter().chain(requested) {
         let (index, end) = proof.covering(path).ok_or(StateProofError::Incomplete)?;
-        if matches!(end.terminal, TerminalContents::Other(_)) && end.path == *path {
+        if matches!(end.terminal, TerminalNodeContents::Other(_)) && end.path == *path {
             return Err(StateProofError::Withheld);
         }
         if let Some(used) = used.get_mut(index) {
-            *used |= !matches!(end.terminal, TerminalContents::Leaf(_)) || end.path == *path;
+            *used |= !matches!(end.terminal, TerminalNodeContents::Leaf(_)) || end.path == *path;
         }
     }
     for (end, used) in proof.ends().zip(used) {
@@ -60,9 +60,9 @@ fn check_bucket(end: &ProofTerminalNode<'_>, bucket: &Prefix) -> Result<bool, St
     }
     let inside = prefix.contains(bucket.first());
     match end.terminal {
-        TerminalContents::Subtree(_) if prefix != *bucket => Err(StateProofError::Superfluous),
-        TerminalContents::Other(_) if inside && bucket.contains(&end.path) => Err(StateProofError::Withheld),
-        TerminalContents::Leaf(_) => Ok(inside && bucket.contains(&end.path)),
+        TerminalNodeContents::Subtree(_) if prefix != *bucket => Err(StateProofError::Superfluous),
+        TerminalNodeContents::Other(_) if inside && bucket.contains(&end.path) => Err(StateProofError::Withheld),
+        TerminalNodeContents::Leaf(_) => Ok(inside && bucket.contains(&end.path)),
         _ => Ok(inside),
     }
 }

@@ -60,7 +60,7 @@ mod tree;
 #[doc(hidden)]
 pub use crate::compat::in_state::*;
 pub use compact::{compress, expand};
-pub use end::{ProofTerminalNode, SubtreeLeafIter, TerminalContents};
+pub use end::{ProofTerminalNode, SubtreeLeafIter, TerminalNodeContents};
 pub use error::StateProofError;
 pub use node::{NodeHash, ValueHash};
 pub use path::{Path, Prefix};
@@ -70,7 +70,7 @@ pub use prover::{Fork, Subtree, complete_root, prove, prove_bucket};
 #[cfg(feature = "prove")]
 pub use simulate::simulate;
 #[cfg(feature = "prove")]
-pub use tree::MemoryTree;
+pub use tree::InMemoryTree;
 
 /// Maximum size of a leaf value, in bytes. The minimum is 1.
 pub const MAX_VALUE_BYTES: usize = 1024;

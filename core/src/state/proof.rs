@@ -6,7 +6,7 @@
 
 use super::{
     MAX_BUCKET_LEVELS, MAX_ENDS,
-    end::{ProofTerminalNode, TerminalContents, get_leaf},
+    end::{ProofTerminalNode, TerminalNodeContents, get_leaf},
     error::StateProofError,
     fold::{RootHasher, SiblingReader},
     node::NodeHash,
@@ -243,9 +243,9 @@ impl<'a> ProofIndexer<'a> {
         let first_own_depth = self.first_own_depth(&end, reader);
         self.nodes += end.depth().saturating_sub(first_own_depth);
         match &end.terminal {
-            TerminalContents::Leaf(_) => self.leaves.push(at + PATH_OFFSET_BYTES),
-            TerminalContents::Subtree(leaves) => self.subtree(&end, leaves.len(), reader),
-            TerminalContents::Nothing | TerminalContents::Other(_) => {}
+            TerminalNodeContents::Leaf(_) => self.leaves.push(at + PATH_OFFSET_BYTES),
+            TerminalNodeContents::Subtree(leaves) => self.subtree(&end, leaves.len(), reader),
+            TerminalNodeContents::Nothing | TerminalNodeContents::Other(_) => {}
         }
         self.last = Some(end);
     }

@@ -2,12 +2,12 @@
 
 use super::{
     MAX_ENDS, MAX_SUBTREE_LEAVES,
-    end::{ProofTerminalNode, SubtreeLeafIter, TerminalContents, put_leaf},
+    end::{ProofTerminalNode, SubtreeLeafIter, TerminalNodeContents, put_leaf},
     fold,
     node::{NodeHash, ValueHash},
     path::{Path, Prefix},
     proof::{BucketProof, StateProof},
-    tree::{MemoryTree, Node},
+    tree::{InMemoryTree, Node},
 };
 use crate::encoding::{WireFormat, put_count16};
 use alloc::vec::Vec;
@@ -68,7 +68,7 @@ pub fn complete_root(leaves: &[(Path, NodeHash)], depth: usize) -> NodeHash {
     fold::complete_root(leaves, depth)
 }
 
-impl MemoryTree {
+impl InMemoryTree {
     /// Builds the unique minimal proof for the paths `requested`, given in any order.
     ///
     /// Returns `None` if there are no paths, a leaf is at depth 256, or the proof would have too many terminal nodes or
@@ -230,23 +230,23 @@ impl<'a> Prover<'a> {
         let first = *requested.first().ok_or(WalkError::Limit)?;
         let mut subtree = Vec::new();
         let (path, terminal) = match leaves.as_slice() {
-            [] => (first, TerminalContents::Nothing),
+            [] => (first, TerminalNodeContents::Nothing),
             [(path, value)] => (*path, self.leaf(path, value, requested)),
             many => {
                 many.iter().for_each(|(path, value)| put_leaf(&mut subtree, path, value));
-                (first, TerminalContents::Subtree(SubtreeLeafIter::encoded(&subtree, many.len())))
+                (first, TerminalNodeContents::Subtree(SubtreeLeafIter::encoded(&subtree, many.len())))
             }
         };
         ProofTerminalNode { path, depth_bits, terminal }.put(&mut self.ends);
         Ok(())
     }
 
-    fn leaf<'b>(&self, path: &Path, value: &'b [u8], requested: &[Path]) -> TerminalContents<'b> {
+    fn leaf<'b>(&self, path: &Path, value: &'b [u8], requested: &[Path]) -> TerminalNodeContents<'b> {
         let in_bucket = self.bucket.is_some_and(|bucket| bucket.contains(path));
         if in_bucket || requested.contains(path) {
-            TerminalContents::Leaf(value)
+            TerminalNodeContents::Leaf(value)
         } else {
-            TerminalContents::Other(ValueHash::of(value))
+            TerminalNodeContents::Other(ValueHash::of(value))
         }
     }
 

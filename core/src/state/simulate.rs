@@ -4,7 +4,7 @@
 //! of them. The simulation samples that number and caps it at two. This gives the same number and depth of siblings as
 //! the large tree, and a valid root.
 
-use super::{path::Path, proof::StateProof, tree::MemoryTree};
+use super::{path::Path, proof::StateProof, tree::InMemoryTree};
 use alloc::vec::Vec;
 
 /// Simulates a proof for `keys` in a tree whose other leaves are distributed according to `population`.
@@ -16,7 +16,7 @@ use alloc::vec::Vec;
 /// `depth_bits` bits of `path`. Some leaves form a cluster under a common prefix, such as the packs of a product. At
 /// depths above that prefix, `population` should count the cluster as one leaf.
 ///
-/// Returns `None` in the same cases as [`MemoryTree::prove`], or if a value is empty or longer than 1,024 bytes.
+/// Returns `None` in the same cases as [`InMemoryTree::prove`], or if a value is empty or longer than 1,024 bytes.
 pub fn simulate(
     keys: &[(Path, Option<Vec<u8>>)],
     population: impl Fn(&Path, usize) -> f64,
@@ -39,7 +39,7 @@ pub fn simulate(
         }
         first_depth = requested.get(index + 1).map_or(0, |next| path.shared_bits(next) + 1);
     }
-    let mut tree = MemoryTree::new();
+    let mut tree = InMemoryTree::new();
     tree.update(leaves).ok()?;
     tree.prove(&requested)
 }

@@ -14,12 +14,12 @@ use core::mem;
 
 /// A state tree with all its leaves.
 #[derive(Clone, Debug, Default)]
-pub struct MemoryTree {
+pub struct InMemoryTree {
     root: Option<Node>,
     len: usize,
 }
 
-impl MemoryTree {
+impl InMemoryTree {
     /// Creates an empty tree.
     pub const fn new() -> Self {
         Self { root: None, len: 0 }

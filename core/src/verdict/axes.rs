@@ -285,7 +285,7 @@ pub struct PackDetails {
 /// The height and time of the block header that a result is based on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct AsOf {
+pub struct BlockHeightAndTime {
     /// Its height.
     pub height: Height,
     /// Its time.

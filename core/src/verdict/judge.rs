@@ -10,12 +10,12 @@
 //! 6. `ok` and `warn` become `cannot-tell` if the proof is not current or a leaf needs a newer client.
 
 use super::{
-    AsOf, ExpiryStatus, Freshness, IdentifierStatus, IssuerDetails, ItemLevel, KeyState, MatchOutcome, Overall,
-    PackDetails, Policy, PrintedDataComparison, ProofSourceMode, Purpose, StatesByLevel, TrustStatus, Verdict, codes,
-    table,
+    BlockHeightAndTime, ExpiryStatus, Freshness, IdentifierStatus, IssuerDetails, ItemLevel, KeyState, MatchOutcome,
+    Overall, PackDetails, Policy, PrintedDataComparison, ProofOrigin, Purpose, StatesByLevel, TrustStatus, Verdict,
+    codes, table,
 };
 use crate::{
-    facts::{LotIssuer, PackLeaf, ScanLedgerData},
+    facts::{LedgerDataForScan, LotIssuer, PackLeaf},
     header::UnixMillis,
     leaf::{self, HoldFlags, MemberState, PriorState, State, StateCode, UnitLocation},
     scan::{ScanInterpretation, ScanTarget},
@@ -25,8 +25,8 @@ use alloc::vec::Vec;
 
 /// The verified ledger data for one scan, and the header that it was proved against.
 pub(crate) struct VerifiedLedgerData {
-    pub(crate) facts: ScanLedgerData,
-    pub(crate) as_of: AsOf,
+    pub(crate) facts: LedgerDataForScan,
+    pub(crate) as_of: BlockHeightAndTime,
     /// The latest certified time. It is a lower bound on the current time, regardless of the device's clock.
     pub(crate) newest: UnixMillis,
     /// Whether the header is older than the newest trusted one.
@@ -169,7 +169,7 @@ impl VerdictBuilder {
         }
     }
 
-    fn agreement(&mut self, agreement: PrintedDataComparison, reading: &ScanInterpretation, facts: &ScanLedgerData) {
+    fn agreement(&mut self, agreement: PrintedDataComparison, reading: &ScanInterpretation, facts: &LedgerDataForScan) {
         self.reject_if(agreement.lot == MatchOutcome::Mismatch, codes::LOT_MISMATCH);
         self.reject_if(agreement.expiry == MatchOutcome::Mismatch, codes::EXPIRY_MISMATCH);
         // Count only the pack leaves that were decoded. One that this client cannot decode might be an alias of the
@@ -188,7 +188,7 @@ impl VerdictBuilder {
 
     /// Adds the reasons for the items' states and applies the verdict table. `is_complete_pack` is true if a pack is
     /// registered and all its leaves were decoded. Only then can it be reported as active.
-    fn states(&mut self, levels: &LevelStates, facts: &ScanLedgerData, policy: &Policy, is_complete_pack: bool) {
+    fn states(&mut self, levels: &LevelStates, facts: &LedgerDataForScan, policy: &Policy, is_complete_pack: bool) {
         for (level, worst) in levels {
             if let Some(code) = worst.known.and_then(|state| codes::state(state, *level)) {
                 self.reasons.push(code);
@@ -238,7 +238,7 @@ impl WorstState {
 }
 
 /// Iterates over the holds on the packs and units.
-fn holds(facts: &ScanLedgerData) -> impl Iterator<Item = HoldFlags> {
+fn holds(facts: &LedgerDataForScan) -> impl Iterator<Item = HoldFlags> {
     let packs = facts.packs.iter().filter_map(|pack| match &pack.leaf {
         PackLeaf::Live(leaf) => leaf.prior,
         PackLeaf::Retired(_) | PackLeaf::Unread => None,
@@ -259,12 +259,12 @@ pub(crate) fn freshness(checked: &VerifiedLedgerData, now: UnixMillis, policy: &
         return Freshness::Stale { age_ms };
     }
     match policy.mode {
-        ProofSourceMode::Online => Freshness::Fresh { age_ms },
-        ProofSourceMode::Carried => Freshness::Carried { age_ms },
+        ProofOrigin::Online => Freshness::Fresh { age_ms },
+        ProofOrigin::Carried => Freshness::Carried { age_ms },
     }
 }
 
-fn identifier(target: &ScanTarget, facts: &ScanLedgerData) -> IdentifierStatus {
+fn identifier(target: &ScanTarget, facts: &LedgerDataForScan) -> IdentifierStatus {
     let (level, is_registered) = match target {
         ScanTarget::Pack(_) => (ItemLevel::Pack, !facts.packs.is_empty()),
         ScanTarget::Lot { .. } => (ItemLevel::Lot, !facts.lots.is_empty()),
@@ -281,7 +281,7 @@ fn identifier(target: &ScanTarget, facts: &ScanLedgerData) -> IdentifierStatus {
     }
 }
 
-fn agreement(reading: &ScanInterpretation, facts: &ScanLedgerData) -> PrintedDataComparison {
+fn agreement(reading: &ScanInterpretation, facts: &LedgerDataForScan) -> PrintedDataComparison {
     if facts.lots.is_empty() {
         return PrintedDataComparison::default();
     }
@@ -292,7 +292,7 @@ fn agreement(reading: &ScanInterpretation, facts: &ScanLedgerData) -> PrintedDat
     }
 }
 
-fn levels(facts: &ScanLedgerData) -> LevelStates {
+fn levels(facts: &LedgerDataForScan) -> LevelStates {
     let [mut pack, mut unit, mut lot, mut product] = [WorstState::default(); 4];
     for fact in &facts.packs {
         match &fact.leaf {
@@ -317,19 +317,19 @@ fn effective(levels: &LevelStates) -> Option<State> {
 }
 
 /// Returns true if any leaf or state needs a newer client.
-fn is_newer(facts: &ScanLedgerData, levels: &LevelStates) -> bool {
+fn is_newer(facts: &LedgerDataForScan, levels: &LevelStates) -> bool {
     facts.newer
         || levels.iter().any(|(_, worst)| worst.is_newer)
         || facts.issuers.iter().filter_map(|issuer| issuer.leaf.as_ref()).any(|leaf| leaf.known_state().is_none())
 }
 
-fn expiry(facts: &ScanLedgerData, now: UnixMillis) -> Option<ExpiryStatus> {
+fn expiry(facts: &LedgerDataForScan, now: UnixMillis) -> Option<ExpiryStatus> {
     let day = facts.lots.iter().map(|lot| lot.expiry).min()?;
     Some(ExpiryStatus { day, is_expired: now.0 >= day.end_ms() })
 }
 
 /// Returns the first issuer whose key was compromised, or else the last issuer.
-fn issuer(facts: &ScanLedgerData, time: UnixMillis) -> IssuerDetails {
+fn issuer(facts: &LedgerDataForScan, time: UnixMillis) -> IssuerDetails {
     let mut worst: Option<IssuerDetails> = None;
     for fact in &facts.issuers {
         let issuer = one_issuer(fact, time);
@@ -361,7 +361,7 @@ fn one_issuer(fact: &LotIssuer, time: UnixMillis) -> IssuerDetails {
     }
 }
 
-fn pack_details(facts: &ScanLedgerData) -> Option<PackDetails> {
+fn pack_details(facts: &LedgerDataForScan) -> Option<PackDetails> {
     match &facts.packs.first()?.leaf {
         PackLeaf::Live(pack) => {
             Some(PackDetails { since: pack.since, quantity_left: pack.quantity_left, events: pack.events })

@@ -14,11 +14,11 @@ pub mod table;
 #[doc(hidden)]
 pub use crate::compat::in_verdict::*;
 pub use axes::{
-    AsOf, ExpiryStatus, Freshness, IdentifierStatus, IssuerDetails, ItemLevel, KeyState, MatchOutcome, PackDetails,
-    PrintedDataComparison, StatesByLevel, TrustStatus,
+    BlockHeightAndTime, ExpiryStatus, Freshness, IdentifierStatus, IssuerDetails, ItemLevel, KeyState, MatchOutcome,
+    PackDetails, PrintedDataComparison, StatesByLevel, TrustStatus,
 };
 pub(crate) use judge::{VerifiedLedgerData, freshness, judge, judge_unchecked};
-pub use policy::{Policy, ProofSourceMode, Purpose};
+pub use policy::{Policy, ProofOrigin, Purpose};
 pub(crate) use settle::flag_possible_typo;
 pub use settle::{ResolvedVerdict, fits, settle};
 
@@ -80,7 +80,7 @@ pub struct Verdict {
     /// Further details from the pack's leaf.
     pub pack: Option<PackDetails>,
     /// The header that the verdict refers to.
-    pub as_of: Option<AsOf>,
+    pub as_of: Option<BlockHeightAndTime>,
 }
 
 #[cfg(test)]

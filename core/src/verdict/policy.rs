@@ -29,7 +29,7 @@ impl Purpose {
         }
     }
 
-    /// Returns the default maximum age of a stored proof ([`ProofSourceMode::Carried`]): 15 min for dispensers and receivers,
+    /// Returns the default maximum age of a stored proof ([`ProofOrigin::Carried`]): 15 min for dispensers and receivers,
     /// otherwise 24 h.
     pub const fn default_max_age_carried_ms(self) -> u64 {
         match self {
@@ -42,7 +42,7 @@ impl Purpose {
 /// The source of a proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "a proof comes from a node or it does not")]
-pub enum ProofSourceMode {
+pub enum ProofOrigin {
     /// Just fetched from a node.
     Online,
     /// Stored earlier, for example in a cache or a QR code. Used only if no node responded.
@@ -56,10 +56,10 @@ pub struct Policy {
     /// The role of the person checking the pack.
     pub purpose: Purpose,
     /// The source of the proof.
-    pub mode: ProofSourceMode,
+    pub mode: ProofOrigin,
     /// Maximum age of a proof from a node.
     pub max_age_online_ms: u64,
-    /// Maximum age of a stored proof ([`ProofSourceMode::Carried`]).
+    /// Maximum age of a stored proof ([`ProofOrigin::Carried`]).
     pub max_age_carried_ms: u64,
     /// Maximum time a header may be ahead of this device's clock.
     pub clock_tolerance_ms: u64,
@@ -68,7 +68,7 @@ pub struct Policy {
 impl Policy {
     /// Creates the default policy. Proofs from a node may be 5 min old, and the clock tolerance is 30 s. The age limit
     /// for stored proofs depends on `purpose`.
-    pub const fn new(purpose: Purpose, mode: ProofSourceMode) -> Self {
+    pub const fn new(purpose: Purpose, mode: ProofOrigin) -> Self {
         Self {
             purpose,
             mode,
@@ -81,8 +81,8 @@ impl Policy {
     /// Returns the maximum proof age for the policy's mode.
     pub const fn max_age_ms(&self) -> u64 {
         match self.mode {
-            ProofSourceMode::Online => self.max_age_online_ms,
-            ProofSourceMode::Carried => self.max_age_carried_ms,
+            ProofOrigin::Online => self.max_age_online_ms,
+            ProofOrigin::Carried => self.max_age_carried_ms,
         }
     }
 }
@@ -95,9 +95,9 @@ mod tests {
     fn the_mode_sets_the_limit() {
         for purpose in Purpose::ALL {
             let minutes = if matches!(purpose, Purpose::Holder | Purpose::Buyer) { 24 * 60 } else { 15 };
-            assert_eq!(Policy::new(purpose, ProofSourceMode::Online).max_age_ms(), 5 * 60_000);
-            assert_eq!(Policy::new(purpose, ProofSourceMode::Carried).max_age_ms(), minutes * 60_000);
-            assert_eq!(Policy::new(purpose, ProofSourceMode::Carried).clock_tolerance_ms, 30_000);
+            assert_eq!(Policy::new(purpose, ProofOrigin::Online).max_age_ms(), 5 * 60_000);
+            assert_eq!(Policy::new(purpose, ProofOrigin::Carried).max_age_ms(), minutes * 60_000);
+            assert_eq!(Policy::new(purpose, ProofOrigin::Carried).clock_tolerance_ms, 30_000);
         }
     }
 

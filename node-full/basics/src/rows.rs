@@ -41,14 +41,14 @@ pub trait RowStore: Send + Sync + 'static {
 /// Rows in memory, for tests.
 #[cfg(any(test, feature = "test-support"))]
 #[derive(Debug, Default)]
-pub struct MemoryRows(std::sync::Mutex<RowMap>);
+pub struct InMemoryRowStore(std::sync::Mutex<RowMap>);
 
 /// Values by table and key.
 #[cfg(any(test, feature = "test-support"))]
 type RowMap = std::collections::BTreeMap<(&'static str, Vec<u8>), Vec<u8>>;
 
 #[cfg(any(test, feature = "test-support"))]
-impl MemoryRows {
+impl InMemoryRowStore {
     fn pairs(&self, table: &'static str) -> Vec<KeyValuePair> {
         let rows = self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
         rows.iter().filter(|((of, _), _)| *of == table).map(|((_, key), value)| (key.clone(), value.clone())).collect()
@@ -56,7 +56,7 @@ impl MemoryRows {
 }
 
 #[cfg(any(test, feature = "test-support"))]
-impl RowStore for MemoryRows {
+impl RowStore for InMemoryRowStore {
     fn get(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
         Ok(self.pairs(table).into_iter().find(|(at, _)| at == key).map(|(_, value)| value))
     }

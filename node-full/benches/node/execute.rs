@@ -11,7 +11,7 @@ use medproof_basics::keyring;
 use medproof_core::{
     certificate::{Certificate, SignerSet, precommit_message},
     encoding::{Message, WireFormat},
-    event::{Event, EventHead, MemberRole, body_hash},
+    event::{Event, EventHeader, MemberRole, body_hash},
     hash::{Digest, sha256},
     header::{Header, HeaderFields, Height, UnixMillis},
     identity::Day,
@@ -258,7 +258,7 @@ impl<'w> EventGenerator<'w> {
         let (key, now) = (&self.world.keys[sender], now());
         let body = EventBody::new(Digest::ZERO, act);
         let (kind, body) = (body.kind(), body.to_bytes());
-        let head = EventHead {
+        let head = EventHeader {
             chain_id: self.chain_id,
             member: key.member,
             key_number: key.number,

@@ -7,7 +7,7 @@
 #[path = "../tests/memory/mod.rs"]
 mod memory;
 
-use memory::{MemoryChain, network, set};
+use memory::{InMemoryChain, network, set};
 use std::{
     sync::atomic::Ordering,
     time::{Duration, Instant},
@@ -59,7 +59,7 @@ async fn measure(validators: u8, body_bytes: usize, span: Duration) {
     let schedule = vec![(1, set(1..=validators))];
     let mut nodes = network(validators, 0, &schedule);
     for node in &mut nodes {
-        node.chain = MemoryChain::with_bodies(schedule.clone(), body_bytes);
+        node.chain = InMemoryChain::with_bodies(schedule.clone(), body_bytes);
     }
     let start = Instant::now();
     let mut handles = Vec::new();

@@ -12,7 +12,7 @@ use std::{collections::BTreeSet, time::Duration};
 
 /// The validators that are currently absent.
 #[derive(Debug, Default)]
-pub(crate) struct AbsenceTracker {
+pub(crate) struct AbsentValidatorTracker {
     usual: LinearTimeouts,
     absent: BTreeSet<PublicKey>,
 }
@@ -25,7 +25,7 @@ pub(crate) struct HeightTimeouts {
     skipped: u32,
 }
 
-impl AbsenceTracker {
+impl AbsentValidatorTracker {
     pub(crate) const fn new(usual: LinearTimeouts) -> Self {
         Self { usual, absent: BTreeSet::new() }
     }
@@ -81,13 +81,13 @@ mod tests {
     fn skips_an_absent_proposer_until_it_returns() {
         let set = (0..4).map(|key| Validator { key: PublicKey([key; 32]), power: 1 }).collect();
         let validators: EngineValidatorSet = ValidatorSet::new(set).unwrap().into();
-        let skipped = |absences: &AbsenceTracker, height| -> Vec<u32> {
+        let skipped = |absences: &AbsentValidatorTracker, height| -> Vec<u32> {
             let timeouts = absences.timeouts(&validators, BlockHeight(height));
             (0..40)
                 .filter(|round| timeouts.duration_for(Timeout::propose(Round::new(*round))) == SKIPPED_STEP_TIMEOUT)
                 .collect()
         };
-        let (mut absences, others) = (AbsenceTracker::default(), |key: &PublicKey| *key != PublicKey([1; 32]));
+        let (mut absences, others) = (AbsentValidatorTracker::default(), |key: &PublicKey| *key != PublicKey([1; 32]));
         absences.decided(&validators, (BlockHeight(4), Round::ZERO), others);
         assert!(skipped(&absences, 5).is_empty(), "a late vote is no absence");
         absences.decided(&validators, (BlockHeight(5), Round::new(2)), others);

@@ -1,7 +1,7 @@
 //! Handles the engine's requests, one at a time on a single task.
 
 use crate::{
-    absences::AbsenceTracker,
+    absences::AbsentValidatorTracker,
     candidates::CandidateBlocks,
     chain::{Block, BlockOrigin, BlockValidity, Chain, ChainError, NextHeightInfo, Round},
     config::{Config, NodeName},
@@ -9,7 +9,7 @@ use crate::{
         certificate::{core_certificate, engine_certificate},
         codec::{decode, encode},
         context::{
-            BlockHeight, EngineValidatorSet, HeaderHash, LedgerContext, Proposal, ProposalHead, StreamPart,
+            BlockHeight, EngineValidatorSet, HeaderHash, LedgerContext, Proposal, SignedProposalHeader, StreamPart,
             ValidatorAddress, VoteSignature,
         },
         crypto::{GuardedSigner, StrictVerifier},
@@ -49,7 +49,7 @@ pub(crate) struct ConsensusApp<C> {
     pub(crate) verified_votes: Arc<Mutex<VerifiedVotes>>,
     /// The validator key and its signing state. `None` on a follower, which does not vote.
     pub(crate) signer: Option<GuardedSigner>,
-    pub(crate) absences: AbsenceTracker,
+    pub(crate) absences: AbsentValidatorTracker,
     pub(crate) max_body_bytes: usize,
     pub(crate) network: mpsc::Sender<NetworkMsg<LedgerContext>>,
     pub(crate) events: TxEvent<LedgerContext>,
@@ -84,7 +84,7 @@ impl<C: Chain> ConsensusApp<C> {
             verified_votes: Arc::clone(&verifier.verified_votes),
             verifier,
             signer,
-            absences: AbsenceTracker::new(config.timeouts()),
+            absences: AbsentValidatorTracker::new(config.timeouts()),
             max_body_bytes: config.max_body_bytes,
             network,
             events,
@@ -226,7 +226,7 @@ impl<C: Chain> ConsensusApp<C> {
     async fn publish(&self, proposal: &Proposal, block: &Block, signature: VoteSignature) {
         let Proposal { height, round, lock_round, .. } = *proposal;
         let header = Bytes::copy_from_slice(block.header.raw());
-        let head = ProposalHead { height, round, lock_round, header, signature };
+        let head = SignedProposalHeader { height, round, lock_round, header, signature };
         for message in streams::split_block(&streams::new_stream_id(), head, &block.body) {
             if self.network.send(NetworkMsg::PublishProposalPart(message)).await.is_err() {
                 return;
@@ -266,7 +266,7 @@ impl<C: Chain> ConsensusApp<C> {
         streamed: StreamedBlock,
     ) -> Result<Option<ProposedValue<LedgerContext>>, Error> {
         let Some((block, hash)) = self.signed_block(&streamed) else { return Ok(None) };
-        let ProposalHead { round, lock_round, .. } = streamed.head;
+        let SignedProposalHeader { round, lock_round, .. } = streamed.head;
         if self.candidates.get(hash).is_some() {
             return Ok(Some(self.valid_value(round, lock_round, hash)));
         }

@@ -8,7 +8,7 @@
 //! the chain confirms that the body matches. Until the stream is complete, its pieces count towards the memory quota of
 //! the peer that delivered them. If a peer exceeds its quota, its oldest stream is dropped.
 
-use crate::engine::context::{ProposalHead, StreamPart};
+use crate::engine::context::{SignedProposalHeader, StreamPart};
 use arc_malachitebft_app::{
     streaming::{StreamContent, StreamId, StreamMessage},
     types::PeerId,
@@ -26,12 +26,16 @@ use std::{
 /// A reassembled block whose signature has not been verified yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct StreamedBlock {
-    pub(crate) head: ProposalHead,
+    pub(crate) head: SignedProposalHeader,
     pub(crate) body: Bytes,
 }
 
 /// Splits a block into stream messages.
-pub(crate) fn split_block(stream_id: &StreamId, head: ProposalHead, body: &Bytes) -> Vec<StreamMessage<StreamPart>> {
+pub(crate) fn split_block(
+    stream_id: &StreamId,
+    head: SignedProposalHeader,
+    body: &Bytes,
+) -> Vec<StreamMessage<StreamPart>> {
     let pieces = (0..body.len()).step_by(PIECE_LEN_BYTES);
     let piece = |at: usize| StreamPart::Body(body.slice(at..body.len().min(at + PIECE_LEN_BYTES)));
     let parts = std::iter::once(StreamPart::Head(head)).chain(pieces.map(piece)).map(StreamContent::Data);
@@ -159,10 +163,10 @@ mod tests {
     use crate::engine::context::{BlockHeight, VoteSignature};
     use arc_malachitebft_app::types::core::Round;
 
-    fn head() -> ProposalHead {
+    fn head() -> SignedProposalHeader {
         let (round, lock_round) = (Round::new(0), Round::Nil);
         let (header, signature) = (Bytes::from_static(b"header"), VoteSignature([0; 64]));
-        ProposalHead { height: BlockHeight(1), round, lock_round, header, signature }
+        SignedProposalHeader { height: BlockHeight(1), round, lock_round, header, signature }
     }
 
     fn peer(number: u8) -> PeerId {

@@ -2,7 +2,7 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
-use crate::memory::{MemoryChain, TestNode, network, set};
+use crate::memory::{InMemoryChain, TestNode, network, set};
 use medproof_consensus::{
     Chain, ConsensusHandle, Error, SignedVote, SigningError, SigningRequest, SigningState, VotingRole, enrol, start,
 };
@@ -16,7 +16,7 @@ use std::{
 const TIMEOUT: Duration = Duration::from_secs(120);
 
 fn single_validator() -> TestNode {
-    TestNode::new(1, MemoryChain::new(vec![(1, set([1]))]))
+    TestNode::new(1, InMemoryChain::new(vec![(1, set([1]))]))
 }
 
 async fn run_to(node: &TestNode, height: u64) {
@@ -52,7 +52,7 @@ async fn a_used_key_on_an_empty_disk_follows() {
     run_to(&node, 2).await;
     fs::remove_dir_all(&node.config.folder).unwrap();
     // Simulate restoring the key and its marker from a backup, but not the chain.
-    node.chain = MemoryChain::new(vec![(1, set([1]))]);
+    node.chain = InMemoryChain::new(vec![(1, set([1]))]);
     assert_eq!(assert_no_new_blocks(&node).await, VotingRole::LostSigningState);
 }
 
@@ -79,7 +79,7 @@ async fn a_new_key_is_enrolled_on_a_node_that_has_a_chain() {
 #[tokio::test(flavor = "multi_thread")]
 async fn validator_without_its_log_does_not_vote_at_that_height() {
     // Only one of the four validators runs, so it votes nil and no block is decided.
-    let node = TestNode::new(1, MemoryChain::new(vec![(1, set([1, 2, 3, 4]))]));
+    let node = TestNode::new(1, InMemoryChain::new(vec![(1, set([1, 2, 3, 4]))]));
     let handle = node.start().await;
     assert_eq!(handle.role(), VotingRole::Validator);
     let state = node.config.folder.join("signing.state");
@@ -171,7 +171,7 @@ async fn a_key_seen_to_sign_elsewhere_is_spent() {
     // The second node loses everything except its key. Even the marker that says the key was used is lost.
     fs::remove_dir_all(&nodes[1].config.folder).unwrap();
     fs::remove_file(&nodes[1].config.validator.as_ref().unwrap().used_marker).unwrap();
-    nodes[1].chain = MemoryChain::new(schedule);
+    nodes[1].chain = InMemoryChain::new(schedule);
     let mut second = nodes[1].start().await;
     let ended = tokio::time::timeout(TIMEOUT, second.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::Signing(SigningError::Spent))), "{ended:?}");

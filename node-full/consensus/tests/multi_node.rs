@@ -2,7 +2,7 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
-use crate::memory::{MemoryChain, TestNode, network, set};
+use crate::memory::{InMemoryChain, TestNode, network, set};
 use medproof_consensus::{BlockOrigin, ConsensusHandle, VotingRole};
 use std::{sync::atomic::Ordering, time::Duration};
 
@@ -72,7 +72,7 @@ async fn the_set_changes_at_a_height_and_the_new_one_signs() {
 async fn delivers_large_blocks_and_gossip() {
     let mut nodes = network(2, 0, &vec![(1, set([1, 2]))]);
     for node in &mut nodes {
-        node.chain = MemoryChain::with_bodies(vec![(1, set([1, 2]))], 700_000);
+        node.chain = InMemoryChain::with_bodies(vec![(1, set([1, 2]))], 700_000);
     }
     let handles = start_all(&nodes).await;
     for node in &nodes {

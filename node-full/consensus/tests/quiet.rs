@@ -4,7 +4,7 @@
 
 mod memory;
 
-use memory::{MemoryChain, TestNode, set};
+use memory::{InMemoryChain, TestNode, set};
 use std::{
     io::{self, Write},
     sync::{Arc, Mutex},
@@ -32,7 +32,7 @@ async fn healthy_single_node_logs_nothing() {
     let (filter, writer) = (EnvFilter::new(format!("info,{}", medproof_consensus::QUIET_ALONE)), log.clone());
     let subscriber = tracing_subscriber::fmt().with_env_filter(filter).with_writer(move || writer.clone()).finish();
     tracing::subscriber::set_global_default(subscriber).unwrap();
-    let node = TestNode::new(1, MemoryChain::new(vec![(1, set([1]))]));
+    let node = TestNode::new(1, InMemoryChain::new(vec![(1, set([1]))]));
     let handle = node.start().await;
     node.chain.wait_for_height(20, Duration::from_secs(120)).await;
     // Read the log before stopping, because the engine's actors may log messages during shutdown.

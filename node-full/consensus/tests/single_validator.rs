@@ -2,7 +2,7 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
-use crate::memory::{MemoryChain, TestNode, set};
+use crate::memory::{InMemoryChain, TestNode, set};
 use medproof_consensus::{VotingRole, start};
 use std::{
     sync::{Arc, atomic::Ordering},
@@ -12,7 +12,7 @@ use std::{
 const TIMEOUT: Duration = Duration::from_secs(120);
 
 fn single_validator() -> TestNode {
-    TestNode::new(1, MemoryChain::new(vec![(1, set([1]))]))
+    TestNode::new(1, InMemoryChain::new(vec![(1, set([1]))]))
 }
 
 #[tokio::test(flavor = "multi_thread")]

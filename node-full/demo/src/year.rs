@@ -26,7 +26,7 @@ use medproof_rules::{
     body::{
         Act, AggregationBody, Capacity, Dissolve, EventBody, EventItems, ItemsAtSite, LotRecallReason, LotRelease,
         LotRestriction, PackIdList, PackRegister, ProductRegister, Reading, RecallDepth, RecallReason, Receive,
-        Severity, Ship, SiteId, Suspicion, SuspicionReason, TemperatureSpan, TradeId,
+        Severity, Ship, SiteId, Suspicion, SuspicionReason, TemperatureRangeOverTime, TradeId,
     },
 };
 use std::{num::NonZero, sync::Arc};
@@ -335,7 +335,7 @@ impl DemoYearGenerator {
     /// Builds a temperature reading that shows the lot's pallet at 15 °C for eleven hours in transit.
     fn temperature_excursion(&self, batch: &DemoLot) -> Result<Act> {
         let end = self.node.clock().now().0;
-        let temperatures = vec![TemperatureSpan {
+        let temperatures = vec![TemperatureRangeOverTime {
             start: UnixMillis(end - 11 * 3_600_000),
             end: UnixMillis(end),
             lowest_decicelsius: 148,

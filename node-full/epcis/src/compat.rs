@@ -6,8 +6,8 @@ pub(crate) mod in_document {
 }
 
 pub(crate) mod in_event {
-    pub use crate::event::ClassQuantity as Quantity;
     pub use crate::event::EventAction as Action;
+    pub use crate::event::QuantityElement as Quantity;
     pub use crate::event::TypedId as Typed;
 }
 
@@ -18,12 +18,12 @@ pub(crate) mod in_identifier {
 pub(crate) mod in_mapping {
     pub use crate::mapping::LedgerEventKind as Kind;
     pub use crate::mapping::LedgerLookup as Registry;
+    pub use crate::mapping::NoLedgerEffectExplanation as StoredOnly;
     pub use crate::mapping::PacksAndUnits as Items;
     pub use crate::mapping::PartyOrLocation as Place;
-    pub use crate::mapping::StoredOnlyExplanation as StoredOnly;
     pub use crate::mapping::TemperatureReading as Reading;
     pub use crate::mapping::{
-        IntentDetail as Detail, LedgerIntent as Wish, LedgerLot as LotStanding, LedgerPack as PackStanding,
+        LedgerIntent as Wish, LedgerIntentData as Detail, LedgerLot as LotStanding, LedgerPack as PackStanding,
         LedgerProduct as ProductStanding, LedgerUnit as UnitStanding, MappingResult as Answer,
     };
 }

@@ -42,15 +42,15 @@ pub struct Event<'a> {
     /// The individually identified objects: `epcList` or `childEPCs`.
     pub epcs: Vec<Identifier<'a>>,
     /// The objects given by class and quantity: `quantityList` or `childQuantityList`.
-    pub quantities: Vec<ClassQuantity<'a>>,
+    pub quantities: Vec<QuantityElement<'a>>,
     /// The inputs of a transformation.
     pub inputs: Vec<Identifier<'a>>,
     /// The inputs of a transformation that are given by class and quantity.
-    pub input_quantities: Vec<ClassQuantity<'a>>,
+    pub input_quantities: Vec<QuantityElement<'a>>,
     /// The outputs of a transformation.
     pub outputs: Vec<Identifier<'a>>,
     /// The outputs of a transformation that are given by class and quantity.
-    pub output_quantities: Vec<ClassQuantity<'a>>,
+    pub output_quantities: Vec<QuantityElement<'a>>,
     /// The ID that links the events of one transformation.
     pub transformation_id: Option<Cow<'a, str>>,
     /// The business step.
@@ -110,7 +110,7 @@ pub enum EventAction {
 /// A quantity of one class of objects, such as a product or lot.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
-pub struct ClassQuantity<'a> {
+pub struct QuantityElement<'a> {
     /// The class.
     pub class: Identifier<'a>,
     /// The amount.
@@ -392,14 +392,14 @@ impl<'a> EventReader<'_, 'a> {
         texts.filter_map(|(index, text)| self.identifier(text, &list.index(index))).collect()
     }
 
-    fn quantities(&mut self, key: &str) -> Vec<ClassQuantity<'a>> {
+    fn quantities(&mut self, key: &str) -> Vec<QuantityElement<'a>> {
         let list = self.path.key(key);
         let elements = self.json.get(key).map(Json::elements).unwrap_or_default().iter().enumerate();
         elements
             .filter_map(|(index, element)| {
                 let class = self.identifier(element.text("epcClass")?, &list.index(index).key("epcClass"))?;
                 let quantity = element.get("quantity").and_then(Json::as_number);
-                Some(ClassQuantity { class, quantity, uom: element.text("uom").cloned() })
+                Some(QuantityElement { class, quantity, uom: element.text("uom").cloned() })
             })
             .collect()
     }

@@ -6,8 +6,8 @@ use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, S
 use medproof_epcis::{
     document::{Document, ParseLimits},
     mapping::{
-        IntentDetail, LedgerLookup, LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, MappingResult, PartyOrLocation,
-        map,
+        LedgerIntentData, LedgerLookup, LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, MappingResult,
+        PartyOrLocation, map,
     },
 };
 use serde_json::{Value, json};
@@ -335,7 +335,7 @@ fn details_are_taken_from_the_event() {
     );
     let mapping = map_event(&ledger, &shipping);
     let intent = &mapping.wishes[0];
-    assert_eq!(intent.detail, IntentDetail::Consignee(OTHER));
+    assert_eq!(intent.detail, LedgerIntentData::Consignee(OTHER));
     assert_eq!(intent.items.units, [unit()]);
     let serials: Vec<_> = intent.items.packs.iter().map(|pack| pack.serial.as_str()).collect();
     assert_eq!(serials, ["H2", "H10"], "each once, shorter ones first");
@@ -347,7 +347,7 @@ fn details_are_taken_from_the_event() {
     let serials = json!([sgtin("N10"), sgtin("N9"), sgtin("N1")]);
     let made =
         event("ObjectEvent", "ADD", "commissioning", json!({"epcList": serials, "ilmd": {"cbvmda:lotNumber": "L1"}}));
-    let IntentDetail::Register { lot, quantity, serials, .. } = &map_event(&ledger, &made).wishes[0].detail else {
+    let LedgerIntentData::Register { lot, quantity, serials, .. } = &map_event(&ledger, &made).wishes[0].detail else {
         panic!("{made}")
     };
     assert_eq!((lot.as_str(), quantity.get()), ("L1", 1));
@@ -362,7 +362,7 @@ fn details_are_taken_from_the_event() {
             "quantityList": [{"epcClass": "urn:epc:idpat:sgtin:0614141.107346.*", "quantity": 7}]
         }),
     );
-    assert_eq!(map_event(&ledger, &partly).wishes[0].detail, IntentDetail::Amounts(vec![7]));
+    assert_eq!(map_event(&ledger, &partly).wishes[0].detail, LedgerIntentData::Amounts(vec![7]));
 
     let held = event(
         "ObjectEvent",
@@ -370,7 +370,7 @@ fn details_are_taken_from_the_event() {
         "holding",
         json!({"epcList": [sgtin("H1")], "disposition": "no_pedigree_match"}),
     );
-    assert_eq!(map_event(&ledger, &held).wishes[0].detail, IntentDetail::Reason(2));
+    assert_eq!(map_event(&ledger, &held).wishes[0].detail, LedgerIntentData::Reason(2));
 
     let wrong = event(
         "ObjectEvent",
@@ -410,7 +410,7 @@ fn class_quantity_sets_pack_contents_or_is_reported() {
         list.as_object_mut().unwrap().retain(|_, value| !value.is_null());
         let mapping = map_step("commissioning", json!({"quantityList": [list]}));
         let found = mapping.wishes.first().map(|intent| match &intent.detail {
-            IntentDetail::Register { quantity, .. } => quantity.get(),
+            LedgerIntentData::Register { quantity, .. } => quantity.get(),
             detail => panic!("{detail:?}"),
         });
         assert_eq!(found, registered, "{list}");
@@ -452,7 +452,7 @@ fn temperatures_become_readings_of_the_topmost_unit() {
         (intent.kind.number(), intent.items.units.as_slice(), intent.items.packs.len()),
         (1200, [unit()].as_slice(), 1)
     );
-    let IntentDetail::Readings(readings) = &intent.detail else { panic!("{intent:?}") };
+    let LedgerIntentData::Readings(readings) = &intent.detail else { panic!("{intent:?}") };
     // Both reports cover the same period and are merged into 1.9 to 10.0 °C.
     assert_eq!(readings.len(), 1);
     assert_eq!((readings[0].lowest_decicelsius, readings[0].highest_decicelsius), (19, 100));

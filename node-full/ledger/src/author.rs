@@ -10,7 +10,7 @@ use medproof_basics::{
     keyring::{MemberKey, random},
 };
 use medproof_core::{
-    event::{Event, EventHead, EventKind, MemberRole, body_hash},
+    event::{Event, EventHeader, EventKind, MemberRole, body_hash},
     hash::Digest,
     header::UnixMillis,
     identity::MemberId,
@@ -30,12 +30,12 @@ pub struct EventSigner {
     lane: u16,
     clock: Clock,
     keys: RwLock<Vec<MemberKey>>,
-    numbers: Mutex<HashMap<(MemberId, KeyNumber), LaneCounters>>,
+    numbers: Mutex<HashMap<(MemberId, KeyNumber), CounterAllocator>>,
 }
 
 /// The counter allocation state of one lane. A lane is one of a key's independent counter sequences.
 #[derive(Debug, Default)]
-struct LaneCounters {
+struct CounterAllocator {
     highest: u64,
     /// The counters of refused events. New events take these counters first. A counter can be used only once, so the
     /// refused event can then never be committed.
@@ -67,7 +67,7 @@ pub struct EventSequence {
 
 impl EventSequence {
     /// Reads the key, lane and counter from an event's head.
-    pub const fn of(head: &EventHead) -> Self {
+    pub const fn of(head: &EventHeader) -> Self {
         Self { key: head.key_number, lane: head.lane, counter: head.counter }
     }
 }
@@ -182,7 +182,7 @@ impl EventSigner {
         body: Vec<u8>,
     ) -> Result<Event> {
         let now = self.clock.now();
-        let head = EventHead {
+        let head = EventHeader {
             chain_id: self.chain_id,
             member: key.member,
             key_number: key.number,
@@ -202,7 +202,7 @@ impl EventSigner {
     }
 
     /// Releases the counter of an event that was refused or never sent, so that the next event reuses it.
-    pub fn release_counter(&self, head: &EventHead) {
+    pub fn release_counter(&self, head: &EventHeader) {
         if let Some(numbers) = self.lock().get_mut(&(head.member, head.key_number))
             && head.lane == self.lane
             && head.counter <= numbers.highest
@@ -231,7 +231,7 @@ impl EventSigner {
         self.keys.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn lock(&self) -> MutexGuard<'_, HashMap<(MemberId, KeyNumber), LaneCounters>> {
+    fn lock(&self) -> MutexGuard<'_, HashMap<(MemberId, KeyNumber), CounterAllocator>> {
         self.numbers.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

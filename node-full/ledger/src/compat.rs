@@ -10,7 +10,7 @@ use crate::{
     pool::{BundleOutcome, EventBundle, EventPool, EventReceipt},
 };
 use medproof_basics::{error::Result, folder::DataFolder};
-use medproof_core::{event::EventHead, hash::Digest, identity::MemberId, log::LeafIndex};
+use medproof_core::{event::EventHeader, hash::Digest, identity::MemberId, log::LeafIndex};
 use medproof_rules::body::Act;
 
 #[doc(hidden)]
@@ -24,7 +24,7 @@ impl NodeCondition {
 #[doc(hidden)]
 impl EventSigner {
     #[deprecated(note = "renamed to `release_counter`")]
-    pub fn give_back(&self, head: &EventHead) {
+    pub fn give_back(&self, head: &EventHeader) {
         self.release_counter(head)
     }
 }

@@ -39,11 +39,11 @@ const SALT_BYTES: usize = 32;
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::*;
-    use medproof_basics::rows::MemoryRows;
+    use medproof_basics::rows::InMemoryRowStore;
 
     #[test]
     fn documents_are_stored_and_removed_and_commitments_are_unique() {
-        let (rows, document) = (MemoryRows::default(), serde_json::json!({ "packs": 500 }));
+        let (rows, document) = (InMemoryRowStore::default(), serde_json::json!({ "packs": 500 }));
         let [first, second] = [(); 2].map(|()| store(&rows, &document).expect("kept"));
         assert_ne!(first, second);
         assert_eq!(find(&rows, &first), Ok(Some(document.clone())));

@@ -18,7 +18,7 @@ use medproof_core::{
     info::MemberInfo,
     keys::{PublicKey, Signature},
     leaf::ChainParameters,
-    state::MemoryTree,
+    state::InMemoryTree,
     validators::{Validator, ValidatorSet},
 };
 use medproof_rules::RULES_VERSION;
@@ -200,8 +200,8 @@ pub fn stored(folder: &folder::DataFolder) -> Result<Genesis> {
 }
 
 /// Builds a chain's initial state.
-pub fn first_state(genesis: &Genesis) -> Result<MemoryTree> {
-    let mut tree = MemoryTree::new();
+pub fn first_state(genesis: &Genesis) -> Result<InMemoryTree> {
+    let mut tree = InMemoryTree::new();
     let leaves = genesis.leaves().into_iter().map(|(path, leaf)| (path, Some(leaf.to_value()))).collect();
     tree.update(leaves)
         .map_err(|cause| NodeError::new(Code::NodeGenesis).with("cause", cause.code()).with_source(cause))?;

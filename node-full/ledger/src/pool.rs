@@ -256,14 +256,14 @@ const EVENT_OVERHEAD_BYTES: usize = 4 + 7 + 4 + 64;
 mod tests {
     use super::*;
     use medproof_core::{
-        event::{EventHead, EventKind, MemberRole, body_hash},
+        event::{EventHeader, EventKind, MemberRole, body_hash},
         identity::{Day, MemberId},
         keys::{KeyNumber, Signature},
     };
 
     fn event(counter: u64) -> Event {
         let body = vec![7; 100];
-        let head = EventHead {
+        let head = EventHeader {
             chain_id: Digest([1; 32]),
             member: MemberId(1),
             key_number: KeyNumber(1),

@@ -10,8 +10,8 @@ use medproof_core::{
     certificate::Certificate,
     client::{ConsistencyProof, Update, scan_keys},
     encoding::DecodeError,
-    facts::{Found, LeafSource, ProofCoverageError, ScanLedgerData, UncoveredPathError, derive, derive_pack},
-    handover::{HandOver, MAX_HAND_OVERS},
+    facts::{Found, LeafSource, LedgerDataForScan, ProofCoverageError, UncoveredPathError, derive, derive_pack},
+    handover::{MAX_HAND_OVERS, ValidatorSetChange},
     header::{Header, Height},
     identity::ProductCode,
     leaf::LeafPathBuilder,
@@ -65,7 +65,7 @@ pub fn prove(view: &StoreView, key_sets: &[Vec<LookupKey>], known_height: Option
 }
 
 /// Looks up the keys of one parsed scan in the newest state, without building a proof.
-pub fn facts(view: &StoreView, keys: &[LookupKey]) -> Result<ScanLedgerData> {
+pub fn facts(view: &StoreView, keys: &[LookupKey]) -> Result<LedgerDataForScan> {
     let (paths, values) = (LeafPathBuilder::new(chain_id(view)), Arena::new());
     let mut source = RecordingSource::new(view, &values);
     let derived = derive(&paths, keys, &mut source);
@@ -122,7 +122,7 @@ pub fn update(view: &StoreView, from: Height, size: Option<TreeSize>) -> Result<
 }
 
 /// Returns the validator set changes after `known_height`, or none if the client sent no height.
-fn hand_overs(view: &StoreView, known_height: Option<Height>) -> Result<Vec<HandOver>> {
+fn hand_overs(view: &StoreView, known_height: Option<Height>) -> Result<Vec<ValidatorSetChange>> {
     known_height
         .map_or_else(|| Ok(Vec::new()), |have| Ok(view.hand_overs(Height(have.0.saturating_add(1)), MAX_HAND_OVERS)?))
 }

@@ -5,7 +5,7 @@ use crate::{
     columns::ColumnLayout,
     date::format_day,
     error::{Code, ListError, Result},
-    heading::ColumnField,
+    heading::ColumnKind,
     list::{ListedPack, ParsedList},
     options::ListReadOptions,
     table,
@@ -24,9 +24,9 @@ pub fn codes(bytes: &[u8], options: &ListReadOptions) -> Result<Vec<(u32, String
         return Err(ListError::new(Code::Empty));
     }
     let columns = ColumnLayout::detect(&table, options)?;
-    let (code, serial) = (columns.find(ColumnField::Code), columns.find(ColumnField::Serial));
+    let (code, serial) = (columns.find(ColumnKind::Code), columns.find(ColumnKind::Serial));
     if code.is_none()
-        && columns.find(ColumnField::Product).or(columns.find(ColumnField::Pzn)).is_some()
+        && columns.find(ColumnKind::Product).or(columns.find(ColumnKind::Pzn)).is_some()
         && serial.is_some()
     {
         let list = ParsedList::from_table(&table, options)?;
@@ -36,8 +36,8 @@ pub fn codes(bytes: &[u8], options: &ListReadOptions) -> Result<Vec<(u32, String
         };
     }
     let (index, field) = match (code, serial) {
-        (Some(index), _) => (index, ColumnField::Code),
-        (None, Some(index)) => (index, ColumnField::Serial),
+        (Some(index), _) => (index, ColumnKind::Code),
+        (None, Some(index)) => (index, ColumnKind::Serial),
         _ => return Err(ListError::new(Code::NoCodes)),
     };
     let rows = table.records.iter().skip(columns.heading.map_or(0, |index| index + 1));

@@ -4,7 +4,7 @@ use crate::{
     cell::{Cell, RawRow, RawTable},
     content,
     error::{Code, ListError, Result},
-    heading::ColumnField,
+    heading::ColumnKind,
     options::ListReadOptions,
     value,
 };
@@ -13,7 +13,7 @@ use crate::{
 #[derive(Debug)]
 pub(crate) struct ColumnLayout {
     /// The field of each column.
-    pub(crate) fields: Vec<ColumnField>,
+    pub(crate) fields: Vec<ColumnKind>,
     /// Each column's name in messages: its heading or its letter.
     pub(crate) names: Vec<String>,
     /// The index of the heading row, if there is one.
@@ -36,21 +36,21 @@ impl ColumnLayout {
             return Err(ListError::new(Code::Above).in_row(data.number).with("heading", heading.number));
         }
         let names: Vec<String> = heading.cells.iter().zip(0..).map(|(cell, at)| name(cell, at)).collect();
-        let known = heading.cells.iter().map(|cell| ColumnField::from_heading(&cell.display_text()));
+        let known = heading.cells.iter().map(|cell| ColumnKind::from_heading(&cell.display_text()));
         let unknown = known.clone().zip(&heading.cells).filter(|(field, cell)| field.is_none() && !cell.is_empty());
         let unknown = unknown.map(|(_, cell)| cell.display_text()).collect();
-        let mut fields: Vec<ColumnField> = known.map(|field| field.unwrap_or(ColumnField::Other)).collect();
+        let mut fields: Vec<ColumnKind> = known.map(|field| field.unwrap_or(ColumnKind::Other)).collect();
         resolve_duplicates(&mut fields, &names, rows)?;
         Ok(Self { fields, names, heading: Some(index), unknown })
     }
 
     /// Returns the index of the column for `field`.
-    pub(crate) fn find(&self, field: ColumnField) -> Option<usize> {
+    pub(crate) fn find(&self, field: ColumnKind) -> Option<usize> {
         self.fields.iter().position(|known| *known == field)
     }
 
     /// Returns the name of the column for `field`, for use in messages.
-    pub(crate) fn name(&self, field: ColumnField) -> &str {
+    pub(crate) fn name(&self, field: ColumnKind) -> &str {
         self.find(field).and_then(|index| self.names.get(index)).map_or("", String::as_str)
     }
 }
@@ -63,9 +63,9 @@ fn find_heading_row(records: &[RawRow]) -> Option<usize> {
         let texts = record
             .cells
             .iter()
-            .filter_map(|cell| if let Cell::Text(text) = cell { ColumnField::from_heading(text) } else { None });
-        let known: Vec<ColumnField> = texts.collect();
-        if known.len() > best.0 && known.iter().any(|field| *field != ColumnField::Other) {
+            .filter_map(|cell| if let Cell::Text(text) = cell { ColumnKind::from_heading(text) } else { None });
+        let known: Vec<ColumnKind> = texts.collect();
+        if known.len() > best.0 && known.iter().any(|field| *field != ColumnKind::Other) {
             best = (known.len(), Some(index));
         }
     }
@@ -87,14 +87,14 @@ fn is_data(record: &RawRow, heading: &RawRow) -> bool {
 /// Chooses between columns that map to the same field. If there are several product columns, uses the one with the most
 /// valid product codes. If there are several name columns, uses the first. Other duplicates are errors, because we
 /// would have to guess.
-fn resolve_duplicates(fields: &mut [ColumnField], names: &[String], rows: &[RawRow]) -> Result {
+fn resolve_duplicates(fields: &mut [ColumnKind], names: &[String], rows: &[RawRow]) -> Result {
     for field in [
-        ColumnField::Product,
-        ColumnField::Code,
-        ColumnField::Pzn,
-        ColumnField::Lot,
-        ColumnField::Expiry,
-        ColumnField::Serial,
+        ColumnKind::Product,
+        ColumnKind::Code,
+        ColumnKind::Pzn,
+        ColumnKind::Lot,
+        ColumnKind::Expiry,
+        ColumnKind::Serial,
     ] {
         let indexes: Vec<usize> =
             fields.iter().zip(0..).filter(|(known, _)| **known == field).map(|(_, at)| at).collect();
@@ -102,7 +102,7 @@ fn resolve_duplicates(fields: &mut [ColumnField], names: &[String], rows: &[RawR
         let codes = |index: usize| rows.iter().take(HEADING_SEARCH_ROWS).filter(|row| is_product(row, index)).count();
         let counts: Vec<usize> = indexes.iter().map(|index| codes(*index)).collect();
         let max_count = counts.iter().copied().max().unwrap_or_default();
-        if field != ColumnField::Product || counts.iter().filter(|count| **count == max_count).count() > 1 {
+        if field != ColumnKind::Product || counts.iter().filter(|count| **count == max_count).count() > 1 {
             let name = |index: Option<&usize>| index.and_then(|index| names.get(*index)).cloned().unwrap_or_default();
             return Err(ListError::new(Code::HeadingTwice)
                 .with("column", name(indexes.first()))
@@ -110,7 +110,7 @@ fn resolve_duplicates(fields: &mut [ColumnField], names: &[String], rows: &[RawR
         }
         for (index, count) in indexes.iter().zip(counts) {
             if let Some(field) = fields.get_mut(*index).filter(|_| count < max_count) {
-                *field = ColumnField::Other;
+                *field = ColumnKind::Other;
             }
         }
     }

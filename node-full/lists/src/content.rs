@@ -6,24 +6,24 @@ use crate::{
     columns::letter,
     date,
     error::{Code, ListError, Result},
-    heading::ColumnField,
+    heading::ColumnKind,
     options::ListReadOptions,
     scan::is_whole_code,
     value,
 };
 
 /// Infers the field of each column.
-pub(crate) fn fields(records: &[RawRow], options: &ListReadOptions) -> Result<Vec<ColumnField>> {
+pub(crate) fn fields(records: &[RawRow], options: &ListReadOptions) -> Result<Vec<ColumnKind>> {
     let len = records.iter().map(|record| record.cells.len()).max().unwrap_or_default();
     if len == 1 {
-        return Ok(vec![ColumnField::Serial]);
+        return Ok(vec![ColumnKind::Serial]);
     }
-    let fields: Vec<Option<ColumnField>> = (0..len).map(|index| infer_field(records, index, options)).collect();
-    let undecided = |fields: &[Option<ColumnField>]| {
+    let fields: Vec<Option<ColumnKind>> = (0..len).map(|index| infer_field(records, index, options)).collect();
+    let undecided = |fields: &[Option<ColumnKind>]| {
         let undecided = fields.iter().zip(0..).filter(|(field, _)| field.is_none()).map(|(_, index)| index);
         undecided.collect::<Vec<usize>>()
     };
-    let has_code = fields.contains(&Some(ColumnField::Code));
+    let has_code = fields.contains(&Some(ColumnKind::Code));
     let row = records.first().map_or(1, |record| record.number);
     match undecided(&fields).as_slice() {
         [] if has_code => {}
@@ -36,35 +36,35 @@ pub(crate) fn fields(records: &[RawRow], options: &ListReadOptions) -> Result<Ve
         }
         _ => return Err(ListError::new(Code::Columns).in_row(row)),
     }
-    let unique_fields = [ColumnField::Product, ColumnField::Expiry, ColumnField::Lot, ColumnField::Code];
+    let unique_fields = [ColumnKind::Product, ColumnKind::Expiry, ColumnKind::Lot, ColumnKind::Code];
     if unique_fields.iter().any(|field| fields.iter().filter(|known| **known == Some(*field)).count() > 1) {
         return Err(ListError::new(Code::Columns).in_row(row));
     }
-    Ok(fields.into_iter().map(|field| field.unwrap_or(ColumnField::Serial)).collect())
+    Ok(fields.into_iter().map(|field| field.unwrap_or(ColumnKind::Serial)).collect())
 }
 
 /// Returns a column's field if its cells identify it unambiguously.
-fn infer_field(records: &[RawRow], index: usize, options: &ListReadOptions) -> Option<ColumnField> {
+fn infer_field(records: &[RawRow], index: usize, options: &ListReadOptions) -> Option<ColumnKind> {
     let cells = || records.iter().filter_map(|record| record.cells.get(index)).filter(|cell| !cell.is_empty());
     if cells().next().is_none() {
-        return Some(ColumnField::Other);
+        return Some(ColumnKind::Other);
     }
     let text = |cell: &Cell| value::code_text(cell).unwrap_or_default();
     let is_all = |is: &dyn Fn(&Cell) -> bool| cells().all(is);
     if options.lot.as_ref().is_some_and(|lot| is_all(&|cell| text(cell) == lot.as_str())) {
-        Some(ColumnField::Lot)
+        Some(ColumnKind::Lot)
     } else if records
         .iter()
         .zip(1_u32..)
         .all(|(record, count)| record.cells.get(index).is_some_and(|cell| text(cell) == count.to_string()))
     {
-        Some(ColumnField::Other)
+        Some(ColumnKind::Other)
     } else if is_all(&|cell| is_whole_code(&text(cell))) {
-        Some(ColumnField::Code)
+        Some(ColumnKind::Code)
     } else if is_all(&|cell| matches!(text(cell).len(), 13 | 14) && value::gtin(&text(cell)).is_some()) {
-        Some(ColumnField::Product)
+        Some(ColumnKind::Product)
     } else if is_all(&is_date) {
-        Some(ColumnField::Expiry)
+        Some(ColumnKind::Expiry)
     } else {
         None
     }

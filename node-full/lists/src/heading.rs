@@ -4,7 +4,7 @@ use std::{collections::HashMap, sync::LazyLock};
 
 /// The meaning of a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum ColumnField {
+pub(crate) enum ColumnKind {
     /// A complete pack code: a GS1 element string, a Chinese drug trace code or a URL.
     Code,
     /// A product's code: a GTIN, or `scheme:code`.
@@ -31,7 +31,7 @@ pub(crate) enum ColumnField {
     Other,
 }
 
-impl ColumnField {
+impl ColumnKind {
     /// Looks up the field for a heading.
     pub(crate) fn from_heading(heading: &str) -> Option<Self> {
         let whole = normalize(heading);
@@ -46,7 +46,7 @@ impl ColumnField {
 
 /// Counts the cells that are recognized headings.
 pub(crate) fn count<'a>(cells: impl Iterator<Item = &'a str>) -> usize {
-    cells.filter(|cell| ColumnField::from_heading(cell).is_some()).count()
+    cells.filter(|cell| ColumnKind::from_heading(cell).is_some()).count()
 }
 
 /// Counts the recognized headings in the first lines of a text, with any separator.
@@ -55,8 +55,8 @@ pub(crate) fn count_in(text: &str) -> usize {
     count(lines.flat_map(|line| line.split(['\t', ';', ',', '|'])).map(|cell| cell.trim_matches('"')))
 }
 
-fn find(normalized: &str) -> Option<ColumnField> {
-    static FIELDS: LazyLock<HashMap<&str, ColumnField>> = LazyLock::new(|| {
+fn find(normalized: &str) -> Option<ColumnKind> {
+    static FIELDS: LazyLock<HashMap<&str, ColumnKind>> = LazyLock::new(|| {
         HEADINGS.iter().flat_map(|(field, names)| names.split_whitespace().map(|name| (name, *field))).collect()
     });
     FIELDS.get(normalized).copied()
@@ -71,72 +71,72 @@ const MAX_HEADING_BYTES: usize = 80;
 const FIRST_LINES: usize = 30;
 
 /// The recognized headings for each field, separated by spaces and in the form produced by [`normalize`].
-const HEADINGS: &[(ColumnField, &str)] = &[
+const HEADINGS: &[(ColumnKind, &str)] = &[
     (
-        ColumnField::Code,
+        ColumnKind::Code,
         "code codes packcode scan scans scannedcode datamatrix 2dcode 2dbarcode qrcode udi uniqueidentifier elementstring \
          gs1 epc sgtin tracecode traceabilitycode drugtracecode fullcode digitallink \
          追溯码 药品追溯码 药品追溯码信息 追溯码信息 商品追溯码 溯源码 药品溯源码 监管码 电子监管码 药品电子监管码 二维码 扫码 扫描码",
     ),
     (
-        ColumnField::Product,
+        ColumnKind::Product,
         "gtin gtin14 gtin13 gtin8 gtincode gtinno gtinnumber ean ean13 eancode upc upccode ntin productcode productid product \
          itemcode itemgtin barcode barcodeno articlecode medicinecode drugcode jan jancode \
          商品条码 商品条形码 条形码 条码 药品条码 药品条形码 国际条码 产品代码 产品编码 药品编码 药品代码 药品标识码 商品码 产品码 产品条码 包装条码",
     ),
-    (ColumnField::Pzn, "pzn pzn8 pharmazentralnummer"),
+    (ColumnKind::Pzn, "pzn pzn8 pharmazentralnummer"),
     (
-        ColumnField::NameZh,
+        ColumnKind::NameZh,
         "namezh namechinese chinesename namecn 中文名 中文名称 药品通用名 通用名 通用名称 药品通用名称 药品名称 药品名 药名 品名 产品名称 产品名 名称",
     ),
-    (ColumnField::NameEn, "nameen nameenglish englishname innname inn 英文名 英文名称 药品英文名"),
+    (ColumnKind::NameEn, "nameen nameenglish englishname innname inn 英文名 英文名称 药品英文名"),
     (
-        ColumnField::Name,
+        ColumnKind::Name,
         "name names medicine medicinename medication medicationname drug drugname productname description itemname item \
          article articlename genericname generic itemdescription productdescription bezeichnung artikel arzneimittel",
     ),
     (
-        ColumnField::Holder,
+        ColumnKind::Holder,
         "holder manufacturer manufacturername maker mah marketingauthorisationholder marketingauthorizationholder company \
          producer supplierholder hersteller labeler labeller \
          生产企业 生产企业名称 生产厂家 生产厂商 生产单位 厂家 厂商 上市许可持有人 药品上市许可持有人 持有人 制造商 产家",
     ),
-    (ColumnField::Form, "form dosageform pharmaceuticalform darreichungsform 剂型 药品剂型"),
-    (ColumnField::Strength, "strength dose dosage concentration wirkstärke 规格 药品规格 规格型号 制剂规格 含量 剂量"),
+    (ColumnKind::Form, "form dosageform pharmaceuticalform darreichungsform 剂型 药品剂型"),
+    (ColumnKind::Strength, "strength dose dosage concentration wirkstärke 规格 药品规格 规格型号 制剂规格 含量 剂量"),
     (
-        ColumnField::PackSize,
+        ColumnKind::PackSize,
         "packsize packagesize packagingsize packaging package pack packung packungsgröße unitsperpack 包装 包装规格 包装数量 包装单位 转换比 装量",
     ),
     (
-        ColumnField::ApprovalNumber,
+        ColumnKind::ApprovalNumber,
         "approvalnumber approvalno approval approvalnr licencenumber licensenumber marketingauthorisationnumber \
          registrationnumber registrationno ndanumber zulassungsnummer 批准文号 国药准字 国药准字号 注册证号 批准文号注册证号 药品批准文号",
     ),
-    (ColumnField::Atc, "atc atccode atc编码 atc代码"),
-    (ColumnField::MinCelsius, "mincelsius minc mintemperature mintemp lowesttemperature lowestc 最低温度 最低储存温度"),
+    (ColumnKind::Atc, "atc atccode atc编码 atc代码"),
+    (ColumnKind::MinCelsius, "mincelsius minc mintemperature mintemp lowesttemperature lowestc 最低温度 最低储存温度"),
     (
-        ColumnField::MaxCelsius,
+        ColumnKind::MaxCelsius,
         "maxcelsius maxc maxtemperature maxtemp highesttemperature highestc 最高温度 最高储存温度",
     ),
-    (ColumnField::OutsideMinutes, "minutesoutside outsideminutes cumulativeminutes 超温分钟 允许超温分钟"),
+    (ColumnKind::OutsideMinutes, "minutesoutside outsideminutes cumulativeminutes 超温分钟 允许超温分钟"),
     (
-        ColumnField::Lot,
+        ColumnKind::Lot,
         "lot lots lotno lotnr lotnumber lotcode batch batches batchno batchnr batchnumber batchcode batchlot lotbatch lotbatchno \
          charge chargennummer chargenbezeichnung chargennr chb lote lotto 批号 生产批号 产品批号 药品批号 批次 批次号 生产批次 批号批次",
     ),
     (
-        ColumnField::Expiry,
+        ColumnKind::Expiry,
         "expiry expirydate expdate exp expires expireson expiration expirationdate expdt useby usebydate usebefore bestbefore \
          validuntil validto goodthrough verfall verfalldatum verfallsdatum haltbarbis verwendbarbis caducidad scadenza peremption \
          有效期至 有效期 有效期限 有效期到 有效期截止 有效期截止日期 有效日期 失效日期 失效期 到期日 到期日期 效期 截止日期 有效至",
     ),
     (
-        ColumnField::Serial,
+        ColumnKind::Serial,
         "serial serials serialno serialnr serialnumber serialnumbers serialcode sn sernr serno seriennummer packserial \
          序列号 系列号 序列码 产品序列号 药品序列号 包装序列号 串号",
     ),
     (
-        ColumnField::Other,
+        ColumnKind::Other,
         "no nr row rownumber line lineno linenumber counter index count pos position qty quantity stock stockquantity amount price \
          unitprice total unit units uom note notes remark remarks comment comments status state date manufacturedate \
          manufacturingdate mfg mfgdate mfd productiondate packed supplier location shelf standing packs member issuer randomserials \
@@ -152,25 +152,25 @@ mod tests {
     #[test]
     fn recognizes_headings_with_units_and_punctuation() {
         for (heading, field) in [
-            ("GTIN", ColumnField::Product),
-            ("GTIN-14", ColumnField::Product),
-            ("Lot No.", ColumnField::Lot),
-            ("Batch/Lot", ColumnField::Lot),
-            ("批号 (Lot No.)", ColumnField::Lot),
-            ("有效期至 / EXP", ColumnField::Expiry),
-            ("EXP (YYYY-MM-DD)", ColumnField::Expiry),
-            ("Serial Number", ColumnField::Serial),
-            ("序列号", ColumnField::Serial),
-            ("序号", ColumnField::Other),
-            ("药品追溯码", ColumnField::Code),
-            ("商品条码(GTIN)", ColumnField::Product),
-            ("规格", ColumnField::Strength),
-            ("Name (Chinese)", ColumnField::NameZh),
+            ("GTIN", ColumnKind::Product),
+            ("GTIN-14", ColumnKind::Product),
+            ("Lot No.", ColumnKind::Lot),
+            ("Batch/Lot", ColumnKind::Lot),
+            ("批号 (Lot No.)", ColumnKind::Lot),
+            ("有效期至 / EXP", ColumnKind::Expiry),
+            ("EXP (YYYY-MM-DD)", ColumnKind::Expiry),
+            ("Serial Number", ColumnKind::Serial),
+            ("序列号", ColumnKind::Serial),
+            ("序号", ColumnKind::Other),
+            ("药品追溯码", ColumnKind::Code),
+            ("商品条码(GTIN)", ColumnKind::Product),
+            ("规格", ColumnKind::Strength),
+            ("Name (Chinese)", ColumnKind::NameZh),
         ] {
-            assert_eq!(ColumnField::from_heading(heading), Some(field), "{heading}");
+            assert_eq!(ColumnKind::from_heading(heading), Some(field), "{heading}");
         }
         for text in ["", "HX1", "09504000059101", "2030-05-31", "Metformin", "Stock of May"] {
-            assert_eq!(ColumnField::from_heading(text), None, "{text}");
+            assert_eq!(ColumnKind::from_heading(text), None, "{text}");
         }
     }
 

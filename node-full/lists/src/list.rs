@@ -6,7 +6,7 @@ use crate::{
     date::format_day,
     error::{Code, ListError, Result},
     expiry::DateParser,
-    heading::ColumnField,
+    heading::ColumnKind,
     numbers,
     options::ListReadOptions,
     row::{ParsedRow, RowParser},
@@ -94,8 +94,8 @@ impl ParsedList {
             return Err(ListError::new(Code::Empty));
         }
         let zeros = numbers::check(&columns, rows, table.is_typed)?;
-        let expiry = columns.find(ColumnField::Expiry);
-        let name = columns.name(ColumnField::Expiry);
+        let expiry = columns.find(ColumnKind::Expiry);
+        let name = columns.name(ColumnKind::Expiry);
         let dates = expiry.map(|index| DateParser::detect(rows, index, name, options.dates)).transpose()?;
         let heading = columns.heading.and_then(|index| table.records.get(index)).map(|record| &record.cells);
         let mut list = Self { notes: notes(table, &columns), ..Self::default() };
@@ -206,10 +206,10 @@ fn notes(table: &RawTable, columns: &ColumnLayout) -> Vec<ListError> {
     if !columns.unknown.is_empty() {
         notes.push(ListError::new(Code::NoteColumns).with("found", columns.unknown.join(", ")));
     }
-    if columns.find(ColumnField::Expiry).is_some()
-        && columns.find(ColumnField::Lot).or(columns.find(ColumnField::Code)).is_none()
+    if columns.find(ColumnKind::Expiry).is_some()
+        && columns.find(ColumnKind::Lot).or(columns.find(ColumnKind::Code)).is_none()
     {
-        notes.push(ListError::new(Code::NoteNoLot).with("found", columns.name(ColumnField::Expiry)));
+        notes.push(ListError::new(Code::NoteNoLot).with("found", columns.name(ColumnKind::Expiry)));
     }
     notes
 }

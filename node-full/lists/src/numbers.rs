@@ -5,7 +5,7 @@ use crate::{
     cell::{Cell, RawRow},
     columns::ColumnLayout,
     error::{Code, ListError, Result},
-    heading::ColumnField,
+    heading::ColumnKind,
 };
 
 /// The non-empty cells of a column, with their row numbers.
@@ -15,14 +15,14 @@ type ColumnCells<'a> = Vec<(u32, &'a Cell)>;
 /// than the rest, returns a note instead of an error.
 pub(crate) fn check(columns: &ColumnLayout, rows: &[RawRow], is_typed: bool) -> Result<Option<ListError>> {
     let mut note = None;
-    for field in [ColumnField::Code, ColumnField::Serial, ColumnField::Lot] {
+    for field in [ColumnKind::Code, ColumnKind::Serial, ColumnKind::Lot] {
         let Some(index) = columns.find(field) else { continue };
         let cells = rows.iter().filter_map(|record| Some((record.number, record.cells.get(index)?)));
         let column: ColumnCells<'_> = cells.filter(|(_, cell)| !cell.is_empty()).collect();
         let cell_error = |code, (row, cell): (u32, &Cell)| {
             ListError::new(code).in_row(row).with("column", columns.name(field)).with("found", cell.display_text())
         };
-        let shorter = first_too_short(&column).filter(|_| field == ColumnField::Serial);
+        let shorter = first_too_short(&column).filter(|_| field == ColumnKind::Serial);
         let lost = first_rounded(&column).or_else(|| first_formatted(&column).filter(|_| !is_typed));
         let lost = lost.or(shorter.filter(|(_, cell)| matches!(cell, Cell::Number(_))));
         if let Some(cell) = lost {

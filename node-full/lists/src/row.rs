@@ -6,7 +6,7 @@ use crate::{
     date::format_day,
     error::{Code, ListError, Result},
     expiry::DateParser,
-    heading::ColumnField,
+    heading::ColumnKind,
     options::ListReadOptions,
     scan::{self, ScannedCode},
     value::{self, product_text},
@@ -42,16 +42,16 @@ impl RowParser<'_> {
         }
         let code = self.code(record)?;
         let product = self.product(record, code.as_ref())?;
-        let lot = self.value(record, ColumnField::Lot, value::lot)?;
-        let expiry = self.value(record, ColumnField::Expiry, |cell| match self.dates {
+        let lot = self.value(record, ColumnKind::Lot, value::lot)?;
+        let expiry = self.value(record, ColumnKind::Expiry, |cell| match self.dates {
             Some(dates) => dates.read(cell),
             None => Err(ListError::new(Code::Date).with("found", cell.display_text())),
         })?;
         let (code_lot, code_expiry, code_serial) =
             code.map(|code| (code.lot, code.expiry, code.serial)).unwrap_or_default();
         let serial = self.serial(record, code_serial)?;
-        let lot = reconcile(self.columns.name(ColumnField::Lot), lot, code_lot, |lot| lot.as_str().to_owned())?;
-        let expiry = reconcile(self.columns.name(ColumnField::Expiry), expiry, code_expiry, |day| format_day(*day))?;
+        let lot = reconcile(self.columns.name(ColumnKind::Lot), lot, code_lot, |lot| lot.as_str().to_owned())?;
+        let expiry = reconcile(self.columns.name(ColumnKind::Expiry), expiry, code_expiry, |day| format_day(*day))?;
         let lot = lot.or_else(|| self.options.lot.clone());
         let expiry = expiry.or(self.options.expiry);
         Ok(ParsedRow { product, info: self.info(record)?, lot, expiry, serial })
@@ -59,8 +59,8 @@ impl RowParser<'_> {
 
     /// Parses the row's complete pack code, from the code column or else the serial column.
     fn code(&self, record: &RawRow) -> Result<Option<ScannedCode>> {
-        let own = self.value(record, ColumnField::Code, |cell| scan::read(&value::code_text(cell)?))?;
-        let in_serial_column = self.value(record, ColumnField::Serial, |cell| {
+        let own = self.value(record, ColumnKind::Code, |cell| scan::read(&value::code_text(cell)?))?;
+        let in_serial_column = self.value(record, ColumnKind::Serial, |cell| {
             let text = value::code_text(cell)?;
             if scan::is_whole_code(&text) { scan::read(&text).map(Some) } else { Ok(None) }
         })?;
@@ -68,16 +68,16 @@ impl RowParser<'_> {
     }
 
     fn serial(&self, record: &RawRow, from_code: Option<Serial>) -> Result<Option<Serial>> {
-        let own = self.value(record, ColumnField::Serial, |cell| {
+        let own = self.value(record, ColumnKind::Serial, |cell| {
             let text = value::code_text(cell)?;
             if scan::is_whole_code(&text) { Ok(None) } else { value::serial(&text).map(Some) }
         })?;
-        reconcile(self.columns.name(ColumnField::Serial), own.flatten(), from_code, |serial| serial.as_str().to_owned())
+        reconcile(self.columns.name(ColumnKind::Serial), own.flatten(), from_code, |serial| serial.as_str().to_owned())
     }
 
     fn product(&self, record: &RawRow, code: Option<&ScannedCode>) -> Result<ProductCode> {
-        let gtin = self.value(record, ColumnField::Product, value::product)?;
-        let pzn = self.value(record, ColumnField::Pzn, value::pzn)?;
+        let gtin = self.value(record, ColumnKind::Product, value::product)?;
+        let pzn = self.value(record, ColumnKind::Pzn, value::pzn)?;
         let from_code = code.map(|code| code.product.clone());
         // A Chinese trace code contains its own product code, which differs from the retail barcode in the product
         // column. If the row has both, ignore the column instead of reporting a mismatch.
@@ -85,16 +85,16 @@ impl RowParser<'_> {
             (Some(_), Some(code)) if code.scheme() == ProductCodeScheme::China => None,
             (own, _) => own,
         };
-        let found = reconcile(self.columns.name(ColumnField::Product), own, from_code, product_text)?;
+        let found = reconcile(self.columns.name(ColumnKind::Product), own, from_code, product_text)?;
         found.or_else(|| self.options.product.clone()).ok_or_else(|| ListError::new(Code::NoProduct))
     }
 
     /// Parses the product's names and details, if the row has a name.
     fn info(&self, record: &RawRow) -> Result<Option<ProductInfo>> {
         let text = |field| Ok(self.value(record, field, text)?.unwrap_or_default());
-        let name: String = text(ColumnField::Name)?;
+        let name: String = text(ColumnKind::Name)?;
         let is_chinese = name.chars().any(|c| ('\u{3400}'..='\u{9fff}').contains(&c));
-        let (mut name_zh, mut name_en): (String, String) = (text(ColumnField::NameZh)?, text(ColumnField::NameEn)?);
+        let (mut name_zh, mut name_en): (String, String) = (text(ColumnKind::NameZh)?, text(ColumnKind::NameEn)?);
         let target = if is_chinese { &mut name_zh } else { &mut name_en };
         if target.is_empty() {
             *target = name;
@@ -107,22 +107,22 @@ impl RowParser<'_> {
         Ok(Some(ProductInfo {
             name_zh: if zh.is_empty() { en.clone() } else { zh.clone() },
             name_en: if en.is_empty() { zh } else { en },
-            holder: text(ColumnField::Holder)?,
-            form: text(ColumnField::Form)?,
-            strength: text(ColumnField::Strength)?,
-            pack_size: text(ColumnField::PackSize)?,
-            approval_number: text(ColumnField::ApprovalNumber)?,
-            atc: text(ColumnField::Atc)?,
+            holder: text(ColumnKind::Holder)?,
+            form: text(ColumnKind::Form)?,
+            strength: text(ColumnKind::Strength)?,
+            pack_size: text(ColumnKind::PackSize)?,
+            approval_number: text(ColumnKind::ApprovalNumber)?,
+            atc: text(ColumnKind::Atc)?,
             limits: self.limits(record)?,
         }))
     }
 
     fn limits(&self, record: &RawRow) -> Result<Option<StorageLimits>> {
         let celsius = |field| self.value(record, field, decicelsius);
-        let minutes = self.value(record, ColumnField::OutsideMinutes, |cell| {
+        let minutes = self.value(record, ColumnKind::OutsideMinutes, |cell| {
             cell.display_text().parse().map_err(|_| ListError::new(Code::Number).with("found", cell.display_text()))
         })?;
-        let (min, max) = (celsius(ColumnField::MinCelsius)?, celsius(ColumnField::MaxCelsius)?);
+        let (min, max) = (celsius(ColumnKind::MinCelsius)?, celsius(ColumnKind::MaxCelsius)?);
         Ok(min.zip(max).map(|(min_decicelsius, max_decicelsius)| StorageLimits {
             min_decicelsius,
             max_decicelsius,
@@ -131,7 +131,7 @@ impl RowParser<'_> {
     }
 
     /// Parses the cell for `field`. Returns `None` if there is no such column or the cell is empty.
-    fn value<T>(&self, record: &RawRow, field: ColumnField, read: impl Fn(&Cell) -> Result<T>) -> Result<Option<T>> {
+    fn value<T>(&self, record: &RawRow, field: ColumnKind, read: impl Fn(&Cell) -> Result<T>) -> Result<Option<T>> {
         let cell = self.columns.find(field).and_then(|index| record.cells.get(index)).filter(|cell| !cell.is_empty());
         cell.map(|cell| read(cell).map_err(|error| error.with("column", self.columns.name(field)))).transpose()
     }

@@ -14,7 +14,7 @@ use medproof_basics::{
 use medproof_core::{
     disclosure::{self, DisclosedRecordField, Disclosure, MAX_VALUE_BYTES},
     hash::Digest,
-    log::{LeafIndex, MemoryLog},
+    log::{InMemoryLog, LeafIndex},
 };
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
@@ -73,8 +73,8 @@ impl CommitmentKey {
         disclosure.ok_or_else(|| NodeError::new(Code::RecordDamaged))
     }
 
-    fn log(&self, resource: &FhirResource) -> MemoryLog {
-        let mut log = MemoryLog::new();
+    fn log(&self, resource: &FhirResource) -> InMemoryLog {
+        let mut log = InMemoryLog::new();
         for (index, element) in (0..).zip(resource.elements()) {
             log.append(disclosure::field_leaf(&self.salt(index), &element.path, element.value.as_bytes()));
         }
@@ -88,7 +88,7 @@ impl CommitmentKey {
 }
 
 /// Returns the field count. It fits in a `u16`, because a document has at most 1,000 elements.
-fn count(log: &MemoryLog) -> u16 {
+fn count(log: &InMemoryLog) -> u16 {
     log.size().0 as u16
 }
 

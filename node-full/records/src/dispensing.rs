@@ -25,7 +25,7 @@ use serde_json::{Value, json};
 #[derive(Debug)]
 pub struct DispensingKey(Vec<u8>);
 
-struct DispensingLink {
+struct DispensingRecordRef {
     record: ResourceId,
     /// The quantity returned by the patient that the record already reflects.
     returned: u16,
@@ -57,7 +57,7 @@ impl PatientRecordStore {
         if self.is_linked(key)? {
             return Ok(());
         }
-        let link = DispensingLink { record: patient.new_record(&Digest::ZERO)?, returned: 0 };
+        let link = DispensingRecordRef { record: patient.new_record(&Digest::ZERO)?, returned: 0 };
         self.rows.put(vec![link.row(&mut storage, &key.0)?])
     }
 
@@ -70,7 +70,7 @@ impl PatientRecordStore {
         build: impl FnOnce(ResourceId) -> Result<Value>,
     ) -> Result<Option<ResourceId>> {
         let mut storage = self.lock()?;
-        let Some(DispensingLink { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
+        let Some(DispensingRecordRef { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
         if storage.metadata(&self.rows, record)?.is_none() {
             let resource = FhirResource::stored(KIND, &build(record.patient())?.to_string())?;
             let (secret, member) = (RowSecret::generate()?, context.caller.member);
@@ -99,14 +99,14 @@ impl PatientRecordStore {
         let resource = with_outstanding(&newest.resource, outstanding)?;
         let staged = self.rows.begin();
         self.write(&mut storage, context, (link.record, ResourceMeta { version: meta.version + 1, ..meta }), resource)?;
-        self.rows.put(vec![DispensingLink { returned, ..link }.row(&mut storage, &key.0)?])?;
+        self.rows.put(vec![DispensingRecordRef { returned, ..link }.row(&mut storage, &key.0)?])?;
         staged.commit()
     }
 
     /// Returns the ID of a dispensing's record. The ID identifies the patient, so this is logged as a read.
     pub fn linked_record(&self, context: AccessContext<'_>, key: &DispensingKey) -> Result<Option<ResourceId>> {
         let storage = self.lock()?;
-        let Some(DispensingLink { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
+        let Some(DispensingRecordRef { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
         let Some(meta) = storage.metadata(&self.rows, record)? else { return Ok(None) };
         self.rows.put(self.access_log_rows(&storage, context, &[(record, &meta)], AccessAction::Read)?)?;
         Ok(Some(record))
@@ -129,18 +129,18 @@ impl PatientRecordStore {
         Ok(Some(next))
     }
 
-    fn read_link(&self, storage: &RecordStoreState, key: &DispensingKey) -> Result<Option<DispensingLink>> {
+    fn read_link(&self, storage: &RecordStoreState, key: &DispensingKey) -> Result<Option<DispensingRecordRef>> {
         self.rows.get(TABLE, &key.0)?.map_or(Ok(None), |value| self.open_link(storage, &key.0, &value))
     }
 
     /// Decrypts a link. Returns `None` if its patient was erased or its epoch's key file is lost.
-    fn open_link(&self, storage: &RecordStoreState, key: &[u8], value: &[u8]) -> Result<Option<DispensingLink>> {
+    fn open_link(&self, storage: &RecordStoreState, key: &[u8], value: &[u8]) -> Result<Option<DispensingRecordRef>> {
         let text = match storage.unseal(TABLE, key, value) {
             Err(error) if error.code() == Code::RecordSealed => return Ok(None),
             text => text?,
         };
         let (returned, record) = text.split_first_chunk().ok_or_else(damaged)?;
-        let link = DispensingLink {
+        let link = DispensingRecordRef {
             record: ResourceId::from_bytes(record).ok_or_else(damaged)?,
             returned: u16::from_be_bytes(*returned),
         };
@@ -148,7 +148,7 @@ impl PatientRecordStore {
     }
 }
 
-impl DispensingLink {
+impl DispensingRecordRef {
     fn row(&self, storage: &mut RecordStoreState, key: &[u8]) -> Result<RowChange> {
         storage.seal(TABLE, key, &[&self.returned.to_be_bytes()[..], &self.record.to_bytes()].concat())
     }

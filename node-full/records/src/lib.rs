@@ -67,7 +67,7 @@ pub use write::WriteResult;
 
 use commitment::CommitmentKey;
 use invitation::InvitationStore;
-use link::PageLinkKey;
+use link::PagingLinkKey;
 use medproof_basics::{
     alert::storage::Alert,
     caller::{Caller, PurposeOfUse},
@@ -97,7 +97,7 @@ pub struct PatientRecordStore {
     /// access log entry stay consistent.
     storage: Mutex<RecordStoreState>,
     invitations: InvitationStore,
-    links: PageLinkKey,
+    links: PagingLinkKey,
 }
 
 /// The caller who is accessing records, and the time of the access.

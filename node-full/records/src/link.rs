@@ -14,7 +14,7 @@ use std::sync::OnceLock;
 
 /// The key that encrypts paging links.
 #[derive(Debug, Default)]
-pub(crate) struct PageLinkKey(OnceLock<RowSecret>);
+pub(crate) struct PagingLinkKey(OnceLock<RowSecret>);
 
 impl PatientRecordStore {
     /// Encrypts the query string `search` for use in a link to `path`.
@@ -32,7 +32,7 @@ impl PatientRecordStore {
     }
 }
 
-impl PageLinkKey {
+impl PagingLinkKey {
     fn secret(&self) -> Result<&RowSecret> {
         if self.0.get().is_none() {
             // Setting fails if another thread has just stored a secret. Both threads then use that one.
@@ -56,12 +56,12 @@ mod tests {
 
     #[test]
     fn link_is_encrypted_and_bound_to_path_and_key() {
-        let (links, other) = (PageLinkKey::default(), PageLinkKey::default());
+        let (links, other) = (PagingLinkKey::default(), PagingLinkKey::default());
         let secret = links.secret().expect("a secret");
         let sealed = secret.seal(location_for("/fhir/Patient"), b"name=ada").expect("sealed");
         assert!(!sealed.windows(3).any(|part| part == b"ada"));
         let open =
-            |links: &PageLinkKey, path| links.secret().expect("a secret").open(location_for(path), &sealed).is_some();
+            |links: &PagingLinkKey, path| links.secret().expect("a secret").open(location_for(path), &sealed).is_some();
         assert!(open(&links, "/fhir/Patient") && !open(&links, "/fhir/Medication") && !open(&other, "/fhir/Patient"));
     }
 }

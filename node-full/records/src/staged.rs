@@ -84,11 +84,11 @@ impl RowStore for StagedRows {
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::*;
-    use medproof_basics::rows::MemoryRows;
+    use medproof_basics::rows::InMemoryRowStore;
 
     #[test]
     fn uncommitted_writes_are_discarded() {
-        let rows = StagedRows::new(Arc::new(MemoryRows::default()));
+        let rows = StagedRows::new(Arc::new(InMemoryRowStore::default()));
         let put = |value: u8| rows.put(vec![RowChange { table: "t", key: vec![1], value: Some(vec![value]) }]);
         let get = |rows: &dyn RowStore| rows.get("t", &[1]).expect("read");
         put(1).expect("written");

@@ -4,7 +4,7 @@ use crate::{
     ACCESS, PatientRecordStore, RECORD,
     epoch::EpochSecrets,
     invitation::InvitationStore,
-    link::PageLinkKey,
+    link::PagingLinkKey,
     staged::StagedRows,
     storage::{self, RecordStoreState},
 };
@@ -25,7 +25,7 @@ impl PatientRecordStore {
             config,
             storage,
             invitations: InvitationStore::default(),
-            links: PageLinkKey::default(),
+            links: PagingLinkKey::default(),
         });
         let (loader, (locked_sender, locked_receiver)) = (Arc::clone(&records), mpsc::channel());
         thread::spawn(move || {

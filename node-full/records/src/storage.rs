@@ -35,7 +35,7 @@ pub(crate) struct ResourceMeta {
 }
 
 /// One page of resources that can no longer be decrypted.
-pub(crate) struct LostResources {
+pub(crate) struct UndecryptableResourcePage {
     /// Each resource's ID, with the number of the epoch whose secret encrypted it.
     pub(crate) lost: Vec<(ResourceId, u32)>,
     /// The key at which the next page starts.
@@ -169,11 +169,14 @@ impl RecordStoreState {
     }
 
     /// Returns one page of resources whose epoch file is missing, starting at `from`.
-    pub(crate) fn lost(&self, rows: &dyn RowStore, from: &[u8]) -> Result<LostResources> {
+    pub(crate) fn lost(&self, rows: &dyn RowStore, from: &[u8]) -> Result<UndecryptableResourcePage> {
         let page = rows.from(TABLE, from, PAGE)?;
         let next = page.last().map(|(last, _)| [&last[..], &[0]].concat());
         let lost = page.iter().filter_map(|(key, value)| Some((ResourceId::from_bytes(key)?, epoch_of(value)?.0)));
-        Ok(LostResources { lost: lost.filter(|(_, epoch)| self.epochs.secret(*epoch).is_none()).collect(), next })
+        Ok(UndecryptableResourcePage {
+            lost: lost.filter(|(_, epoch)| self.epochs.secret(*epoch).is_none()).collect(),
+            next,
+        })
     }
 
     /// Finds the member's resources of `kind` that match at least one value in each group.

@@ -6,7 +6,7 @@ use super::*;
 use medproof_basics::{
     caller::PurposeOfUse,
     folder::{self, DataFolder},
-    rows::MemoryRows,
+    rows::InMemoryRowStore,
 };
 use medproof_core::{hash::Digest, identity::MemberId};
 use std::{
@@ -31,7 +31,7 @@ impl Fixture {
     fn new() -> Self {
         let dir = tempfile::tempdir().expect("a folder");
         DataFolder::new(dir.path()).create().expect("made");
-        Self::on(dir, Arc::new(MemoryRows::default()))
+        Self::on(dir, Arc::new(InMemoryRowStore::default()))
     }
 
     fn on(dir: tempfile::TempDir, rows: Arc<dyn RowStore>) -> Self {
@@ -88,7 +88,7 @@ impl Fixture {
     }
 
     fn copy_of_rows(&self) -> Arc<dyn RowStore> {
-        let copy = MemoryRows::default();
+        let copy = InMemoryRowStore::default();
         copy.put(self.all_rows()).expect("written");
         Arc::new(copy)
     }

@@ -9,7 +9,7 @@ mod ledger;
 
 use ledger::{HOSPITAL, MANUFACTURER, TestLedger, at_site, receive, register_packs, ship_to};
 use medproof_core::{header::UnixMillis, leaf::ParentUnitId};
-use medproof_rules::body::{Act, AggregationBody, Reading, Release, TemperatureSpan};
+use medproof_rules::body::{Act, AggregationBody, Reading, Release, TemperatureRangeOverTime};
 use std::time::Instant;
 
 const PACKS: usize = 10_000;
@@ -17,8 +17,8 @@ const EVENTS: u32 = 5;
 
 /// Builds the maximum number of temperature intervals that one event can hold. They do not overlap, and all are outside
 /// the storage limits.
-fn temperatures(round: u64) -> Vec<TemperatureSpan> {
-    let span = |n: u64| TemperatureSpan {
+fn temperatures(round: u64) -> Vec<TemperatureRangeOverTime> {
+    let span = |n: u64| TemperatureRangeOverTime {
         start: UnixMillis(n * 100_000 + round),
         end: UnixMillis(n * 100_000 + 50_000 + n),
         lowest_decicelsius: 90,

@@ -7,10 +7,10 @@ use crate::{
     body::{Capacity, EventItems, EventSalt, SiteId},
     context::ExecutionContext,
     hold,
-    item::{ItemLeaf, ParentUnit, WorkingItem},
+    item::{ItemLeaf, ItemWorkingCopy, ParentUnit},
     overlay::ReadError,
-    refusal::{ExecutionError, RefusalLevel, Rule, refuse, require},
-    table::{ItemColumn, TableCell, goes_forward},
+    refusal::{ExecutionError, RefusedObjectKind, Rule, refuse, require},
+    table::{ItemColumn, StateTransition, goes_forward},
 };
 use medproof_core::{
     custody,
@@ -79,7 +79,7 @@ impl ExecutionContext<'_, '_> {
         &mut self,
         items: &EventItems,
         check: ItemRequirements,
-        mut act: impl FnMut(&mut Self, &mut WorkingItem) -> Result<(), ExecutionError>,
+        mut act: impl FnMut(&mut Self, &mut ItemWorkingCopy) -> Result<(), ExecutionError>,
     ) -> Result<(), ExecutionError> {
         self.for_each_checked(items, check, |context, mut item| {
             context.leave_dissolved_unit(&mut item)?;
@@ -94,7 +94,7 @@ impl ExecutionContext<'_, '_> {
         &mut self,
         items: &EventItems,
         check: ItemRequirements,
-        mut act: impl FnMut(&mut Self, WorkingItem) -> Result<(), ExecutionError>,
+        mut act: impl FnMut(&mut Self, ItemWorkingCopy) -> Result<(), ExecutionError>,
     ) -> Result<(), ExecutionError> {
         for (index, item) in items.units.iter().enumerate() {
             let opened = self.load_checked_unit(item.unit, item.salt, &check);
@@ -113,7 +113,7 @@ impl ExecutionContext<'_, '_> {
         pack: &PackId,
         salt: Option<EventSalt>,
         check: &ItemRequirements,
-    ) -> Result<WorkingItem, ExecutionError> {
+    ) -> Result<ItemWorkingCopy, ExecutionError> {
         let item = self.find_pack(pack)?;
         self.check(item, salt, check)
     }
@@ -124,13 +124,13 @@ impl ExecutionContext<'_, '_> {
         unit: ParentUnitId,
         salt: Option<EventSalt>,
         check: &ItemRequirements,
-    ) -> Result<WorkingItem, ExecutionError> {
+    ) -> Result<ItemWorkingCopy, ExecutionError> {
         let item = self.find_unit(unit)?;
         self.check(item, salt, check)
     }
 
     /// Loads a registered pack by its canonical identity.
-    pub(crate) fn find_pack(&mut self, pack: &PackId) -> Result<WorkingItem, ExecutionError> {
+    pub(crate) fn find_pack(&mut self, pack: &PackId) -> Result<ItemWorkingCopy, ExecutionError> {
         let path = self.paths.pack(pack);
         let leaf = match self.leaves.leaf(&path)? {
             Some(Leaf::Pack(leaf)) => leaf.clone(),
@@ -144,22 +144,22 @@ impl ExecutionContext<'_, '_> {
         };
         let lot_path = leaf.lot.path(&path);
         match self.leaves.leaf(&lot_path)? {
-            Some(Leaf::Lot(lot)) => Ok(WorkingItem::of_pack(pack.clone(), path, leaf, lot.lot.clone())),
+            Some(Leaf::Lot(lot)) => Ok(ItemWorkingCopy::of_pack(pack.clone(), path, leaf, lot.lot.clone())),
             _ => Err(ReadError::Tree(lot_path).into()),
         }
     }
 
     /// Loads a unit, which must be the current generation and not dissolved.
-    pub(crate) fn find_unit(&mut self, unit: ParentUnitId) -> Result<WorkingItem, ExecutionError> {
+    pub(crate) fn find_unit(&mut self, unit: ParentUnitId) -> Result<ItemWorkingCopy, ExecutionError> {
         let Some(generation) = self.unit_head(unit.sscc)? else { return refuse(Rule::UnitAbsent) };
         require(generation == unit.generation, Rule::UnitGeneration)?;
         let (path, leaf) = self.referenced_unit(unit)?;
         require(!matches!(leaf.place, UnitLocation::Dissolved(_)), Rule::UnitDissolved)?;
-        Ok(WorkingItem::of_unit(unit, path, leaf.clone(), Some(leaf)))
+        Ok(ItemWorkingCopy::of_unit(unit, path, leaf.clone(), Some(leaf)))
     }
 
     /// Returns the item's location, walking up the enclosing units until one of them stores a holder commitment.
-    pub(crate) fn locate(&mut self, item: &WorkingItem) -> Result<ItemLocation, ExecutionError> {
+    pub(crate) fn locate(&mut self, item: &ItemWorkingCopy) -> Result<ItemLocation, ExecutionError> {
         let (mut parent, mut lost, mut holder_path, mut place) = (None, None, item.path, item.place);
         for _ in 0..=MAX_UNIT_DEPTH {
             let unit = match place {
@@ -180,13 +180,13 @@ impl ExecutionContext<'_, '_> {
     /// section 4).
     fn check(
         &mut self,
-        mut item: WorkingItem,
+        mut item: ItemWorkingCopy,
         salt: Option<EventSalt>,
         check: &ItemRequirements,
-    ) -> Result<WorkingItem, ExecutionError> {
+    ) -> Result<ItemWorkingCopy, ExecutionError> {
         let location = self.locate(&item)?;
         let inside = match item.level() {
-            RefusalLevel::Unit => Rule::UnitInsideUnit,
+            RefusedObjectKind::Unit => Rule::UnitInsideUnit,
             _ => Rule::PackInsideUnit,
         };
         require(!location.is_inside() || check.acts_in_place(), inside)?;
@@ -198,7 +198,7 @@ impl ExecutionContext<'_, '_> {
         }
         item.check_state(check.column)?;
         if let Some(lost) = location.lost {
-            return refuse(Rule::State(lost, RefusalLevel::Unit));
+            return refuse(Rule::State(lost, RefusedObjectKind::Unit));
         }
         self.check_authorities(&item)?;
         self.check_undo(&item, check)?;
@@ -208,45 +208,47 @@ impl ExecutionContext<'_, '_> {
     }
 
     /// Rejects actions that would bypass a lock by the issuer or a regulator.
-    fn check_authorities(&self, item: &WorkingItem) -> Result<(), ExecutionError> {
+    fn check_authorities(&self, item: &ItemWorkingCopy) -> Result<(), ExecutionError> {
         let is_free = hold::bits(item.prior) & hold::AUTHORITIES == 0 || self.is_regulator();
         match item.cell {
-            TableCell::StaysByAuthority | TableCell::BecomesByAuthority(_) => require(is_free, Rule::HoldAuthority),
+            StateTransition::StaysByAuthority | StateTransition::BecomesByAuthority(_) => {
+                require(is_free, Rule::HoldAuthority)
+            }
             _ => Ok(()),
         }
     }
 
-    fn check_undo(&mut self, item: &WorkingItem, check: &ItemRequirements) -> Result<(), ExecutionError> {
-        let (TableCell::Prior, Some(undone)) = (item.cell, check.undone) else { return Ok(()) };
+    fn check_undo(&mut self, item: &ItemWorkingCopy, check: &ItemRequirements) -> Result<(), ExecutionError> {
+        let (StateTransition::Prior, Some(undone)) = (item.cell, check.undone) else { return Ok(()) };
         require(matches!(item.prior, Some(PriorState::Undo { .. })), Rule::UndoNothing)?;
         require(undoable_kind_for(item.known_state()?) == Some(undone.0), Rule::UndoKind)?;
         self.require_within_undo_period(item)
     }
 
     /// Rejects the event if the item's last change is older than the undo period in the chain parameters.
-    pub(crate) fn require_within_undo_period(&mut self, item: &WorkingItem) -> Result<(), ExecutionError> {
+    pub(crate) fn require_within_undo_period(&mut self, item: &ItemWorkingCopy) -> Result<(), ExecutionError> {
         let last = item.since.0.saturating_add(self.parameters()?.undo_days.into());
         require(self.today.0 <= last, Rule::UndoDays)
     }
 
     /// Rejects shipping, ward issue, dispensing and export of restricted or expired packs (`docs/events.md` section
     /// 6.5). Other actions, such as returning or destroying them, remain allowed.
-    fn check_market(&mut self, item: &WorkingItem, column: ItemColumn) -> Result<(), ExecutionError> {
+    fn check_market(&mut self, item: &ItemWorkingCopy, column: ItemColumn) -> Result<(), ExecutionError> {
         let ItemLeaf::Pack { leaf, pack, .. } = &item.leaf else { return Ok(()) };
         if !goes_forward(column) {
             return Ok(());
         }
         let lot_path = leaf.lot.path(&item.path);
         let lot = self.lot_at(&lot_path)?.ok_or(ReadError::Tree(lot_path))?;
-        refuse_unless_active(lot.state, RefusalLevel::Lot)?;
+        refuse_unless_active(lot.state, RefusedObjectKind::Lot)?;
         let product = self.product(&pack.product)?;
-        refuse_unless_active(product.state, RefusalLevel::Product)?;
+        refuse_unless_active(product.state, RefusedObjectKind::Product)?;
         require(self.now.0 < lot.expiry.end_ms(), Rule::Expired)
     }
 
     fn check_capacity(
         &mut self,
-        item: &WorkingItem,
+        item: &ItemWorkingCopy,
         location: &ItemLocation,
         salt: Option<EventSalt>,
         check: &ItemRequirements,
@@ -269,7 +271,7 @@ impl ExecutionContext<'_, '_> {
         salt.is_some_and(opens)
     }
 
-    fn opens_place(&self, item: &WorkingItem, salt: Option<EventSalt>, check: &ItemRequirements) -> bool {
+    fn opens_place(&self, item: &ItemWorkingCopy, salt: Option<EventSalt>, check: &ItemRequirements) -> bool {
         let (Some(PriorState::Undo { place, .. }), Some(EventSalt(salt)), Some(site)) = (item.prior, salt, check.site)
         else {
             return false;
@@ -281,7 +283,7 @@ impl ExecutionContext<'_, '_> {
     }
 
     /// Returns the issuers of a pack's lot and product.
-    pub(crate) fn issuers(&mut self, item: &WorkingItem) -> Result<Vec<MemberId>, ExecutionError> {
+    pub(crate) fn issuers(&mut self, item: &ItemWorkingCopy) -> Result<Vec<MemberId>, ExecutionError> {
         let ItemLeaf::Pack { leaf, pack, .. } = &item.leaf else {
             return Ok(Vec::new());
         };
@@ -302,7 +304,7 @@ const fn undoable_kind_for(state: State) -> Option<u16> {
     }
 }
 
-fn refuse_unless_active(state: StateCode, level: RefusalLevel) -> Result<(), ExecutionError> {
+fn refuse_unless_active(state: StateCode, level: RefusedObjectKind) -> Result<(), ExecutionError> {
     match state.known() {
         Some(State::Active) => Ok(()),
         Some(state) => refuse(Rule::State(state, level)),

@@ -3,7 +3,7 @@
 pub use crate::BlockExecutor as Executor;
 pub use crate::ItemId as ItemName;
 pub use crate::LeafEffect as Effect;
-pub use crate::RefusalLevel as Level;
+pub use crate::RefusedObjectKind as Level;
 pub use crate::StateChanges as Changes;
 pub use crate::StateReader as State;
 pub use crate::{AppliedEvent as Applied, ExecutionError as Fault, NewHolder as Held, VerifiedEvent as Signed};
@@ -21,7 +21,8 @@ pub(crate) mod in_body {
     pub use crate::body::PackIdList as Packs;
     pub use crate::body::PartialDispenseBody as DispensePartly;
     pub use crate::body::SiteId as Site;
-    pub use crate::body::TemperatureSpan as Temperature;
+    pub use crate::body::TemperatureRangeOverTime as Temperature;
+    pub use crate::body::ValidatorSetChangeBody as ValidatorsChange;
     pub use crate::body::{
         LotRestriction as LotMeasure, MemberStatusChange as MemberStanding, ParametersChange as ParametersSet,
         ProductRestriction as ProductMeasure, RecallDepth as Depth,
@@ -41,7 +42,7 @@ pub(crate) mod in_nmvs {
 pub(crate) mod in_table {
     pub use crate::table::ItemColumn as Column;
     pub use crate::table::RestrictionRow as MarketRow;
-    pub use crate::table::TableCell as Cell;
+    pub use crate::table::StateTransition as Cell;
 }
 
 pub(crate) mod in_kind {

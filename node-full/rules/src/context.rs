@@ -9,7 +9,7 @@ use crate::{
 };
 use medproof_core::{
     custody,
-    event::{EventHead, LogEntry, MemberRole},
+    event::{EventHeader, LogEntry, MemberRole},
     hash::Digest,
     header::UnixMillis,
     identity::{Day, MemberId, ProductCode, Sscc},
@@ -28,7 +28,7 @@ pub(crate) const REGULATOR: MemberRole = MemberRole(1);
 pub(crate) struct ExecutionContext<'t, 's> {
     pub(crate) chain_id: &'t Digest,
     pub(crate) paths: LeafPathBuilder<'t>,
-    pub(crate) head: &'t EventHead,
+    pub(crate) head: &'t EventHeader,
     pub(crate) entry: LogEntry,
     /// The time in the block header.
     pub(crate) now: UnixMillis,
@@ -57,7 +57,7 @@ impl<'t, 's> ExecutionContext<'t, 's> {
     pub(crate) const fn new(
         chain_id: &'t Digest,
         now: UnixMillis,
-        head: &'t EventHead,
+        head: &'t EventHeader,
         entry: LogEntry,
         leaves: &'t mut StateOverlay<'s>,
     ) -> Self {

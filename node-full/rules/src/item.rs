@@ -5,11 +5,11 @@ use crate::{
     effect::{ItemId, NewHolder},
     hold,
     overlay::ReadError,
-    refusal::{ExecutionError, RefusalLevel, Rule, refuse},
-    table::{ItemColumn, TableCell, pack_cell, unit_cell},
+    refusal::{ExecutionError, RefusedObjectKind, Rule, refuse},
+    table::{ItemColumn, StateTransition, pack_cell, unit_cell},
 };
 use medproof_core::{
-    custody::{CustodyHead, CustodyStep},
+    custody::{CustodyChainHead, CustodyStep},
     identity::{self, Day, PackId},
     leaf::{LogisticUnitLeaf, Pack, PackLocation, ParentUnitId, PriorState, State, StateCode, UnitLocation},
     state::Path,
@@ -35,14 +35,14 @@ pub(crate) enum ItemLeaf {
     Pack {
         pack: PackId,
         lot: identity::Lot,
-        /// The current leaf, except for the fields tracked in [`WorkingItem`].
+        /// The current leaf, except for the fields tracked in [`ItemWorkingCopy`].
         leaf: Pack,
         /// The leaf before this event.
         before: Pack,
     },
     Unit {
         unit: ParentUnitId,
-        /// The current leaf, except for the fields tracked in [`WorkingItem`].
+        /// The current leaf, except for the fields tracked in [`ItemWorkingCopy`].
         leaf: LogisticUnitLeaf,
         /// The unit's leaf before this event, or `None` if the event creates this generation of the unit.
         before: Option<LogisticUnitLeaf>,
@@ -60,16 +60,16 @@ impl ItemLeaf {
 
 /// The working copy of a pack or unit while an event is applied to it.
 #[derive(Clone, Debug)]
-pub(crate) struct WorkingItem {
+pub(crate) struct ItemWorkingCopy {
     pub(crate) path: Path,
     pub(crate) leaf: ItemLeaf,
     pub(crate) state: StateCode,
     pub(crate) prior: Option<PriorState>,
     pub(crate) since: Day,
     pub(crate) place: UnitLocation,
-    pub(crate) custody: CustodyHead,
+    pub(crate) custody: CustodyChainHead,
     /// The state table's cell for this item and event.
-    pub(crate) cell: TableCell,
+    pub(crate) cell: StateTransition,
     /// The dissolved unit that the item's leaf still names as its parent, until the holder next acts on the item.
     pub(crate) dissolved_parent: Option<ParentUnit>,
     pub(crate) held: Option<NewHolder>,
@@ -77,7 +77,7 @@ pub(crate) struct WorkingItem {
     pub(crate) steps: Vec<CustodyStep>,
 }
 
-impl WorkingItem {
+impl ItemWorkingCopy {
     pub(crate) fn of_pack(pack: PackId, path: Path, leaf: Pack, lot: identity::Lot) -> Self {
         let place = match leaf.place {
             PackLocation::Holder(holder) => UnitLocation::Holder(holder),
@@ -89,8 +89,8 @@ impl WorkingItem {
             prior: leaf.prior,
             since: leaf.since,
             place,
-            custody: CustodyHead { events: leaf.events, hash: leaf.custody },
-            cell: TableCell::Refused,
+            custody: CustodyChainHead { events: leaf.events, hash: leaf.custody },
+            cell: StateTransition::Refused,
             dissolved_parent: None,
             held: None,
             undo: None,
@@ -112,8 +112,8 @@ impl WorkingItem {
             prior: leaf.prior,
             since: leaf.since,
             place: leaf.place,
-            custody: CustodyHead { events: leaf.events, hash: leaf.custody },
-            cell: TableCell::Refused,
+            custody: CustodyChainHead { events: leaf.events, hash: leaf.custody },
+            cell: StateTransition::Refused,
             dissolved_parent: None,
             held: None,
             undo: None,
@@ -122,11 +122,11 @@ impl WorkingItem {
         }
     }
 
-    /// Returns `RefusalLevel::Pack` or `RefusalLevel::Unit`, for use in refusals.
-    pub(crate) const fn level(&self) -> RefusalLevel {
+    /// Returns `RefusedObjectKind::Pack` or `RefusedObjectKind::Unit`, for use in refusals.
+    pub(crate) const fn level(&self) -> RefusedObjectKind {
         match self.leaf {
-            ItemLeaf::Pack { .. } => RefusalLevel::Pack,
-            ItemLeaf::Unit { .. } => RefusalLevel::Unit,
+            ItemLeaf::Pack { .. } => RefusedObjectKind::Pack,
+            ItemLeaf::Unit { .. } => RefusedObjectKind::Unit,
         }
     }
 
@@ -219,14 +219,14 @@ impl WorkingItem {
     pub(crate) fn check_state(&mut self, column: ItemColumn) -> Result<(), ExecutionError> {
         let state = self.known_state()?;
         self.cell = match self.level() {
-            RefusalLevel::Unit => unit_cell(state, column),
+            RefusedObjectKind::Unit => unit_cell(state, column),
             _ => pack_cell(state, column),
         };
         match self.cell {
-            TableCell::Refused => self.refuse_state(state),
-            TableCell::NothingToUndo => refuse(Rule::UndoNothing),
-            TableCell::NoHold => refuse(Rule::HoldNone),
-            TableCell::StaysUnlessInTransit
+            StateTransition::Refused => self.refuse_state(state),
+            StateTransition::NothingToUndo => refuse(Rule::UndoNothing),
+            StateTransition::NoHold => refuse(Rule::HoldNone),
+            StateTransition::StaysUnlessInTransit
                 if hold::underlying_state(self.state, self.prior) == State::InTransit.into() =>
             {
                 self.refuse_state(State::InTransit)

@@ -38,7 +38,7 @@ pub use envelope::VerifiedEvent;
 pub use executor::{AppliedEvent, BlockExecutor, StateChanges};
 pub use kinds::packs::was_taken_back;
 pub use overlay::{ReadError, StateReader};
-pub use refusal::{CODES, ExecutionError, Refusal, RefusalLevel, Rule};
+pub use refusal::{CODES, ExecutionError, Refusal, RefusedObjectKind, Rule};
 
 /// The newest rules version that this crate implements. New chains start with it.
 pub const RULES_VERSION: u32 = 3;

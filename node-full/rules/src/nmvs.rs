@@ -6,7 +6,7 @@
 
 #[doc(hidden)]
 pub use crate::compat::in_nmvs::*;
-use crate::{RefusalLevel, Rule, body::number};
+use crate::{RefusedObjectKind, Rule, body::number};
 use medproof_core::{event::EventKind, leaf::State};
 
 /// The EMVS alert and NMVS return code for a group of refusals.
@@ -46,19 +46,19 @@ impl AlertMapping {
 }
 
 const fn pack(state: State) -> Rule {
-    Rule::State(state, RefusalLevel::Pack)
+    Rule::State(state, RefusedObjectKind::Pack)
 }
 
 const fn unit(state: State) -> Rule {
-    Rule::State(state, RefusalLevel::Unit)
+    Rule::State(state, RefusedObjectKind::Unit)
 }
 
 const fn lot(state: State) -> Rule {
-    Rule::State(state, RefusalLevel::Lot)
+    Rule::State(state, RefusedObjectKind::Lot)
 }
 
 const fn product(state: State) -> Rule {
-    Rule::State(state, RefusalLevel::Product)
+    Rule::State(state, RefusedObjectKind::Product)
 }
 
 const ALL: &[EventKind] = &[];

@@ -87,7 +87,7 @@ pub(crate) const fn require(is_met: bool, rule: Rule) -> Result<(), ExecutionErr
 /// The kind of object whose state caused a refusal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "only these have a state")]
-pub enum RefusalLevel {
+pub enum RefusedObjectKind {
     /// A pack.
     Pack,
     /// A logistic unit.
@@ -99,7 +99,7 @@ pub enum RefusalLevel {
 }
 
 /// Returns the refusal code for a state that forbids the action.
-const fn state_code(state: State, level: RefusalLevel) -> &'static str {
+const fn state_code(state: State, level: RefusedObjectKind) -> &'static str {
     macro_rules! of {
         ($level:literal) => {
             match state {
@@ -119,10 +119,10 @@ const fn state_code(state: State, level: RefusalLevel) -> &'static str {
         };
     }
     match level {
-        RefusalLevel::Pack => of!("pack"),
-        RefusalLevel::Unit => of!("unit"),
-        RefusalLevel::Lot => of!("lot"),
-        RefusalLevel::Product => of!("product"),
+        RefusedObjectKind::Pack => of!("pack"),
+        RefusedObjectKind::Unit => of!("unit"),
+        RefusedObjectKind::Lot => of!("lot"),
+        RefusedObjectKind::Product => of!("product"),
     }
 }
 
@@ -134,7 +134,7 @@ macro_rules! rules {
         pub enum Rule {
             $(#[doc = concat!("`", $code, "`")] $name,)*
             /// The action is not allowed in this state.
-            State(State, RefusalLevel),
+            State(State, RefusedObjectKind),
             /// The identifiers printed on one pack refer to two different packs. Nodes check this before they send an
             /// event, as they do for `LotMismatch` and `ExpiryMismatch`.
             CodesDiffer,
@@ -158,7 +158,7 @@ macro_rules! rules {
 
             /// Looks up a rule by its code.
             pub fn find(code: &str) -> Option<Self> {
-                let levels = [RefusalLevel::Pack, RefusalLevel::Unit, RefusalLevel::Lot, RefusalLevel::Product];
+                let levels = [RefusedObjectKind::Pack, RefusedObjectKind::Unit, RefusedObjectKind::Lot, RefusedObjectKind::Product];
                 let states = State::ALL.into_iter().flat_map(|state| levels.map(|level| Self::State(state, level)));
                 let others = [$(Self::$name,)* Self::CodesDiffer, Self::LotMismatch, Self::ExpiryMismatch];
                 others.into_iter().chain(states).find(|rule| rule.code() == code)

@@ -23,8 +23,8 @@ use medproof_rules::{
         MemberStatusChange, NewKey, PackAlias, PackHoldReason, PackIdList, PackRegister, ParametersChange,
         PartialDispenseBody, ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister,
         ProductRestriction, Quarantine, Reading, RecallDepth, RecallReason, Receive, RecordCommit, Release, Return,
-        ReturnReason, RulesVersion, Severity, Ship, SiteId, Suspicion, SuspicionReason, TakeBack, TemperatureSpan,
-        TradeId, TradeStep, Undo, Unlock, ValidatorsChange, idempotency, number,
+        ReturnReason, RulesVersion, Severity, Ship, SiteId, Suspicion, SuspicionReason, TakeBack,
+        TemperatureRangeOverTime, TradeId, TradeStep, Undo, Unlock, ValidatorSetChangeBody, idempotency, number,
     },
     kind::KINDS,
 };
@@ -98,7 +98,7 @@ fn samples() -> Vec<EventBody> {
     keys.push(signing_key("new"));
     keys.sort_by_key(public_key);
     let validators =
-        ValidatorsChange { set: set_of(&keys), approval: approval(), signatures: vec![Signature([6; 64])] };
+        ValidatorSetChangeBody { set: set_of(&keys), approval: approval(), signatures: vec![Signature([6; 64])] };
     let measure = ProductRestriction { product: product(1), severity: Severity::Two, depth: RecallDepth::Dispensers };
     let (lot, lot_product) = (lot_name("L/1"), product(1));
     let lot_hold = LotHold { product: product(1), lot: lot.clone(), reason: HoldReason::Cleared };
@@ -115,7 +115,7 @@ fn samples() -> Vec<EventBody> {
         salt: salt(byte),
         amount: NonZeroU16::new(amount).expect("not 0"),
     };
-    let span = |start, end, lowest| TemperatureSpan {
+    let span = |start, end, lowest| TemperatureRangeOverTime {
         start: UnixMillis(start),
         end: UnixMillis(end),
         lowest_decicelsius: lowest,
@@ -139,7 +139,7 @@ fn samples() -> Vec<EventBody> {
         Act::KeyRevoke(KeyRevoke { member, number: KeyNumber(2), approval: approval() }),
         Act::KeyCompromised(KeyCompromised { member, number: KeyNumber(2), since: UnixMillis(5), approval: None }),
         Act::Validators(validators.clone()),
-        Act::Validators(ValidatorsChange { approval: None, signatures: Vec::new(), ..validators }),
+        Act::Validators(ValidatorSetChangeBody { approval: None, signatures: Vec::new(), ..validators }),
         Act::Parameters(ParametersChange { parameters, approval: approval() }),
         Act::RulesVersion(RulesVersion { version: 2, approval: approval() }),
         Act::ProductRegister(ProductRegister {

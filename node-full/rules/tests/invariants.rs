@@ -16,14 +16,14 @@ use medproof_core::{
         Leaf, LogisticUnitLeaf, MAX_UNIT_DEPTH, Pack, PackLocation, ParentUnitId, PriorState, State, StateCode,
         UnitLocation,
     },
-    state::{MemoryTree, Path},
+    state::{InMemoryTree, Path},
 };
 use medproof_rules::{
     BlockExecutor, ItemId,
     body::{
         Act, AggregationBody, Capacity, Destroy, DestroyReason, DisaggregationBody, DispensedPortion, Dissolve,
         EventBody, EventItems, Lock, PackHoldReason, PartialDispenseBody, Quarantine, Reading, Release, Return,
-        ReturnReason, TemperatureSpan, Undo, Unlock, number,
+        ReturnReason, TemperatureRangeOverTime, Undo, Unlock, number,
     },
 };
 use std::{
@@ -245,7 +245,7 @@ fn random_action(ledger: &TestLedger, rng: &mut Rng) -> (u32, u8, Act) {
         11 => Act::Quarantine(Quarantine { reason: hold, items }),
         12 => {
             let start = ledger.now.0 - DAY_MS + rng.below(20) * 3_600_000;
-            let span = TemperatureSpan {
+            let span = TemperatureRangeOverTime {
                 start: UnixMillis(start),
                 end: UnixMillis(start + (1 + rng.below(8)) * 600_000),
                 lowest_decicelsius: 50,
@@ -295,7 +295,7 @@ fn random_action(ledger: &TestLedger, rng: &mut Rng) -> (u32, u8, Act) {
 }
 
 fn root(values: &BTreeMap<Path, Vec<u8>>) -> medproof_core::state::NodeHash {
-    let mut tree = MemoryTree::new();
+    let mut tree = InMemoryTree::new();
     let leaves = values.iter().map(|(path, value)| (*path, Some(value.clone()))).collect();
     tree.update(leaves).expect("values are short enough");
     tree.root()

@@ -13,11 +13,11 @@ use medproof_core::{
     encoding::{Message, WireFormat},
     header::{Header, HeaderFields, Height, UnixMillis},
     leaf::{Leaf, State},
-    log::{LogHash, MemoryLog},
+    log::{InMemoryLog, LogHash},
     prove::prove,
     scan::{ParseMode as Reading, Scan, parse},
-    state::MemoryTree,
-    verdict::{Overall, Policy, ProofSourceMode, Purpose, TrustStatus, Verdict},
+    state::InMemoryTree,
+    verdict::{Overall, Policy, ProofOrigin, Purpose, TrustStatus, Verdict},
 };
 use medproof_rules::{
     ItemId,
@@ -25,16 +25,16 @@ use medproof_rules::{
 };
 
 /// Builds a state tree from the ledger's leaves.
-fn tree(ledger: &TestLedger) -> MemoryTree {
-    let mut tree = MemoryTree::new();
+fn tree(ledger: &TestLedger) -> InMemoryTree {
+    let mut tree = InMemoryTree::new();
     let leaves = ledger.values.iter().map(|(path, value)| (*path, Some(value.clone()))).collect();
     tree.update(leaves).expect("values are short enough");
     tree
 }
 
 /// Builds a trust anchor, and a header with its certificate for the current state.
-fn certify_state(ledger: &TestLedger, tree: &MemoryTree) -> (Anchor, Header, Certificate) {
-    let mut log = MemoryLog::new();
+fn certify_state(ledger: &TestLedger, tree: &InMemoryTree) -> (Anchor, Header, Certificate) {
+    let mut log = InMemoryLog::new();
     for entry in &ledger.log {
         log.append(LogHash::leaf(&entry.to_wire()));
     }
@@ -71,12 +71,8 @@ fn verify_scan(ledger: &TestLedger, scan: &str, purpose: Purpose) -> Verdict {
     let (anchor, header, certificate) = certify_state(ledger, &tree);
     let proof =
         prove(&tree, &[scan_keys(reading)], Vec::new(), &header, &certificate).expect("the leaves hang together");
-    let verdict = Client::new(anchor).verify(
-        &scan,
-        &proof.to_bytes(),
-        ledger.now,
-        &Policy::new(purpose, ProofSourceMode::Online),
-    );
+    let verdict =
+        Client::new(anchor).verify(&scan, &proof.to_bytes(), ledger.now, &Policy::new(purpose, ProofOrigin::Online));
     assert_eq!(verdict.trust, TrustStatus::Quorum);
     verdict
 }

@@ -12,7 +12,7 @@ use crate::ledger::{
 };
 use governance::{approval_expiry, approvals, governance, keys, members, stolen_key_recovery};
 use medproof_core::{
-    event::{EventHead, EventKind, MemberRole},
+    event::{EventHeader, EventKind, MemberRole},
     hash::Digest,
     header::UnixMillis,
     identity::{Day, MemberId},
@@ -27,16 +27,16 @@ use medproof_rules::{
         Dissolve, EventBody, EventItems, EventSalt, Export, HoldReason, ItemsAtSite, Lock, LotHold, LotRestriction,
         MemberReason, MemberStatusChange, PackAlias, PackHoldReason, PartialDispenseBody, ProductAlias, ProductChange,
         ProductLift, ProductRestriction, Quarantine, Reading, RecallDepth, RecordCommit, Release, Return, ReturnReason,
-        Severity, SiteId, TakeBack, TemperatureSpan, TradeId, TradeStep, Undo, Unlock, approval_of, number,
+        Severity, SiteId, TakeBack, TemperatureRangeOverTime, TradeId, TradeStep, Undo, Unlock, approval_of, number,
     },
 };
 use std::{collections::BTreeSet, num::NonZeroU16};
 
 /// The refusal codes that the scenarios have triggered.
 #[derive(Default)]
-struct CodeCoverage(BTreeSet<&'static str>);
+struct TriggeredRefusalCodes(BTreeSet<&'static str>);
 
-impl CodeCoverage {
+impl TriggeredRefusalCodes {
     fn expect_code(&mut self, expected: &'static str, found: &'static str) {
         assert_eq!(found, expected);
         self.0.insert(expected);
@@ -49,8 +49,8 @@ impl CodeCoverage {
 
 #[test]
 fn every_code_is_reached() {
-    let mut coverage = CodeCoverage::default();
-    let scenarios: [fn(&mut CodeCoverage); 19] = [
+    let mut coverage = TriggeredRefusalCodes::default();
+    let scenarios: [fn(&mut TriggeredRefusalCodes); 19] = [
         envelope,
         numbers,
         members,
@@ -80,7 +80,7 @@ fn every_code_is_reached() {
 
 /// Applies the hospital's receive event for pack S1 to a copy of the ledger, after `change` has modified the event's
 /// head.
-fn with_head(ledger: &mut TestLedger, change: impl FnOnce(&mut EventHead)) -> Result<AppliedEvent, Refusal> {
+fn with_head(ledger: &mut TestLedger, change: impl FnOnce(&mut EventHeader)) -> Result<AppliedEvent, Refusal> {
     let act = receive(ledger.held(&["S1"]));
     let mut head = ledger.head(HOSPITAL, 4, &act);
     change(&mut head);
@@ -95,7 +95,7 @@ fn shipped() -> TestLedger {
     ledger
 }
 
-fn envelope(coverage: &mut CodeCoverage) {
+fn envelope(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = shipped();
     with_head(&mut ledger, |_| ()).expect("accepted unchanged");
     let now = ledger.now.0;
@@ -133,11 +133,11 @@ fn envelope(coverage: &mut CodeCoverage) {
     coverage.expect_refusal("rules.event.member", with_head(&mut ledger, |_| ()));
 }
 
-fn numbers(coverage: &mut CodeCoverage) {
+fn numbers(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = shipped();
     let mut number = |counter| {
         let act = Act::DocumentStore(medproof_rules::body::DocumentStore { documents: vec![Digest::ZERO] });
-        let head = EventHead { counter, ..ledger.head(HOSPITAL, 4, &act) };
+        let head = EventHeader { counter, ..ledger.head(HOSPITAL, 4, &act) };
         ledger.apply(&sign(head, EventBody::new(Digest::ZERO, act).to_bytes(), &signing_key("member 4")))
     };
     coverage.expect_refusal("rules.event.number-ahead", number(257));
@@ -149,7 +149,7 @@ fn numbers(coverage: &mut CodeCoverage) {
     number(45).expect("still in the window");
 }
 
-fn products(coverage: &mut CodeCoverage) {
+fn products(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::stocked(&[]);
     coverage.expect_code("rules.product.present", ledger.refusal_code(WHOLESALER, register_product(1, None)));
     coverage.expect_code("rules.product.absent", ledger.refusal_code(MANUFACTURER, release_lot(2, "L1", 40_000)));
@@ -181,7 +181,7 @@ fn products(coverage: &mut CodeCoverage) {
     ledger.apply_ok(REGULATOR, Act::ProductLift(lift));
 }
 
-fn lots(coverage: &mut CodeCoverage) {
+fn lots(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::stocked(&[]);
     let today = ledger.today().0;
     coverage.expect_code("rules.lot.present", ledger.refusal_code(MANUFACTURER, release_lot(1, "L1", today)));
@@ -210,7 +210,7 @@ fn lots(coverage: &mut CodeCoverage) {
     coverage.expect_code("rules.expired", ledger.refusal_code(MANUFACTURER, ship_to(HOSPITAL, items)));
 }
 
-fn packs(coverage: &mut CodeCoverage) {
+fn packs(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::stocked_at(HOSPITAL, &["S1", "S2"]);
     coverage.expect_code("rules.pack.present", ledger.refusal_code(MANUFACTURER, register_packs(1, "L1", &["S1"])));
     coverage.expect_code("rules.issuer.other", ledger.refusal_code(WHOLESALER, register_packs(1, "L1", &["S9"])));
@@ -234,7 +234,7 @@ fn packs(coverage: &mut CodeCoverage) {
     coverage.expect_code("rules.pack.retired", ledger.refusal_code(HOSPITAL, act));
 }
 
-fn aliases(coverage: &mut CodeCoverage) {
+fn aliases(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::stocked(&["S1", "S2", "S3"]);
     let alias = |from, to| {
         let pair = AliasPair { alias: pack(5, from), canonical: pack(1, to) };
@@ -271,7 +271,7 @@ fn aliases(coverage: &mut CodeCoverage) {
     coverage.expect_code("rules.pack.moved", ledger.refusal_code(MANUFACTURER, act));
 }
 
-fn returns(coverage: &mut CodeCoverage) {
+fn returns(coverage: &mut TriggeredRefusalCodes) {
     use crate::returns::{dispense, put_back, stocked};
     let mut ledger = stocked();
     dispense(&mut ledger, 6);
@@ -290,7 +290,7 @@ fn dissolve(ledger: &TestLedger, unit: ParentUnitId) -> Act {
     Act::Dissolve(Dissolve { unit, salt: ledger.salt(&ItemId::Unit(unit)) })
 }
 
-fn units(coverage: &mut CodeCoverage) {
+fn units(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::stocked(&["S1", "S2", "S3"]);
     let (case, next) = (unit(1, 1), unit(1, 2));
     let into = |ledger: &TestLedger, unit: ParentUnitId, serial: &str| {
@@ -327,7 +327,7 @@ fn units(coverage: &mut CodeCoverage) {
     ledger.apply_ok(MANUFACTURER, act);
 }
 
-fn contents(coverage: &mut CodeCoverage) {
+fn contents(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::stocked(&["S1", "S2", "S3", "S4"]);
     let (case, pallet) = (unit(1, 1), unit(2, 1));
     let items = ledger.held(&["S1"]);
@@ -383,7 +383,7 @@ fn contents(coverage: &mut CodeCoverage) {
     ledger.now.0 += DAY_MS;
     let hours = |first: u64, count: u64| {
         let start = first * 3_600_000 + ledger::GENESIS_MS;
-        TemperatureSpan {
+        TemperatureRangeOverTime {
             start: UnixMillis(start),
             end: UnixMillis(start + count * 3_600_000),
             lowest_decicelsius: 90,
@@ -399,7 +399,7 @@ fn contents(coverage: &mut CodeCoverage) {
     coverage.expect_code("rules.unit.exposure", ledger.refusal_code(MANUFACTURER, act));
 }
 
-fn movement_and_outcome(coverage: &mut CodeCoverage) {
+fn movement_and_outcome(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::stocked(&["S1", "S2"]);
     let items = ledger.held(&["S1"]);
     coverage.expect_code("rules.consignee.role", ledger.refusal_code(MANUFACTURER, ship_to(REGULATOR, items.clone())));
@@ -451,7 +451,7 @@ fn movement_and_outcome(coverage: &mut CodeCoverage) {
     ledger.apply_ok(REGULATOR, Act::Destroy(destroy));
 }
 
-fn holds_and_readings(coverage: &mut CodeCoverage) {
+fn holds_and_readings(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::stocked_at(HOSPITAL, &["S1"]);
     let lock = |items| Act::Lock(Lock { reason: PackHoldReason::Quality, items });
     let unlock = |items| Act::Unlock(Unlock { items });
@@ -470,7 +470,7 @@ fn holds_and_readings(coverage: &mut CodeCoverage) {
     ledger.apply_ok(MANUFACTURER, unlock(issuers));
 
     let now = ledger.now;
-    let span = |start: u64, end: u64| TemperatureSpan {
+    let span = |start: u64, end: u64| TemperatureRangeOverTime {
         start: UnixMillis(start),
         end: UnixMillis(end),
         lowest_decicelsius: 90,
@@ -488,7 +488,7 @@ fn holds_and_readings(coverage: &mut CodeCoverage) {
     coverage.expect_code("rules.reading.no-limits", ledger.refusal_code(MANUFACTURER, read(items, span(1, 2))));
 }
 
-fn trade_and_records(coverage: &mut CodeCoverage) {
+fn trade_and_records(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::new();
     let order = |counterparty| {
         let (trade, counterparty) = (TradeId([1; 32]), MemberId(counterparty));

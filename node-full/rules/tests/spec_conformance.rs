@@ -6,11 +6,11 @@ use crate::spec;
 use crate::spec::{column, numbers, section_text, states, tables};
 use medproof_core::{event::EventKind, leaf::State};
 use medproof_rules::{
-    CODES, RefusalLevel, Rule,
+    CODES, RefusedObjectKind, Rule,
     body::{Capacity, number},
     kind::KINDS,
     nmvs,
-    table::{ItemColumn, LOT, MARKET, PACK, PRODUCT, TableCell, UNIT, pack_cell, unit_cell},
+    table::{ItemColumn, LOT, MARKET, PACK, PRODUCT, StateTransition, UNIT, pack_cell, unit_cell},
 };
 use std::collections::BTreeSet;
 
@@ -71,7 +71,7 @@ fn permitted_senders_match_spec() {
 fn compare(
     section: &str,
     columns: &dyn Fn(&str) -> Option<ItemColumn>,
-    cell: &dyn Fn(State, ItemColumn) -> TableCell,
+    cell: &dyn Fn(State, ItemColumn) -> StateTransition,
 ) -> usize {
     let mut count = 0;
     for table in tables(&section_text(section)) {
@@ -103,7 +103,7 @@ fn unit_table_matches_spec() {
 }
 
 /// Compares `rows` cell by cell with the table in `section` of the specification. Both must have the same column order.
-fn compare_rows<const N: usize>(section: &str, rows: &[(State, [TableCell; N])]) {
+fn compare_rows<const N: usize>(section: &str, rows: &[(State, [StateTransition; N])]) {
     let table = &tables(&section_text(section))[0];
     let mut seen = 0;
     for row in &table[1..] {
@@ -180,7 +180,7 @@ fn alerts_match_spec() {
         assert_eq!(alerts, [ours.alert, ours.own_alert].into_iter().flatten().collect::<Vec<_>>(), "{}", row[0]);
         assert_eq!(row[3], ours.return_code.unwrap_or(""), "{}", row[0]);
     }
-    let destroyed = Rule::State(State::Destroyed, RefusalLevel::Pack);
+    let destroyed = Rule::State(State::Destroyed, RefusedObjectKind::Pack);
     let meant = |kind| nmvs::find(destroyed, kind).and_then(|row| row.return_code);
     assert_eq!(meant(number::DESTROY), Some("NMVS_NC_PCK_19"));
     assert_eq!(meant(number::DISPENSE), Some("NMVS_NC_PCK_22"));

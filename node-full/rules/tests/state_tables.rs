@@ -20,8 +20,8 @@ use medproof_rules::{
         Act, AggregationBody, AliasPair, Capacity, CountryCode, Destroy, DestroyReason, DisaggregationBody,
         DispensedPortion, Dissolve, EventItems, EventSalt, Export, HoldReason, Lock, LotHold, LotRestriction,
         PackAlias, PackHoldReason, PartialDispenseBody, ProductAlias, ProductChange, ProductLift, ProductRestriction,
-        Quarantine, Reading, RecallDepth, Release, Return, ReturnReason, Severity, TemperatureSpan, Undo, Unlock,
-        number,
+        Quarantine, Reading, RecallDepth, Release, Return, ReturnReason, Severity, TemperatureRangeOverTime, Undo,
+        Unlock, number,
     },
     table::ItemColumn,
 };
@@ -35,16 +35,16 @@ const PALLET: u64 = 2;
 
 /// The outcome of an event: either the one that a table cell specifies, or the one observed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum CellOutcome {
+enum TransitionOutcome {
     Becomes(State),
     Refuses(String),
 }
 
 /// A test case for a state table cell: the leaf's `prior` field, whether a regulator acts, and the expected outcome.
-struct CellCase {
+struct TransitionTestCase {
     prior: Option<PriorState>,
     as_regulator: bool,
-    expected: CellOutcome,
+    expected: TransitionOutcome,
 }
 
 fn held(state: State, bits: u8) -> Option<PriorState> {
@@ -83,13 +83,13 @@ fn cell_cases(
     column: ItemColumn,
     level: &str,
     place: medproof_core::hash::Digest,
-) -> Vec<CellCase> {
+) -> Vec<TransitionTestCase> {
     let quantity = if level == "pack" { 30 } else { 0 };
     let prior = default_prior(state, column, place, quantity);
-    let refuses = |code: &str| CellOutcome::Refuses(code.to_string());
+    let refuses = |code: &str| TransitionOutcome::Refuses(code.to_string());
     let in_state = |name: &str| refuses(&format!("rules.state.{name}-{level}"));
     let as_regulator = matches!(column, ItemColumn::Unlock);
-    let one = |expected| vec![CellCase { prior, as_regulator, expected }];
+    let one = |expected| vec![TransitionTestCase { prior, as_regulator, expected }];
     let next = |text: &str| match text {
         "" => state,
         "p" => State::Active,
@@ -99,33 +99,36 @@ fn cell_cases(
         ("×", _) => one(in_state(state.name())),
         ("=", "t") => {
             let holds = if state == State::Locked { HoldFlags::HOLDER } else { HoldFlags::QUARANTINE };
-            let in_transit =
-                CellCase { prior: held(State::InTransit, holds), as_regulator, expected: in_state("in-transit") };
-            one(CellOutcome::Becomes(state)).into_iter().chain([in_transit]).collect()
+            let in_transit = TransitionTestCase {
+                prior: held(State::InTransit, holds),
+                as_regulator,
+                expected: in_state("in-transit"),
+            };
+            one(TransitionOutcome::Becomes(state)).into_iter().chain([in_transit]).collect()
         }
         ("=", "a") | ("12", "a") => {
             let to = if cell.starts_with('=') { state } else { State::Destroyed };
             let others = if state == State::Locked { 0 } else { HoldFlags::EXCURSION };
-            let authority = |bit| CellCase {
+            let authority = |bit| TransitionTestCase {
                 prior: held(State::Active, others | bit),
                 as_regulator: false,
                 expected: refuses("rules.hold.authority"),
             };
-            let mut trials = one(CellOutcome::Becomes(to));
+            let mut trials = one(TransitionOutcome::Becomes(to));
             trials.extend([authority(HoldFlags::ISSUER), authority(HoldFlags::REGULATOR)]);
             if column == ItemColumn::Destroy {
-                let expected = CellOutcome::Becomes(to);
+                let expected = TransitionOutcome::Becomes(to);
                 let prior = held(State::Active, others | HoldFlags::REGULATOR);
-                trials.push(CellCase { prior, as_regulator: true, expected });
+                trials.push(TransitionTestCase { prior, as_regulator: true, expected });
             }
             trials
         }
-        ("=", "") => one(CellOutcome::Becomes(state)),
-        ("p", "") => one(CellOutcome::Becomes(State::Active)),
+        ("=", "") => one(TransitionOutcome::Becomes(state)),
+        ("p", "") => one(TransitionOutcome::Becomes(State::Active)),
         ("u", "") => one(refuses("rules.undo.nothing")),
         ("h", "") => one(refuses("rules.hold.none")),
-        ("H", to) => one(CellOutcome::Becomes(next(to))),
-        (number, "") => one(CellOutcome::Becomes(next(number))),
+        ("H", to) => one(TransitionOutcome::Becomes(next(to))),
+        (number, "") => one(TransitionOutcome::Becomes(next(number))),
         _ => panic!("{cell} is no cell"),
     }
 }
@@ -216,7 +219,7 @@ fn event(ledger: &TestLedger, target: &TestTarget<'_>, state: State) -> (u8, Act
         ItemColumn::Release => Act::Release(Release { allowance_minutes: 0, items }),
         _ => {
             let (start, end) = (UnixMillis(GENESIS_MS), UnixMillis(GENESIS_MS + 11 * 3_600_000));
-            let span = TemperatureSpan { start, end, lowest_decicelsius: 81, highest_decicelsius: 90 };
+            let span = TemperatureRangeOverTime { start, end, lowest_decicelsius: 81, highest_decicelsius: 90 };
             Act::Reading(Reading { items, temperatures: vec![span] })
         }
     };
@@ -250,10 +253,10 @@ fn stock() -> TestLedger {
 fn outcome_of(
     result: Result<medproof_rules::AppliedEvent, medproof_rules::Refusal>,
     state: impl Fn() -> State,
-) -> CellOutcome {
+) -> TransitionOutcome {
     match result {
-        Ok(_) => CellOutcome::Becomes(state()),
-        Err(refusal) => CellOutcome::Refuses(refusal.code().to_string()),
+        Ok(_) => TransitionOutcome::Becomes(state()),
+        Err(refusal) => TransitionOutcome::Refuses(refusal.code().to_string()),
     }
 }
 
@@ -267,7 +270,7 @@ fn commitments(path: &Path) -> (medproof_core::hash::Digest, medproof_core::hash
 fn try_all(
     section: &str,
     cells: usize,
-    try_one: &dyn Fn(&str, State, ItemColumn) -> Vec<(CellOutcome, CellOutcome)>,
+    try_one: &dyn Fn(&str, State, ItemColumn) -> Vec<(TransitionOutcome, TransitionOutcome)>,
 ) -> BTreeSet<String> {
     let (mut codes, mut tried) = (BTreeSet::new(), 0);
     for table in tables(&section_text(section)) {
@@ -280,7 +283,7 @@ fn try_all(
                     tried += 1;
                     for (expected, found) in try_one(cell, state, column) {
                         assert_eq!(found, expected, "{section}: {state:?} × {heading}: {cell}");
-                        if let CellOutcome::Refuses(code) = found {
+                        if let TransitionOutcome::Refuses(code) = found {
                             codes.insert(code);
                         }
                     }
@@ -308,7 +311,7 @@ fn pack_transitions_match_the_table() {
     let path = stock.paths().pack(&pack(1, "TRIED"));
     let (holder, place) = commitments(&path);
     let seen_codes = try_all("### 6.1", 10 * 21, &|cell, state, column| {
-        let attempt = |cell_case: CellCase| {
+        let attempt = |cell_case: TransitionTestCase| {
             let mut ledger = stock.clone();
             let is_inside = column == ItemColumn::DisaggregateChild;
             ledger.force_pack("TRIED", |leaf| {
@@ -334,7 +337,7 @@ fn unit_transitions_match_the_table() {
     let case = unit(CASE, 1);
     let (holder, place) = commitments(&stock.paths().unit(case));
     let seen_codes = try_all("### 6.2", 7 * 20, &|cell, state, column| {
-        let attempt = |cell_case: CellCase| {
+        let attempt = |cell_case: TransitionTestCase| {
             let mut ledger = stock.clone();
             if column == ItemColumn::DisaggregateChild {
                 let items = ledger.held_unit(case);
@@ -374,13 +377,13 @@ fn lot_transitions_match_the_table() {
                     other => panic!("{other:?}"),
                 };
                 let expected = match cell.as_str() {
-                    "×" => CellOutcome::Refuses(format!("rules.state.{}-lot", state.name())),
-                    "yes" => CellOutcome::Becomes(state),
-                    number => CellOutcome::Becomes(State::ALL[number.parse::<usize>().expect("a state") - 1]),
+                    "×" => TransitionOutcome::Refuses(format!("rules.state.{}-lot", state.name())),
+                    "yes" => TransitionOutcome::Becomes(state),
+                    number => TransitionOutcome::Becomes(State::ALL[number.parse::<usize>().expect("a state") - 1]),
                 };
                 let found = outcome_of(result, state_after);
                 assert_eq!(found, expected, "{state:?} × {heading}");
-                if let CellOutcome::Refuses(code) = found {
+                if let TransitionOutcome::Refuses(code) = found {
                     seen_codes.insert(code);
                 }
             }
@@ -440,13 +443,13 @@ fn product_transitions_match_the_table() {
                     other => panic!("{other:?}"),
                 };
                 let expected = match cell.as_str() {
-                    "×" => CellOutcome::Refuses(format!("rules.state.{}-product", state.name())),
-                    "yes" | "=" => CellOutcome::Becomes(state),
-                    number => CellOutcome::Becomes(State::ALL[number.parse::<usize>().expect("a state") - 1]),
+                    "×" => TransitionOutcome::Refuses(format!("rules.state.{}-product", state.name())),
+                    "yes" | "=" => TransitionOutcome::Becomes(state),
+                    number => TransitionOutcome::Becomes(State::ALL[number.parse::<usize>().expect("a state") - 1]),
                 };
                 let found = outcome_of(result, state_after);
                 assert_eq!(found, expected, "{state:?} × {heading}");
-                if let CellOutcome::Refuses(code) = found {
+                if let TransitionOutcome::Refuses(code) = found {
                     seen_codes.insert(code);
                 }
             }

@@ -18,8 +18,8 @@ use medproof_rules::{
     ItemId, LeafEffect,
     body::{
         Act, AggregationBody, Capacity, DisaggregationBody, DispensedPortion, Dissolve, EventItems, Lock,
-        PackHoldReason, PartialDispenseBody, Quarantine, Reading, Release, Return, ReturnReason, TemperatureSpan, Undo,
-        number,
+        PackHoldReason, PartialDispenseBody, Quarantine, Reading, Release, Return, ReturnReason,
+        TemperatureRangeOverTime, Undo, number,
     },
 };
 
@@ -237,9 +237,9 @@ fn rejects_events_on_a_stolen_pallet_and_its_contents() {
     assert_eq!(ledger.refusal_code(HOSPITAL, act), "rules.state.stolen-unit");
 }
 
-fn warm(first_hour: u64, hours: u64) -> TemperatureSpan {
+fn warm(first_hour: u64, hours: u64) -> TemperatureRangeOverTime {
     let start = GENESIS_MS + first_hour * 3_600_000;
-    TemperatureSpan {
+    TemperatureRangeOverTime {
         start: UnixMillis(start),
         end: UnixMillis(start + hours * 3_600_000),
         lowest_decicelsius: 50,
@@ -294,7 +294,7 @@ fn exceeding_the_limit_by_a_millisecond_quarantines_until_released() {
     let act = read(&ledger, warm(0, 10));
     ledger.apply_ok(HOSPITAL, act);
     assert_eq!(ledger.unit(pallet).state, State::Active.into());
-    let more = TemperatureSpan { end: UnixMillis(warm(0, 10).end.0 + 1), ..warm(0, 10) };
+    let more = TemperatureRangeOverTime { end: UnixMillis(warm(0, 10).end.0 + 1), ..warm(0, 10) };
     let act = read(&ledger, more);
     ledger.apply_ok(HOSPITAL, act);
     assert_eq!(holds(ledger.unit(pallet).prior), HoldFlags::EXCURSION);
@@ -456,7 +456,7 @@ fn a_reading_within_the_range_leaves_a_settling_pack_where_it_is() {
     let act = dissolve(&ledger, cases[0]);
     ledger.apply_ok(HOSPITAL, act);
     ledger.now = UnixMillis(GENESIS_MS + DAY_MS);
-    let cool = TemperatureSpan { highest_decicelsius: 80, ..warm(0, 20) };
+    let cool = TemperatureRangeOverTime { highest_decicelsius: 80, ..warm(0, 20) };
     let read =
         |ledger: &TestLedger, span| Act::Reading(Reading { items: ledger.held(&["A1"]), temperatures: vec![span] });
     let act = read(&ledger, cool);

@@ -2,10 +2,10 @@
 
 use crate::{
     epcis::service::{
-        capture::{AnchoringProof, CaptureService, CapturedEvent},
+        capture::{CaptureService, CapturedEvent, EventCommitmentProof},
         subscriptions::{SubscribedQuery, SubscriptionCursor, SubscriptionService},
     },
-    events::service::outbox::{ItemGuard, Outbox},
+    events::service::outbox::{ItemLockGuard, Outbox},
     http::{IdempotencyStore, android_app::AndroidApp, middleware::AuthMiddleware, pages::StaticPages},
     medicines::{service::import::ImportPlan, types::import::RowOutcome},
     members::service::approval::{ApprovalProgress, ApprovalRequest, DecodedRequest},
@@ -67,7 +67,7 @@ impl ApprovalRequest {
 }
 
 #[doc(hidden)]
-impl AnchoringProof {
+impl EventCommitmentProof {
     #[deprecated(note = "renamed to `build`")]
     pub fn draw(view: &StoreView, anchor: &Anchor, stored: &CapturedEvent) -> Result<Option<Self>> {
         Self::build(view, anchor, stored)
@@ -95,7 +95,7 @@ impl Outbox {
     #[deprecated(note = "renamed to `submit`")]
     pub async fn enter(
         &self,
-        guard: &ItemGuard<'_>,
+        guard: &ItemLockGuard<'_>,
         actor: (MemberId, Role),
         body: &EventBody,
         commit_timeout: Duration,

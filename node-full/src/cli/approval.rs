@@ -4,7 +4,7 @@ use super::{
     CommandContext,
     confirm::ConfirmationArgs,
     doctor,
-    labels::LabelResolver,
+    labels::DisplayNameResolver,
     node_client::NodeClient,
     output::{CommandOutput, OutputMessage, Result},
     proposal::describe,
@@ -145,7 +145,7 @@ fn request_output(
     let message =
         OutputMessage::new(code).with("found", signed_power).with("known", total_power).with("missing", new_missing);
     let mut view = request.view(proposal);
-    let labels = LabelResolver::new(context);
+    let labels = DisplayNameResolver::new(context);
     let (member, role) = (labels.member(request.member().0), labels.roles(&[request.role()]));
     let time = clock::format_time(request.not_after());
     let mut lines = describe(context, proposal);
@@ -165,7 +165,7 @@ fn request_output(
 /// Lists the current validators, and whether each has signed.
 fn signers(
     context: &CommandContext,
-    labels: &LabelResolver<'_>,
+    labels: &DisplayNameResolver<'_>,
     request: &ApprovalRequest,
     proposal: &DecodedRequest,
 ) -> Vec<String> {

@@ -25,7 +25,8 @@ use medproof_core::{
 };
 use medproof_ledger::anchors;
 use medproof_server::{
-    epcis::service::capture::AnchoringProof, events::service::outbox, http::path_segment, packs::types::VerdictList,
+    epcis::service::capture::EventCommitmentProof, events::service::outbox, http::path_segment,
+    packs::types::VerdictList,
 };
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -227,7 +228,7 @@ fn fetch_event_proof(node: &NodeClient, id: &str) -> Result<Vec<u8>> {
 fn verify_event_proof(context: &CommandContext, anchor: &[u8], file: &Path) -> Result<CommandOutput> {
     let anchor = Anchor::from_bytes(anchor)
         .map_err(|cause| NodeError::new(Code::CliAnchor).with("cause", cause.code()).with_source(cause))?;
-    let anchored: AnchoringProof = read_json(context, file)?;
+    let anchored: EventCommitmentProof = read_json(context, file)?;
     let shown = anchored.verify(anchor, Clock::wall().now())?;
     let message = OutputMessage::new("cli.anchored").with("height", shown.height.0);
     let view = json!({

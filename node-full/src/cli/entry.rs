@@ -30,7 +30,7 @@ pub(crate) struct GenesisEntryCommand {
 
 /// The entry, with fields named after the tables of `genesis.toml`.
 #[derive(Serialize)]
-struct GenesisTables {
+struct GenesisFileFragment {
     validator: [GenesisValidatorEntry; 1],
     member: [MemberEntry; 1],
 }
@@ -44,7 +44,7 @@ impl GenesisEntryCommand {
         let member =
             MemberEntry { name_zh: self.names.name_zh, name_en: self.names.name_en, gln: self.names.gln, ..member };
         let tables =
-            GenesisTables { validator: [GenesisValidatorEntry { key: validator, power: 1 }], member: [member] };
+            GenesisFileFragment { validator: [GenesisValidatorEntry { key: validator, power: 1 }], member: [member] };
         let text = toml::to_string(&tables).map_err(|cause| NodeError::new(Code::NodeGenesis).caused_by(cause))?;
         let view = json!({ "validator": tables.validator, "member": tables.member });
         Ok(CommandOutput::lines(text.lines().map(str::to_owned).collect(), view))

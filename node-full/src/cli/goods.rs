@@ -2,7 +2,7 @@
 
 use super::{
     CommandContext,
-    labels::LabelResolver,
+    labels::DisplayNameResolver,
     node_client::NodeClient,
     output::{CommandOutput, Result, with_scans},
     serials::{CodeInputArgs, prefix_ssccs},
@@ -53,7 +53,7 @@ impl LotCommand {
         let Self::Add { product, lot, expiry } = self;
         let new = NewLot { product, lot, expiry };
         let receipt = NodeClient::new(context)?.post("/v1/lots", &[], &new)?;
-        let lot = LabelResolver::new(context).lot(&new.product, Some(&new.lot));
+        let lot = DisplayNameResolver::new(context).lot(&new.product, Some(&new.lot));
         Ok(context.output.recorded("done.lot-add", &[("lot", &lot), ("expiry", &new.expiry)], receipt))
     }
 }

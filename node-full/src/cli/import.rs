@@ -13,7 +13,7 @@ use medproof_basics::{code::Code, error::NodeError};
 use medproof_lists::{DateOrder, ListReadOptions, ParsedList, day, product_code};
 use medproof_server::{
     api::{names, problem::Problem},
-    medicines::service::import::{self, ListPart, OutcomeCounts, RowOutcome, parts},
+    medicines::service::import::{self, ImportChunk, OutcomeCounts, RowOutcome, parts},
 };
 use serde_json::{Value, json};
 use std::{
@@ -143,7 +143,7 @@ fn read(file: &std::path::Path, options: &ListReadOptions) -> Result<ParsedList>
 }
 
 /// Calls `act` on each part while showing a progress bar of rows.
-fn for_each_part(parts: &[ListPart], mut act: impl FnMut(&ListPart) -> Result<()>) -> Result<()> {
+fn for_each_part(parts: &[ImportChunk], mut act: impl FnMut(&ImportChunk) -> Result<()>) -> Result<()> {
     let bar = progress::bar(parts.iter().map(|part| part.len() as u64).sum());
     for part in parts {
         act(part)?;
@@ -160,7 +160,7 @@ impl ImportTotals {
         Self { refused, refused_rows: list.refused_rows, ..Self::default() }
     }
 
-    fn add(&mut self, part: &ListPart, answer: &Value) {
+    fn add(&mut self, part: &ImportChunk, answer: &Value) {
         let read = |place: &str| answer.pointer(place).cloned().unwrap_or_default();
         let outcomes = |place| serde_json::from_value::<Vec<RowOutcome>>(read(place)).unwrap_or_default();
         let [products, lots] = part.counts(&outcomes("/fates/products"), &outcomes("/fates/lots"));

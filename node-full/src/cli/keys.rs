@@ -4,7 +4,7 @@ use super::{
     CommandContext,
     approval::ApprovalArgs,
     confirm::ConfirmationArgs,
-    labels::LabelResolver,
+    labels::DisplayNameResolver,
     node_client::NodeClient,
     output::{CommandOutput, Result},
     table::table,
@@ -83,7 +83,7 @@ pub(crate) struct KeyOwnerArgs {
 
 impl KeysCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
-        let (output, labels) = (&context.output, LabelResolver::new(context));
+        let (output, labels) = (&context.output, DisplayNameResolver::new(context));
         let (owner, body, done, question) = match self {
             Self::List => return list(context),
             Self::New { member, number } => return new(context, member, KeyNumber(number)),
@@ -129,7 +129,7 @@ fn path(member: u32) -> String {
 
 fn list(context: &CommandContext) -> Result<CommandOutput> {
     let keys = member_keys(&context.folder.keys())?;
-    let labels = LabelResolver::new(context);
+    let labels = DisplayNameResolver::new(context);
     let cells = |(member, number, public): (u32, u32, String)| [labels.member(member), number.to_string(), public];
     let rows = || keys.iter().map(|key| (key.member.0, u32::from(key.number.0), to_hex(&key.public().0)));
     let views: Vec<Value> =
@@ -148,7 +148,7 @@ fn new(context: &CommandContext, member: Option<u32>, number: KeyNumber) -> Resu
     keyring::write_secret(&member_file(&context.folder.keys(), member, number), &key.secret())?;
     let public = to_hex(&key.public().0);
     let path = member_file(&context.folder.keys(), member, number);
-    let target = LabelResolver::new(context).member(member.0);
+    let target = DisplayNameResolver::new(context).member(member.0);
     context.output.note(
         &context
             .output

@@ -22,7 +22,7 @@ use serde::{Deserialize, de::DeserializeOwned};
 use std::{cell::OnceCell, collections::BTreeMap};
 
 /// A lookup of display names in the user's language.
-pub(super) struct LabelResolver<'a> {
+pub(super) struct DisplayNameResolver<'a> {
     context: &'a CommandContext,
     members: OnceCell<BTreeMap<u32, String>>,
 }
@@ -34,7 +34,7 @@ struct KnownPeer {
     validator: Option<String>,
 }
 
-impl<'a> LabelResolver<'a> {
+impl<'a> DisplayNameResolver<'a> {
     pub(super) const fn new(context: &'a CommandContext) -> Self {
         Self { context, members: OnceCell::new() }
     }

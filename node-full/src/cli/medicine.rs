@@ -2,7 +2,7 @@
 
 use super::{
     CommandContext,
-    labels::LabelResolver,
+    labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandError, CommandOutput, Printer, Result},
     table::table,
@@ -87,7 +87,7 @@ pub(crate) struct AddMedicineArgs {
 impl MedicineCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
-        let (output, labels) = (&context.output, LabelResolver::new(context));
+        let (output, labels) = (&context.output, DisplayNameResolver::new(context));
         match self {
             Self::Add(add) => {
                 let medicine = add.into_medicine();

@@ -5,7 +5,7 @@ use super::{
     approval::ApprovalArgs,
     choices::MEMBER_REASON,
     confirm::ConfirmationArgs,
-    labels::LabelResolver,
+    labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result},
     table::table,
@@ -103,7 +103,7 @@ impl MemberCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::as_regulator(context)?;
         let path = |member: u32| format!("/v1/members/{member}");
-        let (output, labels) = (&context.output, LabelResolver::new(context));
+        let (output, labels) = (&context.output, DisplayNameResolver::new(context));
         match self {
             Self::List => list(context, &node),
             Self::Add(add) => add.for_approval.post(&node, "/v1/members", &add.member(), |receipt| {
@@ -154,7 +154,11 @@ impl StatusChangeArgs {
     ) -> Result<CommandOutput> {
         MEMBER_REASON.warn_if_unknown(&context.output, "--reason", Some(self.reason));
         self.for_approval.post(node, &format!("/v1/members/{}", self.member), &change(self.reason), |receipt| {
-            context.output.recorded(done, &[("member", &LabelResolver::new(context).member(self.member))], receipt)
+            context.output.recorded(
+                done,
+                &[("member", &DisplayNameResolver::new(context).member(self.member))],
+                receipt,
+            )
         })
     }
 }
@@ -168,7 +172,7 @@ impl AddMemberArgs {
 }
 
 fn list(context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
-    let (found, labels) = (node.get("/v1/members", &[])?, LabelResolver::new(context));
+    let (found, labels) = (node.get("/v1/members", &[])?, DisplayNameResolver::new(context));
     let rows = typed::<MemberList>(&found)?.members.into_iter().map(|member| {
         let state = context.output.title(&OutputMessage::new(format!("axis.issuer.member.{}", member.state)));
         [member.member.to_string(), member.name_zh, member.name_en, labels.roles(&member.roles), state]

@@ -5,7 +5,7 @@ use super::{
     choices::{DESTROY_REASON, PACK_HOLD_REASON, RETURN_REASON, UNDO_KIND},
     confirm::ConfirmationArgs,
     dispensing,
-    labels::LabelResolver,
+    labels::DisplayNameResolver,
     node_client::NodeClient,
     output::{CommandOutput, OutputMessage, Printer, Result, is_done, item_lines, with_scans},
     progress,
@@ -260,7 +260,7 @@ impl PackActionArgs {
         }
         bar.finish_and_clear();
         let consignee = query.iter().find(|(name, _)| *name == "consignee").and_then(|(_, number)| number.parse().ok());
-        let member = consignee.map(|number| LabelResolver::new(context).member(number)).unwrap_or_default();
+        let member = consignee.map(|number| DisplayNameResolver::new(context).member(number)).unwrap_or_default();
         Ok(summary(responses, |done| {
             output.phrase(
                 &format!("done.{action}"),
@@ -295,7 +295,7 @@ impl RegisterPacksArgs {
         }
         bar.finish_and_clear();
         let message = OutputMessage::new("cli.registered").with("count", serials.len());
-        let message = message.with("name", LabelResolver::new(context).lot(&self.product, Some(&self.lot)));
+        let message = message.with("name", DisplayNameResolver::new(context).lot(&self.product, Some(&self.lot)));
         let mut view = json!({ "count": serials.len(), "receipts": receipts });
         if let (Some(_), None, Value::Object(members)) = (self.count, &self.out, &mut view) {
             members.insert("serials".into(), json!(serials));

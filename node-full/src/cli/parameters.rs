@@ -8,7 +8,7 @@ use super::{
     table::table,
 };
 use clap::{Args, Subcommand};
-use medproof_server::public::types::chain::{CurrentParameters, ParameterChangeRequest, ParametersView};
+use medproof_server::public::types::chain::{ChainParameterValues, CurrentParameters, ParameterChangeRequest};
 use std::path::PathBuf;
 
 /// Show and change the chain's parameters.
@@ -68,7 +68,7 @@ impl ChangeParametersArgs {
 }
 
 /// Returns the name and value of each parameter, in the units of `parameters change`.
-pub(super) fn rows(output: &Printer, parameters: &ParametersView) -> [[String; 2]; 3] {
+pub(super) fn rows(output: &Printer, parameters: &ChainParameterValues) -> [[String; 2]; 3] {
     [
         ("parameter.heartbeat", f64::from(parameters.heartbeat_ms) / 1_000.0),
         ("parameter.undo", f64::from(parameters.undo_days)),

@@ -3,19 +3,19 @@
 //! The description is built only from the bytes that the validators sign. Display names are added for readability,
 //! always next to the member ID or key that they stand for.
 
-use super::{CommandContext, labels::LabelResolver, parameters};
+use super::{CommandContext, labels::DisplayNameResolver, parameters};
 use medproof_basics::{clock::format_time, keyring::to_hex, text::printable_name};
 use medproof_core::validators::Validator;
 use medproof_rules::body::{Act, MemberStatusChange};
 use medproof_server::{
     members::{service::approval::DecodedRequest, types::Role},
-    public::types::chain::ParametersView,
+    public::types::chain::ChainParameterValues,
 };
 use std::fmt::Display;
 
 /// Returns one line for each part of the change.
 pub(super) fn describe(context: &CommandContext, request: &DecodedRequest) -> Vec<String> {
-    let (output, labels) = (&context.output, LabelResolver::new(context));
+    let (output, labels) = (&context.output, DisplayNameResolver::new(context));
     let about = |key: &str, member: u32, more: &[(&str, &dyn Display)]| {
         let member = labels.member(member);
         vec![output.phrase(key, &[&[("member", &member as &dyn Display)], more].concat())]
@@ -55,7 +55,7 @@ pub(super) fn describe(context: &CommandContext, request: &DecodedRequest) -> Ve
         ),
         Act::Validators(fields) => validators(context, &labels, request.set.validators(), fields.set.validators()),
         Act::Parameters(fields) => {
-            let values = parameters::rows(output, &ParametersView::from(&fields.parameters));
+            let values = parameters::rows(output, &ChainParameterValues::from(&fields.parameters));
             let values = values.into_iter().map(|[name, value]| format!("  {name}: {value}"));
             [output.phrase("change.parameters", &[])].into_iter().chain(values).collect()
         }
@@ -68,7 +68,7 @@ pub(super) fn describe(context: &CommandContext, request: &DecodedRequest) -> Ve
 
 fn validators(
     context: &CommandContext,
-    labels: &LabelResolver<'_>,
+    labels: &DisplayNameResolver<'_>,
     old: &[Validator],
     new: &[Validator],
 ) -> Vec<String> {

@@ -4,7 +4,7 @@ use super::{
     CommandContext,
     choices::{DEPTH, LOT_HOLD_REASON, SEVERITY},
     confirm::ConfirmationArgs,
-    labels::LabelResolver,
+    labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result},
     table::table,
@@ -24,14 +24,14 @@ pub(crate) enum RecallCommand {
     /// List the recalls, withdrawals and holds in force.
     List,
     /// Show how many packs of a product or lot each member has.
-    Impact(TargetArgs),
+    Impact(RecallTargetArgs),
     /// Order a recall, withdrawal or hold, and see who is affected.
     Add {
         /// The action to take.
         #[arg(long, value_enum, default_value_t = RestrictionAction::Recall)]
         measure: RestrictionAction,
         #[command(flatten)]
-        target: TargetArgs,
+        target: RecallTargetArgs,
         /// The severity: 1 highest, 3 lowest, 0 unspecified.
         #[arg(long, default_value_t = 0, value_parser = SEVERITY)]
         severity: u8,
@@ -55,7 +55,7 @@ pub(crate) enum RecallCommand {
 
 /// The product or lot to act on.
 #[derive(Debug, Args)]
-pub(crate) struct TargetArgs {
+pub(crate) struct RecallTargetArgs {
     /// The medicine's code.
     #[arg(long)]
     product: String,
@@ -103,7 +103,7 @@ impl RecallCommand {
                 if reason != 0 && matches!(measure, RestrictionAction::Recall | RestrictionAction::Withdraw) {
                     output.note(&output.phrase("invalid.recall-reason", &[]));
                 }
-                let label = LabelResolver::new(context).lot(&target.product, target.lot.as_deref());
+                let label = DisplayNameResolver::new(context).lot(&target.product, target.lot.as_deref());
                 let (done, question) = phrase_keys(measure);
                 if let Some(question) = question {
                     confirmation.require_for(output, question, || label.clone())?;
@@ -129,7 +129,7 @@ impl RecallCommand {
     }
 }
 
-impl TargetArgs {
+impl RecallTargetArgs {
     fn impact(&self, node: &NodeClient) -> Result<Value> {
         let lot = self.lot.iter().map(|lot| ("lot", lot.as_str()));
         let query: Vec<(&str, &str)> = std::iter::once(("product", self.product.as_str())).chain(lot).collect();
@@ -167,7 +167,7 @@ fn list(context: &CommandContext, found: Value) -> Result<CommandOutput> {
 
 /// Formats the affected stock as a table, with one row per lot, member and pack status.
 fn impact(context: &CommandContext, found: Value) -> Result<CommandOutput> {
-    let (affected, labels): (RecallImpact, _) = (typed(&found)?, LabelResolver::new(context));
+    let (affected, labels): (RecallImpact, _) = (typed(&found)?, DisplayNameResolver::new(context));
     let line = |StockRow { product, lot, member, standing, packs, .. }: &StockRow| {
         let standing = match standing.as_str() {
             "held" => "cli.standing.held",

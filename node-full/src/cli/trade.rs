@@ -2,7 +2,7 @@
 
 use super::{
     CommandContext,
-    labels::LabelResolver,
+    labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result, item_text},
     serials::{CodeInputArgs, read_json},
@@ -11,7 +11,7 @@ use super::{
 use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, error::NodeError};
 use medproof_server::trade::types::{
-    DeliveryReport as Found, NewTradeStep, RecordedStep, TradeStep, TradeStepKind, TradeStepPage,
+    DeliveryReport as Found, NewTradeStep, RecordedTradeStep, TradeStep, TradeStepKind, TradeStepPage,
 };
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -22,7 +22,7 @@ pub(crate) enum OrderCommand {
     /// List the member's trade steps, newest first.
     List,
     /// Record a trade step. Only the two parties keep its document; the ledger holds a cryptographic commitment to it.
-    Add(NewStepArgs),
+    Add(NewTradeStepArgs),
 }
 
 /// Compare a delivery with what was sent.
@@ -42,7 +42,7 @@ pub(crate) enum DeliveryCommand {
 
 /// A step of a trade.
 #[derive(Debug, Args)]
-pub(crate) struct NewStepArgs {
+pub(crate) struct NewTradeStepArgs {
     /// The kind of step.
     #[arg(value_enum)]
     step: TradeStepKind,
@@ -73,12 +73,12 @@ impl OrderCommand {
         match self {
             Self::List => {
                 let found = node.get("/v1/orders", &[])?;
-                let (TradeStepPage { steps, .. }, labels) = (typed(&found)?, LabelResolver::new(context));
+                let (TradeStepPage { steps, .. }, labels) = (typed(&found)?, DisplayNameResolver::new(context));
                 let lines =
                     table(&context.output, "columns.orders", steps.iter().map(|step| cells(context, &labels, step)));
                 Ok(CommandOutput::lines(lines, found))
             }
-            Self::Add(NewStepArgs { step, with, follows, document }) => {
+            Self::Add(NewTradeStepArgs { step, with, follows, document }) => {
                 record_step(context, &node, (step, with, follows), read_json(context, &document)?)
             }
         }
@@ -120,8 +120,8 @@ fn record_step(
 ) -> Result<CommandOutput> {
     let receipt =
         node.post("/v1/orders", &[], &NewTradeStep { step, counterparty: with, follows, trade: None, document })?;
-    let RecordedStep { trade, .. } = typed(&receipt)?;
-    let (step, member) = (step_name(context, json!(step).as_str()), LabelResolver::new(context).member(with));
+    let RecordedTradeStep { trade, .. } = typed(&receipt)?;
+    let (step, member) = (step_name(context, json!(step).as_str()), DisplayNameResolver::new(context).member(with));
     let mut answer = context.output.recorded("done.order", &[("step", &step), ("member", &member)], receipt);
     answer.lines.extend([context.output.phrase("done.order-id", &[]), trade]);
     Ok(answer)
@@ -143,7 +143,7 @@ fn report_output(report: Value) -> Result<CommandOutput> {
     Ok(CommandOutput { lines, exit: u8::from(differ > 0), ..CommandOutput::message(message, report) })
 }
 
-fn cells(context: &CommandContext, labels: &LabelResolver<'_>, step: &TradeStep) -> [String; 5] {
+fn cells(context: &CommandContext, labels: &DisplayNameResolver<'_>, step: &TradeStep) -> [String; 5] {
     let name = step_name(context, step.step.as_deref());
     [step.day.clone(), name, labels.member(step.member), labels.member(step.counterparty), step.trade.clone()]
 }

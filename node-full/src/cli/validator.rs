@@ -4,7 +4,7 @@ use super::{
     CommandContext,
     approval::save_request,
     confirm::ConfirmationArgs,
-    labels::LabelResolver,
+    labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result},
     run_file::RunningNodeInfo,
@@ -13,7 +13,7 @@ use super::{
 use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, config::Config, error::NodeError, folder::DataFolder, keyring};
 use medproof_ledger::node;
-use medproof_server::public::types::chain::{ValidatorChangeRequest, ValidatorSetView, ValidatorView};
+use medproof_server::public::types::chain::{ValidatorChangeRequest, ValidatorSetResponse, ValidatorSummary};
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, path::PathBuf};
 
@@ -65,7 +65,7 @@ impl ValidatorChangeArgs {
                 .ok_or_else(|| NodeError::new(Code::CliValidatorAbsent).with("key", key))?;
         }
         powers.extend(self.added.iter().cloned());
-        let validators = powers.into_iter().map(|(key, power)| ValidatorView { key, power }).collect();
+        let validators = powers.into_iter().map(|(key, power)| ValidatorSummary { key, power }).collect();
         save_request(&self.file, node.post("/v1/validators", &[], &ValidatorChangeRequest { validators })?)
     }
 }
@@ -88,7 +88,7 @@ fn own_key(folder: &DataFolder) -> Result<String> {
 fn list(context: &CommandContext) -> Result<CommandOutput> {
     let found = NodeClient::new(context)?.get("/v1/validators", &[])?;
     let own = own_key(&context.folder)?;
-    let labels = LabelResolver::new(context);
+    let labels = DisplayNameResolver::new(context);
     let rows = voting_powers(&found)?.into_iter().map(|(key, power)| {
         let member = labels.validator_owner(&key) + if key == own { " *" } else { "" };
         [key, power.to_string(), member]
@@ -109,8 +109,8 @@ fn new(context: &CommandContext, confirmation: &ConfirmationArgs) -> Result<Comm
 
 /// Returns each validator's voting power, by key.
 fn voting_powers(found: &Value) -> Result<BTreeMap<String, u32>> {
-    let validators = typed::<ValidatorSetView>(found)?.validators;
-    Ok(validators.into_iter().map(|ValidatorView { key, power }| (key, power)).collect())
+    let validators = typed::<ValidatorSetResponse>(found)?.validators;
+    Ok(validators.into_iter().map(|ValidatorSummary { key, power }| (key, power)).collect())
 }
 
 fn parse_power(text: &str) -> std::result::Result<(String, u32), String> {

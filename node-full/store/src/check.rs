@@ -10,7 +10,7 @@ use crate::{
     record::RecordId,
     tables::{self, ROW_PREFIX},
     tip::check_certificate,
-    tree::{BUCKET_LEAVES, NodeKey, SubtreeSummary, TreeRead, recompute_summary},
+    tree::{BUCKET_LEAVES, NodeKey, StateTreeReader, SubtreeSummary, recompute_summary},
     view::StoreView,
 };
 use medproof_core::{
@@ -173,7 +173,7 @@ impl<'a> SectionChecker<'a> {
     }
 
     fn state(&mut self) -> Result<(), StoreError> {
-        let root = TreeRead::root(self.view);
+        let root = StateTreeReader::root(self.view);
         self.total = root.leaves;
         let expected = self.view.tip().and_then(Header::state_root);
         ensure(expected.is_none_or(|expected| expected == root.hash), NodeKey::ROOT.record())?;

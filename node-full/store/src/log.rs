@@ -149,11 +149,11 @@ const MAX_ENTRY_BYTES: usize = 65_535;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use medproof_core::log::MemoryLog;
+    use medproof_core::log::InMemoryLog;
 
     #[test]
     fn a_tail_has_the_root_of_the_whole_log() {
-        let mut memory = MemoryLog::new();
+        let mut memory = InMemoryLog::new();
         let mut tail = LogTail::empty();
         let mut next = 0_u32;
         for step in [0, 1, 1, 2, 251, 1, 300, 7, 65_000, 1000, 600] {

@@ -275,11 +275,15 @@ impl Store {
         Ok((started.db, started.health))
     }
 
-    fn start(disk: Arc<dyn Disk>, sealed: EncryptedDisk, options: &StoreOptions) -> Result<UnloadedStore, StoreError> {
+    fn start(
+        disk: Arc<dyn Disk>,
+        sealed: EncryptedDisk,
+        options: &StoreOptions,
+    ) -> Result<PartlyOpenedStore, StoreError> {
         let health = sealed.health();
         let db = Database::builder().set_cache_size(options.cache_bytes).create_with_backend(sealed);
         let db = db.map_err(|e| health.to_error(e, RecordId::Engine))?;
-        Ok(UnloadedStore { db, health, disk })
+        Ok(PartlyOpenedStore { db, health, disk })
     }
 
     fn write(&self, fill: impl FnOnce(&WriteTransaction) -> Result<(), StoreError>) -> Result<(), StoreError> {
@@ -301,13 +305,13 @@ impl fmt::Debug for Store {
 }
 
 /// A store whose engine is open but whose tables have not been read yet.
-struct UnloadedStore {
+struct PartlyOpenedStore {
     db: Database,
     health: Arc<DamageTracker>,
     disk: Arc<dyn Disk>,
 }
 
-impl UnloadedStore {
+impl PartlyOpenedStore {
     fn write(&self, fill: impl FnOnce(&WriteTransaction) -> Result<(), StoreError>) -> Result<(), StoreError> {
         write(&self.db, &self.health, fill)
     }

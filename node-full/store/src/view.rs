@@ -10,16 +10,16 @@ use crate::{
     sealed::DamageTracker,
     source::RowCopySource,
     tables::{self, BytesTable, LeafTable, tile_key},
-    tree::{self, HashedNode, LeafRow, NodeCache, NodeKey, StoredSubtree, SubtreeSummary, TreeNode, TreeRead},
+    tree::{self, HashedNode, LeafRow, NodeCache, NodeKey, StateTreeReader, StoredSubtree, SubtreeSummary, TreeNode},
 };
 use medproof_core::{
     certificate::Certificate,
     encoding::{Message, WireFormat},
     event::Event,
-    handover::HandOver,
+    handover::ValidatorSetChange,
     hash::Digest,
     header::{Header, Height},
-    log::{self, LeafIndex, LogHash, LogNodes, LogProof, TreeSize},
+    log::{self, LeafIndex, LogHash, LogNodeSource, LogProof, TreeSize},
     state::{self, BucketProof, NodeHash, Path, Prefix, StateProof},
     validators::ValidatorSet,
 };
@@ -163,7 +163,7 @@ impl StoreView {
     }
 
     /// Returns up to `limit` validator set changes at or above height `from`, in ascending order.
-    pub fn hand_overs(&self, from: Height, limit: usize) -> Result<Vec<HandOver>, StoreError> {
+    pub fn hand_overs(&self, from: Height, limit: usize) -> Result<Vec<ValidatorSetChange>, StoreError> {
         let record = || RecordId::HandOver(from);
         let range = self.0.fixed.handover.range::<&[u8]>(&from.0.to_be_bytes()[..]..);
         let range = range.map_err(|e| self.0.health.to_error(e, record()))?;
@@ -176,12 +176,12 @@ impl StoreView {
         Ok(found)
     }
 
-    fn hand_over(&self, height: Height) -> Result<HandOver, StoreError> {
+    fn hand_over(&self, height: Height) -> Result<ValidatorSetChange, StoreError> {
         let header = self.header(height)?.ok_or(absent(RecordId::Header(height)))?;
         let certificate = self.certificate(height)?.ok_or(absent(RecordId::Certificate(height)))?;
         let hash = *header.next_set_hash();
         let new_set = self.set(&hash)?.ok_or(absent(RecordId::Set(hash)))?;
-        Ok(HandOver { header, certificate, new_set })
+        Ok(ValidatorSetChange { header, certificate, new_set })
     }
 
     /// Returns the state root.
@@ -502,7 +502,7 @@ impl StoreView {
     }
 }
 
-impl TreeRead for StoreView {
+impl StateTreeReader for StoreView {
     fn root(&self) -> SubtreeSummary {
         self.0.root
     }
@@ -513,7 +513,7 @@ impl TreeRead for StoreView {
     }
 
     fn hashed(&self, key: &NodeKey, expected: &SubtreeSummary) -> Result<Arc<HashedNode>, StoreError> {
-        self.0.cache.get(&expected.hash, || HashedNode::new(TreeRead::node(self, key)?, key, expected))
+        self.0.cache.get(&expected.hash, || HashedNode::new(StateTreeReader::node(self, key)?, key, expected))
     }
 
     fn leaves(&self, key: &NodeKey) -> Result<Vec<LeafRow>, StoreError> {
@@ -521,7 +521,7 @@ impl TreeRead for StoreView {
     }
 }
 
-impl LogNodes for StoreView {
+impl LogNodeSource for StoreView {
     type Error = StoreError;
 
     fn size(&self) -> TreeSize {

@@ -127,7 +127,7 @@ fn tiles_and_bundles_follow_the_standard() {
     assert_eq!(view.tile(0, 0, 0).unwrap(), None);
     let upper: Vec<LogHash> = (0..3)
         .map(|tile| {
-            let mut log = medproof_core::log::MemoryLog::new();
+            let mut log = medproof_core::log::InMemoryLog::new();
             leaves[tile * 256..(tile + 1) * 256].iter().for_each(|leaf| {
                 log.append(*leaf);
             });

@@ -10,7 +10,7 @@ use medproof_core::{
     identity::MemberId,
     keys::KeyNumber,
     proof::{Proof, QrProof},
-    state::{Path, TerminalContents},
+    state::{Path, TerminalNodeContents},
 };
 use medproof_tests::{
     crowd::{large_ledger, loose_serials},
@@ -83,7 +83,7 @@ fn hash_inputs(ledger: &Ledger, proof: &Proof, serial: &str) -> Vec<Vec<u8>> {
     inputs.push([b"\x0fmedproof header".as_slice(), proof.header().raw()].concat());
     let ends: Vec<_> = proof.state().ends().collect();
     for end in &ends {
-        if let TerminalContents::Leaf(value) = end.terminal {
+        if let TerminalNodeContents::Leaf(value) = end.terminal {
             inputs.push(value.to_vec());
         }
         inputs.push(vec![0; 64]);

@@ -1,6 +1,6 @@
 //! A minimal HTTP/1.1 server for the lying node, with one request per connection.
 
-use super::{GrowingTestChains, MockResponse, NodeBehaviour, ServedChains, respond};
+use super::{BlockProducingChains, LyingNodeChains, MockResponse, NodeBehaviour, respond};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
@@ -11,8 +11,8 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 const MAX_REQUEST_BYTES: u64 = 2 << 20;
 
 /// Serves connections until the process exits.
-pub fn serve(listener: &TcpListener, world: ServedChains) {
-    let world = Arc::new(Mutex::new(GrowingTestChains::new(world)));
+pub fn serve(listener: &TcpListener, world: LyingNodeChains) {
+    let world = Arc::new(Mutex::new(BlockProducingChains::new(world)));
     for stream in listener.incoming().filter_map(Result::ok) {
         let world = Arc::clone(&world);
         thread::spawn(move || {
@@ -27,7 +27,7 @@ pub fn now_ms() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |time| time.as_millis() as u64)
 }
 
-fn handle_connection(mut stream: TcpStream, world: &Mutex<GrowingTestChains>) -> std::io::Result<()> {
+fn handle_connection(mut stream: TcpStream, world: &Mutex<BlockProducingChains>) -> std::io::Result<()> {
     stream.set_read_timeout(Some(Duration::from_secs(10)))?;
     let mut reader = BufReader::new(stream.try_clone()?.take(MAX_REQUEST_BYTES));
     let mut first = String::new();

@@ -13,11 +13,11 @@ mod world;
 
 pub use behaviour::NodeBehaviour;
 pub use http::{now_ms, serve};
-pub use live_world::GrowingTestChains;
+pub use live_world::BlockProducingChains;
 pub use outcomes::{
     AMBIGUOUS_SCANS, AmbiguousScan, CACHED_PROOF_CASES, EXPECTED_VERDICTS, OUTCOMES, VerdictCase, describe, settle,
     verify_scan,
 };
 pub use recall::RecallOrder;
 pub use responses::{MockResponse, respond};
-pub use world::{ChainSnapshot, ServedChains};
+pub use world::{ChainSnapshot, LyingNodeChains};

@@ -1,7 +1,7 @@
 //! The verdicts expected from the honest node and from each lying one, shared by the tests in every language.
 
 use super::{
-    NodeBehaviour, ServedChains, respond,
+    LyingNodeChains, NodeBehaviour, respond,
     world::{SELLERS, pallet_serials},
 };
 use crate::{
@@ -157,7 +157,7 @@ pub const EXPECTED_VERDICTS: [(NodeBehaviour, Option<&str>, &str); NodeBehaviour
 ];
 
 /// Describes the nodes, the anchor and all test cases as JSON.
-pub fn describe(world: &ServedChains, base: &str, now_ms: u64) -> Value {
+pub fn describe(world: &LyingNodeChains, base: &str, now_ms: u64) -> Value {
     let node = |behaviour: NodeBehaviour| (behaviour.name().to_owned(), json!(format!("{base}/{}/", behaviour.name())));
     let honest = OUTCOMES.iter().map(|outcome| {
         let verdict = verify_scan(world, NodeBehaviour::Honest, &outcome.scan(), outcome.purpose, now_ms);
@@ -212,7 +212,13 @@ pub fn describe(world: &ServedChains, base: &str, now_ms: u64) -> Value {
 
 /// Requests a single-pack proof for `scan` from the node with the given behaviour, and verifies it with a client that
 /// knows only the anchor.
-pub fn verify_scan(world: &ServedChains, behaviour: NodeBehaviour, scan: &str, purpose: &str, now_ms: u64) -> Verdict {
+pub fn verify_scan(
+    world: &LyingNodeChains,
+    behaviour: NodeBehaviour,
+    scan: &str,
+    purpose: &str,
+    now_ms: u64,
+) -> Verdict {
     let code: String = scan.bytes().map(|byte| format!("%{byte:02x}")).collect();
     let proof = respond(world, behaviour, "v1/proofs", &format!("code={code}&have=0"), &[]).body;
     client(world).verify(scan, &proof, now_ms, &online(purpose)).expect("a known purpose")
@@ -220,13 +226,13 @@ pub fn verify_scan(world: &ServedChains, behaviour: NodeBehaviour, scan: &str, p
 
 /// Resolves an ambiguous scan. Requests a proof for all interpretations of the scan from the honest node, and verifies
 /// it with a client that knows only the anchor.
-pub fn settle(world: &ServedChains, scan: &str, now_ms: u64) -> Settled {
+pub fn settle(world: &LyingNodeChains, scan: &str, now_ms: u64) -> Settled {
     let body = json!({ "codes": scan_codes(scan), "have": 0 }).to_string();
     let proof = respond(world, NodeBehaviour::Honest, "v1/proofs", "", body.as_bytes()).body;
     client(world).settle(scan, &proof, now_ms, &online("buyer")).expect("a known purpose")
 }
 
-fn client(world: &ServedChains) -> Client {
+fn client(world: &LyingNodeChains) -> Client {
     Client::new(&world.anchor.to_bytes()).expect("the anchor was made here")
 }
 

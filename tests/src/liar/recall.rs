@@ -7,11 +7,11 @@ use crate::{
 };
 use medproof_core::{
     encoding::{Message, WireFormat},
-    event::{Event, EventHead, EventKind, MemberRole, body_hash},
+    event::{Event, EventHeader, EventKind, MemberRole, body_hash},
     identity::{Day, Lot, MemberId, ProductCode},
     info::MemberInfo,
     keys::Signature,
-    log::{LeafIndex, MemoryLog},
+    log::{InMemoryLog, LeafIndex},
     notice::RecallNotice,
     proof::LookupKey,
     prove::prove,
@@ -35,7 +35,7 @@ impl RecallOrder {
     pub fn append(ledger: &mut Ledger, member: MemberId, (product, lot): (ProductCode, Lot), day: Day) -> Self {
         let body = [&[0; 33][..], &product.to_wire(), &lot.to_wire(), &[1, 3, 2]].concat();
         let mut rng = Rng(u64::from(day.0));
-        let head = EventHead {
+        let head = EventHeader {
             chain_id: ledger.chain_id,
             member,
             kind: RECALLS_LOT,
@@ -68,7 +68,7 @@ impl RecallOrder {
     pub fn notice(
         &self,
         ledger: &Ledger,
-        log: &MemoryLog,
+        log: &InMemoryLog,
         block: &CertifiedHeader,
         sender: MemberInfo,
     ) -> Option<RecallNotice> {

@@ -2,7 +2,7 @@
 
 use super::{
     behaviour::NodeBehaviour,
-    world::{ChainSnapshot, PRODUCTS, SELLERS, ServedChains, flipped, info},
+    world::{ChainSnapshot, LyingNodeChains, PRODUCTS, SELLERS, flipped, info},
 };
 use crate::{
     ledger::{CertifiedHeader, Ledger},
@@ -38,7 +38,13 @@ const BUCKET_LEAVES: usize = 1_024;
 const KIND_LOT: u8 = 1;
 
 /// Builds the response to a request. `path` excludes the behaviour prefix.
-pub fn respond(world: &ServedChains, behaviour: NodeBehaviour, path: &str, query: &str, body: &[u8]) -> MockResponse {
+pub fn respond(
+    world: &LyingNodeChains,
+    behaviour: NodeBehaviour,
+    path: &str,
+    query: &str,
+    body: &[u8],
+) -> MockResponse {
     match behaviour {
         NodeBehaviour::Error => MockResponse::problem(500, "node.failed", json!({})),
         NodeBehaviour::FalseAlarm => MockResponse::problem(409, "trust.fork", json!({})),
@@ -73,7 +79,7 @@ pub fn respond(world: &ServedChains, behaviour: NodeBehaviour, path: &str, query
 }
 
 struct ScriptedNode<'a> {
-    world: &'a ServedChains,
+    world: &'a LyingNodeChains,
     behaviour: NodeBehaviour,
 }
 

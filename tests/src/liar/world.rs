@@ -25,7 +25,7 @@ pub struct ChainSnapshot {
 
 /// The honest chain and the outdated, foreign, forked and tampered chains that the lying node serves.
 #[derive(Clone, Debug)]
-pub struct ServedChains {
+pub struct LyingNodeChains {
     /// The client's trust anchor, three days old.
     pub anchor: Anchor,
     pub now: ChainSnapshot,
@@ -94,7 +94,7 @@ const HEARTBEAT_MS: u64 = 20_000;
 
 const DAY_MS: u64 = 86_400_000;
 
-impl ServedChains {
+impl LyingNodeChains {
     /// Creates the chains. The newest block of the honest chain is a few seconds older than `now_ms`.
     pub fn new(now_ms: u64) -> Self {
         let mut ledger = Ledger::new("MedProof lying node", TestValidators::new("liar", &[1; 4]));

@@ -1,6 +1,6 @@
 //! Generates seeded random state tree leaves of every type.
 
-use super::{GenerateFromSeed, WireType};
+use super::{GenerateFromSeed, WireFormatCase};
 use crate::rng::Rng;
 use medproof_core::{
     event::MemberRole,
@@ -15,7 +15,7 @@ use medproof_core::{
 };
 
 /// The leaf types of the state tree, ordered by type number starting at 1.
-pub const LEAVES: [WireType; 16] = [
+pub const LEAVES: [WireFormatCase; 16] = [
     leaf::<1>("leaf-product"),
     leaf::<2>("leaf-product-alias"),
     leaf::<3>("leaf-lot"),
@@ -34,8 +34,8 @@ pub const LEAVES: [WireType; 16] = [
     leaf::<16>("leaf-counter"),
 ];
 
-const fn leaf<const TYPE: u8>(name: &'static str) -> WireType {
-    WireType {
+const fn leaf<const TYPE: u8>(name: &'static str) -> WireFormatCase {
+    WireFormatCase {
         name,
         seeded: |rng| of_type(TYPE, rng).to_value(),
         decode: |bytes| Leaf::from_value(bytes).is_ok(),

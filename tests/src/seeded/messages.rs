@@ -1,7 +1,7 @@
 //! Generates seeded random messages of every type. Fields that the decoder validates get valid values, and all other
 //! fields are arbitrary.
 
-use super::{GenerateFromSeed, WireType, parts::CSET82};
+use super::{GenerateFromSeed, WireFormatCase, parts::CSET82};
 use crate::{
     ledger::{Ledger, TestValidators},
     rng::Rng,
@@ -15,10 +15,10 @@ use medproof_core::{
     client::{Client, ConsistencyProof, Update},
     disclosure::{DisclosedRecordField, Disclosure},
     encoding::Message,
-    event::{Event, EventHead, body_hash},
+    event::{Event, EventHeader, body_hash},
     fork::ForkEvidence,
     genesis::Genesis,
-    handover::HandOver,
+    handover::ValidatorSetChange,
     header::{Header, HeaderFields, UnixMillis},
     info::{MemberInfo, ProductInfo},
     log::{LeafIndex, TreeSize},
@@ -27,30 +27,30 @@ use medproof_core::{
     scan::{ParseMode as Reading, parse},
     state::{Prefix, StateProof},
     validators::ValidatorSet,
-    verdict::{Policy, ProofSourceMode, Purpose},
+    verdict::{Policy, ProofOrigin, Purpose},
 };
 
 /// The top-level message types. Each starts with the magic bytes, the message type, the format version and the
 /// cryptographic suite.
-pub const MESSAGES: [WireType; 15] = [
-    WireType::message::<Genesis>("genesis"),
+pub const MESSAGES: [WireFormatCase; 15] = [
+    WireFormatCase::message::<Genesis>("genesis"),
     HEADER,
-    WireType::message::<Anchor>("anchor"),
-    WireType::message::<Update>("update"),
-    WireType::message::<Proof>("proof"),
-    WireType::message::<QrProof>("qr-proof"),
-    WireType::message::<ForkEvidence>("fork"),
-    WireType::message::<Disclosure>("disclosure"),
-    WireType::message::<Event>("event"),
-    WireType::message::<ProductInfo>("product-info"),
-    WireType::message::<Client>("memory"),
-    WireType::message::<Bucket>("bucket"),
-    WireType::message::<Bundle>("bundle"),
-    WireType::message::<RecallNotice>("notice"),
-    WireType::message::<MemberInfo>("member-info"),
+    WireFormatCase::message::<Anchor>("anchor"),
+    WireFormatCase::message::<Update>("update"),
+    WireFormatCase::message::<Proof>("proof"),
+    WireFormatCase::message::<QrProof>("qr-proof"),
+    WireFormatCase::message::<ForkEvidence>("fork"),
+    WireFormatCase::message::<Disclosure>("disclosure"),
+    WireFormatCase::message::<Event>("event"),
+    WireFormatCase::message::<ProductInfo>("product-info"),
+    WireFormatCase::message::<Client>("memory"),
+    WireFormatCase::message::<Bucket>("bucket"),
+    WireFormatCase::message::<Bundle>("bundle"),
+    WireFormatCase::message::<RecallNotice>("notice"),
+    WireFormatCase::message::<MemberInfo>("member-info"),
 ];
 
-const HEADER: WireType = WireType {
+const HEADER: WireFormatCase = WireFormatCase {
     name: "header",
     seeded: |rng| Header::seeded(rng).raw().to_vec(),
     decode: |bytes| Header::from_bytes(bytes).is_ok(),
@@ -84,7 +84,7 @@ impl GenerateFromSeed for Update {
             proof: GenerateFromSeed::seeded(rng),
         };
         Self {
-            hand_overs: rng.list(0, 2, HandOver::seeded),
+            hand_overs: rng.list(0, 2, ValidatorSetChange::seeded),
             header: GenerateFromSeed::seeded(rng),
             certificate: GenerateFromSeed::seeded(rng),
             consistency: rng.maybe(consistency),
@@ -97,7 +97,7 @@ impl GenerateFromSeed for Proof {
         let mut keys = rng.list(1, 20, LookupKey::seeded);
         keys.sort();
         keys.dedup();
-        let hand_overs = rng.list(0, 2, HandOver::seeded);
+        let hand_overs = rng.list(0, 2, ValidatorSetChange::seeded);
         let (header, certificate) = (GenerateFromSeed::seeded(rng), GenerateFromSeed::seeded(rng));
         // A valid proof has at most 16 terminal nodes per key, so pick a state proof within that limit.
         let mut states = std::iter::repeat_with(|| StateProof::seeded(rng));
@@ -164,7 +164,7 @@ impl GenerateFromSeed for Disclosure {
 impl GenerateFromSeed for Event {
     fn seeded(rng: &mut Rng) -> Self {
         let body = rng.list(0, 400, |rng| rng.number::<u8>());
-        let head = EventHead { body_hash: body_hash(&body), ..GenerateFromSeed::seeded(rng) };
+        let head = EventHeader { body_hash: body_hash(&body), ..GenerateFromSeed::seeded(rng) };
         Self::new(head, body, GenerateFromSeed::seeded(rng)).expect("the body belongs to the head")
     }
 }
@@ -203,7 +203,7 @@ impl GenerateFromSeed for Bucket {
         Self {
             product: GenerateFromSeed::seeded(rng),
             prefix: Prefix::new(&GenerateFromSeed::seeded(rng), bits),
-            hand_overs: rng.list(0, 2, HandOver::seeded),
+            hand_overs: rng.list(0, 2, ValidatorSetChange::seeded),
             header: GenerateFromSeed::seeded(rng),
             certificate: GenerateFromSeed::seeded(rng),
             state: GenerateFromSeed::seeded(rng),
@@ -265,7 +265,7 @@ impl GenerateFromSeed for Client {
 
 fn verify_with(client: &mut Client, scan: &str, proof: &Proof) {
     let now = UnixMillis(proof.header().time().0 + 1);
-    let policy = Policy::new(Purpose::Dispenser, ProofSourceMode::Online);
+    let policy = Policy::new(Purpose::Dispenser, ProofOrigin::Online);
     client.verify(&parse(scan, Reading::Tolerant), &proof.to_bytes(), now, &policy);
 }
 

@@ -21,7 +21,7 @@ pub trait GenerateFromSeed: Sized {
 
 /// A wire format with its generator and decoder.
 #[derive(Clone, Copy, Debug)]
-pub struct WireType {
+pub struct WireFormatCase {
     /// The name used in the shared vectors.
     pub name: &'static str,
     /// Generates a valid encoding.
@@ -32,7 +32,7 @@ pub struct WireType {
     pub reencode: fn(&[u8]) -> Option<Vec<u8>>,
 }
 
-impl WireType {
+impl WireFormatCase {
     const fn message<T: Message + GenerateFromSeed>(name: &'static str) -> Self {
         Self {
             name,
@@ -61,12 +61,12 @@ impl WireType {
 }
 
 /// Returns every wire type: messages, leaves and their parts.
-pub fn all() -> impl Iterator<Item = WireType> {
+pub fn all() -> impl Iterator<Item = WireFormatCase> {
     MESSAGES.into_iter().chain(LEAVES).chain(PARTS)
 }
 
 /// Returns the wire type with the given name.
-pub fn named(name: &str) -> WireType {
+pub fn named(name: &str) -> WireFormatCase {
     all().find(|known| known.name == name).unwrap_or_else(|| panic!("there is no wire type `{name}`"))
 }
 

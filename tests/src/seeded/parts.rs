@@ -1,12 +1,12 @@
 //! Seeded message parts: identities, keys, hashes and proofs.
 
-use super::{GenerateFromSeed, WireType};
+use super::{GenerateFromSeed, WireFormatCase};
 use crate::{rng::Rng, stock};
 use medproof_core::{
     certificate::{Certificate, SignerSet},
-    custody::{CustodyChain, CustodyHead, CustodyStep},
-    event::{EventHead, EventKind, LogEntry, MemberRole},
-    handover::HandOver,
+    custody::{CustodyChain, CustodyChainHead, CustodyStep},
+    event::{EventHeader, EventKind, LogEntry, MemberRole},
+    handover::ValidatorSetChange,
     hash::Digest,
     header::{Header, HeaderFields, Height, UnixMillis},
     identity::{Day, Lot, MemberId, PackId, ProductCode, ProductCodeScheme, Serial, Sscc},
@@ -14,37 +14,37 @@ use medproof_core::{
     leaf::{LotRef, PackLocation, ParentUnitId, UnitLocation},
     log::{LogHash, LogProof, TreeSize},
     proof::LookupKey,
-    state::{BucketProof, MemoryTree, NodeHash, Path, Prefix, StateProof},
+    state::{BucketProof, InMemoryTree, NodeHash, Path, Prefix, StateProof},
     validators::{Validator, ValidatorSet},
 };
 
 /// The parts that make up messages and leaves.
-pub const PARTS: [WireType; 25] = [
-    WireType::part::<Digest>("digest"),
-    WireType::part::<PublicKey>("public-key"),
-    WireType::part::<Signature>("signature"),
-    WireType::part::<ProductCode>("product-code"),
-    WireType::part::<Serial>("serial"),
-    WireType::part::<Lot>("lot-number"),
-    WireType::part::<PackId>("pack-id"),
-    WireType::part::<Sscc>("sscc"),
-    WireType::part::<ParentUnitId>("parent"),
-    WireType::part::<PackLocation>("place"),
-    WireType::part::<UnitLocation>("unit-place"),
-    WireType::part::<LotRef>("lot-reference"),
-    WireType::part::<LookupKey>("key"),
-    WireType::part::<Path>("path"),
-    WireType::part::<Prefix>("prefix"),
-    WireType::part::<LogHash>("log-hash"),
-    WireType::part::<LogProof>("log-proof"),
-    WireType::part::<StateProof>("state-proof"),
-    WireType::part::<BucketProof>("bucket-proof"),
-    WireType::part::<ValidatorSet>("validator-set"),
-    WireType::part::<Certificate>("certificate"),
-    WireType::part::<HandOver>("hand-over"),
-    WireType::part::<EventHead>("event-head"),
-    WireType::part::<LogEntry>("log-entry"),
-    WireType::part::<CustodyChain>("custody-chain"),
+pub const PARTS: [WireFormatCase; 25] = [
+    WireFormatCase::part::<Digest>("digest"),
+    WireFormatCase::part::<PublicKey>("public-key"),
+    WireFormatCase::part::<Signature>("signature"),
+    WireFormatCase::part::<ProductCode>("product-code"),
+    WireFormatCase::part::<Serial>("serial"),
+    WireFormatCase::part::<Lot>("lot-number"),
+    WireFormatCase::part::<PackId>("pack-id"),
+    WireFormatCase::part::<Sscc>("sscc"),
+    WireFormatCase::part::<ParentUnitId>("parent"),
+    WireFormatCase::part::<PackLocation>("place"),
+    WireFormatCase::part::<UnitLocation>("unit-place"),
+    WireFormatCase::part::<LotRef>("lot-reference"),
+    WireFormatCase::part::<LookupKey>("key"),
+    WireFormatCase::part::<Path>("path"),
+    WireFormatCase::part::<Prefix>("prefix"),
+    WireFormatCase::part::<LogHash>("log-hash"),
+    WireFormatCase::part::<LogProof>("log-proof"),
+    WireFormatCase::part::<StateProof>("state-proof"),
+    WireFormatCase::part::<BucketProof>("bucket-proof"),
+    WireFormatCase::part::<ValidatorSet>("validator-set"),
+    WireFormatCase::part::<Certificate>("certificate"),
+    WireFormatCase::part::<ValidatorSetChange>("hand-over"),
+    WireFormatCase::part::<EventHeader>("event-head"),
+    WireFormatCase::part::<LogEntry>("log-entry"),
+    WireFormatCase::part::<CustodyChain>("custody-chain"),
 ];
 
 const DIGITS: &str = "0123456789";
@@ -187,8 +187,8 @@ impl GenerateFromSeed for LogProof {
 
 /// Builds a random tree and returns it with paths to query. Some paths are in the tree, and others are absent but close
 /// to a path that is.
-fn tree(rng: &mut Rng) -> (MemoryTree, Vec<Path>) {
-    let mut tree = MemoryTree::new();
+fn tree(rng: &mut Rng) -> (InMemoryTree, Vec<Path>) {
+    let mut tree = InMemoryTree::new();
     let leaves = rng.list(0, 40, |rng| (Path::seeded(rng), rng.one_of(&[1, 2, 30])));
     let mut queried = vec![Path::seeded(rng)];
     for (path, len_bytes) in leaves {
@@ -274,7 +274,7 @@ impl GenerateFromSeed for Header {
     }
 }
 
-impl GenerateFromSeed for HandOver {
+impl GenerateFromSeed for ValidatorSetChange {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
             header: GenerateFromSeed::seeded(rng),
@@ -284,7 +284,7 @@ impl GenerateFromSeed for HandOver {
     }
 }
 
-impl GenerateFromSeed for EventHead {
+impl GenerateFromSeed for EventHeader {
     fn seeded(rng: &mut Rng) -> Self {
         Self {
             chain_id: GenerateFromSeed::seeded(rng),
@@ -320,7 +320,7 @@ impl GenerateFromSeed for CustodyChain {
             if rng.flag() {
                 return CustodyStep::Own(GenerateFromSeed::seeded(rng));
             }
-            let unit = CustodyHead { events: rng.number(), hash: GenerateFromSeed::seeded(rng) };
+            let unit = CustodyChainHead { events: rng.number(), hash: GenerateFromSeed::seeded(rng) };
             CustodyStep::Unit(GenerateFromSeed::seeded(rng), unit, GenerateFromSeed::seeded(rng))
         }))
     }

@@ -21,7 +21,7 @@ struct UpdateFixture {
     ledger: Ledger,
     anchor: Vec<u8>,
     first: CertifiedHeader,
-    hand_overs: Vec<medproof_core::handover::HandOver>,
+    hand_overs: Vec<medproof_core::handover::ValidatorSetChange>,
     sets: Vec<TestValidators>,
     last: CertifiedHeader,
 }

@@ -9,7 +9,7 @@ use crate::{
 use medproof_core::{
     anchor::Anchor,
     bundle::Bundle,
-    custody::{CustodyChain, CustodyHead, CustodyStep},
+    custody::{CustodyChain, CustodyChainHead, CustodyStep},
     encoding::Message,
     event::{EventKind, LogEntry, MemberRole},
     hash::sha256,
@@ -321,13 +321,13 @@ impl CustodyLedgerFixture {
             (2, State::InTransit, held, 1),
             (3, State::Active, UnitLocation::Dissolved(holder), 2),
         ] {
-            let CustodyHead { events, hash } = self.chain(&self.ledger.paths().unit(parent(n, 1))).replay();
+            let CustodyChainHead { events, hash } = self.chain(&self.ledger.paths().unit(parent(n, 1))).replay();
             let leaf = unit(children, place);
             let leaf = medproof_core::leaf::LogisticUnitLeaf { state: state.into(), events, custody: hash, ..leaf };
             self.ledger.put_unit(n, 1, leaf);
         }
         for serial in serials {
-            let CustodyHead { events, hash } = self.chain(&self.ledger.paths().pack(&pack_id(1, serial))).replay();
+            let CustodyChainHead { events, hash } = self.chain(&self.ledger.paths().pack(&pack_id(1, serial))).replay();
             let inside = |parent: ParentUnitId| (PackLocation::Inside(parent), State::Active);
             let (place, state) = match *serial {
                 "DEEP" => inside(parent(1, 1)),

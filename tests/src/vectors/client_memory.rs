@@ -10,10 +10,10 @@ use medproof_core::{
     anchor::Anchor,
     client::{Client, Update},
     encoding::Message,
-    handover::HandOver,
+    handover::ValidatorSetChange,
     header::{Header, HeaderFields, Height, UnixMillis},
     scan::{ParseMode as Reading, parse},
-    verdict::{Policy, ProofSourceMode, Purpose},
+    verdict::{Policy, ProofOrigin, Purpose},
 };
 use serde_json::Value;
 
@@ -24,8 +24,8 @@ pub(super) struct ClientStateFixture {
     pub(super) anchor: Anchor,
     sets: Vec<TestValidators>,
     before: CertifiedHeader,
-    first: HandOver,
-    second: HandOver,
+    first: ValidatorSetChange,
+    second: ValidatorSetChange,
     last: CertifiedHeader,
     scan: String,
 }
@@ -50,7 +50,7 @@ impl ClientStateFixture {
         self.last.header.time().0 + 1_000
     }
 
-    pub(super) fn hand_overs(&self) -> Vec<HandOver> {
+    pub(super) fn hand_overs(&self) -> Vec<ValidatorSetChange> {
         vec![self.first.clone(), self.second.clone()]
     }
 
@@ -84,7 +84,7 @@ impl ClientStateFixture {
         CertifiedHeader { certificate: self.sets[set_index].certify(&header, &[0, 1, 2]), header }
     }
 
-    fn proof(&self, hand_overs: Vec<HandOver>, block: &CertifiedHeader) -> Vec<u8> {
+    fn proof(&self, hand_overs: Vec<ValidatorSetChange>, block: &CertifiedHeader) -> Vec<u8> {
         self.ledger.prove_after(hand_overs, block, &[&self.scan]).to_bytes()
     }
 
@@ -111,7 +111,7 @@ impl ClientStateFixture {
         let (set_index, from) = if with_evidence { (2, &self.last.header) } else { (0, &self.first.header) };
         let other = self.proof_under(set_index, from, &|fields| fields.rules_version = 7);
         let scan = parse(&self.scan, Reading::Tolerant);
-        client.verify(&scan, &other, UnixMillis(self.now()), &Policy::new(Purpose::Dispenser, ProofSourceMode::Online));
+        client.verify(&scan, &other, UnixMillis(self.now()), &Policy::new(Purpose::Dispenser, ProofOrigin::Online));
         assert_eq!((client.forked_at().is_some(), client.fork().is_some()), (true, with_evidence));
         client.to_bytes()
     }
@@ -128,7 +128,7 @@ pub(super) fn cases() -> Vec<Value> {
 /// Builds cases with hand-overs and headers that the client has already accepted.
 fn repeated(chain: &ClientStateFixture) -> Vec<Value> {
     let case = |name: &str, proof| chain.case(name, proof).with_saved_state(chain.memory());
-    let with_first = |change: &dyn Fn(&mut HandOver)| {
+    let with_first = |change: &dyn Fn(&mut ValidatorSetChange)| {
         let mut first = chain.first.clone();
         change(&mut first);
         chain.proof(vec![first, chain.second.clone()], &chain.last)
@@ -138,7 +138,7 @@ fn repeated(chain: &ClientStateFixture) -> Vec<Value> {
     let unsigned = |header: &Header| c.certify(header, &[0, 1, 2]);
     let active: &[&str] = &["state.active"];
     let anchor = chain.anchor.header();
-    let of_the_anchor = HandOver {
+    let of_the_anchor = ValidatorSetChange {
         header: anchor.clone(),
         certificate: a.certify(anchor, &[0, 1, 2]),
         new_set: chain.anchor.set().clone(),
@@ -156,7 +156,7 @@ fn repeated(chain: &ClientStateFixture) -> Vec<Value> {
         case(
             "header-of-the-past-as-hand-over",
             chain.proof(
-                vec![HandOver {
+                vec![ValidatorSetChange {
                     header: chain.before.header.clone(),
                     certificate: chain.before.certificate.clone(),
                     new_set: a.set.clone(),
@@ -168,7 +168,7 @@ fn repeated(chain: &ClientStateFixture) -> Vec<Value> {
         case(
             "unsigned-header-of-the-past-as-hand-over",
             chain.proof(
-                vec![HandOver {
+                vec![ValidatorSetChange {
                     header: chain.before.header.clone(),
                     certificate: a.certify(&chain.before.header, &[0]),
                     new_set: a.set.clone(),
@@ -204,7 +204,7 @@ fn forks(chain: &ClientStateFixture) -> Vec<Value> {
         fields.rules_version = 7;
         let header = Header::from(&fields);
         let certificate = chain.sets[0].certify(&header, signers);
-        let modified = HandOver { header, certificate, ..chain.first.clone() };
+        let modified = ValidatorSetChange { header, certificate, ..chain.first.clone() };
         chain.proof(vec![modified, chain.second.clone()], &chain.last)
     };
     // The client still knows the newest header, but its list of certified headers is empty.
@@ -264,7 +264,7 @@ fn boundaries(chain: &ClientStateFixture) -> Vec<Value> {
     let active: &[&str] = &["state.active"];
     let none: &dyn Fn(&mut HeaderFields) = &|_| {};
     let anchor = chain.anchor.header();
-    let of_hand_over = |hand_over: &HandOver| CertifiedHeader {
+    let of_hand_over = |hand_over: &ValidatorSetChange| CertifiedHeader {
         header: hand_over.header.clone(),
         certificate: hand_over.certificate.clone(),
     };
@@ -362,7 +362,11 @@ fn boundaries(chain: &ClientStateFixture) -> Vec<Value> {
 }
 
 /// Builds a proof against the header of the first validator set change, from the state at that block.
-fn proof_of_hand_over(chain: &ClientStateFixture, hand_overs: Vec<HandOver>, block: &CertifiedHeader) -> Vec<u8> {
+fn proof_of_hand_over(
+    chain: &ClientStateFixture,
+    hand_overs: Vec<ValidatorSetChange>,
+    block: &CertifiedHeader,
+) -> Vec<u8> {
     let mut ledger = Ledger::new("known", TestValidators::new("known a", &[1; 4]));
     ledger.add_product(1);
     ledger.add_pack(1, "S1");

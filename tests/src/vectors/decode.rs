@@ -13,7 +13,7 @@ use medproof_core::{
     custody::{CustodyChain, CustodyStep},
     disclosure::{self, DisclosedRecordField, Disclosure},
     encoding::{DecodeError, Message, WireFormat},
-    event::{Event, EventHead, EventKind, MemberRole, body_hash},
+    event::{Event, EventHeader, EventKind, MemberRole, body_hash},
     fork::ForkEvidence,
     genesis::Genesis,
     header::{Header, UnixMillis},
@@ -21,7 +21,7 @@ use medproof_core::{
     info::{MemberInfo, ProductInfo},
     keys::{KeyNumber, Signature},
     leaf::StorageLimits,
-    log::{LeafIndex, MemoryLog},
+    log::{InMemoryLog, LeafIndex},
     proof::{Proof, QrProof},
     prove::prove_bucket,
     state::{Path, Prefix},
@@ -286,7 +286,7 @@ fn bundle(event: &Event, proof: Vec<u8>) -> Bundle {
 }
 
 fn record() -> Disclosure {
-    let mut log = MemoryLog::new();
+    let mut log = InMemoryLog::new();
     let leaf = |n: u8| disclosure::field_leaf(&[n; 32], "name", &[n]);
     for n in 0..3 {
         log.append(leaf(n));
@@ -303,7 +303,7 @@ fn record() -> Disclosure {
 
 fn event(ledger: &Ledger) -> Event {
     let body = b"serials and particulars".to_vec();
-    let head = EventHead {
+    let head = EventHeader {
         chain_id: ledger.chain_id,
         member: MemberId(2),
         key_number: KeyNumber(1),

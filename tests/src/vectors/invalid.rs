@@ -215,7 +215,7 @@ fn hand_overs() -> Vec<Value> {
     };
     let (first, second) = (&first, &second);
     let both = || vec![first.clone(), second.clone()];
-    let modified = |change: &dyn Fn(&mut medproof_core::handover::HandOver)| {
+    let modified = |change: &dyn Fn(&mut medproof_core::handover::ValidatorSetChange)| {
         let mut modified = first.clone();
         change(&mut modified);
         proof(vec![modified, second.clone()])

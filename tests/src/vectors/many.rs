@@ -14,7 +14,7 @@ use medproof_core::{
     header::UnixMillis,
     identity::{MemberId, PackId, ProductCode, ProductCodeScheme, Serial},
     leaf::{self, Leaf, PatientRecordLeaf, UnitLocation},
-    log::{LeafIndex, MemoryLog},
+    log::{InMemoryLog, LeafIndex},
     proof::LookupKey,
     prove::{prove, prove_bucket},
     state::{BucketProof, Path, Prefix},
@@ -112,7 +112,7 @@ pub(super) fn disclosure_cases() -> Vec<Value> {
     let values = ["2026-01-03", "30 tablets", "乙型肝炎", "ward 4", "PRN"];
     let salts: Vec<[u8; 32]> = values.iter().map(|_| rng.bytes32()).collect();
     let name = |index: usize| format!("MedicationDispense.field{index}");
-    let mut log = MemoryLog::new();
+    let mut log = InMemoryLog::new();
     for (index, (value, salt)) in values.iter().zip(&salts).enumerate() {
         log.append(disclosure::field_leaf(salt, &name(index), value.as_bytes()));
     }

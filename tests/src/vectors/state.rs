@@ -12,7 +12,7 @@ use medproof_core::{
     identity::{PackId, ProductCode, ProductCodeScheme, Serial},
     leaf::{Leaf, Product, State},
     proof::{Proof, QrProof},
-    state::{NodeHash, Path, StateProof, TerminalContents, ValueHash},
+    state::{NodeHash, Path, StateProof, TerminalNodeContents, ValueHash},
 };
 use serde_json::Value;
 
@@ -105,12 +105,12 @@ fn parts(state: &StateProof) -> (Vec<Vec<u8>>, Vec<u8>) {
         .map(|end| {
             let prefix = &end.path.as_bytes()[..usize::from(end.depth_bits).div_ceil(8)];
             match end.terminal {
-                TerminalContents::Nothing => [&[0, end.depth_bits], prefix].concat(),
-                TerminalContents::Leaf(value) => {
+                TerminalNodeContents::Nothing => [&[0, end.depth_bits], prefix].concat(),
+                TerminalNodeContents::Leaf(value) => {
                     let len = (value.len() as u16).to_be_bytes();
                     [&[1, end.depth_bits], end.path.as_bytes().as_slice(), &len, value].concat()
                 }
-                TerminalContents::Other(hash) => other(end.depth_bits, &end.path, &hash),
+                TerminalNodeContents::Other(hash) => other(end.depth_bits, &end.path, &hash),
                 _ => panic!("no subtree is expected"),
             }
         })
@@ -136,7 +136,7 @@ fn hidden(fixture: &StateProofFixture) -> Vec<Value> {
     let (ends, tail) = parts(proof.state());
     let mut cases = Vec::new();
     for (index, end) in proof.state().ends().enumerate() {
-        let TerminalContents::Leaf(value) = end.terminal else { panic!("every path is present") };
+        let TerminalNodeContents::Leaf(value) = end.terminal else { panic!("every path is present") };
         let mut modified = ends.clone();
         modified[index] = other(end.depth_bits, &end.path, &ValueHash::of(value));
         let state = StateProof::from_wire(&joined(&modified, &tail)).expect("well-formed");
@@ -189,9 +189,9 @@ fn compact(fixture: &StateProofFixture) -> Vec<Value> {
             .state()
             .ends()
             .map(|end| match end.terminal {
-                TerminalContents::Leaf(_) => (end.depth_bits, Vec::new()),
-                TerminalContents::Nothing => (end.depth_bits, vec![0]),
-                TerminalContents::Other(hash) => {
+                TerminalNodeContents::Leaf(_) => (end.depth_bits, Vec::new()),
+                TerminalNodeContents::Nothing => (end.depth_bits, vec![0]),
+                TerminalNodeContents::Other(hash) => {
                     (end.depth_bits, [&[2], end.path.as_bytes().as_slice(), hash.as_bytes()].concat())
                 }
                 _ => panic!("no subtree is expected"),

@@ -20,7 +20,7 @@ use medproof_core::{
     },
     proof::QrProof,
     scan::{ParseMode as Reading, parse},
-    verdict::{Policy, ProofSourceMode, Purpose},
+    verdict::{Policy, ProofOrigin, Purpose},
 };
 use serde_json::Value;
 
@@ -538,7 +538,7 @@ fn client_memory_cases() -> Vec<Value> {
         &parse(&scan, Reading::Tolerant),
         &new_proof.to_bytes(),
         UnixMillis(now),
-        &Policy::new(Purpose::Dispenser, ProofSourceMode::Online),
+        &Policy::new(Purpose::Dispenser, ProofOrigin::Online),
     );
     let memory = client.to_bytes();
     let later = ledger.seal(86_400_000);

@@ -14,8 +14,8 @@ use medproof_core::{
     proof::{LookupKey, Proof, QrProof},
     prove::required_paths,
     scan::{ParseMode as Reading, Scan, parse},
-    state::{MemoryTree, Path},
-    verdict::{Overall, Policy, ProofSourceMode, Purpose, TrustStatus, Verdict},
+    state::{InMemoryTree, Path},
+    verdict::{Overall, Policy, ProofOrigin, Purpose, TrustStatus, Verdict},
 };
 use medproof_tests::ledger::{CertifiedHeader, Ledger, TestValidators, parse_unambiguous};
 
@@ -81,7 +81,7 @@ impl ChainFixture {
 }
 
 /// Works like [`ChainFixture::prove_paths`], for any tree and block.
-pub(crate) fn prove_paths(tree: &MemoryTree, block: &CertifiedHeader, text: &str, paths: &[Path]) -> Proof {
+pub(crate) fn prove_paths(tree: &InMemoryTree, block: &CertifiedHeader, text: &str, paths: &[Path]) -> Proof {
     let state = tree.prove(paths).expect("some paths");
     Proof::new(keys(text), Vec::new(), block.header.clone(), block.certificate.clone(), state).expect("sorted keys")
 }
@@ -102,7 +102,7 @@ pub(crate) fn scan(text: &str) -> Scan {
 }
 
 pub(crate) const fn policy(purpose: Purpose) -> Policy {
-    Policy::new(purpose, ProofSourceMode::Online)
+    Policy::new(purpose, ProofOrigin::Online)
 }
 
 /// Returns the header's time plus `ms` milliseconds.

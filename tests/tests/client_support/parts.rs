@@ -4,7 +4,7 @@ use medproof_core::{
     certificate::SignerSet,
     encoding::{Reader, WireFormat},
     proof::LookupKey,
-    state::{NodeHash, Path, StateProof, TerminalContents, ValueHash},
+    state::{NodeHash, Path, StateProof, TerminalNodeContents, ValueHash},
 };
 
 /// A terminal node of a state proof: the node at which a proved path ends.
@@ -12,12 +12,12 @@ use medproof_core::{
 pub(crate) struct TerminalNode {
     pub(crate) path: Path,
     pub(crate) depth: u8,
-    pub(crate) content: TerminalContent,
+    pub(crate) content: TerminalNodeContent,
 }
 
 /// The content of a terminal node: nothing, a leaf's value, or only the hash of a leaf's value.
 #[derive(Clone, Debug)]
-pub(crate) enum TerminalContent {
+pub(crate) enum TerminalNodeContent {
     Nothing,
     Leaf(Vec<u8>),
     Other([u8; 32]),
@@ -37,9 +37,9 @@ impl StateProofParts {
             path: end.path,
             depth: end.depth_bits,
             content: match end.terminal {
-                TerminalContents::Nothing => TerminalContent::Nothing,
-                TerminalContents::Leaf(value) => TerminalContent::Leaf(value.to_vec()),
-                TerminalContents::Other(hash) => TerminalContent::Other(*hash.as_bytes()),
+                TerminalNodeContents::Nothing => TerminalNodeContent::Nothing,
+                TerminalNodeContents::Leaf(value) => TerminalNodeContent::Leaf(value.to_vec()),
+                TerminalNodeContents::Other(hash) => TerminalNodeContent::Other(*hash.as_bytes()),
                 _ => unreachable!("no subtree in a state proof"),
             },
         };
@@ -70,9 +70,9 @@ impl StateProofParts {
     /// whose sibling is the leaf.
     pub(crate) fn forge_last(&mut self) {
         let end = self.ends.last_mut().expect("an end");
-        let TerminalContent::Leaf(value) = &end.content else { panic!("the last end is no leaf") };
+        let TerminalNodeContent::Leaf(value) = &end.content else { panic!("the last end is no leaf") };
         let leaf = NodeHash::leaf(&end.path, &ValueHash::of(value));
-        *end = TerminalNode { path: end.path, depth: end.depth + 1, content: TerminalContent::Nothing };
+        *end = TerminalNode { path: end.path, depth: end.depth + 1, content: TerminalNodeContent::Nothing };
         self.bits.push(true);
         self.siblings.push(*leaf.as_bytes());
     }
@@ -88,19 +88,19 @@ fn put_ends(ends: &[TerminalNode]) -> Vec<u8> {
     for TerminalNode { path, depth, content } in ends {
         out.extend_from_slice(&[content.kind(), *depth]);
         match content {
-            TerminalContent::Nothing => {
+            TerminalNodeContent::Nothing => {
                 let mut prefix = path.as_bytes()[..usize::from(depth.div_ceil(8))].to_vec();
                 if let (Some(last), 1..) = (prefix.last_mut(), depth % 8) {
                     *last &= 0xff << (8 - depth % 8);
                 }
                 out.extend_from_slice(&prefix);
             }
-            TerminalContent::Leaf(value) => {
+            TerminalNodeContent::Leaf(value) => {
                 out.extend_from_slice(path.as_bytes());
                 out.extend_from_slice(&(value.len() as u16).to_be_bytes());
                 out.extend_from_slice(value);
             }
-            TerminalContent::Other(hash) => {
+            TerminalNodeContent::Other(hash) => {
                 out.extend_from_slice(path.as_bytes());
                 out.extend_from_slice(hash);
             }
@@ -109,7 +109,7 @@ fn put_ends(ends: &[TerminalNode]) -> Vec<u8> {
     out
 }
 
-impl TerminalContent {
+impl TerminalNodeContent {
     const fn kind(&self) -> u8 {
         match self {
             Self::Nothing => 0,

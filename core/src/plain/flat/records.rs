@@ -4,7 +4,7 @@
 
 use super::fields::ResponseWriter;
 use crate::{
-    client::{BundleVerification, MultiScanVerdicts, UnitScanCoverage},
+    client::{BundleVerification, MultiScanVerdicts, UnitScanCount},
     event::LogEntry,
     info::{MemberInfo, ProductInfo},
     leaf::StateCode,
@@ -15,11 +15,11 @@ use crate::{
 use alloc::{string::String, vec::Vec};
 
 /// A value that can be written to a response.
-pub(super) trait WriteResponse {
+pub(super) trait ResponseValue {
     fn put(&self, response: &mut ResponseWriter);
 }
 
-impl<T: WriteResponse> WriteResponse for Option<T> {
+impl<T: ResponseValue> ResponseValue for Option<T> {
     fn put(&self, response: &mut ResponseWriter) {
         self.is_some().put(response);
         if let Some(value) = self {
@@ -28,75 +28,75 @@ impl<T: WriteResponse> WriteResponse for Option<T> {
     }
 }
 
-impl<T: WriteResponse> WriteResponse for &[T] {
+impl<T: ResponseValue> ResponseValue for &[T] {
     fn put(&self, response: &mut ResponseWriter) {
         (**self).put(response);
     }
 }
 
-impl<T: WriteResponse> WriteResponse for [T] {
+impl<T: ResponseValue> ResponseValue for [T] {
     fn put(&self, response: &mut ResponseWriter) {
         response.len(self.len());
         self.iter().for_each(|value| value.put(response));
     }
 }
 
-impl WriteResponse for bool {
+impl ResponseValue for bool {
     fn put(&self, response: &mut ResponseWriter) {
         response.byte(u8::from(*self));
     }
 }
 
-impl WriteResponse for u8 {
+impl ResponseValue for u8 {
     fn put(&self, response: &mut ResponseWriter) {
         response.byte(*self);
     }
 }
 
 /// Encoded as 64 bits, like every number wider than a byte.
-impl WriteResponse for i16 {
+impl ResponseValue for i16 {
     fn put(&self, response: &mut ResponseWriter) {
         response.number(i64::from(*self).cast_unsigned());
     }
 }
 
-impl WriteResponse for u16 {
+impl ResponseValue for u16 {
     fn put(&self, response: &mut ResponseWriter) {
         response.number(u64::from(*self));
     }
 }
 
-impl WriteResponse for u32 {
+impl ResponseValue for u32 {
     fn put(&self, response: &mut ResponseWriter) {
         response.number(u64::from(*self));
     }
 }
 
-impl WriteResponse for u64 {
+impl ResponseValue for u64 {
     fn put(&self, response: &mut ResponseWriter) {
         response.number(*self);
     }
 }
 
-impl WriteResponse for &str {
+impl ResponseValue for &str {
     fn put(&self, response: &mut ResponseWriter) {
         response.bytes(self.as_bytes());
     }
 }
 
-impl WriteResponse for String {
+impl ResponseValue for String {
     fn put(&self, response: &mut ResponseWriter) {
         response.bytes(self.as_bytes());
     }
 }
 
-impl WriteResponse for Vec<u8> {
+impl ResponseValue for Vec<u8> {
     fn put(&self, response: &mut ResponseWriter) {
         response.bytes(self);
     }
 }
 
-impl WriteResponse for Problem {
+impl ResponseValue for Problem {
     fn put(&self, response: &mut ResponseWriter) {
         self.code.put(response);
         self.expected.put(response);
@@ -104,7 +104,7 @@ impl WriteResponse for Problem {
     }
 }
 
-impl WriteResponse for AnchorInfo {
+impl ResponseValue for AnchorInfo {
     fn put(&self, response: &mut ResponseWriter) {
         self.name.put(response);
         self.demo.put(response);
@@ -114,7 +114,7 @@ impl WriteResponse for AnchorInfo {
     }
 }
 
-impl WriteResponse for Advanced {
+impl ResponseValue for Advanced {
     fn put(&self, response: &mut ResponseWriter) {
         self.height.put(response);
         self.history_shown.put(response);
@@ -122,7 +122,7 @@ impl WriteResponse for Advanced {
     }
 }
 
-impl WriteResponse for BundleVerification {
+impl ResponseValue for BundleVerification {
     fn put(&self, response: &mut ResponseWriter) {
         self.verdict.put(response);
         self.product.put(response);
@@ -133,7 +133,7 @@ impl WriteResponse for BundleVerification {
     }
 }
 
-impl WriteResponse for ProductInfo {
+impl ResponseValue for ProductInfo {
     fn put(&self, response: &mut ResponseWriter) {
         for text in self.texts() {
             text.put(response);
@@ -144,7 +144,7 @@ impl WriteResponse for ProductInfo {
     }
 }
 
-impl WriteResponse for MemberInfo {
+impl ResponseValue for MemberInfo {
     fn put(&self, response: &mut ResponseWriter) {
         self.name_zh.put(response);
         self.name_en.put(response);
@@ -153,7 +153,7 @@ impl WriteResponse for MemberInfo {
     }
 }
 
-impl WriteResponse for LogEntry {
+impl ResponseValue for LogEntry {
     fn put(&self, response: &mut ResponseWriter) {
         self.kind.0.put(response);
         self.day.0.put(response);
@@ -161,7 +161,7 @@ impl WriteResponse for LogEntry {
     }
 }
 
-impl WriteResponse for Verdict {
+impl ResponseValue for Verdict {
     fn put(&self, response: &mut ResponseWriter) {
         self.overall.name().put(response);
         self.reasons.as_slice().put(response);
@@ -186,7 +186,7 @@ impl WriteResponse for Verdict {
     }
 }
 
-impl WriteResponse for ResolvedVerdict {
+impl ResponseValue for ResolvedVerdict {
     fn put(&self, response: &mut ResponseWriter) {
         self.verdict.put(response);
         self.reading.put(response);
@@ -194,20 +194,20 @@ impl WriteResponse for ResolvedVerdict {
     }
 }
 
-impl WriteResponse for StatesByLevel {
+impl ResponseValue for StatesByLevel {
     fn put(&self, response: &mut ResponseWriter) {
         [self.pack, self.unit, self.lot, self.product].iter().for_each(|state| state.put(response));
         self.effective.map(|state| state.name()).put(response);
     }
 }
 
-impl WriteResponse for StateCode {
+impl ResponseValue for StateCode {
     fn put(&self, response: &mut ResponseWriter) {
         response.byte(self.0);
     }
 }
 
-impl WriteResponse for IssuerDetails {
+impl ResponseValue for IssuerDetails {
     fn put(&self, response: &mut ResponseWriter) {
         self.member.0.put(response);
         self.role.0.put(response);
@@ -217,14 +217,14 @@ impl WriteResponse for IssuerDetails {
     }
 }
 
-impl WriteResponse for MultiScanVerdicts {
+impl ResponseValue for MultiScanVerdicts {
     fn put(&self, response: &mut ResponseWriter) {
         self.verdicts.as_slice().put(response);
         self.contents.as_slice().put(response);
     }
 }
 
-impl WriteResponse for UnitScanCoverage {
+impl ResponseValue for UnitScanCount {
     fn put(&self, response: &mut ResponseWriter) {
         self.unit.sscc.digits().put(response);
         self.unit.generation.put(response);
@@ -234,7 +234,7 @@ impl WriteResponse for UnitScanCoverage {
     }
 }
 
-impl WriteResponse for Scan {
+impl ResponseValue for Scan {
     fn put(&self, response: &mut ResponseWriter) {
         let (result, code, readings) = scan_parts(self);
         result.put(response);
@@ -243,7 +243,7 @@ impl WriteResponse for Scan {
     }
 }
 
-impl WriteResponse for ScanInterpretation {
+impl ResponseValue for ScanInterpretation {
     fn put(&self, response: &mut ResponseWriter) {
         let names = ScanIdentifiers::of(&self.target);
         names.level.name().put(response);

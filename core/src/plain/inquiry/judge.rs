@@ -4,13 +4,13 @@ use super::Finding;
 use crate::{
     encoding::{MAGIC, MessageType},
     plain::{Client, Opened, Reading, Settled, Verdict, read_scan, scan_codes, scan_parts},
-    verdict::{self, Freshness, IdentifierStatus, Policy, ProofSourceMode, codes},
+    verdict::{self, Freshness, IdentifierStatus, Policy, ProofOrigin, codes},
 };
 use alloc::string::String;
 
 /// The quality of a node's response. The variants are ordered from worst to best.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum ResponseRank {
+pub(super) enum ResponseQuality {
     /// The response proves nothing.
     Refused,
     /// The proof is certified, but it is too old or does not resolve an ambiguous scan.
@@ -21,7 +21,7 @@ pub(super) enum ResponseRank {
     Newest,
 }
 
-impl ResponseRank {
+impl ResponseQuality {
     pub(super) fn of(verdict: &verdict::Verdict) -> Self {
         let trust = verdict.trust.name();
         let is_signed = matches!(trust, "quorum" | "needs-newer-client");
@@ -43,14 +43,14 @@ impl ResponseRank {
 
 /// Returns the reason code for trying another node, or `None` if no node can do better.
 pub(super) fn retry_reason(verdict: &verdict::Verdict) -> Option<&'static str> {
-    let is_open = ResponseRank::of(verdict) < ResponseRank::Newest;
+    let is_open = ResponseQuality::of(verdict) < ResponseQuality::Newest;
     is_open.then(|| verdict.reasons.first().copied().unwrap_or(verdict.trust.name()))
 }
 
 /// The evaluation of a node's response.
 #[derive(Debug)]
 pub(super) struct ResponseEvaluation {
-    pub(super) rank: ResponseRank,
+    pub(super) rank: ResponseQuality,
     /// `None` if the response does not answer the query.
     pub(super) finding: Option<Finding>,
     /// The reason code for trying another node.
@@ -72,7 +72,7 @@ pub(super) fn judge(
         && let Some(settled) = client.judge_all(&[String::from(scan)], message, now_ms, policy).0.pop()
         // A stored proof might cover only the scan's primary interpretation, which makes it invalid for the full list.
         // In that case, fall through and check only the primary interpretation.
-        && (policy.mode == ProofSourceMode::Online || settled.verdict.trust.name() != "invalid")
+        && (policy.mode == ProofOrigin::Online || settled.verdict.trust.name() != "invalid")
     {
         let Settled { verdict, reading, code } = Settled::from(&settled);
         return (settled.verdict, Finding { verdict: Some(verdict), reading, code, ..Finding::default() });

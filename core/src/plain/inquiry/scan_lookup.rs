@@ -2,12 +2,12 @@
 
 use super::{
     Finding,
-    judge::{ResponseEvaluation, ResponseRank, judge, retry_reason},
+    judge::{ResponseEvaluation, ResponseQuality, judge, retry_reason},
     question::NodeQuery,
 };
 use crate::{
     plain::{Client, Opened, Problem, Reading, policy, read_scan, scan_codes, scan_parts},
-    verdict::{Policy, ProofSourceMode, fits},
+    verdict::{Policy, ProofOrigin, fits},
 };
 use alloc::{string::String, vec::Vec};
 
@@ -100,7 +100,7 @@ impl ScanLookup {
         now_ms: u64,
     ) -> ResponseEvaluation {
         let (verdict, finding) = judge(client, &self.text, response, now_ms, &self.policy);
-        let rank = ResponseRank::of(&verdict);
+        let rank = ResponseQuality::of(&verdict);
         let lookup = match query {
             NodeQuery::Bucket { .. } => "bucket",
             NodeQuery::Bundle { .. } => "bundle",
@@ -108,7 +108,7 @@ impl ScanLookup {
         };
         // A bucket covers only the code exactly as typed, but the pack might be registered in a different letter case.
         // If the bucket has no match, report no result instead of calling the pack unregistered.
-        let is_other = lookup == "bucket" && self.codes.len() > 1 && rank > ResponseRank::Refused && !fits(&verdict);
+        let is_other = lookup == "bucket" && self.codes.len() > 1 && rank > ResponseQuality::Refused && !fits(&verdict);
         if is_other {
             return ResponseEvaluation { rank, finding: None, retry_reason: None };
         }
@@ -127,7 +127,7 @@ impl ScanLookup {
             return judge(client, &self.text, &[], now_ms, &self.policy).1;
         }
         let Some(carried) = &self.carried else { return Finding::default() };
-        let policy = Policy::new(self.policy.purpose, ProofSourceMode::Carried);
+        let policy = Policy::new(self.policy.purpose, ProofOrigin::Carried);
         let found = judge(client, &self.text, carried, now_ms, &policy).1;
         Finding { proof: Some(carried.clone()), lookup: Some("carried"), ..found }
     }

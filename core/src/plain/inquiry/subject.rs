@@ -2,7 +2,7 @@
 
 use super::{
     Finding,
-    judge::{ResponseEvaluation, ResponseRank, retry_reason},
+    judge::{ResponseEvaluation, ResponseQuality, retry_reason},
     question::NodeQuery,
     scan_lookup::ScanLookup,
 };
@@ -79,11 +79,13 @@ impl InquiryTarget {
             Self::Recall { product, lot } => match client.verify_notice(product, lot.as_deref(), response, now_ms) {
                 Ok(recalled) => {
                     let finding = Finding { recalled: Some(recalled), ..Finding::default() };
-                    ResponseEvaluation { rank: ResponseRank::Newest, finding: Some(finding), retry_reason: None }
+                    ResponseEvaluation { rank: ResponseQuality::Newest, finding: Some(finding), retry_reason: None }
                 }
-                Err(problem) => {
-                    ResponseEvaluation { rank: ResponseRank::Refused, finding: None, retry_reason: Some(problem.code) }
-                }
+                Err(problem) => ResponseEvaluation {
+                    rank: ResponseQuality::Refused,
+                    finding: None,
+                    retry_reason: Some(problem.code),
+                },
             },
         }
     }
@@ -105,10 +107,10 @@ impl InquiryTarget {
 fn judge_many(client: &mut Client, scans: &[String], proof: &[u8], now_ms: u64, policy: &Policy) -> ResponseEvaluation {
     let many = client.judge_many(scans, proof, now_ms, policy);
     let checked = many.verdicts.iter().filter(|verdict| verdict.trust != TrustStatus::NotChecked);
-    let worst = checked.min_by_key(|verdict| ResponseRank::of(verdict));
+    let worst = checked.min_by_key(|verdict| ResponseQuality::of(verdict));
     let finding = Finding { many: Some(Many::from(&many)), lookup: Some("exact"), ..Finding::default() };
     ResponseEvaluation {
-        rank: worst.map_or(ResponseRank::Newest, ResponseRank::of),
+        rank: worst.map_or(ResponseQuality::Newest, ResponseQuality::of),
         finding: Some(finding),
         retry_reason: worst.and_then(retry_reason),
     }

@@ -157,7 +157,7 @@ const MAX_OPEN_SUBMISSIONS: usize = 5_000;
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::*;
-    use crate::rows::MemoryRows;
+    use crate::rows::InMemoryRowStore;
     use serde_json::json;
 
     fn report(serial: usize, time_ms: u64) -> Alert {
@@ -166,7 +166,7 @@ mod tests {
 
     #[test]
     fn reports_are_deduplicated_and_limited_until_resolved() {
-        let rows = MemoryRows::default();
+        let rows = InMemoryRowStore::default();
         let try_submit = |alert: &Alert| submit(&rows, alert).map_err(|error| error.code());
         let first = try_submit(&report(0, 1_000)).expect("kept");
         assert_eq!(try_submit(&report(0, 1_000 + DEDUP_WINDOW_MS - 1)), Ok(first.clone()));

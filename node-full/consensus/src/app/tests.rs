@@ -1,7 +1,7 @@
 //! Tests that send engine requests to the application, backed by an in-memory chain.
 
 use super::*;
-use crate::memory::{MemoryChain, key, now, set};
+use crate::memory::{InMemoryChain, key, now, set};
 use crate::{chain::StoredProposal, engine::context::Vote, pace::ClaimedPeerHeight};
 use arc_malachitebft_app::types::core::{NilOrVal, VoteType};
 use arc_malachitebft_signing::Verifier;
@@ -13,8 +13,8 @@ const ROUND_0: EngineRound = EngineRound::ZERO;
 const ROUND_1: EngineRound = EngineRound::Some(1);
 
 struct Fixture {
-    app: ConsensusApp<MemoryChain>,
-    chain: Arc<MemoryChain>,
+    app: ConsensusApp<InMemoryChain>,
+    chain: Arc<InMemoryChain>,
     /// The validator keys, in the same order as the validator set.
     keys: Vec<SigningKey>,
     _network: mpsc::Receiver<NetworkMsg<LedgerContext>>,
@@ -26,7 +26,7 @@ fn public(key: &SigningKey) -> PublicKey {
 
 /// Builds a follower at height 1 of a chain with four validators.
 async fn fixture() -> Fixture {
-    let chain = MemoryChain::new(vec![(1, set([1, 2, 3, 4]))]);
+    let chain = InMemoryChain::new(vec![(1, set([1, 2, 3, 4]))]);
     let mut keys: Vec<_> = (1..=4).map(key).collect();
     keys.sort_by_key(public);
     let (network, _network) = mpsc::channel(64);
@@ -37,7 +37,7 @@ async fn fixture() -> Fixture {
         verifier: StrictVerifier::new(chain.chain_id(), Arc::clone(&witness)),
         verified_votes: witness,
         signer: None,
-        absences: AbsenceTracker::default(),
+        absences: AbsentValidatorTracker::default(),
         max_body_bytes: 1 << 20,
         network,
         events: TxEvent::new(),
@@ -82,7 +82,7 @@ impl Fixture {
         let lock = crate::engine::context::signed_round(lock_round);
         let signature = self.sign(key, VoteKind::Proposal, round, lock, block);
         let header = Bytes::copy_from_slice(block.header.raw());
-        let head = ProposalHead { height: self.app.height, round, lock_round, header, signature };
+        let head = SignedProposalHeader { height: self.app.height, round, lock_round, header, signature };
         let mut answer = None;
         for message in streams::split_block(&streams::new_stream_id(), head, &block.body) {
             let (reply, answered) = oneshot::channel();
@@ -227,7 +227,13 @@ async fn block_for_the_next_height_is_buffered() {
     let signature = case.sign(&key, VoteKind::Proposal, ROUND_0, -1, &next);
     case.app.height = BlockHeight(1);
     let header = Bytes::copy_from_slice(next.header.raw());
-    let head = ProposalHead { height: BlockHeight(2), round: ROUND_0, lock_round: EngineRound::Nil, header, signature };
+    let head = SignedProposalHeader {
+        height: BlockHeight(2),
+        round: ROUND_0,
+        lock_round: EngineRound::Nil,
+        header,
+        signature,
+    };
     for message in streams::split_block(&streams::new_stream_id(), head, &next.body) {
         assert_eq!(case.app.on_proposal_part(peer(), peer(), message).await.expect("answers"), None);
     }

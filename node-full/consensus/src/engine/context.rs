@@ -57,7 +57,7 @@ pub(crate) struct Proposal {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum StreamPart {
     /// The first message, which identifies the block and its proposer.
-    Head(ProposalHead),
+    Head(SignedProposalHeader),
     /// A piece of the body.
     Body(Bytes),
     /// A gossip message that is not part of a block.
@@ -66,7 +66,7 @@ pub(crate) enum StreamPart {
 
 /// The head of a streamed block: the header, and the proposer's signature over the proposal.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct ProposalHead {
+pub(crate) struct SignedProposalHeader {
     pub(crate) height: BlockHeight,
     pub(crate) round: Round,
     pub(crate) lock_round: Round,

@@ -2,7 +2,7 @@
 //! signing state prevents conflicting signatures.
 
 use super::context::{
-    HeaderHash, LedgerContext, Proposal, ProposalHead, ValidatorAddress, Vote, VoteSignature, signed_round,
+    HeaderHash, LedgerContext, Proposal, SignedProposalHeader, ValidatorAddress, Vote, VoteSignature, signed_round,
 };
 use crate::{
     signing::{SignedVote, SigningError, SigningRequest, SigningState},
@@ -134,7 +134,7 @@ impl StrictVerifier {
     }
 
     /// Returns true if the head of a streamed block is signed by `proposer`.
-    pub(crate) fn verify_head(&self, head: &ProposalHead, header_hash: Digest, proposer: &PublicKey) -> bool {
+    pub(crate) fn verify_head(&self, head: &SignedProposalHeader, header_hash: Digest, proposer: &PublicKey) -> bool {
         let address = ValidatorAddress(*proposer);
         let (height, round, lock_round) = (head.height, head.round, head.lock_round);
         let proposal = Proposal { height, round, value: HeaderHash(header_hash), lock_round, address };

@@ -3,7 +3,7 @@
 use super::{
     codec::{EngineEncoding, get_bytes32, get_list, put_bytes32, put_list},
     context::{
-        BlockHeight, HeaderHash, LedgerContext, Proposal, ProposalHead, StreamPart, ValidatorAddress, Vote,
+        BlockHeight, HeaderHash, LedgerContext, Proposal, SignedProposalHeader, StreamPart, ValidatorAddress, Vote,
         VoteSignature,
     },
 };
@@ -316,7 +316,7 @@ impl EngineEncoding for ExtendedCommitCertificate<LedgerContext> {
     }
 }
 
-impl EngineEncoding for ProposalHead {
+impl EngineEncoding for SignedProposalHeader {
     fn put(&self, out: &mut Vec<u8>) {
         self.height.put(out);
         self.round.put(out);

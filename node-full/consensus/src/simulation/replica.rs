@@ -9,7 +9,7 @@ use crate::{
         context::{BlockHeight, LedgerContext, StreamPart, ValidatorAddress, Vote},
         crypto::StrictVerifier,
     },
-    memory::{MemoryChain, TestNode, set},
+    memory::{InMemoryChain, TestNode, set},
     pace::ClaimedPeerHeight,
     role::{choose_role, wal_path},
     start::chain_status,
@@ -55,7 +55,7 @@ pub(super) struct Replica {
 
 /// The state that is lost in a crash, apart from the state machine.
 struct VolatileState {
-    app: ConsensusApp<MemoryChain>,
+    app: ConsensusApp<InMemoryChain>,
     parts: mpsc::Receiver<NetworkMsg<LedgerContext>>,
     inbox: VecDeque<Input<LedgerContext>>,
     timeouts: HeightTimeouts,
@@ -71,7 +71,7 @@ impl Replica {
     pub(super) fn new(index: u64, key: u8, is_twin: bool) -> Self {
         // Use a RAM disk if possible, because syncing to a real disk would dominate the run time.
         let folder = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir()).unwrap();
-        let node = TestNode::in_folder(key, MemoryChain::new(vec![(1, set(1..=4))]), folder);
+        let node = TestNode::in_folder(key, InMemoryChain::new(vec![(1, set(1..=4))]), folder);
         // Offset the proposal counter, so that twins (two replicas with the same key) propose different blocks.
         node.chain.time.set(UnixMillis(1)).unwrap();
         node.chain.proposed.store(1_000 * index as usize, std::sync::atomic::Ordering::SeqCst);

@@ -31,7 +31,7 @@ use tokio::sync::Notify;
 /// Validator sets with the heights at which they take effect, in ascending order starting at 1.
 pub(crate) type ValidatorSchedule = Vec<(u64, ValidatorSet)>;
 
-pub(crate) struct MemoryChain {
+pub(crate) struct InMemoryChain {
     schedule: ValidatorSchedule,
     pub(crate) blocks: Mutex<Vec<DecidedBlock>>,
     pub(crate) stored: Mutex<Vec<(Height, StoredProposal)>>,
@@ -49,7 +49,7 @@ pub(crate) struct MemoryChain {
     pub(crate) time: OnceLock<UnixMillis>,
 }
 
-impl MemoryChain {
+impl InMemoryChain {
     pub(crate) fn new(schedule: ValidatorSchedule) -> Arc<Self> {
         Self::with_bodies(schedule, 16)
     }
@@ -146,7 +146,7 @@ pub(crate) fn now() -> UnixMillis {
 }
 
 #[async_trait]
-impl Chain for MemoryChain {
+impl Chain for InMemoryChain {
     fn chain_id(&self) -> Digest {
         sha256(b"a chain in memory")
     }
@@ -230,7 +230,7 @@ impl Chain for MemoryChain {
 pub(crate) struct TestNode {
     pub(crate) key: SigningKey,
     pub(crate) config: Config,
-    pub(crate) chain: Arc<MemoryChain>,
+    pub(crate) chain: Arc<InMemoryChain>,
     pub(crate) folder: TempDir,
 }
 
@@ -246,11 +246,11 @@ pub(crate) fn set(keys: impl IntoIterator<Item = u8>) -> ValidatorSet {
 }
 
 impl TestNode {
-    pub(crate) fn new(number: u8, chain: Arc<MemoryChain>) -> Self {
+    pub(crate) fn new(number: u8, chain: Arc<InMemoryChain>) -> Self {
         Self::in_folder(number, chain, tempfile::tempdir().unwrap())
     }
 
-    pub(crate) fn in_folder(number: u8, chain: Arc<MemoryChain>, folder: TempDir) -> Self {
+    pub(crate) fn in_folder(number: u8, chain: Arc<InMemoryChain>, folder: TempDir) -> Self {
         let key = key(number);
         let validator = ValidatorKey { key: key.clone(), used_marker: folder.path().join("used") };
         let mut config = Config::alone(validator, [number + 100; 32], folder.path().join("consensus"));
@@ -277,7 +277,7 @@ impl TestNode {
 pub(crate) fn network(validators: u8, followers: u8, schedule: &ValidatorSchedule) -> Vec<TestNode> {
     let total = validators + followers;
     let mut nodes: Vec<_> =
-        (1..=total).map(|number| TestNode::new(number, MemoryChain::new(schedule.clone()))).collect();
+        (1..=total).map(|number| TestNode::new(number, InMemoryChain::new(schedule.clone()))).collect();
     // Hold all listeners open at once so that the ports are distinct.
     let listeners: Vec<_> = nodes.iter().map(|_| TcpListener::bind("127.0.0.1:0").unwrap()).collect();
     let addresses: Vec<SocketAddr> = listeners.iter().map(|listener| listener.local_addr().unwrap()).collect();

@@ -12,7 +12,7 @@ pub struct LedgerIntent {
     /// The packs and units that the ledger event acts on, with aliases resolved and duplicates removed.
     pub items: PacksAndUnits,
     /// The data specific to its kind.
-    pub detail: IntentDetail,
+    pub detail: LedgerIntentData,
 }
 
 /// The packs and logistic units that a ledger event acts on.
@@ -28,7 +28,7 @@ pub struct PacksAndUnits {
 /// The data of an [`LedgerIntent`] that depends on its event kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum IntentDetail {
+pub enum LedgerIntentData {
     /// No additional data.
     None,
     /// For a lot release (event kind 500): the lot and its expiry date.
@@ -173,7 +173,7 @@ impl LedgerEventKind {
 /// An explanation of why an EPCIS event is stored without changing the ledger's state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct StoredOnlyExplanation {
+pub struct NoLedgerEffectExplanation {
     /// The reason.
     pub reason: Reason,
     /// The identifier concerned, as written in the event.
@@ -249,13 +249,13 @@ reasons! {
 }
 
 impl Reason {
-    /// Builds a [`StoredOnlyExplanation`] with this reason and no identifier.
-    pub(crate) const fn without_identifier(self) -> StoredOnlyExplanation {
-        StoredOnlyExplanation { reason: self, identifier: None, take_back: None }
+    /// Builds a [`NoLedgerEffectExplanation`] with this reason and no identifier.
+    pub(crate) const fn without_identifier(self) -> NoLedgerEffectExplanation {
+        NoLedgerEffectExplanation { reason: self, identifier: None, take_back: None }
     }
 
-    /// Builds a [`StoredOnlyExplanation`] with this reason and the given identifier.
-    pub(crate) fn with_identifier(self, identifier: &str) -> StoredOnlyExplanation {
-        StoredOnlyExplanation { reason: self, identifier: Some(identifier.into()), take_back: None }
+    /// Builds a [`NoLedgerEffectExplanation`] with this reason and the given identifier.
+    pub(crate) fn with_identifier(self, identifier: &str) -> NoLedgerEffectExplanation {
+        NoLedgerEffectExplanation { reason: self, identifier: Some(identifier.into()), take_back: None }
     }
 }

@@ -12,13 +12,14 @@ mod table;
 #[doc(hidden)]
 pub use crate::compat::in_mapping::*;
 pub use intent::{
-    IntentDetail, LedgerEventKind, LedgerIntent, PacksAndUnits, Reason, StoredOnlyExplanation, TemperatureReading,
+    LedgerEventKind, LedgerIntent, LedgerIntentData, NoLedgerEffectExplanation, PacksAndUnits, Reason,
+    TemperatureReading,
 };
 pub use registry::{LedgerLookup, LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, PartyOrLocation};
 
 use crate::{
     case_number::case_number,
-    event::{ClassQuantity, Event, EventType},
+    event::{Event, EventType, QuantityElement},
     identifier::{Identifier, IdentifierTarget},
     lot_data::{LotData, MASTER_DATA},
     pointer::JsonPath,
@@ -36,7 +37,7 @@ pub struct MappingResult {
     /// The event's site: its business location, or else its read point.
     pub site: Option<u64>,
     /// The reason that all or part of the event causes no state change.
-    pub stored_only: Option<StoredOnlyExplanation>,
+    pub stored_only: Option<NoLedgerEffectExplanation>,
 }
 
 /// Maps `event` to ledger events.
@@ -70,12 +71,12 @@ pub fn map<R: LedgerLookup>(event: &Event<'_>, registry: &R) -> Result<MappingRe
 
 /// The reason that mapping stops early.
 enum MappingError<E> {
-    StoredOnly(StoredOnlyExplanation),
+    StoredOnly(NoLedgerEffectExplanation),
     Registry(E),
 }
 
-impl<E> From<StoredOnlyExplanation> for MappingError<E> {
-    fn from(stored_only_reason: StoredOnlyExplanation) -> Self {
+impl<E> From<NoLedgerEffectExplanation> for MappingError<E> {
+    fn from(stored_only_reason: NoLedgerEffectExplanation) -> Self {
         Self::StoredOnly(stored_only_reason)
     }
 }
@@ -107,13 +108,13 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         Err(Reason::NoKind.without_identifier().into())
     }
 
-    fn error_declaration(&self) -> StoredOnlyExplanation {
+    fn error_declaration(&self) -> NoLedgerEffectExplanation {
         let take_back = match self.event.biz_step.as_ref().map(|step| step.as_str()) {
             Some("shipping") => Some(LedgerEventKind::ShipCancel),
             Some("dispensing" | "retail_selling" | "sampling" | "decommissioning") => Some(LedgerEventKind::Undo),
             _ => None,
         };
-        StoredOnlyExplanation { take_back, ..Reason::ErrorDeclaration.without_identifier() }
+        NoLedgerEffectExplanation { take_back, ..Reason::ErrorDeclaration.without_identifier() }
     }
 
     fn effect(&self, effect: MappedAction) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
@@ -122,27 +123,27 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
             MappedAction::Register => self.register(),
             MappedAction::Aggregate(kind) => self.aggregate(kind),
             MappedAction::Trade => self.trade(),
-            MappedAction::Ship => simple(LedgerEventKind::Ship, IntentDetail::Consignee(self.consignee()?)),
+            MappedAction::Ship => simple(LedgerEventKind::Ship, LedgerIntentData::Consignee(self.consignee()?)),
             MappedAction::Return => {
                 let reason = self.return_reason();
-                simple(LedgerEventKind::Return, IntentDetail::Return { consignee: self.consignee()?, reason })
+                simple(LedgerEventKind::Return, LedgerIntentData::Return { consignee: self.consignee()?, reason })
             }
             MappedAction::Receive => {
                 let found = self.resolve_objects()?;
                 let kind = if found.is_all_held { LedgerEventKind::PutAway } else { LedgerEventKind::Receive };
-                Ok(vec![LedgerIntent { kind, items: found.items, detail: IntentDetail::None }])
+                Ok(vec![LedgerIntent { kind, items: found.items, detail: LedgerIntentData::None }])
             }
             MappedAction::WardIssue if !self.registry.sender_dispenses() => {
                 Err(Reason::NotDispenser.without_identifier().into())
             }
-            MappedAction::WardIssue => simple(LedgerEventKind::WardIssue, IntentDetail::None),
-            MappedAction::Dispense => simple(LedgerEventKind::Dispense, IntentDetail::None),
+            MappedAction::WardIssue => simple(LedgerEventKind::WardIssue, LedgerIntentData::None),
+            MappedAction::Dispense => simple(LedgerEventKind::Dispense, LedgerIntentData::None),
             MappedAction::DispensePartly => self.dispense_partly(),
-            MappedAction::Export => simple(LedgerEventKind::Export, IntentDetail::Country(self.country()?)),
-            MappedAction::Destroy => simple(LedgerEventKind::Destroy, IntentDetail::Reason(self.destroy_reason())),
-            MappedAction::Items(kind) => simple(kind, IntentDetail::None),
+            MappedAction::Export => simple(LedgerEventKind::Export, LedgerIntentData::Country(self.country()?)),
+            MappedAction::Destroy => simple(LedgerEventKind::Destroy, LedgerIntentData::Reason(self.destroy_reason())),
+            MappedAction::Items(kind) => simple(kind, LedgerIntentData::None),
             MappedAction::Quarantine => {
-                simple(LedgerEventKind::Quarantine, IntentDetail::Reason(self.quarantine_reason()))
+                simple(LedgerEventKind::Quarantine, LedgerIntentData::Reason(self.quarantine_reason()))
             }
             MappedAction::Release => {
                 let found = self.resolve_objects()?;
@@ -152,7 +153,7 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
                 Ok(vec![LedgerIntent {
                     kind: LedgerEventKind::Release,
                     items: found.items,
-                    detail: IntentDetail::None,
+                    detail: LedgerIntentData::None,
                 }])
             }
             MappedAction::Lots(kind) => self.lots(kind),
@@ -282,7 +283,7 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
             (None, Some(expiry)) if registered.is_issuer => intents.push(LedgerIntent {
                 kind: LedgerEventKind::LotRelease,
                 items: PacksAndUnits::default(),
-                detail: IntentDetail::Release { product: product.clone(), lot: lot.clone(), expiry },
+                detail: LedgerIntentData::Release { product: product.clone(), lot: lot.clone(), expiry },
             }),
             (None, _) => return Err(Reason::LotAbsent.with_identifier(lot.as_str()).into()),
         }
@@ -295,7 +296,7 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         intents.extend(serials.chunks(MAX_ITEMS).map(|serials| LedgerIntent {
             kind: LedgerEventKind::PackRegister,
             items: PacksAndUnits::default(),
-            detail: IntentDetail::Register {
+            detail: LedgerIntentData::Register {
                 product: product.clone(),
                 lot: lot.clone(),
                 quantity,
@@ -316,7 +317,7 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         } else {
             self.resolve(&self.event.epcs)?.items
         };
-        Ok(vec![LedgerIntent { kind, items, detail: IntentDetail::Unit(unit) }])
+        Ok(vec![LedgerIntent { kind, items, detail: LedgerIntentData::Unit(unit) }])
     }
 
     /// Maps the event to a trade step. If it lists several business transactions, uses the one furthest along in the
@@ -332,7 +333,7 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         Ok(vec![LedgerIntent {
             kind,
             items: PacksAndUnits::default(),
-            detail: IntentDetail::Trade { counterparty, document },
+            detail: LedgerIntentData::Trade { counterparty, document },
         }])
     }
 
@@ -366,7 +367,11 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
             let amount = own.and_then(|quantity| quantity.quantity).and_then(whole_amount);
             amounts.push(amount.ok_or_else(|| Reason::NoAmount.without_identifier())?.get());
         }
-        Ok(vec![LedgerIntent { kind: LedgerEventKind::DispensePartly, items, detail: IntentDetail::Amounts(amounts) }])
+        Ok(vec![LedgerIntent {
+            kind: LedgerEventKind::DispensePartly,
+            items,
+            detail: LedgerIntentData::Amounts(amounts),
+        }])
     }
 
     /// Returns the event's first quantity that belongs to `product` and for which `fits` returns true. `product` must
@@ -374,8 +379,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
     fn class_quantity(
         &self,
         product: &ProductCode,
-        fits: impl Fn(&ClassQuantity<'_>) -> bool,
-    ) -> Result<Option<&ClassQuantity<'a>>, MappingError<R::Error>> {
+        fits: impl Fn(&QuantityElement<'_>) -> bool,
+    ) -> Result<Option<&QuantityElement<'a>>, MappingError<R::Error>> {
         for quantity in self.event.quantities.iter().filter(|quantity| fits(quantity)) {
             let (IdentifierTarget::Lot(named, _) | IdentifierTarget::Product(named)) = &quantity.class.named else {
                 continue;
@@ -390,8 +395,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
 
     /// Finds the first entry in the event's quantity list that none of the ledger events in `intents` uses. Returns an
     /// explanation of why it was left out, or `None` if there is no such entry.
-    fn unmapped_class(&self, intents: &[LedgerIntent]) -> Option<StoredOnlyExplanation> {
-        let is_used = |quantity: &ClassQuantity<'_>, intent: &LedgerIntent| match intent.kind {
+    fn unmapped_class(&self, intents: &[LedgerIntent]) -> Option<NoLedgerEffectExplanation> {
+        let is_used = |quantity: &QuantityElement<'_>, intent: &LedgerIntent| match intent.kind {
             LedgerEventKind::DispensePartly => true,
             LedgerEventKind::PackRegister => counts_pack_contents(quantity),
             _ => intent.items.is_empty(),
@@ -416,7 +421,7 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
             let IdentifierTarget::Lot(product, lot) = &identifier.named else { continue };
             let entry = self.registry.lot(product, lot).map_err(MappingError::Registry)?;
             let entry = entry.ok_or_else(|| Reason::LotAbsent.with_identifier(&identifier.text))?;
-            let detail = IntentDetail::Lot { product: entry.product, lot: lot.clone() };
+            let detail = LedgerIntentData::Lot { product: entry.product, lot: lot.clone() };
             intents.push(LedgerIntent { kind, items: PacksAndUnits::default(), detail });
         }
         Ok(intents)
@@ -431,7 +436,7 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         let intent = |readings: &[TemperatureReading]| LedgerIntent {
             kind: LedgerEventKind::Reading,
             items: items.clone(),
-            detail: IntentDetail::Readings(readings.to_vec()),
+            detail: LedgerIntentData::Readings(readings.to_vec()),
         };
         Ok(readings.chunks(MAX_READINGS).map(intent).collect())
     }
@@ -509,7 +514,7 @@ impl PacksAndUnits {
 }
 
 /// Checks that the lot and expiry date in an identifier match the ledger.
-fn check_lot_and_expiry(identifier: &Identifier<'_>, entry: &LedgerPack) -> Result<(), StoredOnlyExplanation> {
+fn check_lot_and_expiry(identifier: &Identifier<'_>, entry: &LedgerPack) -> Result<(), NoLedgerEffectExplanation> {
     if identifier.lot.as_ref().is_some_and(|lot| *lot != entry.lot) {
         return Err(Reason::LotMismatch.with_identifier(&identifier.text));
     }
@@ -538,7 +543,7 @@ fn whole_amount(quantity: f64) -> Option<NonZeroU16> {
 
 /// Returns true if a quantity counts the contents of a pack, such as tablets. A quantity without a unit of measure
 /// counts whole packs instead.
-fn counts_pack_contents(quantity: &ClassQuantity<'_>) -> bool {
+fn counts_pack_contents(quantity: &QuantityElement<'_>) -> bool {
     quantity.uom.as_deref().is_some_and(|uom| COUNTING_UNITS.contains(&uom))
 }
 

@@ -19,7 +19,7 @@ pub(crate) struct MappingRow {
     /// The matching business steps. An empty list matches any.
     pub(crate) steps: &'static [&'static str],
     pub(crate) disposition: DispositionCondition,
-    pub(crate) objects: ObjectCondition,
+    pub(crate) objects: EventObjectCondition,
     pub(crate) effect: MappedAction,
 }
 
@@ -38,7 +38,7 @@ pub(crate) enum DispositionCondition {
 
 /// A row's condition on the event's objects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ObjectCondition {
+pub(crate) enum EventObjectCondition {
     /// Any objects, or the parent if the event has one.
     Any,
     Lots,
@@ -101,7 +101,7 @@ impl DispositionCondition {
     }
 }
 
-impl ObjectCondition {
+impl EventObjectCondition {
     fn matches(self, event: &Event<'_>) -> bool {
         let is_lot = |named: &IdentifierTarget| matches!(named, IdentifierTarget::Lot(..));
         let has_children = !event.epcs.is_empty() || !event.quantities.is_empty();
@@ -123,7 +123,7 @@ const fn row(
     actions: &'static [EventAction],
     steps: &'static [&'static str],
     state: DispositionCondition,
-    on: ObjectCondition,
+    on: EventObjectCondition,
     effect: MappedAction,
 ) -> MappingRow {
     MappingRow { types, actions, steps, disposition: state, objects: on, effect }
@@ -138,7 +138,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[],
         &[],
         DispositionCondition::Marked("stolen"),
-        ObjectCondition::Serials,
+        EventObjectCondition::Serials,
         MappedAction::Items(LedgerEventKind::Stolen),
     ),
     row(
@@ -146,16 +146,23 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[],
         &[],
         DispositionCondition::Unmarked("recalled"),
-        ObjectCondition::Lots,
+        EventObjectCondition::Lots,
         MappedAction::Lots(LedgerEventKind::LotLift),
     ),
-    row(&[Object], &[Add], &["commissioning"], DispositionCondition::Any, ObjectCondition::Any, MappedAction::Register),
+    row(
+        &[Object],
+        &[Add],
+        &["commissioning"],
+        DispositionCondition::Any,
+        EventObjectCondition::Any,
+        MappedAction::Register,
+    ),
     row(
         MOVEMENT_EVENT_TYPES,
         &[Observe, Add],
         &["shipping"],
         DispositionCondition::OneOf(&["returned", "recalled"]),
-        ObjectCondition::Any,
+        EventObjectCondition::Any,
         MappedAction::Return,
     ),
     row(
@@ -163,7 +170,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Observe, Add],
         &["shipping"],
         DispositionCondition::AnyBut(&["returned", "recalled"]),
-        ObjectCondition::Any,
+        EventObjectCondition::Any,
         MappedAction::Ship,
     ),
     row(
@@ -171,7 +178,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[],
         &["void_shipping"],
         DispositionCondition::Any,
-        ObjectCondition::Any,
+        EventObjectCondition::Any,
         MappedAction::Items(LedgerEventKind::ShipCancel),
     ),
     row(
@@ -179,7 +186,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Observe, Add],
         &["receiving", "accepting"],
         DispositionCondition::Any,
-        ObjectCondition::Any,
+        EventObjectCondition::Any,
         MappedAction::Receive,
     ),
     row(
@@ -187,16 +194,23 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Observe],
         &["storing", "stocking"],
         DispositionCondition::Any,
-        ObjectCondition::Any,
+        EventObjectCondition::Any,
         MappedAction::Items(LedgerEventKind::PutAway),
     ),
-    row(&[Object], &[Observe], &["picking"], DispositionCondition::Any, ObjectCondition::Any, MappedAction::WardIssue),
+    row(
+        &[Object],
+        &[Observe],
+        &["picking"],
+        DispositionCondition::Any,
+        EventObjectCondition::Any,
+        MappedAction::WardIssue,
+    ),
     row(
         &[Aggregation],
         &[Add],
         &[],
         DispositionCondition::Any,
-        ObjectCondition::Children,
+        EventObjectCondition::Children,
         MappedAction::Aggregate(LedgerEventKind::Aggregate),
     ),
     row(
@@ -204,7 +218,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Delete],
         &[],
         DispositionCondition::Any,
-        ObjectCondition::Children,
+        EventObjectCondition::Children,
         MappedAction::Aggregate(LedgerEventKind::Disaggregate),
     ),
     row(
@@ -212,7 +226,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Delete],
         &[],
         DispositionCondition::Any,
-        ObjectCondition::NoChildren,
+        EventObjectCondition::NoChildren,
         MappedAction::Aggregate(LedgerEventKind::Dissolve),
     ),
     row(
@@ -220,7 +234,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Observe, Delete],
         &["dispensing"],
         DispositionCondition::OneOfOrNone(&["dispensed"]),
-        ObjectCondition::Any,
+        EventObjectCondition::Any,
         MappedAction::Dispense,
     ),
     row(
@@ -228,7 +242,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Observe],
         &["dispensing"],
         DispositionCondition::OneOf(&["partially_dispensed"]),
-        ObjectCondition::Any,
+        EventObjectCondition::Any,
         MappedAction::DispensePartly,
     ),
     row(
@@ -236,7 +250,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Observe, Delete],
         &["retail_selling"],
         DispositionCondition::OneOfOrNone(&["retail_sold"]),
-        ObjectCondition::Any,
+        EventObjectCondition::Any,
         MappedAction::Dispense,
     ),
     row(
@@ -244,7 +258,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[],
         &["sampling"],
         DispositionCondition::Any,
-        ObjectCondition::Any,
+        EventObjectCondition::Any,
         MappedAction::Items(LedgerEventKind::Sample),
     ),
     row(
@@ -252,7 +266,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Observe, Delete],
         &["decommissioning"],
         DispositionCondition::OneOf(&["inactive"]),
-        ObjectCondition::Any,
+        EventObjectCondition::Any,
         MappedAction::Export,
     ),
     row(
@@ -260,7 +274,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Observe, Delete],
         &["destroying"],
         DispositionCondition::OneOfOrNone(&["destroyed", "disposed"]),
-        ObjectCondition::Any,
+        EventObjectCondition::Any,
         MappedAction::Destroy,
     ),
     row(
@@ -268,7 +282,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Observe],
         &["holding"],
         DispositionCondition::Marked("recalled"),
-        ObjectCondition::Lots,
+        EventObjectCondition::Lots,
         MappedAction::Lots(LedgerEventKind::LotRecall),
     ),
     row(
@@ -276,7 +290,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Observe],
         &["holding"],
         DispositionCondition::Marked("recalled"),
-        ObjectCondition::Serials,
+        EventObjectCondition::Serials,
         MappedAction::Quarantine,
     ),
     row(
@@ -284,7 +298,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Observe],
         &["holding"],
         DispositionCondition::OneOf(QUARANTINE_DISPOSITIONS),
-        ObjectCondition::Any,
+        EventObjectCondition::Any,
         MappedAction::Quarantine,
     ),
     row(
@@ -292,10 +306,10 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Observe],
         &["inspecting"],
         DispositionCondition::OneOf(&["conformant", "sellable_accessible"]),
-        ObjectCondition::Any,
+        EventObjectCondition::Any,
         MappedAction::Release,
     ),
-    row(&[Transaction], &[Add], &[], DispositionCondition::Any, ObjectCondition::Any, MappedAction::Trade),
+    row(&[Transaction], &[Add], &[], DispositionCondition::Any, EventObjectCondition::Any, MappedAction::Trade),
 ];
 
 const QUARANTINE_DISPOSITIONS: &[&str] = &[
@@ -337,11 +351,11 @@ mod tests {
             DispositionCondition::Unmarked(word) => format!("`persistentDisposition.unset` {word}"),
         };
         let on = match row.objects {
-            ObjectCondition::Any => "",
-            ObjectCondition::Lots => ", on a lot class",
-            ObjectCondition::Serials => ", on serials",
-            ObjectCondition::Children => ", with children",
-            ObjectCondition::NoChildren => ", without children",
+            EventObjectCondition::Any => "",
+            EventObjectCondition::Lots => ", on a lot class",
+            EventObjectCondition::Serials => ", on serials",
+            EventObjectCondition::Children => ", with children",
+            EventObjectCondition::NoChildren => ", without children",
         };
         format!("| {types} | {actions} | {steps} | {state}{on} |")
     }

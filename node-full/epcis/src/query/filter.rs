@@ -7,7 +7,7 @@ use super::{
     pattern::EpcPattern,
 };
 use crate::{
-    event::{ClassQuantity, EventAction, EventType, TypedId},
+    event::{EventAction, EventType, QuantityElement, TypedId},
     identifier::Identifier,
     time::UnixMicros,
 };
@@ -24,7 +24,7 @@ pub(crate) enum EventFilter {
     Place(LocationField, Vec<String>, SubLocationMode),
     Text(TextField, Vec<String>),
     Typed(TypedIdField, String, Vec<String>),
-    Match(MatchField, Vec<EpcPattern>),
+    Match(EpcMatchField, Vec<EpcPattern>),
     Quantity(Comparison, f64),
     HasError,
     MasterData(MasterDataField, Vec<String>),
@@ -81,7 +81,7 @@ pub(crate) enum TypedIdField {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum MatchField {
+pub(crate) enum EpcMatchField {
     Epc,
     Parent,
     Input,
@@ -210,14 +210,14 @@ impl TextField {
     }
 }
 
-impl MatchField {
+impl EpcMatchField {
     fn any(self, recorded: &RecordedEvent<'_, '_>, patterns: &[EpcPattern]) -> bool {
         let event = recorded.event;
         let fits = |epc: &Identifier<'_>| {
             let id = epc.canonical();
             patterns.iter().any(|pattern| pattern.matches(&id))
         };
-        let class_fits = |quantity: &ClassQuantity<'_>| fits(&quantity.class);
+        let class_fits = |quantity: &QuantityElement<'_>| fits(&quantity.class);
         match self {
             Self::Epc => event.epcs.iter().any(fits),
             Self::Parent => event.parent.iter().any(fits),

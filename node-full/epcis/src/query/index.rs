@@ -2,7 +2,7 @@
 
 use crate::{
     epc::canonical,
-    event::{ClassQuantity, Event},
+    event::{Event, QuantityElement},
     identifier::Identifier,
 };
 use std::collections::BTreeSet;
@@ -57,7 +57,7 @@ pub(super) fn all_epcs<'e, 'a>(event: &'e Event<'a>) -> impl Iterator<Item = &'e
 }
 
 /// Iterates over all entries of the event's quantity lists.
-pub(super) fn all_classes<'e, 'a>(event: &'e Event<'a>) -> impl Iterator<Item = &'e ClassQuantity<'a>> {
+pub(super) fn all_classes<'e, 'a>(event: &'e Event<'a>) -> impl Iterator<Item = &'e QuantityElement<'a>> {
     event.quantities.iter().chain(&event.input_quantities).chain(&event.output_quantities)
 }
 

@@ -16,7 +16,7 @@ pub use crate::compat::in_query::*;
 pub use index::{IndexField, index_keys};
 
 use crate::{event::Event, problem::ProblemType, time::UnixMicros};
-use filter::{EventFilter, LocationField, MatchField, TextField, TypedIdField, VocabularyField};
+use filter::{EpcMatchField, EventFilter, LocationField, TextField, TypedIdField, VocabularyField};
 use std::fmt;
 
 /// An event query.
@@ -170,7 +170,7 @@ fn lookup_of(filter: &EventFilter) -> Option<IndexLookup> {
             let keys: Option<Vec<_>> = patterns.iter().map(|pattern| pattern.exact().map(String::from)).collect();
             let is_class = matches!(
                 field,
-                MatchField::Class | MatchField::InputClass | MatchField::OutputClass | MatchField::AnyClass
+                EpcMatchField::Class | EpcMatchField::InputClass | EpcMatchField::OutputClass | EpcMatchField::AnyClass
             );
             (if is_class { IndexField::Class } else { IndexField::Epc }, keys?)
         }

@@ -1,6 +1,6 @@
 //! Derives a block's index changes from the effects of its events.
 
-use super::tables::{self, CommitmentOpening, ItemRow, LotCount, StepRow, StockStatus};
+use super::tables::{self, CommitmentOpening, CustodyStepRow, ItemRow, LotPackCount, StockStatus};
 use crate::state::chain_id;
 use medproof_basics::{
     code::Code,
@@ -174,7 +174,7 @@ impl<'a> IndexProjection<'a> {
     }
 
     fn pack_moved(&mut self, effect: &PackEffect, before: Option<HolderAndStatus>) -> Result {
-        let one = [LotCount { product: effect.pack.product.clone(), lot: effect.lot.clone(), count: 1 }];
+        let one = [LotPackCount { product: effect.pack.product.clone(), lot: effect.lot.clone(), count: 1 }];
         let placement =
             |pack: &leaf::Pack| ItemPlacement { parent: pack_parent(pack), standing: pack_stock_status(pack) };
         self.move_inside(&effect.path, effect.before.as_ref().map(placement), placement(&effect.after), &one)?;
@@ -229,7 +229,7 @@ impl<'a> IndexProjection<'a> {
     ) {
         let first = events_after.saturating_sub(steps.len() as u32);
         for (position, step) in (first..).zip(steps) {
-            self.put(tables::STEP, &tables::step_key(path, position), StepRow::new(index, step).to_wire());
+            self.put(tables::STEP, &tables::step_key(path, position), CustodyStepRow::new(index, step).to_wire());
         }
     }
 
@@ -240,7 +240,7 @@ impl<'a> IndexProjection<'a> {
         child: &Path,
         from: Option<ItemPlacement>,
         to: ItemPlacement,
-        counts: &[LotCount],
+        counts: &[LotPackCount],
     ) -> Result {
         let (was_in, is_in) = (from.and_then(|placement| placement.parent), to.parent);
         if was_in != is_in {
@@ -263,7 +263,7 @@ impl<'a> IndexProjection<'a> {
 
     /// Adds `counts` to, or subtracts them from, the contents of the unit `first` and of each enclosing unit that
     /// counts it.
-    fn change_contents_upward(&mut self, first: ParentUnitId, counts: &[LotCount], is_increase: bool) -> Result {
+    fn change_contents_upward(&mut self, first: ParentUnitId, counts: &[LotPackCount], is_increase: bool) -> Result {
         let mut next = Some(first);
         while let Some(parent) = next {
             let path = self.paths.unit(parent);
@@ -277,13 +277,13 @@ impl<'a> IndexProjection<'a> {
         Ok(())
     }
 
-    fn restock(&mut self, before: Option<HolderAndStatus>, after: HolderAndStatus, counts: &[LotCount]) -> Result {
+    fn restock(&mut self, before: Option<HolderAndStatus>, after: HolderAndStatus, counts: &[LotPackCount]) -> Result {
         if before == Some(after) {
             return Ok(());
         }
         for (holding, is_increase) in [(before, false), (Some(after), true)] {
             let Some((member, standing)) = holding else { continue };
-            for LotCount { product, lot, count } in counts {
+            for LotPackCount { product, lot, count } in counts {
                 self.change_stock(product, lot, (member, standing), *count, is_increase)?;
             }
         }
@@ -348,12 +348,12 @@ impl<'a> IndexProjection<'a> {
         }
     }
 
-    fn contents(&self, path: &Path) -> Result<Vec<LotCount>> {
+    fn contents(&self, path: &Path) -> Result<Vec<LotPackCount>> {
         let Some(bytes) = self.get(tables::CONTENTS, path.as_bytes())? else { return Ok(Vec::new()) };
         let mut reader = Reader::new(&bytes);
         let mut contents = Vec::new();
         while !reader.rest().is_empty() {
-            contents.push(super::decoded(tables::CONTENTS, LotCount::get(&mut reader))?);
+            contents.push(super::decoded(tables::CONTENTS, LotPackCount::get(&mut reader))?);
         }
         Ok(contents)
     }
@@ -435,7 +435,7 @@ pub(crate) const fn unit_parent(unit: &leaf::LogisticUnitLeaf) -> Option<ParentU
     }
 }
 
-fn change_count(contents: &mut Vec<LotCount>, change: &LotCount, is_increase: bool) {
+fn change_count(contents: &mut Vec<LotPackCount>, change: &LotPackCount, is_increase: bool) {
     let known = contents.iter_mut().find(|known| known.product == change.product && known.lot == change.lot);
     match known {
         Some(known) if is_increase => known.count = known.count.saturating_add(change.count),

@@ -1,6 +1,6 @@
 //! Queries on the ledger's index at one block height.
 
-use super::tables::{self, CommitmentOpening, ItemRow, LotCount, StepRow, StockStatus};
+use super::tables::{self, CommitmentOpening, CustodyStepRow, ItemRow, LotPackCount, StockStatus};
 use crate::state::chain_id;
 use medproof_basics::{
     code::Code,
@@ -218,7 +218,8 @@ impl<'a> LedgerIndex<'a> {
         let bytes = self.row(tables::CONTENTS, path.as_bytes())?.unwrap_or_default();
         let (mut reader, mut contents) = (Reader::new(&bytes), Vec::new());
         while !reader.rest().is_empty() {
-            let LotCount { product, lot, count } = super::decoded(tables::CONTENTS, LotCount::get(&mut reader))?;
+            let LotPackCount { product, lot, count } =
+                super::decoded(tables::CONTENTS, LotPackCount::get(&mut reader))?;
             contents.push((product, lot, count));
         }
         Ok(contents)
@@ -234,7 +235,7 @@ impl<'a> LedgerIndex<'a> {
     pub fn custody(&self, path: &Path) -> Result<Vec<(LeafIndex, medproof_core::custody::CustodyStep)>> {
         let mut steps = Vec::new();
         for (_, value) in self.rows(tables::STEP, path.as_bytes())? {
-            let row = super::decoded(tables::STEP, StepRow::from_wire(&value))?;
+            let row = super::decoded(tables::STEP, CustodyStepRow::from_wire(&value))?;
             let entry = self.view.entry(row.index)?;
             let entry = entry.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::STEP))?;
             let entry = super::decoded("entries", LogEntry::from_wire(&entry))?;

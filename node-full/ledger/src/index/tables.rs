@@ -4,7 +4,7 @@
 //! |---|---|---|
 //! | item | path | [`ItemRow`] |
 //! | salt | log index | the event's salt |
-//! | step | path ‖ position in the custody chain u32 | [`StepRow`] |
+//! | step | path ‖ position in the custody chain u32 | [`CustodyStepRow`] |
 //! | inside | unit path ‖ path of a direct child | empty |
 //! | contents | unit path | contents at any depth: list of product ‖ lot ‖ count u32 |
 //! | stock | product ‖ lot ‖ member u32 ‖ [`StockStatus`] | count u64 |
@@ -18,7 +18,7 @@
 //! | trade | trade id ‖ log index of the step, or of a movement that refers to it | empty |
 
 use medproof_core::{
-    custody::{CustodyHead, CustodyStep},
+    custody::{CustodyChainHead, CustodyStep},
     encoding::{DecodeError, Reader, WireFormat},
     event::LogEntry,
     hash::Digest,
@@ -77,12 +77,12 @@ pub struct CommitmentOpening {
 
 /// One step of a custody chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct StepRow {
+pub(crate) struct CustodyStepRow {
     /// The log index of the step's event.
     pub(crate) index: LeafIndex,
     /// The path and custody state of the enclosing unit, if the event applied to that unit and not to the item
     /// directly.
-    pub(crate) unit: Option<(Path, CustodyHead)>,
+    pub(crate) unit: Option<(Path, CustodyChainHead)>,
 }
 
 /// The status of packs in a member's stock.
@@ -135,7 +135,7 @@ impl StockStatus {
 
 const OUT_OF_CIRCULATION: [State; 4] = [State::Sample, State::Exported, State::Stolen, State::Destroyed];
 
-impl StepRow {
+impl CustodyStepRow {
     pub(crate) fn new(index: LeafIndex, step: &CustodyStep) -> Self {
         let unit = match step {
             CustodyStep::Own(_) => None,
@@ -188,7 +188,7 @@ impl WireFormat for CommitmentOpening {
     }
 }
 
-impl WireFormat for StepRow {
+impl WireFormat for CustodyStepRow {
     fn put(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.index.0.to_be_bytes());
         if let Some((path, unit)) = &self.unit {
@@ -204,20 +204,20 @@ impl WireFormat for StepRow {
             return Ok(Self { index, unit: None });
         }
         let path = Path::new(reader.array()?);
-        let unit = CustodyHead { events: reader.u32()?, hash: Digest::get(reader)? };
+        let unit = CustodyChainHead { events: reader.u32()?, hash: Digest::get(reader)? };
         Ok(Self { index, unit: Some((path, unit)) })
     }
 }
 
 /// A number of packs of one lot.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct LotCount {
+pub(crate) struct LotPackCount {
     pub(crate) product: ProductCode,
     pub lot: Lot,
     pub(crate) count: u32,
 }
 
-impl WireFormat for LotCount {
+impl WireFormat for LotPackCount {
     fn put(&self, out: &mut Vec<u8>) {
         self.product.put(out);
         self.lot.put(out);
@@ -283,10 +283,10 @@ mod tests {
         let opening = CommitmentOpening { member: MemberId(3), index: LeafIndex(9) };
         let row = ItemRow { name: ItemId::Pack(pack), lot: Lot::new("L").ok(), held: Some(opening), undo: None };
         assert_eq!(ItemRow::from_wire(&row.to_wire()), Ok(row));
-        let step = StepRow { index: LeafIndex(4), unit: Some((Path::new([1; 32]), CustodyHead::START)) };
-        assert_eq!(StepRow::from_wire(&step.to_wire()), Ok(step));
-        let own = StepRow { unit: None, ..step };
-        assert_eq!(StepRow::from_wire(&own.to_wire()), Ok(own));
+        let step = CustodyStepRow { index: LeafIndex(4), unit: Some((Path::new([1; 32]), CustodyChainHead::START)) };
+        assert_eq!(CustodyStepRow::from_wire(&step.to_wire()), Ok(step));
+        let own = CustodyStepRow { unit: None, ..step };
+        assert_eq!(CustodyStepRow::from_wire(&own.to_wire()), Ok(own));
     }
 
     #[test]

@@ -3,7 +3,7 @@
 
 use crate::index::{
     ItemRow, LedgerIndex, decoded, project, stock_row,
-    tables::{self, StepRow},
+    tables::{self, CustodyStepRow},
 };
 use medproof_basics::{
     error::Result,
@@ -123,7 +123,7 @@ fn decoded_columns(
 ) -> std::result::Result<Vec<ColumnValue>, DecodeError> {
     Ok(match (table, Leaf::from_value(leaf)) {
         (tables::STEP, _) => {
-            vec![number(key.take(32).and_then(|_| key.u32())?), number(StepRow::from_wire(value)?.index.0)]
+            vec![number(key.take(32).and_then(|_| key.u32())?), number(CustodyStepRow::from_wire(value)?.index.0)]
         }
         (tables::MEMBER, _) => {
             let info = MemberInfo::from_wire(value)?;

@@ -16,7 +16,7 @@ use medproof_core::{
 use medproof_store::{RowRange, RowWrite, StagedChanges, Store, StoreView, field, put_field};
 
 /// A change to one index row.
-pub(super) struct FeedChange<'a> {
+pub(super) struct IndexRowChange<'a> {
     pub(super) table: &'a [u8],
     pub(super) key: &'a [u8],
     pub(super) value: Option<&'a [u8]>,
@@ -53,7 +53,7 @@ pub(super) fn load(view: &StoreView, height: Height) -> Result<Option<Vec<u8>>> 
     Ok(view.row(TABLE, &height.0.to_be_bytes())?)
 }
 
-pub(super) fn changes(feed: &[u8]) -> Result<Vec<FeedChange<'_>>> {
+pub(super) fn changes(feed: &[u8]) -> Result<Vec<IndexRowChange<'_>>> {
     let (mut reader, mut changes) = (Reader::new(feed), Vec::new());
     while !reader.rest().is_empty() {
         changes.push(decoded(TABLE, change(&mut reader))?);
@@ -71,9 +71,9 @@ pub(super) fn prune(store: &Store, last: Height) -> Result {
     Ok(())
 }
 
-fn change<'a>(reader: &mut Reader<'a>) -> std::result::Result<FeedChange<'a>, DecodeError> {
+fn change<'a>(reader: &mut Reader<'a>) -> std::result::Result<IndexRowChange<'a>, DecodeError> {
     let (table, key, value, leaf) = (field(reader)?, field(reader)?, field(reader)?, field(reader)?);
-    Ok(FeedChange { table, key, value: reader.flag()?.then_some(value), leaf, replaces: reader.flag()? })
+    Ok(IndexRowChange { table, key, value: reader.flag()?.then_some(value), leaf, replaces: reader.flag()? })
 }
 
 pub(crate) const TABLE: &str = "postgres-feed";

@@ -9,7 +9,7 @@ use medproof_store::StoreView;
 use tokio_postgres::Row;
 
 /// The newest block in the database.
-pub(super) struct DatabaseHead {
+pub(super) struct LatestDatabaseBlock {
     pub(super) height: Height,
     /// The oldest height that the database can serve.
     pub(super) oldest: Height,
@@ -17,7 +17,7 @@ pub(super) struct DatabaseHead {
     hash: Vec<u8>,
 }
 
-impl DatabaseHead {
+impl LatestDatabaseBlock {
     /// Parses the head row. Returns `None` while the tables are being rebuilt.
     pub(super) fn from_row(row: &Row, chain_id: &Digest) -> Result<Option<Self>> {
         if row.try_get::<_, &[u8]>("chain")? != chain_id.0 || row.try_get::<_, i32>("version")? != VERSION {

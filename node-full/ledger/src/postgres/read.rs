@@ -4,7 +4,7 @@
 use super::{
     NAME, PostgresDatabase,
     columns::shard,
-    head::{self, DatabaseHead},
+    head::{self, LatestDatabaseBlock},
 };
 use crate::{index::tables, state::tip};
 use medproof_basics::{
@@ -26,10 +26,10 @@ impl PostgresDatabase {
         wait_for_writer(|| Ok(usable_head(self.head()?, view)?.map(|head| head.height)))
     }
 
-    fn head(&self) -> Result<Option<DatabaseHead>> {
+    fn head(&self) -> Result<Option<LatestDatabaseBlock>> {
         self.query(async |client| match client.query_one(head::SELECT, &[]).await {
             Err(error) if error.code() == Some(&tokio_postgres::error::SqlState::UNDEFINED_TABLE) => Ok(None),
-            row => DatabaseHead::from_row(&row?, &self.chain_id),
+            row => LatestDatabaseBlock::from_row(&row?, &self.chain_id),
         })
     }
 
@@ -50,7 +50,7 @@ impl PostgresDatabase {
                 .await?)
         })?;
         let Some(first) = rows.first() else { return Ok(None) };
-        if usable_head(DatabaseHead::from_row(first, &self.chain_id)?, view)?.is_none() {
+        if usable_head(LatestDatabaseBlock::from_row(first, &self.chain_id)?, view)?.is_none() {
             return Ok(None);
         }
         let mut found = Vec::with_capacity(rows.len());
@@ -92,7 +92,7 @@ pub(super) fn prefix_upper_bound(prefix: &[u8]) -> Vec<u8> {
 
 /// Returns the head row if the database has the rows for `view`. The database may be missing trailing empty blocks,
 /// because they change no rows.
-fn usable_head(head: Option<DatabaseHead>, view: &StoreView) -> Result<Option<DatabaseHead>> {
+fn usable_head(head: Option<LatestDatabaseBlock>, view: &StoreView) -> Result<Option<LatestDatabaseBlock>> {
     let Some(head) = head else { return Ok(None) };
     head.check_matches_ledger(view)?;
     Ok((head.events >= view.log_size().0 && head.oldest <= tip(view)?.height()).then_some(head))

@@ -3,8 +3,8 @@
 use super::{
     PostgresDatabase,
     columns::{self, ColumnValue, TABLES},
-    feed::{self, FeedChange},
-    head::{self, DatabaseHead},
+    feed::{self, IndexRowChange},
+    head::{self, LatestDatabaseBlock},
 };
 use crate::state::tip;
 use deadpool_postgres::{Object, Transaction};
@@ -66,7 +66,7 @@ impl PostgresWriter {
     pub async fn catch_up(&mut self, store: &Store) -> Result<Height> {
         let newest = tip(&store.view())?.height();
         let row = self.client.query_one(&self.client.prepare_cached(head::SELECT).await?, &[]).await?;
-        let head = DatabaseHead::from_row(&row, &self.chain_id)?;
+        let head = LatestDatabaseBlock::from_row(&row, &self.chain_id)?;
         head.iter().try_for_each(|head| head.check_matches_ledger(&store.view()))?;
         let mut reached = head.map(|head| head.height);
         if let Some(copied) = reached
@@ -119,9 +119,9 @@ impl PostgresWriter {
     }
 }
 
-async fn lock_head(transaction: &Transaction<'_>, chain_id: &Digest) -> Result<Option<DatabaseHead>> {
+async fn lock_head(transaction: &Transaction<'_>, chain_id: &Digest) -> Result<Option<LatestDatabaseBlock>> {
     let statement = transaction.prepare_cached(&format!("{} FOR UPDATE", head::SELECT)).await?;
-    DatabaseHead::from_row(&transaction.query_one(&statement, &[]).await?, chain_id)
+    LatestDatabaseBlock::from_row(&transaction.query_one(&statement, &[]).await?, chain_id)
 }
 
 async fn remove(transaction: &Transaction<'_>, comparison: &str, height: Height) -> Result {
@@ -141,7 +141,11 @@ async fn set_head(transaction: &Transaction<'_>, view: &StoreView, height: Heigh
 }
 
 /// Writes a batch of blocks after `head`. Returns `None` if the feed no longer has the changes of one of them.
-async fn append_blocks(transaction: &Transaction<'_>, view: &StoreView, head: &DatabaseHead) -> Result<Option<Height>> {
+async fn append_blocks(
+    transaction: &Transaction<'_>,
+    view: &StoreView,
+    head: &LatestDatabaseBlock,
+) -> Result<Option<Height>> {
     head.check_matches_ledger(view)?;
     let (mut height, start) = (head.height, Instant::now());
     while height < tip(view)?.height() && start.elapsed() < MAX_TRANSACTION_TIME {
@@ -149,7 +153,7 @@ async fn append_blocks(transaction: &Transaction<'_>, view: &StoreView, head: &D
         let Some(feed) = feed::load(view, height)? else { return Ok(None) };
         let changes = feed::changes(&feed)?;
         for table in TABLES {
-            let table_changes: Vec<&FeedChange<'_>> =
+            let table_changes: Vec<&IndexRowChange<'_>> =
                 changes.iter().filter(|change| change.table == table.as_bytes()).collect();
             end_versions(transaction, table, height, &table_changes).await?;
             let new = table_changes.iter().filter_map(|change| Some([change.key, change.value?, change.leaf]));
@@ -166,7 +170,7 @@ async fn end_versions(
     transaction: &Transaction<'_>,
     table: &str,
     height: Height,
-    changes: &[&FeedChange<'_>],
+    changes: &[&IndexRowChange<'_>],
 ) -> Result {
     let mut parts = BTreeMap::<i64, Vec<&[u8]>>::new();
     for change in changes.iter().filter(|change| change.replaces) {

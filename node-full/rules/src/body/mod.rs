@@ -28,8 +28,8 @@ use medproof_core::{
 };
 
 pub use crate::kinds::{
-    cold_chain::{Reading, TemperatureSpan},
-    governance::{Approval, ParametersChange, RulesVersion, ValidatorsChange, approval_message, approval_of},
+    cold_chain::{Reading, TemperatureRangeOverTime},
+    governance::{Approval, ParametersChange, RulesVersion, ValidatorSetChangeBody, approval_message, approval_of},
     holds::{Lock, PackHoldReason, Quarantine, Release, Unlock},
     keys::{KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, NewKey},
     lots::{LotHold, LotRecallReason, LotRelease, LotRestriction},
@@ -190,7 +190,7 @@ acts! {
     201 KEY_ROTATE KeyRotate(KeyRotate),
     202 KEY_REVOKE KeyRevoke(KeyRevoke),
     203 KEY_COMPROMISED KeyCompromised(KeyCompromised),
-    300 VALIDATORS Validators(ValidatorsChange),
+    300 VALIDATORS Validators(ValidatorSetChangeBody),
     301 PARAMETERS Parameters(ParametersChange),
     302 RULES_VERSION RulesVersion(RulesVersion),
     400 PRODUCT_REGISTER ProductRegister(ProductRegister),

@@ -8,7 +8,7 @@ use crate::{
     check::ItemRequirements,
     context::ExecutionContext,
     exposure, hold,
-    item::{ItemLeaf, WorkingItem},
+    item::{ItemLeaf, ItemWorkingCopy},
     refusal::{ExecutionError, Rule, refuse, require},
     table::ItemColumn,
 };
@@ -24,14 +24,14 @@ fields! {
         /// The monitored items.
         items: EventItems,
         /// The measured temperatures, 1 to 1,000.
-        temperatures: Vec<TemperatureSpan>,
+        temperatures: Vec<TemperatureRangeOverTime>,
     }
 }
 
 /// The lowest and highest temperature in a span of time. Encoded as start u64 ‖ end u64 ‖ lowest i16 ‖ highest i16.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[expect(clippy::exhaustive_structs, reason = "a span has two ends and two temperatures")]
-pub struct TemperatureSpan {
+pub struct TemperatureRangeOverTime {
     /// The inclusive start of the span.
     pub start: UnixMillis,
     /// The exclusive end, which must be after the start.
@@ -42,13 +42,13 @@ pub struct TemperatureSpan {
     pub highest_decicelsius: i16,
 }
 
-impl TemperatureSpan {
+impl TemperatureRangeOverTime {
     const fn is_out_of_range(&self, limits: &StorageLimits) -> bool {
         self.lowest_decicelsius < limits.min_decicelsius || self.highest_decicelsius > limits.max_decicelsius
     }
 }
 
-impl BodyField for TemperatureSpan {
+impl BodyField for TemperatureRangeOverTime {
     fn put(&self, out: &mut Vec<u8>) {
         self.start.put(out);
         self.end.put(out);
@@ -64,7 +64,7 @@ impl BodyField for TemperatureSpan {
     }
 }
 
-impl ListEntry for TemperatureSpan {
+impl ListEntry for TemperatureRangeOverTime {
     const MIN_LEN_BYTES: usize = 20;
     const MAX_COUNT: usize = 1_000;
 
@@ -84,7 +84,7 @@ pub(crate) fn apply_reading(context: &mut ExecutionContext<'_, '_>, fields: &Rea
 /// A cache of the out-of-range intervals, computed for the most recently used storage limits. The items in one event
 /// usually have the same limits.
 struct ExcursionCache<'r> {
-    readings: &'r [TemperatureSpan],
+    readings: &'r [TemperatureRangeOverTime],
     cached: Option<(StorageLimits, Vec<ExcursionInterval>)>,
 }
 
@@ -106,7 +106,7 @@ impl ExcursionCache<'_> {
 /// custody chain.
 fn update_exposure(
     context: &mut ExecutionContext<'_, '_>,
-    mut item: WorkingItem,
+    mut item: ItemWorkingCopy,
     excursions: &mut ExcursionCache<'_>,
 ) -> Result<(), ExecutionError> {
     let Some(limits) = limits(context, &item)? else { return refuse(Rule::ReadingNoLimits) };
@@ -124,7 +124,10 @@ fn update_exposure(
 }
 
 /// Returns the storage limits of a unit, or of a pack's product.
-fn limits(context: &mut ExecutionContext<'_, '_>, item: &WorkingItem) -> Result<Option<StorageLimits>, ExecutionError> {
+fn limits(
+    context: &mut ExecutionContext<'_, '_>,
+    item: &ItemWorkingCopy,
+) -> Result<Option<StorageLimits>, ExecutionError> {
     match &item.leaf {
         ItemLeaf::Unit { leaf, .. } => Ok(leaf.limits),
         ItemLeaf::Pack { pack, .. } => Ok(context.product(&pack.product)?.limits),

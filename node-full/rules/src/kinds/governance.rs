@@ -24,7 +24,7 @@ use medproof_core::{
     anchor::MAX_TRUSTING_PERIOD_MS,
     certificate::{CertificateError, SignerSet},
     encoding::{DecodeError, Reader, WireFormat, put_u48},
-    event::EventHead,
+    event::EventHeader,
     hash::{DomainTag, tagged},
     keys::{PublicKey, Signature},
     leaf::{ChainParameters, Leaf},
@@ -44,7 +44,7 @@ fields! {
 /// A change of the validator set, effective from the next block.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
-pub struct ValidatorsChange {
+pub struct ValidatorSetChangeBody {
     /// The new set.
     pub set: ValidatorSet,
     /// The current set's approval.
@@ -77,7 +77,7 @@ fields! {
 /// its expiry, but not its time, day, role, salt or body hash.
 ///
 /// Any approval already in the body is ignored.
-pub fn approval_message(head: &EventHead, body: &EventBody) -> Vec<u8> {
+pub fn approval_message(head: &EventHeader, body: &EventBody) -> Vec<u8> {
     let mut message = DomainTag::Governance.prefix();
     message.extend_from_slice(&head.chain_id.0);
     head.member.put(&mut message);
@@ -115,7 +115,7 @@ pub(crate) fn require_approval(
 pub(crate) fn set_validators(
     context: &mut ExecutionContext<'_, '_>,
     body: &EventBody,
-    fields: &ValidatorsChange,
+    fields: &ValidatorSetChangeBody,
 ) -> Result<(), ExecutionError> {
     require_approval(context, body, fields.approval.as_ref(), true)?;
     let in_force = fields.approval.as_ref().map(|approval| &approval.set);
@@ -157,7 +157,7 @@ pub(crate) fn set_rules_version(
     Ok(())
 }
 
-impl ValidatorsChange {
+impl ValidatorSetChangeBody {
     /// Returns the newly added keys, in the order of their signatures.
     pub fn new_keys<'k>(&'k self, in_force: &'k ValidatorSet) -> impl Iterator<Item = &'k PublicKey> {
         new_keys(&self.set, Some(in_force))
@@ -202,7 +202,7 @@ fn up_to_approval(body: &EventBody) -> Vec<u8> {
     bytes
 }
 
-impl BodyField for ValidatorsChange {
+impl BodyField for ValidatorSetChangeBody {
     fn put(&self, out: &mut Vec<u8>) {
         WireFormat::put(&self.set, out);
         self.approval.put(out);

@@ -5,8 +5,8 @@ use crate::{
     body::field::fields,
     context::ExecutionContext,
     effect::LeafEffect,
-    refusal::{ExecutionError, RefusalLevel, Rule, refuse, require},
-    table::{LotColumn, ProductColumn, TableCell, lot_cell},
+    refusal::{ExecutionError, RefusedObjectKind, Rule, refuse, require},
+    table::{LotColumn, ProductColumn, StateTransition, lot_cell},
 };
 use medproof_core::{
     identity::{Day, Lot, ProductCode},
@@ -116,10 +116,10 @@ pub(crate) fn check_state(
     context: &mut ExecutionContext<'_, '_>,
     leaf: &leaf::Lot,
     column: LotColumn,
-) -> Result<TableCell, ExecutionError> {
+) -> Result<StateTransition, ExecutionError> {
     let state = context.decode_state(leaf.state)?;
     match lot_cell(state, column) {
-        TableCell::Refused => refuse(Rule::State(state, RefusalLevel::Lot)),
+        StateTransition::Refused => refuse(Rule::State(state, RefusedObjectKind::Lot)),
         cell => Ok(cell),
     }
 }
@@ -136,7 +136,7 @@ fn transition(
     if !context.is_regulator() {
         context.require_issuer(&[before.issuer, of_product.issuer])?;
     }
-    let state = if let TableCell::Becomes(state) = cell { state.into() } else { before.state };
+    let state = if let StateTransition::Becomes(state) = cell { state.into() } else { before.state };
     let after = leaf::Lot { state, ..before.clone() };
     put(context, product, path, Some(before), after);
     Ok(())

@@ -7,9 +7,9 @@ use crate::{
     },
     check::ItemRequirements,
     context::ExecutionContext,
-    item::WorkingItem,
+    item::ItemWorkingCopy,
     refusal::{ExecutionError, Rule, require},
-    table::{ItemColumn, TableCell},
+    table::{ItemColumn, StateTransition},
 };
 use medproof_core::{
     identity::MemberId,
@@ -109,7 +109,7 @@ pub(crate) fn return_goods(context: &mut ExecutionContext<'_, '_>, fields: &Retu
     check_consignee(context, fields.consignee)?;
     let check = ItemRequirements::new(ItemColumn::Return, fields.items.capacity);
     context.update_items(&fields.items, check, |context, item| {
-        if let TableCell::Becomes(_) = item.cell {
+        if let StateTransition::Becomes(_) = item.cell {
             send(context, item, fields.consignee, fields.site);
         } else {
             item.clear_undo();
@@ -123,7 +123,7 @@ pub(crate) fn receive(context: &mut ExecutionContext<'_, '_>, fields: &Receive) 
     let check = ItemRequirements::new(ItemColumn::Receive, fields.items.capacity);
     context.update_items(&fields.items, check, |context, item| {
         item.clear_undo();
-        if let TableCell::Becomes(state) = item.cell {
+        if let StateTransition::Becomes(state) = item.cell {
             item.set_state(state, context.today);
         }
         mark_held_item_arrived(item);
@@ -149,7 +149,7 @@ pub(crate) fn issue_to_ward(
 }
 
 /// Puts the item in transit to `consignee`, until it is received or the shipment is cancelled.
-fn send(context: &ExecutionContext<'_, '_>, item: &mut WorkingItem, consignee: MemberId, site: SiteId) {
+fn send(context: &ExecutionContext<'_, '_>, item: &mut ItemWorkingCopy, consignee: MemberId, site: SiteId) {
     context.save_undo_as(item, State::Active.into(), item.quantity(), site);
     item.set_state(State::InTransit, context.today);
     context.set_holder(item, consignee);
@@ -157,7 +157,7 @@ fn send(context: &ExecutionContext<'_, '_>, item: &mut WorkingItem, consignee: M
 
 /// Records the arrival of an item that was put on hold while in transit, so that it becomes active when the hold is
 /// lifted.
-fn mark_held_item_arrived(item: &mut WorkingItem) {
+fn mark_held_item_arrived(item: &mut ItemWorkingCopy) {
     if let Some(PriorState::Held { state, holds }) = item.prior
         && state == State::InTransit.into()
     {

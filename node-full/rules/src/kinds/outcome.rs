@@ -9,9 +9,9 @@ use crate::{
     },
     check::ItemRequirements,
     context::ExecutionContext,
-    item::{ItemLeaf, WorkingItem},
+    item::{ItemLeaf, ItemWorkingCopy},
     refusal::{ExecutionError, Rule, refuse, require},
-    table::{ItemColumn, LotColumn, TableCell},
+    table::{ItemColumn, LotColumn, StateTransition},
 };
 use medproof_core::{
     encoding::{DecodeError, Reader},
@@ -244,18 +244,18 @@ pub(crate) fn take_back(context: &mut ExecutionContext<'_, '_>, fields: &TakeBac
 }
 
 /// Takes the item off the market in a way that can be undone at the same site.
-fn decommission(context: &ExecutionContext<'_, '_>, item: &mut WorkingItem, site: SiteId) {
+fn decommission(context: &ExecutionContext<'_, '_>, item: &mut ItemWorkingCopy, site: SiteId) {
     context.save_undo(item, site);
-    if let TableCell::Becomes(state) = item.cell {
+    if let StateTransition::Becomes(state) = item.cell {
         // Reset `since` even if the state is unchanged, so that each partial dispense restarts the undo period.
         (item.state, item.since) = (state.into(), context.today);
     }
 }
 
 /// Moves the item to a final state that cannot be undone.
-fn finalize(context: &ExecutionContext<'_, '_>, item: &mut WorkingItem) {
+fn finalize(context: &ExecutionContext<'_, '_>, item: &mut ItemWorkingCopy) {
     item.prior = None;
-    if let TableCell::Becomes(state) | TableCell::BecomesByAuthority(state) = item.cell {
+    if let StateTransition::Becomes(state) | StateTransition::BecomesByAuthority(state) = item.cell {
         item.set_state(state, context.today);
     }
 }

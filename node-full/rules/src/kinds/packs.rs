@@ -11,7 +11,7 @@ use crate::{
     table::{ItemColumn, LotColumn, ProductColumn},
 };
 use medproof_core::{
-    custody::{CustodyHead, CustodyStep},
+    custody::{CustodyChainHead, CustodyStep},
     encoding::{DecodeError, Reader},
     identity::{Lot, PackId, ProductCode, Serial},
     leaf::{Leaf, Pack, PackLocation, State},
@@ -76,7 +76,7 @@ pub(crate) fn register(context: &mut ExecutionContext<'_, '_>, fields: &PackRegi
     lots::check_state(context, &lot, LotColumn::PackRegister)?;
     require(context.now.0 < lot.expiry.end_ms(), Rule::Expired)?;
     context.require_issuer(&[lot.issuer])?;
-    let custody = CustodyHead::START.after(&context.entry);
+    let custody = CustodyChainHead::START.after(&context.entry);
     let leaf = Pack {
         state: State::Active.into(),
         lot: context.paths.lot_ref(&fields.product, &fields.lot),

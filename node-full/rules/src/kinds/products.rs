@@ -4,8 +4,8 @@ use crate::{
     body::field::{fields, words},
     context::ExecutionContext,
     effect::LeafEffect,
-    refusal::{ExecutionError, RefusalLevel, Rule, refuse, require},
-    table::{ProductColumn, TableCell, product_cell},
+    refusal::{ExecutionError, RefusedObjectKind, Rule, refuse, require},
+    table::{ProductColumn, StateTransition, product_cell},
 };
 use medproof_core::{
     identity::{MemberId, ProductCode},
@@ -222,10 +222,10 @@ pub(crate) fn check_state(
     context: &mut ExecutionContext<'_, '_>,
     leaf: &Product,
     column: ProductColumn,
-) -> Result<TableCell, ExecutionError> {
+) -> Result<StateTransition, ExecutionError> {
     let state = context.decode_state(leaf.state)?;
     match product_cell(state, column) {
-        TableCell::Refused => refuse(Rule::State(state, RefusalLevel::Product)),
+        StateTransition::Refused => refuse(Rule::State(state, RefusedObjectKind::Product)),
         cell => Ok(cell),
     }
 }
@@ -238,7 +238,7 @@ fn transition(
     let before = context.product(product)?;
     let cell = check_state(context, &before, column)?;
     require_issuer_or_regulator(context, &before)?;
-    let state = if let TableCell::Becomes(state) = cell { state.into() } else { before.state };
+    let state = if let StateTransition::Becomes(state) = cell { state.into() } else { before.state };
     let after = Product { state, ..before.clone() };
     put(context, product, before, after, None);
     Ok(())

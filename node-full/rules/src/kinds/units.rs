@@ -10,13 +10,13 @@ use crate::{
     check::ItemRequirements,
     context::ExecutionContext,
     exposure,
-    item::{ItemLeaf, WorkingItem},
+    item::{ItemLeaf, ItemWorkingCopy},
     overlay::ReadError,
     refusal::{ExecutionError, Rule, refuse, require},
     table::ItemColumn,
 };
 use medproof_core::{
-    custody::CustodyHead,
+    custody::CustodyChainHead,
     encoding::{DecodeError, Reader},
     leaf::{
         Leaf, LogisticUnitLeaf, MAX_UNIT_DEPTH, ParentUnitId, State, StorageLimits, TemperatureExposure, UnitLocation,
@@ -121,7 +121,7 @@ pub(crate) fn dissolve(context: &mut ExecutionContext<'_, '_>, fields: &Dissolve
 /// Dissolves a nested unit by first removing it from its parent, which must be an outermost unit.
 fn dissolve_inside(
     context: &mut ExecutionContext<'_, '_>,
-    mut item: WorkingItem,
+    mut item: ItemWorkingCopy,
     outer: ParentUnitId,
     salt: EventSalt,
 ) -> Result<(), ExecutionError> {
@@ -144,7 +144,7 @@ fn dissolve_inside(
 fn load_or_create_unit(
     context: &mut ExecutionContext<'_, '_>,
     fields: &AggregationBody,
-) -> Result<WorkingItem, ExecutionError> {
+) -> Result<ItemWorkingCopy, ExecutionError> {
     let head = context.unit_head(fields.unit.sscc)?;
     if head == Some(fields.unit.generation) {
         let check = ItemRequirements::new(ItemColumn::AggregateParent, Capacity::Holder);
@@ -172,7 +172,7 @@ fn check_previous_generation(context: &mut ExecutionContext<'_, '_>, last: Paren
     }
 }
 
-fn new_generation(context: &mut ExecutionContext<'_, '_>, unit: ParentUnitId) -> WorkingItem {
+fn new_generation(context: &mut ExecutionContext<'_, '_>, unit: ParentUnitId) -> ItemWorkingCopy {
     let path = context.paths.unit(unit);
     let leaf = LogisticUnitLeaf {
         state: State::Active.into(),
@@ -182,11 +182,11 @@ fn new_generation(context: &mut ExecutionContext<'_, '_>, unit: ParentUnitId) ->
         children: 0,
         levels: 1,
         limits: None,
-        events: CustodyHead::START.events,
-        custody: CustodyHead::START.hash,
+        events: CustodyChainHead::START.events,
+        custody: CustodyChainHead::START.hash,
     };
     context.put(context.paths.unit_head(unit.sscc), Leaf::UnitHead(unit.generation));
-    let mut item = WorkingItem::of_unit(unit, path, leaf, None);
+    let mut item = ItemWorkingCopy::of_unit(unit, path, leaf, None);
     context.set_holder(&mut item, context.sender());
     item
 }
@@ -201,7 +201,7 @@ struct UnitTotals {
 }
 
 impl UnitTotals {
-    fn of(context: &mut ExecutionContext<'_, '_>, unit: &WorkingItem) -> Result<Self, ExecutionError> {
+    fn of(context: &mut ExecutionContext<'_, '_>, unit: &ItemWorkingCopy) -> Result<Self, ExecutionError> {
         let path = context.exposure_path(&unit.leaf);
         let exposure = context.exposure_at(&path)?;
         let ItemLeaf::Unit { leaf, .. } = &unit.leaf else { return Err(ReadError::Tree(unit.path).into()) };
@@ -239,7 +239,7 @@ impl UnitTotals {
         require(!is_over, Rule::UnitExposure)
     }
 
-    fn put(self, context: &mut ExecutionContext<'_, '_>, unit: &mut WorkingItem) {
+    fn put(self, context: &mut ExecutionContext<'_, '_>, unit: &mut ItemWorkingCopy) {
         if let ItemLeaf::Unit { leaf, .. } = &mut unit.leaf {
             (leaf.children, leaf.levels, leaf.limits) = (self.children, self.levels, self.limits);
         }
@@ -253,9 +253,9 @@ impl UnitTotals {
 /// Adds a child to the unit.
 fn add_child(
     context: &mut ExecutionContext<'_, '_>,
-    mut item: WorkingItem,
+    mut item: ItemWorkingCopy,
     into: ParentUnitId,
-    unit: &WorkingItem,
+    unit: &ItemWorkingCopy,
     totals: &mut UnitTotals,
 ) -> Result<(), ExecutionError> {
     context.leave_dissolved_unit(&mut item)?;
@@ -276,9 +276,9 @@ fn add_child(
 /// Removes a direct child, which inherits the unit's holds and exposure and is then held by the sender.
 fn remove_child(
     context: &mut ExecutionContext<'_, '_>,
-    mut item: WorkingItem,
+    mut item: ItemWorkingCopy,
     from: ParentUnitId,
-    unit: &WorkingItem,
+    unit: &ItemWorkingCopy,
 ) -> Result<(), ExecutionError> {
     require(item.place == UnitLocation::Inside(from), Rule::UnitNotChild)?;
     item.check_state(ItemColumn::DisaggregateChild)?;
@@ -290,7 +290,7 @@ fn remove_child(
     Ok(())
 }
 
-fn drop_children(unit: &mut WorkingItem, count: usize) -> Result<(), ExecutionError> {
+fn drop_children(unit: &mut ItemWorkingCopy, count: usize) -> Result<(), ExecutionError> {
     let path = unit.path;
     let ItemLeaf::Unit { leaf, .. } = &mut unit.leaf else { return Err(ReadError::Tree(path).into()) };
     let count = u32::try_from(count).unwrap_or(u32::MAX);

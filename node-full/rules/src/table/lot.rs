@@ -1,6 +1,6 @@
 //! The state table for lots (`docs/events.md` section 6.3).
 
-use super::{TableCell, cells::*, find};
+use super::{StateTransition, cells::*, find};
 use medproof_core::leaf::State;
 
 /// An action on a lot: a column of the lot state table.
@@ -28,7 +28,7 @@ pub enum LotColumn {
 
 /// The lot state table, with one row per possible state.
 #[rustfmt::skip]
-pub const LOT: [(State, [TableCell; 8]); 5] = [
+pub const LOT: [(State, [StateTransition; 8]); 5] = [
     //                        501   502   503   504   505   506   507   600
     (State::Active,          [B8,   X,    B7,   X,    B9,   BR,   X,    Y]),
     (State::Locked,          [X,    X,    X,    B8,   B9,   BR,   X,    X]),
@@ -38,6 +38,6 @@ pub const LOT: [(State, [TableCell; 8]); 5] = [
 ];
 
 /// Returns the cell for a lot in `state`.
-pub fn lot_cell(state: State, column: LotColumn) -> TableCell {
+pub fn lot_cell(state: State, column: LotColumn) -> StateTransition {
     find(&LOT, state, Some(column as usize))
 }

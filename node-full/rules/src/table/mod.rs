@@ -20,7 +20,7 @@ use medproof_core::leaf::State;
 /// in `docs/events.md`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum TableCell {
+pub enum StateTransition {
     /// `×`: refused with the state's code.
     Refused,
     /// `=`: allowed, and the state is unchanged.
@@ -46,7 +46,7 @@ pub enum TableCell {
     Yes,
 }
 
-impl TableCell {
+impl StateTransition {
     /// Returns the cell's notation in `docs/events.md`.
     pub fn notation(self) -> String {
         match self {
@@ -121,37 +121,37 @@ pub enum ItemColumn {
     Reading,
 }
 
-/// Looks up a cell by state and column index. Returns `TableCell::Refused` if the row or column is missing.
-fn find<const N: usize>(rows: &[(State, [TableCell; N])], state: State, index: Option<usize>) -> TableCell {
+/// Looks up a cell by state and column index. Returns `StateTransition::Refused` if the row or column is missing.
+fn find<const N: usize>(rows: &[(State, [StateTransition; N])], state: State, index: Option<usize>) -> StateTransition {
     let row = rows.iter().find(|(of, _)| *of == state).map(|(_, row)| row);
-    row.zip(index).and_then(|(row, index)| row.get(index)).copied().unwrap_or(TableCell::Refused)
+    row.zip(index).and_then(|(row, index)| row.get(index)).copied().unwrap_or(StateTransition::Refused)
 }
 
 /// Abbreviations that make the tables in code resemble those in the documentation.
 mod cells {
-    use super::TableCell;
+    use super::StateTransition;
     use medproof_core::leaf::State;
 
-    pub(super) const X: TableCell = TableCell::Refused;
-    pub(super) const S: TableCell = TableCell::Stays;
-    pub(super) const ST: TableCell = TableCell::StaysUnlessInTransit;
-    pub(super) const SA: TableCell = TableCell::StaysByAuthority;
-    pub(super) const P: TableCell = TableCell::Prior;
-    pub(super) const U: TableCell = TableCell::NothingToUndo;
-    pub(super) const H: TableCell = TableCell::Hold;
-    pub(super) const NH: TableCell = TableCell::NoHold;
-    pub(super) const Y: TableCell = TableCell::Yes;
-    pub(super) const B1: TableCell = TableCell::Becomes(State::Active);
-    pub(super) const B2: TableCell = TableCell::Becomes(State::InTransit);
-    pub(super) const B3: TableCell = TableCell::Becomes(State::PartlyDispensed);
-    pub(super) const B4: TableCell = TableCell::Becomes(State::Dispensed);
-    pub(super) const B5: TableCell = TableCell::Becomes(State::Sample);
-    pub(super) const B6: TableCell = TableCell::Becomes(State::Exported);
-    pub(super) const B7: TableCell = TableCell::Becomes(State::Locked);
-    pub(super) const B8: TableCell = TableCell::Becomes(State::Quarantined);
-    pub(super) const B9: TableCell = TableCell::Becomes(State::Withdrawn);
-    pub(super) const BR: TableCell = TableCell::Becomes(State::Recalled);
-    pub(super) const BS: TableCell = TableCell::Becomes(State::Stolen);
-    pub(super) const BD: TableCell = TableCell::Becomes(State::Destroyed);
-    pub(super) const DA: TableCell = TableCell::BecomesByAuthority(State::Destroyed);
+    pub(super) const X: StateTransition = StateTransition::Refused;
+    pub(super) const S: StateTransition = StateTransition::Stays;
+    pub(super) const ST: StateTransition = StateTransition::StaysUnlessInTransit;
+    pub(super) const SA: StateTransition = StateTransition::StaysByAuthority;
+    pub(super) const P: StateTransition = StateTransition::Prior;
+    pub(super) const U: StateTransition = StateTransition::NothingToUndo;
+    pub(super) const H: StateTransition = StateTransition::Hold;
+    pub(super) const NH: StateTransition = StateTransition::NoHold;
+    pub(super) const Y: StateTransition = StateTransition::Yes;
+    pub(super) const B1: StateTransition = StateTransition::Becomes(State::Active);
+    pub(super) const B2: StateTransition = StateTransition::Becomes(State::InTransit);
+    pub(super) const B3: StateTransition = StateTransition::Becomes(State::PartlyDispensed);
+    pub(super) const B4: StateTransition = StateTransition::Becomes(State::Dispensed);
+    pub(super) const B5: StateTransition = StateTransition::Becomes(State::Sample);
+    pub(super) const B6: StateTransition = StateTransition::Becomes(State::Exported);
+    pub(super) const B7: StateTransition = StateTransition::Becomes(State::Locked);
+    pub(super) const B8: StateTransition = StateTransition::Becomes(State::Quarantined);
+    pub(super) const B9: StateTransition = StateTransition::Becomes(State::Withdrawn);
+    pub(super) const BR: StateTransition = StateTransition::Becomes(State::Recalled);
+    pub(super) const BS: StateTransition = StateTransition::Becomes(State::Stolen);
+    pub(super) const BD: StateTransition = StateTransition::Becomes(State::Destroyed);
+    pub(super) const DA: StateTransition = StateTransition::BecomesByAuthority(State::Destroyed);
 }

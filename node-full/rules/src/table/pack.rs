@@ -1,11 +1,11 @@
 //! The state table for packs (`docs/events.md` section 6.1).
 
-use super::{ItemColumn, TableCell, cells::*, find};
+use super::{ItemColumn, StateTransition, cells::*, find};
 use medproof_core::leaf::State;
 
 /// The pack state table, with one row per possible state.
 #[rustfmt::skip]
-pub const PACK: [(State, [TableCell; 21]); 10] = [
+pub const PACK: [(State, [StateTransition; 21]); 10] = [
     //                        601   700c  701c  900   901   902   903   904   905   1000  1001  1002  1003  1004  1005  1006  1100  1101  1102  1103  1200
     (State::Active,          [S,    S,    S,    B2,   X,    B2,   X,    S,    S,    B4,   B3,   B5,   B6,   BD,   BS,   U,    H,    NH,   H,    NH,   H]),
     (State::InTransit,       [X,    X,    X,    X,    B1,   B2,   B1,   X,    X,    X,    X,    X,    X,    X,    BS,   U,    H,    NH,   H,    NH,   H]),
@@ -20,7 +20,7 @@ pub const PACK: [(State, [TableCell; 21]); 10] = [
 ];
 
 /// Returns the cell for a pack in `state`.
-pub fn pack_cell(state: State, column: ItemColumn) -> TableCell {
+pub fn pack_cell(state: State, column: ItemColumn) -> StateTransition {
     let index = match column {
         ItemColumn::Alias => Some(0),
         ItemColumn::AggregateChild => Some(1),

@@ -1,6 +1,6 @@
 //! The state table for products (`docs/events.md` section 6.4).
 
-use super::{TableCell, cells::*, find};
+use super::{StateTransition, cells::*, find};
 use medproof_core::leaf::State;
 
 /// An action on a product: a column of the product state table.
@@ -26,7 +26,7 @@ pub enum ProductColumn {
 
 /// The product state table, with one row per possible state.
 #[rustfmt::skip]
-pub const PRODUCT: [(State, [TableCell; 7]); 3] = [
+pub const PRODUCT: [(State, [StateTransition; 7]); 3] = [
     //                        401   402   403   404   405   500   600
     (State::Active,          [S,    B9,   BR,   X,    Y,    Y,    Y]),
     (State::Withdrawn,       [S,    X,    BR,   B1,   X,    X,    X]),
@@ -34,6 +34,6 @@ pub const PRODUCT: [(State, [TableCell; 7]); 3] = [
 ];
 
 /// Returns the cell for a product in `state`.
-pub fn product_cell(state: State, column: ProductColumn) -> TableCell {
+pub fn product_cell(state: State, column: ProductColumn) -> StateTransition {
     find(&PRODUCT, state, Some(column as usize))
 }

@@ -1,11 +1,11 @@
 //! The state table for logistic units (`docs/events.md` section 6.2). Each generation of a unit has its own state.
 
-use super::{ItemColumn, TableCell, cells::*, find};
+use super::{ItemColumn, StateTransition, cells::*, find};
 use medproof_core::leaf::State;
 
 /// The unit state table, with one row per possible state.
 #[rustfmt::skip]
-pub const UNIT: [(State, [TableCell; 20]); 7] = [
+pub const UNIT: [(State, [StateTransition; 20]); 7] = [
     //                        700   700c  701   701c  702   900   901   902   903   904   905   1003  1004  1005  1006  1100  1101  1102  1103  1200
     (State::Active,          [S,    S,    S,    S,    S,    B2,   X,    B2,   X,    S,    S,    B6,   BD,   BS,   U,    H,    NH,   H,    NH,   H]),
     (State::InTransit,       [X,    X,    X,    X,    X,    X,    B1,   B2,   B1,   X,    X,    X,    X,    BS,   U,    H,    NH,   H,    NH,   H]),
@@ -17,7 +17,7 @@ pub const UNIT: [(State, [TableCell; 20]); 7] = [
 ];
 
 /// Returns the cell for a unit in `state`. Pack-only kinds are always refused.
-pub fn unit_cell(state: State, column: ItemColumn) -> TableCell {
+pub fn unit_cell(state: State, column: ItemColumn) -> StateTransition {
     let index = column as usize;
     let index = match column {
         ItemColumn::Alias | ItemColumn::Dispense | ItemColumn::DispensePartly | ItemColumn::Sample => None,

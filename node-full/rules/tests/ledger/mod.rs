@@ -11,8 +11,8 @@
 
 use ed25519_dalek::{Signer, SigningKey};
 use medproof_core::{
-    custody::{CustodyChain, CustodyHead, CustodyStep},
-    event::{Event, EventHead, LogEntry, MemberRole, body_hash},
+    custody::{CustodyChain, CustodyChainHead, CustodyStep},
+    event::{Event, EventHeader, LogEntry, MemberRole, body_hash},
     genesis::{FoundingMember, Genesis},
     hash::{Digest, sha256},
     header::UnixMillis,
@@ -60,7 +60,7 @@ pub struct TestLedger {
     pub values: BTreeMap<Path, Vec<u8>>,
     /// Header time of the next event.
     pub now: UnixMillis,
-    pub index: EffectIndex,
+    pub index: ItemIndexFromEffects,
     pub validators: Vec<SigningKey>,
     pub set: ValidatorSet,
     /// The last event number that each member used in lane 0 (the only event counter that this ledger uses).
@@ -71,7 +71,7 @@ pub struct TestLedger {
 
 /// An index of packs and units, built only from the effects of applied events.
 #[derive(Clone, Default)]
-pub struct EffectIndex {
+pub struct ItemIndexFromEffects {
     pub held: BTreeMap<ItemId, (MemberId, EventSalt)>,
     pub undo: BTreeMap<ItemId, EventSalt>,
     pub packs: BTreeMap<PackId, (Lot, Pack)>,
@@ -107,7 +107,7 @@ impl TestLedger {
             chain_id: genesis.chain_id(),
             values,
             now: UnixMillis(GENESIS_MS + 1_000),
-            index: EffectIndex::default(),
+            index: ItemIndexFromEffects::default(),
             validators,
             set,
             counters: BTreeMap::new(),
@@ -206,11 +206,11 @@ impl TestLedger {
     }
 
     /// Builds the head of the next event of `member` in `role`.
-    pub fn head(&mut self, member: u32, role: u8, act: &Act) -> EventHead {
+    pub fn head(&mut self, member: u32, role: u8, act: &Act) -> EventHeader {
         self.salts += 1;
         let counter = self.counters.entry(member).or_default();
         *counter += 1;
-        EventHead {
+        EventHeader {
             chain_id: self.chain_id,
             member: MemberId(member),
             key_number: KeyNumber(1),
@@ -378,12 +378,12 @@ impl TestLedger {
             let replayed = CustodyChain(steps.clone()).replay();
             let at_leaf = match name {
                 ItemId::Pack(pack) => match self.leaf(self.paths().pack(pack)) {
-                    Some(Leaf::Pack(leaf)) => CustodyHead { events: leaf.events, hash: leaf.custody },
+                    Some(Leaf::Pack(leaf)) => CustodyChainHead { events: leaf.events, hash: leaf.custody },
                     other => panic!("{pack:?}: {other:?}"),
                 },
                 ItemId::Unit(unit) => {
                     let leaf = self.unit(*unit);
-                    CustodyHead { events: leaf.events, hash: leaf.custody }
+                    CustodyChainHead { events: leaf.events, hash: leaf.custody }
                 }
             };
             assert_eq!(replayed, at_leaf, "{name:?}");
@@ -391,7 +391,7 @@ impl TestLedger {
     }
 }
 
-impl EffectIndex {
+impl ItemIndexFromEffects {
     fn apply(&mut self, effects: &[LeafEffect]) {
         for effect in effects {
             match effect {
@@ -498,8 +498,8 @@ pub fn unit(number: u64, generation: u32) -> ParentUnitId {
     ParentUnitId { sscc: Sscc::new(&code.expect("a check digit")).expect("an SSCC"), generation }
 }
 
-pub fn sign(head: EventHead, body: Vec<u8>, key: &SigningKey) -> Event {
-    let head = EventHead { body_hash: body_hash(&body), ..head };
+pub fn sign(head: EventHeader, body: Vec<u8>, key: &SigningKey) -> Event {
+    let head = EventHeader { body_hash: body_hash(&body), ..head };
     let signature = signature(key, &head.signed_message());
     Event::new(head, body, signature).expect("the body is the head's")
 }

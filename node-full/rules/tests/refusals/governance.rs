@@ -1,13 +1,13 @@
 //! Refusal scenarios for members, keys and approvals.
 
-use super::CodeCoverage;
+use super::TriggeredRefusalCodes;
 use crate::ledger::{
     ALL_ROLES, CLINIC, DAY_MS, HOSPITAL, MANUFACTURER, PHARMACY, REGULATOR, TestLedger, WHOLESALER, member_info,
     public_key, registration, set_of, sign, signature, signing_key,
 };
 use medproof_core::{
     certificate::SignerSet,
-    event::EventHead,
+    event::EventHeader,
     hash::Digest,
     header::UnixMillis,
     identity::MemberId,
@@ -18,7 +18,7 @@ use medproof_rules::{
     RULES_VERSION,
     body::{
         Act, Approval, EventBody, KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, MemberAdmit, MemberChange,
-        MemberReason, MemberRoles, MemberStatusChange, NewKey, ParametersChange, RulesVersion, ValidatorsChange,
+        MemberReason, MemberRoles, MemberStatusChange, NewKey, ParametersChange, RulesVersion, ValidatorSetChangeBody,
         approval_message, approval_of,
     },
 };
@@ -35,7 +35,7 @@ fn admission(ledger: &TestLedger, member: u32, roles: u16) -> MemberAdmit {
     }
 }
 
-pub(super) fn members(coverage: &mut CodeCoverage) {
+pub(super) fn members(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::new();
     let admit = |ledger: &TestLedger, member, roles| Act::MemberAdmit(admission(ledger, member, roles));
     let present = admit(&ledger, HOSPITAL, 8);
@@ -80,7 +80,7 @@ fn change(member: u32) -> MemberChange {
     MemberChange { member: MemberId(member), info: member_info("changed") }
 }
 
-pub(super) fn last_key(coverage: &mut CodeCoverage) {
+pub(super) fn last_key(coverage: &mut TriggeredRefusalCodes) {
     let (member, number) = (MemberId(HOSPITAL), KeyNumber(1));
     let under = |version| {
         let mut ledger = TestLedger::new();
@@ -114,7 +114,7 @@ pub(super) fn last_key(coverage: &mut CodeCoverage) {
     }
 }
 
-pub(super) fn keys(coverage: &mut CodeCoverage) {
+pub(super) fn keys(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::new();
     let chain_id = ledger.chain_id;
     let key = |number: u16, valid_from| {
@@ -217,7 +217,7 @@ fn set_approval(act: &mut Act, approval: Approval, _: &[u8]) {
     *approval_of(act).expect("a kind that validators approve") = Some(approval);
 }
 
-pub(super) fn approvals(coverage: &mut CodeCoverage) {
+pub(super) fn approvals(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::new();
     let admit = Act::MemberAdmit(admission(&ledger, 20, 1));
     coverage.expect_code("rules.governance.approval", ledger.refusal_code(REGULATOR, admit.clone()));
@@ -272,7 +272,7 @@ pub(super) fn approvals(coverage: &mut CodeCoverage) {
 }
 
 /// Tests recovery after a stolen regulator key was used to suspend all other members.
-pub(super) fn stolen_key_recovery(coverage: &mut CodeCoverage) {
+pub(super) fn stolen_key_recovery(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::new();
     let status_change = |member, reason| MemberStatusChange { member: MemberId(member), reason, approval: None };
     for member in [MANUFACTURER, WHOLESALER, HOSPITAL, PHARMACY, CLINIC] {
@@ -305,7 +305,7 @@ pub(super) fn stolen_key_recovery(coverage: &mut CodeCoverage) {
 }
 
 /// Tests that an approval expires at the time given in the event's head.
-pub(super) fn approval_expiry(coverage: &mut CodeCoverage) {
+pub(super) fn approval_expiry(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::new();
     let (member, reason) = (MemberId(CLINIC), MemberReason::Order);
     let exclude = Act::MemberExclude(MemberStatusChange { member, reason, approval: None });
@@ -317,16 +317,16 @@ pub(super) fn approval_expiry(coverage: &mut CodeCoverage) {
     set_approval(&mut approved, Approval { set: ledger.set.clone(), signers }, &[]);
     let body = EventBody::new(Digest::ZERO, approved).to_bytes();
     let key = signing_key(&format!("member {HOSPITAL}"));
-    let event = |head: &EventHead| sign(head.clone(), body.clone(), &key);
+    let event = |head: &EventHeader| sign(head.clone(), body.clone(), &key);
     ledger.now.0 = head.not_after.0 + 1;
     coverage.expect_refusal("rules.event.late", ledger.apply(&event(&head)));
-    let later = EventHead { not_after: UnixMillis(ledger.now.0 + DAY_MS), day: ledger.today(), ..head.clone() };
+    let later = EventHeader { not_after: UnixMillis(ledger.now.0 + DAY_MS), day: ledger.today(), ..head.clone() };
     coverage.expect_refusal("rules.governance.signature", ledger.apply(&event(&later)));
     ledger.now = head.not_after;
     ledger.apply(&event(&head)).expect("to the millisecond");
 }
 
-pub(super) fn governance(coverage: &mut CodeCoverage) {
+pub(super) fn governance(coverage: &mut TriggeredRefusalCodes) {
     let mut ledger = TestLedger::new();
     let path = ledger.paths().parameters();
     let Some(Leaf::Parameters(present)) = ledger.leaf(path) else { panic!("parameters") };
@@ -343,7 +343,7 @@ pub(super) fn governance(coverage: &mut CodeCoverage) {
 
     let unapproved = [
         set(ChainParameters { undo_days: 5, ..present.clone() }),
-        Act::Validators(ValidatorsChange {
+        Act::Validators(ValidatorSetChangeBody {
             set: set_of(&ledger.validators[..2]),
             approval: None,
             signatures: Vec::new(),
@@ -372,7 +372,7 @@ pub(super) fn governance(coverage: &mut CodeCoverage) {
     keys.push(signing_key("a fifth validator"));
     keys.sort_by_key(public_key);
     let next = set_of(&keys);
-    let change = |set| Act::Validators(ValidatorsChange { set, approval: None, signatures: Vec::new() });
+    let change = |set| Act::Validators(ValidatorSetChangeBody { set, approval: None, signatures: Vec::new() });
     let same = ledger.set.clone();
     coverage.expect_refusal("rules.governance.same", ledger.apply_approved(HOSPITAL, 4, change(same), 3, set_approval));
     let with_key = |signer: &'static str| {

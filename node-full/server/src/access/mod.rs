@@ -41,7 +41,7 @@ pub enum AccessPolicy {
 /// The rate limit class of an endpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub enum RateClass {
+pub enum RateLimitClass {
     /// Small responses that are the same for all callers: pages, headers and health checks.
     Light,
     /// Proofs and queries.
@@ -69,7 +69,7 @@ pub struct Endpoint {
     /// Maximum body size in bytes, or 0 if the endpoint takes no body.
     pub body_limit_bytes: usize,
     /// The rate limit class.
-    pub rate: RateClass,
+    pub rate: RateLimitClass,
     /// A short description.
     pub about: &'static str,
 }
@@ -107,7 +107,7 @@ impl Endpoint {
 
     /// Returns true if the endpoint changes state and therefore takes an idempotency key.
     pub fn is_change(&self) -> bool {
-        self.rate == RateClass::Change
+        self.rate == RateLimitClass::Change
     }
 }
 

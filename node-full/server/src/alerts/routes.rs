@@ -2,7 +2,7 @@
 
 use crate::{
     access::{
-        RateClass,
+        RateLimitClass,
         StaffRole::{Admin, Auditor, GoodsIn, Pharmacist, Qa, Records, Regulator},
     },
     alerts::handlers,
@@ -22,13 +22,13 @@ use medproof_basics::alert::{Alert, AlertList, NewAlertOutcome};
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/reports", |method| on(method, report::report))
         .summary("Reports a suspected falsified medicine")
-        .public(RateClass::Report)
+        .public(RateLimitClass::Report)
         .max_body(64 * KIB)
         .body::<SuspiciousPackReport>()
         .returns::<SubmissionReceipt>(),
     Route::post("/v1/forks", |method| on(method, report::fork))
         .summary("Submits evidence of a fork")
-        .public(RateClass::Report)
+        .public(RateLimitClass::Report)
         .max_body(64 * KIB)
         .accepts(&[FORK])
         .returns::<SubmissionReceipt>(),

@@ -297,7 +297,7 @@ fn outcome(status: StatusCode, problem: &Value) -> Value {
 mod tests {
     use super::*;
     use medproof_core::leaf::State;
-    use medproof_rules::{CODES, RefusalLevel, Rule, body::number};
+    use medproof_rules::{CODES, RefusedObjectKind, Rule, body::number};
 
     async fn body(response: Response) -> Value {
         let bytes = axum::body::to_bytes(response.into_body(), 1 << 16).await.expect("a body");
@@ -306,8 +306,9 @@ mod tests {
 
     #[tokio::test]
     async fn refusal_uses_the_callers_language() {
-        let problem = Problem::from(NodeError::new(Rule::State(State::Dispensed, RefusalLevel::Pack)).with("item", 3))
-            .of_kind(number::DISPENSE);
+        let problem =
+            Problem::from(NodeError::new(Rule::State(State::Dispensed, RefusedObjectKind::Pack)).with("item", 3))
+                .of_kind(number::DISPENSE);
         let response = problem.to_response("/v1/packs/dispense", "7", Language::Chinese);
         assert_eq!(response.status(), StatusCode::CONFLICT);
         assert_eq!(response.headers()[header::CONTENT_TYPE], "application/problem+json");

@@ -2,7 +2,7 @@
 
 use crate::{
     access::{
-        RateClass,
+        RateLimitClass,
         StaffRole::{self, Admin},
     },
     auth::{
@@ -23,30 +23,30 @@ use axum::{http::StatusCode, routing::on};
 pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/login", |method| on(method, login::log_in))
         .summary("Logs in with a password, a badge or an OpenID Connect code")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .max_body(4 * KIB)
         .body::<LoginCredentials>()
         .returns::<Session>(),
     Route::get("/v1/login/openid", |method| on(method, login::methods))
         .summary("Reports whether OpenID Connect login is available")
-        .public(RateClass::Light)
+        .public(RateLimitClass::Light)
         .returns::<LoginMethods>(),
     Route::post("/v1/login/openid", |method| on(method, login::begin_openid))
         .summary("Starts an OpenID Connect login")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .max_body(4 * KIB)
         .body::<OpenIdLoginRequest>()
         .returns::<OpenIdRedirect>(),
     Route::post("/v1/login/renew", |method| on(method, login::renew))
         .summary("Renews or ends a session")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .max_body(4 * KIB)
         .body::<SessionRenewalRequest>()
         .returns::<Session>()
         .returns_empty(StatusCode::NO_CONTENT),
     Route::post("/v1/login/password", |method| on(method, login::password))
         .summary("Changes a password and ends the account's sessions")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .max_body(4 * KIB)
         .body::<NewPassword>()
         .returns_empty(StatusCode::NO_CONTENT),

@@ -2,7 +2,7 @@
 
 use crate::{
     access::{
-        PurposeOfUse, RateClass,
+        PurposeOfUse, RateLimitClass,
         StaffRole::{Admin, Auditor, Patient, Records},
         permission::{CARE, CARE_PROVIDERS, READ_RECORDS, WRITE_RECORDS},
     },
@@ -21,7 +21,7 @@ use axum::{http::StatusCode, routing::on};
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/fhir/metadata", |method| on(method, handlers::metadata))
         .summary("Returns the FHIR capability statement")
-        .public(RateClass::Light)
+        .public(RateLimitClass::Light)
         .produces(&[FHIR_JSON]),
     Route::post("/fhir", |method| on(method, bundle::process))
         .summary("Processes a transaction or batch of patients and records")
@@ -85,7 +85,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<Invitation>(),
     Route::post("/v1/my/token", |method| on(method, patient_access::token))
         .summary("Exchanges a patient's one-time code for a token to read their records")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .max_body(KIB)
         .body::<RedeemInvitationRequest>()
         .returns::<PatientToken>(),

@@ -1,7 +1,7 @@
 //! Renders `docs/access.md` from the endpoint declarations.
 
 use super::ENDPOINTS;
-use crate::access::{AccessPolicy, Endpoint, PurposeOfUse, RateClass, StaffRole, role_name};
+use crate::access::{AccessPolicy, Endpoint, PurposeOfUse, RateLimitClass, StaffRole, role_name};
 use std::fmt::Write;
 
 /// Renders the page. A test compares the result with the committed file.
@@ -49,12 +49,12 @@ fn names<'a>(names: impl Iterator<Item = &'a str>, none: &str) -> String {
     if names.is_empty() { none.into() } else { names.join(", ") }
 }
 
-const fn rate(rate: RateClass) -> &'static str {
+const fn rate(rate: RateLimitClass) -> &'static str {
     match rate {
-        RateClass::Light => "light",
-        RateClass::Query => "query",
-        RateClass::Change => "change",
-        RateClass::Report => "report",
+        RateLimitClass::Light => "light",
+        RateLimitClass::Query => "query",
+        RateLimitClass::Change => "change",
+        RateLimitClass::Report => "report",
     }
 }
 

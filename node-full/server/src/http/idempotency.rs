@@ -303,9 +303,9 @@ const SWEEP_BATCH_SIZE: usize = 256;
 #[expect(clippy::expect_used, clippy::panic, reason = "tests")]
 mod tests {
     use super::*;
-    use medproof_basics::rows::MemoryRows;
+    use medproof_basics::rows::InMemoryRowStore;
     use medproof_core::leaf::State;
-    use medproof_rules::{RefusalLevel, Rule};
+    use medproof_rules::{RefusedObjectKind, Rule};
 
     const NOW: UnixMillis = UnixMillis(1_000_000);
 
@@ -320,7 +320,7 @@ mod tests {
 
     #[tokio::test]
     async fn response_is_cached_across_restarts_for_thirty_days() {
-        let rows: Arc<dyn RowStore> = Arc::new(MemoryRows::default());
+        let rows: Arc<dyn RowStore> = Arc::new(InMemoryRowStore::default());
         let store = IdempotencyStore::new(Arc::clone(&rows));
         let Ok(CacheLookup::New(first)) = store.begin(keyed(1, 1), NOW) else { panic!("not new") };
         assert_eq!(store.begin(keyed(1, 1), NOW).err().map(|problem| problem.status().as_u16()), Some(409));
@@ -347,7 +347,7 @@ mod tests {
 
     #[test]
     fn abandoned_request_releases_its_key() {
-        let store = IdempotencyStore::new(Arc::new(MemoryRows::default()));
+        let store = IdempotencyStore::new(Arc::new(InMemoryRowStore::default()));
         let begun = store.begin(keyed(1, 1), NOW);
         assert!(store.begin(keyed(1, 1), NOW).is_err());
         drop(begun);
@@ -356,9 +356,9 @@ mod tests {
 
     #[tokio::test]
     async fn refusals_are_cached_but_failures_are_not() {
-        let rows: Arc<dyn RowStore> = Arc::new(MemoryRows::default());
+        let rows: Arc<dyn RowStore> = Arc::new(InMemoryRowStore::default());
         let store = IdempotencyStore::new(Arc::clone(&rows));
-        let dispensed = Rule::State(State::Dispensed, RefusalLevel::Pack).into();
+        let dispensed = Rule::State(State::Dispensed, RefusedObjectKind::Pack).into();
         for (key, code, is_cached) in [(1, dispensed, true), (2, Code::NodeBusy, false), (3, Code::AccessLimit, false)]
         {
             let Ok(CacheLookup::New(in_flight)) = store.begin(keyed(key, 1), NOW) else { panic!("not new") };
@@ -376,7 +376,7 @@ mod tests {
 
     #[tokio::test]
     async fn provisional_response_is_not_cached_but_reserves_its_key() {
-        let rows: Arc<dyn RowStore> = Arc::new(MemoryRows::default());
+        let rows: Arc<dyn RowStore> = Arc::new(InMemoryRowStore::default());
         let store = IdempotencyStore::new(Arc::clone(&rows));
         for _ in 0..2 {
             let Ok(CacheLookup::New(open)) = store.begin(keyed(1, 1), NOW) else { panic!("not new") };

@@ -3,7 +3,7 @@
 pub use medproof_basics::config::RateLimits;
 
 use crate::{
-    access::{Caller, RateClass},
+    access::{Caller, RateLimitClass},
     api::problem::Problem,
 };
 use governor::{
@@ -72,12 +72,12 @@ impl RateLimiters {
     }
 
     /// Counts one request, and fails if the quota is exhausted.
-    pub fn check(&self, rate: RateClass, key: &RateLimitKey) -> Result<(), Problem> {
+    pub fn check(&self, rate: RateLimitClass, key: &RateLimitKey) -> Result<(), Problem> {
         let limiter = match rate {
-            RateClass::Light => &self.light,
-            RateClass::Query => &self.query,
-            RateClass::Change => &self.change,
-            RateClass::Report => &self.report,
+            RateLimitClass::Light => &self.light,
+            RateLimitClass::Query => &self.query,
+            RateLimitClass::Change => &self.change,
+            RateLimitClass::Report => &self.report,
         };
         check(limiter, key, NonZeroU32::MIN)
     }
@@ -129,11 +129,11 @@ mod tests {
     fn limits_each_caller_separately() {
         let limits = RateLimiters::new(&RateLimits { report: 4, ..RateLimits::default() });
         let check =
-            |key: &RateLimitKey| limits.check(RateClass::Report, key).map_err(|problem| problem.code().to_owned());
+            |key: &RateLimitKey| limits.check(RateLimitClass::Report, key).map_err(|problem| problem.code().to_owned());
         assert_eq!([check(&address("192.0.2.1")), check(&address("192.0.2.1"))], [Ok(()), Ok(())]);
         assert_eq!(check(&address("192.0.2.1")), Err("access.limit".into()));
         assert_eq!(check(&address("192.0.2.2")), Ok(()));
-        assert_eq!(limits.check(RateClass::Query, &address("192.0.2.1")), Ok(()));
+        assert_eq!(limits.check(RateLimitClass::Query, &address("192.0.2.1")), Ok(()));
     }
 
     #[test]

@@ -274,7 +274,7 @@ fn authorize(
 ) -> std::result::Result<Option<Caller>, (String, Problem)> {
     match endpoint.access {
         // A client that sends a token is rate-limited by token instead of sharing its address's quota.
-        AccessPolicy::Open if endpoint.rate == access::RateClass::Query => Ok(auth.authenticate(headers).ok()),
+        AccessPolicy::Open if endpoint.rate == access::RateLimitClass::Query => Ok(auth.authenticate(headers).ok()),
         AccessPolicy::Open => Ok(None),
         AccessPolicy::Loopback if origin.is_local => Ok(None),
         AccessPolicy::Loopback => Err((String::new(), Problem::new(Code::AccessLoopback))),

@@ -2,7 +2,7 @@
 
 use super::{SharedState, params::QueryParam, response::JSON};
 use crate::access::{
-    AccessPolicy, Endpoint, HttpMethod, PurposeOfUse, RateClass, StaffRole,
+    AccessPolicy, Endpoint, HttpMethod, PurposeOfUse, RateLimitClass, StaffRole,
     permission::{self, Permission},
 };
 use axum::{
@@ -69,7 +69,7 @@ impl Route {
                 purposes: &[],
                 members: &[],
                 body_limit_bytes: 0,
-                rate: RateClass::Change,
+                rate: RateLimitClass::Change,
                 about: "",
             },
             handler,
@@ -97,16 +97,16 @@ impl Route {
     }
 
     /// Allows anyone to call, from any origin, within the given rate limit.
-    pub(crate) const fn public(mut self, rate: RateClass) -> Self {
+    pub(crate) const fn public(mut self, rate: RateLimitClass) -> Self {
         self.endpoint.access = AccessPolicy::Open;
         self.endpoint.rate = rate;
         self
     }
 
-    /// Allows only clients on the same machine to call, within the [`RateClass::Light`] limit.
+    /// Allows only clients on the same machine to call, within the [`RateLimitClass::Light`] limit.
     pub(crate) const fn loopback_only(mut self) -> Self {
         self.endpoint.access = AccessPolicy::Loopback;
-        self.endpoint.rate = RateClass::Light;
+        self.endpoint.rate = RateLimitClass::Light;
         self
     }
 
@@ -144,7 +144,7 @@ impl Route {
 
     /// Marks the endpoint as read-only: it gets the query rate limit and takes no idempotency key.
     pub(crate) const fn read_only(mut self) -> Self {
-        self.endpoint.rate = RateClass::Query;
+        self.endpoint.rate = RateLimitClass::Query;
         self
     }
 

@@ -13,7 +13,7 @@ use crate::{
     },
     medicines::{
         handlers::{self, export, import},
-        service::import::ListPart,
+        service::import::ImportChunk,
         types::{
             MedicineSearchResults, NewMedicine, NewProductAlias, RegisteredMedicine,
             import::{ListImportResult, ListPreview},
@@ -62,7 +62,7 @@ pub(crate) const ROUTES: &[Route] = &[
             optional("parts", "`true` also returns the list, split into request bodies for /v1/import"),
         ])
         .accepts(&[JSON, "application/octet-stream"])
-        .body::<ListPart>()
+        .body::<ImportChunk>()
         .returns::<ListPreview>(),
     Route::post("/v1/import", |method| on(method, import::register))
         .summary("Registers the medicines, lots and packs in a list")
@@ -78,7 +78,7 @@ pub(crate) const ROUTES: &[Route] = &[
             optional("proceed", "`true` skips rows that cannot be registered"),
         ])
         .accepts(&[JSON, "application/octet-stream"])
-        .body::<ListPart>()
+        .body::<ImportChunk>()
         .returns::<ListImportResult>(),
     Route::get("/v1/export/{list}", |method| on(method, export::export))
         .summary("Exports medicines, lots or stock as a spreadsheet")

@@ -16,7 +16,7 @@ use crate::{
         service::approval::ApprovalRequest,
         types::{KeyUpdate, MemberList, MemberUpdate, NewMember},
     },
-    public::types::chain::{CurrentParameters, ParameterChangeRequest, ValidatorChangeRequest, ValidatorSetView},
+    public::types::chain::{CurrentParameters, ParameterChangeRequest, ValidatorChangeRequest, ValidatorSetResponse},
 };
 use axum::routing::on;
 use schemars::JsonSchema;
@@ -48,7 +48,7 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::get("/v1/validators", |method| on(method, approval::validators))
         .summary("Lists the validators that sign the next block")
         .staff(ALL_STAFF)
-        .returns::<ValidatorSetView>(),
+        .returns::<ValidatorSetResponse>(),
     Route::post("/v1/validators", |method| on(method, approval::change_validators))
         .summary("Creates an approval request to change the validators")
         .staff(&[Admin, Regulator])

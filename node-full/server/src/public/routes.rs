@@ -1,7 +1,7 @@
 //! Public endpoints: pages, headers, proofs and the GS1 interfaces.
 
 use crate::{
-    access::RateClass,
+    access::RateLimitClass,
     http::{
         openapi,
         params::{HAVE, optional, required},
@@ -12,8 +12,8 @@ use crate::{
     public::{
         handlers::{bundle, chain, link, notice, page, product, proof, tile, timeline, verification},
         types::{
-            chain::{AnchorView, HeaderView, UpdateView},
-            proof::{BucketView, BundleView, ProofRequest, ProofView, RecalledLots, Timeline},
+            chain::{AnchorSummary, HeaderSummary, UpdateSummary},
+            proof::{BucketProofSummary, ProofBundleSummary, ProofRequest, ProofSummary, RecalledLots, Timeline},
             verification::{ConnectivityResponse, VerificationResponse},
         },
     },
@@ -23,86 +23,86 @@ use axum::routing::on;
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/", |method| on(method, page::index))
         .summary("Serves the patient page")
-        .public(RateClass::Light)
+        .public(RateLimitClass::Light)
         .produces(&["text/html"]),
     Route::get("/{*page}", |method| on(method, page::file))
         .summary("Serves the pages and their files")
-        .public(RateClass::Light)
+        .public(RateLimitClass::Light)
         .produces(&["*/*"]),
     Route::get("/openapi.json", |method| on(method, openapi::serve))
         .summary("Returns this API's description as OpenAPI 3.1")
-        .public(RateClass::Light)
+        .public(RateLimitClass::Light)
         .produces(&[JSON]),
     Route::get("/demo.json", |method| on(method, page::demo))
         .summary("Describes the demonstration chain; other chains return 404")
-        .public(RateClass::Light)
+        .public(RateLimitClass::Light)
         .produces(&[JSON]),
     Route::get("/checkpoint", |method| on(method, tile::checkpoint))
         .summary("Returns the head of the log as a signed note")
-        .public(RateClass::Light)
+        .public(RateLimitClass::Light)
         .produces(&["text/plain"]),
     Route::get("/tile/{*tile}", |method| on(method, tile::tile))
         .summary("Returns one tile of the log")
-        .public(RateClass::Light)
+        .public(RateLimitClass::Light)
         .produces(&["application/octet-stream"]),
     Route::get("/v1/anchor", |method| on(method, chain::anchor))
         .summary("Returns the trust anchor, for comparing fingerprints")
-        .public(RateClass::Light)
+        .public(RateLimitClass::Light)
         .query(&[optional("newest", "`true` returns the anchor to ship instead of the one the node's pages use")])
-        .returns::<AnchorView>()
+        .returns::<AnchorSummary>()
         .returns_binary(ANCHOR),
     Route::get("/v1/updates", |method| on(method, chain::update))
         .summary("Returns the update that brings a client to the newest header")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .query(&[
             optional("from", "the client's newest height"),
             optional("size", "the client's log size, if it differs from that of its header"),
         ])
-        .returns::<UpdateView>()
+        .returns::<UpdateSummary>()
         .returns_binary(UPDATE),
     Route::get("/v1/headers/{height}", |method| on(method, chain::header))
         .summary("Returns a header with its certificate")
-        .public(RateClass::Light)
-        .returns::<HeaderView>()
+        .public(RateLimitClass::Light)
+        .returns::<HeaderSummary>()
         .returns_binary(UPDATE),
     Route::get("/v1/proofs", |method| on(method, proof::prove_one))
         .summary("Returns the proof for one scan")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .query(&[
             optional("code", "the scanned text; give this or `record`"),
             optional("record", "a record's ledger name, from a disclosure; give this or `code`"),
             HAVE,
         ])
-        .returns::<ProofView>()
+        .returns::<ProofSummary>()
         .returns_binary(PROOF)
         .produces(&["text/plain"]),
     Route::post("/v1/proofs", |method| on(method, proof::prove_many))
         .summary("Returns one proof for several scans")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .max_body(2 * MIB)
         .body::<ProofRequest>()
-        .returns::<ProofView>()
+        .returns::<ProofSummary>()
         .returns_binary(PROOF)
         .produces(&["text/plain"]),
     Route::get("/v1/buckets/{bits}/{hex}", |method| on(method, proof::bucket))
         .summary("Returns all packs of a product whose paths share a prefix")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .query(&[required("product", "GTIN-14, or scheme:code"), HAVE])
-        .returns::<BucketView>()
+        .returns::<BucketProofSummary>()
         .returns_binary(BUCKET),
     Route::get("/v1/bundles", |method| on(method, bundle::bundle))
         .summary("Returns a proof to save: for one scan with names and timeline, or for a seller's domain")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .query(&[
             optional("code", "the scanned text; give this or `seller`"),
             optional("seller", "a seller's domain in lower case; give this or `code`"),
             HAVE,
         ])
-        .returns::<BundleView>()
+        .returns::<ProofBundleSummary>()
         .returns_binary(BUNDLE),
     Route::get("/v1/notices", |method| on(method, notice::notice))
         .summary("Returns the recall notice for a lot or product, with its proof")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .query(&[
             required("product", "GTIN-14, or scheme:code"),
             optional("lot", "the lot; omit it for the whole product"),
@@ -111,27 +111,27 @@ pub(crate) const ROUTES: &[Route] = &[
         .produces(&[NOTICE]),
     Route::get("/v1/recalled-lots", |method| on(method, product::recalled_lots))
         .summary("Lists a product's recalled or withdrawn lots, without proof")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .query(&[required("product", "GTIN-14, or scheme:code")])
         .returns::<RecalledLots>(),
     Route::get("/v1/products/{scheme}/{code}", |method| on(method, product::product))
         .summary("Returns a product's information with its proof")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .returns::<Product>()
         .returns_binary(PROOF),
     Route::get("/v1/timeline", |method| on(method, timeline::timeline))
         .summary("Returns the history of a pack or unit, with the day and role of each step")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .query(&[required("code", "the scanned text")])
         .returns::<Timeline>(),
     Route::get("/checkConnectivity", |method| on(method, verification::connectivity))
         .summary("Reports whether the node answers verification requests (GS1 Lightweight Messaging)")
-        .public(RateClass::Light)
+        .public(RateLimitClass::Light)
         .query(&[required("gtin", "the product to verify"), required("reqGLN", "the requester's GLN")])
         .returns::<ConnectivityResponse>(),
     Route::get("/verify/gtin/{gtin}/lot/{lot}/ser/{ser}", |method| on(method, verification::verify))
         .summary("Checks that a pack is registered with this lot and expiry (GS1 Lightweight Messaging)")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .query(&[
             required("exp", "the expiry date, YYMMDD"),
             required("reqGLN", "the requester's GLN"),
@@ -140,10 +140,10 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<VerificationResponse>(),
     Route::get("/01/{*link}", |method| on(method, link::link))
         .summary("Resolves a product's GS1 Digital Link to a page, link set or proof")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .produces(&["text/html", "application/linkset+json", JSON, PROOF]),
     Route::get("/00/{*link}", |method| on(method, link::link))
         .summary("Resolves the GS1 Digital Link of a case or pallet")
-        .public(RateClass::Query)
+        .public(RateLimitClass::Query)
         .produces(&["text/html", "application/linkset+json", JSON, PROOF]),
 ];

@@ -1,7 +1,7 @@
 //! Endpoints for health checks and monitoring.
 
 use crate::{
-    access::{RateClass, StaffRole::Admin},
+    access::{RateLimitClass, StaffRole::Admin},
     http::route::Route,
     public::types::chain::{LivenessResponse, ReadinessResponse},
     status::{handlers, types::NodeHealth},
@@ -11,11 +11,11 @@ use axum::routing::on;
 pub(crate) const ROUTES: &[Route] = &[
     Route::get("/health/live", |method| on(method, handlers::live))
         .summary("Reports that the node is running")
-        .public(RateClass::Light)
+        .public(RateLimitClass::Light)
         .returns::<LivenessResponse>(),
     Route::get("/health/ready", |method| on(method, handlers::ready))
         .summary("Reports whether the node is ready to serve requests")
-        .public(RateClass::Light)
+        .public(RateLimitClass::Light)
         .returns::<ReadinessResponse>(),
     Route::get("/metrics", |method| on(method, handlers::metrics))
         .summary("Returns metrics in the Prometheus text format")

@@ -9,7 +9,7 @@ use crate::{
     packs::types::ScannedItemInput,
     trade::{
         handlers::{self, delivery},
-        types::{DeliveryReport, NewTradeStep, RecordedStep, TradeStepPage},
+        types::{DeliveryReport, NewTradeStep, RecordedTradeStep, TradeStepPage},
     },
 };
 use axum::routing::on;
@@ -26,7 +26,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .allow_event(number::ORDER)
         .query(LIST_PARAMS)
         .body::<NewTradeStep>()
-        .returns::<RecordedStep>(),
+        .returns::<RecordedTradeStep>(),
     Route::post("/v1/deliveries/check", |method| on(method, delivery::check))
         .summary("Compares a delivery with its despatch advice: missing, surplus and mismatched packs")
         .staff(&[Pharmacist, GoodsIn, Machine])

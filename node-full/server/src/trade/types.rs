@@ -47,7 +47,7 @@ pub enum TradeStepKind {
 /// A recorded trade step.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "TakenStep")]
-pub struct RecordedStep {
+pub struct RecordedTradeStep {
     /// The event's position on the ledger.
     #[serde(flatten)]
     pub recorded: LedgerReceipt,

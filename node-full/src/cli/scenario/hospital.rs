@@ -3,13 +3,13 @@
 use super::{
     super::{check::VerdictAudience, output::Result},
     goods::{LOT, OTHER_LOT, PACKS, PACKS_PER_CASE, Pack, ScenarioGoods, case_code, case_scans, scans},
-    node::ScenarioApiAccess,
+    node::ScenarioClientFactory,
     recorder::{ScenarioRecorder, require_all_done, unexpected},
     step::StepReport,
 };
 use medproof_core::{identity::MemberId, leaf::State};
 use medproof_demo::HOSPITAL;
-use medproof_rules::{RefusalLevel, Rule};
+use medproof_rules::{RefusedObjectKind, Rule};
 use medproof_server::access::StaffRole;
 use serde_json::{Value, json};
 use std::path::Path;
@@ -45,7 +45,7 @@ pub(super) const STEPS: [(&str, StepFn); 12] = [
 
 impl HospitalScenario {
     /// Creates a scenario that saves proofs under `folder`.
-    pub(super) fn new(endpoints: ScenarioApiAccess, folder: &Path) -> Result<Self> {
+    pub(super) fn new(endpoints: ScenarioClientFactory, folder: &Path) -> Result<Self> {
         Ok(Self {
             recorder: ScenarioRecorder::new(endpoints, folder)?,
             goods: ScenarioGoods::new()?,
@@ -225,7 +225,7 @@ impl HospitalScenario {
         let next = self.on_ward().get(1).cloned().unwrap_or_else(|| self.dispensed_pack());
         let nurse = self.recorder.client(HOSPITAL, StaffRole::Nurse)?;
         let refused = nurse.post("/v1/packs/dispense", &[("site", WARD)], &json!([next.scan()]));
-        self.recorder.expect_refusal(refused, Rule::State(State::Recalled, RefusalLevel::Lot), None)?;
+        self.recorder.expect_refusal(refused, Rule::State(State::Recalled, RefusedObjectKind::Lot), None)?;
         self.prove_pack("ward", &next, VerdictAudience::Dispenser, "do-not-use")?;
         self.prove_pack("patient", &self.dispensed_pack(), VerdictAudience::Holder, "do-not-use")?;
         self.prove_pack("other-lot", &self.goods.foreign.clone(), VerdictAudience::Receiver, "ok")
@@ -293,7 +293,7 @@ fn number(member: MemberId) -> String {
 }
 
 /// The rule that refuses a second dispensing.
-const ALREADY_DISPENSED: Rule = Rule::State(State::Dispensed, RefusalLevel::Pack);
+const ALREADY_DISPENSED: Rule = Rule::State(State::Dispensed, RefusedObjectKind::Pack);
 
 /// The member ID of the manufacturer in the scenario.
 const MAKER: MemberId = MemberId(2);

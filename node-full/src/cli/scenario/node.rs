@@ -31,7 +31,7 @@ pub(super) struct ScenarioNode {
 }
 
 /// The node's API address and the token issuer for the scenario's users.
-pub(super) struct ScenarioApiAccess {
+pub(super) struct ScenarioClientFactory {
     api: String,
     issuer: TokenIssuer,
     language: Language,
@@ -55,8 +55,8 @@ impl ScenarioNode {
     }
 
     /// Returns the connection details.
-    pub(super) fn endpoints(&self) -> Result<ScenarioApiAccess> {
-        Ok(ScenarioApiAccess {
+    pub(super) fn endpoints(&self) -> Result<ScenarioClientFactory> {
+        Ok(ScenarioClientFactory {
             api: format!("http://{}", self.serving.address()),
             issuer: issuer(&self.node)?,
             language: self.language,
@@ -79,7 +79,7 @@ impl ScenarioNode {
     }
 }
 
-impl ScenarioApiAccess {
+impl ScenarioClientFactory {
     /// Builds a client for a staff role of `member`.
     pub(super) fn client(&self, member: MemberId, staff: StaffRole) -> error::Result<NodeClient> {
         let purpose = Some(staff.default_purpose());

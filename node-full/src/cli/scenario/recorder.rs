@@ -6,7 +6,7 @@ use super::{
         node_client::NodeClient,
         output::{CommandError, Result, is_done},
     },
-    node::ScenarioApiAccess,
+    node::ScenarioClientFactory,
     step::{StepReport, VerifiedProof},
 };
 use medproof_basics::{code::Code, error::NodeError, folder};
@@ -21,14 +21,14 @@ use std::{
 
 /// A recorder of a scenario's steps and proofs.
 pub(super) struct ScenarioRecorder {
-    endpoints: ScenarioApiAccess,
+    endpoints: ScenarioClientFactory,
     proofs: PathBuf,
     steps: Vec<StepReport>,
 }
 
 impl ScenarioRecorder {
     /// Creates a recorder that saves proofs under `folder`.
-    pub(super) fn new(endpoints: ScenarioApiAccess, folder: &Path) -> Result<Self> {
+    pub(super) fn new(endpoints: ScenarioClientFactory, folder: &Path) -> Result<Self> {
         let proofs = folder.join(PROOFS);
         fs::create_dir_all(&proofs).map_err(|cause| NodeError::file(&proofs, &cause))?;
         folder::write_public(&proofs.join(ANCHOR), &endpoints.anchor.to_bytes())?;

@@ -21,13 +21,17 @@ pub(crate) use key::NodeKey;
 use medproof_core::state::complete_root;
 use node::leaf_hash;
 pub(crate) use node::{SubtreeSummary, TreeNode};
-pub(crate) use read::{LeafRow, TreeRead};
+pub(crate) use read::{LeafRow, StateTreeReader};
 pub use stage::StagedChanges;
 pub(crate) use stage::{stage, stage_on};
 pub(crate) use subtree::StoredSubtree;
 
 /// Recomputes a subtree's summary from its row or, for a bucket, from its leaves.
-pub(crate) fn recompute_summary(tree: &dyn TreeRead, key: &NodeKey, leaves: u64) -> Result<SubtreeSummary, StoreError> {
+pub(crate) fn recompute_summary(
+    tree: &dyn StateTreeReader,
+    key: &NodeKey,
+    leaves: u64,
+) -> Result<SubtreeSummary, StoreError> {
     if leaves > BUCKET_LEAVES {
         return Ok(tree.node(key)?.summary());
     }

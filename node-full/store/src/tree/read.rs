@@ -14,7 +14,7 @@ use std::sync::Arc;
 pub(crate) type LeafRow = (Path, Vec<u8>);
 
 /// Read access to the nodes and leaves of one version of the tree.
-pub(crate) trait TreeRead: Sync {
+pub(crate) trait StateTreeReader: Sync {
     /// Returns the summary of the whole tree.
     fn root(&self) -> SubtreeSummary;
 
@@ -32,11 +32,11 @@ pub(crate) trait TreeRead: Sync {
 
 /// A tree with staged changes on top.
 pub(crate) struct LayeredTree<'a> {
-    pub(crate) below: &'a dyn TreeRead,
+    pub(crate) below: &'a dyn StateTreeReader,
     pub(crate) top: &'a StagedChanges,
 }
 
-impl TreeRead for LayeredTree<'_> {
+impl StateTreeReader for LayeredTree<'_> {
     fn root(&self) -> SubtreeSummary {
         self.top.root
     }

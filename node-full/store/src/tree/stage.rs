@@ -4,7 +4,7 @@ use super::{
     BUCKET_LEAVES,
     key::NodeKey,
     node::{SubtreeSummary, TreeNode, leaf_hash},
-    read::{LayeredTree, LeafRow, TreeRead},
+    read::{LayeredTree, LeafRow, StateTreeReader},
 };
 use crate::error::{BlockError, StoreError};
 use medproof_core::state::{MAX_VALUE_BYTES, NodeHash, Path, complete_root};
@@ -40,7 +40,7 @@ impl StagedChanges {
 
 /// Computes the state that results from applying `changes` to `tree`. A `None` value removes a leaf.
 pub(crate) fn stage(
-    tree: &dyn TreeRead,
+    tree: &dyn StateTreeReader,
     changes: &BTreeMap<Path, Option<Vec<u8>>>,
 ) -> Result<StagedChanges, StoreError> {
     let fits = |value: &Vec<u8>| (1..=MAX_VALUE_BYTES).contains(&value.len());
@@ -55,7 +55,7 @@ pub(crate) fn stage(
 
 /// Like [`stage`], but first applies the staged changes in `below` to `tree`, oldest first.
 pub(crate) fn stage_on(
-    tree: &dyn TreeRead,
+    tree: &dyn StateTreeReader,
     below: &[&StagedChanges],
     changes: &BTreeMap<Path, Option<Vec<u8>>>,
 ) -> Result<StagedChanges, StoreError> {
@@ -74,7 +74,7 @@ type NodeWrites = Vec<(NodeKey, Option<TreeNode>)>;
 
 #[derive(Clone, Copy)]
 struct TreeUpdater<'a> {
-    tree: &'a dyn TreeRead,
+    tree: &'a dyn StateTreeReader,
 }
 
 impl TreeUpdater<'_> {

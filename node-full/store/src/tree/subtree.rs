@@ -5,7 +5,7 @@ use super::{
     cache::HashedNode,
     key::NodeKey,
     node::{SubtreeSummary, leaf_hash},
-    read::{LeafRow, TreeRead},
+    read::{LeafRow, StateTreeReader},
 };
 use crate::error::StoreError;
 use medproof_core::state::{Fork, NodeHash, Subtree, complete_root};
@@ -14,21 +14,21 @@ use std::{ops::Range, sync::Arc};
 /// Part of a stored tree, with at least one leaf.
 pub(crate) enum StoredSubtree<'a> {
     /// The whole subtree under a nibble-aligned prefix, not yet loaded.
-    Below { tree: &'a dyn TreeRead, key: NodeKey, summary: SubtreeSummary },
+    Below { tree: &'a dyn StateTreeReader, key: NodeKey, summary: SubtreeSummary },
     /// Two, four or eight adjacent children of a stored node.
-    Children { tree: &'a dyn TreeRead, key: NodeKey, node: Arc<HashedNode>, range: Range<u8> },
+    Children { tree: &'a dyn StateTreeReader, key: NodeKey, node: Arc<HashedNode>, range: Range<u8> },
     /// A range of leaves from a bucket (a subtree too small to have a stored node).
     Leaves(Arc<[LeafRow]>, Range<usize>),
 }
 
 impl<'a> StoredSubtree<'a> {
     /// Returns the whole tree, or `None` if it is empty.
-    pub(crate) fn whole(tree: &'a dyn TreeRead) -> Option<Self> {
+    pub(crate) fn whole(tree: &'a dyn StateTreeReader) -> Option<Self> {
         let summary = tree.root();
         (summary.leaves > 0).then_some(Self::Below { tree, key: NodeKey::ROOT, summary })
     }
 
-    fn children(tree: &'a dyn TreeRead, key: NodeKey, node: &Arc<HashedNode>, range: Range<u8>) -> Option<Self> {
+    fn children(tree: &'a dyn StateTreeReader, key: NodeKey, node: &Arc<HashedNode>, range: Range<u8>) -> Option<Self> {
         let mut filled = range.clone().zip(part(node, &range)).filter(|(_, child)| child.leaves > 0);
         let (nibble, summary) = filled.next()?;
         if range.len() == 1 || summary.leaves == 1 && filled.next().is_none() {
@@ -49,7 +49,7 @@ impl<'a> StoredSubtree<'a> {
         Ok(leaves)
     }
 
-    fn halves(tree: &'a dyn TreeRead, key: NodeKey, node: &Arc<HashedNode>, range: &Range<u8>) -> Fork<Self> {
+    fn halves(tree: &'a dyn StateTreeReader, key: NodeKey, node: &Arc<HashedNode>, range: &Range<u8>) -> Fork<Self> {
         let middle = range.start + (range.end - range.start) / 2;
         let half = |range| Self::children(tree, key, node, range);
         (half(range.start..middle), half(middle..range.end))

@@ -14,13 +14,13 @@ use medproof_core::encoding::WireFormat;
 use medproof_core::{
     certificate::{Certificate, SignerSet, precommit_message},
     encoding::Message,
-    event::{Event, EventHead, EventKind, MemberRole, body_hash},
+    event::{Event, EventHeader, EventKind, MemberRole, body_hash},
     hash::{Digest, sha256},
     header::{Header, HeaderFields, Height, UnixMillis},
     identity::{Day, MemberId},
     keys::{KeyNumber, PublicKey, Signature},
-    log::{LeafIndex, LogHash, MemoryLog, TreeSize},
-    state::{MemoryTree, Path},
+    log::{InMemoryLog, LeafIndex, LogHash, TreeSize},
+    state::{InMemoryTree, Path},
     validators::{Validator, ValidatorSet},
 };
 use medproof_store::{LeafChanges, LoggedEvent, NewBlock, RowWrite, Store, StoreKey, StoreView};
@@ -71,8 +71,8 @@ impl Rng {
 pub struct ReferenceChain {
     pub signer: SigningKey,
     pub set: ValidatorSet,
-    pub tree: MemoryTree,
-    pub log: MemoryLog,
+    pub tree: InMemoryTree,
+    pub log: InMemoryLog,
     pub headers: Vec<Header>,
     pub events: Vec<Vec<u8>>,
     pub entries: Vec<Vec<u8>>,
@@ -84,8 +84,8 @@ impl ReferenceChain {
         Self {
             set: set_of(&signer),
             signer,
-            tree: MemoryTree::new(),
-            log: MemoryLog::new(),
+            tree: InMemoryTree::new(),
+            log: InMemoryLog::new(),
             headers: Vec::new(),
             events: Vec::new(),
             entries: Vec::new(),
@@ -176,7 +176,7 @@ pub fn certify(signer: &SigningKey, header: &Header) -> Certificate {
 /// Builds a uniquely labelled event and its log entry. The signature is a dummy.
 pub fn logged_event(height: u64, number: u64) -> LoggedEvent {
     let body = format!("serial {height}.{number} {MARKER}").into_bytes();
-    let head = EventHead {
+    let head = EventHeader {
         chain_id: sha256(b"chain"),
         member: MemberId(1),
         key_number: KeyNumber(1),

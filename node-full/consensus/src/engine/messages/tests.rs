@@ -87,7 +87,7 @@ fn bytes() -> impl Strategy<Value = Bytes> {
 fn part() -> impl Strategy<Value = StreamPart> {
     let head = (height(), round(), lock_round(), bytes(), signature()).prop_map(
         |(height, round, lock_round, header, signature)| {
-            StreamPart::Head(ProposalHead { height, round, lock_round, header, signature })
+            StreamPart::Head(SignedProposalHeader { height, round, lock_round, header, signature })
         },
     );
     prop_oneof![head, bytes().prop_map(StreamPart::Body), bytes().prop_map(StreamPart::Gossip)]

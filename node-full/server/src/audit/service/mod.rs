@@ -39,7 +39,7 @@ pub struct AuditLog {
 /// The length and newest hash of the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a head has exactly these fields")]
-pub struct AuditHead {
+pub struct AuditLogHead {
     /// Number of entries.
     pub count: u64,
     /// The hash of the last entry.
@@ -47,7 +47,7 @@ pub struct AuditHead {
 }
 
 struct AuditState {
-    head: AuditHead,
+    head: AuditLogHead,
     /// Refusal counts by actor, action and code. Each count is written as a single entry, so that a flood of requests
     /// cannot fill the disk.
     refused: BTreeMap<(String, String, String), u32>,
@@ -57,8 +57,8 @@ impl AuditLog {
     /// Opens the log stored in `rows`.
     pub fn open(rows: Arc<dyn RowStore>) -> Result<Self> {
         let head = match rows.last(TABLE, None, 1)?.pop() {
-            Some((key, value)) => AuditHead { count: number(&key)? + 1, hash: Digest(split_value(&value)?.0) },
-            None => AuditHead { count: 0, hash: Digest::ZERO },
+            Some((key, value)) => AuditLogHead { count: number(&key)? + 1, hash: Digest(split_value(&value)?.0) },
+            None => AuditLogHead { count: 0, hash: Digest::ZERO },
         };
         Ok(Self { rows, state: Mutex::new(AuditState { head, refused: BTreeMap::new() }) })
     }
@@ -100,7 +100,7 @@ impl AuditLog {
     }
 
     /// Returns the length and newest hash of the log.
-    pub fn head(&self) -> AuditHead {
+    pub fn head(&self) -> AuditLogHead {
         self.lock().head
     }
 
@@ -147,7 +147,7 @@ impl AuditLog {
             let json =
                 serde_json::to_string(&entry).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))?;
             let key = head.count.to_be_bytes().to_vec();
-            head = AuditHead { count: head.count + 1, hash: export::entry_hash(&head.hash, &json) };
+            head = AuditLogHead { count: head.count + 1, hash: export::entry_hash(&head.hash, &json) };
             let value = [&head.hash.0[..], json.as_bytes()].concat();
             changes.push(RowChange { table: TABLE, key, value: Some(value) });
         }
@@ -194,7 +194,7 @@ pub(crate) const LOGIN_ACTION: &str = "POST /v1/login";
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::*;
-    use medproof_basics::rows::MemoryRows;
+    use medproof_basics::rows::InMemoryRowStore;
 
     fn entry(action: &str) -> AuditEntry {
         AuditEntry {
@@ -210,7 +210,7 @@ mod tests {
 
     #[test]
     fn log_continues_after_restart_and_verifies_offline() {
-        let rows: Arc<dyn RowStore> = Arc::new(MemoryRows::default());
+        let rows: Arc<dyn RowStore> = Arc::new(InMemoryRowStore::default());
         let audit = AuditLog::open(Arc::clone(&rows)).expect("opened");
         audit.record(entry("POST /v1/recalls"), Vec::new()).expect("written");
         audit.refused("", "POST /v1/recalls", "access.token");
@@ -230,7 +230,7 @@ mod tests {
 
     #[test]
     fn every_changed_byte_and_every_missing_line_is_noticed() {
-        let audit = AuditLog::open(Arc::new(MemoryRows::default())).expect("opened");
+        let audit = AuditLog::open(Arc::new(InMemoryRowStore::default())).expect("opened");
         for number in 0..4 {
             audit.record(entry(&format!("POST /v1/{number}")), Vec::new()).expect("written");
         }
@@ -253,7 +253,7 @@ mod tests {
 
     #[test]
     fn an_export_with_withheld_entries_never_passes_as_whole() {
-        let audit = AuditLog::open(Arc::new(MemoryRows::default())).expect("opened");
+        let audit = AuditLog::open(Arc::new(InMemoryRowStore::default())).expect("opened");
         for action in ["own", "own", "other", "own", "other"] {
             audit.record(entry(action), Vec::new()).expect("written");
         }

@@ -1,6 +1,6 @@
 //! Queries over a member's stored EPCIS events.
 
-use super::capture::{AnchoringProof, CapturedEvent, list_event_keys, load_event};
+use super::capture::{CapturedEvent, EventCommitmentProof, list_event_keys, load_event};
 use crate::{api::problem::Problem, services::Services};
 use medproof_basics::{code::Code, keyring::to_hex};
 use medproof_core::identity::MemberId;
@@ -36,10 +36,10 @@ pub(crate) fn find_by_id(services: &Services, member: MemberId, id: &str) -> Res
 }
 
 /// Builds the proof that the event with this id is anchored on the ledger.
-pub(crate) fn proof(services: &Services, member: MemberId, id: &str) -> Result<AnchoringProof, Problem> {
+pub(crate) fn proof(services: &Services, member: MemberId, id: &str) -> Result<EventCommitmentProof, Problem> {
     let events = find_by_id(services, member, id)?;
     let first = events.first().ok_or_else(|| Problem::new(Code::RequestNotFound))?;
-    AnchoringProof::build(&services.node.view(), &services.node.anchors().in_use(), first)?
+    EventCommitmentProof::build(&services.node.view(), &services.node.anchors().in_use(), first)?
         .ok_or_else(|| Problem::new(Code::ProofNoBlock))
 }
 

@@ -52,7 +52,7 @@ use tokio::{sync::Notify, task::JoinSet, time::timeout};
 pub struct Outbox {
     node: Arc<Node>,
     rows: Arc<dyn RowStore>,
-    /// The packs and units that running requests have locked with an [`ItemGuard`].
+    /// The packs and units that running requests have locked with an [`ItemLockGuard`].
     held: Mutex<HashSet<Path>>,
     /// Notified when items are unlocked.
     freed: Notify,
@@ -63,7 +63,7 @@ pub struct Outbox {
 }
 
 /// A lock on the items of one request. Other requests for them wait until it is dropped.
-pub struct ItemGuard<'a> {
+pub struct ItemLockGuard<'a> {
     outbox: &'a Outbox,
     items: Vec<Path>,
 }
@@ -89,7 +89,7 @@ impl Outbox {
 
     /// Locks `items`, waiting until no other request holds any of them. Fails with the item's index if one has a queued
     /// event.
-    pub async fn hold(&self, items: &[CanonicalItem]) -> Result<ItemGuard<'_>> {
+    pub async fn hold(&self, items: &[CanonicalItem]) -> Result<ItemLockGuard<'_>> {
         if let Some(height) = self.interrupted {
             // The node stopped in the middle of a block, and that block may change these items, so wait for it to be
             // committed. Its events cannot be found in the outbox, because a node without peers does not queue events
@@ -109,7 +109,7 @@ impl Outbox {
                         }
                     }
                     held.extend(&items);
-                    return Ok(ItemGuard { outbox: self, items });
+                    return Ok(ItemLockGuard { outbox: self, items });
                 }
             }
             freed.await;
@@ -120,7 +120,7 @@ impl Outbox {
     /// queued.
     pub async fn submit(
         &self,
-        _: &ItemGuard<'_>,
+        _: &ItemLockGuard<'_>,
         (member, role): (MemberId, Role),
         body: &EventBody,
         commit_timeout: Duration,
@@ -342,7 +342,7 @@ impl Outbox {
     }
 }
 
-impl Drop for ItemGuard<'_> {
+impl Drop for ItemLockGuard<'_> {
     fn drop(&mut self) {
         let mut held = self.outbox.held();
         for item in &self.items {

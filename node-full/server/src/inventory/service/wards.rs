@@ -18,7 +18,7 @@ use medproof_rules::body::SiteId;
 use std::collections::BTreeMap;
 
 /// The current location of a pack that was issued to a ward.
-enum WardPresence {
+enum IssuedPackLocation {
     /// Still in the ward. Holds the lot number.
     InWard(String),
     /// Dispensed or removed, but recently enough to be undone.
@@ -84,11 +84,11 @@ impl Inventory {
                 continue;
             }
             match ward_presence(index, member, pack, (today, undo_days))? {
-                WardPresence::InWard(lot) => {
+                IssuedPackLocation::InWard(lot) => {
                     *counts.entry((product_text(&pack.product), lot, *site)).or_default() += 1_u64
                 }
-                WardPresence::MayReturn => {}
-                WardPresence::Gone => gone.push(pack.clone()),
+                IssuedPackLocation::MayReturn => {}
+                IssuedPackLocation::Gone => gone.push(pack.clone()),
             }
         }
         let mut changes = BTreeMap::new();
@@ -107,18 +107,18 @@ fn ward_presence(
     member: MemberId,
     pack: &PackId,
     (today, undo_days): (Day, u8),
-) -> Result<WardPresence> {
+) -> Result<IssuedPackLocation> {
     let path = index.paths().pack(pack);
-    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(WardPresence::Gone) };
+    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(IssuedPackLocation::Gone) };
     if pack_stock_status(&leaf) != StockStatus::Held {
         let may_return = today.0 <= leaf.since.0.saturating_add(undo_days.into());
-        return Ok(if may_return { WardPresence::MayReturn } else { WardPresence::Gone });
+        return Ok(if may_return { IssuedPackLocation::MayReturn } else { IssuedPackLocation::Gone });
     }
     if index.pack_whereabouts(&path, &leaf)?.member != member {
-        return Ok(WardPresence::Gone);
+        return Ok(IssuedPackLocation::Gone);
     }
     let lot = index.item(&path)?.and_then(|row| row.lot);
-    Ok(lot.map_or(WardPresence::Gone, |lot| WardPresence::InWard(lot.as_str().to_owned())))
+    Ok(lot.map_or(IssuedPackLocation::Gone, |lot| IssuedPackLocation::InWard(lot.as_str().to_owned())))
 }
 
 /// Splits each stock row with status `held` into one row per ward and one row for the remaining packs.

@@ -7,7 +7,7 @@ use crate::{
         request::{self, RequestContext, parameter},
         response,
     },
-    medicines::service::import::{self, ImportPlan, ListPart},
+    medicines::service::import::{self, ImportChunk, ImportPlan},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_lists::{DateOrder, ListReadOptions, ParsedList};
@@ -58,7 +58,7 @@ fn plan(app: &AppState, context: &RequestContext, bytes: &[u8]) -> Result<Import
 /// Parses the body as a list: either an uploaded file or a JSON part from a preview.
 fn parse_list(context: &RequestContext, bytes: &[u8]) -> Result<ParsedList, Problem> {
     let list = if request::require_json(context).is_ok() {
-        request::json::<ListPart>(context, bytes)?.into_list()
+        request::json::<ImportChunk>(context, bytes)?.into_list()
     } else {
         medproof_lists::read(bytes, &options(context)?)
     };

@@ -8,7 +8,7 @@
 //! If a member creates two requests before sending either, the ledger accepts only the first to arrive. A request also
 //! expires within a week, so an approval cannot be held back and used when the validators would no longer agree.
 
-use crate::public::types::chain::{ParametersView, ValidatorView};
+use crate::public::types::chain::{ChainParameterValues, ValidatorSummary};
 use ed25519_dalek::{Signer, SigningKey};
 use medproof_basics::{
     clock,
@@ -19,7 +19,7 @@ use medproof_basics::{
 use medproof_core::{
     certificate::SignerSet,
     encoding::WireFormat,
-    event::{EventHead, EventKind, MemberRole},
+    event::{EventHeader, EventKind, MemberRole},
     hash::Digest,
     header::UnixMillis,
     identity::{Day, MemberId},
@@ -239,8 +239,8 @@ impl ApprovalRequest {
     }
 
     /// Builds the part of the event head that the approval covers.
-    const fn head(&self, chain_id: Digest) -> EventHead {
-        EventHead {
+    const fn head(&self, chain_id: Digest) -> EventHeader {
+        EventHeader {
             chain_id,
             member: MemberId(self.member),
             key_number: KeyNumber(self.key),
@@ -309,8 +309,8 @@ fn new_keys<'k>(body: &'k EventBody, in_force: &'k ValidatorSet) -> impl Iterato
 }
 
 /// Converts validators to their API representation.
-pub fn validators_view(validators: &[Validator]) -> Vec<ValidatorView> {
-    let view = |validator: &Validator| ValidatorView { key: to_hex(&validator.key.0), power: validator.power };
+pub fn validators_view(validators: &[Validator]) -> Vec<ValidatorSummary> {
+    let view = |validator: &Validator| ValidatorSummary { key: to_hex(&validator.key.0), power: validator.power };
     validators.iter().map(view).collect()
 }
 
@@ -340,7 +340,7 @@ fn describe_body(decoded: &DecodedRequest) -> Value {
             json!({ "member": fields.member.0, "number": fields.number.0, "since_ms": fields.since.0 })
         }
         Act::Validators(fields) => json!({ "validators": validators_view(fields.set.validators()) }),
-        Act::Parameters(fields) => json!(ParametersView::from(&fields.parameters)),
+        Act::Parameters(fields) => json!(ChainParameterValues::from(&fields.parameters)),
         Act::RulesVersion(fields) => json!({ "version": fields.version }),
         _ => Value::Null,
     }

@@ -8,7 +8,7 @@ use crate::{
     api::{names::parameter, problem::Problem},
     events::service::call::MemberRequest,
     public::types::chain::{
-        CurrentParameters, ParameterChangeRequest, ParametersView, ValidatorChangeRequest, ValidatorSetView,
+        ChainParameterValues, CurrentParameters, ParameterChangeRequest, ValidatorChangeRequest, ValidatorSetResponse,
     },
     services::Services,
 };
@@ -21,15 +21,15 @@ use medproof_core::{
 use medproof_ledger::{chain, node::Node};
 use medproof_rules::{
     Rule,
-    body::{Act, EventBody, ParametersChange, RulesVersion, ValidatorsChange},
+    body::{Act, EventBody, ParametersChange, RulesVersion, ValidatorSetChangeBody},
 };
 
 /// Returns the validators that sign the next block.
-pub(crate) fn validators(node: &Node) -> Result<ValidatorSetView, Problem> {
+pub(crate) fn validators(node: &Node) -> Result<ValidatorSetResponse, Problem> {
     let view = node.view();
     let set = chain::signing_set(&view)?;
     let validators = validators_view(set.validators());
-    Ok(ValidatorSetView { height: chain::tip(&view)?.height().0, validators })
+    Ok(ValidatorSetResponse { height: chain::tip(&view)?.height().0, validators })
 }
 
 /// Builds the approval request for a new validator set.
@@ -54,14 +54,14 @@ pub(crate) fn propose_validators(
     if set.validators().iter().any(|validator| validator.key.check_registrable().is_err()) {
         return Err(Problem::new(Rule::KeyRefused));
     }
-    let act = Act::Validators(ValidatorsChange { set, approval: None, signatures: Vec::new() });
+    let act = Act::Validators(ValidatorSetChangeBody { set, approval: None, signatures: Vec::new() });
     request_approval(services, call, EventBody::new(call.id, act))
 }
 
 /// Returns the current parameters and the version of the rules.
 pub(crate) fn parameters(node: &Node) -> Result<CurrentParameters, Problem> {
     let (view, ledger) = (node.view(), node.ledger());
-    let parameters = ParametersView::from(&ledger.parameters(&view)?);
+    let parameters = ChainParameterValues::from(&ledger.parameters(&view)?);
     Ok(CurrentParameters { parameters, rules_version: ledger.rules_version(&view)? })
 }
 

@@ -7,7 +7,7 @@ use medproof_basics::{
     rows::RowStore,
 };
 use medproof_core::{
-    event::{EventHead, EventKind},
+    event::{EventHeader, EventKind},
     hash::Digest,
     identity::PackId,
     leaf::{self, Leaf, PriorState},
@@ -35,7 +35,7 @@ pub(crate) struct DispensingEvent {
     /// The request ID in the event's body, or the event ID if there is none. A request ID stays the same if the event
     /// is signed again.
     pub(crate) id: Digest,
-    pub(crate) head: EventHead,
+    pub(crate) head: EventHeader,
     pub(crate) site: Option<SiteId>,
     pub(crate) amount: u16,
     pub(crate) returned: u16,
@@ -52,13 +52,13 @@ pub(crate) struct HistoryReader<'a> {
 
 struct DecodedEvent {
     id: Digest,
-    head: EventHead,
+    head: EventHeader,
     act: Act,
     portions: HashMap<PackId, u16>,
 }
 
 impl DispensingEvent {
-    pub(crate) const fn new(id: Digest, head: EventHead, amount: u16) -> Self {
+    pub(crate) const fn new(id: Digest, head: EventHeader, amount: u16) -> Self {
         Self { id, head, site: None, amount, returned: 0, returned_by: None }
     }
 

@@ -17,7 +17,7 @@ use crate::{
     access::{Caller, StaffRole},
     api::{names::parameter, problem::Problem},
     dispensing::service::actor::{self, RequestActor},
-    events::service::{call::MemberRequest, outbox::ItemGuard},
+    events::service::{call::MemberRequest, outbox::ItemLockGuard},
     services::Services,
 };
 use action::ActionParams;
@@ -210,7 +210,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     }
 
     /// Locks the items against concurrent requests. Returns `None` if this event kind needs no lock.
-    async fn lock_items(&self, items: &[CanonicalItem]) -> Result<Option<ItemGuard<'_>>, Problem> {
+    async fn lock_items(&self, items: &[CanonicalItem]) -> Result<Option<ItemLockGuard<'_>>, Problem> {
         if !uses_outbox(self.kind) && self.kind != number::UNDO {
             return Ok(None);
         }
@@ -223,7 +223,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
 
     /// Sends the event through the outbox. Staff on a ward cannot wait until enough validators are reachable, so the
     /// event is queued if the ledger does not accept it quickly.
-    async fn send_or_queue(&self, held: &ItemGuard<'_>, body: &EventBody) -> Result<SubmitStatus, Problem> {
+    async fn send_or_queue(&self, held: &ItemLockGuard<'_>, body: &EventBody) -> Result<SubmitStatus, Problem> {
         let to_problem = |error| Problem::from(error).of_kind(self.kind);
         let role = self.call.role(self.services, self.kind, Some(self.capacity))?;
         let acted = self.services.outbox.submit(held, (self.call.caller.member, role), body, COMMIT_TIMEOUT).await;

@@ -60,7 +60,7 @@ fn select_reading(
 /// Returns the verdict that a client would reach for this parsed scan by verifying a proof.
 fn local_verdict(index: &LedgerIndex<'_>, reading: &ScanInterpretation) -> Result<Verdict> {
     let facts = proofs::facts(index.view(), &scan_keys(reading))?;
-    let policy = Policy::new(Purpose::Dispenser, verdict::ProofSourceMode::Online);
+    let policy = Policy::new(Purpose::Dispenser, verdict::ProofOrigin::Online);
     Ok(judge_own(reading, facts, tip(index.view())?, &policy))
 }
 

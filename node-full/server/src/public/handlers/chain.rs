@@ -9,7 +9,7 @@ use crate::{
     },
     public::{
         service::chain::{self, header_view},
-        types::chain::UpdateView,
+        types::chain::UpdateSummary,
     },
 };
 use axum::{
@@ -39,7 +39,7 @@ pub(crate) async fn update(State(app): State<SharedState>, context: RequestConte
     if form == ResponseFormat::Bytes {
         return Ok(response::message(&update, UPDATE));
     }
-    Ok(response::json(&UpdateView {
+    Ok(response::json(&UpdateSummary {
         header: header_view(&update.header),
         hand_overs: update.hand_overs.len(),
         history_shown: update.consistency.is_some(),

@@ -9,7 +9,7 @@ use crate::{
     },
     public::{
         service::proofs::{self, BucketProofContext, GuessQuota},
-        types::proof::{BucketView, ProofRequest, ProofView},
+        types::proof::{BucketProofSummary, ProofRequest, ProofSummary},
     },
 };
 use axum::{
@@ -75,7 +75,7 @@ pub(crate) async fn bucket(
         return Ok(response::message(&bucket, BUCKET));
     }
     let leaves = bucket.state.as_state_proof().leaves().count();
-    Ok(response::json(&BucketView { height: bucket.header.height().0, bits, leaves }))
+    Ok(response::json(&BucketProofSummary { height: bucket.header.height().0, bits, leaves }))
 }
 
 /// Returns the rate limit check for lookups of guessable serials, or `None` for authenticated callers, who are exempt.
@@ -93,7 +93,7 @@ fn serve(proof: &Proof, form: ResponseFormat) -> Result<Response, Problem> {
             let qr = QrProof::from_proof(proof).ok_or_else(|| Problem::new(Code::ProofSize))?;
             response::bytes(text::to_qr_text(&qr.to_bytes()).into_bytes(), "text/plain; charset=utf-8")
         }
-        _ => response::json(&ProofView {
+        _ => response::json(&ProofSummary {
             height: proof.header().height().0,
             time_ms: proof.header().time().0,
             keys: proof.keys().len(),

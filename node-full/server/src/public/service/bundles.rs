@@ -7,7 +7,7 @@ use super::{
 use crate::{
     api::problem::Problem,
     medicines::types::{BilingualNames, MedicineInfo},
-    public::types::proof::BundleView,
+    public::types::proof::ProofBundleSummary,
 };
 use medproof_basics::code::Code;
 use medproof_core::{bundle::Bundle, encoding::Message, header::Height};
@@ -31,9 +31,9 @@ pub(crate) fn of_seller(node: &Node, domain: &str, client_height: Option<Height>
 }
 
 /// Converts a bundle to its JSON form.
-pub(crate) fn summary(bundle: Bundle) -> BundleView {
+pub(crate) fn summary(bundle: Bundle) -> ProofBundleSummary {
     let chains = bundle.chains.iter().map(|(_, chain)| chain.0.iter().map(|step| entry_view(step.entry())).collect());
-    BundleView {
+    ProofBundleSummary {
         len_bytes: bundle.to_bytes().len(),
         product: bundle.product.as_ref().map(MedicineInfo::from),
         chains: chains.collect(),

@@ -2,7 +2,7 @@
 
 use crate::public::{
     service::checkpoint::VerifierKey,
-    types::chain::{AnchorView, HeaderView},
+    types::chain::{AnchorSummary, HeaderSummary},
 };
 use medproof_basics::{
     code::Code,
@@ -24,8 +24,8 @@ pub(crate) fn anchor(node: &Node, newest: bool) -> Anchor {
 }
 
 /// Describes an anchor for people who compare fingerprints.
-pub(crate) fn anchor_view(node: &Node, anchor: &Anchor, now: UnixMillis) -> Result<AnchorView> {
-    Ok(AnchorView {
+pub(crate) fn anchor_view(node: &Node, anchor: &Anchor, now: UnixMillis) -> Result<AnchorSummary> {
+    Ok(AnchorSummary {
         chain_id: to_hex(&anchor.chain_id().0),
         name: anchor.name().to_owned(),
         fingerprint: anchor.fingerprint(),
@@ -59,8 +59,8 @@ pub(crate) fn certified_header(node: &Node, height: Option<Height>) -> Result<Up
 }
 
 /// Converts a header to its JSON form.
-pub(crate) fn header_view(header: &Header) -> HeaderView {
-    HeaderView {
+pub(crate) fn header_view(header: &Header) -> HeaderSummary {
+    HeaderSummary {
         height: header.height().0,
         time_ms: header.time().0,
         hash: to_hex(&header.hash().0),

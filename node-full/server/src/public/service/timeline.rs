@@ -3,7 +3,7 @@
 use super::proofs::{GuessQuota, count_guessable};
 use crate::{
     api::problem::Problem,
-    public::types::proof::{LogEntryView, Timeline, TimelineStep, TimelineUnit},
+    public::types::proof::{PublicLogEntry, Timeline, TimelineStep, UnitCustodySnapshot},
 };
 use medproof_basics::{clock, error::NodeError, keyring::to_hex};
 use medproof_core::{custody::CustodyStep, encoding::WireFormat, event::LogEntry, log::LeafIndex};
@@ -24,8 +24,8 @@ pub(crate) fn of_scan(node: &Node, code: &str, quota: GuessQuota<'_>) -> Result<
 }
 
 /// Converts a log entry to its JSON form.
-pub(crate) fn entry_view(entry: &LogEntry) -> LogEntryView {
-    LogEntryView {
+pub(crate) fn entry_view(entry: &LogEntry) -> PublicLogEntry {
+    PublicLogEntry {
         kind: entry.kind.0,
         name: medproof_rules::kind::find(entry.kind).map_or("other", |kind| kind.name).to_owned(),
         day: clock::format_day(entry.day),
@@ -38,7 +38,7 @@ fn step_view(view: &StoreView, log_index: LeafIndex, step: &CustodyStep) -> Resu
     let height = view.height_of(log_index).map_err(NodeError::from)?;
     let unit = match step {
         CustodyStep::Unit(path, unit, _) => {
-            Some(TimelineUnit { path: to_hex(path.as_bytes()), events: unit.events, hash: to_hex(&unit.hash.0) })
+            Some(UnitCustodySnapshot { path: to_hex(path.as_bytes()), events: unit.events, hash: to_hex(&unit.hash.0) })
         }
         _ => None,
     };

@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 
 /// A summary of the anchor, for comparing fingerprints.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct AnchorView {
+#[schemars(rename = "AnchorView")]
+pub struct AnchorSummary {
     /// The chain's id, hexadecimal.
     pub chain_id: String,
     /// The chain's name.
@@ -28,7 +29,8 @@ pub struct AnchorView {
 
 /// A block header.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct HeaderView {
+#[schemars(rename = "HeaderView")]
+pub struct HeaderSummary {
     /// Its height.
     pub height: u64,
     /// The block time, in Unix ms.
@@ -43,10 +45,11 @@ pub struct HeaderView {
 
 /// A summary of the update that brings a client to the newest header.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct UpdateView {
+#[schemars(rename = "UpdateView")]
+pub struct UpdateSummary {
     /// The newest header.
     #[serde(flatten)]
-    pub header: HeaderView,
+    pub header: HeaderSummary,
     /// Number of validator set changes in the update.
     pub hand_overs: usize,
     /// Whether the update proves that nothing was removed from the log.
@@ -56,17 +59,18 @@ pub struct UpdateView {
 /// The current validator set.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "SigningSet")]
-pub struct ValidatorSetView {
+pub struct ValidatorSetResponse {
     /// The height of the newest block.
     pub height: u64,
     /// The validators that sign the next block.
-    pub validators: Vec<ValidatorView>,
+    pub validators: Vec<ValidatorSummary>,
 }
 
 /// A validator.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct ValidatorView {
+#[schemars(rename = "ValidatorView")]
+pub struct ValidatorSummary {
     /// Its key, hexadecimal.
     pub key: String,
     /// Its voting power.
@@ -79,12 +83,12 @@ pub struct ValidatorView {
 #[schemars(rename = "NewValidators")]
 pub struct ValidatorChangeRequest {
     /// The complete new set.
-    pub validators: Vec<ValidatorView>,
+    pub validators: Vec<ValidatorSummary>,
 }
 
 /// The chain's parameters.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct ParametersView {
+pub struct ChainParameterValues {
     /// The idle time after which an empty block is produced, in ms.
     pub heartbeat_ms: u32,
     /// Number of days during which an action can be undone.
@@ -99,7 +103,7 @@ pub struct ParametersView {
 pub struct CurrentParameters {
     /// The parameters.
     #[serde(flatten)]
-    pub parameters: ParametersView,
+    pub parameters: ChainParameterValues,
     /// The version of the rules.
     pub rules_version: u32,
 }
@@ -145,7 +149,7 @@ pub struct ReadinessResponse {
     pub network: NetworkHealth,
 }
 
-impl From<&ChainParameters> for ParametersView {
+impl From<&ChainParameters> for ChainParameterValues {
     fn from(parameters: &ChainParameters) -> Self {
         Self {
             heartbeat_ms: parameters.heartbeat_ms,

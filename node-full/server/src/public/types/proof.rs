@@ -16,7 +16,8 @@ pub struct ProofRequest {
 
 /// A summary of a proof.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct ProofView {
+#[schemars(rename = "ProofView")]
+pub struct ProofSummary {
     /// The height of the block that it is proved against.
     pub height: u64,
     /// The block time, in ms since 1970.
@@ -33,7 +34,8 @@ pub struct ProofView {
 
 /// A summary of a bucket: a proof of all packs of a product whose paths share a prefix.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct BucketView {
+#[schemars(rename = "BucketView")]
+pub struct BucketProofSummary {
     /// The height of the block that it is proved against.
     pub height: u64,
     /// The prefix length in bits.
@@ -44,7 +46,8 @@ pub struct BucketView {
 
 /// A summary of a bundle: a proof saved together with display names and timelines.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct BundleView {
+#[schemars(rename = "BundleView")]
+pub struct ProofBundleSummary {
     /// The size of the encoded bundle, in bytes.
     pub len_bytes: usize,
     /// The product.
@@ -52,12 +55,13 @@ pub struct BundleView {
     /// The member responsible for the product.
     pub issuer: Option<BilingualNames>,
     /// The history of each pack and unit.
-    pub chains: Vec<Vec<LogEntryView>>,
+    pub chains: Vec<Vec<PublicLogEntry>>,
 }
 
 /// The public part of a log entry. Only members can see who acted.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct LogEntryView {
+#[schemars(rename = "LogEntryView")]
+pub struct PublicLogEntry {
     /// The event's kind, as numbered in `docs/events.md`.
     pub kind: u16,
     /// The kind's name.
@@ -73,7 +77,7 @@ pub struct LogEntryView {
 pub struct StreamedEvent {
     /// The log entry.
     #[serde(flatten)]
-    pub entry: LogEntryView,
+    pub entry: PublicLogEntry,
     /// The acting member.
     pub member: u32,
     /// The height of the event's block.
@@ -98,7 +102,7 @@ pub struct Timeline {
 pub struct TimelineStep {
     /// The log entry.
     #[serde(flatten)]
-    pub entry_view: LogEntryView,
+    pub entry_view: PublicLogEntry,
     /// Its index in the log.
     pub index: u64,
     /// The height of the event's block.
@@ -107,12 +111,13 @@ pub struct TimelineStep {
     pub entry: String,
     /// The unit that contained the pack.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub unit: Option<TimelineUnit>,
+    pub unit: Option<UnitCustodySnapshot>,
 }
 
 /// The event count and running hash of a case or pallet at the time of a timeline step.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-pub struct TimelineUnit {
+#[schemars(rename = "TimelineUnit")]
+pub struct UnitCustodySnapshot {
     /// The unit's path in the state tree, hexadecimal.
     pub path: String,
     /// The number of events.

@@ -12,7 +12,7 @@ use crate::{
         request::{self, RequestContext},
         response,
     },
-    trade::service::{self, parties::StepFilter},
+    trade::service::{self, parties::TradeStepFilter},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_core::log::LeafIndex;
@@ -40,9 +40,9 @@ pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext
     let limit = context.optional("most")?;
     let is = |name| Ok::<bool, Problem>(context.optional(name)?.unwrap_or_default());
     let filter = match (is("awaited")?, is("unsent")?) {
-        (true, _) => StepFilter::Awaited,
-        (_, true) => StepFilter::Unsent,
-        _ => StepFilter::All,
+        (true, _) => TradeStepFilter::Awaited,
+        (_, true) => TradeStepFilter::Unsent,
+        _ => TradeStepFilter::All,
     };
     Ok(response::json(&service::list(&app, member, filter, before, limit)?))
 }

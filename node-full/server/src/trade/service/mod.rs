@@ -7,7 +7,7 @@ use crate::{
     api::{names::parameter, problem::Problem},
     events::service::call::{MemberRequest, event_with_receipt, recorded},
     services::Services,
-    trade::types::{NewTradeStep, RecordedStep, TradeDocument, TradeStep, TradeStepKind},
+    trade::types::{NewTradeStep, RecordedTradeStep, TradeDocument, TradeStep, TradeStepKind},
 };
 use medproof_basics::{
     clock,
@@ -20,7 +20,7 @@ use medproof_rules::{
     body::{self, Act, EventBody, TradeId},
     kind,
 };
-use parties::StepFilter;
+use parties::TradeStepFilter;
 use serde::Serialize;
 use serde_json::{
     Value,
@@ -40,7 +40,7 @@ pub(crate) async fn record_step(
     services: &Services,
     call: &MemberRequest<'_>,
     new: &NewTradeStep,
-) -> Result<RecordedStep, Problem> {
+) -> Result<RecordedTradeStep, Problem> {
     let follows = new.follows.as_deref().map(|text| id(text).ok_or_else(|| parameter("follows"))).transpose()?;
     let receipt = match call.sent_before(services)? {
         Some((_, receipt)) => receipt,
@@ -52,7 +52,7 @@ pub(crate) async fn record_step(
     };
     let (event, _) = event_with_receipt(services, receipt.index)?;
     let (fields, commitments) = parties::read(&event).ok_or_else(|| Problem::new(Code::NodeIndex))?;
-    Ok(RecordedStep {
+    Ok(RecordedTradeStep {
         recorded: recorded(&receipt),
         trade: to_hex(&fields.trade.0),
         document: commitments.first().map(|commitment| to_hex(&commitment.0)),
@@ -63,7 +63,7 @@ pub(crate) async fn record_step(
 pub(crate) fn list(
     services: &Services,
     member: MemberId,
-    filter: StepFilter,
+    filter: TradeStepFilter,
     before: LeafIndex,
     limit: Option<usize>,
 ) -> Result<SerializedTradePage, Problem> {

@@ -23,10 +23,10 @@ use std::{
 
 /// The log indexes of each member's trade steps.
 #[derive(Debug, Default)]
-pub struct TradeIndex(Mutex<IndexedSteps>);
+pub struct TradeIndex(Mutex<IndexedTradeSteps>);
 
 #[derive(Debug, Default)]
-struct IndexedSteps {
+struct IndexedTradeSteps {
     /// All steps before this log index have been processed.
     next: u64,
     /// The log indexes of each member's steps, oldest first.
@@ -41,7 +41,7 @@ struct IndexedSteps {
 
 /// A filter for trade steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum StepFilter {
+pub(crate) enum TradeStepFilter {
     /// Steps that the member sent, or in which it is the counterparty.
     All,
     /// Despatches to the member with no recorded delivery.
@@ -55,16 +55,16 @@ impl TradeIndex {
     pub(crate) fn steps(
         &self,
         index: &LedgerIndex<'_>,
-        (member, filter): (MemberId, StepFilter),
+        (member, filter): (MemberId, TradeStepFilter),
         before: LeafIndex,
         limit: usize,
     ) -> Result<Vec<LeafIndex>> {
         let mut indexed = self.0.lock().map_err(|_| NodeError::new(Code::NodeIndex))?;
         indexed.catch_up(index)?;
         match filter {
-            StepFilter::Awaited => return Ok(newest(indexed.awaited.get(&member), before, limit)),
-            StepFilter::Unsent => return Ok(newest(indexed.unsent.get(&member), before, limit)),
-            StepFilter::All => {}
+            TradeStepFilter::Awaited => return Ok(newest(indexed.awaited.get(&member), before, limit)),
+            TradeStepFilter::Unsent => return Ok(newest(indexed.unsent.get(&member), before, limit)),
+            TradeStepFilter::All => {}
         }
         let steps = indexed.steps.get(&member).map_or(&[][..], Vec::as_slice);
         let end = steps.partition_point(|place| place.0 < before.0);
@@ -72,7 +72,7 @@ impl TradeIndex {
     }
 }
 
-impl IndexedSteps {
+impl IndexedTradeSteps {
     fn catch_up(&mut self, index: &LedgerIndex<'_>) -> Result {
         for place in index.of_kinds_since(&KINDS, LeafIndex(self.next), usize::MAX)? {
             if let Some(event) = index.event(place)? {

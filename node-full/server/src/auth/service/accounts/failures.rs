@@ -12,7 +12,7 @@ use std::{
 };
 
 /// A leaky bucket per address. Unlike the middleware's limiter, it can be checked without consuming quota.
-pub(super) struct FailureLimiter {
+pub(super) struct AuthFailureLimiter {
     /// The time after which one failure is forgotten.
     interval: Duration,
     burst: u32,
@@ -20,7 +20,7 @@ pub(super) struct FailureLimiter {
     empty_at: Mutex<HashMap<u64, Instant>>,
 }
 
-impl FailureLimiter {
+impl AuthFailureLimiter {
     /// Allows `per_minute` failures per minute, with a burst of half that number.
     pub(super) fn new(per_minute: u32) -> Self {
         let interval = Duration::from_secs(60) / per_minute.max(1);
@@ -56,7 +56,7 @@ mod tests {
 
     #[test]
     fn only_failures_use_the_quota_and_it_refills() {
-        let (failures, start) = (FailureLimiter::new(60), Instant::now());
+        let (failures, start) = (AuthFailureLimiter::new(60), Instant::now());
         for _ in 0..30 {
             assert!((0..10).all(|_| failures.check(1, start).is_ok()));
             failures.count(1, start);

@@ -23,7 +23,7 @@ use crate::{
     },
 };
 use backoff::LoginBackoff;
-use failures::FailureLimiter;
+use failures::AuthFailureLimiter;
 use icu_normalizer::ComposingNormalizerBorrowed;
 use medproof_basics::{
     code::Code,
@@ -52,7 +52,7 @@ pub struct AccountStore {
     changed_accounts: ResponseCache<AccountWithCredentials>,
     created_keys: ResponseCache<CreatedApiKey>,
     backoff: Arc<LoginBackoff>,
-    failures: Arc<FailureLimiter>,
+    failures: Arc<AuthFailureLimiter>,
     sessions: SessionStore,
     /// Account names by badge hash, so that checking a wrong badge needs no table scan. Cleared on each change and
     /// rebuilt on demand.
@@ -104,7 +104,7 @@ impl AccountStore {
             changed_accounts: ResponseCache::new(),
             created_keys: ResponseCache::new(),
             backoff: Arc::default(),
-            failures: Arc::new(FailureLimiter::new(RateLimits::default().report)),
+            failures: Arc::new(AuthFailureLimiter::new(RateLimits::default().report)),
             sessions: SessionStore::default(),
             badges: Mutex::default(),
             hashing: Arc::new(Semaphore::new(MAX_CONCURRENT_HASHES)),
@@ -114,7 +114,7 @@ impl AccountStore {
     /// Sets how many wrong passwords one address may send per minute.
     #[must_use]
     pub(crate) fn with_failure_quota(self, per_minute: u32) -> Self {
-        Self { failures: Arc::new(FailureLimiter::new(per_minute)), ..self }
+        Self { failures: Arc::new(AuthFailureLimiter::new(per_minute)), ..self }
     }
 
     /// Returns the caller that a token or API key identifies. Fails if the token's session has ended or the key was
@@ -450,7 +450,7 @@ const MAX_CONCURRENT_HASHES: usize = 2;
 mod tests {
     use super::*;
     use crate::auth::types::api_key::NewApiKey;
-    use medproof_basics::rows::MemoryRows;
+    use medproof_basics::rows::InMemoryRowStore;
     use std::sync::LazyLock;
 
     const MEMBER: MemberId = MemberId(7);
@@ -466,7 +466,7 @@ mod tests {
     }
 
     async fn with_anna() -> (AccountStore, String) {
-        let accounts = AccountStore::new(Arc::new(MemoryRows::default()));
+        let accounts = AccountStore::new(Arc::new(InMemoryRowStore::default()));
         let result = accounts
             .add(&active(&ADMIN), &Digest::ZERO, NewAccount { name: "Anna Zhāng".into(), staff: vec!["nurse".into()] })
             .await;
@@ -594,7 +594,7 @@ mod tests {
 
     #[tokio::test]
     async fn rejects_invalid_roles_and_names() {
-        let accounts = AccountStore::new(Arc::new(MemoryRows::default()));
+        let accounts = AccountStore::new(Arc::new(InMemoryRowStore::default()));
         for staff in [&[][..], &["patient"], &["nurse", "machine"], &["doctor"]] {
             let new = NewAccount { name: "A".into(), staff: staff.iter().map(ToString::to_string).collect() };
             assert_eq!(code(accounts.add(&active(&ADMIN), &Digest::ZERO, new).await), "account.staff");

@@ -11,7 +11,7 @@ use medproof_core::{
     identity::{MemberId, Sscc},
     leaf::ParentUnitId,
 };
-use medproof_epcis::mapping::{self, IntentDetail, LedgerEventKind, LedgerIntent, Reason};
+use medproof_epcis::mapping::{self, LedgerEventKind, LedgerIntent, LedgerIntentData, Reason};
 use medproof_ledger::{
     index::LedgerIndex,
     items::{self, ItemReference, unit_item},
@@ -21,7 +21,7 @@ use medproof_rules::{
     body::{
         Act, AggregationBody, Capacity, CountryCode, DisaggregationBody, DispensedPortion, Dissolve, EventItems,
         HoldReason, LotHold, LotRelease, LotRestriction, PackRegister, Reading, RecallDepth, Severity, SiteId,
-        TemperatureSpan, TradeId, TradeStep,
+        TemperatureRangeOverTime, TradeId, TradeStep,
     },
 };
 use std::num::NonZeroU16;
@@ -30,16 +30,16 @@ use std::num::NonZeroU16;
 pub(super) fn act(index: &LedgerIndex<'_>, intent: &LedgerIntent, site: Option<u64>) -> Result<Act> {
     let site = SiteId(site.unwrap_or(DEFAULT_SITE));
     match &intent.detail {
-        IntentDetail::Release { product, lot, expiry } => {
+        LedgerIntentData::Release { product, lot, expiry } => {
             Ok(Act::LotRelease(LotRelease { product: product.clone(), lot: lot.clone(), expiry: *expiry }))
         }
-        IntentDetail::Register { product, lot, quantity, serials } => Ok(Act::PackRegister(PackRegister {
+        LedgerIntentData::Register { product, lot, quantity, serials } => Ok(Act::PackRegister(PackRegister {
             product: product.clone(),
             lot: lot.clone(),
             quantity: *quantity,
             serials: serials.clone(),
         })),
-        IntentDetail::Lot { product, lot } if intent.kind == LedgerEventKind::LotRecall => {
+        LedgerIntentData::Lot { product, lot } if intent.kind == LedgerEventKind::LotRecall => {
             Ok(Act::LotRecall(LotRestriction {
                 product: product.clone(),
                 lot: lot.clone(),
@@ -48,15 +48,15 @@ pub(super) fn act(index: &LedgerIndex<'_>, intent: &LedgerIntent, site: Option<u
                 depth: RecallDepth::Patients,
             }))
         }
-        IntentDetail::Lot { product, lot } => {
+        LedgerIntentData::Lot { product, lot } => {
             Ok(Act::LotLift(LotHold { product: product.clone(), lot: lot.clone(), reason: HoldReason::NotStated }))
         }
-        IntentDetail::Unit(unit) => with_unit(index, intent, *unit),
-        IntentDetail::Trade { counterparty, .. } => {
+        LedgerIntentData::Unit(unit) => with_unit(index, intent, *unit),
+        LedgerIntentData::Trade { counterparty, .. } => {
             let step = TradeStep { trade: TradeId(keyring::random()?), follows: None, counterparty: *counterparty };
             trade(intent.kind, step)
         }
-        IntentDetail::Readings(readings) => Ok(reading(readings, resolve_items(index, intent)?)),
+        LedgerIntentData::Readings(readings) => Ok(reading(readings, resolve_items(index, intent)?)),
         detail => {
             let portions = |items| portions(items, detail);
             action::act(
@@ -110,7 +110,7 @@ fn unit_to_unpack(index: &LedgerIndex<'_>, sscc: Sscc) -> Result<(ParentUnitId, 
 
 /// The parameters of a pack action, taken from an EPCIS event.
 struct EventParams<'a> {
-    detail: &'a IntentDetail,
+    detail: &'a LedgerIntentData,
     site: SiteId,
 }
 
@@ -123,7 +123,7 @@ impl ActionParams for EventParams<'_> {
 
     fn consignee(&self) -> Result<MemberId> {
         match self.detail {
-            IntentDetail::Consignee(consignee) | IntentDetail::Return { consignee, .. } => Ok(*consignee),
+            LedgerIntentData::Consignee(consignee) | LedgerIntentData::Return { consignee, .. } => Ok(*consignee),
             _ => Err(unknown()),
         }
     }
@@ -134,13 +134,13 @@ impl ActionParams for EventParams<'_> {
 
     fn reason<T>(&self, from_number: fn(u8) -> Option<T>) -> Result<Option<T>> {
         match self.detail {
-            IntentDetail::Reason(reason) | IntentDetail::Return { reason, .. } => Ok(from_number(*reason)),
+            LedgerIntentData::Reason(reason) | LedgerIntentData::Return { reason, .. } => Ok(from_number(*reason)),
             _ => Err(unknown()),
         }
     }
 
     fn country(&self) -> Result<CountryCode> {
-        let IntentDetail::Country(letters) = self.detail else { return Err(unknown()) };
+        let LedgerIntentData::Country(letters) = self.detail else { return Err(unknown()) };
         CountryCode::new(*letters).map_err(|_| unknown())
     }
 
@@ -154,7 +154,7 @@ impl ActionParams for EventParams<'_> {
 }
 
 fn reading(readings: &[mapping::TemperatureReading], items: EventItems) -> Act {
-    let temperatures = readings.iter().map(|reading| TemperatureSpan {
+    let temperatures = readings.iter().map(|reading| TemperatureRangeOverTime {
         start: UnixMillis(reading.start_ms),
         end: UnixMillis(reading.end_ms),
         lowest_decicelsius: reading.lowest_decicelsius,
@@ -173,8 +173,8 @@ fn resolve_items(index: &LedgerIndex<'_>, intent: &LedgerIntent) -> Result<Event
     Ok(named.items)
 }
 
-fn portions(items: EventItems, detail: &IntentDetail) -> Result<Vec<DispensedPortion>> {
-    let IntentDetail::Amounts(amounts) = detail else { return Err(unknown()) };
+fn portions(items: EventItems, detail: &LedgerIntentData) -> Result<Vec<DispensedPortion>> {
+    let LedgerIntentData::Amounts(amounts) = detail else { return Err(unknown()) };
     let portion = |(item, amount): (medproof_rules::body::EventPackRef, &u16)| {
         let (Some(salt), Some(amount)) = (item.salt, NonZeroU16::new(*amount)) else { return Err(unknown()) };
         Ok(DispensedPortion { pack: item.pack, salt, amount })

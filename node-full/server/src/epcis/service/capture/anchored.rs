@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 /// captured the event decides whom to share it with.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct AnchoringProof {
+pub struct EventCommitmentProof {
     /// The event, byte for byte as it was received.
     pub event: String,
     /// The salt of its commitment, in hex.
@@ -60,7 +60,7 @@ pub struct VerifiedEventCommitment {
     pub time: UnixMillis,
 }
 
-impl AnchoringProof {
+impl EventCommitmentProof {
     /// Builds the proof for `stored`, starting from the trust anchor `anchor` and ending at the newest header. Returns
     /// `None` if the event's commitment is not on the ledger yet.
     pub fn build(view: &StoreView, anchor: &Anchor, stored: &CapturedEvent) -> Result<Option<Self>> {

@@ -77,13 +77,13 @@ const BATCH_SIZE: usize = 1_000;
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::*;
-    use medproof_basics::rows::MemoryRows;
+    use medproof_basics::rows::InMemoryRowStore;
 
     const ME: MemberId = MemberId(7);
 
     #[test]
     fn numbers_increase_per_member() {
-        let rows = MemoryRows::default();
+        let rows = InMemoryRowStore::default();
         assert_eq!(next_arrival(&rows, ME), Ok(FIRST));
         number_legacy_events(&rows, ME).expect("counted");
         assert_eq!((next_arrival(&rows, ME), events_since(&rows, ME, 0, 9)), (Ok(FIRST), Ok(Vec::new())));

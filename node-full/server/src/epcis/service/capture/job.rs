@@ -1,7 +1,7 @@
 //! Capture jobs and the outcome of each event.
 
 use medproof_basics::error::NodeError;
-use medproof_epcis::mapping::{LedgerEventKind, StoredOnlyExplanation};
+use medproof_epcis::mapping::{LedgerEventKind, NoLedgerEffectExplanation};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -101,7 +101,7 @@ impl EventOutcome {
         self.anchored.get_or_insert(index);
     }
 
-    pub(super) fn set_reason(&mut self, why: &StoredOnlyExplanation) {
+    pub(super) fn set_reason(&mut self, why: &NoLedgerEffectExplanation) {
         self.reason = Some(why.reason.code().into());
         self.identifier.clone_from(&why.identifier);
         self.take_back = why.take_back.map(LedgerEventKind::number);

@@ -28,7 +28,7 @@ mod registry;
 mod request;
 mod storage;
 
-pub use anchored::{AnchoringProof, VerifiedEventCommitment};
+pub use anchored::{EventCommitmentProof, VerifiedEventCommitment};
 pub(crate) use arrival::{events_since, next_arrival, number_legacy_events, row as arrival_row};
 pub use job::{CaptureJob, EventOutcome};
 pub(crate) use matching::corrupt_event;

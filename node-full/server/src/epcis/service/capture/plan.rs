@@ -4,7 +4,7 @@ use super::{
     action, commitment,
     job::EventOutcome,
     permission,
-    registry::LedgerRegistry,
+    registry::IndexedLedgerLookup,
     request::CaptureRequest,
     storage::{self, CapturedEvent},
 };
@@ -246,7 +246,8 @@ impl CapturePlanner<'_> {
             planned.done = sent;
             return Ok(());
         }
-        let registry = LedgerRegistry { index: self.draft.index(), sender: self.request.member(), roles: &self.roles };
+        let registry =
+            IndexedLedgerLookup { index: self.draft.index(), sender: self.request.member(), roles: &self.roles };
         let mapped = mapping::map(event.event, &registry).map_err(PlanError::Internal)?;
         if let Some(why) = &mapped.stored_only {
             planned.done.set_reason(why);

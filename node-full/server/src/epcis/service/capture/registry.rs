@@ -15,13 +15,13 @@ use medproof_ledger::{
 };
 
 /// A [`LedgerLookup`] backed by the ledger index at one block height.
-pub(super) struct LedgerRegistry<'a> {
+pub(super) struct IndexedLedgerLookup<'a> {
     pub(super) index: LedgerIndex<'a>,
     pub(super) sender: MemberId,
     pub(super) roles: &'a [Role],
 }
 
-impl LedgerRegistry<'_> {
+impl IndexedLedgerLookup<'_> {
     fn topmost(&self, inside: Option<ParentUnitId>) -> Result<Option<Sscc>> {
         let Some(mut unit) = inside else { return Ok(None) };
         loop {
@@ -41,7 +41,7 @@ impl LedgerRegistry<'_> {
     }
 }
 
-impl LedgerLookup for LedgerRegistry<'_> {
+impl LedgerLookup for IndexedLedgerLookup<'_> {
     type Error = NodeError;
 
     fn sender(&self) -> MemberId {

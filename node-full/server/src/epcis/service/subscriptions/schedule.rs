@@ -27,12 +27,12 @@ pub struct Schedule {
 /// One field of a schedule, written as numbers and ranges: `5`, `1,15` or `[9-17]`. A JSON number is also accepted,
 /// because some clients send one.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
-#[serde(from = "RawField")]
+#[serde(from = "RawScheduleField")]
 struct ScheduleField(String);
 
 #[derive(Deserialize)]
 #[serde(untagged, expecting = "a number or a string")]
-enum RawField {
+enum RawScheduleField {
     Number(u8),
     Text(String),
 }
@@ -139,11 +139,11 @@ impl ScheduleField {
     }
 }
 
-impl From<RawField> for ScheduleField {
-    fn from(raw: RawField) -> Self {
+impl From<RawScheduleField> for ScheduleField {
+    fn from(raw: RawScheduleField) -> Self {
         Self(match raw {
-            RawField::Number(number) => number.to_string(),
-            RawField::Text(text) => text,
+            RawScheduleField::Number(number) => number.to_string(),
+            RawScheduleField::Text(text) => text,
         })
     }
 }

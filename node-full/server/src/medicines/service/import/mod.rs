@@ -13,7 +13,7 @@ mod register;
 mod step;
 mod workflow;
 
-pub use part::{ListPart, parts};
+pub use part::{ImportChunk, parts};
 pub use plan::{ImportPlan, OutcomeCounts, RowOutcome, RowPreview};
 pub use step::ImportStep;
 pub(crate) use workflow::{apply, prepare, preview};

@@ -17,7 +17,7 @@ use std::collections::{HashMap, HashSet};
 #[derive(Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ListPart")]
-pub struct ListPart {
+pub struct ImportChunk {
     products: Vec<ProductEntry>,
     #[serde(default)]
     lots: Vec<LotEntry>,
@@ -83,13 +83,13 @@ struct PackEntry {
 }
 
 /// Splits a list into parts, grouping packs by lot.
-pub fn parts(list: &ParsedList) -> Vec<ListPart> {
+pub fn parts(list: &ParsedList) -> Vec<ImportChunk> {
     let mut packs: Vec<&ListedPack> = list.packs.iter().collect();
     packs.sort_by_key(|pack| pack.lot);
-    let mut builder = PartsBuilder {
+    let mut builder = ImportChunkBuilder {
         list,
         parts: Vec::new(),
-        part: ListPart::default(),
+        part: ImportChunk::default(),
         part_indexes: HashMap::new(),
         seen: HashSet::new(),
     };
@@ -105,17 +105,17 @@ pub fn parts(list: &ParsedList) -> Vec<ListPart> {
 }
 
 /// A builder for parts. Each product and lot is repeated in every part whose packs need it.
-struct PartsBuilder<'a> {
+struct ImportChunkBuilder<'a> {
     list: &'a ParsedList,
-    parts: Vec<ListPart>,
-    part: ListPart,
+    parts: Vec<ImportChunk>,
+    part: ImportChunk,
     /// Maps `(is_lot, index in the list)` to the index of that lot or product in the current part.
     part_indexes: HashMap<(bool, usize), usize>,
     /// The products and lots added to any part so far, as `(is_lot, index in the list)`.
     seen: HashSet<(bool, usize)>,
 }
 
-impl PartsBuilder<'_> {
+impl ImportChunkBuilder<'_> {
     fn add_pack(&mut self, pack: &ListedPack) {
         if self.part.packs.len() >= MAX_PACKS {
             self.finish_part();
@@ -164,7 +164,7 @@ impl PartsBuilder<'_> {
     }
 }
 
-impl ListPart {
+impl ImportChunk {
     /// Returns the number of packs, or the number of lots and products if there are no packs.
     pub fn len(&self) -> usize {
         if self.packs.is_empty() { self.lots.len() + self.products.len() } else { self.packs.len() }
