@@ -34,7 +34,8 @@ pub struct Bundle {
     pub product: Option<ProductInfo>,
     /// Display information about the member organisation that released the lot.
     pub issuer: Option<MemberInfo>,
-    /// The custody chain of the pack or unit, and of each unit that it was in; at most 255.
+    /// The custody chains of the scanned item and of every logistic unit that has contained it. There are at most 255
+    /// chains.
     pub chains: Vec<(Path, CustodyChain)>,
 }
 

@@ -64,7 +64,7 @@ pub enum CertificateError {
     },
     /// The signers' voting power is below the quorum.
     PowerShort {
-        /// The set's total power; more than two thirds of it is needed.
+        /// The validator set's total voting power. A quorum needs more than two thirds of it.
         total: u64,
         /// The signers' power.
         found: u64,

@@ -144,7 +144,8 @@ impl WireFormat for CustodyChain {
     }
 }
 
-/// Derives the salt that hides the holder of the leaf at `path`: tagged("medproof holder salt", event salt ‖ path).
+/// Derives the holder salt for the leaf at `path`: tagged("medproof holder salt", event salt ‖ path). This salt hides
+/// which member holds the item.
 ///
 /// To reveal a holder to an outsider, share this salt and never the event's salt.
 pub fn holder_salt(event_salt: &[u8; 32], path: &Path) -> Digest {

@@ -291,7 +291,8 @@ impl<'a> Reader<'a> {
         self.check(bytes)
     }
 
-    /// Reads an entry count within `bound`. Each entry takes at least `entry_bytes` of input.
+    /// Reads a two-byte entry count, which must be within `bound`. `entry_bytes` is the minimum encoded size of one
+    /// entry.
     ///
     /// A count too large for the remaining input is rejected before anything is allocated.
     pub fn count16(

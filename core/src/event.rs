@@ -55,10 +55,11 @@ pub struct EventHeader {
     pub counter: u64,
     /// The signer's clock, for information only.
     pub time: UnixMillis,
-    /// The expiry time. A block can include the event only if this time is between the block's time and 7 days later,
+    /// The event's expiry time. A block can include the event only if the expiry is 0 to 7 days after the block's time,
     /// inclusive.
     pub not_after: UnixMillis,
-    /// A random value chosen by the signer. The salts that hide who holds each pack are derived from it.
+    /// A random value chosen by the signer. Each pack's holder salt, which hides who holds the pack, is derived from
+    /// this value.
     pub salt: [u8; 32],
     /// The kind of event.
     pub kind: EventKind,
@@ -206,7 +207,7 @@ pub struct LogEntry {
     pub day: Day,
     /// The role in which the member acted.
     pub role: MemberRole,
-    /// Hash of the head and signature. It commits to the signer without revealing it.
+    /// Hash of the event's head and signature. The hash commits to the signer without revealing who signed.
     pub envelope: Digest,
 }
 

@@ -121,7 +121,7 @@ pub struct LedgerDataForScan {
     pub(crate) units: Vec<(ParentUnitId, leaf::LogisticUnitLeaf)>,
     /// The issuers of the lots.
     pub(crate) issuers: Vec<LotIssuer>,
-    /// Product codes from pack keys that are not on the ledger.
+    /// The scanned packs' product codes that are not registered on the ledger.
     pub(crate) absent: Vec<ProductCode>,
     /// Whether the codes on one pack refer to different products.
     pub(crate) has_conflicting_products: bool,
@@ -200,7 +200,7 @@ struct LedgerDataBuilder<'d, 'a> {
     paths: &'d LeafPathBuilder<'d>,
     source: &'d mut dyn LeafSource<'a>,
     facts: LedgerDataForScan,
-    /// Whether the last leaf looked up needs a newer client.
+    /// Whether the most recent lookup found a leaf that this client is too old to decode.
     unread: bool,
     /// The product of the first pack key.
     first_product: Option<ProductCode>,
@@ -227,7 +227,8 @@ impl<'d, 'a> LedgerDataBuilder<'d, 'a> {
         }
     }
 
-    /// Returns a leaf that another leaf refers to, or `None` if it needs a newer client.
+    /// Follows a reference to the leaf at `path`. Fails if that leaf is absent. Returns `None` if this client is too
+    /// old to decode it.
     fn referenced(&mut self, path: &Path) -> Result<Option<Leaf>, ProofCoverageError> {
         let leaf = self.leaf_at(path)?;
         if leaf.is_none() && !self.unread { Err(ProofCoverageError::Dangling) } else { Ok(leaf) }

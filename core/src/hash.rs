@@ -119,7 +119,8 @@ impl DomainTag {
         }
     }
 
-    /// Returns the length-prefixed tag, which starts every input hashed or signed under it.
+    /// Returns the tag with its length prefix. Every input that is hashed or signed with this tag starts with these
+    /// bytes.
     pub fn prefix(self) -> Vec<u8> {
         let tag = self.bytes();
         let mut prefix = Vec::with_capacity(tag.len() + 1);

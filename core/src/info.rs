@@ -6,7 +6,7 @@
 //! info hash    = tagged("medproof product info", message)
 //! ```
 //!
-//! A client does not show information that fails to match the hash in its leaf.
+//! A client shows this information only if it matches the hash in the product's or member's leaf.
 
 use crate::{
     encoding::{DecodeError, Message, MessageType, Reader, WireFormat, put_bytes8},
@@ -138,7 +138,7 @@ impl Message for MemberInfo {
 }
 
 /// Returns true if `text` is a normalized domain: a lowercase host name with at least two labels, no port and no
-/// trailing dot, whose last label starts with a letter. Internationalized names must be in Punycode (`xn--`).
+/// trailing dot. The last label must start with a letter. Internationalized names must be in Punycode (`xn--`).
 pub fn is_domain(text: &str) -> bool {
     let is_letter = |byte: u8| byte.is_ascii_lowercase();
     let is_label = |label: &str| {

@@ -219,8 +219,8 @@ mod tests {
         assert_eq!(PublicKey(identity).check_registrable(), Err(KeyError::NotCanonical));
     }
 
-    /// With a key that has a torsion component, a signature whose point has small order can pass ordinary verification.
-    /// Checks that strict verification rejects every such signature.
+    /// Checks that strict verification rejects every signature whose point has small order. Such a signature can pass
+    /// ordinary verification if the key has a torsion component.
     #[test]
     #[cfg_attr(miri, ignore = "signatures take minutes in an interpreter")]
     fn rejects_weak_signatures_like_verify_strict() {

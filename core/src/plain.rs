@@ -186,7 +186,8 @@ pub struct Contents {
     pub generation: u32,
     /// Direct children on the ledger.
     pub children: u32,
-    /// Number of distinct direct children that were scanned, either directly or by scanning all of their contents.
+    /// Number of distinct direct children that count as scanned. A child counts if its own code or all of its contents
+    /// were scanned.
     pub seen: u32,
     /// Whether the scans cover the whole unit.
     pub complete: bool,
@@ -298,7 +299,7 @@ impl Client {
         self.0.newest().height().0
     }
 
-    /// Returns the log size from which an update should prove consistency.
+    /// Returns the size of the verified event log. The next update's consistency proof should start from this size.
     pub fn history_size(&self) -> u64 {
         self.0.history_size().0
     }
@@ -324,8 +325,11 @@ impl Client {
         self.0.verify(&read_scan(scan, false), proof, UnixMillis(now_ms), policy)
     }
 
-    /// Returns the prefix to request from a node without revealing the pack: the first `bits` bits (32 to 64) of the
-    /// pack's path, rounded up to whole bytes. Returns `None` unless the scan identifies exactly one pack key.
+    /// Returns the bucket prefix for a scanned pack. Requesting this prefix does not tell the node which pack was
+    /// scanned.
+    ///
+    /// The prefix is the first `bits` bits (32 to 64) of the pack's path, rounded up to whole bytes. Returns `None`
+    /// unless the scan identifies exactly one pack key.
     pub fn bucket_prefix(&self, scan: &str, bits: u8) -> Option<Vec<u8>> {
         let prefix = self.0.bucket_prefix(&scan::parse(scan, scan::ParseMode::Tolerant), bits)?;
         Some(prefix.first().as_bytes().iter().take(usize::from(bits).div_ceil(8)).copied().collect())
@@ -395,7 +399,8 @@ fn scan_parts(scan: &scan::Scan) -> (&'static str, Option<&'static str>, &[scan:
     }
 }
 
-/// Verifies fork evidence against the validator set it contains and returns the fork's height.
+/// Verifies fork evidence and returns the fork's height. The signatures are checked against the validator set included
+/// in the evidence.
 pub fn check_fork(fork: &[u8]) -> Result<u64, Problem> {
     let fork = ForkEvidence::from_bytes(fork)?;
     fork.verify().map_err(TrustError::from)?;

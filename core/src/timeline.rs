@@ -8,10 +8,10 @@
 //! V                               joined ── shipped ─┘
 //! ```
 //!
-//! An event on a logistic unit applies to all of its contents but is recorded only in the unit's chain. The pack's
-//! chain commits to the unit's event count and running hash when the pack joins and when it leaves, so the unit's
-//! events in between are proved too. Nothing may join or leave a unit that is inside another unit, so these periods are
-//! always properly nested.
+//! An event on a logistic unit applies to all of its contents but is recorded only in the unit's chain. When a pack
+//! joins or leaves a unit, the pack's chain commits to the unit's event count and running hash. This also proves the
+//! unit's events between those two points. While a unit is inside another unit, its contents cannot change, so these
+//! periods are always properly nested.
 
 use crate::{
     custody::{CustodyChain, CustodyChainHead, CustodyStep},
@@ -23,8 +23,9 @@ use alloc::vec::Vec;
 
 /// Returns the complete history of `item`, sorted by day and without duplicates.
 ///
-/// The custody chain head in the item's leaf is passed as `head`. `above` holds the chain heads of its enclosing units,
-/// including an unpacked unit that its leaf still refers to. Returns `None` unless every chain matches its head.
+/// `head` is the custody chain head from the item's leaf. `above` holds the chain heads of the enclosing units. An
+/// unpacked unit counts as enclosing while the item's leaf still refers to it. Returns `None` unless every chain
+/// matches its head.
 pub(crate) fn build_timeline(
     chains: &[(Path, CustodyChain)],
     item: &Path,
@@ -117,7 +118,8 @@ mod tests {
         LogEntry { kind: EventKind(kind), day: Day(u32::from(kind)), role: MemberRole(2), envelope: Digest([3; 32]) }
     }
 
-    /// Builds the chains of a pack that joins a case, which goes on and off a pallet before the pack leaves it.
+    /// Builds sample chains. A pack is put into a case, the case goes onto a pallet and off again, and then the pack is
+    /// taken out of the case.
     fn sample_chains() -> (Vec<(Path, CustodyChain)>, CustodyChainHead, CustodyChainHead) {
         let mut pallet = vec![CustodyStep::Own(entry(3))];
         let mut case = vec![CustodyStep::Own(entry(2))];

@@ -28,7 +28,7 @@ pub enum TrustError {
         /// The header's height.
         found: Height,
     },
-    /// A quorum signed a header of a version that this client does not know.
+    /// A quorum signed the header, but this client does not know the header's format version.
     NewerHeader,
     /// Two different headers were certified at the same height.
     Fork {

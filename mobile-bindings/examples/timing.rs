@@ -1,5 +1,5 @@
-//! Measures the time of the first and of later verifications in native code. `Timing.kt` and `timing.py` measure the
-//! same through the bindings.
+//! Times the first verification and later verifications in native code. `Timing.kt` and `timing.py` take the same
+//! measurements through the bindings.
 //!
 //! Run `cargo run --profile mobile --package medproof-mobile --example timing -- bench.json` on the file written by
 //! `bench_fixture`.

@@ -41,7 +41,8 @@ impl Client {
         self.with(|client| client.height())
     }
 
-    /// Returns the log size from which the next update should prove that the log has only been appended to.
+    /// Returns the size of the verified event log. The next update should prove that the log has only been appended to
+    /// since it had this size.
     pub fn history_size(&self) -> u64 {
         self.with(|client| client.history_size())
     }

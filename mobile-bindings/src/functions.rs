@@ -18,7 +18,8 @@ pub fn scan_codes(text: String) -> Vec<String> {
     plain::scan_codes(&text)
 }
 
-/// Verifies fork evidence against the validator set it contains and returns the fork's height.
+/// Verifies fork evidence and returns the fork's height. The signatures are checked against the validator set included
+/// in the evidence.
 #[uniffi::export]
 pub fn check_fork(fork: Vec<u8>) -> Result<u64, ClientError> {
     Ok(plain::check_fork(&fork)?)

@@ -150,7 +150,8 @@ impl Inquiry {
         self.with(|inquiry, client| inquiry.next(client, replies, now_ms)).into_iter().map(Question::from).collect()
     }
 
-    /// Returns the client state to save before showing the result, or nothing if it cannot have changed.
+    /// Returns the client state, which the caller must save before showing the result. Returns nothing if this inquiry
+    /// cannot have changed the state.
     pub fn memory(&self) -> Option<Vec<u8>> {
         self.with(|inquiry, client| inquiry.memory(client))
     }

@@ -7,9 +7,9 @@ record! {
     Recalled {
         /// The numeric event kind, as listed in `docs/events.md`.
         kind: u16,
-        /// The day on which it was ordered, counted from 1970-01-01.
+        /// The day on which the recall or withdrawal was ordered, counted from 1970-01-01.
         day: u32,
-        /// The numeric code of the role in which the member ordered it.
+        /// The numeric code of the role in which the member ordered the recall or withdrawal.
         role: u8,
         /// Severity from 1 (highest) to 3 (lowest), or 0 if not stated.
         severity: u8,

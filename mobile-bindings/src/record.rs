@@ -63,7 +63,8 @@ record! {
         generation: u32,
         /// The number of packs and units that the ledger records directly inside this unit.
         children: u32,
-        /// Number of distinct direct children that were scanned, either directly or by scanning all of their contents.
+        /// Number of distinct direct children that count as scanned. A child counts if its own code or all of its
+        /// contents were scanned.
         seen: u32,
         /// Whether the scans cover the whole unit.
         complete: bool,

@@ -51,7 +51,8 @@ fn lines(code: &str) -> Vec<String> {
     trimmed.map(|line| line.replace("\"zh-Hans\"", "\"en\"")).collect()
 }
 
-/// Returns true if `source` has a run of consecutive lines that each end with the corresponding line of `block`.
+/// Returns true if `block` appears in `source` as consecutive lines. A source line matches if it ends with the
+/// corresponding line of `block`.
 fn contains_block(source: &[String], block: &[String]) -> bool {
     source.windows(block.len()).any(|part| part.iter().zip(block).all(|(line, shown)| line.ends_with(shown.as_str())))
 }

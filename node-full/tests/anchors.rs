@@ -19,7 +19,7 @@ use std::fs;
 
 const DAY_MS: u64 = 86_400_000;
 
-/// A node whose chain started 2,000 days ago, with its clock set to that time.
+/// A node whose chain started 2,000 days ago. Its clock is initially set to the chain's start time.
 struct OldChainFixture(TestNode);
 
 impl OldChainFixture {

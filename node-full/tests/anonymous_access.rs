@@ -80,8 +80,8 @@ async fn bucket_holds_enough_packs_to_hide_one() {
     assert!((16..=160).contains(&packs), "{packs}");
 }
 
-/// Checks that a client who reads all public data, without knowing any pack's code, learns no serial and cannot tell
-/// that two packs have the same holder.
+/// Simulates a client that reads all public data but knows no pack's code. Checks that the client learns no serials and
+/// cannot tell whether two packs have the same holder.
 #[tokio::test(flavor = "multi_thread")]
 async fn public_data_reveals_no_serial_and_links_no_packs() {
     let server = TestNode::new(&RateLimits::default()).await;

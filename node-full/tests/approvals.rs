@@ -58,8 +58,8 @@ impl RegionFixture {
     }
 }
 
-/// Simulates a thief who uses a stolen regulator key to suspend other members. One of the suspended members then
-/// submits the approval that suspends the regulator.
+/// Simulates a thief who uses a stolen regulator key to suspend other members. One of those members then submits an
+/// approved request to suspend the regulator.
 #[tokio::test(flavor = "multi_thread")]
 async fn suspended_member_can_request_and_send_an_approval() {
     let region = RegionFixture::new().await;

@@ -41,7 +41,7 @@ async fn work_as(test_node: &TestNode, member: MemberId, name: &str) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_audit_log_shows_each_member_its_own_staff_and_the_operator_all() {
     let test_node = TestNode::region(&RateLimits::default()).await;
-    // The `@14` in this name must not make the account look like one of member 14's.
+    // The `@14` in this name must not make the account appear to belong to member 14.
     work_as(&test_node, HOSPITAL, "anna@14").await;
     work_as(&test_node, NEIGHBOUR, "boris").await;
     for (member, own, other) in [(HOSPITAL, "anna", "boris"), (NEIGHBOUR, "boris", "anna")] {

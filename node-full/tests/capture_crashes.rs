@@ -13,8 +13,9 @@ use medproof_server::{
 use serde_json::{Value, json};
 use std::sync::Arc;
 
-/// Starts a capture job and interrupts it: `crashes` times by leaking its future, as in a crash, and `stops` times by
-/// dropping the future, as in a clean stop. Then lets the job end and returns its final status.
+/// Starts a capture job, interrupts it repeatedly, then lets it end and returns its final status. `crashes` is the
+/// number of simulated crashes, which leak the job's future. `stops` is the number of clean stops, which drop the
+/// future.
 async fn run_interrupted_job(text: &str, crashes: usize, stops: usize) -> (TestNode, Value) {
     let mut test_node = TestNode::new(&RateLimits::default()).await;
     test_node.stop_consensus().await;

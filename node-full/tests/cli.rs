@@ -504,7 +504,7 @@ fn validators_are_added_and_approve_irreversible_changes() {
     let member = first.json(&["member", "list"])["members"][1].clone();
     assert!(member["state"] == "excluded" && member["keys"][0]["revoked_at_ms"].is_u64(), "{member}");
 
-    // The second node loses its signing state. Its key stops signing and is replaced by a new one.
+    // The second node loses its signing state, so it can no longer sign with its key. Replace the key.
     let new_key = |place: &CliFixture| {
         let refused = place.call(&["validator", "new"]);
         assert_eq!(code(&refused), Some(1));

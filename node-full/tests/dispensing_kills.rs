@@ -24,7 +24,7 @@ const STAFF: [&str; 3] = ["anna", "bo", "chen"];
 const BOXES: u64 = 4;
 const TABLETS: u64 = 12;
 
-/// The number of kills after which the test starts a new chain, so that comparing it with the model stays quick.
+/// Maximum number of kills per chain. The test then starts a new chain, so that comparisons with the model stay quick.
 const KILLS_PER_CHAIN: u64 = 10;
 const TIMEOUT: Duration = Duration::from_secs(180);
 
@@ -88,8 +88,8 @@ struct ConfirmedDispensing {
 #[derive(Default)]
 struct ExpectedState {
     dispensings: Vec<ConfirmedDispensing>,
-    /// The staff index, box and amount of each request whose caller gave up without a response. Each such request was
-    /// applied either once or not at all.
+    /// The requests whose callers gave up without a response, as `(staff index, box, amount)`. Each was applied either
+    /// once or not at all.
     abandoned: Vec<(usize, u64, u64)>,
     confirmed: Vec<StaffRequest>,
     counts: BTreeMap<&'static str, u64>,
@@ -284,7 +284,7 @@ impl WardSimulation {
         check_equal("boxes given out", packs(&self.get("/v1/stock/given")?["months"], &|_| true), emptied)
     }
 
-    /// Returns the patient's index and the number of tablets for each dispensing record, by record ID.
+    /// Returns a map from each dispensing record's ID to `(patient index, number of tablets)`.
     fn records(&self) -> Result<BTreeMap<String, (usize, u64)>, String> {
         let mut records = BTreeMap::new();
         for (staff, patient) in self.patients.iter().enumerate() {

@@ -187,7 +187,8 @@ async fn rule_rejection_rolls_back_the_document_unless_proceed() {
     assert_eq!((response.status, response.code().as_str()), (StatusCode::CONFLICT, "rules.state.dispensed-pack"));
 }
 
-/// Checks that capturing a document needs the same permissions as the endpoints that perform the same actions.
+/// Checks that an action needs the same permissions whether it arrives in a captured document or through its own
+/// endpoint.
 #[tokio::test(flavor = "multi_thread")]
 async fn dispensing_by_document_requires_a_treatment_purpose() {
     let test_node = TestNode::new(&RateLimits::default()).await;

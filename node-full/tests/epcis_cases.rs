@@ -18,9 +18,9 @@ use medproof_tests::suites;
 use serde_json::Value;
 use std::{fs, path::PathBuf};
 
-/// The expected outcome of each document, by file name prefix. A rejected document has an HTTP status, an error code
-/// and a JSON pointer. An accepted one has, for each EPCIS event, the kinds of the resulting ledger events or the
-/// reason why it was only stored.
+/// The expected outcome of each document, by file name prefix. For a rejected document, the outcome is an HTTP status,
+/// an error code and a JSON pointer. For an accepted document, the outcome has one entry per EPCIS event. The entry
+/// gives the resulting ledger event kinds, or the reason why the event was only stored.
 const EXPECTED: [(&str, &str); 36] = [
     ("e01-", "500 600"),
     ("e02a-", "400 epcis.time /epcisBody/eventList/0/eventTime"),

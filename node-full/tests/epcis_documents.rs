@@ -340,8 +340,8 @@ async fn ship_and_receive(test_node: &TestNode) {
     assert_eq!(test_node.capture_events(HOSPITAL, &[seen]).await, [[904]]);
 }
 
-/// Captures each step of a purchase, from order to delivery. Checks that each ledger event names the party that did not
-/// send the document as its counterparty.
+/// Captures each step of a purchase, from order to delivery. Checks that each ledger event names one party as the
+/// sender and the other as the counterparty.
 async fn buy(test_node: &TestNode) {
     for (sender, with, kind, expected) in [
         (HOSPITAL, WHOLESALER, "po", 800),

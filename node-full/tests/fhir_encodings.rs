@@ -101,8 +101,8 @@ async fn patient_is_parsed_or_rejected_with_the_cause() {
             // In every second case, write the umlaut as a letter plus a combining accent, as some systems do.
             let family = if is_decodable && count % 2 == 0 { "Mu\u{308}ller 欧阳" } else { "Müller 欧阳" };
             let response = send(&ward, media_type, encode(&render(&patient_document(family, &number)))).await;
-            // The layout with escaped letters is pure ASCII, so the node can read it even in encodings where other
-            // letters would fail. A request with an unknown charset is still rejected.
+            // The layout "with escaped letters" is pure ASCII, so the node can read it even in an encoding that it
+            // otherwise cannot decode. A request with an unknown charset is still rejected.
             let is_plain = layout_name == "with escaped letters" && media_type != "application/json; charset=utf-9";
             if is_decodable || is_plain {
                 assert_eq!(response.status, 201, "{encoding_name}, {layout_name}: {}", response.text());

@@ -57,8 +57,8 @@ async fn no_flipped_bit_makes_a_node_prove_anything_wrong() {
     for flip in 0..flips {
         let data = dir.path().join(format!("flip-{flip}"));
         copy(&original, &data);
-        // Remove the marker that stops a copied data folder from signing. This is safe because the original never runs
-        // again.
+        // Remove the marker file, so that the node can sign from the copied data folder. This is safe because the
+        // original node never runs again.
         fs::remove_file(DataFolder::new(&data).signing().join("place")).expect("a mark");
         let (at, bit) = (rng.below(u64::MAX), rng.below(8));
         let file = DataFolder::new(&data).store();
@@ -246,7 +246,8 @@ fn assert_names_a_record(code: &str) {
     assert!(code.starts_with("store.damaged."), "{code}");
 }
 
-/// Returns a pack's expected verdict. Every seventh pack is dispensed, and numbers past the last are unregistered.
+/// Returns the expected verdict for pack `number`. Every seventh pack is dispensed. A number beyond the last pack is
+/// not registered.
 const fn expected_verdict(number: usize) -> &'static str {
     if number >= PACKS || number.is_multiple_of(DISPENSE_EVERY) { "do-not-use" } else { "ok" }
 }

@@ -305,8 +305,8 @@ async fn bodies_that_are_too_long_are_refused_before_they_are_read() {
     assert_eq!((refused.status, refused.code().as_str()), (StatusCode::BAD_REQUEST, "identifier.scan.patient-data"));
 }
 
-/// Checks that a scan with several product codes resolves to the pack that is registered under one of them. The scan is
-/// rejected if another of its codes belongs to a different product.
+/// Checks a scan with several product codes. If a pack is registered under one of the codes, the scan resolves to that
+/// pack. If the codes belong to different products, the scan is rejected.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_box_with_several_codes_is_one_pack_or_none() {
     let server = TestNode::stocked(1).await;
@@ -332,8 +332,8 @@ async fn a_box_with_several_codes_is_one_pack_or_none() {
     assert_eq!(given.status, StatusCode::OK, "{}", given.text());
 }
 
-/// Checks that a report from the public is stored once and is visible to all member organisations. An alert about a
-/// rejected staff action is visible only to the organisation where that person works.
+/// Checks that a report from the public is stored once and is visible to all member organisations. If a staff user's
+/// action is rejected, only that user's organisation sees the alert.
 #[tokio::test(flavor = "multi_thread")]
 async fn alerts_are_visible_only_to_affected_members() {
     let server = TestNode::region(&RateLimits { report: 20_000, ..RateLimits::default() }).await;

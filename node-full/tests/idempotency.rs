@@ -43,8 +43,8 @@ fn scan(serial: &str) -> String {
     format!("]d201{GTIN}21{serial}")
 }
 
-/// Builds the requests that act on packs. Each request uses either fresh packs or packs that the previous request left
-/// in the state it needs.
+/// Builds the requests that act on packs. Each request either uses fresh packs or continues with the packs of the
+/// previous request.
 fn pack_requests() -> Vec<TestRequest> {
     let to_me = format!("?consignee={}", ME.0);
     let one = |row, query: &str, number: u32| json_request(row, query, json!([scan(&format!("S{number:05}"))]));
@@ -354,9 +354,9 @@ fn clear_cached_responses(server: &TestNode) {
     server.app.rows.put(gone).expect("removed");
 }
 
-/// Checks that a request which reuses another request's idempotency key is executed, rather than answered with that
-/// request's result, if the node has no cached response for the key. A node can lack the response because the nodes of
-/// a member organisation do not share their caches.
+/// Sends different requests with the same idempotency key. If the node has no cached response for the key, it must
+/// execute each request instead of returning the earlier result. This can happen because the nodes of a member
+/// organisation do not share their caches.
 #[tokio::test(flavor = "multi_thread")]
 async fn different_request_with_the_same_key_is_executed() {
     let server = TestNode::stocked(2).await;
@@ -386,8 +386,8 @@ async fn different_request_with_the_same_key_is_executed() {
     assert_eq!(events.len(), 6);
 }
 
-/// Checks that the regulator manages members, and that on key rotation the node generates the member's next key, which
-/// replaces the old key immediately.
+/// Checks that the regulator manages members. Also checks key rotation: the node generates the member's next key, and
+/// that key replaces the old one immediately.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_key_is_rotated_by_the_node_and_members_are_governed_by_the_authority() {
     let server = TestNode::stocked(2).await;

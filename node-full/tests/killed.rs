@@ -42,7 +42,7 @@ use std::{
 const CHILD: &str = "MEDPROOF_KILLED_CHILD";
 const ME: MemberId = MemberId(1);
 
-/// Number of kills after which a new chain is started, so that checking a whole chain stays fast.
+/// Maximum number of kills per chain. The test then starts a new chain, so that checking a whole chain stays fast.
 const KILLS_PER_CHAIN: u64 = 20;
 
 #[test]
@@ -83,7 +83,7 @@ struct CrashTestTotals {
 /// The position of a vote: height, round and kind.
 type VotePosition = (u64, u32, u8);
 
-/// The data directory of the node that gets killed, with the acknowledgements and votes that the test has seen from it.
+/// The node that the test kills: its data directory, and the acknowledgements and votes seen so far.
 struct NodeUnderTest {
     data: PathBuf,
     _temp_dir: tempfile::TempDir,
@@ -164,8 +164,8 @@ impl NodeUnderTest {
         state.height().0
     }
 
-    /// Checks that each block since the last comparison matches the recorded votes of its round. Returns the number of
-    /// votes compared.
+    /// Compares each new block with the votes that were recorded for its height and round. Returns the number of votes
+    /// compared.
     fn compare_blocks(&mut self, view: &StoreView) -> usize {
         let (tip, mut compared) = (view.mark().expect("blocks").height.0, 0);
         for height in self.compared + 1..=tip {

@@ -11,8 +11,8 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// The faults to inject, as (command that injects the fault, command that repairs it, message that another node's
-/// `status` shows during the fault). `N` is a placeholder for the faulty node's number.
+/// The faults to inject. Each entry has a command that injects the fault, a command that repairs it, and the message
+/// that `status` shows on another node in the meantime. `N` is a placeholder for the faulty node's number.
 const FAULTS: [(&str, &str, &str); 5] = [
     ("kill N", "start N", "There is no connection to Member N."),
     ("pause N", "resume N", "Member N is connected, but has stopped answering."),
@@ -104,8 +104,8 @@ fn restore(net: &mut Testnet, index: usize) {
     let [node, stopped, other] = [index, (index + 1) % 4, (index + 2) % 4].map(|index| net.nodes[index].clone());
     let (number, fault) = (node.number, format!("restore {}", node.number));
     node.json(&format!("backup backup-{number}"));
-    // Stop another validator, so that the next blocks need this node's votes. The node then has signed blocks that are
-    // newer than its backup.
+    // Stop another validator, so that the next blocks need this node's votes. This makes the node sign blocks after its
+    // backup was taken.
     net.send_command(&format!("stop {}", stopped.number));
     wait_for_progress(&other);
     net.send_command(&format!("start {}", stopped.number));

@@ -147,8 +147,8 @@ async fn queued_pallet_quarantine_blocks_its_contents() {
     assert_eq!(server.dispense("inside", &["S00000"]).await.code(), "node.outbox.aside");
 }
 
-/// Without a quorum, an action that the outbox does not queue gets an error response. When the client retries it, it is
-/// recorded only once.
+/// The outbox queues only some actions. Without a quorum, any other action gets an error response. If the client
+/// retries that action, the ledger records it only once.
 #[tokio::test(flavor = "multi_thread")]
 async fn other_actions_without_quorum_fail_and_can_be_retried() {
     let mut server = TestNode::stocked(3).await;

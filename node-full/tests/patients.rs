@@ -227,7 +227,7 @@ async fn access_to_patient_data_is_audited() {
     let settled = ward.server.call("POST", &settle, Some(&same), r#"{ "outcome": "procedural" }"#).await;
     assert_eq!(settled.code(), "access.own-emergency");
 
-    // Access is denied to another member, without a token, and to staff without a suitable role.
+    // Access is denied to other members, to requests without a token, and to staff without a suitable role.
     let machine =
         ward.server.token_of(medproof_core::identity::MemberId(9), &[StaffRole::Machine], PurposeOfUse::Treat);
     assert!(
@@ -318,7 +318,7 @@ async fn erasure_removes_the_patient_and_the_old_key() {
     assert_eq!(ward.get(&format!("/fhir/Immunization/{record}")).await.json()["vaccineCode"]["text"], "MMR");
     assert_eq!(ward.create("Patient", &patient("Moneypenny", "8")).await.len(), 32);
 
-    // If the key file is missing, the node neither reports "no such patient" nor generates a new key.
+    // If the key file is missing, the node must not report "no such patient" and must not generate a new key.
     fs::rename(keys.join("records-2.key"), keys.join("away")).expect("moved");
     let ward = WardFixture::from_node(ward.server.restarted().await);
     let sealed = ward.get("/fhir/Patient?name=love").await;

@@ -45,7 +45,7 @@ async fn stale_proposal_is_rebuilt() {
     assert_ne!(proposed[1], proposed[2]);
 }
 
-/// After a clock that ran ahead is set back, the node still produces blocks with strictly increasing times.
+/// The node's clock runs ahead and is then set back. Block times must still be strictly increasing.
 #[tokio::test(flavor = "multi_thread")]
 async fn chain_continues_after_clock_is_set_back() {
     let server = TestNode::created_hours_ago(48).await;

@@ -80,8 +80,8 @@ async fn refuses_to_start_without_signing_state() {
     let fixture = BackedUpValidator::new().await;
     let restored = fixture.restored("restored");
     assert_refuses(&restored, "node.signing.lost").await;
-    // The file that marks the key as used can be lost with the disk. The node must still refuse, because the chain
-    // shows that the key has signed.
+    // The file `validator.used` marks the key as used, but it can be lost with the disk. The node must still refuse to
+    // start, because the chain shows that the key has already signed.
     fs::remove_file(restored.keys().join("validator.used")).expect("removed");
     assert_refuses(&restored, "node.signing.lost").await;
     assert!(!restored.signing().join("signing.state").exists());

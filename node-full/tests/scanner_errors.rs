@@ -32,8 +32,8 @@ const PACKS: usize = 1_000;
 /// Scans per request.
 const BATCH_SIZE: usize = 250;
 
-/// The stride through the list of scanner errors. Each pack is scanned with every third error, and the starting error
-/// rotates from pack to pack.
+/// The step size for selecting scanner errors from the list. Each pack is scanned with every third error. The starting
+/// position changes from pack to pack.
 const STEP: usize = 3;
 
 /// A scan of a valid pack, with a simulated scanner error.

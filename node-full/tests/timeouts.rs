@@ -31,8 +31,8 @@ fn longer_than(default: TimeoutSeconds) -> TimeoutSeconds {
     (default.duration().as_secs().cast_signed() + 3).try_into().unwrap()
 }
 
-/// Awaits `wait`, and asserts that it finishes later than it would with the `default` timeout. This is a lower bound on
-/// the time, so a slow machine cannot make it fail.
+/// Awaits `wait`, and asserts that it takes longer than the `default` timeout would allow. The check sets only a
+/// minimum time, so it cannot fail because a machine is slow.
 async fn assert_slower_than<T>(default: TimeoutSeconds, start: Instant, wait: impl Future<Output = T>) -> T {
     let result = timeout(TIMEOUT, wait).await.expect("the wait does not end");
     assert!(start.elapsed() > default.duration() + Duration::from_secs(2), "the setting has no effect");

@@ -40,7 +40,7 @@ async fn steps_of_trades_are_read_from_the_newest_to_the_oldest() {
     );
     assert_eq!(steps_of(2).await.as_array().map(Vec::len), Some(3));
 
-    // `awaited=true` lists the despatch advices that no delivery follows yet.
+    // `awaited=true` lists the despatch advices that have no delivery yet.
     let post_step = async |member, step: &str, counterparty: u32, follows: &Value| {
         let token = server.token_of(MemberId(member), &[StaffRole::GoodsIn], PurposeOfUse::Hoperat);
         let step =
@@ -70,8 +70,8 @@ async fn steps_of_trades_are_read_from_the_newest_to_the_oldest() {
     post_step(7, "despatch-advice", 2, &confirmed).await;
     assert_eq!(unsent().await, [ordered[1].clone()]);
 
-    // A member that has already shipped the goods can give the despatch advice the shipment's trade ID. A second step
-    // with the same trade ID is rejected.
+    // If the goods have already been shipped, the despatch advice can reuse the shipment's trade ID. A second step with
+    // the same trade ID is rejected.
     let named = json!({ "step": "despatch-advice", "counterparty": 2, "follows": ordered[1], "trade": "ab".repeat(32), "document": {} });
     let first = server.call("POST", "/v1/orders", Some(&token), &named.to_string()).await;
     assert_eq!((first.status, &first.json()["trade"]), (StatusCode::CREATED, &named["trade"]));

@@ -21,8 +21,8 @@ use medproof_tests::{
 
 const SAMPLES: usize = 2_000;
 
-/// The maximum size in bytes of a proof that fits a version 40-L QR code as base45. Such a code holds 4,296 characters,
-/// four of which are the proof's prefix.
+/// The maximum proof size, in bytes, for a version 40-L QR code with base45 encoding. Such a code holds 4,296
+/// characters, and the proof's prefix takes four of them.
 const BOUND_BYTES: usize = 2_860;
 
 fn main() {

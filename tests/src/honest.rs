@@ -1,4 +1,4 @@
-//! Genuine proofs and updates from a synthetic chain, and checks that a client accepts no others.
+//! Genuine proofs and updates from a synthetic chain. This module also checks that a client accepts nothing else.
 
 use crate::{
     ledger::{Ledger, TestValidators},
@@ -126,7 +126,7 @@ impl HonestChainFixture {
         Update::from_bytes(update).is_ok_and(|update| self.client().advance(&update, self.now).is_ok())
     }
 
-    /// Panics if `bytes` is not a genuine proof but a client trusts it for any scan in `proofs`.
+    /// Panics if a client trusts `bytes` although it is not a genuine proof. Tries every scan in `proofs`.
     pub fn check_proof(&self, bytes: &[u8]) {
         for (name, scan, _) in &self.proofs {
             if self.trusts(scan, bytes) {
@@ -141,7 +141,7 @@ impl HonestChainFixture {
         }
     }
 
-    /// Panics if `bytes` is not a genuine bucket but a client trusts it for any scan in `buckets`.
+    /// Panics if a client trusts `bytes` although it is not a genuine bucket. Tries every scan in `buckets`.
     pub fn check_bucket(&self, bytes: &[u8]) {
         for (name, scan, _) in &self.buckets {
             if self.trusts_bucket(scan, bytes) {

@@ -103,8 +103,8 @@ fn typed(text: &str, layout: &str) -> String {
     text.chars().map(|c| if c == GS { c } else { layout.chars().nth(c as usize - 0x20).expect("a key") }).collect()
 }
 
-/// Returns the keyboard layouts listed in `docs/format.md`. Each string holds the characters that the layout produces
-/// for the US characters from space to `~`, in ASCII order.
+/// Returns the keyboard layouts listed in `docs/format.md`, one string per layout. The string shows what the layout
+/// produces in place of each US character, in ASCII order from space to `~`.
 pub fn layouts() -> Vec<String> {
     let page = include_str!("../../docs/format.md");
     let american: String = (' '..='~').collect();

@@ -160,7 +160,8 @@ fn an_absent_answer_for_a_registered_pack_is_never_accepted() {
     ran("client: absent answers for a registered pack", 9);
 }
 
-/// A proof of absence from before the registration is valid, and the verdict notes that its header is older.
+/// An absence proof from before the pack's registration is still valid. The verdict notes that the proof uses an older
+/// header.
 #[test]
 fn absence_before_registration_is_flagged_as_older_header() {
     let mut scene = ChainFixture::new(|ledger| ledger.add_product(1));

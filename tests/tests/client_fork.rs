@@ -352,8 +352,8 @@ fn evidence_decodes_only_in_one_form_and_checks_itself() {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// An honest chain with validator set changes never triggers fork detection, whether its headers arrive in updates
-    /// or in proofs, and in any order.
+    /// An honest chain with validator set changes never triggers fork detection. Its headers can arrive in any order,
+    /// in updates or in proofs.
     #[test]
     fn honest_headers_never_give_a_fork(seed in any::<u64>()) {
         let mut rng = Rng(seed);

@@ -203,7 +203,7 @@ fn invalid_hand_over_reports_the_specific_error() {
     );
     let few = ValidatorSetChange { certificate: old.certify(&first.header, &[0, 1]), ..first.clone() };
     chain.assert_rejected(&client, &with(few), &chain.newest, "trust.certificate.power-short");
-    // Reject a hand-over whose time is not later than the trusted header's time.
+    // A hand-over must be later than the trusted header, or it is rejected.
     for earlier_ms in [0, 1, HOUR_MS] {
         let time = UnixMillis(chain.anchor.header().time().0 - earlier_ms);
         let early = modified_block(&old, &first.header, |fields| fields.time = time);
@@ -214,7 +214,7 @@ fn invalid_hand_over_reports_the_specific_error() {
             "trust.header.time-order",
         );
     }
-    // Reject a hand-over whose time is not earlier than the next hand-over's time.
+    // A hand-over must be earlier than the next hand-over, or it is rejected.
     for later_ms in [0, 1] {
         let time = after(&chain.hand_overs[1].header, later_ms);
         let late = modified_block(&old, &first.header, |fields| fields.time = time);
@@ -404,8 +404,8 @@ fn the_trusting_period_ends_to_the_millisecond() {
     ran("client: trusting period, to the millisecond", 10);
 }
 
-/// Retired validators sign 24 backdated hand-overs, each dated within the trusting period of the one before. This must
-/// not extend the client's trusting period.
+/// Retired validators sign 24 backdated hand-overs. Each is dated less than one trusting period after the previous one.
+/// This must not extend the client's trusting period.
 #[test]
 fn backdated_hand_overs_do_not_extend_the_period() {
     let mut ledger = Ledger::new("backdated", TestValidators::new("v", &[1; 4]));
@@ -449,8 +449,8 @@ fn headers_older_than_the_newest_or_before_the_anchor() {
         let (newest, found) = (client.newest().height(), block.header.height());
         assert_eq!(client.clone().advance(&update, chain.now()), Err(TrustError::OlderHeader { newest, found }));
     }
-    // The correct set signs each header, but the header's time conflicts with the period in which that set was active,
-    // or with the client's newest header.
+    // Each header is signed by the correct set but has an impossible time. The time either lies outside that set's
+    // active period or conflicts with the client's newest header.
     let at = |hours: u64| chain.anchor.header().time().0 + hours * HOUR_MS;
     let times =
         [(1, at(0)), (1, at(2) + 1), (3, at(2)), (3, at(5) + 1), (6, at(7)), (6, at(8)), (8, at(7)), (8, at(6))];
@@ -523,7 +523,7 @@ fn expected_result(old: &[u32], old_signed: u16, new: &[u32], new_signed: u16) -
     for (powers, signed) in [(old, old_signed), (new, new_signed)] {
         let total: u32 = powers.iter().sum();
         let missing: u32 = powers.iter().zip(0..).filter(|(_, i)| signed >> i & 1 == 0).map(|(power, _)| power).sum();
-        // More than two thirds of the power signed if and only if less than one third did not sign.
+        // The signers have a quorum (more than two thirds of the power) exactly when less than one third is missing.
         if missing * 3 >= total {
             return Err("trust.certificate.power-short");
         }
@@ -545,8 +545,8 @@ fn every_set_of_signers_of_four_validators_and_powers_one_to_three() {
         let powers = |quorum: &TestValidators| quorum.set.validators().iter().map(|v| v.power).collect::<Vec<u32>>();
         let (old_powers, new_powers) = (powers(&old), powers(&new));
         for old_signed in 0..16 {
-            // Try three groups of signers from the new validator set: all of them, those at the indexes that did not
-            // sign in the old set, and those at the indexes that did.
+            // Try three groups of signers from the new validator set: all validators, the indexes missing from
+            // `old_signed`, and the indexes in `old_signed`.
             for new_signed in [15, 15 ^ old_signed, old_signed] {
                 let certificate = old.certify(&hand_over.header, &subset(old_signed));
                 let hand_over = ValidatorSetChange { certificate, ..hand_over.clone() };

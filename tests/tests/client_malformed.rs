@@ -151,8 +151,7 @@ fn reference_to_missing_leaf_is_dangling() {
     ran("client: dangling names", cases);
 }
 
-/// If the missing leaf is that of the scanned item itself, the proof is valid and the item is reported as absent or
-/// unknown.
+/// If the scanned item's own leaf is missing, the proof is valid and the item is reported as absent or unknown.
 #[test]
 fn removed_scanned_leaf_is_absent() {
     let scene = shapes::scene();
@@ -249,8 +248,8 @@ fn five_units_deep_and_circles_are_too_deep() {
     ran("client: units too deep or in a circle", cases);
 }
 
-/// A leaf that refers to another product's lot, or to another member's key, is treated as referring to a leaf that does
-/// not exist.
+/// A leaf cannot refer to another product's lot or to another member's key. The client treats the target of such a
+/// reference as missing.
 #[test]
 fn references_cannot_cross_products_or_members() {
     let scene = shapes::scene();

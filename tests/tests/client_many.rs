@@ -140,8 +140,8 @@ fn a_pallet_of_cases() {
     assert_eq!(ask(&[&[pallet.as_str()], one_of_each.as_slice()].concat()), [(parent(100, 1), 10, 0, false)]);
     assert_eq!(ask(&[&[pallet.as_str()], all_packs.as_slice()].concat()), [(parent(100, 1), 10, 10, true)]);
     assert_eq!(ask(&[&[pallet.as_str()], &all_packs[1..]].concat()), [(parent(100, 1), 10, 9, false)]);
-    // Vary how the first case is scanned: all its packs without its own code, all but one pack without its own code,
-    // and all but one pack with its own code.
+    // Scan the first case in three ways: all its packs, all but one of its packs, and all but one of its packs plus the
+    // case's own code.
     let found = ask(&[&[pallet.as_str()], &all_cases[1..], all_packs.as_slice()].concat());
     assert_eq!(found[0], (parent(100, 1), 10, 10, true));
     let found = ask(&[&[pallet.as_str()], &all_cases[1..], &all_packs[1..]].concat());

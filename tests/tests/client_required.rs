@@ -16,8 +16,8 @@ use medproof_tests::report::ran;
 const INCOMPLETE: &str = "trust.proof.incomplete";
 const SUPERFLUOUS: &str = "trust.proof.superfluous";
 
-/// Checks that a proof for `paths`, which lack the required path `left_out`, is rejected. Returns true if it was
-/// rejected as incomplete.
+/// Builds a proof for `paths` and checks that it is rejected, because the required path `left_out` is missing. Returns
+/// true if the proof was rejected as incomplete.
 ///
 /// If there is no leaf at `left_out`, the terminal node of another path may still prove its absence. The proof is then
 /// either identical to the honest one or rejected as superfluous.

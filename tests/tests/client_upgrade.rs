@@ -24,8 +24,8 @@ use medproof_tests::{
 const NEWER_LEAF: &str = "trust.newer-client.leaf";
 const NEWER_HEADER: &str = "trust.newer-client.header";
 
-/// Returns variants of `header` as later versions might encode it, with other version or cryptographic suite numbers
-/// and trailing fields of varying length.
+/// Returns variants of `header` as later versions might encode it. The variants differ in the version number, the
+/// cryptographic suite and the length of the trailing fields.
 fn newer_headers(header: &Header) -> Vec<Header> {
     let mut all = Vec::new();
     for (version, suite) in [(1, 1), (255, 1), (0, 0), (0, 2), (7, 9)] {
@@ -240,7 +240,8 @@ fn a_leaf_of_an_unknown_version_or_type() {
     ran("client: newer leaves, two forms", cases);
 }
 
-/// The current prover stops at a leaf that it cannot read, and the resulting proof still asks for a newer client.
+/// The current prover stops when it reaches a leaf that it cannot read. The verdict for the resulting proof still asks
+/// for a newer client.
 #[test]
 fn a_newer_leaf_in_a_proof_of_this_version() {
     let scene = shapes::scene();
@@ -355,7 +356,8 @@ fn recall_is_reported_despite_a_newer_leaf() {
     ran("client: bad news beside a newer leaf", cases);
 }
 
-/// A key that was compromised before the release is reported even if the member or another key is unreadable.
+/// If a key was compromised before the lot's release, the client reports this even when it cannot read the leaf of the
+/// member or of another key.
 #[test]
 fn compromised_key_is_reported_despite_a_newer_leaf() {
     let scene = shapes::scene();

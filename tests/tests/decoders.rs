@@ -17,8 +17,8 @@ use medproof_tests::{
     stock::gtin,
 };
 
-/// The longest input in which each byte is tried with all 255 other values. In longer inputs, each byte is tried with
-/// only three.
+/// The maximum input length for exhaustive testing, which tries all 255 other values for each byte. Longer inputs get
+/// only three other values per byte.
 const MAX_EXHAUSTIVE_BYTES: usize = 160;
 
 /// The maximum sample length. Longer samples add no coverage.

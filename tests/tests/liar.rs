@@ -88,8 +88,9 @@ fn forged_then_error_forges_buckets_and_fails_exact_proofs() {
     assert_eq!(respond(&world, NodeBehaviour::ForgedThenError, "v1/updates", "from=0&size=0", &[]).status, 200);
 }
 
-/// Verifies the seller bundle that a node with `behaviour` returns for `domain`. The client first advances using the
-/// honest node, except for `WeakQuorum`: a client that already knew the header would not check the weak certificate.
+/// Requests the seller bundle for `domain` from a node with `behaviour`, and verifies it. The client first gets an
+/// update from the honest node. That step is skipped for `WeakQuorum`, because a client that already knew the header
+/// would not check the weak certificate.
 fn verify_seller_bundle(world: &LyingNodeChains, behaviour: NodeBehaviour, domain: &str) -> Seller {
     let mut client = Client::new(&world.anchor.to_bytes()).expect("an anchor");
     let update = respond(world, NodeBehaviour::Honest, "v1/updates", "from=0&size=0", &[]).body;

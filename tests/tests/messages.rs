@@ -1,5 +1,5 @@
-//! Checks that the message catalogue has exactly one entry for every reason code, error code and value of a verdict
-//! axis (such as trust or freshness), in both languages.
+//! Checks that the message catalogue has exactly one entry per language for each reason code, each error code and each
+//! axis value. An axis is one aspect of a verdict, such as trust or freshness.
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
@@ -223,7 +223,7 @@ fn block(path: &str, start: &str) -> String {
     rest.split_once("\n}").unwrap().0.to_owned()
 }
 
-/// Returns the stable names of the values of an axis type in `verdict/axes.rs`.
+/// Returns the stable name of each value of `type_name`, an axis type in `verdict/axes.rs`.
 fn axis_names(type_name: &str) -> Vec<String> {
     let names = block("verdict/axes.rs", &format!("impl {type_name} {{"));
     names.split('"').skip(1).step_by(2).map(String::from).collect()
@@ -391,8 +391,8 @@ fn placeholders_are_ones_that_a_client_can_fill() {
         for name in message.texts.iter().flat_map(|text| placeholders(text)) {
             assert!(allowed.contains(&name), "{key}: {{{name}}}");
         }
-        // A client omits a detail text whose placeholders it cannot fill. It always shows the title, so most titles
-        // must have no placeholders.
+        // If a client cannot fill the placeholders in a detail text, it omits that text. It always shows the title, so
+        // most titles must have no placeholders.
         let is_value = key.starts_with("age.") || key.starts_with("axis.");
         assert!(is_value || placeholders(&message.texts[0]).is_empty(), "{key}");
     }

@@ -45,7 +45,8 @@ fn removed_name_is_reported() {
     }
 }
 
-/// Adds each name as it was spelled before its types were renamed. `core/src/compat.rs` has an alias for each of them.
+/// Returns `names` plus their old spellings, from before the types were renamed. The old type names come from the
+/// aliases in `core/src/compat.rs`.
 fn with_former_names(names: &BTreeSet<String>) -> BTreeSet<String> {
     let compat = fs::read_to_string("../core/src/compat.rs").expect("the aliases");
     let aliases = compat.lines().filter_map(|line| line.strip_suffix(';')?.rsplit_once("::")?.1.split_once(" as "));

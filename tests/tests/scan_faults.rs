@@ -1,4 +1,4 @@
-//! Checks that no scanner or keyboard fault makes a pack's code parse unambiguously as the code of another pack.
+//! Checks that a scanner or keyboard fault never turns one pack's code into an unambiguous scan of another pack.
 
 use medproof_core::scan::{ParseMode, Scan, ScanInterpretation, ScanTarget, parse};
 use medproof_tests::{

@@ -1,5 +1,5 @@
-//! Pins a hash of the encodings of seeded random values for every wire type, so that the format cannot change by
-//! accident.
+//! Guards against accidental format changes. Encodes seeded random values of every wire type, and checks the result
+//! against a pinned hash.
 //!
 //! After a deliberate change, replace `tests/encodings.toml` with the file that the failing test names.
 

@@ -316,8 +316,8 @@ proptest! {
             prop_assert_eq!(state.lookup(path), expected);
         }
 
-        // Proving the bucket's leaves one by one does not show that it has no other leaves. Neither does a proof of a
-        // smaller bucket.
+        // Proving each leaf separately does not show that the bucket has no other leaves. A proof of a smaller bucket
+        // does not show this either.
         if subtrees == 1 && bucket.len_bits() < 255 {
             let inside: Vec<Path> = expected_paths(&leaves, &bucket);
             let one_by_one = BucketProof::from_wire(&NaiveTree::from_leaves(&leaves).prove(&inside)).unwrap();

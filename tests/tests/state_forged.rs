@@ -125,8 +125,8 @@ fn missing_and_superfluous_paths_are_reported() {
         for (left_out, path) in queried.iter().enumerate() {
             let fewer: Vec<Path> =
                 queried.iter().enumerate().filter(|(at, _)| *at != left_out).map(|(_, path)| *path).collect();
-            // Check the original proof against the list with one path left out. `check_exact` must accept it only if
-            // the proof for that shorter list is identical.
+            // Leave one path out of the list, and check the original proof against the shorter list. `check_exact` must
+            // accept the proof only if both lists have the same proof.
             let of_fewer = tree.prove(&fewer).unwrap();
             let exact = proof.check_exact(&fewer);
             assert_eq!(exact.is_ok(), of_fewer == proof);

@@ -1,5 +1,5 @@
-//! Architecture rules that the compiler cannot check: code matches on error types rather than their texts, and neither
-//! modules nor layers have dependency cycles.
+//! Architecture rules that the compiler cannot check. Code must match on an error's type, not on its text. Modules and
+//! layers must have no dependency cycles.
 
 #![allow(clippy::expect_used, clippy::indexing_slicing, reason = "tests")]
 
@@ -55,12 +55,12 @@ fn modules_have_no_dependency_cycles() {
     {
         let mut needs = dependencies(Path::new(root));
         assert!(needs.len() > 15, "{root}");
-        // A module that depends on none of the remaining modules is not in a cycle.
+        // A module cannot be in a cycle if it has no dependencies left.
         while let Some(free) = needs.iter().find(|(_, needed)| needed.iter().all(|name| !needs.contains_key(name))) {
             let free = free.0.clone();
             needs.remove(&free);
         }
-        // A module that no remaining module depends on is not in a cycle either.
+        // A module also cannot be in a cycle if it has no dependents left.
         while let Some(last) = needs.keys().find(|name| !needs.values().any(|needed| needed.contains(*name))).cloned() {
             needs.remove(&last);
         }

@@ -395,8 +395,8 @@ struct CaseResult {
 }
 
 impl CaseResult {
-    /// Compares our result with the expected one: the case's field `name` if the case is valid, or `None` if it is
-    /// invalid.
+    /// Compares our result with the expected one. A valid case expects the value of its field `name`. An invalid case
+    /// expects `None`.
     fn of(ours: Option<String>, case: &Value, name: &str) -> Self {
         let expected = case[name].as_str().filter(|_| case["ok"] == true);
         Self { agrees: ours.as_deref() == expected, ours: format!("{ours:?}") }

@@ -1,4 +1,4 @@
-//! Runs the FHIR client libraries that hospital systems use against a demo node.
+//! Tests a demo node with the FHIR client libraries used in hospital systems.
 
 use crate::demonstration::DemoNode;
 use crate::setup::{self, Prerequisite};

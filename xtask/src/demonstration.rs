@@ -38,8 +38,8 @@ impl DemoNode {
         Self::start_program(&programs::build(programs::NODE)?, &paths::target().join("samples/node"), Stdio::null())
     }
 
-    /// Starts the node binary `program` on a copy of the demo data in `copy`, with its standard output sent to
-    /// `output`.
+    /// Starts the node binary `program` on a copy of the demo data. The copy is placed in the directory `copy`, and
+    /// standard output goes to `output`.
     pub(crate) fn start_program(program: &Path, copy: &Path, output: Stdio) -> Result<Self> {
         bindings::recreate_dir(copy)?;
         paths::copy(data()?, copy)?;

@@ -5,7 +5,7 @@ use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, command};
 use std::collections::BTreeSet;
 
-/// Fails if any crates have different features in tests than in binaries, and lists them.
+/// Fails if a crate has different features in the test build than in the binary build. Lists all such crates.
 pub(crate) fn stage(_: &mut TestRun) -> Result<StageOutcome> {
     let (programs, tests) = (crates("normal,build")?, crates("normal,build,dev")?);
     let twice = compiled_twice(&programs, &tests);

@@ -8,7 +8,8 @@ use std::time::SystemTime;
 /// The name of the folders into which test runs write their reports.
 pub(crate) const REPORTS: &str = "surefire-reports";
 
-/// Returns name and reason of each skipped test in the reports below `target` that were written after `since`.
+/// Returns the name and reason of each skipped test. Reads only the reports under `target` that were written after
+/// `since`.
 pub(crate) fn skipped(target: &Path, since: SystemTime) -> Result<Vec<(String, String)>> {
     let (mut found, mut folders) = (Vec::new(), vec![(target.to_owned(), 0)]);
     while let Some((folder, depth)) = folders.pop() {

@@ -31,7 +31,8 @@ fn python_types() -> Result {
     let files = command::stdout(setup::package_python().args(RUFF).arg("--show-files"))?;
     for source in source_by_folder(&files, &paths::root()).values() {
         let mut mypy = setup::package_python();
-        // Read type information from imported files, but do not report errors in them, because they may be exempt.
+        // Read type information from imported files, but ignore their errors, because those files may be exempt from
+        // linting.
         mypy.args(["-m", "mypy", "--strict", "--follow-imports=silent", "--cache-dir"]);
         mypy.arg(paths::target().join("mypy")).args(source);
         command::run(mypy.env("MYPYPATH", paths::root().join("mobile-bindings/python")))?;

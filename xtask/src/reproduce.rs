@@ -26,8 +26,8 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     Ok(fs::remove_dir_all(elsewhere)?)
 }
 
-/// Returns cargo arguments that remove local directory names from the source paths in a build for `target`. Panic
-/// messages would otherwise contain the user's home directory.
+/// Returns the cargo arguments that keep local directory names out of a build for `target`. Without them, the source
+/// paths in panic messages would contain the user's home directory.
 pub(crate) fn path_remapping(target: &str) -> Result<[String; 2]> {
     let mut folders = vec![(crate_sources_dir()?, "crates".to_owned())];
     folders.extend(std_path_mapping()?);

@@ -5,8 +5,8 @@ use crate::{Result, command, paths, reproduce};
 use std::fs;
 use std::path::Path;
 
-/// The programs that get an SBOM (the node and the web verifier), each as its package directory, build target and SBOM
-/// file name.
+/// The programs that get an SBOM: the node and the web verifier. Each entry has a package directory, a build target and
+/// an SBOM file name.
 const PROGRAMS: [[&str; 3]; 3] = [
     ["node-full", "x86_64-unknown-linux-musl", "medproof_bin.cdx.json"],
     ["node-full", "aarch64-unknown-linux-musl", "medproof_bin.cdx.json"],

@@ -75,7 +75,7 @@ impl TestRun {
         result.map(|_| ()).map_err(|cause| format!("{name}: {cause}").into())
     }
 
-    /// Runs a test command, and collects the test results in its output and the suites that it reports.
+    /// Runs a test command. Collects the test results from its output, and lets it add suites to the suite report.
     pub(crate) fn check(&mut self, command: &mut Command) -> Result<StageOutcome> {
         command.env(suites::VARIABLE, &self.suite_report);
         let tally = &mut self.tally;

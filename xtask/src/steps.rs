@@ -1,5 +1,5 @@
-//! Progress output for long tasks: one line when a step starts, and one with its duration and the remaining steps when
-//! it ends.
+//! Progress output for long tasks. Each step prints one line when it starts. When it ends, it prints its duration and
+//! the remaining steps.
 
 use crate::Result;
 use std::time::Instant;

@@ -19,7 +19,7 @@ pub(crate) fn begin() -> Result<PathBuf> {
     Ok(report)
 }
 
-/// Adds a suite to the report file. This is for suites whose cases xtask counts itself.
+/// Adds a suite to the report file. Use this when xtask itself counts the suite's cases.
 pub(crate) fn report(report: &Path, suite: &str, cases: usize) -> Result {
     let mut file = fs::OpenOptions::new().append(true).open(report)?;
     Ok(writeln!(file, "suite\t{suite}\t{cases}")?)

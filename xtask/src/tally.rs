@@ -37,7 +37,8 @@ impl TestCounts {
         self.skipped.entry(name.to_owned()).or_default().insert(reason.to_owned());
     }
 
-    /// Reclassifies a Rust test that returned early from passed to skipped. Cargo counts such a test as passed.
+    /// Changes a Rust test's result from passed to skipped. This is needed when a test returns early, because cargo
+    /// counts it as passed.
     pub(crate) fn skip_passed(&mut self, name: &str, reason: &str) {
         if self.failures.contains(name) {
             return;

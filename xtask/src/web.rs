@@ -91,7 +91,8 @@ pub(crate) fn bench() -> Result {
     command::run(runner.arg("--test-concurrency=1").args(benches))
 }
 
-/// Writes thirty test photographs of pack codes into `folder`, with a list of those that the patient page can read.
+/// Writes thirty test photographs of pack codes into `folder`. Also writes a list of the photographs that the patient
+/// page can read.
 pub(crate) fn photographs(folder: &Path) -> Result {
     let mut runner = in_browser(&build()?)?;
     command::run(runner.env("MEDPROOF_PICTURES", folder).arg("photographs.bench.js"))
@@ -111,7 +112,7 @@ fn in_browser(site: &Path) -> Result<Command> {
     Ok(runner)
 }
 
-/// Prints what a first-time visitor of the patient page downloads, without the scanner, and checks the limit.
+/// Prints the download size for a first visit to the patient page, and checks its limit. The scanner is not counted.
 fn check_page_size(site: &Path) -> Result {
     let mut rows = Vec::new();
     let mut total = 0;

@@ -32,8 +32,8 @@ impl Client {
     /// Verifies one scanned pack against a bucket.
     ///
     /// The scan must identify exactly one pack key, and the bucket must be for the same product. As in
-    /// [`Self::verify`], only one interpretation of an ambiguous scan is checked. As in [`Self::resolve`], if a manually
-    /// typed code is not found, the verdict asks the user to check it for typos.
+    /// [`Self::verify`], only one interpretation of an ambiguous scan is checked. If a manually typed code is not
+    /// found, the verdict asks the user to check it for typos.
     pub fn verify_bucket(&mut self, scan: &Scan, bucket: &[u8], now: UnixMillis, policy: &Policy) -> Verdict {
         let Some(reading) = primary_reading(scan) else { return unchecked_verdict(scan) };
         let verdict = match self.check_bucket(reading, bucket, now) {

@@ -32,7 +32,7 @@ pub struct BundleVerification {
     /// Display information about the member organisation that released the lot. Present only if it matches the hash in
     /// that member's leaf.
     pub issuer: Option<MemberInfo>,
-    /// The history of the pack or unit by day, if it matches the leaf's running hash.
+    /// The history of the pack or unit, sorted by day. Present only if it matches the running hash in the item's leaf.
     pub timeline: Option<Vec<LogEntry>>,
     /// Parts of the bundle that do not match the proved leaves. They do not affect the verdict.
     pub refused: Vec<BundlePart>,
@@ -130,7 +130,7 @@ impl BundleVerification {
         opened
     }
 
-    /// Passes `part` through, recording it as refused if it is `None`.
+    /// Returns `part` unchanged. If `part` is `None`, also adds `name` to the list of refused parts.
     fn accept_part<T>(&mut self, part: Option<T>, name: BundlePart) -> Option<T> {
         if part.is_none() {
             self.refused.push(name);

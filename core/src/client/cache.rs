@@ -39,7 +39,8 @@ impl CertifiedHeaders {
     }
 }
 
-/// A cache of the greatest block height at which each pack or seller was proved. The oldest entry comes first.
+/// A cache that maps each pack or seller to the greatest block height at which it was proved. The oldest entry comes
+/// first.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ProvedHeightCache(Vec<(Path, Height)>);
 

@@ -44,7 +44,7 @@ pub struct Client {
     anchor: Anchor,
     newest: Header,
     ranges: ValidatorSetRanges,
-    /// Size and root hash of the latest event log that was proved to extend the anchor's log.
+    /// The size and root hash of the latest verified event log. That log was proved to extend the anchor's log.
     history: (TreeSize, LogHash),
     certified: CertifiedHeaders,
     seen: ProvedHeightCache,
@@ -81,7 +81,8 @@ impl Client {
         &self.newest
     }
 
-    /// Returns the height of a detected fork. Only a new anchor clears it.
+    /// Returns the height of the fork, if one was detected. The client keeps reporting the fork until it gets a new
+    /// anchor.
     pub const fn forked_at(&self) -> Option<Height> {
         self.forked_at
     }

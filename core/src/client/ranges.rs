@@ -77,7 +77,8 @@ impl ValidatorSetRanges {
         self.0.iter().any(|range| range.after == boundary)
     }
 
-    /// Returns true if a validator set's active range begins at the height of `header`, but with a different header.
+    /// Returns true if `header` conflicts with a range boundary: a validator set's range begins at the same height, but
+    /// with a different header.
     pub(super) fn is_other_boundary(&self, header: &Header) -> bool {
         let boundary = RangeBoundary::of(header);
         self.0.iter().any(|range| range.after.height == boundary.height && range.after != boundary)

@@ -7,10 +7,10 @@
 //!                                holds the domain
 //! ```
 //!
-//! The node is not trusted to choose the member: the proved member information must list the exact domain requested. It
-//! is impossible to prove that no member lists a domain, so the result is "proved" or "not proved", and "not proved"
-//! does not mean that the shop is illegitimate. Members declare their own domains. The proof shows which member
-//! declared the domain and that this member may dispense to patients.
+//! The node is not trusted to choose the member: the proved member information must list the exact domain requested. A
+//! node cannot prove that a domain is unlisted, so the result is either "proved" or "not proved". A shop that is "not
+//! proved" might still be legitimate. Members declare their own domains. The proof shows which member declared the
+//! domain, and that this member is allowed to dispense to patients.
 
 use super::{Client, TrustError};
 use crate::{
@@ -40,7 +40,7 @@ pub struct SellerVerdict {
     pub as_of: Option<BlockHeightAndTime>,
     /// The member in the proof, if it has a leaf that this client can decode.
     pub member: Option<(MemberId, Member)>,
-    /// The member's information, if the leaf commits to it and it lists the domain.
+    /// The member's information. Present only if it matches the hash in the member's leaf and lists the domain.
     pub info: Option<MemberInfo>,
 }
 
@@ -140,7 +140,8 @@ impl Client {
     }
 }
 
-/// A member organisation's proved leaf, together with display information that has not been checked against it yet.
+/// A member organisation's proved leaf, together with its display information. The information has not been checked
+/// against the leaf yet.
 struct ProvedMember {
     member: MemberId,
     leaf: Option<Member>,

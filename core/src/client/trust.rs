@@ -100,8 +100,8 @@ impl Client {
         Ok(())
     }
 
-    /// Makes the certified `header` the newest trusted header. Does nothing unless it is higher than the current one
-    /// and its next validator set is the last one in `ranges`.
+    /// Makes the certified `header` the newest trusted header, if two conditions hold. `header` must be higher than the
+    /// current newest header, and its next validator set must be the last set in `ranges`.
     pub(super) fn move_forward(&mut self, ranges: ValidatorSetRanges, header: &Header) {
         if header.height() <= self.newest.height() || !ranges.is_newest(header.next_set_hash()) {
             return;

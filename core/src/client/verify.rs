@@ -38,7 +38,8 @@ pub struct UnitScanCount {
     pub unit: ParentUnitId,
     /// Number of direct children on the ledger.
     pub children: u32,
-    /// Number of distinct direct children that were scanned, either directly or by scanning all of their contents.
+    /// Number of distinct direct children that count as scanned. A child counts if its own code or all of its contents
+    /// were scanned.
     pub seen: u32,
 }
 
@@ -65,8 +66,8 @@ impl Client {
     /// For an ambiguous scan, this checks only the interpretation that needed no repairs, and uses its verdict only if
     /// the ledger has a match. An ambiguous scan is therefore never reported as bad here.
     ///
-    /// Use [`Self::resolve`] to check every interpretation. If a manually typed code is not found, that method also asks
-    /// the user to check for typos before the code is reported as bad.
+    /// Use [`Self::settle`] to check every interpretation. If a manually typed code is not found, that method asks the
+    /// user to check for typos instead of reporting the code as bad.
     pub fn verify(&mut self, scan: &Scan, proof: &[u8], now: UnixMillis, policy: &Policy) -> Verdict {
         let Some(reading) = primary_reading(scan) else { return unchecked_verdict(scan) };
         let mut many = self.verify_many(&[Scan::Read(reading.clone())], proof, now, policy);
@@ -204,8 +205,8 @@ impl Client {
         Ok(facts)
     }
 
-    /// Builds the `VerifiedLedgerData` for one scan. Marks them as superseded if this client has already seen one of the
-    /// packs at a greater height.
+    /// Builds the `VerifiedLedgerData` for one scan. Marks the data as superseded if this client has already seen one
+    /// of the scan's packs at a greater height.
     ///
     /// Call this for all scans of a proof before recording any of their packs as seen.
     fn verified_facts(
@@ -293,8 +294,8 @@ pub(super) fn primary_reading(scan: &Scan) -> Option<&ScanInterpretation> {
     }
 }
 
-/// Converts the verdict on the result of `primary_reading` into the verdict on the whole scan. An ambiguous scan is
-/// never reported as bad.
+/// Returns the verdict for the whole scan, given the `verdict` for its primary interpretation (see `primary_reading`).
+/// An ambiguous scan gets that verdict only if the interpretation matches the ledger.
 pub(super) fn verdict_for_scan(scan: &Scan, verdict: Verdict) -> Verdict {
     match scan {
         Scan::Read(_) => verdict,
@@ -312,7 +313,7 @@ pub(super) fn unchecked_verdict(scan: &Scan) -> Verdict {
     judge_unchecked(TrustStatus::NotChecked, identifier)
 }
 
-/// Returns, for each scanned SSCC, its current unit and the number of direct children the scans cover.
+/// Returns the current logistic unit for each scanned SSCC, and counts how many of its direct children the scans cover.
 ///
 /// A pack or unit is covered if it was scanned. A unit is also covered if all of its children are.
 fn contents(checked: &[VerifiedLedgerData]) -> Vec<UnitScanCount> {
@@ -326,7 +327,8 @@ fn contents(checked: &[VerifiedLedgerData]) -> Vec<UnitScanCount> {
         {
             add_pair(&mut covered, unit, pack.path.to_wire());
         }
-        // A pack's facts also list its enclosing units. A unit counts as scanned only if the scan identifies no pack.
+        // The ledger data for a pack also lists its enclosing units. So count a unit as scanned only if the data has no
+        // pack.
         if let ([], [unit, ..]) = (facts.packs.as_slice(), facts.units.as_slice()) {
             scanned.push((unit.0, &unit.1));
             add_unit(&mut covered, unit);

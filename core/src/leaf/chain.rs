@@ -18,7 +18,8 @@ pub struct ChainParameters {
     pub trusting_period_ms: u64,
 }
 
-/// A replay protection window: the event sequence numbers already used in one lane (independent sequence) of one key.
+/// A replay protection window, which records the event sequence numbers that a key has already used in one lane. A lane
+/// is an independent sequence of event numbers.
 ///
 /// Encoded as highest u48 ‖ bitmap 32. Bit *i* of the bitmap, counted from the least significant bit of the last byte,
 /// corresponds to sequence number `highest` − *i*.

@@ -155,7 +155,7 @@ impl HoldFlags {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a new field needs a new leaf version")]
 pub struct RetiredPack {
-    /// The effective state, including that of its enclosing units.
+    /// The pack's effective state, which takes the states of its enclosing units into account.
     pub state: StateCode,
     /// The lot that it belongs to.
     pub lot: LotRef,

@@ -24,7 +24,7 @@
 //! | 4 chain | 0 validators, 1 parameters, 2 rules | empty | empty |
 //! | | 3 counter | member u32 | member u32 ‖ key number u16 ‖ lane u16 |
 //!
-//! A product or pack code has the same path whether it is canonical or an alias, so it cannot be both.
+//! A product or pack code has only one path. It therefore cannot be both a canonical code and an alias.
 
 use super::ParentUnitId;
 #[doc(hidden)]
@@ -137,7 +137,8 @@ impl<'a> LeafPathBuilder<'a> {
         self.path(LeafFamily::TradeItems, KIND_PACK, &pack.product.to_wire(), &pack.to_wire())
     }
 
-    /// Returns the path of the temperature exposure that a pack inherited from a unit it was in.
+    /// Returns the path of a pack's temperature exposure leaf. That leaf holds the exposure inherited from units that
+    /// contained the pack.
     pub fn pack_exposure(&self, pack: &PackId) -> Path {
         self.path(LeafFamily::TradeItems, 3, &pack.product.to_wire(), &pack.to_wire())
     }
@@ -153,7 +154,7 @@ impl<'a> LeafPathBuilder<'a> {
         self.path(LeafFamily::Units, 1, &unit.sscc.to_wire(), &unit.to_wire())
     }
 
-    /// Returns the path of the temperature exposure of one generation of a unit.
+    /// Returns the path of a logistic unit's temperature exposure leaf. Each generation of an SSCC has its own leaf.
     pub fn exposure(&self, unit: ParentUnitId) -> Path {
         self.path(LeafFamily::Units, 2, &unit.sscc.to_wire(), &unit.to_wire())
     }

@@ -1,6 +1,6 @@
 //! The states of packs, units, lots and products, numbered by severity.
 
-/// A state of a pack, unit, lot or product that this client recognises. A higher number is more severe.
+/// A known state of a pack, unit, lot or product. A higher number is more severe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 #[non_exhaustive]

@@ -14,7 +14,8 @@ use alloc::vec::Vec;
 /// Maximum nesting depth of units above a pack.
 pub const MAX_UNIT_DEPTH: usize = 4;
 
-/// The identifier of a logistic unit, as used by its contents to refer to it. Encoded as SSCC u64 ‖ generation u32.
+/// The identifier of a logistic unit. The items inside the unit store it as their parent. Encoded as SSCC u64 ‖
+/// generation u32.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "a link names these two things")]
 pub struct ParentUnitId {
@@ -42,8 +43,8 @@ pub enum UnitLocation {
     Holder(Digest),
     /// Inside another unit.
     Inside(ParentUnitId),
-    /// The unit has been unpacked. The digest commits to its last holder, who also counts as the holder of its former
-    /// contents until their own leaves are next updated.
+    /// The unit has been unpacked, and the digest commits to its last holder. That member also counts as the holder of
+    /// each unpacked item, until the item's own leaf is next updated.
     Dissolved(Digest),
 }
 
@@ -99,8 +100,8 @@ impl TemperatureExposure {
         Ok(Self { accepted_minutes, intervals })
     }
 
-    /// Returns the total out-of-range minutes that quality assurance allowed when it last released the item. If this is
-    /// higher than the limit in [`StorageLimits`], it replaces that limit.
+    /// Returns the total out-of-range minutes that quality assurance allowed when it last released the item. This
+    /// allowance replaces the limit in [`StorageLimits`] if the allowance is higher.
     pub const fn accepted_minutes(&self) -> u32 {
         self.accepted_minutes
     }

@@ -6,7 +6,8 @@ use super::{
     proof::{LogError, LogProof, climb, climb_border, levels},
 };
 
-/// Computes the root of a log of `size` entries that has the hash `leaf` at `index`.
+/// Computes the log's root from an inclusion proof. The log has `size` entries, and `leaf` is the hash of the entry at
+/// `index`.
 ///
 /// # Precondition
 /// `index < size`, and the proof has exactly the number of hashes these values require.

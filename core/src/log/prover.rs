@@ -27,7 +27,8 @@ pub fn root_at<L: LogNodeSource>(log: &L, size: TreeSize) -> Result<Option<LogHa
     }
 }
 
-/// Builds an inclusion proof for `index` in the first `size` entries. Returns `None` if either is out of range.
+/// Builds an inclusion proof for entry `index`, using the log's first `size` entries. Returns `None` if `index` or
+/// `size` is out of range.
 pub fn inclusion_proof<L: LogNodeSource>(
     log: &L,
     index: LeafIndex,

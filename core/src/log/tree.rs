@@ -60,7 +60,8 @@ impl InMemoryLog {
         prover::root_at(self, size).ok()?
     }
 
-    /// Builds an inclusion proof for `index` in the first `size` entries. Returns `None` if either is out of range.
+    /// Builds an inclusion proof for entry `index`, using the log's first `size` entries. Returns `None` if `index` or
+    /// `size` is out of range.
     pub fn inclusion_proof(&self, index: LeafIndex, size: TreeSize) -> Option<LogProof> {
         prover::inclusion_proof(self, index, size).ok()?
     }

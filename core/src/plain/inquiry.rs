@@ -126,7 +126,8 @@ impl Inquiry {
         Ok(Self::new(InquiryTarget::scans(scans, purpose)?))
     }
 
-    /// Creates an inquiry for the recall of a lot or, without `lot`, of a whole product. No pack is revealed to nodes.
+    /// Creates an inquiry that looks up a lot's recall. If `lot` is `None`, it looks up a recall of the whole product.
+    /// No pack is revealed to nodes.
     ///
     /// The `product` argument has the form `<scheme number>:<code>`.
     pub fn recalled(product: &str, lot: Option<&str>) -> Self {
@@ -171,7 +172,8 @@ impl Inquiry {
         self.issue_queries(client, follow_up, now_ms)
     }
 
-    /// Returns the client state to save before showing the result, or `None` if it cannot have changed.
+    /// Returns the client state, which the caller must save before showing the result. Returns `None` if this inquiry
+    /// cannot have changed the state.
     pub fn memory(&self, client: &Client) -> Option<Vec<u8>> {
         self.target.may_change_client().then(|| client.memory())
     }
@@ -184,7 +186,7 @@ impl Inquiry {
         Finding { lookup, history_shown: self.history_shown, faults: self.failures.clone(), ..best }
     }
 
-    /// Issues the given queries or, if there are none, the first query for the next node.
+    /// Issues the given queries. If there are none, moves on to the next node and issues its first query.
     fn issue_queries(
         &mut self,
         client: &mut Client,

@@ -21,7 +21,7 @@ pub struct Recalled {
     pub kind: u16,
     /// The day on which it was ordered.
     pub day: u32,
-    /// The numeric code of the role in which the sender ordered it.
+    /// The numeric code of the role in which the sender ordered the recall or withdrawal.
     pub role: u8,
     /// Severity from 1 (highest) to 3 (lowest), or 0 if not stated.
     pub severity: u8,
@@ -34,7 +34,7 @@ pub struct Recalled {
 impl Client {
     /// Verifies a notice that says who recalled or withdrew a lot or product, when and why.
     ///
-    /// The `product` argument has the form `<scheme number>:<code>`, as in [`super::ScanInterpretation::products`].
+    /// The `product` argument has the form `<scheme number>:<code>`, as in [`super::Reading::products`].
     pub fn verify_notice(
         &mut self,
         product: &str,

@@ -39,7 +39,8 @@ pub struct Seller {
 }
 
 impl Client {
-    /// Checks, using a bundle for one member, that the seller at `domain` may dispense to patients.
+    /// Checks that the seller at `domain` is allowed to dispense to patients. `bundle` contains the proof and display
+    /// information for the seller's member organisation.
     ///
     /// `domain` is a lowercase host name without a port. Internationalized names must be in Punycode (`xn--`).
     pub fn verify_seller(

@@ -167,7 +167,8 @@ impl EncodedKeys {
     }
 }
 
-/// Returns the bytes that `reader` has consumed since an earlier point, at which its remaining input was `rest`.
+/// Returns the bytes that `reader` has consumed since `rest` was saved. `rest` is an earlier snapshot of the reader's
+/// remaining input.
 fn read_since<'a>(rest: &'a [u8], reader: &Reader<'a>) -> &'a [u8] {
     rest.get(..rest.len() - reader.rest().len()).unwrap_or_default()
 }

@@ -3,8 +3,8 @@
 use super::{ai::check_digit, gtin::gtin14, split::is_digits};
 use alloc::vec::Vec;
 
-/// Removes an EAN of the same product from the start or end of `text`, and returns the rest. There are several results
-/// if it is unclear which zeros belong to the EAN.
+/// Removes an extra EAN from the start or end of `text`, and returns the rest. The EAN must be for the same product as
+/// the rest of the scan. There are several results if it is unclear which zeros belong to the EAN.
 ///
 /// An extra EAN appears when both barcodes on a pack are scanned into one input field. It matches the GTIN except for
 /// the packaging indicator (the first digit) and the check digit.

@@ -3,7 +3,8 @@
 use super::split::{GS, any_part};
 use alloc::vec::Vec;
 
-/// Case-insensitive spellings of each control character. The last ones for GS are the glyphs that screens show for it.
+/// Case-insensitive spellings of each control character. The list for GS ends with the glyphs that screens display for
+/// that character.
 const NAMES: [(&str, u8); 3] = [
     (
         "{GS}/<GS>/[GS]/(GS)/{FNC1}/<FNC1>/[FNC1]/(FNC1)/%1D/\\x1D/\\u001D/<0x1D>/&#29;/&#x1D;/^]/\u{241d}/\u{fffd}/\u{2194}/\u{25a1}/\u{25af}",

@@ -89,7 +89,7 @@ impl ScanElements {
         }
     }
 
-    /// Returns the value of the first element with `label` among the first `count`.
+    /// Searches the first `count` elements for `label`, and returns the value of the first match.
     pub(super) fn first(&self, label: ElementIdentifier, count: usize) -> Option<&str> {
         self.parts.iter().take(count).find(|part| part.label == label).map(|part| self.text_of(*part))
     }

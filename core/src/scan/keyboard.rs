@@ -1,12 +1,13 @@
 //! Correction of keyboard-wedge scans made with the wrong keyboard layout.
 //!
-//! Each layout is stored as a string of 95 characters, one for each ASCII character from space to `~`. Each is the
-//! character that the layout produces for the keystroke that types that ASCII character on a US keyboard.
+//! Each layout is stored as a string of 95 characters. Its positions correspond to the ASCII characters from space to
+//! `~`, as typed on a US keyboard. Each position holds the character that the same keystroke produces in this layout.
 
 use super::reading::{ScanRepair, ScanRepairSet};
 use alloc::vec::Vec;
 
-/// Returns the distinct texts that the scanner may have sent, one per keyboard setting that would turn it into `text`.
+/// Returns the distinct texts that the scanner may have sent. Each is the result of undoing one keyboard setting (a
+/// layout or Caps Lock) on `text`.
 ///
 /// Pass true for `is_readable` if `text` already parses. In that case, Caps Lock is considered only if
 /// [`may_be_swapped`] returns true.
@@ -75,7 +76,7 @@ fn undo_layout(text: &[u8], layout: &str, has_digits: bool) -> Option<Vec<u8>> {
     Some(typed)
 }
 
-/// Returns the US character on the key that produces `shown` in `layout`.
+/// Finds the key that produces `shown` in `layout`, and returns that key's character on a US keyboard.
 fn key_of(shown: char, layout: &str) -> Option<u8> {
     (b' '..).zip(layout.chars()).find(|(_, character)| *character == shown).map(|(key, _)| key)
 }

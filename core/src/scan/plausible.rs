@@ -12,8 +12,8 @@ impl Scan {
     /// Returns every interpretation of the scan. For manually typed text, also returns its uppercase, lowercase and
     /// swapped-case variants.
     ///
-    /// The list has at most [`MAX_READINGS`] entries, and is empty for an unreadable scan. If it has several, each has
-    /// a [code](Reading::code).
+    /// The list has at most [`MAX_READINGS`] entries, and is empty for an unreadable scan. If there are several
+    /// entries, each has a [code](ScanInterpretation::code).
     pub fn plausible(&self) -> Vec<ScanInterpretation> {
         let mut all = match self {
             Self::Read(reading) => Vec::from([reading.clone()]),

@@ -190,8 +190,8 @@ fn with_split_values(text: &[u8], mut readings: Vec<ScanInterpretation>) -> Resu
     Ok(readings)
 }
 
-/// Returns true if `other` identifies a pack and has more data than `reading`: a serial, an expiry, or a lot together
-/// with an expiry.
+/// Returns true if `other` identifies a pack and adds data that `reading` lacks. The added data must be a serial, an
+/// expiry or a lot. A lot counts only if `other` also has an expiry.
 fn is_more_complete(other: &ScanInterpretation, reading: &ScanInterpretation) -> bool {
     let is_pack = |reading: &ScanInterpretation| matches!(reading.target, ScanTarget::Pack(_));
     is_pack(other)
@@ -214,8 +214,9 @@ fn with_repair(mut readings: Vec<ScanInterpretation>, repair: ScanRepair) -> Vec
     readings
 }
 
-/// Replaces a character that stands in for the separator with GS. The stand-in must be the only distinct character in
-/// the text that is invalid in GS1 values, and must be ASCII but not GS itself. Otherwise returns `None`.
+/// Replaces a substitute separator with GS. The substitute is the first character that is invalid in GS1 values.
+/// Returns `None` if there is no such character, if it is non-ASCII or already GS, or if the text also has a different
+/// invalid character.
 fn replace_substitute_separator(text: &[u8]) -> Option<Vec<u8>> {
     let (id, data) = text.split_at_checked(if text.starts_with(b"]") { 3 } else { 0 })?;
     let first = *data.iter().find(|c| !is_cset82(**c))?;

@@ -59,8 +59,8 @@ struct SeparatorSearch<'a> {
     draft: InterpretationBuilder,
 }
 
-/// A guess about whether a punctuation character before an identifier is a separator or part of a value. Within one
-/// interpretation, guesses about the same character must agree.
+/// A guess about a punctuation character that precedes an identifier: it is either a separator or part of a value.
+/// Within one interpretation, guesses about the same character must agree.
 #[derive(Clone, Copy)]
 struct SeparatorGuess {
     character: u8,

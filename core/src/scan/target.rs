@@ -157,7 +157,7 @@ fn national_code(element: ScanElement<'_>) -> Option<ProductCode> {
     ProductCode::new(ProductCodeScheme::National, &code).ok()
 }
 
-/// Returns the value for the first of `labels` that occurs among the first `count` elements.
+/// Searches the first `count` elements for each of `labels` in turn, and returns the first value found.
 fn first_of<'a>(elements: &'a ScanElements, labels: [&[u8]; 2], count: usize) -> Option<&'a str> {
     let [one, other] = labels;
     elements.first(ElementIdentifier::of(one), count).or_else(|| elements.first(ElementIdentifier::of(other), count))

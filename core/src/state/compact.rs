@@ -48,7 +48,8 @@ pub fn expand(keys: &[(Path, Option<&[u8]>)], reader: &mut Reader<'_>) -> Result
     reader.check(proof)
 }
 
-/// Encodes `proof` for a reader that knows `keys`: the requested paths, each with its value if present.
+/// Encodes `proof` in compact form, leaving out what the decoder already knows from `keys`. `keys` holds the requested
+/// paths, each with its value if present.
 ///
 /// Returns `None` if the proof is not for exactly these keys or has more than 255 terminal nodes.
 pub fn compress(proof: &StateProof, keys: &[(Path, Option<&[u8]>)]) -> Option<Vec<u8>> {

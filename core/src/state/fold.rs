@@ -18,7 +18,7 @@ pub(super) struct SiblingReader<'a> {
 }
 
 impl<'a> SiblingReader<'a> {
-    /// Creates a reader for `levels` siblings. The bitmap has one bit per sibling, which is set if it is not empty.
+    /// Creates a reader for `levels` siblings. The bitmap has one bit per sibling. A set bit marks a non-empty sibling.
     pub(super) const fn new(bitmap: &'a [u8], levels: usize, hashes: &'a [[u8; 32]]) -> Self {
         Self { bitmap, levels, hashes }
     }
@@ -79,7 +79,7 @@ impl<'a> RootHasher<'a> {
     }
 }
 
-/// Computes the root at `depth` of a subtree with exactly these leaves.
+/// Computes the root hash of a subtree that holds exactly these leaves. `depth` is the depth of the subtree's root.
 ///
 /// # Precondition
 /// The leaves ascend strictly and share their first `depth` bits.

@@ -80,7 +80,8 @@ pub const MAX_ENDS: usize = 32_768;
 
 /// Maximum number of siblings, empty or not, in a bucket proof. A client can hash this many in half a second.
 ///
-/// The largest legitimate bucket, in which every pack is nested in four units of its own, stays below this limit.
+/// The largest legitimate bucket stays below this limit. In that bucket, every pack is nested in four units that hold
+/// no other pack.
 pub const MAX_BUCKET_LEVELS: usize = 1 << 18;
 
 /// Maximum number of leaves in a complete subtree. The minimum is 2.

@@ -250,8 +250,8 @@ impl<'a> ProofIndexer<'a> {
         self.last = Some(end);
     }
 
-    /// Returns the depth of the first node on the path to `end` that is not also on the path to the previous terminal
-    /// node.
+    /// Returns the depth of the first node that `end` does not share with the previous terminal node, going down from
+    /// the root.
     fn first_own_depth(&self, end: &ProofTerminalNode<'_>, reader: &mut Reader<'a>) -> usize {
         let Some(last) = &self.last else { return 0 };
         let shared = last.path.shared_bits(&end.path);

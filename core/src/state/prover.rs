@@ -60,7 +60,7 @@ pub fn prove_bucket<S: Subtree>(
     Ok(bytes.and_then(|bytes| BucketProof::from_wire(&bytes).ok()))
 }
 
-/// Computes the root at `depth` of a subtree with exactly these leaves.
+/// Computes the root hash of a subtree that holds exactly these leaves. `depth` is the depth of the subtree's root.
 ///
 /// # Precondition
 /// The leaves ascend strictly and share their first `depth` bits.

@@ -13,8 +13,8 @@ use alloc::vec::Vec;
 /// numbers.
 ///
 /// The function `population(path, depth_bits)` returns the expected number of other leaves that share the first
-/// `depth_bits` bits of `path`. Some leaves form a cluster under a common prefix, such as the packs of a product. At
-/// depths above that prefix, `population` should count the cluster as one leaf.
+/// `depth_bits` bits of `path`. Some leaves, such as the packs of a product, form a cluster under a common prefix. If
+/// `depth_bits` is less than the length of that prefix, `population` should count the cluster as one leaf.
 ///
 /// Returns `None` in the same cases as [`InMemoryTree::prove`], or if a value is empty or longer than 1,024 bytes.
 pub fn simulate(

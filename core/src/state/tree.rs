@@ -156,7 +156,7 @@ impl Branch {
 }
 
 impl Node {
-    /// Returns the hash of a subtree rooted at `depth` that holds exactly this node's leaves.
+    /// Returns the hash that this node's subtree has when its root is placed at `depth`.
     pub(super) fn hash_at(&self, depth: usize) -> NodeHash {
         match self {
             Self::Leaf(leaf) => leaf.hash,
@@ -216,7 +216,8 @@ impl Node {
         }
     }
 
-    /// Removes the child on the side of `path` if it is a leaf, and replaces this node with its remaining child.
+    /// If the child in the direction of `path` is a leaf, removes that child and replaces this node with the other
+    /// child.
     fn cut_child(&mut self, path: &Path) -> bool {
         let Self::Branch(branch) = self else { return true };
         let right = path.bit(branch.depth);

@@ -16,7 +16,7 @@ use crate::{
 pub enum TrustStatus {
     /// A quorum signed the header, and all required leaves are proved against it.
     Quorum,
-    /// Like `Quorum`, but a leaf or state needs a newer client.
+    /// Like `Quorum`, but this client is too old to understand one of the leaves or state codes.
     NeedsNewerClient,
     /// Verification failed with this error.
     Failed(TrustError),
@@ -139,7 +139,7 @@ pub enum IdentifierStatus {
     Registered(ItemLevel),
     /// The identifier is proved absent, although its product is registered.
     Absent(ItemLevel),
-    /// Its product is proved not to be in this registry.
+    /// The scanned product is proved not to be in this registry.
     UnknownProduct,
     /// The scan cannot be read.
     Unreadable(ScanError),
@@ -205,7 +205,7 @@ pub struct PrintedDataComparison {
     pub expiry: MatchOutcome,
 }
 
-/// The most severe state of the pack, of its enclosing units, of its lot and of its product.
+/// The states of the pack, its enclosing units, its lot and its product, together with the most severe of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct StatesByLevel {

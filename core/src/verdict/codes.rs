@@ -65,7 +65,8 @@ pub const KEY_COMPROMISED: &str = "issuer.key-compromised";
 /// The issuer is suspended or excluded now.
 pub const ISSUER_NOT_ADMITTED: &str = "issuer.not-admitted";
 
-/// Returns the reason code for a pack, unit, lot or product (`level`) that is in `state`, or `None` if it is active.
+/// Returns the reason code for an item in `state`, or `None` if the state is active. `level` says whether the item is a
+/// pack, unit, lot or product.
 pub const fn state(state: State, level: ItemLevel) -> Option<&'static str> {
     macro_rules! of {
         ($level:literal) => {

@@ -172,8 +172,8 @@ impl VerdictBuilder {
     fn agreement(&mut self, agreement: PrintedDataComparison, reading: &ScanInterpretation, facts: &LedgerDataForScan) {
         self.reject_if(agreement.lot == MatchOutcome::Mismatch, codes::LOT_MISMATCH);
         self.reject_if(agreement.expiry == MatchOutcome::Mismatch, codes::EXPIRY_MISMATCH);
-        // Count only the pack leaves that were decoded. One that this client cannot decode might be an alias of the
-        // same pack, so it does not show that the codes identify different packs.
+        // Count only the pack leaves that were decoded. An undecoded leaf might be an alias of the same pack, so it is
+        // no evidence of a second pack.
         let read = facts.packs.iter().filter(|pack| pack.leaf != PackLeaf::Unread).count();
         let differ = if facts.has_conflicting_products { !facts.packs.is_empty() } else { read > 1 };
         self.reject_if(differ, codes::CODES_DIFFER);

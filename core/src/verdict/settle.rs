@@ -1,9 +1,15 @@
-//! Resolves an ambiguous scan by looking up each of its interpretations ("readings") on the ledger.
+//! Resolves an ambiguous scan by looking up each of its interpretations on the ledger.
 //!
-//! The ledger can prove that a code is absent. If exactly one reading is registered with a matching lot and expiry, it
-//! must therefore be the right one. The rules are:
+//! An interpretation *matches* if it is registered and its lot and expiry do not contradict the ledger. If exactly one
+//! interpretation matches, it is used, whatever its state.
 //!
-//! 1. If exactly one reading matches, it is used, whatever its state.
+//! If several match, they must all identify the same item, or every verdict must be `do-not-use`. The match that agrees
+//! best with the ledger on lot and expiry is then used.
+//!
+//! If none matches, all verdicts must have the same overall result. The first registered interpretation is then used,
+//! or the first of all if none is registered.
+//!
+//! In every other case, the scan stays ambiguous.
 
 use super::{IdentifierStatus, MatchOutcome, Overall, TrustStatus, Verdict, codes, judge_unchecked};
 use crate::scan::ScanInterpretation;
@@ -44,7 +50,7 @@ pub fn settle(readings: &[ScanInterpretation], verdicts: &[Verdict]) -> Resolved
     ResolvedVerdict { verdict, reading: Some(reading.clone()) }
 }
 
-/// Replaces `do-not-use` with a prompt to check for typos if a typed code is not registered.
+/// If a typed code is not registered, changes `do-not-use` to `cannot-tell` and asks the user to check for typos.
 pub(crate) fn flag_possible_typo(reading: &ScanInterpretation, mut verdict: Verdict) -> Verdict {
     if verdict.overall == Overall::DoNotUse && reading.is_typed() && !is_registered(&verdict) {
         verdict.overall = Overall::CannotTell;

@@ -46,8 +46,8 @@ impl GreyImage {
         Self { pixels: self.pixels.iter().map(|grey| u8::MAX - grey).collect(), ..*self }
     }
 
-    /// Sharpens the image: adds to each pixel `factor` times its difference from the mean of the pixels within
-    /// `radius`. A `factor` of -1 blurs the image instead.
+    /// Sharpens the image. Each pixel is compared with the mean of the pixels within `radius`. The difference is
+    /// multiplied by `factor` and added to the pixel. A `factor` of -1 blurs the image instead.
     pub(crate) fn contrasted(&self, radius: usize, factor: i32) -> Self {
         let around = blur_and_transpose(&blur_and_transpose(&self.pixels, self.width, radius), self.height, radius);
         let pixels = self.pixels.iter().zip(around).map(|(grey, around)| {

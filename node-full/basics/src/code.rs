@@ -100,8 +100,8 @@ macro_rules! codes {
                 }
             }
 
-            /// Looks up an error code of the node, the ledger's rules or list imports by its string. Returns `None` for
-            /// an unknown string, which another node or version might send.
+            /// Looks up an error code by its string. The search covers the codes of the node, the ledger's rules and
+            /// list imports. Returns `None` for an unknown string, which another node or version might send.
             pub fn find(text: &str) -> Option<Self> {
                 let own = [$(Self::$name,)*].into_iter().find(|code| code.as_str() == text);
                 own.or_else(|| Rule::find(text).map(Self::Rule)).or_else(|| ListCode::find(text).map(Self::List))

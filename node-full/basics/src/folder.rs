@@ -41,7 +41,8 @@ impl DataFolder {
         self.0.join("network.toml")
     }
 
-    /// Returns the path of the file that records which member organisation each peer last said it belongs to.
+    /// Returns the path of the peers file. For each peer, it records the member organisation that the peer last claimed
+    /// to belong to.
     pub fn peers(&self) -> PathBuf {
         self.0.join("peers.json")
     }

@@ -76,8 +76,8 @@ pub fn find(code: &str, language: Language) -> Option<&'static CatalogueMessage>
 
 /// Renders the message for a code, filling its placeholders from `values`.
 ///
-/// If `values` lacks a placeholder that the title, detail or next step needs, that part is left empty. For an unknown
-/// code, the title is the code itself.
+/// The title, detail and next step are filled separately. If one of them needs a value that is missing from `values`,
+/// that part is left empty. For an unknown code, the title is the code itself.
 pub fn render(code: &str, values: &BTreeMap<String, String>, language: Language) -> CatalogueMessage {
     let Some(message) = find(code, language) else {
         return CatalogueMessage { title: code.into(), detail: String::new(), next: String::new() };

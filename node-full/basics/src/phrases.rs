@@ -21,8 +21,8 @@ pub fn phrase(key: &str, values: &[(&str, &dyn Display)], language: Language) ->
     text
 }
 
-/// The name of an error value that holds a phrase key. If an error has this value, that phrase provides its detail
-/// text.
+/// The name under which an error can store a phrase key among its placeholder values. That phrase then provides the
+/// error's detail text.
 pub const CAUSE_PHRASE: &str = "cause_phrase";
 
 static PHRASES: LazyLock<BTreeMap<String, [String; 2]>> =

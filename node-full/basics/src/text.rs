@@ -56,7 +56,7 @@ pub fn check_act(act: &Act) -> Result {
     found.map_or(Ok(()), |(field, c)| Err(unsafe_character_error(field, c)))
 }
 
-/// Returns the first field of a product with an unsafe character, and that character.
+/// Searches a product's fields for an unsafe character. Returns the first affected field and the character.
 pub fn unsafe_in_product(info: &ProductInfo) -> Option<(&'static str, char)> {
     first_unsafe([
         ("name_zh", &info.name_zh),

@@ -116,8 +116,8 @@ impl BenchChain {
             let executing = scope.spawn(move || {
                 let (mut view, mut below, mut times) = (first, None::<StagedChanges>, PhaseTimes::default());
                 for (number, events) in blocks.into_iter().enumerate() {
-                    // Wait for a store view that includes the block before the previous one. The previous block might
-                    // not be written yet, so its changes are passed separately in `below`.
+                    // Wait until the store view includes block `number - 2`. Block `number - 1` might not be written
+                    // yet, so its changes are passed separately in `below`.
                     if number >= 2 {
                         view = views.recv().unwrap();
                     }
@@ -226,7 +226,7 @@ struct EventGenerator<'w> {
     counters: Vec<u64>,
     signed: u64,
     rng: SeededRng,
-    /// For each pack, the index of the member that holds it and the salt of the event that gave that member custody.
+    /// For each pack: the index of its current holder, and the salt of the event that gave the holder custody.
     custody: Vec<(u16, EventSalt)>,
     /// The packs that each member holds.
     packs_by_member: Vec<Vec<u32>>,

@@ -54,7 +54,7 @@ impl BlockProducer {
         (block, certificate)
     }
 
-    /// Builds a put-away action for `count` random packs, chosen from those numbered below `among`.
+    /// Builds a put-away action for `count` random packs. All chosen pack numbers are less than `among`.
     pub(crate) fn update(&mut self, world: &BenchData, count: u64, among: u64) -> Act {
         let mut packs = BTreeSet::new();
         while (packs.len() as u64) < count {

@@ -71,7 +71,7 @@ pub(crate) struct WorkloadSize {
     pub(crate) members: u64,
     /// Number of single-pack events in the filled folder.
     pub(crate) events: u64,
-    /// Number of events for each pack that has any single-pack events.
+    /// Number of single-pack events per pack, counting only packs that have such events.
     pub(crate) events_per_pack: u64,
     /// Packs per event in the execution benchmark.
     pub(crate) packs_per_event: u64,
@@ -106,7 +106,7 @@ impl WorkloadSize {
         scale
     }
 
-    /// Returns the number of packs per product that have events in the filled folder.
+    /// Returns how many packs of each product have events in the filled folder.
     pub(crate) const fn moved_per_product(&self) -> u64 {
         self.events / self.events_per_pack / self.products
     }

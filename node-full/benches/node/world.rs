@@ -102,7 +102,7 @@ impl BenchData {
         [products, lots]
     }
 
-    /// Returns the actions that register the packs, one per lot, each with its sender's index.
+    /// Returns one pack registration action per lot, each with its sender's index.
     pub(crate) fn registrations(&self) -> impl Iterator<Item = (usize, Act)> {
         let lots = (0..self.products.len() as u64)
             .flat_map(|number| (0..self.lots_per_product()).map(move |lot| (number, lot)));

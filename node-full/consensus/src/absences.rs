@@ -1,9 +1,9 @@
 //! Skips the rounds of absent proposers. A validator that is down then causes one full timeout in total, instead of one
 //! each time it is due to propose.
 //!
-//! A validator counts as *absent* from when it misses its turn to propose until it votes for a block that gets decided.
-//! Each node tracks this independently. Wrongly treating a validator as absent only costs one round: timeouts do not
-//! affect safety, and only the validator's first round at each height is shortened.
+//! A validator becomes *absent* when it misses its turn to propose. It stays absent until it votes for a block that
+//! gets decided. Each node tracks this independently. Wrongly treating a validator as absent only costs one round:
+//! timeouts do not affect safety, and only the validator's first round at each height is shortened.
 
 use crate::engine::context::{BlockHeight, EngineValidatorSet, LedgerContext};
 use arc_malachitebft_app::types::core::{self as engine, LinearTimeouts, Round, Timeout, TimeoutKind};

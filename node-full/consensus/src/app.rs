@@ -149,8 +149,8 @@ impl<C: Chain> ConsensusApp<C> {
         Ok(())
     }
 
-    /// Returns the blocks to vote on when a round starts. These are the blocks that failed validation earlier but pass
-    /// now and, in round 0, the blocks stored before a restart.
+    /// Returns the blocks to vote on when a round starts: those that failed validation earlier but pass now. In round
+    /// 0, the result also includes the blocks stored before a restart.
     async fn on_round_started(
         &mut self,
         height: BlockHeight,
@@ -334,7 +334,7 @@ impl<C: Chain> ConsensusApp<C> {
         });
     }
 
-    /// Checks that this node really signed the precommit that a certificate attributes to its key, if there is one.
+    /// If the certificate contains a precommit from this node's key, checks that this node really signed it.
     fn check_own_precommit(&self, certificate: &CommitCertificate<LedgerContext>) -> Result<(), Error> {
         let Some(signer) = &self.signer else { return Ok(()) };
         let key = signer.public_key();

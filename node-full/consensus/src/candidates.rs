@@ -45,7 +45,7 @@ impl CandidateBlocks {
         self.get(*hash)
     }
 
-    /// Adds a valid block that was proposed in `round` and that the chain has stored for that round.
+    /// Adds a valid block that was proposed in `round`. The chain must already have stored the block for that round.
     pub(crate) fn add(&mut self, round: Round, block: Block) {
         let hash = HeaderHash(block.header.hash());
         self.proposed.insert((round, hash));
@@ -77,8 +77,9 @@ impl CandidateBlocks {
         std::mem::take(&mut self.parked)
     }
 
-    /// Buffers a block that is up to [`HEIGHTS_AHEAD`] heights above `height` and so cannot be validated yet. Without
-    /// this buffer, a node that falls behind under load would receive every block through sync, too late to vote.
+    /// Buffers a block that arrived too early to be validated. The block can be up to [`HEIGHTS_AHEAD`] heights above
+    /// `height`. Without this buffer, a node that falls behind under load would receive every block through sync, too
+    /// late to vote.
     pub(crate) fn hold_ahead(&mut self, height: BlockHeight, streamed: StreamedBlock) {
         let held: usize = self.ahead.iter().map(|held| held.body.len()).sum();
         let has_room = self.ahead.len() < 2 * HEIGHTS_AHEAD && held < MAX_AHEAD_BYTES;

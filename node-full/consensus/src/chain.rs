@@ -83,8 +83,8 @@ pub enum BlockValidity {
 /// The chain interface used by consensus.
 ///
 /// Consensus calls one method at a time, except that [`Self::ready`] runs concurrently with the others. A call always
-/// runs to completion, unless the [`ConsensusHandle`](crate::Handle) is dropped or the engine is
-/// [restarted](crate::Link::restart).
+/// runs to completion, unless the [`ConsensusHandle`](crate::ConsensusHandle) is dropped or the engine is
+/// [restarted](crate::ConsensusLink::restart).
 #[async_trait]
 pub trait Chain: Send + Sync + 'static {
     /// Returns the chain ID, which is part of everything that a validator signs.
@@ -125,9 +125,9 @@ pub trait Chain: Send + Sync + 'static {
     /// shorter.
     async fn decided_range(&self, from: Height, to: Height) -> Result<Vec<DecidedBlock>, ChainError>;
 
-    /// Receives a message that `publisher` sent with [`DigitalLinkParts::broadcast`](crate::Link::broadcast). Its size is bounded
-    /// and the network has verified the publisher's signature. Consensus waits for this method to return, so it should
-    /// only enqueue the message.
+    /// Receives a message that `publisher` sent with [`ConsensusLink::broadcast`](crate::ConsensusLink::broadcast). The
+    /// message's size is bounded, and the network has verified the publisher's signature. Consensus waits for this
+    /// method to return, so the method should only enqueue the message.
     async fn gossiped(&self, publisher: NodeName, message: Bytes);
 
     /// Reports a validator that signed two conflicting votes of the same kind for one height and round. Either its node

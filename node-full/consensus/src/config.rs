@@ -33,14 +33,16 @@ pub struct Config {
     pub max_body_bytes: usize,
 }
 
-/// A validator's signing key, with the path of the marker file that records whether it has been used.
+/// A validator's signing key and the path of its marker file. The marker file records that the key has been used.
 #[derive(Clone)]
 pub struct ValidatorKey {
     /// The key.
     pub key: SigningKey,
     /// Path of a marker file that is written before the first vote. The file is always copied together with the key,
-    /// including into backups. If it exists but the signing state does not, the key was used elsewhere or its state was
-    /// lost, so the node does not vote with it.
+    /// including into backups.
+    ///
+    /// If the marker exists without a signing state, the node does not vote with the key. Either the key was used
+    /// elsewhere, or its signing state was lost.
     pub used_marker: PathBuf,
 }
 

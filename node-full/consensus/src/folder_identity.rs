@@ -16,8 +16,10 @@ use std::{
     time::UNIX_EPOCH,
 };
 
-/// Returns true if the signing state in `folder` was created in another folder. Returns false if there is no marker
-/// file, so an operator can confirm a permanent move of a stopped node by deleting the marker.
+/// Returns true if the signing state in `folder` was created in another folder.
+///
+/// Returns false if there is no marker file. After moving a stopped node for good, an operator can therefore delete the
+/// marker to confirm the move.
 pub(crate) fn is_copy(folder: &Path) -> io::Result<bool> {
     match fs::read_to_string(folder.join(MARKER_FILE)) {
         Ok(mark) => Ok(!FolderId::parse(&mark).is_some_and(|id| id.matches(FolderId::of(folder)))),
@@ -92,8 +94,8 @@ mod tests {
         assert!(is_copy(&copy).unwrap());
         fs::rename(&home, &renamed).unwrap();
         assert!(!is_copy(&renamed).unwrap());
-        // An operator deletes the marker file to confirm that the folder was moved for good. It then no longer counts
-        // as a copy.
+        // An operator deletes the marker file to confirm that the folder was moved for good. The folder then no longer
+        // counts as a copy.
         fs::remove_file(copy.join(MARKER_FILE)).unwrap();
         ensure_marked(&copy).unwrap();
         assert!(!is_copy(&copy).unwrap());

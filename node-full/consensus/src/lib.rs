@@ -13,12 +13,12 @@
 //! `Certificate::verify`.
 //!
 //! Three things prevent a validator from double-signing: the engine's write-ahead log, the [signing
-//! state](SigningState), which is written to disk before a signature is released, and the blocks that the chain
-//! [stores](Chain::keep). The first two are in one folder that must be excluded from backups.
+//! state](SigningState), and the blocks that the chain [stores](Chain::keep). The signing state is written to disk
+//! before a signature is released. The log and the signing state share one folder, which must be excluded from backups.
 //!
 //! The [`Chain`] implementation defines what a block means and which validator set applies at each height. This crate
-//! writes only to the folder of the write-ahead log and signing state, and to the marker file that records that the
-//! validator key has been used.
+//! writes only to the folder described above and to one marker file. The marker records that the validator key has been
+//! used.
 #![cfg_attr(
     test,
     allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")

@@ -85,7 +85,8 @@ pub fn predict_role(folder: &Path, validator: &ValidatorKey, status: &ChainStatu
     Ok(non_voting_role(&state, folder, status).map_err(Error::Disk)?.unwrap_or(VotingRole::Validator))
 }
 
-/// Returns the reason why a key with this signing state must not vote, as a [`VotingRole`], or `None` if it can vote.
+/// Checks whether a key with this signing state can vote. Returns `None` if it can. Otherwise returns the
+/// [`VotingRole`] that gives the reason.
 fn non_voting_role(state: &SigningState, folder: &Path, status: &ChainStatus) -> io::Result<Option<VotingRole>> {
     let is_alone = status.next.set.validators().len() == 1;
     Ok(if state.is_spent() {
@@ -114,8 +115,8 @@ pub fn enrol(folder: &Path, validator: &ValidatorKey, chain_id: &Digest) -> Resu
     create(&folder.join(STATE_FILE), &validator.used_marker, chain_id, &public).map(|_| ())
 }
 
-/// Creates the marker file that records that the key has been used, and then the key's signing state. In this order, a
-/// crash in between disables the key instead of risking a double vote.
+/// Creates the marker file, which records that the key has been used. Then creates the key's signing state. With this
+/// order, a crash between the two steps disables the key instead of risking a double vote.
 fn create(path: &Path, marker: &Path, chain_id: &Digest, key: &PublicKey) -> Result<SigningState, Error> {
     write_marker(marker).map_err(Error::Disk)?;
     let state = SigningState::create(path, chain_id, key)?;

@@ -212,8 +212,8 @@ impl SigningRecord {
         Self { height: ballot.height, votes, ..self.clone() }
     }
 
-    /// Returns true if this node could have signed `ballot`. That is always so for earlier heights, which are not
-    /// tracked, and never for later heights.
+    /// Returns true if this node could have signed `ballot`. Always returns true for an earlier height, because its
+    /// votes are no longer tracked. Always returns false for a later height.
     fn could_have_signed(&self, ballot: &SigningRequest) -> bool {
         ballot.height < self.height || (ballot.height == self.height && self.knows(&ballot.vote))
     }
@@ -332,6 +332,6 @@ const MAGIC: [u8; 4] = *b"MPSS";
 const VERSION: u8 = 1;
 const VOTE_LEN_BYTES: usize = 41;
 
-/// Maximum number of votes recorded per height, enough for 64 rounds. Votes for rounds that have been dropped from the
-/// record are rejected with [`SigningError::Past`].
+/// Maximum number of votes recorded per height, enough for 64 rounds. Once a round has been dropped from the record,
+/// requests to sign in that round fail with [`SigningError::Past`].
 const MAX_VOTES: usize = 192;

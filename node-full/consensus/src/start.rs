@@ -78,9 +78,9 @@ async fn launch<C: Chain>(config: &Config, chain: Arc<C>) -> Result<(Engine, Con
     Ok((engine, app))
 }
 
-/// Runs the engine until it ends, restarting it in two cases. One is when the validator key is allowed to vote again,
-/// because the engine accepts a key only at startup. The other is when the write-ahead log refers to a block that a
-/// restored chain lacks.
+/// Runs the engine until it ends. Restarts it if the validator key is allowed to vote again, because the engine accepts
+/// a key only at startup. Also restarts it if the write-ahead log refers to a block that is missing from a restored
+/// chain.
 async fn supervise<C: Chain>(
     config: &Config,
     (mut engine, mut app): (Engine, ConsensusApp<C>),
@@ -276,7 +276,7 @@ impl Engine {
         Ok(end)
     }
 
-    /// Waits, up to a timeout, until the signing state is released for the next start.
+    /// Waits, up to a timeout, for the engine to release the signing state, so that the next engine can open it.
     async fn signing_state_closed(&self) {
         let Some(signer) = &self.signer else { return };
         let start = Instant::now();

@@ -251,8 +251,8 @@ async fn a_full_disk_under_the_write_ahead_log_ends_consensus() {
     assert_eq!(ended.expect_err("no log, no votes").code(), "consensus.engine");
 }
 
-/// Reruns this test in a child process with a 512-byte file size limit, which is enough to start but not to complete a
-/// height.
+/// Reruns this test in a child process with a file size limit of 512 bytes. Under that limit, the node can start but
+/// cannot complete a height.
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
 async fn a_write_ahead_log_that_cannot_grow_ends_consensus() {
@@ -319,7 +319,7 @@ async fn a_signing_state_that_cannot_be_written_ends_consensus() {
     let mut handle = node.start().await;
     node.chain.wait_for_height(2, TIMEOUT).await;
     // The signing state is saved through the temporary file `signing.next`. Create a folder at that path, so that
-    // saving fails even for root. This fails while the node is writing the file, so retry.
+    // saving fails even for root. The folder cannot be created while the node is writing that file, so retry.
     while fs::create_dir(node.config.folder.join("signing.next")).is_err() {}
     let ended = tokio::time::timeout(TIMEOUT, handle.ended()).await.expect("ends");
     assert!(matches!(ended, Err(Error::Signing(SigningError::Disk(_)))), "{ended:?}");

@@ -148,8 +148,8 @@ async fn rejects_unknown_peers() {
     stop_all(vec![first, second]).await;
 }
 
-/// A key that runs on two nodes votes for two blocks at once. It has less than a third of the voting power, so it
-/// cannot cause a fork. Either the other validators report the key, or one of the two nodes disables it.
+/// Two nodes share one key, so that key votes for two blocks at once. The key has less than a third of the voting
+/// power, so it cannot cause a fork. Either the other validators report the key, or one of the two nodes disables it.
 #[tokio::test(flavor = "multi_thread")]
 async fn duplicate_key_causes_no_fork_and_is_detected() {
     let schedule = vec![(1, set([1, 2, 3, 4]))];

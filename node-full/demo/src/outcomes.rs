@@ -130,7 +130,7 @@ fn yymmdd(day: u32) -> String {
     second.strftime("%y%m%d").to_string()
 }
 
-/// The index of an undispensed pack from an unpacked case.
+/// The index of a pack that has been taken out of its case but not dispensed.
 const UNPACKED_PACK_INDEX: usize = 120;
 
 /// The index of a pack in a sealed case.

@@ -58,7 +58,8 @@ pub fn enter(node: &Node, year: &DemoYearGenerator) -> Result {
     Ok(())
 }
 
-/// Returns scans of unpacked packs in the hospital's stock, which staff can dispense.
+/// Returns scans of the hospital's loose packs. These packs have been taken out of their cases, so staff can dispense
+/// them.
 pub fn loose(year: &DemoYearGenerator) -> Vec<String> {
     let own = year.batches().iter().skip(1).filter_map(|batch| Some((batch, hospital_packs(batch)?)));
     let loose = own.flat_map(|(batch, packs)| {

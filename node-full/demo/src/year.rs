@@ -332,7 +332,7 @@ impl DemoYearGenerator {
         Ok(Act::Dissolve(Dissolve { unit: item.unit, salt }))
     }
 
-    /// Builds a temperature reading that shows the lot's pallet at 15 °C for eleven hours in transit.
+    /// Builds a temperature reading for the lot's pallet: 15 °C for eleven hours in transit.
     fn temperature_excursion(&self, batch: &DemoLot) -> Result<Act> {
         let end = self.node.clock().now().0;
         let temperatures = vec![TemperatureRangeOverTime {

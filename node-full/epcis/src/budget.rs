@@ -51,8 +51,8 @@ impl ExpansionBudget {
         path: &JsonPath<'_>,
     ) -> Result<(), DocumentError> {
         let len_bytes = expanded_len(event, 0, context);
-        // Also charge for computing the legacy event hash, which takes one pass over the event for each integer that is
-        // too large for a float.
+        // Also charge for computing the legacy event hash. Each integer that is too large for a float adds one pass
+        // over the event.
         let passes = pre_hash::long_numbers(event).len().saturating_mul(len_bytes) / PASSES_PER_COPY;
         self.charge(len_bytes.saturating_add(passes).saturating_add(context.len_bytes()), path)
     }
@@ -86,7 +86,7 @@ pub(crate) fn require(count: usize, max: usize, subject: &str, path: &JsonPath<'
     Ok(())
 }
 
-/// Returns an upper estimate of the size of `value` in the string that gets hashed. `key_bytes` is the length of the
+/// Estimates an upper bound on how many bytes `value` adds to the pre-hash string. `key_bytes` is the length of the
 /// value's key.
 fn expanded_len(value: &Json<'_>, key_bytes: usize, context: &JsonLdContext) -> usize {
     let full_len = |text: &str| {
@@ -124,5 +124,5 @@ const MAX_CONTEXT_ENTRIES: usize = 256;
 /// Approximate memory use of a context entry, excluding its text.
 const ENTRY_BYTES: usize = 64;
 
-/// The number of passes over an event that cost as much of the budget as one copy of it.
+/// The ratio between two costs: copying an event uses as much of the budget as this many passes over it.
 const PASSES_PER_COPY: usize = 16;

@@ -234,7 +234,7 @@ impl JsonLdContext {
 
 const MAX_DEPTH: usize = 16;
 
-/// The prefixes of the standard context that are the same in all editions.
+/// The standard prefixes that have the same meaning in every edition of the context.
 const STANDARD: [(&str, &str); 7] = [
     ("epcis", "https://ref.gs1.org/epcis/"),
     ("cbv", "https://ref.gs1.org/cbv/"),

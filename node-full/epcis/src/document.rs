@@ -109,7 +109,7 @@ impl<'a> Document<'a> {
         }
     }
 
-    /// Reads one stored event under the context that was stored with it.
+    /// Parses one stored event, using the JSON-LD context that was stored with it.
     pub fn read_event(
         bytes: &'a str,
         context: &Arc<JsonLdContext>,
@@ -285,8 +285,8 @@ fn missing(path: &JsonPath<'_>) -> DocumentError {
     DocumentError::new(path, Rule::Missing, "a value", "nothing")
 }
 
-/// Suffix of the property in which an EPCIS repository lists the fields that it added to events. Those fields are
-/// excluded from the event hash.
+/// The suffix of a property name. An EPCIS repository uses that property to list the fields that it added to events.
+/// Those fields are excluded from the event hash.
 const IGNORE_FIELDS: &str = ":ignoreFields";
 
 const MAX_DEPTH: usize = 32;

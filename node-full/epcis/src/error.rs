@@ -47,7 +47,7 @@ rules! {
     Size = "epcis.limit.bytes",
     /// The document has too many events.
     Count = "epcis.limit.events",
-    /// An event has too many identifiers, or a list too many elements.
+    /// An event has too many identifiers, or a list has too many elements.
     Elements = "epcis.limit.elements",
     /// A required property is missing.
     Missing = "epcis.missing",

@@ -99,7 +99,7 @@ impl FieldNode<'_> {
     }
 }
 
-/// Formats the nodes named in `order`, in that order. Removes them from `nodes`, except those that still have
+/// Formats the nodes named in `order`, in that order. Each formatted node is removed from `nodes`, unless it still has
 /// unformatted children.
 fn in_order(nodes: &mut Vec<FieldNode<'_>>, order: &'static [FieldOrder]) -> String {
     let extensions = own_extensions(nodes);

@@ -111,12 +111,12 @@ fn document(
 fn merge_contexts(events: &[StoredEvent<'_>]) -> JsonLdContext {
     let mut contexts = events.iter().map(|event| event.context);
     let first = contexts.next().cloned().unwrap_or_default();
-    // Stop merging once the merged context has `MAX_JOINED` entries. An event that it does not cover includes its own
-    // context instead.
+    // Stop merging once the merged context has `MAX_JOINED` entries. Any event that the merged context does not cover
+    // will carry its own context.
     contexts.fold(first, |joined, context| if joined.entries() < MAX_JOINED { joined.joined(context) } else { joined })
 }
 
-/// Number of entries at which the merged context stops growing, because merging takes quadratic time.
+/// The size limit for the merged context, in entries. Merging stops at this size because it takes quadratic time.
 const MAX_JOINED: usize = 256;
 
 /// Formats the event in the requested identifier format, with `context` as its own context.

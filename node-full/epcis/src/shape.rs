@@ -51,7 +51,7 @@ pub(crate) struct ObjectSchema {
     /// The JSON properties that EPCIS defines for this object, in groups that several schemas can share.
     pub(crate) fields: &'static [&'static [PropertySchema]],
     pub(crate) required: &'static [&'static str],
-    /// Properties of which at least one must be present. An empty list imposes no requirement.
+    /// The object must have at least one of these properties. An empty list imposes no requirement.
     pub(crate) one_of: &'static [&'static str],
     pub(crate) others: AdditionalProperties,
 }

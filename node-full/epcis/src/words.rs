@@ -119,7 +119,8 @@ pub(crate) const CBV_WEB: &str = "https://ref.gs1.org/cbv/";
 /// Prefix of the CBV's EPCIS 1.x URNs.
 pub(crate) const CBV_URN: &str = "urn:epcglobal:cbv:";
 
-/// Pairs of an EPCIS 1.x URN prefix and its web URI equivalent, used to convert values whose vocabulary is unknown.
+/// Pairs of an EPCIS 1.x URN prefix and the equivalent web URI prefix. They are used to convert a value when its
+/// vocabulary is unknown.
 pub(crate) const RENAMED: [(&str, &str); 5] =
     [("bizstep:", "BizStep-"), ("disp:", "Disp-"), ("btt:", "BTT-"), ("sdt:", "SDT-"), ("er:", "ER-")];
 
@@ -143,7 +144,7 @@ pub static PARTY_TYPE: Vocabulary = Vocabulary {
     words: PARTY_TYPES,
 };
 
-/// Reasons of an error declaration (CBV 2.0 section 7.5).
+/// Reasons for an error declaration (CBV 2.0 section 7.5).
 pub static ERROR_REASON: Vocabulary =
     Vocabulary { name: "an error reason of the CBV or a URI", web: "ER-", urn: "er:", words: ERROR_REASONS };
 

@@ -105,7 +105,8 @@ fn map_event(ledger: &StubLedger, event: &Value) -> MappingResult {
     map(event, ledger).unwrap()
 }
 
-/// Formats the numbers of the ledger event kinds that an event maps to, or the reason code if it is only stored.
+/// Formats the result of mapping an event: the ledger event kinds as numbers, or the reason code if the event is only
+/// stored.
 fn outcome(mapping: &MappingResult) -> String {
     match &mapping.stored_only {
         Some(stored_only) => stored_only.reason.code().into(),
@@ -221,8 +222,8 @@ fn each_row_leads_to_its_kind() {
         (object, "OBSERVE", "picking", json!({"epcList": held}), "905"),
         (aggregation, "ADD", "packing", json!({"parentID": UNIT, "childEPCs": held}), "700"),
         (aggregation, "ADD", "packing", json!({"parentID": sgtin("H2"), "childEPCs": held}), "epcis.stored.no-unit"),
-        // A parent identified by an SGTIN (a serialised GTIN) is treated as a shipping case, unless the GTIN is that of
-        // a registered product.
+        // A parent with an SGTIN (a serialised GTIN) is treated as a shipping case, unless its GTIN belongs to a
+        // registered product.
         (
             aggregation,
             "ADD",

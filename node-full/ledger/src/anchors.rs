@@ -102,8 +102,8 @@ fn margin_ms(anchor: &Anchor) -> u64 {
     (anchor.trusting_period_ms() / 52).max(2 * HOUR_MS)
 }
 
-/// Follows the successors of `anchor` and returns the first one whose renewal time, given by `due_ms`, is after the
-/// newest header's time.
+/// Follows the successors of `anchor` and returns the first one that is not yet due for renewal. `due_ms` gives an
+/// anchor's renewal time, which is compared with the newest header's time.
 fn latest(view: &StoreView, mut anchor: Anchor, due_ms: fn(&Anchor) -> u64) -> Result<Anchor> {
     let tip = tip(view)?;
     while tip.height() > anchor.header().height() && tip.time().0 >= due_ms(&anchor) {

@@ -37,8 +37,8 @@ pub struct EventSigner {
 #[derive(Debug, Default)]
 struct CounterAllocator {
     highest: u64,
-    /// The counters of refused events. New events take these counters first. A counter can be used only once, so the
-    /// refused event can then never be committed.
+    /// The counters of refused events. New events reuse these counters first. The ledger accepts each counter only
+    /// once, so reusing one ensures that the refused event is never committed.
     free: BTreeSet<u64>,
 }
 
@@ -124,8 +124,8 @@ impl EventSigner {
         self.sign_with(&key, EventSequence { key: key.number, lane: self.lane, counter }, None, intent, body)
     }
 
-    /// Signs an event in the lane reserved for documents, with the next unused counter in the ledger state that `leaf`
-    /// reads. Calls must not run concurrently, because they would get the same counter.
+    /// Signs an event in the lane reserved for documents, using the next unused counter. The callback `leaf` reads the
+    /// ledger state. Calls must not run concurrently, because they would get the same counter.
     pub fn sign_next(
         &self,
         intent: EventSigningParams,
@@ -137,8 +137,8 @@ impl EventSigner {
         self.sign_with(&key, at, None, intent, body)
     }
 
-    /// Returns the next key, lane and counter in the lane reserved for events that need approval. The callback `leaf`
-    /// reads the ledger state.
+    /// Returns the key, lane and counter for the next event that needs approval. Such events have their own lane. The
+    /// callback `leaf` reads the ledger state.
     pub fn next_to_approve(
         &self,
         member: MemberId,

@@ -1,5 +1,5 @@
-//! Builds proof bundles. A bundle holds a proof together with the names and custody chains whose hashes are in the
-//! proved leaves.
+//! Builds proof bundles. A bundle holds a proof, names and custody chains. The proved leaves contain the hashes of
+//! those names and chains.
 
 use crate::{
     genesis_file::Role,

@@ -89,7 +89,7 @@ pub struct MemberEntry {
     pub domains: Vec<String>,
     /// Its first public key, hexadecimal.
     pub key: String,
-    /// The signature with which the key signs its own registration, hexadecimal.
+    /// The key's signature over its own registration, in hexadecimal.
     pub signature: String,
 }
 

@@ -99,8 +99,8 @@ pub fn unit_item(index: &LedgerIndex<'_>, capacity: Capacity, sscc: Sscc) -> Res
     items.units.pop().ok_or_else(|| NodeError::new(Rule::UnitAbsent))
 }
 
-/// Returns the unit that items should be packed into for `sscc`. This is the existing unit with its holder's salt or,
-/// if there is none or it was dissolved, the next generation without a salt.
+/// Returns the unit to pack items into for `sscc`. If a unit with this SSCC exists and is not dissolved, returns it
+/// with its holder's salt. Otherwise returns the next generation of the unit, without a salt.
 pub fn unit_to_pack(index: &LedgerIndex<'_>, sscc: Sscc) -> Result<UnitAndSalt> {
     match index.unit(sscc)? {
         Some(live) if !is_dissolved(index, live)? => {

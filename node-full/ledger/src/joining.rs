@@ -1,4 +1,4 @@
-//! Sets up a data folder for the chain in a network file.
+//! Sets up a data folder for the chain that a network file describes.
 
 use crate::{
     network_file::NetworkConfigFile,
@@ -29,8 +29,8 @@ pub fn adopt(data: &DataFolder, path: &Path) -> Result {
     file.save(&data.network())
 }
 
-/// Returns true if the network file lists this node and, if the node is a founder, still contains its keys. This is
-/// checked because other members edit that file after this node has added itself.
+/// Returns true if the network file lists this node. If the node is a founder, the file must also still contain its
+/// keys. This is checked because other members edit the file after this node has added itself.
 fn has_own_keys(data: &DataFolder, file: &NetworkConfigFile) -> Result<bool> {
     let (keys, genesis) = (member_keys(&data.keys())?, &file.genesis);
     let is_listed = file.node(peer_name(data)?).is_some();

@@ -140,7 +140,7 @@ fn remove_unfinished(folder: &DataFolder, key: &StoreKey) -> Result {
     fs::remove_file(folder.store()).map_err(|cause| NodeError::file(&folder.store(), &cause))
 }
 
-/// The state of a submitted event when the wait for it ended.
+/// The status of a submitted event at the moment when the caller stopped waiting.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "an event is either committed or pending")]
 pub enum SubmitStatus {
@@ -414,8 +414,8 @@ impl Node {
         }
     }
 
-    /// Returns the receipt of `event`, or of an event with the same request digest, kind and body, if the ledger has
-    /// either.
+    /// Returns the receipt of `event` or of an equivalent event, if the ledger has either. An equivalent event has the
+    /// same request digest, kind and body.
     fn receipt_of_equivalent(&self, event: &Event) -> Result<Option<EventReceipt>> {
         if let Some(receipt) = self.receipt_of(event)? {
             return Ok(Some(receipt));
@@ -564,8 +564,7 @@ fn permanent_signing_error(
     status: &ChainStatus,
 ) -> Result<Option<NodeError>> {
     match predict_role(&folder.signing(), validator, status) {
-        // A lost consensus log stops signing only temporarily: the validator runs as a follower now and signs again
-        // later.
+        // A validator that lost its consensus log can recover: it runs as a follower for now and signs again later.
         Ok(ConsensusRole::LostLog(_)) => Ok(None),
         Ok(role) => Ok(consensus_errors::from_role(&role)),
         Err(cause @ Error::Signing(SigningError::Unreadable(_) | SigningError::Foreign)) => {
@@ -604,7 +603,8 @@ const AHEAD_RETRY_DELAY: Duration = Duration::from_millis(200);
 
 /// The initial interval between broadcasts of a pending event; it doubles each time.
 const INITIAL_REBROADCAST_INTERVAL: Duration = Duration::from_secs(2);
-/// The rebroadcast interval above which a pending event is also checked against the newest state.
+/// The threshold for rechecking a pending event. Once its rebroadcast interval exceeds this, the event is also checked
+/// against the newest state.
 const RECHECK_THRESHOLD: Duration = Duration::from_secs(3);
 const MAX_REBROADCAST_INTERVAL: Duration = Duration::from_secs(60);
 

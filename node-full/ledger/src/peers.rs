@@ -1,5 +1,5 @@
-//! Tracks the status reports of other nodes, and derives from them which validators are voting, whose clock is wrong,
-//! and whether there is a quorum.
+//! Tracks the status reports of other nodes. The reports show which validators are voting, whose clock is wrong, and
+//! whether there is a quorum.
 
 use crate::{
     health::NodeCondition,
@@ -170,8 +170,8 @@ impl PeerState {
         self.newest.as_ref().filter(|(at, _)| now.duration_since(*at) < REPORT_TIMEOUT).map(|(_, report)| report)
     }
 
-    /// Builds the node's status. Its `condition` field is set as if the node had sent no recent report; `classify`
-    /// overwrites that field if it has.
+    /// Builds the node's status. The `condition` field initially assumes that the node has sent no recent report. If
+    /// there is a recent report, `classify` overwrites the field.
     fn status(&self, name: NodeName, powers: &BTreeMap<String, u32>, now: Instant) -> NodeStatus {
         NodeStatus {
             name: Some(name),
@@ -189,7 +189,7 @@ impl PeerState {
 }
 
 impl NetworkStatus {
-    /// Returns true if this node has connections but reports have stopped on all of them.
+    /// Returns true if at least one peer is connected and all connected peers have stopped sending reports.
     pub fn are_all_peers_silent(&self) -> bool {
         let others = || self.nodes.iter().skip(1).filter(|node| node.condition != NodeCondition::Unreachable);
         others().next().is_some() && others().all(|node| node.condition == NodeCondition::Silent)

@@ -136,7 +136,7 @@ impl EventPool {
         self.lock().entries.contains_key(&bundle.name)
     }
 
-    /// Returns the event with this id if it is pending as the only event of a bundle.
+    /// Returns the pending event with this id, provided that it is the only event in its bundle.
     pub fn event(&self, id: &Digest) -> Option<Event> {
         let waiting = self.lock();
         let bundles = waiting.bundles_by_event.get(id)?.iter().filter_map(|name| waiting.entries.get(name));

@@ -45,8 +45,8 @@ pub fn check_scan_count(count: usize) -> Result {
     if count > MAX_KEYS { Err(NodeError::new(Code::ProofKeys).with("most", MAX_KEYS)) } else { Ok(()) }
 }
 
-/// Builds one proof for `key_sets`, which has the keys of each scanned code, for a client whose newest header is at
-/// height `known_height`.
+/// Builds one proof for several scanned codes. `key_sets` has the keys of each code, and `known_height` is the height
+/// of the client's newest header.
 pub fn prove(view: &StoreView, key_sets: &[Vec<LookupKey>], known_height: Option<Height>) -> Result<Proof> {
     let keys: BTreeSet<LookupKey> = key_sets.iter().flatten().cloned().collect();
     if keys.is_empty() || keys.len() > MAX_KEYS {
@@ -158,8 +158,8 @@ fn packs_in(bucket: &BucketProof, prefix: &Prefix) -> usize {
     bucket.as_state_proof().leaves().filter(|(path, _)| prefix.contains(path)).count()
 }
 
-/// Target number of packs among which the queried one is hidden. A bucket has between half and twice this number. Each
-/// pack adds about 370 bytes.
+/// Target number of packs in a bucket, which hides the queried pack. A bucket has between half and twice this number.
+/// Each pack adds about 370 bytes.
 const ANONYMITY_SET_SIZE: usize = 64;
 
 fn malformed(cause: DecodeError) -> NodeError {

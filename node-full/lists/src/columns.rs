@@ -55,8 +55,8 @@ impl ColumnLayout {
     }
 }
 
-/// Returns the index of the row with the most recognized headings, or of the first such row in a tie. At least one of
-/// its headings must name a field that we import.
+/// Returns the index of the row with the most recognized headings. In a tie, the first row wins. A row qualifies only
+/// if one of its headings names a field that we import.
 fn find_heading_row(records: &[RawRow]) -> Option<usize> {
     let mut best = (0, None);
     for (record, index) in records.iter().take(HEADING_SEARCH_ROWS).zip(0..) {

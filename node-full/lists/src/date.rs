@@ -27,8 +27,8 @@ pub enum DateOrder {
 pub(crate) enum ParsedDate {
     /// An unambiguous date.
     Day(Day),
-    /// An ambiguous date: its value under each order in [`DateOrder::ALL`], or `None` where that order gives no valid
-    /// date.
+    /// An ambiguous date, with one value for each order in [`DateOrder::ALL`]. A value is `None` if that order gives no
+    /// valid date.
     ByOrder([Option<Day>; 3]),
 }
 

@@ -35,8 +35,8 @@ pub(crate) fn text(bytes: &[u8]) -> Result<(String, Option<&'static str>)> {
 fn guess_encoding(bytes: &[u8]) -> (&'static Encoding, bool) {
     if bytes.contains(&0) {
         let zeros = |offset: usize| bytes.iter().skip(offset).step_by(2).filter(|byte| **byte == 0).count();
-        // Zero bytes indicate UTF-16, in which each ASCII separator or digit has one. Whether they are mostly at even
-        // or odd offsets gives the byte order.
+        // Zero bytes indicate UTF-16, where every ASCII separator or digit contains a zero byte. The byte order depends
+        // on whether most zero bytes are at even or odd offsets.
         return (if zeros(0) > zeros(1) { UTF_16BE } else { UTF_16LE }, true);
     }
     let sample = bytes.get(..SAMPLE_BYTES).unwrap_or(bytes);

@@ -45,8 +45,8 @@ impl DateParser {
                 return Err(ambiguous_error.with("first", format_day(*first)).with("second", format_day(*second)));
             }
         }
-        // Reject a column that mixes date cells with ambiguous text. Excel leaves dates that it cannot parse as text,
-        // which suggests that it swapped day and month in the ones that it did parse.
+        // Reject a column that mixes date cells with ambiguous text. When Excel cannot parse a date, it keeps the text.
+        // Such a mix suggests that Excel swapped day and month in the other cells.
         let excel_date = cells().find(|(_, cell)| matches!(cell, Cell::Day(_)));
         if let (Some((row, cell)), Some((other, ..))) = (excel_date, ambiguous().next()) {
             let error = ListError::new(Code::DatesMixed).in_row(row).with("column", heading).with("other", other);

@@ -1,4 +1,5 @@
-//! Recognized column headings, in Chinese and English and as written by software that exports such lists.
+//! The recognized column headings: Chinese and English names, and the headings written by software that exports such
+//! lists.
 
 use std::{collections::HashMap, sync::LazyLock};
 

@@ -75,7 +75,7 @@ pub struct ListedPack {
     pub serial: Serial,
 }
 
-/// Maps from each product and lot added so far to its position in the list.
+/// Lookup tables that give the list position of each product and lot added so far.
 #[derive(Default)]
 struct ListIndex {
     products: HashMap<ProductCode, usize>,

@@ -33,8 +33,8 @@ pub(crate) fn check(columns: &ColumnLayout, rows: &[RawRow], is_typed: bool) -> 
     Ok(note)
 }
 
-/// Returns the first number with more than 15 digits, provided that all such numbers have only zeros after the 15th
-/// digit. Spreadsheets round numbers to 15 digits.
+/// Returns the first number that a spreadsheet appears to have rounded to 15 digits. Rounding is suspected only if
+/// every longer number in the column has nothing but zeros after its 15th digit.
 fn first_rounded<'a>(column: &ColumnCells<'a>) -> Option<(u32, &'a Cell)> {
     let tail = |cell: &Cell| digits(cell).and_then(|digits| digits.get(15..).map(str::to_owned)).unwrap_or_default();
     let long = || column.iter().map(|(_, cell)| tail(cell)).filter(|tail| !tail.is_empty());

@@ -8,7 +8,7 @@ use medproof_tests::{report, rng::Rng};
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, Worksheet};
 use std::collections::BTreeMap;
 
-/// The representation of a code with leading zeros in its cell.
+/// How a cell stores a code that has leading zeros.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum CodeStyle {
     Text,

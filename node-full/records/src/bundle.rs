@@ -43,7 +43,7 @@ struct EntryRequest {
     if_none_exist: Option<String>,
 }
 
-/// A map from the references that the caller used to the references of the stored resources, such as `Patient/ID`.
+/// A map from each reference that the caller wrote to the stored resource's reference, such as `Patient/ID`.
 type ReferenceMap = BTreeMap<String, String>;
 
 impl FhirBundle {
@@ -94,7 +94,8 @@ impl FhirBundle {
         (request.method == "GET").then_some(request.url.as_str())
     }
 
-    /// Returns the entries with their indexes, ordered so that each comes after the entries that it can reference.
+    /// Returns the entries with their indexes, in dependency order: an entry comes after any entries that it can
+    /// reference.
     fn in_order(&self) -> Vec<(usize, &FhirBundleEntry)> {
         let mut entries: Vec<_> = self.entries.iter().enumerate().collect();
         entries.sort_by_key(|(_, entry)| match entry.kind() {

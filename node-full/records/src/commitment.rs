@@ -47,7 +47,8 @@ impl CommitmentKey {
         disclosure::commitment(&self.record, count(&log), &log.root())
     }
 
-    /// Returns the fields whose path equals, or is nested under, a path in `names`, with their inclusion proofs.
+    /// Returns the selected fields with their inclusion proofs. A field is selected if `names` contains its path or the
+    /// path of an enclosing element.
     pub(crate) fn disclose(&self, resource: &FhirResource, names: &[&str]) -> Result<Disclosure> {
         let log = self.log(resource);
         let is_under = |path: &str, name: &str| {

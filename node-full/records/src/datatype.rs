@@ -1,7 +1,7 @@
 //! FHIR R4 formats for dates and numbers (<https://hl7.org/fhir/R4/datatypes.html>).
 //!
-//! An element's type is inferred from the end of its path, because FHIR gives elements of one type the same names in
-//! all resources.
+//! An element's type is inferred from the end of its path. This works because FHIR names the elements of each type
+//! consistently across resources.
 
 use crate::element::ScalarElement;
 

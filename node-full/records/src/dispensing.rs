@@ -27,7 +27,7 @@ pub struct DispensingKey(Vec<u8>);
 
 struct DispensingRecordRef {
     record: ResourceId,
-    /// The quantity returned by the patient that the record already reflects.
+    /// The quantity that the patient has returned, according to the current version of the record.
     returned: u16,
 }
 

@@ -1,9 +1,9 @@
 //! Epoch secrets, which encrypt the record keys. An epoch is the period between two erasures, and its secret is one
 //! file in the node's key folder.
 //!
-//! To erase a patient, all other record keys are re-encrypted under the next epoch's secret, and the old file is
-//! deleted. Backups do not include these files, so copies of the erased keys in freed ledger pages or backups can no
-//! longer be decrypted.
+//! To erase a patient, the node re-encrypts all other record keys under the next epoch's secret and deletes the old
+//! file. Freed ledger pages and backups may still hold the erased record keys in encrypted form. Those copies can no
+//! longer be decrypted, because backups do not include the epoch files.
 
 use crate::seal::RowSecret;
 use medproof_basics::{

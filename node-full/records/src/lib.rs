@@ -357,8 +357,8 @@ impl PatientRecordStore {
                 break;
             }
         }
-        // Only returned resources are recorded in the access log, so an empty page leaves no trace. Report a total of
-        // 0, or a caller could learn the number of matches without being logged.
+        // The access log records only the resources that are returned, so an empty page leaves no trace. Report a total
+        // of 0 for such a page. Otherwise a caller could learn the number of matches without being logged.
         if stored.is_empty() {
             return Ok(SearchResults { total: Some(0), kept: stored, behind: None });
         }
@@ -446,7 +446,7 @@ fn damaged() -> NodeError {
     NodeError::new(Code::RecordDamaged)
 }
 
-/// Maximum number of results that are sorted, which takes about 100 ms.
+/// Maximum number of results to sort. Sorting this many takes about 100 ms.
 const MAX_SORTED: usize = 1_000;
 
 /// Number of rows read per batch.

@@ -26,8 +26,8 @@ pub struct LotQuery<'a> {
     pub lot: &'a str,
 }
 
-/// A matcher that tests whether a record is about a lot, either directly or through one of the lot's standalone
-/// medications.
+/// A matcher that tests whether a record is about a lot. The record may state the lot itself, or reference a standalone
+/// medication from that lot.
 struct LotMatcher<'a> {
     batch: LotQuery<'a>,
     medicines: BTreeSet<ResourceId>,
@@ -36,8 +36,8 @@ struct LotMatcher<'a> {
 }
 
 impl PatientRecordStore {
-    /// Finds up to `limit` records of `kind` about a lot, starting after `from`. One request scans a limited number of
-    /// rows, so the result includes a cursor for the next.
+    /// Finds up to `limit` records of `kind` about a lot, starting after `from`. Each request scans a limited number of
+    /// rows, so the result includes a cursor for the next request.
     pub fn with_lot(
         &self,
         context: AccessContext<'_>,
@@ -157,14 +157,14 @@ fn same(one: &str, other: &str) -> bool {
     one.trim().eq_ignore_ascii_case(other.trim())
 }
 
-/// Returns the Bloom filter bits for a lot number: three out of 64, so that fewer than about one in a thousand other
-/// lots match.
+/// Returns the Bloom filter bits for a lot number. It sets three of the 64 bits, which keeps false positives below
+/// about one in a thousand.
 fn filter_bits(lot: &str) -> u64 {
     let hash = Sha256::digest(lot.trim().to_ascii_uppercase());
     hash.iter().take(3).fold(0, |mark, byte| mark | 1 << (byte % 64))
 }
 
-/// Maximum pages of rows scanned per request, which takes about 100 ms.
+/// Maximum number of pages of rows to scan per request. Scanning this many takes about 100 ms.
 const MAX_PAGES: usize = 20;
 
 #[cfg(test)]

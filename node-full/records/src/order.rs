@@ -16,7 +16,7 @@ pub struct SortOrder {
 enum SortField {
     /// The time of the last update.
     Updated,
-    /// The value of the first of these element paths that the resource has.
+    /// An element's value. The paths are tried in order, and the first one present in the resource is used.
     Elements(&'static [&'static str]),
 }
 

@@ -44,8 +44,8 @@ impl FhirResource {
         &self.text
     }
 
-    /// Returns the scalar values, except for `id` and `meta`, which the node sets, and the narrative `text`, which only
-    /// repeats other elements.
+    /// Returns the resource's scalar values. Skips `id` and `meta`, because the node sets them. Also skips the
+    /// narrative `text`, because it only repeats other elements.
     pub(crate) fn elements(&self) -> impl Iterator<Item = &ScalarElement> {
         let is_excluded = |path: &str| path == "id" || path.starts_with("meta.") || path.starts_with("text.");
         self.elements.iter().filter(move |element| !is_excluded(&element.path))
@@ -132,8 +132,8 @@ impl FhirResource {
         }
     }
 
-    /// Rejects a record of dispensed medicine whose medication reference points to nothing, because a recall would not
-    /// find the patient.
+    /// Rejects a dangling medication reference if the patient received the medicine. With such a reference, a recall
+    /// would not find the patient.
     fn check_medicine(&self) -> Result {
         let Some(reference) = self.value(MEDICINE).filter(|_| self.was_given()) else { return Ok(()) };
         let is_name = |path: &str| path.starts_with("contained[") && path.ends_with("].id");
@@ -175,8 +175,8 @@ const MEDICINE: &str = "medicationReference.reference";
 /// Statuses that mean the patient did not receive the medicine.
 const NOT_GIVEN: [&str; 4] = ["entered-in-error", "not-done", "cancelled", "declined"];
 
-/// The search parameters that identify a patient. Every patient needs a value for at least one, or no search could find
-/// them.
+/// The search parameters that identify a patient. Every patient needs a value for at least one of them. Otherwise no
+/// search could find that patient.
 const IDENTIFYING_PARAMETERS: [SearchParameter; 2] = [SearchParameter::Identifier, SearchParameter::Name];
 
 /// Indexed patient elements. Their values are limited to [`MAX_TERM_BYTES`].
@@ -278,8 +278,8 @@ mod tests {
                 named,
                 "{reference}"
             );
-            // A record with a dangling reference, accepted by an older software version, can still be marked as entered
-            // in error.
+            // An older software version may have accepted a record with a dangling reference. That record can still be
+            // marked as `entered-in-error`.
             assert_eq!(
                 read_error(FhirResourceType::MedicationDispense, &record("entered-in-error", reference)),
                 None,

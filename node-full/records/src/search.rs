@@ -147,8 +147,8 @@ impl FhirSearch {
             (None, Some(patient)) => records.about(context, patient, kind, &self.paging)?,
             // Listing all patients is not allowed.
             (None, None) if self.criteria.is_empty() => return Err(invalid_parameter(required_parameter(kind))),
-            // A patient may read a medication by ID, but may not search for medications, which would reveal those of
-            // other patients.
+            // A patient may read a medication by ID but may not search for medications. A search would reveal other
+            // patients' medications.
             (None, None) if kind == FhirResourceType::Medication && context.caller.own_patient().is_some() => {
                 return Err(NodeError::new(Code::AccessStaffRole));
             }
@@ -167,8 +167,7 @@ impl FhirSearch {
         kind: FhirResourceType,
         batch: LotQuery<'_>,
     ) -> Result<SearchResults> {
-        // Reject a request for only the number of matches. A search by lot scans the records page by page, so it never
-        // knows the total.
+        // Reject a count-only request. A search by lot scans the records page by page, so it never knows the total.
         if self.is_count {
             return Err(invalid_parameter("_count"));
         }

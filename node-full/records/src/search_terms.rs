@@ -129,8 +129,8 @@ impl SearchTerms {
         }
     }
 
-    /// Adds terms for one part of a name (`family`, `given` or `text`). The argument `family` is the same name's family
-    /// part, if it has one.
+    /// Adds search terms for one part of a name. `part` is `family`, `given` or `text`. The argument `family` is the
+    /// surname, if this name includes one.
     fn name(&mut self, part: &str, value: &str, family: Option<&str>) {
         let parameter = match part {
             "family" => SearchParameter::Family,

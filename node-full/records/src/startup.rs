@@ -45,9 +45,8 @@ impl PatientRecordStore {
         records
     }
 
-    /// Deletes the patients and records whose epoch key file is lost, and returns how many it deleted. Such records
-    /// cannot be decrypted, and they block access to all other records. Deletes nothing if loading fails for another
-    /// reason.
+    /// Deletes the patients and records whose epoch key file is lost, and returns their count. They cannot be
+    /// decrypted, and they block access to all other records. If loading fails for another reason, nothing is deleted.
     pub fn remove_unreadable(&self) -> Result<usize> {
         let mut storage = self.guard();
         match self.load(&mut storage) {

@@ -144,7 +144,7 @@ impl RecordStoreState {
         self.epochs.begin(min).map(|_| ())
     }
 
-    /// Returns the newest epoch if older ones still exist, which means that an erasure is unfinished.
+    /// Returns the newest epoch if an erasure is unfinished, that is, if older epochs still exist.
     pub(crate) fn unfinished(&mut self) -> Result<Option<u32>> {
         if self.epochs.count() < 2 { Ok(None) } else { self.epochs.newest().map(|(epoch, _)| Some(epoch)) }
     }

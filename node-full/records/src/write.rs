@@ -28,7 +28,7 @@ pub struct WriteResult {
 }
 
 impl PatientRecordStore {
-    /// Creates a resource unless the search matches an existing one, which is then returned.
+    /// Returns the existing resource if the search matches one. Otherwise creates a new resource.
     pub fn create_unless(
         &self,
         context: AccessContext<'_>,
@@ -143,8 +143,8 @@ impl PatientRecordStore {
         }
         let (newest, _) = self.version(id, &meta, meta.version)?;
         if meta.version != version {
-            // The caller's version is not the current one. If the next version is current and has the same content,
-            // this is a retry of an update that already succeeded, so return that version.
+            // The caller's version is out of date. The request is a retry if the stored resource is exactly one version
+            // newer and has the same content. In that case, return the stored resource.
             let is_done = Some(meta.version) == version.checked_add(1) && newest.resource.text() == resource.text();
             return if is_done {
                 Ok(newest)
@@ -171,8 +171,8 @@ impl PatientRecordStore {
         meta.map(drop).map_err(|error| map_not_found(error, || NodeError::new(Code::RecordPatient)))
     }
 
-    /// Fails if an earlier attempt of the same request created or matched a patient who was then erased in the last 30
-    /// days. This stops a retry from recreating that patient.
+    /// Stops a retried request from recreating an erased patient. Fails if the patient from the earlier attempt
+    /// (whether created or matched) was erased in the last 30 days.
     fn refuse_repeat_after_erasure(&self, context: AccessContext<'_>, id: ResourceId) -> Result {
         let found = self.rows.get(FOUND, &id.to_bytes())?.and_then(|bytes| ResourceId::from_bytes(&bytes));
         for patient in [id].into_iter().chain(found) {
@@ -228,5 +228,6 @@ fn map_not_found(error: NodeError, replacement: impl FnOnce() -> NodeError) -> N
 
 const FOUND: &str = "record-found";
 
-/// How long a retry of a create request returns the original resource. Other write requests use the same period.
+/// The period during which retrying a create request returns the original resource. Other write requests use the same
+/// period.
 const IDEMPOTENCY_TTL_MS: u64 = 30 * 86_400_000;

@@ -1,7 +1,7 @@
 //! The checks on packs and logistic units that all event kinds share (`docs/events.md` section 4).
 //!
-//! They run in this order: the item's existence, its location, its state, its lot and product, and the capacity in
-//! which the sender acts.
+//! They run in this order: the item's existence, its location, its state, its lot and product, and the sender's
+//! relationship to it (holder, issuer and so on).
 
 use crate::{
     body::{Capacity, EventItems, EventSalt, SiteId},
@@ -176,8 +176,8 @@ impl ExecutionContext<'_, '_> {
         Err(ReadError::Tree(item.path).into())
     }
 
-    /// Checks the item's location, state, lot and product, and the sender's capacity (checks 2 to 5 of `docs/events.md`
-    /// section 4).
+    /// Checks the item's location, state, lot and product, and the sender's relationship to the item. These are checks
+    /// 2 to 5 of `docs/events.md` section 4.
     fn check(
         &mut self,
         mut item: ItemWorkingCopy,
@@ -293,7 +293,7 @@ impl ExecutionContext<'_, '_> {
     }
 }
 
-/// Returns the event kind that puts an item in `state`, or `None` if an undo event cannot reverse that state.
+/// Returns the event kind that puts an item in `state`, or `None` if that state cannot be undone.
 const fn undoable_kind_for(state: State) -> Option<u16> {
     match state {
         State::PartlyDispensed => Some(1001),

@@ -26,7 +26,7 @@ pub enum LeafEffect {
         before: Option<leaf::Member>,
         /// The updated leaf.
         after: leaf::Member,
-        /// The member details whose hash the leaf stores, if the event included them.
+        /// The member's details, if the event included them. The leaf stores only their hash.
         info: Option<MemberInfo>,
     },
     /// A key was registered, revoked or marked as compromised.
@@ -52,7 +52,7 @@ pub enum LeafEffect {
         before: Option<leaf::Product>,
         /// The updated leaf.
         after: leaf::Product,
-        /// The product details whose hash the leaf stores, if the event included them.
+        /// The product's details, if the event included them. The leaf stores only their hash.
         info: Option<ProductInfo>,
     },
     /// An alias (an additional code) was added to a product.
@@ -82,7 +82,8 @@ pub enum LeafEffect {
     },
     /// A unit was created, or an event was appended to its custody chain.
     Unit(UnitEffect),
-    /// The periods that a pack or unit spent outside its temperature range changed.
+    /// The temperature exposure of a pack or unit changed. The exposure lists the periods spent outside the allowed
+    /// range.
     Exposure {
         /// The pack or unit.
         item: ItemId,

@@ -5,7 +5,7 @@ use medproof_core::leaf::ReplayWindow;
 
 const WINDOW: u64 = 256;
 
-/// Marks `number` as used and returns the updated counter.
+/// Marks `number` as used and returns the updated replay window.
 pub(crate) fn mark_used(counter: Option<ReplayWindow>, number: u64) -> Result<ReplayWindow, ExecutionError> {
     let ReplayWindow { highest, used } = counter.unwrap_or(ReplayWindow { highest: 0, used: [0; 32] });
     if number > highest + WINDOW {
@@ -37,7 +37,7 @@ fn set(mut used: [u8; 32], offset: u64) -> [u8; 32] {
     used
 }
 
-/// Returns the bitmap adjusted for a highest used number that has grown by `by`.
+/// Returns the bitmap shifted by `by` positions. This is needed when the highest used number grows by that amount.
 fn shifted(used: [u8; 32], by: u64) -> [u8; 32] {
     (0..WINDOW.saturating_sub(by))
         .filter(|offset| is_set(&used, *offset))

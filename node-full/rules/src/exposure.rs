@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 
 const MS_PER_MINUTE: u64 = 60_000;
 
-/// Merges two exposures. The result keeps the larger of their accepted minutes (the out-of-range time that quality
-/// assurance has approved).
+/// Merges two exposures, keeping the larger `accepted_minutes` value. That value is the out-of-range time that quality
+/// assurance has approved.
 pub(crate) fn merge(
     left: Option<&TemperatureExposure>,
     right: Option<&TemperatureExposure>,
@@ -17,8 +17,9 @@ pub(crate) fn merge(
     from_intervals(accepted, intervals)
 }
 
-/// Returns a unit's exposure after adding a child item. The result keeps the smaller of their accepted minutes, because
-/// an approval for one item does not cover the others. If `is_first`, the unit is empty and takes the child's value.
+/// Returns a unit's exposure after a child item is added. Keeps the smaller `accepted_minutes` value, because an
+/// approval for one item does not cover the others. If `is_first` is true, the unit was empty and takes the child's
+/// value.
 pub(crate) fn with_child(
     unit: Option<&TemperatureExposure>,
     child: Option<&TemperatureExposure>,

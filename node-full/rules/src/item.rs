@@ -70,7 +70,8 @@ pub(crate) struct ItemWorkingCopy {
     pub(crate) custody: CustodyChainHead,
     /// The state table's cell for this item and event.
     pub(crate) cell: StateTransition,
-    /// The dissolved unit that the item's leaf still names as its parent, until the holder next acts on the item.
+    /// The item's parent unit, if that unit has been dissolved. The item's leaf keeps naming it as the parent until the
+    /// holder next acts on the item.
     pub(crate) dissolved_parent: Option<ParentUnit>,
     pub(crate) held: Option<NewHolder>,
     pub(crate) undo: Option<EventSalt>,

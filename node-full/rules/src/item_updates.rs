@@ -28,7 +28,7 @@ impl ExecutionContext<'_, '_> {
         Ok(())
     }
 
-    /// Merges the exposure of the unit that the item is leaving into its own.
+    /// Merges a unit's temperature exposure into the exposure of an item that is leaving the unit.
     pub(crate) fn inherit_exposure(
         &mut self,
         item: &ItemWorkingCopy,

@@ -13,11 +13,12 @@ pub struct EventKindDefinition {
     pub number: EventKind,
     /// Its name, for display in messages and on web pages.
     pub name: &'static str,
-    /// The capacities (holder, issuer and so on) in which each role can send this kind, written as the letters used in
-    /// `docs/events.md`. The roles run from 1 (regulator) to 5 (pharmacy). An empty string means that the role cannot
-    /// send it.
+    /// Who can send this kind: one string per role, from 1 (regulator) to 5 (pharmacy). Each letter is an allowed
+    /// relationship to the items (holder, issuer and so on), as written in `docs/events.md`. An empty string means that
+    /// the role cannot send this kind.
     pub senders: [&'static str; 5],
-    /// The capacities in which a sender can act on the event's items. Empty if the kind has no items.
+    /// The relationships (holder, issuer and so on) that allow a sender to act on the event's items. Empty if the kind
+    /// has no items.
     pub capacities: &'static [Capacity],
     /// Whether its items are packs only.
     pub is_packs_only: bool,
@@ -26,8 +27,7 @@ pub struct EventKindDefinition {
 }
 
 impl EventKindDefinition {
-    /// Returns the letters of the capacities in which `role` can send this kind, or an empty string if it cannot send
-    /// it.
+    /// Returns the entry of `senders` for `role`. It is empty if the role cannot send this kind.
     pub fn senders_of(&self, role: MemberRole) -> &'static str {
         let index = usize::from(role.0).checked_sub(1);
         index.and_then(|index| self.senders.get(index)).copied().unwrap_or("")
@@ -38,7 +38,7 @@ impl EventKindDefinition {
         Self { rules_version, ..self }
     }
 
-    /// Returns true if `role` may act on items in `capacity`.
+    /// Returns true if `role` may act on items as `capacity` (holder, issuer and so on).
     pub fn allows(&self, role: MemberRole, capacity: Capacity) -> bool {
         self.senders_of(role).contains(capacity.letter())
     }

@@ -1,8 +1,7 @@
 //! Mapping of refusals to the alerts of the European Medicines Verification System (EMVS) and the return codes of its
 //! national systems (NMVS). See `docs/events.md` section 9.
 //!
-//! An alert means that a pack is suspected of being falsified, not that this is confirmed. Refused events leave no
-//! trace on the ledger.
+//! An alert means only that a pack is suspected of being falsified. Refused events leave no trace on the ledger.
 
 #[doc(hidden)]
 pub use crate::compat::in_nmvs::*;

@@ -125,7 +125,7 @@ fn check_holds(state: StateCode, prior: Option<PriorState>) {
     assert_eq!(is_held, has_held_state, "{state:?} {prior:?}");
 }
 
-/// Checks that the holders and salts reported in effects open the commitments in the leaves.
+/// Checks that each holder and salt reported in an effect opens the holder commitment in the item's leaf.
 fn check_holders(ledger: &TestLedger) {
     for (name, (member, salt)) in &ledger.index.held {
         let (path, commitment) = match name {

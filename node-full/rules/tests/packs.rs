@@ -111,8 +111,8 @@ fn taken_back_serials_can_be_registered_again() {
     ledger.deliver(HOSPITAL, &["S1"]);
     ledger.check_chains();
 
-    // A registration cannot be cancelled once the pack has another event or its lot is recalled. A pack destroyed in
-    // the normal way does not free its serial.
+    // A registration cannot be cancelled if the pack has a later event or its lot is recalled. Destroying a pack in the
+    // normal way does not free its serial.
     let items = ledger.held(&["S3"]);
     ledger.apply_ok(MANUFACTURER, Act::PutAway(at_site(items)));
     let act = take_back(&ledger, &["S3"]);

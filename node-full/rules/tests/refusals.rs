@@ -78,8 +78,8 @@ fn every_code_is_reached() {
     assert_eq!(missing, Vec::<&&str>::new());
 }
 
-/// Applies the hospital's receive event for pack S1 to a copy of the ledger, after `change` has modified the event's
-/// head.
+/// Builds an event in which the hospital receives pack S1. Lets `change` modify the event's header, then applies the
+/// event to a copy of the ledger.
 fn with_head(ledger: &mut TestLedger, change: impl FnOnce(&mut EventHeader)) -> Result<AppliedEvent, Refusal> {
     let act = receive(ledger.held(&["S1"]));
     let mut head = ledger.head(HOSPITAL, 4, &act);

@@ -66,8 +66,8 @@ fn permitted_senders_match_spec() {
     assert_eq!(seen.len(), KINDS.len());
 }
 
-/// Compares the cells of the tables in `section` with the results of `cell`, and returns how many it compared. Skips
-/// headings for which `columns` returns `None`.
+/// Compares each table cell in `section` with the value that `cell` returns for it. Skips a column if `columns` returns
+/// `None` for its heading. Returns the number of cells compared.
 fn compare(
     section: &str,
     columns: &dyn Fn(&str) -> Option<ItemColumn>,

@@ -33,7 +33,7 @@ const PLACE_SALT: EventSalt = EventSalt([1; 32]);
 const CASE: u64 = 1;
 const PALLET: u64 = 2;
 
-/// The outcome of an event: either the one that a table cell specifies, or the one observed.
+/// The expected or observed outcome of an event. The expected outcome comes from a table cell.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum TransitionOutcome {
     Becomes(State),
@@ -163,7 +163,7 @@ impl TestTarget<'_> {
     }
 }
 
-/// Builds the action that tests `target.column` on the target item. Returns the role to send it in, and the action.
+/// Builds the action that tests `target.column` on the target item. Returns the sender's role and the action.
 fn event(ledger: &TestLedger, target: &TestTarget<'_>, state: State) -> (u8, Act) {
     let items = target.items();
     let reason = PackHoldReason::NotStated;
@@ -458,8 +458,8 @@ fn product_transitions_match_the_table() {
     assert_eq!(seen_codes, state_codes("product"));
 }
 
-/// Tests the table in `docs/events.md` section 6.5. For each event kind, the pack is first put in a state that allows
-/// it, so that only the lot or product can cause a refusal.
+/// Tests the table in `docs/events.md` section 6.5. The pack is first put in a state that allows the event kind under
+/// test, so only the lot or product can cause a refusal.
 #[test]
 fn lot_and_product_state_block_forward_movement() {
     let stock = stock();

@@ -94,8 +94,8 @@ fn packs_of_a_dissolved_case_settle_with_the_holder_on_first_use() {
     assert!(matches!(pack_leaf.place, PackLocation::Holder(_)));
     assert_eq!(pack_leaf.state, State::Dispensed.into());
     assert_eq!(ledger.unit(cases[1]), before, "a dissolved generation never changes again");
-    // An event that detaches a pack from a dissolved unit and repacks it adds two custody steps: one for the old unit
-    // and one for the new.
+    // This event detaches a pack from a dissolved unit and repacks it. It therefore adds two custody steps: one for the
+    // old unit and one for the new.
     let items = ledger.held(&["B2"]);
     pack_into(&mut ledger, HOSPITAL, unit(2, 2), items);
     let steps = ledger.index.chains.get(&ItemId::Pack(pack(1, "B2"))).expect("a chain");
@@ -304,8 +304,7 @@ fn exceeding_the_limit_by_a_millisecond_quarantines_until_released() {
     assert_eq!(ledger.unit(pallet).state, State::Active.into());
     let accepted = exposure(&ledger, &ItemId::Unit(pallet)).map(|exposure| exposure.accepted_minutes());
     assert_eq!(accepted, Some(601 + 60));
-    // A later temperature reading within the allowance does not quarantine the pallet again, but one that exceeds the
-    // allowance does.
+    // A later temperature reading quarantines the pallet again only if it exceeds the allowance.
     let act = read(&ledger, warm(20, 1));
     ledger.apply_ok(HOSPITAL, act);
     assert_eq!(ledger.unit(pallet).state, State::Active.into());
@@ -384,7 +383,7 @@ fn receiving_or_returning_an_item_prevents_undo() {
     ledger.apply_ok(HOSPITAL, act);
     let undo = Act::Undo(Undo { undone: number::DISPENSE_PARTLY, site: SITE, items: ledger.undoable(&["S1"]) });
     ledger.clone().apply_ok(HOSPITAL, undo.clone());
-    // The undo salt of a partial dispense cannot be used to report the rest of the pack as stolen.
+    // After a partial dispense, its undo salt cannot be used to report the rest of the pack as stolen.
     let by_place = ledger.undoable(&["S1"]);
     assert_eq!(ledger.refusal_code(HOSPITAL, Act::Stolen(at_site(by_place))), "rules.undo.place");
     let items = ledger.held(&["S1"]);

@@ -133,7 +133,7 @@ impl Services {
         }
     }
 
-    /// Sends the commitments to patients' records that are due at `now` to the ledger.
+    /// Sends the patient record commitments that are due at `now` to the ledger.
     pub async fn commit_records(&self, now: UnixMillis) -> Result {
         commitments::commit(&self.node, &self.records, now).await
     }

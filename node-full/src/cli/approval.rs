@@ -55,7 +55,7 @@ pub(crate) enum ApprovalCommand {
 /// The option to request approval instead of making a change directly.
 #[derive(Debug, Args)]
 pub(crate) struct ApprovalArgs {
-    /// Write a request for the validators' approval to this file instead of making the change.
+    /// Save an approval request in this file instead of making the change.
     #[arg(long = "for-approval", value_name = "FILE")]
     file: Option<PathBuf>,
 }

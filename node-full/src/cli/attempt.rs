@@ -1,4 +1,4 @@
-//! Makes it safe to rerun a command that got no final response: it takes effect only once.
+//! Makes it safe to rerun a command that got no final response. The command takes effect only once.
 //!
 //! Idempotency keys are derived from a random seed. The seed is saved in the data folder's `unfinished/` before the
 //! first request, and deleted after the last response. A leftover seed is discarded after an hour, or when a different

@@ -44,12 +44,12 @@ pub(crate) struct QueryCommand {
 /// Save the proof for a scan or an EPCIS event.
 #[derive(Debug, Args)]
 pub(crate) struct ProveCommand {
-    /// The code, as a scanner reads it or as printed on the pack; with `--event` the event's identifier.
+    /// The code, as a scanner reads it or as printed on the pack. With `--event`, give the event's ID instead.
     scan: String,
     /// Prove that a captured EPCIS event is on the ledger; the file also holds the event.
     #[arg(long)]
     event: bool,
-    /// The member that captured it; defaults to the node's own.
+    /// The member that captured the event; defaults to the node's own.
     #[arg(long, requires = "event")]
     member: Option<u32>,
     /// The file to write.
@@ -121,8 +121,8 @@ impl QueryCommand {
         let code = settled.code.as_deref().unwrap_or(&self.scan);
         if let Some(waiting) = waiting {
             settled.verdict.reasons.insert(0, waiting.as_str());
-            // A queued event makes the verdict "do not use". The exception is a queued dispensing checked by the pack's
-            // holder, who expects the pack to have been dispensed.
+            // A queued event makes the verdict "do not use". The exception is when the event is a dispensing and the
+            // verdict is for the pack's holder, who expects the pack to have been dispensed.
             if !matches!((self.purpose, waiting), (VerdictAudience::Holder, Code::NodeOutboxWaiting)) {
                 settled.verdict.overall = "do-not-use";
             }

@@ -1,4 +1,4 @@
-//! `medproof demo`: generates a year of a region's activity on a new chain and serves it.
+//! `medproof demo`: simulates one year of activity in a region on a new chain, then serves that chain.
 
 use super::{
     CommandContext, lan,
@@ -35,7 +35,7 @@ use std::{
     sync::Arc,
 };
 
-/// Generate a year of a region's activity on a new chain, and run it.
+/// Simulate one year of activity in a region on a new chain, then run that chain.
 #[derive(Debug, Args)]
 pub(crate) struct DemoCommand {
     /// The number of lots, with 1,000 packs each.

@@ -126,8 +126,7 @@ fn ledger(data: &DataFolder) -> error::Result {
     }
 }
 
-/// Checks that the validator key is allowed to sign, according to the ledger and the record of what it has signed
-/// before.
+/// Checks that the validator key is allowed to sign, based on the ledger and the key's signing record.
 pub(super) fn signing(data: &DataFolder) -> error::Result {
     let store = Store::open(&data.store(), &store_key(data)?, &StoreOptions::default())?;
     let standing = chain::chain_status(&store.view())?;

@@ -12,7 +12,7 @@ use medproof_server::medicines::service::export;
 use serde_json::json;
 use std::path::PathBuf;
 
-/// Save a list for spreadsheets: medicines, lots or the stock.
+/// Export medicines, lots or stock as a spreadsheet.
 #[derive(Debug, Args)]
 pub(crate) struct ExportCommand {
     /// The list to export.

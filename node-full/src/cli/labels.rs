@@ -71,7 +71,8 @@ impl<'a> DisplayNameResolver<'a> {
         lot.map_or_else(|| product.clone(), label)
     }
 
-    /// Returns the label of the member that runs a validator. The ledger does not record this; the node's files do.
+    /// Returns the label of the member that runs a validator. That member is looked up in the node's files, because the
+    /// ledger does not record who runs a validator.
     pub(super) fn validator_owner(&self, key: &str) -> String {
         let data = &self.context.folder;
         let is_own = validator_key(data).is_ok_and(|own| to_hex(&public_key(&own.key).0) == key);

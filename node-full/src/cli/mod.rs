@@ -105,7 +105,7 @@ enum Command {
     /// Show every node of the chain and any problems.
     Status,
     Testnet(testnet::TestnetArgs),
-    /// Generate a year of a region's activity on a new chain, and run it.
+    /// Simulate one year of activity in a region on a new chain, then run that chain.
     Demo(demo::DemoCommand),
     /// Run a scenario on its own node, with a proof at each step.
     #[command(subcommand)]
@@ -131,7 +131,7 @@ enum Command {
     /// Manage the chain's members.
     #[command(subcommand)]
     Member(member::MemberCommand),
-    /// The steps of a trade, from the order to the discrepancy report.
+    /// Record and list trade steps, from the order to the discrepancy report.
     #[command(subcommand)]
     Order(trade::OrderCommand),
     /// Compare a delivery with what was sent.

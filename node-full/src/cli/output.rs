@@ -233,7 +233,7 @@ pub(crate) fn item_lines(answer: &Value) -> Vec<String> {
     lines
 }
 
-/// Adds each refused item's scan to the response for a list of `scans`, so that messages can name it.
+/// Adds the matching scan from `scans` to each refused item in `response`, so that error messages can show the scan.
 pub(crate) fn with_scans(response: Result<Value>, scans: &[String]) -> Result<Value> {
     let annotate = |mut response: Value| {
         let items = response.get_mut("items").and_then(Value::as_array_mut).into_iter().flatten();
@@ -263,7 +263,7 @@ fn scan_of(problem: &Value) -> Option<String> {
     Some(problem.get("scan")?.as_str()?.replace('\u{1d}', " "))
 }
 
-/// The key under which an error stores the path of the input file that caused it.
+/// The key for the input file's path in an error's values.
 pub(crate) const INPUT_FILE: &str = "input_file";
 
 /// Maximum number of refused items in text output; JSON output has all of them.

@@ -103,7 +103,7 @@ pub(crate) enum PackCommand {
         /// Reverse this dispensing, as listed by `pack dispensings`, and update the patient's record.
         #[arg(long, value_name = "ID", conflicts_with = "kind")]
         dispensing: Option<String>,
-        /// Number of units that the patient returns; without it, the whole dispensing was a mistake.
+        /// Number of units that the patient returns; if omitted, the whole dispensing is undone as a mistake.
         #[arg(long, requires = "dispensing")]
         amount: Option<NonZeroU16>,
         #[command(flatten)]

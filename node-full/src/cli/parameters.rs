@@ -23,7 +23,7 @@ pub(crate) enum ParametersCommand {
 /// New parameter values.
 #[derive(Debug, Args)]
 pub(crate) struct ChangeParametersArgs {
-    /// Seconds without events after which the node makes an empty block, 1 to 3,600.
+    /// The idle time before the node makes an empty block, in seconds (1 to 3,600).
     #[arg(long)]
     heartbeat_seconds: Option<u32>,
     /// The number of days during which a dispensing can be undone, at most 30.

@@ -55,7 +55,7 @@ pub(crate) enum PatientCommand {
     },
     /// Save chosen fields of a record in one file, and their proof in another.
     Disclose(DiscloseArgs),
-    /// Let a patient open their records: prints an address and a code that work once, for 15 minutes.
+    /// Give a patient access to their records. Prints a URL and a one-time code that are valid for 15 minutes.
     Invite {
         /// The patient.
         patient: String,
@@ -124,7 +124,7 @@ pub(crate) struct FindPatientArgs {
 pub(crate) struct DiscloseArgs {
     /// The record, as listed by `show`.
     record: String,
-    /// Elements, such as `status` or `whenHandedOver`, with everything inside them.
+    /// The FHIR elements to disclose, such as `status` or `whenHandedOver`; nested elements are included.
     #[arg(required = true)]
     fields: Vec<String>,
     /// The file to write.

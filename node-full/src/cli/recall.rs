@@ -137,8 +137,8 @@ impl RecallTargetArgs {
     }
 }
 
-/// Returns two keys of translated phrases: the action's success message, and its confirmation question if the action is
-/// hard to reverse.
+/// Returns the phrase keys for an action's success message and confirmation question. Only actions that are hard to
+/// reverse have a question.
 const fn phrase_keys(measure: RestrictionAction) -> (&'static str, Option<&'static str>) {
     match measure {
         RestrictionAction::Recall => ("done.recall", Some("ask.recall")),

@@ -211,7 +211,7 @@ impl StopSignals {
     }
 }
 
-/// Records the newest header in a file outside the store after each block, so that a rollback of the store can be
+/// Saves the newest header after each block. The file is outside the store, so that a rollback of the store can be
 /// detected.
 async fn save_mark_on_each_block(node: Arc<Node>) {
     let mut tip = node.ledger().tip();
@@ -253,8 +253,7 @@ pub(super) fn init_logging(context: &CommandContext, config: &Config) {
     }
 }
 
-/// Rewrites each log filter directive for the legacy target `medproof_node` so that it applies to all of the node's
-/// crates.
+/// Expands the legacy target `medproof_node` in a log filter into one directive for each of the node's crates.
 fn expand_legacy_targets(filter: &str) -> String {
     let expand = |directive: &str| {
         if !directive.starts_with("medproof_node") {

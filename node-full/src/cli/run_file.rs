@@ -21,7 +21,8 @@ pub(crate) struct RunningNodeInfo {
     pub(crate) pid: u32,
     /// The chain id, hexadecimal.
     pub(crate) chain_id: String,
-    /// The key that the node votes with while it is in the validator set, hexadecimal; `None` for a follower.
+    /// The node's validator key, in hexadecimal; `None` for a follower. The node votes with this key while it is in the
+    /// validator set.
     #[serde(default)]
     pub(crate) votes_with: Option<String>,
 }

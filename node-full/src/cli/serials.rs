@@ -64,7 +64,8 @@ impl CodeInputArgs {
     }
 }
 
-/// Adds the identifier `(00)` to each bare SSCC, which is the form that `--sscc` takes. No valid scan is 18 digits long.
+/// Prefixes each bare SSCC with the identifier `(00)`. A bare SSCC has 18 digits, as in the `--sscc` option. It cannot
+/// be confused with a scan, because no valid scan is 18 digits long.
 pub(super) fn prefix_ssccs(codes: Vec<String>) -> Vec<String> {
     let is_sscc = |code: &str| code.len() == 18 && check_mod10(code).is_ok();
     codes.into_iter().map(|code| if is_sscc(&code) { format!("(00){code}") } else { code }).collect()

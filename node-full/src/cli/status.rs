@@ -29,8 +29,8 @@ pub(super) fn network(context: &CommandContext) -> Result<NetworkHealth> {
     }
 }
 
-/// Extracts the network health from the error response of a node that is not ready. If it lists no findings, the error
-/// itself is added as one.
+/// Extracts the network health from the error that a node returns when it is not ready. If the health report has no
+/// findings, adds the error itself as a finding.
 fn health_from_error(problem: Value) -> Result<NetworkHealth> {
     let Some(network) = problem.get("network") else { return Err(CommandError::Refused(problem)) };
     let mut network: NetworkHealth = typed(network)?;

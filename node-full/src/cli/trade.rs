@@ -16,7 +16,7 @@ use medproof_server::trade::types::{
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
-/// The steps of a trade, from the order to the discrepancy report.
+/// Record and list trade steps, from the order to the discrepancy report.
 #[derive(Debug, Subcommand)]
 pub(crate) enum OrderCommand {
     /// List the member's trade steps, newest first.

@@ -24,7 +24,7 @@ pub(crate) enum ValidatorCommand {
     List,
     /// Show this node's validator key and peer address.
     Own,
-    /// Replace this node's validator key if it must not be used for signing again; stop the node first.
+    /// Replace this node's validator key when the old key can no longer sign safely; stop the node first.
     New(ConfirmationArgs),
     /// Ask the validators to approve adding or removing validators.
     Change(ValidatorChangeArgs),

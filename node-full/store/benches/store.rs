@@ -91,8 +91,8 @@ impl StoreBenchmark {
             let stager = scope.spawn(move || {
                 let (mut time, mut view, mut below): (f64, StoreView, Option<StagedChanges>) = (0.0, first, None);
                 for (number, batch) in batches.into_iter().enumerate() {
-                    // Wait until the block before the previous one is committed. The previous block may still be
-                    // committing while this one is staged.
+                    // Wait for the commit from two blocks ago to finish. The previous block may still be committing
+                    // while this one is staged.
                     if number >= 2 {
                         view = views.recv().unwrap();
                     }

@@ -60,15 +60,15 @@ pub enum StoreError {
     RolledBack {
         /// The newest header recorded outside the store.
         newest: HeaderRef,
-        /// The store's header at the height of `newest`, or its latest header if it has none at that height.
+        /// The store's header at the same height as `newest`. If the store has no header at that height, this is its
+        /// latest header.
         found: Option<HeaderRef>,
     },
     /// The block is not a valid successor of the store's newest header.
     Block(BlockError),
     /// A backup's manifest is missing, invalid or does not match the backup file.
     Manifest,
-    /// The remote server that holds the data is unavailable. The value is the name of that server's section in the
-    /// configuration.
+    /// The remote server that holds the data is unavailable. The value names the server's configuration section.
     Away(&'static str),
     /// An I/O operation failed.
     Io {

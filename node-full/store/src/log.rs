@@ -54,7 +54,7 @@ impl LogTail {
 
     /// Returns the log's root hash.
     pub fn root(&self) -> LogHash {
-        // The hashes of the partial tiles, from the lowest level up, are the log's right edge.
+        // The partial tiles form the right edge of the log. Combine their hashes from the lowest level up.
         let levels = self.partial.iter().map(|hashes| subtree_roots(hashes));
         let edge = levels.flat_map(|roots| roots.into_iter().rev());
         edge.reduce(|right, left| LogHash::node(&left, &right)).unwrap_or_else(LogHash::empty_root)

@@ -10,7 +10,7 @@ use std::sync::Arc;
 pub struct RemoteSources {
     /// The server that holds some of the caller's own tables.
     pub rows: Option<Arc<dyn RemoteRowReader>>,
-    /// The server that holds events moved out of the file.
+    /// The server that holds the events that were moved out of the store file.
     pub events: Option<Arc<dyn RemoteEventReader>>,
 }
 

@@ -142,7 +142,8 @@ impl Store {
         tree::stage(view, changes)
     }
 
-    /// Like [`stage`](Self::stage), but on top of the uncommitted blocks in `below`, oldest first.
+    /// Like [`stage`](Self::stage), but applies the changes on top of uncommitted blocks. `below` lists those blocks,
+    /// oldest first.
     pub fn stage_on(
         &self,
         view: &StoreView,

@@ -51,10 +51,10 @@ pub(crate) const BUILT_IN: [BytesTable<'_>; 11] =
 /// The `meta` key for the state tree's root hash and leaf count.
 pub(crate) const META_ROOT: &[u8] = b"root";
 
-/// The `meta` key for the log index before which events may have been moved to a remote server.
+/// The `meta` key that stores a log index. Events before that index may have been moved to a remote server.
 pub(crate) const META_MOVED: &[u8] = b"moved";
 
-/// Returns the name under which the storage engine keeps the application-defined table `name`.
+/// Returns the storage engine's name for the application-defined table `name`.
 pub(crate) fn row_table(name: &str) -> String {
     format!("{ROW_PREFIX}{name}")
 }

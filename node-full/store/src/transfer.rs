@@ -17,8 +17,8 @@ use medproof_core::{
 };
 use redb::TableHandle;
 
-/// Converts a table name from [`StoreView::export`] to the name that the application gave the table. Returns `None` for
-/// built-in tables.
+/// Returns the application's own name for an exported table (see [`StoreView::export`]). Returns `None` for built-in
+/// tables.
 pub fn named_table(table: &str) -> Option<&str> {
     table.strip_prefix(ROW_PREFIX)
 }
@@ -75,7 +75,7 @@ impl Store {
         })
     }
 
-    /// Copies from another store every application-defined table whose name `wants` accepts.
+    /// Copies application-defined tables from another store. A table is copied if `wants` returns true for its name.
     pub fn copy_rows(&self, from: &StoreView, wants: impl Fn(&str) -> bool) -> Result<(), StoreError> {
         for table in from.source().table_names()?.iter().filter(|table| named_table(table).is_some_and(&wants)) {
             self.copy_table(from.source(), table, &mut || {})?;

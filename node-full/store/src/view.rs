@@ -314,8 +314,8 @@ impl StoreView {
         Ok(event.map(|event| event.value().to_vec()))
     }
 
-    /// Returns the log index below which events might have been moved to a remote server. All events from this index on
-    /// are in the local file.
+    /// Returns the log index from which all events are in the local file. Earlier events might have been moved to a
+    /// remote server.
     pub fn moved_before(&self) -> LeafIndex {
         self.0.moved_before
     }
@@ -394,7 +394,7 @@ impl StoreView {
         Ok(value.map(|value| value.value().to_vec()))
     }
 
-    /// Returns all rows of an application-defined table whose keys start with `prefix`, in ascending order.
+    /// Reads an application-defined table and returns all rows whose keys start with `prefix`, in ascending order.
     pub fn rows_under(&self, table: &str, prefix: &[u8]) -> Result<Vec<KeyValue>, StoreError> {
         match self.remote_for(table) {
             Some(remote) => remote.under(self, table, prefix),

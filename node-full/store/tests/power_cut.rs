@@ -32,7 +32,7 @@ enum DiskOperation {
 }
 
 impl DiskOperation {
-    /// Applies the operation, cutting a write short after `torn_at` bytes.
+    /// Applies the operation. A write is truncated to `torn_at` bytes.
     fn apply(&self, bytes: &mut Vec<u8>, torn_at: usize) {
         match self {
             Self::SetLen(len) => bytes.resize(*len as usize, 0),

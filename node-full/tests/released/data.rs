@@ -95,7 +95,8 @@ impl ReleaseFixture {
         fixture
     }
 
-    /// Configures free ports and immediate record commitments. Other settings stay as the release wrote them.
+    /// Configures the node to use free ports and to commit records to the ledger immediately. Other settings stay as
+    /// the release wrote them.
     fn adjust_config(&self) {
         let config = self.data().join("config.toml");
         let text = fs::read_to_string(&config).expect("read");

@@ -19,8 +19,8 @@ impl InterfaceSummary {
         self.requirements.entry(offer.to_owned()).or_default().insert(demand.into());
     }
 
-    /// Adds the value at `path` that can be any one of `variants`. A feature is added if any variant has it. A
-    /// requirement on a feature is added only if every variant with that feature has the requirement.
+    /// Adds the value at `path`, which can be any one of `variants`. A feature is added if any variant has it. A
+    /// requirement is added only if it applies in every variant that has the feature.
     pub(super) fn add_any(&mut self, path: &str, variants: Vec<Self>) {
         let demanded: BTreeSet<&String> = variants.iter().flat_map(|variant| variant.requirements.keys()).collect();
         for offer in demanded {

@@ -8,7 +8,7 @@ use std::{collections::BTreeSet, slice};
 
 const METHODS: [&str; 7] = ["get", "post", "put", "patch", "delete", "head", "options"];
 
-/// Mistakes in a released OpenAPI document whose correction is not a breaking change. The patient token route was
+/// Known mistakes in a released OpenAPI document. Correcting them is not a breaking change. The patient token route was
 /// documented as taking a list, but it has always taken an object.
 const CORRECTED: [&str; 1] = ["POST /v1/my/token takes application/json"];
 
@@ -152,8 +152,8 @@ impl InterfaceExtractor<'_> {
         }
     }
 
-    /// Returns the roles or purposes that the operation's `name` property permits. An empty or missing list permits
-    /// every value that this property has anywhere in the OpenAPI document.
+    /// Returns the roles or purposes that the operation lists in its property `name`. An empty or missing list permits
+    /// everyone, so in that case the values from all operations are returned.
     fn callers(&self, operation: &Value, name: &str) -> BTreeSet<String> {
         let listed = |operation: &Value| items(&operation[name]).map(text).collect::<BTreeSet<_>>();
         let own = listed(operation);

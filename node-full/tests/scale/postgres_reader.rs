@@ -1,5 +1,5 @@
-//! Gives the same blocks to a node that reads its index from PostgreSQL and to a node with a local index. Both nodes
-//! must return the same responses.
+//! Gives the same blocks to two nodes. One reads its index from PostgreSQL, and the other has a local index. Both must
+//! return the same responses.
 
 use super::{
     PAGE, code_block, expected, move_partition,
@@ -88,8 +88,7 @@ impl ThreeNodeFixture {
         }
     }
 
-    /// Sends every `/v1` query that is served from the ledger to both nodes, and asserts that their responses are
-    /// equal.
+    /// Sends both nodes every `/v1` query that reads the ledger, and asserts that their responses are equal.
     async fn compare(&self) -> usize {
         let mut requests = Vec::new();
         for path in ENDPOINTS

@@ -31,8 +31,8 @@ impl ServerProcess {
         Self { child: command.spawn().unwrap(), command, log }
     }
 
-    /// Waits until `is_ready` returns true, and restarts the process whenever it exits. A start can fail because a
-    /// killed predecessor has not released its resources yet.
+    /// Waits until `is_ready` returns true, and restarts the process whenever it exits. Starting can fail if the
+    /// previous process was killed and has not released its resources yet.
     pub(crate) fn run_until(&mut self, is_ready: impl Fn() -> bool) {
         let start = Instant::now();
         loop {

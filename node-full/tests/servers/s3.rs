@@ -37,7 +37,8 @@ impl S3Server {
         self.server.run_until(|| TcpStream::connect(("127.0.0.1", self.port)).is_ok());
     }
 
-    /// Returns the local directory where the server stores the objects of a node configured with [`Self::settings`].
+    /// Returns the local directory where the server stores a node's objects. The node must be configured with
+    /// [`Self::settings`].
     pub(crate) fn files(&self) -> PathBuf {
         self.dir.path().join("buckets/medproof/region")
     }

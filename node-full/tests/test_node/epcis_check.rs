@@ -52,7 +52,7 @@ struct ResponseSchema {
     ignored_errors: BTreeSet<String>,
 }
 
-/// Panics if a response neither matches the standard nor is a documented deviation.
+/// Asserts that a response matches the standard or is a documented deviation.
 pub(crate) fn assert_conforms(method: &str, uri: &str, status: StatusCode, headers: &HeaderMap, body: &[u8]) {
     let Some((label, errors)) = compare(method, uri, status, headers, body) else { return };
     assert!(

@@ -54,8 +54,8 @@ impl TestResponse {
 
     pub(crate) fn code(&self) -> String {
         let body: Option<Value> = serde_json::from_slice(&self.body).ok();
-        // The error code is normally in `type`. Under `/epcis` it is in `code`, because the EPCIS standard defines
-        // `type`. FHIR responses carry it in an `OperationOutcome`.
+        // The error code is normally in the field `type`. Responses under `/epcis` use `code` instead, because the
+        // EPCIS standard defines its own values for `type`. FHIR responses put the error code in an `OperationOutcome`.
         let coded = |body: &Value| body.pointer("/issue/0/details/coding/0/code").cloned();
         let text = |body: Value| {
             let code = coded(&body).or_else(|| body.get("code").or_else(|| body.get("type")).cloned())?;

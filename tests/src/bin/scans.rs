@@ -36,8 +36,8 @@ fn main() -> ExitCode {
     if wrong == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Prints a summary of one client's results, and each result that differs from the expected one or from the Rust
-/// client's. Returns the count of such results.
+/// Prints a summary of one client's results and lists the mismatches. A result is a mismatch if it differs from the
+/// table or from the Rust client's result. Returns the number of mismatches.
 fn compare(name: &str, cases: &[ScanCase], answers: &[ScanOutcome], expected: &[ScanOutcome]) -> usize {
     assert_eq!(answers.len(), cases.len(), "{name}");
     let count = |is_kind: fn(&ScanOutcome) -> bool| answers.iter().filter(|answer| is_kind(answer)).count();

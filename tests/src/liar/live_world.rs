@@ -3,12 +3,12 @@
 use super::LyingNodeChains;
 use std::sync::Arc;
 
-/// The time without requests after which a new block can be produced, in ms. It is longer than a test client's request
-/// timeout.
+/// The minimum pause between requests, in ms, that allows a new block to be produced. It is longer than a test client's
+/// request timeout.
 const PAUSE_MS: u64 = 2_000;
 
-/// The block age at which a new block is produced even if requests keep arriving, in ms. A minute later, clients would
-/// consider the block stale.
+/// The maximum age of the newest block, in ms. At this age, a new block is produced even if requests keep arriving. A
+/// minute later, clients would consider the old block stale.
 const MAX_BLOCK_AGE_MS: u64 = 240_000;
 
 /// A [`LyingNodeChains`] that produces new blocks during pauses between client requests.

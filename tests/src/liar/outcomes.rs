@@ -57,7 +57,8 @@ impl VerdictCase {
     }
 }
 
-/// An ambiguous or hand-typed scan, and its expected verdict after a proof from the honest node has resolved it.
+/// An ambiguous or hand-typed scan with its expected verdict. The client resolves the scan using a proof from the
+/// honest node.
 #[derive(Clone, Copy, Debug)]
 pub struct AmbiguousScan {
     pub name: &'static str,
@@ -66,7 +67,7 @@ pub struct AmbiguousScan {
     pub overall: &'static str,
     /// The last reason code in the expected verdict.
     pub reason: &'static str,
-    /// The serial in the interpretation of the scan that the client should choose, if any.
+    /// The serial that the client should settle on, or `None` if it should not choose one.
     pub serial: Option<&'static str>,
 }
 
@@ -131,8 +132,9 @@ pub const CACHED_PROOF_CASES: [(&[NodeBehaviour], &str); 23] = [
     (&[NodeBehaviour::Error, NodeBehaviour::Honest], "ok"),
 ];
 
-/// The expected verdicts for a recalled pack, as (behaviour, verdict with only that node, verdict with an honest node
-/// as well). `None` means that there is no verdict, because the node sent no proof at all.
+/// The expected verdicts for a recalled pack. Each entry has a node behaviour, the verdict if the client asks only that
+/// node, and the verdict if it also asks an honest node. `None` means that there is no verdict, because the node sent
+/// no proof at all.
 pub const EXPECTED_VERDICTS: [(NodeBehaviour, Option<&str>, &str); NodeBehaviour::ALL.len()] = [
     (NodeBehaviour::Honest, Some("do-not-use"), "do-not-use"),
     (NodeBehaviour::Tampered, Some("cannot-tell"), "do-not-use"),

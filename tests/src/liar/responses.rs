@@ -173,7 +173,8 @@ impl ScriptedNode<'_> {
         Some(MockResponse::of("bundle", bundle.to_bytes()))
     }
 
-    /// Builds a seller bundle: the proof and the details of the member organisation that claims `domain`.
+    /// Builds a seller bundle for the member organisation that claims `domain`. The bundle holds the member's details
+    /// and their proof.
     fn seller(&self, domain: String) -> Option<MockResponse> {
         let is_lie = matches!(self.behaviour, NodeBehaviour::Impostor | NodeBehaviour::Renamed);
         let known = SELLERS.iter().find(|seller| is_lie || seller.domains.contains(&domain.as_str()))?;

@@ -23,7 +23,7 @@ pub struct ChainSnapshot {
     pub block: CertifiedHeader,
 }
 
-/// The honest chain and the outdated, foreign, forked and tampered chains that the lying node serves.
+/// All chains that the lying node serves: the honest chain, and the outdated, foreign, forked and tampered ones.
 #[derive(Clone, Debug)]
 pub struct LyingNodeChains {
     /// The client's trust anchor, three days old.
@@ -89,7 +89,7 @@ impl WebShopMember {
 /// The number of filler packs, chosen so that a bucket of all packs is too large.
 const FILLER_PACKS: usize = 2_000;
 
-/// The block age at which another block is produced, in ms.
+/// The interval between blocks, in ms.
 const HEARTBEAT_MS: u64 = 20_000;
 
 const DAY_MS: u64 = 86_400_000;

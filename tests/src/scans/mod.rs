@@ -1,5 +1,5 @@
-//! A table of scans from public bug reports about pharmacy and hospital software, with the correct parse result of
-//! each. Also has a driver for each client implementation.
+//! A table of scans with their correct parse results, and a driver for each client implementation. The scans come from
+//! public bug reports about pharmacy and hospital software.
 
 pub mod clients;
 pub mod node;

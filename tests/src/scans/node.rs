@@ -102,8 +102,8 @@ impl Drop for NodeProcess {
 const CONFIG: &str =
     "[api]\nlisten = \"127.0.0.1:0\"\n[api.limits]\nexact = 10000\n[consensus]\nlisten = \"127.0.0.1:0\"\n";
 
-/// Builds a manufacturer's CSV list of the packs that `cases` expect, limited to product codes of the given scheme. If
-/// a scan should stay ambiguous, lists a pack for each of its interpretations.
+/// Builds a manufacturer's CSV list of the packs that `cases` expect. Includes only product codes of the given scheme.
+/// If a scan should stay ambiguous, the list has a pack for each interpretation.
 fn list_of(cases: &[ScanCase], scheme: &str, heading: &str) -> String {
     let (mut expiries, mut rows) = (BTreeMap::new(), BTreeSet::new());
     for case in cases {

@@ -185,8 +185,8 @@ impl GenerateFromSeed for LogProof {
     }
 }
 
-/// Builds a random tree and returns it with paths to query. Some paths are in the tree, and others are absent but close
-/// to a path that is.
+/// Builds a random tree and returns it with paths to query. Some of these paths are in the tree. The others are absent,
+/// but lie close to an existing path.
 fn tree(rng: &mut Rng) -> (InMemoryTree, Vec<Path>) {
     let mut tree = InMemoryTree::new();
     let leaves = rng.list(0, 40, |rng| (Path::seeded(rng), rng.one_of(&[1, 2, 30])));

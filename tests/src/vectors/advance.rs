@@ -15,8 +15,8 @@ use medproof_core::{
 };
 use serde_json::{Value, json};
 
-/// A chain that passes through three validator sets, with the anchor, blocks and validator set changes that the update
-/// vectors use.
+/// The test chain for the update vectors, with its anchor, blocks and validator set changes. It has three successive
+/// validator sets.
 struct UpdateFixture {
     ledger: Ledger,
     anchor: Vec<u8>,
@@ -153,7 +153,7 @@ pub(super) fn cases() -> Vec<Value> {
         update.header = newer.clone();
     });
     add("newer-header", &[&newer], now, &["trust.newer-client.header"]);
-    // A rejected update changes nothing in the client, except that it remembers the certified header.
+    // If an update is rejected, the client remembers its certified header but changes nothing else.
     let broken =
         |update: &Update| Update { certificate: c.certify(&update.header, &[0]), consistency: None, ..update.clone() };
     let short = "trust.certificate.power-short";

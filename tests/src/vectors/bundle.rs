@@ -29,7 +29,7 @@ struct CustodyLedgerFixture {
     chains: Vec<(Path, CustodyChain)>,
 }
 
-/// A ledger with one pack for each way in which a pack can move through units, and the block that seals this state.
+/// A ledger and its newest block. Each pack in the ledger shows a different way of moving through logistic units.
 struct BundleFixture {
     custody: CustodyLedgerFixture,
     block: CertifiedHeader,
@@ -306,7 +306,7 @@ impl CustodyLedgerFixture {
         }
     }
 
-    /// Records an event of `pack` that also takes the pack out of the dissolved `unit`.
+    /// Records an event for `pack`. The event also takes the pack out of the dissolved `unit`.
     fn leave_dissolved_unit(&mut self, unit: Path, pack: Path, kind: u16, days: u32) {
         let head = self.chain(&unit).replay();
         self.append(pack, CustodyStep::Unit(unit, head, entry(kind, days)));

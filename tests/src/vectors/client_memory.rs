@@ -250,8 +250,8 @@ fn forks(chain: &ClientStateFixture) -> Vec<Value> {
     ]
 }
 
-/// Returns a copy of the saved state `memory` with an empty list of certified headers. That list must hold only
-/// `block`.
+/// Returns a copy of the saved state `memory` with an empty list of certified headers. In `memory`, `block` must be the
+/// only entry of that list.
 fn without_certified(memory: &[u8], block: &CertifiedHeader) -> Vec<u8> {
     use medproof_core::encoding::WireFormat;
     let entry = [block.header.to_wire(), block.certificate.to_wire()].concat();
@@ -259,7 +259,7 @@ fn without_certified(memory: &[u8], block: &CertifiedHeader) -> Vec<u8> {
     [&memory[..at - 2], &[0, 0], &memory[at + entry.len()..]].concat()
 }
 
-/// Builds cases with headers at the first or last height or time at which a validator set is active.
+/// Builds cases with headers at the very start or end of a validator set's active period, by height or by time.
 fn boundaries(chain: &ClientStateFixture) -> Vec<Value> {
     let active: &[&str] = &["state.active"];
     let none: &dyn Fn(&mut HeaderFields) = &|_| {};
@@ -361,7 +361,7 @@ fn boundaries(chain: &ClientStateFixture) -> Vec<Value> {
     ]
 }
 
-/// Builds a proof against the header of the first validator set change, from the state at that block.
+/// Builds a proof for the block that makes the first validator set change, using the state at that block.
 fn proof_of_hand_over(
     chain: &ClientStateFixture,
     hand_overs: Vec<ValidatorSetChange>,

@@ -335,8 +335,8 @@ fn leaves() -> Vec<Value> {
     cases
 }
 
-/// Builds forged proofs that a registered pack is absent. Each moves the pack's leaf one level down the tree, so that
-/// the pack's path ends in an empty sibling node.
+/// Builds forged proofs that claim a registered pack is absent. Each proof moves the pack's leaf one level down the
+/// tree, so that the pack's path ends in an empty sibling node.
 fn absence() -> Vec<Value> {
     let mut cases = Vec::new();
     for n in 0..12 {
@@ -375,7 +375,7 @@ fn forged_absence(ledger: &Ledger, product: &Path, pack: &Path) -> Vec<u8> {
     naive.prove(&queried)
 }
 
-/// Builds cases from trees that no honest chain produces but that a quorum has signed.
+/// Builds cases from malformed trees that a quorum has signed. An honest chain never produces such trees.
 fn malformed_trees() -> Vec<Value> {
     type Change = fn(&mut Ledger);
     let trees: [(&str, &str, &str, Change); 14] = [

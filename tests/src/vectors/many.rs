@@ -60,7 +60,8 @@ pub(super) fn cases() -> Vec<Value> {
     let loose_case = vec![unit_scan(300), pack_scan(1, "C00"), pack_scan(1, "C10")];
     let one_case = [loose_case.as_slice(), &[unit_scan(301)]].concat();
     let whole = pallet(300, &["C00", "C01", "C02", "C10", "C11", "C12"]);
-    // A scan whose two product codes identify two different packs on the pallet counts as neither pack.
+    // This scan has two product codes, and each identifies a different pack on the pallet. Neither pack counts as
+    // scanned.
     let mut two_codes = pallet(200, &["F0", "F1", "F2", "F3"]);
     two_codes.push(format!("]d201{}21F4\u{1d}7113400930000001", gtin(1)));
     let lists: [(&str, Vec<String>, Vec<bool>); 12] = [
@@ -263,7 +264,8 @@ pub(super) fn bucket_cases() -> Vec<Value> {
     cases
 }
 
-/// Builds buckets for a product with one pack, and for one that also has a leaf that only a newer client can read.
+/// Builds buckets for two small products. The first product has a single pack. The second also has a leaf that only a
+/// newer client can read.
 fn small_buckets() -> Vec<Value> {
     let mut ledger = Ledger::new("small buckets", TestValidators::new("small buckets", &[1]));
     let anchor = ledger.anchor();

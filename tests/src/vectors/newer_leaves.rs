@@ -1,5 +1,5 @@
-//! Test vectors with unknown state codes, and with leaves in a format that only a newer client can read, at every
-//! position in a proof where they can occur.
+//! Test vectors with unknown state codes, and with leaves in a format that only a newer client can read. Both are
+//! tested at every position where they can occur in a proof.
 
 use super::valid::case_on_modified_ledger;
 use crate::{

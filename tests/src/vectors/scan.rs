@@ -105,8 +105,8 @@ fn links_and_urns(g: &str) -> Vec<(&'static str, String, &'static str, &'static 
         ("identifier.scan.link", "identifier.scan.no-key", "identifier.scan.bad-value", "identifier.scan.urn", "read");
     let order = "identifier.scan.link-order";
     let (envelope, too_long) = ("identifier.scan.envelope", "identifier.scan.too-long");
-    // The GS1 measurement elements that `attributes` returns cannot be combined in one code. The parser checks that
-    // only after it has parsed all elements.
+    // `attributes` returns GS1 measurement elements that cannot be combined in one code. The parser detects this only
+    // after it has parsed all elements.
     let pairing = "identifier.scan.pairing";
     vec![
         ("link-bad-host-without-path", "https://a@b".to_string(), link, link),

@@ -1,4 +1,4 @@
-//! Test vectors for verifying an online seller. A seller is valid if a member organisation's proved information lists
+//! Test vectors for verifying an online seller. A seller is valid if the proof shows that a member organisation lists
 //! the shop's domain. The vectors also cover every way in which that check can fail.
 
 use super::case::{VectorCase, base64, decimal};

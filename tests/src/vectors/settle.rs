@@ -1,5 +1,5 @@
-//! Test vectors for ambiguous scans. Each has one proof that covers all interpretations of the scan, and the verdict
-//! after the client has used that proof to choose one.
+//! Test vectors for ambiguous scans. Each vector has one proof that covers all interpretations of the scan. The client
+//! uses the proof to choose an interpretation, and must then give the expected verdict.
 
 use super::case::{VectorCase, decimal};
 use crate::{

@@ -137,8 +137,8 @@ fn stock_issuers(ledger: &mut Ledger) {
     ledger.put(second, &Leaf::Key(MemberKeyLeaf { compromised_since: Some(UnixMillis(1)), ..never }));
 }
 
-/// Adds a Chinese and a French code for product 1, pack aliases, and a pack that is reached through the product alias
-/// alone.
+/// Adds a Chinese and a French code as aliases of product 1. Also adds pack aliases, and one pack that has no alias of
+/// its own and is found through the product alias.
 fn stock_aliases(ledger: &mut Ledger) {
     let chain_id = ledger.chain_id;
     let paths = leaf::LeafPathBuilder::new(&chain_id);
@@ -148,7 +148,7 @@ fn stock_aliases(ledger: &mut Ledger) {
     ledger.put(paths.pack(&alias), &Leaf::PackAlias(pack_id(1, "S1")));
     let france = ProductCode::new(ProductCodeScheme::National, "FR3400930000001").expect("a code");
     ledger.put(paths.product(&france), &Leaf::ProductAlias(product_code(1)));
-    // Under the French code, serial S9 is an alias of a different pack than serial S9 under the GTIN.
+    // Serial S9 identifies two different packs: pack S9 under the GTIN, and pack S8 under the French code.
     ledger.add_pack(1, "S9");
     ledger.add_pack(1, "S8");
     let other = PackId { product: france, serial: Serial::new("S9").expect("a serial") };
@@ -339,7 +339,7 @@ fn expiry_day_cases() -> Vec<Value> {
     vec![
         case("expiry/last-ms", end - 1).gives("ok", &["state.active"]),
         case("expiry/first-ms-after", end).gives("do-not-use", &["state.active", "expiry.expired"]),
-        // A slow device clock cannot make a lot valid that has expired by the header's time.
+        // If a lot has expired according to the header's time, a slow device clock cannot make it valid again.
         VectorCase::new("expiry/device-clock-behind", &anchor, &scan, after.to_bytes(), end - 1_000)
             .gives("do-not-use", &["state.active", "expiry.expired"]),
         VectorCase::new("expiry/device-clock-behind-new-set", &anchor, &scan, last.to_bytes(), end - 1_000)

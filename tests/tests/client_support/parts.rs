@@ -66,8 +66,8 @@ impl StateProofParts {
         StateProof::from_wire(&bytes).expect("a well-formed proof")
     }
 
-    /// Makes the leaf at the last terminal node look absent, by replacing that node with an empty one a level deeper
-    /// whose sibling is the leaf.
+    /// Makes the leaf at the last terminal node look absent. Replaces that node with an empty node one level deeper,
+    /// and makes the leaf its sibling.
     pub(crate) fn forge_last(&mut self) {
         let end = self.ends.last_mut().expect("an end");
         let TerminalNodeContent::Leaf(value) = &end.content else { panic!("the last end is no leaf") };

@@ -77,7 +77,7 @@ fn put_aliases(ledger: &mut Ledger) {
     }
 }
 
-/// Adds an unpacked case, a case on an unpacked pallet, and four nested units whose outermost was unpacked.
+/// Adds an unpacked case, a case on an unpacked pallet, and four nested units. The outermost of the four is unpacked.
 fn put_dissolved(ledger: &mut Ledger) {
     let holder = commitment(MemberId(3));
     for (first, depth) in [(500, 1), (600, 2), (700, 4)] {

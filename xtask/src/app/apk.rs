@@ -67,7 +67,7 @@ fn classes(jna: &Path, out: &Path) -> Result {
     command::run(r8.arg(tool("kotlin-stdlib")?))
 }
 
-/// Returns the path and password of the publisher's key store, or of a generated trial key store if none was given. The
+/// Returns the path and password of the publisher's key store. If none was given, uses a generated trial key store. The
 /// trial key is kept between builds, because phones accept only updates signed with the same key.
 fn key_store(options: &AppOptions) -> Result<(PathBuf, String)> {
     if let Some(key) = &options.key {

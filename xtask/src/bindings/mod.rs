@@ -31,8 +31,8 @@ pub(crate) fn library_name() -> String {
     format!("{DLL_PREFIX}medproof_mobile{DLL_SUFFIX}")
 }
 
-/// Copies a library into `folder` without the symbols that only the generator and debuggers need, as an application
-/// would ship it.
+/// Copies a library into `folder` and strips it, as an application would before shipping. Only the generator and
+/// debuggers need the removed symbols.
 pub(crate) fn copy_stripped(library: &Path, folder: &Path) -> Result<PathBuf> {
     fs::create_dir_all(folder)?;
     let result = folder.join(library.file_name().unwrap_or_default());

@@ -64,8 +64,8 @@ fn check_quick_start(samples: &[LanguageSample], address: &str) -> Result {
     Ok(())
 }
 
-/// Runs a sample program and reports each expected outcome that it confirms as one case of `suite`. Fails if it
-/// confirms too few.
+/// Runs a sample program and counts the expected outcomes that it confirms. Each counts as one case of `suite`. Fails
+/// if there are too few.
 fn count(run: &mut TestRun, sample: &mut Command, suite: &str) -> Result {
     match run.count_cases(sample, suite, |line| line.starts_with("as stated"))? {
         0..MIN_OUTCOMES => Err(format!("{suite}: fewer than {MIN_OUTCOMES} outcomes were checked").into()),

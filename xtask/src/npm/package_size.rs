@@ -59,8 +59,8 @@ pub(super) fn print(package: &Path) -> Result<u64> {
     Ok(gzip)
 }
 
-/// Returns the files that a page loads to use the verifier without its networking code (`flow`): the wasm module,
-/// `index.js` and its imports.
+/// Returns the wasm module, `index.js` and its imports. A page loads these files if it uses the verifier without the
+/// networking code (`flow`).
 fn files_loaded_by_page(dist: &Path) -> Result<Vec<String>> {
     let mut files = vec![super::WASM.to_owned(), "index.js".to_owned()];
     let script = fs::read_to_string(dist.join("index.js"))?;

@@ -42,5 +42,5 @@ fn npm_ci(folder: &Path) -> Result<InstallOutcome> {
 
 const LOCK: &str = "package-lock.json";
 
-/// The path of a saved copy of the lock file that the packages were installed from.
+/// The path where set-up saves a copy of the lock file after installing the packages.
 const INSTALLED_LOCK: &str = "node_modules/.installed-lock.json";

@@ -74,8 +74,8 @@ fn chroot_dir() -> PathBuf {
     paths::tools().join("swift")
 }
 
-/// Returns the path of the marker file that is written last, so that an interrupted installation is not mistaken for a
-/// complete one.
+/// Returns the path of the marker file that shows the installation is complete. The file is written last, so it is
+/// missing after an interrupted installation.
 fn installed_marker() -> PathBuf {
     chroot_dir().join("etc/medproof-swift")
 }

@@ -15,7 +15,7 @@ pub(super) enum ResponseQuality {
     Refused,
     /// The proof is certified, but it is too old or does not resolve an ambiguous scan.
     Old,
-    /// Fresh, but under an older header than the newest trusted one.
+    /// The proof is fresh, but its header is older than the newest trusted header.
     OlderHeader,
     /// The proof is fresh and uses the newest header, or it is evidence of a fork. No other node can improve on it.
     Newest,
@@ -70,8 +70,8 @@ pub(super) fn judge(
     if !is_bucket
         && !is_bundle
         && let Some(settled) = client.judge_all(&[String::from(scan)], message, now_ms, policy).0.pop()
-        // A stored proof might cover only the scan's primary interpretation, which makes it invalid for the full list.
-        // In that case, fall through and check only the primary interpretation.
+        // A stored proof might cover only the scan's primary interpretation. Such a proof is invalid when checked
+        // against all interpretations, so fall through and check only the primary one.
         && (policy.mode == ProofOrigin::Online || settled.verdict.trust.name() != "invalid")
     {
         let Settled { verdict, reading, code } = Settled::from(&settled);

@@ -26,14 +26,14 @@ pub struct Question {
 pub(super) enum NodeQuery {
     /// An update to the node's newest header.
     Update,
-    /// A proof of all packs that share the first `bits` path bits with the scanned pack. `step` counts the bucket
-    /// requests sent to this node.
+    /// A request for a proof of all packs whose paths start with the same `bits` bits as the scanned pack's path.
+    /// `step` counts the bucket requests sent to this node.
     Bucket { scan: String, product: String, bits: u8, step: u8 },
     /// A proof about one code.
     Proof { code: String },
     /// One proof about several codes.
     Proofs { codes: Vec<String> },
-    /// A proof about one code, with names and timeline.
+    /// A request for a proof of one code, with its display names and timeline.
     Bundle { code: String },
     /// A request for only the display names and timeline, for a scanned code that this node has already proved.
     Names { code: String },

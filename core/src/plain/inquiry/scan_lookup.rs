@@ -80,8 +80,8 @@ impl ScanLookup {
         is_allowed.then(|| self.exact())
     }
 
-    /// Returns a follow-up query for the display names of the interpretation that matched the ledger. It is needed
-    /// because a proof for several interpretations includes no names.
+    /// Returns a follow-up query that fetches display names, once one interpretation has matched the ledger. This query
+    /// is needed because a proof for several interpretations includes no names.
     pub(super) fn names_query(&self, query: &NodeQuery, found: &Finding) -> Option<NodeQuery> {
         let is_wanted = self.lookup == LookupMode::Bundle && matches!(query, NodeQuery::Proofs { .. });
         found.code.clone().filter(|_| is_wanted).map(|code| NodeQuery::Names { code })

@@ -103,7 +103,7 @@ impl InquiryTarget {
     }
 }
 
-/// Evaluates a proof for several scans. Its rank is that of its worst verdict.
+/// Evaluates a proof for several scans. The worst verdict determines the proof's rank.
 fn judge_many(client: &mut Client, scans: &[String], proof: &[u8], now_ms: u64, policy: &Policy) -> ResponseEvaluation {
     let many = client.judge_many(scans, proof, now_ms, policy);
     let checked = many.verdicts.iter().filter(|verdict| verdict.trust != TrustStatus::NotChecked);

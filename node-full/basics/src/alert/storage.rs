@@ -111,9 +111,9 @@ pub fn unresolved_ids(rows: &dyn RowStore) -> Result<Vec<Vec<u8>>> {
 
 /// Adds an alert submitted by the public to the inbox, and returns its ID.
 ///
-/// If an identical alert was submitted recently, returns that alert's ID instead. After a longer gap it is stored as a
-/// new alert, because several people might report the same copied barcode. Fails while too many alerts with this cause
-/// are unresolved, so that flooding cannot fill the disk.
+/// If an identical alert was submitted within the last ten minutes, returns that alert's ID instead. A later duplicate
+/// is stored as a new alert, because several people might report the same copied barcode. Fails if too many alerts with
+/// this cause are unresolved, so that flooding cannot fill the disk.
 pub fn submit(rows: &dyn RowStore, alert: &Alert) -> Result<String> {
     let digest = alert.digest();
     let known = rows.get(DEDUP, &digest)?;

@@ -105,7 +105,8 @@ pub struct RateLimits {
     /// The limit for reports submitted without a token. The same limit applies separately to refused requests and to
     /// wrong passwords.
     pub report: u32,
-    /// The limit for unauthenticated lookups of individual packs, for products whose serials can be guessed.
+    /// The limit for unauthenticated lookups of individual packs. It applies only to products whose serials can be
+    /// guessed.
     pub exact: u32,
 }
 
@@ -134,8 +135,7 @@ pub struct RecordsConfig {
     /// The maximum delay, in minutes, before a patient record's commitment is sent to the ledger. The actual delay is
     /// random.
     pub window_minutes: u32,
-    /// The retention period: the number of days after a patient's newest record during which their data cannot be
-    /// erased.
+    /// The retention period, in days. A patient's data cannot be erased until this long after their newest record.
     pub keep_days: u32,
 }
 
@@ -189,8 +189,8 @@ impl Config {
             return Ok(Self::default());
         }
         let config: Self = folder::read_toml(&path)?;
-        // Some lanes are reserved for events from documents and for approved events. Reject a configuration that uses
-        // one, because two sources would then assign the same event numbers.
+        // Some lanes are reserved for events from documents and for approved events. Reject a configuration that uses a
+        // reserved lane, because two sources would then assign the same event numbers.
         if config.member.lane & (DOCUMENT_LANES | APPROVED_LANES) != 0 {
             return Err(NodeError::new(Code::NodeMemberLane).with("found", config.member.lane));
         }

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use std::{num::NonZeroU32, path::PathBuf, time::Duration};
 
-/// A node's role, writer or reader, on a database or object store that several nodes share.
+/// A node's role on a shared database or object store: writer or reader.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ServerRole {

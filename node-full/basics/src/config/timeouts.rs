@@ -17,8 +17,8 @@ pub struct Timeouts {
     pub change_s: TimeoutSeconds,
 }
 
-/// A timeout of 1 to 255 seconds. Zero would reject every request, and a much longer one would let slow clients hold
-/// all connections.
+/// A timeout of 1 to 255 seconds. A timeout of zero would reject every request. A timeout far above 255 seconds would
+/// let slow clients hold all connections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(try_from = "i64")]
 pub struct TimeoutSeconds(NonZeroU8);

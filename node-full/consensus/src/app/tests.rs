@@ -261,8 +261,8 @@ async fn block_proposed_in_several_rounds_is_found_in_each_after_restart() {
         rounds.iter().map(|round| StoredProposal { round: *round, block: block.clone() }).collect(),
     );
     for candidates in [added, restarted] {
-        // The block must be remembered for both rounds. Otherwise the node could propose a different block in a round
-        // that it has already signed, which would halt it permanently.
+        // The block must be remembered for both rounds. Otherwise the node could propose a second, different block in
+        // one of them. That conflict would halt the node permanently.
         assert_eq!(rounds.map(|round| candidates.of_round(round)), [Some(&block); 2]);
         assert_eq!(candidates.of_round(Round(2)), None);
         assert_eq!(candidates.proposed().count(), 2);

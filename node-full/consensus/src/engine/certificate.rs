@@ -1,5 +1,5 @@
-//! Conversion between the engine's certificates, which list signers by address, and the core crate's, which mark
-//! signers in a bitmap of the validator set.
+//! Conversion between the engine's and the core crate's certificates. The engine lists signers by address. The core
+//! crate marks them in a bitmap of the validator set.
 
 use super::context::{BlockHeight, EngineValidatorSet, HeaderHash, LedgerContext, ValidatorAddress, VoteSignature};
 use crate::chain::DecidedBlock;

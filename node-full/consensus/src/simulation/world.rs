@@ -15,8 +15,8 @@ pub(super) struct Simulation {
     seed: u64,
     draws: u64,
     now_ms: u64,
-    /// Validators 1 to 4, followed by a twin (a second replica with the same key) for each of the first `twins`
-    /// validators.
+    /// Validators 1 to 4, followed by the twins. A twin is a second replica with the same key. The first `twins`
+    /// validators each have one.
     replicas: Vec<Replica>,
     twins: usize,
     /// Which side of the network partition each replica is on. Messages are delivered only within a side.
@@ -24,7 +24,7 @@ pub(super) struct Simulation {
     loss_percent: u64,
     /// Sender, receiver and message, ordered by arrival time and then by send order.
     in_flight: BTreeMap<(u64, u64), (usize, usize, Message)>,
-    /// The highest block height when fault injection ended.
+    /// The highest block height at the moment when fault injection ended.
     healed_at: Option<u64>,
     pub(super) votes: Vec<Vote>,
     pub(super) crashes: usize,
@@ -83,8 +83,8 @@ impl Simulation {
         blocks.len() - blocks.iter().map(|(height, _)| height).collect::<BTreeSet<_>>().len()
     }
 
-    /// Counts the voting steps in which a validator signed conflicting votes. Looks only at validator 1 if `of_first`
-    /// is true, and only at the others if it is false.
+    /// Counts the voting steps in which a validator signed conflicting votes. If `of_first` is true, checks only
+    /// validator 1. Otherwise checks only the other validators.
     pub(super) fn double_votes(&self, of_first: bool) -> usize {
         let (first, mut steps) = (key(1).verifying_key().to_bytes(), BTreeMap::<_, BTreeSet<Digest>>::new());
         for vote in self.votes.iter().filter(|vote| (vote.address.0.0 == first) == of_first) {

@@ -25,7 +25,7 @@ pub struct PacksAndUnits {
     pub packs: Vec<PackId>,
 }
 
-/// The data of an [`LedgerIntent`] that depends on its event kind.
+/// The kind-specific data of a [`LedgerIntent`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum LedgerIntentData {
@@ -187,8 +187,8 @@ macro_rules! reasons {
     ($($(#[$doc:meta])* $name:ident = $code:literal,)*) => {
         /// The reasons why an EPCIS event is stored without changing the ledger's state.
         ///
-        /// Codes that start with `rules.` are also used by the ledger's rules, and those that start with `agreement.`
-        /// by verdicts.
+        /// The ledger's rules also use the codes that start with `rules.`. Verdicts also use the codes that start with
+        /// `agreement.`.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
         #[non_exhaustive]
         pub enum Reason { $($(#[$doc])* $name,)* }

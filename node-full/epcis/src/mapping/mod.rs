@@ -228,8 +228,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         Ok(())
     }
 
-    /// Returns the SSCC of `parent`. For an SGTIN of an unregistered product, which is treated as a case, returns a
-    /// derived substitute SSCC.
+    /// Returns the SSCC of `parent`. If `parent` is an SGTIN whose product is not registered, treats it as a shipping
+    /// case and derives a substitute SSCC.
     fn unit(&self, parent: &Identifier<'_>) -> Result<Option<Sscc>, MappingError<R::Error>> {
         match &parent.named {
             IdentifierTarget::Unit(unit) => Ok(Some(*unit)),
@@ -374,8 +374,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         }])
     }
 
-    /// Returns the event's first quantity that belongs to `product` and for which `fits` returns true. `product` must
-    /// be a canonical code, not an alias.
+    /// Returns the first entry in the event's quantity list that belongs to `product` and satisfies `fits`. `product`
+    /// must be a canonical code, not an alias.
     fn class_quantity(
         &self,
         product: &ProductCode,
@@ -393,8 +393,8 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         Ok(None)
     }
 
-    /// Finds the first entry in the event's quantity list that none of the ledger events in `intents` uses. Returns an
-    /// explanation of why it was left out, or `None` if there is no such entry.
+    /// Explains why an entry in the event's quantity list was not mapped. Reports the first entry that `intents` does
+    /// not use, or returns `None` if there is no such entry.
     fn unmapped_class(&self, intents: &[LedgerIntent]) -> Option<NoLedgerEffectExplanation> {
         let is_used = |quantity: &QuantityElement<'_>, intent: &LedgerIntent| match intent.kind {
             LedgerEventKind::DispensePartly => true,

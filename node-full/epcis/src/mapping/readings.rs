@@ -67,8 +67,8 @@ fn between(start_ms: u64, end_ms: u64, (low, high): TemperatureRange) -> Tempera
     }
 }
 
-/// Converts to tenths of a degree, rounding with `outwards` (floor or ceiling). A value that misses a whole tenth only
-/// by floating-point error is rounded to that tenth.
+/// Converts to tenths of a degree, rounding with `outwards` (floor or ceiling). If the value differs from an exact
+/// tenth only by floating-point error, returns that tenth.
 fn tenths(celsius: f64, outwards: fn(f64) -> f64) -> i16 {
     let tenths = celsius * 10.0;
     let near = tenths.round();

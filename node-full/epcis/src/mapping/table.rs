@@ -80,8 +80,8 @@ impl MappingRow {
             && self.objects.matches(event)
     }
 
-    /// Returns true if this row applies to `event` only when the event's items are registered. That is the case for a
-    /// transaction event that the row does not map to a trade step.
+    /// Returns true if the items of `event` must be registered for this row to apply. They must be registered if
+    /// `event` is a transaction event and the row does not map it to a trade step.
     pub(crate) fn needs_registered(&self, event: &Event<'_>) -> bool {
         event.kind == Transaction && self.effect != MappedAction::Trade
     }

@@ -28,7 +28,7 @@ pub struct EventQuery {
     pub order_by: OrderBy,
     /// Whether the newest event comes first.
     pub is_descending: bool,
-    /// Number of events after which the results are truncated.
+    /// Maximum number of events to return. Any further results are dropped.
     pub event_count_limit: Option<usize>,
     /// The maximum number of results. A query with more fails with [`ProblemType::QueryTooLarge`].
     pub max_event_count: Option<usize>,
@@ -115,8 +115,8 @@ impl EventQuery {
         lookups.min_by_key(|lookup| lookup.field)
     }
 
-    /// Returns the query's bounds on the timestamp that results are ordered by: an inclusive start and an exclusive
-    /// end.
+    /// Returns the query's time range, with an inclusive start and an exclusive end. The range applies to the timestamp
+    /// by which results are sorted.
     pub fn time_range(&self) -> (Option<UnixMicros>, Option<UnixMicros>) {
         let field = match self.order_by {
             OrderBy::EventTime => filter::TimeField::Event,

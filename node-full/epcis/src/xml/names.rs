@@ -1,7 +1,7 @@
 //! Maps XML names to JSON-LD keys. EPCIS names get no prefix, and all others get a prefix declared in `@context`.
 //!
 //! XML does not interpret values, but JSON-LD expands the value `example:x` if the prefix `example` is declared. That
-//! would change the event hash, so we never declare a prefix that a value in the document starts with.
+//! would change the event hash. So if any value in the document starts with a prefix, we never declare that prefix.
 
 use crate::{budget::MAX_NAMESPACE_BYTES, context::ContextEdition, json::Json};
 use quick_xml::name::{Namespace, QName, ResolveResult};
@@ -9,8 +9,8 @@ use std::{borrow::Cow, collections::HashSet};
 
 /// The namespaces of a document.
 pub(super) struct NamespaceTable<'x> {
-    /// The text before the first colon of each value in the document, such as `urn`. None of these can be declared as a
-    /// JSON-LD prefix.
+    /// The prefixes that the document's values start with, such as `urn`. A prefix is the text before the first colon.
+    /// None of these can be declared as a JSON-LD prefix.
     schemes: HashSet<&'x str>,
     /// The prefix and URI of each namespace to declare in `@context`.
     declared: Vec<(String, String)>,
@@ -64,8 +64,8 @@ impl<'x> NamespaceTable<'x> {
 
     /// Builds the `@context` that declares all namespaces used.
     pub(super) fn context(&self) -> Json<'static> {
-        // If no namespace identified the edition, assume EPCIS 2.0.0. The edition affects only the meaning of `gs1:`,
-        // which is the same in all XML versions up to that one.
+        // If no namespace identified the edition, assume EPCIS 2.0.0. The edition affects only `gs1:`, and that prefix
+        // has the same meaning in all XML versions up to 2.0.0.
         let edition = self.edition.unwrap_or(ContextEdition::V2_0_0);
         let prefixes = self
             .declared
@@ -100,7 +100,7 @@ fn is_standard(uri: &str) -> bool {
     uri.starts_with("urn:epcglobal:") && uri.contains("xsd:")
 }
 
-/// Collects the text before a colon at the start of attribute values and element text.
+/// Collects the prefixes, such as `urn` in `urn:epc:…`, that attribute values and element text start with.
 fn schemes(text: &str) -> HashSet<&str> {
     let starts = text.match_indices(['"', '\'', '>']).filter_map(|(at, mark)| {
         let value = text.get(at + 1..)?;

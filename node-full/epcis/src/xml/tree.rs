@@ -36,7 +36,8 @@ pub(super) struct XmlElement {
 /// A callback that receives each event element.
 pub(super) type EventCallback<'s> = &'s mut dyn FnMut(XmlElement) -> Result<(), DocumentError>;
 
-/// Parses a document and returns its root element, without the events, and its namespaces.
+/// Parses a document and returns its root element and its namespaces. The events are passed to `on_event` and left out
+/// of the returned tree.
 pub(super) fn read<'x>(
     text: &'x str,
     limits: &ParseLimits,
@@ -191,8 +192,8 @@ pub(super) const EVENT_LIST: &str = "EventList";
 /// Maximum nesting depth. Standard documents reach 20.
 const MAX_DEPTH: usize = 64;
 
-/// The number of XML nodes allowed for each list item that [`ParseLimits`] permits. It is this high because one entry
-/// in a quantity list takes four XML elements.
+/// The factor that converts the list element limit in [`ParseLimits`] to a limit on XML nodes. It is this high because
+/// one entry in a quantity list takes four XML elements.
 const NODES_PER_ELEMENT: usize = 5;
 
 const WELL_FORMED: &str = "well-formed XML";

@@ -39,8 +39,8 @@ impl ArchiveClient {
         }
     }
 
-    /// Deletes the local records of the newest segments if the object storage has lost them, so that they are uploaded
-    /// again.
+    /// Checks whether the object storage has lost the newest segments. If so, deletes their local records, so that the
+    /// segments are uploaded again.
     pub(super) fn forget_lost(&self, store: &Store) -> Result {
         while let Some(span) = SegmentRange::up_to(&store.view(), u64::MAX)? {
             if self.segment(span.first)?.is_some_and(|blocks| blocks.len() as u64 == span.last + 1 - span.first) {

@@ -119,8 +119,8 @@ impl ArchiveClient {
     }
 }
 
-/// The table that holds, for each member, the sequence number of the last EPCIS event that the node has uploaded to
-/// this archive.
+/// The table that tracks EPCIS uploads to this archive. For each member, it holds the sequence number of the last
+/// uploaded event.
 pub const SENT_TABLE: &str = "archive-epcis";
 
 const ID_TABLE: &str = "archive-id";

@@ -21,7 +21,7 @@ impl ArchiveClient {
         self.objects.replace("log/checkpoint", checkpoint.into_bytes()).map(|()| true)
     }
 
-    /// Stores the tiles that became full when the log entries in the range `entries` were appended.
+    /// Stores the tiles that were completed by appending the log entries in `entries`.
     pub(super) fn store_full_tiles(&self, view: &StoreView, entries: Range<u64>) -> Result {
         let full = |level| hash_count(entries.start, level) / WIDTH..hash_count(entries.end, level) / WIDTH;
         self.store_tiles(view, LEVELS.flat_map(|level| full(level).map(move |index| (level, index, WIDTH as u16))))

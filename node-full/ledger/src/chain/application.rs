@@ -196,7 +196,7 @@ fn block_of(candidate: &CandidateBlock) -> Block {
     Block { header: candidate.header.clone(), body: candidate.body.clone().into() }
 }
 
-/// Returns the first height from which the local store has every event.
+/// Returns the height from which onwards all events are in the local store.
 pub(crate) fn first_local_height(view: &StoreView) -> Result<Height> {
     let Some(last) = view.moved_before().0.checked_sub(1) else { return Ok(Height(1)) };
     Ok(Height(view.height_of(LeafIndex(last))?.map_or(1, |height| height.0 + 1)))

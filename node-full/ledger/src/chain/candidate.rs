@@ -73,9 +73,9 @@ impl CandidateBlock {
         Ok((candidate.header == *header).then_some(candidate))
     }
 
-    /// Returns the rules version that a block upgrades to, if the block is refused because this binary does not accept
-    /// that version. The rules check the validators' approval before the version, so a single node cannot fake an
-    /// upgrade.
+    /// Checks whether a block is refused because it upgrades to a rules version that this binary does not accept. If
+    /// so, returns that version. The rules check the validators' approval before the version, so a single node cannot
+    /// fake an upgrade.
     pub(crate) fn approved_rules(view: &StoreView, header: &Header, body: &[u8]) -> Result<Option<u32>> {
         let bundle = EventBundle::new(block::split(body).unwrap_or_default());
         let refused =
@@ -128,18 +128,18 @@ impl CandidateBlock {
 
 /// Limits on a block that this node builds.
 struct BlockBuildLimits {
-    /// The time after which no further bundle is started. The first bundle is always started.
+    /// The deadline for starting a bundle. It does not apply to the first bundle.
     start_deadline: Option<Instant>,
     /// The time by which a bundle must finish executing. A block with a slower bundle would always reach the other
     /// validators too late, and would hold up everything queued after it.
     finish_deadline: Option<Instant>,
-    /// The number of leaves read or written after which no further bundle is started. The first bundle is always
-    /// started.
+    /// Maximum number of leaves read or written. Once it is exceeded, no more bundles are started. The first bundle is
+    /// always started.
     leaves: usize,
 }
 
 impl BlockBuildLimits {
-    /// The absence of limits. This is used to execute other validators' blocks, whose validity must not depend on this
+    /// No limits. Use this to execute other validators' blocks, because a block's validity must not depend on this
     /// node's speed.
     const NONE: Self = Self { start_deadline: None, finish_deadline: None, leaves: usize::MAX };
 
@@ -155,7 +155,8 @@ impl BlockBuildLimits {
         })
     }
 
-    /// Returns true if no further bundle may start, given that `leaves` have been read or written.
+    /// Returns true if the block must not take any more bundles. `leaves` is the number of leaves read or written so
+    /// far.
     fn are_reached(&self, leaves: usize) -> bool {
         leaves > self.leaves || has_passed(self.start_deadline)
     }
@@ -228,6 +229,6 @@ const TIME_BUDGET: Duration = Duration::from_millis(400);
 /// Maximum execution time of a single bundle when there are several validators.
 const MAX_BUNDLE_TIME: Duration = Duration::from_secs(2);
 
-/// The number of leaves read or written at which a block counts as full when there are several validators. Hashing them
-/// takes about a second.
+/// The per-block limit on leaves read or written, which applies when there are several validators. Hashing this many
+/// leaves takes about a second.
 pub const MAX_BLOCK_LEAVES: usize = 30_000;

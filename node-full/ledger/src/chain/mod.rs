@@ -176,8 +176,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Caches an executed block until the height is decided, evicting the oldest when full. An evicted block is
-    /// executed again if it is decided.
+    /// Caches an executed block until its height is decided. If the cache is full, evicts the oldest block. If
+    /// consensus later chooses an evicted block, that block is executed again.
     fn cache_candidate(&self, candidate: CandidateBlock) {
         let mut known = self.lock();
         let oldest = known.iter().min_by_key(|(_, known)| known.header.time()).map(|(hash, _)| *hash);

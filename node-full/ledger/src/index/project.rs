@@ -261,8 +261,8 @@ impl<'a> IndexProjection<'a> {
         Ok(())
     }
 
-    /// Adds `counts` to, or subtracts them from, the contents of the unit `first` and of each enclosing unit that
-    /// counts it.
+    /// Adds `counts` to the contents of the unit `first`, or subtracts them if `is_increase` is false. Then does the
+    /// same for each enclosing unit, as long as the inner unit is still in circulation.
     fn change_contents_upward(&mut self, first: ParentUnitId, counts: &[LotPackCount], is_increase: bool) -> Result {
         let mut next = Some(first);
         while let Some(parent) = next {

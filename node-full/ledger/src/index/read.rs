@@ -49,7 +49,7 @@ pub struct HolderAndLocation {
     pub inside: Option<ParentUnitId>,
 }
 
-/// The number of packs of one lot that one member has in one stock status.
+/// A pack count for one combination of lot, member and stock status.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StockEntry {
     /// The product.
@@ -162,7 +162,8 @@ impl<'a> LedgerIndex<'a> {
         }
     }
 
-    /// Returns the path of the unit that the item at `path` was last packed into, unless it has been taken out.
+    /// Returns the path of the unit that the item at `path` was last packed into. Returns `None` if the item has since
+    /// been taken out.
     pub fn packed_in(&self, path: &Path) -> Result<Option<Path>> {
         Ok(match self.leaf(path)? {
             Some(
@@ -319,8 +320,8 @@ impl<'a> LedgerIndex<'a> {
         Ok(bytes.and_then(|bytes| bytes.try_into().ok()).map(|bytes| LeafIndex(u64::from_be_bytes(bytes))))
     }
 
-    /// Returns the log index of the first event of `member` that carries this request digest. Returns `None` for a
-    /// request without an idempotency key.
+    /// Finds the first event that `member` sent with this request digest, and returns its log index. Returns `None` for
+    /// a request without an idempotency key.
     pub fn find_by_request(&self, member: MemberId, request_digest: &Digest) -> Result<Option<LeafIndex>> {
         let bytes = self.row(tables::IDEMPOTENCY, &tables::request_key(member, request_digest))?;
         Ok(bytes.and_then(|bytes| bytes.try_into().ok()).map(|bytes| LeafIndex(u64::from_be_bytes(bytes))))

@@ -24,7 +24,7 @@ use medproof_rules::{ItemId, body::EventBody};
 use medproof_store::StoreView;
 use tokio_postgres::types::{ToSql, Type};
 
-/// The index tables that are replicated. No other rows are, so patient data never reaches PostgreSQL.
+/// The index tables that are replicated. Nothing else is replicated, so patient data never reaches PostgreSQL.
 pub(super) const TABLES: [&str; 10] = [
     tables::ITEM,
     tables::STEP,
@@ -39,7 +39,7 @@ pub(super) const TABLES: [&str; 10] = [
 ];
 
 /// One column value. Days and times are stored as numbers, because a member can sign an event with a day that
-/// PostgreSQL's `date` type would reject, which would block replication forever.
+/// PostgreSQL's `date` type rejects. Such an event would otherwise block replication forever.
 pub(super) enum ColumnValue {
     Number(Option<i64>),
     Text(Option<String>),
@@ -63,7 +63,8 @@ pub(super) fn shard(table: &str, key: &[u8]) -> i64 {
     key.get(31).filter(|_| is_by_item).map_or(0, |byte| i64::from(*byte))
 }
 
-/// Returns the path of the ledger leaf from which some of the row's decoded columns are taken, if there is one.
+/// Returns the path of the ledger leaf that supplies some of the row's decoded columns, or `None` if the row needs no
+/// leaf.
 pub(super) fn leaf_path(view: &StoreView, table: &'static str, key: &[u8]) -> Result<Option<Path>> {
     let (paths, mut key) = (LedgerIndex::new(view).paths(), Reader::new(key));
     let mut path = || {

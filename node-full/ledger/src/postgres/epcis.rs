@@ -29,7 +29,7 @@ pub struct EpcisEventRecord {
 }
 
 impl PostgresDatabase {
-    /// Returns the last event of `member` that `node` has added.
+    /// Returns the cursor of the last event that `node` inserted for `member`.
     pub async fn last_sent(&self, node: NodeName, member: MemberId) -> Result<Option<EventCursor>> {
         let client = self.write_pool.get().await.map_err(NodeError::postgres)?;
         let sql = "SELECT arrival, key FROM medproof_rows.epcis_sent WHERE node = $1 AND member = $2";

@@ -90,8 +90,8 @@ impl PostgresWriter {
         Ok(self.client.batch_execute(&format!("{RESET}; DELETE FROM medproof_rows.epcis_sent")).await?)
     }
 
-    /// Raises the oldest height that readers can query to `oldest`. Deletion lags one call behind: this deletes only
-    /// the row versions that were already replaced at the previous oldest height.
+    /// Sets `oldest` as the oldest height that readers can query. That limit never decreases. Deletion lags one call
+    /// behind: this call deletes only the row versions that were already obsolete under the previous limit.
     pub async fn prune(&mut self, oldest: Height) -> Result {
         let transaction = self.client.transaction().await?;
         let Some(head) = lock_head(&transaction, &self.chain_id).await? else { return Ok(()) };
@@ -231,12 +231,12 @@ const PARTITION_SHARDS: i64 = 32;
 
 const LOAD_BATCH_ROWS: usize = 20_000;
 
-/// Time after which no more blocks are added to a transaction.
+/// Time limit for adding blocks to one transaction.
 const MAX_TRANSACTION_TIME: Duration = Duration::from_millis(500);
 
 /// Interval between feed trims. Trimming needs its own commit, so it is not done after every block.
 const FEED_TRIM_INTERVAL: Duration = Duration::from_secs(5);
 
-/// Interval between deletions of old row versions. A reading node can be at least this far behind the writer and still
-/// be served.
+/// Interval between deletions of old row versions. The database can still serve a reading node that lags behind the
+/// writer by this much.
 const PRUNE_INTERVAL: Duration = Duration::from_secs(60);

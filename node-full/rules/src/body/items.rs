@@ -1,5 +1,5 @@
-//! The units and packs in an event, the capacity in which the sender acts on them (such as holder or issuer), and the
-//! salts that prove that capacity.
+//! The units and packs in an event, and the sender's relationship to them (such as holder or issuer). Salts prove that
+//! relationship.
 //!
 //! ```text
 //! items = capacity u8 ‖ salts ‖ units ‖ packs                  (1 to 10,000 units and packs together)
@@ -16,7 +16,7 @@ use medproof_core::{
 };
 
 words! {
-    /// The capacity in which the sender acts on an item.
+    /// The sender's relationship to an item, which entitles the sender to act on it.
     Capacity {
         /// The sender holds the item. The salts open the holder commitments.
         Holder = 1,
@@ -24,8 +24,8 @@ words! {
         Issuer = 2,
         /// The sender is a regulator.
         Regulator = 3,
-        /// The sender made the item's last change, at the same site. Each item's salt proves this by opening the item's
-        /// place commitment (a salted hash of that member and site).
+        /// The sender made the item's last change and is acting at the same site again. The item's salt proves this by
+        /// opening its place commitment (a salted hash of the member and the site).
         Shipper = 4,
     }
 }
@@ -58,7 +58,7 @@ pub struct EventSalt(pub [u8; 32]);
 pub struct EventUnitRef {
     /// The unit.
     pub unit: ParentUnitId,
-    /// The salt that opens the item's holder or place commitment, if the sender's capacity requires one.
+    /// The salt that opens the item's holder or place commitment. Set only if the sender's `Capacity` requires a salt.
     pub salt: Option<EventSalt>,
 }
 
@@ -68,7 +68,7 @@ pub struct EventUnitRef {
 pub struct EventPackRef {
     /// The pack.
     pub pack: PackId,
-    /// The salt that opens the item's holder or place commitment, if the sender's capacity requires one.
+    /// The salt that opens the item's holder or place commitment. Set only if the sender's `Capacity` requires a salt.
     pub salt: Option<EventSalt>,
 }
 
@@ -120,7 +120,7 @@ impl EventItems {
         self.packs.sort_by(|a, b| pack_order(&a.pack).cmp(&pack_order(&b.pack)));
     }
 
-    /// Returns the distinct salts of the items, together with the enclosing unit's salt `of_unit`, sorted.
+    /// Returns the items' salts and `of_unit` (the enclosing unit's salt), sorted and without duplicates.
     fn salts(&self, of_unit: Option<EventSalt>) -> Vec<EventSalt> {
         let of_packs = self.packs.iter().filter_map(|item| item.salt);
         let mut salts: Vec<_> = self.units.iter().filter_map(|item| item.salt).chain(of_packs).chain(of_unit).collect();
@@ -159,7 +159,7 @@ impl EventItems {
         if (1..=MAX_ITEMS).contains(&items.len()) { Ok(items) } else { Err(DecodeError::Bounds) }
     }
 
-    /// Checks that either every item has a salt or none does, according to `is_salted`.
+    /// Checks that every item has a salt if `is_salted` is true, and that none has one otherwise.
     fn check_salts(&self, is_salted: bool) -> Result<(), DecodeError> {
         let units = self.units.iter().map(|item| item.salt.is_some());
         let packs = self.packs.iter().map(|item| item.salt.is_some());
@@ -232,7 +232,7 @@ impl BodyField for PackIdList {
     }
 }
 
-/// The salt table of a body being decoded, which tracks the salts that are used.
+/// The salt table of a body that is being decoded. It tracks which salts have been used.
 #[derive(Default)]
 struct SaltTable {
     salts: Vec<EventSalt>,

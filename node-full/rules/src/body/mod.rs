@@ -48,8 +48,8 @@ pub use crate::kinds::{
 };
 pub use items::{Capacity, EventItems, EventPackRef, EventSalt, EventUnitRef, PackIdList};
 
-/// Maximum number of document commitments attached to an event body. Commitments in the fields specific to the event
-/// kind do not count.
+/// Maximum number of document commitments attached to an event body. Commitments in the event kind's own fields do not
+/// count towards this limit.
 pub const MAX_DOCUMENTS: usize = 16;
 
 /// A site's identifier: a GS1 location number (GLN) or, from 10^13 upward, a number assigned by the member.
@@ -296,8 +296,8 @@ impl Act {
         })
     }
 
-    /// Checks that the event kind allows the sender's capacity (holder, issuer and so on). Rejects logistic units if
-    /// the kind or the capacity applies only to packs.
+    /// Checks that the event kind allows the sender's relationship to the items (holder, issuer and so on). Rejects
+    /// logistic units if the kind or that relationship applies only to packs.
     fn check_items(&self) -> Result<(), DecodeError> {
         let (Some(items), Some(kind)) = (self.items(), kind::find(self.kind())) else { return Ok(()) };
         let is_capacity = kind.capacities.contains(&items.capacity);

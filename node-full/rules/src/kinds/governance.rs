@@ -1,5 +1,5 @@
-//! Governance events, which change the validators, the parameters or the rules version, and the validator approvals
-//! that they need. Approvals are also needed to change a regulator's status or another member's keys.
+//! Governance events and their approval by the validators. These events change the validators, the parameters or the
+//! rules version. Approval is also needed to change a regulator's status or another member's keys.
 //!
 //! ```text
 //! approval = flag ‖ (set ‖ signers, if 1)
@@ -49,7 +49,7 @@ pub struct ValidatorSetChangeBody {
     pub set: ValidatorSet,
     /// The current set's approval.
     pub approval: Option<Approval>,
-    /// Signatures over the approval message by each newly added key, in key order.
+    /// One signature of the approval message from each newly added key, in key order.
     pub signatures: Vec<Signature>,
 }
 
@@ -73,8 +73,8 @@ fields! {
     }
 }
 
-/// Returns the bytes that validators sign to approve an event. They cover the head fields that identify the event and
-/// its expiry, but not its time, day, role, salt or body hash.
+/// Returns the bytes that validators sign to approve an event. They cover the event's expiry and the header fields that
+/// identify it. They do not cover its time, day, role, salt or body hash.
 ///
 /// Any approval already in the body is ignored.
 pub fn approval_message(head: &EventHeader, body: &EventBody) -> Vec<u8> {

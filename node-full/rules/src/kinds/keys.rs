@@ -59,8 +59,8 @@ fields! {
         member: MemberId,
         /// The key's number.
         number: KeyNumber,
-        /// The validators' approval. Required if and only if the sender does not own the key or, from rules version 3,
-        /// this is the member's only usable key.
+        /// The validators' approval. Required if the key belongs to another member. From rules version 3, also required
+        /// if this is the member's only usable key. In all other cases it must be absent.
         approval: Option<Approval>,
     }
 }
@@ -116,9 +116,9 @@ pub(crate) fn revoke(
     Ok(())
 }
 
-/// Marks a key as compromised since a given time. That time can never be moved later or removed, so every lot that was
-/// released with the key after that time is permanently unusable. The sender's key could itself be stolen, so
-/// backdating by more than a week needs the validators' approval.
+/// Marks a key as compromised since a given time. Every lot released with the key after that time becomes permanently
+/// unusable, because the mark can never be removed or moved to a later time. Backdating by more than a week needs the
+/// validators' approval, because the sender's key could itself be stolen.
 pub(crate) fn mark_compromised(
     context: &mut ExecutionContext<'_, '_>,
     body: &EventBody,

@@ -27,7 +27,7 @@ fields! {
 }
 
 fields! {
-    /// A lot is quarantined, locked or released from a restriction.
+    /// An event that quarantines or locks a lot, or lifts a restriction on it.
     LotHold {
         /// Its product.
         product: ProductCode,

@@ -155,8 +155,8 @@ fn send(context: &ExecutionContext<'_, '_>, item: &mut ItemWorkingCopy, consigne
     context.set_holder(item, consignee);
 }
 
-/// Records the arrival of an item that was put on hold while in transit, so that it becomes active when the hold is
-/// lifted.
+/// Records that an item has arrived after being put on hold in transit. The item will then become active when the hold
+/// is lifted.
 fn mark_held_item_arrived(item: &mut ItemWorkingCopy) {
     if let Some(PriorState::Held { state, holds }) = item.prior
         && state == State::InTransit.into()

@@ -126,8 +126,7 @@ fields! {
 }
 
 fields! {
-    /// An event that cancels the registration of packs. It is allowed only for packs that have had no event since their
-    /// registration.
+    /// An event that cancels the registration of packs. The registration must be each pack's only event so far.
     TakeBack {
         /// The packs that were registered by mistake.
         items: EventItems,
@@ -156,8 +155,8 @@ pub(crate) fn dispense_partly(
         ItemRequirements::new(ItemColumn::DispensePartly, Capacity::Holder),
         |context, item| {
             let amount = amounts.next().unwrap_or(0);
-            // A partial dispense must leave something in the pack. Emptying it takes a full dispense, which can happen only
-            // once.
+            // A partial dispense must leave something in the pack. Only a full dispense can empty a pack, and that can
+            // happen only once.
             let Some(left) = item.quantity().checked_sub(amount).filter(|left| *left > 0) else {
                 return refuse(Rule::QuantityShort);
             };

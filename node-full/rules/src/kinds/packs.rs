@@ -33,10 +33,9 @@ fields! {
 }
 
 fields! {
-    /// An event that adds aliases to packs. It is allowed only for packs that have had no event since their
-    /// registration.
+    /// An event that adds aliases to packs. The registration must be each pack's only event so far.
     PackAlias {
-        /// The aliases with their canonical identities, 1 to 10,000.
+        /// The aliases, each with its pack's canonical identity. There must be 1 to 10,000 entries.
         aliases: Vec<AliasPair>,
     }
 }

@@ -55,7 +55,7 @@ fields! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "a kind has these fields in rules version 0")]
 pub struct AuditLogCommitment {
-    /// The sequence number of the first entry since the previous anchor.
+    /// The sequence number of the first log entry after the previous commitment.
     pub first: u64,
     /// The sequence number of the last entry, which must be at least `first`.
     pub last: u64,
@@ -64,7 +64,7 @@ pub struct AuditLogCommitment {
 }
 
 fields! {
-    /// A report of suspicious packs, which need not be registered.
+    /// A report of suspicious packs. The packs do not have to be registered.
     Suspicion {
         /// The reason for the suspicion.
         reason: SuspicionReason,

@@ -139,8 +139,8 @@ fn dissolve_inside(
     Ok(())
 }
 
-/// Loads the unit that the items are being packed into. Creates it if the event names the next generation (reuse) of
-/// its SSCC.
+/// Loads the unit that the items are being packed into. If the event names the next generation of the SSCC, creates the
+/// unit instead. Each reuse of an SSCC starts a new generation.
 fn load_or_create_unit(
     context: &mut ExecutionContext<'_, '_>,
     fields: &AggregationBody,
@@ -273,7 +273,8 @@ fn add_child(
     Ok(())
 }
 
-/// Removes a direct child, which inherits the unit's holds and exposure and is then held by the sender.
+/// Removes a direct child from the unit. The child inherits the unit's holds and exposure, and the sender becomes its
+/// holder.
 fn remove_child(
     context: &mut ExecutionContext<'_, '_>,
     mut item: ItemWorkingCopy,

@@ -2,7 +2,7 @@
 
 use super::ItemColumn;
 
-/// A group of event kinds that lot and product restrictions affect in the same way.
+/// A group of event kinds that are all affected in the same way by lot and product restrictions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RestrictionRow {
@@ -47,8 +47,8 @@ pub const MARKET: [RestrictionRow; 2] = [
     },
 ];
 
-/// Returns true if `column` ships, issues, dispenses or exports packs, which is forbidden after expiry or while the lot
-/// or product is restricted.
+/// Returns true if the action in `column` ships, issues, dispenses or exports packs. These actions are forbidden after
+/// expiry, and while the lot or product is restricted.
 pub fn goes_forward(column: ItemColumn) -> bool {
     MARKET.iter().any(|row| row.is_forward && row.columns.contains(&column))
 }

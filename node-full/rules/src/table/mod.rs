@@ -27,12 +27,13 @@ pub enum StateTransition {
     Stays,
     /// `= t`: allowed, and the state is unchanged. Refused if the item was in transit when it was put on hold.
     StaysUnlessInTransit,
-    /// `= a`: allowed for a regulator, or if neither the issuer nor a regulator has locked the item.
+    /// `= a`: allowed, and the state is unchanged. If the issuer or a regulator has locked the item, only a regulator
+    /// may act.
     StaysByAuthority,
     /// A state number: allowed, and the state changes to this one.
     Becomes(State),
-    /// A state number followed by `a`: the state changes to this one. Allowed for a regulator, or if neither the issuer
-    /// nor a regulator has locked the item.
+    /// A state number followed by `a`: allowed, and the state changes to this one. If the issuer or a regulator has
+    /// locked the item, only a regulator may act.
     BecomesByAuthority(State),
     /// `p`: restores the prior state.
     Prior,

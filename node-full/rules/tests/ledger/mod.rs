@@ -161,7 +161,7 @@ impl TestLedger {
         LeafPathBuilder::new(&self.chain_id)
     }
 
-    /// Returns the packs of product 1 that have these serials, each with the salt that its holder needs to act on it.
+    /// Returns the packs of product 1 with these serials. Each comes with the salt that proves who holds it.
     pub fn held(&self, serials: &[&str]) -> EventItems {
         let add =
             |items: EventItems, serial: &&str| items.pack(pack(1, serial), self.salt(&ItemId::Pack(pack(1, serial))));

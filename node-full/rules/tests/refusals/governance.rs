@@ -173,7 +173,8 @@ pub(super) fn keys(coverage: &mut TriggeredRefusalCodes) {
     let (member, number, since) = (MemberId(HOSPITAL), KeyNumber(3), UnixMillis(now));
     unrevoked.apply_ok(HOSPITAL, Act::KeyCompromised(KeyCompromised { member, number, since, approval: None }));
     assert_eq!(at(&unrevoked, 3).revoked_at, Some(unrevoked.now));
-    // Changing another member's keys requires an approval. A change to the sender's own keys is refused if it has one.
+    // Changing another member's keys requires an approval. Changing the sender's own keys does not, and an unneeded
+    // approval is refused.
     let mut robbed = ledger.clone();
     let marked = Act::KeyCompromised(KeyCompromised {
         member: MemberId(HOSPITAL),
@@ -201,7 +202,7 @@ pub(super) fn keys(coverage: &mut TriggeredRefusalCodes) {
     robbed.apply_approved(CLINIC, 4, revoke(1), 3, set_approval).expect("approved");
     robbed.apply_approved(REGULATOR, 1, register(key(3, 0)), 3, set_approval).expect("approved");
     assert!(at(&robbed, 1).revoked_at.is_some() && at(&robbed, 3).revoked_at.is_none());
-    // A member can rotate out the key that signs the rotation event. That key then stops working.
+    // A key can sign the rotation event that replaces it. The key then stops working.
     ledger.apply_ok(HOSPITAL, rotate(key(3, 0), 1));
     coverage.expect_code("rules.event.key", ledger.refusal_code(HOSPITAL, revoke(3)));
 

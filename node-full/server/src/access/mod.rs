@@ -1,8 +1,8 @@
 //! Roles, purposes and permissions. `docs/access.md` lists them for each endpoint.
 //!
-//! A request is allowed if its endpoint is public. Otherwise the token must have one of the endpoint's staff roles and
-//! one of its purposes, and the caller's member organization must have one of its member roles on the ledger. Requests
-//! for undeclared endpoints are refused.
+//! Public endpoints allow every request. Other endpoints list the staff roles, purposes and member roles that they
+//! allow. The token must have a listed staff role and a listed purpose. The caller's member organization must have a
+//! listed member role on the ledger. Requests for undeclared endpoints are refused.
 
 pub(crate) mod permission;
 
@@ -111,7 +111,7 @@ impl Endpoint {
     }
 }
 
-/// Query parameters that clients sometimes use for tokens, which leaks them into logs and browser history.
+/// Query parameters in which clients sometimes send tokens. Doing so leaks the tokens into logs and browser history.
 pub const TOKEN_QUERY_PARAMS: [&str; 2] = ["access_token", "token"];
 
 /// Returns the name of a member role.

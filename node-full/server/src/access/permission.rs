@@ -48,7 +48,8 @@ impl Permission {
     }
 }
 
-/// Returns the permission needed to record an event, whether through its own endpoint or in an EPCIS document.
+/// Returns the permission needed to record an event. It is the same whether the event arrives through its own endpoint
+/// or in an EPCIS document.
 ///
 /// Covers the actions on packs and every event kind that an EPCIS document can produce, except sensor readings. Returns
 /// `None` for other kinds.

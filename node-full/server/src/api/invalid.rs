@@ -5,7 +5,7 @@ use super::problem::Problem;
 use medproof_basics::{code::Code, text::printable_name};
 use medproof_core::identity::{IdentityError, is_cset82};
 
-/// Reports an invalid parameter. For parameter names with a fixed format, the error also describes the expected format.
+/// Reports an invalid parameter. If the parameter's value has a fixed format, the error also describes that format.
 pub(crate) fn parameter(name: &str) -> Problem {
     let problem = Problem::new(Code::RequestParameter).with("name", name);
     let choices = |choices: &str| problem.clone().because("invalid.choice").with("expected", choices);
@@ -39,7 +39,7 @@ pub(crate) fn value(name: &str, text: &str, cause: &'static str) -> Problem {
     parameter(name).because(cause).with("value", printable_name(&shown))
 }
 
-/// Explains why `text` is not a code of `kind` (GTIN, PZN or SSCC), which has `digits` digits.
+/// Explains why `text` is not a valid code of `kind` (GTIN, PZN or SSCC). `digits` is the expected number of digits.
 ///
 /// `is_valid` checks a candidate; it is used to find the right check digit.
 pub(crate) fn numeric_code(

@@ -34,7 +34,7 @@ pub struct Problem {
 #[serde(from = "String", into = "String")]
 enum ProblemCode {
     Known(Code),
-    /// An unknown code and its HTTP status, from a response that another version of the server cached.
+    /// An unknown error code and its HTTP status. It comes from a response cached by another version of the server.
     Unknown(Box<str>, StatusCode),
 }
 
@@ -75,8 +75,8 @@ impl Problem {
         self
     }
 
-    /// Adds the alert and return codes that the European Medicines Verification System (EMVS) uses for a refused event
-    /// of `kind`.
+    /// Adds the alert code and return code for a refused event of `kind`, as defined by the European Medicines
+    /// Verification System (EMVS).
     #[must_use]
     pub fn of_kind(self, kind: EventKind) -> Self {
         let Some(row) = self.nmvs_row(kind) else { return self };

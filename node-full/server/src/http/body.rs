@@ -148,7 +148,8 @@ mod tests {
     use super::*;
     use futures_util::{StreamExt, stream};
 
-    /// Builds a request that declares a body of `stated` memory pages, sends `sent` pages and then stalls.
+    /// Builds a request that declares a body of `stated` memory pages. The request sends only `sent` pages and then
+    /// stalls.
     fn stalled_request(sent: usize, stated: usize) -> Request {
         let pages = stream::iter((0..sent).map(|_| Ok::<_, std::convert::Infallible>(vec![0; PAGE_BYTES])));
         let body = Body::from_stream(pages.chain(stream::pending()));

@@ -26,7 +26,7 @@ pub(crate) fn gzip(contents: &[u8], level: Compression) -> Option<Bytes> {
     encoder.finish().ok().filter(|compressed| compressed.len() < contents.len()).map(Bytes::from)
 }
 
-/// Returns true if a media type compresses well. Proofs consist of hashes and do not.
+/// Returns true if a media type compresses well. Proofs compress poorly, because they consist of hashes.
 pub(crate) fn is_compressible(media_type: &str) -> bool {
     let name = media_type.split(';').next().unwrap_or_default();
     let kinds = ["text/", "application/json", "application/javascript", "application/wasm", "image/svg"];

@@ -64,8 +64,8 @@ pub enum RequestIdentity {
     Keyed {
         /// A hash of the idempotency key and the caller's member ID.
         key: Digest,
-        /// The request digest that is stored on the ledger. It reveals nothing about the request to anyone who does not
-        /// know the idempotency key.
+        /// The request digest that is stored on the ledger. Without the idempotency key, it reveals nothing about the
+        /// request.
         call: Digest,
     },
 }

@@ -87,7 +87,7 @@ impl RateLimiters {
         check(&self.refused, key, NonZeroU32::MIN)
     }
 
-    /// Counts lookups of individual packs whose serials are easy to guess; `keys` is the number of lookups. This quota
+    /// Counts lookups of individual packs with easily guessed serials. `keys` is the number of lookups. This quota
     /// applies only to callers without a token.
     pub fn check_exact(&self, key: &RateLimitKey, keys: usize) -> Result<(), Problem> {
         match (key, NonZeroU32::new(u32::try_from(keys).unwrap_or(u32::MAX))) {

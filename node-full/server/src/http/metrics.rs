@@ -1,7 +1,7 @@
 //! Metrics in the Prometheus text format, version 0.0.4.
 //!
-//! `prometheus-client` writes OpenMetrics. This module omits its `# EOF` marker and adjusts the lines that scrapers of the
-//! text format would read differently.
+//! `prometheus-client` writes the OpenMetrics format. This module omits that format's `# EOF` marker, and adjusts the
+//! lines that have a different meaning in the text format.
 
 use axum::http::Method;
 use medproof_ledger::health::PeerHealth;

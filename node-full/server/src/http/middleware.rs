@@ -258,8 +258,8 @@ fn find_endpoint(request: &Request, path: &str) -> std::result::Result<&'static 
         return Ok(&route.endpoint);
     }
     let allowed: Vec<_> = router::endpoints_at(path).map(|endpoint| endpoint.verb.name()).collect();
-    // Report an unknown path rather than a wrong method if no endpoint has this path, or if only the catch-all route
-    // for web pages matched. That route matches every path, whether or not the resource exists.
+    // Report "unknown path" instead of "wrong method" in two cases: no endpoint has this path, or only the catch-all
+    // route for web pages matched. That route matches every path, whether or not the resource exists.
     if allowed.is_empty() || path == PAGES {
         return Err(Problem::new(Code::RequestPath));
     }
@@ -324,7 +324,7 @@ fn action(endpoint: &Endpoint) -> String {
 /// The interval between evictions of idle rate limit entries.
 const CLEANUP_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Number of cleanup rounds between removals of expired responses, which makes one removal per hour.
+/// Number of cleanup rounds between two removals of expired responses. With this value, they are removed once an hour.
 const ROUNDS_PER_SWEEP: u64 = 360;
 
 /// Maximum number of concurrent requests; further ones are asked to retry.

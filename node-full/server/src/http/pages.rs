@@ -59,7 +59,7 @@ impl StaticPages {
         self
     }
 
-    /// Adds the Android app, and inserts its hash into the start page so that the page offers it.
+    /// Adds the Android app. Also inserts the app's hash into the start page, which then offers the download.
     #[must_use]
     pub fn with_android_app(mut self, app: AndroidApp) -> Self {
         if let Some(start) = self.0.get_mut(START_PAGE) {

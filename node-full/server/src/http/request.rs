@@ -124,7 +124,8 @@ pub(crate) fn json<T: DeserializeOwned>(context: &RequestContext, bytes: &[u8]) 
     })
 }
 
-/// Parses a JSON body with text that people will read, and refuses control and bidirectional characters in it.
+/// Parses a JSON body that contains human-readable text. Rejects control characters and bidirectional formatting
+/// characters.
 pub(crate) fn json_with_names<T: DeserializeOwned>(context: &RequestContext, bytes: &[u8]) -> Result<T, Problem> {
     let parsed = json(context, bytes)?;
     text::check_json(&body_text(context, bytes)?)?;

@@ -29,7 +29,7 @@ pub(crate) fn all() -> impl Iterator<Item = &'static Route> {
     FEATURES.iter().copied().flatten()
 }
 
-/// Returns the route with this method and path pattern. Requests without one are refused.
+/// Returns the route with this method and path pattern. A request that matches no route is refused.
 pub(crate) fn find(verb: HttpMethod, path: &str) -> Option<&'static Route> {
     all().find(|route| route.endpoint.verb == verb && route.endpoint.path == path)
 }

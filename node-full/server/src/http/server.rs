@@ -93,7 +93,7 @@ fn tls_config(config: &ApiConfig) -> Result<Option<ServerConfig>> {
     let (certificate, key) = match (&config.tls_certificate, &config.tls_key) {
         (Some(certificate), Some(key)) => (certificate, key),
         (None, None) => return Ok(None),
-        // Setting only one of the two must not silently fall back to plaintext.
+        // If only the certificate or only the key is configured, fail instead of silently falling back to plaintext.
         (Some(path), None) | (None, Some(path)) => {
             return Err(NodeError::contents(path, "tls_certificate and tls_key come together"));
         }

@@ -159,6 +159,6 @@ pub struct MemberKey {
     pub valid_from_ms: u64,
     /// The revocation time, if revoked.
     pub revoked_at_ms: Option<u64>,
-    /// The time from which it is considered compromised.
+    /// The time from which the key is considered compromised, in ms since 1970.
     pub compromised_since_ms: Option<u64>,
 }

@@ -53,7 +53,7 @@ pub fn snapshot(node: &Node, progress: &mut dyn FnMut(u64)) -> Result<Height> {
     archive_of(node)?.snapshot(node.ledger().store(), progress)
 }
 
-/// Updates a stopped node's ledger to the end of its archive. If `may_skip` is set, an empty ledger starts from a
+/// Brings a stopped node's ledger up to date from the archive. If `may_skip` is set, an empty ledger starts from a
 /// snapshot.
 pub fn fetch(folder: &DataFolder, may_skip: bool, progress: &mut dyn FnMut(u64)) -> Result<FetchSummary> {
     let config = Config::load(folder)?;

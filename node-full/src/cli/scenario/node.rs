@@ -30,7 +30,7 @@ pub(super) struct ScenarioNode {
     language: Language,
 }
 
-/// The node's API address and the token issuer for the scenario's users.
+/// A factory for the scenario's API clients. It holds the node's API address and the token issuer.
 pub(super) struct ScenarioClientFactory {
     api: String,
     issuer: TokenIssuer,

@@ -34,7 +34,7 @@ impl DamageTracker {
         }
     }
 
-    /// Returns the damage that stopped the store, if known.
+    /// Returns a damage error if a damaged page was recorded, and `StoreError::Stopped` otherwise.
     fn cause(&self, record: RecordId) -> StoreError {
         self.0.get().map_or(StoreError::Stopped, |page| StoreError::damaged(record, DamageKind::Page(*page)))
     }

@@ -1,4 +1,5 @@
-//! The encrypted file format. Each page is encrypted separately with a file key that the store key wraps.
+//! The encrypted file format. Each page is encrypted separately with the file key. The file key is itself encrypted
+//! (wrapped) with the store key.
 //!
 //! ```text
 //! file = file header, twice (4,096 bytes each)

@@ -195,5 +195,5 @@ fn build_subtree(key: NodeKey, leaves: &[(Path, NodeHash)]) -> (SubtreeSummary, 
     (summary, writes)
 }
 
-/// Minimum number of changes for which a second thread pays off.
+/// Minimum number of changes that makes a second thread worthwhile.
 const PARALLEL_CHANGES: usize = 512;

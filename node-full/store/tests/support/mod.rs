@@ -194,7 +194,7 @@ pub fn logged_event(height: u64, number: u64) -> LoggedEvent {
     LoggedEvent { event: event.to_bytes(), entry: event.log_entry().to_wire() }
 }
 
-/// Generates random writes, and removals of existing leaves.
+/// Generates random leaf changes: writes, and removals of existing leaves.
 pub fn changes(rng: &mut Rng, known: &mut Vec<Path>, writes: u64, removals: u64) -> LeafChanges {
     let mut changes = LeafChanges::new();
     for _ in 0..removals.min(known.len() as u64) {

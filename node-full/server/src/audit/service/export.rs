@@ -6,9 +6,9 @@
 //! …
 //! ```
 //!
-//! If a member's export omits other members' entries, it begins with `medproof-audit-1` and has `<hash> -` in place of
-//! each omitted entry. Those hashes cannot be recomputed, so the file's last hash authenticates only the entries after
-//! the last omission.
+//! A member's export may omit other members' entries. It then begins with `medproof-audit-1`, and each omitted entry
+//! appears as `<hash> -`. Those hashes cannot be recomputed, so the file's last hash authenticates only the entries
+//! after the last omission.
 
 use super::AuditEntry;
 use medproof_basics::{code::Code, keyring::from_hex};

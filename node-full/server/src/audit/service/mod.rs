@@ -109,7 +109,7 @@ impl AuditLog {
         self.export_visible(from, &|_| true)
     }
 
-    /// Exports like [`Self::export`], but gives only the hash of each entry that is not visible.
+    /// Exports like [`Self::export`], but withholds entries that are not visible. Only their hashes are included.
     pub(crate) fn export_visible(&self, from: u64, is_visible: &dyn Fn(&AuditEntry) -> bool) -> Result<String> {
         let before = match from.checked_sub(1) {
             Some(before) => self.rows.get(TABLE, &before.to_be_bytes())?,
@@ -179,7 +179,7 @@ const TABLE: &str = "audit";
 /// Maximum number of entries in one export.
 pub const MAX_EXPORT: usize = 100_000;
 
-/// Maximum number of distinct refusals between two flushes.
+/// Maximum number of distinct refusals that are counted separately between two flushes.
 const MAX_REFUSED: usize = 1_000;
 
 /// Formats a caller as `subject@member`, the form that audit entries use.

@@ -115,7 +115,7 @@ pub(crate) async fn unlink(
     Ok(response::json(&app.accounts.unlink(&administrator(&app, &context)?, &name)?))
 }
 
-/// Returns the caller of a request that changes accounts or API keys.
+/// Returns the administrator who sent this request to change an account or API key.
 pub(crate) fn administrator<'a>(app: &'a AppState, context: &'a RequestContext) -> Result<Administrator<'a>, Problem> {
     let reauthenticate = Box::new(|| app.auth().authenticate(&context.headers).map(|_| ()));
     Ok(Administrator { caller: context.caller()?, reauthenticate })

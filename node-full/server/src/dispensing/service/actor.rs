@@ -42,7 +42,8 @@ impl RequestActor {
         Caller { subject: self.subject, member, staff: Vec::new(), purpose: self.purpose }
     }
 
-    /// Stores the caller as the actor of the request `call`, unless an earlier attempt already stored one.
+    /// Stores the caller as the actor of the request `call`. Does nothing if an earlier attempt already stored an
+    /// actor.
     pub(crate) fn save(rows: &dyn RowStore, call: &MemberRequest<'_>, is_return: bool) -> Result {
         let Caller { subject, member, purpose, .. } = call.caller;
         let key = key(*member, &call.id);

@@ -88,8 +88,8 @@ pub(crate) fn list(services: &Services, caller: &Caller, code: &str) -> Result<D
     Ok(DispensingList { left: history.leaf.quantity_left, dispensings })
 }
 
-/// Submits the dispensing event. Its kind depends on whether it empties the pack, so this retries if another request
-/// changed the quantity in the meantime.
+/// Submits the dispensing event. The event kind depends on whether the pack is emptied, so this function retries if
+/// another request has changed the pack's quantity in the meantime.
 async fn send<S: ActionParams<Error = Problem> + Copy>(
     services: &Services,
     call: MemberRequest<'_>,

@@ -1,8 +1,8 @@
 //! Synchronizes patient records with the dispensings and returns on the ledger.
 //!
-//! A request updates its own record before it responds. A background task also reads the log from a stored cursor. It
-//! covers events that arrive after a crash or a timeout, and undos that were sent through another node. Updates are
-//! idempotent, so requests and the background task need no coordination.
+//! A request updates its own record before it responds. In addition, a background task reads the log from a stored
+//! cursor. That task handles events that arrive after a crash or a timeout, and undos that were sent through another
+//! node. Updates are idempotent, so requests and the background task need no coordination.
 
 use crate::{
     dispensing::service::actor::RequestActor,
@@ -121,14 +121,14 @@ pub(super) fn update_record(
     Ok(record)
 }
 
-/// Returns the actor to record in the patient's access log for a request.
+/// Returns the actor who made a request, for the patient's access log.
 fn actor_of(services: &Services, member: MemberId, request: &Digest) -> Result<RequestActor> {
     let unknown = || RequestActor { subject: UNKNOWN_ACTOR.into(), purpose: None, is_return: false };
     Ok(RequestActor::find(&*services.rows, member, request)?.unwrap_or_else(unknown))
 }
 
-/// Builds the FHIR `MedicationDispense`. It uses the ledger's product and lot data, so that a search after a lot recall
-/// finds the record.
+/// Builds the FHIR `MedicationDispense`. It uses the ledger's product and lot data, so that the record can be found if
+/// the lot is recalled.
 fn resource(
     index: &LedgerIndex<'_>,
     pack: &PackId,
@@ -173,5 +173,5 @@ const BATCH_SIZE: usize = 1_000;
 const INTERVAL: Duration = Duration::from_millis(500);
 const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Name in the access log for an undo that was not requested at this node.
+/// The actor name that the access log shows if an undo was not requested at this node.
 const UNKNOWN_ACTOR: &str = "ledger";

@@ -123,8 +123,9 @@ impl ReversalRequest {
         let _held = services.outbox.hold(&[CanonicalItem::Pack(self.pack.clone())]).await?;
         let act = match block_in_place(|| self.plan(services, &call)) {
             Ok(act) => act,
-            // Planning can fail because this same request, sent before a restart, has reached the ledger since the
-            // check above. In that case, return its receipt instead of the error.
+            // This request may also have been sent before a restart. If that earlier attempt reached the ledger after
+            // the check above, planning can fail. In that case, return the earlier attempt's receipt instead of the
+            // error.
             Err(problem) => return call.sent_before(services)?.map(|(_, receipt)| receipt).ok_or(problem),
         };
         block_in_place(|| RequestActor::save(&*services.rows, &call, self.amount.is_some()))?;
@@ -132,8 +133,8 @@ impl ReversalRequest {
         call.send(services, EventBody::new(call.id, act), capacity).await
     }
 
-    /// Builds an undo or a return from the pack's history. The rules refuse either one if the history changes before
-    /// the event is committed.
+    /// Builds an undo or return event from the pack's history. If the history changes before the event is committed,
+    /// the rules refuse the event.
     fn plan(&self, services: &Services, call: &MemberRequest<'_>) -> Result<Act, Problem> {
         let (view, ledger) = (services.node.view(), services.node.ledger());
         let index = LedgerIndex::new(&view);

@@ -61,7 +61,7 @@ pub(crate) async fn one(
     document(&app, &request_context, SIMPLE, events.iter().map(|(context, stored)| (stored, &**context)))
 }
 
-/// Returns a proof, which anyone can verify, that the ledger holds a commitment to the event.
+/// Returns a proof that the ledger holds a commitment to the event. Anyone can verify the proof.
 pub(crate) async fn proof(
     State(app): State<SharedState>,
     request_context: RequestContext,
@@ -71,7 +71,7 @@ pub(crate) async fn proof(
     Ok(with_gs1_headers(response::json(&serde_json::json!(proof))))
 }
 
-/// Builds the response for one page of the query `name`, requested with `pairs`.
+/// Builds the response for one page of the query `name`. `pairs` are the request's query parameters.
 pub(super) fn query_response(
     app: &AppState,
     request_context: &RequestContext,

@@ -1,4 +1,4 @@
-//! Streams new events that match a named query over WebSocket.
+//! Uses a WebSocket to stream new events that match a named query.
 
 use super::{
     events,

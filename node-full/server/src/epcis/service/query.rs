@@ -43,7 +43,8 @@ pub(crate) fn proof(services: &Services, member: MemberId, id: &str) -> Result<E
         .ok_or_else(|| Problem::new(Code::ProofNoBlock))
 }
 
-/// Returns the page of events after the page token, in the order of the query, and whether more follow.
+/// Returns the page of events that follows the page token, sorted as the query specifies. Also returns whether there
+/// are more events.
 pub(crate) fn matching(
     services: &Services,
     member: MemberId,
@@ -129,7 +130,7 @@ fn candidates(services: &Services, member: MemberId, query: &EventQuery) -> Resu
 /// Maximum number of events with one id: the event and its error declarations.
 const MAX_EVENTS_PER_ID: usize = 100;
 
-/// Size after which a page ends early, with a link to the next.
+/// The soft limit on page size. A page that exceeds it ends early and links to the next page.
 const MAX_PAGE_BYTES: usize = 16 << 20;
 
 /// Maximum total size of the events that share one event ID. They are returned without paging.

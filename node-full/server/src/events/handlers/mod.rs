@@ -28,7 +28,7 @@ use serde_json::json;
 use std::{convert::Infallible, time::Duration};
 use tokio::{sync::watch, time::timeout};
 
-/// Accepts an event that the caller's member signed itself.
+/// Accepts an event that the caller's member organization has already signed.
 pub(crate) async fn submit(
     State(app): State<SharedState>,
     context: RequestContext,
@@ -55,7 +55,7 @@ struct EventStream {
     app: SharedState,
     tip: watch::Receiver<Header>,
     next: u64,
-    /// The request's headers, for rechecking the token. The stream ends when it expires.
+    /// The request's headers, for rechecking the token. The stream ends when the token expires.
     headers: HeaderMap,
 }
 

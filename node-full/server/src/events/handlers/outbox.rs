@@ -7,7 +7,7 @@ use crate::{
 };
 use axum::{extract::State, response::Response};
 
-/// Lists the dispensing, quarantine and lock events of the caller's member that are still waiting to reach the ledger.
+/// Lists the member's events that have not reached the ledger yet. These can be dispensing, quarantine or lock events.
 pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     Ok(response::json(&service::pending(&app, context.caller()?.member)?))
 }

@@ -1,5 +1,5 @@
-//! Tracks events that are waiting for a quorum, so that a retried request resends the same event and it is applied only
-//! once.
+//! Tracks events that are waiting for a quorum. A retried request then resends the same event, so the event is applied
+//! only once.
 
 use crate::status::service::network::delay_reason;
 use medproof_basics::{
@@ -52,7 +52,7 @@ impl InFlightEvents {
         if let Some(event) = self.waiting(node, &call) {
             match timeout(commit_timeout, node.submit(event)).await {
                 Err(_) => return Err(delay_reason(node)),
-                // The pending event's sequence number was taken by an event sent before the node restarted. Continue
+                // An event from before the node's restart has used this pending event's sequence number. Continue
                 // below, where the body is signed again with a new number.
                 Ok(Err(error)) if is_counter_error(&error) => {}
                 Ok(sent) => return self.finish(&call, sent),

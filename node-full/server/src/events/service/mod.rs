@@ -1,4 +1,4 @@
-//! Submitting events that a member signed itself, and reading committed and pending events.
+//! Submitting events that members have already signed, and reading committed and pending events.
 
 pub(crate) mod call;
 pub mod in_flight;
@@ -47,7 +47,8 @@ pub(crate) fn pending(services: &Services, member: MemberId) -> Result<Outbox, P
     Ok(Outbox { waiting: pending.iter().map(|entry| queued::view(&entry.event, Some(entry.since))).collect() })
 }
 
-/// Returns the log index at which a stream starts: after the event with the stream id `last_id`, or at the end of the log.
+/// Returns the log index at which a stream starts. If `last_id` is given, the stream starts after the event with that
+/// stream id. Otherwise it starts at the end of the log.
 pub(crate) fn stream_start(node: &Node, last_id: Option<&str>) -> Result<u64, Problem> {
     let Some(id) = last_id else { return Ok(node.view().log_size().0) };
     let numbers =

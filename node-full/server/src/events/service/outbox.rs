@@ -87,8 +87,8 @@ impl Outbox {
         Self { node, rows, held: Mutex::default(), freed: Notify::new(), resubmitted_at: Mutex::default(), interrupted }
     }
 
-    /// Locks `items`, waiting until no other request holds any of them. Fails with the item's index if one has a queued
-    /// event.
+    /// Locks `items`, first waiting for other requests to release them. If an item has a queued event, fails with that
+    /// item's index.
     pub async fn hold(&self, items: &[CanonicalItem]) -> Result<ItemLockGuard<'_>> {
         if let Some(height) = self.interrupted {
             // The node stopped in the middle of a block, and that block may change these items, so wait for it to be
@@ -182,8 +182,8 @@ impl Outbox {
 
     /// Resubmits all queued events. Removes and returns those that the rules rejected.
     ///
-    /// The rows that `on_refusal` builds for a rejection are written in the same transaction as the removal, so they cannot
-    /// be lost.
+    /// For each rejection, `on_refusal` builds rows to store. They are written in the same transaction that removes the
+    /// event, so they cannot be lost.
     pub async fn retry_all(
         &self,
         on_refusal: impl Fn(&Event, &NodeError) -> Result<Vec<RowChange>>,
@@ -197,8 +197,8 @@ impl Outbox {
         all.sort_by_key(|waiting| waiting.event.head().counter);
         for waiting in all {
             if self.rows.get(OUTBOX, &waiting.event.head().id().0)?.is_none() {
-                // The event has left the queue since the queue was read above, because the request that created it has
-                // finished.
+                // The request that created this event has finished since the queue was read above, so the event is no
+                // longer queued.
                 continue;
             }
             if self.is_on_ledger(&waiting.event)? {
@@ -260,7 +260,8 @@ impl Outbox {
         if resubmitted_at.is_none_or(|before| height <= before) { Ok(None) } else { self.node.refusal(event) }
     }
 
-    /// Signs a queued event again, because the old one can never be accepted. If signing fails, the event stays queued.
+    /// Signs a queued event again, because the earlier signed copy can never be accepted. If signing fails, the event
+    /// stays queued.
     fn renew(&self, waiting: QueuedEvent) {
         if let Err(error) = self.sign_again(waiting) {
             tracing::error!(code = error.code().as_str(), "what waits for the ledger was not signed anew");
@@ -284,8 +285,8 @@ impl Outbox {
         self.rows.put(self.delete_changes(event)?)
     }
 
-    /// Returns true if the ledger has this event, or an equivalent one with the same request ID that covers all its
-    /// items. The equivalent event could be a re-signed copy, or one sent by another of the member's nodes.
+    /// Returns true if the ledger has this event or an equivalent one. An equivalent event has the same request ID and
+    /// covers all of this event's items. It could be a re-signed copy, or come from another of the member's nodes.
     fn is_on_ledger(&self, event: &Event) -> Result<bool> {
         let view = self.node.view();
         let index = LedgerIndex::new(&view);
@@ -300,7 +301,8 @@ impl Outbox {
         Ok(items_with_amounts(&body.act).iter().all(|named_here| named.contains(named_here)))
     }
 
-    /// Returns true if a running request holds items of the event and will report the outcome itself.
+    /// Returns true if a running request has locked any of the event's items. That request will report the outcome
+    /// itself.
     fn is_being_submitted(&self, event: &Event) -> bool {
         let (items, held) = (self.paths(&items(event)), self.held());
         items.iter().any(|item| held.contains(item))
@@ -393,8 +395,8 @@ fn read(value: &[u8]) -> Option<QueuedEvent> {
 const OUTBOX: &str = "outbox";
 const ITEM: &str = "outbox-pack";
 
-/// The errors that signing the event again can fix: an expired event and an invalid key. Event number errors are
-/// checked separately.
+/// The errors that can be fixed by signing the event again: an expired event and an invalid key. Event number errors
+/// are checked separately.
 const FIXED_BY_SIGNING_AGAIN: [Code; 2] = [Code::Rule(Rule::EventLate), Code::Rule(Rule::EventKey)];
 
 /// Timeout for one resubmission.

@@ -47,8 +47,7 @@ pub fn default_role(node: &Node, caller: &Caller, kind: EventKind, capacity: Opt
         let number = MemberRole(*role as u8);
         capacity.map_or_else(|| !kind.senders_of(number).is_empty(), |capacity| kind.allows(number, capacity))
     };
-    // Try the regulator role last, so that a regulator that also has another role, such as pharmacy, acts in that other
-    // role by default.
+    // Try the regulator role last. A member with a second role, such as pharmacy, then acts in that role by default.
     let mut roles = node.roles(caller.member)?.into_iter().rev().filter(allows).peekable();
     if roles.peek().is_none() {
         return Err(NodeError::new(Rule::EventSender));

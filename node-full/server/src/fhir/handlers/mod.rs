@@ -7,8 +7,8 @@
 //! | read, search | the resource, or a bundle of matches |
 //! | refused | an `OperationOutcome` with the stable code and the catalogue's message |
 //!
-//! Paths never contain patients' names or numbers. To keep them out of query strings too, which proxies log, search
-//! with `POST …/_search`.
+//! Paths never contain patients' names or numbers. Query strings can, and proxies log them. To avoid this, search with
+//! `POST …/_search`.
 
 pub(crate) mod bundle;
 mod capabilities;
@@ -49,7 +49,7 @@ pub(crate) async fn metadata(context: RequestContext) -> HandlerResult {
     fhir_response(&context, &capabilities::statement())
 }
 
-/// Creates a resource, or returns the existing one that `If-None-Exist` matches.
+/// Creates a resource. If `If-None-Exist` matches an existing resource, returns that one instead.
 pub(crate) async fn create(
     State(app): State<SharedState>,
     Path(kind): Path<String>,

@@ -15,8 +15,8 @@ use std::collections::BTreeSet;
 
 /// Submits the commitments that are due at `now`, one at a time. Rejected ones stay queued and are retried.
 ///
-/// Waits for the outcome of each event, because signing it again before then would leave gaps in the event sequence
-/// numbers.
+/// Waits for the outcome of each event. Signing an event again while its outcome is unknown would leave gaps in the
+/// event sequence numbers.
 pub(crate) async fn commit(node: &Node, records: &PatientRecordStore, now: UnixMillis) -> Result {
     let (mut last, mut failed_members): (Option<PendingCommitment>, _) = (None, BTreeSet::new());
     loop {

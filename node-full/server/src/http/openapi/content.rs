@@ -67,7 +67,7 @@ impl SchemaGenerators {
         responses
     }
 
-    /// Returns the definitions of all types that the described routes refer to, by name.
+    /// Returns the schema definitions of all types used by the routes, keyed by type name.
     pub(super) fn into_definitions(mut self) -> Map<String, Value> {
         let mut definitions = self.requests.take_definitions(true);
         definitions.extend(self.responses.take_definitions(true));

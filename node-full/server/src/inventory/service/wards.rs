@@ -21,7 +21,7 @@ use std::collections::BTreeMap;
 enum IssuedPackLocation {
     /// Still in the ward. Holds the lot number.
     InWard(String),
-    /// Dispensed or removed, but recently enough to be undone.
+    /// The pack was dispensed or removed, but that action can still be undone.
     MayReturn,
     Gone,
 }
@@ -153,6 +153,6 @@ const WARDS: &str = "house-ward";
 const MAX_NAME: usize = 64;
 const MAX_WARDS: usize = 500;
 
-/// The lowest site number that is assigned to a new ward. It follows the node's default site number.
+/// The lowest site number for a new ward: one more than the node's default site number.
 const FIRST_SITE: u64 = OWN_SITE + 1;
 const LAST_SITE: u64 = 99_999_999_999_999;

@@ -217,7 +217,8 @@ fn change_action(index: &LedgerIndex<'_>, medicine: NewMedicine) -> Result<Act, 
     }))
 }
 
-/// Names a reversed temperature range, which the rules would only report as a malformed event.
+/// Rejects a temperature range whose minimum exceeds its maximum. The ledger rules would only report a malformed event,
+/// so this check gives a clearer error.
 fn check_limits(medicine: &NewMedicine) -> Result<(), Problem> {
     if medicine.limits.flatten().is_some_and(|limits| limits.min_decicelsius > limits.max_decicelsius) {
         return Err(Problem::new(Rule::EventBody).because("invalid.temperature-range"));

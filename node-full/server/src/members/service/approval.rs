@@ -274,8 +274,8 @@ impl DecodedRequest {
     }
 }
 
-/// Returns `body` with an approval that names the validator set `set` but has no signatures, for use in a dry run. The
-/// rules check signatures last, so the dry run reveals any other problem before the validators start signing.
+/// Returns `body` with an unsigned approval that names the validator set `set`, for use in a dry run. The rules check
+/// signatures last, so the dry run reveals any other problem before the validators start signing.
 pub fn unsigned(body: &EventBody, set: &ValidatorSet) -> Result<EventBody> {
     let new = new_keys(body, set).map(|_| Signature([0; 64])).collect();
     with_approval(body, set, &[], new)
@@ -299,7 +299,7 @@ fn with_approval(
     Ok(body)
 }
 
-/// Returns the keys of the validators that `body` would add to the current validator set, `in_force`, in order.
+/// Returns the keys of the validators that `body` would add, in order. `in_force` is the current validator set.
 fn new_keys<'k>(body: &'k EventBody, in_force: &'k ValidatorSet) -> impl Iterator<Item = &'k PublicKey> {
     let change = match &body.act {
         Act::Validators(change) => Some(change),
@@ -357,7 +357,7 @@ const fn expiry_ms(now: UnixMillis) -> u64 {
     latest - latest % HOUR_MS
 }
 
-/// One week: the furthest in the future that the rules allow an event's expiry time to be.
+/// One week. The rules allow an event's expiry time to be at most this far in the future.
 const WEEK_MS: u64 = 7 * 24 * HOUR_MS;
 
 const HOUR_MS: u64 = 3_600_000;

@@ -37,9 +37,10 @@ pub(crate) fn request(
     Ok(ApprovalRequest::new(&node.genesis().chain_id(), intent, at, node.clock().now(), &body, &set))
 }
 
-/// Fails early if the rules would reject the change for another reason, or if it needs no approval.
+/// Checks that the change lacks only the validators' signatures. Fails if it breaks another rule or needs no approval.
 ///
-/// The check uses an unsigned approval, because without one the rules reject everything from a suspended member.
+/// The check attaches an unsigned approval, because the rules accept a suspended member's event only if it has an
+/// approval.
 fn require_approvable(
     services: &Services,
     intent: EventSigningParams,

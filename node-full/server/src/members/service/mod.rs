@@ -157,8 +157,8 @@ pub(crate) async fn change_keys(
         // Return early on a retry: rotating again would create another key.
         return Ok(ChangeOutcome::Recorded(recorded(&receipt)));
     }
-    // Stop a member from giving up its own last key. Approval requests skip this check and get the ledger rules' own
-    // error instead; under rules versions 0 to 2, that error says that no approval is needed.
+    // Stop a member from giving up its own last key. Approval requests skip this check, because the ledger rules refuse
+    // them later. Under rules versions 0 to 2, the resulting error says that no approval is needed.
     if member == call.caller.member && approval.is_none() {
         keys::protect_last(&LedgerIndex::new(&services.node.view()), member, &update)?;
     }
@@ -178,7 +178,8 @@ pub(crate) async fn change_keys(
     submit(services, call, act, approval).await
 }
 
-/// Sends an action, or builds its approval request. A regulator's staff act as the regulator, except in a key rotation.
+/// Sends an action, or builds its approval request. If the caller is a regulator, the regulator role is used for every
+/// action except key rotation.
 async fn submit(
     services: &Services,
     call: &MemberRequest<'_>,

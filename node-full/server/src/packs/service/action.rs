@@ -39,7 +39,8 @@ pub(crate) trait ActionParams {
     fn allowance_minutes(&self) -> Result<u16, Self::Error>;
 }
 
-/// Builds the action of `kind` on `items`. For partial dispensing, `portions` gives the amount taken from each pack.
+/// Builds an action of the given `kind` for `items`. For partial dispensing, `portions` gives the amount taken from
+/// each pack.
 pub(crate) fn act<S: ActionParams>(
     kind: EventKind,
     items: EventItems,

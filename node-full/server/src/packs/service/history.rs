@@ -25,7 +25,7 @@ use std::{collections::HashMap, num::NonZeroU16, rc::Rc};
 pub(crate) struct DispensingHistory {
     pub(crate) leaf: leaf::Pack,
     pub(crate) dispensings: Vec<DispensingEvent>,
-    /// The index in `dispensings` of the dispensing that an `Undo` event would reverse.
+    /// The dispensing that an `Undo` event would reverse, as an index into `dispensings`.
     undoable: Option<usize>,
 }
 
@@ -39,7 +39,7 @@ pub(crate) struct DispensingEvent {
     pub(crate) site: Option<SiteId>,
     pub(crate) amount: u16,
     pub(crate) returned: u16,
-    /// The ID of the latest request that put units of this dispensing back into the pack.
+    /// The ID of the latest request that returned units from this dispensing to the pack.
     pub(crate) returned_by: Option<Digest>,
 }
 
@@ -81,9 +81,11 @@ impl DispensingHistory {
         is_last && amount.is_none_or(|amount| amount.get() == dispensing.amount)
     }
 
-    /// Picks the dispensing to undo when the request names none: the caller's latest, or else the pack's latest.
+    /// Picks the dispensing to undo if the request does not name one. Prefers the caller's latest dispensing, and falls
+    /// back to the pack's latest.
     ///
-    /// Fails if the right choice is unclear because this node does not know who performed one of the dispensings.
+    /// Fails if the choice is ambiguous. That can happen if this node does not know who performed one of the
+    /// dispensings.
     pub(crate) fn default_target(&self, rows: &dyn RowStore, caller: &Caller) -> Result<Option<&DispensingEvent>> {
         let (mut target, mut unknown) = (self.dispensings.last(), Vec::new());
         for dispensing in self.dispensings.iter().rev().filter(|dispensing| dispensing.head.member == caller.member) {

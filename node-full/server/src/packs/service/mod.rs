@@ -42,7 +42,8 @@ use tokio::task::block_in_place;
 pub(crate) struct ActionRequest<'a, S> {
     pub(crate) kind: EventKind,
     pub(crate) call: MemberRequest<'a>,
-    /// The capacity in which the member acts (`holder`, `issuer`, `regulator` or `shipper`), if the caller gave one.
+    /// The role in which the member acts on the items (`holder`, `issuer`, `regulator` or `shipper`), if the caller
+    /// gave one.
     pub(crate) capacity: Option<&'a str>,
     /// The action's other parameters.
     pub(crate) params: S,
@@ -65,7 +66,7 @@ struct PackAction<'a, S> {
     params: S,
 }
 
-/// Applies the requested action to every item that allows it.
+/// Applies the requested action to every eligible item.
 pub(crate) async fn act<S: ActionParams<Error = Problem>>(
     services: &Services,
     request: ActionRequest<'_, S>,
@@ -307,12 +308,14 @@ fn portions(
     items.packs.into_iter().map(portion).collect()
 }
 
-/// Returns the items in the order of the encoded body, which is how the rules index them.
+/// Returns the items in the order in which they appear in the encoded body. The rules identify an item by its index in
+/// this order.
 fn in_body_order(body: &EventBody) -> Vec<CanonicalItem> {
     EventBody::decode(body.kind(), &body.to_bytes()).map_or_else(|_| Vec::new(), |read| items::affected_by(&read.act))
 }
 
-/// Returns the capacity in which the member acts: the `named` one, or the default for the kind and the caller's role.
+/// Returns the role in which the member acts on the items, such as holder or shipper. If `named` is `None`, the default
+/// depends on the event kind and on whether the caller is a regulator.
 fn capacity(kind: EventKind, caller: &Caller, named: Option<&str>) -> Result<Capacity, Problem> {
     let is_regulator = caller.staff.contains(&StaffRole::Regulator);
     match named {

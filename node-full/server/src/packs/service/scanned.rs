@@ -23,8 +23,8 @@ pub(crate) fn subject(index: &LedgerIndex<'_>, scan: &str) -> std::result::Resul
 
 /// Returns the scanned pack or unit, and the data parsed from the scan.
 ///
-/// If the scan can be parsed in several ways, uses the [`ScanInterpretation`] that the core verifier selects. If it has several
-/// codes for a pack, uses the first one that is registered.
+/// If the scan can be parsed in several ways, uses the [`ScanInterpretation`] that the core verifier selects. If the
+/// scan contains several codes for one pack, uses the first registered code.
 pub(crate) fn read(
     index: &LedgerIndex<'_>,
     scan: &str,

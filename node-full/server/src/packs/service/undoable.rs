@@ -14,7 +14,8 @@ use medproof_ledger::{
 };
 use medproof_rules::body::{Act, Capacity, EventBody, SiteId, Undo, number};
 
-/// Returns the kind of event that took all or part of a pack out of stock, if the caller may undo it now.
+/// Checks whether the caller may now undo the event that took all or part of a pack out of stock. If so, returns that
+/// event's kind.
 pub(crate) fn undoable(services: &Services, call: &MemberRequest<'_>, pack: &PackId) -> Result<Option<EventKind>> {
     let view = services.node.view();
     let index = LedgerIndex::new(&view);
@@ -29,7 +30,7 @@ pub(crate) fn undoable(services: &Services, call: &MemberRequest<'_>, pack: &Pac
     Ok(checked.first().is_some_and(std::result::Result::is_ok).then_some(undone))
 }
 
-/// Returns the undoable kind of event that leads to this state, if any.
+/// Returns the event kind that puts a pack into `state`, or `None` if that kind cannot be undone.
 fn undoable_kind(state: StateCode) -> Option<EventKind> {
     Some(match state.known()? {
         State::PartlyDispensed => number::DISPENSE_PARTLY,

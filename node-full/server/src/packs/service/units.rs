@@ -16,7 +16,7 @@ use medproof_rules::body::{
     Act, AggregationBody, AliasPair, Capacity, DisaggregationBody, Dissolve, EventItems, PackAlias,
 };
 
-/// Builds the action that registers pack aliases. Each pair has the scan of the new code, then that of the known code.
+/// Builds the action that registers pack aliases. Each pair in `scans` is `(new code, known code)`.
 pub(crate) fn aliases<'s>(node: &Node, scans: impl Iterator<Item = (&'s str, &'s str)>) -> Result<Act, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);

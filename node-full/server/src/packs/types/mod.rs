@@ -145,8 +145,8 @@ pub struct WaitingEvent {
 pub struct VerdictList {
     /// One for each scan.
     pub verdicts: Vec<NodeVerdict>,
-    /// The result of comparing the scanned packs with the unit's contents on the ledger, if a unit was scanned together
-    /// with its packs.
+    /// The result of comparing the scanned packs with the unit's contents on the ledger. Set only if a unit was scanned
+    /// together with its packs.
     pub contents: Value,
     /// The height of the block that the verdicts are based on.
     pub height: u64,
@@ -161,8 +161,8 @@ pub struct NodeVerdict {
     pub verdict: Map<String, Value>,
     /// The parsed scan, or null.
     pub reading: Value,
-    /// The kind of the dispensing, quarantine or lock event for this item that is queued at this node and has not
-    /// reached the ledger yet. Null if there is no such event.
+    /// The kind of event (dispensing, quarantine or lock) that this node has queued for the item. Null if no event is
+    /// waiting to reach the ledger.
     pub waiting: Option<u16>,
     /// The kind of the event that removed the pack from stock, if the caller's member can still undo it.
     pub undoable: Option<u16>,

@@ -14,8 +14,7 @@ use crate::{
 use axum::{extract::State, response::Response};
 use medproof_core::{header::Height, info::is_domain};
 
-/// Returns the bundle for the scan in the `code` parameter, or for the member that claims the domain in the `seller`
-/// parameter.
+/// Returns a bundle. The query gives either a scan (`code`) or a member's web domain (`seller`).
 pub(crate) async fn bundle(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let form = negotiate(&context.headers, &[(ResponseFormat::Bytes, BUNDLE), (ResponseFormat::Json, JSON)])?;
     let client_height = context.optional("have")?.map(Height);

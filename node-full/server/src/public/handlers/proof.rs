@@ -27,8 +27,8 @@ use medproof_core::{
     text,
 };
 
-/// Returns the proof for the scan in the `code` parameter, or for the commitment to the patient record in the `record`
-/// parameter.
+/// Returns the proof for a scan (query parameter `code`) or for a patient record's commitment (query parameter
+/// `record`).
 pub(crate) async fn prove_one(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
     let form = negotiate(&context.headers, FORMATS)?;
     let client_height = context.optional("have")?.map(Height);
@@ -78,7 +78,8 @@ pub(crate) async fn bucket(
     Ok(response::json(&BucketProofSummary { height: bucket.header.height().0, bits, leaves }))
 }
 
-/// Returns the rate limit check for lookups of guessable serials, or `None` for authenticated callers, who are exempt.
+/// Returns a callback that rate-limits lookups of guessable serials. Returns `None` for authenticated callers, who are
+/// exempt.
 pub(super) fn guess_quota<'a>(app: &'a AppState, context: &'a RequestContext) -> GuessQuota<'a> {
     if context.caller.is_some() {
         return None;

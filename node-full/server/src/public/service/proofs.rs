@@ -18,7 +18,7 @@ use medproof_store::StoreView;
 /// exempt.
 pub(crate) type GuessQuota<'a> = Option<Box<dyn FnOnce(usize) -> Result<(), Problem> + 'a>>;
 
-/// A product with random serials, and the snapshot of the ledger in which it was found.
+/// The inputs for a bucket proof: a ledger snapshot and a product with random serials.
 pub(crate) struct BucketProofContext {
     view: StoreView,
     product: ProductCode,

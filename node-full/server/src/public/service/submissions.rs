@@ -64,8 +64,8 @@ pub(crate) fn fork(services: &Services, bytes: &[u8], now: UnixMillis) -> Result
     Ok(SubmissionReceipt { id: file_alert(services, &alert)?, height: Some(height.0) })
 }
 
-/// Rejects a report if its reason codes or proof look like free text, or if its lists are longer than any that the web
-/// pages send.
+/// Rejects a report if its reason codes or proof look like free text. Also rejects lists that are longer than the web
+/// pages would ever send.
 fn validate_report(report: &SuspiciousPackReport) -> Result<(), Problem> {
     let refused = |cause| Err(Problem::new(Code::RequestBody).with("cause", cause));
     let is_short = report.reasons.iter().chain(&report.overall).all(|code| code.len() <= 64 && code.is_ascii());

@@ -41,8 +41,8 @@ struct CosignRound {
 
 struct CosignFailure {
     fault: NodeError,
-    /// The log size that the witness has already seen from another node, if that is ahead of this node's log. The error
-    /// no longer applies once this node's log reaches that size.
+    /// The log size that the witness last saw. Set only if another node has already sent the witness a longer log than
+    /// this node's. The error no longer applies once this node's log reaches that size.
     ends_at: Option<TreeSize>,
 }
 

@@ -18,7 +18,7 @@ pub struct ProofRequest {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "ProofView")]
 pub struct ProofSummary {
-    /// The height of the block that it is proved against.
+    /// The height of the block that the proof is based on.
     pub height: u64,
     /// The block time, in ms since 1970.
     pub time_ms: u64,
@@ -32,11 +32,11 @@ pub struct ProofSummary {
     pub fragment: String,
 }
 
-/// A summary of a bucket: a proof of all packs of a product whose paths share a prefix.
+/// A summary of a bucket proof. The proof covers all of a product's packs whose Merkle paths share a prefix.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "BucketView")]
 pub struct BucketProofSummary {
-    /// The height of the block that it is proved against.
+    /// The height of the block that the proof is based on.
     pub height: u64,
     /// The prefix length in bits.
     pub bits: u8,

@@ -72,7 +72,7 @@ pub(crate) const fn age(now: UnixMillis, time: UnixMillis) -> u64 {
     now.0.saturating_sub(time.0)
 }
 
-/// Number of missed heartbeats after which a block is overdue.
+/// A block is overdue after this many missed heartbeats.
 const MAX_MISSED_HEARTBEATS: u64 = 3;
 const SLACK_MS: u64 = 10_000;
 const DAY_MS: u64 = 86_400_000;

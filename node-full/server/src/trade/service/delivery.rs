@@ -50,7 +50,7 @@ pub(crate) struct ScanDiscrepancy {
     pub(crate) item: Map<String, Value>,
 }
 
-/// The packs sent under one despatch advice that the caller holds or has yet to receive.
+/// The packs sent under one despatch advice. Includes only packs that the caller holds or has yet to receive.
 struct Shipment {
     /// The members that sent the shipment.
     from: BTreeSet<MemberId>,

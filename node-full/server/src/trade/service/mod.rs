@@ -172,5 +172,5 @@ const fn act(step: TradeStepKind, fields: body::TradeStep) -> Act {
 /// Maximum number of steps in one page.
 const MAX_PAGE_STEPS: usize = 500;
 
-/// The size in bytes after which a page ends, even if it has fewer steps than requested.
+/// Size limit for a page, in bytes. A page ends once it passes this limit, even if it has fewer steps than requested.
 const MAX_PAGE_BYTES: usize = 32 << 20;

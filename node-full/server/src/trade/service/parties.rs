@@ -33,7 +33,7 @@ struct IndexedTradeSteps {
     steps: HashMap<MemberId, Vec<LeafIndex>>,
     /// The despatch advices sent to each member for which no delivery has been recorded yet.
     awaited: HashMap<MemberId, BTreeMap<LeafIndex, TradeId>>,
-    /// Orders to each member that have no despatch advice yet, each with its steps so far.
+    /// The orders that each member has received but not yet despatched. Each order lists its trade steps so far.
     unsent: HashMap<MemberId, BTreeMap<LeafIndex, Vec<TradeId>>>,
     /// The seller and the order's log index, for each step listed in `unsent`.
     order_of: HashMap<TradeId, (MemberId, LeafIndex)>,

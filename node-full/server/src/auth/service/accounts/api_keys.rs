@@ -135,8 +135,8 @@ fn parse_name(name: &str) -> Result<String> {
     if is_valid { Ok(name.to_owned()) } else { Err(NodeError::new(Code::AccountKeyName).with("most", MAX_NAME_CHARS)) }
 }
 
-/// Parses the staff roles of an API key. Rejects `patient` and `admin`. With an admin key, an administrator whose
-/// account was closed could reopen that account.
+/// Parses the staff roles of an API key. Rejects `patient` and `admin`, the latter because a former administrator could
+/// use an admin key to reopen their closed account.
 fn parse_staff(names: &[String]) -> Result<Vec<StaffRole>> {
     let allowed = || StaffRole::ALL.into_iter().filter(|role| !matches!(role, StaffRole::Admin | StaffRole::Patient));
     let staff: Option<Vec<StaffRole>> = names.iter().map(|name| allowed().find(|role| role.name() == name)).collect();

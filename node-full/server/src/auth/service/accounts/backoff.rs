@@ -36,8 +36,8 @@ impl LoginBackoff {
             return;
         }
         entries.retain(|_, attempts| attempts.last.elapsed() < ENTRY_TTL);
-        // If the table is full, do not track new names and addresses. An attacker cannot easily fill it, because that
-        // takes failed logins under many names, and those are rate-limited per IP address.
+        // If the table is full, do not track new names and addresses. An attacker cannot easily fill the table: that
+        // would need failed logins under many names, and failed logins are rate-limited per IP address.
         if entries.len() < MAX_ENTRIES || entries.contains_key(&key) {
             let attempts = entries.entry(key).or_insert_with(|| FailedAttempts { count: 0, last: Instant::now() });
             (attempts.count, attempts.last) = (attempts.count.saturating_add(1), Instant::now());

@@ -54,8 +54,8 @@ pub struct AccountStore {
     backoff: Arc<LoginBackoff>,
     failures: Arc<AuthFailureLimiter>,
     sessions: SessionStore,
-    /// Account names by badge hash, so that checking a wrong badge needs no table scan. Cleared on each change and
-    /// rebuilt on demand.
+    /// A map from badge hashes to account names, so that a wrong badge can be rejected without a table scan. It is
+    /// cleared on each change and rebuilt on demand.
     badges: Mutex<Option<HashMap<String, String>>>,
     /// Limits concurrent password hashing, which needs a lot of memory.
     hashing: Arc<Semaphore>,

@@ -36,7 +36,7 @@ impl SessionStore {
         Ok(renewal)
     }
 
-    /// Resets the session's idle timeout and returns its normalized account name.
+    /// Resets the session's idle timeout and returns the normalized name of the session's account.
     pub(super) fn renew(&self, renewal: &str, now_ms: u64) -> Result<String> {
         let mut open = self.lock_live(now_ms);
         let session = open.get_mut(&id(renewal)).ok_or_else(|| NodeError::new(Code::TokenExpired))?;

@@ -158,13 +158,13 @@ impl TokenIssuer {
 }
 
 impl TokenVerifier {
-    /// Verifies a token's signature and validity at `now`, and returns its bearer. This does not check whether the
-    /// token's session has ended: see `Accounts::authenticate`.
+    /// Verifies a token's signature and its validity at `now`, and returns the caller that it identifies. This does not
+    /// check whether the token's session has ended: see `Accounts::authenticate`.
     pub fn check(&self, token: &str, now: UnixMillis) -> Result<Caller> {
         self.check_scoped(token, now).map(|(caller, _)| caller)
     }
 
-    /// Checks a token, and returns its bearer and its scope.
+    /// Checks a token, and returns its caller and scope.
     pub(crate) fn check_scoped(&self, token: &str, now: UnixMillis) -> Result<(Caller, TokenScope)> {
         if token.len() > MAX_TOKEN_BYTES {
             return Err(NodeError::new(Code::TokenMalformed));

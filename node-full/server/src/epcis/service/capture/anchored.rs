@@ -41,12 +41,12 @@ pub struct EventCommitmentProof {
     pub ledger_event: String,
     /// The log inclusion proof of the ledger event (format.md section 7), base64.
     pub inclusion: String,
-    /// The header that the inclusion proof is checked against, with its certificate and any validator set changes
-    /// (format.md section 4), base64.
+    /// The block header for checking the inclusion proof, in base64. It includes its certificate and any validator set
+    /// changes (format.md section 4).
     pub update: String,
 }
 
-/// The information that a verified anchoring proof establishes.
+/// The facts established by verifying an anchoring proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct VerifiedEventCommitment {

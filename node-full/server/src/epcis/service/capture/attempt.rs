@@ -41,5 +41,5 @@ impl Drop for JobAttempt<'_> {
     }
 }
 
-/// Number of crashes after which a job is abandoned.
+/// Maximum number of crashes per job. A job that reaches this limit is abandoned.
 pub(super) const MAX_CRASHES: u8 = 2;

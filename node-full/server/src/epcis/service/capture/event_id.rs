@@ -1,7 +1,7 @@
-//! Enforces unique event IDs: a different event with an ID that the member has already used is rejected.
+//! Enforces unique event IDs. An event is rejected if the member has already used its ID for a different event.
 //!
-//! There are two exceptions: hash IDs (`ni:`), which implementations compute differently, and error declarations, which
-//! reuse the ID of the event they correct.
+//! There are two exceptions. Hash IDs (`ni:`) are exempt because implementations compute them differently. Error
+//! declarations are exempt because they reuse the ID of the event that they correct.
 
 use super::storage::{list_event_keys, possible_keys};
 use medproof_basics::{error::Result, rows::RowStore};
@@ -13,7 +13,8 @@ use medproof_epcis::{
 };
 use std::collections::HashMap;
 
-/// Returns the events of `document` whose ID belongs to a different event, either in the document or in the store.
+/// Returns the events in `document` that reuse the ID of a different event. That other event may be in the same
+/// document or in the store.
 pub(super) fn conflicts<'d>(
     rows: &dyn RowStore,
     member: MemberId,

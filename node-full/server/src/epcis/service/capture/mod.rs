@@ -80,7 +80,7 @@ impl CaptureService {
         Self { node, rows, member_locks: Mutex::default(), retry_lock: AsyncMutex::new(()) }
     }
 
-    /// Parses a document. If `proceed` is set, errors in individual events do not cause the document to be rejected.
+    /// Parses a document. If `proceed` is set, the document is accepted even if individual events have errors.
     pub fn check(bytes: &[u8], proceed: bool) -> std::result::Result<Document<'_>, Vec<EventFault>> {
         let document = Document::read(bytes, &limits())?;
         let errors = document.events.iter().filter_map(|received| received.event.as_ref().err()).flatten();
@@ -88,7 +88,7 @@ impl CaptureService {
         if errors.is_empty() || proceed { Ok(document) } else { Err(errors) }
     }
 
-    /// Returns the events of a document whose ID the member has already used for a different event.
+    /// Returns the events in a document that reuse the ID of one of the member's other events.
     pub fn conflicting_events<'d>(
         &self,
         member: MemberId,
@@ -215,8 +215,9 @@ impl CaptureService {
         rows
     }
 
-    /// Returns the events to plan. If an event's ID is already in use, `proceed` mode leaves out only that event,
-    /// whereas `rollback` mode rejects the whole document and returns no events.
+    /// Returns the events to plan. If an event's ID is already in use, the result depends on the error behaviour. With
+    /// `proceed`, only that event is left out. With `rollback`, the whole document is rejected and no events are
+    /// returned.
     fn prepare<'d>(
         &self,
         document: &'d Document<'d>,
@@ -284,8 +285,9 @@ impl CaptureService {
 
     /// Submits signed events and returns their log indexes.
     ///
-    /// Returns `None` if the events conflict with a newer state and must be planned again. Also returns `None` if this
-    /// node was too slow and `may_be_slow` is set, because other validators might still accept the events.
+    /// Returns `None` if the events conflict with a newer state and must be planned again. If this node was too slow,
+    /// the result depends on `may_be_slow`. If it is set, returns `None`, because other validators might still accept
+    /// the events. Otherwise fails.
     async fn send(&self, bundle: EventBundle, may_be_slow: bool) -> Result<Option<Vec<LeafIndex>>> {
         if let Some(receipts) = self.sent_before(&bundle)? {
             return Ok(Some(receipts));

@@ -6,8 +6,8 @@ use medproof_core::event::EventKind;
 use medproof_epcis::mapping::LedgerEventKind;
 use medproof_ledger::genesis_file::Role;
 
-/// Checks that the caller has the permission that the REST endpoint for this event kind requires. Sensor readings have
-/// no endpoint and need no permission.
+/// Checks that the caller may record this event kind. The required permission is the same as for the kind's REST
+/// endpoint. Sensor readings have no endpoint and need no permission.
 pub(super) fn check(kind: LedgerEventKind, caller: &Caller, roles: &[Role]) -> Result {
     let permission = permission::for_event(EventKind(kind.number()));
     permission.map_or(Ok(()), |permission| permission.check(caller, roles)).map_err(NodeError::new)

@@ -72,8 +72,8 @@ pub(super) struct PlannedEvent {
     /// The event kind of each ledger action, and its index in the bundle of signed events.
     #[serde(rename = "deeds")]
     actions: Vec<(u16, usize)>,
-    /// The position in the signed bundle of the `DocumentStore` event that carries this EPCIS event's commitment. Only
-    /// set if the EPCIS event produced no ledger action of its own.
+    /// The bundle index of the `DocumentStore` event that anchors this EPCIS event. Only set if the EPCIS event
+    /// produced no ledger action of its own.
     carrier: Option<usize>,
 }
 
@@ -264,9 +264,9 @@ impl CapturePlanner<'_> {
         body::idempotency(self.request.member(), &event.key, &number.to_be_bytes())
     }
 
-    /// Returns the actions that the ledger already has for this EPCIS event. They may have been sent by another of the
-    /// member's nodes, or by this node before it lost its data. They are reused because mapping the event again on the
-    /// newer state could give different actions.
+    /// Returns the actions that the ledger already has for this EPCIS event. Another of the member's nodes may have
+    /// sent them, or this node may have sent them before it lost its data. They are reused because converting the event
+    /// again could give different actions, now that the state has changed.
     fn sent_before(&self, event: &PreparedEvent<'_>) -> Result<EventOutcome> {
         let (index, mut done) = (LedgerIndex::new(self.view), EventOutcome::default());
         for number in 0.. {

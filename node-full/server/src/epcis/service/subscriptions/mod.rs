@@ -98,7 +98,7 @@ impl Subscription {
         self.place.when()
     }
 
-    /// Counts an HTTP 413 (too large) response to a batch with a single event. After [`MAX_TOO_LARGE_TRIES`] of them,
+    /// Counts an HTTP 413 (too large) response to a single-event batch. After [`MAX_TOO_LARGE_TRIES`] such responses,
     /// records the event as skipped and returns true.
     fn skip_if_too_large(&mut self, batch: &EventBatch) -> bool {
         let [event_id] = batch.event_ids.as_slice() else { return false };
@@ -358,8 +358,8 @@ const MAX_SUBSCRIPTIONS: usize = 100;
 /// Interval between checks for new events.
 pub(crate) const TICK: Duration = Duration::from_secs(1);
 
-/// Number of HTTP 413 responses to a single event before it is skipped. It is more than one because a receiver can
-/// respond with 413 by mistake during a deployment.
+/// Maximum number of HTTP 413 responses for one event. When this limit is reached, the event is skipped. Several tries
+/// are allowed because a receiver can respond with 413 by mistake during a deployment.
 const MAX_TOO_LARGE_TRIES: u32 = 3;
 
 /// Maximum number of skipped event IDs stored in a subscription. The node's log output lists all of them.

@@ -5,8 +5,8 @@ use medproof_core::header::UnixMillis;
 use serde::{Deserialize, Serialize};
 
 /// An EPCIS 2.0 schedule of seconds, minutes, hours, days and months. An omitted field normally matches any value.
-/// However, omitted fields that are finer than every given field match only their first value. For example, `hour: 10`
-/// alone means 10:00:00 every day.
+/// However, if its time unit is smaller than that of every given field, it matches only its lowest value. For example,
+/// `hour: 10` alone means 10:00:00 every day.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase", default, deny_unknown_fields)]
 pub struct Schedule {

@@ -21,7 +21,7 @@ pub(super) enum DeliveryError {
     Transport(Box<ureq::Error>),
     /// The receiver responded with 413.
     TooLarge,
-    /// The receiver responded with another status outside 2xx.
+    /// The receiver responded with a status other than 2xx or 413.
     Status(StatusCode),
 }
 

@@ -73,8 +73,8 @@ struct LotEntry {
 #[schemars(rename = "ListedPack")]
 struct PackEntry {
     row: u32,
-    /// The index of the pack's lot in this part. A pack without a lot has `product` set instead, and the import rejects
-    /// it.
+    /// The index of the pack's lot in this part. If the pack has no lot, `product` is set instead, and the import
+    /// rejects the pack.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     lot: Option<usize>,
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -114,7 +114,7 @@ impl ImportPlan {
         [&self.products, &self.lots]
     }
 
-    /// Returns a preview of each row in which a product, lot or pack first appears, sorted by row number.
+    /// Returns row previews, sorted by row number. A row is included if a product, lot or pack first appears in it.
     pub fn outcomes(&self) -> Vec<RowPreview<'_>> {
         let mut outcomes: Vec<RowPreview<'_>> = Vec::new();
         for (pack, row_outcome) in self.list.packs.iter().zip(&self.packs) {
@@ -238,7 +238,7 @@ impl ImportContext<'_> {
         })
     }
 
-    /// Returns the reason why a registered lot accepts no packs from this member, if any.
+    /// Checks whether this member may add packs to a registered lot. If not, returns the reason.
     fn closed_reason(self, lot: &Lot, code: &ProductCode) -> Result<Option<ListCode>> {
         Ok(match self.index.leaf(&self.index.paths().lot(code, lot))? {
             Some(Leaf::Lot(leaf)) if leaf.issuer != self.member => Some(ListCode::IssuerOther),

@@ -5,7 +5,7 @@ use medproof_core::identity::{Lot, ProductCode, Serial};
 use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
 use std::{collections::BTreeMap, num::NonZeroU16};
 
-/// One event of an import, with the first row of the list that requires it.
+/// One event of an import, with the first list row that needs this event.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::exhaustive_structs, reason = "an event and its row")]
 pub struct ImportStep {

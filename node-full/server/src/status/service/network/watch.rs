@@ -61,8 +61,8 @@ fn signed_report(node: &Node) -> Result<SignedReport> {
 
 /// Loads the owner (member and validator) of each peer, so that peers can be named before they send a status report.
 ///
-/// The owners come from the network file and from a saved copy of earlier reports; only the latter are returned. If
-/// either source is missing, the node just shows fewer names.
+/// Owners are loaded from the network file and from saved status reports. The return value has only the owners from the
+/// saved reports. If either source is missing, the node just shows fewer names.
 fn load_owners(node: &Node) -> BTreeMap<String, NodeOwner> {
     let saved = folder::read(&node.folder().peers()).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
     let saved: BTreeMap<String, NodeOwner> = saved.unwrap_or_default();
@@ -84,7 +84,7 @@ fn save_owners(node: &Node, saved: &mut BTreeMap<String, NodeOwner>) -> Result {
     folder::write_public(&path, &serde_json::to_vec(saved).map_err(|cause| NodeError::invalid_file(&path, cause))?)
 }
 
-/// The number of ticks for which each network problem has lasted, by problem code and node name.
+/// A record of how many ticks each network problem has lasted, keyed by problem code and node name.
 #[derive(Default)]
 struct ProblemLog(BTreeMap<(String, String), u64>);
 

@@ -43,7 +43,8 @@ enum Audience {
     Several(Vec<String>),
 }
 
-/// Returns the claims of `token` if one of `keys` signed it for this login and it has not expired.
+/// Verifies `token` and returns its claims. The token must be signed by one of `keys`, belong to this login and be
+/// unexpired.
 pub(super) fn verify(token: &str, keys: &KeySet, expected: &ExpectedClaims<'_>) -> Result<Claims> {
     ring_provider::install();
     // `jsonwebtoken` does not support the algorithm `none`, so an unsigned token fails to parse here.

@@ -40,8 +40,8 @@ pub struct OpenIdClient {
     requests: Semaphore,
 }
 
-/// A user's identifier at an OpenID provider. Only the issuer and `sub` together are unique and stable (OpenID Connect
-/// Core 1.0, section 5.7).
+/// A user's identifier at an OpenID provider. It combines the issuer and `sub`, because only this pair is unique and
+/// stable (OpenID Connect Core 1.0, section 5.7).
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 pub(crate) struct OpenIdSubject {
     pub(super) issuer: String,
@@ -220,8 +220,8 @@ impl OpenIdClient {
         }
         let userinfo: Map<String, Value>;
         let mut source = &claims.others;
-        // Most providers leave the claim with the user's name out of the ID token. In that case, fetch it from the
-        // userinfo endpoint.
+        // Most providers do not include the user's name in the ID token. If it is missing, fetch it from the userinfo
+        // endpoint.
         if let Some(endpoint) =
             service.userinfo_endpoint.as_ref().filter(|_| !source.get(claim).is_some_and(Value::is_string))
         {
