@@ -205,6 +205,7 @@ fn records_of_the_bindings_go_through_json() {
     records::<plain::ProductInfo>();
     records::<plain::Reading>();
     records::<plain::ScanInfo>();
+    records::<plain::Recalled>();
     records::<plain::Seller>();
     records::<plain::Settled>();
     records::<plain::States>();

@@ -73,7 +73,7 @@ pub fn unsafe_in_product(info: &ProductInfo) -> Option<(&'static str, char)> {
 /// Checks every key and string of a JSON document for unsafe characters. Ignores malformed JSON, which the caller's
 /// parser will reject.
 ///
-/// Strings nested under one of the [`NAME_KEYS`] are checked as names. All others get the less strict check for free
+/// Strings nested under one of the `NAME_KEYS` are checked as names. All others get the less strict check for free
 /// text.
 pub fn check_json(json: &str) -> Result {
     find_in_json(json.trim_start(), false, MAX_DEPTH)

@@ -120,7 +120,7 @@ impl LyingNodeChains {
         now_ms.saturating_sub(self.now.block.header.time().0)
     }
 
-    /// Adds a block to the honest, forked and foreign chains if the newest block is at least [`HEARTBEAT_MS`] old.
+    /// Adds a block to the honest, forked and foreign chains if the newest block is at least `HEARTBEAT_MS` old.
     pub fn advance(&mut self, now_ms: u64) {
         if self.age_ms(now_ms) < HEARTBEAT_MS {
             return;

@@ -73,7 +73,7 @@ impl ObjectStorageClient {
         Ok(is_new)
     }
 
-    /// Runs [`Self::create`] for many objects in parallel.
+    /// Runs `create` for many objects in parallel.
     pub fn create_all(&self, objects: &[(String, Vec<u8>)]) -> Result {
         let each = |some: &[(String, Vec<u8>)]| {
             some.iter().try_for_each(|(name, bytes)| self.create(name, bytes.clone()).map(drop))

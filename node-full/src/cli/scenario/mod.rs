@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! DIR/node/     the data folder of the node: a chain of the demonstration's members that begins now
-//! DIR/proofs/   the anchor and one proof a line of the table, for `medproof verify`
+//! DIR/proofs/   the anchor and one proof per table row, for `medproof verify`
 //! ```
 
 mod goods;

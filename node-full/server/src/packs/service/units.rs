@@ -54,7 +54,11 @@ pub(crate) fn unpacking(node: &Node, sscc: &str, scans: &[String]) -> Result<Act
 
 fn subjects(index: &LedgerIndex<'_>, scans: &[String]) -> Result<Vec<ItemReference>, Problem> {
     check_scan_count(scans.len())?;
-    scans.iter().map(|scan| subject(index, scan)).collect()
+    scans
+        .iter()
+        .zip(0_usize..)
+        .map(|(scan, position)| subject(index, scan).map_err(|problem| problem.extra("item", position)))
+        .collect()
 }
 
 /// Looks up the scanned packs and units on the ledger, and fails if any of them cannot be resolved.
