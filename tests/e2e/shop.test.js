@@ -150,12 +150,12 @@ test("a code of another product than the page sells gets no tick, and the card s
   const unusable = ["cannot-tell", "Could not be checked: this page is not set up correctly"];
   for (const product of ["", "9504000000012", "amoxicillin", "<b>1</b>"]) assert.deepEqual(await answerTo(page, { product }), unusable, product);
   // Without a pack's code the page asks about its product.
-  assert.deepEqual(await answerTo(page, { code: "", product: "9504000000011" }), ["warn", "This product is registered. No pack was checked"]);
+  assert.deepEqual(await answerTo(page, { code: "", product: "9504000000011" }), ["note", "This product is registered. No pack was checked"]);
   assert.deepEqual(await answerTo(page, { product: "81234567890123456789" }), unusable);
 });
 
 test("the seal is one line, which a key or a press opens, and it says when no node answers", { timeout: 120_000 }, async () => {
-  for (const [language, said, silent] of [["en", "Demo · No recall or block", "No server answered"], ["zh", "演示 · 无召回或停用记录", "没有服务器应答"]]) {
+  for (const [language, said, silent] of [["en", "MedProof Demo · No recall or block", "No server answered"], ["zh", "MedProof 演示 · 无召回或停用记录", "没有服务器应答"]]) {
     const page = await shop(here, language, { change: (html) => html.replace(/seller="[^"]*"/, 'look="seal"'), context: { bypassCSP: true } });
     const [line, card] = [page.locator("medproof-verify summary").first(), page.locator("medproof-verify .card")];
     await card.waitFor({ state: "attached", timeout: 20_000 });
@@ -170,7 +170,7 @@ test("the seal is one line, which a key or a press opens, and it says when no no
     // A new answer leaves it open, and the focus where it is.
     for (const { url } of here.nodes) await page.route(`${url}/**`, (route) => route.abort());
     assert.deepEqual(await answerTo(page, { code: `${here.liar.outcomes.ok_buyer.scan}X` }), ["cannot-tell", silent]);
-    assert.deepEqual([await line.textContent(), await card.isVisible()], [silent, true]);
+    assert.deepEqual([await line.textContent(), await card.isVisible()], [`MedProof ${silent}`, true]);
     assert.equal(await page.evaluate(() => document.activeElement.tagName), "MEDPROOF-VERIFY");
     await line.click();
     assert.equal(await card.isVisible(), false);
@@ -265,11 +265,12 @@ test("200 hostile codes: nobody but the two nodes is asked, and no markup appear
   assert.equal(await page.locator("medproof-verify img, medproof-verify script, medproof-verify iframe").count(), 0);
   assert.deepEqual(foreign(page, here), []);
   const paths = page.requests.filter((url) => here.nodes.some((node) => url.startsWith(node.url))).map((url) => new URL(url).pathname);
-  for (const path of paths) assert.match(path, /^\/v1\/(updates|proofs|bundles|buckets\/\d+\/[0-9a-f]+)$/);
+  for (const path of paths) assert.match(path, /^\/v1\/(updates|proofs|bundles|recalled-lots|buckets\/\d+\/[0-9a-f]+)$/);
   for (const url of page.requests.filter((url) => url.includes("/v1/bundles"))) {
     // About the seller, and about products by their codes alone.
     assert.match(url, /\?(seller=shop\.example|code=%5Dd201\d{14})&have=\d+$/);
   }
+  for (const url of page.requests.filter((url) => url.includes("/v1/recalled-lots"))) assert.match(url, /\?product=1%3A\d{14}$/);
   assert.deepEqual([alerts, page.url()], [0, `${page.origin}/`]);
 });
 
