@@ -9,7 +9,7 @@ import type { ShopWords } from "./words/index.js";
 
 export interface Form {
   whole: HTMLElement;
-  /** What was chosen; marks what is wrong, and is null then, or as long as neither product nor code is there. */
+  /** What was chosen; marks what is wrong, and is null then. */
   read(): Shop | null;
   /** What stands in the fields, right or not. */
   raw(): Shop;
@@ -48,7 +48,7 @@ export function form(text: ShopWords, verifier: Verifier, shop: Shop): Form {
     for (const [field, problem] of wrong) field.fail(problem || "");
     // What is wrong must be seen.
     if (wrong.some(([{ whole }, problem]) => problem && more.contains(whole))) more.setAttribute("open", "");
-    return wrong.some(([, problem]) => problem) || !(now.product || now.code) ? null : now;
+    return wrong.some(([, problem]) => problem) ? null : now;
   };
   const whole = element("form", { novalidate: "" }, product.whole, look.whole, more);
   // A code that was there before is not of another product.

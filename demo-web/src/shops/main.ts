@@ -7,6 +7,7 @@ import { preferred } from "../shared/preferred.js";
 import { verifier } from "../shared/verifier.js";
 import { example } from "./known.js";
 import { Page } from "./page.js";
+import { trustFile } from "./trust_file.js";
 import { words } from "./words/index.js";
 
 const language = preferred();
@@ -15,7 +16,8 @@ async function begin(): Promise<void> {
   const [ready, answer] = await Promise.all([verifier(), answered("v1/integrity.txt")]);
   const integrity = (await answer.text()).trim();
   document.head.append(element("script", { type: "module", src: "v1/medproof-verify.js", integrity }));
-  new Page({ verifier: ready, integrity, example: await example(ready) }, language).draw();
+  const [trust, sample] = await Promise.all([trustFile(ready), example(ready)]);
+  new Page({ verifier: ready, source: { page: new URL(".", location.href), integrity, trust }, example: sample }, language).draw();
 }
 
 /** Something did not arrive. */

@@ -20,7 +20,7 @@ export interface Place {
 
 /** The attributes of the widget. */
 export function attributes({ nodes, ...chosen }: Shop, anchor: string): [string, string][] {
-  return Object.entries({ ...chosen, anchor, nodes: nodes.join(" ") }).filter(([, value]) => value !== "");
+  return Object.entries({ ...chosen, nodes: nodes.join(" "), anchor }).filter(([, value]) => value !== "");
 }
 
 export function scriptTag({ folder, integrity }: Place): string {

@@ -3,11 +3,12 @@
 import type { Verifier } from "@medproof/verify";
 import { anchor } from "../shared/hospital/trust.js";
 import { answered } from "../shared/pinned.js";
+import { type AnchorExpiry, anchorExpiry } from "../widget/anchor.js";
 
 /** A trust file, with which new visitors can begin until `ends`. */
-export interface TrustFile {
+export interface TrustFile extends AnchorExpiry {
   bytes: Uint8Array;
-  ends: Date;
+  fingerprint: string;
 }
 
 /** The newest one of this page's register. A plain web server has only the page's own. */
@@ -16,10 +17,9 @@ export async function trustFile(verifier: Verifier): Promise<TrustFile> {
   const isSameChain = own.subarray(0, CHAIN_END).every((byte, at) => sent?.[at] === byte);
   const bytes = sent && isSameChain ? sent : own;
   const client = verifier.client(bytes);
-  const begins = client.anchor().time_ms;
+  const { fingerprint } = client.anchor();
   client.free();
-  const period = new DataView(bytes.slice(-8).buffer).getBigUint64(0);
-  return { bytes, ends: new Date(Number(begins + period)) };
+  return { bytes, fingerprint, ...anchorExpiry(verifier, bytes) };
 }
 
 async function newest(): Promise<Uint8Array> {
