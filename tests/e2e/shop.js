@@ -92,14 +92,3 @@ export async function sellerLine(page) {
   await page.locator("medproof-verify [part=seller] svg").waitFor({ timeout: 20_000 });
   return page.locator("medproof-verify [part=seller]").textContent();
 }
-
-export async function listsRecalledLots(node) {
-  return "/v1/recalled-lots" in (await (await fetch(`${node.url}/openapi.json`)).json()).paths;
-}
-
-/** Answers in place of a node that lacks the list of recalled lots. The proofs still come from the node. */
-export async function supplyMissingLotList(page, node, gtin, lots) {
-  if (await listsRecalledLots(node)) return;
-  await page.route(`${node.url}/v1/recalled-lots?*`, (route) =>
-    route.fulfill({ json: { lots: route.request().url().includes(gtin) ? lots : [] }, headers: { "access-control-allow-origin": "*" } }));
-}

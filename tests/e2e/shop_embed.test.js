@@ -10,7 +10,6 @@ import { until } from "./branch.js";
 import { withDemo } from "./demo.js";
 import { DAY_MS, aged } from "./old_chain.js";
 import { picture, visit } from "./person.js";
-import { listsRecalledLots, supplyMissingLotList } from "./shop.js";
 import { asked, newLot, newMedicine, recall } from "./staff.js";
 
 const NO_LIQUID = spawnSync("ruby", ["-e", 'require "liquid"']).status !== 0 && "Shopify's template engine is missing: install ruby-liquid";
@@ -28,14 +27,13 @@ withDemo(async (here) => {
 after(() => Promise.all(servers.map((server) => server.close())));
 
 /** Opens a shop's page with this body, under the policy that the guide gives for the two lines. */
-async function openShop(body, gtin = recalled, lots = ["B21/7"]) {
+async function openShop(body) {
   const html = `<!doctype html><html lang="en"><meta charset="utf-8"><title>Shop</title><h1>Shop</h1>${body}`;
   writeFileSync(join(node.place, "index.html"), html);
   const policy = `default-src 'self'; script-src 'self' 'wasm-unsafe-eval' ${node.url}; connect-src 'self' ${node.url}`;
   const server = await serve({ "/": node.place }, undefined, { policy, fallback: "index.html" });
   servers.push(server);
   const page = await browser.newPage();
-  await supplyMissingLotList(page, node, gtin, lots);
   await page.goto(server.url);
   return page;
 }
@@ -67,8 +65,7 @@ test("two lines show the seal, and the node supplies no anchor", { timeout: 60_0
   await picture(widgetPage, "shops-options");
 });
 
-test("the node lists a product's recalled lots to anyone", async (t) => {
-  if (!(await listsRecalledLots(node))) return t.skip("this node has no route /v1/recalled-lots");
+test("the node lists a product's recalled lots to anyone", async () => {
   const listOf = async (gtin) => (await fetch(`${node.url}/v1/recalled-lots?product=${gtin}`)).json();
   assert.deepEqual([await listOf(healthy), await listOf(recalled)], [{ lots: [] }, { lots: ["B21/7"] }]);
 });
@@ -78,7 +75,7 @@ test("the seal counts recalled and withdrawn lots, and turns red for the whole p
   const restrict = (measure, lot) => asked(node, "/v1/recalls", { measure, product: gtin, lot, severity: 1, depth: 3 });
   for (const lot of ["A1", "A2", "A3"]) await newLot(node, gtin, lot, 1);
   await restrict("withdraw", "A1");
-  const page = await openShop(await copyLines(gtin), gtin, ["A1", "A2"]);
+  const page = await openShop(await copyLines(gtin));
   await sealSays(page, "Batch A1 withdrawn");
   await restrict("recall", "A2");
   await page.reload();

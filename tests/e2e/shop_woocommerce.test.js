@@ -8,7 +8,6 @@ import { launch } from "../packaging/npm/browser.js";
 import { until } from "./branch.js";
 import { DAY_MS, aged } from "./old_chain.js";
 import { picture, visit } from "./person.js";
-import { supplyMissingLotList } from "./shop.js";
 import { newLot, newMedicine, recall } from "./staff.js";
 import { NO_WORDPRESS, PASSWORD, startWordPress } from "./wordpress.js";
 
@@ -61,7 +60,6 @@ async function open(path, { chinese = false } = {}) {
   await context.route((url) => url.hostname !== "127.0.0.1", (route) => route.abort());
   if (chinese) await context.addCookies([{ name: "chinese", value: "1", url: site.url }]);
   const page = await context.newPage();
-  await supplyMissingLotList(page, node, "0950400005001", ["B2407"]);
   await page.goto(site.url + path);
   return page;
 }

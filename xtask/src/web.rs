@@ -13,7 +13,7 @@ pub(crate) const NEEDS: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_P
 
 /// The tools needed to test the pages.
 pub(crate) const TEST_NEEDS: &[&Prerequisite] =
-    &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::BROWSER];
+    &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::WEB_PACKAGES, &setup::BROWSER, &setup::SHOP_RUNTIMES];
 
 /// `cargo xtask web`: builds the pages.
 pub(crate) fn task(arguments: &[&str]) -> Result {

@@ -1,4 +1,4 @@
-//! Installation of Chromium with its driver, Firefox, a Chinese font, and Debian packages in general.
+//! Installation of Chromium with its driver, Firefox, a Chinese font, PHP, Ruby, and Debian packages in general.
 
 use super::{InstallOutcome, Prerequisite};
 use crate::{Result, command};
@@ -16,6 +16,13 @@ pub(crate) const BROWSER: Prerequisite = Prerequisite {
         }
         Ok(end)
     },
+};
+
+pub(crate) const SHOP_RUNTIMES: Prerequisite = Prerequisite {
+    name: "shop-runtimes",
+    about: "tests of the WooCommerce plug-in and the Shopify snippet",
+    present: || has("php") && command::succeeds(command::program("ruby").args(["-e", "require 'liquid'"])),
+    install: || apt_install(&["php-cli", "ruby", "ruby-liquid"]),
 };
 
 /// Installs Debian packages if this user is allowed to. Otherwise returns the command to run by hand.
