@@ -6,7 +6,7 @@ import { launch } from "../packaging/npm/browser.js";
 import { faults } from "./axe.js";
 import { servePage, startLiar } from "./liar.js";
 import { measured } from "./measured.js";
-import { picture, says, visit } from "./person.js";
+import { picture, visit } from "./person.js";
 import { tour } from "./tour.js";
 
 const LANGUAGES = { en: "en-GB", "zh-Hans": "zh-CN" };
@@ -93,18 +93,14 @@ test("from the code to the report by the keyboard alone", { timeout: 90_000 }, a
   await tabTo(page, "#code");
   await page.keyboard.insertText(liar.outcomes.recalled.scan);
   await page.keyboard.press("Enter");
-  await page.locator("#purpose-holder").waitFor();
-  await tabTo(page, "#purpose-holder");
-  await page.keyboard.press("Space");
-  await page.keyboard.press("Enter");
-  await page.locator("#answer .card h2").waitFor({ timeout: 20_000 });
-  assert.equal(await page.locator("#answer .card h2").innerText(), says("overall.do-not-use.holder"));
+  await page.locator("#headline").waitFor({ timeout: 20_000 });
+  assert.equal(await page.locator("#headline").innerText(), "Recalled. Do not take this pack.");
   await tabTo(page, "summary");
   await page.keyboard.press("Enter");
   assert.ok(await page.locator("#answer details[open]").count());
   await tabTo(page, "#keep");
   await page.keyboard.press("Enter");
-  await page.getByText("Kept in My medicines").waitFor();
+  await page.getByText("Saved to My medicines").waitFor();
   await tabTo(page, "#way-report");
   await page.keyboard.press("Enter");
   await page.locator("#signs-other").waitFor();
@@ -113,6 +109,6 @@ test("from the code to the report by the keyboard alone", { timeout: 90_000 }, a
   assert.ok(await page.locator("#signs-other").isChecked());
   await tabTo(page, "button.back");
   await page.keyboard.press("Enter");
-  await page.locator("#answer .card h2").waitFor();
+  await page.locator("#headline").waitFor();
   await page.context().close();
 });

@@ -70,7 +70,8 @@ test("answers and kept packs are read aloud, by a voice that tells nobody", { ti
     };
     const title = `${voice}: ${says("overall.do-not-use.holder", language)}`;
     const lines = await spoken();
-    assert.ok(lines.includes(title) && lines.includes(`${voice}: ${says("state.recalled-lot", language)}`), lines.join("\n"));
+    const said = { en: ["Recalled. Do not take this pack.", "Speak to a pharmacist today"], "zh-Hans": ["已召回，请勿使用", "请今天咨询药师"] }[language];
+    assert.ok(said.every((line) => lines.includes(`${voice}: ${line}`)), lines.join("\n"));
     assert.deepEqual(await spoken(), ["hush"], "a second press stops it");
     await page.locator("#keep").click();
     await home(page);

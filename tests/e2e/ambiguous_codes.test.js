@@ -4,8 +4,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { faults } from "./axe.js";
 import { withLiar } from "./liar.js";
-import { answer, check, choose, home, openSaved, picture, reasons, says, scanned, screen, type } from "./person.js";
+import { answer, check, choose, codeRead, headline, home, openSaved, picture, reasons, says, scanned, screen, type } from "./person.js";
 import { EITHER, lossy } from "./tour.js";
+
+const CHECK_TYPED = { en: "Check what you typed", "zh-Hans": "请核对输入内容" };
 
 const here = withLiar();
 const { open, gtin, proofOf } = here;
@@ -16,7 +18,7 @@ test("a code that lost its separators: the register settles how it is read, and 
     await scanned(page, lossy(here.liar.outcomes.ok.scan));
     assert.equal(await choose(page, "holder"), says("overall.ok.holder", locale === "en-GB" ? "en" : "zh-Hans"));
     assert.match(await page.locator("#read-as").innerText(), said);
-    assert.match(await page.locator("dl.pairs").innerText(), /GIVEN-OUT\n[^]*LOT-7A/);
+    assert.match(await codeRead(page), /GIVEN-OUT\n[^]*LOT-7A/);
     await page.context().close();
   }
 });
@@ -25,9 +27,8 @@ test("a code that the register leaves open: a person compares the readings with 
   const page = await open(["honest"]);
   const submit = () => page.locator('button[type="submit"]').click();
   const ask = async () => {
+    await home(page);
     await scanned(page, EITHER);
-    await page.locator("#purpose-holder").check();
-    await submit();
     await page.locator("#reading-none").waitFor();
   };
   await ask();
@@ -38,7 +39,7 @@ test("a code that the register leaves open: a person compares the readings with 
   await page.locator("#reading-1").check();
   await submit();
   assert.equal(await answer(page), says("overall.unknown.holder"));
-  assert.match(await page.locator("dl.pairs").innerText(), /0012345\n[^]*6789012345675/);
+  assert.match(await codeRead(page), /0012345\n[^]*6789012345675/);
   // Whoever is not sure is told how to go on, and asked again when the code is checked again.
   await ask();
   await page.locator("#reading-none").check();
@@ -78,7 +79,7 @@ test("among several packs a slip in the case of a letter is not red either", { t
   await page.locator("#codes").fill(`(01)${gtin()}(21)on-the-shelf`);
   await page.locator("#purpose-buyer").check();
   await page.locator('button[type="submit"]').click();
-  await page.locator("#results h2", { hasText: "Nothing is recorded against 1 of 1" }).waitFor({ timeout: 20_000 });
+  await page.locator("#results h2", { hasText: "No problems found. 1 checked" }).waitFor({ timeout: 20_000 });
   await page.context().close();
 });
 
@@ -90,21 +91,17 @@ test("what is typed as it is registered needs no choice, and no server learns wh
   }
   await typeFields(page, gtin(), "GIVEN-OUT", "LOT-7A");
   assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
-  assert.match(await page.locator("#answer details[part=how]").textContent(), /learnt which product was checked, not which pack/);
+  assert.match(await page.locator("#answer .details").textContent(), /learnt which product was checked, not which pack/);
   await page.context().close();
 });
 
 test("a typed code that is nowhere is compared with the pack before anything red; a scanned one is not", { timeout: 120_000 }, async () => {
   for (const [language, locale] of [["en", "en-GB"], ["zh-Hans", "zh-CN"]]) {
     const page = await open(["honest"], { locale, more: { bypassCSP: true } });
-    const ask = async () => {
-      await page.locator("#purpose-buyer").check();
-      await page.locator('button[type="submit"]').click();
-      await screen(page, "confirm");
-    };
+    const ask = () => screen(page, "confirm");
     await typeFields(page, gtin(), "NEVER-MADE", "LOT-7A");
     await ask();
-    assert.equal(await page.locator("h1").innerText(), says("identifier.typed", language));
+    assert.equal(await page.locator("h1").innerText(), CHECK_TYPED[language]);
     assert.match((await page.locator("dl.compare").textContent()), /NEVER-MADE[^]*LOT-7A/);
     assert.deepEqual(await faults(page), []);
     await picture(page, `confirm-${language}`);
@@ -119,14 +116,44 @@ test("a typed code that is nowhere is compared with the pack before anything red
     await type(page, `01${gtin()}21NEVER-MADE`);
     await ask();
     await page.locator("#confirm-yes").click();
-    assert.equal(await answer(page), says("overall.do-not-use.buyer", language));
+    assert.equal(await answer(page, "buyer"), says("overall.do-not-use.buyer", language));
     assert.deepEqual(await reasons(page), [says("identifier.absent-pack", language)]);
     await page.locator("#recheck").click();
-    assert.equal(await answer(page), says("overall.do-not-use.buyer", language), "nobody is asked twice");
+    assert.equal(await answer(page, "buyer"), says("overall.do-not-use.buyer", language), "nobody is asked twice");
+    await home(page);
     await scanned(page, here.liar.outcomes.absent.scan);
     assert.equal(await choose(page, "buyer"), says("overall.do-not-use.buyer", language));
     await page.context().close();
   }
+});
+
+test("a typed batch, expiry date or product that does not match is compared first, and then judged as a scan", { timeout: 120_000 }, async () => {
+  const page = await open(["honest"]);
+  const unknown = /01(\d{14})/.exec(here.liar.outcomes.unknown_product.scan)[1];
+  for (const [fields, overall, reason] of [
+    [[gtin(), "GIVEN-OUT", "L0T-7A"], "do-not-use", "agreement.lot-mismatch"],
+    [[`(01)${gtin()}(21)GIVEN-OUT(17)491231`, ""], "do-not-use", "agreement.expiry-mismatch"],
+    [[unknown, "GIVEN-OUT"], "unknown", "identifier.unknown-product"],
+  ]) {
+    await typeFields(page, ...fields);
+    await screen(page, "confirm");
+    assert.equal(await page.locator("h1").innerText(), CHECK_TYPED.en);
+    await picture(page, `confirm-${reason}`);
+    await page.locator("#confirm-yes").click();
+    assert.equal(await answer(page), says(`overall.${overall}.holder`));
+    assert.equal((await reasons(page))[0], says(reason));
+  }
+  await home(page);
+  await scanned(page, `]d201${gtin()}21GIVEN-OUT\u001d10L0T-7A`);
+  assert.equal(await answer(page), says("overall.do-not-use.holder"), "a scanner makes no typing mistakes");
+  await page.context().close();
+});
+
+test("a recalled pack is red at once, even if its batch was mistyped", { timeout: 60_000 }, async () => {
+  const page = await open(["honest"]);
+  await typeFields(page, gtin(), "CALLED-BACK", "L0T-RECALLED");
+  assert.equal(await headline(page), "Recalled. Do not take this pack.");
+  await page.context().close();
 });
 
 test("without a connection a typed code finds the pack that was checked before, whatever its letters", { timeout: 60_000 }, async () => {

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { launch } from "../packaging/npm/browser.js";
 import { servePage, startLiar } from "./liar.js";
-import { choose, picture, says, visit } from "./person.js";
+import { choose, codeRead, picture, says, verdict, visit } from "./person.js";
 import { dataMatrix, dataMatrixPng, ean13, qrCode } from "./symbols.js";
 import { film } from "./y4m.js";
 
@@ -44,8 +44,7 @@ test("a GS1 DataMatrix in front of the camera: read with its separators, and ans
   const { scan, overall } = liar.outcomes.recalled;
   await withCamera(await dataMatrix(scan), async (page) => {
     await page.locator("#way-camera").click();
-    await page.locator("#purpose-holder").waitFor({ timeout: 30_000 });
-    const read = await page.locator("dl.pairs").innerText();
+    const read = await codeRead(page);
     assert.match(read, /CALLED-BACK\n/);
     assert.match(read, /LOT-RECALLED/);
     assert.equal(await page.evaluate(() => document.querySelectorAll("video").length), 0, "the camera is put away");
@@ -57,9 +56,26 @@ test("a QR code with a link in front of the camera", { timeout: 90_000 }, async 
   const gtin = /01(\d{14})/.exec(liar.outcomes.ok.scan)[1];
   await withCamera(await qrCode(`https://evil.example/01/${gtin}/21/ON-THE-SHELF`), async (page) => {
     await page.locator("#way-camera").click();
-    await page.locator("#purpose-buyer").waitFor({ timeout: 30_000 });
+    await verdict(page);
     assert.match(await page.locator("main").innerText(), /a link to evil\.example\. It was read as data/);
     assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
+  });
+});
+
+test("the camera fills the screen, and collects several packs", { timeout: 90_000 }, async () => {
+  await withCamera(await dataMatrix(liar.outcomes.recalled.scan), async (page) => {
+    await page.locator("#way-several").click();
+    await page.locator("#codes").fill(liar.outcomes.ok_buyer.scan);
+    await page.locator("#way-collect").click();
+    await page.getByText("2 scanned").waitFor({ timeout: 30_000 });
+    const [video, aim] = await Promise.all(["video", ".aim"].map((part) => page.locator(part).boundingBox()));
+    const { width, height } = page.viewportSize();
+    assert.ok(video.width === width && video.height > 0.8 * height, JSON.stringify(video));
+    assert.ok(aim.x > 0 && aim.y > video.y && aim.y + aim.height < video.y + video.height, JSON.stringify(aim));
+    await picture(page, "camera-en-several");
+    await page.locator("#collected").click();
+    await page.locator("#results h2", { hasText: "1 of 2 needs attention" }).waitFor({ timeout: 20_000 });
+    assert.equal(await page.locator("video").count(), 0);
   });
 });
 
@@ -71,7 +87,7 @@ test("a code that is no medicine's is named, and the camera goes on looking", { 
     await picture(page, "camera-en-other-code");
     // A photo is read while the camera runs.
     await page.locator("#photo").setInputFiles({ name: "pack.png", mimeType: "image/png", buffer: await dataMatrixPng(liar.outcomes.ok.scan) });
-    await page.locator("#purpose-holder").waitFor({ timeout: 30_000 });
+    await verdict(page);
   });
 });
 
@@ -80,7 +96,7 @@ test("a shop's barcode in front of the camera: the page names the other code, an
     // Firefox before version 132 has none.
     await page.evaluate(() => delete HTMLVideoElement.prototype.requestVideoFrameCallback);
     await page.locator("#way-camera").click();
-    await page.getByText("Look for the other code, usually a small square").waitFor({ timeout: 30_000 });
+    await page.getByText("Look for the other code: a small square").waitFor({ timeout: 30_000 });
     assert.equal(await page.locator("video").count(), 1);
     await picture(page, "camera-en-shop-code");
     await page.locator("#product-only").click();
@@ -106,8 +122,7 @@ test("a photo of a GS1 DataMatrix keeps the separator", { timeout: 60_000 }, asy
   await withCamera(null, async (page) => {
     const buffer = await dataMatrixPng(liar.outcomes.recalled.scan);
     await page.locator("#photo").setInputFiles({ name: "pack.png", mimeType: "image/png", buffer });
-    await page.locator("#purpose-holder").waitFor({ timeout: 30_000 });
-    assert.match(await page.locator("dl.pairs").innerText(), /CALLED-BACK\n[^]*LOT-RECALLED/);
+    assert.match(await codeRead(page), /CALLED-BACK\n[^]*LOT-RECALLED/);
   });
 });
 
@@ -117,8 +132,7 @@ test("the figures of the GS1 General Specifications, by camera and as photos", {
     const bytes = readFileSync(join(figures, name));
     let symbol;
     const isRead = async (page) => {
-      await page.locator("#purpose-holder").waitFor({ timeout: 30_000 });
-      assert.match(await page.locator("dl.pairs").innerText(), /09504000059101[^]*12345678p901\n[^]*1234567p/, name);
+      assert.match(await codeRead(page), /09504000059101[^]*12345678p901\n[^]*1234567p/, name);
     };
     await withCamera(null, async (page) => {
       symbol = await page.evaluate(drawn, bytes.toString("base64"));

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { startDemo } from "./demo.js";
-import { listed, picture, says, SIZES } from "./person.js";
+import { listed, picture, SIZES } from "./person.js";
 import { dataMatrixPng } from "./symbols.js";
 
 const firefox = [process.env.MEDPROOF_FIREFOX, "/usr/bin/firefox-esr", "/usr/bin/firefox"].find((path) => path && existsSync(path));
@@ -41,21 +41,25 @@ const press = async (selector) => (await page.waitForSelector(selector)).evaluat
 /** Waits until the answer in a language is there; its title and reasons, and by how much the page is too wide. */
 async function answer(language) {
   const shown = await page.waitForFunction((language) => {
-    const card = document.querySelector("#answer .card-host")?.shadowRoot?.querySelector(".card");
-    if (!card || document.documentElement.lang !== language) return null;
+    const panel = document.querySelector("#answer .verdict");
+    if (!panel || document.documentElement.lang !== language) return null;
     const { scrollWidth, clientWidth } = document.documentElement;
-    return { title: card.querySelector("h2").innerText, reasons: [...card.querySelectorAll(":scope > ul > li > strong")].map((reason) => reason.innerText), overflow: scrollWidth - clientWidth };
+    const reasons = document.querySelector("#answer details[part=how] .card-host").shadowRoot.querySelectorAll(".reasons strong");
+    return { title: panel.querySelector("h2").innerText, code: panel.dataset.code, reasons: [...reasons].map((reason) => reason.textContent), overflow: scrollWidth - clientWidth };
   }, {}, language);
   return shown.jsonValue();
 }
 
-/** Gives a code by hand, and says for whom it is checked. */
+/** Types a code, and chooses the purpose if the answer offers it. Returns the purpose that the answer is worded for. */
 async function ask(code, purpose) {
   await press("#way-type");
   await (await page.waitForSelector("#code")).evaluate((field, text) => (field.value = text), code);
   await press('button[type="submit"]');
+  await page.waitForSelector("#answer .verdict, #confirm-yes");
+  if (!(await page.$(`#purpose-${purpose}`))) return "holder";
   await press(`#purpose-${purpose}`);
-  await press('button[type="submit"]');
+  await page.waitForFunction((id) => !document.getElementById(id), {}, `purpose-${purpose}`);
+  return purpose;
 }
 
 /** Each language in each size, and what leads there from the look before. */
@@ -68,11 +72,13 @@ const LOOKS = [
 
 test("Firefox: each outcome on a phone and on a desk, in both languages", { skip, timeout: 60_000 }, async () => {
   for (const [name, { scan, purpose, overall, reasons }] of Object.entries(node.demo.outcomes)) {
-    await ask(scan, purpose);
+    const chosen = await ask(scan, purpose);
     for (const [language, size, change] of LOOKS) {
       await change();
-      if (!reasons.includes("identifier.unknown-product")) await page.waitForFunction(() => /\w/.test(document.querySelector("#medicine")?.textContent));
-      assert.deepEqual(await answer(language), { title: says(`overall.${overall}.${purpose}`, language), reasons: listed(reasons, overall, purpose, language), overflow: 0 }, `${name}, ${size}`);
+      const { title, ...shown } = await answer(language);
+      await page.waitForFunction(() => !document.querySelector("#medicine:empty"));
+      assert.equal(/[\u4e00-\u9fff]/.test(title), language !== "en", title);
+      assert.deepEqual(shown, { code: `overall.${overall}.${chosen}`, reasons: listed(reasons, overall, purpose, language), overflow: 0 }, `${name}, ${size}`);
       await picture(page, `firefox-${language}-${size}-${name}`);
     }
     await press("button.language");
@@ -96,23 +102,20 @@ test("Firefox: a slip, a date that has passed, a No, and a kept pack that was re
     await page.waitForFunction(() => document.documentElement.lang === "en");
   };
   const titled = (titles) => async (language) => assert.match((await answer(language)).title, titles[language]);
-  const exactly = (code) => ({ en: new RegExp(`^${says(code)}$`), "zh-Hans": new RegExp(`^${says(code, "zh-Hans")}$`) });
   await ask(`(01)${gtin}(21)${serial.toLowerCase()}`, "buyer");
-  await inEach("letter-case", titled(exactly("overall.ok.buyer")));
+  await inEach("letter-case", async (language) => assert.equal((await answer(language)).code, "overall.ok.buyer"));
   await press("#again");
   // A wrong letter is looked at again before anything turns red.
   await ask(`(01)${gtin}(21)${serial.slice(0, -1)}${serial.endsWith("X") ? "Y" : "X"}`, "buyer");
-  await inEach("wrong-letter", (language) => page.waitForFunction((title) => document.querySelector("h1")?.textContent === title, {}, says("identifier.typed", language)));
+  await inEach("wrong-letter", (language) => page.waitForFunction((title) => document.querySelector("h1")?.textContent === title, {}, language === "en" ? "Check what you typed" : "请核对输入内容"));
   await press("button.home");
   await ask(`${unknown.scan}\u001d17200131`, "holder");
-  await inEach("expired-unknown", titled({ en: /^This pack expired on (31 January|January 31,) 2020$/, "zh-Hans": /^这盒药已于2020年1月31日过期$/ }));
+  await inEach("expired-unknown", titled({ en: /^Expired\. Do not take/, "zh-Hans": /^已过期，请勿使用$/ }));
   await press("#again");
   await ask(dispensed.scan, "holder");
-  await inEach("denied", async (language) => {
-    await answer(language);
-    await page.evaluate(() => document.querySelector("#answer .card-host").shadowRoot.querySelectorAll(".question button")[1]?.click());
-    await titled({ en: /^Do not take this medicine$/, "zh-Hans": /^请勿使用这盒药$/ })(language);
-  });
+  await press("#got-it-no");
+  await page.waitForSelector("#got-it-undo");
+  await inEach("denied", titled({ en: /^Possibly a copy\. Do not take/, "zh-Hans": /请勿使用$/ }));
   await press("#again");
   await ask(ok.scan, "buyer");
   await answer("en");
@@ -136,7 +139,6 @@ test("Firefox: by the keyboard alone, from a photo, and with the camera", { skip
     assert.fail(`${selector} is not reached by the keyboard`);
   };
   const [, gtin, serial] = /^\]d201(\d{14})21([^\u001d]*)/.exec(scan);
-  // A purpose that was chosen before would be chosen still.
   await page.goto(node.url);
   await tabTo("#way-type");
   await page.keyboard.press("Enter");
@@ -144,16 +146,12 @@ test("Firefox: by the keyboard alone, from a photo, and with the camera", { skip
   await tabTo("#code");
   await page.keyboard.type(`(01)${gtin}(21)${serial}`);
   await page.keyboard.press("Enter");
-  await page.waitForSelector("#purpose-holder");
-  await tabTo("input[type=radio]");
-  await page.keyboard.press(" ");
-  await page.keyboard.press("Enter");
-  assert.equal((await answer("en")).title, says(`overall.${overall}.holder`));
+  assert.equal((await answer("en")).code, `overall.${overall}.holder`);
   await press("#again");
   const photo = join(mkdtempSync(join(tmpdir(), "medproof-photo-")), "pack.png");
   writeFileSync(photo, await dataMatrixPng(scan));
   await (await page.waitForSelector("#photo")).uploadFile(photo);
-  await page.waitForSelector("#purpose-holder");
+  await page.waitForSelector("#answer .verdict");
   assert.ok((await page.$eval("dl.pairs", (pairs) => pairs.innerText)).includes(serial));
   await press("button.home");
   await press("#way-camera");

@@ -97,7 +97,7 @@ test("airplane mode: kept packs are answered with their age, and names and event
   const { recalled, ok } = node.demo.outcomes;
   const keep = async () => {
     await page.locator("#keep").click();
-    await page.getByText("Kept in My medicines").waitFor();
+    await page.getByText("Saved to My medicines").waitFor();
   };
   const happened = async () => {
     await page.locator("#answer details[part=timeline] summary").click();
@@ -175,7 +175,6 @@ test("a pack's own link opens without a connection", { timeout: 60_000 }, async 
   await page.context().setOffline(true);
   const [, gtin, serial] = /^\]d201(\d{14})21([^\u001d]*)/.exec(scan);
   await page.goto(`${node.url}/01/${gtin}/21/${serial}`);
-  await page.locator("#purpose-holder").waitFor();
   assert.equal(await choose(page, "holder"), says("overall.do-not-use.holder"));
   assert.ok(await page.locator("#saved-age").count());
   await page.context().close();

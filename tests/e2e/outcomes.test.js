@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "./demo.js";
-import { check, listed, picture, reasons, says, visit } from "./person.js";
+import { check, choose, codeRead, headline, listed, picture, reasons, says, type, visit } from "./person.js";
 
 let node;
 let browser;
@@ -21,8 +21,8 @@ for (const size of ["phone", "desktop"]) {
         assert.deepEqual(await reasons(page), listed(codes, overall, purpose, language), name);
         // By whom, when and why comes after the answer.
         if (name === "recalled") {
-          await page.locator("#recall", { hasText: says("recall.reason.2", language) }).waitFor();
-          assert.match(await page.locator("#recall strong").innerText(), ISSUER_AND_DATE[language]);
+          await page.locator(".verdict #recall", { hasText: says("recall.reason.2", language) }).waitFor();
+          assert.match(await page.locator("#recall span").innerText(), ISSUER_AND_DATE[language]);
         }
         assert.ok(await page.locator("#demo").innerText(), "a demonstration says so");
         assert.deepEqual(page.requests.filter((url) => !url.startsWith(node.url)), [], name);
@@ -32,4 +32,60 @@ for (const size of ["phone", "desktop"]) {
       }
     });
   }
+}
+
+/** For each outcome: the panel straight after the scan, and after each choice if the page has to ask. */
+const NO_RECALL = ["Registered. No recall.", "已登记，未发现召回"];
+const fromCatalogue = (code) => [says(code), says(code, "zh-Hans")];
+const PANELS = {
+  ok: { scan: ["note", ...NO_RECALL], buyer: ["ok", ...NO_RECALL], holder: ["warn", ...fromCatalogue("state.not-dispensed")] },
+  recalled: { scan: ["bad", "Recalled. Do not take this pack.", "已召回，请勿使用"] },
+  expired: { scan: ["bad", "Expired. Do not take this pack.", "已过期，请勿使用"] },
+  dispensed: {
+    scan: ["note", "Registered. Given to a patient on ", "已发给患者"],
+    buyer: ["bad", "Already dispensed. Do not buy this pack.", "已有发药记录，请勿购买"],
+    holder: ["ok", ...NO_RECALL],
+  },
+  absent: { scan: ["bad", "Not registered. Do not take this pack.", "未登记，请勿使用"] },
+  unknown_product: { scan: ["unknown", ...fromCatalogue("overall.unknown.holder")] },
+  in_transit: { scan: ["warn", "on its way", "运输在途"] },
+  quarantined: { scan: ["bad", "In quarantine. Do not take this pack.", "已隔离待处理，请勿使用"] },
+  pallet_1000: { scan: ["warn", ...fromCatalogue("identifier.unit-only")] },
+  discrepancy: { scan: ["bad", "Batch does not match. Do not take this pack.", "批号与登记不符，请勿使用"] },
+};
+
+/** Outcomes without a medicine's name show their number. */
+const NAMELESS = { unknown_product: /\d{14}/, pallet_1000: /\d{18}/ };
+
+/** Returns the bottom edges of the answer's three parts, and the top of the demonstration's banner. Runs in the page. */
+function edges() {
+  const box = (selector) => document.querySelector(selector).getBoundingClientRect();
+  return [...[".verdict", ".next", ".medicine"].map((part) => box(`#answer ${part}`).bottom + scrollY), Math.min(innerHeight, box("#demo").top)];
+}
+
+for (const [column, [language, locale]] of [["en", "en-GB"], ["zh-Hans", "zh-CN"]].entries()) {
+  test(`cause, next step and medicine fit the first screen of 390 × 844, ${language}`, { timeout: 180_000 }, async () => {
+    assert.deepEqual(Object.keys(PANELS).sort(), Object.keys(node.demo.outcomes).sort());
+    const page = await visit(browser, node.url, { locale, more: { viewport: { width: 390, height: 844 } } });
+    await picture(page, `first-${language}-home`, false);
+    for (const [name, panels] of Object.entries(PANELS)) {
+      await type(page, node.demo.outcomes[name].scan);
+      for (const [step, [tone, ...headlines]] of Object.entries(panels)) {
+        const label = `${name}-${step}`;
+        if (step !== "scan") await choose(page, step);
+        const medicine = await codeRead(page);
+        await page.locator("#answer [aria-busy]").waitFor({ state: "detached" });
+        await picture(page, `first-${language}-${label}`, false);
+        assert.ok((await headline(page)).includes(headlines[column]), `${label}: ${await headline(page)}`);
+        assert.equal(await page.locator("#answer .verdict").getAttribute("class"), `verdict ${tone}`, label);
+        assert.equal(await page.locator("#purpose").count(), Number(tone === "note"), label);
+        assert.equal(await page.locator(".verdict #proof-checked").count(), 1, label);
+        assert.equal(await page.locator("#answer button.main").count(), Number(tone !== "note"), label);
+        assert.match(medicine, NAMELESS[name] ?? /pack of \d+|×\d+/, label);
+        const bottoms = await page.evaluate(edges);
+        assert.deepEqual(bottoms, bottoms.toSorted((left, right) => left - right), label);
+      }
+    }
+    await page.context().close();
+  });
 }

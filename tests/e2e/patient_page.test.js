@@ -6,7 +6,7 @@ import { boxPng } from "../conformance/nodejs/qr.mjs";
 import { HOSTILE } from "../packaging/npm/hostile.js";
 import { faults } from "./axe.js";
 import { servePage, withLiar } from "./liar.js";
-import { answer, check, choose, home, listed, openSaved, picture, reasons, reload, says, scanned, screen, type, untilTaken, visit } from "./person.js";
+import { answer, check, choose, codeRead, headline, home, listed, openSaved, picture, reasons, reload, says, scanned, screen, type, untilTaken, verdict } from "./person.js";
 
 const here = withLiar();
 const { open, gtin, proofOf } = here;
@@ -51,12 +51,13 @@ test("each behaviour of a lying node is refused in words of its own", { timeout:
     const title = await check(page, scan, "holder");
     if (expected === "cannot-tell") {
       assert.equal(title, says("overall.cannot-tell.holder"), name);
-      said.set(name, (await reasons(page))[0]);
+      said.set(name, await headline(page));
     } else {
       assert.equal(title, expected, name);
       said.set(name, title);
     }
     assert.deepEqual(foreign(page), [], name);
+    if (name !== "old") assert.equal(await page.locator("#proof-checked").count(), 0, name);
     await picture(page, `lie-en-${name}`);
     await page.context().close();
   }
@@ -70,11 +71,11 @@ test("what is hidden is named: history that was not shown, and a node that wants
   // At the first visit there is no history to compare with.
   await check(quiet, here.liar.outcomes.ok.scan, "holder");
   await check(quiet, here.liar.outcomes.ok.scan, "holder");
-  assert.ok((await quiet.locator("#answer details[part=not-proved]").textContent()).includes(says("not-proved.history")));
+  assert.ok((await quiet.locator("#answer .not-proved").textContent()).includes(says("not-proved.history")));
   await quiet.context().close();
   const nosy = await open(["nosy"]);
   await check(nosy, here.liar.outcomes.ok.scan, "holder");
-  assert.match(await nosy.locator("#answer details[part=how]").textContent(), /learnt which pack/);
+  assert.match(await nosy.locator("#answer .details").textContent(), /learnt which pack/);
   await nosy.context().close();
 });
 
@@ -110,7 +111,6 @@ test("one byte changed in the wasm or the worker: the page says that it cannot s
     await page.locator("#way-type").click();
     await page.locator("#code").fill(here.liar.outcomes.ok.scan);
     await page.locator('button[type="submit"]').click();
-    // Whether it can be read comes to light later: for whom is asked first, as always.
     assert.equal(await choose(page, "buyer"), "The check cannot start", name);
     await picture(page, `no-start-en-${name}`);
     await page.context().close();
@@ -151,8 +151,7 @@ test("a bundle that was kept counts where no node answers", { timeout: 60_000 },
 
 test("a pack's own link opens the page with the code filled in", { timeout: 60_000 }, async () => {
   const page = await open(["honest"], { path: `/01/${gtin()}/21/GIVEN-OUT` });
-  await page.locator("#purpose-holder").waitFor();
-  assert.match(await page.locator("dl.pairs").innerText(), /GIVEN-OUT/);
+  assert.match(await codeRead(page), /GIVEN-OUT/);
   assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
   await page.context().close();
 });
@@ -160,7 +159,7 @@ test("a pack's own link opens the page with the code filled in", { timeout: 60_0
 test("a code as it is printed below the square, in fields or with brackets", { timeout: 60_000 }, async () => {
   const page = await open(["honest"]);
   assert.equal(await check(page, `(01)${gtin()}(21)GIVEN-OUT(10)LOT-7A`, "holder"), says("overall.ok.holder"));
-  assert.match(await page.locator("#answer .card dl").first().textContent(), /Batch number agrees/);
+  assert.match(await page.locator("#answer .checks dl").first().textContent(), /Batch number agrees/);
   await page.locator("#again").click();
   await page.locator("#way-type").click();
   await page.locator("#code").fill(gtin());
@@ -181,12 +180,7 @@ test("a code as it is printed below the square, in fields or with brackets", { t
 test("an answer belongs to its pack, its purpose and its reading", { timeout: 90_000 }, async () => {
   const page = await open(["honest"]);
   const { ok, recalled } = here.liar.outcomes;
-  const back = async (name) => {
-    await page.locator("button.back").click();
-    await screen(page, name);
-  };
   assert.equal(await check(page, ok.scan, "holder"), says("overall.ok.holder"));
-  await back("purpose");
   assert.equal(await choose(page, "dispenser"), says("overall.do-not-use.dispenser"));
   // An answer that comes when another pack is in hand.
   assert.equal(await check(page, ok.scan, "holder"), says("overall.ok.holder"));
@@ -196,9 +190,30 @@ test("an answer belongs to its pack, its purpose and its reading", { timeout: 90
   });
   await page.locator("#recheck").click();
   await type(page, recalled.scan);
-  await screen(page, "purpose");
   await page.waitForTimeout(4_000);
   assert.equal(await choose(page, "holder"), says("overall.do-not-use.holder"));
+  await page.context().close();
+});
+
+test("the purpose is asked again for each pack, and an answer that has aged is fetched again", { timeout: 60_000 }, async () => {
+  const page = await open(["honest"]);
+  const { ok, ok_buyer: shelf } = here.liar.outcomes;
+  const lookups = () => page.requests.filter((url) => /\/v1\/(buckets|proofs)/.test(url)).length;
+  await type(page, shelf.scan);
+  await verdict(page);
+  const before = lookups();
+  assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
+  assert.equal(await choose(page, "holder"), says("overall.warn.holder"));
+  assert.equal(lookups(), before, "one proof serves every purpose");
+  await scanned(page, ok.scan, "#answer dd:text-is('GIVEN-OUT')");
+  assert.equal(await page.locator("#answer .verdict").getAttribute("class"), "verdict note");
+  await page.evaluate(() => {
+    const later = Date.now() + 600_000;
+    Date.now = () => later;
+  });
+  const aged = lookups();
+  assert.equal(await choose(page, "buyer"), says("overall.do-not-use.buyer"));
+  assert.ok(lookups() > aged);
   await page.context().close();
 });
 
@@ -211,7 +226,7 @@ test("the page works where a browser stores nothing for it", { timeout: 60_000 }
     await page.goto(server.url);
     await page.locator("h1").waitFor();
     await page.locator("button.language").click();
-    await page.getByText("核验一盒药").first().waitFor();
+    await page.getByText("药品核验").first().waitFor();
     await context.close();
     await server.close();
   }
@@ -221,7 +236,7 @@ test("dates are in the calendar and the digits of the pack, whatever the browser
   for (const locale of ["th-TH", "fa-IR", "ar-SA"]) {
     const page = await open(["honest"], { locale });
     await check(page, here.liar.outcomes.recalled.scan, "holder");
-    assert.match(await page.locator("#answer .card > p.quiet").first().innerText(), /\b20\d\d\b/, locale);
+    assert.match(await page.locator("#answer .as-of").textContent(), /\b20\d\d\b/, locale);
     await page.context().close();
   }
 });
@@ -238,9 +253,9 @@ test("several packs: what cannot be read is named, and what must not be used sta
   assert.equal((await page.locator("#codes").inputValue()).split("\n").length, 3, "what was entered stays");
   await page.locator("#purpose-buyer").check();
   await page.locator('button[type="submit"]').click();
-  await page.locator("#results h2", { hasText: "Nothing is recorded against 1 of 3" }).waitFor({ timeout: 20_000 });
+  await page.locator("#results h2", { hasText: "2 of 3 need attention" }).waitFor({ timeout: 20_000 });
   const rows = await page.locator("#results li").allInnerTexts();
-  assert.match(rows[0], /^CALLED-BACK/);
+  assert.match(rows[0], /Recalled[^]*CALLED-BACK/);
   assert.match(rows[1], /^hello/);
   await page.context().close();
 });
@@ -267,7 +282,7 @@ test("typing is helped: digits that are wrong, missing or doubled, and what is s
   await page.locator("#serial-error").getByText("Enter the serial number").waitFor();
   await page.getByRole("button", { name: "Check only the product" }).click();
   await choose(page, "buyer");
-  assert.match(await page.locator("#answer .card dl").first().textContent(), /A product/);
+  assert.match(await page.locator("#answer .checks dl").first().textContent(), /A product/);
   await page.context().close();
 });
 
@@ -281,7 +296,7 @@ test("a scanner that types: the separator as GS, Ctrl ], F8 or Alt 029", { timeo
   for (const [name, separator] of Object.entries(separators)) {
     const page = await open(["honest"]);
     const parts = here.liar.outcomes.ok.scan.split("\u001d");
-    await untilTaken(page.locator("#purpose-holder"), name, async () => {
+    await untilTaken(page.locator("#answer"), name, async () => {
       await page.keyboard.type(parts[0]);
       for (const part of parts.slice(1)) {
         await separator(page.keyboard);
@@ -289,7 +304,7 @@ test("a scanner that types: the separator as GS, Ctrl ], F8 or Alt 029", { timeo
       }
       await page.keyboard.press("Enter");
     });
-    const read = await page.locator("dl.pairs").innerText();
+    const read = await codeRead(page);
     assert.match(read, /GIVEN-OUT\n/, name);
     assert.match(read, /LOT-7A/, name);
     assert.equal(await choose(page, "holder"), says("overall.ok.holder"), name);
@@ -306,12 +321,12 @@ test("a proof that was brought along is one pack's: another is judged by its own
   await page.context().setOffline(true);
   await openSaved(page, await proofOf(ok.scan));
   assert.equal(await check(page, ok.scan, "holder"), says("overall.ok.holder"));
-  await scanned(page, recalled.scan, "#purpose-holder");
+  await scanned(page, recalled.scan, "#answer dd:text-is('CALLED-BACK')");
   assert.equal(await choose(page, "holder"), bad, "what is known of it by itself");
   // Back at the start no pack is in hand: the next file is about the next one.
   while ((await page.locator("body").getAttribute("data-screen")) !== "start") {
     const now = await page.locator("body").getAttribute("data-screen");
-    await page.locator("button.back").click();
+    await page.goBack();
     await page.locator(`body:not([data-screen="${now}"])`).waitFor();
   }
   await openSaved(page, await proofOf(shelf.scan));
@@ -327,7 +342,6 @@ test("a pack's own link brings its proof along", { timeout: 60_000 }, async () =
   const path = `/01/${gtin()}/21/GIVEN-OUT`;
   const proof = await proofOf(`https://id.example${path}`);
   const page = await open(["error"], { path: `${path}#mp1=${proof.toString("base64url")}` });
-  await page.locator("#purpose-holder").waitFor();
   assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
   assert.match(await page.locator("#saved-age").innerText(), /From a saved answer/);
   await page.context().close();
@@ -336,7 +350,7 @@ test("a pack's own link brings its proof along", { timeout: 60_000 }, async () =
 test("a report of a patient's wristband has nothing of its code", { timeout: 60_000 }, async () => {
   const number = "950400005910000014";
   const page = await open(["honest"]);
-  await scanned(page, `]d28018${number}`, "#answer .card");
+  await scanned(page, `]d28018${number}`, "#answer .verdict");
   assert.deepEqual(await reasons(page), [says("identifier.scan.patient-data")]);
   await page.locator("#way-report").click();
   await page.locator("#signs-other").check();
@@ -355,8 +369,8 @@ test("a report of a patient's wristband has nothing of its code", { timeout: 60_
 test("a trace code is typed as it is printed, in groups", { timeout: 60_000 }, async () => {
   const page = await open(["honest"]);
   await type(page, "8100 0010 0000 0000 0123");
-  await page.locator("#purpose-holder").waitFor();
-  assert.match(await page.locator("dl.pairs").innerText(), /8100001\n/);
+  await screen(page, "confirm");
+  assert.match(await page.locator("dl.compare").textContent(), /Product code8100001$/);
   await page.context().close();
 });
 
@@ -367,9 +381,9 @@ test("several packs: one code on two boxes is named", { timeout: 60_000 }, async
     await page.locator("#codes").fill([here.liar.outcomes.ok_buyer.scan, `(01)${gtin()}(21)ON-THE-SHELF`].join("\n"));
     await page.locator("#purpose-buyer").check();
     await page.locator('button[type="submit"]').click();
-    await page.locator("#results li").waitFor({ timeout: 20_000 });
+    await page.locator("#results li.warn").waitFor({ timeout: 20_000 });
     assert.match(await page.locator("#results h2").first().innerText(), /1[^]*2|2[^]*1/);
-    assert.match(await page.locator("#results li").innerText(), said);
+    assert.match(await page.locator("#results li.warn").innerText(), said);
     await picture(page, `several-${language}-repeated`);
     await page.context().close();
   }
@@ -389,10 +403,10 @@ test("a scanner types into the field for several packs, with its separators and 
   await field.evaluate((input) => {
     for (const key of ["C", "Tab"]) input.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
   });
-  assert.equal(await field.inputValue(), "21A\u001d10B\u001d17C\n");
+  assert.equal(await field.inputValue(), "21A␝10B␝17C\n");
   await page.locator("button.language").click();
   await page.locator("button.language", { hasText: "English" }).waitFor();
-  assert.equal(await field.inputValue(), "21A\u001d10B\u001d17C\n", "it is kept as what was typed is");
+  assert.equal(await field.inputValue(), "21A␝10B␝17C\n", "it is kept as what was typed is");
   await field.focus();
   await page.waitForTimeout(200);
   await page.keyboard.press("Tab");
@@ -412,10 +426,8 @@ test("what changes is said in a place that was there before", { timeout: 60_000 
     return status.evaluate((node) => (node.isConnected ? node.textContent : "gone"));
   };
   await type(page, here.liar.outcomes.recalled.scan);
-  await page.locator("#purpose-holder").check();
-  await page.locator('button[type="submit"]').click();
   await screen(page, "answer");
-  assert.equal(await said('main > p[role="status"]', () => answer(page)), says("overall.do-not-use.holder"));
+  assert.equal(await said('main > p[role="status"]', () => answer(page)), "Recalled. Do not take this pack.");
   await page.locator("#way-report").click();
   await page.locator("#signs-other").check();
   assert.match(await said("#sent[role=status]", async () => {
@@ -429,11 +441,11 @@ test("what changes is said in a place that was there before", { timeout: 60_000 
   assert.match(await said("#results [role=status]", async () => {
     await page.locator('button[type="submit"]').click();
     await page.locator("#results h2").waitFor();
-  }), /Nothing is recorded against 1 of 1/);
+  }), /No problems found. 1 checked/);
   await page.context().close();
 });
 
-test("an answer begins with the medicine's name, for which no server learns the pack", { timeout: 90_000 }, async () => {
+test("an answer has the medicine's name, for which no server learns the pack", { timeout: 90_000 }, async () => {
   for (const [locale, name] of [["en-GB", "Amoxicillin 500 mg, pack of 30"], ["zh-CN", "阿莫西林 500 mg×30/盒"]]) {
     const page = await open(["honest"], { locale });
     await check(page, here.liar.outcomes.ok_buyer.scan, "buyer");
@@ -453,21 +465,21 @@ test("an answer begins with the medicine's name, for which no server learns the 
 
 test("a holder's answer says the day, and a No changes all of it and leads to the report", { timeout: 90_000 }, async () => {
   const today = (locale) => new Intl.DateTimeFormat(locale, { dateStyle: "long", timeZone: "UTC" }).format(new Date());
-  for (const [locale, title, denied] of [["en-GB", `Registered. Given to a patient on ${today("en-GB")}.`, "Do not take this medicine"], ["zh-CN", `已登记。${today("zh-CN")}已发给患者。`, "请勿使用这盒药"]]) {
+  for (const [locale, title, denied] of [["en-GB", "Registered. No recall.", "Possibly a copy. Do not take this pack."], ["zh-CN", "已登记，未发现召回", "追溯码可能被复制，请勿使用"]]) {
     const page = await open(["honest"], { locale, more: { bypassCSP: true } });
-    const card = page.locator("#answer .card");
+    const shown = (tone) => page.locator(`#answer .verdict.${tone} h2`).innerText();
     await check(page, here.liar.outcomes.ok.scan, "holder");
-    assert.equal(await card.locator("h2").innerText(), title);
+    assert.equal(await shown("ok"), title);
+    assert.ok((await page.locator(".question h2").innerText()).includes(today(locale)));
     await picture(page, `answer-${locale}-given-out`);
-    await card.locator(".question button").nth(1).click();
-    assert.equal(await card.locator("h2").innerText(), denied);
-    assert.equal(await card.getAttribute("part"), "card bad");
+    await page.locator("#got-it-no").click();
+    assert.equal(await shown("bad"), denied);
     assert.deepEqual(await faults(page), []);
     await picture(page, `answer-${locale}-denied`);
-    await card.locator("button").nth(1).click();
-    assert.equal(await card.locator("h2").innerText(), title, "a slip is taken back");
-    await card.locator(".question button").nth(1).click();
-    await card.locator("button.main").click();
+    await page.locator("#got-it-undo").click();
+    assert.equal(await shown("ok"), title, "a slip is taken back");
+    await page.locator("#got-it-no").click();
+    await page.locator("#way-report.main").click();
     await screen(page, "report");
     assert.ok(await page.locator("#signs-not-given-to-me").isChecked());
     await page.context().close();
@@ -476,11 +488,11 @@ test("a holder's answer says the day, and a No changes all of it and leads to th
 
 test("a date on the pack that has passed is said first: registered or not, with a connection or without", { timeout: 90_000 }, async () => {
   const late = `${here.liar.outcomes.unknown_product.scan}\u001d17200131`;
-  for (const [locale, title] of [["en-GB", "This pack expired on 31 January 2020"], ["zh-CN", "这盒药已于2020年1月31日过期"]]) {
+  for (const [locale, title, date] of [["en-GB", "Expired. Do not take this pack.", /31 January 2020/], ["zh-CN", "已过期，请勿使用", /2020年1月31日/]]) {
     const page = await open(["honest"], { locale });
     assert.equal(await check(page, late, "holder"), title);
     assert.equal((await reasons(page))[0], says("identifier.unknown-product", locale === "en-GB" ? "en" : "zh-Hans"));
-    assert.equal(await page.locator("#answer .card").getAttribute("part"), "card bad");
+    assert.match(await page.locator("#answer .verdict.bad").innerText(), date);
     await picture(page, `answer-${locale}-expired-unknown`);
     await home(page);
     await page.context().setOffline(true);
@@ -497,19 +509,15 @@ test("200 hostile codes: nothing leaves but questions to the node, and nothing b
   await page.evaluate(() => (window.alert = () => (document.title = "ALERT")));
   for (const code of HOSTILE) {
     await scanned(page, code);
-    if (await page.locator("#purpose-buyer").count()) {
-      await page.locator("#purpose-buyer").check();
-      await page.locator('button[type="submit"]').click();
-      await page.locator("#reading-none, #answer .card h2").first().waitFor({ timeout: 30_000 });
-    }
+    await page.locator("#reading-none, #headline").first().waitFor({ timeout: 30_000 });
     if (await page.locator("#reading-none").count()) {
       assert.equal(await page.locator("main img, main script, main iframe, main a[href^='http']").count(), 0, code.slice(0, 80));
       await page.locator("#reading-0").check();
       await page.locator('button[type="submit"]').click();
       await answer(page);
     }
-    assert.equal(await page.locator("main img, main script, main iframe, main a[href^='http'], #answer .card a, #answer .card img").count(), 0, code.slice(0, 80));
-    assert.equal(await page.locator("#answer .card.ok").count(), 0, code.slice(0, 80));
+    assert.equal(await page.locator("main img, main script, main iframe, main a[href^='http']").count(), 0, code.slice(0, 80));
+    assert.equal(await page.locator("#answer .verdict.ok").count(), 0, code.slice(0, 80));
     await page.locator("#again").click();
     await page.locator("#way-type").waitFor();
   }
@@ -526,9 +534,8 @@ test("a photo of a QR code is read and checked, on the device", { timeout: 60_00
   await page.locator("#photo").setInputFiles(photo(null));
   await page.getByText("No code was found in this photo").waitFor({ timeout: 20_000 });
   await page.locator("#photo").setInputFiles(photo(`https://id.example/01/${gtin()}/21/ON-THE-SHELF`));
-  await page.locator("#purpose-buyer").waitFor({ timeout: 20_000 });
-  assert.match(await page.locator("main").innerText(), /a link to id\.example\. It was read as data/);
-  await picture(page, "purpose-en-link");
+  assert.match(await codeRead(page), /a link to id\.example\. It was read as data/);
+  await picture(page, "answer-en-link");
   assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
   assert.deepEqual(foreign(page), []);
   await page.context().close();
@@ -538,10 +545,10 @@ test("the language changes in the middle, and what was given stays", { timeout: 
   const page = await open(["honest"]);
   await check(page, here.liar.outcomes.recalled.scan, "holder");
   // The medicine's name, and who recalled it, come a moment after the answer.
-  for (const part of ["#medicine", "#recall"]) await page.locator(`${part}:empty`).waitFor({ state: "detached" });
+  for (const part of ["#medicine:empty", "#answer [aria-busy]"]) await page.locator(part).waitFor({ state: "detached" });
   const asked = page.requests.length;
   await page.locator("button.language").click();
-  await page.locator(`#answer .card h2:text-is("${says("overall.do-not-use.holder", "zh-Hans")}")`).waitFor();
+  await page.locator('#headline:text-is("已召回，请勿使用")').waitFor();
   assert.deepEqual(page.requests.slice(asked).filter((url) => url.includes("/v1/")), [], "nobody is asked again");
   await reload(page);
   assert.equal(await page.locator("html").getAttribute("lang"), "zh-Hans");

@@ -55,7 +55,7 @@ export async function openSaved(page, buffer, name = "pack.mproof") {
   await page.getByText("A saved answer is open").waitFor({ timeout: 20_000 });
 }
 
-/** Gives a code by hand, as far as the question for whom. */
+/** Types a code and submits it. */
 export async function type(page, scan) {
   if ((await page.locator("body").getAttribute("data-screen")) !== "start") await home(page);
   await page.locator("#way-type").click();
@@ -73,35 +73,58 @@ export async function untilTaken(shown, code, scan) {
 }
 
 /** As a scanner types, without the minutes that 10 kB of keys would take. */
-export const scanned = (page, code, shown = "#purpose-buyer, #answer .card") => untilTaken(page.locator(shown).first(), code.slice(0, 80), () =>
+export const scanned = (page, code, shown = 'body:is([data-screen="answer"], [data-screen="reading"])') => untilTaken(page.locator(shown).first(), code.slice(0, 80), () =>
   page.evaluate((text) => {
     const key = (name) => document.body.dispatchEvent(new KeyboardEvent("keydown", { key: name, bubbles: true, cancelable: true }));
     for (const letter of text) key(letter);
     key("Enter");
   }, code));
 
-/** Chooses for whom, and waits for the answer; its title. */
+/** Waits for the verdict panel. */
+export const verdict = (page) => page.locator("#answer .verdict").waitFor({ timeout: 30_000 });
+
+/** The headline of the verdict panel, as it is shown. */
+export async function headline(page) {
+  await verdict(page);
+  return page.locator("#headline").innerText();
+}
+
+/** Waits for the answer, chooses the purpose if the page offers it, and returns what `answer` returns. */
 export async function choose(page, purpose) {
-  await page.locator(`#purpose-${purpose}`).check();
-  await page.locator('button[type="submit"]').click();
+  await verdict(page);
+  const option = page.locator(`#purpose-${purpose}`);
+  if ((await option.count()) === 0) return answer(page, purpose);
+  if (!(await option.isVisible())) await page.locator("#answer details[part=purpose] summary").click();
+  await option.click();
+  await option.waitFor({ state: "detached" });
   return answer(page);
 }
 
-/** Types a code, chooses for whom, and waits for the answer; its title. */
+/** Types a code, and goes on as `choose`. */
 export async function check(page, scan, purpose) {
   await type(page, scan);
   return choose(page, purpose);
 }
 
-/** A holder's good answer names the day on which the pack was given out. */
-const GIVEN_OUT = { en: /^Registered\. Given to a patient on \d+ \w+ \d{4}\.$/, "zh-Hans": /^已登记。\d{4}年\d+月\d+日已发给患者。$/ };
+/**
+ * Returns the catalogue's title of the verdict that the panel shows, after checking the panel's colour; or the headline of a
+ * panel without a verdict. A page that offers no choice claims that its verdict holds for `purpose` too.
+ * `outcomes.test.js` checks the headlines themselves.
+ */
+export async function answer(page, purpose) {
+  await verdict(page);
+  const { code, tone, title, language } = await page.locator("#answer .verdict").evaluate((panel) =>
+    ({ code: panel.dataset.code, tone: panel.classList[1], title: panel.querySelector("h2").innerText, language: document.documentElement.lang }));
+  if (!code) return title;
+  assert.equal(tone, CATALOGUES[language][code].severity, code);
+  return says(purpose ? code.replace(/\.holder$/, `.${purpose}`) : code, language);
+}
 
-/** The title of the answer, when it is there, as the catalogue has it. */
-export async function answer(page) {
-  await page.locator("#answer .card h2").waitFor({ timeout: 30_000 });
-  const title = await page.locator("#answer .card h2").innerText();
-  const [language] = Object.entries(GIVEN_OUT).find(([, dated]) => dated.test(title)) ?? [];
-  return language ? says("overall.ok.holder", language) : title;
+/** The medicine's name or code and the values that were read, once they are shown. */
+export async function codeRead(page) {
+  await verdict(page);
+  await page.locator("#medicine:empty").waitFor({ state: "detached" });
+  return `${await page.locator("#answer .medicine").innerText()}\n`;
 }
 
 /** The titles of reasons as a page lists them: those that weigh as the whole answer does stand first. */
@@ -112,12 +135,12 @@ export function listed(codes, overall, purpose, language = "en") {
 }
 
 /** The titles of the reasons. */
-export const reasons = (page) => page.locator("#answer .card > ul > li > strong").allInnerTexts();
+export const reasons = (page) => page.locator("#answer .reasons strong").allTextContents();
 
-/** A picture of the whole page, for people to look at; only where they asked for it. */
-export async function picture(page, name) {
+/** A picture of the whole page or of the screen, for people to look at; only where they asked for it. */
+export async function picture(page, name, fullPage = true) {
   const folder = process.env.MEDPROOF_PICTURES;
   if (!folder) return;
   mkdirSync(folder, { recursive: true });
-  await page.screenshot({ path: join(folder, `${name}.png`), fullPage: true, style: "#demo, #strip, #result { position: static !important; }" });
+  await page.screenshot({ path: join(folder, `${name}.png`), fullPage, style: fullPage ? "#demo, #strip, #result { position: static !important; }" : "" });
 }

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { greyPng } from "../conformance/nodejs/png.mjs";
 import { withLiar } from "./liar.js";
-import { choose, home, picture, says } from "./person.js";
+import { choose, codeRead, home, picture, says } from "./person.js";
 import { isRead } from "./photographed.js";
 import { photographs } from "./photographs.js";
 import { ean13, qrCode, squareMatrix } from "./symbols.js";
@@ -57,7 +57,7 @@ test("a shop's barcode: the page asks for the other code, and still tells about 
     assert.match(await page.locator(".told").innerText(), hint);
     await picture(page, `start-${language}-shop-code`);
     await page.locator("#product-only").click();
-    assert.match(await page.locator("main .notice").innerText(), hint);
+    assert.match(await page.locator("#answer .medicine .hint").innerText(), hint);
     assert.equal(await choose(page, "buyer"), says("overall.product-only", language));
     // Typed.
     await home(page);
@@ -68,8 +68,26 @@ test("a shop's barcode: the page asks for the other code, and still tells about 
     // Where another code is in the picture, that one counts, and a link to anything does not.
     await home(page);
     await give(page, sheet(shop, await qrCode("https://shop.example/offers"), await squareMatrix(here.liar.outcomes.recalled.scan)));
-    await page.locator("#purpose-holder").waitFor({ timeout: 20_000 });
-    assert.match(await page.locator("dl.pairs").innerText(), /CALLED-BACK/);
+    assert.match(await codeRead(page), /CALLED-BACK/);
+    await page.context().close();
+  }
+});
+
+test("a photo with two packs checks both, and none is green before the purpose is known", { timeout: 60_000 }, async () => {
+  const { ok, recalled } = here.liar.outcomes;
+  for (const [locale, summary, name] of [["en-GB", "1 of 2 needs attention", "Amoxicillin"], ["zh-CN", "2 件中有 1 件需要处理", "阿莫西林"]]) {
+    const page = await here.open(["honest"], { locale });
+    const tones = () => page.locator("#results li").evaluateAll((rows) => rows.map((row) => row.className));
+    await page.locator("#photo").setInputFiles({ name: "packs.png", mimeType: "image/png", buffer: sheet(await squareMatrix(ok.scan), await squareMatrix(recalled.scan)) });
+    await page.locator("#results h2", { hasText: summary }).waitFor({ timeout: 20_000 });
+    await page.locator("#results h3", { hasText: name }).nth(1).waitFor();
+    assert.deepEqual(await tones(), ["bad", "note"]);
+    await picture(page, `several-${locale}-photo`);
+    for (const [purpose, tone] of [["holder", "ok"], ["buyer", "bad"]]) {
+      await page.locator(`#purpose-${purpose}`).check();
+      await page.locator("#results h2").waitFor();
+      assert.deepEqual(await tones(), ["bad", tone]);
+    }
     await page.context().close();
   }
 });

@@ -14,7 +14,7 @@ withDemo((here) => ({ node, browser } = here));
 async function keep(page, scan, purpose) {
   await check(page, scan, purpose);
   await page.locator("#keep").click();
-  await page.getByText("Kept in My medicines").waitFor();
+  await page.getByText("Saved to My medicines").waitFor();
 }
 
 const staff = (role, path, body) =>
@@ -24,7 +24,7 @@ test("packs that are kept: shown again, checked again, with notices of what beca
   const page = await visit(browser, node.url);
   const { ok, expired, recalled } = node.demo.outcomes;
   await page.locator("#way-cabinet").click();
-  await page.getByText("No pack is kept yet").waitFor();
+  await page.getByText("You have not saved any medicines yet").waitFor();
   await picture(page, "cabinet-en-empty");
   await home(page);
   await keep(page, ok.scan, "buyer");
@@ -61,7 +61,7 @@ test("packs that are kept: shown again, checked again, with notices of what beca
   await page.locator(".notice.bad button").first().click();
   await screen(page, "cabinet");
   await page.locator(".packs button").first().click();
-  await page.locator("#answer .card h2").waitFor({ timeout: 20_000 });
+  await page.locator("#headline").waitFor({ timeout: 20_000 });
   await home(page);
   await page.locator("#way-cabinet").click();
   for (let left = 3; left > 0; left -= 1) {
@@ -172,7 +172,7 @@ test("names and timeline are shown, proved, once somebody asks for them", { time
     await page.locator('#answer [part="history"]').click();
     await page.locator("#answer ol.events li").first().waitFor({ timeout: 20_000 });
     const recall = says("event-kind.508", locale === "zh-CN" ? "zh-Hans" : "en");
-    assert.match(await page.locator("#answer ol.events li").last().innerText(), new RegExp(`${recall} `), "what befell the batch is part of it");
+    assert.match(await page.locator("#answer ol.events li").last().innerText(), new RegExp(`^${recall}\\s`), "what befell the batch is part of it");
     assert.ok((await page.locator("#answer .opened dl").innerText()).trim().length > 10);
     await picture(page, `timeline-${locale}`);
     await page.context().close();
@@ -246,7 +246,7 @@ test("a pallet of 1,000 packs in one go", { timeout: 120_000 }, async () => {
   await page.locator(`#purpose-${purpose}`).check();
   const begin = Date.now();
   await page.locator('button[type="submit"]').click();
-  await page.locator("#results h2", { hasText: "Nothing is recorded against 1001 of 1001" }).waitFor({ timeout: 60_000 });
+  await page.locator("#results h2", { hasText: "No problems found. 1001 checked" }).waitFor({ timeout: 60_000 });
   console.log(`# 1,001 codes, from the button to the answer: ${Date.now() - begin} ms`);
   assert.equal(page.requests.filter((url) => url.endsWith("/v1/proofs")).length, 1, "one question for all");
   assert.match(await page.locator("#results").innerText(), /All \d+ packs or cases directly in \d{18} were scanned/);
@@ -254,8 +254,8 @@ test("a pallet of 1,000 packs in one go", { timeout: 120_000 }, async () => {
   const { recalled } = node.demo.outcomes;
   await page.locator("#codes").fill([packs[0], recalled.scan].join("\n"));
   await page.locator('button[type="submit"]').click();
-  await page.locator("#results h2", { hasText: "Nothing is recorded against 1 of 2" }).waitFor({ timeout: 20_000 });
-  assert.match(await page.locator("#results .packs").innerText(), new RegExp(says("state.recalled-lot")));
+  await page.locator("#results h2", { hasText: "1 of 2 needs attention" }).waitFor({ timeout: 20_000 });
+  assert.match(await page.locator("#results .packs").innerText(), /Recalled\. Do not accept this pack/);
   await picture(page, "several-en-not-in-order");
   await page.context().close();
 });
@@ -269,7 +269,7 @@ test("a recall that came after the answer replaces the answer, and is stored", {
   assert.ok(answered.ok, await answered.clone().text());
   await page.locator("#answer details[part=timeline] summary").click();
   await page.locator('#answer [part="history"]').click();
-  await page.locator("#answer .card h2", { hasText: says(`overall.do-not-use.${purpose}`) }).waitFor({ timeout: 20_000 });
+  await page.locator("#headline", { hasText: "Recalled. Do not" }).waitFor({ timeout: 20_000 });
   await page.locator("#keep").click();
   await home(page);
   await page.getByText("A pack in My medicines must not be used (1)").waitFor();

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inspect } from "./inspect.js";
 import { withLiar } from "./liar.js";
-import { SIZES, answer, check, home, picture, reload, says, type } from "./person.js";
+import { check, choose, codeRead, home, picture, reload, says, SIZES } from "./person.js";
 
 const here = withLiar({ whole: true });
 const HOUR_MS = 3_600_000;
@@ -76,8 +76,7 @@ test("a kept pack that was recalled since says so when the page opens, until a p
     await home(page);
     assert.deepEqual([await page.locator(".news").count(), await page.locator(".notice.bad").count()], [0, 1]);
     await page.locator("#photo").setInputFiles({ name: "code.png", mimeType: "image/png", buffer: code });
-    await page.locator("#purpose-holder").waitFor({ timeout: 20_000 });
-    assert.match(await page.locator("dl.pairs").innerText(), /CALLED-BACK/);
+    assert.match(await codeRead(page), /CALLED-BACK/);
     await page.context().close();
   }
 });
@@ -102,8 +101,9 @@ test("packs are checked when the connection is back, and a person's question goe
   const { ok, recalled } = here.liar.outcomes;
   await keepAsGood(page, recalled.scan, 5);
   await page.context().setOffline(true);
-  await type(page, ok.scan);
-  await page.locator("#purpose-holder").check();
+  await home(page);
+  await page.locator("#way-type").click();
+  await page.locator("#code").fill(ok.scan);
   // No request times out now, so the person gets an answer only if their question goes before the stalled one.
   const disableTimeouts = () => void (AbortSignal.timeout = () => new AbortController().signal);
   await Promise.all([page, ...page.workers()].map((context) => context.evaluate(disableTimeouts)));
@@ -116,7 +116,7 @@ test("packs are checked when the connection is back, and a person's question goe
   await page.context().setOffline(false);
   await asked;
   await page.locator('button[type="submit"]').click();
-  assert.equal(await answer(page), says("overall.ok.holder"));
+  assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
   await home(page);
   await page.locator(".news").waitFor({ timeout: 20_000 });
   await page.context().close();

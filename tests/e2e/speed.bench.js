@@ -46,10 +46,10 @@ test(`over a bad connection of ${BAD_KBIT} kbit/s a pack's link shows its answer
   const begin = performance.now();
   const page = await (await here.browser.newContext({ serviceWorkers: "block" })).newPage();
   await page.goto(linkOf(line.url, here.node.demo.outcomes.ok));
-  await page.locator("#purpose-buyer").waitFor();
+  await page.locator("#answer .verdict").waitFor();
   const question = performance.now() - begin;
   await choose(page, "buyer");
   const answered = performance.now() - begin;
-  console.log(`# at ${BAD_KBIT} kbit/s: the first question after ${question.toFixed(0)} ms, the answer after ${answered.toFixed(0)} ms, ${line.bytes} bytes`);
+  console.log(`# at ${BAD_KBIT} kbit/s: the answer after ${question.toFixed(0)} ms, with the purpose chosen after ${answered.toFixed(0)} ms, ${line.bytes} bytes`);
   assert.ok(answered <= MOST_BAD_MS, `${answered} ms`);
 });

@@ -1,6 +1,6 @@
 // How long a page takes from the press of the button to the verdict, and whether anything stalled it meanwhile.
 
-import { check, visit } from "./person.js";
+import { type, verdict, visit } from "./person.js";
 
 /** Begins to note long tasks since the page was loaded, also those before this call, and when a code was sent and answered. */
 function watch() {
@@ -19,13 +19,14 @@ async function noted() {
   return { ms: window.answeredAt - window.pressedAt, longTasks: longTasks.map(({ duration }) => duration) };
 }
 
-/** From the press of the button below a typed code and purpose to the verdict on the page, in ms; and long tasks since it was loaded. */
+/** From the press of the button below a typed code to the verdict on the page, in ms; and long tasks since it was loaded. */
 export async function once({ browser, node }, meanwhile) {
-  const { scan, purpose } = node.demo.outcomes.ok;
+  const { scan } = node.demo.outcomes.ok;
   const page = await visit(browser, node.url);
   await page.waitForLoadState("networkidle");
   await page.evaluate(watch);
-  await check(page, scan, purpose);
+  await type(page, scan);
+  await verdict(page);
   if (meanwhile) await page.evaluate(meanwhile);
   const measured = await page.evaluate(noted);
   await page.context().close();

@@ -69,16 +69,17 @@ test("nobody learns which pack it is until somebody wants to know what happened"
 });
 
 test("names and events are proved, drawn, and said in both languages", { timeout: 90_000 }, async () => {
-  for (const [lang, registered, given] of [["en", "Registered", /Given out|Dispensed/i], ["zh-Hans", "已登记", /[\u4e00-\u9fff]/]]) {
+  for (const [lang, registered, given] of [["en", "Registered", /Given to a patient/], ["zh-Hans", "已登记", /[\u4e00-\u9fff]/]]) {
     const page = await card("dispensed", lang);
     await open(page);
     const events = await page.locator("medproof-verify .events li").allTextContents();
     assert.ok(events.length >= 2, events.join(" | "));
     assert.match(events[0], new RegExp(registered));
     assert.match(events.at(-1), given);
-    const drawing = page.locator("medproof-verify svg[role=img]");
+    const drawing = page.locator("medproof-verify [part=picture]");
     assert.match(await drawing.getAttribute("aria-label"), new RegExp(String(events.length)));
-    assert.equal(await drawing.locator("circle").count(), events.length);
+    assert.equal(await drawing.locator(".stop").count(), events.length);
+    assert.ok((await drawing.locator(".stop svg").count()) >= 2, "it went from one place to another");
     assert.match(await page.locator("medproof-verify .opened dl").textContent(), /\S{2,}/);
     assert.equal(await page.evaluate(() => document.querySelector("medproof-verify").shadowRoot.activeElement?.className), "opened");
     await picture(page, `timeline-${lang}`);

@@ -1,6 +1,6 @@
 // A walk through every screen and state of the patient page.
 
-import { check, choose, home as goHome, screen, type } from "./person.js";
+import { check, home as goHome, screen, type, verdict } from "./person.js";
 
 /** When the lying node's lots expire. */
 const EXPIRES = new Date(Date.now() + 900 * 86_400_000);
@@ -35,13 +35,10 @@ export async function tour(page, liar, at) {
   await submit();
   await page.locator(".summary").waitFor();
   await at("type-problem");
-  await type(page, recalled.scan);
-  await page.locator("#purpose-holder").waitFor();
-  await at("purpose");
-  await submit();
-  await page.locator(".summary").waitFor();
-  await at("purpose-problem");
-  await choose(page, "holder");
+  await type(page, ok.scan);
+  await page.locator("#purpose").waitFor();
+  await at("answer-undecided");
+  await check(page, recalled.scan, "holder");
   await open();
   await at("answer-bad");
   await page.locator("#keep").click();
@@ -60,13 +57,9 @@ export async function tour(page, liar, at) {
   await check(page, lossy(ok.scan), "holder");
   await at("answer-read-as");
   await type(page, `(01)${/01(\d{14})/.exec(ok.scan)[1]}(21)NEVER-MADE(10)LOT-7A`);
-  await page.locator("#purpose-holder").check();
-  await submit();
   await screen(page, "confirm");
   await at("confirm");
   await type(page, EITHER);
-  await page.locator("#purpose-holder").check();
-  await submit();
   await page.locator("#reading-none").waitFor();
   await at("reading");
   await submit();
@@ -74,7 +67,7 @@ export async function tour(page, liar, at) {
   await at("reading-problem");
   await page.locator("#reading-none").check();
   await submit();
-  await page.locator("#answer .card h2").waitFor();
+  await verdict(page);
   await at("answer-several-readings");
   await check(page, shelf.scan, "buyer");
   await page.locator("#keep").click();

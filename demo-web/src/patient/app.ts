@@ -2,6 +2,7 @@ import type { AnchorInfo, Purpose, ScanInfo } from "@medproof/verify";
 import type { Catalogue } from "@medproof/verify/explain";
 import type { Answer, Lookup } from "@medproof/verify/flow";
 import type { Check } from "./check/check.js";
+import type { Answers } from "./check/purposes.js";
 import type { Packs } from "./packs.js";
 import type { Scanner } from "./scan/scanner.js";
 import type { PageWords } from "./words/index.js";
@@ -16,12 +17,18 @@ export interface Session {
   isCompared: boolean;
   /** Whether a person says that the pack was given to somebody else. */
   isDenied: boolean;
+  /** Null until the user chooses one. It is never carried over to the next pack. */
   purpose: Purpose | null;
   /** A proof from a file, a link or a QR code. */
   carried: Uint8Array | null;
   answer: Answer | null;
+  /** The answer for each purpose, and when this device verified them. */
+  answers: Answers | null;
+  checkedMs: number;
   /** What stands in the field for several codes. */
   codes: string;
+  /** Whether the camera or a photo has just filled that field, so that the codes are checked at once. */
+  hasScannedCodes: boolean;
   lookup: Lookup | null;
 }
 
@@ -29,7 +36,7 @@ export interface Session {
 export type Typed = Record<"code" | "serial" | "lot", string>;
 
 /** Before a pack is in hand. */
-export const NO_PACK = { scan: null, read: null, typed: null, isCompared: false, isDenied: false, answer: null, carried: null };
+export const NO_PACK = { scan: null, read: null, typed: null, isCompared: false, isDenied: false, purpose: null, answer: null, answers: null, carried: null };
 
 /** What every screen has at hand. */
 export interface App {
@@ -66,5 +73,5 @@ export interface Shown {
 
 export type Screen = (app: App) => Shown | Promise<Shown>;
 
-export const SCREENS = ["start", "camera", "type", "purpose", "reading", "confirm", "answer", "cabinet", "several", "report", "about"] as const;
+export const SCREENS = ["start", "camera", "collect", "type", "reading", "confirm", "answer", "cabinet", "several", "report", "about"] as const;
 export type ScreenName = (typeof SCREENS)[number];

@@ -1,4 +1,5 @@
 import "../shared/page.css";
+import "./patient.css";
 import { catalogueOf } from "../shared/language.js";
 import { once } from "../shared/once.js";
 import { answered, catalogue } from "../shared/pinned.js";

@@ -20,7 +20,7 @@ export function medicineOf({ text, language }: Pick<App, "text" | "language">, {
   return pack ? filled(/^\d+$/.test(pack) ? text.medicineCount : text.medicinePack, { medicine, pack }) : medicine;
 }
 
-/** The name of the medicine in hand, at the top of its answer. What is not known yet is asked for by the product alone, and kept. */
+/** The name of the medicine in hand, or else its product code. What is not known yet is asked for by the product alone, and kept. */
 export function medicineLine(app: App, reading: Reading | undefined, pack: Pack | null): HTMLElement {
   const line = element("p", { id: "medicine" });
   const product = reading?.products[0]?.replace(/^\d+:/, "");
@@ -35,7 +35,10 @@ export function medicineLine(app: App, reading: Reading | undefined, pack: Pack 
     if (named && show(named) && pack) await app.packs.change(pack, named as Partial<Pack>);
   };
   // Without its name the answer is as right.
-  void ask().catch(() => undefined).then(() => line.textContent || line.remove());
+  void ask().catch(() => undefined).then(() => {
+    if (!product) line.remove();
+    else line.textContent ||= `${app.text.codeProduct} ${product}`;
+  });
   return line;
 }
 

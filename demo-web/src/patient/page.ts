@@ -2,14 +2,14 @@ import type { Catalogue } from "@medproof/verify/explain";
 import { element } from "../shared/dom.js";
 import { button } from "../shared/fields.js";
 import { draw, otherLanguage, tellDemo, toTop } from "../shared/frame.js";
+import { icon } from "../shared/icon.js";
 import { once } from "../shared/once.js";
 import { type App, NO_PACK, SCREENS, type Screen, type ScreenName, type Session, type Shown, type Typed } from "./app.js";
 import { asLargeAsBefore, largerText } from "./larger.js";
 import { about } from "./screens/about.js";
 import { answer } from "./screens/answer.js";
-import { camera } from "./screens/camera.js";
+import { camera, collect } from "./screens/camera.js";
 import { confirm } from "./screens/confirm.js";
-import { purpose } from "./screens/purpose.js";
 import { reading } from "./screens/reading.js";
 import { report } from "./screens/report.js";
 import { start } from "./screens/start.js";
@@ -24,11 +24,11 @@ export type Parts = Pick<App, "nodes" | "hotline" | "anchor" | "check" | "packs"
 const cabinet: Screen = async (app) => (await import("./screens/cabinet.js")).cabinet(app);
 const several: Screen = async (app) => (await import("./screens/several.js")).several(app);
 
-const screens: Record<ScreenName, Screen> = { start, camera, type, purpose, reading, confirm, answer, cabinet, several, report, about };
+const screens: Record<ScreenName, Screen> = { start, camera, collect, type, reading, confirm, answer, cabinet, several, report, about };
 
 /** The page: one screen at a time, and what is known about the pack in hand. */
 export class Page implements App {
-  readonly session: Session = { ...NO_PACK, purpose: null, lookup: null, codes: "" };
+  readonly session: Session = { ...NO_PACK, checkedMs: 0, lookup: null, codes: "", hasScannedCodes: false };
   readonly nodes: readonly string[];
   readonly hotline: string;
   readonly anchor: App["anchor"];
@@ -103,16 +103,15 @@ export class Page implements App {
     const read = await check.read(scan).catch(() => null);
     if (proof && read?.result !== "read") return carry(this, proof);
     // A pack's link may carry a proof at its end. One that another pack was judged by is that pack's.
-    Object.assign(session, { scan, read, typed, isCompared: false, isDenied: false, answer: null, carried: proof ?? (session.answer ? null : session.carried) });
-    // Where there is nothing to ask for, nobody is asked for whom.
-    this.go(read?.result === "unreadable" ? "answer" : "purpose");
+    Object.assign(session, NO_PACK, { scan, read, typed, carried: proof ?? (session.answer ? null : session.carried) });
+    this.go("answer");
   }
 
   async #show(asked: ScreenName, isMoved = true): Promise<void> {
     const run = ++this.#run;
     const { session } = this;
     const { scan, answer } = session;
-    const isEarly = /reading|confirm/.test(asked) ? !answer : /purpose|answer|report/.test(asked) && scan === null;
+    const isEarly = /reading|confirm/.test(asked) ? !answer : /answer|report/.test(asked) && scan === null;
     const name = isEarly ? "start" : asked;
     // No pack is in hand there; what was opened and judged nothing yet waits for one.
     if (name === "start") Object.assign(session, NO_PACK, !session.answer && { carried: session.carried });
@@ -141,9 +140,10 @@ export class Page implements App {
       [this.#language, this.#text] = [language, text];
       return this.#show(this.#screen);
     });
-    const back = name === "start" ? null : button(this.text.back, "link back", () => history.state ? history.back() : this.go("start"));
+    const back = name === "start" || name === "answer" ? null : button(this.text.back, "link back", () => history.state ? history.back() : this.go("start"));
     draw(this, name, title, home, [largerText(this), otherLanguage(this, change)],
       [element("div", { id: "offline", role: "status" }), back, element("h1", { tabindex: "-1" }, title), ...content]);
+    document.querySelector("header .home")?.prepend(icon("shield"));
     this.#drawOffline();
     void tellDemo(this.catalogue(), this.about());
   }

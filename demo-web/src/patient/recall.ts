@@ -1,21 +1,13 @@
 import type { Opened, Reading, Recalled, Verdict } from "@medproof/verify";
-import { type Catalogue, explainRecall } from "@medproof/verify/explain";
-import { element } from "../shared/dom.js";
 import type { App } from "./app.js";
 import type { Pack } from "./packs.js";
 
-/** Who recalled the pack's batch or medicine, when and why; null where it is not recalled. Where no node tells, nothing is said. */
-export function recallLine(app: App, catalogue: Catalogue, verdict: Verdict, reading: Reading | undefined, pack: Pack | null): HTMLElement | null {
+/** Returns who recalled the pack's batch or medicine, when and why, or null if it is not recalled. The promise never rejects. */
+export function recallOrder(app: App, verdict: Verdict, reading: Reading | undefined, pack: Pack | null): Promise<Recalled | null> | null {
   if (!isRecalled(verdict)) return null;
-  const line = element("p", { id: "recall" });
   const order = asked.get(verdict) ?? recallOf(app, verdict, reading, pack);
   asked.set(verdict, order);
-  void order.then((recalled) => {
-    if (!recalled) return line.remove();
-    const [ordered, ...why] = explainRecall(catalogue, app.language, recalled);
-    line.append(element("strong", {}, ordered?.detail ?? ""), ...why.flatMap(({ title }) => [element("br", {}), title]));
-  });
-  return line;
+  return order;
 }
 
 /** What was asked for each answer: one that is drawn again asks nobody again. */

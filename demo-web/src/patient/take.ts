@@ -1,5 +1,6 @@
 import { button } from "../shared/fields.js";
 import type { App } from "./app.js";
+import { packId } from "./packs.js";
 import { isShopCode } from "./scan/digits.js";
 import { Superseded } from "./scan/scanner.js";
 
@@ -14,11 +15,34 @@ export async function codeInPhoto(app: App, photo: Blob, told: HTMLElement): Pro
   if (codes === null || document.body.dataset["screen"] !== screen) return;
   if (!codes?.[0]) told.textContent = codes ? text.photoNone : text.scannerFault;
   else if (codes.every(isShopCode)) tellShopCode(app, codes[0], told);
-  else return app.take((await packCodeIn(app, codes)) ?? codes.find((code) => !isShopCode(code)) ?? codes[0]);
+  else if (!(await takeCodes(app, codes))) await app.take(codes.find((code) => !isShopCode(code)) ?? codes[0]);
+}
+
+/** Checks every pack among the codes of one picture. Returns false if there is none. */
+export async function takeCodes(app: App, codes: string[]): Promise<boolean> {
+  const packs = [...(await packsIn(app, codes))];
+  if (packs.length > 1) {
+    Object.assign(app.session, { codes: packs.map(([, code]) => code).join("\n"), hasScannedCodes: true });
+    app.go("several");
+    return true;
+  }
+  const code = await packCodeIn(app, codes);
+  if (code) await app.take((await carriedIn(app, code)) ? code : (packs[0]?.[1] ?? code));
+  return code !== undefined;
+}
+
+/** Returns the codes that name one pack, case or pallet, by its id. A pack may carry the same number in two codes. */
+export async function packsIn({ check }: App, codes: string[]): Promise<Map<string, string>> {
+  const packs = new Map<string, string>();
+  for (const code of codes) {
+    const read = await check.read(code).catch(() => null);
+    if (read?.readings.some(({ serial, sscc }) => serial ?? sscc)) packs.set(packId(code, read), code);
+  }
+  return packs;
 }
 
 /** The first code that is a pack's or holds a saved answer; others stand on every box. */
-export async function packCodeIn(app: App, codes: string[]): Promise<string | undefined> {
+async function packCodeIn(app: App, codes: string[]): Promise<string | undefined> {
   for (const code of codes.filter((code) => !isShopCode(code))) {
     const [read, proof] = await Promise.all([app.check.read(code).catch(() => null), carriedIn(app, code)]);
     // Where the check cannot start, the next screen says so.
@@ -50,7 +74,7 @@ export async function openSaved(app: App, file: Blob, told: HTMLElement): Promis
 /** Goes on with a proof that was brought along: to the pack that it is about. */
 export function carry(app: App, proof: Uint8Array): void {
   Object.assign(app.session, { carried: proof, answer: null });
-  app.go(app.session.scan === null ? "start" : "purpose");
+  app.go(app.session.scan === null ? "start" : "answer");
 }
 
 /** The proof in the text of a scanned QR code, or null. */

@@ -22,11 +22,11 @@ export class Check {
   readonly message = (text: string) => this.#ask("message", text) as ReturnType<Calls["message"]>;
   readonly check = (scan: string, purpose: Purpose, carried: Uint8Array | null) =>
     this.#ask("check", scan, purpose, carried) as ReturnType<Calls["check"]>;
+  /** As `check`, for every purpose at once. With `isOffline` only `carried` is judged. */
+  readonly answers = (scan: string, carried: Uint8Array | null, isOffline = false) =>
+    this.#ask("answers", scan, carried, isOffline) as ReturnType<Calls["answers"]>;
   /** For a pack that nobody has in hand: it gives way to every other call, and no node learns which pack it is. */
   readonly quietly = (scan: string, purpose: Purpose) => this.#ask("quietly", scan, purpose) as ReturnType<Calls["quietly"]>;
-  /** By what was kept, without asking any node. */
-  readonly carried = (scan: string, purpose: Purpose, proof: Uint8Array) =>
-    this.#ask("carried", scan, purpose, proof) as ReturnType<Calls["carried"]>;
   readonly product = (code: string) => this.#ask("product", code) as ReturnType<Calls["product"]>;
   readonly several = (scans: string[], purpose: Purpose) =>
     this.#ask("several", scans, purpose) as ReturnType<Calls["several"]>;

@@ -1,11 +1,12 @@
 // The verifier and the network flow, away from the page's own thread: nothing that is computed can make the page stall.
 
-import { load } from "@medproof/verify";
+import { load, type Purpose } from "@medproof/verify";
 import { Checker, IndexedStorage } from "@medproof/verify/flow";
 import files from "medproof:files";
 import type { Asked, Given, Start, Told } from "./calls.js";
 import { GiveWay } from "./give_way.js";
 import { privateLookup } from "./private_lookup.js";
+import { forEveryPurpose } from "./purposes.js";
 
 const started = (async () => {
   const start = await new Promise<Start>((resolve) => addEventListener("message", ({ data }) => resolve(data as Start), { once: true }));
@@ -53,9 +54,14 @@ const calls = {
     const { verifier, storage, anchor, nodes } = await started;
     return way.last((request) => new Checker({ verifier, storage, anchor, nodes, lookup: privateLookup(verifier, scan), fetch: request }).check(scan, purpose));
   },
-  async carried(...[scan, purpose, proof]: Parameters<Checker["checkCarried"]>) {
-    const { checker } = await started;
-    return way.first(() => checker.checkCarried(scan, purpose, proof));
+  async answers(scan: string, carried: Uint8Array | null, isOffline: boolean) {
+    const { verifier, checker, storage, anchor } = await started;
+    const ask = (purpose: Purpose) => (isOffline && carried ? checker.checkCarried(scan, purpose, carried) : checker.check(scan, purpose, carried));
+    return way.first(async () => {
+      const holder = await ask("holder");
+      const client = verifier.client(anchor, holder.stored ? await storage.load().catch(() => null) : null);
+      return forEveryPurpose(client, scan, holder, ask).finally(() => client.free());
+    });
   },
   /** What the product with this code is called, as far as a node proves it. */
   async product(code: string) {

@@ -1,12 +1,11 @@
 import type { Answer } from "@medproof/verify/flow";
 import { element } from "../../shared/dom.js";
-import { button } from "../../shared/fields.js";
-import { aloud, hush } from "../aloud.js";
+import { hush } from "../aloud.js";
+import { mayBeTypo } from "../answer/typo.js";
+import { answerView, failureView } from "../answer/view.js";
 import type { App, ScreenName, Session, Shown } from "../app.js";
-import { codeView } from "../code_view.js";
-import { medicineLine } from "../medicine.js";
+import type { Answers } from "../check/purposes.js";
 import { type Pack, packId } from "../packs.js";
-import { failureCard, verdictCard } from "../verdict_card.js";
 
 /** The answer about the pack in hand, and what can be done with it. */
 export function answer(app: App): Shown {
@@ -17,12 +16,15 @@ export function answer(app: App): Shown {
 }
 
 async function run(app: App, body: HTMLElement, told: HTMLElement): Promise<void> {
-  const { session, text } = app;
-  const { scan } = session;
-  const { answer: found, by } = session.answer ? { answer: session.answer, by: scan } : await ask(app).catch(() => ({ answer: null, by: scan }));
-  // Another pack may be in hand by now.
-  if (!body.isConnected || session.scan !== scan) return;
-  Object.assign(session, { answer: found, scan: by });
+  const { session } = app;
+  if (!session.answer) {
+    const { scan } = session;
+    const { answers, by } = await ask(app).catch(() => ({ answers: null, by: scan }));
+    // Another pack may be in hand by now.
+    if (!body.isConnected || session.scan !== scan) return;
+    Object.assign(session, { answers, answer: answers?.[session.purpose ?? "holder"] ?? null, scan: by, checkedMs: Date.now() });
+  }
+  const found = session.answer;
   const question = found && questionOf(session, found);
   if (question) return app.go(question, true);
   session.lookup = found?.lookup ?? session.lookup;
@@ -36,20 +38,12 @@ async function run(app: App, body: HTMLElement, told: HTMLElement): Promise<void
     const { isKept: _, ...news } = now;
     await app.packs.change(now, news).catch(() => undefined);
   }
-  const card = found ? await verdictCard(app, found, pack).catch(() => failureCard(app, "noStart")) : failureCard(app, "noStart");
+  const failed = () => failureView(app, found, "noStart");
+  const view = found ? await answerView(app, found, pack).catch(failed) : failed();
   told.className = "away";
-  told.textContent = card.title;
-  body.replaceChildren(
-    medicineLine(app, found?.scan.readings[0], pack), card.whole, codeView(app) ?? "", actions(app, pack, aloud(app, () => linesOf(body))),
-    element("p", { class: "hint" }, text.reportMore),
-    button(text.report, "plain", () => app.go("report"), "way-report"));
+  told.textContent = view.headline;
+  body.replaceChildren(view.content);
   body.dispatchEvent(new CustomEvent("answered"));
-}
-
-/** What stands open of an answer: the medicine, what is said about it and why. */
-function linesOf(body: HTMLElement): string[] {
-  const card = body.querySelector(".card-host")?.shadowRoot?.querySelectorAll(":is(h2, h3, p, strong):not(details *)") ?? [];
-  return [body.querySelector("#medicine"), ...card].flatMap((line) => line?.textContent || []);
 }
 
 /** The answer that was stored last. */
@@ -59,44 +53,18 @@ let stored: Answer | null = null;
 function questionOf({ typed, isCompared }: Session, { verdict, choices = [] }: Answer): ScreenName | null {
   if (!verdict || isCompared) return null;
   if (choices.length > 0) return "reading";
-  const isNowhere = verdict.axes.identifier === "absent" && verdict.overall === "do-not-use";
-  return verdict.reasons.includes("identifier.typed") || (typed && isNowhere) ? "confirm" : null;
+  return verdict.reasons.includes("identifier.typed") || (typed && mayBeTypo(verdict)) ? "confirm" : null;
 }
 
 /** Asks the nodes; a proof that was brought along or kept counts where none answers. `by` is the code that the answer is about. */
-async function ask({ session, check, packs }: App): Promise<{ answer: Answer; by: string }> {
-  const [scan, purpose] = [session.scan ?? "", session.purpose ?? "holder"];
-  const answer = await check.check(scan, purpose, session.carried);
+async function ask({ session, check, packs }: App): Promise<{ answers: Answers; by: string }> {
+  const scan = session.scan ?? "";
+  const answers = await check.answers(scan, session.carried);
+  const answer = answers[session.purpose ?? "holder"];
   // What was brought along may be about another pack; then it hides nothing that is known of this one.
   const isTold = answer.verdict !== null && answer.verdict.overall !== "cannot-tell";
   const kept = answer.network === "no-answer" && !isTold ? await packs.like(scan, session.read ?? answer.scan).catch(() => null) : null;
-  return kept?.proof ? { answer: await check.carried(kept.scan, purpose, kept.proof), by: kept.scan } : { answer, by: scan };
-}
-
-function actions(app: App, pack: Pack | null, ...more: HTMLElement[]): HTMLElement {
-  const { text, session } = app;
-  const isKept = pack?.isKept ?? false;
-  const told = element("p", { role: "status", class: "told" }, isKept ? text.kept : "");
-  const keep = button(text.keep, "plain", () => {
-    if (!pack) return;
-    // Else the browser may forget it when it wants room.
-    const asked = navigator.storage?.persist?.().catch(() => false);
-    void app.packs.change(pack, { isKept: true, proof: pack.proof }).then((isWhole) => {
-      told.textContent = isWhole ? text.kept : text.keptBare;
-      void app.watchKept().catch(() => undefined);
-      // From now on My medicines opens without a connection, too.
-      void import("./cabinet.js").catch(() => undefined);
-      void Promise.all([import("../lasting.js"), asked]).then(([{ lasting }]) => told.after(lasting(app)), () => undefined);
-      keep.remove();
-    }, () => (told.textContent = text.notKept));
-  }, "keep");
-  const again = () => {
-    Object.assign(session, { answer: null, isCompared: session.isCompared && session.answer?.code !== null });
-    app.go("answer");
-  };
-  const canKeep = pack?.proof && !isKept && pack.overall !== "cannot-tell";
-  return element("div", {}, told, element("div", { class: "ways" },
-    canKeep ? keep : null, ...more, button(text.recheck, "plain", again, "recheck"), button(text.again, "main", () => app.go("start"), "again")));
+  return kept?.proof ? { answers: await check.answers(kept.scan, kept.proof, true), by: kept.scan } : { answers, by: scan };
 }
 
 /** What is remembered of an answer; nothing where nothing was judged. */

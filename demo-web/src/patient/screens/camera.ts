@@ -1,37 +1,70 @@
 import { element } from "../../shared/dom.js";
 import { button, fileButton } from "../../shared/fields.js";
+import { filled } from "../../shared/language.js";
 import type { App, Shown } from "../app.js";
 import { Camera } from "../scan/camera.js";
 import { isShopCode } from "../scan/digits.js";
-import { codeInPhoto, packCodeIn, tellShopCode } from "../take.js";
+import { codeInPhoto, packsIn, takeCodes, tellShopCode } from "../take.js";
 
 /** The live picture of the camera. It stops as soon as a pack's code was read. */
 export function camera(app: App): Shown {
   const { text } = app;
+  return viewfinder(app, (codes, told) => take(app, codes, told), (looking, told) => [
+    fileButton("photo", text.choosePhoto, "plain", "image/*", (file) => looking.rest(codeInPhoto(app, file, told))),
+    button(text.typeCode, "plain", () => app.go("type"), "way-type")]);
+}
+
+/** The camera for several packs: it adds each new pack to the list and keeps looking. */
+export async function collect(app: App): Promise<Shown> {
+  const { text, session } = app;
+  const lines = session.codes.split("\n").map((line) => line.trim()).filter(Boolean);
+  const seen = await packsIn(app, lines);
+  const add = async (codes: string[], told: HTMLElement) => {
+    const found = [...(await packsIn(app, codes))].filter(([id]) => !seen.has(id));
+    for (const [id, code] of found) {
+      seen.set(id, code);
+      lines.push(code);
+    }
+    if (found.length > 0) {
+      session.codes = lines.join("\n");
+      told.textContent = filled(text.severalScanned, { count: lines.length });
+    }
+    return false;
+  };
+  const finish = () => {
+    session.hasScannedCodes = lines.length > 0;
+    app.go("several", true);
+  };
+  return viewfinder(app, add, () => [button(text.severalDone, "main", finish, "collected")]);
+}
+
+/** `onCodes` returns true to stop the camera. */
+function viewfinder(app: App, onCodes: (codes: string[], told: HTMLElement) => Promise<boolean>, buttons: (looking: Camera, told: HTMLElement) => HTMLElement[]): Shown {
+  const { text } = app;
   const video = element("video", { playsinline: "", "aria-label": text.cameraTitle }) as HTMLVideoElement;
   video.muted = true;
   const told = element("p", { class: "told", role: "status" }, text.cameraStart);
-  const light = element("span", {});
   const looking = new Camera(video, app.scanner);
+  const hint = element("p", {}, text.cameraHint);
+  const options = element("div", { class: "options" }, ...buttons(looking, told));
   const enter = async () => {
     const fault = (await looking.start()) ?? (await run());
     if (!fault) return;
     looking.stop();
     told.textContent = text[fault];
     video.hidden = true;
+    hint.remove();
   };
   const run = () => {
     told.textContent = text.cameraLooking;
-    if (looking.hasLight()) light.replaceChildren(lightButton(app, looking));
-    return looking.look((codes) => take(app, codes, told));
+    if (looking.hasLight()) options.append(lightButton(app, looking));
+    return looking.look((codes) => onCodes(codes, told));
   };
   return {
     title: text.cameraTitle,
     content: [
-      element("p", { class: "hint" }, text.cameraHint), element("div", { class: "view" }, video), told,
-      element("div", { class: "ways" }, light,
-        fileButton("photo", text.choosePhoto, "plain", "image/*", (file) => looking.rest(codeInPhoto(app, file, told))),
-        button(text.typeCode, "plain", () => app.go("type"), "way-type")),
+      element("div", { class: "view" }, video, element("div", { class: "aim" })),
+      element("div", { class: "controls" }, told, hint, options),
     ],
     enter: () => void enter(),
     leave: () => looking.stop(),
@@ -40,11 +73,10 @@ export function camera(app: App): Shown {
 
 /** Whether a pack's code was among those in a frame. */
 async function take(app: App, codes: string[], told: HTMLElement): Promise<boolean> {
-  const code = await packCodeIn(app, codes);
-  if (code) await app.take(code);
-  else if (codes[0] && codes.every(isShopCode)) tellShopCode(app, codes[0], told);
+  if (await takeCodes(app, codes)) return true;
+  if (codes[0] && codes.every(isShopCode)) tellShopCode(app, codes[0], told);
   else told.textContent = app.text.cameraOther;
-  return code !== undefined;
+  return false;
 }
 
 function lightButton({ text }: App, looking: Camera): HTMLElement {

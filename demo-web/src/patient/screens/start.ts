@@ -1,8 +1,10 @@
 import { element } from "../../shared/dom.js";
 import { button, fileButton } from "../../shared/fields.js";
+import { icon } from "../../shared/icon.js";
 import { filled } from "../../shared/language.js";
 import type { App, Shown } from "../app.js";
 import { newsBox } from "../news.js";
+import { packPicture } from "../pack_picture.js";
 import { daysLeft, type Pack } from "../packs.js";
 import { codeInPhoto, openSaved } from "../take.js";
 
@@ -13,22 +15,25 @@ export async function start(app: App): Promise<Shown> {
   const kept = await app.packs.kept();
   const known = element("div", { role: "status" }, ...notices(app, kept));
   const renewed = () => void app.packs.kept().then((kept) => known.replaceChildren(...notices(app, kept)));
+  const scan = button(text.scanCode, "main", () => app.go("camera"), "way-camera");
+  scan.prepend(icon("scan"));
   return {
     title: text.startTitle,
     content: [
       known,
       app.session.carried ? element("p", { class: "notice" }, text.savedOpen) : null,
-      element("p", {}, text.startIntro),
-      element("div", { class: "ways" },
-        button(text.scanCode, "main", () => app.go("camera"), "way-camera"),
+      element("p", { class: "intro" }, text.startIntro),
+      packPicture(text),
+      element("div", { class: "primary" }, scan),
+      element("div", { class: "options" },
         fileButton("photo", text.choosePhoto, "plain", "image/*", (file) => void codeInPhoto(app, file, told)),
         button(text.typeCode, "plain", () => app.go("type"), "way-type")),
       told,
-      element("nav", { "aria-label": text.cabinetLink }, element("ul", { class: "links" },
-        item(button(kept.length ? filled(text.cabinetCount, { count: kept.length }) : text.cabinetLink, "link", () => app.go("cabinet"), "way-cabinet")),
-        item(fileButton("saved", text.openSaved, "link", ".mproof,.mpbucket,.mpbundle", (file) => void openSaved(app, file, told))),
-        item(button(text.severalLink, "link", () => app.go("several"), "way-several")),
-        item(button(text.aboutLink, "link", () => app.go("about"), "way-about")),
+      element("nav", { class: "tile menu", "aria-label": text.cabinetLink }, element("ul", {},
+        item(button(kept.length ? filled(text.cabinetCount, { count: kept.length }) : text.cabinetLink, "row", () => app.go("cabinet"), "way-cabinet")),
+        item(fileButton("saved", text.openSaved, "row", ".mproof,.mpbucket,.mpbundle", (file) => void openSaved(app, file, told))),
+        item(button(text.severalLink, "row", () => app.go("several"), "way-several")),
+        item(button(text.aboutLink, "row", () => app.go("about"), "way-about")),
         androidApp(text.appLink))),
       element("p", { class: "hint" }, text.limits),
     ],
@@ -42,7 +47,7 @@ const item = (...content: Node[]) => element("li", {}, ...content);
 /** The Android app, where one lies beside this page: whoever serves both has written its hash into the page. */
 function androidApp(label: string): HTMLElement | null {
   const hash = document.querySelector<HTMLMetaElement>('meta[name="medproof-app"]')?.content;
-  return hash ? item(button(label, "link", () => location.assign("medproof.apk"), "way-app"), element("p", { class: "hint" }, `SHA-256 ${hash}`)) : null;
+  return hash ? item(button(label, "row", () => location.assign("medproof.apk"), "way-app"), element("p", { class: "hint" }, `SHA-256 ${hash}`)) : null;
 }
 
 /** What somebody must know about packs that they keep, before anything else. */

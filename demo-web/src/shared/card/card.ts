@@ -36,6 +36,17 @@ export function answerCard(words: CardWords, explanation: Explanation, more: (HT
   return made;
 }
 
+/** Everything behind a verdict, unfolded, for a page that shows the verdict itself. */
+export function answerDetails(words: CardWords, { reasons, asOf, checks, notProved }: Explanation, footnotes: Footnotes): HTMLElement {
+  const section = (name: string, title: string, ...content: (HTMLElement | null)[]) => element("div", { class: name }, element("h3", {}, title), ...content);
+  return element("div", { class: "details" },
+    asOf && element("p", { class: "quiet as-of" }, asOf.title),
+    reasons.length > 0 && section("reasons", words.reasons, list(reasons)),
+    section("checks", words.checked, table(checks)),
+    section("not-proved", words.notProved, list(notProved)),
+    ...how(words, footnotes));
+}
+
 /** The card for when there is no verdict. */
 export function plainCard(words: CardWords, title: string, detail: string, next: string, severity: Severity = "cannot-tell", ...more: HTMLElement[]): HTMLElement {
   return card(severity, { title, detail, next }, words, ...more);

@@ -29,6 +29,11 @@ export interface Question {
 
 /** Names and timeline, once somebody asks for them: for this a node must learn which pack is meant. */
 export function history(question: Question): HTMLElement {
+  return folded(question.words.happened, "timeline", historyContent(question));
+}
+
+/** The content of `history`, for a page that has its own heading. */
+export function historyContent(question: Question): HTMLElement {
   const { words } = question;
   const button = element("button", { type: "button", part: "history" }, words.happenedAsk);
   const place = element("div", {}, element("p", {}, words.happenedCost), button);
@@ -42,7 +47,7 @@ export function history(question: Question): HTMLElement {
         if (document.activeElement === document.body) answer.focus();
       });
   });
-  return folded(words.happened, "timeline", place);
+  return place;
 }
 
 async function answerOf({ words, catalogue, language, anchor, nodes, scan, purpose, verdict: before, renew, kept, keep, complete }: Question, place: HTMLElement): Promise<HTMLElement> {

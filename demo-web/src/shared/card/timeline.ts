@@ -1,6 +1,7 @@
 import type { Happening, MemberInfo, Opened, ProductInfo } from "@medproof/verify";
-import { type Catalogue, type Severity, day, sentence } from "@medproof/verify/explain";
-import { drawn, element } from "../dom.js";
+import { type Catalogue, day, sentence } from "@medproof/verify/explain";
+import { element } from "../dom.js";
+import { type IconName, icon } from "../icon.js";
 import { filled } from "../language.js";
 import { nameIn } from "../product.js";
 import type { CardWords } from "./words/en.js";
@@ -21,9 +22,8 @@ export function opened(words: CardWords, catalogue: Catalogue, language: string,
     first: day(language, timeline[0]?.day ?? 0),
     last: day(language, timeline.at(-1)?.day ?? 0),
   });
-  const severities = timeline.map((happening) => kindOf(catalogue, happening).severity);
-  const lines = timeline.map((happening) => line(catalogue, language, happening));
-  made.append(picture(label, timeline, severities), element("ol", { class: "events" }, ...lines), element("p", { class: "quiet" }, words.happenedAll));
+  const steps = timeline.map((happening, index) => step(words, catalogue, language, happening, happening.role !== timeline[index - 1]?.role));
+  made.append(element("ol", { class: "events", part: "picture", "aria-label": label }, ...steps), element("p", { class: "quiet" }, words.happenedAll));
   return made;
 }
 
@@ -33,46 +33,22 @@ function names(words: CardWords, language: string, product: ProductInfo | null, 
   return element("dl", {}, medicine ? line(words.medicine, medicine) : null, issuer && line(words.maker, nameIn(language, issuer)));
 }
 
-/** One event in words: the day, what, and by which role. */
-function line(catalogue: Catalogue, language: string, happening: Happening): HTMLElement {
-  const { title } = kindOf(catalogue, happening);
-  const role = sentence(catalogue, `role.${happening.role}` in catalogue ? `role.${happening.role}` : "role.other").title;
-  return element("li", {}, element("span", { class: "quiet" }, day(language, happening.day)), " ", element("strong", {}, title), " ", element("span", {}, role));
+/** Builds one step of the journey. The first step at each kind of place names it and shows its icon. */
+function step(words: CardWords, catalogue: Catalogue, language: string, { kind, role, day: on }: Happening, isNewPlace: boolean): HTMLElement {
+  const known = (code: string, fallback: string) => sentence(catalogue, code in catalogue ? code : fallback);
+  const { title, severity } = known(`event-kind.${kind}`, "event-kind.other");
+  const everyday = EVERYDAY[kind];
+  const symbol = severity === "bad" ? "alert" : DISPENSED.includes(kind) ? "person" : isNewPlace ? (PLACES[role] ?? "box") : null;
+  const place = isNewPlace || severity === "bad" ? `${known(`role.${role}`, "role.other").title} · ` : "";
+  return element("li", { class: severity }, element("span", { class: "stop" }, symbol && icon(symbol)),
+    element("div", {}, element("strong", {}, everyday ? words[everyday] : title), " ", element("span", { class: "quiet" }, place + day(language, on))));
 }
 
-function kindOf(catalogue: Catalogue, { kind }: Happening): { title: string; severity: Severity } {
-  const code = `event-kind.${kind}`;
-  return sentence(catalogue, code in catalogue ? code : "event-kind.other");
-}
+/** Icons by member role. */
+const PLACES: Record<number, IconName> = { 1: "shield", 2: "factory", 3: "truck", 4: "cross", 5: "cross" };
+const DISPENSED = [1000, 1001];
 
-/** The events on a line of time: as far apart as the days, but never on top of each other. The last one is the largest. */
-function picture(label: string, timeline: Happening[], severities: Severity[]): SVGElement {
-  const places = spread(timeline.map(({ day }) => day));
-  const dots = places.map((x, index) => {
-    const isLast = index === places.length - 1;
-    const dot = drawn("circle", { cx: String(x), cy: String(HEIGHT / 2), r: isLast ? "9" : "6", class: "dot" });
-    dot.style.setProperty("--tone", `var(--${toneOf(severities[index])})`);
-    return dot;
-  });
-  const middle = String(HEIGHT / 2);
-  const time = drawn("line", { x1: "0", x2: String(WIDTH), y1: middle, y2: middle, class: "time" });
-  return drawn("svg", { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, role: "img", "aria-label": label, part: "picture", class: "picture" }, time, ...dots);
-}
-
-/** Days as places on the line: in their proportion, at least `APART` from each other where there is room. */
-function spread(days: number[]): number[] {
-  const [first, last] = [Math.min(...days), Math.max(...days)];
-  const room = WIDTH - 2 * MARGIN;
-  const apart = Math.min(APART, room / Math.max(1, days.length - 1));
-  const slack = room - apart * (days.length - 1);
-  return days.map((day, index) => MARGIN + index * apart + (last > first ? ((day - first) / (last - first)) * slack : 0));
-}
-
-function toneOf(severity: Severity | undefined): string {
-  return severity === undefined || severity === "note" ? "cannot-tell" : severity;
-}
-
-const WIDTH = 320;
-const HEIGHT = 32;
-const MARGIN = 12;
-const APART = 18;
+/** Everyday words for the event kinds that the catalogue names in the trade's terms. */
+const EVERYDAY: Record<number, keyof CardWords> = {
+  700: "stepPacked", 701: "stepTakenOut", 702: "stepUnpacked", 900: "stepShipped", 903: "stepArrived", 904: "stepStocked", 1000: "stepDispensed", 1001: "stepPartlyDispensed",
+};

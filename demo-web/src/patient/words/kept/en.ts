@@ -2,7 +2,7 @@
 export const english = {
   cabinetTitle: "My medicines",
   cabinetIntro: "These packs are kept on this device only. Anyone who can unlock it can see them.",
-  cabinetEmpty: "No pack is kept yet. Check a pack, then choose “Keep in My medicines”.",
+  cabinetEmpty: "You have not saved any medicines yet. Check a pack, then choose “Save to My medicines”.",
   cabinetAll: "Check all again",
   cabinetAsked: "{done} of {count} checked",
   cabinetUnasked: "Where no server answered, you see earlier warnings and the age of the last check.",

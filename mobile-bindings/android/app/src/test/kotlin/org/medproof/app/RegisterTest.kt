@@ -40,7 +40,7 @@ class RegisterTest {
         person.canUseAll()
         person.picture("register-invited")
         person.press("It is the same")
-        person.sees("Check a medicine pack")
+        person.sees("Check your medicine")
         person.sees("Register")
         person.picture("start-register")
 
@@ -48,7 +48,7 @@ class RegisterTest {
         person.type("Product code", Demonstration.ward.first())
         person.press("Continue")
         person.press("I already have it")
-        person.press("Keep in My medicines")
+        person.press("Save to My medicines")
         assertEquals(listOf(fingerprint), Cabinet(app).all().map { it.network })
 
         person.press("Check another pack")
@@ -57,7 +57,7 @@ class RegisterTest {
         person.canUseAll()
         person.picture("registers")
         person.press("Remove it, and its packs in My medicines (1)")
-        person.sees("Check a medicine pack")
+        person.sees("Check your medicine")
         assertEquals(listOf(""), Networks(app).all().map { it.id })
         assertEquals(emptyList<KeptPack>(), Cabinet(app).all())
     }

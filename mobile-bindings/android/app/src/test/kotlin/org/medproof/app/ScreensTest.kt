@@ -27,7 +27,7 @@ class ScreensTest {
 
     @Test
     fun theFirstScreenSaysWhatToDoAndThatItIsADemonstration(): Unit = Person().use { person ->
-        person.sees("Check a medicine pack")
+        person.sees("Check your medicine")
         person.sees("Demonstration: not about real medicines")
         person.canUseAll()
         person.picture("start")
@@ -60,7 +60,7 @@ class ScreensTest {
         person.turn()
         person.sees("This batch was recalled")
         person.press("Check another pack")
-        person.sees("Check a medicine pack")
+        person.sees("Check your medicine")
     }
 
     @Test
@@ -81,7 +81,7 @@ class ScreensTest {
         RuntimeEnvironment.setFontScale(2f)
         val words = Words("zh")
         Person().use { person ->
-            person.sees("核验一盒药")
+            person.sees("药品核验")
             person.canUseAll()
             person.picture("start-zh")
             val recalled = Demonstration.outcomes.first { it.name == "recalled" }

@@ -56,7 +56,7 @@ class CameraTest {
     @Test
     @Config(sdk = [35])
     fun theCameraIsOpenOnlyInTheForeground(): Unit = Person().use { person ->
-        person.press("Scan with the camera")
+        person.press("Scan the pack")
         person.providesSurface()
         assertEquals(1, openCameras())
         person.leave()
@@ -94,7 +94,7 @@ class CameraTest {
     @Test
     @Config(sdk = [35])
     fun aLostCameraIsReportedAndOpenedAgainOnReturn(): Unit = Person().use { person ->
-        person.press("Scan with the camera")
+        person.press("Scan the pack")
         person.providesSurface()
         assertEquals(1, openCameras())
         shadowOf(app.service<CameraManager>()).triggerDisconnect()
@@ -108,7 +108,7 @@ class CameraTest {
     @Config(sdk = [35])
     fun thePermissionIsAskedOnceAndCountsWhenItIsGivenLater(): Unit = Person().use { person ->
         shadowOf(app).denyPermissions(CAMERA)
-        person.press("Scan with the camera")
+        person.press("Scan the pack")
         assertArrayEquals(arrayOf(CAMERA), shadowOf(person.activity).lastRequestedPermission.requestedPermissions)
         person.turn()
         person.providesSurface()
