@@ -12,8 +12,6 @@ export interface Footnotes {
   fingerprint: string | null;
   notes: string[];
   proof: Uint8Array | null;
-  /** Where a person can report a pack that was given to somebody else. */
-  report?: () => void;
 }
 
 /** The card of an answer. `more` stands between the answer and what is folded. */
@@ -23,7 +21,7 @@ export function answerCard(words: CardWords, explanation: Explanation, more: (HT
     overall.severity,
     overall,
     words,
-    question && questionOf(question, words, () => notYours(made, words, footnotes.report)),
+    question && questionOf(question, words, () => notYours(made, words)),
     reasons.length > 0 && element("h3", {}, words.reasons),
     reasons.length > 0 && list(reasons),
     asOf && element("p", { class: "quiet" }, asOf.title),
@@ -53,9 +51,9 @@ export function plainCard(words: CardWords, title: string, detail: string, next:
 }
 
 /** Takes the place of an answer that is about somebody else's pack, as the person says who holds it. */
-function notYours(answer: HTMLElement, words: CardWords, report?: () => void): void {
-  const button = (label: string, look: string, act: () => void) => {
-    const made = element("button", { type: "button", class: look }, label);
+function notYours(answer: HTMLElement, words: CardWords): void {
+  const button = (label: string, act: () => void) => {
+    const made = element("button", { type: "button" }, label);
     made.addEventListener("click", act);
     return made;
   };
@@ -64,7 +62,7 @@ function notYours(answer: HTMLElement, words: CardWords, report?: () => void): v
     answer.focus();
   };
   const told = plainCard(words, words.notYours, words.notYoursDetail, words.notYoursNext, "bad",
-    element("div", {}, report ? button(words.notYoursReport, "main", report) : null, button(words.notYoursBack, "", back)));
+    element("div", {}, button(words.notYoursBack, back)));
   answer.replaceWith(told);
   told.focus();
 }

@@ -42,7 +42,6 @@ export const english = {
   notYours: "Do not take this medicine",
   notYoursDetail: "It is recorded as given to a patient on a day when you did not get it. Another pack may carry the same code.",
   notYoursNext: "Keep the pack, ask your pharmacist, and report it.",
-  notYoursReport: "Report this pack",
   notYoursBack: "I did get it then",
 };
 

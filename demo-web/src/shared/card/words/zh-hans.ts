@@ -44,6 +44,5 @@ export const chinese: CardWords = {
   notYours: "请勿使用这盒药",
   notYoursDetail: "登记显示这盒药已在那一天发给患者，而您并非那时拿到。可能另有一盒药带有相同的追溯码。",
   notYoursNext: "请保留药盒，咨询药师，并举报。",
-  notYoursReport: "举报这盒药",
   notYoursBack: "我确实是那时拿到的",
 };
