@@ -232,6 +232,15 @@ test("the page works where a browser stores nothing for it", { timeout: 60_000 }
   }
 });
 
+test("every purpose is answered where the verifier can store nothing", { timeout: 60_000 }, async () => {
+  const change = (bytes, path) => (/check_worker-[^/]*\.js$/.test(path) ? `indexedDB.open = () => { throw new Error("storage is off"); };${bytes}` : bytes);
+  const page = await open(["honest"], { change });
+  assert.equal(await check(page, here.liar.outcomes.ok.scan, "buyer"), says("overall.do-not-use.buyer"));
+  assert.match(await page.locator("#answer .details").textContent(), /could not save what it learnt/);
+  assert.equal(await choose(page, "holder"), says("overall.ok.holder"));
+  await page.context().close();
+});
+
 test("dates are in the calendar and the digits of the pack, whatever the browser's language", { timeout: 60_000 }, async () => {
   for (const locale of ["th-TH", "fa-IR", "ar-SA"]) {
     const page = await open(["honest"], { locale });

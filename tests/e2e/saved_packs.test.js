@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { withDemo } from "./demo.js";
+import { inspect } from "./inspect.js";
 import { check, home, picture, reload, says, screen, visit } from "./person.js";
 
 let node;
@@ -163,7 +164,7 @@ test("a device without room keeps the pack without its proof, and says so", { ti
 
 test("names and timeline are shown, proved, once somebody asks for them", { timeout: 60_000 }, async () => {
   for (const locale of ["en-GB", "zh-CN"]) {
-    const page = await visit(browser, node.url, { locale });
+    const page = await visit(browser, node.url, { locale, more: { bypassCSP: true } });
     await check(page, node.demo.outcomes.recalled.scan, "holder");
     const [, gtin] = /^\]d201(\d{14})/.exec(node.demo.outcomes.recalled.scan);
     // For the name at the top a node learns the product alone.
@@ -174,7 +175,7 @@ test("names and timeline are shown, proved, once somebody asks for them", { time
     const recall = says("event-kind.508", locale === "zh-CN" ? "zh-Hans" : "en");
     assert.match(await page.locator("#answer ol.events li").last().innerText(), new RegExp(`^${recall}\\s`), "what befell the batch is part of it");
     assert.ok((await page.locator("#answer .opened dl").innerText()).trim().length > 10);
-    await picture(page, `timeline-${locale}`);
+    await inspect(page, locale === "zh-CN" ? "zh-Hans" : "en", "timeline", { site: "answer" });
     await page.context().close();
   }
 });
