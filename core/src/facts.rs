@@ -77,7 +77,7 @@ pub enum ProofCoverageError {
     TooDeep,
     /// The proof continues after a leaf that this client cannot decode, so the rest cannot be parsed.
     Newer,
-    /// The compact form does not decode.
+    /// The compact encoding of the state proof is malformed.
     Malformed(DecodeError),
     /// The state proof is invalid.
     State(StateProofError),

@@ -80,7 +80,7 @@ pub(crate) async fn measure(scale: &WorkloadSize, results: &mut BenchResults) {
 }
 
 impl GrowthBench {
-    /// Makes a block and applies it to the reader and the database concurrently.
+    /// Makes a block and applies it concurrently to the reading node and to PostgreSQL.
     async fn fill(&mut self, acts: impl IntoIterator<Item = Act>) {
         let ((block, certificate), reader) = (self.producer.block(acts).await, Arc::clone(&self.reader));
         let applying = tokio::task::spawn_blocking(move || reader.ledger().apply(&block, certificate).unwrap());

@@ -193,7 +193,7 @@ impl EventAction {
 }
 
 impl<'a> Event<'a> {
-    /// Parses the event `text`, located at `path` in a document with `context`.
+    /// Parses one event. `path` is its position in the document, and `context` is the document's JSON-LD context.
     pub(crate) fn read(
         text: &'a str,
         path: &JsonPath<'_>,

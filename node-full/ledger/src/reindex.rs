@@ -1,4 +1,4 @@
-//! Adapts the local index to the node's PostgreSQL role, which the operator can change.
+//! Drops or rebuilds the local index when the operator makes the node a PostgreSQL reader, or stops doing so.
 
 use crate::{
     chain::{self, Ledger},

@@ -58,7 +58,7 @@ pub enum SigningStatus {
     No,
 }
 
-/// The member and the validator key that a node belongs to.
+/// The member that runs a node, and the node's validator key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 pub struct NodeOwner {
     /// The member that the node belongs to.

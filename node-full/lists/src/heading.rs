@@ -50,7 +50,7 @@ pub(crate) fn count<'a>(cells: impl Iterator<Item = &'a str>) -> usize {
     cells.filter(|cell| ColumnKind::from_heading(cell).is_some()).count()
 }
 
-/// Counts the recognized headings in the first lines of a text, with any separator.
+/// Counts the known column headings in the first lines of `text`, whichever delimiter it uses.
 pub(crate) fn count_in(text: &str) -> usize {
     let lines = text.split(['\n', '\r']).take(FIRST_LINES);
     count(lines.flat_map(|line| line.split(['\t', ';', ',', '|'])).map(|cell| cell.trim_matches('"')))

@@ -109,7 +109,7 @@ pub(crate) struct AddPatientArgs {
 /// Patient search criteria.
 #[derive(Debug, Args)]
 pub(crate) struct FindPatientArgs {
-    /// Name prefixes, or the initials of a Chinese name.
+    /// The start of the name, or the initials of a Chinese name.
     name: Vec<String>,
     /// A patient identifier: `VALUE` or `SYSTEM|VALUE`.
     #[arg(long)]

@@ -140,7 +140,7 @@ async fn set_head(transaction: &Transaction<'_>, view: &StoreView, height: Heigh
     Ok(())
 }
 
-/// Writes a batch of blocks after `head`. Returns `None` if the feed no longer has the changes of one of them.
+/// Writes a batch of blocks after `head`. Returns `None` if a block's index changes are no longer available.
 async fn append_blocks(
     transaction: &Transaction<'_>,
     view: &StoreView,
