@@ -65,6 +65,15 @@ test("two lines show the seal, and the node supplies no anchor", { timeout: 60_0
   await picture(widgetPage, "shops-options");
 });
 
+test("the lines follow the product as it is typed, and the first press copies them", { timeout: 60_000 }, async () => {
+  await widgetPage.locator("#product").fill(healthy.slice(0, -1));
+  assert.equal(await widgetPage.locator("#embed, #shown medproof-verify, #product-error:not(:empty)").count(), 0);
+  await widgetPage.locator("#product").fill(recalled);
+  assert.ok((await widgetPage.locator("#embed").inputValue()).includes(recalled));
+  await widgetPage.locator("#copy-embed").click();
+  await widgetPage.locator("#copy-embed + [role=status]:not(:empty)").waitFor();
+});
+
 test("the node lists a product's recalled lots to anyone", async () => {
   const listOf = async (gtin) => (await fetch(`${node.url}/v1/recalled-lots?product=${gtin}`)).json();
   assert.deepEqual([await listOf(healthy), await listOf(recalled)], [{ lots: [] }, { lots: ["B21/7"] }]);

@@ -9,8 +9,8 @@ import type { ShopWords } from "./words/index.js";
 
 export interface Form {
   whole: HTMLElement;
-  /** What was chosen; marks what is wrong, and is null then. */
-  read(): Shop | null;
+  /** Returns the choices, or null if one is invalid. Errors are marked unless the user `isTyping`. */
+  read(isTyping: boolean): Shop | null;
   /** What stands in the fields, right or not. */
   raw(): Shop;
 }
@@ -37,7 +37,7 @@ export function form(text: ShopWords, verifier: Verifier, shop: Shop): Form {
     lang: first(lang),
     nodes: nodes.input.value.split(/[\s,;，；]+/u).filter(Boolean),
   });
-  const read = () => {
+  const read = (isTyping: boolean) => {
     const now = raw();
     const wrong = [
       [product, now.product !== "" && !isSold(soldAs(verifier, now.product), now.code) && text.productWrong],
@@ -45,14 +45,14 @@ export function form(text: ShopWords, verifier: Verifier, shop: Shop): Form {
       [seller, now.seller !== "" && !DOMAIN.test(now.seller) && text.sellerWrong],
       [nodes, !(now.nodes.length > 0 && now.nodes.every(isAddress)) && text.nodesWrong],
     ] as const;
-    for (const [field, problem] of wrong) field.fail(problem || "");
+    for (const [field, problem] of wrong) field.fail((!isTyping && problem) || "");
     // What is wrong must be seen.
-    if (wrong.some(([{ whole }, problem]) => problem && more.contains(whole))) more.setAttribute("open", "");
+    if (!isTyping && wrong.some(([{ whole }, problem]) => problem && more.contains(whole))) more.setAttribute("open", "");
     return wrong.some(([, problem]) => problem) ? null : now;
   };
   const whole = element("form", { novalidate: "" }, product.whole, look.whole, more);
   // A code that was there before is not of another product.
-  product.input.addEventListener("change", () => {
+  product.input.addEventListener("input", () => {
     if (code.input.value === shop.code) code.input.value = "";
   });
   whole.addEventListener("submit", (event) => event.preventDefault());

@@ -14,7 +14,7 @@ import { type ShopWords, words } from "./words/index.js";
 export interface Parts {
   verifier: Verifier;
   source: Source;
-  example: Pick<Shop, "product" | "code">;
+  example: Pick<Shop, "product">;
 }
 
 /** The page for shops: an answer as customers see it, what can be chosen, the files, and the lines to copy. */
@@ -25,10 +25,11 @@ export class Page {
   #language: string;
   #shop: Shop;
   #form: Form | undefined;
+  #rendered = "";
 
   constructor(parts: Parts, language: string) {
     [this.#parts, this.#language] = [parts, language];
-    this.#shop = { ...parts.example, purpose: "buyer", look: "seal", seller: "", lang: "", nodes: [location.origin] };
+    this.#shop = { product: parts.example.product, code: "", purpose: "buyer", look: "seal", seller: "", lang: "", nodes: [location.origin] };
   }
 
   get #text(): ShopWords {
@@ -39,7 +40,8 @@ export class Page {
     const text = this.#text;
     const made = form(text, this.#parts.verifier, this.#form?.raw() ?? this.#shop);
     this.#form = made;
-    made.whole.addEventListener("change", () => this.#renew(made));
+    made.whole.addEventListener("input", () => this.#renew(made, true));
+    made.whole.addEventListener("change", () => this.#renew(made, false));
     const other = otherLanguage({ language: this.#language, text }, (language) => {
       this.#language = language;
       this.draw();
@@ -51,13 +53,17 @@ export class Page {
       element("h2", {}, text.formTitle), made.whole,
       this.#files,
     ]);
-    this.#renew(made);
+    this.#renew(made, false);
     void tellDemo(catalogue(this.#language), trusted());
   }
 
   /** Shows what the choices come to. */
-  #renew(made: Form): void {
-    const [text, shop] = [this.#text, made.read()];
+  #renew(made: Form, isTyping: boolean): void {
+    const [text, shop] = [this.#text, made.read(isTyping)];
+    // Pressing a button makes a field fire `change`. Replacing the button then would lose the click.
+    const state = JSON.stringify([shop, this.#language]);
+    if (state === this.#rendered) return;
+    this.#rendered = state;
     const { source } = this.#parts;
     const preview = shop && (shop.product || shop.code)
       ? element("medproof-verify", Object.fromEntries(attributes(shop, inlineAnchor(source.trust.bytes))), words(shop.lang || this.#language).notStarted)
