@@ -108,6 +108,9 @@ impl ThreeNodeFixture {
                 "dispensings" => requests
                     .extend(self.scans.iter().skip(random::scans().len()).map(|scan| format!("{path}?code={scan}"))),
                 "notices" | "recalls/impact" => requests.extend(self.lots.iter().map(|lot| format!("{path}?{lot}"))),
+                "recalled-lots" => {
+                    requests.extend(self.lots.iter().map(|lot| format!("{path}?{}", lot.split('&').next().unwrap())))
+                }
                 "export/{list}" => requests
                     .extend(["medicines", "lots", "stock"].map(|list| path.replace("{list}", list) + "?format=csv")),
                 "medicines" => requests.extend(["", "?q=amox", "?lot=R1"].map(|query| path.to_owned() + query)),
