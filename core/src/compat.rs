@@ -107,6 +107,7 @@ pub(crate) mod in_scan_write {
 }
 
 pub(crate) mod in_state {
+    #[cfg(feature = "prove")]
     pub use crate::state::InMemoryTree as MemoryTree;
     pub use crate::state::PathLookupResult as Lookup;
     pub use crate::state::ProofTerminalNode as End;
@@ -142,6 +143,7 @@ pub(crate) mod in_handover {
     pub use crate::handover::ValidatorSetChange as HandOver;
 }
 
+#[cfg(feature = "prove")]
 pub(crate) mod in_log {
     pub use crate::log::InMemoryLog as MemoryLog;
     pub use crate::log::LogNodeSource as LogNodes;

@@ -38,6 +38,7 @@ mod prover;
 mod tree;
 
 #[doc(hidden)]
+#[cfg(feature = "prove")]
 pub use crate::compat::in_log::*;
 pub use consistency::{roots_from_consistency, verify_consistency};
 pub use hash::LogHash;

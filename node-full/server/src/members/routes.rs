@@ -78,6 +78,7 @@ const APPROVAL_PARAMS: &[QueryParam] =
 #[derive(JsonSchema)]
 #[serde(untagged)]
 #[expect(dead_code, reason = "only describes the two possible responses")]
+#[schemars(rename = "Changed")]
 enum ChangeResponse {
     /// The change was recorded.
     Recorded(LedgerReceipt),
