@@ -59,6 +59,11 @@ async function ask(code, purpose) {
   if (!(await page.$(`#purpose-${purpose}`))) return "holder";
   await press(`#purpose-${purpose}`);
   await page.waitForFunction((id) => !document.getElementById(id), {}, `purpose-${purpose}`);
+  await page.waitForSelector("#answer .verdict");
+  if (await page.$("#got-it-yes")) {
+    await press("#got-it-yes");
+    await page.waitForSelector("#answer .verdict.ok");
+  }
   return purpose;
 }
 

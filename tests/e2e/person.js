@@ -89,15 +89,26 @@ export async function headline(page) {
   return page.locator("#headline").innerText();
 }
 
-/** Waits for the answer, chooses the purpose if the page offers it, and returns what `answer` returns. */
-export async function choose(page, purpose) {
+/** Waits for the answer, and chooses the purpose. Returns false if the page does not offer it. */
+export async function choosePurpose(page, purpose) {
   await verdict(page);
   const option = page.locator(`#purpose-${purpose}`);
-  if ((await option.count()) === 0) return answer(page, purpose);
+  if ((await option.count()) === 0) return false;
   if (!(await option.isVisible())) await page.locator("#answer details[part=purpose] summary").click();
   await option.click();
   await option.waitFor({ state: "detached" });
-  return answer(page);
+  await verdict(page);
+  return true;
+}
+
+/** Chooses the purpose, confirms the dispensing day if the page asks for it, and returns what `answer` returns. */
+export async function choose(page, purpose) {
+  const isOffered = await choosePurpose(page, purpose);
+  if (await page.locator('#got-it-yes[aria-pressed="false"]').count()) {
+    await page.locator("#got-it-yes").click();
+    await page.locator('#got-it-yes[aria-pressed="true"]').waitFor();
+  }
+  return answer(page, isOffered ? undefined : purpose);
 }
 
 /** Types a code, and goes on as `choose`. */

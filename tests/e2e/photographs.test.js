@@ -83,7 +83,7 @@ test("a photo with two packs checks both, and none is green before the purpose i
     await page.locator("#results h3", { hasText: name }).nth(1).waitFor();
     assert.deepEqual(await tones(), ["bad", "note"]);
     await picture(page, `several-${locale}-photo`);
-    for (const [purpose, tone] of [["holder", "ok"], ["buyer", "bad"]]) {
+    for (const [purpose, tone] of [["holder", "note"], ["buyer", "bad"]]) {
       await page.locator(`#purpose-${purpose}`).check();
       await page.locator("#results h2").waitFor();
       assert.deepEqual(await tones(), ["bad", tone]);

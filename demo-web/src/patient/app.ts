@@ -17,6 +17,8 @@ export interface Session {
   isCompared: boolean;
   /** Whether a person says that the pack was given to somebody else. */
   isDenied: boolean;
+  /** The dispensing day on which the user says they got the pack. */
+  confirmedDay: number | null;
   /** Null until the user chooses one. It is never carried over to the next pack. */
   purpose: Purpose | null;
   /** A proof from a file, a link or a QR code. */
@@ -36,7 +38,7 @@ export interface Session {
 export type Typed = Record<"code" | "serial" | "lot", string>;
 
 /** Before a pack is in hand. */
-export const NO_PACK = { scan: null, read: null, typed: null, isCompared: false, isDenied: false, purpose: null, answer: null, answers: null, carried: null };
+export const NO_PACK = { scan: null, read: null, typed: null, isCompared: false, isDenied: false, confirmedDay: null, purpose: null, answer: null, answers: null, carried: null };
 
 /** What every screen has at hand. */
 export interface App {

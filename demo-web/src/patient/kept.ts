@@ -1,6 +1,6 @@
 import type { Purpose } from "@medproof/verify";
 import type { Answer } from "@medproof/verify/flow";
-import { type Pack, type Packs, daysLeft, isRecalled } from "./packs.js";
+import { type Pack, type Packs, daysLeft, dispensedDayOf, isRecalled, isUnusable } from "./packs.js";
 
 /** What became of a kept pack while nobody looked. */
 export type News = "recalled" | "bad" | "ended";
@@ -11,9 +11,10 @@ export function keptFor({ purpose }: Pack): Pack["purpose"] {
 }
 
 /** What is to be said of a pack, as a code: good news ages, and ends with the last day of use; bad news does not. */
-export function statusOf({ overall, purpose, timeMs, expiryDay }: Pack, nowMs: number): string {
+export function statusOf(pack: Pack, nowMs: number): string {
+  const { overall, purpose, timeMs, expiryDay } = pack;
   const isOver = expiryDay !== null && daysLeft(expiryDay, nowMs) < 0;
-  if (isOver || overall === "do-not-use") return `overall.do-not-use.${purpose}`;
+  if (isOver || isUnusable(pack)) return `overall.do-not-use.${purpose}`;
   const isOld = timeMs === null || nowMs - timeMs > LONGEST_MS[purpose];
   return isOld ? "freshness.stale" : `overall.${overall}.${purpose}`;
 }
@@ -50,6 +51,7 @@ export async function renew(packs: Packs, pack: Pack, answer: Answer | null): Pr
     reasons,
     timeMs: axes.time_ms === null ? pack.timeMs : Number(axes.time_ms),
     expiryDay: axes.expiry_day ?? pack.expiryDay,
+    dispensedDay: dispensedDayOf(verdict, keptFor(pack)),
     checkedMs: Date.now(),
     proof: answer.proof ?? pack.proof,
   };
@@ -97,7 +99,7 @@ function newsOf(before: Pack, now: Pack): News | null {
   if (isRecalled(now) && !isRecalled(before)) return "recalled";
   if (isBad && !wasBad) return "bad";
   // For a buyer more is bad than for whoever has the pack: then nothing has ended.
-  return wasBad && !isBad && before.purpose === now.purpose ? "ended" : null;
+  return wasBad && !isUnusable(now) && before.purpose === now.purpose ? "ended" : null;
 }
 
 /** What may be said of a pack, the most urgent first. */

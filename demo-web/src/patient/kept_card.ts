@@ -1,7 +1,8 @@
 import { type Catalogue, type Sentence, age, day, sentence } from "@medproof/verify/explain";
-import { element, shape } from "../shared/dom.js";
+import { element } from "../shared/dom.js";
 import { button, form, pairs, textField } from "../shared/fields.js";
 import { filled } from "../shared/language.js";
+import { toneShape } from "./answer/panel.js";
 import { type App, NO_PACK } from "./app.js";
 import { isSoonOver, keptFor, statusOf } from "./kept.js";
 import { nameOf } from "./news.js";
@@ -27,7 +28,7 @@ export function keptCard(app: App, catalogue: Catalogue, pack: Pack, confirmatio
   };
   const remove = () => void packs.renew(pack.id, { isKept: false }).then(() => changed(text.cabinetRemoved, pack));
   return element("li", { class: overall.severity, "data-id": pack.id },
-    element("div", { class: "head" }, shape(overall.severity),
+    element("div", { class: "head" }, toneShape(overall.severity),
       element("div", {}, element("h2", { tabindex: "-1" }, medicine), element("p", { class: "status" }, overall.title), ...badges(app, pack),
         confirmation === "failed" && overall.severity !== "bad" && element("p", { class: "hint" }, text.cabinetUncheckedNext))),
     pairs([text.codeProduct, pack.product], [text.codeSerial, pack.serial], [text.codeLot, pack.lot],
@@ -51,12 +52,15 @@ export function updateStatus(card: Element, fresh: Element): void {
   card.querySelector("h2")?.after(...fresh.querySelectorAll(".head p"));
 }
 
-/** Returns the stored status, except that a good answer shows only once it is confirmed. */
+/** Returns the stored status, except that a good answer shows only once a node and the pack's holder have confirmed it. */
 function shownStatus(app: App, catalogue: Catalogue, pack: Pack, confirmation: Confirmation): Pick<Sentence, "title" | "severity"> {
   const stored = sentence(catalogue, statusOf(pack, Date.now()));
-  if (stored.severity !== "ok" || confirmation === "confirmed") return stored;
+  if (stored.severity !== "ok") return stored;
   const text = keptWords(app);
-  return { title: confirmation === "pending" ? text.cabinetPending : text.cabinetUnchecked, severity: "cannot-tell" };
+  if (confirmation !== "confirmed") return { title: confirmation === "pending" ? text.cabinetPending : text.cabinetUnchecked, severity: "cannot-tell" };
+  const { dispensedDay = null, confirmedDay } = pack;
+  if (dispensedDay === null || dispensedDay === confirmedDay) return stored;
+  return { title: filled(text.cabinetAskDay, { day: day(app.language, dispensedDay) }), severity: "note" };
 }
 
 function open(app: App, pack: Pack): void {
@@ -84,6 +88,7 @@ function badges(app: App, pack: Pack): HTMLElement[] {
   const text = keptWords(app);
   const badge = (label: string, look: string) => element("p", { class: `badge ${look}` }, label);
   const made = isRecalled(pack) ? [badge(text.cabinetRecalled, "bad")] : [];
+  if (pack.isDenied) made.push(badge(text.causeCopied, "bad"));
   if (pack.expiryDay === null) return made;
   if (daysLeft(pack.expiryDay, Date.now()) < 0) made.push(badge(text.cabinetExpired, "bad"));
   else if (isSoonOver(pack, Date.now())) made.push(badge(filled(text.cabinetSoon, { day: day(app.language, pack.expiryDay) }), "soon"));

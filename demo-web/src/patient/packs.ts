@@ -1,4 +1,4 @@
-import type { Overall, Purpose, Reading, Recalled, ScanInfo } from "@medproof/verify";
+import type { Overall, Purpose, Reading, Recalled, ScanInfo, Verdict } from "@medproof/verify";
 import type { News } from "./kept.js";
 
 /** A pack that was checked: what it was, what came out, and the proof, to be judged again without a connection. */
@@ -20,6 +20,12 @@ export interface Pack {
   checkedMs: number;
   timeMs: number | null;
   proof: Uint8Array | null;
+  /** The dispensing day that its holder must confirm before the pack is shown as good. */
+  dispensedDay?: number | null;
+  /** The dispensing day that its holder confirmed. */
+  confirmedDay?: number | null;
+  /** Whether its holder did not get it on that day. Only the holder clears this; no check does. */
+  isDenied?: boolean;
   /** Whose it is, or what it is for, in a person's own words. */
   label?: string;
   /** When the page last asked about it by itself, in ms since 1970. */
@@ -106,6 +112,14 @@ const idOf = ({ sscc, products, serial, lot }: Reading): string => [sscc ?? prod
 export function daysLeft(expiryDay: number, nowMs: number): number {
   return expiryDay - Math.floor(nowMs / DAY_MS);
 }
+
+/** Returns the dispensing day if the verdict is good only for the patient who got the pack then. */
+export function dispensedDayOf({ overall, axes }: Verdict, purpose: Purpose): number | null {
+  return purpose === "holder" && overall === "ok" ? axes.since_day : null;
+}
+
+/** Returns true if the last verdict or the holder's own answer forbids using the pack. */
+export const isUnusable = ({ overall, isDenied }: Pack) => overall === "do-not-use" || isDenied === true;
 
 export const isRecalled = ({ reasons }: Pack) => reasons.some((code) => /^state\.(recalled|withdrawn)/.test(code));
 

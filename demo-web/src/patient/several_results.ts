@@ -4,11 +4,12 @@ import type { ManyAnswer } from "@medproof/verify/flow";
 import { element } from "../shared/dom.js";
 import { filled } from "../shared/language.js";
 import { panel, toneShape } from "./answer/panel.js";
-import { summarize, summarizeUndecided, withPrintedExpiry } from "./answer/summary.js";
+import { type Summary, summarize, summarizeUnconfirmed, summarizeUndecided, withDenial, withPrintedExpiry } from "./answer/summary.js";
 import type { App } from "./app.js";
 import { shortened } from "./code_view.js";
 import { medicineOf, namesOf } from "./medicine.js";
-import { packId } from "./packs.js";
+import { dispensedDayOf, packId } from "./packs.js";
+import { digitsIn } from "./scan/digits.js";
 
 /** The result of checking several codes. */
 export interface Checked {
@@ -17,6 +18,8 @@ export interface Checked {
   purpose: Purpose;
   /** A buyer's verdicts, while the user has not chosen a purpose. */
   buyer: Verdict[] | null;
+  /** Ids of the packs that the user did not get on their dispensing day. */
+  denied: Set<string>;
 }
 
 interface Item {
@@ -35,7 +38,7 @@ export function severalResults(app: App, catalogue: Catalogue, checked: Checked)
   const problems = listed.filter(({ tone }) => tone !== "note").length;
   const worst = items[0]?.tone ?? "cannot-tell";
   const label = problems > 1 ? text.severalAttention : problems === 1 ? text.severalAttentionOne : worst === "ok" ? text.severalAllGood : text.severalChecked;
-  const lines = items.some(({ tone }) => tone === "note") ? [text.severalUndecided] : [];
+  const lines = items.some(({ tone }) => tone === "note") ? [checked.buyer ? text.severalUndecided : text.severalCompareDays] : [];
   const summary = panel({ tone: worst, code: null, headline: filled(label, { problems, count: items.length }), lines, next: null });
   const name = nameLoader(app);
   const details = element("div", {},
@@ -47,26 +50,32 @@ export function severalResults(app: App, catalogue: Catalogue, checked: Checked)
   return { summary, details };
 }
 
-function itemsOf(app: App, catalogue: Catalogue, { scans, answer, purpose, buyer }: Checked): Item[] {
+function itemsOf(app: App, catalogue: Catalogue, { scans, answer, purpose, buyer, denied }: Checked): Item[] {
   const seen = new Set<string>();
   return (answer.verdicts ?? []).map((verdict, index) => {
     const [scan = "", read] = [scans[index], answer.scans[index]];
     const reading = read?.readings[0];
     const number = reading?.serial ?? reading?.sscc ?? null;
     const isRepeated = read !== undefined && number !== null && seen.size === seen.add(packId(scan, read)).size;
-    const { tone, lines } = statusOf(app, catalogue, purpose, reading, [verdict, buyer?.[index] ?? verdict]);
+    const summary = withPrintedExpiry(app, summaryOf(app, catalogue, purpose, reading, [verdict, buyer?.[index] ?? verdict]), reading);
+    const { tone, headline, lines: details } = withDenial(app.text, summary, read !== undefined && denied.has(packId(scan, read)));
+    const lines = !reading && digitsIn(scan)?.result === "letters" ? [app.text.digitsOnly] : [headline, ...details];
     const item = { tone, lines, product: reading?.products[0]?.replace(/^\d+:/, ""), label: shortened(number ?? scan) };
     return isRepeated ? { ...item, tone: tone === "bad" ? tone : "warn", lines: [app.text.severalTwice, ...(tone === "bad" ? lines : [])] } : item;
   });
 }
 
-function statusOf(app: App, catalogue: Catalogue, purpose: Purpose, reading: Reading | undefined, [verdict, buyer]: [Verdict, Verdict]): Pick<Item, "tone" | "lines"> {
+function summaryOf(app: App, catalogue: Catalogue, purpose: Purpose, reading: Reading | undefined, [verdict, buyer]: [Verdict, Verdict]): Summary {
+  const base = { code: null, lines: [], next: null };
+  if (verdict.reasons.includes("identifier.typed")) return { ...base, tone: "warn", headline: app.text.severalTyped };
   const isUndecided = verdict.overall !== buyer.overall;
-  if (verdict.overall === "ok" && !isUndecided) return { tone: "ok", lines: [] };
+  const dispensedDay = dispensedDayOf(verdict, purpose);
+  if (verdict.overall === "ok" && !isUndecided && dispensedDay === null) return { ...base, tone: "ok", headline: "" };
   const explanation = explain(catalogue, buyer, { purpose, language: app.language, reading });
-  const summary = isUndecided ? summarizeUndecided(app, buyer, explanation) : summarize(app, verdict, explanation, purpose);
-  const { tone, headline, lines } = withPrintedExpiry(app, summary, reading);
-  return { tone: tone === "note" && !isUndecided ? "warn" : tone, lines: [headline, ...lines] };
+  if (isUndecided) return summarizeUndecided(app, buyer, explanation);
+  if (dispensedDay !== null) return summarizeUnconfirmed(app, dispensedDay, explanation);
+  const summary = summarize(app, verdict, explanation, purpose);
+  return summary.tone === "note" ? { ...summary, tone: "warn" } : summary;
 }
 
 /** Merges the packs without a problem into one row for each medicine. */

@@ -3,7 +3,7 @@ import { button } from "../../shared/fields.js";
 import { icon } from "../../shared/icon.js";
 import type { App } from "../app.js";
 import type { Pack } from "../packs.js";
-import { setDenied } from "./questions.js";
+import { isUndecided, reply } from "./questions.js";
 import type { Summary } from "./summary.js";
 
 /** The buttons of an answer: one primary button, a row in the menu, and the rest. */
@@ -17,12 +17,14 @@ export interface Actions {
 export function actions(app: App, { tone }: Summary, pack: Pack | null): Actions {
   const { text, session } = app;
   const status = element("p", { role: "status", class: "told" }, pack?.isKept === true ? text.kept : "");
-  const canKeep = pack !== null && pack.proof !== null && !pack.isKept && pack.overall !== "cannot-tell" && tone !== "note" && !session.isDenied;
+  const asksPurpose = tone === "note" && isUndecided(session);
+  const canKeep = pack !== null && pack.proof !== null && !pack.isKept && pack.overall !== "cannot-tell" && !asksPurpose;
   const keep = canKeep ? keepButton(app, pack, status) : null;
   const again = button(text.again, "plain", () => { app.go("start"); }, "again");
   const recheck = button(text.recheck, "plain", () => { checkAgain(app); }, "recheck");
   const report = button(text.report, "row", () => { app.go("report"); }, "way-report");
-  const undo = session.isDenied ? button(text.notYoursBack, "plain", () => { setDenied(app, false); }, "got-it-undo") : null;
+  const retract = () => { void reply(app, pack, { isDenied: false, confirmedDay: pack?.dispensedDay ?? null }); };
+  const undo = session.isDenied && pack ? button(text.notYoursBack, "plain", retract, "got-it-undo") : null;
   const isSuspect = session.isDenied || (session.answer?.verdict?.reasons ?? []).some((code) => SUSPECT.test(code));
   const primary = { ok: keep ?? again, bad: isSuspect ? report : again, warn: again, unknown: again, "cannot-tell": recheck, note: null }[tone];
   primary?.setAttribute("class", "main");
@@ -41,11 +43,11 @@ function checkAgain(app: App): void {
 }
 
 function keepButton(app: App, pack: Pack, status: HTMLElement): HTMLElement {
-  const { text } = app;
+  const { text, session: { isDenied, confirmedDay } } = app;
   const save = async () => {
     // Without this the browser may evict the list when it needs room.
     const persisted = "storage" in navigator && "persist" in navigator.storage ? navigator.storage.persist().catch(() => false) : Promise.resolve(false);
-    const hasProof = await app.packs.change(pack, { isKept: true, proof: pack.proof });
+    const hasProof = await app.packs.change(pack, { isKept: true, proof: pack.proof, isDenied, confirmedDay });
     status.textContent = hasProof ? text.kept : text.keptBare;
     keep.remove();
     const explainEviction = async () => {

@@ -17,14 +17,15 @@ export function panel({ tone, code, headline, lines }: Summary, ...footer: HTMLE
 /** Returns the shape of a tone. An open question has a question mark. */
 export const toneShape = (tone: Summary["tone"]): SVGElement => shape(tone === "note" ? "question" : tone);
 
-/** Builds the lines that say when this device verified the proof, and how old a saved one is. */
-export function proofLines({ text, language, session }: App, catalogue: Catalogue, { verdict, lookup }: Answer): HTMLElement[] {
+/** Builds the lines that say when this device verified the proof, and how old a saved one is and what it may miss. */
+export function proofLines({ text, language, session }: App, catalogue: Catalogue, { verdict, lookup }: Answer, { tone }: Summary): HTMLElement[] {
   if (verdict?.axes.trust !== "quorum") return [];
   const time = new Intl.DateTimeFormat(language, { timeStyle: "short", numberingSystem: "latn" }).format(session.checkedMs);
   const checked = element("p", { class: "proof", id: "proof-checked" }, icon("shield"), filled(text.proofChecked, { time }));
   const { age_ms: ageMs } = verdict.axes;
   if (lookup !== "carried" || ageMs === null) return [checked];
-  return [element("p", { id: "saved-age" }, filled(text.fromSaved, { age: age(catalogue, ageMs) })), checked];
+  const unchecked = tone === "bad" ? [] : [element("p", { id: "unchecked" }, element("strong", {}, text.savedUnchecked))];
+  return [...unchecked, element("p", { id: "saved-age" }, filled(text.fromSaved, { age: age(catalogue, ageMs) })), checked];
 }
 
 /** Replaces the panel's general words about a recall with its danger, its reason and who ordered it. */

@@ -6,6 +6,7 @@ import { element } from "../../shared/dom.js";
 import { button } from "../../shared/fields.js";
 import { filled } from "../../shared/language.js";
 import type { App, Session } from "../app.js";
+import type { Pack } from "../packs.js";
 import { row } from "./details.js";
 
 /** Returns true if the verdict is not the same for all of `purposes`. */
@@ -44,30 +45,36 @@ function purposeButtons(app: App, purposes: Purpose[]): HTMLElement {
 
 function choose(app: App, purpose: Purpose): void {
   const { session } = app;
-  // A page that was left open must not turn green on an old proof.
-  const isFresh = Math.abs(Date.now() - session.checkedMs) < MAX_AGE_MS;
-  Object.assign(session, { purpose, isDenied: false, answer: isFresh ? (session.answers?.[purpose] ?? null) : null });
+  Object.assign(session, { purpose, answer: isFresh(session) ? (session.answers?.[purpose] ?? null) : null });
   app.go("answer");
 }
 
 /** Asks a holder whether they got the pack on the day when it was dispensed. A copied code fails only this check. */
-export function dayQuestion(app: App, dispensedDay: number): HTMLElement {
-  const { text, language } = app;
-  const advice = element("p", { role: "status" });
+export function dayQuestion(app: App, pack: Pack | null, dispensedDay: number): HTMLElement {
+  const { text, language, session } = app;
+  const isConfirmed = session.confirmedDay === dispensedDay;
+  const yes = button(text.yes, "plain", () => { void reply(app, pack, { isDenied: false, confirmedDay: dispensedDay }); }, "got-it-yes");
+  yes.setAttribute("aria-pressed", String(isConfirmed));
   return element("section", { class: "tile question" },
     element("h2", {}, filled(text.gotItThen, { day: day(language, dispensedDay) })),
-    element("p", {}, text.gotItThenWhy),
-    element("div", { class: "options" },
-      button(text.yes, "plain", () => { advice.textContent = text.yesNext; }, "got-it-yes"),
-      button(text.no, "plain", () => { setDenied(app, true); }, "got-it-no")),
-    advice);
+    element("p", {}, isConfirmed ? text.gotItConfirmed : text.gotItThenWhy),
+    element("div", { class: "options" }, yes,
+      button(text.no, "plain", () => { void reply(app, pack, { isDenied: true, confirmedDay: null }); }, "got-it-no")));
 }
 
-/** Records whether the holder denies having got the pack on that day, and shows the answer again. */
-export function setDenied(app: App, isDenied: boolean): void {
-  app.session.isDenied = isDenied;
-  app.go("answer");
+/** Records the holder's reply to the day question, and shows the answer again. */
+export async function reply(app: App, pack: Pack | null, given: Pick<Session, "isDenied" | "confirmedDay">): Promise<void> {
+  const { session, packs } = app;
+  Object.assign(session, given);
+  if (!given.isDenied && !isFresh(session)) session.answer = null;
+  const { scan } = session;
+  // A browser that stores nothing still has the reply in the session.
+  if (pack) await packs.renew(pack.id, given).catch(() => false);
+  if (session.scan === scan) app.go("answer");
 }
+
+/** A page that was left open must not turn green on an old proof. */
+const isFresh = ({ checkedMs }: Session) => Math.abs(Date.now() - checkedMs) < MAX_AGE_MS;
 
 const PATIENT: Purpose[] = ["holder", "buyer"];
 const STAFF: Purpose[] = ["dispenser", "receiver"];

@@ -60,8 +60,15 @@ export function summarizeFailure(text: PageWords, failure: Failure): Summary {
   return { tone: "cannot-tell", code: null, headline: text[failure], lines: [text[`${failure}Detail`]], next: nextStep(text, text[`${failure}Next`]) };
 }
 
-/** Summarizes a pack that was dispensed on a day when its holder did not get it. */
-export function summarizeDenied(text: PageWords): Summary {
+/** Summarizes a pack that is good only if its holder got it on `dispensedDay`, which they have not confirmed. */
+export function summarizeUnconfirmed({ text, language }: Locale, dispensedDay: number, { reasons }: Explanation): Summary {
+  return { tone: "note", code: null, headline: filled(text.givenOut, { day: day(language, dispensedDay) }), lines: warnings(reasons), next: null };
+}
+
+/** Turns `summary` red if the holder said that they did not get the pack on the day when it was dispensed. */
+export function withDenial(text: PageWords, summary: Summary, isDenied: boolean): Summary {
+  if (!isDenied) return summary;
+  if (summary.tone === "bad") return { ...summary, lines: [...summary.lines, text.causeCopied] };
   const headline = filled(text.holderStop, { cause: text.causeCopied });
   return { tone: "bad", code: null, headline, lines: [text.notYoursDetail], next: nextStep(text, text.notYoursNext) };
 }

@@ -3,14 +3,14 @@ import type { Answer } from "@medproof/verify/flow";
 import { element } from "../../shared/dom.js";
 import { aloud } from "../aloud.js";
 import type { App } from "../app.js";
-import type { Pack } from "../packs.js";
+import { dispensedDayOf, type Pack } from "../packs.js";
 import { recallOrder } from "../recall.js";
 import { actions } from "./actions.js";
 import { howRow, journeyRow } from "./details.js";
 import { medicineTile } from "./medicine_tile.js";
 import { panel, proofLines, showRecall } from "./panel.js";
 import { dayQuestion, isUndecided, purposeQuestion, purposeRow } from "./questions.js";
-import { type Failure, type Summary, summarize, summarizeDenied, summarizeFailure, summarizeUndecided, withPrintedExpiry } from "./summary.js";
+import { type Failure, type Summary, summarize, summarizeFailure, summarizeUnconfirmed, summarizeUndecided, withDenial, withPrintedExpiry } from "./summary.js";
 
 /** An answer, ready to be shown. */
 export interface View {
@@ -39,14 +39,15 @@ export async function answerView(app: App, answer: Answer, pack: Pack | null): P
   const facts = (session.purpose === null ? session.answers?.buyer.verdict : null) ?? verdict;
   const asksPurpose = isUndecided(session);
   const explanation = explain(catalogue, facts, { purpose, language, reading });
-  const decided = () => (session.isDenied ? summarizeDenied(text) : summarize(app, verdict, explanation, purpose));
-  const summary = withPrintedExpiry(app, asksPurpose ? summarizeUndecided(app, facts, explanation) : decided(), reading);
-  const { since_day: since, identifier, level } = verdict.axes;
-  const asksDay = summary.tone === "ok" && explanation.question !== null && since !== null;
+  const since = dispensedDayOf(verdict, purpose);
+  const decided = () => (since === null || since === session.confirmedDay ? summarize(app, verdict, explanation, purpose) : summarizeUnconfirmed(app, since, explanation));
+  const summary = withDenial(text, withPrintedExpiry(app, asksPurpose ? summarizeUndecided(app, facts, explanation) : decided(), reading), session.isDenied);
+  const { identifier, level } = verdict.axes;
+  const asksDay = since !== null && !asksPurpose && summary.tone !== "bad";
   return layout(app, answer, pack, {
     summary,
     panel: panelWithRecall(app, catalogue, answer, pack, summary),
-    question: asksDay ? dayQuestion(app, since) : asksPurpose && summary.tone === "note" ? purposeQuestion(app) : null,
+    question: asksDay ? dayQuestion(app, pack, since) : asksPurpose && summary.tone === "note" ? purposeQuestion(app) : null,
     rows: [purposeRow(app), identifier === "registered" && level !== "product" ? journeyRow(app, catalogue, pack, verdict) : null],
     how: howRow(app, catalogue, answer, explanation, fingerprint),
   });
@@ -55,12 +56,12 @@ export async function answerView(app: App, answer: Answer, pack: Pack | null): P
 /** Builds an answer without a verdict. */
 export function failureView(app: App, answer: Answer | null, failure: Failure): View {
   const reading = answer?.scan.result === "read" ? answer.scan.readings[0] : undefined;
-  const summary = withPrintedExpiry(app, summarizeFailure(app.text, failure), reading);
+  const summary = withDenial(app.text, withPrintedExpiry(app, summarizeFailure(app.text, failure), reading), app.session.isDenied);
   return layout(app, answer, null, { summary, panel: panel(summary) });
 }
 
 function panelWithRecall(app: App, catalogue: Catalogue, answer: Answer, pack: Pack | null, summary: Summary): HTMLElement {
-  const section = panel(summary, ...proofLines(app, catalogue, answer));
+  const section = panel(summary, ...proofLines(app, catalogue, answer, summary));
   const order = answer.verdict && recallOrder(app, answer.verdict, answer.scan.readings[0], pack);
   if (!order) return section;
   // The red verdict does not wait for the order, which needs another request.
@@ -97,4 +98,4 @@ function failureOf({ attempts }: Answer): Failure {
   return has("timeout") ? "slowAnswer" : "noAnswer";
 }
 
-const SPOKEN = "#headline, .cause, #recall > *, #saved-age, .next > :is(h2, p), #medicine";
+const SPOKEN = "#headline, .cause, #recall > *, #unchecked, #saved-age, .next > :is(h2, p), #medicine";

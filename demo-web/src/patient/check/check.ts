@@ -19,6 +19,7 @@ export class Check {
 
   readonly about = () => this.#ask("about") as ReturnType<Calls["about"]>;
   readonly read = (scan: string) => this.#ask("read", scan) as ReturnType<Calls["read"]>;
+  readonly codes = (scan: string) => this.#ask("codes", scan) as ReturnType<Calls["codes"]>;
   readonly message = (text: string) => this.#ask("message", text) as ReturnType<Calls["message"]>;
   readonly check = (scan: string, purpose: Purpose, carried: Uint8Array | null) =>
     this.#ask("check", scan, purpose, carried) as ReturnType<Calls["check"]>;

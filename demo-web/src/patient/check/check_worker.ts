@@ -41,6 +41,10 @@ const calls = {
   async read(scan: string) {
     return (await started).verifier.parseScan(scan);
   },
+  /** Returns one code for each way to read the scan. */
+  async codes(scan: string) {
+    return (await started).verifier.scanCodes(scan);
+  },
   /** The message in the text of a QR code or of a link's end; null if it is neither. */
   async message(text: string) {
     return (await started).verifier.messageFromText(text);

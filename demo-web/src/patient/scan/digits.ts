@@ -4,13 +4,15 @@ import type { Typed } from "../app.js";
 /** What the digits of a typed code say about themselves. */
 export interface Digits {
   code: string;
-  result: "right" | "wrong" | "fewer" | "more";
+  result: "right" | "wrong" | "fewer" | "more" | "letters";
   expected: number;
 }
 
 /** Judges the product code or unit number in what was typed; null if there is none to judge. */
 export function digitsIn(typed: string): Digits | null {
   const text = typed.normalize("NFKC").trim();
+  const mistyped = withLetters(text.replace(/[\s-]/g, ""));
+  if (mistyped) return { code: mistyped, expected: mistyped.length, result: "letters" };
   const [, ai = "", value = ""] = /^\(?(01|00)\)\s*([\d\s]+)/.exec(text) ?? [];
   const code = (ai ? value : /^[\d\s-]+$/.test(text) ? text : "").replace(/[\s-]/g, "");
   if (!code) return null;
@@ -19,6 +21,15 @@ export function digitsIn(typed: string): Digits | null {
   if (!ai && ![8, 12, 13, 14].includes(code.length)) return null;
   if (ai && code.length !== expected) return { code, expected, result: code.length < expected ? "fewer" : "more" };
   return { code, expected, result: checkDigit(code) === Number(code.at(-1)) ? "right" : "wrong" };
+}
+
+/** Returns the product, unit or trace code in `text` if a letter takes the place of a digit, such as O for 0. */
+function withLetters(text: string): string | null {
+  const [, product, unit] = /^\(?(?:[0O]1\)([\dA-Z]{1,14})|[0O]{2}\)([\dA-Z]{1,18}))/i.exec(text) ?? [];
+  // Without brackets, letters after a whole product code belong to a serial number.
+  const isBare = /^(?!01\d{14})(?=.*\d)[\dOILSB]+$/i.test(text) && [8, 12, 13, 14, 20].includes(text.length);
+  const code = product ?? unit ?? (isBare ? text : "");
+  return /\D/.test(code) ? code : null;
 }
 
 /** Whether this is the barcode for a shop's till, scanned or typed: EAN or UPC. It is the same on all packs of a product. */

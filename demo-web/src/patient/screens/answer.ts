@@ -5,7 +5,8 @@ import { mayBeTypo } from "../answer/typo.js";
 import { answerView, failureView } from "../answer/view.js";
 import type { App, ScreenName, Session, Shown } from "../app.js";
 import type { Answers } from "../check/purposes.js";
-import { type Pack, packId } from "../packs.js";
+import { judgeBySavedProof } from "../check/saved_proof.js";
+import { dispensedDayOf, type Pack, packId } from "../packs.js";
 
 /** The answer about the pack in hand, and what can be done with it. */
 export function answer(app: App): Shown {
@@ -19,17 +20,20 @@ async function run(app: App, body: HTMLElement, told: HTMLElement): Promise<void
   const { session } = app;
   if (!session.answer) {
     const { scan } = session;
-    const { answers, by } = await ask(app).catch(() => ({ answers: null, by: scan }));
+    const answers = await ask(app).catch(() => null);
     // Another pack may be in hand by now.
     if (!body.isConnected || session.scan !== scan) return;
-    Object.assign(session, { answers, answer: answers?.[session.purpose ?? "holder"] ?? null, scan: by, checkedMs: Date.now() });
+    Object.assign(session, { answers, answer: answers?.[session.purpose ?? "holder"] ?? null, checkedMs: Date.now() });
   }
   const found = session.answer;
   const question = found && questionOf(session, found);
   if (question) return app.go(question, true);
   session.lookup = found?.lookup ?? session.lookup;
   const now = found && packOf(app, found, Date.now());
-  const before = now && (await app.packs.find(now.id).catch(() => null));
+  const before = await storedPack(app, now);
+  if (!body.isConnected) return;
+  session.isDenied ||= before?.isDenied ?? false;
+  if (before?.isKept) session.confirmedDay ??= before.confirmedDay ?? null;
   const pack = now && { ...before, ...now, isKept: before?.isKept ?? false };
   // What was shown before was stored then; it may be known better by now.
   const isNew = found !== stored;
@@ -46,6 +50,12 @@ async function run(app: App, body: HTMLElement, told: HTMLElement): Promise<void
   body.dispatchEvent(new CustomEvent("answered"));
 }
 
+/** Finds the stored record of the pack in hand, also when the check gave no verdict. */
+async function storedPack({ session: { scan, read }, packs }: App, now: Pack | null): Promise<Pack | null> {
+  if (now) return packs.find(now.id).catch(() => null);
+  return scan && read ? packs.like(scan, read).catch(() => null) : null;
+}
+
 /** The answer that was stored last. */
 let stored: Answer | null = null;
 
@@ -56,15 +66,16 @@ function questionOf({ typed, isCompared }: Session, { verdict, choices = [] }: A
   return verdict.reasons.includes("identifier.typed") || (typed && mayBeTypo(verdict)) ? "confirm" : null;
 }
 
-/** Asks the nodes; a proof that was brought along or kept counts where none answers. `by` is the code that the answer is about. */
-async function ask({ session, check, packs }: App): Promise<{ answers: Answers; by: string }> {
+/** Asks the nodes; a proof that was brought along or kept counts where none answers. */
+async function ask(app: App): Promise<Answers> {
+  const { session, check } = app;
   const scan = session.scan ?? "";
   const answers = await check.answers(scan, session.carried);
   const answer = answers[session.purpose ?? "holder"];
   // What was brought along may be about another pack; then it hides nothing that is known of this one.
   const isTold = answer.verdict !== null && answer.verdict.overall !== "cannot-tell";
-  const kept = answer.network === "no-answer" && !isTold ? await packs.like(scan, session.read ?? answer.scan).catch(() => null) : null;
-  return kept?.proof ? { answers: await check.answers(kept.scan, kept.proof, true), by: kept.scan } : { answers, by: scan };
+  const saved = answer.network === "no-answer" && !isTold ? await judgeBySavedProof(app, scan) : null;
+  return saved ?? answers;
 }
 
 /** What is remembered of an answer; nothing where nothing was judged. */
@@ -85,6 +96,7 @@ function packOf({ session: { scan, purpose } }: App, { verdict, scan: read, code
     overall: verdict.overall,
     reasons: verdict.reasons,
     expiryDay: expiry_day,
+    dispensedDay: dispensedDayOf(verdict, purpose ?? "holder"),
     checkedMs: (lookup === "carried" ? timeMs : null) ?? nowMs,
     timeMs,
     proof,

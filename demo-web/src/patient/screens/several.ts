@@ -21,14 +21,15 @@ export function several(app: App): Shown {
   });
   const { hasScannedCodes } = app.session;
   app.session.hasScannedCodes = false;
-  // Scanned codes are answered before any purpose is chosen, so none may be assumed.
-  const asked = choices("radio", "purpose", element("legend", {}, text.severalWhy), PURPOSES.map((value) =>
-    ({ value, label: text[value], isChosen: value === "receiver" && !hasScannedCodes })));
+  const asked = choices("radio", "purpose", element("legend", {}, text.severalWhy), PURPOSES.map((value) => ({ value, label: text[value] })));
   const problems = element("div", {});
   const send = () => {
     const scans = app.session.codes.split("\n").map((line) => line.trim()).filter(Boolean);
     const problem = scans.length === 0 ? text.severalMissing : scans.length > MOST ? filled(text.severalMost, { count: scans.length }) : "";
-    if (isRight(text, problems, [codes, problem])) void run(app, scans, PURPOSES.find((purpose) => asked.chosen().includes(purpose)), told, result);
+    const purpose = PURPOSES.find((value) => asked.chosen().includes(value));
+    // Scanned codes are answered at once, with what holds for a holder and a buyer alike.
+    const unchosen = purpose || hasScannedCodes ? "" : text.severalWhyMissing;
+    if (isRight(text, problems, [codes, problem], [asked, unchosen])) void run(app, scans, purpose, told, result);
   };
   // Results must not stay beside another purpose than their own.
   asked.whole.addEventListener("change", () => told.hasChildNodes() && send());
@@ -45,14 +46,16 @@ async function run(app: App, scans: string[], purpose: Purpose | undefined, told
   told.replaceChildren(checking);
   result.replaceChildren();
   const check = (purpose: Purpose) => app.check.several(scans, purpose).catch(() => null);
-  const [answer, buyer, catalogue] = await Promise.all([check(purpose ?? "holder"), purpose ? null : check("buyer"), app.catalogue().catch(() => null)]);
+  const [answer, buyer, catalogue, stored] = await Promise.all([
+    check(purpose ?? "holder"), purpose ? null : check("buyer"), app.catalogue().catch(() => null), app.packs.all().catch(() => [])]);
   if (!checking.isConnected) return;
   if (!answer?.verdicts || !catalogue || (!purpose && !buyer?.verdicts)) {
     const [title, detail] = answer && catalogue ? [text.noAnswer, text.noAnswerNext] : [text.noStart, text.noStartNext];
     return told.replaceChildren(element("h2", {}, title), element("p", {}, detail));
   }
   app.session.lookup = answer.lookup;
-  const { summary, details } = severalResults(app, catalogue, { scans, answer, purpose: purpose ?? "holder", buyer: buyer?.verdicts ?? null });
+  const denied = new Set(stored.filter(({ isDenied }) => isDenied).map(({ id }) => id));
+  const { summary, details } = severalResults(app, catalogue, { scans, answer, purpose: purpose ?? "holder", buyer: buyer?.verdicts ?? null, denied });
   told.replaceChildren(summary);
   result.replaceChildren(details);
   told.scrollIntoView({ block: "nearest" });

@@ -5,7 +5,7 @@ import { filled } from "../../shared/language.js";
 import type { App, Shown } from "../app.js";
 import { newsBox } from "../news.js";
 import { packPicture } from "../pack_picture.js";
-import { daysLeft, type Pack } from "../packs.js";
+import { daysLeft, isUnusable, type Pack } from "../packs.js";
 import { codeInPhoto, openSaved } from "../take.js";
 
 /** Where everything begins: how to give the code of a pack. */
@@ -53,8 +53,8 @@ function androidApp(label: string): HTMLElement | null {
 /** What somebody must know about packs that they keep, before anything else. */
 function notices(app: App, kept: Pack[]): HTMLElement[] {
   const { text } = app;
-  const bad = kept.filter(({ overall }) => overall === "do-not-use").length;
-  const expired = kept.filter(({ overall, expiryDay }) => overall !== "do-not-use" && expiryDay !== null && daysLeft(expiryDay, Date.now()) < 0).length;
+  const bad = kept.filter(isUnusable).length;
+  const expired = kept.filter((pack) => !isUnusable(pack) && pack.expiryDay !== null && daysLeft(pack.expiryDay, Date.now()) < 0).length;
   const open = (label: string, count: number) => button(filled(label, { count }), "link", () => app.go("cabinet"));
   const notice = (label: string, count: number) => count > 0 ? [element("p", { class: "notice bad" }, open(label, count))] : [];
   const news = newsBox(app, kept, bad > 0 ? open(text.noticeBad, bad) : open(text.cabinetCount, kept.length));

@@ -52,7 +52,7 @@ async function productFault(app: App, typed: Typed): Promise<string> {
 function digitHelp(text: PageWords, typed: string): string {
   const digits = digitsIn(typed);
   if (!digits) return "";
-  const label = { right: text.digitsRight, wrong: text.digitsWrong, fewer: text.digitsFewer, more: text.digitsMore }[digits.result];
+  const label = { right: text.digitsRight, wrong: text.digitsWrong, fewer: text.digitsFewer, more: text.digitsMore, letters: text.digitsOnly }[digits.result];
   const code = digits.code.replace(/(\d{4})(?=\d)/g, "$1 ");
   return filled(label, { code, found: digits.code.length, expected: digits.expected });
 }

@@ -9,6 +9,7 @@ export const english = {
   cabinetPending: "Checking for recalls…",
   cabinetUnchecked: "Could not be checked just now",
   cabinetUncheckedNext: "A recall since the last check would not show. Connect to the internet and choose “Check all again”.",
+  cabinetAskDay: "Did you get this around {day}? Open it to answer.",
   cabinetBare: "Without a connection it cannot be checked: its proof is not on this device.",
   cabinetOpen: "Open",
   cabinetRemove: "Remove",

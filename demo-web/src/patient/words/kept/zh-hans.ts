@@ -11,6 +11,7 @@ export const chinese: KeptWords = {
   cabinetPending: "正在核验是否已召回…",
   cabinetUnchecked: "本次未能核验",
   cabinetUncheckedNext: "上次核验后如有召回，此处不会显示。请联网后点“全部重新核验”。",
+  cabinetAskDay: "您是在{day}前后拿到的吗？请点“查看结果”确认。",
   cabinetBare: "它的证明不在本设备上，没有网络时无法核验。",
   cabinetOpen: "查看结果",
   cabinetRemove: "移除",
