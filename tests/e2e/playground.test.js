@@ -50,9 +50,9 @@ const LIES = {
   absent: { lieInvent: "trust.state.root", lieOther: "trust.proof.other-scan", liePrint: null },
 };
 
-test("the page for shops shows a pack that is there, with a tick", { timeout: 60_000 }, async () => {
+test("the page for shops starts with the seal of a registered product", { timeout: 60_000 }, async () => {
   const page = await visit(browser, `${node.url}/widget`);
-  await page.locator("medproof-verify summary").first().getByText("Demo · No recall or block").waitFor({ timeout: 20_000 });
+  await page.locator("medproof-verify summary").first().getByText("Demo · Registered product").waitFor({ timeout: 20_000 });
   // A node refuses a bucket of too many packs, and the widget asks for a smaller one.
   assert.deepEqual(page.complaints.filter((text) => !text.includes("status of 422")), []);
 });
