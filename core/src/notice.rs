@@ -72,7 +72,7 @@ pub struct RecallDetails {
     pub lot: Option<Lot>,
     /// Severity from 1 (highest) to 3 (lowest), or 0 if not stated.
     pub severity: u8,
-    /// How far down the supply chain the recall reaches: 1 wholesalers, 2 dispensers, 3 patients.
+    /// The recall depth: 1 wholesalers, 2 dispensers, 3 patients.
     pub depth: u8,
     /// The reason code, or 0 if not stated.
     pub reason: u8,

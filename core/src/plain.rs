@@ -96,7 +96,7 @@ pub struct Axes {
     pub trust: &'static str,
     /// The check that failed, if the proof is invalid or could not be verified.
     pub problem: Option<Problem>,
-    /// How recent the proof is: `fresh`, `carried` (a stored proof), `stale` or `future`.
+    /// The freshness of the proof: `fresh`, `carried` (a stored proof), `stale` or `future`.
     pub freshness: Option<&'static str>,
     /// Age of the proof's header in ms. If `freshness` is `future`, this is how far the header is ahead of the clock.
     pub age_ms: Option<u64>,
@@ -106,7 +106,7 @@ pub struct Axes {
     pub time_ms: Option<u64>,
     /// The ledger status of the scanned identifier.
     pub identifier: &'static str,
-    /// What the scan identifies: `pack`, `lot`, `product` or `unit`.
+    /// The level of the scanned item: `pack`, `lot`, `product` or `unit`.
     pub level: Option<&'static str>,
     /// The result of comparing the pack's lot number with the ledger.
     pub lot: &'static str,
@@ -241,7 +241,7 @@ pub struct ScanInfo {
 #[cfg_attr(feature = "serde", derive(Serialize))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Reading {
-    /// What the scan identifies: `pack`, `lot`, `product` or `unit`.
+    /// The level of the scanned item: `pack`, `lot`, `product` or `unit`.
     pub level: &'static str,
     /// Product codes in the form `<scheme number>:<code>`.
     pub products: Vec<String>,

@@ -114,7 +114,7 @@ record! {
 record! {
     /// One interpretation of a scan: the identifiers and other data parsed from it.
     Reading {
-        /// What the scan identifies: `pack`, `lot`, `product` or `unit`.
+        /// The level of the scanned item: `pack`, `lot`, `product` or `unit`.
         level: String,
         /// The product codes, each in the form `<scheme number>:<code>`.
         products: Vec<String>,

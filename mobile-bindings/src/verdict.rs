@@ -32,7 +32,7 @@ record! {
         time_ms: Option<u64>,
         /// The ledger status of the scanned identifier.
         identifier: String,
-        /// What the scan identifies: `pack`, `lot`, `product` or `unit`.
+        /// The level of the scanned item: `pack`, `lot`, `product` or `unit`.
         level: Option<String>,
         /// The result of comparing the pack's lot number with the ledger.
         lot: String,

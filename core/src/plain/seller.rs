@@ -20,7 +20,7 @@ pub struct Seller {
     pub trust: &'static str,
     /// The check that failed, if the proof is invalid or could not be verified.
     pub problem: Option<Problem>,
-    /// How recent the proof is: `fresh`, `carried` (a stored proof), `stale` or `future`.
+    /// The freshness of the proof: `fresh`, `carried` (a stored proof), `stale` or `future`.
     pub freshness: Option<&'static str>,
     /// Age of the proof's header in ms. If `freshness` is `future`, this is how far the header is ahead of the clock.
     pub age_ms: Option<u64>,

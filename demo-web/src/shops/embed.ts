@@ -5,7 +5,7 @@ import { inlineAnchor } from "../widget/anchor.js";
 import { type Shop, attributes, markup } from "./tag.js";
 import type { TrustFile } from "./trust_file.js";
 
-/** What a shop's page pins, and the address of the node's page `/widget/`. */
+/** The script hash and anchor that a shop's page pins, and the address of the node's page `/widget/`. */
 export interface Source {
   page: URL;
   integrity: string;
