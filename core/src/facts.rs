@@ -9,7 +9,7 @@
 //! 3. *lot*: the pack's lot or, for a lot scan, the lot under the canonical product;
 //! 4. *units*: the pack's ancestors, up to one that has a holder or is dissolved;
 //! 5. *issuer*: the member that released the lot, the key that signed the release, and the key that
-//!    registered the pack if it is different.
+//!    registered the pack if it is different. A lot that a hospital recorded has no issuer.
 //!
 //! A missing leaf is reported as [`ProofCoverageError::Incomplete`]. An honest chain never has a leaf that points to nothing or
 //! to a leaf of the wrong type, so these are rejected too.
@@ -121,6 +121,10 @@ pub struct LedgerDataForScan {
     pub(crate) units: Vec<(ParentUnitId, leaf::LogisticUnitLeaf)>,
     /// The issuers of the lots.
     pub(crate) issuers: Vec<LotIssuer>,
+    /// The leaves of those products that a hospital recorded.
+    pub(crate) recorded_products: Vec<leaf::RecordedProduct>,
+    /// Whether a hospital recorded one of the lots.
+    pub(crate) has_recorded_lot: bool,
     /// The scanned packs' product codes that are not registered on the ledger.
     pub(crate) absent: Vec<ProductCode>,
     /// Whether the codes on one pack refer to different products.
@@ -254,24 +258,26 @@ impl<'d, 'a> LedgerDataBuilder<'d, 'a> {
     fn product(&mut self, code: &ProductCode) -> Result<Option<ProductCode>, ProofCoverageError> {
         match self.leaf_at(&self.paths.product(code))? {
             None => Ok(None),
-            Some(Leaf::Product(product)) => Ok(Some(self.add_product(code, product))),
             Some(Leaf::ProductAlias(canonical)) => self.canonical_product(&canonical).map(|()| Some(canonical)),
-            Some(_) => Err(ProofCoverageError::LeafType),
+            Some(leaf) => self.add_product(code, leaf).map(|()| Some(code.clone())),
         }
     }
 
     fn canonical_product(&mut self, code: &ProductCode) -> Result<(), ProofCoverageError> {
-        if let Some(Leaf::Product(product)) = self.required(&self.paths.product(code), leaf::PRODUCT)? {
-            self.add_product(code, product);
-        }
-        Ok(())
+        self.referenced(&self.paths.product(code))?.map_or(Ok(()), |leaf| self.add_product(code, leaf))
     }
 
-    fn add_product(&mut self, code: &ProductCode, product: leaf::Product) -> ProductCode {
+    fn add_product(&mut self, code: &ProductCode, leaf: Leaf) -> Result<(), ProofCoverageError> {
+        let (product, recorded) = match leaf {
+            Leaf::Product(product) => (product, None),
+            Leaf::RecordedProduct(recorded) => (recorded.product.clone(), Some(recorded)),
+            _ => return Err(ProofCoverageError::LeafType),
+        };
         if !self.facts.products.iter().any(|(known, _)| known == code) {
             self.facts.products.push((code.clone(), product));
+            self.facts.recorded_products.extend(recorded);
         }
-        code.clone()
+        Ok(())
     }
 
     fn pack_scan(&mut self, pack: &PackId) -> Result<(), ProofCoverageError> {
@@ -360,17 +366,27 @@ impl<'d, 'a> LedgerDataBuilder<'d, 'a> {
 
     fn lot_scan(&mut self, code: &ProductCode, lot: &crate::identity::Lot) -> Result<(), ProofCoverageError> {
         let Some(product) = self.product(code)? else { return Ok(()) };
-        match self.optional(&self.paths.lot(&product, lot), leaf::LOT)? {
-            Some(Leaf::Lot(lot)) => self.issuer(lot, None),
-            _ => Ok(()),
-        }
+        let leaf = self.leaf_at(&self.paths.lot(&product, lot))?;
+        self.released_lot(leaf)?.map_or(Ok(()), |lot| self.issuer(lot, None))
     }
 
     fn lot(&mut self, path: &Path) -> Result<Option<leaf::Lot>, ProofCoverageError> {
-        Ok(match self.required(path, leaf::LOT)? {
-            Some(Leaf::Lot(lot)) => Some(lot),
-            _ => None,
-        })
+        let leaf = self.referenced(path)?;
+        self.released_lot(leaf)
+    }
+
+    /// Returns the lot if an issuer released it. A recorded lot needs no further leaves, so it is added at once.
+    fn released_lot(&mut self, leaf: Option<Leaf>) -> Result<Option<leaf::Lot>, ProofCoverageError> {
+        match leaf {
+            None => Ok(None),
+            Some(Leaf::Lot(lot)) => Ok(Some(lot)),
+            Some(Leaf::RecordedLot(lot)) => {
+                self.facts.has_recorded_lot = true;
+                self.facts.lots.push(lot);
+                Ok(None)
+            }
+            Some(_) => Err(ProofCoverageError::LeafType),
+        }
     }
 
     fn unit_scan(&mut self, sscc: Sscc) -> Result<(), ProofCoverageError> {

@@ -4,6 +4,7 @@
 //! from 1970-01-01 UTC, and names follow `docs/format.md`.
 
 mod bundle;
+#[doc(hidden)]
 pub mod flat;
 mod inquiry;
 mod message;
@@ -12,7 +13,7 @@ mod seller;
 mod settle;
 
 pub use bundle::{Happening, MemberInfo, Opened, ProductInfo};
-pub use inquiry::{Fault, Finding, Inquiry, Question, Reply};
+pub use inquiry::{Attempt, Fault, Finding, Inquiry, InquiryDetails, Question, Reply};
 pub use message::read_message;
 pub use notice::Recalled;
 pub use seller::Seller;
@@ -34,10 +35,13 @@ use alloc::{string::String, vec::Vec};
 
 #[cfg(feature = "serde")]
 use serde::{Deserialize, Serialize};
+#[cfg(feature = "typescript")]
+use tsify::Tsify;
 
 /// An error with a stable code. If the failed check compared numbers, it also has the expected and actual values.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Problem {
     /// The stable dotted code.
@@ -59,27 +63,35 @@ impl core::error::Error for Problem {}
 /// The caller's policy. Unset limits use the defaults for the purpose.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize, Deserialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Policy {
     /// The role of the person who checks the pack: `holder`, `buyer`, `dispenser` or `receiver`.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""holder" | "buyer" | "dispenser" | "receiver""#))]
     pub purpose: String,
     /// The source of the proof: `online` if it was fetched from a node, or `carried` if a stored proof is used because
     /// no node responded.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""online" | "carried""#))]
     pub mode: String,
     /// Maximum age of a proof from a node, in ms.
+    #[cfg_attr(feature = "typescript", tsify(optional, type = "number | bigint"))]
     pub max_age_online_ms: Option<u64>,
     /// Maximum age of a stored proof in `carried` mode, in ms.
+    #[cfg_attr(feature = "typescript", tsify(optional, type = "number | bigint"))]
     pub max_age_carried_ms: Option<u64>,
     /// Maximum time a header may be ahead of this device's clock, in ms.
+    #[cfg_attr(feature = "typescript", tsify(optional, type = "number | bigint"))]
     pub clock_tolerance_ms: Option<u64>,
 }
 
 /// A verdict in flat form.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Verdict {
     /// The overall result: `ok`, `warn`, `do-not-use`, `unknown` or `cannot-tell`.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""ok" | "warn" | "do-not-use" | "unknown" | "cannot-tell""#))]
     pub overall: &'static str,
     /// Stable reason codes for the result, in the same order as the fields of [`Axes`].
     pub reasons: Vec<&'static str>,
@@ -90,13 +102,21 @@ pub struct Verdict {
 /// The detailed results behind a verdict. Each aspect that is checked, such as trust or freshness, is called an axis.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Axes {
     /// The trust status of the proof.
+    #[cfg_attr(
+        feature = "typescript",
+        tsify(
+            type = r#""quorum" | "needs-new-anchor" | "needs-newer-client" | "before-anchor" | "invalid" | "fork" | "not-checked""#
+        )
+    )]
     pub trust: &'static str,
     /// The check that failed, if the proof is invalid or could not be verified.
     pub problem: Option<Problem>,
     /// The freshness of the proof: `fresh`, `carried` (a stored proof), `stale` or `future`.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""fresh" | "carried" | "stale" | "future" | null"#))]
     pub freshness: Option<&'static str>,
     /// Age of the proof's header in ms. If `freshness` is `future`, this is how far the header is ahead of the clock.
     pub age_ms: Option<u64>,
@@ -105,14 +125,21 @@ pub struct Axes {
     /// Time of the proof's header, in Unix ms.
     pub time_ms: Option<u64>,
     /// The ledger status of the scanned identifier.
+    #[cfg_attr(
+        feature = "typescript",
+        tsify(type = r#""registered" | "absent" | "unknown-product" | "unreadable" | "ambiguous" | "not-proved""#)
+    )]
     pub identifier: &'static str,
     /// The level of the scanned item: `pack`, `lot`, `product` or `unit`.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""pack" | "unit" | "lot" | "product" | null"#))]
     pub level: Option<&'static str>,
     /// The result of comparing the pack's lot number with the ledger.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""match" | "mismatch" | "not-on-pack""#))]
     pub lot: &'static str,
     /// The lot on the ledger.
     pub lot_ledger: Option<String>,
     /// The result of comparing the pack's expiry date with the ledger.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""match" | "mismatch" | "not-on-pack""#))]
     pub expiry: &'static str,
     /// The states of the pack and of its enclosing units, lot and product.
     pub states: States,
@@ -133,6 +160,7 @@ pub struct Axes {
 /// The numeric state codes of a pack and of its enclosing units, lot and product.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct States {
     /// The pack's own state.
@@ -150,6 +178,7 @@ pub struct States {
 /// The member that released the lot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Issuer {
     /// The member's ID.
@@ -157,16 +186,20 @@ pub struct Issuer {
     /// Its role at release.
     pub role: u8,
     /// The signing key's status when the lot was released and the pack registered: `valid` or `compromised`.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""valid" | "compromised""#))]
     pub key_then: &'static str,
     /// The release key's status at the time of the proof's header: `valid`, `revoked` or `compromised`.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""valid" | "revoked" | "compromised""#))]
     pub key_now: &'static str,
     /// The member's current status: `admitted`, `suspended` or `excluded`.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""admitted" | "suspended" | "excluded" | null"#))]
     pub member_now: Option<&'static str>,
 }
 
 /// The result of verifying several scans against one proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Many {
     /// One verdict per scan, in input order.
@@ -178,6 +211,7 @@ pub struct Many {
 /// A count of how many items in a logistic unit were scanned.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Contents {
     /// The unit's 18-digit SSCC.
@@ -196,6 +230,7 @@ pub struct Contents {
 /// The result of applying an update.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Advanced {
     /// The newest trusted height.
@@ -209,6 +244,7 @@ pub struct Advanced {
 /// Details of the client's trust anchor, for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct AnchorInfo {
     /// The chain's name.
@@ -226,9 +262,11 @@ pub struct AnchorInfo {
 /// The result of parsing a scan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct ScanInfo {
     /// The parse outcome: `read` (one interpretation), `ambiguous` or `unreadable`.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""read" | "ambiguous" | "unreadable""#))]
     pub result: &'static str,
     /// The reason, if unreadable.
     pub code: Option<&'static str>,
@@ -239,9 +277,11 @@ pub struct ScanInfo {
 /// One interpretation of a scan: the identifiers and data parsed from it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Reading {
     /// The level of the scanned item: `pack`, `lot`, `product` or `unit`.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""pack" | "lot" | "product" | "unit""#))]
     pub level: &'static str,
     /// Product codes in the form `<scheme number>:<code>`.
     pub products: Vec<String>,
@@ -257,6 +297,7 @@ pub struct Reading {
     pub repairs: Vec<&'static str>,
     /// The status of the code's cryptographic suffix (crypto tail): `absent`, `present` or `wrong-length`. Its contents
     /// are not verified, so there is no `valid` status.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""absent" | "present" | "wrong-length""#))]
     pub crypto_tail: &'static str,
     /// The host name, if the scan is a URL. It is untrusted and is never contacted.
     pub host: Option<String>,
@@ -292,6 +333,12 @@ impl Client {
             height: anchor.header().height().0,
             time_ms: anchor.header().time().0,
         }
+    }
+
+    /// Returns an anchor at the newest trusted header, to ship in place of the current one before that expires. Returns
+    /// `None` after a fork.
+    pub fn renewed_anchor(&self) -> Option<Vec<u8>> {
+        self.0.renewed_anchor().as_ref().map(Message::to_bytes)
     }
 
     /// Returns the newest trusted height.

@@ -47,6 +47,12 @@ impl Client {
         self.with(|client| client.history_size())
     }
 
+    /// Returns an anchor at the newest trusted header, to ship before the current one expires. Returns nothing after a
+    /// fork.
+    pub fn renewed_anchor(&self) -> Option<Vec<u8>> {
+        self.with(|client| client.renewed_anchor())
+    }
+
     /// Returns the fork evidence, if a fork was detected. Anyone can verify it with `check_fork`.
     pub fn fork(&self) -> Option<Vec<u8>> {
         self.with(|client| client.fork())

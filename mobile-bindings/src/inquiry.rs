@@ -1,7 +1,9 @@
 //! Decides which requests the client sends to nodes, and evaluates the responses. The caller performs the HTTP
 //! requests.
 
-use crate::{Client, ClientError, Many, Opened, Purpose, Reading, Recalled, Verdict, record::record};
+use crate::{
+    Client, ClientError, Many, Opened, ProductInfo, Purpose, Reading, Recalled, Seller, Verdict, record::record,
+};
 use medproof_core::plain;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -84,6 +86,34 @@ record! {
     }
 }
 
+record! {
+    /// The request log of an inquiry, and the results that `Finding` has no fields for.
+    InquiryDetails {
+        /// The requests and their outcomes, in the order they were sent.
+        attempts: Vec<Attempt>,
+        /// The codes for the user to choose from, if the ledger does not resolve an ambiguous scan.
+        choices: Vec<String>,
+        /// The chosen interpretation of each scan, for `Inquiry.settle_many`.
+        readings: Vec<Option<Reading>>,
+        /// The proved product information, for `Inquiry.product`.
+        product: Option<ProductInfo>,
+        /// The result of `Inquiry.seller`, unless no node sent a bundle.
+        seller: Option<Seller>,
+    }
+}
+
+record! {
+    /// A request to a node and its outcome.
+    Attempt {
+        /// The node's base URL, as passed to `Inquiry.begin`.
+        node: String,
+        /// The type of request: `update`, `bucket`, `proof`, `bundle`, `seller` or `notice`.
+        asked: String,
+        /// `taken`, the code of a failed check, `status` and the HTTP status, or the transport's error.
+        outcome: String,
+    }
+}
+
 /// A single lookup against untrusted nodes. It produces the requests to send and evaluates the replies.
 #[derive(Debug, uniffi::Object)]
 pub struct Inquiry {
@@ -127,6 +157,24 @@ impl Inquiry {
         Ok(Self::new(client, plain::Inquiry::check_many(&scans, purpose.name())?))
     }
 
+    /// Creates an inquiry like `check_many` that also lets the ledger choose between the interpretations of each scan.
+    #[uniffi::constructor]
+    pub fn settle_many(client: Arc<Client>, scans: Vec<String>, purpose: Purpose) -> Result<Arc<Self>, ClientError> {
+        Ok(Self::new(client, plain::Inquiry::settle_many(&scans, purpose.name())?))
+    }
+
+    /// Creates an inquiry for a product's names. `code` names the product alone, so that no pack is revealed to nodes.
+    #[uniffi::constructor]
+    pub fn product(client: Arc<Client>, code: String) -> Arc<Self> {
+        Self::new(client, plain::Inquiry::product(&code))
+    }
+
+    /// Creates an inquiry for the seller at `domain`, a lowercase host name.
+    #[uniffi::constructor]
+    pub fn seller(client: Arc<Client>, domain: String) -> Arc<Self> {
+        Self::new(client, plain::Inquiry::seller(&domain))
+    }
+
     /// Creates an inquiry for the recall of a lot, or of a whole product if `lot` is absent. `product` has the form
     /// `<scheme number>:<code>`. No pack is revealed to nodes.
     #[uniffi::constructor]
@@ -159,6 +207,11 @@ impl Inquiry {
     /// Returns the result. Call this once no requests are left.
     pub fn finding(&self) -> Finding {
         self.with(|inquiry, _| inquiry.finding()).into()
+    }
+
+    /// Returns the request log and the results that `finding` does not have.
+    pub fn details(&self) -> InquiryDetails {
+        self.with(|inquiry, _| inquiry.details()).into()
     }
 }
 

@@ -21,7 +21,7 @@ pub use bundle::{Happening, MemberInfo, Opened, ProductInfo};
 pub use client::Client;
 pub use error::ClientError;
 pub use functions::{check_fork, message_from_text, parse_scan, read_message, scan_codes};
-pub use inquiry::{Fault, Finding, Inquiry, Question, Reply};
+pub use inquiry::{Attempt, Fault, Finding, Inquiry, InquiryDetails, Question, Reply};
 pub use notice::Recalled;
 pub use policy::{Mode, Policy, Purpose};
 pub use record::{Advanced, AnchorInfo, Contents, Many, ManySettled, Problem, Reading, ScanInfo, Settled};

@@ -72,6 +72,11 @@ async fn bucket_holds_enough_packs_to_hide_one() {
     let refused = server.call("GET", &path(&client, 32), None, "").await;
     assert_eq!(refused.code(), "proof.bucket-size");
     let bits = refused.json()["bits"].as_u64().and_then(|bits| u8::try_from(bits).ok()).expect("bits");
+    // Browsers ask for the same refusal with the status 200, because they log every 4xx response as an error.
+    let accept = [("accept", "*/*, application/vnd.medproof.refusal+json")];
+    let quiet = server.call_with("GET", &path(&client, 32), &accept, "").await;
+    assert_eq!((quiet.status.as_u16(), quiet.code()), (200, refused.code()));
+    assert_eq!((&quiet.json()["bits"], &quiet.json()["status"]), (&bits.into(), &422.into()));
     // The error suggests a prefix length. A single retry with that length must succeed.
     let bucket = server.call("GET", &path(&client, bits), None, "").await;
     let verdict = client.verify_bucket(&scan, &bucket.body, server.now_ms(), &dispenser()).expect("a policy");

@@ -2,6 +2,7 @@
 
 #![allow(clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
+use crate::test_node::TestNode;
 use axum::{Router, body::Body, extract::ConnectInfo, http::Request};
 use http_body_util::BodyExt;
 use medproof_basics::{config::Config, error::NodeError, folder::DataFolder};
@@ -14,6 +15,7 @@ use medproof_core::{
 };
 use medproof_demo::{
     outcomes::{outcomes, verdict},
+    roles::console_users,
     year::{DemoSize, DemoYearGenerator},
 };
 use medproof_ledger::index::{LedgerIndex, StockStatus};
@@ -21,7 +23,10 @@ use medproof_rules::{
     ItemId,
     body::{Act, EventBody, number},
 };
-use medproof_server::http::AppState;
+use medproof_server::{
+    auth::service::demo::DemoLogins,
+    http::{AppState, limits::RateLimits},
+};
 use medproof_store::StoreView;
 use std::{collections::BTreeMap, net::SocketAddr, sync::Arc};
 use tower::ServiceExt;
@@ -84,6 +89,37 @@ fn count_stock(view: &StoreView) -> StockCount {
     stock
 }
 
+/// Returns the status of a request for the pharmacist's token, sent from `peer` with the headers of a local page.
+async fn demo_login_status(router: &Router, peer: [u8; 4]) -> u16 {
+    let mut request = Request::post("/demo/login")
+        .header("host", "localhost:7410")
+        .header("origin", "http://localhost:7410")
+        .header("content-type", "application/json")
+        .body(Body::from(r#"{"role":"pharmacist"}"#))
+        .expect("a request");
+    request.extensions_mut().insert(ConnectInfo(SocketAddr::from((peer, 40_000))));
+    router.clone().oneshot(request).await.expect("an answer").status().as_u16()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_production_chain_has_no_demo_login() {
+    let server = TestNode::new(&RateLimits::default()).await;
+    assert!(DemoLogins::new(&server.node, console_users()).is_none());
+    assert_eq!(demo_login_status(&server.router, [127, 0, 0, 1]).await, 404);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_demo_login_refuses_other_machines() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let folder = DataFolder::new(dir.path().join("data"));
+    medproof_demo::create(&folder, Config::default()).expect("made");
+    let node = medproof_demo::open(folder.clone(), Config::load(&folder).expect("read")).expect("opened");
+    let logins = DemoLogins::new(&node, console_users());
+    let (_, router) = AppState::with_router(node, logins).expect("a router");
+    assert_eq!(demo_login_status(&router, [127, 0, 0, 1]).await, 200);
+    assert_eq!(demo_login_status(&router, [192, 0, 2, 7]).await, 403);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn every_demo_scan_has_its_expected_verdict() {
     let dir = tempfile::tempdir().expect("a folder");
@@ -109,6 +145,9 @@ async fn every_demo_scan_has_its_expected_verdict() {
         let again = verdict(&node, &outcome.scan, &outcome.purpose).expect("a verdict");
         assert_eq!(again, (outcome.overall.clone(), outcome.reasons.clone()), "{name}");
     }
+    let pack = medproof_demo::recallable::find(&node).expect("read").expect("a pack to recall");
+    assert_eq!(verdict(&node, &pack.scan, "buyer").expect("a verdict").0, "ok");
+    assert!(found.values().all(|outcome| !outcome.scan.contains(&pack.lot)), "a recall would change a sample");
     let view = node.view();
     let rows = LedgerIndex::new(&view).stock(None, None).expect("read").into_iter();
     let stock: StockCount = rows.map(|row| ((row.product, row.lot, row.member, row.standing), row.packs)).collect();

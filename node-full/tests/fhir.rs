@@ -16,6 +16,31 @@ async fn families(ward: &WardFixture, query: &str) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn search_finds_a_telephone_number_in_any_notation() {
+    let ward = WardFixture::new().await;
+    for (family, system, value) in [
+        ("Li", "phone", "+86 138-0013-8000"),
+        ("Wu", "phone", "(010) 5550 0199"),
+        ("Xu", "email", "13800138000@example.org"),
+    ] {
+        let mut patient = patient_named(family, "Ada", "1950");
+        patient["telecom"] = json!([{ "system": system, "value": value }]);
+        ward.create("Patient", &patient).await;
+    }
+    for (number, expected) in [
+        ("13800138000", &["Li"][..]),
+        ("%2B86%20138%200013%208000", &["Li"]),
+        ("8000", &["Li"]),
+        ("010-55500199", &["Wu"]),
+        ("138", &[]),
+        ("13800138001", &[]),
+    ] {
+        assert_eq!(families(&ward, &format!("phone={number}")).await, expected, "{number}");
+    }
+    assert_eq!(ward.get("/fhir/Patient?phone=none").await.status, StatusCode::BAD_REQUEST);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn search_matches_name_spellings_and_sorts() {
     let ward = WardFixture::new().await;
     for (family, given, born) in [

@@ -51,7 +51,10 @@ async fn access_table_is_enforced_for_every_route_and_role() {
                 _ => assert!(!code.starts_with("access.") && !code.starts_with("token."), "{path} {staff:?} {code}"),
             }
             assert!(response.status != StatusCode::METHOD_NOT_ALLOWED, "{path}");
-            assert!(code != "request.path" || ["/page", "/demo.json"].contains(&path.as_str()), "{path} is not served");
+            assert!(
+                code != "request.path" || ["/page", "/demo.json", "/demo/login"].contains(&path.as_str()),
+                "{path} is not served"
+            );
         }
         let without = server.call(row.verb.name(), &path, None, "").await;
         let is_open = !matches!(row.access, AccessPolicy::Staff(_));

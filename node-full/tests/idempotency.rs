@@ -3,8 +3,12 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
-use crate::test_node::{GTIN, ME, TestNode, TestResponse};
+use crate::{
+    patient_merge::merge_parameters,
+    test_node::{GTIN, ME, TestNode, TestResponse},
+};
 use axum::http::StatusCode;
+use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_basics::{
     keyring::{MemberKey, public_key, to_hex},
     rows::RowChange,
@@ -77,7 +81,9 @@ fn product_requests() -> Vec<TestRequest> {
     let entry = json!({
         "product": product, "name_zh": "胰岛素", "name_en": "Insulin", "holder": "Maker", "form": "injection",
         "strength": "100 IU/ml", "pack_size": "10 ml",
+        "limits": { "min_decicelsius": 20, "max_decicelsius": 80, "cumulative_minutes": 0 },
     });
+    let log = STANDARD.encode("Time,°C\n2025-03-14T08:00Z,5");
     let packs = json!({ "product": product, "lot": "L2", "quantity": 10, "serials": ["Q1", "Q2", "Q3"] });
     let codes = json!({ "alias": format!("]d201{alias}21Q1"), "pack": format!("]d201{product}21Q1") });
     vec![
@@ -88,6 +94,7 @@ fn product_requests() -> Vec<TestRequest> {
         json_request("/v1/packs/register", "", packs),
         json_request("/v1/packs/take-back", "", json!([format!("]d201{product}21Q3")])),
         json_request("/v1/packs/alias", "", json!({ "aliases": [codes] })),
+        json_request("/v1/readings/import", "", json!({ "items": [format!("]d201{product}21Q2")], "file": log })),
         json_request("/v1/packs/dispense-partly", "", json!([{ "code": format!("]d201{product}21Q2"), "amount": 3 }])),
         json_request("/v1/recalls", "", json!({ "measure": "recall", "product": product, "lot": "L2", "severity": 1 })),
     ]
@@ -116,6 +123,12 @@ fn member_requests(chain_id: &Digest) -> Vec<TestRequest> {
         ),
         at("/v1/members/{member}/keys", "/v1/members/1/keys", json!({ "change": "rotate" })),
         json_request("/v1/orders", "", json!({ "step": "order", "counterparty": 2, "document": { "packs": 500 } })),
+        json_request(
+            "/v1/purchase-orders",
+            "",
+            json!({ "number": "N1", "supplier": { "member": 2 }, "lines": [{ "product": GTIN, "quantity": 5 }] }),
+        ),
+        at("/v1/purchase-orders/{order}/cancel", "/v1/purchase-orders/N1/cancel", json!({})),
     ]
 }
 
@@ -172,11 +185,64 @@ async fn epcis_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     ]
 }
 
-/// Builds the requests for the member's wards and reorder levels.
+/// Builds the requests for the member's wards, reorder levels and stock without serials.
 fn inventory_requests() -> Vec<TestRequest> {
+    let lines = |quantity: u64| json!([{ "product": GTIN, "lot": "L1", "quantity": quantity }]);
     vec![
         json_request("/v1/wards", "", json!({ "name": "Ward 3" })),
         json_request("/v1/stock/levels", "", json!({ "product": GTIN, "level": 20 })),
+        json_request("/v1/stock/receive", "", json!({ "lines": lines(6) })),
+        json_request("/v1/stock/move", "", json!({ "lines": lines(3), "to": "Ward 3" })),
+        json_request("/v1/stock/write-off", "", json!({ "lines": lines(2), "reason": "Broken" })),
+        json_request("/v1/stock/return", "", json!({ "lines": lines(1) })),
+        json_request("/v1/stock/anchor", "", json!({})),
+    ]
+}
+
+/// Builds the requests that take an outside product from goods-in, through a stocktake, to its takeover.
+async fn outside_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
+    let product = gtin(710);
+    let code = |serial: &str| format!("]d201{product}17{}10O1\u{1d}21{serial}", calendar::expiry_yymmdd());
+    let line = |serial| json!({ "code": code(serial), "medicine": { "name_en": "Outside", "pack_size": "1" } });
+    let prepare = async |uri: &str, body: Value| {
+        let response = server.call("POST", uri, Some(token), &body.to_string()).await;
+        assert!(response.status.is_success(), "{uri} {}", response.text());
+        response.json()
+    };
+    prepare("/v1/goods-in", json!({ "lines": [line("O1"), line("O2"), line("O3")] })).await;
+    let wards = prepare("/v1/wards", json!({ "name": "Counted" })).await;
+    prepare(&format!("/v1/packs/ward-issue?site={}", wards["wards"][0]["site"]), json!([code("O1"), code("O2")])).await;
+    prepare("/v1/stocktakes", json!({})).await;
+    let stocktake = |route: &'static str, number: &str, body| TestRequest {
+        uri: route.replace("{number}", number),
+        ..json_request(route, "", body)
+    };
+    let details = json!({
+        "product": product, "name_zh": "", "name_en": "Outside", "holder": "Maker", "form": "", "strength": "", "pack_size": "",
+    });
+    let earlier = format!("{}-01-31", calendar::expiry_year() - 1);
+    vec![
+        json_request("/v1/goods-in", "", json!({ "lines": [line("O4")] })),
+        json_request("/v1/packs/return-outside", "", json!([code("O3")])),
+        stocktake("/v1/stocktakes/{number}/cancel", "1", json!({ "reason": "Wrong day" })),
+        json_request("/v1/stocktakes", "", json!({ "location": "Counted" })),
+        stocktake("/v1/stocktakes/{number}/count", "2", json!({ "scans": [code("O1")] })),
+        stocktake("/v1/stocktakes/{number}/approve", "2", json!({ "reason": "Yearly count" })),
+        stocktake("/v1/stocktakes/{number}/write-off", "2", json!({ "reason": "Not found" })),
+        json_request("/v1/medicines/take-over", "", details),
+        json_request("/v1/lots/correct", "", json!({ "product": product, "lot": "O1", "expiry": earlier })),
+    ]
+}
+
+/// Builds the requests that generate codes, and that import and remove a catalogue.
+fn code_requests() -> Vec<TestRequest> {
+    let list = format!("GTIN,Name\n{GTIN},Amoxicillin\n").into_bytes();
+    let import = json_request("/v1/catalogues", "?name=list", Value::Null);
+    vec![
+        json_request("/v1/serials", "", json!({ "product": GTIN, "lot": "L1", "count": 2 })),
+        json_request("/v1/ssccs", "", json!({ "company_prefix": "9504000", "count": 2 })),
+        TestRequest { body: list, media_type: "application/octet-stream", ..import },
+        json_request("/v1/catalogues/remove", "", json!({ "name": "list" })),
     ]
 }
 
@@ -204,6 +270,8 @@ async fn patient_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     let entered = server.call("POST", "/fhir/Patient", Some(token), &patient("Ada").to_string()).await;
     let location = entered.headers["location"].to_str().expect("a place").to_owned();
     let id = location.split('/').nth(3).expect("a name");
+    let twice = server.call("POST", "/fhir/Patient", Some(token), &patient("Ada").to_string()).await;
+    let duplicate = twice.headers["location"].to_str().expect("a place").split('/').nth(3).expect("an id");
     let mut changed = patient("Ada King");
     changed["id"] = id.into();
     let at = |row, uri: String, body: Value| TestRequest { uri, ..json_request(row, "", body) };
@@ -211,6 +279,8 @@ async fn patient_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
         at("/fhir/{kind}", "/fhir/Patient".into(), patient("Eve")),
         json_request("/fhir", "", transaction_bundle(&patient("Joan"))),
         at("/fhir/{kind}/{id}", format!("/fhir/Patient/{id}"), changed),
+        json_request("/fhir/Patient/$merge", "", merge_parameters(duplicate, id)),
+        at("/fhir/Patient/{id}/$unmerge", format!("/fhir/Patient/{duplicate}/$unmerge"), json!({})),
         at("/fhir/Patient/{id}/$erase", format!("/fhir/Patient/{id}/$erase"), json!({})),
         json_request("/fhir/$give-up-lost", "", json!({})),
     ]
@@ -227,6 +297,28 @@ async fn dispensing_requests(server: &TestNode, token: &str) -> Vec<TestRequest>
         json_request("/v1/dispensings", "", to_patient("S00016")),
         json_request("/v1/dispensings/undo", "", json!({ "code": scan("S00015"), "dispensing": earlier["id"] })),
     ]
+}
+
+/// Builds the requests that enter and lift recall notices, and one that repeats an open report of a suspect pack.
+async fn suspect_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
+    let notice = |lot| json!({ "product": GTIN, "lot": lot, "issuer": "Example Pharma" });
+    let entered = server.call("POST", "/v1/recalls/notices", Some(token), &notice("N1").to_string()).await.json();
+    let uri = format!("/v1/recalls/notices/{}/lift", entered["id"].as_str().expect("an id"));
+    let report = json!({ "code": scan("S00000") });
+    server.call("POST", "/v1/alerts", Some(token), &report.to_string()).await;
+    vec![
+        json_request("/v1/alerts", "", report),
+        json_request("/v1/recalls/notices", "", notice("N2")),
+        TestRequest { uri, ..json_request("/v1/recalls/notices/{id}/lift", "", json!({ "reason": "Wrong lot" })) },
+    ]
+}
+
+/// Files a report with a note, and builds the request that erases the note.
+async fn report_erasure(server: &TestNode) -> TestRequest {
+    let report = json!({ "code": scan("S00000"), "note": "The print is blurred" });
+    let receipt = server.call("POST", "/v1/reports", None, &report.to_string()).await.json();
+    let uri = format!("/v1/reports/{}", receipt["id"].as_str().expect("an id"));
+    TestRequest { route: "/v1/reports/{id}", uri, body: Vec::new(), media_type: "application/json" }
 }
 
 /// Builds a transaction bundle that creates one resource.
@@ -292,9 +384,13 @@ async fn every_change_that_is_sent_three_times_counts_once() {
     calls.extend(dispensing_requests(&server, &token).await);
     calls.extend(product_requests());
     calls.push(settle);
+    calls.extend(suspect_requests(&server, &token).await);
+    calls.push(report_erasure(&server).await);
     calls.push(signed);
     calls.extend(account_requests());
     calls.extend(inventory_requests());
+    calls.extend(outside_requests(&server, &token).await);
+    calls.extend(code_requests());
     calls.extend(epcis_requests(&server, &token).await);
     calls.extend(validator_requests(&server, &token).await);
     calls.extend(member_requests(&server.node.genesis().chain_id()));
@@ -319,8 +415,18 @@ async fn every_change_that_is_sent_three_times_counts_once() {
         wait_for_capture(&server, &first).await;
         let after = state(&server).await;
         let is_local = matches!(call.route, "/v1/alerts/{id}" | "/v1/validators" | "/v1/parameters")
-            || matches!(call.route, "/v1/wards" | "/v1/stock/levels")
+            || matches!(call.route, "/v1/wards" | "/v1/stock/levels" | "/v1/reports/{id}")
+            || matches!(
+                call.route,
+                "/v1/stock/receive" | "/v1/stock/move" | "/v1/stock/write-off" | "/v1/stock/return"
+            )
             || matches!(call.route, "/v1/accounts/{name}/unlink" | "/v1/api-keys/{name}/revoke")
+            || matches!(call.route, "/v1/alerts" | "/v1/recalls/notices" | "/v1/recalls/notices/{id}/lift")
+            || matches!(
+                call.route,
+                "/v1/stocktakes" | "/v1/stocktakes/{number}/count" | "/v1/stocktakes/{number}/cancel"
+            )
+            || matches!(call.route, "/v1/ssccs" | "/v1/catalogues" | "/v1/catalogues/remove")
             || call.route.starts_with("/epcis/queries");
         let is_secret = matches!(call.route, "/v1/accounts" | "/v1/accounts/{name}" | "/v1/api-keys");
         let events = u64::from(!is_local && !is_secret && !call.route.starts_with("/fhir"));
@@ -334,9 +440,12 @@ async fn every_change_that_is_sent_three_times_counts_once() {
         wait_for_capture(&server, &first).await;
         assert_eq!(state(&server).await, after, "{}", call.uri);
         assert_eq!(after.1, alerts, "{}: no alert", call.uri);
-        // Skip the lost-response check for alerts, imports and EPCIS, where the response can differ. For example, a
-        // repeated import reports its rows as already known.
-        if ["/v1/alerts/{id}", "/v1/import"].contains(&call.route) || call.route.starts_with("/epcis") {
+        // Skip the lost-response check for alerts, imports, counts and EPCIS, where the response can differ. For example, a
+        // repeated import reports its rows as already known. SSCCs and catalogues are not on the ledger.
+        if ["/v1/alerts/{id}", "/v1/import", "/v1/readings/import", "/v1/stocktakes/{number}/count"]
+            .contains(&call.route)
+            || ["/epcis", "/v1/ssccs", "/v1/catalogues"].iter().any(|start| call.route.starts_with(start))
+        {
             continue;
         }
         // Simulate a lost response, or a retry at another node of the same member. The node must find the earlier

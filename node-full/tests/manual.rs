@@ -21,7 +21,12 @@ const SKIPPED_PREFIXES: [&str; 3] = ["cargo ", "sudo ", "curl -s https://NODE"];
 
 /// Setup steps that the manual describes only in prose, as (command prefix, shell code). The shell code runs before the
 /// first command that starts with the prefix.
-const SETUP_STEPS: [(&str, &str); 19] = [
+const SETUP_STEPS: [(&str, &str); 21] = [
+    ("medproof --data D order create", "catch_up D B"),
+    (
+        "medproof --data C pack ship",
+        "for _ in {1..300}; do medproof --data C order show PO-1 &> said && break; sleep 0.2; done",
+    ),
     ("medproof --data C pack receive", "catch_up C B"),
     ("medproof --data D pack receive", "catch_up D C"),
     (

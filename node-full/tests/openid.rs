@@ -1,5 +1,5 @@
 //! Tests single sign-on against a mock OpenID provider that can return invalid responses.
-//! `tests/e2e/single_sign_on.test.js` uses a real provider.
+//! `tests/e2e/console/single_sign_on.test.js` uses a real provider.
 
 use crate::{
     accounts::post,

@@ -113,7 +113,7 @@ impl PharmacistClient {
         for batch in year.batches() {
             let packs: Vec<PackLabel> = batch.packs.iter().map(|pack| printed(batch, pack, &mut rng)).collect();
             let codes: Vec<String> = packs.iter().map(PackLabel::intact).collect();
-            let response = self.post("/v1/packs/verify?purpose=dispenser", &json!(codes)).await.json();
+            let response = self.post("/v1/packs/verify?purpose=dispenser&lookup=true", &json!(codes)).await.json();
             let verdicts = response["verdicts"].as_array().expect("verdicts").iter();
             let all = batch.packs.iter().zip(packs).zip(verdicts);
             for ((pack, printed), _) in all.filter(|(_, verdict)| verdict["overall"] == "ok").take(PACKS - good) {

@@ -66,6 +66,7 @@ fn every_public_type_has_its_name() {
     values::<leaf::PriorState>();
     values::<leaf::Product>();
     values::<leaf::PatientRecordLeaf>();
+    values::<leaf::RecordedProduct>();
     values::<leaf::RetiredPack>();
     values::<leaf::StorageLimits>();
     values::<leaf::LogisticUnitLeaf>();
@@ -154,6 +155,8 @@ fn parsers_and_stores_can_be_sent() {
     sendable::<log::InMemoryLog>();
     sendable::<plain::Client>();
     sendable::<plain::Inquiry>();
+    sendable::<plain::InquiryDetails>();
+    sendable::<plain::Attempt>();
     sendable::<scan::ScanNotation>();
     sendable::<scan::ElementIdentifier>();
     sendable::<scan::ParseMode>();

@@ -8,7 +8,8 @@ use medproof_core::{
     identity::{Lot, MemberId, PackId, Serial, Sscc},
     keys::KeyNumber,
     leaf::{
-        ChainParameters, Leaf, Pack, PackLocation, PatientRecordLeaf, ReplayWindow, TemperatureExposure, UnitLocation,
+        ChainParameters, Leaf, Pack, PackLocation, PatientRecordLeaf, RecordedProduct, ReplayWindow,
+        TemperatureExposure, UnitLocation,
     },
     state::Path,
     verdict::{Overall, Verdict},
@@ -37,11 +38,13 @@ fn verify_modified(scene: &ChainFixture, text: &str, queried: &[Path], change: i
 }
 
 /// Returns one leaf of each type, with its type number.
-fn samples(ledger: &Ledger) -> [(u8, Leaf); 16] {
+fn samples(ledger: &Ledger) -> [(u8, Leaf); 19] {
     let other = PackId { product: product_code(2), serial: Serial::new("S").expect("a serial") };
     let member = |path| medproof_core::leaf::Leaf::from_value(ledger.tree.get(&path).expect("present"));
     let paths = ledger.paths();
     let retired = ledger.tree.get(&paths.pack(&pack_id(1, "RETIRED"))).expect("present");
+    let recorded =
+        RecordedProduct { product: product(), is_taken_over: false, last_expiry: lot().expiry, restricted: Vec::new() };
     [
         (1, Leaf::Product(product())),
         (2, Leaf::ProductAlias(product_code(2))),
@@ -59,14 +62,17 @@ fn samples(ledger: &Ledger) -> [(u8, Leaf); 16] {
         (14, Leaf::Parameters(ChainParameters { heartbeat_ms: 1, undo_days: 1, trusting_period_ms: 1 })),
         (15, Leaf::Rules(1)),
         (16, Leaf::Counter(ReplayWindow { highest: 1, used: [0; 32] })),
+        (17, Leaf::RecordedProduct(recorded)),
+        (18, Leaf::RecordedLot(lot())),
+        (19, Leaf::LotMoved(false)),
     ]
 }
 
 /// Returns the leaf type numbers that are allowed at `path`, based on the family and kind bits in the path.
 fn allowed_leaf_types(path: &Path) -> &'static [u8] {
     match (path.as_bytes()[0] >> 4, path.as_bytes()[3] & 15) {
-        (0, 0) => &[1, 2],
-        (0, 1) => &[3],
+        (0, 0) => &[1, 2, 17],
+        (0, 1) => &[3, 18],
         (0, 2) => &[4, 5, 6],
         (1, 0) => &[7],
         (1, 1) => &[8],

@@ -219,7 +219,7 @@ fn a_leaf_of_an_unknown_version_or_type() {
     for shape in shapes::shapes() {
         let order = lookup_order(&scene, &shape.scan);
         for path in order.iter().filter(|path| scene.ledger.tree.get(path).is_some()) {
-            for (offset, number) in [(0, 1), (0, 255), (1, 0), (1, 17), (1, 255)] {
+            for (offset, number) in [(0, 1), (0, 255), (1, 0), (1, 100), (1, 255)] {
                 let scene = with_changes(&scene, |ledger| {
                     let mut value = ledger.tree.get(path).expect("present").to_vec();
                     value[offset] = number;

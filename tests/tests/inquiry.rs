@@ -2,7 +2,7 @@
 
 use medproof_core::{
     encoding::Message,
-    plain::{Client, Finding, Inquiry, Question, Reply},
+    plain::{Client, Finding, Inquiry, InquiryDetails, Question, Reply},
 };
 use medproof_tests::{
     liar::{AMBIGUOUS_SCANS, CACHED_PROOF_CASES, LyingNodeChains, NodeBehaviour, OUTCOMES, respond},
@@ -26,7 +26,15 @@ impl<'a> TestDevice<'a> {
         Self { world, client, sent: Vec::new() }
     }
 
-    fn ask(&mut self, mut inquiry: Inquiry, nodes: &[NodeBehaviour]) -> Finding {
+    fn ask(&mut self, inquiry: Inquiry, nodes: &[NodeBehaviour]) -> Finding {
+        self.run(inquiry, nodes).finding()
+    }
+
+    fn details(&mut self, inquiry: Inquiry, nodes: &[NodeBehaviour]) -> InquiryDetails {
+        self.run(inquiry, nodes).details()
+    }
+
+    fn run(&mut self, mut inquiry: Inquiry, nodes: &[NodeBehaviour]) -> Inquiry {
         let nodes: Vec<String> = nodes.iter().map(|node| format!("{HOST}/{}/", node.name())).collect();
         let mut questions = inquiry.begin(&mut self.client, &nodes, nodes.clone(), NOW_MS);
         while !questions.is_empty() {
@@ -34,7 +42,7 @@ impl<'a> TestDevice<'a> {
             self.sent.append(&mut questions);
             questions = inquiry.next(&mut self.client, replies, NOW_MS);
         }
-        inquiry.finding()
+        inquiry
     }
 
     /// Returns true if any request contained the text.
@@ -250,4 +258,96 @@ fn unreadable_scan_sends_no_request_and_stores_nothing() {
     for (purpose, lookup, code) in [("owner", "bucket", "policy.purpose"), ("holder", "all", "policy.lookup")] {
         assert_eq!(Inquiry::check("hello", purpose, lookup, None).map_err(|problem| problem.code).err(), Some(code));
     }
+}
+
+#[test]
+fn every_request_is_logged_with_its_outcome() {
+    let world = LyingNodeChains::new(NOW_MS);
+    let nodes = [NodeBehaviour::Error, NodeBehaviour::CutOff, NodeBehaviour::Tampered, NodeBehaviour::Honest];
+    let details = TestDevice::new(&world).details(check(&scan("recalled"), "holder", "exact", None), &nodes);
+    let (updates, proofs) = details.attempts.split_at(nodes.len());
+    assert!(updates.iter().all(|attempt| attempt.asked == "update"));
+    assert!(proofs.iter().all(|attempt| attempt.asked == "proof"));
+    let outcomes: Vec<&str> = proofs.iter().map(|attempt| attempt.outcome.as_str()).collect();
+    assert_eq!(outcomes, ["status 500", "cut off", "trust.state.root", "taken"]);
+}
+
+#[test]
+fn several_ambiguous_scans_are_settled_like_single_ones() {
+    let world = LyingNodeChains::new(NOW_MS);
+    let scans = AMBIGUOUS_SCANS.map(|case| case.scan.replace('#', &gtin(1)).replace('|', "\u{1d}"));
+    let inquiry = Inquiry::settle_many(&scans, "buyer").expect("a purpose");
+    let inquiry = TestDevice::new(&world).run(inquiry, &[NodeBehaviour::Tampered, NodeBehaviour::Honest]);
+    let (verdicts, readings) = (inquiry.finding().many.expect("a proof").verdicts, inquiry.details().readings);
+    for (index, case) in AMBIGUOUS_SCANS.iter().enumerate() {
+        let serial = readings[index].as_ref().and_then(|reading| reading.serial.as_deref());
+        assert_eq!((verdicts[index].overall, serial), (case.overall, case.serial), "{}", case.name);
+        let alone =
+            TestDevice::new(&world).details(check(&scans[index], "buyer", "exact", None), &[NodeBehaviour::Honest]);
+        assert_eq!(alone.choices.len(), if case.serial.is_some() { 0 } else { 2 }, "{}", case.name);
+    }
+}
+
+#[test]
+fn a_seller_is_proved_by_the_honest_node_in_any_order() {
+    let world = LyingNodeChains::new(NOW_MS);
+    let seller =
+        |domain: &str, nodes: &[NodeBehaviour]| TestDevice::new(&world).details(Inquiry::seller(domain), nodes).seller;
+    for liar in NodeBehaviour::ALL.into_iter().filter(|node| *node != NodeBehaviour::Fork) {
+        for nodes in [[liar, NodeBehaviour::Honest], [NodeBehaviour::Honest, liar]] {
+            assert!(seller("shop.example", &nodes).is_some_and(|seller| seller.proved), "{}", liar.name());
+            let closed = seller("closed.example", &nodes).and_then(|seller| seller.reason);
+            assert_eq!(closed, Some("seller.suspended"), "{}", liar.name());
+        }
+    }
+    let forked = seller("shop.example", &[NodeBehaviour::Fork, NodeBehaviour::Honest]);
+    assert_eq!(forked.map(|seller| (seller.trust, seller.proved)), Some(("fork", false)));
+    assert_eq!(seller("nobody.example", &[NodeBehaviour::Honest]), None);
+    let mut device = TestDevice::new(&world);
+    let malformed = device.details(Inquiry::seller("Shop.example"), &[NodeBehaviour::Honest]).seller;
+    assert_eq!((malformed.and_then(|seller| seller.reason), device.sent), (Some("seller.malformed-domain"), vec![]));
+}
+
+#[test]
+fn a_products_names_come_only_from_a_proof() {
+    let world = LyingNodeChains::new(NOW_MS);
+    let name = |nodes: &[NodeBehaviour]| {
+        let product = TestDevice::new(&world).details(Inquiry::product(&format!("]d201{}", gtin(1))), nodes).product;
+        product.map(|product| product.name_en)
+    };
+    assert_eq!(name(&[NodeBehaviour::WeakQuorum, NodeBehaviour::Garbage]), None);
+    assert_eq!(name(&[NodeBehaviour::WeakQuorum, NodeBehaviour::Honest]).as_deref(), Some("Amoxicillin"));
+}
+
+#[test]
+fn a_node_that_withholds_names_does_not_end_the_search() {
+    let world = LyingNodeChains::new(NOW_MS);
+    let (mut client, nodes) =
+        (TestDevice::new(&world).client, ["/honest/", "/nosy/"].map(|path| format!("{HOST}{path}")));
+    let mut inquiry = check(&scan("ok"), "holder", "bundle", None);
+    let mut questions = inquiry.begin(&mut client, &nodes, nodes.to_vec(), NOW_MS);
+    while !questions.is_empty() {
+        // The first node answers with a valid proof in place of the bundle.
+        questions
+            .iter_mut()
+            .for_each(|question| question.url = question.url.replace("honest/v1/bundles", "honest/v1/proofs"));
+        let replies = questions.iter().map(|question| reply(&world, question)).collect();
+        questions = inquiry.next(&mut client, replies, NOW_MS);
+    }
+    let found = inquiry.finding();
+    assert_eq!(found.node.as_ref(), nodes.last());
+    assert!(found.opened.is_some_and(|opened| opened.product.is_some()));
+}
+
+#[test]
+fn a_renewed_anchor_starts_at_the_newest_header_unless_there_is_a_fork() {
+    let world = LyingNodeChains::new(NOW_MS);
+    let mut device = TestDevice::new(&world);
+    assert_eq!(device.client.renewed_anchor(), Some(world.anchor.to_bytes()));
+    device.ask(check(&scan("ok"), "holder", "bucket", None), &[NodeBehaviour::Honest]);
+    let renewed = Client::new(&device.client.renewed_anchor().expect("no fork")).expect("an anchor");
+    assert!(renewed.height() > device.client.anchor().height);
+    assert_eq!((renewed.height(), renewed.anchor().name), (device.client.height(), device.client.anchor().name));
+    device.ask(check(&scan("ok"), "holder", "bucket", None), &[NodeBehaviour::Fork]);
+    assert_eq!(device.client.renewed_anchor(), None);
 }

@@ -23,7 +23,7 @@ const REASON_PREFIXES: [&str; 9] =
     ["trust.", "freshness.", "identifier.", "agreement.", "state.", "expiry.", "issuer.", "bundle.", "seller."];
 
 /// Prefixes of the node's error and message codes.
-const NODE_CODE_PREFIXES: [&str; 14] = [
+const NODE_CODE_PREFIXES: [&str; 15] = [
     "account.",
     "list.",
     "rules.",
@@ -38,6 +38,7 @@ const NODE_CODE_PREFIXES: [&str; 14] = [
     "cli.",
     "demo.",
     "record.",
+    "report.",
 ];
 /// Literals that look like node codes but are file names or a FHIR element.
 const NON_CODE_LITERALS: [&str; 3] = ["demo.json", "node.key", "request.url"];
@@ -144,6 +145,7 @@ const PLACEHOLDERS: &[(&str, &[&str])] = &[
     ("demo.", &["cause", "expected", "found", "name"]),
     ("event-kind.", &["day", "name"]),
     ("expiry.expired", &["expiry_ledger"]),
+    ("expiry.expired-on-pack", &["expiry_pack"]),
     ("freshness.", &["age"]),
     (
         "list.",
@@ -153,13 +155,19 @@ const PLACEHOLDERS: &[(&str, &[&str])] = &[
     ("node.quorum-lost", &["name"]),
     ("node.rules-newer", &["found", "known"]),
     ("node.server-late", &["name"]),
+    ("node.stock.shortfall", &["count"]),
     ("node.witness.", &["name"]),
     ("node.member.lane", &["found"]),
     ("node.", &["address", "cause", "field", "height", "member", "mode", "path"]),
     ("proof.", &["bits", "most"]),
     ("question.got-it-then", &["day"]),
     ("record.", &["column", "day", "line", "most", "name", "newest", "path", "patient"]),
+    ("report.", &["most", "name"]),
+    ("request.order.", &["number", "buyer", "member", "product", "ordered", "total"]),
+    ("request.stocktake-", &["number", "count"]),
+    ("request.scan-case", &["sscc"]),
     ("request.", &["cause", "most", "name"]),
+    ("request.stock-short", &["expected", "found", "lot"]),
     ("store.", &["cause", "fault", "found", "height", "index", "key", "known", "level", "name", "path"]),
     ("trust.before-anchor", &["expected", "found"]),
     ("trust.certificate.", &["expected", "found"]),
@@ -300,10 +308,9 @@ fn add_texts(folder: &Path, texts: &mut Vec<String>) {
 fn event_kinds() -> Vec<String> {
     let kinds = Path::new("../node-full/rules/src/kind.rs");
     let text = fs::read_to_string(kinds).unwrap();
-    let lines = text
-        .lines()
-        .map(str::trim)
-        .filter(|line| ["items(", "packs(", "plain(600,", "plain(702,"].iter().any(|start| line.starts_with(start)));
+    let lines = text.lines().map(str::trim).filter(|line| {
+        ["items(", "packs(", "plain(600,", "plain(602,", "plain(702,"].iter().any(|start| line.starts_with(start))
+    });
     let number = |line: &str| line.split(['(', ',']).nth(1).unwrap().to_owned();
     lines.map(number).chain(["other".to_owned()]).collect()
 }
@@ -424,7 +431,7 @@ fn bad_unknown_and_could_not_check_are_distinct() {
         let severity = english[&code].severity.as_str();
         let is_refusal = code.starts_with("trust.") && code != "trust.older-header";
         let allowed: &[&str] = match code.as_str() {
-            "identifier.unknown-product" => &["unknown"],
+            "identifier.unknown-product" | "identifier.not-recorded" => &["unknown"],
             // A code typed by hand may contain a typo, so it is inconclusive until the user checks the pack again.
             "identifier.typed" => &["cannot-tell"],
             _ if is_refusal || code.starts_with("identifier.scan.") => &["cannot-tell"],

@@ -1,41 +1,47 @@
-//! Functions that need no client. Requests and responses use the format of [`flat`].
+//! Functions that need no client.
 
-use alloc::vec::Vec;
-use medproof_core::plain::flat;
+use crate::convert::{JsResult, record, thrown};
+use medproof_core::{
+    keys::{PublicKey, Signature},
+    plain::{self, ScanInfo},
+};
+use tsify::Ts;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Parses the text of a scan.
+/// Parses the text of a scan. Repairs typical scanner damage, unless `strict`.
 #[wasm_bindgen(js_name = parseScan)]
-#[must_use]
-pub fn parse_scan(request: &[u8]) -> Vec<u8> {
-    flat::parse_scan(request)
+pub fn parse_scan(text: &str, strict: bool) -> JsResult<Ts<ScanInfo>> {
+    record(Ok(plain::parse_scan(text, strict)))
 }
 
 /// Returns the codes to request from a node, one for each possible interpretation of a scan.
 #[wasm_bindgen(js_name = scanCodes)]
-#[must_use]
-pub fn scan_codes(request: &[u8]) -> Vec<u8> {
-    flat::scan_codes(request)
+pub fn scan_codes(text: &str) -> Vec<String> {
+    plain::scan_codes(text)
 }
 
 /// Verifies fork evidence and returns the block height of the fork.
 #[wasm_bindgen(js_name = checkFork)]
-#[must_use]
-pub fn check_fork(request: &[u8]) -> Vec<u8> {
-    flat::check_fork(request)
+pub fn check_fork(fork: &[u8]) -> JsResult<u64> {
+    plain::check_fork(fork).map_err(thrown)
 }
 
 /// Decodes a message from QR code text or a URL fragment.
 #[wasm_bindgen(js_name = messageFromText)]
-#[must_use]
-pub fn message_from_text(request: &[u8]) -> Vec<u8> {
-    flat::message_from_text(request)
+pub fn message_from_text(text: &str) -> Option<Vec<u8>> {
+    plain::message_from_text(text)
 }
 
-/// Decodes a message and encodes it again.
-#[cfg(feature = "messages")]
+/// Decodes a message and encodes it again. This checks only that the bytes are well-formed.
 #[wasm_bindgen(js_name = readMessage)]
-#[must_use]
-pub fn read_message(request: &[u8]) -> Vec<u8> {
-    flat::read_message(request)
+pub fn read_message(kind: &str, message: &[u8]) -> JsResult<Vec<u8>> {
+    plain::read_message(kind, message).map_err(thrown)
+}
+
+/// Checks an Ed25519 signature by the strict rule that applies to certificates. The public test suites use this to test
+/// the shipped build.
+#[wasm_bindgen(js_name = verifySignature)]
+pub fn verify_signature(key: &[u8], message: &[u8], signature: &[u8]) -> bool {
+    let (Ok(key), Ok(signature)) = (key.try_into(), signature.try_into()) else { return false };
+    PublicKey(key).verify(message, &Signature(signature))
 }

@@ -6,7 +6,7 @@
 //! (nodes with PostgreSQL and object storage).
 
 use crate::stage::{StageOutcome, TestRun};
-use crate::{Result, all_passed, app, bindings, command, machine, npm, paths, setup, size, web};
+use crate::{Result, all_passed, app, bindings, command, machine, npm, paths, programs, setup, web};
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -37,10 +37,10 @@ fn programs() -> Result {
     machine::print();
     command::run(command::cargo().args(["bench", "--package", "medproof-tests"]))?;
     let fixture = fixture()?;
-    let wasm = size::build()?;
+    let package = npm::build()?;
     machine::print();
     let script = paths::node_tests().join("bench.mjs");
-    command::run(command::program("node").arg(script).arg(wasm).arg(fixture))?;
+    command::run(command::program("node").arg(script).arg(package).arg(fixture))?;
     web::sizes(&web::build()?)
 }
 
@@ -96,11 +96,9 @@ fn languages() -> Result {
     bindings::timing::compare(&fixture)
 }
 
-/// Generates the benchmark fixture: two packs of a large product, with seven signatures.
+/// Generates the benchmark fixture: two packs and a pallet of a large product, with seven signatures.
 fn fixture() -> Result<PathBuf> {
     let folder = paths::target().join("bench");
-    let mut fixture = command::cargo();
-    fixture.args(["run", "--release", "--package", "medproof-tests", "--bin", "bench_fixture", "--"]);
-    command::run(fixture.arg(&folder))?;
+    command::run(command::program(&programs::build("bench_fixture")?.display().to_string()).arg(&folder))?;
     Ok(folder.join("bench.json"))
 }

@@ -34,7 +34,6 @@ mod suites;
 mod table;
 mod tally;
 mod test;
-mod variants;
 mod vectors;
 mod web;
 mod witness;
@@ -85,9 +84,9 @@ const TASKS: &[TaskDefinition] = &[
     },
     TaskDefinition {
         name: "size",
-        arguments: "[--variants]",
-        about: "build the verifier for the web and print its size (or compare builds)",
-        run: size::task,
+        arguments: "",
+        about: "build the verifier for the web and print its size",
+        run: npm::size_task,
     },
     TaskDefinition {
         name: "npm",

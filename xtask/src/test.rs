@@ -5,7 +5,7 @@ use crate::setup::{self, Prerequisite};
 use crate::stage::{StageOutcome, TestRun, TestStage};
 use crate::{
     Result, advisories, all_passed, app, bench, bindings, clients, command, cover, faults, features, fuzz, install,
-    lint, miri, npm, paths, programs, reproduce, size, vectors, web, witness,
+    lint, miri, npm, paths, programs, reproduce, vectors, web, witness,
 };
 use std::{env, process::Command};
 
@@ -18,6 +18,7 @@ const QUICK_STAGES: &[TestStage] = &[
     TestStage::new("advisories", &[&setup::CARGO_DENY], advisories::stage),
     TestStage::new("node", &[&setup::NODE_PACKAGES], node),
     TestStage::new("vectors-python", &[&setup::PYTHON], vectors_python),
+    TestStage::new("released-verifier", &[&setup::PYTHON], released_verifier),
 ];
 
 /// The remaining stages, in order. To add a check, add an entry here.
@@ -27,11 +28,10 @@ const STAGES: &[TestStage] = &[
     TestStage::new("tests", &[&setup::SERVERS], tests),
     TestStage::new("vectors", &[], vectors::stage).with_prebuild(programs::build_all),
     TestStage::new("witness", &[], witness::stage).with_prebuild(witness::build),
-    TestStage::new("vectors-node", WASM, vectors_node).with_prebuild(|| size::build_with_messages().map(drop)),
     TestStage::new("bench-node", &[&setup::SERVERS], bench::node_stage)
         .with_prebuild(|| compile(bench::node_bench_command())),
     TestStage::new("npm-size", npm::NEEDS, npm::weight).with_prebuild(|| npm::build().map(drop)),
-    TestStage::new("npm", NPM, npm::stage).with_prebuild(|| npm::test::with_messages().map(drop)),
+    TestStage::new("npm", NPM, npm::stage),
     TestStage::new("consumers", npm::consumers::NEEDS, npm::consumers::stage).with_prebuild(|| web::build().map(drop)),
     TestStage::new("web", web::TEST_NEEDS, web::stage),
     TestStage::new("mobile-size", &[], bindings::weight).with_prebuild(|| bindings::library().map(drop)),
@@ -52,14 +52,13 @@ const STAGES: &[TestStage] = &[
         .with_prebuild(|| command::run(&mut no_std()?)),
 ];
 
-const WASM: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES];
-
 const NPM: &[&Prerequisite] = &[&setup::WASM_TARGET, &setup::NODE_PACKAGES, &setup::BROWSER];
 
 /// The slow stages, which `cargo xtask test --long` adds: longer versions of the regular stages, and benchmarks.
 const LONG_STAGES: &[TestStage] = &[
     TestStage::new("install", install::NEEDS, install::stage),
-    TestStage::new("wasm-pack", npm::wasm_pack::NEEDS, npm::wasm_pack::stage),
+    TestStage::new("wasm-pack", npm::WASM_PACK_NEEDS, npm::wasm_pack_stage),
+    TestStage::new("webkit", web::NEEDS, web::webkit_stage),
     TestStage::new("fuzz-long", &[&setup::NIGHTLY, &setup::CARGO_FUZZ], |_| passed(fuzz::task(&[]))),
     TestStage::new("faults", &[], |_| passed(faults::task(&[]))),
     TestStage::new("faults-network", &[], |_| passed(faults::task(&["network"]))),
@@ -196,14 +195,19 @@ fn node(run: &mut TestRun) -> Result<StageOutcome> {
     run.check(&mut node)
 }
 
-fn vectors_node(run: &mut TestRun) -> Result<StageOutcome> {
-    let script = paths::node_tests().join("verify.mjs");
-    run.check(command::program("node").arg(script).arg(paths::vectors()).arg(size::build_with_messages()?))
-}
-
 fn vectors_python(run: &mut TestRun) -> Result<StageOutcome> {
     let script = paths::root().join("tests/conformance/python/verify.py");
     run.check(setup::python()?.arg(script).arg(paths::vectors()))
+}
+
+/// Gives the vectors of recorded packs to the last released verifier that does not know them.
+fn released_verifier(run: &mut TestRun) -> Result<StageOutcome> {
+    const COMMIT: &str = "22be789";
+    if !command::succeeds(command::program("git").args(["cat-file", "-e", COMMIT])) {
+        return Ok(StageOutcome::Skipped(format!("commit {COMMIT} is not in this checkout's git history")));
+    }
+    let script = paths::root().join("tests/conformance/released_verifier.py");
+    run.check(setup::python()?.arg(script).arg(COMMIT))
 }
 
 #[cfg(test)]

@@ -46,7 +46,7 @@ fn build_into(site: &Path, package: &Path) -> Result {
         node
     };
     for project in [".", "src/saved"] {
-        command::run(node("typescript/bin/tsc").args(["-p", project]))?;
+        command::run(node("@typescript/native/bin/tsc").args(["-p", project]))?;
     }
     // Each build first empties its output directory. A build that writes to a parent directory must therefore run
     // before the builds that write to its subdirectories.
@@ -74,6 +74,14 @@ pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     run.check(&mut in_browser(&site)?)
 }
 
+/// Runs the patient tests in WebKit. Skips them if its driver is missing and cannot be installed.
+pub(crate) fn webkit_stage(run: &mut TestRun) -> Result<StageOutcome> {
+    if let Err(cause) = setup::provide(&[&setup::WEBKIT]) {
+        return Ok(StageOutcome::Skipped(format!("WebKit's driver is missing: {cause}")));
+    }
+    run.check(in_browser(&build()?)?.arg("webkit.long.js"))
+}
+
 /// Prints the download sizes of the patient page, the npm package and the widget, and checks their limits.
 pub(crate) fn sizes(site: &Path) -> Result {
     check_page_size(site)?;
@@ -87,7 +95,7 @@ pub(crate) fn bench() -> Result {
     // Run one benchmark at a time so that they do not disturb each other. Use full Chromium, as users do, rather than
     // the headless shell.
     runner.env("MEDPROOF_CHROMIUM", "/usr/bin/chromium");
-    let benches = ["speed.bench.js", "dispensing.bench.js", "lists.bench.js", "hospital_day.bench.js"];
+    let benches = ["speed.bench.js", "dispensing.bench.js", "lists.bench.js"];
     command::run(runner.arg("--test-concurrency=1").args(benches))
 }
 
@@ -142,8 +150,7 @@ fn check_page_size(site: &Path) -> Result {
 }
 
 /// Name prefixes of the files that do not count towards the page's size. These are the English texts (smaller than the
-/// Chinese ones) and the code that is loaded on demand for scanning, saved packs, checking several packs, pack history
-/// and recalls.
+/// Chinese ones), the verifier for older browsers, and the code that is loaded on demand.
 const LAZY_LOADED: &[&str] = &[
     "zxing_",
     "scan_worker",
@@ -153,9 +160,9 @@ const LAZY_LOADED: &[&str] = &[
     "watch-",
     "several-",
     "qr-",
+    "demo_start-",
     "history",
-    "medproof_wasm_full",
-    "full_verifier-",
+    "medproof_wasm_fallback",
     "flow-",
     "shared-",
     "en-",

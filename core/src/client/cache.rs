@@ -57,8 +57,8 @@ impl ProvedHeightCache {
 
     /// Records that `path` was seen at `height`. Evicts the oldest entry if a new one would exceed [`MAX_SEEN`].
     pub(super) fn remember(&mut self, path: &Path, height: Height) {
-        let newest = self.newest(path).map_or(height, |known| known.max(height));
         let position = self.0.iter().position(|(known, _)| known == path);
+        let newest = position.and_then(|index| self.0.get(index)).map_or(height, |(_, known)| height.max(*known));
         let oldest = (self.0.len() >= MAX_SEEN).then_some(0);
         if let Some(place) = position.or(oldest) {
             self.0.remove(place);

@@ -81,6 +81,14 @@ impl Client {
         &self.newest
     }
 
+    /// Returns an anchor at the newest trusted header, with the name, demo flag and trusting period of this client's
+    /// anchor. Returns `None` after a fork, or if that header names validators that the client does not know yet.
+    pub fn renewed_anchor(&self) -> Option<Anchor> {
+        let set = self.ranges.newest_set().filter(|_| self.forked_at.is_none())?.clone();
+        let old = &self.anchor;
+        Anchor::new(old.name(), old.is_demo(), self.newest.clone(), set, old.trusting_period_ms()).ok()
+    }
+
     /// Returns the height of the fork, if one was detected. The client keeps reporting the fork until it gets a new
     /// anchor.
     pub const fn forked_at(&self) -> Option<Height> {

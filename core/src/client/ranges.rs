@@ -84,6 +84,11 @@ impl ValidatorSetRanges {
         self.0.iter().any(|range| range.after.height == boundary.height && range.after != boundary)
     }
 
+    /// Returns the set that signs the next blocks.
+    pub(super) fn newest_set(&self) -> Option<&ValidatorSet> {
+        self.0.last().map(|range| &range.set)
+    }
+
     /// Returns true if `set_hash` is the hash of the newest set.
     pub(super) fn is_newest(&self, set_hash: &Digest) -> bool {
         self.0.last().is_some_and(|range| range.set.hash() == set_hash)

@@ -235,11 +235,14 @@ pub(super) struct LookupRecorder<'a> {
 }
 
 impl<'a> LookupRecorder<'a> {
+    /// The number of initial paths that are not recorded twice. It exceeds what one pack needs.
+    const SHARED_PATHS: usize = 16;
+
     pub(super) const fn new(state: &'a StateProof) -> Self {
         Self { state, requested: Vec::new() }
     }
 
-    /// Returns the requested paths, including duplicates.
+    /// Returns the requested paths, possibly with duplicates.
     pub(super) fn into_requested(self) -> Vec<Path> {
         self.requested
     }
@@ -247,7 +250,10 @@ impl<'a> LookupRecorder<'a> {
 
 impl<'a> LeafSource<'a> for LookupRecorder<'a> {
     fn find(&mut self, path: &Path) -> Result<Found<'a>, UncoveredPathError> {
-        self.requested.push(*path);
+        // The other packs of a pallet need the same product, lot and issuer as the first.
+        if !self.requested.iter().take(Self::SHARED_PATHS).any(|known| known == path) {
+            self.requested.push(*path);
+        }
         let mut state = self.state;
         state.find(path)
     }

@@ -12,6 +12,7 @@ mod item;
 mod member;
 pub mod path;
 mod record;
+mod recorded;
 mod state_code;
 mod unit;
 
@@ -23,6 +24,7 @@ pub(crate) use item::{get_limits, put_limits};
 pub use member::{Member, MemberKeyLeaf, MemberState};
 pub use path::{LeafFamily, LeafPathBuilder, LotRef};
 pub use record::PatientRecordLeaf;
+pub use recorded::RecordedProduct;
 pub use state_code::{State, StateCode};
 pub use unit::{
     ExcursionInterval, LogisticUnitLeaf, MAX_INTERVALS, MAX_UNIT_DEPTH, PackLocation, ParentUnitId,
@@ -39,8 +41,8 @@ use alloc::vec::Vec;
 /// The leaf version that this crate reads and writes.
 pub const LEAF_VERSION: u8 = 0;
 
-pub(crate) const PRODUCT: u8 = 1;
-pub(crate) const LOT: u8 = 3;
+const PRODUCT: u8 = 1;
+const LOT: u8 = 3;
 pub(crate) const UNIT_HEAD: u8 = 7;
 pub(crate) const UNIT: u8 = 8;
 pub(crate) const MEMBER: u8 = 10;
@@ -83,6 +85,12 @@ pub enum Leaf {
     Rules(u32),
     /// The event sequence numbers that one key has already used in one lane (an independent sequence).
     Counter(ReplayWindow),
+    /// A product that a hospital recorded, and that its manufacturer may have taken over since.
+    RecordedProduct(RecordedProduct),
+    /// A lot that its manufacturer did not release on the ledger. Its `issuer` is the member that recorded it.
+    RecordedLot(Lot),
+    /// Whether a pack of a lot has moved. Only the rules read it, to decide who may extend the expiry date.
+    LotMoved(bool),
 }
 
 /// An error in decoding a leaf.
@@ -126,7 +134,7 @@ impl Leaf {
         match self {
             Self::Product(product) => product.put(&mut out),
             Self::ProductAlias(target) => target.put(&mut out),
-            Self::Lot(lot) => lot.put(&mut out),
+            Self::Lot(lot) | Self::RecordedLot(lot) => lot.put(&mut out),
             Self::Pack(pack) => pack.put(&mut out),
             Self::PackAlias(target) => target.put(&mut out),
             Self::RetiredPack(pack) => pack.put(&mut out),
@@ -139,6 +147,8 @@ impl Leaf {
             Self::Validators(digest) => digest.put(&mut out),
             Self::Parameters(parameters) => parameters.put(&mut out),
             Self::Counter(counter) => counter.put(&mut out),
+            Self::RecordedProduct(product) => product.put(&mut out),
+            Self::LotMoved(has_moved) => out.push(u8::from(*has_moved)),
         }
         out
     }
@@ -161,6 +171,9 @@ impl Leaf {
             Self::Parameters(_) => 14,
             Self::Rules(_) => 15,
             Self::Counter(_) => 16,
+            Self::RecordedProduct(_) => 17,
+            Self::RecordedLot(_) => 18,
+            Self::LotMoved(_) => 19,
         }
     }
 
@@ -182,6 +195,9 @@ impl Leaf {
             14 => Self::Parameters(ChainParameters::read(reader)),
             15 => Self::Rules(reader.number(4) as u32),
             16 => Self::Counter(ReplayWindow::read(reader)),
+            17 => Self::RecordedProduct(RecordedProduct::read(reader)),
+            18 => Self::RecordedLot(Lot::read(reader)),
+            19 => Self::LotMoved(reader.bit()),
             _ => return None,
         })
     }
@@ -201,7 +217,7 @@ mod tests {
             assert_eq!(Leaf::from_value(&[version]), Err(LeafError::Newer));
             assert_eq!(Leaf::from_value(&[version, 15, 1]), Err(LeafError::Newer));
         }
-        for leaf_type in (0..=255).filter(|number| !(1..=16).contains(number)) {
+        for leaf_type in (0..=255).filter(|number| !(1..=19).contains(number)) {
             assert_eq!(Leaf::from_value(&[LEAF_VERSION, leaf_type, 1, 2, 3]), Err(LeafError::Newer));
         }
     }
@@ -226,6 +242,7 @@ mod tests {
             (Leaf::Validators(digest), 13),
             (Leaf::Rules(1), 15),
             (Leaf::Counter(counter), 16),
+            (Leaf::LotMoved(true), 19),
         ] {
             let value = leaf.to_value();
             assert_eq!(value.get(..2), Some(&[0, number][..]));

@@ -15,6 +15,7 @@
 //! | | 1 lot | product code | product code ‖ lot |
 //! | | 2 pack or its alias | product code | product code ‖ serial |
 //! | | 3 exposure of a pack | product code | product code ‖ serial |
+//! | | 4 moved flag of a lot | | the lot's path with this kind |
 //! | 1 units | 0 head | SSCC u64 | SSCC u64 |
 //! | | 1 generation | SSCC | SSCC ‖ generation u32 |
 //! | | 2 exposure | SSCC | SSCC ‖ generation u32 |
@@ -130,6 +131,13 @@ impl<'a> LeafPathBuilder<'a> {
     /// Returns the lot reference stored in a pack's leaf.
     pub fn lot_ref(&self, product: &ProductCode, lot: &Lot) -> LotRef {
         LotRef(*self.lot(product, lot).as_bytes().last_chunk().unwrap_or(&[0; 28]))
+    }
+
+    /// Returns the path of the flag that says whether a pack of the lot at `lot` has moved.
+    pub const fn lot_moved(lot: &Path) -> Path {
+        let mut path = *lot.as_bytes();
+        path[3] = path[3] & 0xf0 | 4;
+        Path::new(path)
     }
 
     /// Returns the path of a pack or pack alias.

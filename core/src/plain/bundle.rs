@@ -6,10 +6,13 @@ use alloc::{string::String, vec::Vec};
 
 #[cfg(feature = "serde")]
 use serde::Serialize;
+#[cfg(feature = "typescript")]
+use tsify::Tsify;
 
 /// The result of [`Client::verify_bundle`]: a verdict and the parts of the bundle that passed verification.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Opened {
     /// The verdict, based on the proof alone.
@@ -28,6 +31,7 @@ pub struct Opened {
 /// A product's names, marketing details and storage limits.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct ProductInfo {
     /// Generic name in Chinese.
@@ -57,6 +61,7 @@ pub struct ProductInfo {
 /// A member's names, GLN and web domains.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct MemberInfo {
     /// Name in Chinese.
@@ -73,6 +78,7 @@ pub struct MemberInfo {
 /// signed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Happening {
     /// The event kind, as in `docs/events.md`. Clients display an unknown kind as "other".

@@ -1,5 +1,4 @@
-//! The plain-data API as flat bytes, for bindings that can only pass bytes. It omits seller checks and disclosed
-//! patient records, because the size-constrained verifiers do not use them.
+//! The plain-data API as flat bytes. No binding uses it, and it gets no new functions. It stays because it was released.
 //!
 //! ```text
 //! request = fields

@@ -8,20 +8,27 @@
 //!
 //! The caller supplies the time and the order in which nodes are tried. This module uses no clock or randomness.
 
+mod details;
 mod judge;
 mod question;
 mod scan_lookup;
 mod subject;
 
+pub use details::{Attempt, InquiryDetails};
 pub use question::Question;
 
 use super::{Client, Many, Opened, Problem, Reading, Recalled, Verdict};
 use alloc::{format, string::String, vec, vec::Vec};
 use core::mem;
-use judge::{ResponseEvaluation, ResponseQuality};
+use judge::{Findings, Rank, ResponseEvaluation, ResponseQuality};
 use question::NodeQuery;
 use scan_lookup::ScanLookup;
 use subject::InquiryTarget;
+
+#[cfg(feature = "serde")]
+use serde::Serialize;
+#[cfg(feature = "typescript")]
+use tsify::Tsify;
 
 /// The outcome of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,6 +57,8 @@ pub enum Reply {
 
 /// A request to a node that failed or produced no usable result.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Fault {
     /// The node's base URL, exactly as the caller supplied it.
@@ -60,6 +69,8 @@ pub struct Fault {
 
 /// The result of an inquiry. If `verdict`, `many` and `recalled` are all `None`, no node proved anything.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Finding {
     /// The verdict for a single scan.
@@ -77,9 +88,12 @@ pub struct Finding {
     /// The node that supplied the proof, or `None` if the result is based on a stored proof or on the scan alone.
     pub node: Option<String>,
     /// The proof behind the result, either from a node or stored earlier.
+    #[cfg_attr(feature = "serde", serde(serialize_with = "serialize_bytes"))]
+    #[cfg_attr(feature = "typescript", tsify(type = "Uint8Array | null"))]
     pub proof: Option<Vec<u8>>,
     /// The type of request that was sent to nodes (`bucket`, `exact` or `bundle`), or `carried` if a stored proof was
     /// used.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""bucket" | "exact" | "bundle" | "carried" | null"#))]
     pub lookup: Option<&'static str>,
     /// Whether a node proved that the log is append-only.
     pub history_shown: bool,
@@ -96,11 +110,12 @@ pub struct Inquiry {
     /// The outstanding requests and their nodes.
     pending: Vec<(String, NodeQuery)>,
     /// The best result so far. Later failures from any node do not replace it.
-    best: Option<(ResponseQuality, Finding)>,
+    best: Option<(Rank, Findings)>,
     /// Whether the pack was revealed to any node, even if the best result came from a bucket.
     is_pack_revealed: bool,
     history_shown: bool,
     failures: Vec<Fault>,
+    attempts: Vec<Attempt>,
 }
 
 impl Inquiry {
@@ -126,6 +141,22 @@ impl Inquiry {
         Ok(Self::new(InquiryTarget::scans(scans, purpose)?))
     }
 
+    /// Creates an inquiry like [`Self::check_many`] that also lets the ledger choose between the interpretations of
+    /// each scan. A typed code takes up to four of the 10,000 codes that one proof can cover.
+    pub fn settle_many(scans: &[String], purpose: &str) -> Result<Self, Problem> {
+        Ok(Self::new(InquiryTarget::ambiguous_scans(scans, purpose)?))
+    }
+
+    /// Creates an inquiry for a product's names. `code` names the product alone, so that no pack is revealed to nodes.
+    pub fn product(code: &str) -> Self {
+        Self::new(InquiryTarget::Product { code: code.into() })
+    }
+
+    /// Creates an inquiry for the seller at `domain`, a lowercase host name. A malformed domain is not sent to nodes.
+    pub fn seller(domain: &str) -> Self {
+        Self::new(InquiryTarget::Seller { domain: domain.into() })
+    }
+
     /// Creates an inquiry that looks up a lot's recall. If `lot` is `None`, it looks up a recall of the whole product.
     /// No pack is revealed to nodes.
     ///
@@ -143,6 +174,7 @@ impl Inquiry {
             is_pack_revealed: false,
             history_shown: false,
             failures: Vec::new(),
+            attempts: Vec::new(),
         }
     }
 
@@ -180,10 +212,16 @@ impl Inquiry {
 
     /// Returns the result. Call this once no requests are left.
     pub fn finding(&self) -> Finding {
-        let best = self.best.as_ref().map(|(_, best)| best.clone()).unwrap_or_default();
+        let best = self.best.as_ref().map(|(_, best)| best.finding.clone()).unwrap_or_default();
         let is_exact = self.is_pack_revealed && best.node.is_some();
         let lookup = if is_exact { Some("exact") } else { best.lookup };
         Finding { lookup, history_shown: self.history_shown, faults: self.failures.clone(), ..best }
+    }
+
+    /// Returns the parts of the result that [`Finding`] has no fields for. Call this once no requests are left.
+    pub fn details(&self) -> InquiryDetails {
+        let best = self.best.as_ref().map(|(_, best)| best.details.clone()).unwrap_or_default();
+        InquiryDetails { attempts: self.attempts.clone(), ..best }
     }
 
     /// Issues the given queries. If there are none, moves on to the next node and issues its first query.
@@ -193,12 +231,12 @@ impl Inquiry {
         mut queries: Vec<(String, NodeQuery)>,
         now_ms: u64,
     ) -> Vec<Question> {
-        while queries.is_empty() && client.0.forked_at().is_none() && !self.has_reached(ResponseQuality::Newest) {
+        while queries.is_empty() && client.0.forked_at().is_none() && !self.has_final_result() {
             let Some(node) = self.order.next() else { break };
             queries.extend(self.target.first_query(client).map(|query| (node, query)));
         }
         if queries.is_empty() && self.best.is_none() {
-            self.best = Some((ResponseQuality::Refused, self.target.without_nodes(client, now_ms)));
+            self.best = Some((Rank::of(ResponseQuality::Refused), self.target.without_nodes(client, now_ms)));
         }
         self.is_pack_revealed |= queries.iter().any(|(_, query)| query.reveals_pack());
         self.pending = queries;
@@ -220,12 +258,14 @@ impl Inquiry {
                 let code = code.filter(|code| is_code(code));
                 let longer = query.with_longer_prefix(code.as_deref(), bits);
                 if longer.is_none() {
+                    self.record_attempt(node, query, format!("status {status}"));
                     self.record_failure(node, code.unwrap_or_else(|| format!("network: status {status}")));
                 }
                 longer.or_else(|| self.target.scan()?.fallback_query(query))
             }
             Reply::Broken { cause } => {
                 self.record_failure(node, format!("network: {cause}"));
+                self.record_attempt(node, query, cause);
                 None
             }
         }
@@ -243,7 +283,8 @@ impl Inquiry {
             NodeQuery::Update => self.advance(client, node, &response, now_ms),
             NodeQuery::Names { code } => {
                 let opened = self.target.scan().and_then(|scan| scan.open(client, code, &response, now_ms));
-                self.best.iter_mut().for_each(|(_, best)| best.opened.clone_from(&opened));
+                self.record_attempt(node, query, Attempt::TAKEN.into());
+                self.best.iter_mut().for_each(|(_, best)| best.finding.opened.clone_from(&opened));
             }
             _ => return self.update_best(client, node, query, response, now_ms),
         }
@@ -251,7 +292,10 @@ impl Inquiry {
     }
 
     fn advance(&mut self, client: &mut Client, node: &str, update: &[u8], now_ms: u64) {
-        match client.advance(update, now_ms) {
+        let advanced = client.advance(update, now_ms);
+        let outcome = advanced.as_ref().map_or_else(|problem| problem.code, |_| Attempt::TAKEN);
+        self.record_attempt(node, &NodeQuery::Update, outcome.into());
+        match advanced {
             Ok(advanced) => self.history_shown |= advanced.history_shown,
             Err(problem) => self.record_failure(node, problem.code.into()),
         }
@@ -266,27 +310,33 @@ impl Inquiry {
         response: Vec<u8>,
         now_ms: u64,
     ) -> Option<NodeQuery> {
-        let ResponseEvaluation { rank, finding, retry_reason: doubt } =
+        let ResponseEvaluation { rank, findings, problem, retry_reason } =
             self.target.judge(client, query, &response, now_ms);
-        if let Some(doubt) = doubt {
-            self.record_failure(node, doubt.into());
+        self.record_attempt(node, query, problem.unwrap_or(Attempt::TAKEN).into());
+        if let Some(reason) = retry_reason {
+            self.record_failure(node, reason.into());
         }
-        let is_signed = finding.is_some() && rank > ResponseQuality::Refused;
-        let finding = finding.filter(|_| !self.has_reached(rank));
-        let follow_up = self.target.scan().and_then(|scan| match &finding {
+        let is_signed = findings.is_some() && rank.quality > ResponseQuality::Refused;
+        let better = findings.filter(|_| self.best.as_ref().is_none_or(|(best, _)| rank > *best));
+        let follow_up = self.target.scan().and_then(|scan| match &better {
             _ if !is_signed => scan.fallback_query(query),
-            Some(finding) => scan.names_query(query, finding),
+            Some(better) => scan.names_query(query, &better.finding),
             None => None,
         });
-        if let Some(finding) = finding {
-            self.best = Some((rank, Finding { node: Some(node.into()), proof: Some(response), ..finding }));
+        if let Some(mut better) = better {
+            (better.finding.node, better.finding.proof) = (Some(node.into()), Some(response));
+            self.best = Some((rank, better));
         }
         follow_up
     }
 
-    /// Returns true if the best result so far has at least this rank.
-    fn has_reached(&self, rank: ResponseQuality) -> bool {
-        self.best.as_ref().is_some_and(|(best, _)| *best >= rank)
+    /// Returns true if no other node can improve on the best result so far.
+    fn has_final_result(&self) -> bool {
+        self.best.as_ref().is_some_and(|(best, _)| best.is_final())
+    }
+
+    fn record_attempt(&mut self, node: &str, query: &NodeQuery, outcome: String) {
+        self.attempts.push(Attempt { node: node.into(), asked: query.name(), outcome });
     }
 
     fn record_failure(&mut self, node: &str, reason: String) {
@@ -299,4 +349,13 @@ impl Inquiry {
 fn is_code(text: &str) -> bool {
     let is_known = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b".-".contains(&byte);
     (1..=100).contains(&text.len()) && text.bytes().all(is_known)
+}
+
+/// Serializes bytes as a byte string. By default, serde writes a list of numbers.
+#[cfg(feature = "serde")]
+fn serialize_bytes<S: serde::Serializer>(bytes: &Option<Vec<u8>>, serializer: S) -> Result<S::Ok, S::Error> {
+    match bytes {
+        Some(bytes) => serializer.serialize_bytes(bytes),
+        None => serializer.serialize_none(),
+    }
 }

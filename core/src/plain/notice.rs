@@ -11,10 +11,13 @@ use alloc::vec::Vec;
 
 #[cfg(feature = "serde")]
 use serde::Serialize;
+#[cfg(feature = "typescript")]
+use tsify::Tsify;
 
 /// A recall or withdrawal that is in force.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Recalled {
     /// The numeric code of the event kind, as listed in `docs/events.md`.

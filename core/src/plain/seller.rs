@@ -6,10 +6,13 @@ use alloc::vec::Vec;
 
 #[cfg(feature = "serde")]
 use serde::Serialize;
+#[cfg(feature = "typescript")]
+use tsify::Tsify;
 
 /// The result of checking that the seller at a domain is a member that may dispense to patients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Seller {
     /// Whether the seller was verified. False does not mean that the shop is illegitimate.
@@ -17,10 +20,12 @@ pub struct Seller {
     /// The stable reason code, if verification failed.
     pub reason: Option<&'static str>,
     /// The trust status of the member's leaf.
+    #[cfg_attr(feature = "typescript", tsify(type = r#"Axes["trust"]"#))]
     pub trust: &'static str,
     /// The check that failed, if the proof is invalid or could not be verified.
     pub problem: Option<Problem>,
     /// The freshness of the proof: `fresh`, `carried` (a stored proof), `stale` or `future`.
+    #[cfg_attr(feature = "typescript", tsify(type = r#"Axes["freshness"]"#))]
     pub freshness: Option<&'static str>,
     /// Age of the proof's header in ms. If `freshness` is `future`, this is how far the header is ahead of the clock.
     pub age_ms: Option<u64>,
@@ -31,6 +36,7 @@ pub struct Seller {
     /// The ID of the member in the proof, if it has a leaf.
     pub member: Option<u32>,
     /// The member's status: `admitted`, `suspended` or `excluded`.
+    #[cfg_attr(feature = "typescript", tsify(type = r#""admitted" | "suspended" | "excluded" | null"#))]
     pub state: Option<&'static str>,
     /// The numeric codes of the member's roles, in ascending order.
     pub roles: Vec<u16>,

@@ -6,10 +6,13 @@ use alloc::{string::String, vec::Vec};
 
 #[cfg(feature = "serde")]
 use serde::Serialize;
+#[cfg(feature = "typescript")]
+use tsify::Tsify;
 
 /// The verdict for a possibly ambiguous scan, and the interpretation that it is based on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Settled {
     /// The verdict for the chosen interpretation.
@@ -24,6 +27,7 @@ pub struct Settled {
 /// The result of [`Client::settle_many`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct ManySettled {
     /// One result per scan, in input order.

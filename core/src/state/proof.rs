@@ -76,11 +76,14 @@ impl StateProof {
     /// # Precondition
     /// The result is valid only for the tree whose root is [`root`](Self::root).
     pub fn lookup(&self, path: &Path) -> PathLookupResult<'_> {
-        let found = self.leaves.binary_search_by(|at| self.leaf_at(*at).0.cmp(path));
-        let leaf = found.ok().and_then(|index| self.leaves.get(index)).map(|at| self.leaf_at(*at));
-        match (leaf, self.covering(path)) {
-            (Some((_, value)), _) => PathLookupResult::Present(value),
-            (None, Some((_, end))) if !end.names(path) => PathLookupResult::Absent,
+        // An encoded leaf starts with its path, so the search can compare it in place.
+        let found =
+            self.leaves.binary_search_by(|at| self.from(*at as usize).first_chunk().cmp(&Some(path.as_bytes())));
+        if let Some(at) = found.ok().and_then(|index| self.leaves.get(index)) {
+            return PathLookupResult::Present(self.leaf_at(*at).1);
+        }
+        match self.covering(path) {
+            Some((_, end)) if !end.names(path) => PathLookupResult::Absent,
             _ => PathLookupResult::Missing,
         }
     }

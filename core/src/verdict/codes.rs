@@ -27,6 +27,8 @@ pub const ABSENT_LOT: &str = "identifier.absent-lot";
 pub const ABSENT_UNIT: &str = "identifier.absent-unit";
 /// The product is not in this registry.
 pub const UNKNOWN_PRODUCT: &str = "identifier.unknown-product";
+/// No hospital has recorded this serial or lot of a product whose manufacturer did not register its packs.
+pub const NOT_RECORDED: &str = "identifier.not-recorded";
 /// The scan identifies only a lot.
 pub const LOT_ONLY: &str = "identifier.lot-only";
 /// The scan identifies only a product.
@@ -60,10 +62,14 @@ pub const DISSOLVED_UNIT: &str = "state.dissolved-unit";
 pub const EXCURSION: &str = "state.excursion";
 /// The lot has expired.
 pub const EXPIRED: &str = "expiry.expired";
+/// The ledger has no lot for the scan, and the expiry date printed on the pack has passed.
+pub const EXPIRED_ON_PACK: &str = "expiry.expired-on-pack";
 /// The issuer's key was compromised before release or registration.
 pub const KEY_COMPROMISED: &str = "issuer.key-compromised";
 /// The issuer is suspended or excluded now.
 pub const ISSUER_NOT_ADMITTED: &str = "issuer.not-admitted";
+/// A hospital recorded the item, not its manufacturer.
+pub const RECORDED: &str = "issuer.recorded-by-hospital";
 
 /// Returns the reason code for an item in `state`, or `None` if the state is active. `level` says whether the item is a
 /// pack, unit, lot or product.

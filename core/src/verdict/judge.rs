@@ -7,12 +7,15 @@
 //!    So is a unit scan, except for a receiver, because its contents were not checked.
 //! 5. `do-not-use` if lot or expiry mismatch, the codes identify different packs or products, the lot has
 //!    expired, the pack is retired, or the issuer's key was compromised before release or registration.
-//! 6. `ok` and `warn` become `cannot-tell` if the proof is not current or a leaf needs a newer client.
+//!    Without a lot on the ledger, the expiry date printed on the pack counts, even for an unknown product.
+//! 6. An item that a hospital recorded is at best `warn` for a buyer. A serial or lot that nobody recorded is
+//!    `unknown` instead of the `do-not-use` of rule 3, unless another rule rejects it.
+//! 7. `ok` and `warn` become `cannot-tell` if the proof is not current or a leaf needs a newer client.
 
 use super::{
     BlockHeightAndTime, ExpiryStatus, Freshness, IdentifierStatus, IssuerDetails, ItemLevel, KeyState, MatchOutcome,
     Overall, PackDetails, Policy, PrintedDataComparison, ProofOrigin, Purpose, StatesByLevel, TrustStatus, Verdict,
-    codes, table,
+    codes, recorded, table,
 };
 use crate::{
     facts::{LedgerDataForScan, LotIssuer, PackLeaf},
@@ -73,7 +76,8 @@ pub(crate) fn judge(
     let freshness = freshness(checked, now, policy);
     let identifier = identifier(&reading.target, facts);
     let agreement = agreement(reading, facts);
-    let levels = levels(facts);
+    let levels = levels(reading, facts);
+    let is_unrecorded = recorded::is_unrecorded(identifier, reading, facts, checked.newest.max(now));
     let states = states(&levels);
     let expiry = expiry(facts, checked.newest.max(now));
     let issuer = facts.issuers.first().map(|_| issuer(facts, checked.as_of.time));
@@ -83,15 +87,25 @@ pub(crate) fn judge(
     judged.add_reason_if(is_newer, codes::NEWER_LEAF);
     judged.add_reason_if(checked.is_older, codes::OLDER_HEADER);
     judged.freshness(&freshness, checked.is_superseded);
-    judged.identifier(identifier, policy.purpose);
+    if is_unrecorded {
+        judged.warn(codes::NOT_RECORDED);
+    } else {
+        judged.identifier(identifier, policy.purpose);
+    }
     judged.agreement(agreement, reading, facts);
-    let is_complete_pack = !is_newer && matches!(identifier, IdentifierStatus::Registered(ItemLevel::Pack));
+    let is_complete_pack = !is_newer && !is_unrecorded && identifier == IdentifierStatus::Registered(ItemLevel::Pack);
     judged.states(&levels, facts, policy, is_complete_pack);
     judged.reject_if(expiry.is_some_and(|expiry| expiry.is_expired), codes::EXPIRED);
+    judged.printed_expiry(reading, facts, checked.newest.max(now));
     if let Some(issuer) = issuer {
         judged.reject_if(issuer.key_then == KeyState::Compromised, codes::KEY_COMPROMISED);
         let is_barred = issuer.member_now.is_some_and(|state| state != MemberState::Admitted);
         judged.add_reason_if(is_barred, codes::ISSUER_NOT_ADMITTED);
+    }
+    if is_unrecorded && judged.overall == Overall::Warn {
+        judged.overall = Overall::Unknown;
+    } else if recorded::is_recorded(identifier, facts) {
+        judged.recorded(policy.purpose);
     }
     let mut overall = table::aged(judged.overall, &freshness);
     if is_newer && overall != Overall::DoNotUse {
@@ -140,6 +154,12 @@ impl VerdictBuilder {
         }
     }
 
+    /// Notes that a hospital recorded the item. That is enough for its staff and patients, but a buyer deals with a
+    /// seller whom the record does not cover.
+    fn recorded(&mut self, purpose: Purpose) {
+        if purpose == Purpose::Buyer { self.warn(codes::RECORDED) } else { self.reasons.push(codes::RECORDED) }
+    }
+
     fn freshness(&mut self, freshness: &Freshness, is_superseded: bool) {
         match freshness {
             Freshness::Fresh { .. } => {}
@@ -183,6 +203,15 @@ impl VerdictBuilder {
             && packs.first().is_some_and(|pack| facts.absent.contains(&pack.product))
         {
             self.warn(codes::MAIN_CODE_UNKNOWN);
+        }
+    }
+
+    /// Rejects a pack whose printed expiry date has passed, if the ledger has no date for it. This overrides `unknown`:
+    /// an expired medicine must not be used, whether it is registered or not.
+    fn printed_expiry(&mut self, reading: &ScanInterpretation, facts: &LedgerDataForScan, now: UnixMillis) {
+        if facts.lots.is_empty() && reading.expiry.is_some_and(|day| now.0 >= day.end_ms()) {
+            self.reasons.push(codes::EXPIRED_ON_PACK);
+            self.overall = Overall::DoNotUse;
         }
     }
 
@@ -292,10 +321,11 @@ fn agreement(reading: &ScanInterpretation, facts: &LedgerDataForScan) -> Printed
     }
 }
 
-fn levels(facts: &LedgerDataForScan) -> LevelStates {
+fn levels(reading: &ScanInterpretation, facts: &LedgerDataForScan) -> LevelStates {
     let [mut pack, mut unit, mut lot, mut product] = [WorstState::default(); 4];
     for fact in &facts.packs {
         match &fact.leaf {
+            PackLeaf::Live(leaf) if recorded::is_cancelled(leaf, facts) => {}
             PackLeaf::Live(leaf) => pack.note(leaf.state),
             PackLeaf::Retired(leaf) => pack.note(leaf.state),
             PackLeaf::Unread => {}
@@ -303,6 +333,7 @@ fn levels(facts: &LedgerDataForScan) -> LevelStates {
     }
     facts.units.iter().for_each(|(_, leaf)| unit.note(leaf.state));
     facts.lots.iter().for_each(|leaf| lot.note(leaf.state));
+    recorded::listed_state(reading, facts).into_iter().for_each(|state| lot.note(state));
     facts.products.iter().for_each(|(_, leaf)| product.note(leaf.state));
     [(ItemLevel::Pack, pack), (ItemLevel::Unit, unit), (ItemLevel::Lot, lot), (ItemLevel::Product, product)]
 }

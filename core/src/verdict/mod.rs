@@ -8,6 +8,7 @@ mod axes;
 pub mod codes;
 mod judge;
 mod policy;
+mod recorded;
 mod settle;
 pub mod table;
 

@@ -51,8 +51,12 @@ pub fn settle(readings: &[ScanInterpretation], verdicts: &[Verdict]) -> Resolved
 }
 
 /// If a typed code is not registered, changes `do-not-use` to `cannot-tell` and asks the user to check for typos.
+/// An unknown product or unrecorded serial stays as it is: a typo in its serial does not make it `do-not-use`.
 pub(crate) fn flag_possible_typo(reading: &ScanInterpretation, mut verdict: Verdict) -> Verdict {
-    if verdict.overall == Overall::DoNotUse && reading.is_typed() && !is_registered(&verdict) {
+    let is_unlisted =
+        verdict.identifier == IdentifierStatus::UnknownProduct || verdict.reasons.contains(&codes::NOT_RECORDED);
+    let is_absent = !is_registered(&verdict) && !is_unlisted;
+    if verdict.overall == Overall::DoNotUse && reading.is_typed() && is_absent {
         verdict.overall = Overall::CannotTell;
         verdict.reasons = Vec::from([codes::TYPED]);
     }

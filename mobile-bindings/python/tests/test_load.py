@@ -73,6 +73,7 @@ class Malformed(unittest.TestCase):
             ("anchor", client.anchor),
             ("height", client.height),
             ("history_size", client.history_size),
+            ("renewed_anchor", client.renewed_anchor),
             ("fork", client.fork),
             ("bucket_prefix", lambda: client.bucket_prefix(text, now % 256)),
             ("bucket_prefix", lambda: client.bucket_prefix(scan, now % 256)),

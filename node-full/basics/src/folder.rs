@@ -82,6 +82,16 @@ impl DataFolder {
         self.0.join("run.json")
     }
 
+    /// Returns the path of the file with the first-run set-up link.
+    pub fn setup_link(&self) -> PathBuf {
+        self.path().join("setup-link.txt")
+    }
+
+    /// Returns the folder with every version of the widget that the node has served.
+    pub fn widgets(&self) -> PathBuf {
+        self.path().join("widgets")
+    }
+
     /// Creates the folder and its subfolders, accessible only to their owner.
     pub fn create(&self) -> Result {
         for folder in [self.0.clone(), self.keys(), self.signing()] {

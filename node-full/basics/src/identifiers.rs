@@ -3,6 +3,7 @@
 use medproof_core::{
     identity::{ProductCode, ProductCodeScheme},
     leaf::{State, StateCode},
+    scan::{ParseMode, Scan, ScanTarget, parse},
 };
 
 /// Parses a GTIN of 12 to 14 digits, or `scheme:code`.
@@ -11,6 +12,31 @@ pub fn parse_product(text: &str) -> Option<ProductCode> {
     match parse_scheme(scheme)? {
         ProductCodeScheme::Gtin => ProductCode::from_gtin14(&pad_gtin(code)).ok(),
         scheme => ProductCode::new(scheme, code).ok(),
+    }
+}
+
+/// Like [`parse_product`], but also accepts a Chinese trace code, and its first seven digits without a scheme.
+pub fn parse_typed_product(text: &str) -> Option<ProductCode> {
+    let is_trace_code = || match parse(text, ParseMode::Tolerant) {
+        Scan::Read(reading) => products_of(reading.target).iter().any(|code| code.scheme() == ProductCodeScheme::China),
+        _ => false,
+    };
+    let is_chinese = text.bytes().all(|byte| byte.is_ascii_digit())
+        && ((text.len() == 7 && text.starts_with('8')) || (text.len() == 20 && is_trace_code()));
+    if is_chinese { ProductCode::new(ProductCodeScheme::China, text.get(..7)?).ok() } else { parse_product(text) }
+}
+
+/// Returns the codes of the products that `text` can name, as a product code or as a scan.
+pub fn named_products(text: &str) -> Vec<ProductCode> {
+    let scanned = parse(text, ParseMode::Tolerant).plausible().into_iter();
+    parse_typed_product(text).into_iter().chain(scanned.flat_map(|reading| products_of(reading.target))).collect()
+}
+
+fn products_of(target: ScanTarget) -> Vec<ProductCode> {
+    match target {
+        ScanTarget::Pack(packs) => packs.into_iter().map(|pack| pack.product).collect(),
+        ScanTarget::Lot { products, .. } | ScanTarget::Product(products) => products,
+        _ => Vec::new(),
     }
 }
 

@@ -1,9 +1,13 @@
 //! The demo: one year of supply chain activity in a fictional region, generated from a seed on a new chain.
 
+mod calendar;
 pub mod outcomes;
 pub mod patients;
+pub mod pharmacy;
 mod purchase;
+pub mod recallable;
 pub mod region;
+pub mod roles;
 pub mod year;
 
 use medproof_basics::{

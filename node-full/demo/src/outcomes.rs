@@ -11,7 +11,7 @@ use medproof_basics::{
 use medproof_core::{
     encoding::Message,
     header::Height,
-    identity::PackId,
+    identity::{Day, PackId},
     plain::{Client, Policy},
 };
 use medproof_ledger::{node::Node, proofs};
@@ -121,8 +121,12 @@ fn scans(year: &DemoYearGenerator) -> Result<BTreeMap<&'static str, SampleScan>>
 
 /// Builds the GS1 DataMatrix contents of a pack, with `lot` as its lot.
 pub fn scan(batch: &DemoLot, pack: &PackId, lot: &str) -> String {
-    let gtin = &batch.medicine.gtin;
-    format!("]d201{gtin}21{}\u{1d}10{lot}\u{1d}17{}", pack.serial.as_str(), yymmdd(batch.expiry.0))
+    label(pack, lot, batch.expiry)
+}
+
+/// Builds the GS1 DataMatrix contents of a pack whose product code is a GTIN.
+pub(crate) fn label(pack: &PackId, lot: &str, expiry: Day) -> String {
+    format!("]d201{}21{}\u{1d}10{lot}\u{1d}17{}", pack.product.code(), pack.serial.as_str(), yymmdd(expiry.0))
 }
 
 fn yymmdd(day: u32) -> String {

@@ -4,46 +4,23 @@
 use crate::{
     HOSPITAL,
     outcomes::scan,
-    year::{CASES_PER_CUSTOMER, DemoLot, DemoYearGenerator, PACKS_PER_CASE},
+    roles::staff,
+    year::{DemoLot, DemoYearGenerator, PACKS_PER_CASE},
 };
-use medproof_basics::{
-    caller::{Caller, PurposeOfUse, StaffRole},
-    error::Result,
-    rows::RowStore,
-};
+use medproof_basics::{caller::StaffRole, error::Result, rows::RowStore};
 use medproof_core::{hash::Digest, header::UnixMillis, identity::PackId, leaf::Leaf};
-use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_ledger::{chain::Ledger, index::LedgerIndex, node::Node};
 use medproof_records::{AccessContext, DispensedPack, FhirResource, FhirResourceType, PatientRecordStore};
-use serde_json::json;
+use serde_json::{Value, json};
 use std::sync::Arc;
 
-/// Creates the patients on `node`, with a record for each pack dispensed to them.
+/// Creates the patients on `node` unless the year has done so, and a record for each pack of a regional lot that was
+/// dispensed to them.
 pub fn enter(node: &Node, year: &DemoYearGenerator) -> Result {
-    let rows: Arc<dyn RowStore> = Arc::<medproof_ledger::chain::Ledger>::clone(node.ledger());
-    let records = PatientRecordStore::open(node.folder(), rows, node.config().records.clone());
-    let view = node.view();
+    let patients = year.patients.get().cloned().map_or_else(|| admit(node), Ok)?;
+    let (records, view) = (open_records(node), node.view());
     let index = LedgerIndex::new(&view);
-    let caller = Caller {
-        subject: "demo-pharmacist".into(),
-        member: HOSPITAL,
-        staff: vec![StaffRole::Pharmacist],
-        purpose: Some(PurposeOfUse::Treat),
-    };
-    let enter = |now, kind, document: serde_json::Value| {
-        records.create(
-            AccessContext { caller: &caller, now },
-            &Digest::ZERO,
-            FhirResource::read(kind, &document.to_string())?,
-        )
-    };
-    let first = node.genesis().time;
-    for (number, (family, given, gender, born)) in PATIENTS.into_iter().enumerate() {
-        let patient = json!({
-            "resourceType": "Patient", "gender": gender, "birthDate": born,
-            "identifier": [{ "system": PATIENT_NUMBER_SYSTEM, "value": format!("{}", 10_001 + number) }],
-            "name": [{ "family": family, "given": [given] }],
-        });
-        let patient = enter(first, FhirResourceType::Patient, patient)?.id.to_string();
+    for (number, patient) in patients.iter().enumerate() {
         for batch in year.batches().iter().take(MAX_RECORDS) {
             let Some(pack) = dispensed_pack(batch, number) else { continue };
             let Some(Leaf::Pack(leaf)) = index.leaf(&index.paths().pack(pack))? else { continue };
@@ -51,11 +28,36 @@ pub fn enter(node: &Node, year: &DemoYearGenerator) -> Result {
             let info = &batch.medicine.info;
             let name = format!("{} {} {}", info.name_zh, info.name_en, info.strength);
             let (lot, expiry) = (Some(batch.lot.as_str()), Some(batch.expiry));
-            let given = DispensedPack { patient: &patient, pack, name: &name, lot, expiry, time };
-            enter(time, FhirResourceType::MedicationDispense, given.to_fhir())?;
+            let given = DispensedPack { patient, pack, name: &name, lot, expiry, time };
+            create(&records, time, FhirResourceType::MedicationDispense, &given.to_fhir())?;
         }
     }
     Ok(())
+}
+
+/// Creates the patients, and returns their IDs.
+pub(crate) fn admit(node: &Node) -> Result<Vec<String>> {
+    let records = open_records(node);
+    let patients = PATIENTS.into_iter().enumerate().map(|(number, (family, given, gender, born))| {
+        let patient = json!({
+            "resourceType": "Patient", "gender": gender, "birthDate": born,
+            "identifier": [{ "system": PATIENT_NUMBER_SYSTEM, "value": format!("{}", 10_001 + number) }],
+            "name": [{ "family": family, "given": [given] }],
+        });
+        create(&records, node.genesis().time, FhirResourceType::Patient, &patient)
+    });
+    patients.collect()
+}
+
+fn open_records(node: &Node) -> Arc<PatientRecordStore> {
+    let rows: Arc<dyn RowStore> = Arc::<Ledger>::clone(node.ledger());
+    PatientRecordStore::open(node.folder(), rows, node.config().records.clone())
+}
+
+/// Creates a resource as the pharmacist, and returns its ID.
+fn create(records: &PatientRecordStore, now: UnixMillis, kind: FhirResourceType, document: &Value) -> Result<String> {
+    let context = AccessContext { caller: &staff(StaffRole::Pharmacist), now };
+    Ok(records.create(context, &Digest::ZERO, FhirResource::read(kind, &document.to_string())?)?.id.to_string())
 }
 
 /// Returns scans of the hospital's loose packs. These packs have been taken out of their cases, so staff can dispense
@@ -73,13 +75,12 @@ pub fn loose(year: &DemoYearGenerator) -> Vec<String> {
 }
 
 /// Returns the packs of a lot that the hospital bought.
-fn hospital_packs(batch: &DemoLot) -> Option<&[PackId]> {
-    let position = batch.customers.iter().position(|party| party.member == HOSPITAL)?;
-    batch.packs.chunks(CASES_PER_CUSTOMER * PACKS_PER_CASE).nth(position)
+pub(crate) fn hospital_packs(batch: &DemoLot) -> Option<&[PackId]> {
+    batch.shares().find(|(customer, ..)| customer.member == HOSPITAL).map(|(_, packs, _)| packs)
 }
 
 /// Returns the pack of this lot dispensed to `patient`, if any. Each patient gets a different pack.
-fn dispensed_pack(batch: &DemoLot, patient: usize) -> Option<&PackId> {
+pub(crate) fn dispensed_pack(batch: &DemoLot, patient: usize) -> Option<&PackId> {
     // Skip some combinations of patient and lot, so that patients' records differ.
     let last = batch.lot.as_str().bytes().last().map_or(0, usize::from);
     let is_given = !(patient + last).is_multiple_of(3);

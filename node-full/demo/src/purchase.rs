@@ -2,7 +2,7 @@
 
 use crate::{
     region::DemoMember,
-    year::{CASES_PER_CUSTOMER, DemoLot, DemoYearGenerator, PACKS_PER_CASE},
+    year::{DemoLot, DemoYearGenerator, PACKS_PER_CASE},
 };
 use medproof_basics::{error::Result, keyring};
 use medproof_core::{
@@ -37,8 +37,7 @@ impl<'a> Purchase<'a> {
     pub(crate) fn all(batches: &[&'a DemoLot]) -> Vec<Self> {
         let mut purchases = Vec::new();
         for batch in batches {
-            let shares = batch.customers.iter().zip(batch.cases.chunks(CASES_PER_CUSTOMER));
-            purchases.extend(shares.map(|(customer, cases)| Self { batch, customer, cases, last: None }));
+            purchases.extend(batch.shares().map(|(customer, _, cases)| Self { batch, customer, cases, last: None }));
         }
         purchases
     }

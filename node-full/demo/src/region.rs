@@ -37,6 +37,12 @@ impl SeededRng {
         sha256(&[self.seed.to_be_bytes(), self.counter.to_be_bytes()].concat()).0
     }
 
+    /// Returns a number below `limit`, which must be from 1 to 65,536.
+    pub(crate) fn below(&mut self, limit: usize) -> usize {
+        let [high, low, ..] = self.bytes();
+        usize::from(u16::from_be_bytes([high, low])) % limit
+    }
+
     /// Returns a serial of 16 characters (80 bits).
     pub fn serial(&mut self) -> Result<Serial> {
         let symbol = |byte: &u8| SYMBOLS.get(usize::from(byte % 32)).copied().map(char::from);
@@ -135,7 +141,7 @@ pub struct DemoMedicine {
 /// Returns the first `count` demo products, at most 200. If none of them needs cold storage, the last is replaced by
 /// one that does.
 pub fn medicines(count: usize) -> Result<Vec<DemoMedicine>> {
-    let rows = include_str!("medicines.csv").lines().skip(1).take(MAX_MEDICINES).enumerate();
+    let rows = medicine_rows().take(MAX_MEDICINES);
     let (mut chosen, rest): (Vec<_>, Vec<_>) = rows.partition(|(number, _)| *number < count);
     let is_cold = |row: &(usize, &str)| row.1.ends_with(",cold");
     if !chosen.iter().any(is_cold) {
@@ -145,8 +151,18 @@ pub fn medicines(count: usize) -> Result<Vec<DemoMedicine>> {
     chosen.into_iter().map(|(number, row)| medicine(number, row)).collect()
 }
 
-/// Maximum number of products in the demo.
+/// Maximum number of products for the regional lots. The hospital's pharmacy adds a few more.
 pub const MAX_MEDICINES: usize = 200;
+
+/// Finds a medicine and its index by its English name.
+pub(crate) fn medicine_named(name: &str) -> Option<(usize, DemoMedicine)> {
+    let (number, row) = medicine_rows().find(|(_, row)| row.split(',').next() == Some(name))?;
+    Some((number, medicine(number, row).ok()?))
+}
+
+fn medicine_rows() -> impl Iterator<Item = (usize, &'static str)> {
+    include_str!("medicines.csv").lines().skip(1).enumerate()
+}
 
 fn medicine(number: usize, row: &str) -> Result<DemoMedicine> {
     let [name_en, name_zh, atc, form, strength, pack_size, storage] = row.split(',').collect::<Vec<_>>()[..] else {
@@ -183,6 +199,11 @@ pub fn gln(member: MemberId) -> String {
 /// Builds the SSCC for `number`.
 pub fn sscc(number: u64) -> Result<Sscc> {
     Sscc::new(&with_check_digit(format!("0950400{number:010}"))).map_err(|_| NodeError::new(Code::NodeDemoCode))
+}
+
+/// Builds the error for invalid built-in data.
+pub(crate) fn demo_error() -> NodeError {
+    NodeError::new(Code::NodeDemoCode)
 }
 
 fn with_check_digit(digits: String) -> String {

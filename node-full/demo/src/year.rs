@@ -2,6 +2,9 @@
 
 use crate::{
     HOSPITAL,
+    calendar::Calendar,
+    patients,
+    pharmacy::{Pharmacy, end_of_month},
     purchase::{Purchase, TradeSide},
     region::{self, DemoMedicine, DemoMember, SeededRng},
 };
@@ -29,24 +32,35 @@ use medproof_rules::{
         Severity, Ship, SiteId, Suspicion, SuspicionReason, TemperatureRangeOverTime, TradeId,
     },
 };
-use std::{num::NonZero, sync::Arc};
+use std::{
+    num::NonZero,
+    sync::{Arc, OnceLock},
+};
 use tokio::task::JoinSet;
 
 /// The size of the generated data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DemoSize {
     /// The number of lots, each of 1,000 packs. At least 8 are generated, because the demo's incidents need particular
-    /// lots.
+    /// lots. From 100 on, the smaller batches of the hospital's pharmacy replace 90 of them.
     pub lots: usize,
     /// The number of products.
     pub products: usize,
 }
 
 impl DemoSize {
-    /// 100,000 packs of 200 products.
+    /// A hospital pharmacy's year, and ten regional lots.
     pub const FULL: Self = Self { lots: 100, products: 200 };
     /// A size suitable for tests: 10,000 packs of 20 products.
     pub const SMALL: Self = Self { lots: 10, products: 20 };
+
+    const fn has_pharmacy(self) -> bool {
+        self.lots >= Self::FULL.lots
+    }
+
+    fn regional_lots(self) -> usize {
+        if self.has_pharmacy() { self.lots - LOTS_REPLACED_BY_PHARMACY } else { self.lots.max(MIN_LOTS) }
+    }
 }
 
 /// A lot in the demo, with its packs, cases and pallet.
@@ -71,10 +85,24 @@ pub struct DemoLot {
     pub(crate) customers: Vec<DemoMember>,
 }
 
+impl DemoLot {
+    /// Returns each customer with the packs and the cases that it buys.
+    pub(crate) fn shares(&self) -> impl Iterator<Item = (&DemoMember, &[PackId], &[Sscc])> {
+        let goods = self.packs.chunks(CASES_PER_CUSTOMER * PACKS_PER_CASE).zip(self.cases.chunks(CASES_PER_CUSTOMER));
+        self.customers.iter().zip(goods).map(|(customer, (packs, cases))| (customer, packs, cases))
+    }
+}
+
+/// An event with its sender and the sender's role.
+pub(crate) type MemberEvent = (MemberId, Role, EventBody);
+
 /// The generator of the demo year's events, with the data generated so far.
 pub struct DemoYearGenerator {
     pub(crate) node: Arc<Node>,
-    begin_ms: u64,
+    pub(crate) begin_ms: u64,
+    has_pharmacy: bool,
+    /// The IDs of the hospital's patients, if the pharmacy's year has created them.
+    pub(crate) patients: OnceLock<Vec<String>>,
     batches: Vec<DemoLot>,
     parties: Vec<DemoMember>,
 }
@@ -98,8 +126,9 @@ impl DemoYearGenerator {
         let begin_ms = node.clock().now().0;
         let parties = region::parties();
         let medicines = region::medicines(scale.products.max(1))?;
-        let batches = batches(scale.lots.max(MIN_LOTS), &medicines, &parties, begin_ms)?;
-        let year = Self { node, begin_ms, batches, parties };
+        let batches = batches(scale, &medicines, &parties, begin_ms)?;
+        let year =
+            Self { node, begin_ms, has_pharmacy: scale.has_pharmacy(), patients: OnceLock::new(), batches, parties };
         let register = medicines.into_iter().enumerate().map(|(number, medicine)| {
             let act = ProductRegister { product: medicine.code, info: medicine.info, random_serials: true };
             (maker(number), Role::Manufacturer, Act::ProductRegister(act))
@@ -113,19 +142,54 @@ impl DemoYearGenerator {
         &self.batches
     }
 
-    /// Simulates the year. Calls `progress` with the number of finished lots and the total number of lots.
+    /// Simulates the year. Calls `progress` with the finished and the total amount of work.
     pub async fn pass(&self, progress: &(dyn Fn(usize, usize) + Sync)) -> Result {
         let numbered: Vec<(usize, &DemoLot)> = self.batches.iter().enumerate().collect();
-        let waves = numbered.chunks(LOTS_PER_WAVE);
-        let days = 300 / waves.len().max(1) as u64;
-        for (wave, batches) in waves.enumerate() {
-            self.wave(10 + wave as u64 * days, batches).await?;
-            progress(wave * LOTS_PER_WAVE + batches.len(), self.batches.len());
+        let waves: Vec<_> = numbered.chunks(LOTS_PER_WAVE).collect();
+        if self.has_pharmacy {
+            self.pass_with_pharmacy(&waves, progress).await?;
+        } else {
+            let mut calendar = Calendar { year: self, pharmacy: None, progress };
+            let days = 300 / waves.len().max(1) as u64;
+            for (wave, batches) in waves.iter().enumerate() {
+                self.wave(&mut calendar, 10 + wave as u64 * days, batches).await?;
+            }
+            calendar.go_to(340).await?;
+            self.recall().await?;
+            calendar.go_to(350).await?;
+            self.suspicions().await?;
+            calendar.finish().await?;
         }
-        self.recall().await?;
-        self.suspicions().await?;
         self.node.clock().follow_wall();
         self.record_event_today().await
+    }
+
+    /// Simulates the regional lots together with the hospital's pharmacy. The first wave comes last, so that the lot
+    /// that is recalled is still in use.
+    async fn pass_with_pharmacy(
+        &self,
+        waves: &[&[(usize, &DemoLot)]],
+        progress: &(dyn Fn(usize, usize) + Sync),
+    ) -> Result {
+        let patients = patients::admit(&self.node)?;
+        let pharmacy = Pharmacy::open(self, self.patients.get_or_init(|| patients)).await?;
+        let mut calendar = Calendar { year: self, pharmacy: Some(pharmacy), progress };
+        let days = 300 / waves.len().max(1) as u64;
+        for (wave, batches) in waves.iter().enumerate().rev() {
+            self.wave(&mut calendar, 310 - wave as u64 * days, batches).await?;
+        }
+        calendar.pharmacy_on(338).await?.use_regional_lots().await?;
+        calendar.pharmacy_on(344).await?.order_infusions().await?;
+        calendar.go_to(350).await?;
+        self.suspicions().await?;
+        calendar.pharmacy_on(354).await?.receive_infusions().await?;
+        calendar.pharmacy_on(356).await?.use_infusions().await?;
+        calendar.go_to(358).await?;
+        self.recall().await?;
+        calendar.pharmacy_on(359).await?.start_recall().await?;
+        calendar.pharmacy_on(362).await?.return_recalled_packs().await?;
+        calendar.pharmacy_on(363).await?.raise_alerts().await?;
+        calendar.finish().await
     }
 
     /// Records one event today, so that the newest block header has a current timestamp.
@@ -139,29 +203,29 @@ impl DemoYearGenerator {
         self.submit_acts(vec![(customer.member, customer.role, act)]).await
     }
 
-    async fn wave(&self, day: u64, batches: &[(usize, &DemoLot)]) -> Result {
-        self.set_day(day);
+    async fn wave(&self, calendar: &mut Calendar<'_>, day: u64, batches: &[(usize, &DemoLot)]) -> Result {
+        calendar.go_to(day).await?;
         self.make(batches).await?;
-        self.set_day(day + 1);
+        calendar.go_to(day + 1).await?;
         self.pack(batches).await?;
-        self.set_day(day + 2);
+        calendar.go_to(day + 2).await?;
         self.sell_pallets(batches).await?;
         let sold: Vec<&DemoLot> = batches
             .iter()
             .filter(|(number, _)| self.lot_plan(*number) == LotScenario::Usual)
             .map(|(_, batch)| *batch)
             .collect();
-        self.set_day(day + 3);
+        calendar.go_to(day + 3).await?;
         let mut purchases = Purchase::all(&sold);
         self.step(&mut purchases, TradeSide::Buyer, Act::Order).await?;
         self.step(&mut purchases, TradeSide::Seller, Act::Confirmation).await?;
-        self.set_day(day + 5);
+        calendar.go_to(day + 5).await?;
         self.step(&mut purchases, TradeSide::Seller, Act::Sale).await?;
         self.step(&mut purchases, TradeSide::Seller, Act::DespatchAdvice).await?;
         self.sell_cases(&sold, &purchases).await?;
         self.step(&mut purchases, TradeSide::Buyer, Act::Delivery).await?;
         self.report(&mut purchases).await?;
-        self.set_day(day + 8);
+        calendar.go_to(day + 8).await?;
         self.dispense(&sold).await
     }
 
@@ -184,7 +248,7 @@ impl DemoYearGenerator {
         let mut acts = Vec::new();
         for (_, batch) in batches {
             for (case, packs) in batch.cases.iter().zip(batch.packs.chunks(PACKS_PER_CASE)) {
-                let items = self.items(packs.iter().cloned().map(ItemReference::Pack).collect())?;
+                let items = self.pack_items(packs)?;
                 acts.push((batch.maker, Role::Manufacturer, aggregate(*case, items)));
             }
         }
@@ -255,7 +319,7 @@ impl DemoYearGenerator {
     async fn dispense(&self, batches: &[&DemoLot]) -> Result {
         let mut unpack = Vec::new();
         for batch in batches {
-            for (customer, cases) in batch.customers.iter().zip(batch.cases.chunks(CASES_PER_CUSTOMER)) {
+            for (customer, _, cases) in batch.shares() {
                 for case in cases.iter().take(3) {
                     unpack.push((customer.member, customer.role, self.dissolve(*case)?));
                 }
@@ -264,10 +328,9 @@ impl DemoYearGenerator {
         self.submit_acts(unpack).await?;
         let mut acts = Vec::new();
         for batch in batches {
-            for (customer, packs) in batch.customers.iter().zip(batch.packs.chunks(CASES_PER_CUSTOMER * PACKS_PER_CASE))
-            {
+            for (customer, packs, _) in batch.shares() {
                 for given in packs.get(..PACKS_PER_CASE + PACKS_PER_CASE / 2).unwrap_or_default().chunks(25) {
-                    let items = self.items(given.iter().cloned().map(ItemReference::Pack).collect())?;
+                    let items = self.pack_items(given)?;
                     let act = Act::Dispense(ItemsAtSite { site: site(customer.member), items });
                     acts.push((customer.member, customer.role, act));
                 }
@@ -277,7 +340,6 @@ impl DemoYearGenerator {
     }
 
     async fn recall(&self) -> Result {
-        self.set_day(340);
         let Some(batch) = self.batches.first() else { return Ok(()) };
         let (product, lot) = (batch.medicine.code.clone(), batch.lot.clone());
         let restriction = LotRestriction { product, lot, severity: Severity::One, depth: RecallDepth::Patients };
@@ -288,7 +350,6 @@ impl DemoYearGenerator {
     /// Records suspicion reports from pharmacies: ten for copied serials that were dispensed twice, and ten for serials
     /// that were never registered.
     async fn suspicions(&self) -> Result {
-        self.set_day(350);
         let Some(batch) = self.batches.get(2) else { return Ok(()) };
         let pharmacies: Vec<&DemoMember> = self.parties.iter().filter(|party| party.role == Role::Pharmacy).collect();
         let (mut rng, mut acts) = (SeededRng::new("invented"), Vec::new());
@@ -315,17 +376,23 @@ impl DemoYearGenerator {
         }
     }
 
-    fn ship(&self, from: MemberId, consignee: MemberId, units: Vec<Sscc>, trade: Option<TradeId>) -> Result<Act> {
+    pub(crate) fn ship(
+        &self,
+        from: MemberId,
+        consignee: MemberId,
+        units: Vec<Sscc>,
+        trade: Option<TradeId>,
+    ) -> Result<Act> {
         let items = self.items(units.into_iter().map(ItemReference::Unit).collect())?;
         Ok(Act::Ship(Ship { consignee, site: site(from), trade, items }))
     }
 
-    fn receive(&self, by: MemberId, units: Vec<Sscc>, trade: Option<TradeId>) -> Result<Act> {
+    pub(crate) fn receive(&self, by: MemberId, units: Vec<Sscc>, trade: Option<TradeId>) -> Result<Act> {
         let items = self.items(units.into_iter().map(ItemReference::Unit).collect())?;
         Ok(Act::Receive(Receive { site: site(by), trade, items }))
     }
 
-    fn dissolve(&self, unit: Sscc) -> Result<Act> {
+    pub(crate) fn dissolve(&self, unit: Sscc) -> Result<Act> {
         let view = self.node.view();
         let item = items::unit_item(&LedgerIndex::new(&view), Capacity::Holder, unit)?;
         let salt = item.salt.ok_or_else(|| NodeError::new(Rule::UnitAbsent))?;
@@ -344,26 +411,33 @@ impl DemoYearGenerator {
         Ok(Act::Reading(Reading { items: self.items(vec![ItemReference::Unit(batch.pallet)])?, temperatures }))
     }
 
-    fn items(&self, subjects: Vec<ItemReference>) -> Result<EventItems> {
+    pub(crate) fn pack_items(&self, packs: &[PackId]) -> Result<EventItems> {
+        self.items(packs.iter().cloned().map(ItemReference::Pack).collect())
+    }
+
+    pub(crate) fn items(&self, subjects: Vec<ItemReference>) -> Result<EventItems> {
         let view = self.node.view();
         let named = items::resolve(&LedgerIndex::new(&view), Capacity::Holder, &subjects)?;
         named.found.into_iter().collect::<Result<Vec<_>>>()?;
         Ok(named.items)
     }
 
-    /// Sets the clock to `day` days after the start.
-    fn set_day(&self, day: u64) {
-        self.node.clock().set(UnixMillis(self.begin_ms + day * DAY_MS));
+    /// Sets the clock to `time`, unless it is later already.
+    pub(crate) fn advance_clock(&self, time: UnixMillis) {
+        self.node.clock().set(time.max(self.node.clock().now()));
+    }
+
+    pub(crate) fn wait_minutes(&self, minutes: u64) {
+        self.advance_clock(UnixMillis(self.node.clock().now().0 + minutes * 60_000));
     }
 
     /// Submits independent actions concurrently, each as its own event.
     async fn submit_acts(&self, acts: Vec<(MemberId, Role, Act)>) -> Result {
-        let events = acts.into_iter().map(|(member, role, act)| (member, role, EventBody::new(Digest::ZERO, act)));
-        self.submit_events(events.collect()).await
+        self.submit_events(acts.into_iter().map(|(member, role, act)| event(member, role, act)).collect()).await
     }
 
     /// Submits independent events concurrently.
-    pub(crate) async fn submit_events(&self, events: Vec<(MemberId, Role, EventBody)>) -> Result {
+    pub(crate) async fn submit_events(&self, events: Vec<MemberEvent>) -> Result {
         let mut running = JoinSet::new();
         for (member, role, body) in events {
             let node = Arc::clone(&self.node);
@@ -376,7 +450,8 @@ impl DemoYearGenerator {
     }
 }
 
-fn batches(count: usize, medicines: &[DemoMedicine], parties: &[DemoMember], begin_ms: u64) -> Result<Vec<DemoLot>> {
+fn batches(scale: DemoSize, medicines: &[DemoMedicine], parties: &[DemoMember], begin_ms: u64) -> Result<Vec<DemoLot>> {
+    let count = scale.regional_lots();
     let of = |role: Role| parties.iter().filter(move |party| party.role == role).cloned();
     let wholesalers: Vec<DemoMember> = of(Role::Wholesaler).collect();
     let customers: Vec<DemoMember> = of(Role::Hospital).chain(of(Role::Pharmacy)).collect();
@@ -396,25 +471,34 @@ fn batches(count: usize, medicines: &[DemoMedicine], parties: &[DemoMember], beg
             packs: serials.into_iter().map(|serial| PackId { product: chosen.code.clone(), serial }).collect(),
             medicine: chosen.clone(),
             lot: Lot::new(&format!("D{number:04}")).map_err(|_| NodeError::new(Code::NodeDemoCode))?,
-            // Give the second lot a short shelf life, so that it has expired by the end of the demo year.
-            expiry: Day(first_day + if number == 1 { 335 } else { 900 }),
+            expiry: expiry(scale, first_day, number),
             cases: (0..PACKS_PER_PALLET / PACKS_PER_CASE)
                 .map(|case| region::sscc(first_unit + case as u64))
                 .collect::<Result<_>>()?,
             pallet: region::sscc(first_unit + 99)?,
             maker: maker(medicine),
             wholesaler: wholesalers.get(number % wholesalers.len()).map_or(MemberId(0), |party| party.member),
-            customers: buyers(&customers, number),
+            customers: buyers(&customers, number, !scale.has_pharmacy() || number < SAMPLE_LOTS),
         });
     }
     Ok(batches)
 }
 
-/// Picks a lot's four buyers, taking the customers in turn. Also makes sure that the demo node's own hospital buys from
+fn expiry(scale: DemoSize, first_day: u32, lot: usize) -> Day {
+    match lot {
+        // Give the second lot a short shelf life, so that it has expired by the end of the demo year.
+        1 => Day(first_day + 335),
+        _ if scale.has_pharmacy() => end_of_month(Day(first_day + 800 + lot as u32 * 53 % 240)),
+        _ => Day(first_day + 900),
+    }
+}
+
+/// Picks a lot's four buyers, taking the customers in turn. If the demo node's own hospital may buy, it also buys from
 /// every third lot.
-fn buyers(customers: &[DemoMember], lot: usize) -> Vec<DemoMember> {
-    let mut buyers: Vec<DemoMember> = customers.iter().cycle().skip(lot * 4).take(4).cloned().collect();
-    let own = customers.iter().find(|party| party.member == HOSPITAL);
+fn buyers(customers: &[DemoMember], lot: usize, may_hospital_buy: bool) -> Vec<DemoMember> {
+    let customers = customers.iter().filter(|party| may_hospital_buy || party.member != HOSPITAL);
+    let mut buyers: Vec<DemoMember> = customers.clone().cycle().skip(lot * 4).take(4).cloned().collect();
+    let own = customers.clone().find(|party| party.member == HOSPITAL);
     let is_there = buyers.iter().any(|party| party.member == HOSPITAL);
     if let (Some(own), Some(first)) = (own.filter(|_| lot.is_multiple_of(3) && !is_there), buyers.first_mut()) {
         first.clone_from(own);
@@ -423,29 +507,37 @@ fn buyers(customers: &[DemoMember], lot: usize) -> Vec<DemoMember> {
 }
 
 /// Returns the manufacturer of a product.
-fn maker(medicine: usize) -> MemberId {
+pub(crate) fn maker(medicine: usize) -> MemberId {
     MemberId(2 + (medicine % 5) as u32)
 }
 
 /// Returns a member's site ID, from a range that no GLN uses.
-fn site(member: MemberId) -> SiteId {
+pub(crate) fn site(member: MemberId) -> SiteId {
     SiteId(10_000_000_000_000 + u64::from(member.0))
 }
 
-fn aggregate(sscc: Sscc, items: EventItems) -> Act {
+pub(crate) fn event(member: MemberId, role: Role, act: Act) -> MemberEvent {
+    (member, role, EventBody::new(Digest::ZERO, act))
+}
+
+pub(crate) fn aggregate(sscc: Sscc, items: EventItems) -> Act {
     Act::Aggregate(AggregationBody { unit: ParentUnitId { sscc, generation: 1 }, unit_salt: None, items })
 }
 
-const DAY_MS: u64 = 86_400_000;
+pub(crate) const DAY_MS: u64 = 86_400_000;
 /// Packs in a case.
 pub(crate) const PACKS_PER_CASE: usize = 50;
 /// Packs on a pallet.
-const PACKS_PER_PALLET: usize = 1_000;
+pub(crate) const PACKS_PER_PALLET: usize = 1_000;
 /// Cases that each customer gets.
-pub(crate) const CASES_PER_CUSTOMER: usize = 5;
+const CASES_PER_CUSTOMER: usize = 5;
 /// The index of the lot with one misprinted pack.
 const MISPRINTED_LOT_INDEX: usize = 3;
 /// The number of lots made at a time.
 const LOTS_PER_WAVE: usize = 10;
+/// The number of lots, from the first on, that have a sample or the pack to recall.
+const SAMPLE_LOTS: usize = 5;
+/// The number of regional lots that take about as long to generate as the pharmacy's year.
+const LOTS_REPLACED_BY_PHARMACY: usize = 90;
 /// Minimum number of lots that the demo needs.
 const MIN_LOTS: usize = 8;

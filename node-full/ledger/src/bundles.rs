@@ -124,7 +124,7 @@ fn lot_of(index: &LedgerIndex<'_>, pack: Option<Path>) -> Result<Option<Lot>> {
 }
 
 fn issuer(index: &LedgerIndex<'_>, product: &ProductCode, lot: &Lot) -> Result<Option<MemberId>> {
-    Ok(match index.leaf(&index.paths().lot(product, lot))? {
+    Ok(match index.stored_leaf(&index.paths().lot(product, lot))? {
         Some(Leaf::Lot(leaf)) => Some(leaf.issuer),
         _ => None,
     })

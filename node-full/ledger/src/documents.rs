@@ -25,10 +25,29 @@ pub fn find(rows: &dyn RowStore, commitment: &Digest) -> Result<Option<Value>> {
     Ok(row.as_deref().and_then(|row| row.get(SALT_BYTES..)).and_then(|text| serde_json::from_slice(text).ok()))
 }
 
+/// Returns the salt and text of a document, for sending to the other party.
+pub fn export(rows: &dyn RowStore, commitment: &Digest) -> Result<Option<Vec<u8>>> {
+    rows.get(TABLE, &commitment.0)
+}
+
+/// Stores the result of another node's [`export`]. Returns false, and stores nothing, unless it matches `commitment`.
+pub fn import(rows: &dyn RowStore, commitment: &Digest, exported: Vec<u8>) -> Result<bool> {
+    let parts = exported.split_first_chunk::<SALT_BYTES>();
+    if parts.is_none_or(|(salt, text)| body::document(salt, text) != *commitment) {
+        return Ok(false);
+    }
+    rows.put(vec![RowChange { table: TABLE, key: commitment.0.to_vec(), value: Some(exported) }])?;
+    Ok(true)
+}
+
 /// Removes a document whose event was refused.
 pub fn remove(rows: &dyn RowStore, commitment: &Digest) -> Result {
     rows.put(vec![RowChange { table: TABLE, key: commitment.0.to_vec(), value: None }])
 }
+
+/// The first bytes of the messages with which nodes exchange documents. Older versions of this software read them as an
+/// oversized event count and drop the message.
+pub const MESSAGE_PREFIX: &[u8] = b"MPDX";
 
 /// The table that maps each commitment to its salt and document.
 const TABLE: &str = "trade-document";

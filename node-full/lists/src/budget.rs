@@ -2,24 +2,29 @@
 
 use crate::{
     error::{Code, ListError, Result},
-    limits::{MAX_CELLS, MAX_TEXT_BYTES},
+    limits::TableLimits,
 };
 
 /// The number of cells and text bytes that have been read from a file so far.
-#[derive(Default)]
 pub(crate) struct TableSizeBudget {
+    pub(crate) limits: TableLimits,
     cells: usize,
     text_bytes: usize,
 }
 
 impl TableSizeBudget {
+    /// Creates an unused budget.
+    pub(crate) const fn new(limits: TableLimits) -> Self {
+        Self { limits, cells: 0, text_bytes: 0 }
+    }
+
     /// Counts more cells and text, and rejects the file once it exceeds a limit.
     pub(crate) fn charge(&mut self, cells: usize, text_bytes: usize) -> Result {
         self.cells += cells;
         self.text_bytes += text_bytes;
-        require(self.cells, MAX_CELLS)?;
-        if self.text_bytes > MAX_TEXT_BYTES {
-            return Err(ListError::new(Code::Large).with("most", MAX_TEXT_BYTES >> 20));
+        require(self.cells, self.limits.cells)?;
+        if self.text_bytes > self.limits.text_bytes {
+            return Err(ListError::new(Code::Large).with("most", self.limits.text_bytes >> 20));
         }
         Ok(())
     }

@@ -64,7 +64,8 @@ fn scan_of(list: &ParsedList, pack: &ListedPack) -> Result<String> {
     Ok(format!("]d201{gtin}{expiry}{lot}21{}", pack.serial.as_str()))
 }
 
-fn gtin(product: &ProductCode) -> Option<String> {
+/// Returns the GTIN-14 that stands for a product in a GS1 barcode: its GTIN, or the NTIN of its PZN.
+pub fn gtin(product: &ProductCode) -> Option<String> {
     match product.scheme() {
         ProductCodeScheme::Gtin => Some(product.code().to_owned()),
         ProductCodeScheme::Pzn => with_check_digit(&format!("04150{}", product.code())),

@@ -57,7 +57,7 @@ impl ColumnLayout {
 
 /// Returns the index of the row with the most recognized headings. In a tie, the first row wins. A row qualifies only
 /// if one of its headings names a field that we import.
-fn find_heading_row(records: &[RawRow]) -> Option<usize> {
+pub(crate) fn find_heading_row(records: &[RawRow]) -> Option<usize> {
     let mut best = (0, None);
     for (record, index) in records.iter().take(HEADING_SEARCH_ROWS).zip(0..) {
         let texts = record
@@ -73,7 +73,7 @@ fn find_heading_row(records: &[RawRow]) -> Option<usize> {
 }
 
 /// Returns true if a row above the headings holds data instead of a title.
-fn is_data(record: &RawRow, heading: &RawRow) -> bool {
+pub(crate) fn is_data(record: &RawRow, heading: &RawRow) -> bool {
     let filled = |record: &RawRow| record.cells.iter().filter(|cell| !cell.is_empty()).count();
     match (filled(heading), filled(record)) {
         (1, 1) => record.cells.iter().any(|cell| {
@@ -133,4 +133,4 @@ pub(crate) fn letter(index: usize) -> String {
 }
 
 /// Number of rows searched for headings.
-const HEADING_SEARCH_ROWS: usize = 30;
+pub(crate) const HEADING_SEARCH_ROWS: usize = 30;

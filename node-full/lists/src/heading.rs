@@ -64,7 +64,7 @@ fn find(normalized: &str) -> Option<ColumnKind> {
 }
 
 /// Reduces a heading to lowercase letters and digits: `Lot No.` becomes `lotno`.
-fn normalize(heading: &str) -> String {
+pub(crate) fn normalize(heading: &str) -> String {
     heading.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
@@ -82,31 +82,39 @@ const HEADINGS: &[(ColumnKind, &str)] = &[
     (
         ColumnKind::Product,
         "gtin gtin14 gtin13 gtin8 gtincode gtinno gtinnumber ean ean13 eancode upc upccode ntin productcode productid product \
-         itemcode itemgtin barcode barcodeno articlecode medicinecode drugcode jan jancode \
+         itemcode itemgtin barcode barcodeno articlecode medicinecode drugcode jan jancode cip13 codecip13 \
          商品条码 商品条形码 条形码 条码 药品条码 药品条形码 国际条码 产品代码 产品编码 药品编码 药品代码 药品标识码 商品码 产品码 产品条码 包装条码",
     ),
     (ColumnKind::Pzn, "pzn pzn8 pharmazentralnummer"),
     (
         ColumnKind::NameZh,
-        "namezh namechinese chinesename namecn 中文名 中文名称 药品通用名 通用名 通用名称 药品通用名称 药品名称 药品名 药名 品名 产品名称 产品名 名称",
+        "namezh namechinese chinesename namecn 中文名 中文名称 药品通用名 通用名 通用名称 药品通用名称 药品名称 药品名 药名 品名 产品名称 产品名 名称 注册名称",
     ),
     (ColumnKind::NameEn, "nameen nameenglish englishname innname inn 英文名 英文名称 药品英文名"),
     (
         ColumnKind::Name,
         "name names medicine medicinename medication medicationname drug drugname productname description itemname item \
-         article articlename genericname generic itemdescription productdescription bezeichnung artikel arzneimittel",
+         article articlename genericname generic itemdescription productdescription bezeichnung artikel arzneimittel \
+         dénomination denomination dénominationdumédicament",
     ),
     (
         ColumnKind::Holder,
         "holder manufacturer manufacturername maker mah marketingauthorisationholder marketingauthorizationholder company \
-         producer supplierholder hersteller labeler labeller \
-         生产企业 生产企业名称 生产厂家 生产厂商 生产单位 厂家 厂商 上市许可持有人 药品上市许可持有人 持有人 制造商 产家",
+         producer supplierholder hersteller labeler labeller titulaire titulaires \
+         生产企业 生产企业名称 生产厂家 生产厂商 生产单位 厂家 厂商 上市许可持有人 药品上市许可持有人 持有人 制造商 产家 药品企业",
     ),
-    (ColumnKind::Form, "form dosageform pharmaceuticalform darreichungsform 剂型 药品剂型"),
-    (ColumnKind::Strength, "strength dose dosage concentration wirkstärke 规格 药品规格 规格型号 制剂规格 含量 剂量"),
+    (
+        ColumnKind::Form,
+        "form dosageform pharmaceuticalform darreichungsform forme formepharmaceutique 剂型 药品剂型 注册剂型",
+    ),
+    (
+        ColumnKind::Strength,
+        "strength dose dosage concentration wirkstärke 规格 药品规格 规格型号 制剂规格 含量 剂量 注册规格",
+    ),
     (
         ColumnKind::PackSize,
-        "packsize packagesize packagingsize packaging package pack packung packungsgröße unitsperpack 包装 包装规格 包装数量 包装单位 转换比 装量",
+        "packsize packagesize packagingsize packaging package pack packung packungsgröße unitsperpack 包装 包装规格 包装数量 包装单位 转换比 装量 \
+         最小包装数量 présentation presentation libellédelaprésentation",
     ),
     (
         ColumnKind::ApprovalNumber,
@@ -141,7 +149,7 @@ const HEADINGS: &[(ColumnKind, &str)] = &[
         "no nr row rownumber line lineno linenumber counter index count pos position qty quantity stock stockquantity amount price \
          unitprice total unit units uom note notes remark remarks comment comments status state date manufacturedate \
          manufacturingdate mfg mfgdate mfd productiondate packed supplier location shelf standing packs member issuer randomserials \
-         序号 行号 编号 数量 库存 库存数量 单价 价格 金额 合计 单位 备注 说明 状态 生产日期 供应商 供货单位 货位 库位 日期 入库日期 商品名 盒数",
+         序号 行号 编号 数量 库存 库存数量 入库数量 单价 价格 金额 合计 单位 备注 说明 状态 生产日期 供应商 供货单位 货位 库位 日期 入库日期 商品名 盒数",
     ),
 ];
 

@@ -16,6 +16,7 @@
 #![forbid(unsafe_code)]
 
 mod budget;
+mod catalogue;
 mod cell;
 mod codes;
 mod columns;
@@ -28,9 +29,11 @@ mod expiry;
 mod heading;
 mod limits;
 mod list;
+mod logger;
 mod numbers;
 mod options;
 mod package;
+mod quantity;
 mod row;
 mod scan;
 mod separated;
@@ -38,31 +41,42 @@ mod value;
 mod workbook;
 mod write;
 
-pub use codes::codes;
+pub use catalogue::{CatalogueField, CatalogueOptions, CatalogueRow, ParsedCatalogue, read_catalogue};
+pub use codes::{codes, gtin};
 #[doc(hidden)]
 pub use compat::*;
 pub use date::{DateOrder, day, format_day as written_day};
 pub use error::{Code, ListError, Result};
-pub use limits::{MAX_FILE_BYTES, MAX_ROWS};
+pub use limits::{MAX_CATALOGUE_BYTES, MAX_CATALOGUE_ROWS, MAX_FILE_BYTES, MAX_ROWS};
 pub use list::{ListedLot, ListedPack, ListedProduct, ParsedList};
+pub use logger::{
+    LoggerOptions, MAX_LOGGER_BYTES, TemperatureLog, TemperatureSample, TemperatureUnit, read_temperatures, time_zone,
+};
 pub use options::ListReadOptions;
+pub use quantity::MAX_QUANTITY;
 pub use value::{product_code, product_text};
 pub use write::{CellValue, ListFileFormat, write};
 
 use cell::RawTable;
+use limits::TableLimits;
 
 /// Reads a list of medicines, lots or packs.
 pub fn read(bytes: &[u8], options: &ListReadOptions) -> Result<ParsedList> {
     ParsedList::from_table(&table(bytes, options)?, options)
 }
 
-/// Reads the rows of a file, detecting its format from its first bytes.
+/// Reads the rows of a list.
 fn table(bytes: &[u8], options: &ListReadOptions) -> Result<RawTable> {
-    if bytes.len() > MAX_FILE_BYTES {
-        return Err(ListError::new(Code::Large).with("most", MAX_FILE_BYTES >> 20));
+    table_within(bytes, options.sheet.as_deref(), TableLimits::LIST)
+}
+
+/// Reads the rows of a file, detecting its format from its first bytes.
+fn table_within(bytes: &[u8], sheet: Option<&str>, limits: TableLimits) -> Result<RawTable> {
+    if bytes.len() > limits.file_bytes {
+        return Err(ListError::new(Code::Large).with("most", limits.file_bytes >> 20));
     }
     match bytes {
-        [b'P', b'K', 3 | 5, ..] => workbook::table(bytes, options.sheet.as_deref()),
+        [b'P', b'K', 3 | 5, ..] => workbook::table(bytes, sheet, limits),
         // Legacy or password-protected workbooks.
         [0xd0, 0xcf, 0x11, 0xe0, ..] => Err(ListError::new(Code::Old)),
         [b'%', b'P', b'D', b'F', ..] | [0x89, b'P', b'N', b'G', ..] | [0xff, 0xd8, ..] => {
@@ -74,7 +88,7 @@ fn table(bytes: &[u8], options: &ListReadOptions) -> Result<RawTable> {
             if ["<!doctype", "<html", "<?xml", "<table", "{\\rtf"].iter().any(|tag| start.starts_with(tag)) {
                 return Err(ListError::new(Code::Kind));
             }
-            Ok(RawTable { encoding, ..separated::table(&text)? })
+            Ok(RawTable { encoding, ..separated::table(&text, limits)? })
         }
     }
 }

@@ -6,8 +6,11 @@ pub const MAX_FILE_BYTES: usize = 32 << 20;
 /// Maximum number of non-empty rows.
 pub const MAX_ROWS: usize = 200_000;
 
-/// Maximum total size of a workbook's uncompressed parts, in bytes.
-pub(crate) const MAX_UNPACKED_BYTES: u64 = 256 << 20;
+/// Maximum file size of a catalogue, in bytes.
+pub const MAX_CATALOGUE_BYTES: usize = 96 << 20;
+
+/// Maximum number of rows below a catalogue's headings.
+pub const MAX_CATALOGUE_ROWS: usize = 300_000;
 
 /// Maximum number of columns.
 pub(crate) const MAX_COLUMNS: usize = 256;
@@ -15,8 +18,36 @@ pub(crate) const MAX_COLUMNS: usize = 256;
 /// Maximum size of a cell, in bytes.
 pub(crate) const MAX_CELL_BYTES: usize = 4 << 10;
 
-/// Maximum number of cells in all sheets, including empty cells that come before the last filled cell of a row.
-pub(crate) const MAX_CELLS: usize = 5_000_000;
+/// The limits that depend on the kind of list.
+#[derive(Clone, Copy)]
+pub(crate) struct TableLimits {
+    pub(crate) file_bytes: usize,
+    /// Maximum number of non-empty rows, including titles and headings.
+    pub(crate) rows: usize,
+    /// Maximum total size of a workbook's uncompressed parts.
+    pub(crate) unpacked_bytes: u64,
+    /// Maximum number of cells in all sheets, including empty cells that come before the last filled cell of a row.
+    pub(crate) cells: usize,
+    /// Maximum text in all cells. Shared and merged text counts for every cell that shows it.
+    pub(crate) text_bytes: usize,
+}
 
-/// Maximum bytes of text in all cells. Shared and merged text counts for every cell that shows it.
-pub(crate) const MAX_TEXT_BYTES: usize = 64 << 20;
+impl TableLimits {
+    /// The limits of a list of medicines, lots or packs.
+    pub(crate) const LIST: Self = Self {
+        file_bytes: MAX_FILE_BYTES,
+        rows: MAX_ROWS,
+        unpacked_bytes: 256 << 20,
+        cells: 5_000_000,
+        text_bytes: 64 << 20,
+    };
+
+    /// The limits of a catalogue, with room for 25 columns and for titles above the headings.
+    pub(crate) const CATALOGUE: Self = Self {
+        file_bytes: MAX_CATALOGUE_BYTES,
+        rows: MAX_CATALOGUE_ROWS + 30,
+        unpacked_bytes: 512 << 20,
+        cells: 7_600_000,
+        text_bytes: 128 << 20,
+    };
+}

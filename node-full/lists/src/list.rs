@@ -9,13 +9,14 @@ use crate::{
     heading::ColumnKind,
     numbers,
     options::ListReadOptions,
+    quantity::{MAX_QUANTITY, QuantityColumn},
     row::{ParsedRow, RowParser},
 };
 use medproof_core::{
     identity::{Day, Lot, ProductCode, Serial},
     info::ProductInfo,
 };
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 /// The contents of a parsed list.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -27,6 +28,8 @@ pub struct ParsedList {
     pub lots: Vec<ListedLot>,
     /// The distinct packs, in row order.
     pub packs: Vec<ListedPack>,
+    /// The total number of packs without serials, by the index of their lot. No such lot has a listed pack.
+    pub quantities: BTreeMap<usize, u64>,
     /// One error for each invalid row, up to a thousand.
     pub faults: Vec<ListError>,
     /// Total number of invalid rows.
@@ -101,14 +104,31 @@ impl ParsedList {
         let mut list = Self { notes: notes(table, &columns), ..Self::default() };
         list.notes.extend(zeros);
         let (reader, mut indexes) = (RowParser { columns: &columns, options, dates }, ListIndex::default());
+        let mut quantities = QuantityColumn::find(&columns, &mut list.notes);
         for record in rows.iter().filter(|record| Some(&record.cells) != heading && !is_total(record)) {
-            let added = reader.read(record).and_then(|row| list.add(record.number, row, &mut indexes));
+            let added = reader.read(record).and_then(|row| {
+                let packs = quantities.as_mut().map_or(Ok(0), |column| column.read(record, &row))?;
+                list.add(record.number, row, packs, &mut indexes)
+            });
             if let Err(error) = added {
                 list.reject_row(error.in_row(record.number));
             }
         }
         list.remove_duplicates();
+        if let Some(column) = quantities {
+            list.drop_quantities_of_serials(column);
+        }
         Ok(list)
+    }
+
+    /// Drops the quantity of each lot that also has packs with serials, because it would count them twice.
+    fn drop_quantities_of_serials(&mut self, mut column: QuantityColumn<'_>) {
+        for place in self.packs.iter().filter_map(|pack| pack.lot) {
+            if let Some((_, lot)) = self.quantities.remove(&place).zip(self.lots.get(place)) {
+                column.skip(lot.row);
+            }
+        }
+        self.notes.extend(column.note());
     }
 
     fn reject_row(&mut self, error: ListError) {
@@ -118,7 +138,7 @@ impl ParsedList {
         }
     }
 
-    fn add(&mut self, number: u32, row: ParsedRow, indexes: &mut ListIndex) -> Result {
+    fn add(&mut self, number: u32, row: ParsedRow, packs: u64, indexes: &mut ListIndex) -> Result {
         let product = *indexes.products.entry(row.product).or_insert_with_key(|code| {
             self.products.push(ListedProduct { row: number, code: code.clone(), info: None });
             self.products.len() - 1
@@ -136,6 +156,13 @@ impl ParsedList {
             }
         }
         let lot = row.lot.map(|lot| self.add_lot(number, (product, lot), row.expiry, indexes)).transpose()?;
+        if let Some(lot) = lot.filter(|_| packs > 0) {
+            let total = self.quantities.get(&lot).map_or(packs, |earlier| earlier + packs);
+            if total > MAX_QUANTITY {
+                return Err(ListError::new(Code::Quantity).with("found", total));
+            }
+            self.quantities.insert(lot, total);
+        }
         if let Some(serial) = row.serial {
             self.packs.push(ListedPack { row: number, product, lot, serial });
         }
@@ -195,7 +222,7 @@ impl ParsedList {
 }
 
 /// Builds notes about ignored sheets and columns, and an uncertain encoding.
-fn notes(table: &RawTable, columns: &ColumnLayout) -> Vec<ListError> {
+pub(crate) fn source_notes(table: &RawTable, unknown: &[String]) -> Vec<ListError> {
     let mut notes = Vec::new();
     if let Some((sheet, others)) = table.sheet.as_ref().filter(|(_, others)| *others > 0) {
         notes.push(ListError::new(Code::NoteSheet).with("found", sheet).with("count", others));
@@ -203,9 +230,15 @@ fn notes(table: &RawTable, columns: &ColumnLayout) -> Vec<ListError> {
     if let Some(encoding) = table.encoding {
         notes.push(ListError::new(Code::NoteEncoding).with("found", encoding));
     }
-    if !columns.unknown.is_empty() {
-        notes.push(ListError::new(Code::NoteColumns).with("found", columns.unknown.join(", ")));
+    if !unknown.is_empty() {
+        notes.push(ListError::new(Code::NoteColumns).with("found", unknown.join(", ")));
     }
+    notes
+}
+
+/// Builds the notes of [`source_notes`], and one about expiry dates without lots.
+fn notes(table: &RawTable, columns: &ColumnLayout) -> Vec<ListError> {
+    let mut notes = source_notes(table, &columns.unknown);
     if columns.find(ColumnKind::Expiry).is_some()
         && columns.find(ColumnKind::Lot).or(columns.find(ColumnKind::Code)).is_none()
     {
@@ -215,7 +248,7 @@ fn notes(table: &RawTable, columns: &ColumnLayout) -> Vec<ListError> {
 }
 
 /// Returns true for a totals row.
-fn is_total(record: &RawRow) -> bool {
+pub(crate) fn is_total(record: &RawRow) -> bool {
     let first =
         record.cells.iter().find(|cell| !cell.is_empty()).map(Cell::display_text).unwrap_or_default().to_lowercase();
     record.cells.len() > 1 && TOTALS.contains(&first.trim_end_matches([':', '：']))

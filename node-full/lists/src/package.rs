@@ -7,7 +7,7 @@
 use crate::{
     budget::{TableSizeBudget, require},
     error::{Code, ListError, Result},
-    limits::MAX_UNPACKED_BYTES,
+    limits::TableLimits,
 };
 use quick_xml::{
     Reader,
@@ -20,25 +20,25 @@ use std::{
 use zip::ZipArchive;
 
 /// Rejects a workbook that would take too much memory or time, regardless of its declared sizes.
-pub(crate) fn check(bytes: &[u8]) -> Result {
+pub(crate) fn check(bytes: &[u8], limits: TableLimits) -> Result {
     let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
     if archive.index_for_name("[Content_Types].xml").is_none() {
         return Err(ListError::new(Code::Kind));
     }
     require(archive.len(), MAX_PARTS)?;
-    let mut left = MAX_UNPACKED_BYTES;
+    let mut left = limits.unpacked_bytes;
     for index in 0..archive.len() {
         let part = archive.by_index(index).map_err(damaged)?;
         let len = io::copy(&mut part.take(left + 1), &mut io::sink()).map_err(damaged)?;
-        left =
-            left.checked_sub(len).ok_or_else(|| ListError::new(Code::Large).with("most", MAX_UNPACKED_BYTES >> 20))?;
+        left = left
+            .checked_sub(len)
+            .ok_or_else(|| ListError::new(Code::Large).with("most", limits.unpacked_bytes >> 20))?;
     }
-    let mut totals = WorkbookTotals::default();
+    let mut totals = WorkbookTotals::new(limits);
     (0..archive.len()).try_for_each(|index| totals.add_part(archive.by_index(index).map_err(damaged)?))
 }
 
 /// Running counts of the strings, styles and sheets in all parts of a workbook.
-#[derive(Default)]
 struct WorkbookTotals {
     text: TableSizeBudget,
     shared_strings: usize,
@@ -51,6 +51,18 @@ struct WorkbookTotals {
 }
 
 impl WorkbookTotals {
+    fn new(limits: TableLimits) -> Self {
+        Self {
+            text: TableSizeBudget::new(limits),
+            shared_strings: 0,
+            definitions: 0,
+            styles: 0,
+            style_bytes: 0,
+            sheet_ids: HashSet::new(),
+            sheet_files: HashSet::new(),
+        }
+    }
+
     fn add_part(&mut self, part: impl Read) -> Result {
         let mut reader = Reader::from_reader(BufReader::new(part).take(0));
         // Calamine tolerates mismatched end tags. Do the same, or this check would stop early and miss content that

@@ -91,22 +91,12 @@ impl RowParser<'_> {
 
     /// Parses the product's names and details, if the row has a name.
     fn info(&self, record: &RawRow) -> Result<Option<ProductInfo>> {
-        let text = |field| Ok(self.value(record, field, text)?.unwrap_or_default());
-        let name: String = text(ColumnKind::Name)?;
-        let is_chinese = name.chars().any(|c| ('\u{3400}'..='\u{9fff}').contains(&c));
-        let (mut name_zh, mut name_en): (String, String) = (text(ColumnKind::NameZh)?, text(ColumnKind::NameEn)?);
-        let target = if is_chinese { &mut name_zh } else { &mut name_en };
-        if target.is_empty() {
-            *target = name;
-        }
-        if name_zh.is_empty() && name_en.is_empty() {
-            return Ok(None);
-        }
-        // If the name is given in only one language, use it for both.
-        let (zh, en) = (name_zh.clone(), name_en.clone());
+        let text = |field| self.value(record, field, text).map(Option::unwrap_or_default);
+        let names = both_names(text(ColumnKind::Name)?, text(ColumnKind::NameZh)?, text(ColumnKind::NameEn)?);
+        let Some((name_zh, name_en)) = names else { return Ok(None) };
         Ok(Some(ProductInfo {
-            name_zh: if zh.is_empty() { en.clone() } else { zh.clone() },
-            name_en: if en.is_empty() { zh } else { en },
+            name_zh,
+            name_en,
             holder: text(ColumnKind::Holder)?,
             form: text(ColumnKind::Form)?,
             strength: text(ColumnKind::Strength)?,
@@ -134,6 +124,22 @@ impl RowParser<'_> {
     fn value<T>(&self, record: &RawRow, field: ColumnKind, read: impl Fn(&Cell) -> Result<T>) -> Result<Option<T>> {
         let cell = self.columns.find(field).and_then(|index| record.cells.get(index)).filter(|cell| !cell.is_empty());
         cell.map(|cell| read(cell).map_err(|error| error.with("column", self.columns.name(field)))).transpose()
+    }
+}
+
+/// Returns the Chinese and the English name, if there is any name. `name` is in either language. A name that is given in
+/// only one language is used for both.
+pub(crate) fn both_names(name: String, mut zh: String, mut en: String) -> Option<(String, String)> {
+    let is_chinese = name.chars().any(|c| ('\u{3400}'..='\u{9fff}').contains(&c));
+    let target = if is_chinese { &mut zh } else { &mut en };
+    if target.is_empty() {
+        *target = name;
+    }
+    match (zh.is_empty(), en.is_empty()) {
+        (true, true) => None,
+        (true, false) => Some((en.clone(), en)),
+        (false, true) => Some((zh.clone(), zh)),
+        (false, false) => Some((zh, en)),
     }
 }
 
@@ -171,4 +177,4 @@ fn decicelsius(cell: &Cell) -> Result<i16> {
 }
 
 /// Maximum length of a product information field, in bytes.
-const MAX_TEXT_BYTES: usize = 200;
+pub(crate) const MAX_TEXT_BYTES: usize = 200;

@@ -5,17 +5,27 @@ use crate::{
     cell::{Cell, RawRow, RawTable, is_blank},
     error::{Code, ListError, Result},
     heading,
-    limits::{MAX_CELL_BYTES, MAX_COLUMNS, MAX_ROWS},
+    limits::{MAX_CELL_BYTES, MAX_COLUMNS, TableLimits},
 };
 use csv::{ReaderBuilder, StringRecord};
 
 /// Parses text into a table.
-pub(crate) fn table(text: &str) -> Result<RawTable> {
+pub(crate) fn table(text: &str, limits: TableLimits) -> Result<RawTable> {
     let (stated, text) = stated_separator(text);
-    match stated.or_else(|| separator(text)) {
-        Some(separator) => Ok(RawTable { records: records(text, separator)?, ..RawTable::default() }),
-        None => plain(text),
+    if has_more_rows(text, limits.rows) {
+        return Err(ListError::new(Code::Rows).with("most", limits.rows));
     }
+    match stated.or_else(|| separator(text)) {
+        Some(separator) => Ok(RawTable { records: records(text, separator, limits)?, ..RawTable::default() }),
+        None => plain(text, limits),
+    }
+}
+
+/// Returns true if the lines alone show that there are more than `max` rows, which is much faster than parsing them.
+/// Stops counting at a line with an unpaired quote, where a cell may span several lines.
+fn has_more_rows(text: &str, max: usize) -> bool {
+    let whole_rows = text.split('\n').take_while(|line| line.matches('"').count().is_multiple_of(2));
+    whole_rows.filter(|line| line.contains(char::is_alphanumeric)).nth(max).is_some()
 }
 
 /// Returns the separator from Excel's `sep=;` first line, if present, and the remaining text.
@@ -56,10 +66,10 @@ fn common_len(records: &[StringRecord]) -> usize {
     (2..=widest.min(MAX_COLUMNS)).rev().find(|len| alike(*len) * 10 >= all * 8).unwrap_or_default()
 }
 
-fn records(text: &str, separator: u8) -> Result<Vec<RawRow>> {
+fn records(text: &str, separator: u8, limits: TableLimits) -> Result<Vec<RawRow>> {
     let mut reader = reader(text, separator);
     let (mut records, mut record, mut inner_lines) = (Vec::new(), StringRecord::new(), 0);
-    let mut budget = TableSizeBudget::default();
+    let mut budget = TableSizeBudget::new(limits);
     while reader.read_record(&mut record).map_err(|_| ListError::new(Code::Kind))? {
         // Compute the row number that a spreadsheet would show, where a multi-line cell is still one row. Subtract one
         // more, because the reader is already past this row's line ending.
@@ -80,13 +90,13 @@ fn records(text: &str, separator: u8) -> Result<Vec<RawRow>> {
             return Err(ListError::new(Code::Wide).with("most", MAX_COLUMNS).in_row(number));
         }
         budget.charge(record.len(), record.as_slice().len())?;
-        push(&mut records, RawRow { number, cells: record.iter().map(Cell::text).collect() })?;
+        push(&mut records, RawRow { number, cells: record.iter().map(Cell::text).collect() }, limits)?;
     }
     Ok(records)
 }
 
 /// Parses text as one value per line. Lines are not split, because a code may contain any separator character.
-fn plain(text: &str) -> Result<RawTable> {
+fn plain(text: &str, limits: TableLimits) -> Result<RawTable> {
     let mut records = Vec::new();
     for (line, number) in text.split('\n').zip(1..) {
         let quoted = line.trim().strip_prefix('"').and_then(|line| line.strip_suffix('"'));
@@ -97,18 +107,18 @@ fn plain(text: &str) -> Result<RawTable> {
         if line.len() > MAX_CELL_BYTES {
             return Err(ListError::new(Code::Quote).in_row(number));
         }
-        push(&mut records, RawRow { number, cells: vec![cell] })?;
+        push(&mut records, RawRow { number, cells: vec![cell] }, limits)?;
     }
     Ok(RawTable { records, is_plain: true, ..RawTable::default() })
 }
 
 /// Adds a row, unless it is empty.
-pub(crate) fn push(records: &mut Vec<RawRow>, record: RawRow) -> Result {
+pub(crate) fn push(records: &mut Vec<RawRow>, record: RawRow, limits: TableLimits) -> Result {
     if record.is_empty() {
         return Ok(());
     }
-    if records.len() >= MAX_ROWS {
-        return Err(ListError::new(Code::Rows).with("most", MAX_ROWS));
+    if records.len() >= limits.rows {
+        return Err(ListError::new(Code::Rows).with("most", limits.rows));
     }
     records.push(record);
     Ok(())

@@ -6,7 +6,7 @@ use crate::{
     date::end_of_month,
     error::{Code, ListError, Result},
     heading,
-    limits::{MAX_CELL_BYTES, MAX_COLUMNS},
+    limits::{MAX_CELL_BYTES, MAX_COLUMNS, TableLimits},
     package,
     separated::push,
 };
@@ -17,9 +17,9 @@ use std::{collections::HashSet, io::Cursor, mem};
 type Workbook<'a> = Xlsx<Cursor<&'a [u8]>>;
 
 /// Reads the named sheet, or else the visible sheet with the most known headings.
-pub(crate) fn table(bytes: &[u8], sheet: Option<&str>) -> Result<RawTable> {
-    package::check(bytes)?;
-    let mut budget = TableSizeBudget::default();
+pub(crate) fn table(bytes: &[u8], sheet: Option<&str>, limits: TableLimits) -> Result<RawTable> {
+    package::check(bytes, limits)?;
+    let mut budget = TableSizeBudget::new(limits);
     let mut workbook: Workbook<'_> = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
     let visible = workbook.sheets_metadata().iter();
     let visible = visible.filter(|sheet| sheet.typ == SheetType::WorkSheet && sheet.visible == SheetVisible::Visible);
@@ -99,7 +99,7 @@ fn finish(
     if record.number > 0 {
         merged.fill(&mut record, budget)?;
         record.cells.shrink_to_fit();
-        push(records, record)?;
+        push(records, record, budget.limits)?;
     }
     Ok(())
 }

@@ -4,7 +4,7 @@
 use medproof_basics::{clock, text::printable_name};
 use medproof_core::{
     header::UnixMillis,
-    identity::{Day, PackId, ProductCodeScheme},
+    identity::{Day, PackId, ProductCode, ProductCodeScheme},
     scan::write::with_check_digit,
 };
 use serde_json::{Value, json};
@@ -27,11 +27,45 @@ pub struct DispensedPack<'a> {
     pub time: UnixMillis,
 }
 
+/// Packs without serials that were dispensed to a patient. The other fields are those of [`DispensedPack`].
+#[derive(Clone, Copy, Debug)]
+#[expect(clippy::exhaustive_structs, reason = "a dispensing record has exactly these fields")]
+pub struct DispensedBatch<'a> {
+    /// The patient's ID on this node.
+    pub patient: &'a str,
+    /// The product.
+    pub product: &'a ProductCode,
+    /// The medicine's display name.
+    pub name: &'a str,
+    /// The lot number.
+    pub lot: Option<&'a str>,
+    /// The expiry date.
+    pub expiry: Option<Day>,
+    /// The time of dispensing.
+    pub time: UnixMillis,
+}
+
 impl DispensedPack<'_> {
     /// Builds the `MedicationDispense` resource.
     pub fn to_fhir(&self) -> Value {
-        let [of_products, of_packs, identity] = identifiers(self.pack);
-        let mut code = json!({ "coding": [{ "system": of_products, "code": self.pack.product.code() }] });
+        let Self { patient, pack, name, lot, expiry, time } = *self;
+        let mut resource = DispensedBatch { patient, product: &pack.product, name, lot, expiry, time }.to_fhir();
+        if let Some(medication) = resource.pointer_mut("/contained/0") {
+            let [system, identity] = identifier(pack);
+            put(medication, "identifier", Some(json!([{ "system": system, "value": identity }])));
+        }
+        resource
+    }
+}
+
+impl DispensedBatch<'_> {
+    /// Builds the `MedicationDispense` resource.
+    pub fn to_fhir(&self) -> Value {
+        let system = match self.product.scheme() {
+            ProductCodeScheme::Gtin => GS1_PRODUCT.to_owned(),
+            scheme => format!("urn:medproof:product:{}", scheme as u8),
+        };
+        let mut code = json!({ "coding": [{ "system": system, "code": self.product.code() }] });
         let mut batch = json!({});
         let known = |text: &&str| !text.is_empty();
         // Product names on older ledgers may contain characters that records do not allow.
@@ -42,7 +76,6 @@ impl DispensedPack<'_> {
         let mut medication = json!({
             "resourceType": "Medication",
             "id": "pack",
-            "identifier": [{ "system": of_packs, "value": identity }],
             "code": code,
         });
         // Omit `batch` if it is empty, because FHIR forbids empty elements.
@@ -58,17 +91,16 @@ impl DispensedPack<'_> {
     }
 }
 
-/// Returns the code system of the product, the identifier system of the pack, and the pack's identity as printed.
-fn identifiers(pack: &PackId) -> [String; 3] {
+/// Returns the identifier system of the pack, and the pack's identity as printed.
+fn identifier(pack: &PackId) -> [String; 2] {
     let (scheme, code, serial) = (pack.product.scheme(), pack.product.code(), pack.serial.as_str());
-    let own = format!("urn:medproof:product:{}", scheme as u8);
-    let gs1 = |system: String, gtin: &str| [system, GS1_SERIAL.into(), format!("(01){gtin}(21){serial}")];
+    let gs1 = |gtin: &str| [GS1_SERIAL.into(), format!("(01){gtin}(21){serial}")];
     match scheme {
-        ProductCodeScheme::Gtin => gs1(GS1_PRODUCT.into(), code),
+        ProductCodeScheme::Gtin => gs1(code),
         // The barcode on a German pack embeds the PZN (pharmacy product number) in a GTIN, so build that GTIN.
-        ProductCodeScheme::Pzn => gs1(own, &with_check_digit(&format!("04150{code}")).unwrap_or_default()),
+        ProductCodeScheme::Pzn => gs1(&with_check_digit(&format!("04150{code}")).unwrap_or_default()),
         // A Chinese trace code (NMPAB/T 1002) is the product code followed directly by the serial.
-        _ => [own, "urn:medproof:pack".into(), format!("{code}{serial}")],
+        _ => ["urn:medproof:pack".into(), format!("{code}{serial}")],
     }
 }
 

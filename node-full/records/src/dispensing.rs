@@ -15,7 +15,7 @@ use crate::{
 };
 use medproof_basics::{
     code::Code,
-    error::Result,
+    error::{NodeError, Result},
     rows::{RowChange, RowStore},
 };
 use medproof_core::{hash::Digest, identity::MemberId, state::Path};
@@ -50,19 +50,21 @@ impl PatientRecordStore {
         Ok(self.rows.committed().get(TABLE, &key.0)?.is_some())
     }
 
-    /// Links a dispensing to `patient`, unless an earlier attempt did. Refuses an unknown patient.
+    /// Links a dispensing to `patient`, unless an earlier attempt did. Refuses an unknown, merged or inactive
+    /// patient.
     pub fn link(&self, context: AccessContext<'_>, key: &DispensingKey, patient: ResourceId) -> Result {
         let mut storage = self.lock()?;
         self.require_patient(&storage, context, patient)?;
         if self.is_linked(key)? {
             return Ok(());
         }
+        self.require_active(&storage, context, patient)?;
         let link = DispensingRecordRef { record: patient.new_record(&Digest::ZERO)?, returned: 0 };
         self.rows.put(vec![link.row(&mut storage, &key.0)?])
     }
 
     /// Writes the record of a linked dispensing unless it already exists, and returns the record's ID. `build` creates
-    /// the FHIR resource from the patient's ID.
+    /// the `MedicationDispense` or `Immunization` from the patient's ID.
     pub fn record_dispensing(
         &self,
         context: AccessContext<'_>,
@@ -72,9 +74,12 @@ impl PatientRecordStore {
         let mut storage = self.lock()?;
         let Some(DispensingRecordRef { record, .. }) = self.read_link(&storage, key)? else { return Ok(None) };
         if storage.metadata(&self.rows, record)?.is_none() {
-            let resource = FhirResource::stored(KIND, &build(record.patient())?.to_string())?;
+            let built = build(record.patient())?;
+            let kind = built.get("resourceType").and_then(Value::as_str).and_then(FhirResourceType::find);
+            let kind = kind.ok_or_else(damaged)?;
+            let resource = FhirResource::stored(kind, &built.to_string())?;
             let (secret, member) = (RowSecret::generate()?, context.caller.member);
-            let meta = ResourceMeta { secret, kind: KIND, version: 1, member, since: context.now, lots: 0 };
+            let meta = ResourceMeta { secret, kind, version: 1, member, since: context.now, lots: 0 };
             self.write(&mut storage, context, (record, meta), resource)?;
         }
         Ok(Some(record))
@@ -94,7 +99,8 @@ impl PatientRecordStore {
     ) -> Result {
         let mut storage = self.lock()?;
         let Some(link) = self.read_link(&storage, key)?.filter(|link| link.returned < returned) else { return Ok(()) };
-        let meta = self.metadata(&storage, context, KIND, link.record)?;
+        let meta = storage.metadata(&self.rows, link.record)?.filter(|meta| meta.member == context.caller.member);
+        let meta = meta.ok_or_else(|| NodeError::new(Code::RequestNotFound))?;
         let (newest, _) = self.version(link.record, &meta, meta.version)?;
         let resource = with_outstanding(&newest.resource, outstanding)?;
         let staged = self.rows.begin();
@@ -110,6 +116,18 @@ impl PatientRecordStore {
         let Some(meta) = storage.metadata(&self.rows, record)? else { return Ok(None) };
         self.rows.put(self.access_log_rows(&storage, context, &[(record, &meta)], AccessAction::Read)?)?;
         Ok(Some(record))
+    }
+
+    /// Returns true if two dispensings are linked to the same patient.
+    pub fn is_same_patient(&self, one: &DispensingKey, other: &DispensingKey) -> Result<bool> {
+        let storage = self.lock()?;
+        let links = self.read_link(&storage, one)?.zip(self.read_link(&storage, other)?);
+        Ok(links.is_some_and(|(one, other)| one.record.patient() == other.record.patient()))
+    }
+
+    /// Returns the type of a dispensing's record.
+    pub fn record_type(&self, record: ResourceId) -> Result<Option<FhirResourceType>> {
+        Ok(self.lock()?.metadata(&self.rows, record)?.map(|meta| meta.kind))
     }
 
     /// Re-encrypts one page of links with the newest epoch secret, and removes the links of erased patients. Returns
@@ -157,16 +175,18 @@ impl DispensingRecordRef {
 /// Returns the record with its quantity set to `outstanding`, or marked as entered in error if that is `None`. Other
 /// elements are unchanged.
 ///
-/// A record with quantity 0 still appears in recall searches, because the patient did have the medicine.
+/// A record with quantity 0 still appears in recall searches, because the patient did have the medicine. A
+/// vaccine that came back in full was never administered, so its record is marked as entered in error.
 fn with_outstanding(record: &FhirResource, outstanding: Option<u16>) -> Result<FhirResource> {
     let Ok(Value::Object(mut members)) = serde_json::from_str(record.text()) else { return Err(damaged()) };
-    if outstanding.is_none() {
+    let is_vaccine = record.kind() == FhirResourceType::Immunization;
+    let element = if is_vaccine { "doseQuantity" } else { "quantity" };
+    if outstanding.is_none_or(|left| is_vaccine && left == 0) {
         members.insert("status".into(), "entered-in-error".into());
-    } else if let Value::Object(quantity) = members.entry("quantity").or_insert_with(|| json!({})) {
+    } else if let Value::Object(quantity) = members.entry(element).or_insert_with(|| json!({})) {
         quantity.insert("value".into(), outstanding.into());
     }
-    FhirResource::stored(KIND, &Value::Object(members).to_string())
+    FhirResource::stored(record.kind(), &Value::Object(members).to_string())
 }
 
 const TABLE: &str = "record-dispensing";
-const KIND: FhirResourceType = FhirResourceType::MedicationDispense;

@@ -100,7 +100,7 @@ impl EpochSecrets {
 /// Overwrites a file and then deletes it. Disks that remap writes may retain the old contents for a while.
 ///
 /// A crash between the two steps leaves a file of 64 zeros. The next start treats it as an old epoch and deletes it.
-fn destroy(path: &Path) -> Result {
+pub(crate) fn destroy(path: &Path) -> Result {
     let destroyed = || {
         if !path.exists() {
             return Ok(());

@@ -19,16 +19,21 @@ use medproof_core::header::UnixMillis;
 use std::collections::BTreeSet;
 
 impl PatientRecordStore {
-    /// Erases a patient and all their data. Fails while a record is within its retention period.
+    /// Erases a patient, the patients merged with them, and all their data. Fails while a record is within its retention period.
     pub fn erase(&self, context: AccessContext<'_>, patient: ResourceId) -> Result {
         let mut storage = self.lock()?;
         if !self.was_erased(patient)? {
-            let changes = self.erasure_changes(&mut storage, context, patient)?;
-            let meta = self.metadata(&storage, context, FhirResourceType::Patient, patient)?;
-            let terms = self.version(patient, &meta, meta.version)?.0.resource.search_terms();
+            let (mut changes, mut indexed) = (Vec::new(), Vec::new());
+            for patient in self.visible_group(&storage, context, patient)? {
+                changes.extend(self.erasure_changes(&mut storage, context, patient)?);
+                let meta = self.metadata(&storage, context, FhirResourceType::Patient, patient)?;
+                indexed.push((patient, self.version(patient, &meta, meta.version)?.0.resource.search_terms()));
+            }
             storage.begin_epoch(0)?;
             self.rows.put(changes)?;
-            storage.remove_terms(context.caller.member, patient, terms);
+            for (patient, terms) in indexed {
+                storage.remove_terms(context.caller.member, patient, terms);
+            }
         }
         drop(storage);
         self.finish_erasure()
@@ -56,7 +61,6 @@ impl PatientRecordStore {
         context: AccessContext<'_>,
         patient: ResourceId,
     ) -> Result<Vec<RowChange>> {
-        self.metadata(storage, context, FhirResourceType::Patient, patient)?;
         let erased = self.all_about(storage, patient)?;
         let records = erased.iter().filter(|(id, _)| !id.is_patient());
         if let Some(newest) = records.map(|(_, meta)| meta.since.0).max() {

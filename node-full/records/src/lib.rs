@@ -17,9 +17,11 @@
 //! commitments to dispensing, immunization and communication records, but not to `Patient` or standalone `Medication`
 //! resources.
 
+mod access_log;
 mod bundle;
 mod commitment;
 mod compat;
+mod contact;
 mod datatype;
 mod dispensed;
 mod dispensing;
@@ -32,8 +34,11 @@ mod invitation;
 mod kind;
 mod link;
 mod lot;
+mod merge;
 mod order;
+mod plausibility;
 mod reference;
+mod report_store;
 mod resource;
 mod seal;
 mod search;
@@ -45,10 +50,12 @@ mod storage;
 mod stored;
 #[cfg(test)]
 mod tests;
+mod vaccine;
 mod write;
 
 pub use bundle::{FhirBundle, parse_etag};
-pub use dispensed::DispensedPack;
+pub use contact::{ContactCounts, recall_topic};
+pub use dispensed::{DispensedBatch, DispensedPack};
 pub use dispensing::DispensingKey;
 pub use due::PendingCommitment;
 pub use id::ResourceId;
@@ -58,11 +65,13 @@ pub use link::PAGE_PARAMETER;
 pub use lot::LotQuery;
 pub use order::SortOrder;
 pub use reference::rewrite_references;
+pub use report_store::{ReportId, ReportStore, ReportText};
 pub use resource::FhirResource;
 pub use search::{FhirSearch, codes};
 pub use search_terms::SearchParameter;
 pub use search_value::SearchValue;
 pub use stored::StoredResource;
+pub use vaccine::record_for_product;
 pub use write::WriteResult;
 
 use commitment::CommitmentKey;
@@ -146,7 +155,7 @@ pub struct AccessLogEntry {
     pub purpose: String,
     /// The action that was performed on the resource.
     pub deed: AccessAction,
-    /// The resource's type and ID.
+    /// The resource's type and ID. For a merge, the other patient followed by `/$merge` or `/$unmerge`.
     pub resource: String,
 }
 
@@ -185,8 +194,9 @@ impl PagingOptions {
 impl AccessContext<'_> {
     /// Returns true if the caller may see `id`. Patients see only their own data and standalone medications. Staff and
     /// other callers see all data of their member organisation.
-    fn may_see(&self, id: ResourceId) -> bool {
-        id.is_medicine() || self.caller.own_patient().is_none_or(|own| own == id.patient().to_string())
+    fn may_see(&self, storage: &RecordStoreState, id: ResourceId) -> bool {
+        let owners = || [id.patient(), storage.kept(self.caller.member, id.patient())];
+        id.is_medicine() || self.caller.own_patient().is_none_or(|own| owners().iter().any(|id| own == id.to_string()))
     }
 }
 
@@ -201,11 +211,13 @@ impl PatientRecordStore {
     ) -> Result<StoredResource> {
         let storage = self.lock()?;
         let meta = self.metadata(&storage, context, kind, id)?;
-        let version = version.unwrap_or(meta.version);
-        if !(1..=meta.version).contains(&version) {
+        if version.is_some_and(|version| !(1..=meta.version).contains(&version)) {
             return Err(NodeError::new(Code::RequestNotFound));
         }
-        let (stored, _) = self.version(id, &meta, version)?;
+        let stored = match version {
+            Some(version) => self.version(id, &meta, version)?.0,
+            None => storage.under_kept_patient(meta.member, self.version(id, &meta, meta.version)?.0)?,
+        };
         self.rows.put(self.access_log_rows(&storage, context, &[(id, &meta)], AccessAction::Read)?)?;
         Ok(stored)
     }
@@ -219,8 +231,8 @@ impl PatientRecordStore {
         paging: &PagingOptions,
     ) -> Result<SearchResults> {
         let storage = self.lock()?;
-        let mut found = storage.find(context.caller.member, kind, criteria);
-        found.retain(|id| context.may_see(*id));
+        let mut found = storage.find_kept(context.caller.member, kind, criteria);
+        found.retain(|id| context.may_see(&storage, *id));
         let total = found.len();
         let meta = |id: ResourceId| Ok((id, self.metadata(&storage, context, kind, id)?));
         let chosen: Vec<_> = if paging.is_sorted(total) {
@@ -232,7 +244,7 @@ impl PatientRecordStore {
         self.read_all(&storage, context, total, &chosen)
     }
 
-    /// Returns the records of `kind` about a patient, newest first by default.
+    /// Returns the records of `kind` about a patient and the patients merged with them, newest first by default.
     pub fn about(
         &self,
         context: AccessContext<'_>,
@@ -241,8 +253,10 @@ impl PatientRecordStore {
         paging: &PagingOptions,
     ) -> Result<SearchResults> {
         let mut storage = self.lock()?;
-        self.metadata(&storage, context, FhirResourceType::Patient, patient)?;
-        let mut found = self.all_about(&mut storage, patient)?;
+        let mut found = Vec::new();
+        for patient in self.visible_group(&storage, context, patient)? {
+            found.extend(self.all_about(&mut storage, patient)?);
+        }
         found.retain(|(_, meta)| meta.kind == kind);
         found.sort_by_key(|(_, meta)| Reverse(meta.since));
         let total = found.len();
@@ -270,32 +284,17 @@ impl PatientRecordStore {
         Ok(disclosure)
     }
 
-    /// Returns a patient's access log, newest first.
-    pub fn accesses(
+    /// Returns `patient` and all patients merged with them, as far as the caller may see them.
+    fn visible_group(
         &self,
+        storage: &RecordStoreState,
         context: AccessContext<'_>,
         patient: ResourceId,
-        paging: &PagingOptions,
-    ) -> Result<Vec<AccessLogEntry>> {
-        let storage = self.lock()?;
-        let meta = self.metadata(&storage, context, FhirResourceType::Patient, patient)?;
-        let prefix = patient.to_bytes();
-        let (mut end, mut passed, mut found) = ([&prefix[..], &[u8::MAX; 17]].concat(), 0, Vec::new());
-        while found.len() < paging.most {
-            let mut rows = self.rows.last(ACCESS, Some(&end), PAGE)?;
-            rows.retain(|(key, _)| key.starts_with(&prefix));
-            let Some((first, _)) = rows.last() else { break };
-            end.clone_from(first);
-            let count = rows.len();
-            for (key, value) in
-                rows.into_iter().skip(paging.from.saturating_sub(passed)).take(paging.most - found.len())
-            {
-                let text = meta.secret.open(RowLocation { table: ACCESS, key: &key }, &value);
-                found.push(text.and_then(|text| serde_json::from_slice(&text).ok()).ok_or_else(damaged)?);
-            }
-            passed += count;
-        }
-        Ok(found)
+    ) -> Result<Vec<ResourceId>> {
+        self.metadata(storage, context, FhirResourceType::Patient, patient)?;
+        let mut group = storage.merged_group(context.caller.member, patient);
+        group.retain(|id| context.may_see(storage, *id));
+        Ok(group)
     }
 
     /// Returns the metadata of a resource that the caller may see.
@@ -307,7 +306,8 @@ impl PatientRecordStore {
         id: ResourceId,
     ) -> Result<ResourceMeta> {
         let meta = storage.metadata(&self.rows, id)?;
-        let meta = meta.filter(|meta| (meta.kind, meta.member) == (kind, context.caller.member) && context.may_see(id));
+        let meta = meta
+            .filter(|meta| (meta.kind, meta.member) == (kind, context.caller.member) && context.may_see(storage, id));
         meta.ok_or_else(|| NodeError::new(Code::RequestNotFound))
     }
 
@@ -352,7 +352,7 @@ impl PatientRecordStore {
         for (id, meta) in chosen {
             let (one, _) = self.version(*id, meta, meta.version)?;
             len_bytes += one.resource.text().len();
-            stored.push(one);
+            stored.push(storage.under_kept_patient(meta.member, one)?);
             if len_bytes > MAX_RESPONSE_BYTES {
                 break;
             }
@@ -392,7 +392,9 @@ impl PatientRecordStore {
     ) -> Result<Vec<RowChange>> {
         // Do not log access to standalone medications, because they contain no patient data.
         let seen: Vec<_> = seen.iter().filter(|(id, _)| !id.is_medicine()).collect();
-        let entries = seen.iter().map(|(id, meta)| self.access_log_row(storage, context, (*id, meta), action));
+        let entries = seen.iter().map(|(id, meta)| {
+            self.access_log_row(storage, context, (*id, meta), action, format!("{}/{id}", meta.kind.name()))
+        });
         let mut changes = entries.collect::<Result<Vec<_>>>()?;
         if context.caller.purpose == Some(PurposeOfUse::Etreat) {
             let patients: BTreeSet<ResourceId> = seen.iter().map(|(id, _)| id.patient()).collect();
@@ -413,13 +415,14 @@ impl PatientRecordStore {
         context: AccessContext<'_>,
         (id, meta): (ResourceId, &ResourceMeta),
         action: AccessAction,
+        resource: String,
     ) -> Result<RowChange> {
         let access = AccessLogEntry {
             time_ms: context.now.0,
             subject: context.caller.subject.clone(),
             purpose: context.caller.purpose.map_or("", PurposeOfUse::name).to_owned(),
             deed: action,
-            resource: format!("{}/{id}", meta.kind.name()),
+            resource,
         };
         let text = serde_json::to_vec(&access).map_err(|_| damaged())?;
         let suffix = keyring::random()?;

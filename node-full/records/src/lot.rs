@@ -5,7 +5,7 @@
 
 use crate::{
     AccessAction, AccessContext, FhirResource, FhirResourceType, MAX_RESPONSE_BYTES, PatientRecordStore, ResourceId,
-    SearchParameter, SearchResults, SearchValue,
+    SearchParameter, SearchResults, SearchValue, damaged,
     storage::{RecordStoreState, after},
 };
 use medproof_basics::{
@@ -13,8 +13,9 @@ use medproof_basics::{
     error::{NodeError, Result},
     rows::RowStore,
 };
+use medproof_core::identity::MemberId;
 use sha2::{Digest, Sha256};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A lot to search for: its lot number and its product's codes.
 #[derive(Clone, Copy, Debug)]
@@ -51,7 +52,7 @@ impl PatientRecordStore {
             return Err(NodeError::new(Code::AccessStaffRole));
         }
         let storage = self.lock()?;
-        let matcher = LotMatcher::new(batch, self.medicines(&storage, context, batch)?);
+        let matcher = LotMatcher::new(batch, self.medicines(&storage, context.caller.member, batch)?);
         let (mut from, mut len_bytes) = (from.map_or_else(Vec::new, after), 0);
         let (mut resources, mut seen) = (Vec::new(), Vec::new());
         let mut last = None;
@@ -70,7 +71,7 @@ impl PatientRecordStore {
                 }
                 len_bytes += found.resource.text().len();
                 seen.push((id, meta));
-                resources.push(found);
+                resources.push(storage.under_kept_patient(context.caller.member, found)?);
                 if resources.len() >= limit || len_bytes > MAX_RESPONSE_BYTES {
                     last = Some(id);
                     break 'rows;
@@ -84,17 +85,49 @@ impl PatientRecordStore {
         Ok(SearchResults { total: None, kept: resources, behind: last })
     }
 
+    /// Returns the patients of `members` who received any of `lots`, each with the lots that they received. Other requests
+    /// can run between pages.
+    pub(crate) fn patients_with_lots<'a>(
+        &self,
+        members: &BTreeSet<MemberId>,
+        codes: &'a [String],
+        lots: &[&'a str],
+    ) -> Result<BTreeMap<(MemberId, ResourceId), BTreeSet<&'a str>>> {
+        let mut matchers = BTreeMap::<MemberId, Vec<LotMatcher<'a>>>::new();
+        for (member, lot) in members.iter().flat_map(|member| lots.iter().map(move |lot| (*member, *lot))) {
+            let (batch, storage) = (LotQuery { codes, lot }, self.lock()?);
+            matchers.entry(member).or_default().push(LotMatcher::new(batch, self.medicines(&storage, member, batch)?));
+        }
+        let (mut from, mut found) = (Vec::new(), BTreeMap::<_, BTreeSet<_>>::new());
+        loop {
+            let storage = self.lock()?;
+            let page = storage.page(&self.rows, &[], &from)?;
+            let Some((last, _)) = page.last() else { return Ok(found) };
+            from = after(*last);
+            for (id, meta) in page.iter().filter(|(_, meta)| GIVEN.contains(&meta.kind)) {
+                for matcher in matchers.get(&meta.member).into_iter().flatten() {
+                    if matcher.may_match(meta.lots)
+                        && matcher.matches(&self.version(*id, meta, meta.version)?.0.resource)
+                    {
+                        let patient = storage.kept(meta.member, id.patient());
+                        found.entry((meta.member, patient)).or_default().insert(matcher.batch.lot);
+                    }
+                }
+            }
+        }
+    }
+
     /// Returns the standalone medications of a lot. Records may reference these instead of stating the lot.
     fn medicines(
         &self,
         storage: &RecordStoreState,
-        context: AccessContext<'_>,
+        member: MemberId,
         batch: LotQuery<'_>,
     ) -> Result<BTreeSet<ResourceId>> {
         let criteria = [vec![SearchValue::whole(SearchParameter::LotNumber, batch.lot.trim())]];
         let mut found = BTreeSet::new();
-        for id in storage.find(context.caller.member, FhirResourceType::Medication, &criteria) {
-            let meta = self.metadata(storage, context, FhirResourceType::Medication, id)?;
+        for id in storage.find(member, FhirResourceType::Medication, &criteria) {
+            let meta = storage.metadata(&self.rows, id)?.ok_or_else(damaged)?;
             if self.version(id, &meta, meta.version)?.0.resource.mentions_lot(batch) {
                 found.insert(id);
             }
@@ -145,6 +178,9 @@ impl FhirResource {
         has_lot && (batch.codes.is_empty() || has_code || !has_other)
     }
 }
+
+/// The kinds of record that say a patient received a medicine.
+const GIVEN: [FhirResourceType; 2] = [FhirResourceType::MedicationDispense, FhirResourceType::Immunization];
 
 /// URI prefixes of the FHIR code systems for product codes that are printed on packs.
 const PACK_CODES: [&str; 2] = ["https://id.gs1.org/01", "urn:medproof:product:"];

@@ -114,6 +114,11 @@ impl FhirSearch {
         self.code.as_deref()
     }
 
+    /// Returns the lot number of a search by lot.
+    pub fn lot(&self) -> Option<&str> {
+        self.lot.as_deref()
+    }
+
     /// Returns true if the query parameter `name` affected the results. The response lists the parameters that did.
     pub fn is_used(&self, name: &str, found: &SearchResults) -> bool {
         let is_sorted = || found.total.is_some_and(|total| self.paging.is_sorted(total));
@@ -179,15 +184,16 @@ impl FhirSearch {
 }
 
 /// Returns the product code `searched` and all other codes of the same product, since a pack may be scanned by any of
-/// them.
+/// them. `searched` may also be the scan of a pack.
 pub fn codes(index: &LedgerIndex<'_>, searched: &str) -> Result<Vec<String>> {
     // A FHIR token has the form `system|code`; keep only the code.
     let code = searched.rsplit('|').next().unwrap_or_default().trim();
     let mut codes = vec![code.rsplit(':').next().unwrap_or_default().to_owned()];
-    if let Some(product) = identifiers::parse_product(code)
-        && let Some((product, _)) = index.product(&product)?
-    {
-        codes.extend(index.aliases(&product)?.iter().chain([&product]).map(|known| known.code().to_owned()));
+    for named in identifiers::named_products(code) {
+        codes.push(named.code().to_owned());
+        if let Some((product, _)) = index.product(&named)? {
+            codes.extend(index.aliases(&product)?.iter().chain([&product]).map(|known| known.code().to_owned()));
+        }
     }
     Ok(codes)
 }

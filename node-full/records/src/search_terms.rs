@@ -29,6 +29,12 @@ pub enum SearchParameter {
     Code,
     /// A medication's lot number.
     LotNumber,
+    /// The patient that this one was merged into.
+    Link,
+    /// A patient who was merged into this one. This is the reverse of `Link`, and clients cannot search by it.
+    Replaces,
+    /// A telephone number in any notation, or its last four digits.
+    Phone,
 }
 
 /// An indexed search term.
@@ -49,9 +55,17 @@ impl SearchParameter {
     /// patient.
     pub const fn of(kind: FhirResourceType) -> &'static [Self] {
         match kind {
-            FhirResourceType::Patient => {
-                &[Self::Identifier, Self::Name, Self::Family, Self::Given, Self::Birthdate, Self::Gender, Self::Id]
-            }
+            FhirResourceType::Patient => &[
+                Self::Identifier,
+                Self::Name,
+                Self::Family,
+                Self::Given,
+                Self::Birthdate,
+                Self::Gender,
+                Self::Phone,
+                Self::Id,
+                Self::Link,
+            ],
             FhirResourceType::Medication => &[Self::Identifier, Self::Code, Self::LotNumber, Self::Id],
             FhirResourceType::MedicationDispense | FhirResourceType::Immunization | FhirResourceType::Communication => {
                 &[]
@@ -68,9 +82,12 @@ impl SearchParameter {
             Self::Given => "given",
             Self::Birthdate => "birthdate",
             Self::Gender => "gender",
+            Self::Phone => "phone",
             Self::Id => "_id",
             Self::Code => "code",
             Self::LotNumber => "lot-number",
+            Self::Link => "link",
+            Self::Replaces => "replaces",
         }
     }
 }
@@ -89,6 +106,9 @@ impl FhirResource {
                 ("identifier", "value") if !parent_path.contains('.') => {
                     terms.code(SearchParameter::Identifier, system(), value)
                 }
+                ("telecom", "value") if !parent_path.contains('.') && matches!(system(), "phone" | "sms" | "") => {
+                    terms.phone(value);
+                }
                 ("code.coding", "code") => terms.code(SearchParameter::Code, system(), value),
                 ("batch", "lotNumber") => terms.put(SearchParameter::LotNumber, value),
                 ("name", "family" | "given" | "text") if !parent_path.contains('.') => {
@@ -96,6 +116,10 @@ impl FhirResource {
                 }
                 _ => {}
             }
+        }
+        if let Some(kept) = self.replaced_by() {
+            terms.put(SearchParameter::Link, &kept.to_string());
+            terms.put(SearchParameter::Link, &format!("Patient/{kept}"));
         }
         terms
     }
@@ -126,6 +150,15 @@ impl SearchTerms {
         self.put(parameter, &format!("{system}|{value}"));
         if !system.is_empty() {
             self.put(parameter, &format!("{system}|"));
+        }
+    }
+
+    /// Adds a telephone number and its last digits, by which staff often ask for it.
+    fn phone(&mut self, value: &str) {
+        let digits = phone_digits(value);
+        if let Some(start) = digits.len().checked_sub(PHONE_TAIL_LEN) {
+            self.put(SearchParameter::Phone, digits.split_at(start).1);
+            self.put(SearchParameter::Phone, &digits);
         }
     }
 
@@ -166,6 +199,17 @@ impl SearchTerms {
         self.0.extend(typed.map(|word| (SearchParameter::Name, IndexedTerm::Normalized(word))));
     }
 }
+
+/// Returns the digits of a telephone number, without the country code of a Chinese mobile number.
+pub(crate) fn phone_digits(number: &str) -> String {
+    let digits: String =
+        spellings(number).first().into_iter().flat_map(|it| it.chars()).filter(char::is_ascii_digit).collect();
+    let mobile =
+        digits.trim_start_matches('0').strip_prefix("86").filter(|rest| rest.len() == 11 && rest.starts_with('1'));
+    mobile.unwrap_or(&digits).to_owned()
+}
+
+const PHONE_TAIL_LEN: usize = 4;
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]

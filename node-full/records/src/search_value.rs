@@ -2,7 +2,7 @@
 
 use crate::{
     datatype::is_date,
-    search_terms::{IndexedTerm, SearchParameter},
+    search_terms::{IndexedTerm, SearchParameter, phone_digits},
 };
 use medproof_basics::{
     code::Code,
@@ -61,7 +61,10 @@ impl SearchValue {
             Some("contains") if is_name => MatchMode::Contains,
             Some(_) => return Err(invalid()),
         };
-        let values = values(value);
+        let mut values = values(value);
+        if parameter == SearchParameter::Phone {
+            values = values.iter().map(|number| phone_digits(number)).collect();
+        }
         if values.iter().any(String::is_empty) {
             return Err(invalid());
         }

@@ -192,6 +192,23 @@ impl RecordStoreState {
         sets.fold(first, |found, set| found.intersection(&set).copied().collect())
     }
 
+    /// Like [`Self::find`], but returns the kept patient in place of a merged one, unless the search asks for links.
+    pub(crate) fn find_kept(
+        &self,
+        member: MemberId,
+        kind: FhirResourceType,
+        search: &[Vec<SearchValue>],
+    ) -> BTreeSet<ResourceId> {
+        let found = self.find(member, kind, search);
+        let is_by_link = search.iter().flatten().any(|value| value.parameter() == SearchParameter::Link);
+        if is_by_link { found } else { found.into_iter().map(|id| self.kept(member, id)).collect() }
+    }
+
+    /// Returns the member's patients whose `parameter` is the ID `other`.
+    pub(crate) fn linked(&self, member: MemberId, parameter: SearchParameter, other: ResourceId) -> Vec<ResourceId> {
+        self.having(member, FhirResourceType::Patient, &SearchValue::whole(parameter, &other.to_string()))
+    }
+
     fn having(&self, member: MemberId, kind: FhirResourceType, search: &SearchValue) -> Vec<ResourceId> {
         let from = (member, search.parameter(), search.first(), ResourceId::MIN);
         let is_near = |entry: &&IndexEntry| {
@@ -265,14 +282,20 @@ impl ResourceMeta {
     }
 }
 
-/// Returns the index entries for a resource, including one for its ID.
+/// Returns the index entries for a resource, including one for its ID and, for a merged patient, the reverse link.
 fn index_entries(
     member: MemberId,
     id: ResourceId,
     SearchTerms(terms): SearchTerms,
 ) -> impl Iterator<Item = IndexEntry> {
     let own = (SearchParameter::Id, IndexedTerm::Normalized(id.to_string()));
-    terms.into_iter().chain([own]).map(move |(parameter, word)| (member, parameter, word, id))
+    let reverse = terms.iter().find_map(|term| match term {
+        (SearchParameter::Link, IndexedTerm::Normalized(kept)) => {
+            Some((member, SearchParameter::Replaces, own.1.clone(), kept.parse::<ResourceId>().ok()?))
+        }
+        _ => None,
+    });
+    terms.into_iter().chain([own]).map(move |(parameter, word)| (member, parameter, word, id)).chain(reverse)
 }
 
 /// Returns the first key after a resource's row.

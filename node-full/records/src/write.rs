@@ -72,7 +72,7 @@ impl PatientRecordStore {
     ) -> Result<WriteResult> {
         let kind = resource.kind();
         let found =
-            unless.map(|search| storage.find(context.caller.member, kind, search.criteria())).unwrap_or_default();
+            unless.map(|search| storage.find_kept(context.caller.member, kind, search.criteria())).unwrap_or_default();
         let mut found = found.into_iter();
         let Some(id) = found.next() else {
             return Ok(WriteResult { kept: self.create_in(storage, context, request_id, resource)?, is_new: true });
@@ -121,6 +121,9 @@ impl PatientRecordStore {
             id = name(&Digest::ZERO)?;
         }
         let (secret, kind) = (RowSecret::generate()?, resource.kind());
+        if let Some(patient) = patient.filter(|_| kind != FhirResourceType::Communication && resource.was_given()) {
+            self.require_active(storage, context, patient)?;
+        }
         let meta =
             ResourceMeta { secret, kind, version: 1, member: context.caller.member, since: context.now, lots: 0 };
         let stored = self.write(storage, context, (id, meta), resource)?;
@@ -138,9 +141,12 @@ impl PatientRecordStore {
         resource: FhirResource,
     ) -> Result<StoredResource> {
         let meta = self.metadata(storage, context, resource.kind(), id)?;
-        if resource.subject().is_some_and(|patient| patient != id.patient()) {
+        let kept = |patient| storage.kept(meta.member, patient);
+        if resource.subject().is_some_and(|patient| kept(patient) != kept(id.patient())) {
             return Err(NodeError::new(Code::RecordPatient));
         }
+        // Store the record's own patient even if the client names the kept one, so that a merge can be undone.
+        let resource = resource.with_subject(id.patient())?;
         let (newest, _) = self.version(id, &meta, meta.version)?;
         if meta.version != version {
             // The caller's version is out of date. The request is a retry if the stored resource is exactly one version
@@ -204,7 +210,8 @@ impl PatientRecordStore {
                 .map_err(|error| map_not_found(error, resource::no_medicine))?;
         }
         let committed = if id.is_record() { Some(CommitmentKey::new(&resource)?) } else { None };
-        let mut changes = Vec::new();
+        let mut changes =
+            if id.is_patient() { self.merge_changes(storage, context, (id, &meta), &resource)? } else { Vec::new() };
         if let Some(committed) = &committed {
             changes.push(due::row(context, committed, &resource, self.config.window_minutes)?);
         }

@@ -8,6 +8,7 @@ use crate::{
     context::ExecutionContext,
     hold,
     item::{ItemLeaf, ItemWorkingCopy, ParentUnit},
+    kinds::lots,
     overlay::ReadError,
     refusal::{ExecutionError, RefusedObjectKind, Rule, refuse, require},
     table::{ItemColumn, StateTransition, goes_forward},
@@ -43,6 +44,13 @@ impl ItemRequirements {
 
     pub(crate) const fn undoing(self, kind: EventKind) -> Self {
         Self { undone: Some(kind), ..self }
+    }
+
+    /// Returns true if the event kind takes a pack out of its issuer's store. Packing counts, because the rules do not
+    /// look into a unit when it is shipped.
+    fn moves_pack(self) -> bool {
+        goes_forward(self.column)
+            || matches!(self.column, ItemColumn::AggregateChild | ItemColumn::Return | ItemColumn::Sample)
     }
 
     /// Returns true if the event kind can act on an item that is still packed inside a unit.
@@ -144,7 +152,9 @@ impl ExecutionContext<'_, '_> {
         };
         let lot_path = leaf.lot.path(&path);
         match self.leaves.leaf(&lot_path)? {
-            Some(Leaf::Lot(lot)) => Ok(ItemWorkingCopy::of_pack(pack.clone(), path, leaf, lot.lot.clone())),
+            Some(Leaf::Lot(lot) | Leaf::RecordedLot(lot)) => {
+                Ok(ItemWorkingCopy::of_pack(pack.clone(), path, leaf, lot.lot.clone()))
+            }
             _ => Err(ReadError::Tree(lot_path).into()),
         }
     }
@@ -204,6 +214,9 @@ impl ExecutionContext<'_, '_> {
         self.check_undo(&item, check)?;
         self.check_market(&item, check.column)?;
         self.check_capacity(&item, &location, salt, check)?;
+        if let (ItemLeaf::Pack { leaf, .. }, true) = (&item.leaf, check.moves_pack()) {
+            lots::mark_moved(self, &leaf.lot.path(&item.path))?;
+        }
         Ok(item)
     }
 
@@ -287,9 +300,7 @@ impl ExecutionContext<'_, '_> {
         let ItemLeaf::Pack { leaf, pack, .. } = &item.leaf else {
             return Ok(Vec::new());
         };
-        let lot_path = leaf.lot.path(&item.path);
-        let lot = self.lot_at(&lot_path)?.ok_or(ReadError::Tree(lot_path))?;
-        Ok(vec![lot.issuer, self.product(&pack.product)?.issuer])
+        self.lot_issuers(&pack.product, &leaf.lot.path(&item.path))
     }
 }
 

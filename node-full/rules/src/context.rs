@@ -68,7 +68,7 @@ impl<'t, 's> ExecutionContext<'t, 's> {
     typed! {
         member_at -> Member(leaf::Member),
         key_at -> Key(leaf::MemberKeyLeaf),
-        lot_at -> Lot(leaf::Lot),
+        moved_at -> LotMoved(bool),
         unit_at -> Unit(LogisticUnitLeaf),
         head_at -> UnitHead(u32),
         exposure_at -> Exposure(TemperatureExposure),
@@ -76,6 +76,20 @@ impl<'t, 's> ExecutionContext<'t, 's> {
         parameters_at -> Parameters(ChainParameters),
         rules_at -> Rules(u32),
         validators_at -> Validators(Digest)
+    }
+
+    /// Returns the released or recorded lot at `path`, if any.
+    pub(crate) fn lot_at(&mut self, path: &Path) -> Result<Option<leaf::Lot>, ExecutionError> {
+        match self.leaves.leaf(path)? {
+            None => Ok(None),
+            Some(Leaf::Lot(lot) | Leaf::RecordedLot(lot)) => Ok(Some(lot.clone())),
+            Some(_) => Err(ReadError::Tree(*path).into()),
+        }
+    }
+
+    /// Returns true if a hospital recorded the lot at `path`.
+    pub(crate) fn is_recorded_lot(&mut self, path: &Path) -> Result<bool, ExecutionError> {
+        Ok(matches!(self.leaves.leaf(path)?, Some(Leaf::RecordedLot(_))))
     }
 
     pub(crate) fn put(&mut self, path: Path, leaf: Leaf) {
@@ -161,8 +175,32 @@ impl<'t, 's> ExecutionContext<'t, 's> {
             None => refuse(Rule::ProductAbsent),
             Some(Leaf::ProductAlias(_)) => refuse(Rule::AliasNotCanonical),
             Some(Leaf::Product(product)) => Ok(product.clone()),
+            Some(Leaf::RecordedProduct(recorded)) => Ok(recorded.product.clone()),
             Some(_) => Err(ReadError::Tree(path).into()),
         }
+    }
+
+    /// Returns the product's whole leaf if a hospital recorded it.
+    pub(crate) fn recorded_product(
+        &mut self,
+        code: &ProductCode,
+    ) -> Result<Option<leaf::RecordedProduct>, ExecutionError> {
+        let path = self.product_path(code);
+        Ok(if let Some(Leaf::RecordedProduct(leaf)) = self.leaves.leaf(&path)? { Some(leaf.clone()) } else { None })
+    }
+
+    /// Returns a product's issuer. A recorded product has none until a manufacturer takes it over.
+    pub(crate) fn product_issuer(&mut self, code: &ProductCode) -> Result<Option<MemberId>, ExecutionError> {
+        match self.recorded_product(code)? {
+            Some(recorded) => Ok(recorded.owner()),
+            None => Ok(Some(self.product(code)?.issuer)),
+        }
+    }
+
+    /// Returns the issuers of the lot at `path` and of its product. Recording a lot does not make a member its issuer.
+    pub(crate) fn lot_issuers(&mut self, product: &ProductCode, path: &Path) -> Result<Vec<MemberId>, ExecutionError> {
+        let of_lot = if let Some(Leaf::Lot(lot)) = self.leaves.leaf(path)? { Some(lot.issuer) } else { None };
+        Ok(of_lot.into_iter().chain(self.product_issuer(product)?).collect())
     }
 
     /// Checks that a product code is unused and returns its path.

@@ -6,8 +6,8 @@ use crate::{
     effect::LeafEffect,
     envelope::{self, VerifiedEvent},
     kinds::{
-        cold_chain, governance, holds, keys, lots, members, movement, outcome, packs, products, records, returns,
-        trade, units,
+        cold_chain, governance, holds, keys, lots, members, movement, outcome, packs, products, recorded, records,
+        returns, trade, units,
     },
     overlay::{ReadError, StateOverlay, StateReader},
     refusal::ExecutionError,
@@ -167,6 +167,8 @@ fn run(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<(), E
         Act::ProductRecallReason(fields) => products::recall(context, &fields.measure),
         Act::ProductLift(fields) => products::lift(context, fields),
         Act::ProductAlias(fields) => products::add_alias(context, fields),
+        Act::ProductRecord(fields) => recorded::record_product(context, fields),
+        Act::ProductTakeOver(fields) => recorded::take_over(context, fields),
         Act::LotRelease(fields) => lots::release(context, fields),
         Act::LotQuarantine(fields) => lots::hold(context, fields, LotColumn::Quarantine),
         Act::LotReleaseQuarantine(fields) => lots::hold(context, fields, LotColumn::Release),
@@ -176,17 +178,18 @@ fn run(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<(), E
         Act::LotWithdraw(fields) => lots::restrict(context, fields, LotColumn::Withdraw),
         Act::LotRecall(fields) => lots::restrict(context, fields, LotColumn::Recall),
         Act::LotRecallReason(fields) => lots::restrict(context, &fields.measure, LotColumn::Recall),
+        Act::LotRecord(fields) => recorded::record_lot(context, fields),
+        Act::LotCorrect(fields) => lots::correct(context, fields),
         Act::PackRegister(fields) => packs::register(context, fields),
         Act::PackAlias(fields) => packs::add_aliases(context, fields),
+        Act::PackRecord(fields) => recorded::record_packs(context, fields),
         Act::Aggregate(fields) => units::aggregate(context, fields),
         Act::Disaggregate(fields) => units::disaggregate(context, fields),
         Act::Dissolve(fields) => units::dissolve(context, fields),
-        Act::Order(fields)
-        | Act::Confirmation(fields)
-        | Act::Sale(fields)
-        | Act::DespatchAdvice(fields)
-        | Act::Delivery(fields)
-        | Act::Discrepancy(fields) => trade::check(context, body, fields),
+        Act::Order(fields) | Act::Confirmation(fields) | Act::Sale(fields) => trade::check(context, body, fields),
+        Act::DespatchAdvice(fields) | Act::Delivery(fields) | Act::Discrepancy(fields) => {
+            trade::check(context, body, fields)
+        }
         Act::Ship(fields) => movement::ship(context, fields),
         Act::ShipCancel(fields) => movement::cancel_shipment(context, fields),
         Act::Return(fields) => movement::return_goods(context, fields),
@@ -202,6 +205,7 @@ fn run(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<(), E
         Act::Undo(fields) => outcome::undo(context, fields),
         Act::TakeBack(fields) => outcome::take_back(context, fields),
         Act::DispenseReturn(fields) => returns::return_units(context, fields),
+        Act::ReturnOutside(fields) => recorded::return_outside(context, fields),
         Act::Lock(fields) => holds::lock(context, fields),
         Act::Unlock(fields) => holds::unlock(context, fields),
         Act::Quarantine(fields) => holds::quarantine(context, fields),

@@ -254,6 +254,10 @@ rules! {
     KeyLast = "rules.key.last",
     QuantityOver = "rules.quantity.over",
     UndoChanged = "rules.undo.changed",
+    ProductOwned = "rules.product.owned",
+    LotRecorded = "rules.lot.recorded",
+    LotExpiry = "rules.lot.expiry",
+    LotMoved = "rules.lot.moved",
     ;
     "rules.state.active-pack",
     "rules.state.in-transit-pack",

@@ -14,6 +14,7 @@ mod invariants;
 mod ledger;
 mod packs;
 mod proofs;
+mod recorded;
 mod refusals;
 mod returns;
 mod spec;

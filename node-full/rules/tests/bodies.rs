@@ -23,7 +23,7 @@ use medproof_rules::{
         MemberStatusChange, NewKey, PackAlias, PackHoldReason, PackIdList, PackRegister, ParametersChange,
         PartialDispenseBody, ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister,
         ProductRestriction, Quarantine, Reading, RecallDepth, RecallReason, Receive, RecordCommit, Release, Return,
-        ReturnReason, RulesVersion, Severity, Ship, SiteId, Suspicion, SuspicionReason, TakeBack,
+        ReturnOutside, ReturnReason, RulesVersion, Severity, Ship, SiteId, Suspicion, SuspicionReason, TakeBack,
         TemperatureRangeOverTime, TradeId, TradeStep, Undo, Unlock, ValidatorSetChangeBody, idempotency, number,
     },
     kind::KINDS,
@@ -104,7 +104,7 @@ fn samples() -> Vec<EventBody> {
     let lot_hold = LotHold { product: product(1), lot: lot.clone(), reason: HoldReason::Cleared };
     let lot_measure =
         LotRestriction { product: product(1), lot: lot.clone(), severity: Severity::One, depth: RecallDepth::Patients };
-    let serials = ["9", "10", "A", "a"].map(|serial| Serial::new(serial).expect("a serial")).into();
+    let serials: Vec<_> = ["9", "10", "A", "a"].map(|serial| Serial::new(serial).expect("a serial")).into();
     let quantity = NonZeroU16::new(30).expect("not 0");
     let aliases = ["2", "1"].map(|serial| AliasPair { alias: pack(5, serial), canonical: pack(1, serial) }).into();
     let trade = TradeStep { trade: TradeId([1; 32]), follows: Some(TradeId([2; 32])), counterparty: member };
@@ -167,6 +167,12 @@ fn samples() -> Vec<EventBody> {
         Act::LotWithdraw(lot_measure.clone()),
         Act::LotRecall(lot_measure.clone()),
         Act::LotRecallReason(LotRecallReason { measure: lot_measure, reason: RecallReason::SideEffects }),
+        Act::ProductRecord(crate::recorded::details()),
+        Act::ProductTakeOver(crate::recorded::details()),
+        Act::LotRecord(LotRelease { product: product(1), lot: lot.clone(), expiry: Day(30_000) }),
+        Act::PackRecord(PackRegister { product: product(1), lot: lot.clone(), quantity, serials: serials.clone() }),
+        crate::recorded::correct(30_000, 30_001),
+        Act::ReturnOutside(ReturnOutside { reason: ReturnReason::Recall, site, items: packs(holder) }),
         Act::PackRegister(PackRegister { product: product(1), lot, quantity, serials }),
         Act::PackAlias(PackAlias { aliases }),
         Act::Aggregate(AggregationBody { unit: unit(5, 1), unit_salt: None, items: items(holder) }),

@@ -64,7 +64,7 @@ fn certify_state(ledger: &TestLedger, tree: &InMemoryTree) -> (Anchor, Header, C
 }
 
 /// Builds a proof for a scanned code, and verifies it with a new light client for the given purpose.
-fn verify_scan(ledger: &TestLedger, scan: &str, purpose: Purpose) -> Verdict {
+pub(crate) fn verify_scan(ledger: &TestLedger, scan: &str, purpose: Purpose) -> Verdict {
     let scan = parse(scan, Reading::Tolerant);
     let Scan::Read(reading) = &scan else { panic!("{scan:?}") };
     let tree = tree(ledger);

@@ -50,7 +50,7 @@ impl TriggeredRefusalCodes {
 #[test]
 fn every_code_is_reached() {
     let mut coverage = TriggeredRefusalCodes::default();
-    let scenarios: [fn(&mut TriggeredRefusalCodes); 19] = [
+    let scenarios: [fn(&mut TriggeredRefusalCodes); 20] = [
         envelope,
         numbers,
         members,
@@ -68,6 +68,7 @@ fn every_code_is_reached() {
         contents,
         movement_and_outcome,
         returns,
+        recorded_goods,
         holds_and_readings,
         trade_and_records,
     ];
@@ -279,6 +280,18 @@ fn returns(coverage: &mut TriggeredRefusalCodes) {
     let act = put_back(&ledger, 2);
     ledger.apply_ok(HOSPITAL, act.clone());
     coverage.expect_code("rules.undo.changed", ledger.refusal_code(HOSPITAL, act));
+}
+
+fn recorded_goods(coverage: &mut TriggeredRefusalCodes) {
+    use crate::recorded::{EXPIRY, correct, details, recorded};
+    let mut ledger = recorded();
+    coverage.expect_code("rules.lot.recorded", ledger.refusal_code(HOSPITAL, register_packs(1, "L1", &["S2"])));
+    coverage.expect_code("rules.lot.expiry", ledger.refusal_code(HOSPITAL, correct(EXPIRY, EXPIRY)));
+    coverage.expect_code("rules.lot.expiry", ledger.refusal_code(HOSPITAL, correct(EXPIRY + 1, EXPIRY + 2)));
+    ledger.apply_ok(HOSPITAL, Act::WardIssue(at_site(ledger.held(&["S1"]))));
+    coverage.expect_code("rules.lot.moved", ledger.refusal_code(HOSPITAL, correct(EXPIRY, EXPIRY + 1)));
+    ledger.apply_ok(MANUFACTURER, Act::ProductTakeOver(details()));
+    coverage.expect_code("rules.product.owned", ledger.refusal_code(MANUFACTURER, Act::ProductTakeOver(details())));
 }
 
 /// Aggregates items into a new unit.

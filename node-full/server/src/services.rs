@@ -3,18 +3,24 @@
 use crate::{
     audit::service::{AuditLog, anchor},
     auth::service::accounts::{AccountStore, openid::OpenIdClient},
+    bulk,
+    dispensing::service::counted,
     epcis::service::{capture::CaptureService, subscriptions::SubscriptionService},
     events::service::{in_flight::InFlightEvents, outbox::Outbox, queued},
+    explorer::service::hashes,
     fhir::service::commitments,
-    inventory::service::Inventory,
+    inventory::service::{Inventory, InventoryGuard},
     public::service::witnesses::WitnessClient,
+    recalls::service::enforcement,
     replication,
+    stocktakes::service::booking,
+    suspects,
     trade::service::parties::TradeIndex,
 };
 use medproof_basics::{error::Result, rows::RowStore};
 use medproof_core::header::UnixMillis;
-use medproof_ledger::{chain::Ledger, index::LedgerIndex, node::Node, pool::EventReceipt};
-use medproof_records::PatientRecordStore;
+use medproof_ledger::{chain::Ledger, node::Node, pool::EventReceipt};
+use medproof_records::{PatientRecordStore, ReportStore};
 use std::{sync::Arc, time::Duration};
 use tokio::{
     task::block_in_place,
@@ -84,7 +90,7 @@ impl Services {
     }
 
     /// Resumes interrupted capture jobs. Then, until the node stops, periodically flushes and anchors the audit log,
-    /// retries the outbox and updates the inventory.
+    /// retries the outbox, updates the inventory, anchors the stock journals and erases expired parts of reports.
     pub async fn run_maintenance(self: Arc<Self>) {
         if let Err(error) = self.captures.resume() {
             tracing::error!(code = error.code().as_str(), "capture jobs were not taken up again");
@@ -93,13 +99,22 @@ impl Services {
         for round in 0_u64.. {
             tick.tick().await;
             let now = self.node.clock().now();
-            let mut done = self.audit.flush(now).and(queued::retry_outbox(&self.outbox, self.node.clock()).await);
-            done = done.and(block_in_place(|| self.inventory().refresh(&LedgerIndex::new(&self.node.view()))));
-            if round % ANCHOR_ROUNDS == 0 && anchor::is_due(&*self.rows, now) {
+            let mut done = self.audit.flush(now).and(queued::retry_outbox(&self).await);
+            done = done.and(block_in_place(|| InventoryGuard::new(&self).refresh()));
+            done = done.and(timeout(BOOKING_TIMEOUT, self.resume_stocktakes()).await.unwrap_or(Ok(())));
+            done = done.and(block_in_place(|| counted::catch_up(&self)));
+            done = done.and(block_in_place(|| hashes::catch_up(&self.node.view(), &*self.rows)));
+            if round % HOURLY_ROUNDS == 0 {
+                done = done.and(block_in_place(|| ReportStore::new(self.node.folder()).erase_expired(now)));
+            }
+            if round % HOURLY_ROUNDS == 0 && anchor::is_due(&*self.rows, now) {
                 // Recording the audit log's hash on the ledger needs a quorum. Use a timeout so that waiting for one
                 // does not delay the outbox retries. If it times out, it is tried again in an hour.
                 let anchored = timeout(ANCHOR_TIMEOUT, self.anchor()).await;
                 done = done.and(anchored.map_or(Ok(()), |anchored| anchored.map(|_| ())));
+            }
+            if round % HOURLY_ROUNDS == 0 {
+                done = done.and(timeout(ANCHOR_TIMEOUT, bulk::service::anchor_due(&self, now)).await.unwrap_or(Ok(())));
             }
             if let Err(error) = done {
                 tracing::error!(code = error.code().as_str(), "the node's own records were not kept");
@@ -121,6 +136,16 @@ impl Services {
         }
     }
 
+    /// Reports suspect packs on the ledger, and raises alerts for other members' reports, until the node stops.
+    pub async fn run_suspect_reports(self: Arc<Self>) {
+        suspects::service::run(self).await;
+    }
+
+    /// Keeps the packs of recall notices in quarantine, until the node stops.
+    pub async fn run_recall_notices(self: Arc<Self>) {
+        enforcement::run(self).await;
+    }
+
     /// Submits record commitments to the ledger as they become due, until the node stops.
     pub async fn run_record_commitments(self: Arc<Self>) {
         let mut tick = tokio::time::interval(TICK);
@@ -138,17 +163,25 @@ impl Services {
         commitments::commit(&self.node, &self.records, now).await
     }
 
+    /// Books the differences of approved stocktakes that a crash or a missing quorum interrupted.
+    pub async fn resume_stocktakes(&self) -> Result {
+        booking::resume_all(self).await
+    }
+
     /// Records the audit log's newest hash on the ledger. Does nothing if there are no new entries.
     pub async fn anchor(&self) -> Result<Option<EventReceipt>> {
         anchor::anchor(&self.node, &self.audit, &*self.rows).await
     }
 }
 
-/// Timeout for anchoring the audit log.
+/// Timeout for anchoring the audit log or the stock journals.
 const ANCHOR_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Time that one round may spend on booking stocktakes. The next round continues.
+const BOOKING_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Interval of the background tasks.
 const TICK: Duration = Duration::from_secs(10);
 
-/// Number of ticks between audit anchor checks: one hour.
-const ANCHOR_ROUNDS: u64 = 360;
+/// Number of ticks in one hour.
+const HOURLY_ROUNDS: u64 = 360;

@@ -20,8 +20,8 @@ use medproof_core::{
     anchor::Anchor,
     encoding::Message,
     event::EventKind,
-    plain::{Client, Policy, Reading, Verdict, message_from_text, scan_codes},
-    verdict::codes::READ_AS,
+    plain::{Client, Policy, Reading, Recalled, Settled, Verdict, message_from_text, scan_codes},
+    verdict::codes::{NOT_RECORDED, READ_AS},
 };
 use medproof_ledger::anchors;
 use medproof_server::{
@@ -102,7 +102,7 @@ impl QueryCommand {
         let anchor = anchors::stored(&context.folder)?;
         // Check the outbox before fetching the proof. In this order, an event that moves from the outbox to the ledger
         // between the two requests cannot be missed.
-        let waiting = outbox_refusal(&node, &self.scan)?;
+        let waiting = local_refusal(&node, &self.scan)?;
         let (codes, have) = (scan_codes(&self.scan), anchor.header().height().0);
         let combined_proof = match codes.as_slice() {
             [] | [_] => proof(&node, &anchor, ("code", &self.scan))?,
@@ -131,6 +131,11 @@ impl QueryCommand {
         answer
             .lines
             .extend(settled.reading.as_ref().filter(|_| settled.verdict.reasons.contains(&READ_AS)).map(read_as));
+        let recall = recall_of(&node, &mut client, &settled, (have, now));
+        answer.lines.extend(recall.as_ref().filter(|recall| recall.reason != 0).map(|recall| {
+            let cause = context.output.title(&OutputMessage::new(format!("recall.reason.{}", recall.reason)));
+            context.output.phrase("label.recall-cause", &[("cause", &cause)])
+        }));
         let timeline = node.get("/v1/timeline", &[("code", code)]).unwrap_or(Value::Null);
         let mut rows = Vec::new();
         for step in timeline.get("steps").and_then(Value::as_array).into_iter().flatten() {
@@ -145,6 +150,7 @@ impl QueryCommand {
         if let Value::Object(members) = &mut answer.view {
             members.insert("timeline".into(), timeline);
             members.insert("reading".into(), json!(settled.reading));
+            members.extend(recall.map(|recall| ("recall".to_owned(), json!(recall))));
         }
         Ok(answer)
     }
@@ -196,15 +202,30 @@ impl VerdictAudience {
     }
 }
 
-/// Checks whether an event for the scanned item is still queued in the node's outbox, and if so returns the matching
-/// error code. Proofs cannot show such an event, because it is not on the ledger yet.
-fn outbox_refusal(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
-    let verdicts = match node.post("/v1/packs/verify", &[], &[scan]) {
+/// Returns the error code if the scanned item is under a recall notice, or has an event that is still queued in the
+/// node's outbox. Proofs can show neither, because they are not on the ledger.
+fn local_refusal(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
+    let verdicts = match node.post("/v1/packs/verify", &[("lookup", "true")], &[scan]) {
         // Status 403 means that the node belongs to no member, so it cannot have any queued events.
         Err(CommandError::Refused(problem)) if problem.get("status") == Some(&json!(403)) => return Ok(None),
         answer => typed::<VerdictList>(&answer?)?.verdicts,
     };
+    if verdicts.iter().any(|answer| answer.verdict.contains_key("recall_notice")) {
+        return Ok(Some(Code::NodeNoticeRecalled));
+    }
     Ok(verdicts.first().and_then(|verdict| verdict.waiting).map(|kind| outbox::refusal(EventKind(kind)).code()))
+}
+
+/// Fetches and verifies the recall of a scan's lot or product. The verdict stands without it, so failures are ignored.
+fn recall_of(node: &NodeClient, client: &mut Client, settled: &Settled, (have, now): (u64, u64)) -> Option<Recalled> {
+    let reading = settled.reading.as_ref().filter(|_| settled.verdict.overall != "ok")?;
+    let (product, have) = (reading.products.first()?, have.to_string());
+    let lot = settled.verdict.axes.lot_ledger.as_deref().or(reading.lot.as_deref());
+    lot.map(Some).into_iter().chain([None]).find_map(|lot| {
+        let query = [("product", product.as_str()), ("have", &have)].into_iter().chain(lot.map(|lot| ("lot", lot)));
+        let notice = node.get_bytes("/v1/notices", &query.collect::<Vec<_>>(), NOTICE).ok()?;
+        client.verify_notice(product, lot, &notice, now).ok()
+    })
 }
 
 /// Returns the message code for an event kind.
@@ -293,12 +314,16 @@ fn read_as(reading: &Reading) -> String {
 }
 
 fn verdict_output(output: &Printer, verdict: &Verdict, purpose: VerdictAudience) -> CommandOutput {
-    let message = OutputMessage::new(format!("overall.{}.{}", verdict.overall, purpose.name()));
-    let reasons = verdict.reasons.iter().map(|reason| format!("- {}", output.title(&OutputMessage::new(*reason))));
+    // The usual headline for `unknown` says that the product is not registered, which is untrue of a recorded one.
+    let is_unrecorded = verdict.overall == "unknown" && verdict.reasons.contains(&NOT_RECORDED);
+    let headline =
+        if is_unrecorded { NOT_RECORDED.to_owned() } else { format!("overall.{}.{}", verdict.overall, purpose.name()) };
+    let reasons = verdict.reasons.iter().filter(|reason| **reason != headline);
+    let reasons = reasons.map(|reason| format!("- {}", output.title(&OutputMessage::new(*reason))));
     CommandOutput {
         view: json!(verdict),
         lines: reasons.collect(),
-        message: Some(message),
+        message: Some(OutputMessage::new(headline)),
         exit: exit_code(verdict.overall),
     }
 }
@@ -317,4 +342,5 @@ fn plain(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string(), String::from)
 }
 
+const NOTICE: &str = "application/vnd.medproof.notice";
 const PROOF: &str = "application/vnd.medproof.proof";

@@ -12,20 +12,21 @@ use clap::Args;
 use medproof_basics::{
     clock::Clock,
     code::Code,
-    config::Config,
+    config::{ApiConfig, Config},
     error::{self, NodeError},
     folder,
 };
 use medproof_core::encoding::Message;
 use medproof_demo::{
     outcomes::outcomes,
-    patients,
+    patients, recallable,
+    roles::{console_users, staff},
     year::{DemoSize, DemoYearGenerator},
 };
 use medproof_ledger::node::Node;
 use medproof_server::{
-    access::{Caller, PurposeOfUse, StaffRole},
-    auth::service::token::issuer_in,
+    access::StaffRole,
+    auth::service::{demo::DemoLogins, token::issuer_in},
     http::{android_app::AndroidApp, pages::StaticPages},
 };
 use serde_json::{Map, Value, json};
@@ -38,7 +39,7 @@ use std::{
 /// Simulate one year of activity in a region on a new chain, then run that chain.
 #[derive(Debug, Args)]
 pub(crate) struct DemoCommand {
-    /// The number of lots, with 1,000 packs each.
+    /// The number of lots, with 1,000 packs each. From 100 on, a hospital pharmacy's year replaces 90 of them.
     #[arg(long, default_value_t = DemoSize::FULL.lots)]
     lots: usize,
     /// The number of products.
@@ -59,6 +60,9 @@ pub(crate) struct DemoCommand {
     /// Serve phones on the local network with a self-signed certificate, and show the address as a QR code.
     #[arg(long)]
     lan: bool,
+    /// Serve the ordinary patient page, without sample packs, and let nobody in without a login.
+    #[arg(long)]
+    plain: bool,
 }
 
 impl DemoCommand {
@@ -101,7 +105,9 @@ impl DemoCommand {
             }
             update_connection_details(&node, &urls)?;
             print_instructions(context, &node, &urls, certificate.as_deref())?;
-            serve_until_stopped(context, node, consensus).await
+            let logins = DemoLogins::new(&node, console_users()).filter(|_| !self.plain);
+            print_access(context, &node.config().api, logins.is_some());
+            serve_until_stopped(context, node, consensus, logins).await
         })
     }
 
@@ -148,7 +154,8 @@ fn write_demo_file(node: &Node, year: &DemoYearGenerator) -> error::Result<()> {
     save(node, &demo)
 }
 
-/// Updates the node's URLs and anchor in `demo.json`, since they can change between runs.
+/// Updates the node's URLs and anchor in `demo.json`, since they can change between runs. Also adds the pack to recall,
+/// which the files of earlier releases lack.
 fn update_connection_details(node: &Node, urls: &[String]) -> error::Result<()> {
     let path = node.folder().path().join(DEMO_FILE);
     let demo: std::result::Result<Map<String, Value>, _> = serde_json::from_slice(&folder::read(&path)?);
@@ -157,6 +164,7 @@ fn update_connection_details(node: &Node, urls: &[String]) -> error::Result<()> 
     demo.insert("anchor".into(), json!(STANDARD.encode(anchor.to_bytes())));
     demo.insert("fingerprint".into(), json!(anchor.fingerprint()));
     demo.insert("nodes".into(), json!(urls));
+    demo.insert("recallable".into(), json!(recallable::find(node)?));
     save(node, &Value::Object(demo))
 }
 
@@ -196,10 +204,17 @@ fn print_instructions(
     Ok(())
 }
 
-/// Builds a staff identity at the demo's hospital or regulator.
-fn staff(role: StaffRole) -> Caller {
-    let member = if role == StaffRole::Regulator { medproof_demo::AUTHORITY } else { medproof_demo::HOSPITAL };
-    Caller { subject: format!("demo-{}", role.name()), member, staff: vec![role], purpose: Some(PurposeOfUse::Treat) }
+/// Prints what visitors can do without a login, and from where.
+fn print_access(context: &CommandContext, api: &ApiConfig, has_logins: bool) {
+    if context.output.is_json() {
+        return;
+    }
+    let scheme = if api.tls_certificate.is_some() { "https" } else { "http" };
+    let host = if api.listen.is_ipv6() { "[::1]" } else { "127.0.0.1" };
+    let host = if api.listen.ip().is_unspecified() { "localhost" } else { host };
+    let address = format!("{scheme}://{host}:{}", api.listen.port());
+    let key = if has_logins && !api.behind_proxy { "note.demo-open" } else { "note.demo-closed" };
+    println!("{}", context.output.phrase(key, &[("address", &address)]));
 }
 
 const DEMO_FILE: &str = "demo.json";

@@ -1,26 +1,52 @@
 //! Commands that dispense to a patient, list a pack's dispensings, and reverse one.
 
 use super::{
+    CommandContext,
+    labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Printer, Result},
-    table::table,
+    patient::patient_label,
+    table::{local_time_ms, table},
 };
-use jiff::{Timestamp, tz::TimeZone};
+use medproof_basics::{
+    code::Code,
+    identifiers::{named_products, product_text},
+};
 use medproof_server::dispensing::types::{DispenseRequest, DispensingList, DispensingRecord, UndoDispensingRequest};
 use serde_json::json;
 
 /// Dispenses to a patient, and prints the reference of the resulting FHIR record.
-pub(super) fn dispense(output: &Printer, node: &NodeClient, request: &DispenseRequest) -> Result<CommandOutput> {
-    let response = node.post("/v1/dispensings", &[], request)?;
-    let DispensingRecord { record, ledger, amount, .. } = typed(&response)?;
-    let DispenseRequest { code, patient, .. } = request;
-    output.note(&output.phrase("done.patient-dispense", &[("count", &amount), ("code", code), ("patient", patient)]));
-    let lines = record.iter().map(|record| format!("{RECORD}/{record}")).collect();
-    let message = ledger.map(|_| OutputMessage::new("cli.pending").with("done", 1).with("count", 1));
+pub(super) fn dispense(
+    context: &CommandContext,
+    node: &NodeClient,
+    request: &DispenseRequest,
+) -> Result<CommandOutput> {
+    let (output, response) = (&context.output, node.post("/v1/dispensings", &[], request)?);
+    let DispensingRecord { record, record_type, ledger, amount, counted, .. } = typed(&response)?;
+    let kind = record_type.as_deref().unwrap_or("MedicationDispense");
+    if !output.is_json() {
+        let (code, patient) = (goods_label(context, request), &request.patient);
+        let found = node.get(&format!("/fhir/Patient/{patient}"), &[]);
+        let patient = found.map_or_else(|_| patient.clone(), |found| patient_label(&found));
+        output.note(
+            &output.phrase("done.patient-dispense", &[("count", &amount), ("code", &code), ("patient", &patient)]),
+        );
+    }
+    let lines = record.iter().map(|record| format!("{kind}/{record}")).collect();
+    let shortfall = counted.map(|counted| counted.shortfall).filter(|packs| *packs > 0);
+    let warning = shortfall.map(|packs| OutputMessage::new(Code::NodeStockShortfall.as_str()).with("count", packs));
+    let message = ledger.map(|_| OutputMessage::new("cli.pending").with("done", 1).with("count", 1)).or(warning);
     Ok(CommandOutput {
         message,
-        ..CommandOutput::lines(lines, json!({ "resourceType": RECORD, "id": record, "dispensing": response }))
+        ..CommandOutput::lines(lines, json!({ "resourceType": kind, "id": record, "dispensing": response }))
     })
+}
+
+/// Returns the medicine's name, with the lot and the scan that the request gives.
+fn goods_label(context: &CommandContext, request: &DispenseRequest) -> String {
+    let product = named_products(request.product.as_ref().unwrap_or(&request.code)).first().map(product_text);
+    let name = product.map(|product| DisplayNameResolver::new(context).lot(&product, request.lot.as_deref()));
+    format!("{} {}", name.unwrap_or_default(), request.code.replace('\u{1d}', " ")).trim().to_owned()
 }
 
 /// Prints a pack's dispensings, one per line.
@@ -32,6 +58,15 @@ pub(super) fn list(output: &Printer, node: &NodeClient, scan: &str) -> Result<Co
         lines: table(output, "columns.dispensings", dispensings.iter().map(cells)),
         ..CommandOutput::message(message, response)
     })
+}
+
+/// Prints a page of the dispensings from a batch without serials.
+pub(super) fn list_counted(output: &Printer, node: &NodeClient, query: &[(&str, &str)]) -> Result<CommandOutput> {
+    let response = node.get("/v1/dispensings", query)?;
+    let DispensingList { dispensings, next, .. } = typed(&response)?;
+    let mut lines = table(output, "columns.dispensings", dispensings.iter().map(cells));
+    lines.extend(next.map(|number| output.phrase("label.older", &[("number", &number)])));
+    Ok(CommandOutput::lines(lines, response))
 }
 
 /// Reverses a dispensing, or a part of it.
@@ -50,9 +85,11 @@ pub(super) fn undo(
 
 fn cells(dispensing: &DispensingRecord) -> [String; 5] {
     let DispensingRecord { id, time_ms, amount, returned, staff, .. } = dispensing;
-    let time = i64::try_from(*time_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok()).unwrap_or_default();
-    let time = TimeZone::system().to_datetime(time).strftime("%Y-%m-%d %H:%M");
-    [id.clone(), time.to_string(), amount.to_string(), returned.to_string(), staff.as_deref().unwrap_or("-").to_owned()]
+    [
+        id.clone(),
+        local_time_ms(*time_ms),
+        amount.to_string(),
+        returned.to_string(),
+        staff.as_deref().unwrap_or("-").to_owned(),
+    ]
 }
-
-const RECORD: &str = "MedicationDispense";

@@ -2,15 +2,19 @@
 
 use super::{
     CommandContext,
+    corrections::CorrectLotArgs,
     labels::DisplayNameResolver,
-    node_client::NodeClient,
+    node_client::{NodeClient, typed},
     output::{CommandOutput, Result, with_scans},
     serials::{CodeInputArgs, prefix_ssccs},
 };
 use clap::Subcommand;
-use medproof_server::packs::types::goods::{NewLot, UnitContents};
+use medproof_server::{
+    labels::types::{GenerateSsccs, GeneratedSsccs},
+    packs::types::goods::{NewLot, UnitContents},
+};
 
-/// Release lots.
+/// Release and correct lots.
 #[derive(Debug, Subcommand)]
 pub(crate) enum LotCommand {
     /// Release a lot of a medicine.
@@ -25,11 +29,25 @@ pub(crate) enum LotCommand {
         #[arg(long)]
         expiry: String,
     },
+    /// Correct a lot's expiry date. After its packs have moved, only the regulator can extend it.
+    Correct(CorrectLotArgs),
 }
 
 /// Pack into cases and pallets, and unpack.
 #[derive(Debug, Subcommand)]
 pub(crate) enum UnitCommand {
+    /// Generate unused SSCCs for cases and pallets.
+    Sscc {
+        /// The GS1 company prefix.
+        #[arg(long)]
+        prefix: String,
+        /// The first digit of the SSCCs.
+        #[arg(long, default_value = "0")]
+        extension: u8,
+        /// The number of SSCCs.
+        #[arg(long, default_value = "1")]
+        count: usize,
+    },
     /// Put packs and units into a unit, creating it if needed.
     Pack {
         /// The unit's SSCC.
@@ -50,8 +68,10 @@ pub(crate) enum UnitCommand {
 
 impl LotCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
-        let Self::Add { product, lot, expiry } = self;
-        let new = NewLot { product, lot, expiry };
+        let new = match self {
+            Self::Add { product, lot, expiry } => NewLot { product, lot, expiry },
+            Self::Correct(correction) => return correction.perform(context),
+        };
         let receipt = NodeClient::new(context)?.post("/v1/lots", &[], &new)?;
         let lot = DisplayNameResolver::new(context).lot(&new.product, Some(&new.lot));
         Ok(context.output.recorded("done.lot-add", &[("lot", &lot), ("expiry", &new.expiry)], receipt))
@@ -61,6 +81,11 @@ impl LotCommand {
 impl UnitCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let (path, done, sscc, items) = match self {
+            Self::Sscc { prefix, extension, count } => {
+                let request = GenerateSsccs { company_prefix: prefix, extension, count };
+                let view = NodeClient::new(context)?.post("/v1/ssccs", &[], &request)?;
+                return Ok(CommandOutput::lines(typed::<GeneratedSsccs>(&view)?.ssccs, view));
+            }
             Self::Pack { sscc, scans } => ("/v1/units/pack", "done.unit-pack", sscc, scans.required()?),
             Self::Unpack { sscc, scans } => ("/v1/units/unpack", "done.unit-unpack", sscc, scans.read()?),
         };

@@ -2,7 +2,7 @@
 
 use super::{
     CommandContext, confirm,
-    node_client::NodeClient,
+    node_client::{NodeClient, typed},
     output::{CommandOutput, INPUT_FILE, OutputMessage, Printer, Result},
     progress,
     serials::read_file,
@@ -13,7 +13,10 @@ use medproof_basics::{code::Code, error::NodeError};
 use medproof_lists::{DateOrder, ListReadOptions, ParsedList, day, product_code};
 use medproof_server::{
     api::{names, problem::Problem},
-    medicines::service::import::{self, ImportChunk, OutcomeCounts, RowOutcome, parts},
+    medicines::{
+        service::import::{self, ImportChunk, OutcomeCounts, RowOutcome, parts},
+        types::import::{ListedStock, ListedStockRow},
+    },
 };
 use serde_json::{Value, json};
 use std::{
@@ -69,6 +72,7 @@ struct ImportTotals {
     products: OutcomeCounts,
     lots: OutcomeCounts,
     packs: OutcomeCounts,
+    stock: ListedStock,
     rows: Vec<Value>,
     refused: Vec<Value>,
     refused_rows: usize,
@@ -82,9 +86,10 @@ impl ImportCommand {
         for_each_part(&parts, |part| {
             let answer = node.post("/v1/import/preview", &[("most", &MAX_LINES.to_string())], part)?;
             total.add(part, &answer);
+            total.add_stock(listed_stock(&answer)?);
             Ok(())
         })?;
-        let has_new = total.products.new + total.lots.new + total.packs.new > 0;
+        let has_new = total.products.new + total.lots.new + total.packs.new + total.stock.batches.new > 0;
         let can_proceed = total.refused_rows == 0 || self.proceed;
         if self.dry_run || !has_new || !can_proceed {
             let exit = u8::from(!can_proceed);
@@ -94,12 +99,15 @@ impl ImportCommand {
             return Err(NodeError::new(Code::CliImportNotConfirmed).into());
         }
         let mut failed = Vec::new();
+        total.stock.packs = 0;
         for_each_part(&parts, |part| {
             let answer = node.post("/v1/import", &[("proceed", "true")], part)?;
+            total.stock.packs += listed_stock(&answer)?.packs;
             failed.extend(answer.get("failed").and_then(Value::as_array).into_iter().flatten().cloned());
             Ok(())
         })?;
         total.rows.clear();
+        total.stock.rows.clear();
         total.refused_rows += failed.len();
         let exit = u8::from(!failed.is_empty());
         total.refused.extend(failed);
@@ -142,6 +150,11 @@ fn read(file: &std::path::Path, options: &ListReadOptions) -> Result<ParsedList>
         .map_err(|error| import::to_node_error(&error).with(INPUT_FILE, file.display()))?)
 }
 
+/// Reads the quantities in a response. A node of an older version sends none.
+fn listed_stock(answer: &Value) -> Result<ListedStock> {
+    answer.get("stock").map_or_else(|| Ok(ListedStock::default()), typed)
+}
+
 /// Calls `act` on each part while showing a progress bar of rows.
 fn for_each_part(parts: &[ImportChunk], mut act: impl FnMut(&ImportChunk) -> Result<()>) -> Result<()> {
     let bar = progress::bar(parts.iter().map(|part| part.len() as u64).sum());
@@ -176,6 +189,43 @@ impl ImportTotals {
         self.refused.extend(new);
     }
 
+    fn add_stock(&mut self, stock: ListedStock) {
+        self.stock.batches += stock.batches;
+        self.stock.packs += stock.packs;
+        self.stock.rows.extend(stock.rows);
+        self.stock.rows.truncate(MAX_LINES);
+    }
+
+    /// Describes the quantities, if the list has any.
+    fn stock_lines(&self, output: &Printer) -> Vec<String> {
+        let ListedStock { batches, packs, rows, .. } = &self.stock;
+        let cells = |row: &ListedStockRow| {
+            let outcome = output.phrase(
+                match row.fate {
+                    RowOutcome::New => "entry.receipt",
+                    RowOutcome::Known => "entry.imported",
+                    RowOutcome::Refused => "entry.refused",
+                },
+                &[],
+            );
+            [
+                row.row.to_string(),
+                row.product.trim_start_matches("1:").to_owned(),
+                row.lot.clone(),
+                row.quantity.to_string(),
+                outcome,
+            ]
+        };
+        let mut lines = Vec::new();
+        if *batches != OutcomeCounts::default() {
+            lines.push(output.phrase("label.import-stock", &[("count", packs), ("known", &batches.known)]));
+        }
+        if !rows.is_empty() {
+            lines.extend(table(output, "columns.import-stock", rows.iter().map(cells)));
+        }
+        lines
+    }
+
     fn to_output(&self, code: &str, list: &ParsedList, output: &Printer) -> CommandOutput {
         let notes: Vec<Value> = list.notes.iter().map(|note| import::view(note, output.language())).collect();
         let mut lines: Vec<String> = Vec::new();
@@ -186,13 +236,14 @@ impl ImportTotals {
         if !lines.is_empty() && all > self.rows.len() {
             lines.push(format!("… +{}", all - self.rows.len()));
         }
+        lines.extend(self.stock_lines(output));
         lines.extend(self.refused.iter().chain(&notes).take(MAX_LINES).map(error_line));
         if self.refused.len() > MAX_LINES {
             lines.push(format!("… +{}", self.refused.len() - MAX_LINES));
         }
         let view = json!({
             "products": self.products, "lots": self.lots, "packs": self.packs, "rows": self.rows,
-            "refused_rows": self.refused_rows, "refused": self.refused, "notes": notes,
+            "refused_rows": self.refused_rows, "refused": self.refused, "notes": notes, "stock": self.stock,
         });
         CommandOutput { lines, ..CommandOutput::message(self.summary_message(code), view) }
     }

@@ -2,19 +2,22 @@
 
 use super::{
     CommandContext,
+    corrections::{self, ChangeMedicineArgs},
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
-    output::{CommandError, CommandOutput, Printer, Result},
+    output::{CommandError, CommandOutput, OutputMessage, Printer, Result},
     table::table,
 };
 use clap::{Args, Subcommand};
 use medproof_basics::error::NodeError;
+use medproof_core::verdict::codes::RECORDED;
+use medproof_ledger::index::NO_ISSUER;
 use medproof_rules::Rule;
 use medproof_server::medicines::types::{
     Medicine as Found, MedicineInfo, MedicineSearchResults, NewMedicine, NewProductAlias, TemperatureLimits,
 };
 
-/// Add and find medicines.
+/// Add, find and correct medicines.
 #[derive(Debug, Subcommand)]
 pub(crate) enum MedicineCommand {
     /// Register a medicine.
@@ -27,6 +30,15 @@ pub(crate) enum MedicineCommand {
         /// The other code.
         #[arg(long)]
         alias: String,
+    },
+    /// Correct a medicine's details; the others stay as they are.
+    Correct(Box<ChangeMedicineArgs>),
+    /// Take over a medicine that a hospital recorded, as its manufacturer.
+    TakeOver(Box<ChangeMedicineArgs>),
+    /// Show the changes to a medicine and to its lots' expiry dates.
+    History {
+        /// The medicine's code.
+        product: String,
     },
     /// Find medicines by name, initials, code or holder.
     List {
@@ -100,6 +112,9 @@ impl MedicineCommand {
                 let product = labels.product(&new.product);
                 Ok(output.recorded("done.medicine-alias", &[("alias", &new.alias), ("product", &product)], receipt))
             }
+            Self::Correct(change) => change.correct(context),
+            Self::TakeOver(change) => change.take_over(context),
+            Self::History { product } => corrections::history(context, &product),
             Self::List { words } => {
                 let found = node.get("/v1/medicines", &[("q", &words.join(" "))])?;
                 Ok(CommandOutput::lines(
@@ -150,7 +165,9 @@ fn show(output: &Printer, node: &NodeClient, product: &str) -> Result<CommandOut
     let medicine = medicines.get(index).into_iter();
     let lots = medicine.clone().flat_map(|medicine| &medicine.lots);
     let lots = lots.map(|lot| [lot.lot.clone(), lot.expiry.clone(), output.state(&lot.state)]);
-    let lines = [medicine_table(output, medicine), vec![String::new()], table(output, "columns.lots", lots)].concat();
+    let is_recorded = medicine.clone().any(|medicine| medicine.product.issuer == NO_ISSUER.0);
+    let source = is_recorded.then(|| output.title(&OutputMessage::new(RECORDED))).into_iter().chain([String::new()]);
+    let lines = [medicine_table(output, medicine), source.collect(), table(output, "columns.lots", lots)].concat();
     Ok(CommandOutput::lines(lines, view))
 }
 
@@ -172,6 +189,6 @@ fn cells(output: &Printer, Found { product, .. }: &Found) -> [String; 6] {
 }
 
 /// Converts to the ledger's unit, tenths of a degree.
-fn decicelsius(celsius: f32) -> i16 {
+pub(super) fn decicelsius(celsius: f32) -> i16 {
     (celsius * 10.0).round() as i16
 }

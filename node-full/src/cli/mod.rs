@@ -6,7 +6,7 @@
 //!                       ├─ on nodes of its own         demo, scenario, testnet
 //!                       ├─ over HTTP, with a token      medicine, lot, pack, unit, capture, import, export, patient,
 //!                       │                             member, order, delivery, recall, query, prove, validator, parameters,
-//!                       │                             approval, audit, account, api_key, status, anchor
+//!                       │                             approval, audit, account, api_key, report, status, anchor
 //!                       └─ on files alone               verify, audit verify
 //! ```
 //!
@@ -21,6 +21,7 @@
 //! | 6 | the verdict is "cannot tell" |
 
 mod account;
+mod alert;
 mod anchor;
 mod api_key;
 mod approval;
@@ -28,17 +29,20 @@ mod attempt;
 mod audit;
 mod backup;
 mod capture;
+mod catalogue;
 mod check;
 mod choices;
 mod confirm;
 mod connectivity;
 mod control;
+mod corrections;
 mod demo;
 mod dispensing;
 mod doctor;
 mod entry;
 mod export;
 mod goods;
+mod goods_in;
 mod help;
 mod import;
 mod init;
@@ -47,27 +51,40 @@ mod keys;
 mod labels;
 mod lan;
 mod medicine;
+mod medicine_details;
 mod member;
 mod node_client;
 mod objects;
+mod order;
 mod output;
 mod pack;
 mod parameters;
 mod patient;
+mod patient_edit;
 mod postgres;
+mod print_labels;
 mod progress;
 mod proposal;
+mod readings;
 mod recall;
+mod recall_notice;
+mod recall_progress;
+mod report;
 mod run;
 mod run_file;
 mod scenario;
 mod serials;
 mod status;
+mod stock;
+mod stock_reports;
+mod stock_tables;
+mod stocktake;
 mod table;
 mod testnet;
 mod token;
 mod trade;
 mod validator;
+mod warnings;
 
 use attempt::CommandAttempt;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
@@ -110,10 +127,13 @@ enum Command {
     /// Run a scenario on its own node, with a proof at each step.
     #[command(subcommand)]
     Scenario(scenario::ScenarioCommand),
-    /// Add and find medicines.
+    /// Add, find and correct medicines.
     #[command(subcommand)]
     Medicine(medicine::MedicineCommand),
-    /// Release lots.
+    /// Import and search reference lists of medicines.
+    #[command(subcommand)]
+    Catalogue(catalogue::CatalogueCommand),
+    /// Release and correct lots.
     #[command(subcommand)]
     Lot(goods::LotCommand),
     /// Register packs, and record what happens to packs and units.
@@ -122,6 +142,16 @@ enum Command {
     /// Pack into cases and pallets, and unpack.
     #[command(subcommand)]
     Unit(goods::UnitCommand),
+    Label(print_labels::LabelCommand),
+    /// Receive deliveries, also from suppliers and manufacturers who are not members.
+    #[command(subcommand)]
+    GoodsIn(goods_in::GoodsInCommand),
+    /// Count the stock at a location, and book the differences.
+    #[command(subcommand)]
+    Stocktake(stocktake::StocktakeCommand),
+    /// Report on stock, and manage stock without serials, such as infusion bags.
+    #[command(subcommand)]
+    Stock(stock::StockCommand),
     Capture(capture::CaptureCommand),
     Import(import::ImportCommand),
     Export(export::ExportCommand),
@@ -131,7 +161,7 @@ enum Command {
     /// Manage the chain's members.
     #[command(subcommand)]
     Member(member::MemberCommand),
-    /// Record and list trade steps, from the order to the discrepancy report.
+    /// Place, follow and cancel orders, and record the steps of a trade.
     #[command(subcommand)]
     Order(trade::OrderCommand),
     /// Compare a delivery with what was sent.
@@ -140,6 +170,12 @@ enum Command {
     /// Recall, withdraw or hold a lot or a product, and see who is affected.
     #[command(subcommand)]
     Recall(recall::RecallCommand),
+    /// Review alerts, and report suspect packs.
+    #[command(subcommand)]
+    Alert(alert::AlertCommand),
+    /// Manage reports from the public.
+    #[command(subcommand)]
+    Report(report::ReportCommand),
     /// Query the running node about a scan, and verify its proof locally.
     Query(check::QueryCommand),
     /// Save the proof for a scan or an EPCIS event.
@@ -193,6 +229,7 @@ struct CommandContext {
     folder: DataFolder,
     output: Printer,
     attempt: Arc<CommandAttempt>,
+    warnings: warnings::ReceivedWarnings,
 }
 
 pub(crate) fn main() -> ExitCode {
@@ -204,9 +241,14 @@ pub(crate) fn main() -> ExitCode {
     };
     let output = Printer::new(json, Language::of_locale(&language));
     let attempt = Arc::new(CommandAttempt::new(&data, &format!("{command:?}")));
-    let context = CommandContext { folder: DataFolder::new(data), output, attempt };
+    let context = CommandContext {
+        folder: DataFolder::new(data),
+        output,
+        attempt,
+        warnings: warnings::ReceivedWarnings::default(),
+    };
     let exit = match command.perform(&context) {
-        Ok(answer) => context.output.show(&answer),
+        Ok(answer) => context.output.show(&context.warnings.report(&output, answer)),
         Err(CommandError::Local(fault)) => {
             context.output.fail(&backup::with_path(fault, &context.folder.store()).into())
         }
@@ -230,9 +272,14 @@ impl Command {
             Self::Demo(demo) => demo.perform(context),
             Self::Scenario(scenario) => scenario.perform(context),
             Self::Medicine(medicine) => medicine.perform(context),
+            Self::Catalogue(catalogue) => catalogue.perform(context),
             Self::Lot(lot) => lot.perform(context),
             Self::Pack(pack) => pack.perform(context),
             Self::Unit(unit) => unit.perform(context),
+            Self::GoodsIn(goods_in) => goods_in.perform(context),
+            Self::Stock(stock) => stock.perform(context),
+            Self::Stocktake(stocktake) => stocktake.perform(context),
+            Self::Label(label) => label.perform(context),
             Self::Capture(capture) => capture.perform(context),
             Self::Import(import) => import.perform(context),
             Self::Export(export) => export.perform(context),
@@ -248,6 +295,8 @@ impl Command {
             Self::Order(order) => order.perform(context),
             Self::Delivery(delivery) => delivery.perform(context),
             Self::Recall(recall) => recall.perform(context),
+            Self::Alert(alert) => alert.perform(context),
+            Self::Report(report) => report.perform(context),
             Self::Keys(keys) => keys.perform(context),
             Self::Validator(validator) => validator.perform(context),
             Self::Parameters(parameters) => parameters.perform(context),

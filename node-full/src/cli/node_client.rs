@@ -6,12 +6,15 @@ use super::{
     output::{CommandError, Result},
     run_file::RunningNodeInfo,
     token,
+    warnings::ReceivedWarnings,
 };
 use medproof_basics::{code::Code, error::NodeError, messages::Language};
 use medproof_core::identity::MemberId;
 use medproof_server::{
     access::{Endpoint, HttpMethod},
+    api::warning::Warning,
     http::find_endpoint,
+    members::types::{CallerInfo, Role},
 };
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
@@ -27,6 +30,7 @@ pub(crate) struct NodeClient {
     /// The source of idempotency keys, which make it safe to rerun a command. `None` for a temporary node that exits
     /// with the command, because a rerun cannot reach the same node.
     attempt: Option<Arc<CommandAttempt>>,
+    warnings: ReceivedWarnings,
 }
 
 impl NodeClient {
@@ -48,6 +52,14 @@ impl NodeClient {
         Ok(Self::for_command(context, run, token::for_regulator(&context.folder)?))
     }
 
+    /// Connects with regulator permissions if `role` is `regulator`, or if the member has no other role.
+    pub(crate) fn in_role(context: &CommandContext, role: Option<&str>) -> Result<Self> {
+        let node = Self::new(context)?;
+        let is_regulator = role == Some("regulator")
+            || typed::<CallerInfo>(&node.get("/v1/me", &[])?)?.member_roles == [Role::Regulator];
+        if is_regulator { Self::as_regulator(context) } else { Ok(node) }
+    }
+
     /// Connects as the node's operator, who reads the whole audit log.
     pub(crate) fn as_operator(context: &CommandContext) -> Result<Self> {
         let run = RunningNodeInfo::required(&context.folder)?;
@@ -55,7 +67,8 @@ impl NodeClient {
     }
 
     fn for_command(context: &CommandContext, run: RunningNodeInfo, token: String) -> Self {
-        Self { attempt: Some(Arc::clone(&context.attempt)), ..Self::with(run.local, token, context.output.language()) }
+        let (attempt, warnings) = (Some(Arc::clone(&context.attempt)), context.warnings.clone());
+        Self { attempt, warnings, ..Self::with(run.local, token, context.output.language()) }
     }
 
     /// Builds a client for the node at `api` that authenticates with `token`.
@@ -63,7 +76,14 @@ impl NodeClient {
         // Disable proxies and redirects so that the token never leaves this machine.
         let agent =
             Agent::config_builder().http_status_as_error(false).timeout_global(Some(REQUEST_TIMEOUT)).proxy(None);
-        Self { agent: agent.max_redirects(0).build().into(), api, token, language: language.tag(), attempt: None }
+        Self {
+            agent: agent.max_redirects(0).build().into(),
+            api,
+            token,
+            language: language.tag(),
+            attempt: None,
+            warnings: ReceivedWarnings::default(),
+        }
     }
 
     /// Sends a GET request and parses the JSON response.
@@ -80,6 +100,13 @@ impl NodeClient {
     pub(crate) fn post(&self, path: &str, query: &[(&str, &str)], body: &impl Serialize) -> Result<Value> {
         let request = self.post_builder(path).query_pairs(query.iter().copied());
         read_json(&self.send(path, request, &to_json_bytes(body)?)?.0)
+    }
+
+    /// Posts a file and parses the JSON response.
+    pub(crate) fn post_file(&self, path: &str, query: &[(&str, &str)], bytes: &[u8]) -> Result<Value> {
+        let request = self.agent.post(format!("{}{path}", self.api)).query_pairs(query.iter().copied());
+        let request = self.with_headers(request, "application/octet-stream");
+        read_json(&self.send(path, request, bytes)?.0)
     }
 
     /// Posts a query that is too long for a URL and returns the raw body in `media_type`.
@@ -113,12 +140,31 @@ impl NodeClient {
         location.ok_or_else(|| NodeError::new(Code::CliAnswer).with("cause", "no location").into())
     }
 
+    /// Sends a PUT request with a JSON body and discards the response.
+    pub(crate) fn put(&self, path: &str, body: &impl Serialize) -> Result<()> {
+        let request = self.with_headers(self.agent.put(format!("{}{path}", self.api)), "application/json");
+        self.read(request.send(&to_json_bytes(body)?[..])).map(|_| ())
+    }
+
+    /// Sends a DELETE request and discards the response.
+    pub(crate) fn delete(&self, path: &str) -> Result<()> {
+        let request = self
+            .agent
+            .delete(format!("{}{path}", self.api))
+            .header("authorization", format!("Bearer {}", self.token))
+            .header("accept-language", self.language);
+        self.read(request.call()).map(|_| ())
+    }
+
     fn post_builder(&self, path: &str) -> RequestBuilder<WithBody> {
-        self.agent
-            .post(format!("{}{path}", self.api))
+        self.with_headers(self.agent.post(format!("{}{path}", self.api)), "application/json")
+    }
+
+    fn with_headers(&self, request: RequestBuilder<WithBody>, media_type: &str) -> RequestBuilder<WithBody> {
+        request
             .header("authorization", format!("Bearer {}", self.token))
             .header("accept-language", self.language)
-            .header("content-type", "application/json")
+            .header("content-type", media_type)
     }
 
     /// Sends `body` to `path`, with an idempotency key if the endpoint changes state. Returns the response body and
@@ -159,6 +205,9 @@ impl NodeClient {
         let unreachable_error =
             |cause| NodeError::new(Code::CliUnreachable).with("address", &self.api).caused_by(cause);
         let mut response = response.map_err(unreachable_error)?;
+        if let Some(names) = response.headers().get(Warning::HEADER).and_then(|value| value.to_str().ok()) {
+            self.warnings.add(names);
+        }
         let bytes =
             response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec().map_err(unreachable_error)?;
         if response.status().is_success() { Ok(bytes) } else { Err(CommandError::Refused(read_json(&bytes)?)) }

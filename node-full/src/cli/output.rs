@@ -115,12 +115,18 @@ impl Printer {
 
     /// Formats a problem, the scan that caused it, and each refused item if there are several.
     fn refused_lines(&self, problem: &Value) -> Vec<String> {
-        let mut lines = vec![problem_text(problem)];
         let items = problem.get("items").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
+        let text = problem_text(problem);
+        let is_listed =
+            items.len() > 1 && items.iter().find(|item| !is_done(item)).map(problem_text).as_ref() == Some(&text);
+        let mut lines = if is_listed { Vec::new() } else { vec![text] };
         let subject = if let [item] = items { item } else { problem };
         lines.extend(scan_of(subject).map(|code| self.phrase("label.scan", &[("code", &code)])));
         if items.len() > 1 {
             lines.extend(item_lines(problem));
+        }
+        if problem.get("nothing_received") == Some(&Value::Bool(true)) {
+            lines.push(self.phrase("note.nothing-received", &[]));
         }
         // Print the error code only if the message asks the user to pass it on.
         let code = problem.get("type").and_then(Value::as_str).unwrap_or_default();

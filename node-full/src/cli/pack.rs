@@ -7,15 +7,24 @@ use super::{
     dispensing,
     labels::DisplayNameResolver,
     node_client::NodeClient,
-    output::{CommandOutput, OutputMessage, Printer, Result, is_done, item_lines, with_scans},
+    order::{OrderArgs, comparison_line},
+    output::{CommandError, CommandOutput, OutputMessage, Printer, Result, is_done, item_lines, with_scans},
     progress,
+    readings::ReadingsCommand,
     serials::{self, CodeInputArgs},
 };
 use clap::{Args, Subcommand};
 use medproof_basics::{code::Code, error::NodeError, folder};
-use medproof_server::{dispensing::types::UndoDispensingRequest, packs::types::goods::RegisterPacksRequest};
+use medproof_server::{
+    dispensing::types::UndoDispensingRequest, labels::service::serials::random as random_serials,
+    packs::types::goods::PackRegistration,
+};
 use serde_json::{Value, json};
-use std::{num::NonZeroU16, path::PathBuf};
+use std::{
+    fs,
+    num::NonZeroU16,
+    path::{Path, PathBuf},
+};
 
 /// Register packs, and record what happens to packs and units.
 #[derive(Debug, Subcommand)]
@@ -30,6 +39,8 @@ pub(crate) enum PackCommand {
         /// The ID of the despatch advice that the shipment belongs to.
         #[arg(long)]
         trade: Option<String>,
+        #[command(flatten)]
+        order: OrderArgs,
         #[command(flatten)]
         args: PackActionArgs,
     },
@@ -49,18 +60,34 @@ pub(crate) enum PackCommand {
         #[command(flatten)]
         args: PackActionArgs,
     },
+    /// Return recorded packs to a supplier that is not a member.
+    ReturnOutside {
+        /// The reason: 1 wrong goods, 2 recall, 3 expired, 4 damaged, 5 surplus, 6 quality.
+        #[arg(long, value_parser = RETURN_REASON)]
+        reason: Option<u8>,
+        #[command(flatten)]
+        args: PackActionArgs,
+    },
     /// Receive packs or units that were sent here.
     Receive {
         /// The ID of the despatch advice that the shipment belongs to.
         #[arg(long)]
         trade: Option<String>,
         #[command(flatten)]
+        order: OrderArgs,
+        #[command(flatten)]
         args: PackActionArgs,
     },
     /// Put into storage.
     PutAway(PackActionArgs),
     /// Issue to a ward.
-    WardIssue(PackActionArgs),
+    WardIssue {
+        /// The ward's name or site number.
+        #[arg(long, conflicts_with = "site")]
+        ward: Option<String>,
+        #[command(flatten)]
+        args: PackActionArgs,
+    },
     /// Dispense to a patient.
     Dispense(PackActionArgs),
     /// List the dispensings from a pack.
@@ -68,6 +95,9 @@ pub(crate) enum PackCommand {
         /// The code, as a scanner reads it or as printed on the pack.
         scan: String,
     },
+    /// Import and show temperature readings.
+    #[command(subcommand)]
+    Readings(ReadingsCommand),
     /// Take as a sample.
     Sample(PackActionArgs),
     /// Export to another country.
@@ -130,9 +160,9 @@ pub(crate) struct RegisterPacksArgs {
     /// The lot, which has been released.
     #[arg(long)]
     lot: String,
-    /// The number of units in a pack, if they can be dispensed individually.
-    #[arg(long, default_value = "1")]
-    quantity: NonZeroU16,
+    /// The number of units in a pack, such as tablets; defaults to the number in the medicine's pack size.
+    #[arg(long)]
+    quantity: Option<NonZeroU16>,
     /// Generate this many random, unguessable serials.
     #[arg(long, conflicts_with_all = ["codes", "file"])]
     count: Option<usize>,
@@ -173,16 +203,18 @@ impl PackCommand {
         let mut question = None;
         let (path, extra, args) = match self {
             Self::Register(register) => return register.perform(context),
-            Self::Ship { to, trade, args } => ("ship", shipment_params(to, trade), args),
+            Self::Readings(readings) => return readings.perform(context),
+            Self::Ship { to, trade, order, args } => ("ship", order.added_to(shipment_params(to, trade)), args),
             Self::ShipCancel(args) => ("ship-cancel", Vec::new(), args),
             Self::Return { to, reason, trade, args } => (
                 "return",
                 shipment_params(to, trade).into_iter().chain(optional_param("reason", reason)).collect(),
                 args,
             ),
-            Self::Receive { trade, args } => ("receive", optional_param("trade", trade), args),
+            Self::ReturnOutside { reason, args } => ("return-outside", optional_param("reason", reason), args),
+            Self::Receive { trade, order, args } => ("receive", order.added_to(optional_param("trade", trade)), args),
             Self::PutAway(args) => ("put-away", Vec::new(), args),
-            Self::WardIssue(args) => ("ward-issue", Vec::new(), args),
+            Self::WardIssue { ward, args } => ("ward-issue", optional_param("ward", ward), args),
             Self::Dispense(args) => ("dispense", Vec::new(), args),
             Self::Sample(args) => ("sample", Vec::new(), args),
             Self::Export { country, args } => ("export", vec![("country", country)], args),
@@ -210,7 +242,9 @@ impl PackCommand {
 
     fn warn_of_unknown_codes(&self, output: &Printer) {
         match self {
-            Self::Return { reason, .. } => RETURN_REASON.warn_if_unknown(output, "--reason", *reason),
+            Self::Return { reason, .. } | Self::ReturnOutside { reason, .. } => {
+                RETURN_REASON.warn_if_unknown(output, "--reason", *reason)
+            }
             Self::Destroy { reason, .. } => DESTROY_REASON.warn_if_unknown(output, "--reason", *reason),
             Self::Lock(hold) | Self::Quarantine(hold) => {
                 PACK_HOLD_REASON.warn_if_unknown(output, "--reason", hold.reason)
@@ -233,7 +267,11 @@ impl PackActionArgs {
         };
         let query = [optional_param("site", self.site), optional_param("as", self.role)].concat();
         let query: Vec<(&str, &str)> = query.iter().map(|(name, value)| (*name, value.as_str())).collect();
-        dispensing::undo(&NodeClient::new(context)?, &query, &UndoDispensingRequest { code, dispensing, amount })
+        dispensing::undo(
+            &NodeClient::new(context)?,
+            &query,
+            &UndoDispensingRequest { code, location: None, dispensing, amount },
+        )
     }
 
     fn perform(
@@ -261,21 +299,27 @@ impl PackActionArgs {
         bar.finish_and_clear();
         let consignee = query.iter().find(|(name, _)| *name == "consignee").and_then(|(_, number)| number.parse().ok());
         let member = consignee.map(|number| DisplayNameResolver::new(context).member(number)).unwrap_or_default();
-        Ok(summary(responses, |done| {
+        let comparison = responses.last().and_then(|response| comparison_line(output, response));
+        let mut result = summary(responses, |done| {
             output.phrase(
                 &format!("done.{action}"),
                 &[("target", &items_label(output, &scans, done)), ("member", &member)],
             )
-        }))
+        });
+        result.lines.extend(comparison);
+        Ok(result)
     }
 }
 
 impl RegisterPacksArgs {
     fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let serials = match self.count {
-            Some(count) => serials::random(&context.attempt.stable_random()?, count),
-            None => self.serials.serials(&self.product, &self.lot)?,
+            Some(count) => random_serials(&context.attempt.stable_random()?, count),
+            None => self.serials.serials(&self.product, Some(&self.lot))?,
         };
+        let node = NodeClient::new(context)?;
+        // An existing file is from an interrupted run, which may have registered its serials.
+        let new_file = self.out.as_deref().filter(|path| !path.exists());
         // Save the serials before registering them, because they cannot be read back from the ledger.
         if let Some(path) = &self.out {
             let list = (serials.join("\n") + "\n").into_bytes();
@@ -284,13 +328,22 @@ impl RegisterPacksArgs {
             }
             folder::write_private(path, &list)?;
         }
-        let node = NodeClient::new(context)?;
         let bar = progress::bar(serials.len() as u64);
         let mut receipts = Vec::new();
         for part in serials.chunks(MAX_ITEMS_PER_REQUEST) {
             let (product, lot, quantity) = (self.product.clone(), self.lot.clone(), self.quantity);
-            let packs = RegisterPacksRequest { product, lot, quantity, serials: part.to_vec() };
-            receipts.push(node.post("/v1/packs/register", &[], &packs)?);
+            let packs = PackRegistration { product, lot, quantity, serials: part.to_vec() };
+            let sent = node.post("/v1/packs/register", &[], &packs);
+            if let (Err(failure), Some(path)) = (&sent, &self.out) {
+                if new_file.is_some() && is_definite(failure) {
+                    keep_registered(path, serials.get(..receipts.len() * MAX_ITEMS_PER_REQUEST).unwrap_or_default())?;
+                } else {
+                    context
+                        .output
+                        .note(&context.output.phrase("note.serials-unconfirmed", &[("path", &path.display())]));
+                }
+            }
+            receipts.push(sent?);
             bar.inc(part.len() as u64);
         }
         bar.finish_and_clear();
@@ -303,6 +356,20 @@ impl RegisterPacksArgs {
         let lines = if self.count.is_some() && self.out.is_none() { serials } else { Vec::new() };
         Ok(CommandOutput { lines, ..CommandOutput::message(message, view) })
     }
+}
+
+/// Returns true if the node has refused a request for good, so that nothing of it is on the ledger.
+fn is_definite(failure: &CommandError) -> bool {
+    let CommandError::Refused(problem) = failure else { return false };
+    problem.get("status").and_then(Value::as_u64).is_some_and(|status| matches!(status, 400..=407 | 409..=428))
+}
+
+/// Leaves only the registered serials in a file, so that nobody prints the others. Removes it if there are none.
+fn keep_registered(path: &Path, registered: &[String]) -> Result<()> {
+    if registered.is_empty() {
+        return Ok(fs::remove_file(path).map_err(|cause| NodeError::file(path, &cause))?);
+    }
+    Ok(folder::write_private(path, (registered.join("\n") + "\n").as_bytes())?)
 }
 
 /// Summarises how many items succeeded and why the others failed.

@@ -6,7 +6,9 @@ use super::{
     dispensing, lan,
     node_client::NodeClient,
     output::{CommandOutput, OutputMessage, Printer, Result},
+    patient_edit::{self, EditPatientArgs, MergePatientsArgs},
     run_file::RunningNodeInfo,
+    stock::BatchArgs,
     table::table,
 };
 use clap::{Args, Subcommand};
@@ -38,13 +40,31 @@ pub(crate) enum PatientCommand {
         /// The patient.
         patient: String,
     },
+    /// Correct a patient's details; earlier versions are kept.
+    Edit(EditPatientArgs),
+    /// List the versions of a patient's details.
+    History {
+        /// The patient.
+        patient: String,
+    },
+    /// Merge a patient who was entered twice.
+    Merge(MergePatientsArgs),
+    /// Undo a merge.
+    Unmerge {
+        /// The duplicate patient.
+        duplicate: String,
+    },
     /// Dispense a pack to a patient, and add that to their records.
     Dispense {
         /// The patient.
         patient: String,
-        /// The code, as a scanner reads it or as printed on the pack.
-        scan: String,
-        /// Number of units, such as tablets; without it, all that is left in the pack.
+        #[command(flatten)]
+        batch: BatchArgs,
+        /// The ward that dispenses packs without serials; without it, the store.
+        #[arg(long, value_name = "WARD")]
+        location: Option<String>,
+        /// Number of units, such as tablets; without it, all that is left in the pack. Without a serial: the number of
+        /// packs, by default 1.
         #[arg(long)]
         amount: Option<NonZeroU16>,
     },
@@ -62,7 +82,7 @@ pub(crate) enum PatientCommand {
     },
     /// List the patients who received packs of a lot, for a recall.
     WithLot {
-        /// The product's code, as used in the records.
+        /// The medicine's code, or the code on one of its packs.
         product: String,
         /// The lot's number.
         lot: String,
@@ -143,8 +163,13 @@ impl PatientCommand {
             Self::Add(add) => create_resource(output, &node, "Patient", &add.document()?),
             Self::Find(find) => find.perform(output, &node),
             Self::Show { patient } => show(output, &node, &patient),
-            Self::Dispense { patient, scan, amount } => {
-                dispensing::dispense(output, &node, &DispenseRequest { code: scan, patient, amount })
+            Self::Edit(edit) => edit.perform(output, &node),
+            Self::History { patient } => patient_edit::history(output, &node, &patient),
+            Self::Merge(merge) => merge.perform(output, &node),
+            Self::Unmerge { duplicate } => patient_edit::unmerge(output, &node, &duplicate),
+            Self::Dispense { patient, batch: BatchArgs { scan, product, lot }, location, amount } => {
+                let code = scan.unwrap_or_default();
+                dispensing::dispense(context, &node, &DispenseRequest { code, product, lot, location, patient, amount })
             }
             Self::Record { file } => {
                 let bytes = folder::read(&file)?;
@@ -156,7 +181,7 @@ impl PatientCommand {
             }
             Self::Disclose(disclose) => disclose.perform(context, &node),
             Self::Invite { patient } => invite(context, &node, &patient),
-            Self::WithLot { product, lot } => with_lot(output, &node, &product, &lot),
+            Self::WithLot { product, lot } => with_lot(context, &node, &product, &lot),
             Self::Accesses { patient } => {
                 let found = search_all(&node, "AuditEvent", &[("patient", &patient)])?;
                 Ok(CommandOutput::lines(
@@ -275,11 +300,19 @@ fn create_resource(output: &Printer, node: &NodeClient, kind: &str, document: &[
 fn show(output: &Printer, node: &NodeClient, patient: &str) -> Result<CommandOutput> {
     let found = node.get(&format!("/fhir/Patient/{patient}"), &[])?;
     let mut lines = table(output, "columns.patients", [patient_cells(&found)]);
+    lines.extend(patient_edit::restriction(output, &found));
+    let duplicates = search_all(node, "Patient", &[("link", patient)])?;
+    lines.extend(duplicates.iter().map(|duplicate| {
+        output.phrase(
+            "label.patient-duplicate",
+            &[("patient", &text(duplicate, "/id")), ("name", &patient_label(duplicate))],
+        )
+    }));
     let mut records = search_all(node, "MedicationDispense", &[("patient", patient)])?;
     records.extend(search_all(node, "Immunization", &[("patient", patient)])?);
     lines.push(String::new());
     lines.extend(table(output, "columns.records", records.iter().map(record_cells)));
-    Ok(CommandOutput::lines(lines, json!({ "patient": found, "records": records })))
+    Ok(CommandOutput::lines(lines, json!({ "patient": found, "duplicates": duplicates, "records": records })))
 }
 
 /// Returns all results of a search, following pagination.
@@ -299,7 +332,7 @@ fn next_page_url(bundle: &Value) -> Option<&str> {
 }
 
 /// Lists the patients affected by a recall and what each received.
-fn with_lot(output: &Printer, node: &NodeClient, product: &str, lot: &str) -> Result<CommandOutput> {
+fn with_lot(context: &CommandContext, node: &NodeClient, product: &str, lot: &str) -> Result<CommandOutput> {
     let mut records =
         search_all(node, "MedicationDispense", &[("medication.code", product), ("medication.lot-number", lot)])?;
     records.extend(search_all(node, "Immunization", &[("vaccine-code", product), ("lot-number", lot)])?);
@@ -318,7 +351,12 @@ fn with_lot(output: &Printer, node: &NodeClient, product: &str, lot: &str) -> Re
         }));
         patients.push(json!({ "patient": patient, "records": records }));
     }
-    let lines = table(output, "columns.lot-patients", rows);
+    if patients.is_empty() && !context.warnings.is_empty() {
+        // "0 patients" would reassure somebody who has mistyped the code or the lot.
+        let line = context.output.phrase("note.lot-not-found", &[("product", &product), ("lot", &lot)]);
+        return Ok(CommandOutput::lines(vec![line], json!({ "patients": patients })));
+    }
+    let lines = table(&context.output, "columns.lot-patients", rows);
     let message = OutputMessage::new("cli.patient.with-lot").with("count", patients.len()).with("lot", lot);
     Ok(CommandOutput { lines, ..CommandOutput::message(message, json!({ "patients": patients })) })
 }
@@ -332,7 +370,7 @@ fn invite(context: &CommandContext, node: &NodeClient, patient: &str) -> Result<
     Ok(CommandOutput { lines, ..CommandOutput::message(message, json!({ "link": link, "invitation": invitation })) })
 }
 
-fn identifier(text: &str) -> Value {
+pub(super) fn identifier(text: &str) -> Value {
     match text.split_once('|') {
         Some((system, value)) => json!({ "system": system, "value": value }),
         None => json!({ "value": text }),
@@ -351,17 +389,17 @@ fn resources(bundle: &Value) -> impl Iterator<Item = &Value> {
     entries.filter_map(|entry| entry.get("resource"))
 }
 
-fn text<'a>(value: &'a Value, pointer: &str) -> &'a str {
+pub(super) fn text<'a>(value: &'a Value, pointer: &str) -> &'a str {
     value.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
 }
 
 /// Returns a label with the patient's name, date of birth and identifier, omitting any that are unknown.
-fn patient_label(patient: &Value) -> String {
+pub(super) fn patient_label(patient: &Value) -> String {
     let [_, name, birth_date, _, number] = patient_cells(patient);
     [name, birth_date, number].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")
 }
 
-fn patient_cells(patient: &Value) -> [String; 5] {
+pub(super) fn patient_cells(patient: &Value) -> [String; 5] {
     let name = text(patient, "/name/0/text");
     let whole = format!("{}{}", text(patient, "/name/0/family"), text(patient, "/name/0/given/0"));
     let spaced = format!("{} {}", text(patient, "/name/0/given/0"), text(patient, "/name/0/family"));
@@ -392,7 +430,8 @@ fn record_cells(record: &Value) -> [String; 5] {
     ];
     let subject = pointers.iter().map(|place| text(record, place)).find(|text| !text.is_empty()).unwrap_or_default();
     let when = [text(record, "/whenHandedOver"), text(record, "/occurrenceDateTime")].concat();
-    let quantity = record.pointer("/quantity/value").map(ToString::to_string).unwrap_or_default();
+    let quantity = record.pointer("/quantity/value").or_else(|| record.pointer("/doseQuantity/value"));
+    let quantity = quantity.map(ToString::to_string).unwrap_or_default();
     [name, local_date(&when), subject.to_owned(), quantity, text(record, "/status").to_owned()]
 }
 

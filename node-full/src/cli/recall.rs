@@ -7,13 +7,14 @@ use super::{
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result},
+    recall_notice::NoticeCommand,
+    recall_progress,
     table::table,
 };
 use clap::{Args, Subcommand, ValueEnum};
 use medproof_server::{
     inventory::types::stock::StockRow,
     medicines::types::BilingualNames,
-    members::types::{CallerInfo, Role},
     recalls::types::{NewRestriction, RecallImpact, RecordedRestriction, RestrictionAction, RestrictionList},
 };
 use serde_json::{Value, json};
@@ -25,6 +26,21 @@ pub(crate) enum RecallCommand {
     List,
     /// Show how many packs of a product or lot each member has.
     Impact(RecallTargetArgs),
+    /// Show the progress of a recall: packs and patients for each holder.
+    Progress(RecallTargetArgs),
+    /// Record that a patient was reached about a recall.
+    Reached {
+        /// The patient.
+        patient: String,
+        #[command(flatten)]
+        target: RecallTargetArgs,
+        /// Record a call that did not reach the patient.
+        #[arg(long)]
+        no_answer: bool,
+    },
+    /// Enter, list and lift recall notices for your own stock.
+    #[command(subcommand)]
+    Notice(NoticeCommand),
     /// Order a recall, withdrawal or hold, and see who is affected.
     Add {
         /// The action to take.
@@ -58,10 +74,10 @@ pub(crate) enum RecallCommand {
 pub(crate) struct RecallTargetArgs {
     /// The medicine's code.
     #[arg(long)]
-    product: String,
+    pub(super) product: String,
     /// The lot; without it, the whole product.
     #[arg(long)]
-    lot: Option<String>,
+    pub(super) lot: Option<String>,
 }
 
 /// The cause of a recall, as numbered in `docs/events.md`.
@@ -87,14 +103,16 @@ pub(crate) enum RecallCause {
 
 impl RecallCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
-        let node = NodeClient::new(context)?;
-        let is_regulator_requested = matches!(&self, Self::Add { role: Some(role), .. } if role == "regulator");
-        let is_authority =
-            is_regulator_requested || typed::<CallerInfo>(&node.get("/v1/me", &[])?)?.member_roles == [Role::Regulator];
-        let node = if is_authority { NodeClient::as_regulator(context)? } else { node };
+        let node =
+            NodeClient::in_role(context, if let Self::Add { role, .. } = &self { role.as_deref() } else { None })?;
         match self {
             Self::List => list(context, node.get("/v1/recalls", &[])?),
             Self::Impact(target) => impact(context, target.impact(&node)?),
+            Self::Progress(target) => recall_progress::show(context, &node, &target),
+            Self::Reached { patient, target, no_answer } => {
+                recall_progress::record_call(context, &node, &target, &patient, !no_answer)
+            }
+            Self::Notice(notice) => notice.perform(context, &node),
             Self::Add { measure, target, severity, depth, reason, cause, role, confirmation } => {
                 let output = &context.output;
                 SEVERITY.warn_if_unknown(output, "--severity", Some(severity));
@@ -131,9 +149,14 @@ impl RecallCommand {
 
 impl RecallTargetArgs {
     fn impact(&self, node: &NodeClient) -> Result<Value> {
+        self.get(node, "/v1/recalls/impact")
+    }
+
+    /// Queries `path` about this product or lot.
+    pub(super) fn get(&self, node: &NodeClient, path: &str) -> Result<Value> {
         let lot = self.lot.iter().map(|lot| ("lot", lot.as_str()));
         let query: Vec<(&str, &str)> = std::iter::once(("product", self.product.as_str())).chain(lot).collect();
-        node.get("/v1/recalls/impact", &query)
+        node.get(path, &query)
     }
 }
 

@@ -21,9 +21,10 @@ use medproof_ledger::{
     node::{Node, peers, validator_key},
 };
 use medproof_server::{
+    auth::service::{demo::DemoLogins, setup},
     dispensing::service as dispensing,
     http::{
-        AppState, SharedState,
+        AppState,
         server::{RunningServer, serve},
     },
     replication,
@@ -72,7 +73,7 @@ impl RunArgs {
         block_on(async {
             let node = Arc::new(Node::open(data.clone(), config, clock)?);
             let consensus = node.start().await?;
-            serve_until_stopped(context, node, consensus).await
+            serve_until_stopped(context, node, consensus, None).await
         })
     }
 }
@@ -88,14 +89,22 @@ pub(super) async fn serve_until_stopped(
     context: &CommandContext,
     node: Arc<Node>,
     mut consensus: ConsensusHandle,
+    demo: Option<DemoLogins>,
 ) -> Result<CommandOutput> {
-    let app = AppState::new(Arc::clone(&node))?;
-    let serving = serve(app.router(), &node.config().api).await?;
-    let local = serve_locally(&app, &node.config().api).await?;
+    let is_demo = demo.is_some();
+    let (app, router) = AppState::with_router(Arc::clone(&node), demo)?;
+    let serving = serve(router.clone(), &node.config().api).await?;
+    let local = match local_listener(&node.config().api) {
+        Some(config) => Some(serve(router, &config).await?),
+        None => None,
+    };
     let background_tasks = [
         tokio::spawn(Arc::clone(&app.services).run_maintenance()),
         tokio::spawn(Arc::clone(&app.services).run_record_commitments()),
         tokio::spawn(dispensing::sync::run(Arc::clone(&app.services))),
+        tokio::spawn(Arc::clone(&app.services).run_suspect_reports()),
+        tokio::spawn(Arc::clone(&app.services).run_recall_notices()),
+        tokio::spawn(medproof_server::trade::service::run_document_exchange(Arc::clone(&app.services))),
         tokio::spawn(Arc::clone(&app.subscriptions).run()),
         tokio::spawn(Arc::clone(app.auth()).run_cleanup()),
         tokio::spawn(Arc::clone(&app.witnesses).run()),
@@ -109,12 +118,17 @@ pub(super) async fn serve_until_stopped(
     // Install the signal handlers before writing the run file, so that a signal sent right afterwards still stops the
     // node cleanly.
     let signals = StopSignals::listen().map_err(|cause| NodeError::new(Code::CliRuntime).caused_by(cause))?;
+    let setup_link = if is_demo { None } else { setup::open(&app, &browser_url(&node, serving.address()))? };
     announce(context, &node, &consensus, (&serving, local.as_ref()))?;
+    if let Some(link) = setup_link {
+        announce_setup(context, &link);
+    }
     let ended = tokio::select! {
         ended = consensus.ended() => Err(ended_early(ended)),
         () = signals.recv() => Ok(()),
     };
     RunningNodeInfo::remove(&context.folder);
+    setup::remove_link(&app);
     serving.stop().await;
     if let Some(local) = local {
         local.stop().await;
@@ -127,15 +141,13 @@ pub(super) async fn serve_until_stopped(
     Ok(CommandOutput::message(OutputMessage::new("cli.run.stopped"), json!({ "height": height(&node) })))
 }
 
-/// Starts a plain loopback listener for the CLI if the main API is public or uses TLS, so that the CLI needs no
+/// Configures a plain loopback listener for the CLI if the main API is public or uses TLS, so that the CLI needs no
 /// certificate.
-async fn serve_locally(app: &SharedState, config: &ApiConfig) -> Result<Option<RunningServer>> {
+fn local_listener(config: &ApiConfig) -> Option<ApiConfig> {
     if config.listen.ip().is_loopback() && config.tls_certificate.is_none() {
-        return Ok(None);
+        return None;
     }
-    let local =
-        ApiConfig { listen: (Ipv4Addr::LOCALHOST, 0).into(), timeouts: config.timeouts, ..ApiConfig::default() };
-    Ok(Some(serve(app.router(), &local).await?))
+    Some(ApiConfig { listen: (Ipv4Addr::LOCALHOST, 0).into(), timeouts: config.timeouts, ..ApiConfig::default() })
 }
 
 /// The main listener, and the separate CLI listener if there is one.
@@ -148,8 +160,7 @@ fn announce(
     consensus: &ConsensusHandle,
     (serving, local): Listeners<'_>,
 ) -> Result<()> {
-    let is_tls = node.config().api.tls_certificate.is_some() && node.config().api.tls_key.is_some();
-    let api = format!("{}://{}", if is_tls { "https" } else { "http" }, serving.address());
+    let api = url(node, serving.address());
     let local = local.map_or_else(|| api.clone(), |local| format!("http://{}", local.address()));
     let chain_id = to_hex(&node.genesis().chain_id().0);
     let votes_with = match consensus.role() {
@@ -174,6 +185,27 @@ fn announce(
         }
     }
     Ok(())
+}
+
+/// Prints the set-up link on a terminal. Any other output may end up in a log, so it gets only the path of the link's
+/// file.
+fn announce_setup(context: &CommandContext, link: &str) {
+    let (output, path) = (&context.output, context.folder.setup_link());
+    if std::io::stderr().is_terminal() {
+        output.note(&output.phrase("note.setup-link", &[("link", &link)]));
+    } else {
+        tracing::info!("{}", output.phrase("note.setup-file", &[("path", &path.display())]));
+    }
+}
+
+fn url(node: &Node, address: SocketAddr) -> String {
+    let is_tls = node.config().api.tls_certificate.is_some() && node.config().api.tls_key.is_some();
+    format!("{}://{address}", if is_tls { "https" } else { "http" })
+}
+
+/// Returns the API's URL for a browser on this machine, which cannot open `0.0.0.0`.
+fn browser_url(node: &Node, address: SocketAddr) -> String {
+    url(node, if address.ip().is_unspecified() { (Ipv4Addr::LOCALHOST, address.port()).into() } else { address })
 }
 
 /// Builds the message that shows the API's URL. If the API listens on `0.0.0.0`, which a browser cannot open, the

@@ -1,4 +1,4 @@
-//! Reads codes from arguments, files and standard input, and generates random serials.
+//! Reads codes from arguments, files and standard input.
 
 use super::{CommandContext, output::INPUT_FILE};
 use clap::Args;
@@ -7,10 +7,7 @@ use medproof_basics::{
     error::{NodeError, Result},
     folder, json,
 };
-use medproof_core::{
-    hash::sha256,
-    identity::{Lot, check_mod10},
-};
+use medproof_core::identity::{Lot, check_mod10};
 use medproof_lists::{Code as ListCode, ListReadOptions, product_text};
 use medproof_server::medicines::service::import;
 use serde::de::DeserializeOwned;
@@ -47,8 +44,8 @@ impl CodeInputArgs {
     }
 
     /// Returns the serials from the arguments, followed by those from the file. Fails if the file names another product
-    /// or lot.
-    pub(crate) fn serials(&self, product: &str, lot: &str) -> Result<Vec<String>> {
+    /// or, if `lot` is given, another lot.
+    pub(crate) fn serials(&self, product: &str, lot: Option<&str>) -> Result<Vec<String>> {
         let mut serials = self.codes.clone();
         if let Some(path) = &self.file {
             let listed = serials_of(&read_file(path)?, product, lot);
@@ -71,12 +68,6 @@ pub(super) fn prefix_ssccs(codes: Vec<String>) -> Vec<String> {
     codes.into_iter().map(|code| if is_sscc(&code) { format!("(00){code}") } else { code }).collect()
 }
 
-/// Derives `count` serials of 16 letters and digits (80 bits each), which cannot be guessed without `seed`.
-pub(crate) fn random(seed: &[u8; 32], count: usize) -> Vec<String> {
-    let bytes = |number: u64| sha256(&[&seed[..], &number.to_be_bytes()].concat()).0;
-    (0..).take(count).map(|number| bytes(number).iter().take(LETTERS_PER_SERIAL).map(letter).collect()).collect()
-}
-
 /// Reads a file, or standard input for `-`.
 pub(crate) fn read_file(path: &Path) -> Result<Vec<u8>> {
     if path == Path::new("-") { standard_input(path) } else { folder::read(path) }
@@ -88,10 +79,13 @@ pub(super) fn read_json<T: DeserializeOwned>(context: &CommandContext, path: &Pa
         .map_err(|error| NodeError::contents(path, error.describe(context.output.language())))
 }
 
-fn serials_of(bytes: &[u8], product: &str, lot: &str) -> medproof_lists::Result<Vec<String>> {
+fn serials_of(bytes: &[u8], product: &str, lot: Option<&str>) -> medproof_lists::Result<Vec<String>> {
     let product = medproof_lists::product_code(product)?;
-    let options =
-        ListReadOptions { product: Some(product.clone()), lot: Lot::new(lot).ok(), ..ListReadOptions::default() };
+    let options = ListReadOptions {
+        product: Some(product.clone()),
+        lot: lot.and_then(|lot| Lot::new(lot).ok()),
+        ..ListReadOptions::default()
+    };
     let list = medproof_lists::read(bytes, &options)?;
     if let Some(error) = list.faults.into_iter().next() {
         return Err(error);
@@ -103,7 +97,9 @@ fn serials_of(bytes: &[u8], product: &str, lot: &str) -> medproof_lists::Result<
     if let Some(other) = list.products.iter().find(|listed| listed.code != product) {
         return differs(other.row, "GTIN", &product_text(&other.code), &product_text(&product));
     }
-    if let Some(other) = list.lots.iter().find(|listed| listed.lot.as_str() != lot) {
+    if let Some(lot) = lot
+        && let Some(other) = list.lots.iter().find(|listed| listed.lot.as_str() != lot)
+    {
         return differs(other.row, "Lot", other.lot.as_str(), lot);
     }
     Ok(list.packs.iter().map(|pack| pack.serial.as_str().to_owned()).collect())
@@ -115,28 +111,10 @@ fn standard_input(path: &Path) -> Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Maps five bits of a byte to one of 32 characters that are not easily confused.
-fn letter(byte: &u8) -> char {
-    LETTERS.chars().nth(usize::from(byte % 32)).unwrap_or('0')
-}
-
-const LETTERS: &str = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
-const LETTERS_PER_SERIAL: usize = 16;
-
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]
 mod tests {
     use super::*;
-    use std::collections::BTreeSet;
-
-    #[test]
-    fn random_serials_are_valid_and_unique() {
-        let serials = random(&[7; 32], 1_000);
-        assert!(serials.iter().all(|serial| medproof_core::identity::Serial::new(serial).is_ok()));
-        assert_eq!(serials.iter().collect::<BTreeSet<_>>().len(), 1_000);
-        let letters: BTreeSet<char> = serials.iter().flat_map(|serial| serial.chars()).collect();
-        assert_eq!(letters.len(), LETTERS.len());
-    }
 
     #[test]
     fn a_file_has_codes_or_serials() {
@@ -147,7 +125,7 @@ mod tests {
         assert_eq!(source.required(), Ok(vec!["C3".into(), "A1".into(), "B2".into()]));
         let refused = |text: &[u8]| {
             folder::write_public(&path, text).expect("written");
-            source.serials("09504000059101", "L1").map_err(|error| error.code().as_str())
+            source.serials("09504000059101", Some("L1")).map_err(|error| error.code().as_str())
         };
         assert_eq!(refused(b"No;Serial;Lot\n1;A1;L1\n"), Ok(vec!["C3".into(), "A1".into()]));
         assert_eq!(refused(b"Serial;Lot\nA1;L2\n"), Err("list.other-lot"));

@@ -1,6 +1,7 @@
 //! Tables with headings and aligned columns.
 
 use super::output::Printer;
+use jiff::{Timestamp, tz::TimeZone};
 use medproof_basics::text::printable_name;
 use unicode_width::UnicodeWidthStr;
 
@@ -18,6 +19,16 @@ pub(super) fn table<const N: usize>(
         lines.push(output.phrase("word.no-rows", &[]));
     }
     lines
+}
+
+/// Formats a time to the minute, in this computer's time zone.
+pub(super) fn local_time(time: Timestamp) -> String {
+    TimeZone::system().to_datetime(time).strftime("%Y-%m-%d %H:%M").to_string()
+}
+
+/// Like [`local_time`], for Unix milliseconds.
+pub(super) fn local_time_ms(time_ms: u64) -> String {
+    local_time(i64::try_from(time_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok()).unwrap_or_default())
 }
 
 /// Pads each cell to the display width of its column.

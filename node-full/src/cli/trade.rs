@@ -4,6 +4,7 @@ use super::{
     CommandContext,
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
+    order::{self, NewOrderArgs, SearchOrdersArgs},
     output::{CommandOutput, OutputMessage, Result, item_text},
     serials::{CodeInputArgs, read_json},
     table::table,
@@ -16,9 +17,26 @@ use medproof_server::trade::types::{
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
-/// Record and list trade steps, from the order to the discrepancy report.
+/// Place, follow and cancel orders, and record the steps of a trade.
 #[derive(Debug, Subcommand)]
 pub(crate) enum OrderCommand {
+    /// Place an order with a member or an outside supplier.
+    Create(NewOrderArgs),
+    /// Show an order, and how much of each line has arrived.
+    Show {
+        /// The order's number or ID.
+        order: String,
+    },
+    /// List purchases and sales with their status, newest first.
+    Search(SearchOrdersArgs),
+    /// Cancel the outstanding part of an order.
+    Cancel {
+        /// The order's number or ID.
+        order: String,
+        /// The reason for cancelling, which the other party can read.
+        #[arg(long)]
+        reason: Option<String>,
+    },
     /// List the member's trade steps, newest first.
     List,
     /// Record a trade step. Only the two parties keep its document; the ledger holds a cryptographic commitment to it.
@@ -71,6 +89,10 @@ impl OrderCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         match self {
+            Self::Create(args) => args.perform(context, &node),
+            Self::Show { order } => order::show(context, &node, &order),
+            Self::Search(args) => args.perform(context, &node),
+            Self::Cancel { order, reason } => order::cancel(context, &node, &order, reason),
             Self::List => {
                 let found = node.get("/v1/orders", &[])?;
                 let (TradeStepPage { steps, .. }, labels) = (typed(&found)?, DisplayNameResolver::new(context));
@@ -89,14 +111,14 @@ impl DeliveryCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
         match self {
-            Self::Check(count) => report_output(count.check(&node)?),
+            Self::Check(count) => report_output(context, count.check(&node)?),
             Self::Report { follows, count } => {
                 let report = count.check(&node)?;
                 let sender = typed::<Found>(&report)?.from.first().copied();
                 let sender = sender.ok_or_else(|| NodeError::new(Code::CliDeliveryNobody))?;
                 let taken =
                     record_step(context, &node, (TradeStepKind::Discrepancy, sender, Some(follows)), report.clone())?;
-                let checked = report_output(report)?;
+                let checked = report_output(context, report)?;
                 let lines = taken.lines.into_iter().chain(checked.lines).collect();
                 let view = json!({ "receipt": taken.view, "report": checked.view });
                 Ok(CommandOutput { lines, view, ..checked })
@@ -128,7 +150,7 @@ fn record_step(
 }
 
 /// Formats a delivery report: the count of matching packs, then one line for each missing, extra or mismatched item.
-fn report_output(report: Value) -> Result<CommandOutput> {
+fn report_output(context: &CommandContext, report: Value) -> Result<CommandOutput> {
     let Found { missing, over, misaligned, agreed, advised, .. } = typed(&report)?;
     let differ = missing.len() + over.len() + misaligned.len();
     let code = if differ == 0 { "cli.delivery.agrees" } else { "cli.delivery.differs" };
@@ -140,6 +162,7 @@ fn report_output(report: Value) -> Result<CommandOutput> {
     let mut lines: Vec<String> = missing.into_iter().map(|item| format!("-  {}", name(&item.into()))).collect();
     lines.extend(over.iter().map(|item| format!("+  {}  {}", name(item), item_text(item))));
     lines.extend(misaligned.iter().map(|item| format!("≠  {}  {}", name(item), item_text(item))));
+    lines.extend(order::comparison_line(&context.output, &report));
     Ok(CommandOutput { lines, exit: u8::from(differ > 0), ..CommandOutput::message(message, report) })
 }
 

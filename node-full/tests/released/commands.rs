@@ -8,13 +8,18 @@ use std::{
     str::Lines,
 };
 
+/// A default that was changed on purpose: it registered a box of 24 tablets as one unit. The quantity now comes from
+/// the medicine's pack size, and is 1 only if that is unclear.
+const CORRECTED_DEFAULT: &str = "gone: medproof pack register --quantity is 1 if left out";
+
 #[test]
 fn commands_and_options_are_still_there() {
     let today = commands(&transcript("medproof"));
     for release in releases() {
         let released = commands(&read(&release, "cli-help.txt"));
         assert!(released.len() > 500, "{}: {} are too few", release.display(), released.len());
-        let broken = released.breaking_changes_in(&today);
+        let mut broken = released.breaking_changes_in(&today);
+        broken.retain(|change| change != CORRECTED_DEFAULT);
         assert!(broken.is_empty(), "{}:\n{}", release.display(), broken.join("\n"));
     }
 }

@@ -189,6 +189,7 @@ impl ReleaseFixture {
         self.assert_routes();
         self.assert_login();
         self.assert_accepts_new_events();
+        self.assert_moves_to_newest_rules();
         node.stop();
         self.assert_fsck_clean();
     }
@@ -256,9 +257,13 @@ impl ReleaseFixture {
         let Ok(calls) = fs::read_to_string(self.release.join("answers/calls.tsv")) else { return };
         let api = ApiClient::new(self);
         for (file, path) in calls.lines().map(|line| line.split_once('\t').expect("two cells")) {
-            let before = without_volatile_fields(
+            let mut before = without_volatile_fields(
                 serde_json::from_str(&read(&self.release, &format!("answers/{file}"))).expect("JSON"),
             );
+            // The release counted its one quarantined pack as available, which was wrong.
+            if path == "/v1/stock/levels" {
+                before["levels"][0]["packs"] = json!(before["levels"][0]["packs"].as_u64().expect("a count") - 1);
+            }
             // Stock levels count only unexpired packs, so ignore the pack count once the lot has expired.
             let is_outdated = path == "/v1/stock/levels" && has_expired(&verdict(self, &scan("A1"), "holder"));
             let before = without(before, if is_outdated { &["packs"] } else { &[] });
@@ -286,6 +291,20 @@ impl ReleaseFixture {
         self.json(&["patient", "dispense", &patient, &scan]);
         assert_eq!(records(&self.json(&["patient", "show", &patient])), before.map(|count| count + 1));
         assert_eq!(self.json(&["query", &scan, "--purpose", "holder"])["overall"], "ok");
+    }
+
+    /// Checks that the chain records an outside pack only after its validators have approved rules version 3.
+    fn assert_moves_to_newest_rules(&self) {
+        let outside = format!("(01)09504000001537(17){}(10)A(21)A1", calendar::expiry_yymmdd());
+        let (receive, request) =
+            (["goods-in", "receive", "--name-en", "Example", "--pack-size", "1", &outside], self.file("rules.json"));
+        assert!(String::from_utf8_lossy(&self.call(&receive).stderr).contains("rules.event.kind"));
+        self.json(&["parameters", "change", "--rules-version", "3", "--for-approval", &request]);
+        self.json(&["approval", "sign", &request, "--yes"]);
+        self.json(&["approval", "send", &request, "--yes"]);
+        assert_eq!(self.json(&receive)["number"], 1);
+        self.json(&["pack", "dispense", &outside]);
+        assert_eq!(self.json(&["query", &scan("NEW1"), "--purpose", "holder"])["overall"], "ok");
     }
 }
 

@@ -1,9 +1,9 @@
 //! Assertions that PostgreSQL and the S3 bucket hold the same data as a ledger.
 
-use crate::servers::postgres::PostgresServer;
+use crate::{servers::postgres::PostgresServer, stock_balance, test_node::TestNode};
 use medproof_basics::{clock::format_day, keyring::to_hex};
 use medproof_core::{
-    identity::ProductCode,
+    identity::{MemberId, ProductCode},
     leaf::{Leaf, StateCode},
     log::LeafIndex,
     state::Path,
@@ -39,6 +39,16 @@ pub(super) fn rows(postgres: &PostgresServer, view: &StoreView) -> usize {
         (0..view.log_size().0).map(event),
     );
     count
+}
+
+/// Asserts that the stock balance of `member` ends with the packs that PostgreSQL's views have on hand.
+pub(super) async fn stock_balance(postgres: &PostgresServer, node: &TestNode, member: MemberId) {
+    let rows = stock_balance::checked_rows(node, member, "from=2000-01-01").await;
+    let packs = stock_balance::on_hand(&rows, true).into_iter();
+    let sql = "product, lot, count(*) FROM medproof.packs WHERE standing = 'held' AND member =";
+    let expected: Vec<_> = packs.map(|((product, lot), packs)| format!("{product}|{lot}|{packs}")).collect();
+    assert!(!expected.is_empty());
+    assert_rows(postgres, &format!("{sql} {} GROUP BY 1, 2", member.0), expected);
 }
 
 fn packs(postgres: &PostgresServer, view: &StoreView) {

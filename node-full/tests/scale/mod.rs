@@ -7,6 +7,7 @@ mod kills;
 mod manual;
 mod postgres_reader;
 mod random;
+mod stock_journal;
 
 use crate::servers::{PASSWORD, postgres::PostgresServer, stdout_of};
 use std::process::Command;

@@ -16,7 +16,7 @@ use medproof_basics::{
     folder::DataFolder,
 };
 use medproof_consensus::Chain;
-use medproof_core::{header::Height, identity::MemberId};
+use medproof_core::{hash::Digest, header::Height, identity::MemberId};
 use medproof_demo::{
     AUTHORITY, HOSPITAL,
     year::{DemoSize, DemoYearGenerator},
@@ -24,6 +24,8 @@ use medproof_demo::{
 use medproof_ledger::postgres::PostgresWriter;
 use medproof_server::{
     access::{HttpMethod, PurposeOfUse, StaffRole},
+    api::names,
+    bulk::service::{self as bulk, Adjustment, Booking},
     http::ENDPOINTS,
     replication,
 };
@@ -100,14 +102,24 @@ impl ThreeNodeFixture {
                 // Skip node-specific routes and streaming routes. Also skip the bucket route, which reads only the
                 // state tree and not the index.
                 "anchor" | "node" | "audit" | "events/stream" | "buckets/{bits}/{hex}" => {}
-                "proofs" | "bundles" | "timeline" => {
+                "audit/entries" | "ledger/blocks" | "ledger/blocks/{block}" => {}
+                "ledger/inclusions" => requests.push(format!("{path}?size=2&indexes=0,1")),
+                // The list of orders has the same contents.
+                "purchase-orders/{order}" => {}
+                "alerts/{id}" | "stocktakes/{number}" | "reports/{id}" | "reports/{id}/photo" => {}
+                "proofs" | "bundles" | "timeline" | "readings" | "items" => {
                     requests.extend(self.scans.iter().map(|scan| format!("{path}?code={scan}")))
                 }
                 // Skip the packs that the random requests used. Only the writer node knows which staff dispensed those
                 // packs, so the two responses would differ.
                 "dispensings" => requests
                     .extend(self.scans.iter().skip(random::scans().len()).map(|scan| format!("{path}?code={scan}"))),
-                "notices" | "recalls/impact" => requests.extend(self.lots.iter().map(|lot| format!("{path}?{lot}"))),
+                "notices" | "recalls/impact" | "recalls/progress" => {
+                    requests.extend(self.lots.iter().map(|lot| format!("{path}?{lot}")))
+                }
+                "lots/details" | "lots/packs" => {
+                    requests.extend(self.lots.iter().skip(1).map(|lot| format!("{path}?{lot}")))
+                }
                 "recalled-lots" => {
                     requests.extend(self.lots.iter().map(|lot| format!("{path}?{}", lot.split('&').next().unwrap())))
                 }
@@ -115,6 +127,10 @@ impl ThreeNodeFixture {
                     .extend(["medicines", "lots", "stock"].map(|list| path.replace("{list}", list) + "?format=csv")),
                 "medicines" => requests.extend(["", "?q=amox", "?lot=R1"].map(|query| path.to_owned() + query)),
                 "stock" => requests.extend(["", "?wards=true"].map(|query| path.to_owned() + query)),
+                "medicines/history" | "medicines/details" | "lots" => {
+                    requests.push(format!("{path}?product={}", random::GTIN))
+                }
+                "stock/balance" => requests.push(format!("{path}?from=2000-01-01&most=10000")),
                 "updates" => requests.push(format!("{path}?have=0")),
                 _ => requests
                     .push(path.replace("{height}", "1").replace("{scheme}/{code}", &format!("1/{}", random::GTIN))),
@@ -134,9 +150,11 @@ impl ThreeNodeFixture {
             }
         }
         assert_eq!(
-            self.assert_same_response(HOSPITAL, "POST", "/v1/packs/verify", &json!(self.scans).to_string()).await,
+            self.assert_same_response(HOSPITAL, "POST", "/v1/packs/verify?lookup=true", &json!(self.scans).to_string())
+                .await,
             200
         );
+        assert_eq!(self.assert_same_response(HOSPITAL, "POST", "/v1/search", r#"{"text":"r1"}"#).await, 200);
         let orders = self.plain.call("GET", "/v1/orders", Some(&token(&self.plain, HOSPITAL)), "").await.json();
         let advice = orders["steps"].as_array().unwrap().iter().find(|step| step["step"] == "despatch-advice").unwrap();
         let check = format!("/v1/deliveries/check?advice={}", advice["trade"].as_str().unwrap());
@@ -149,7 +167,7 @@ impl ThreeNodeFixture {
         let mut responses = Vec::new();
         for one in [&self.reader, &self.plain] {
             let mut response = one.call(method, path, Some(&token(one, member)), body).await;
-            if path == "/v1/packs/verify" {
+            if path.starts_with("/v1/packs/verify") {
                 // The two requests are sent a moment apart, so ignore each verdict's `age_ms`.
                 let mut found = response.json();
                 found["verdicts"]
@@ -174,6 +192,16 @@ impl ThreeNodeFixture {
 
     async fn reader_status(&self, path: &str) -> u16 {
         self.reader.call("GET", path, Some(&token(&self.reader, HOSPITAL)), "").await.status.as_u16()
+    }
+
+    /// Gives the writer a stock journal, so that its views have a row.
+    fn book_counted_stock(&self) {
+        let (product, lot) = self.lots[1].trim_start_matches("product=").split_once("&lot=").unwrap();
+        let site = bulk::location(&self.writer.app, HOSPITAL, None).unwrap();
+        let found =
+            Adjustment { product: names::product(product).unwrap(), lot: names::lot(lot).unwrap(), site, change: 5 };
+        let booking = Booking { member: HOSPITAL, staff: "tester", request: Digest::ZERO };
+        bulk::adjust(&self.writer.app, booking, "Found", &[found]).unwrap();
     }
 
     /// Checks that the reader node finds the EPCIS events that the writer node captures.
@@ -256,10 +284,14 @@ async fn reader_matches_node_with_local_index() {
     assert_eq!(second.rows("SELECT count(*) > 500 FROM medproof_rows.item"), ["t"]);
 
     postgres.rows("DELETE FROM medproof_rows.step WHERE event % 2 = 0; UPDATE medproof_rows.stock SET packs = 1");
+    nodes.book_counted_stock();
     nodes.compare_epcis().await;
     nodes.follow().await;
     expected::rows(&postgres, &nodes.plain.node.view());
     assert_views_match_docs(&postgres);
+    for member in [HOSPITAL, MemberId(14)] {
+        expected::stock_balance(&postgres, &nodes.reader, member).await;
+    }
 
     postgres.server.stop();
     for (request, status) in [("proofs", 200), ("bundles", 200), ("recalls", 200), ("timeline", 503), ("stock", 503)] {
@@ -275,7 +307,7 @@ fn assert_views_match_docs(postgres: &PostgresServer) {
         "SELECT table_name, string_agg(column_name, ', ' ORDER BY ordinal_position) FROM information_schema.columns
          WHERE table_schema = 'medproof' GROUP BY 1",
     );
-    assert_eq!(views.len(), 11);
+    assert_eq!(views.len(), 13);
     for (view, columns) in views.iter().map(|row| row.split_once('|').unwrap()) {
         assert!(PAGE.contains(&format!("| `{view}` | {columns} |")), "{view}");
         assert_eq!(

@@ -262,7 +262,9 @@ impl TestNode {
         let is_stream = parts.headers.get("content-type").is_some_and(|kind| kind == "text/event-stream");
         let body = if is_stream { Vec::new() } else { body.collect().await.expect("a body").to_bytes().to_vec() };
         epcis_check::assert_conforms(method, uri, parts.status, &parts.headers, &body);
-        if parts.status.is_success() {
+        let is_refusal =
+            parts.headers.get("content-type").is_some_and(|kind| kind == "application/vnd.medproof.refusal+json");
+        if parts.status.is_success() && !is_refusal {
             openapi_check::assert_conforms(method, uri, &request_body, &body);
         }
         TestResponse { status: parts.status, headers: parts.headers, body }

@@ -1,15 +1,15 @@
-// Times the verifier's wasm beside @noble and WebCrypto, interleaved in one run.
+// Times the npm package beside @noble and WebCrypto, interleaved in one run.
 //
-//   node bench.mjs WASM FIXTURE      FIXTURE is the bench.json of `bench_fixture`
+//   node bench.mjs PACKAGE FIXTURE      PACKAGE is the built package, FIXTURE the bench.json of `bench_fixture`
 //
 // The others get the very checks that a verdict stands on and nothing else: seven signatures over
 // one message, and every hash. They parse no scan, decode no proof and derive no path.
 
 import { readFileSync } from "node:fs";
-import { isDeepStrictEqual } from "node:util";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { sha256 } from "@noble/hashes/sha2.js";
-import { load } from "./probe.mjs";
 
 const ROUNDS = 100;
 const WARM_UP_ROUNDS = 20;
@@ -22,20 +22,20 @@ const POLICY = { purpose: "dispenser", mode: "online" };
 const FIRST_AT_LEAST = 10;
 const NEXT_AT_LEAST = 1.5;
 
-async function main([wasmFile, fixtureFile]) {
+async function main([packageFolder, fixtureFile]) {
   if (!fixtureFile) {
-    console.error("usage: node bench.mjs WASM FIXTURE");
+    console.error("usage: node bench.mjs PACKAGE FIXTURE");
     return 2;
   }
   const fixture = JSON.parse(readFileSync(fixtureFile));
-  const probe = await load(readFileSync(wasmFile));
-  const tasks = prepare(probe, fixture);
+  const { load } = await import(pathToFileURL(join(packageFolder, "dist/node.js")));
+  const tasks = prepare(await load(), fixture);
   const times = await interleave(tasks);
   return report(times) ? 0 : 1;
 }
 
 /** Functions to be timed; each answers true. `before` is not timed. */
-function prepare(probe, fixture) {
+function prepare(verifier, fixture) {
   const anchor = base64(fixture.anchor);
   const [first, second] = fixture.packs.map((pack) => ({
     ...pack,
@@ -45,9 +45,11 @@ function prepare(probe, fixture) {
   }));
   const message = base64(fixture.message);
   const signatures = fixture.signatures.map(({ key, signature }) => ({ key: base64(key), signature: base64(signature) }));
-  const fresh = () => probe.client(anchor);
+  const now = BigInt(fixture.now_ms);
+  const pallet = { scans: fixture.pallet.scans, proof: base64(fixture.pallet.proof), hashed: fixture.pallet.hashed.map(base64) };
+  const fresh = () => verifier.client(anchor);
   const verdict = (client, pack, proof) => {
-    const { overall } = client.verify(pack.scan, proof, fixture.now_ms, POLICY);
+    const { overall } = client.verify(pack.scan, proof, now, POLICY);
     return overall === "ok";
   };
   const hashes = (pack) => pack.hashed.every((input) => sha256(input).length === 32);
@@ -79,9 +81,13 @@ function prepare(probe, fixture) {
       run: (pack) => verdict(known, pack, pack.proof),
     },
     "next, noble": { run: () => hashes(second) },
-    "scan, ours": { run: () => probe.scan(first.scan, false).result === "read" },
+    "pallet, ours": {
+      run: () => known.verifyMany(pallet.scans, pallet.proof, now, { ...POLICY, purpose: "receiver" }).verdicts.every(({ overall }) => overall === "ok"),
+    },
+    "pallet, noble": { run: () => hashes(pallet) },
+    "scan, ours": { run: () => verifier.parseScan(first.scan, false).result === "read" },
     "signature, ours": {
-      run: () => probe.verifySignature(signatures[0].key, message, signatures[0].signature),
+      run: () => verifier.verifySignature(signatures[0].key, message, signatures[0].signature),
     },
     "signature, noble": { run: () => ed25519.verify(signatures[0].signature, message, signatures[0].key, strict) },
   };
@@ -136,6 +142,7 @@ function report(times) {
   console.log(row(compare("first verdict, 7 signatures", "first, ours",
     ["first, noble", "first, WebCrypto one by one", "first, WebCrypto in parallel"])));
   console.log(row(compare("next verdict, same header", "next, ours", ["next, noble", "", ""])));
+  console.log(row(compare("pallet of 1,000 packs", "pallet, ours", ["pallet, noble", "", ""])));
   console.log(row(compare("one signature", "signature, ours", ["signature, noble", "", ""])));
   console.log("");
   const holds = [["first", FIRST_AT_LEAST], ["next", NEXT_AT_LEAST]].map(([verdict, least]) => {

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import astuple, dataclass, replace
 from typing import Callable
 
 from hashes import tagged
@@ -12,7 +12,8 @@ from wire import Fault, Reader, order, value_fault
 TRADE_ITEMS, UNITS, MEMBERS, RECORDS, CHAIN = 0, 1, 2, 3, 4
 MAX_LEAF = 1_024
 MAX_EXPOSURES = 60
-ACTIVE = 1
+MAX_RESTRICTED = 40
+ACTIVE, EXPORTED, DESTROYED = 1, 6, 12
 LAST_STATE = 12
 STATE_NAMES = {
     1: "active", 2: "in-transit", 3: "partly-dispensed", 4: "dispensed", 5: "sample", 6: "exported",
@@ -110,6 +111,15 @@ class ProductLeaf:
 
 
 @dataclass(frozen=True)
+class RecordedProduct(ProductLeaf):
+    """A product that a hospital recorded. `restricted` pairs a state with a lot."""
+
+    taken_over: bool
+    last_expiry_day: int
+    restricted: tuple[tuple[int, str], ...]
+
+
+@dataclass(frozen=True)
 class ProductAlias:
     product: Product
 
@@ -123,6 +133,7 @@ class LotLeaf:
     key_number: int
     release_day: int
     lot: str
+    recorded: bool = False
 
 
 @dataclass(frozen=True)
@@ -137,6 +148,14 @@ class PackLeaf:
     registration_day: int
     events: int
     custody: bytes
+
+    @property
+    def taken_back(self) -> bool:
+        return (self.state, self.quantity_left, self.events) == (DESTROYED, 0, 2)
+
+    @property
+    def returned(self) -> bool:
+        return self.state == EXPORTED and self.quantity_left > 0 and self.prior.kind == 0
 
 
 @dataclass(frozen=True)
@@ -230,6 +249,12 @@ def _read_product_leaf(reader: Reader) -> ProductLeaf:
     return leaf
 
 
+def _read_recorded_product(reader: Reader) -> RecordedProduct:
+    product, taken_over, last_expiry_day = _read_product_leaf(reader), reader.flag(), reader.u32()
+    restricted = tuple((reader.u8(), read_set_82(reader)) for _ in range(reader.count(1, 0, MAX_RESTRICTED, 3)))
+    return RecordedProduct(*astuple(product), taken_over, last_expiry_day, restricted)
+
+
 def read_limits(reader: Reader) -> tuple[int, int, int] | None:
     """Minimum, maximum and minutes, where there are limits."""
     if not reader.flag():
@@ -248,6 +273,15 @@ def _read_product_alias(reader: Reader) -> ProductAlias:
 def _read_lot(reader: Reader) -> LotLeaf:
     state, expiry_day, issuer, role = reader.u8(), reader.u32(), reader.u32(), reader.u8()
     return LotLeaf(state, expiry_day, issuer, role, reader.u16(), reader.u32(), read_set_82(reader))
+
+
+def _read_recorded_lot(reader: Reader) -> LotLeaf:
+    return replace(_read_lot(reader), recorded=True)
+
+
+def _read_lot_moved(reader: Reader) -> OtherLeaf:
+    reader.flag()
+    return OtherLeaf(19)
 
 
 def _read_pack_leaf(reader: Reader) -> PackLeaf:
@@ -351,4 +385,5 @@ _READERS: dict[int, Callable[[Reader], LeafValue]] = {
     1: _read_product_leaf, 2: _read_product_alias, 3: _read_lot, 4: _read_pack_leaf, 5: _read_pack_alias,
     6: _read_retired, 7: _read_head, 8: _read_unit, 9: _read_exposure, 10: _read_member, 11: _read_key,
     12: _read_record, 13: _read_validators, 14: _read_parameters, 15: _read_rules, 16: _read_counter,
+    17: _read_recorded_product, 18: _read_recorded_lot, 19: _read_lot_moved,
 }

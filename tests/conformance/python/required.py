@@ -190,6 +190,8 @@ class Derivation:
         raise Fault("trust.proof.too-deep")
 
     def _issuer(self, lot: LotLeaf, pack: PackLeaf | None = None) -> None:
+        if lot.recorded:
+            return
         member = _optional(self._named(self.paths.member(lot.issuer)), MemberLeaf)
         release = _optional(self._named(self.paths.key(lot.issuer, lot.key_number)), KeyLeaf)
         issuer = Issuer(lot, member, release)

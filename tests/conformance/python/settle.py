@@ -75,7 +75,9 @@ def settle(judged: Judged) -> tuple[Verdict, Reading | None]:
         return unscanned("ambiguous", "identifier.scan.ambiguous"), None
     registered = [one for one in judged if _is_registered(one[1])]
     reading, verdict = (registered or judged)[0]
-    if bad and not registered and "brackets" in reading.repairs:
+    unlisted = verdict.axes["identifier"] == "unknown-product" or "identifier.not-recorded" in verdict.reasons
+    absent = not registered and not unlisted
+    if bad and absent and "brackets" in reading.repairs:
         verdict = Verdict(CANNOT_TELL, ["identifier.typed"], verdict.axes)
     return verdict, reading
 

@@ -10,7 +10,7 @@ from client import Head
 from identities import Product
 from leaves import (
     ACTIVE, ADMITTED, DISSOLVED, LAST_STATE, MEMBER_STATES, STATE_NAMES, LotLeaf, NewerLeaf, PackLeaf, Prior,
-    RetiredPack,
+    ProductLeaf, RecordedProduct, RetiredPack,
 )
 from required import Findings, Issuer
 from wire import Fault
@@ -134,6 +134,7 @@ class Judgement:
         self._state_rows()
         self._expiry_row()
         self._issuer_row()
+        self._recorded_row()
         self._last_rows()
         self._describe_pack()
         return Verdict(self.overall, self.reasons, self.axes)
@@ -166,11 +167,52 @@ class Judgement:
     def lots(self) -> list[LotLeaf]:
         return list(self.found.lots.values())
 
+    @property
+    def latest_ms(self) -> int:
+        return max(self.now, self.header.time, self.newest.time)
+
+    @property
+    def recorded_products(self) -> list[RecordedProduct]:
+        return [product for product in self.found.products.values() if isinstance(product, RecordedProduct)]
+
+    @property
+    def has_recorded_lot(self) -> bool:
+        return any(lot.recorded for lot in self.lots)
+
+    @property
+    def unrecorded(self) -> bool:
+        """True if the scanned item may be a real one that no hospital holds."""
+        if self._found_target():
+            return any(self._cancelled(pack) for pack in self.packs)
+        products = self.found.products.values()
+        return not self.found.newer and bool(products) and all(self._open(product) for product in products)
+
+    def _cancelled(self, pack: PackLeaf | RetiredPack) -> bool:
+        return self.has_recorded_lot and isinstance(pack, PackLeaf) and (pack.taken_back or pack.returned)
+
+    def _open(self, product: ProductLeaf) -> bool:
+        """Returns true if real items of the product may be missing from the ledger."""
+        if not isinstance(product, RecordedProduct):
+            return False
+        if not product.taken_over:
+            return True
+        if self.scanned.target != "pack":
+            return False
+        if self.scanned.expiry_day is None:
+            return self.latest_ms < (product.last_expiry_day + 1) * DAY_MS
+        return self.scanned.expiry_day <= product.last_expiry_day
+
+    def _listed_states(self) -> list[int]:
+        """Returns the first state that a recorded product lists for the scan's lot, if any."""
+        listed = [entry for product in self.recorded_products for entry in product.restricted]
+        printed = self.scanned.lot
+        return [state for state, lot in listed if printed is not None and lot.lower() == printed.lower()][:1]
+
     def _states(self) -> dict[str, list[int]]:
         return {
-            "pack": [pack.state for pack in self.packs],
+            "pack": [pack.state for pack in self.packs if not self._cancelled(pack)],
             "unit": [unit.leaf.state for unit in self.found.units.values()],
-            "lot": [lot.state for lot in self.lots],
+            "lot": [lot.state for lot in self.lots] or self._listed_states(),
             "product": [product.state for product in self.found.products.values()],
         }
 
@@ -212,7 +254,10 @@ class Judgement:
 
     def _identifier_row(self) -> None:
         target = self.scanned.target
-        if self._found_target():
+        if self.unrecorded:
+            self.axes |= {"identifier": "registered" if self._found_target() else "absent", "level": target}
+            self._warn("identifier.not-recorded")
+        elif self._found_target():
             self.axes |= {"identifier": "registered", "level": target}
             if target == "unit" and self.policy.purpose == "receiver":
                 self._note("identifier.unit-only")
@@ -274,7 +319,7 @@ class Judgement:
 
     def _effective(self, name: str) -> None:
         registered = self.axes["identifier"] == "registered" and self.axes["level"] == "pack"
-        if name == "active" and registered and not self.newer:
+        if name == "active" and registered and not self.newer and not self.unrecorded:
             self._note("state.active")
             if self.policy.purpose == "holder":
                 self._note("state.not-dispensed")
@@ -285,10 +330,15 @@ class Judgement:
             self._lower_to_warn()
 
     def _expiry_row(self) -> None:
+        now = self.latest_ms
         if not self.lots:
+            printed = self.scanned.expiry_day
+            if printed is not None and now >= (printed + 1) * DAY_MS:
+                self.reasons.append("expiry.expired-on-pack")
+                self.overall = DO_NOT_USE
             return
         day = min(lot.expiry_day for lot in self.lots)
-        expired = max(self.now, self.header.time, self.newest.time) >= (day + 1) * DAY_MS
+        expired = now >= (day + 1) * DAY_MS
         self.axes |= {"expiry_day": day, "expired": expired}
         if expired:
             self._bad("expiry.expired")
@@ -302,6 +352,15 @@ class Judgement:
             self._bad("issuer.key-compromised")
         if shown.member is not None and shown.member.state in MEMBER_STATES and shown.member.state != ADMITTED:
             self._note("issuer.not-admitted")
+
+    def _recorded_row(self) -> None:
+        ownerless = any(not product.taken_over for product in self.recorded_products)
+        if self.unrecorded and self.overall == WARN:
+            self.overall = UNKNOWN
+        elif self.has_recorded_lot or (self.scanned.target == "product" and ownerless):
+            self._note("issuer.recorded-by-hospital")
+            if self.policy.purpose == "buyer":
+                self._lower_to_warn()
 
     def _issuer_axis(self, issuer: Issuer) -> dict[str, Any]:
         return {

@@ -86,8 +86,8 @@ async function shelf(name, liar) {
   const server = await serve({ "/": folder }, withWidget, { policy, fallback: "index.html" });
   const page = await browser.newPage();
   await page.goto(server.url);
-  const title = page.locator("medproof-verify h2");
-  await title.filter({ hasText: "This code is registered and not yet given out" }).waitFor({ timeout: 20_000 });
+  const title = page.locator("medproof-verify [part=title]");
+  await title.filter({ hasText: "Registered. No recall." }).waitFor({ timeout: 20_000 });
   await page.getByRole("button", { name: "dispensed" }).click();
   await title.filter({ hasText: "Do not buy this pack" }).waitFor({ timeout: 20_000 });
   await page.close();

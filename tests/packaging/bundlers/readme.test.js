@@ -2,10 +2,11 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { build, createServer } from "vite";
 import { serve } from "../npm/browser.js";
 import { withDemo } from "../../e2e/demo.js";
 import { byVite } from "./build.js";
@@ -53,26 +54,46 @@ test("it prints the same in a page without a bundler", { timeout: 60_000 }, asyn
   assert.equal((await opened(context, project)).printed, promised);
 });
 
-test("the React and Vue examples show the answer about each code", { timeout: 120_000 }, async (context) => {
-  for (const name of ["react", "react-dom", "vue"]) symlinkSync(join(installed, name), join(project, "node_modules", name));
+test("the Vue example shows the answer about each code", { timeout: 120_000 }, async (context) => {
+  symlinkSync(join(installed, "vue"), join(project, "node_modules/vue"));
   const codes = ["ok", "dispensed"].map((outcome) => here.node.demo.outcomes[outcome].scan);
-  put("Pack.jsx", example("jsx"));
   put("Pack.vue", example("vue"));
-  put("react.jsx", `import { createRoot } from "react-dom/client";
-    import { Pack } from "./Pack.jsx";
-    createRoot(document.getElementById("react")).render(${JSON.stringify(codes)}.map((code) => <Pack key={code} code={code} />));`);
   put("vue.js", `import { createApp, h } from "vue";
     import Pack from "./Pack.vue";
     createApp(() => ${JSON.stringify(codes)}.map((code) => h(Pack, { key: code, code }))).mount("#vue");`);
-  const scripts = ["react.jsx", "vue.js"].map((name) => `<script type="module" src="./${name}"></script>`);
-  put("index.html", `<!doctype html><div id="react"></div><div id="vue"></div>${scripts.join("")}`);
+  put("index.html", '<!doctype html><div id="vue"></div><script type="module" src="./vue.js"></script>');
   await byVite("vue", join(project, "built"), project);
   const { page, printed } = await opened(context, join(project, "built/vue"));
   assert.equal(printed, promised);
-  for (const framework of ["react", "vue"]) {
-    const shown = page.locator(`#${framework} p`);
-    await shown.filter({ hasText: "Do not buy this pack" }).waitFor({ timeout: 20_000 });
-    await shown.filter({ hasText: promised }).waitFor({ timeout: 20_000 });
-    assert.equal(await shown.count(), 2);
+  const shown = page.locator("#vue p");
+  await shown.filter({ hasText: "Do not buy this pack" }).waitFor({ timeout: 20_000 });
+  await shown.filter({ hasText: promised }).waitFor({ timeout: 20_000 });
+  assert.equal(await shown.count(), 2);
+});
+
+test("the React example runs in a new project from Vite's TypeScript template, built and in development", { timeout: 180_000 }, async (context) => {
+  const app = join(project, "react");
+  cpSync(join(installed, "create-vite/template-react-ts"), app, { recursive: true });
+  // The template's dependencies are installed beside this test. Its caches must not go there.
+  mkdirSync(join(app, "node_modules"));
+  for (const name of readdirSync(installed).filter((name) => !/^(\.|@medproof)/.test(name))) symlinkSync(join(installed, name), join(app, "node_modules", name));
+  cpSync(join(installed, "@medproof"), join(app, "node_modules/@medproof"), { recursive: true });
+  cpSync(join(project, "demo.json"), join(app, "src/demo.json"));
+  writeFileSync(join(app, "src/App.tsx"), example("tsx"));
+  execFileSync(process.execPath, [join(installed, "typescript/bin/tsc"), "-b"], { cwd: app, stdio: "inherit" });
+
+  const options = { root: app, logLevel: "warn", server: { host: "127.0.0.1", port: 0 } };
+  await build(options);
+  const [built, development] = [await serve({ "/": join(app, "dist") }, undefined, { policy: "", fallback: "index.html" }), await createServer(options)];
+  context.after(() => Promise.all([built.close(), development.close()]));
+  await development.listen();
+  for (const url of [built.url, development.resolvedUrls.local[0]]) {
+    const page = await here.browser.newPage();
+    const errors = [];
+    page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
+    await page.goto(url);
+    for (const title of [promised, "Do not buy this pack"]) await page.getByRole("heading", { name: title }).waitFor({ timeout: 60_000 });
+    await page.close();
+    assert.deepEqual(errors, [], url);
   }
 });

@@ -6,6 +6,8 @@ import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { load } from "@medproof/verify";
+import { explain } from "@medproof/verify/explain";
+import english from "@medproof/verify/messages/en.json" with { type: "json" };
 import { load as loadFull } from "@medproof/verify/full";
 import { Checker, IndexedStorage, VolatileStorage } from "@medproof/verify/flow";
 import { HOSTILE } from "./hostile.js";
@@ -296,7 +298,57 @@ test("a seller is proved by an honest node, whoever is asked first, and by no li
   const asking = checker(["impostor"], { verifier });
   const malformed = await asking.seller("Shop.example");
   assert.deepEqual([malformed.seller.reason, malformed.network, asking.asked], ["seller.malformed-domain", "not-asked", []]);
-  await assert.rejects(checker(["honest"]).seller("shop.example"), TypeError);
+  assert.equal((await checker(["honest"]).seller("shop.example")).seller.proved, true, "the main entry point checks sellers too");
+});
+
+test("a renewed anchor starts at the newest header, and a fork gives none", async () => {
+  const storage = new VolatileStorage();
+  const { verdict } = await checker(["honest"], { storage }).check(outcome("ok").scan, "holder");
+  const client = verifier.client(liar.anchor, await storage.load());
+  const renewed = client.renewedAnchor();
+  const { name, demo, height } = verifier.client(renewed).anchor();
+  assert.deepEqual([name, demo, height], [client.anchor().name, client.anchor().demo, verdict.axes.height]);
+  assert.equal((await checker(["honest"], { anchor: renewed }).check(outcome("ok").scan, "holder")).verdict.overall, "ok");
+  await checker(["fork"], { storage }).check(outcome("ok").scan, "holder");
+  assert.equal(verifier.client(liar.anchor, await storage.load()).renewedAnchor(), null);
+});
+
+test("an unregistered pack whose printed date has passed must not be used", async () => {
+  const gtin = /01(\d{14})/.exec(outcome("unknown_product").scan)[1];
+  const scan = `]d201${gtin}1720013121S1`;
+  const { verdict, scan: read } = await checker(["honest"]).check(scan, "holder");
+  const { overall, reasons } = explain(english, verdict, { purpose: "holder", language: "en", reading: read.readings[0] });
+  assert.deepEqual([verdict.overall, overall.severity, reasons[0].title], ["do-not-use", "bad", "This medicine has expired"]);
+  assert.match(reasons[0].detail, /January 31, 2020/);
+});
+
+test("checks that queue behind a timeout skip that node, and a later check tries it again", async () => {
+  const storage = new VolatileStorage();
+  const checkers = [1, 2, 3, 4].map(() => checker(["slow", "honest"], { storage }));
+  const check = (asking) => asking.check(outcome("recalled").scan, "holder");
+  const answers = [...(await Promise.all(checkers.slice(0, 3).map(check))), await check(checkers[3])];
+  assert.deepEqual(answers.map(({ verdict }) => verdict.overall), checkers.map(() => "do-not-use"));
+  assert.deepEqual(checkers.map(({ asked }) => asked.some((url) => url.startsWith(liar.nodes.slow))), [true, false, false, true]);
+});
+
+test("a recall is looked up by a product's code in any form", async () => {
+  const { scan } = outcome("recalled");
+  const [product] = verifier.parseScan(scan).readings[0].products;
+  for (const form of [product, product.slice(2), `(01)${product.slice(2)}`, scan]) {
+    const asking = checker(["honest"]);
+    await asking.recalled(form, "LOT-RECALLED");
+    assert.deepEqual(asking.asked.map((url) => new URL(url).searchParams.get("product")), [product], form);
+  }
+});
+
+test("a good verdict that is explained for another purpose does not reassure", async () => {
+  const purposes = ["holder", "buyer", "dispenser", "receiver"];
+  for (const name of ["ok", "ok_buyer", "in_transit"]) {
+    const verdicts = await Promise.all(purposes.map(async (purpose) => (await checker(["honest"]).check(outcome(name).scan, purpose)).verdict));
+    const good = verdicts.find(({ overall }) => overall === "ok");
+    const reassures = purposes.map((purpose) => explain(english, good, { purpose, language: "en" }).overall.severity === "ok");
+    assert.deepEqual(reassures, verdicts.map(({ overall }) => overall === "ok"), name);
+  }
 });
 
 test("what is trusted is stored before the answer is given, and a failure to store is told", async () => {

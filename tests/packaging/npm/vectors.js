@@ -22,6 +22,7 @@ const RUNNERS = {
     client.verifyBucket(test.scan, base64(test.bucket), BigInt(test.now_ms), policy(test))),
   "bundle.json": withClient((client, test) =>
     client.verifyBundle(test.scan, base64(test.bundle), BigInt(test.now_ms), policy(test))),
+  "decode.json": decode,
   "disclosure.json": withClient((client, test) => ({
     committed: client.verifyRecord(base64(test.disclosure), base64(test.proof), BigInt(test.now_ms)),
   })),
@@ -51,8 +52,19 @@ const settled = withClient((client, test) => {
 
 export const FILES = Object.keys(RUNNERS);
 
-/** Those that only the full build reads. */
-export const FULL_FILES = ["disclosure.json", "seller.json"];
+/** Returns "ok" if the message decodes and encodes to the same bytes, or else the error code. */
+function decode(verifier, { type, bytes }) {
+  const encoded = attempt(() => verifier.readMessage(type, base64(bytes)));
+  if (!(encoded instanceof Uint8Array)) return encoded.code ?? encoded;
+  return toBase64(encoded) === bytes ? "ok" : "encoded otherwise";
+}
+
+/** Throws unless a client's saved state restores the same client. */
+function assertRestores(verifier, anchor, client) {
+  const restored = verifier.client(anchor, client.memory());
+  if (toBase64(restored.memory()) !== toBase64(client.memory())) throw new Error("the saved state does not restore the same client");
+  restored.free();
+}
 
 /** A runner with the client that the case starts from; updates count as part of the case in `advance` only. */
 function withClient(run) {
@@ -61,6 +73,7 @@ function withClient(run) {
     const isAdvance = !test.scan && !test.scans && !test.disclosure && test.domain === undefined;
     if (!isAdvance) (test.updates ?? []).forEach((update) => client.advance(base64(update), BigInt(test.now_ms)));
     const answer = run(client, test);
+    if (test.have === null) assertRestores(verifier, base64(test.anchor), client);
     client.free();
     return answer;
   };

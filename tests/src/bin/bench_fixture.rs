@@ -13,9 +13,9 @@ use medproof_core::{
     state::{Path, TerminalNodeContents},
 };
 use medproof_tests::{
-    crowd::{large_ledger, loose_serials},
+    crowd::{large_ledger, loose_serials, pallet_serials},
     ledger::{CertifiedHeader, Ledger, TestValidators},
-    stock::{LOT, pack_id, pack_scan, product_code},
+    stock::{LOT, pack_id, pack_scan, product_code, unit_scan},
 };
 use serde_json::{Value, json};
 use std::{path::PathBuf, process::ExitCode};
@@ -52,7 +52,15 @@ fn fixture() -> Value {
         "message": base64(&message),
         "signatures": signatures,
         "packs": loose_serials(2).iter().map(|serial| pack(&ledger, &block, serial)).collect::<Vec<_>>(),
+        "pallet": pallet(&ledger, &block),
     })
+}
+
+fn pallet(ledger: &Ledger, block: &CertifiedHeader) -> Value {
+    let serials = pallet_serials();
+    let scans: Vec<String> = serials.iter().map(|serial| pack_scan(1, serial)).chain([unit_scan(1)]).collect();
+    let proof = ledger.prove(block, &scans.iter().map(String::as_str).collect::<Vec<_>>());
+    json!({"scans": scans, "proof": base64(&proof.to_bytes()), "hashed": hash_inputs(ledger, &proof, &serials)})
 }
 
 fn pack(ledger: &Ledger, block: &CertifiedHeader, serial: &str) -> Value {
@@ -63,21 +71,24 @@ fn pack(ledger: &Ledger, block: &CertifiedHeader, serial: &str) -> Value {
         "scan": scan,
         "proof": base64(&proof.to_bytes()),
         "qr": base64(&short.to_bytes()),
-        "hashed": hash_inputs(ledger, &proof, serial).iter().map(|input| base64(input)).collect::<Vec<_>>(),
+        "hashed": hash_inputs(ledger, &proof, &[serial.to_owned()]),
     })
 }
 
-/// Returns every input that a verifier of `proof` must hash: paths, leaves, inner nodes and the header.
+/// Returns every input that a verifier of `proof` must hash, in Base64: paths, leaves, inner nodes and the header.
 ///
 /// Inner nodes are placeholders of the right length, since hashing time depends only on length.
-fn hash_inputs(ledger: &Ledger, proof: &Proof, serial: &str) -> Vec<Vec<u8>> {
-    let (code, pack) = (product_code(1).to_wire(), pack_id(1, serial).to_wire());
+fn hash_inputs(ledger: &Ledger, proof: &Proof, serials: &[String]) -> Vec<String> {
+    let code = product_code(1).to_wire();
+    let packs: Vec<_> = serials.iter().map(|serial| pack_id(1, serial).to_wire()).collect();
     let (member, key) =
         (MemberId(2).0.to_be_bytes().to_vec(), [&[0, 0, 0, 2], KeyNumber(1).0.to_be_bytes().as_slice()].concat());
     let lot = [code.as_slice(), &[LOT.len() as u8], LOT.as_bytes()].concat();
     let mut inputs = Vec::new();
-    for (owner, identity) in [(&code, &code), (&code, &pack), (&code, &lot), (&member, &member), (&member, &key)] {
+    for owner in [&code, &code, &code, &member, &member] {
         inputs.push([b"\x0emedproof owner".as_slice(), &ledger.chain_id.0, &[0], owner].concat());
+    }
+    for identity in [&code, &lot, &member, &key].into_iter().chain(&packs) {
         inputs.push([b"\x0dmedproof path".as_slice(), &ledger.chain_id.0, &[0, 0], identity].concat());
     }
     inputs.push([b"\x0fmedproof header".as_slice(), proof.header().raw()].concat());
@@ -90,7 +101,7 @@ fn hash_inputs(ledger: &Ledger, proof: &Proof, serial: &str) -> Vec<Vec<u8>> {
     }
     let inner = inner_nodes(&ends.iter().map(|end| (end.path, end.depth_bits)).collect::<Vec<_>>());
     inputs.extend(std::iter::repeat_n(vec![0; 64], inner));
-    inputs
+    inputs.iter().map(|input| base64(input)).collect()
 }
 
 /// Counts the inner tree nodes above the terminal nodes of a proof. Each terminal node is given as its path and its

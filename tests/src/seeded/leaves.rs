@@ -9,13 +9,13 @@ use medproof_core::{
     keys::KeyNumber,
     leaf::{
         ChainParameters, ExcursionInterval, HoldFlags, Leaf, LogisticUnitLeaf, Lot, Member, MemberKeyLeaf, Pack,
-        PatientRecordLeaf, PriorState, Product, ReplayWindow, RetiredPack, StateCode, StorageLimits,
+        PatientRecordLeaf, PriorState, Product, RecordedProduct, ReplayWindow, RetiredPack, StateCode, StorageLimits,
         TemperatureExposure,
     },
 };
 
 /// The leaf types of the state tree, ordered by type number starting at 1.
-pub const LEAVES: [WireFormatCase; 16] = [
+pub const LEAVES: [WireFormatCase; 19] = [
     leaf::<1>("leaf-product"),
     leaf::<2>("leaf-product-alias"),
     leaf::<3>("leaf-lot"),
@@ -32,6 +32,9 @@ pub const LEAVES: [WireFormatCase; 16] = [
     leaf::<14>("leaf-parameters"),
     leaf::<15>("leaf-rules"),
     leaf::<16>("leaf-counter"),
+    leaf::<17>("leaf-recorded-product"),
+    leaf::<18>("leaf-recorded-lot"),
+    leaf::<19>("leaf-lot-moved"),
 ];
 
 const fn leaf<const TYPE: u8>(name: &'static str) -> WireFormatCase {
@@ -61,7 +64,10 @@ fn of_type(number: u8, rng: &mut Rng) -> Leaf {
         14 => Leaf::Parameters(GenerateFromSeed::seeded(rng)),
         15 => Leaf::Rules(rng.number()),
         16 => Leaf::Counter(GenerateFromSeed::seeded(rng)),
-        _ => unreachable!("16 types"),
+        17 => Leaf::RecordedProduct(GenerateFromSeed::seeded(rng)),
+        18 => Leaf::RecordedLot(GenerateFromSeed::seeded(rng)),
+        19 => Leaf::LotMoved(rng.flag()),
+        _ => unreachable!("19 types"),
     }
 }
 
@@ -88,6 +94,17 @@ impl GenerateFromSeed for Product {
             info_hash: GenerateFromSeed::seeded(rng),
             random_serials: rng.flag(),
             limits: rng.maybe(GenerateFromSeed::seeded),
+        }
+    }
+}
+
+impl GenerateFromSeed for RecordedProduct {
+    fn seeded(rng: &mut Rng) -> Self {
+        Self {
+            product: GenerateFromSeed::seeded(rng),
+            is_taken_over: rng.flag(),
+            last_expiry: Day(rng.number()),
+            restricted: rng.list(0, 40, |rng| (GenerateFromSeed::seeded(rng), GenerateFromSeed::seeded(rng))),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Test vectors for bundles. In some, the product information, issuer information and custody timeline match the proved
 //! leaves. In others they do not.
 
-use super::case::{VectorCase, base64, decimal};
+use super::case::VectorCase;
 use crate::{
     ledger::{CertifiedHeader, Ledger, TestValidators},
     stock::{self, LOT, gtin, pack_id, pack_scan, parent, unit, unit_scan},
@@ -20,7 +20,7 @@ use medproof_core::{
     proof::QrProof,
     state::Path,
 };
-use serde_json::{Value, json};
+use serde_json::Value;
 
 /// A ledger, and the custody chain (event history) of each of its packs and units.
 struct CustodyLedgerFixture {
@@ -257,12 +257,7 @@ impl BundleFixture {
 
     fn case(&self, name: &str, scan: &str, bundle: &[u8]) -> (Value, medproof_core::plain::Opened) {
         let now = self.block.header.time().0 + 1_000;
-        let case = VectorCase::new(&format!("bundle/{name}"), &self.custody.anchor, scan, bundle.to_vec(), now);
-        let opened = case.client().verify_bundle(scan, bundle, now, &case.policy).expect("a policy");
-        let mut json = case.without_proof();
-        json["bundle"] = json!(base64(bundle));
-        json["expect"] = decimal(&json!(opened));
-        (json, opened)
+        VectorCase::new(&format!("bundle/{name}"), &self.custody.anchor, scan, bundle.to_vec(), now).open_bundle()
     }
 }
 

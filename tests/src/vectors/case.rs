@@ -3,7 +3,7 @@
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_core::{
     encoding::Message,
-    plain::{Client, Many, Policy, Problem, Verdict},
+    plain::{Client, Many, Opened, Policy, Problem, Reading, Verdict, scan_codes},
 };
 use serde_json::{Value, json};
 
@@ -70,6 +70,25 @@ impl VectorCase {
         case["bucket"] = json!(base64(&self.proof));
         case["expect"] = decimal(&json!(verdict));
         case
+    }
+
+    /// Verifies a bundle instead of a proof, and returns the case as JSON with the result.
+    pub(super) fn open_bundle(&self) -> (Value, Opened) {
+        let opened = self.client().verify_bundle(&self.scan, &self.proof, self.now_ms, &self.policy).expect("a policy");
+        let mut case = self.without_proof();
+        case["bundle"] = json!(base64(&self.proof));
+        case["expect"] = decimal(&json!(opened));
+        (case, opened)
+    }
+
+    /// Verifies every interpretation of the scan. Returns the case as JSON, the verdict and the chosen interpretation.
+    pub(super) fn settle(&self) -> (Value, Verdict, Option<Reading>) {
+        let settled = self.client().settle(&self.scan, &self.proof, self.now_ms, &self.policy).expect("a policy");
+        let mut case = self.inputs();
+        case["scan"] = json!(self.scan);
+        case["codes"] = json!(scan_codes(&self.scan));
+        case["expect"] = decimal(&json!({ "verdict": settled.verdict, "reading": settled.reading }));
+        (case, settled.verdict, settled.reading)
     }
 
     /// Returns the inputs as JSON without the `proof` field, for cases that carry a bucket or a bundle instead.

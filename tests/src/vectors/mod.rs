@@ -12,6 +12,7 @@ mod first_reading;
 mod invalid;
 mod many;
 mod newer_leaves;
+mod recorded;
 mod scan;
 mod scan_faults;
 mod seller;
@@ -36,16 +37,17 @@ pub fn write_all(folder: &Path) -> std::io::Result<Vec<(&'static str, usize)>> {
     verify.extend(client_memory::cases());
     verify.extend(first_reading::cases());
     verify.extend(seller::scan_cases());
+    verify.extend(recorded::cases());
     let files = [
         ("decode.json", decode::cases()),
         ("text.json", decode::text_cases()),
         ("scan.json", scan::cases()),
         ("verify.json", verify),
         ("many.json", many::cases()),
-        ("bucket.json", many::bucket_cases()),
-        ("bundle.json", bundle::cases()),
+        ("bucket.json", [many::bucket_cases(), recorded::bucket_cases()].concat()),
+        ("bundle.json", [bundle::cases(), recorded::bundle_cases()].concat()),
         ("seller.json", seller::cases()),
-        ("settle.json", settle::cases()),
+        ("settle.json", [settle::cases(), recorded::settle_cases()].concat()),
         ("advance.json", advance::cases()),
         ("disclosure.json", many::disclosure_cases()),
         ("fork.json", advance::fork_cases()),

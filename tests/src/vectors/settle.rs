@@ -1,13 +1,13 @@
 //! Test vectors for ambiguous scans. Each vector has one proof that covers all interpretations of the scan. The client
 //! uses the proof to choose an interpretation, and must then give the expected verdict.
 
-use super::case::{VectorCase, decimal};
+use super::case::VectorCase;
 use crate::{
     ledger::{Ledger, TestValidators},
     stock::{LOT, gtin},
 };
 use medproof_core::{encoding::Message, plain::scan_codes};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 const GS: &str = "\u{1d}";
 
@@ -36,6 +36,13 @@ pub(super) fn cases() -> Vec<Value> {
         ("typed", typed("RT55"), "ok", "identifier.read-as", Some("RT55")),
         ("typed-in-small-letters", typed("rt55"), "ok", "identifier.read-as", Some("RT55")),
         ("typed-and-nowhere", typed("RT56"), "cannot-tell", "identifier.typed", Some("RT56")),
+        (
+            "typed-unknown-and-expired",
+            format!("(01){}(21)RT55(17)200131", gtin(77)),
+            "do-not-use",
+            "expiry.expired-on-pack",
+            Some("RT55"),
+        ),
         ("unreadable", "hello".into(), "cannot-tell", "identifier.scan.not-a-medicine-code", None),
     ];
     let answered = cases.map(|(name, scan, overall, reason, serial)| {
@@ -43,14 +50,10 @@ pub(super) fn cases() -> Vec<Value> {
         let texts: Vec<&str> = codes.iter().map(String::as_str).collect();
         let proof = if texts.is_empty() { Vec::new() } else { ledger.prove(&block, &texts).to_bytes() };
         let case = VectorCase::new(&format!("settle/{name}"), &anchor, &scan, proof, now);
-        let settled = case.client().settle(&scan, &case.proof, now, &case.policy).expect("a policy");
-        let found = settled.reading.as_ref().and_then(|reading| reading.serial.as_deref());
-        assert_eq!((settled.verdict.overall, found), (overall, serial), "{name}: {settled:?}");
-        assert!(settled.verdict.reasons.contains(&reason), "{name}: {settled:?}");
-        let mut value = case.inputs();
-        value["scan"] = json!(scan);
-        value["codes"] = json!(codes);
-        value["expect"] = decimal(&json!({ "verdict": settled.verdict, "reading": settled.reading }));
+        let (value, verdict, reading) = case.settle();
+        let found = reading.as_ref().and_then(|reading| reading.serial.as_deref());
+        assert_eq!((verdict.overall, found), (overall, serial), "{name}: {verdict:?}");
+        assert!(verdict.reasons.contains(&reason), "{name}: {verdict:?}");
         value
     });
     answered.into()

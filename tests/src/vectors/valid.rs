@@ -271,6 +271,15 @@ fn overrides(fixture: &Fixture) -> Vec<Value> {
             .case("override/expired-and-mismatch", &pack_scan(4, "S4"))
             .gives("do-not-use", &["agreement.expiry-mismatch", "state.active", "expiry.expired"]),
         fixture
+            .case("override/unknown-product-expired", &format!("]d201{}1720013121S4", gtin(77)))
+            .gives("do-not-use", &["identifier.unknown-product", "expiry.expired-on-pack"]),
+        fixture
+            .case("override/unknown-product-in-date", &format!("]d201{}1745013121S4", gtin(77)))
+            .gives("unknown", &["identifier.unknown-product"]),
+        fixture
+            .case("override/product-only-expired", &format!("]d201{}17200131", gtin(1)))
+            .gives("do-not-use", &["identifier.product-only", "expiry.expired-on-pack"]),
+        fixture
             .case("override/lot-mismatch", &boxed("OTHER", "280531"))
             .gives("do-not-use", &["agreement.lot-mismatch", "state.active"]),
         fixture

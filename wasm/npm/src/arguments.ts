@@ -1,4 +1,5 @@
 import { VerifyError, problem } from "./error.js";
+import type { Policy } from "./records.js";
 
 // What reaches the wasm is of the right type: JavaScript callers have no compiler to tell them.
 
@@ -51,6 +52,16 @@ export function milliseconds(value: unknown): bigint {
   const isWhole = typeof value === "bigint" || (typeof value === "number" && Number.isSafeInteger(value));
   if (!isWhole || value < 0 || value > MAX_U64) throw new VerifyError(problem("argument.milliseconds"));
   return BigInt(value);
+}
+
+/** Returns a copy of a policy with only its known fields. The core crate checks the purpose and the mode. */
+export function policy(value: Policy): Policy {
+  const checked = { purpose: text(value?.purpose), mode: text(value?.mode) } as Policy;
+  for (const name of ["max_age_online_ms", "max_age_carried_ms", "clock_tolerance_ms"] as const) {
+    const limit = optional(value[name], milliseconds);
+    if (limit !== undefined) checked[name] = limit;
+  }
+  return checked;
 }
 
 export function optional<T>(value: unknown, read: (value: unknown) => T): T | undefined {

@@ -20,13 +20,18 @@ export class VerifyError extends Error {
   }
 }
 
-/** Runs a call into the wasm; whatever else it throws becomes a `VerifyError`. */
+/** Runs a call into the wasm. A problem that it throws, a trap or any other exception becomes a `VerifyError`. */
 export function attempt<T>(call: () => T): T {
   try {
     return call();
   } catch (thrown) {
-    throw thrown instanceof VerifyError ? thrown : new VerifyError(problem("verifier.failed"));
+    if (thrown instanceof VerifyError) throw thrown;
+    throw new VerifyError(isProblem(thrown) ? thrown : problem("verifier.failed"));
   }
+}
+
+function isProblem(thrown: unknown): thrown is Problem {
+  return !(thrown instanceof Error) && typeof (thrown as Problem | null)?.code === "string";
 }
 
 export function problem(code: string): Problem {

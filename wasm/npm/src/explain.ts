@@ -55,8 +55,9 @@ export interface About {
 export function explain(catalogue: Catalogue, verdict: Verdict, about: About): Explanation {
   const say = (code: string, more: Values = {}) => sentence(catalogue, code, { ...values, ...more });
   const values = valuesOf(catalogue, verdict, about);
-  const overall = say(isProductOnly(verdict) ? "overall.product-only" : `overall.${verdict.overall}.${about.purpose}`);
-  const isGivenOut = about.purpose === "holder" && verdict.overall === "ok" && verdict.axes.since_day !== null;
+  const result = isOkForAnotherPurpose(verdict, about.purpose) ? "cannot-tell" : verdict.overall;
+  const overall = say(isProductOnly(verdict) ? "overall.product-only" : `overall.${result}.${about.purpose}`);
+  const isGivenOut = about.purpose === "holder" && result === "ok" && verdict.axes.since_day !== null;
   return {
     overall,
     reasons: decidingFirst(verdict.reasons.map((code) => say(code)), overall.severity),
@@ -83,8 +84,15 @@ function decidingFirst(reasons: Sentence[], severity: Severity): Sentence[] {
   return [...reasons].sort((left, right) => weighs(right) - weighs(left));
 }
 
+/** Returns true if an `ok` verdict cannot have been made for `purpose`, because the caller passed different purposes. */
+function isOkForAnotherPurpose({ overall, axes: { states } }: Verdict, purpose: Purpose): boolean {
+  const isDispensed = states.effective === "dispensed" || states.effective === "partly-dispensed";
+  return overall === "ok" && (isDispensed !== (purpose === "holder") || (states.effective === "in-transit" && purpose !== "receiver"));
+}
+
 /** Whether the code names a product that is in order: that is no warning about a pack. */
-function isProductOnly({ overall, axes }: Verdict): boolean {
+function isProductOnly({ overall, axes, reasons }: Verdict): boolean {
+  if (reasons.includes("issuer.recorded-by-hospital")) return false;
   return overall === "warn" && axes.level === "product" && axes.identifier === "registered" && axes.states.effective === "active";
 }
 
@@ -123,7 +131,7 @@ export function moment(language: string, ms: bigint): string {
 export type Values = Record<string, string | undefined>;
 type Say = (code: string, more?: Values) => Sentence;
 
-function checks({ axes }: Verdict, say: Say): Check[] {
+function checks({ axes, reasons }: Verdict, say: Say): Check[] {
   const lines: Check[] = [];
   const add = (axis: string, answer: string | null, more?: Values) => {
     if (answer !== null) lines.push({ axis, name: say(axis).title, answer: say(answer, more) });
@@ -131,7 +139,9 @@ function checks({ axes }: Verdict, say: Say): Check[] {
   const of = (axis: string, value: string | null) => add(axis, value && `${axis}.${value}`);
   of("axis.trust", axes.trust);
   of("axis.freshness", axes.freshness);
-  of("axis.identifier", axes.identifier);
+  // "Registered" and "Not registered" speak of a manufacturer's list.
+  const source = reasons.find((code) => code === "identifier.not-recorded" || code === "issuer.recorded-by-hospital");
+  add("axis.identifier", source ?? `axis.identifier.${axes.identifier}`);
   of("axis.level", axes.level);
   if (axes.identifier === "registered") {
     of("axis.agreement.lot", axes.lot);

@@ -1,4 +1,5 @@
-// What every entry of the package gives besides `load`.
+// The exports of every entry point, besides `load`.
 export { VerifyError } from "./error.js";
 export type * from "./records.js";
+export { type Source, supportsSimd } from "./start.js";
 export { Client, Verifier } from "./verifier.js";

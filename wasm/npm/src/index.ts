@@ -1,31 +1,19 @@
-import start, { Client, checkFork, messageFromText, parseScan, scanCodes } from "./glue/medproof_wasm.js";
-import { Verifier } from "./verifier.js";
+import { type Source, start, supportsSimd } from "./start.js";
+import type { Verifier } from "./verifier.js";
 
 export * from "./exports.js";
-
-/** The wasm: where it lies, an answer to a request for it, its bytes, or what was compiled from them. */
-export type Source = string | URL | Request | Response | Promise<Response> | BufferSource | WebAssembly.Module;
-
-let verifier: Promise<Verifier> | undefined;
 
 /**
  * Starts the verifier, once.
  *
- * Without `source` the wasm is fetched from beside this script. A page with a strict policy, a worker or a
- * test hands in what it has.
+ * Without `source`, fetches the wasm file for this browser from beside this script. A page that serves or pins the file itself
+ * passes `verify.wasm`, or `fallback.wasm` unless `supportsSimd()`.
  */
 export function load(source?: Source): Promise<Verifier> {
-  verifier ??= begin(source);
-  return verifier;
+  return start(() => source ?? defaultUrl());
 }
 
-async function begin(source?: Source): Promise<Verifier> {
-  try {
-    await start(source === undefined ? undefined : { module_or_path: source });
-    return new Verifier({ Client, checkFork, messageFromText, parseScan, scanCodes });
-  } catch (cause) {
-    // The next attempt may succeed: the network was away, or the cache held half of it.
-    verifier = undefined;
-    throw cause;
-  }
+/** Returns the wasm file's URL. Bundlers find the files only if both expressions are literal. */
+function defaultUrl(): URL {
+  return supportsSimd() ? new URL("medproof_wasm_bg.wasm", import.meta.url) : new URL("medproof_wasm_fallback_bg.wasm", import.meta.url);
 }

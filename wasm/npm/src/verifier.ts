@@ -1,168 +1,155 @@
 import * as argument from "./arguments.js";
 import { attempt } from "./error.js";
-import * as field from "./fields.js";
-import { Request, read } from "./fields.js";
-import type * as small from "./glue/medproof_wasm.js";
-import type { Advanced, AnchorInfo, Many, ManySettled, Opened, Policy, ScanInfo, Settled, Verdict } from "./records.js";
+import * as wasm from "./glue/medproof_wasm.js";
+import type { Advanced, AnchorInfo, Many, ManySettled, Opened, Policy, Recalled, ScanInfo, Seller, Settled, Verdict } from "./records.js";
 
-/** @internal What the wasm of either build exports. */
-export type Glue = Pick<typeof small, "Client" | "parseScan" | "scanCodes" | "checkFork" | "messageFromText">;
-
-/** The verifier, once its wasm has started. */
+/** The verifier, once its wasm has started. Get it from `load`. */
 export class Verifier {
-  readonly #glue: Glue;
-
-  /** @internal Callers get one from `load`. */
-  constructor(started: Glue) {
-    this.#glue = started;
-  }
-
-  /** A light client that trusts `anchor`, which may be text in Base64, and goes on from what an earlier one stored. */
+  /** Creates a light client that trusts `anchor` (bytes or Base64), and restores the state that an earlier client saved. */
   client(anchor: Uint8Array | string, memory?: Uint8Array | null): Client {
-    return new Client(opened(this.#glue.Client, anchor, memory));
+    return new Client(attempt(() => new wasm.Client(argument.anchor(anchor), argument.optional(memory, argument.filled))));
   }
 
-  /** Reads the text of a scan. What a scanner damaged is repaired, unless `strict`. */
+  /** Parses the text of a scan. Repairs typical scanner damage, unless `strict`. */
   parseScan(scan: string, strict = false): ScanInfo {
-    const request = new Request().text(argument.text(scan)).byte(strict ? 1 : 0);
-    return attempt(() => read(this.#glue.parseScan(request.whole()), field.scanInfo));
+    return attempt(() => wasm.parseScan(argument.text(scan), strict));
   }
 
   /**
-   * The codes to ask a node for, each with one reading of the scan: the scan itself where it has only one, none if it is
-   * unreadable. One proof about all of them goes to `Client.settle`.
+   * Returns the codes to request from a node, one for each reading of the scan: the scan itself if it has only one, and none if
+   * it is unreadable. Pass one proof about all of them to `Client.settle`.
    */
   scanCodes(scan: string): string[] {
-    const request = new Request().text(argument.text(scan));
-    return attempt(() => read(this.#glue.scanCodes(request.whole()), field.texts));
+    return attempt(() => wasm.scanCodes(argument.text(scan)));
   }
 
-  /** The height of a fork, if its two headers were both signed by the quorum that it names. */
+  /** Returns the height of a fork, if the quorum that it names signed both of its headers. */
   checkFork(fork: Uint8Array): bigint {
-    const request = new Request().bytes(argument.bytes(fork));
-    return attempt(() => read(this.#glue.checkFork(request.whole()), field.number));
+    return attempt(() => wasm.checkFork(argument.bytes(fork)));
   }
 
-  /** The message in the text of a QR code or in a URL fragment; null if it is neither. */
+  /** Decodes the message in the text of a QR code or in a URL fragment. Returns null if the text is neither. */
   messageFromText(carried: string): Uint8Array | null {
-    const request = new Request().text(argument.text(carried));
-    return attempt(() => read(this.#glue.messageFromText(request.whole()), field.maybe(field.bytes)));
+    return attempt(() => wasm.messageFromText(argument.text(carried)) ?? null);
+  }
+
+  /** Decodes a message of a kind such as `proof` and encodes it again. This checks only that the bytes are well-formed. */
+  readMessage(kind: string, message: Uint8Array): Uint8Array {
+    return attempt(() => wasm.readMessage(argument.text(kind), argument.bytes(message)));
+  }
+
+  /** Checks an Ed25519 signature by the strict rule that applies to the validators' signatures. */
+  verifySignature(key: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
+    return attempt(() => wasm.verifySignature(argument.bytes(key), argument.bytes(message), argument.bytes(signature)));
   }
 }
 
-/** A light client. It holds what it trusts; bytes from nodes are checked against that. */
+/** A light client. It verifies bytes from nodes against its trusted state. */
 export class Client {
-  readonly #inner: small.Client;
+  /** @internal */
+  readonly inner: wasm.Client;
 
   /** @internal Callers get one from `Verifier.client`. */
-  constructor(inner: small.Client) {
-    this.#inner = inner;
+  constructor(inner: wasm.Client) {
+    this.inner = inner;
   }
 
-  /** What is to be stored before an answer is shown. */
+  /** Returns the client's state. Save it before you show an answer. */
   memory(): Uint8Array {
-    return attempt(() => read(this.#inner.memory(), field.bytes));
+    return attempt(() => this.inner.memory());
   }
 
-  /** What this client trusts. */
+  /** Returns details of the trust anchor. */
   anchor(): AnchorInfo {
-    return this.#info().anchor;
+    return attempt(() => this.inner.anchor());
   }
 
-  /** The newest trusted height. */
+  /** Returns an anchor at the newest trusted header, to ship before the current one expires. Returns null after a fork. */
+  renewedAnchor(): Uint8Array | null {
+    return attempt(() => this.inner.renewedAnchor() ?? null);
+  }
+
+  /** Returns the newest trusted height. */
   height(): bigint {
-    return this.#info().height;
+    return attempt(() => this.inner.height());
   }
 
-  /** The log size from which an update should prove that history was only added to. */
+  /** Returns the log size from which an update should prove that history was only added to. */
   historySize(): bigint {
-    return this.#info().history_size;
+    return attempt(() => this.inner.historySize());
   }
 
-  /** Evidence of a fork, if one was seen: anyone can check it with `Verifier.checkFork`. */
+  /** Returns the evidence of a fork, if one was seen. Anyone can check it with `Verifier.checkFork`. */
   fork(): Uint8Array | null {
-    return this.#info().fork;
+    return attempt(() => this.inner.fork() ?? null);
   }
 
-  /** What to ask a node for, so that it does not learn which pack it is; null unless the scan names one pack. */
+  /** Returns the prefix to request from a node without revealing the pack, or null unless the scan names one pack. */
   bucketPrefix(scan: string, bits: number): Uint8Array | null {
-    const request = new Request().text(argument.text(scan)).byte(bits);
-    return attempt(() => read(this.#inner.bucketPrefix(request.whole()), field.maybe(field.bytes)));
+    return attempt(() => this.inner.bucketPrefix(argument.text(scan), bits) ?? null);
   }
 
-  /** Goes forward to the update's header. */
+  /** Verifies an update and advances to its header. */
   advance(update: Uint8Array, nowMs: number | bigint): Advanced {
-    const request = new Request().bytes(argument.bytes(update)).number(argument.milliseconds(nowMs));
-    return attempt(() => read(this.#inner.advance(request.whole()), field.advanced));
+    return attempt(() => this.inner.advance(argument.bytes(update), argument.milliseconds(nowMs)));
   }
 
-  /** The verdict about the text of a scan. */
+  /** Verifies the text of a scan against a proof. */
   verify(scan: string, proof: Uint8Array, nowMs: number | bigint, policy: Policy): Verdict {
-    const request = judged(new Request().text(argument.text(scan)), proof, nowMs, policy);
-    return attempt(() => read(this.#inner.verify(request.whole()), field.verdict));
+    return attempt(() => this.inner.verify(argument.text(scan), ...proofArguments(proof, nowMs, policy)));
   }
 
-  /** The answer about a scan that may have several readings, from one proof about all its codes. */
+  /** Verifies a scan that may have several readings against one proof about all its codes. */
   settle(scan: string, proof: Uint8Array, nowMs: number | bigint, policy: Policy): Settled {
-    return this.settleMany([scan], proof, nowMs, policy).settled[0] as Settled;
+    return attempt(() => this.inner.settle(argument.text(scan), ...proofArguments(proof, nowMs, policy)));
   }
 
-  /** The answers about several scans, from one proof about the codes of all. */
+  /** Verifies several scans against one proof about the codes of all. */
   settleMany(scans: string[], proof: Uint8Array, nowMs: number | bigint, policy: Policy): ManySettled {
-    const request = judged(new Request().texts(argument.texts(scans)), proof, nowMs, policy);
-    return attempt(() => read(this.#inner.settle(request.whole()), field.manySettled));
+    return attempt(() => this.inner.settleMany(argument.texts(scans), ...proofArguments(proof, nowMs, policy)));
   }
 
-  /** The verdict about one scanned pack, from a bucket of its product. */
+  /** Verifies one scanned pack against a bucket of its product. */
   verifyBucket(scan: string, bucket: Uint8Array, nowMs: number | bigint, policy: Policy): Verdict {
-    const request = judged(new Request().text(argument.text(scan)), bucket, nowMs, policy);
-    return attempt(() => read(this.#inner.verifyBucket(request.whole()), field.verdict));
+    return attempt(() => this.inner.verifyBucket(argument.text(scan), ...proofArguments(bucket, nowMs, policy)));
   }
 
-  /** The verdict about the text of a scan from a bundle, with what the bundle proves beside it. */
+  /** Verifies the text of a scan against a bundle. Returns the verdict and the bundle's proved parts. */
   verifyBundle(scan: string, bundle: Uint8Array, nowMs: number | bigint, policy: Policy): Opened {
-    const request = judged(new Request().text(argument.text(scan)), bundle, nowMs, policy);
-    return attempt(() => read(this.#inner.verifyBundle(request.whole()), field.opened));
+    return attempt(() => this.inner.verifyBundle(argument.text(scan), ...proofArguments(bundle, nowMs, policy)));
   }
 
-  /** The verdicts about several scans from one proof, which must answer exactly these. */
+  /** Verifies several scans against one proof, which must cover exactly these. */
   verifyMany(scans: string[], proof: Uint8Array, nowMs: number | bigint, policy: Policy): Many {
-    const request = judged(new Request().texts(argument.texts(scans)), proof, nowMs, policy);
-    return attempt(() => read(this.#inner.verifyMany(request.whole()), field.many));
+    return attempt(() => this.inner.verifyMany(argument.texts(scans), ...proofArguments(proof, nowMs, policy)));
   }
 
-  /** Gives the memory of the wasm back. Without it, the garbage collector does so later. */
+  /**
+   * Checks that the seller at `domain` is a member that may dispense to patients, using a bundle about one member. `domain` is a
+   * lowercase host name without a port. Internationalized names must be in Punycode (`xn--`).
+   */
+  verifySeller(domain: string, bundle: Uint8Array, nowMs: number | bigint, policy: Policy): Seller {
+    return attempt(() => this.inner.verifySeller(argument.text(domain), ...proofArguments(bundle, nowMs, policy)));
+  }
+
+  /** Verifies who recalled or withdrew a lot (null: the whole product), when and why. `product` is one of a reading's `products`. */
+  verifyNotice(product: string, lot: string | null, notice: Uint8Array, nowMs: number | bigint): Recalled {
+    const subject = [argument.text(product), argument.optional(lot, argument.text)] as const;
+    return attempt(() => this.inner.verifyNotice(...subject, argument.bytes(notice), argument.milliseconds(nowMs)));
+  }
+
+  /** Checks whether disclosed fields match their record on the ledger. Returns null if there is no such record. */
+  verifyRecord(disclosure: Uint8Array, proof: Uint8Array, nowMs: number | bigint): boolean | null {
+    return attempt(() => this.inner.verifyRecord(argument.bytes(disclosure), argument.bytes(proof), argument.milliseconds(nowMs)) ?? null);
+  }
+
+  /** Frees the client's wasm memory. Otherwise the garbage collector does so later. */
   free(): void {
-    this.#inner.free();
-  }
-
-  #info(): field.Info {
-    return attempt(() => read(this.#inner.info(), field.info));
+    this.inner.free();
   }
 }
 
-/** @internal A client of either build. What could not be opened answers everything with why. */
-export function opened<C extends small.Client>(
-  Inner: new (anchor: Uint8Array, memory: Uint8Array) => C,
-  anchor: Uint8Array | string,
-  memory: Uint8Array | null | undefined,
-): C {
-  const trusted = argument.anchor(anchor);
-  const stored = argument.optional(memory, argument.filled) ?? new Uint8Array();
-  const inner = attempt(() => new Inner(trusted, stored));
-  attempt(() => read(inner.info(), field.info));
-  return inner;
-}
-
-/** What follows the scan in a request for a verdict. */
-function judged(request: Request, proof: Uint8Array, nowMs: number | bigint, policy: Policy): Request {
-  const limit = (value: unknown) => argument.optional(value, argument.milliseconds);
-  return request
-    .bytes(argument.bytes(proof))
-    .number(argument.milliseconds(nowMs))
-    .text(argument.text(policy?.purpose))
-    .text(argument.text(policy.mode))
-    .optional(limit(policy.max_age_online_ms))
-    .optional(limit(policy.max_age_carried_ms))
-    .optional(limit(policy.clock_tolerance_ms));
+/** Checks the last three arguments of a verification. */
+function proofArguments(proof: Uint8Array, nowMs: number | bigint, policy: Policy): [Uint8Array, bigint, Policy] {
+  return [argument.bytes(proof), argument.milliseconds(nowMs), argument.policy(policy)];
 }

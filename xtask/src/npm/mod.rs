@@ -2,16 +2,17 @@
 //! `wasm/npm`.
 
 pub(crate) mod consumers;
+mod module;
 mod package_size;
 mod reference;
 pub(crate) mod test;
-pub(crate) mod wasm_pack;
 
+pub(crate) use module::{WASM_PACK_NEEDS, wasm_pack_stage};
 pub(crate) use package_size::{stage as weight, widget};
 pub(crate) use test::stage;
 
 use crate::setup::{self, Prerequisite};
-use crate::{Result, bindings, build_cache, command, paths, programs, size};
+use crate::{Result, bindings, build_cache, command, paths};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -30,6 +31,13 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
     println!("  its reference lies in {}", reference::write(&package)?.display());
     println!("  packed as {}", pack(&package)?.display());
     Ok(())
+}
+
+/// `cargo xtask size`: builds the package and prints what a page downloads.
+pub(crate) fn size_task(arguments: &[&str]) -> Result {
+    crate::expect_no_arguments(arguments)?;
+    setup::provide(NEEDS)?;
+    package_size::print(&build()?).map(drop)
 }
 
 /// Builds the package if it is out of date, and returns its directory, ready for packing.
@@ -59,21 +67,24 @@ pub(crate) fn build_inputs() -> Vec<PathBuf> {
 fn build_into(package: &Path) -> Result {
     bindings::recreate_dir(package)?;
     paths::copy(&sources(), package)?;
-    let glue = package.join("src/glue");
-    glue_into(&glue, DEFAULT_MODULE, &[])?;
-    glue_into(&glue, FULL_MODULE, &["--features", "full"])?;
-    fs::write(package.join("src/inline-wasm.ts"), inlined(&glue)?)?;
+    let (glue, dist) = (package.join("src/glue"), package.join("dist"));
+    fs::create_dir_all(dist.join("glue"))?;
+    module::build_both(&glue, &dist)?;
+    fs::write(package.join("src/inline-wasm.ts"), inlined(&dist.join(module::FALLBACK.file))?)?;
     command::run(command::program("node").arg(tool("typescript/bin/tsc")).arg("-p").arg(package))?;
+    copy_generated_types(&glue, &dist)?;
     bundle(package)?;
-    for name in [DEFAULT_MODULE, FULL_MODULE] {
-        let wasm = format!("{name}_bg.wasm");
-        fs::copy(glue.join(&wasm), package.join("dist").join(&wasm))?;
-    }
-    fs::create_dir_all(package.join("messages"))?;
-    for language in bindings::CATALOGUES {
-        fs::copy(bindings::catalogue(language), package.join("messages").join(format!("{language}.json")))?;
-    }
-    Ok(())
+    let mut split = command::program("node");
+    split.arg(package.join("split_messages.mjs")).arg(paths::root().join("core/messages"));
+    command::run(split.arg(package.join("messages")))
+}
+
+/// Copies the records' generated types, which the compiler does not. Drops `Symbol.dispose` from the internal classes,
+/// because every user of the package would need that in their TypeScript `lib`.
+fn copy_generated_types(glue: &Path, dist: &Path) -> Result {
+    let types = fs::read_to_string(glue.join("medproof_wasm.d.ts"))?;
+    let lines = types.split_inclusive('\n').filter(|line| !line.contains("[Symbol.dispose]"));
+    Ok(fs::write(dist.join("glue/medproof_wasm.d.ts"), lines.collect::<String>())?)
 }
 
 /// Bundles one script per entry point, with shared code in separate chunks. All entry points therefore share the same
@@ -83,22 +94,6 @@ fn bundle(package: &Path) -> Result {
     esbuild.args(ENTRIES).args(["--bundle", "--splitting", "--minify", "--format=esm", "--target=es2022"]);
     esbuild.args(["--external:node:*", "--chunk-names=shared-[hash]", "--outdir=dist", "--log-level=warning"]);
     command::run(esbuild.current_dir(package))
-}
-
-/// Builds the crate as a wasm module called `name` with its glue code, and optimises it for size.
-pub(crate) fn glue_into(folder: &Path, name: &str, features: &[&str]) -> Result {
-    glue(folder, name, features)?;
-    let wasm = folder.join(format!("{name}_bg.wasm"));
-    let result = format!("{name}{}.wasm", features.concat().replace("--features", "-"));
-    fs::copy(size::optimise(&wasm, size::PASSES, &result)?, wasm)?;
-    Ok(())
-}
-
-/// Builds the crate as a wasm module called `name`, with its JavaScript glue code.
-fn glue(folder: &Path, name: &str, features: &[&str]) -> Result {
-    let glue = programs::build(programs::GLUE)?.display().to_string();
-    let compiled = size::compile("medproof-wasm", features, None)?;
-    command::run(command::program(&glue).arg(compiled).arg(folder).arg(name))
 }
 
 /// Packs the package as npm would publish it, and returns the tarball's path.
@@ -111,9 +106,9 @@ pub(crate) fn pack(package: &Path) -> Result<PathBuf> {
 }
 
 /// Returns a script that embeds the wasm module as base64.
-fn inlined(glue: &Path) -> Result<String> {
+fn inlined(wasm: &Path) -> Result<String> {
     let program = "process.stdout.write(require('node:fs').readFileSync(process.argv[1]).toString('base64'))";
-    let base64 = command::stdout(command::program("node").args(["-e", program]).arg(glue.join(WASM)))?;
+    let base64 = command::stdout(command::program("node").args(["-e", program]).arg(wasm))?;
     Ok(format!("export const WASM: string =\n  \"{base64}\";\n"))
 }
 
@@ -129,12 +124,3 @@ fn sources() -> PathBuf {
 /// The package's entry points.
 const ENTRIES: &[&str] =
     &["src/index.ts", "src/full.ts", "src/node.js", "src/inline.ts", "src/flow/index.ts", "src/explain.ts"];
-
-/// The module name of the default wasm build, which every user of the package loads.
-pub(crate) const DEFAULT_MODULE: &str = "medproof_wasm";
-
-/// The file name that wasm-bindgen gives the default build.
-const WASM: &str = "medproof_wasm_bg.wasm";
-
-/// The module name of the full wasm build, which also verifies sellers, recall notices and disclosed records.
-const FULL_MODULE: &str = "medproof_wasm_full";

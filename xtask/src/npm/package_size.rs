@@ -1,12 +1,12 @@
 //! The download size of the package, and its limit.
 
+use super::module::SIMD;
 use crate::stage::{StageOutcome, TestRun};
 use crate::{Result, paths, size, table};
 use std::fs;
 use std::path::Path;
 
-/// The maximum gzipped size of the wasm module and scripts together. It includes the code that verifies product names
-/// and pack timelines, because a separate module for that would add 98 KB.
+/// The maximum gzipped size of the wasm module and scripts together.
 const MAX_GZIP_BYTES: u64 = 150 * 1024;
 
 /// The maximum gzipped size that the widget's script may add to the package. Browsers check the integrity hash of a
@@ -28,13 +28,13 @@ pub(crate) fn widget(site: &Path) -> Result {
     let folder = site.join("widget/v1");
     let sizes = |file: &str| size::measure(&folder.join(file));
     let script = sizes("medproof-verify.js")?;
-    let files = ["medproof_wasm_bg.wasm", "en.json", "zh-Hans.json"];
+    let files = [SIMD.file, "en.json", "zh-Hans.json"];
     let mut rows = vec![row("medproof-verify.js", script)];
     for file in files {
         rows.push(row(file, sizes(file)?));
     }
     table::print("The widget", &["file", "raw", "gzip -9", "brotli"], &rows);
-    let [_, wasm, _] = sizes(super::WASM)?;
+    let [_, wasm, _] = sizes(SIMD.file)?;
     let [_, gzip, _] = script;
     let more = (gzip + wasm).saturating_sub(print(&paths::target().join("npm/verify"))?);
     println!("  the script adds {more} of at most {MAX_WIDGET_GZIP_BYTES} bytes by gzip to the package");
@@ -62,7 +62,7 @@ pub(super) fn print(package: &Path) -> Result<u64> {
 /// Returns the wasm module, `index.js` and its imports. A page loads these files if it uses the verifier without the
 /// networking code (`flow`).
 fn files_loaded_by_page(dist: &Path) -> Result<Vec<String>> {
-    let mut files = vec![super::WASM.to_owned(), "index.js".to_owned()];
+    let mut files = vec![SIMD.file.to_owned(), "index.js".to_owned()];
     let script = fs::read_to_string(dist.join("index.js"))?;
     files.extend(
         script

@@ -4,10 +4,10 @@ use crate::{Result, command, paths};
 use std::path::{Path, PathBuf};
 
 /// The public modules that the reference covers.
-const MODULES: &[&str] = &["src/index.ts", "src/full.ts", "src/flow/index.ts", "src/explain.ts"];
+const MODULES: &[&str] = &["src/index.ts", "src/flow/index.ts", "src/explain.ts"];
 
 /// The languages of the README's code examples.
-const LANGUAGES: &[&str] = &["js", "sh", "html", "jsx", "vue"];
+const LANGUAGES: &[&str] = &["js", "sh", "html", "ts", "tsx", "vue"];
 
 /// Generates the API reference for the built package and returns its directory. Fails if the reference mentions a type
 /// that it does not document.

@@ -2,35 +2,22 @@
 //! TypeScript types.
 
 use crate::stage::{StageOutcome, TestRun};
-use crate::{Result, bindings, build_cache, command, paths, programs};
+use crate::{Result, bindings, command, paths, programs};
 use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Installs the packed package into a consumer directory and runs all its tests there.
 pub(crate) fn stage(run: &mut TestRun) -> Result<StageOutcome> {
     let consumer = install()?;
-    let messages = with_messages()?;
     let liar = programs::build(programs::LIAR)?;
     let types = consumer.join("types");
     command::run(command::program("node").arg(super::tool("typescript/bin/tsc")).arg("-p").arg(&types))?;
     let mut node = command::program("node");
     node.args(["--test", "--test-reporter=tap"]).current_dir(&consumer);
-    node.env("MEDPROOF_VECTORS", paths::vectors()).env("MEDPROOF_MESSAGES", &messages);
+    node.env("MEDPROOF_VECTORS", paths::vectors());
     node.env("MEDPROOF_LIAR", liar);
     node.env("MEDPROOF_TOOLS_NODE", paths::node_tests().join("node_modules"));
     run.check(&mut node)
-}
-
-/// Builds the wasm module with the `messages` feature, which exports a decoder for every message type. Builds it once
-/// per run and returns its directory.
-pub(crate) fn with_messages() -> Result<PathBuf> {
-    // Cargo writes every build of this crate to the same file, so finish the package's own build first.
-    super::build()?;
-    let folder = paths::target().join("npm/glue-messages");
-    build_cache::once_per_run("the wasm with messages", || {
-        super::glue_into(&folder, super::DEFAULT_MODULE, &["--features", "messages"])
-    })?;
-    Ok(folder)
 }
 
 /// Installs the package into a fresh test project that has no other dependencies, and returns the project's directory.

@@ -1,4 +1,4 @@
-//! Installation of Chromium with its driver, Firefox, a Chinese font, PHP, Ruby, and Debian packages in general.
+//! Installation of Chromium with its driver, Firefox, WebKit, a Chinese font, PHP, Ruby, and other Debian packages.
 
 use super::{InstallOutcome, Prerequisite};
 use crate::{Result, command};
@@ -16,6 +16,14 @@ pub(crate) const BROWSER: Prerequisite = Prerequisite {
         }
         Ok(end)
     },
+};
+
+pub(crate) const WEBKIT: Prerequisite = Prerequisite {
+    name: "webkit",
+    about: "tests of the patient page in WebKit",
+    // Neither program has `--version`.
+    present: || is_on_path("WebKitWebDriver") && is_on_path("Xvfb"),
+    install: || apt_install(&["webkit2gtk-driver", "xvfb", "fonts-wqy-microhei"]),
 };
 
 pub(crate) const SHOP_RUNTIMES: Prerequisite = Prerequisite {
@@ -47,6 +55,11 @@ pub(super) fn apt_install(packages: &[&str]) -> Result<InstallOutcome> {
 fn has_chinese_font() -> bool {
     let fonts = command::stdout(command::program("fc-list").arg(":lang=zh"));
     fonts.is_ok_and(|fonts| !fonts.trim().is_empty())
+}
+
+fn is_on_path(name: &str) -> bool {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    std::env::split_paths(&path).any(|folder| folder.join(name).is_file())
 }
 
 fn has(name: &str) -> bool {

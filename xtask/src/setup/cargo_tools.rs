@@ -36,14 +36,14 @@ pub(crate) const CARGO_CYCLONEDX: Prerequisite = Prerequisite {
 
 pub(crate) const WASM_PACK: Prerequisite = Prerequisite {
     name: "wasm-pack",
-    about: "the check that wasm-pack builds the same",
+    about: "the check that wasm-pack builds the same package",
     present: || has_version("wasm-pack", &["--version"], "0.15.1"),
     install: || build("wasm-pack", "0.15.1"),
 };
 
 pub(crate) const WASM_BINDGEN: Prerequisite = Prerequisite {
     name: "wasm-bindgen",
-    about: "the check that wasm-pack builds the same",
+    about: "the check that wasm-pack builds the same package",
     present: || has_version("wasm-bindgen", &["--version"], &wasm_bindgen_version()),
     install: || build("wasm-bindgen-cli", &wasm_bindgen_version()),
 };

@@ -18,7 +18,7 @@ mod servers;
 mod swift;
 mod wheels;
 
-pub(crate) use browser::{BROWSER, SHOP_RUNTIMES};
+pub(crate) use browser::{BROWSER, SHOP_RUNTIMES, WEBKIT};
 pub(crate) use cargo_tools::{CARGO_CYCLONEDX, CARGO_DENY, CARGO_FUZZ, CARGO_LLVM_COV, WASM_BINDGEN, WASM_PACK};
 pub(crate) use icu::ICU;
 pub(crate) use jvm::JVM;
@@ -66,6 +66,7 @@ const PARTS: &[&Prerequisite] = &[
     &CARGO_DENY,
     &CARGO_CYCLONEDX,
     &BROWSER,
+    &WEBKIT,
     &SHOP_RUNTIMES,
     &SERVERS,
     &NIGHTLY,

@@ -1,12 +1,34 @@
 //! Evaluation and ranking of proofs, whether they come from a node or were stored earlier.
 
-use super::Finding;
+use super::{Finding, InquiryDetails};
 use crate::{
     encoding::{MAGIC, MessageType},
     plain::{Client, Opened, Reading, Settled, Verdict, read_scan, scan_codes, scan_parts},
-    verdict::{self, Freshness, IdentifierStatus, Policy, ProofOrigin, codes},
+    verdict::{self, Freshness, IdentifierStatus, Policy, ProofOrigin, codes, fits},
 };
-use alloc::string::String;
+use alloc::{string::String, vec::Vec};
+
+/// The rank of a node's response. A greater rank is better, and the fields are compared in order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Rank {
+    pub(super) quality: ResponseQuality,
+    /// The height of a seller's proof. Other responses of equal quality rank the same at any height.
+    pub(super) height: Option<u64>,
+    /// Whether the response proves everything that was requested, such as a bundle's names and timeline.
+    pub(super) is_complete: bool,
+}
+
+impl Rank {
+    /// Returns the rank of a complete response.
+    pub(super) const fn of(quality: ResponseQuality) -> Self {
+        Self { quality, height: None, is_complete: true }
+    }
+
+    /// Returns true if no other node can improve on the response.
+    pub(super) fn is_final(&self) -> bool {
+        self.quality == ResponseQuality::Newest && self.is_complete
+    }
+}
 
 /// The quality of a node's response. The variants are ordered from worst to best.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -17,7 +39,7 @@ pub(super) enum ResponseQuality {
     Old,
     /// The proof is fresh, but its header is older than the newest trusted header.
     OlderHeader,
-    /// The proof is fresh and uses the newest header, or it is evidence of a fork. No other node can improve on it.
+    /// The proof is fresh and uses the newest header, or it is evidence of a fork.
     Newest,
 }
 
@@ -47,14 +69,49 @@ pub(super) fn retry_reason(verdict: &verdict::Verdict) -> Option<&'static str> {
     is_open.then(|| verdict.reasons.first().copied().unwrap_or(verdict.trust.name()))
 }
 
+/// Returns the code of the check that failed, if the proof could not be verified.
+pub(super) fn problem(verdict: &verdict::Verdict) -> Option<&'static str> {
+    verdict.trust.error().map(|error| error.code())
+}
+
 /// The evaluation of a node's response.
 #[derive(Debug)]
 pub(super) struct ResponseEvaluation {
-    pub(super) rank: ResponseQuality,
+    pub(super) rank: Rank,
     /// `None` if the response does not answer the query.
-    pub(super) finding: Option<Finding>,
+    pub(super) findings: Option<Findings>,
+    /// The code of the check that the response failed.
+    pub(super) problem: Option<&'static str>,
     /// The reason code for trying another node.
     pub(super) retry_reason: Option<&'static str>,
+}
+
+impl ResponseEvaluation {
+    /// Evaluates a response that either answers the query for good or proves nothing.
+    pub(super) fn all_or_nothing(result: Result<Findings, &'static str>) -> Self {
+        let problem = result.as_ref().err().copied();
+        let quality = if result.is_ok() { ResponseQuality::Newest } else { ResponseQuality::Refused };
+        Self { rank: Rank::of(quality), findings: result.ok(), problem, retry_reason: problem }
+    }
+}
+
+/// Everything that one response proves.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Findings {
+    pub(super) finding: Finding,
+    pub(super) details: InquiryDetails,
+}
+
+impl From<Finding> for Findings {
+    fn from(finding: Finding) -> Self {
+        Self { finding, details: InquiryDetails::default() }
+    }
+}
+
+impl From<InquiryDetails> for Findings {
+    fn from(details: InquiryDetails) -> Self {
+        Self { finding: Finding::default(), details }
+    }
 }
 
 /// Verifies one scan against a proof, bucket or bundle, depending on the message type.
@@ -64,7 +121,7 @@ pub(super) fn judge(
     message: &[u8],
     now_ms: u64,
     policy: &Policy,
-) -> (verdict::Verdict, Finding) {
+) -> (verdict::Verdict, Findings) {
     let is = |kind: MessageType| message.get(MAGIC.len()) == Some(&(kind as u8));
     let (is_bucket, is_bundle) = (is(MessageType::Bucket), is(MessageType::Bundle));
     if !is_bucket
@@ -75,7 +132,11 @@ pub(super) fn judge(
         && (policy.mode == ProofOrigin::Online || settled.verdict.trust.name() != "invalid")
     {
         let Settled { verdict, reading, code } = Settled::from(&settled);
-        return (settled.verdict, Finding { verdict: Some(verdict), reading, code, ..Finding::default() });
+        let mut findings = Findings::from(Finding { verdict: Some(verdict), reading, code, ..Finding::default() });
+        if settled.verdict.identifier == IdentifierStatus::Ambiguous {
+            findings.details.choices = choices(client, scan, message, now_ms, policy);
+        }
+        return (settled.verdict, findings);
     }
     let opened = is_bundle.then(|| client.judge_bundle(scan, message, now_ms, policy));
     let verdict = match &opened {
@@ -84,7 +145,16 @@ pub(super) fn judge(
         None => client.judge(scan, message, now_ms, policy),
     };
     let finding = Finding { opened: opened.map(Opened::from), ..primary_finding(scan, &verdict) };
-    (verdict, finding)
+    (verdict, finding.into())
+}
+
+/// Returns the codes of the interpretations that match the ledger, or of all interpretations if none matches.
+fn choices(client: &mut Client, scan: &str, proof: &[u8], now_ms: u64, policy: &Policy) -> Vec<String> {
+    let codes = scan_codes(scan);
+    let verdicts = client.judge_many(&codes, proof, now_ms, policy).verdicts;
+    let matching = codes.iter().zip(&verdicts).filter(|(_, verdict)| fits(verdict));
+    let matching: Vec<String> = matching.map(|(code, _)| code.clone()).collect();
+    if matching.is_empty() { codes } else { matching }
 }
 
 /// Builds a `Finding` for the scan's first interpretation. Leaves `reading` empty if the verdict is ambiguous.

@@ -7,8 +7,15 @@ use alloc::{
     vec::Vec,
 };
 
+#[cfg(feature = "serde")]
+use serde::Serialize;
+#[cfg(feature = "typescript")]
+use tsify::Tsify;
+
 /// An HTTP request that the caller must send to one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(Serialize))]
+#[cfg_attr(feature = "typescript", derive(Tsify), tsify(missing_as_null, large_number_types_as_bigints))]
 #[expect(clippy::exhaustive_structs, reason = "a record that bindings mirror")]
 pub struct Question {
     /// The node's base URL, exactly as the caller supplied it.
@@ -16,6 +23,8 @@ pub struct Question {
     /// The full request URL, which starts with the node's base URL.
     pub url: String,
     /// The JSON body of a POST request, or `None` for a GET.
+    #[cfg_attr(feature = "serde", serde(serialize_with = "super::serialize_bytes"))]
+    #[cfg_attr(feature = "typescript", tsify(type = "Uint8Array | null"))]
     pub body: Option<Vec<u8>>,
     /// Maximum response size in bytes. Report a longer response as [`Reply::Broken`](super::Reply::Broken).
     pub most_bytes: u32,
@@ -39,6 +48,8 @@ pub(super) enum NodeQuery {
     Names { code: String },
     /// The recall notice for a lot or product.
     Notice { product: String, lot: Option<String> },
+    /// A request for the proof and information of the member that sells at a domain.
+    Seller { domain: String },
 }
 
 impl NodeQuery {
@@ -63,6 +74,18 @@ impl NodeQuery {
             bits: wanted,
             step: step + 1,
         })
+    }
+
+    /// Returns the type of request, as reported in [`Attempt::asked`](super::Attempt::asked).
+    pub(super) const fn name(&self) -> &'static str {
+        match self {
+            Self::Update => "update",
+            Self::Bucket { .. } => "bucket",
+            Self::Proof { .. } | Self::Proofs { .. } => "proof",
+            Self::Bundle { .. } | Self::Names { .. } => "bundle",
+            Self::Notice { .. } => "notice",
+            Self::Seller { .. } => "seller",
+        }
     }
 
     /// Returns true if this query reveals the pack to the node.
@@ -90,6 +113,7 @@ impl NodeQuery {
                 Question::get(node, "v1/notices", &[("product", product), ("lot", lot), have])
             }
             Self::Notice { product, lot: None } => Question::get(node, "v1/notices", &[("product", product), have]),
+            Self::Seller { domain } => Question::get(node, "v1/bundles", &[("seller", domain), have]),
         }
     }
 }

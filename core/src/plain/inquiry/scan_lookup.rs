@@ -2,7 +2,7 @@
 
 use super::{
     Finding,
-    judge::{ResponseEvaluation, ResponseQuality, judge, retry_reason},
+    judge::{Findings, Rank, ResponseEvaluation, ResponseQuality, judge, problem, retry_reason},
     question::NodeQuery,
 };
 use crate::{
@@ -89,7 +89,7 @@ impl ScanLookup {
 
     /// Verifies a node's bundle and returns its proved contents.
     pub(super) fn open(&self, client: &mut Client, code: &str, bundle: &[u8], now_ms: u64) -> Option<Opened> {
-        judge(client, code, bundle, now_ms, &self.policy).1.opened
+        judge(client, code, bundle, now_ms, &self.policy).1.finding.opened
     }
 
     pub(super) fn judge(
@@ -99,37 +99,38 @@ impl ScanLookup {
         response: &[u8],
         now_ms: u64,
     ) -> ResponseEvaluation {
-        let (verdict, finding) = judge(client, &self.text, response, now_ms, &self.policy);
-        let rank = ResponseQuality::of(&verdict);
+        let (verdict, mut findings) = judge(client, &self.text, response, now_ms, &self.policy);
+        let quality = ResponseQuality::of(&verdict);
         let lookup = match query {
             NodeQuery::Bucket { .. } => "bucket",
             NodeQuery::Bundle { .. } => "bundle",
             _ => "exact",
         };
+        findings.finding.lookup = Some(lookup);
+        // A node can send a good proof with forged names, or with none. Another node might prove them.
+        let refused = findings.finding.opened.as_ref().map(|opened| opened.refused.first().copied());
+        let rank = Rank { is_complete: lookup != "bundle" || refused == Some(None), ..Rank::of(quality) };
+        let problem = problem(&verdict).or(refused.flatten());
         // A bucket covers only the code exactly as typed, but the pack might be registered in a different letter case.
         // If the bucket has no match, report no result instead of calling the pack unregistered.
-        let is_other = lookup == "bucket" && self.codes.len() > 1 && rank > ResponseQuality::Refused && !fits(&verdict);
-        if is_other {
-            return ResponseEvaluation { rank, finding: None, retry_reason: None };
+        if lookup == "bucket" && self.codes.len() > 1 && quality > ResponseQuality::Refused && !fits(&verdict) {
+            return ResponseEvaluation { rank, findings: None, problem, retry_reason: None };
         }
-        ResponseEvaluation {
-            rank,
-            finding: Some(Finding { lookup: Some(lookup), ..finding }),
-            retry_reason: retry_reason(&verdict),
-        }
+        ResponseEvaluation { rank, findings: Some(findings), problem, retry_reason: retry_reason(&verdict) }
     }
 
     /// Returns the result based on the stored proof or on the scan alone. The result is empty if a proof is needed but
     /// none is stored.
-    pub(super) fn without_nodes(&self, client: &mut Client, now_ms: u64) -> Finding {
+    pub(super) fn without_nodes(&self, client: &mut Client, now_ms: u64) -> Findings {
         let needs_no_proof = !self.is_carried() && (self.codes.is_empty() || client.0.forked_at().is_some());
         if needs_no_proof {
             return judge(client, &self.text, &[], now_ms, &self.policy).1;
         }
-        let Some(carried) = &self.carried else { return Finding::default() };
+        let Some(carried) = &self.carried else { return Findings::default() };
         let policy = Policy::new(self.policy.purpose, ProofOrigin::Carried);
-        let found = judge(client, &self.text, carried, now_ms, &policy).1;
-        Finding { proof: Some(carried.clone()), lookup: Some("carried"), ..found }
+        let mut findings = judge(client, &self.text, carried, now_ms, &policy).1;
+        (findings.finding.proof, findings.finding.lookup) = (Some(carried.clone()), Some("carried"));
+        findings
     }
 
     /// Builds the query that reveals the exact pack. A scan with only one interpretation is sent unchanged.

@@ -1,14 +1,16 @@
-//! The things that an inquiry can look up: one scan, several scans or a recall.
+//! The things that an inquiry can look up: one scan, several scans, a product, a recall or a seller.
 
 use super::{
-    Finding,
-    judge::{ResponseEvaluation, ResponseQuality, retry_reason},
+    Finding, InquiryDetails,
+    judge::{Findings, Rank, ResponseEvaluation, ResponseQuality, problem, retry_reason},
     question::NodeQuery,
     scan_lookup::ScanLookup,
 };
 use crate::{
-    plain::{Client, Many, Problem, policy, read_scan, scan_parts},
-    verdict::{Policy, TrustStatus},
+    header::UnixMillis,
+    info::is_domain,
+    plain::{Client, Contents, Many, Problem, Reading, Seller, Verdict, policy, read_scan, scan_codes, scan_parts},
+    verdict::{self, Policy, ProofOrigin, Purpose, TrustStatus},
 };
 use alloc::{string::String, vec::Vec};
 
@@ -17,17 +19,37 @@ use alloc::{string::String, vec::Vec};
 pub(super) enum InquiryTarget {
     /// One scan.
     Scan(ScanLookup),
-    /// Several scans, and the codes of the readable ones.
-    Scans { texts: Vec<String>, codes: Vec<String>, policy: Policy },
+    /// Several scans under one proof.
+    Scans(ScanList),
+    /// The names of a product.
+    Product { code: String },
     /// The recall of a lot or product.
     Recall { product: String, lot: Option<String> },
+    /// The seller at a domain.
+    Seller { domain: String },
+}
+
+/// Several scans, and the codes to request for them.
+#[derive(Clone, Debug)]
+pub(super) struct ScanList {
+    texts: Vec<String>,
+    codes: Vec<String>,
+    policy: Policy,
+    /// Whether `codes` has every interpretation of each scan, for the ledger to choose from.
+    has_all_readings: bool,
 }
 
 impl InquiryTarget {
     pub(super) fn scans(texts: &[String], purpose: &str) -> Result<Self, Problem> {
         let is_read = |text: &&String| scan_parts(&read_scan(text, false)).0 == "read";
-        let codes = texts.iter().filter(is_read).cloned().collect();
-        Ok(Self::Scans { texts: texts.to_vec(), codes, policy: policy(purpose, "online", [None; 3])? })
+        let (codes, policy) = (texts.iter().filter(is_read).cloned().collect(), policy(purpose, "online", [None; 3])?);
+        Ok(Self::Scans(ScanList { texts: texts.to_vec(), codes, policy, has_all_readings: false }))
+    }
+
+    pub(super) fn ambiguous_scans(texts: &[String], purpose: &str) -> Result<Self, Problem> {
+        let codes = texts.iter().flat_map(|text| scan_codes(text)).collect();
+        let policy = policy(purpose, "online", [None; 3])?;
+        Ok(Self::Scans(ScanList { texts: texts.to_vec(), codes, policy, has_all_readings: true }))
     }
 
     pub(super) const fn scan(&self) -> Option<&ScanLookup> {
@@ -41,15 +63,15 @@ impl InquiryTarget {
     pub(super) fn needs_nodes(&self) -> bool {
         match self {
             Self::Scan(scan) => scan.needs_nodes(),
-            Self::Scans { codes, .. } => !codes.is_empty(),
-            Self::Recall { .. } => true,
+            Self::Scans(scans) => !scans.codes.is_empty(),
+            Self::Seller { domain } => is_domain(domain),
+            Self::Product { .. } | Self::Recall { .. } => true,
         }
     }
 
-    /// Returns true if the client must first update to the newest header. Recall lookups skip this, because recall
-    /// notices do not go stale.
+    /// Returns true if the client must first update to the newest header. Names and recall notices do not go stale.
     pub(super) const fn needs_newest_header(&self) -> bool {
-        !matches!(self, Self::Recall { .. })
+        !matches!(self, Self::Product { .. } | Self::Recall { .. })
     }
 
     /// Returns true if the client's state may have changed and must be saved.
@@ -61,8 +83,10 @@ impl InquiryTarget {
     pub(super) fn first_query(&self, client: &Client) -> Option<NodeQuery> {
         match self {
             Self::Scan(scan) => scan.first_query(client),
-            Self::Scans { codes, .. } => Some(NodeQuery::Proofs { codes: codes.clone() }),
+            Self::Scans(scans) => Some(NodeQuery::Proofs { codes: scans.codes.clone() }),
+            Self::Product { code } => Some(NodeQuery::Bundle { code: code.clone() }),
             Self::Recall { product, lot } => Some(NodeQuery::Notice { product: product.clone(), lot: lot.clone() }),
+            Self::Seller { domain } => Some(NodeQuery::Seller { domain: domain.clone() }),
         }
     }
 
@@ -75,43 +99,87 @@ impl InquiryTarget {
     ) -> ResponseEvaluation {
         match self {
             Self::Scan(scan) => scan.judge(client, query, response, now_ms),
-            Self::Scans { texts, policy, .. } => judge_many(client, texts, response, now_ms, policy),
-            Self::Recall { product, lot } => match client.verify_notice(product, lot.as_deref(), response, now_ms) {
-                Ok(recalled) => {
-                    let finding = Finding { recalled: Some(recalled), ..Finding::default() };
-                    ResponseEvaluation { rank: ResponseQuality::Newest, finding: Some(finding), retry_reason: None }
-                }
-                Err(problem) => ResponseEvaluation {
-                    rank: ResponseQuality::Refused,
-                    finding: None,
-                    retry_reason: Some(problem.code),
-                },
-            },
+            Self::Scans(scans) => scans.judge(client, response, now_ms),
+            Self::Product { code } => judge_product(client, code, response, now_ms),
+            Self::Recall { product, lot } => {
+                let recalled = client.verify_notice(product, lot.as_deref(), response, now_ms);
+                let findings =
+                    recalled.map(|recalled| Finding { recalled: Some(recalled), ..Finding::default() }.into());
+                ResponseEvaluation::all_or_nothing(findings.map_err(|problem| problem.code))
+            }
+            Self::Seller { domain } => judge_seller(client, domain, response, now_ms),
         }
     }
 
     /// Returns the result to use if no node sent a usable response.
-    pub(super) fn without_nodes(&self, client: &mut Client, now_ms: u64) -> Finding {
-        match self {
-            Self::Scan(scan) => scan.without_nodes(client, now_ms),
-            Self::Scans { texts, codes, policy } if codes.is_empty() || client.0.forked_at().is_some() => {
-                let many = judge_many(client, texts, &[], now_ms, policy).finding;
-                Finding { lookup: None, ..many.unwrap_or_default() }
-            }
-            _ => Finding::default(),
+    pub(super) fn without_nodes(&self, client: &mut Client, now_ms: u64) -> Findings {
+        let needs_no_proof = !self.needs_nodes() || client.0.forked_at().is_some();
+        let findings = match self {
+            Self::Scan(scan) => return scan.without_nodes(client, now_ms),
+            Self::Scans(scans) if needs_no_proof => scans.judge(client, &[], now_ms).findings,
+            Self::Seller { domain } if needs_no_proof => judge_seller(client, domain, &[], now_ms).findings,
+            _ => None,
+        };
+        let mut findings = findings.unwrap_or_default();
+        findings.finding.lookup = None;
+        findings
+    }
+}
+
+impl ScanList {
+    /// Evaluates a proof for all scans. The worst verdict determines the proof's rank.
+    fn judge(&self, client: &mut Client, proof: &[u8], now_ms: u64) -> ResponseEvaluation {
+        let mut details = InquiryDetails::default();
+        let (verdicts, contents): (Vec<verdict::Verdict>, _) = if self.has_all_readings {
+            let (settled, contents) = client.judge_all(&self.texts, proof, now_ms, &self.policy);
+            details.readings = settled.iter().map(|settled| settled.reading.as_ref().map(Reading::from)).collect();
+            (settled.into_iter().map(|settled| settled.verdict).collect(), contents)
+        } else {
+            let many = client.judge_many(&self.texts, proof, now_ms, &self.policy);
+            (many.verdicts, many.contents)
+        };
+        let many = Many {
+            verdicts: verdicts.iter().map(Verdict::from).collect(),
+            contents: contents.iter().map(Contents::from).collect(),
+        };
+        let finding = Finding { many: Some(many), lookup: Some("exact"), ..Finding::default() };
+        let checked = verdicts.iter().filter(|verdict| verdict.trust != TrustStatus::NotChecked);
+        let worst = checked.min_by_key(|verdict| ResponseQuality::of(verdict));
+        ResponseEvaluation {
+            rank: Rank::of(worst.map_or(ResponseQuality::Newest, ResponseQuality::of)),
+            findings: Some(Findings { finding, details }),
+            problem: worst.and_then(problem),
+            retry_reason: worst.and_then(retry_reason),
         }
     }
 }
 
-/// Evaluates a proof for several scans. The worst verdict determines the proof's rank.
-fn judge_many(client: &mut Client, scans: &[String], proof: &[u8], now_ms: u64, policy: &Policy) -> ResponseEvaluation {
-    let many = client.judge_many(scans, proof, now_ms, policy);
-    let checked = many.verdicts.iter().filter(|verdict| verdict.trust != TrustStatus::NotChecked);
-    let worst = checked.min_by_key(|verdict| ResponseQuality::of(verdict));
-    let finding = Finding { many: Some(Many::from(&many)), lookup: Some("exact"), ..Finding::default() };
-    ResponseEvaluation {
-        rank: worst.map_or(ResponseQuality::Newest, ResponseQuality::of),
-        finding: Some(finding),
-        retry_reason: worst.and_then(retry_reason),
-    }
+fn judge_product(client: &mut Client, code: &str, bundle: &[u8], now_ms: u64) -> ResponseEvaluation {
+    let opened = client.judge_bundle(code, bundle, now_ms, &Policy::new(Purpose::Holder, ProofOrigin::Online));
+    let reason = opened.refused.first().map(|part| part.code()).or(opened.verdict.reasons.first().copied());
+    let product = opened.product.ok_or(reason.unwrap_or("bundle.product-refused"));
+    let details = product.map(|product| InquiryDetails { product: Some(product.into()), ..InquiryDetails::default() });
+    ResponseEvaluation::all_or_nothing(details.map(Findings::from))
+}
+
+/// Evaluates a seller's bundle. A node can answer with any member, so a proof that lists the domain ranks above one that
+/// does not. It is final if its header is the newest, even if it shows that the seller is suspended.
+fn judge_seller(client: &mut Client, domain: &str, bundle: &[u8], now_ms: u64) -> ResponseEvaluation {
+    let policy = Policy::new(Purpose::Buyer, ProofOrigin::Online);
+    let seller = Seller::from(client.0.verify_seller(domain, bundle, UnixMillis(now_ms), &policy));
+    let quality = match (seller.trust, &seller.info) {
+        ("fork", _) => ResponseQuality::Newest,
+        (_, Some(_)) if seller.height >= Some(client.height()) => ResponseQuality::Newest,
+        (_, Some(_)) => ResponseQuality::OlderHeader,
+        ("quorum", None) => ResponseQuality::Old,
+        _ => ResponseQuality::Refused,
+    };
+    let rank =
+        Rank { quality, height: seller.height, is_complete: seller.proved || quality == ResponseQuality::Newest };
+    let problem = seller.problem.as_ref().map(|problem| problem.code).or(seller.reason);
+    let findings = Findings {
+        finding: Finding { lookup: Some("exact"), ..Finding::default() },
+        details: InquiryDetails { seller: Some(seller), ..InquiryDetails::default() },
+    };
+    ResponseEvaluation { rank, findings: Some(findings), problem, retry_reason: problem.filter(|_| !rank.is_final()) }
 }

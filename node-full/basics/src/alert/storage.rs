@@ -122,13 +122,22 @@ pub fn submit(rows: &dyn RowStore, alert: &Alert) -> Result<String> {
     {
         return Ok(String::from_utf8_lossy(id).into_owned());
     }
+    submit_with(rows, alert, Some(alert.dedup_row(&digest)))
+}
+
+/// Adds an alert like [`submit`], but never merges it with an identical one.
+pub fn submit_distinct(rows: &dyn RowStore, alert: &Alert) -> Result<String> {
+    submit_with(rows, alert, None)
+}
+
+fn submit_with(rows: &dyn RowStore, alert: &Alert, dedup_row: Option<RowChange>) -> Result<String> {
     let first = open_key(&alert.cause, "");
     let waiting = rows.from(OPEN, &first, MAX_OPEN_SUBMISSIONS)?;
     if waiting.last().is_some_and(|(key, _)| waiting.len() == MAX_OPEN_SUBMISSIONS && key.starts_with(&first)) {
         return Err(NodeError::new(Code::NodeBusy));
     }
     let mut changes = alert.changes()?;
-    changes.push(alert.dedup_row(&digest));
+    changes.extend(dedup_row);
     rows.put(changes)?;
     Ok(alert.id.clone())
 }

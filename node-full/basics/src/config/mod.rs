@@ -103,7 +103,7 @@ pub struct RateLimits {
     /// The limit for changes to the ledger.
     pub change: u32,
     /// The limit for reports submitted without a token. The same limit applies separately to refused requests and to
-    /// wrong passwords.
+    /// wrong passwords, and a quarter of it to the photos of reports.
     pub report: u32,
     /// The limit for unauthenticated lookups of individual packs. It applies only to products whose serials can be
     /// guessed.

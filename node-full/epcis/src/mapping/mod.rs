@@ -290,7 +290,10 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         let pieces = self
             .class_quantity(&product, counts_pack_contents)?
             .map(|quantity| quantity.quantity.and_then(whole_amount));
-        let quantity = pieces.unwrap_or(Some(NonZeroU16::MIN)).ok_or_else(|| Reason::NoAmount.without_identifier())?;
+        let quantity = match pieces {
+            Some(stated) => stated.ok_or_else(|| Reason::NoAmount.without_identifier())?,
+            None => self.registry.units_per_pack(&product).map_err(MappingError::Registry)?,
+        };
         serials.sort_by(|one, other| by_length(one.as_str(), other.as_str()));
         serials.dedup();
         intents.extend(serials.chunks(MAX_ITEMS).map(|serials| LedgerIntent {

@@ -2,7 +2,7 @@
 
 use crate::{epc::canonical, event::TypedId};
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Sscc};
-use std::borrow::Cow;
+use std::{borrow::Cow, num::NonZeroU16};
 
 /// A view of the ledger from the perspective of the event's sender.
 pub trait LedgerLookup {
@@ -26,6 +26,11 @@ pub trait LedgerLookup {
 
     /// Looks up a product, resolving aliases.
     fn product(&self, product: &ProductCode) -> Result<Option<LedgerProduct>, Self::Error>;
+
+    /// Returns the number of units, such as tablets, in a pack of a product. It applies if the event states none.
+    fn units_per_pack(&self, _product: &ProductCode) -> Result<NonZeroU16, Self::Error> {
+        Ok(NonZeroU16::MIN)
+    }
 
     /// Looks up the member organisation that a source or destination identifies.
     fn member(&self, party: &PartyOrLocation) -> Result<Option<MemberId>, Self::Error>;

@@ -127,6 +127,11 @@ impl Chain for Ledger {
             let owner = signed.owner(&claim(self.chain_id(), publisher), &LedgerIndex::new(&self.view()));
             return self.peers().record_report(publisher, owner, signed.report, (Instant::now(), self.clock.now()));
         }
+        if message.starts_with(crate::documents::MESSAGE_PREFIX) {
+            // Sending fails only if no task exchanges documents.
+            let _ = self.document_messages.send(message);
+            return;
+        }
         let Ok(events) = crate::block::split(&message) else { return };
         let bundle = EventBundle::new(events);
         if !self.pool().holds(&bundle) && tokio::task::block_in_place(|| self.is_from_members(bundle.events())) {

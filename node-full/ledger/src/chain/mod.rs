@@ -43,7 +43,10 @@ use std::{
     collections::HashMap,
     sync::{Mutex, MutexGuard, PoisonError},
 };
-use tokio::sync::watch;
+use tokio::sync::{broadcast, watch};
+
+/// Maximum number of unread document messages. Older ones are dropped, and their senders ask again.
+const MAX_QUEUED_DOCUMENT_MESSAGES: usize = 64;
 
 /// This node's copy of the chain, with its store and its pool of pending events.
 pub struct Ledger {
@@ -53,8 +56,12 @@ pub struct Ledger {
     postgres: Option<ServerRole>,
     pool: EventPool,
     peers: Mutex<PeerTracker>,
+    /// Other nodes' requests for trade documents, and their replies.
+    document_messages: broadcast::Sender<bytes::Bytes>,
     /// The executed blocks for the next height, by header hash.
     candidates: Mutex<HashMap<Digest, CandidateBlock>>,
+    /// Held from writing a block until the callers that wait for its events have their receipts.
+    committing: Mutex<()>,
     /// The newest header.
     tip: watch::Sender<Header>,
 }
@@ -71,7 +78,9 @@ impl Ledger {
             postgres,
             pool: EventPool::default(),
             peers: Mutex::default(),
+            document_messages: broadcast::Sender::new(MAX_QUEUED_DOCUMENT_MESSAGES),
             candidates: Mutex::default(),
+            committing: Mutex::default(),
             tip,
         })
     }
@@ -94,6 +103,11 @@ impl Ledger {
     /// Returns the latest status reports received from other nodes.
     pub fn peers(&self) -> MutexGuard<'_, PeerTracker> {
         self.peers.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Subscribes to other nodes' messages about trade documents. They are not authenticated yet.
+    pub fn document_messages(&self) -> broadcast::Receiver<bytes::Bytes> {
+        self.document_messages.subscribe()
     }
 
     /// Returns the chain id.
@@ -171,6 +185,8 @@ impl Ledger {
     /// Rechecks a bundle against the newest state. If it is now refused, notifies the callers that are waiting for it.
     pub fn reconsider(&self, bundle: &EventBundle) -> Result {
         if let Some((position, refusal)) = self.refusal(bundle)? {
+            // A bundle that was just committed is refused too, because its counter is used. Let its receipts go first.
+            let _committing = self.committing.lock().unwrap_or_else(PoisonError::into_inner);
             self.pool.refuse(bundle.name(), position, refusal);
         }
         Ok(())
@@ -208,6 +224,7 @@ impl Ledger {
             rows.push(feed::row(&view, candidate.header.height(), &candidate.staged, &rows)?);
         }
         let logged = candidate.events.iter().zip(&candidate.applied);
+        let _committing = self.committing.lock().unwrap_or_else(PoisonError::into_inner);
         let view = self.store.commit(&NewBlock {
             header: candidate.header.clone(),
             certificate: Some(certificate),

@@ -19,7 +19,7 @@ use medproof_core::{
 };
 use medproof_rules::{ItemId, body::EventSalt};
 use medproof_store::{KeyValue, RowRange, StoreView};
-use std::ops::Bound;
+use std::ops::{Bound, Range};
 
 /// A read-only view of the ledger's index at one block height, optionally with uncommitted changes layered on top.
 #[derive(Clone, Copy)]
@@ -86,8 +86,19 @@ impl<'a> LedgerIndex<'a> {
         self.paths
     }
 
-    /// Returns the leaf at `path`.
+    /// Returns the leaf at `path`. A recorded product or lot is returned as an ordinary one, because it is stocked,
+    /// dispensed and recalled in the same way; [`Self::is_recorded`] tells them apart.
     pub fn leaf(&self, path: &Path) -> Result<Option<Leaf>> {
+        Ok(self.stored_leaf(path)?.map(as_ordinary))
+    }
+
+    /// Returns true if a hospital recorded the product or lot at `path`, even if a manufacturer has taken it over since.
+    pub fn is_recorded(&self, path: &Path) -> Result<bool> {
+        Ok(matches!(self.stored_leaf(path)?, Some(Leaf::RecordedProduct(_) | Leaf::RecordedLot(_))))
+    }
+
+    /// Returns the leaf at `path` with the type that it has in the state tree.
+    pub fn stored_leaf(&self, path: &Path) -> Result<Option<Leaf>> {
         if let Some(overlay) = self.overlay {
             return overlay.leaf(path);
         }
@@ -282,6 +293,15 @@ impl<'a> LedgerIndex<'a> {
         Ok(lots)
     }
 
+    /// Returns the product and number of every lot.
+    pub fn lot_numbers(&self) -> Result<Vec<(ProductCode, Lot)>> {
+        let read = |key: &[u8]| {
+            let mut reader = Reader::new(key);
+            Ok((ProductCode::get(&mut reader)?, Lot::get(&mut reader)?))
+        };
+        self.rows(tables::LOT, &[])?.iter().map(|(key, _)| super::decoded(tables::LOT, read(key))).collect()
+    }
+
     /// Returns pack counts by member, for one lot, for all lots of one product, or for all products.
     pub fn stock(&self, product: Option<&ProductCode>, lot: Option<&Lot>) -> Result<Vec<StockEntry>> {
         let mut prefix = product.map(WireFormat::to_wire).unwrap_or_default();
@@ -352,6 +372,17 @@ impl<'a> LedgerIndex<'a> {
         parse_log_indexes(tables::KIND, &prefix, &self.view.rows(tables::KIND, &newest)?)
     }
 
+    /// Returns the newest `limit` events of one kind whose log index is in `range`, with their senders, newest first.
+    pub fn senders(&self, kind: EventKind, range: Range<u64>, limit: usize) -> Result<Vec<(LeafIndex, MemberId)>> {
+        let prefix = kind.0.to_be_bytes();
+        let key = |position: u64| tables::pair_key(&prefix, &position.to_be_bytes());
+        let (from, to) = (Bound::Included(key(range.start)), Bound::Excluded(key(range.end)));
+        let rows = self.view.rows(tables::KIND, &RowRange { from, to, reverse: true, limit })?;
+        let positions = parse_log_indexes(tables::KIND, &prefix, &rows)?;
+        let sender = |value: &[u8]| super::decoded(tables::KIND, Reader::new(value).u32()).map(MemberId);
+        positions.into_iter().zip(&rows).map(|(position, (_, value))| Ok((position, sender(value)?))).collect()
+    }
+
     /// Returns the log indexes of a trade step and of the shipments, returns and receipts that refer to it, oldest
     /// first.
     pub fn of_trade(&self, trade: &[u8; 32]) -> Result<Vec<LeafIndex>> {
@@ -394,6 +425,20 @@ impl<'a> LedgerIndex<'a> {
         Ok(HolderAndLocation { member: held.member, salt: self.salt(held.index)?, inside })
     }
 }
+
+/// Converts a recorded product or lot to an ordinary one. The hospital that recorded it is not its issuer.
+pub(crate) fn as_ordinary(leaf: Leaf) -> Leaf {
+    match leaf {
+        Leaf::RecordedProduct(recorded) => {
+            Leaf::Product(leaf::Product { issuer: recorded.owner().unwrap_or(NO_ISSUER), ..recorded.product })
+        }
+        Leaf::RecordedLot(lot) => Leaf::Lot(leaf::Lot { issuer: NO_ISSUER, ..lot }),
+        leaf => leaf,
+    }
+}
+
+/// The issuer that [`LedgerIndex::leaf`] reports for a recorded lot, and for a recorded product without a manufacturer.
+pub const NO_ISSUER: MemberId = MemberId(0);
 
 /// Parses the log indexes at the end of these rows' keys.
 fn parse_log_indexes(table: &'static str, prefix: &[u8], rows: &[KeyValue]) -> Result<Vec<LeafIndex>> {

@@ -122,7 +122,7 @@ fn decoded_columns(
     value: &[u8],
     leaf: &[u8],
 ) -> std::result::Result<Vec<ColumnValue>, DecodeError> {
-    Ok(match (table, Leaf::from_value(leaf)) {
+    Ok(match (table, Leaf::from_value(leaf).map(crate::index::as_ordinary)) {
         (tables::STEP, _) => {
             vec![number(key.take(32).and_then(|_| key.u32())?), number(CustodyStepRow::from_wire(value)?.index.0)]
         }

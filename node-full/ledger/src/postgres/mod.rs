@@ -13,9 +13,11 @@ mod epcis;
 pub(crate) mod feed;
 mod head;
 mod read;
+mod stock_journal;
 mod write;
 
 pub use epcis::{EpcisEventRecord, EventCursor};
+pub use stock_journal::StockEntryRecord;
 pub use write::PostgresWriter;
 
 use crate::lag::ReplicationLag;

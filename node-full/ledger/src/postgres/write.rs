@@ -51,6 +51,9 @@ impl PostgresDatabase {
             // These need no repair, because copying that block again sets `until` to the same value.
             remove(&transaction, "since >", head.height).await?;
         }
+        if transaction.query_one("SELECT to_regclass('medproof_rows.stock_entry') IS NULL", &[]).await?.try_get(0)? {
+            transaction.batch_execute(include_str!("stock_journal.sql")).await?;
+        }
         transaction.commit().await?;
         Ok(PostgresWriter {
             client,

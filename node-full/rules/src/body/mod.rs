@@ -32,7 +32,7 @@ pub use crate::kinds::{
     governance::{Approval, ParametersChange, RulesVersion, ValidatorSetChangeBody, approval_message, approval_of},
     holds::{Lock, PackHoldReason, Quarantine, Release, Unlock},
     keys::{KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, NewKey},
-    lots::{LotHold, LotRecallReason, LotRelease, LotRestriction},
+    lots::{LotCorrection, LotHold, LotRecallReason, LotRelease, LotRestriction},
     members::{MemberAdmit, MemberChange, MemberReason, MemberRoles, MemberStatusChange},
     movement::{Receive, Return, ReturnReason, Ship},
     outcome::{CountryCode, Destroy, DestroyReason, DispensedPortion, Export, PartialDispenseBody, TakeBack, Undo},
@@ -41,6 +41,7 @@ pub use crate::kinds::{
         HoldReason, ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister, ProductRestriction,
         RecallDepth, RecallReason, Severity,
     },
+    recorded::{ProductRecord, ReturnOutside},
     records::{AuditLogCommitment, DocumentStore, RecordCommit, Suspicion, SuspicionReason},
     returns::DispenseReturn,
     trade::{TradeId, TradeStep},
@@ -200,6 +201,8 @@ acts! {
     404 PRODUCT_LIFT ProductLift(ProductLift),
     405 PRODUCT_ALIAS ProductAlias(ProductAlias),
     406 PRODUCT_RECALL_REASON ProductRecallReason(ProductRecallReason),
+    407 PRODUCT_RECORD ProductRecord(ProductRecord),
+    408 PRODUCT_TAKE_OVER ProductTakeOver(ProductRecord),
     500 LOT_RELEASE LotRelease(LotRelease),
     501 LOT_QUARANTINE LotQuarantine(LotHold),
     502 LOT_RELEASE_QUARANTINE LotReleaseQuarantine(LotHold),
@@ -209,8 +212,11 @@ acts! {
     506 LOT_RECALL LotRecall(LotRestriction),
     507 LOT_LIFT LotLift(LotHold),
     508 LOT_RECALL_REASON LotRecallReason(LotRecallReason),
+    509 LOT_RECORD LotRecord(LotRelease),
+    510 LOT_CORRECT LotCorrect(LotCorrection),
     600 PACK_REGISTER PackRegister(PackRegister),
     601 PACK_ALIAS PackAlias(PackAlias),
+    602 PACK_RECORD PackRecord(PackRegister),
     700 AGGREGATE Aggregate(AggregationBody),
     701 DISAGGREGATE Disaggregate(DisaggregationBody),
     702 DISSOLVE Dissolve(Dissolve),
@@ -235,6 +241,7 @@ acts! {
     1006 UNDO Undo(Undo),
     1007 TAKE_BACK TakeBack(TakeBack),
     1008 DISPENSE_RETURN DispenseReturn(DispenseReturn),
+    1009 RETURN_OUTSIDE ReturnOutside(ReturnOutside),
     1100 LOCK Lock(Lock),
     1101 UNLOCK Unlock(Unlock),
     1102 QUARANTINE Quarantine(Quarantine),
@@ -261,6 +268,7 @@ impl Act {
             | Self::Lock(Lock { items, .. })
             | Self::TakeBack(TakeBack { items })
             | Self::DispenseReturn(DispenseReturn { items, .. })
+            | Self::ReturnOutside(ReturnOutside { items, .. })
             | Self::Unlock(Unlock { items })
             | Self::Quarantine(Quarantine { items, .. })
             | Self::Release(Release { items, .. })
@@ -286,6 +294,7 @@ impl Act {
             | Self::Undo(Undo { site, .. })
             | Self::DispensePartly(PartialDispenseBody { site, .. })
             | Self::DispenseReturn(DispenseReturn { site, .. })
+            | Self::ReturnOutside(ReturnOutside { site, .. })
             | Self::ShipCancel(ItemsAtSite { site, .. })
             | Self::PutAway(ItemsAtSite { site, .. })
             | Self::WardIssue(ItemsAtSite { site, .. })

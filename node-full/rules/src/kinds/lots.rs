@@ -1,6 +1,9 @@
-//! Events that release lots, and that place and lift restrictions on them.
+//! Events that release and correct lots, and that place and lift restrictions on them.
 
-use super::products::{HoldReason, RecallDepth, RecallReason, Severity, check_state as check_product};
+use super::{
+    products::{HoldReason, RecallDepth, RecallReason, Severity, check_state as check_product},
+    recorded,
+};
 use crate::{
     body::field::fields,
     context::ExecutionContext,
@@ -10,18 +13,18 @@ use crate::{
 };
 use medproof_core::{
     identity::{Day, Lot, ProductCode},
-    leaf::{self, Leaf, State},
+    leaf::{self, Leaf, LeafPathBuilder, State},
     state::Path,
 };
 
 fields! {
-    /// A lot is released by its product's issuer.
+    /// A lot is released by its product's issuer, or recorded by a hospital.
     LotRelease {
         /// Its product.
         product: ProductCode,
         /// The lot number, as printed on the packs.
         lot: Lot,
-        /// The last day on which the lot can be used. It cannot be changed later.
+        /// The last day on which the lot can be used.
         expiry: Day,
     }
 }
@@ -62,14 +65,41 @@ fields! {
     }
 }
 
+fields! {
+    /// A correction of a lot's expiry date. Needs rules version 3.
+    LotCorrection {
+        /// Its product.
+        product: ProductCode,
+        /// The lot.
+        lot: Lot,
+        /// The date that the ledger has now.
+        previous: Day,
+        /// The correct date.
+        expiry: Day,
+        /// The reason.
+        reason: HoldReason,
+    }
+}
+
 pub(crate) fn release(context: &mut ExecutionContext<'_, '_>, fields: &LotRelease) -> Result<(), ExecutionError> {
+    let (path, lot) = new_lot(context, fields)?;
+    let issuer = context.product_issuer(&fields.product)?;
+    context.require_issuer(issuer.as_slice())?;
+    mark_unmoved(context, &path)?;
+    put(context, &fields.product, path, None, lot)
+}
+
+/// Checks that the lot can be added, and returns its path and leaf.
+pub(super) fn new_lot(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &LotRelease,
+) -> Result<(Path, leaf::Lot), ExecutionError> {
     let product = context.product(&fields.product)?;
     check_product(context, &product, ProductColumn::LotRelease)?;
     let path = context.paths.lot(&fields.product, &fields.lot);
     require(context.lot_at(&path)?.is_none(), Rule::LotPresent)?;
     require(fields.expiry >= context.today, Rule::Expired)?;
-    context.require_issuer(&[product.issuer])?;
-    let after = leaf::Lot {
+    let lot = leaf::Lot {
         state: State::Active.into(),
         expiry: fields.expiry,
         issuer: context.sender(),
@@ -78,7 +108,39 @@ pub(crate) fn release(context: &mut ExecutionContext<'_, '_>, fields: &LotReleas
         released: context.today,
         lot: fields.lot.clone(),
     };
-    put(context, &fields.product, path, None, after);
+    Ok((path, lot))
+}
+
+pub(crate) fn correct(context: &mut ExecutionContext<'_, '_>, fields: &LotCorrection) -> Result<(), ExecutionError> {
+    context.product(&fields.product)?;
+    let (path, before) = find(context, &fields.product, &fields.lot)?;
+    require(before.expiry == fields.previous && fields.expiry != fields.previous, Rule::LotExpiry)?;
+    if !context.is_regulator() {
+        let is_issuer = context.lot_issuers(&fields.product, &path)?.contains(&context.sender());
+        require(is_issuer || before.issuer == context.sender(), Rule::IssuerOther)?;
+        // The hospital that recorded a lot may not even shorten its date later, because that would block the stock of
+        // other hospitals.
+        let is_unmoved = context.moved_at(&LeafPathBuilder::lot_moved(&path))? == Some(false);
+        require(is_unmoved || (is_issuer && fields.expiry < before.expiry), Rule::LotMoved)?;
+    }
+    let after = leaf::Lot { expiry: fields.expiry, ..before.clone() };
+    put(context, &fields.product, path, Some(before), after)
+}
+
+/// Notes that no pack of a new lot has moved. Lots from before rules version 3 have no such leaf and count as moved.
+pub(super) fn mark_unmoved(context: &mut ExecutionContext<'_, '_>, lot: &Path) -> Result<(), ExecutionError> {
+    if context.rules_version()? >= 3 {
+        context.put(LeafPathBuilder::lot_moved(lot), Leaf::LotMoved(false));
+    }
+    Ok(())
+}
+
+/// Notes that a pack of the lot has moved.
+pub(crate) fn mark_moved(context: &mut ExecutionContext<'_, '_>, lot: &Path) -> Result<(), ExecutionError> {
+    let path = LeafPathBuilder::lot_moved(lot);
+    if context.moved_at(&path)? == Some(false) {
+        context.put(path, Leaf::LotMoved(true));
+    }
     Ok(())
 }
 
@@ -130,25 +192,32 @@ fn transition(
     lot: &Lot,
     column: LotColumn,
 ) -> Result<(), ExecutionError> {
-    let of_product = context.product(product)?;
+    context.product(product)?;
     let (path, before) = find(context, product, lot)?;
     let cell = check_state(context, &before, column)?;
     if !context.is_regulator() {
-        context.require_issuer(&[before.issuer, of_product.issuer])?;
+        let issuers = context.lot_issuers(product, &path)?;
+        context.require_issuer(&issuers)?;
     }
     let state = if let StateTransition::Becomes(state) = cell { state.into() } else { before.state };
     let after = leaf::Lot { state, ..before.clone() };
-    put(context, product, path, Some(before), after);
-    Ok(())
+    put(context, product, path, Some(before), after)
 }
 
-fn put(
+/// Writes a lot's leaf. A recorded lot stays recorded.
+pub(super) fn put(
     context: &mut ExecutionContext<'_, '_>,
     product: &ProductCode,
     path: Path,
     before: Option<leaf::Lot>,
     after: leaf::Lot,
-) {
-    context.put(path, Leaf::Lot(after.clone()));
+) -> Result<(), ExecutionError> {
+    if context.is_recorded_lot(&path)? {
+        context.put(path, Leaf::RecordedLot(after.clone()));
+        recorded::update_product(context, product, &after)?;
+    } else {
+        context.put(path, Leaf::Lot(after.clone()));
+    }
     context.effects.push(LeafEffect::Lot { product: product.clone(), before, after });
+    Ok(())
 }

@@ -10,6 +10,7 @@ pub(crate) mod movement;
 pub(crate) mod outcome;
 pub(crate) mod packs;
 pub(crate) mod products;
+pub(crate) mod recorded;
 pub(crate) mod records;
 pub(crate) mod returns;
 pub(crate) mod trade;

@@ -14,12 +14,13 @@ use medproof_core::{
     custody::{CustodyChainHead, CustodyStep},
     encoding::{DecodeError, Reader},
     identity::{Lot, PackId, ProductCode, Serial},
-    leaf::{Leaf, Pack, PackLocation, State},
+    leaf::{self, Leaf, Pack, PackLocation, State},
+    state::Path,
 };
 use std::num::NonZeroU16;
 
 fields! {
-    /// Packs of one lot are registered by its issuer.
+    /// Packs of one lot are registered by its issuer, or recorded by a hospital.
     PackRegister {
         /// Their product.
         product: ProductCode,
@@ -69,14 +70,34 @@ impl BodyField for NonZeroU16 {
 }
 
 pub(crate) fn register(context: &mut ExecutionContext<'_, '_>, fields: &PackRegister) -> Result<(), ExecutionError> {
+    let (path, lot) = open_lot(context, fields)?;
+    require(!context.is_recorded_lot(&path)?, Rule::LotRecorded)?;
+    context.require_issuer(&[lot.issuer])?;
+    let template = new_pack(context, fields);
+    for (index, serial) in fields.serials.iter().enumerate() {
+        let pack = PackId { product: fields.product.clone(), serial: serial.clone() };
+        register_one(context, pack, &fields.lot, &template).map_err(|error| error.at_item(index))?;
+    }
+    Ok(())
+}
+
+/// Loads a lot, and checks that it and its product can take new packs.
+pub(super) fn open_lot(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &PackRegister,
+) -> Result<(Path, leaf::Lot), ExecutionError> {
     let product = context.product(&fields.product)?;
     products::check_state(context, &product, ProductColumn::PackRegister)?;
-    let (_, lot) = lots::find(context, &fields.product, &fields.lot)?;
+    let (path, lot) = lots::find(context, &fields.product, &fields.lot)?;
     lots::check_state(context, &lot, LotColumn::PackRegister)?;
     require(context.now.0 < lot.expiry.end_ms(), Rule::Expired)?;
-    context.require_issuer(&[lot.issuer])?;
+    Ok((path, lot))
+}
+
+/// Builds the leaf that the event's packs share, apart from their holder commitments.
+pub(super) fn new_pack(context: &ExecutionContext<'_, '_>, fields: &PackRegister) -> Pack {
     let custody = CustodyChainHead::START.after(&context.entry);
-    let leaf = Pack {
+    Pack {
         state: State::Active.into(),
         lot: context.paths.lot_ref(&fields.product, &fields.lot),
         prior: None,
@@ -87,16 +108,11 @@ pub(crate) fn register(context: &mut ExecutionContext<'_, '_>, fields: &PackRegi
         registered: context.today,
         events: custody.events,
         custody: custody.hash,
-    };
-    for (index, serial) in fields.serials.iter().enumerate() {
-        let pack = PackId { product: fields.product.clone(), serial: serial.clone() };
-        register_one(context, pack, &fields.lot, &leaf).map_err(|error| error.at_item(index))?;
     }
-    Ok(())
 }
 
 /// Registers one pack, using `leaf` as a template and adding its holder commitment.
-fn register_one(
+pub(super) fn register_one(
     context: &mut ExecutionContext<'_, '_>,
     pack: PackId,
     lot: &Lot,
@@ -125,11 +141,8 @@ fn register_one(
 }
 
 /// Returns true if the pack's registration was cancelled, so that its serial is free again.
-///
-/// Such a pack is destroyed, empty and has exactly two events. No pack that was moved or dispensed can reach that
-/// state.
 pub fn was_taken_back(pack: &Pack) -> bool {
-    (pack.state, pack.quantity_left, pack.events) == (State::Destroyed.into(), 0, 2)
+    pack.is_taken_back()
 }
 
 pub(crate) fn add_aliases(context: &mut ExecutionContext<'_, '_>, fields: &PackAlias) -> Result<(), ExecutionError> {

@@ -10,7 +10,7 @@ use crate::{
 use medproof_core::{
     identity::{MemberId, ProductCode},
     info::ProductInfo,
-    leaf::{Leaf, Product, State},
+    leaf::{Leaf, Product, RecordedProduct, State},
 };
 
 words! {
@@ -169,7 +169,11 @@ pub(crate) fn register(context: &mut ExecutionContext<'_, '_>, fields: &ProductR
 pub(crate) fn change(context: &mut ExecutionContext<'_, '_>, fields: &ProductChange) -> Result<(), ExecutionError> {
     let before = context.product(&fields.product)?;
     check_state(context, &before, ProductColumn::Change)?;
-    require_issuer_or_regulator(context, &before)?;
+    // The hospital that recorded a product may correct its details, but may not give it away.
+    let is_correction = before.issuer == context.sender() && fields.new_issuer.is_none();
+    if !is_correction {
+        require_issuer_or_regulator(context, &fields.product)?;
+    }
     require(before.random_serials || !fields.random_serials, Rule::ProductRandomSerials)?;
     if let Some(issuer) = fields.new_issuer {
         context.admitted_member(issuer)?;
@@ -181,8 +185,11 @@ pub(crate) fn change(context: &mut ExecutionContext<'_, '_>, fields: &ProductCha
         limits: fields.info.limits,
         ..before.clone()
     };
-    put(context, &fields.product, before, after, Some(fields.info.clone()));
-    Ok(())
+    if let (Some(recorded), Some(_)) = (context.recorded_product(&fields.product)?, fields.new_issuer) {
+        let path = context.product_path(&fields.product);
+        context.put(path, Leaf::RecordedProduct(RecordedProduct { is_taken_over: true, ..recorded }));
+    }
+    put(context, &fields.product, before, after, Some(fields.info.clone()))
 }
 
 pub(crate) fn withdraw(
@@ -209,7 +216,7 @@ pub(crate) fn add_alias(context: &mut ExecutionContext<'_, '_>, fields: &Product
     require(!is_alias, Rule::AliasOfAlias)?;
     let product = context.product(&fields.canonical)?;
     check_state(context, &product, ProductColumn::Alias)?;
-    require_issuer_or_regulator(context, &product)?;
+    require_issuer_or_regulator(context, &fields.canonical)?;
     let path = context.require_free_product(&fields.alias)?;
     context.put(path, Leaf::ProductAlias(fields.canonical.clone()));
     let (alias, canonical) = (fields.alias.clone(), fields.canonical.clone());
@@ -237,11 +244,10 @@ fn transition(
 ) -> Result<(), ExecutionError> {
     let before = context.product(product)?;
     let cell = check_state(context, &before, column)?;
-    require_issuer_or_regulator(context, &before)?;
+    require_issuer_or_regulator(context, product)?;
     let state = if let StateTransition::Becomes(state) = cell { state.into() } else { before.state };
     let after = Product { state, ..before.clone() };
-    put(context, product, before, after, None);
-    Ok(())
+    put(context, product, before, after, None)
 }
 
 fn put(
@@ -250,12 +256,34 @@ fn put(
     before: Product,
     after: Product,
     info: Option<ProductInfo>,
-) {
+) -> Result<(), ExecutionError> {
+    if let Some(recorded) = context.recorded_product(product)? {
+        put_recorded(context, product, Some(before), RecordedProduct { product: after, ..recorded }, info);
+        return Ok(());
+    }
     let path = context.product_path(product);
     context.put(path, Leaf::Product(after.clone()));
     context.effects.push(LeafEffect::Product { product: product.clone(), before: Some(before), after, info });
+    Ok(())
 }
 
-fn require_issuer_or_regulator(context: &ExecutionContext<'_, '_>, product: &Product) -> Result<(), ExecutionError> {
-    if context.is_regulator() { Ok(()) } else { context.require_issuer(&[product.issuer]) }
+/// Writes the leaf of a recorded product.
+pub(super) fn put_recorded(
+    context: &mut ExecutionContext<'_, '_>,
+    product: &ProductCode,
+    before: Option<Product>,
+    leaf: RecordedProduct,
+    info: Option<ProductInfo>,
+) {
+    let (path, after) = (context.product_path(product), leaf.product.clone());
+    context.put(path, Leaf::RecordedProduct(leaf));
+    context.effects.push(LeafEffect::Product { product: product.clone(), before, after, info });
+}
+
+fn require_issuer_or_regulator(
+    context: &mut ExecutionContext<'_, '_>,
+    code: &ProductCode,
+) -> Result<(), ExecutionError> {
+    let issuer = context.product_issuer(code)?;
+    if context.is_regulator() { Ok(()) } else { context.require_issuer(issuer.as_slice()) }
 }

@@ -50,6 +50,8 @@ pub enum RateLimitClass {
     Change,
     /// Reports from unauthenticated users.
     Report,
+    /// Photos for those reports.
+    Photo,
 }
 
 /// An API endpoint with its access rules and limits.

@@ -61,9 +61,12 @@ pub(crate) const fn for_event(kind: EventKind) -> Option<Permission> {
         number::AGGREGATE | number::SHIP | number::SHIP_CANCEL => {
             Permission::staff(&[GoodsIn, Machine]).members(SUPPLY_CHAIN)
         }
-        number::DISAGGREGATE | number::DISSOLVE | number::RECEIVE | number::RETURN | number::PUT_AWAY => {
-            Permission::staff(&[Pharmacist, GoodsIn, Machine]).members(SUPPLY_CHAIN)
-        }
+        number::DISAGGREGATE
+        | number::DISSOLVE
+        | number::RECEIVE
+        | number::RETURN
+        | number::RETURN_OUTSIDE
+        | number::PUT_AWAY => Permission::staff(&[Pharmacist, GoodsIn, Machine]).members(SUPPLY_CHAIN),
         number::ORDER | number::CONFIRMATION | number::SALE | number::DESPATCH_ADVICE | number::DELIVERY => {
             Permission::staff(&[Pharmacist, GoodsIn, Machine]).members(SUPPLY_CHAIN)
         }
@@ -92,9 +95,32 @@ pub(crate) const READ_RECORDS: Permission = Permission::staff(&[Nurse, Pharmacis
 pub(crate) const WRITE_RECORDS: Permission =
     Permission::staff(&[Nurse, Pharmacist, Records, Machine]).members(CARE_PROVIDERS).purposes(CARE);
 
+/// Permission to reverse a dispensing.
+pub(crate) const UNDO_DISPENSING: Permission =
+    Permission::staff(&[Nurse, Pharmacist, Qa, Machine]).members(CARE_PROVIDERS);
+
+/// Permission to change a product's details.
+pub(crate) const CHANGE_PRODUCT: Permission =
+    Permission::staff(&[Pharmacist, Qa, Admin, Regulator, Machine]).members(ISSUERS);
+
+/// Permission to take over a product that a hospital recorded.
+pub(crate) const TAKE_OVER_PRODUCT: Permission =
+    Permission::staff(&[Qa, Admin, Machine]).members(&[Role::Manufacturer]);
+
+/// Permission to correct a lot's expiry date.
+pub(crate) const CORRECT_LOT: Permission = Permission::staff(&[Pharmacist, Qa, Regulator, Machine]).members(ISSUERS);
+
+/// Permission to enter a recall notice.
+pub(crate) const ENTER_NOTICE: Permission = Permission::staff(&[Pharmacist, Qa]).members(CARE_PROVIDERS);
+
+/// Permission to list purchase orders.
+pub(crate) const READ_ORDERS: Permission = Permission::staff(&[Pharmacist, GoodsIn, Auditor, Machine]);
+
 /// Every staff role except `patient`.
 pub(crate) const ALL_STAFF: &[StaffRole] =
     &[Nurse, Pharmacist, GoodsIn, Qa, Records, Auditor, Admin, Regulator, Machine];
+/// Staff who may read their member's events on the ledger.
+pub(crate) const EVENT_READERS: &[StaffRole] = &[Pharmacist, GoodsIn, Qa, Auditor, Admin, Regulator, Machine];
 pub(crate) const STOCK_READERS: &[StaffRole] = &[Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine];
 
 /// Members that hold and trade packs.

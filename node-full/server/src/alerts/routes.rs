@@ -1,9 +1,9 @@
-//! Endpoints for alerts and for the public reports that raise them.
+//! Endpoints for alerts and for the fork evidence that raises them.
 
 use crate::{
     access::{
         RateLimitClass,
-        StaffRole::{Admin, Auditor, GoodsIn, Pharmacist, Qa, Records, Regulator},
+        StaffRole::{self, Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Records, Regulator},
     },
     alerts::handlers,
     http::{
@@ -11,21 +11,13 @@ use crate::{
         response::FORK,
         route::{KIB, Route},
     },
-    public::{
-        handlers::report,
-        types::report::{SubmissionReceipt, SuspiciousPackReport},
-    },
+    public::{handlers::report, types::report::SubmissionReceipt},
+    suspects::types::{AlertDetails, NewSuspicion},
 };
 use axum::routing::on;
 use medproof_basics::alert::{Alert, AlertList, NewAlertOutcome};
 
 pub(crate) const ROUTES: &[Route] = &[
-    Route::post("/v1/reports", |method| on(method, report::report))
-        .summary("Reports a suspected falsified medicine")
-        .public(RateLimitClass::Report)
-        .max_body(64 * KIB)
-        .body::<SuspiciousPackReport>()
-        .returns::<SubmissionReceipt>(),
     Route::post("/v1/forks", |method| on(method, report::fork))
         .summary("Submits evidence of a fork")
         .public(RateLimitClass::Report)
@@ -34,17 +26,29 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<SubmissionReceipt>(),
     Route::get("/v1/alerts", |method| on(method, handlers::list))
         .summary("Lists alerts, newest first")
-        .staff(&[Pharmacist, GoodsIn, Qa, Records, Auditor, Admin, Regulator])
+        .staff(READERS)
         .query(&[
             optional("before", "only alerts older than the one with this id"),
-            optional("cause", "report, refusal, fork, outbox or emergency"),
+            optional("cause", "report, refusal, staff, suspicion, fork, outbox or emergency"),
             optional("open", "`true` returns only alerts that nobody has reviewed"),
             LIMIT,
         ])
         .returns::<AlertList>(),
+    Route::post("/v1/alerts", |method| on(method, handlers::report))
+        .summary("Reports a suspect pack")
+        .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Regulator, Machine])
+        .max_body(64 * KIB)
+        .body::<NewSuspicion>()
+        .returns::<Alert>(),
+    Route::get("/v1/alerts/{id}", |method| on(method, handlers::show))
+        .summary("Returns an alert, and whether its packs are reported and quarantined")
+        .staff(READERS)
+        .returns::<AlertDetails>(),
     Route::post("/v1/alerts/{id}", |method| on(method, handlers::settle))
-        .summary("Records the outcome of an alert")
+        .summary("Records the outcome of an alert; confirming reports and quarantines its packs")
         .staff(&[Pharmacist, Qa, Records, Regulator])
         .body::<NewAlertOutcome>()
         .returns::<Alert>(),
 ];
+
+const READERS: &[StaffRole] = &[Pharmacist, GoodsIn, Qa, Records, Auditor, Admin, Regulator];

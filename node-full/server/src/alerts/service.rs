@@ -2,9 +2,10 @@
 
 use crate::{
     access::Caller,
-    api::{names::parameter, problem::Problem},
+    api::problem::Problem,
     audit::service as audit,
     services::Services,
+    suspects::{service as suspects, types::AlertDetails},
 };
 use medproof_basics::{
     alert::{
@@ -12,10 +13,12 @@ use medproof_basics::{
         storage::{self as alert, TABLE},
     },
     code::Code,
+    error::{self, NodeError},
     rows::RowStore,
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
 use medproof_ledger::node::Node;
+use tokio::task::block_in_place;
 
 /// Filters and paging for a list of alerts.
 pub(crate) struct AlertQuery<'a> {
@@ -41,24 +44,42 @@ pub(crate) fn list(services: &Services, member: MemberId, query: &AlertQuery<'_>
     Ok(AlertList { alerts: alerts.into_iter().map(|alert| redact_for(&services.node, member, alert)).collect(), next })
 }
 
-/// Records the outcome of an alert.
-pub(crate) fn resolve(
+/// Returns an alert with the state of its packs.
+pub(crate) fn details(services: &Services, member: MemberId, id: &str) -> Result<AlertDetails, Problem> {
+    let alert = redact_for(&services.node, member, find(services, member, id)?);
+    Ok(suspects::details(services, member, alert)?)
+}
+
+/// Records the outcome of an alert. Confirming an alert about packs also reports and quarantines them.
+pub(crate) async fn resolve(
     services: &Services,
     caller: &Caller,
     id: &str,
     outcome: AlertOutcomeKind,
     now: UnixMillis,
 ) -> Result<Alert, Problem> {
-    let not_found = || Problem::new(Code::RequestNotFound);
-    let stored = services.rows.get(TABLE, id.as_bytes())?.ok_or_else(not_found)?;
-    let alert: Alert = serde_json::from_slice(&stored).map_err(|_| parameter("id"))?;
-    if !alert.is_visible_to(caller.member) {
-        return Err(not_found());
-    }
-    let by = if alert.member.is_some() { caller.subject.clone() } else { audit::actor(caller) };
-    let alert = alert.resolve(outcome, &by, now)?;
-    services.rows.put(alert.changes()?)?;
+    let alert = block_in_place(|| {
+        let _lock = suspects::lock_alerts();
+        let alert = find(services, caller.member, id)?;
+        let by = if alert.member.is_some() { caller.subject.clone() } else { audit::actor(caller) };
+        let alert = alert.resolve(outcome, &by, now)?;
+        services.rows.put([alert.changes()?, suspects::outcome_rows(services, caller.member, &alert)?].concat())?;
+        Ok::<_, Problem>(alert)
+    })?;
+    suspects::act_on(services, caller.member, &alert).await?;
     Ok(redact_for(&services.node, caller.member, alert))
+}
+
+/// Reads an alert, whichever member it belongs to.
+pub(crate) fn load(rows: &dyn RowStore, id: &[u8]) -> error::Result<Option<Alert>> {
+    let decode =
+        |json: Vec<u8>| serde_json::from_slice(&json).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause));
+    rows.get(TABLE, id)?.map(decode).transpose()
+}
+
+fn find(services: &Services, member: MemberId, id: &str) -> Result<Alert, Problem> {
+    let alert = load(&*services.rows, id.as_bytes())?.filter(|alert| alert.is_visible_to(member));
+    alert.ok_or_else(|| Problem::new(Code::RequestNotFound).advise("advice.own-alerts"))
 }
 
 /// Reads a page of alerts, whether resolved or not.

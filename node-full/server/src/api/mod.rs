@@ -4,4 +4,6 @@
 
 pub(crate) mod invalid;
 pub mod names;
+pub(crate) mod page;
 pub mod problem;
+pub mod warning;

@@ -8,9 +8,10 @@ use medproof_basics::identifiers;
 use medproof_core::identity::{Day, Lot, ProductCode, ProductCodeScheme, Sscc};
 
 /// Parses a product code: either a GTIN of 12 to 14 digits, or `scheme:code`. The scheme is `1` for GTIN, `2` for PZN,
-/// `3` for a Chinese code or `4` for another national code.
+/// `3` for a Chinese code or `4` for another national code. A Chinese code needs no scheme, and may be a whole trace
+/// code.
 pub fn product(text: &str) -> Result<ProductCode, Problem> {
-    identifiers::parse_product(text).ok_or_else(|| invalid_product(text))
+    identifiers::parse_typed_product(text).ok_or_else(|| invalid_product(text))
 }
 
 /// Explains why `text` is not a product code.

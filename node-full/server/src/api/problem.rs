@@ -68,6 +68,12 @@ impl Problem {
         self.with(CAUSE_PHRASE, cause)
     }
 
+    /// Replaces the default `next` text with the phrase `advice`.
+    #[must_use]
+    pub(crate) fn advise(self, advice: &'static str) -> Self {
+        self.with(ADVICE_PHRASE, advice)
+    }
+
     /// Adds a machine-readable field.
     #[must_use]
     pub fn extra(mut self, name: &str, value: impl Into<Value>) -> Self {
@@ -137,10 +143,11 @@ impl Problem {
     /// Renders the problem as JSON without an HTTP status, for one item of a batch request.
     pub fn to_item(&self, language: Language) -> Value {
         let mut message = messages::render(self.code(), &self.values, language);
-        if let Some(cause) = self.values.get(CAUSE_PHRASE) {
-            let values: Vec<_> =
-                self.values.iter().map(|(name, value)| (name.as_str(), value as &dyn Display)).collect();
-            message.detail = phrase(cause, &values, language);
+        let values: Vec<_> = self.values.iter().map(|(name, value)| (name.as_str(), value as &dyn Display)).collect();
+        for (name, text) in [(CAUSE_PHRASE, &mut message.detail), (ADVICE_PHRASE, &mut message.next)] {
+            if let Some(key) = self.values.get(name) {
+                *text = phrase(key, &values, language);
+            }
         }
         let mut members = self.extra.clone();
         let texts = [("title", message.title), ("detail", message.detail), ("next", message.next)];
@@ -232,6 +239,9 @@ impl From<NodeError> for Problem {
         numbers.fold(problem, |problem, (name, number)| problem.extra(name, number))
     }
 }
+
+/// The name of the placeholder value that holds the key of the phrase for `next`.
+const ADVICE_PHRASE: &str = "advice_phrase";
 
 /// The placeholder values that are also sent as JSON numbers: `bits` (the prefix length to request) and `item` (the
 /// index of the offending item).

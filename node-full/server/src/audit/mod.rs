@@ -3,3 +3,4 @@
 pub(crate) mod handlers;
 pub(crate) mod routes;
 pub mod service;
+pub(crate) mod types;

@@ -6,13 +6,15 @@ use crate::{
         StaffRole::{self, Admin},
     },
     auth::{
-        handlers::{api_keys, login, me},
+        handlers::{api_keys, demo, login, me, setup},
         types::{
             account::{
                 Account, AccountList, AccountUpdate, AccountWithCredentials, LoginCredentials, LoginMethods,
                 NewAccount, NewPassword, OpenIdLoginRequest, OpenIdRedirect, Session, SessionRenewalRequest,
             },
             api_key::{ApiKey, ApiKeyList, CreatedApiKey, NewApiKey},
+            demo::{DemoLoginRequest, DemoToken},
+            setup::{SetupRequest, SetupStatus},
         },
     },
     http::route::{KIB, Route},
@@ -27,6 +29,12 @@ pub(crate) const ROUTES: &[Route] = &[
         .max_body(4 * KIB)
         .body::<LoginCredentials>()
         .returns::<Session>(),
+    Route::post("/demo/login", |method| on(method, demo::log_in))
+        .summary("Issues a token to the start page of `medproof demo`; other nodes return 404")
+        .loopback_only()
+        .max_body(KIB)
+        .body::<DemoLoginRequest>()
+        .returns::<DemoToken>(),
     Route::get("/v1/login/openid", |method| on(method, login::methods))
         .summary("Reports whether OpenID Connect login is available")
         .public(RateLimitClass::Light)
@@ -50,6 +58,16 @@ pub(crate) const ROUTES: &[Route] = &[
         .max_body(4 * KIB)
         .body::<NewPassword>()
         .returns_empty(StatusCode::NO_CONTENT),
+    Route::get("/v1/setup", |method| on(method, setup::status))
+        .summary("Reports whether the node waits for its first administrator")
+        .public(RateLimitClass::Light)
+        .returns::<SetupStatus>(),
+    Route::post("/v1/setup", |method| on(method, setup::complete))
+        .summary("Creates the first administrator, with the code from the set-up link")
+        .public(RateLimitClass::Report)
+        .max_body(4 * KIB)
+        .body::<SetupRequest>()
+        .returns::<Session>(),
     Route::get("/v1/me", |method| on(method, me::me))
         .summary("Returns the caller's identity and roles")
         .staff(&StaffRole::ALL)

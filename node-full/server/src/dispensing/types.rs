@@ -8,11 +8,22 @@ use std::num::NonZeroU16;
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DispenseRequest {
-    /// The scanned code of the pack.
+    /// The scanned code of the pack. Stock without serials may be named by `product` and `lot` instead.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub code: String,
+    /// The product's code, for stock without serials.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub product: Option<String>,
+    /// The batch number, for stock without serials whose scan has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lot: Option<String>,
+    /// A ward's name or a site number, for stock without serials. Defaults to the store.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub location: Option<String>,
     /// The id of the FHIR `Patient`.
     pub patient: String,
-    /// Number of units, such as tablets. Defaults to all that is left in the pack.
+    /// Number of units, such as tablets. Defaults to all that is left in the pack. For stock without serials it is the
+    /// number of packs, and defaults to 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount: Option<NonZeroU16>,
 }
@@ -21,8 +32,12 @@ pub struct DispenseRequest {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct UndoDispensingRequest {
-    /// The scanned code of the pack.
+    /// The scanned code of the pack. Optional for stock without serials.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub code: String,
+    /// The ward's name or site number that gets stock without serials back. Defaults to where it was dispensed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub location: Option<String>,
     /// The id of the dispensing.
     pub dispensing: String,
     /// Number of units that the patient returns. If omitted, the whole dispensing is reversed as a mistake.
@@ -36,7 +51,7 @@ pub struct UndoDispensingRequest {
 pub struct DispensingRecord {
     /// The ID of this dispensing, in hexadecimal. It is unique within the pack.
     pub id: String,
-    /// The id of its event, hexadecimal.
+    /// The id of its event, hexadecimal. For stock without serials, the hash of its journal entry.
     pub event: String,
     /// Set to `pending` while the validators have no quorum. The node stores the event and retries until they do.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -50,18 +65,38 @@ pub struct DispensingRecord {
     /// The person or client application that performed the dispensing. Only known if the request was made at this node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub staff: Option<String>,
-    /// The ID of the FHIR `MedicationDispense` record for this dispensing, if the node wrote one and the caller may
-    /// read records.
+    /// The ID of the FHIR record for this dispensing, if the node wrote one and the caller may read records.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
+    /// The type of that record: `Immunization` for a vaccine, and otherwise `MedicationDispense`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub record_type: Option<String>,
+    /// The booking, if it was from stock without serials.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub counted: Option<CountedDispensing>,
+}
+
+/// The booking of a dispensing from stock without serials.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct CountedDispensing {
+    /// The number of its journal entry.
+    pub entry: u64,
+    /// The site number of the location that dispensed.
+    pub site: u64,
+    /// The packs that the books lacked. If not 0, the node booked an adjustment and raised an alert.
+    pub shortfall: u16,
 }
 
 /// The member's dispensings from one pack.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct DispensingList {
-    /// Number of units left in the pack, such as tablets.
+    /// Number of units left in the pack, such as tablets. For a batch without serials, the packs on hand, up to 65,535.
     pub left: u16,
     /// The dispensings on the ledger, newest first.
     pub dispensings: Vec<DispensingRecord>,
+    /// The `before` value for the next page, if a batch without serials may have older dispensings.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next: Option<u64>,
 }

@@ -1,7 +1,10 @@
 //! Endpoints for signed events, the event stream and the outbox.
 
 use crate::{
-    access::StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa, Regulator},
+    access::{
+        StaffRole::{Auditor, Machine, Nurse, Pharmacist, Qa},
+        permission::EVENT_READERS,
+    },
     events::{
         handlers::{self, outbox},
         types::LedgerReceipt,
@@ -24,7 +27,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<LedgerReceipt>(),
     Route::get("/v1/events/stream", |method| on(method, handlers::stream))
         .summary("Streams events as they are committed")
-        .staff(&[Pharmacist, GoodsIn, Qa, Auditor, Admin, Regulator, Machine])
+        .staff(EVENT_READERS)
         .query(&[optional("after", "the id of the last event received")])
         .produces(&["text/event-stream"]),
     Route::get("/v1/outbox", |method| on(method, outbox::list))

@@ -7,7 +7,7 @@ use crate::{
         permission::{CARE, CARE_PROVIDERS, READ_RECORDS, WRITE_RECORDS},
     },
     fhir::{
-        handlers::{self, FHIR_JSON, bundle, patient_access, search},
+        handlers::{self, FHIR_JSON, bundle, merge, patient_access, search},
         types::{Invitation, PatientToken, RedeemInvitationRequest},
     },
     http::{
@@ -36,6 +36,7 @@ pub(crate) const ROUTES: &[Route] = &[
             optional("name", "patients: the start of a name, or the initials or pinyin of a Chinese name"),
             optional("identifier", "patients, medicines: `value`, `system|value` or `system|`"),
             optional("birthdate", "patients: a day, month or year of birth, or a range such as `ge1950`"),
+            optional("link", "patients: the patient that they were merged into"),
             optional("patient", "records: the patient they belong to"),
             optional("_sort", "the sort order: `family`, `-birthdate`, `-_lastUpdated`"),
             optional("_count", "the maximum number of results; 0 returns only the total"),
@@ -89,6 +90,18 @@ pub(crate) const ROUTES: &[Route] = &[
         .max_body(KIB)
         .body::<RedeemInvitationRequest>()
         .returns::<PatientToken>(),
+    Route::post("/fhir/Patient/$merge", |method| on(method, merge::merge))
+        .summary("Merges a duplicate patient into the one to keep")
+        .allow(WRITE_RECORDS)
+        .max_body(4 * KIB)
+        .accepts(&[FHIR_JSON])
+        .produces(&[FHIR_JSON]),
+    Route::post("/fhir/Patient/{id}/$unmerge", |method| on(method, merge::unmerge))
+        .summary("Undoes the merge of a duplicate patient")
+        .allow(WRITE_RECORDS)
+        .max_body(KIB)
+        .accepts(&[FHIR_JSON])
+        .produces(&[FHIR_JSON]),
     Route::post("/fhir/Patient/{id}/$erase", |method| on(method, handlers::erase))
         .summary("Erases a patient and all their records")
         .staff(&[Records])

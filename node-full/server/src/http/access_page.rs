@@ -55,6 +55,7 @@ const fn rate(rate: RateLimitClass) -> &'static str {
         RateLimitClass::Query => "query",
         RateLimitClass::Change => "change",
         RateLimitClass::Report => "report",
+        RateLimitClass::Photo => "photo",
     }
 }
 
@@ -92,7 +93,7 @@ A token or API key needs one of the endpoint's *staff roles* and one of its *pur
 
 The *rate limit* column names the quota of requests per minute. Quotas apply per token, or per address for requests without
 a token. [Running a node](operate.en.md#configuration) lists the numbers (`api.limits`). Wrong passwords and refused requests
-have separate, smaller quotas.
+have separate, smaller quotas. The quota `photo` is a quarter of `report`.
 
 ## Without a token
 

@@ -9,14 +9,17 @@ use super::{
     middleware::{AuthMiddleware, MAX_CONCURRENT_REQUESTS, MemberDirectory},
     pages::StaticPages,
     router::routes,
-    with_middleware,
+    widget_archive, with_middleware,
 };
 use crate::{
     access::Caller,
-    auth::service::token::{TokenVerifier, issuer},
+    auth::service::{
+        demo::DemoLogins,
+        token::{TokenVerifier, issuer},
+    },
     services::Services,
 };
-use axum::Router;
+use axum::{Extension, Router};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -43,8 +46,27 @@ pub type SharedState = Arc<AppState>;
 
 impl AppState {
     /// Builds the state for `node`.
-    #[expect(deprecated, reason = "the fields keep their released names")]
     pub fn new(node: Arc<Node>) -> Result<SharedState> {
+        Self::build(node).map(Arc::new)
+    }
+
+    /// Builds the state and the router for `node`. With `demo`, the start page shows sample packs and offers those
+    /// logins.
+    pub fn with_router(node: Arc<Node>, demo: Option<DemoLogins>) -> Result<(SharedState, Router)> {
+        let mut state = Self::build(node)?;
+        if demo.is_some() {
+            state.pages.add_setting("demo", "samples");
+        }
+        let state = Arc::new(state);
+        let router = match demo {
+            Some(logins) => state.router().layer(Extension(logins)),
+            None => state.router(),
+        };
+        Ok((state, router))
+    }
+
+    #[expect(deprecated, reason = "the fields keep their released names")]
+    fn build(node: Arc<Node>) -> Result<Self> {
         let services = Arc::new(Services::new(Arc::clone(&node))?);
         let auth = AuthMiddleware {
             tokens: issuer(&node)?.verifier(),
@@ -61,12 +83,13 @@ impl AppState {
             is_behind_proxy: node.config().api.behind_proxy,
         };
         let api = &node.config().api;
-        let pages = StaticPages::load(api.web_dir.as_deref())?;
+        let mut pages = StaticPages::load(api.web_dir.as_deref())?;
+        widget_archive::serve_all_versions(&mut pages, &node.folder().widgets());
         let pages = match AndroidApp::find(api)? {
             Some(app) => pages.with_android_app(app),
             None => pages,
         };
-        Ok(Arc::new(Self { services, gate: Arc::new(auth), pages }))
+        Ok(Self { services, gate: Arc::new(auth), pages })
     }
 
     /// Returns the auth middleware.

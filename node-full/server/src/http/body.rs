@@ -12,7 +12,10 @@ use axum::{
 use http_body_util::BodyExt;
 use medproof_basics::code::Code;
 use sha2::{Digest as _, Sha256};
-use std::{sync::Arc, time::Duration};
+use std::{
+    sync::{Arc, LazyLock},
+    time::Duration,
+};
 use tokio::{
     sync::{OwnedSemaphorePermit, Semaphore},
     time::timeout,
@@ -139,8 +142,15 @@ const PAGE_BYTES: usize = 16 << 10;
 /// The total budget for the bodies of authenticated requests.
 pub const MEMORY_BYTES: usize = 48 << 20;
 
+/// A separate budget for bodies that may exceed [`MEMORY_BYTES`], so that a catalogue upload cannot block dispensing.
+pub(crate) static UPLOAD_MEMORY: LazyLock<MemoryBudget> =
+    LazyLock::new(|| MemoryBudget::new(medproof_lists::MAX_CATALOGUE_BYTES));
+
 /// The total budget for the bodies of unauthenticated requests.
 pub const OPEN_MEMORY_BYTES: usize = 16 << 20;
+
+/// The total budget for the photos of reports.
+pub(crate) const PHOTO_MEMORY_BYTES: usize = 8 << 20;
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]

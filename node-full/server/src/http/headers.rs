@@ -79,4 +79,5 @@ const PAGE_POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-ev
 /// The content security policy for all other responses.
 const DATA_POLICY: &str = "default-src 'none'; frame-ancestors 'none'";
 
-const EXPOSED_HEADERS: &str = "content-language, idempotency-replayed, link, retry-after, x-request-id";
+const EXPOSED_HEADERS: &str =
+    "content-language, idempotency-replayed, link, medproof-warning, retry-after, x-request-id";

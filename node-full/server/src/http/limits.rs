@@ -2,6 +2,7 @@
 
 pub use medproof_basics::config::RateLimits;
 
+use super::body::{MemoryBudget, PHOTO_MEMORY_BYTES};
 use crate::{
     access::{Caller, RateLimitClass},
     api::problem::Problem,
@@ -33,8 +34,10 @@ pub struct RateLimiters {
     query: Limiter,
     change: Limiter,
     report: Limiter,
+    photo: Limiter,
     exact: Limiter,
     refused: Limiter,
+    photo_memory: MemoryBudget,
 }
 
 type Limiter = DefaultKeyedRateLimiter<RateLimitKey>;
@@ -66,9 +69,16 @@ impl RateLimiters {
             query: limiter(quotas.query, quotas.query / 10),
             change: limiter(quotas.change, quotas.change / 10),
             report: limiter(quotas.report, quotas.report / 2),
+            photo: limiter(quotas.report / 4, quotas.report / 10),
             exact: limiter(quotas.exact, quotas.exact),
             refused: limiter(quotas.report, quotas.report / 2),
+            photo_memory: MemoryBudget::new(PHOTO_MEMORY_BYTES),
         }
+    }
+
+    /// Returns the memory budget for uploaded photos. It is separate, so that they cannot starve other public requests.
+    pub(crate) const fn photo_memory(&self) -> &MemoryBudget {
+        &self.photo_memory
     }
 
     /// Counts one request, and fails if the quota is exhausted.
@@ -78,6 +88,7 @@ impl RateLimiters {
             RateLimitClass::Query => &self.query,
             RateLimitClass::Change => &self.change,
             RateLimitClass::Report => &self.report,
+            RateLimitClass::Photo => &self.photo,
         };
         check(limiter, key, NonZeroU32::MIN)
     }
@@ -98,7 +109,7 @@ impl RateLimiters {
 
     /// Evicts callers that have been idle long enough to regain their full quota.
     pub fn forget_idle(&self) {
-        for limiter in [&self.light, &self.query, &self.change, &self.report, &self.exact, &self.refused] {
+        for limiter in [&self.light, &self.query, &self.change, &self.report, &self.photo, &self.exact, &self.refused] {
             limiter.retain_recent();
         }
     }

@@ -14,11 +14,12 @@ use super::{
 use crate::{
     access::{self, AccessPolicy, Caller, Endpoint, HttpMethod},
     api::problem::Problem,
-    audit::service::{AuditEntry, AuditLog, AuditOutcome, actor},
+    audit::service::{AuditEntry, AuditLog, AuditOutcome, actor, details},
     auth::service::token::{self, TokenVerifier},
 };
 use axum::{
-    extract::{ConnectInfo, MatchedPath, Request, State},
+    RequestExt,
+    extract::{ConnectInfo, MatchedPath, RawPathParams, Request, State},
     http::{HeaderMap, header},
     middleware::Next,
     response::{IntoResponse, Response},
@@ -166,7 +167,12 @@ async fn admit(
     };
     auth.limits.check(endpoint.rate, &RateLimitKey::of(caller.as_ref(), origin.address))?;
     request.extensions_mut().insert(origin);
-    let memory = if caller.is_some() { &auth.memory } else { &auth.open_memory };
+    let memory = match caller {
+        Some(_) if endpoint.body_limit_bytes > body::MEMORY_BYTES => &*body::UPLOAD_MEMORY,
+        Some(_) => &auth.memory,
+        None if endpoint.rate == access::RateLimitClass::Photo => auth.limits.photo_memory(),
+        None => &auth.open_memory,
+    };
     let request = body::read(request, endpoint.body_limit_bytes, auth.body_time, memory).await?;
     // Authenticate again: a client can send its body slowly, and its token may have expired or been revoked meanwhile.
     if endpoint.body_limit_bytes > 0 && matches!(endpoint.access, AccessPolicy::Staff(_)) {
@@ -221,10 +227,20 @@ async fn run_change(
         Err(problem) => return problem.into_response(),
     };
     request.extensions_mut().insert(in_flight.call());
-    let response = next.run(request).await;
+    let target = path_target(&mut request).await;
+    let (response, mut details) = details::collect(next.run(request)).await;
+    // The path of a refused request can hold any text, including a patient's name.
+    details.target = details.target.or(target).filter(|_| response.status().is_success());
     let entry = audit_entry(&auth, endpoint, &caller, &response, id);
     let now = auth.clock.now();
-    auth.idempotency().finish(in_flight, response, now, |changes| auth.audit.record(entry, changes)).await
+    let record = |changes| auth.audit.record_details(entry, &details, changes);
+    auth.idempotency().finish(in_flight, response, now, record).await
+}
+
+/// Returns the path parameter that the audit log may show.
+async fn path_target(request: &mut Request) -> Option<String> {
+    let params = request.extract_parts::<RawPathParams>().await.ok()?;
+    params.iter().find(|(name, _)| AUDITED_PARAMS.contains(name)).map(|(_, value)| value.to_owned())
 }
 
 fn audit_entry(
@@ -320,6 +336,9 @@ fn has_query(request: &Request, name: &str) -> bool {
 fn action(endpoint: &Endpoint) -> String {
     format!("{} {}", endpoint.verb.name(), endpoint.path)
 }
+
+/// The path parameters that the audit log shows. `id` must never be one, because it can identify a patient.
+const AUDITED_PARAMS: [&str; 5] = ["name", "kind", "number", "order", "member"];
 
 /// The interval between evictions of idle rate limit entries.
 const CLEANUP_INTERVAL: Duration = Duration::from_secs(10);

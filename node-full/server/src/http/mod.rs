@@ -26,6 +26,8 @@ pub(crate) mod response;
 pub(crate) mod route;
 pub(crate) mod router;
 pub mod server;
+pub(crate) mod warnings;
+mod widget_archive;
 
 pub use crate::epcis::handlers::capture::encoded as path_segment;
 pub use access_page::render_access_page;

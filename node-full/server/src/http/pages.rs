@@ -62,13 +62,34 @@ impl StaticPages {
     /// Adds the Android app. Also inserts the app's hash into the start page, which then offers the download.
     #[must_use]
     pub fn with_android_app(mut self, app: AndroidApp) -> Self {
+        self.add_setting("app", &app.hash);
+        self.0.insert(AndroidApp::NAME.to_owned(), StaticFile::new(AndroidApp::NAME, app.contents));
+        self
+    }
+
+    /// Returns the names and contents of the files directly in `folder`, which ends with a slash.
+    pub(super) fn files_in(&self, folder: &str) -> Vec<(String, Bytes)> {
+        let files = self.0.iter().filter_map(|(path, file)| Some((path.strip_prefix(folder)?, file)));
+        files.filter(|(name, _)| !name.contains('/')).map(|(name, file)| (name.into(), file.contents.clone())).collect()
+    }
+
+    /// Adds or replaces a file.
+    pub(super) fn insert(&mut self, path: &str, contents: Bytes) {
+        self.0.insert(path.into(), StaticFile::new(path, contents));
+    }
+
+    /// Adds the files under `folder`, with `prefix` before their paths.
+    pub(super) fn add_folder(&mut self, folder: &Path, prefix: &str) -> Result {
+        add_folder(&mut self.0, folder, prefix)
+    }
+
+    /// Inserts `<meta name="medproof-{name}">` into the start page. Neither argument is escaped.
+    pub(crate) fn add_setting(&mut self, name: &str, value: &str) {
         if let Some(start) = self.0.get_mut(START_PAGE) {
-            let meta = format!("<meta name=\"medproof-app\" content=\"{}\"></head>", app.hash);
+            let meta = format!("<meta name=\"medproof-{name}\" content=\"{value}\"></head>");
             let page = String::from_utf8_lossy(&start.contents).replacen("</head>", &meta, 1);
             *start = StaticFile::new(START_PAGE, page.into_bytes());
         }
-        self.0.insert(AndroidApp::NAME.to_owned(), StaticFile::new(AndroidApp::NAME, app.contents));
-        self
     }
 
     /// Serves the file at `path`, or the index page if it is a folder.

@@ -18,8 +18,10 @@ pub(crate) const fn optional(name: &'static str, description: &'static str) -> Q
     QueryParam { name, is_required: false, description }
 }
 
+pub(crate) const BEFORE: QueryParam = optional("before", "the `next` value of the previous page");
 pub(crate) const HAVE: QueryParam = optional("have", "the client's newest height");
 pub(crate) const LIMIT: QueryParam = optional("most", "the maximum number of results");
+pub(crate) const OFFSET: QueryParam = optional("offset", "the number of results to skip");
 pub(crate) const ROLE: QueryParam = optional("as", "the member role in which to act");
 pub(crate) const CAPACITY: QueryParam = optional("capacity", "holder, issuer, regulator, shipper");
 pub(crate) const SITE: QueryParam = optional("site", "a GLN as a number; defaults to the node's site");

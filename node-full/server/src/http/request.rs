@@ -5,7 +5,7 @@ pub(crate) use crate::api::names::{day, lot, parameter, product};
 use super::{idempotency, limits::RateLimitKey, middleware::ClientOrigin, router};
 use crate::{
     access::{Caller, HttpMethod},
-    api::{invalid, problem::Problem},
+    api::{invalid, page::Page, problem::Problem},
     events::service::call::MemberRequest,
 };
 use axum::{
@@ -72,6 +72,11 @@ impl RequestContext {
     /// Parses a required query parameter.
     pub(crate) fn required<T: FromStr>(&self, name: &'static str) -> Result<T, Problem> {
         self.optional(name)?.ok_or_else(|| invalid::missing(name))
+    }
+
+    /// Parses the parameters `offset` and `most`.
+    pub(crate) fn page(&self) -> Result<Page, Problem> {
+        Page::new(self.optional("offset")?, self.optional("most")?)
     }
 
     /// Returns a query parameter as text.

@@ -88,10 +88,12 @@ pub(crate) fn cacheable_for(seconds: u32, mut response: Response) -> Response {
 }
 
 pub(crate) const JSON: &str = "application/json";
+pub(crate) const JPEG: &str = "image/jpeg";
 pub(crate) const ANCHOR: &str = "application/vnd.medproof.anchor";
 pub(crate) const UPDATE: &str = "application/vnd.medproof.update";
 pub(crate) const PROOF: &str = "application/vnd.medproof.proof";
 pub(crate) const BUCKET: &str = "application/vnd.medproof.bucket";
+pub(crate) const REFUSAL: &str = "application/vnd.medproof.refusal+json";
 pub(crate) const BUNDLE: &str = "application/vnd.medproof.bundle";
 pub(crate) const NOTICE: &str = "application/vnd.medproof.notice";
 pub(crate) const DISCLOSURE: &str = "application/vnd.medproof.disclosure";

@@ -6,14 +6,16 @@ use crate::{
         permission::{CARE_PROVIDERS, STOCK_READERS, SUPPLY_CHAIN},
     },
     http::{
-        params::{PACK_PARAMS, optional},
+        params::{LIMIT, OFFSET, PACK_PARAMS, optional},
         route::Route,
     },
     inventory::{
         handlers::{self, stats},
         types::{
             MonthlyReport, NewReorderLevel, NewWard, ReorderLevels, WardList,
-            stock::{MemberStockReport, Statistics},
+            balance::StockBalance,
+            quarantine::QuarantineList,
+            stock::{OwnStock, Statistics},
         },
     },
     packs::types::OpenedPacks,
@@ -28,7 +30,7 @@ pub(crate) const ROUTES: &[Route] = &[
             optional("product", "GTIN-14, or scheme:code"),
             optional("wards", "`true` lists each ward's stock separately"),
         ])
-        .returns::<MemberStockReport>(),
+        .returns::<OwnStock>(),
     Route::get("/v1/stock/levels", |method| on(method, handlers::levels))
         .summary("Lists the reorder levels")
         .staff(STOCK_READERS)
@@ -43,6 +45,22 @@ pub(crate) const ROUTES: &[Route] = &[
         .summary("Returns the number of packs received and dispensed each month")
         .staff(STOCK_READERS)
         .returns::<MonthlyReport>(),
+    Route::get("/v1/stock/balance", |method| on(method, stats::balance))
+        .summary("Returns opening stock, movements and stock on hand for each batch and location")
+        .staff(STOCK_READERS)
+        .query(&[
+            optional("from", "the first day, YYYY-MM-DD in UTC; defaults to the first day of the last day's month"),
+            optional("to", "the last day; defaults to today"),
+            optional("product", "GTIN-14, or scheme:code"),
+            OFFSET,
+            LIMIT,
+        ])
+        .returns::<StockBalance>(),
+    Route::get("/v1/stock/quarantine", |method| on(method, stats::quarantine))
+        .summary("Lists quarantined and locked packs, with the reason and the next step")
+        .staff(STOCK_READERS)
+        .query(&[OFFSET, LIMIT])
+        .returns::<QuarantineList>(),
     Route::get("/v1/packs/opened", |method| on(method, stats::opened))
         .summary("Lists partly dispensed packs and the quantity left in each")
         .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Machine])

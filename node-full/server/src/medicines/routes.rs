@@ -2,21 +2,22 @@
 
 use crate::{
     access::{
-        StaffRole::{Admin, Machine, Qa, Regulator},
-        permission::{ALL_STAFF, ISSUERS, STOCK_READERS},
+        StaffRole::{Admin, Machine, Pharmacist, Qa},
+        permission::{ALL_STAFF, CHANGE_PRODUCT, CORRECT_LOT, ISSUERS, STOCK_READERS, TAKE_OVER_PRODUCT},
     },
     events::types::LedgerReceipt,
     http::{
-        params::{LIMIT, QueryParam, optional},
+        params::{LIMIT, QueryParam, ROLE, optional, required},
         response::JSON,
         route::{MIB, Route},
     },
     medicines::{
-        handlers::{self, export, import},
+        handlers::{self, corrections, export, import},
         service::import::ImportChunk,
         types::{
             MedicineSearchResults, NewMedicine, NewProductAlias, RegisteredMedicine,
-            import::{ListImportResult, ListPreview},
+            corrections::{ExpiryCorrection, MedicineHistory},
+            import::{ListImportResult, ListPreview, WithStock},
         },
     },
 };
@@ -43,13 +44,28 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<LedgerReceipt>(),
     Route::post("/v1/medicines/change", |method| on(method, handlers::change))
         .summary("Changes a product's information, as its issuer or the regulator")
-        .staff(&[Qa, Admin, Regulator, Machine])
-        .members(ISSUERS)
+        .allow(CHANGE_PRODUCT)
         .body::<NewMedicine>()
+        .returns::<LedgerReceipt>(),
+    Route::post("/v1/medicines/take-over", |method| on(method, corrections::take_over))
+        .summary("Takes over a product that a hospital recorded, as its manufacturer")
+        .allow(TAKE_OVER_PRODUCT)
+        .body::<NewMedicine>()
+        .returns::<LedgerReceipt>(),
+    Route::get("/v1/medicines/history", |method| on(method, corrections::history))
+        .summary("Lists the changes to a product and to its lots' expiry dates")
+        .staff(ALL_STAFF)
+        .query(&[required("product", "GTIN-14, or scheme:code")])
+        .returns::<MedicineHistory>(),
+    Route::post("/v1/lots/correct", |method| on(method, corrections::correct_expiry))
+        .summary("Corrects a lot's expiry date")
+        .allow(CORRECT_LOT)
+        .query(&[ROLE])
+        .body::<ExpiryCorrection>()
         .returns::<LedgerReceipt>(),
     Route::post("/v1/import/preview", |method| on(method, import::preview))
         .summary("Previews the import of a list of medicines, lots and packs")
-        .staff(&[Qa, Machine])
+        .staff(&[Pharmacist, Qa, Machine])
         .read_only()
         .max_body(16 * MIB)
         .query(&[
@@ -63,10 +79,10 @@ pub(crate) const ROUTES: &[Route] = &[
         ])
         .accepts(&[JSON, "application/octet-stream"])
         .body::<ImportChunk>()
-        .returns::<ListPreview>(),
+        .returns::<WithStock<ListPreview>>(),
     Route::post("/v1/import", |method| on(method, import::register))
         .summary("Registers the medicines, lots and packs in a list")
-        .staff(&[Qa, Machine])
+        .staff(&[Pharmacist, Qa, Machine])
         .members(ISSUERS)
         .max_body(16 * MIB)
         .query(&[
@@ -79,7 +95,7 @@ pub(crate) const ROUTES: &[Route] = &[
         ])
         .accepts(&[JSON, "application/octet-stream"])
         .body::<ImportChunk>()
-        .returns::<ListImportResult>(),
+        .returns::<WithStock<ListImportResult>>(),
     Route::get("/v1/export/{list}", |method| on(method, export::export))
         .summary("Exports medicines, lots or stock as a spreadsheet")
         .staff(STOCK_READERS)

@@ -5,7 +5,7 @@ use crate::{
     http::{
         openapi,
         params::{HAVE, optional, required},
-        response::{ANCHOR, BUCKET, BUNDLE, JSON, NOTICE, PROOF, UPDATE},
+        response::{ANCHOR, BUCKET, BUNDLE, JSON, NOTICE, PROOF, REFUSAL, UPDATE},
         route::{MIB, Route},
     },
     medicines::types::Product,
@@ -89,7 +89,8 @@ pub(crate) const ROUTES: &[Route] = &[
         .public(RateLimitClass::Query)
         .query(&[required("product", "GTIN-14, or scheme:code"), HAVE])
         .returns::<BucketProofSummary>()
-        .returns_binary(BUCKET),
+        .returns_binary(BUCKET)
+        .produces(&[REFUSAL]),
     Route::get("/v1/bundles", |method| on(method, bundle::bundle))
         .summary("Returns a proof to save: for one scan with names and timeline, or for a seller's domain")
         .public(RateLimitClass::Query)

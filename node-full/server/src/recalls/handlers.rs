@@ -7,9 +7,19 @@ use crate::{
         request::{self, RequestContext, parameter},
         response,
     },
-    recalls::service,
+    recalls::{
+        service::{self, notices},
+        types::notice::LiftNoticeRequest,
+    },
 };
-use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use axum::{
+    body::Bytes,
+    extract::{Path, State},
+    http::StatusCode,
+    response::Response,
+};
+use medproof_core::identity::{Lot, ProductCode};
+use tokio::task::block_in_place;
 
 /// Imposes or lifts a restriction.
 pub(crate) async fn restrict(
@@ -25,14 +35,50 @@ pub(crate) async fn restrict(
 }
 
 /// Lists the restrictions in force.
-pub(crate) async fn list(State(app): State<SharedState>) -> Result<Response, Problem> {
-    Ok(response::json(&service::in_force(&app.node)?))
+pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    Ok(response::json(&service::in_force(&app, context.caller()?.member)?))
 }
 
 /// Returns pack counts by member for a product or lot. The regulator and the issuer see all members; others see only
 /// their own.
 pub(crate) async fn impact(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
-    let product = request::product(context.text("product").ok_or_else(|| parameter("product"))?)?;
-    let lot = context.text("lot").map(request::lot).transpose()?;
+    let (product, lot) = target(&context)?;
     Ok(response::json(&service::impact(&app.node, context.caller()?, &product, lot.as_ref())?))
+}
+
+/// Returns the progress of a recall for each holder that the caller may see.
+pub(crate) async fn progress(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    let (caller, (product, lot)) = (context.caller()?, target(&context)?);
+    Ok(response::json(&block_in_place(|| service::progress::progress(&app, caller, &product, lot.as_ref()))?))
+}
+
+/// Lists the member's recall notices.
+pub(crate) async fn list_notices(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    Ok(response::json(&notices::list(&*app.rows, context.caller()?.member, context.text("before"))?))
+}
+
+/// Enters a recall notice for the member's own stock.
+pub(crate) async fn enter_notice(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let request = request::json(&context, &bytes)?;
+    Ok(response::with_status(StatusCode::CREATED, &notices::enter(&app, context.caller()?, &request).await?))
+}
+
+/// Lifts a recall notice.
+pub(crate) async fn lift_notice(
+    State(app): State<SharedState>,
+    Path(id): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let LiftNoticeRequest { reason } = request::json(&context, &bytes)?;
+    Ok(response::json(&notices::lift(&app, context.caller()?, &id, &reason).await?))
+}
+
+fn target(context: &RequestContext) -> Result<(ProductCode, Option<Lot>), Problem> {
+    let product = request::product(context.text("product").ok_or_else(|| parameter("product"))?)?;
+    Ok((product, context.text("lot").map(request::lot).transpose()?))
 }

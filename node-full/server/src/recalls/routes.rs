@@ -3,7 +3,7 @@
 use crate::{
     access::{
         StaffRole::{Auditor, GoodsIn, Machine, Pharmacist, Qa, Regulator},
-        permission::ALL_STAFF,
+        permission::{ALL_STAFF, CARE_PROVIDERS, ENTER_NOTICE},
     },
     http::{
         params::{optional, required},
@@ -11,7 +11,11 @@ use crate::{
     },
     recalls::{
         handlers,
-        types::{NewRestriction, RecallImpact, RecordedRestriction, RestrictionList},
+        types::{
+            NewRestriction, RecallImpact, RecordedRestriction, RestrictionList,
+            notice::{LiftNoticeRequest, NewStockNotice, StockNoticeList, StockNoticeResult},
+            progress::RecallProgress,
+        },
     },
 };
 use axum::routing::on;
@@ -32,4 +36,25 @@ pub(crate) const ROUTES: &[Route] = &[
         .staff(&[Pharmacist, GoodsIn, Qa, Auditor, Regulator, Machine])
         .query(&[required("product", "GTIN-14, or scheme:code"), optional("lot", "the lot")])
         .returns::<RecallImpact>(),
+    Route::get("/v1/recalls/progress", |method| on(method, handlers::progress))
+        .summary("Returns the progress of a recall for each holder")
+        .staff(&[Pharmacist, GoodsIn, Qa, Auditor, Regulator, Machine])
+        .query(&[required("product", "GTIN-14, or scheme:code"), optional("lot", "the lot")])
+        .returns::<RecallProgress>(),
+    Route::get("/v1/recalls/notices", |method| on(method, handlers::list_notices))
+        .summary("Lists the member's own recall notices, newest first")
+        .staff(ALL_STAFF)
+        .query(&[optional("before", "only notices older than the one with this id")])
+        .returns::<StockNoticeList>(),
+    Route::post("/v1/recalls/notices", |method| on(method, handlers::enter_notice))
+        .summary("Enters a recall notice, which blocks and quarantines the member's own stock")
+        .allow(ENTER_NOTICE)
+        .body::<NewStockNotice>()
+        .returns::<StockNoticeResult>(),
+    Route::post("/v1/recalls/notices/{id}/lift", |method| on(method, handlers::lift_notice))
+        .summary("Lifts a recall notice and releases its packs")
+        .staff(&[Qa])
+        .members(CARE_PROVIDERS)
+        .body::<LiftNoticeRequest>()
+        .returns::<StockNoticeResult>(),
 ];

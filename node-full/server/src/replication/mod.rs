@@ -4,6 +4,7 @@ pub mod objects;
 pub mod postgres;
 mod sealed_events;
 mod shared_events;
+mod stock_journal;
 
 pub(crate) use shared_events::events;
 

@@ -1,7 +1,7 @@
 //! Background PostgreSQL replication. A node with the write role copies its blocks to the database, and a node with the
-//! read role monitors the database's height. Both upload their EPCIS events.
+//! read role monitors the database's height. Both upload their EPCIS events. A writer also uploads its stock journals.
 
-use super::arrived_after;
+use super::{arrived_after, stock_journal};
 use crate::epcis::service::capture;
 use medproof_basics::{
     blocking,
@@ -44,6 +44,8 @@ pub fn rebuild(node: &Node) -> Result<Height> {
         writer.reset().await?;
         let height = writer.catch_up(node.ledger().store()).await?;
         while send_events(node, &database).await? {}
+        database.remove_stock(peer_name(node.folder())?, None).await?;
+        while stock_journal::send(node, &database).await? {}
         Ok(height)
     })?
 }
@@ -78,7 +80,8 @@ async fn session(node: &Node, database: &Arc<PostgresDatabase>) -> Result<Infall
                 blocking::detached(move || database.height_for(&view)).await?
             }
         };
-        let has_sent = send_events(node, database).await?;
+        let has_sent_stock = writes && stock_journal::send(node, database).await?;
+        let has_sent = send_events(node, database).await? || has_sent_stock;
         database.lag.record(&Ok(height));
         match (has_sent, writes) {
             (true, _) => {}

@@ -95,6 +95,7 @@ async fn execute(context: &CommandContext, nodes: &mut [TestnetProcess], line: &
                 folder: node.folder.clone(),
                 output: context.output,
                 attempt: Arc::clone(&context.attempt),
+                warnings: context.warnings.clone(),
             };
             return block_in_place(|| status::perform(&node_context));
         }

@@ -14,7 +14,7 @@ export async function title(anchor: Uint8Array | string, scan: string, proof: Ui
   const verdict = client.verify(scan, proof, Date.now(), policy);
   const overall: Overall = verdict.overall;
   const age: bigint | null = verdict.axes.age_ms;
-  const catalogue: Catalogue = english as Catalogue;
+  const catalogue: Catalogue = english;
   const words = explain(catalogue, verdict, { purpose: "holder", language: "en" });
   return `${overall} ${age} ${words.overall.title}`;
 }

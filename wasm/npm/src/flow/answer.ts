@@ -14,8 +14,8 @@ export interface Attempt {
   outcome: string;
 }
 
-/** What all answers have in common. */
-interface Common {
+/** The fields that all answers share. */
+export interface Common {
   /** `answered`: a node's bytes were judged. `no-answer`: none came. `not-asked`: nothing to ask for. */
   network: "answered" | "no-answer" | "not-asked";
   /** The node whose bytes gave the verdict; null if they came from elsewhere. */

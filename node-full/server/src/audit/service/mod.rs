@@ -9,14 +9,16 @@
 //! unnoticed.
 
 pub(crate) mod anchor;
+pub(crate) mod details;
 mod entry;
 mod export;
+pub(crate) mod list;
 pub(crate) mod query;
 
 pub use entry::{AuditEntry, AuditOutcome};
 pub use export::{VerifiedExport, VerifyError, verify};
 
-use crate::access::Caller;
+use crate::{access::Caller, audit::types::AuditDetails};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -65,7 +67,17 @@ impl AuditLog {
 
     /// Writes an entry and the related row changes (`with`) in one transaction.
     pub fn record(&self, entry: AuditEntry, with: Vec<RowChange>) -> Result {
+        self.record_details(entry, &AuditDetails::default(), with)
+    }
+
+    /// Like [`Self::record`], but also stores the entry's details.
+    pub(crate) fn record_details(&self, entry: AuditEntry, details: &AuditDetails, mut with: Vec<RowChange>) -> Result {
         let mut state = self.lock();
+        if *details != AuditDetails::default() {
+            let json = serde_json::to_vec(details).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))?;
+            let key = state.head.count.to_be_bytes().to_vec();
+            with.push(RowChange { table: DETAILS_TABLE, key, value: Some(json) });
+        }
         self.write(&mut state, vec![entry], with)
     }
 
@@ -175,6 +187,9 @@ fn split_value(value: &[u8]) -> Result<([u8; 32], &str)> {
 }
 
 const TABLE: &str = "audit";
+
+/// The details of entries, by entry number. They are not part of the hash chain.
+const DETAILS_TABLE: &str = "audit-details";
 
 /// Maximum number of entries in one export.
 pub const MAX_EXPORT: usize = 100_000;

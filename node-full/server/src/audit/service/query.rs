@@ -5,22 +5,33 @@ use crate::services::Services;
 use medproof_basics::error::Result;
 use medproof_core::{header::UnixMillis, identity::MemberId};
 
-/// The parameters of an audit log export: who is asking, and for which entries.
-pub(crate) struct AuditQuery {
+/// A caller who reads the audit log.
+#[derive(Clone, Copy)]
+pub(crate) struct AuditReader {
     pub(crate) member: MemberId,
     /// True for the node's operator, who also sees the entries of other members.
     pub(crate) is_operator: bool,
+}
+
+/// The parameters of an audit log export: who is asking, and for which entries.
+pub(crate) struct AuditQuery {
+    pub(crate) reader: AuditReader,
     /// The sequence number of the first entry. Takes precedence over `last`.
     pub(crate) from: Option<u64>,
     /// Number of most recent visible entries to export.
     pub(crate) last: Option<u64>,
 }
 
+impl AuditReader {
+    /// Returns true if the reader may see `entry`.
+    pub(super) fn may_see(self, services: &Services, entry: &AuditEntry) -> bool {
+        self.is_operator || entry.actor.is_empty() || person_and_member(services, entry).1 == Some(self.member)
+    }
+}
+
 /// Flushes the log and exports the requested entries.
 pub(crate) fn export(services: &Services, query: &AuditQuery, now: UnixMillis) -> Result<String> {
-    let is_visible = |entry: &AuditEntry| {
-        query.is_operator || entry.actor.is_empty() || actor_member(services, entry) == Some(query.member)
-    };
+    let is_visible = |entry: &AuditEntry| query.reader.may_see(services, entry);
     services.audit.flush(now)?;
     let from = match (query.from, query.last) {
         (None, Some(last)) => services.audit.start_of_last(last, &is_visible)?,
@@ -29,11 +40,12 @@ pub(crate) fn export(services: &Services, query: &AuditQuery, now: UnixMillis) -
     services.audit.export_visible(from, &is_visible)
 }
 
-/// Returns the member that an entry's actor belongs to. A refused login records only an account name, so its member is
+/// Splits an entry's actor into a name and a member. A refused login records only an account name, so its member is
 /// looked up by that name.
-fn actor_member(services: &Services, entry: &AuditEntry) -> Option<MemberId> {
+pub(super) fn person_and_member<'e>(services: &Services, entry: &'e AuditEntry) -> (&'e str, Option<MemberId>) {
     if entry.action == LOGIN_ACTION && entry.decision == AuditOutcome::Refused {
-        return services.accounts.member_of(&entry.actor);
+        return (&entry.actor, services.accounts.member_of(&entry.actor));
     }
-    entry.actor.rsplit_once('@')?.1.parse().ok().map(MemberId)
+    let (name, member) = entry.actor.rsplit_once('@').unwrap_or((&entry.actor, ""));
+    (name, member.parse().ok().map(MemberId))
 }

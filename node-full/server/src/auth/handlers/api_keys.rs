@@ -3,6 +3,7 @@
 use super::login::{administrator, secret_response};
 use crate::{
     api::problem::Problem,
+    audit::service::details,
     auth::types::api_key::{ApiKeyList, NewApiKey},
     http::{
         app_state::SharedState,
@@ -29,6 +30,7 @@ pub(crate) async fn create(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let new: NewApiKey = request::json(&context, &bytes)?;
+    details::note_target(new.name.trim());
     let created = app.accounts.create_api_key(&administrator(&app, &context)?, &context.call, new).await?;
     Ok(secret_response(StatusCode::CREATED, &created))
 }

@@ -2,6 +2,7 @@
 
 use crate::{
     api::problem::Problem,
+    audit::service::details,
     auth::{
         service::{accounts::Administrator, login},
         types::account::{
@@ -91,6 +92,7 @@ pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext
 pub(crate) async fn add(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
     let new: NewAccount = request::json_with_names(&context, &bytes)?;
     let account = app.accounts.add(&administrator(&app, &context)?, &context.call, new).await?;
+    details::note_target(&account.account.name);
     Ok(secret_response(StatusCode::CREATED, &account))
 }
 

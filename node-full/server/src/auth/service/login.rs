@@ -60,7 +60,7 @@ fn session(services: &Services, caller: &Caller, renewal: String, is_initial: bo
     Ok(Session { token, until_ms, renewal, name: caller.subject.clone(), is_initial })
 }
 
-fn logged_in(services: &Services, caller: &Caller) -> AuditEntry {
+pub(super) fn logged_in(services: &Services, caller: &Caller) -> AuditEntry {
     AuditEntry {
         time_ms: services.node.clock().now().0,
         actor: actor(caller),

@@ -1,5 +1,7 @@
 //! Accounts, sessions and tokens.
 
 pub mod accounts;
+pub mod demo;
 pub(crate) mod login;
+pub mod setup;
 pub mod token;

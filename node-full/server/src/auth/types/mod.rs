@@ -2,3 +2,5 @@
 
 pub mod account;
 pub mod api_key;
+pub(crate) mod demo;
+pub(crate) mod setup;

@@ -9,10 +9,11 @@
 //! reaches the ledger or the outbox.
 
 pub(crate) mod actor;
+pub mod counted;
 pub mod sync;
 mod undo;
 
-pub(crate) use undo::{default_kind, undo, undo_items};
+pub(crate) use undo::{default_kind, has_reversible, undo, undo_items};
 
 use crate::{
     access::{Caller, permission},
@@ -49,7 +50,14 @@ pub(crate) async fn dispense<S: ActionParams<Error = Problem> + Copy>(
     request: &DispenseRequest,
 ) -> Result<DispensingRecord, Problem> {
     let call = actor::ensure_request_id(call)?;
-    let patient: ResourceId = request.patient.parse().map_err(|_| Problem::new(Code::RecordPatient))?;
+    let patient: ResourceId = request
+        .patient
+        .parse()
+        .map_err(|_| Problem::new(Code::RecordPatient).because("invalid.patient-id").advise("advice.find-patient"))?;
+    let site = params.site()?;
+    if let Some(done) = block_in_place(|| counted::dispense(services, &call, site, patient, request))? {
+        return Ok(done);
+    }
     let pack = block_in_place(|| {
         let view = services.node.view();
         let index = LedgerIndex::new(&view);
@@ -85,7 +93,7 @@ pub(crate) fn list(services: &Services, caller: &Caller, code: &str) -> Result<D
         let record = if is_shown { services.records.linked_record(context, &key)? } else { None };
         dispensings.push(response(services, dispensing, record)?);
     }
-    Ok(DispensingList { left: history.leaf.quantity_left, dispensings })
+    Ok(DispensingList { left: history.leaf.quantity_left, dispensings, next: None })
 }
 
 /// Submits the dispensing event. The event kind depends on whether the pack is emptied, so this function retries if
@@ -155,6 +163,7 @@ fn response(
     dispensing: &history::DispensingEvent,
     record: Option<ResourceId>,
 ) -> Result<DispensingRecord, Problem> {
+    let record_type = record.map_or(Ok(None), |record| services.records.record_type(record))?;
     Ok(DispensingRecord {
         id: to_hex(&dispensing.id.0),
         event: to_hex(&dispensing.head.id().0),
@@ -164,6 +173,8 @@ fn response(
         returned: dispensing.returned,
         staff: RequestActor::find(&*services.rows, dispensing.head.member, &dispensing.id)?.map(|actor| actor.subject),
         record: record.map(|record| record.to_string()),
+        record_type: record_type.map(|kind| kind.name().to_owned()),
+        counted: None,
     })
 }
 

@@ -17,7 +17,7 @@ use medproof_basics::{
 use medproof_core::{
     event::EventKind,
     hash::Digest,
-    identity::{MemberId, PackId},
+    identity::{MemberId, PackId, ProductCode},
     leaf::Leaf,
     log::LeafIndex,
 };
@@ -25,7 +25,7 @@ use medproof_ledger::{
     index::LedgerIndex,
     items::{self, CanonicalItem},
 };
-use medproof_records::{AccessContext, DispensedPack, DispensingKey, ResourceId};
+use medproof_records::{AccessContext, DispensedPack, DispensingKey, ResourceId, record_for_product};
 use medproof_rules::body::{EventBody, number};
 use serde_json::{Value, json};
 use std::{sync::Arc, time::Duration};
@@ -59,6 +59,8 @@ pub async fn run(services: Arc<Services>) {
         if let Err(error) = &result {
             tracing::error!(code = error.code().as_str(), "patients' records lag behind the ledger");
         }
+        // If the runtime shut down during the blocking call, it drops the task here. Starting a timer would panic.
+        tokio::task::yield_now().await;
         tokio::time::sleep(if result.is_ok() { INTERVAL } else { RETRY_INTERVAL }).await;
         if result.is_ok() && tip.changed().await.is_err() {
             return;
@@ -122,13 +124,13 @@ pub(super) fn update_record(
 }
 
 /// Returns the actor who made a request, for the patient's access log.
-fn actor_of(services: &Services, member: MemberId, request: &Digest) -> Result<RequestActor> {
+pub(super) fn actor_of(services: &Services, member: MemberId, request: &Digest) -> Result<RequestActor> {
     let unknown = || RequestActor { subject: UNKNOWN_ACTOR.into(), purpose: None, is_return: false };
     Ok(RequestActor::find(&*services.rows, member, request)?.unwrap_or_else(unknown))
 }
 
-/// Builds the FHIR `MedicationDispense`. It uses the ledger's product and lot data, so that the record can be found if
-/// the lot is recalled.
+/// Builds the FHIR `MedicationDispense` or, for a vaccine, `Immunization`. It uses the ledger's product and lot data, so
+/// that the record can be found if the lot is recalled.
 fn resource(
     index: &LedgerIndex<'_>,
     pack: &PackId,
@@ -138,9 +140,7 @@ fn resource(
     let (path, missing) = (index.paths().pack(pack), || NodeError::new(Code::NodeState).with("leaf", "lot"));
     let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Err(missing()) };
     let Some(Leaf::Lot(lot)) = index.leaf(&leaf.lot.path(&path))? else { return Err(missing()) };
-    let words =
-        index.product_info(&pack.product)?.into_iter().flat_map(|info| [info.name_zh, info.name_en, info.strength]);
-    let name = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
+    let name = medicine_name(index, &pack.product)?;
     let (patient, time) = (patient.to_string(), dispensing.head.time);
     let given = DispensedPack {
         patient: &patient,
@@ -150,11 +150,29 @@ fn resource(
         expiry: Some(lot.expiry),
         time,
     };
-    let mut resource = given.to_fhir();
+    finish_resource(index, &pack.product, given.to_fhir(), dispensing.amount.into())
+}
+
+/// Returns a medicine's names and strength, for its record.
+pub(super) fn medicine_name(index: &LedgerIndex<'_>, product: &ProductCode) -> Result<String> {
+    let words = index.product_info(product)?.into_iter().flat_map(|info| [info.name_zh, info.name_en, info.strength]);
+    Ok(words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" "))
+}
+
+/// Adds the quantity to a `MedicationDispense`, and turns a vaccine's into an `Immunization`.
+pub(super) fn finish_resource(
+    index: &LedgerIndex<'_>,
+    product: &ProductCode,
+    mut resource: Value,
+    amount: u64,
+) -> Result<Value> {
     if let Value::Object(members) = &mut resource {
-        members.insert("quantity".into(), json!({ "value": dispensing.amount }));
+        members.insert("quantity".into(), json!({ "value": amount }));
     }
-    Ok(resource)
+    Ok(match index.product_info(product)? {
+        Some(product) => record_for_product(resource, &product),
+        None => resource,
+    })
 }
 
 fn save_cursor(services: &Services, next: u64) -> Result {

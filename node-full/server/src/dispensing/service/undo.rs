@@ -4,7 +4,7 @@
 //! needs a `DispenseReturn` event, which requires rules version 3. On older chains such a request is rejected, because
 //! an undo would change the pack's quantity by the wrong amount.
 
-use super::{completed, scanned_pack, sync};
+use super::{completed, counted, scanned_pack, sync};
 use crate::{
     access::Caller,
     api::{names::parameter, problem::Problem},
@@ -51,11 +51,15 @@ pub(crate) async fn undo(
     request: &UndoDispensingRequest,
 ) -> Result<DispensingRecord, Problem> {
     let dispensing = from_hex(&request.dispensing).map(Digest).ok_or_else(|| parameter("dispensing"))?;
+    if let Some(done) = block_in_place(|| counted::undo(services, call, site, &dispensing, request))? {
+        return Ok(done);
+    }
     let pack = scanned_pack(&LedgerIndex::new(&services.node.view()), &request.code)?;
     let reversal = ReversalRequest { pack, dispensing, amount: request.amount, site };
     reversal.send(services, actor::ensure_request_id(call)?).await?;
     // Omit the record ID, because quality assurance staff can undo a dispensing but must not see the patient's record.
-    Ok(DispensingRecord { record: None, ..block_in_place(|| completed(services, &reversal.pack, &dispensing))? })
+    let done = block_in_place(|| completed(services, &reversal.pack, &dispensing))?;
+    Ok(DispensingRecord { record: None, record_type: None, ..done })
 }
 
 /// Undoes the last change to packs and units. If a pack has several dispensings, reverses the caller's most recent one.
@@ -87,6 +91,21 @@ pub(crate) async fn undo_items<S: ActionParams<Error = Problem> + Copy>(
         tracing::error!(code = error.code().as_str(), "patients' records were not updated after an undo");
     }
     Ok((event_with_receipt(services, receipt.index)?.0.head().kind, done))
+}
+
+/// Returns true if the caller's member could now reverse one of its dispensings from a pack.
+pub(crate) fn has_reversible(services: &Services, call: &MemberRequest<'_>, pack: &PackId) -> Result<bool, Problem> {
+    if services.outbox.waiting(&CanonicalItem::Pack(pack.clone()))?.is_some() {
+        return Ok(false);
+    }
+    let view = services.node.view();
+    let index = LedgerIndex::new(&view);
+    let (history, site) = (HistoryReader::new(&index).read(pack)?, SiteId(services.node.config().member.site));
+    let mut own = history.dispensings.iter().filter(|it| it.head.member == call.caller.member && it.site == Some(site));
+    // If the newest dispensing cannot be reversed, an older one cannot either.
+    let Some(newest) = own.rfind(|dispensing| dispensing.outstanding() > 0) else { return Ok(false) };
+    let reversal = ReversalRequest { pack: pack.clone(), dispensing: newest.id, amount: None, site };
+    packs::allowed::is_accepted(reversal.plan(services, call).and_then(|act| call.check(services, act)))
 }
 
 /// Returns the event kind to undo when the request does not specify one. For a single pack, this is the kind of the

@@ -34,6 +34,12 @@ impl MemberRequest<'_> {
         Ok(role::requested_or_default_role(&services.node, self.caller, self.role, kind, capacity)?)
     }
 
+    /// Dry-runs an action against the newest state. Nothing is sent.
+    pub(crate) fn check(&self, services: &Services, act: Act) -> Result<(), Problem> {
+        let role = self.role(services, act.kind(), act.items().map(|items| items.capacity))?;
+        Ok(services.node.check(self.caller.member, role, &EventBody::new(Digest::ZERO, act))?)
+    }
+
     /// Validates the text fields of an action, then signs and sends the action.
     pub(crate) async fn submit(&self, services: &Services, act: Act) -> Result<LedgerReceipt, Problem> {
         text::check_act(&act)?;

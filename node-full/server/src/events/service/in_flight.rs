@@ -1,7 +1,7 @@
 //! Tracks events that are waiting for a quorum. A retried request then resends the same event, so the event is applied
 //! only once.
 
-use crate::status::service::network::delay_reason;
+use crate::{audit::service::details, status::service::network::delay_reason};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -55,7 +55,7 @@ impl InFlightEvents {
                 // An event from before the node's restart has used this pending event's sequence number. Continue
                 // below, where the body is signed again with a new number.
                 Ok(Err(error)) if is_counter_error(&error) => {}
-                Ok(sent) => return self.finish(&call, sent),
+                Ok(sent) => return self.finish(body, sent),
             }
         }
         let _permit = self.acquire_permit(node, body).await?;
@@ -67,9 +67,9 @@ impl InFlightEvents {
             Ok(SubmitStatus::Waiting(event)) if node.ledger().pool().event(&event.head().id()).is_some() => {
                 Err(delay_reason(node))
             }
-            Ok(SubmitStatus::Waiting(_)) => self.finish(&call, Err(NodeError::new(Code::NodeBusy))),
-            Ok(SubmitStatus::Accepted(receipt)) => self.finish(&call, Ok(receipt)),
-            Err(error) => self.finish(&call, Err(error)),
+            Ok(SubmitStatus::Waiting(_)) => self.finish(body, Err(NodeError::new(Code::NodeBusy))),
+            Ok(SubmitStatus::Accepted(receipt)) => self.finish(body, Ok(receipt)),
+            Err(error) => self.finish(body, Err(error)),
         }
     }
 
@@ -81,8 +81,11 @@ impl InFlightEvents {
         Ok(timeout(BULK_PERMIT_TIMEOUT, self.bulk.acquire()).await.map_err(|_| NodeError::new(Code::NodeBusy))?.ok())
     }
 
-    fn finish(&self, call: &Digest, sent: Result<EventReceipt>) -> Result<EventReceipt> {
-        self.lock().remove(call);
+    fn finish(&self, body: &EventBody, sent: Result<EventReceipt>) -> Result<EventReceipt> {
+        self.lock().remove(&body.idempotency);
+        if sent.is_ok() {
+            details::note_act(&body.act);
+        }
         sent
     }
 

@@ -5,12 +5,14 @@ pub mod in_flight;
 pub mod outbox;
 pub(crate) mod queued;
 pub mod role;
+pub(crate) mod unpacking;
 
 use crate::{
     api::{names::parameter, problem::Problem},
     events::types::LedgerReceipt,
     packs::types::Outbox,
     public::{service::timeline::entry_view, types::proof::StreamedEvent},
+    recalls::service::blocking,
     services::Services,
 };
 use call::{event_with_receipt, recorded};
@@ -28,6 +30,11 @@ pub(crate) async fn submit(services: &Services, member: MemberId, event: Event) 
     // A body that cannot be decoded is not checked here, because the rules will refuse it.
     if let Ok(body) = EventBody::decode(kind, event.body()) {
         text::check_act(&body.act)?;
+        let view = services.node.view();
+        let index = LedgerIndex::new(&view);
+        if index.event_index(&id)?.is_none() {
+            blocking::check_act(&index, &*services.rows, member, &body.act)?;
+        }
     }
     let receipt = match services.node.submit(event).await {
         Ok(receipt) => receipt,

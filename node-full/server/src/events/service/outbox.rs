@@ -16,6 +16,10 @@
 //! or locking an item, other requests for that item wait for its outcome. An event is saved before other validators see
 //! it, so after a crash the node knows what is in flight.
 
+mod deferred;
+
+use super::in_flight::InFlightEvents;
+use crate::audit::service::details;
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -60,6 +64,8 @@ pub struct Outbox {
     resubmitted_at: Mutex<HashMap<Digest, Height>>,
     /// On a node without peers, the height of the block that was in progress when the node last stopped.
     interrupted: Option<Height>,
+    /// The pending events that take items out of their cases.
+    unpacking: InFlightEvents,
 }
 
 /// A lock on the items of one request. Other requests for them wait until it is dropped.
@@ -84,7 +90,8 @@ impl Outbox {
         let standing =
             chain::chain_status(&node.view()).ok().filter(|standing| node.is_alone() && !standing.kept.is_empty());
         let interrupted = standing.map(|standing| standing.next.height);
-        Self { node, rows, held: Mutex::default(), freed: Notify::new(), resubmitted_at: Mutex::default(), interrupted }
+        let (held, resubmitted_at, unpacking) = Default::default();
+        Self { node, rows, held, freed: Notify::new(), resubmitted_at, interrupted, unpacking }
     }
 
     /// Locks `items`, first waiting for other requests to release them. If an item has a queued event, fails with that
@@ -145,6 +152,11 @@ impl Outbox {
                 .unwrap_or_else(PoisonError::into_inner)
                 .map_or(Ok(()), |event| self.remove(&event))?,
         }
+        match &acted {
+            Ok(SubmitStatus::Waiting(_)) => details::note_queued(&body.act),
+            Ok(_) => details::note_act(&body.act),
+            Err(_) => {}
+        }
         acted
     }
 
@@ -188,9 +200,10 @@ impl Outbox {
         &self,
         on_refusal: impl Fn(&Event, &NodeError) -> Result<Vec<RowChange>>,
     ) -> Result<Vec<(Event, NodeError)>> {
+        self.resume_deferred().await?;
         let mut running = JoinSet::new();
         let mut all = self.all()?;
-        all.retain(|waiting| !self.is_being_submitted(&waiting.event));
+        all.retain(|waiting| !self.is_being_submitted(&waiting.event) && !deferred::is_placeholder(&waiting.event));
         self.resubmitted_at().retain(|id, _| all.iter().any(|waiting| waiting.event.head().id() == *id));
         // Send in event number order, because the rules refuse a number that is too far ahead of those already
         // committed.
@@ -269,13 +282,17 @@ impl Outbox {
     }
 
     fn sign_again(&self, waiting: QueuedEvent) -> Result {
-        let head = waiting.event.head();
-        let role = Role::ALL.into_iter().find(|role| *role as u8 == head.role.0).ok_or_else(broken)?;
-        let body = EventBody::decode(head.kind, waiting.event.body()).map_err(|_| broken())?;
+        let body = EventBody::decode(waiting.event.head().kind, waiting.event.body()).map_err(|_| broken())?;
+        self.replace(&waiting, &body)
+    }
+
+    /// Replaces a queued event with a newly signed one that has `body`.
+    fn replace(&self, waiting: &QueuedEvent, body: &EventBody) -> Result {
+        let (member, role) = sender(&waiting.event)?;
         // Release the old event's sequence number for reuse. The rules refuse numbers that are too far ahead of the
         // committed ones, so hundreds of unused numbers could block all later events.
-        self.node.author().release_counter(head);
-        let event = self.node.sign(head.member, role, &body)?;
+        self.node.author().release_counter(waiting.event.head());
+        let event = self.node.sign(member, role, body)?;
         let mut changes = self.delete_changes(&waiting.event)?;
         changes.extend(self.insert_changes(&QueuedEvent { event, since: waiting.since })?);
         self.rows.put(changes)
@@ -377,6 +394,11 @@ pub fn refusal(kind: EventKind) -> NodeError {
 /// Returns true if the error is permanent, so that no block will ever include the event.
 fn is_final(error: &NodeError) -> bool {
     error.is_rule_refusal() || error.code() == Code::RequestKeyReused
+}
+
+fn sender(event: &Event) -> Result<(MemberId, Role)> {
+    let head = event.head();
+    Ok((head.member, Role::ALL.into_iter().find(|role| *role as u8 == head.role.0).ok_or_else(broken)?))
 }
 
 fn broken() -> NodeError {

@@ -1,10 +1,13 @@
 //! Converts queued outbox events for the API, and raises alerts for queued events that the ledger rules reject.
 
-use super::outbox::{Outbox, items};
-use crate::packs::{service::scanned::item_name, types::WaitingEvent};
+use super::outbox::items;
+use crate::{
+    packs::{service::scanned::item_name, types::WaitingEvent},
+    services::Services,
+    suspects::service as suspects,
+};
 use medproof_basics::{
     alert::storage::Alert,
-    clock::Clock,
     error::{NodeError, Result},
     keyring::to_hex,
 };
@@ -12,12 +15,15 @@ use medproof_core::{event::Event, header::UnixMillis};
 use serde_json::json;
 
 /// Retries the queued events and raises an alert for each one that the rules reject.
-pub(crate) async fn retry_outbox(outbox: &Outbox, clock: &Clock) -> Result {
+pub(crate) async fn retry_outbox(services: &Services) -> Result {
     let alert = |event: &Event, error: &NodeError| {
-        let alert = Alert::new("outbox", error.code().as_str(), clock.now(), json!(view(event, None)))?;
-        alert.for_member(event.head().member).changes()
+        let mut alert =
+            Alert::new("outbox", error.code().as_str(), services.node.clock().now(), json!(view(event, None)))?;
+        let mut changes = suspects::refused_in_outbox(services, event, &mut alert)?;
+        changes.extend(alert.for_member(event.head().member).changes()?);
+        Ok(changes)
     };
-    outbox.retry_all(alert).await.map(|_| ())
+    services.outbox.retry_all(alert).await.map(|_| ())
 }
 
 /// Returns the API view of a queued event, with the time it was queued if known.

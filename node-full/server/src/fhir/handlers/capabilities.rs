@@ -60,10 +60,12 @@ const fn parameter_type(parameter: SearchParameter) -> &'static str {
     match parameter {
         SearchParameter::Identifier
         | SearchParameter::Gender
+        | SearchParameter::Phone
         | SearchParameter::Id
         | SearchParameter::Code
         | SearchParameter::LotNumber => "token",
         SearchParameter::Birthdate => "date",
+        SearchParameter::Link => "reference",
         _ => "string",
     }
 }

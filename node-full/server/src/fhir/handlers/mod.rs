@@ -12,6 +12,7 @@
 
 pub(crate) mod bundle;
 mod capabilities;
+pub(crate) mod merge;
 pub(crate) mod patient_access;
 mod preferences;
 pub(crate) mod search;
@@ -19,11 +20,13 @@ mod view;
 
 use crate::{
     api::problem::Problem,
+    fhir::service::warnings::of_resource,
     http::{
         app_state::{AppState, SharedState},
         idempotency::DoNotCache,
         request::{self, RequestContext, parameter},
         response::{self, DISCLOSURE, JSON, ResponseFormat, negotiate},
+        warnings,
     },
 };
 use axum::{
@@ -67,7 +70,8 @@ pub(crate) async fn create(
     };
     let done = block_in_place(|| app.records.create_unless(actor, &context.call, (unless.as_ref(), resource)))?;
     let status = if done.is_new { StatusCode::CREATED } else { StatusCode::OK };
-    write_response(status, &preferences, &context, &done.kept)
+    let found = block_in_place(|| of_resource(&app, actor.caller.member, &done.kept));
+    Ok(warnings::attach(write_response(status, &preferences, &context, &done.kept)?, found))
 }
 
 /// Updates a resource. The client must state which version it replaces, in `If-Match` or else in the document's
@@ -89,7 +93,8 @@ pub(crate) async fn update(
     let version = version.ok_or_else(|| parameter("If-Match (W/\"1\") | meta.versionId"))?;
     let (actor, id) = (request_actor(&app, &context)?, id.parse()?);
     let stored = block_in_place(|| app.records.update(actor, id, version, resource))?;
-    write_response(StatusCode::OK, &preferences, &context, &stored)
+    let found = block_in_place(|| of_resource(&app, actor.caller.member, &stored));
+    Ok(warnings::attach(write_response(StatusCode::OK, &preferences, &context, &stored)?, found))
 }
 
 /// Returns the latest version of a resource.

@@ -2,11 +2,12 @@
 
 use super::{HandlerResult, fhir_response, find_kind, preferences::ClientPreferences, request_actor, view};
 use crate::{
-    api::problem::Problem,
-    fhir::service::search as record_search,
+    api::{problem::Problem, warning::Warning},
+    fhir::service::{search as record_search, warnings::of_search},
     http::{
         app_state::{AppState, SharedState},
         request::{self, RequestContext},
+        warnings,
     },
 };
 use axum::{
@@ -39,7 +40,9 @@ pub(crate) async fn search(
     RawQuery(query): RawQuery,
 ) -> HandlerResult {
     let raw_search = RawSearch::from_query(&app, &context, query.unwrap_or_default())?;
-    run_search(&app, &kind, &preferences, (&context, &raw_search), |found| fhir_response(&context, found))
+    run_search(&app, &kind, &preferences, (&context, &raw_search), |found, warning| {
+        Ok(warnings::attach(fhir_response(&context, found)?, warning))
+    })
 }
 
 /// Searches with the parameters in a form body.
@@ -56,7 +59,9 @@ pub(crate) async fn search_by_form(
     let text = [form, query.unwrap_or_default()].join("&");
     let path = context.path.trim_end_matches("/_search").to_owned();
     let raw_search = RawSearch { path, text, is_hidden: true };
-    run_search(&app, &kind, &preferences, (&context, &raw_search), |found| fhir_response(&context, found))
+    run_search(&app, &kind, &preferences, (&context, &raw_search), |found, warning| {
+        Ok(warnings::attach(fhir_response(&context, found)?, warning))
+    })
 }
 
 /// Runs a search that is an entry of a FHIR bundle. The search terms are encrypted in the next-page link, as they are
@@ -69,7 +74,7 @@ pub(super) fn in_bundle(
 ) -> Result<Box<RawValue>, Problem> {
     let (kind, text) = query_text.split_once('?').unwrap_or((query_text, ""));
     let raw_search = RawSearch { path: format!("/fhir/{kind}"), text: text.to_owned(), is_hidden: true };
-    let raw = |found: &view::SearchBundle<'_>| to_raw_value(found).map_err(|_| Problem::new(Code::RecordDamaged));
+    let raw = |found: &view::SearchBundle<'_>, _| to_raw_value(found).map_err(|_| Problem::new(Code::RecordDamaged));
     run_search(app, kind, preferences, (context, &raw_search), raw)
 }
 
@@ -94,13 +99,13 @@ fn run_search<T>(
     kind: &str,
     preferences: &ClientPreferences,
     (context, raw_search): (&RequestContext, &RawSearch),
-    render: impl FnOnce(&view::SearchBundle<'_>) -> Result<T, Problem>,
+    render: impl FnOnce(&view::SearchBundle<'_>, Option<Warning>) -> Result<T, Problem>,
 ) -> Result<T, Problem> {
     let search = FhirSearch::read(Some(find_kind(kind)?), &request::pairs(&raw_search.text)?, preferences.is_strict())?;
     let actor = request_actor(app, context)?;
     let found = block_in_place(|| record_search::run(app, &search, actor))?;
     let links = raw_search.links(app, preferences, search.next(&found), |name| search.is_used(name, &found))?;
-    render(&view::bundle(&found, links))
+    render(&view::bundle(&found, links), block_in_place(|| of_search(app, &search))?)
 }
 
 impl RawSearch {

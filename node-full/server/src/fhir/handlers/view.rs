@@ -65,17 +65,21 @@ fn audit_event(access: &AccessLogEntry, patient: ResourceId, observer: MemberId)
         AccessAction::Disclose => ("E", "operation"),
         AccessAction::Read => ("R", "read"),
     };
+    let (resource, system, interaction) = match access.resource.split_once("/$") {
+        Some((other_patient, operation)) => (other_patient, LIFECYCLE_EVENTS, operation),
+        None => (access.resource.as_str(), INTERACTIONS, interaction),
+    };
     let mut event = json!({
         "resourceType": "AuditEvent",
         "type": { "system": "http://terminology.hl7.org/CodeSystem/audit-event-type", "code": "rest" },
-        "subtype": [{ "system": "http://hl7.org/fhir/restful-interaction", "code": interaction }],
+        "subtype": [{ "system": system, "code": interaction }],
         "action": action,
         "recorded": clock::format_time(UnixMillis(access.time_ms)),
         "outcome": "0",
         "agent": [{ "who": { "identifier": { "value": access.subject } }, "requestor": true }],
         "source": { "observer": { "display": format!("member {}", observer.0) } },
         "entity": [
-            { "what": { "reference": access.resource } },
+            { "what": { "reference": resource } },
             { "what": { "reference": format!("Patient/{patient}") } },
         ],
     });
@@ -86,4 +90,6 @@ fn audit_event(access: &AccessLogEntry, patient: ResourceId, observer: MemberId)
     event
 }
 
+const INTERACTIONS: &str = "http://hl7.org/fhir/restful-interaction";
+const LIFECYCLE_EVENTS: &str = "http://terminology.hl7.org/CodeSystem/iso-21089-lifecycle";
 const PURPOSES: &str = "http://terminology.hl7.org/CodeSystem/v3-ActReason";

@@ -3,3 +3,4 @@
 pub(crate) mod commitments;
 pub(crate) mod patient_login;
 pub(crate) mod search;
+pub(crate) mod warnings;

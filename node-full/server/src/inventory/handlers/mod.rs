@@ -10,11 +10,12 @@ use crate::{
         response,
     },
     inventory::{
-        service::overview,
+        service::{balance, overview},
         types::{NewWard, WardList},
     },
 };
 use axum::{body::Bytes, extract::State, response::Response};
+use tokio::task::block_in_place;
 
 type HandlerResult = Result<Response, Problem>;
 
@@ -32,16 +33,18 @@ pub(crate) async fn name_ward(State(app): State<SharedState>, context: RequestCo
 
 /// Lists the reorder levels.
 pub(crate) async fn levels(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
-    Ok(response::json(&overview::reorder_levels(&app, context.caller()?.member)?))
+    let member = context.caller()?.member;
+    Ok(response::json(&block_in_place(|| overview::reorder_levels(&app, member))?))
 }
 
 /// Sets a reorder level, and returns the updated list.
 pub(crate) async fn set_level(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
-    let request = request::json(&context, &bytes)?;
-    Ok(response::json(&overview::set_reorder_level(&app, context.caller()?.member, &request)?))
+    let (request, member) = (request::json(&context, &bytes)?, context.caller()?.member);
+    Ok(response::json(&block_in_place(|| overview::set_reorder_level(&app, member, &request))?))
 }
 
 /// Returns the monthly totals of packs received and dispensed.
 pub(crate) async fn monthly_totals(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
-    Ok(response::json(&overview::monthly_totals(&app, context.caller()?.member)?))
+    let member = context.caller()?.member;
+    Ok(response::json(&block_in_place(|| balance::monthly_totals(&app, member))?))
 }

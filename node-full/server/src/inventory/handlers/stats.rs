@@ -7,9 +7,13 @@ use crate::{
         request::{self, RequestContext},
         response,
     },
-    inventory::service::overview,
+    inventory::service::{
+        balance::{self, BalanceQuery},
+        overview, quarantine,
+    },
 };
 use axum::{extract::State, response::Response};
+use tokio::task::block_in_place;
 
 /// Returns the stock of the caller's member by product and lot. If the query has `wards=true`, each ward gets its own
 /// rows.
@@ -17,7 +21,26 @@ pub(crate) async fn stock(State(app): State<SharedState>, context: RequestContex
     let member = context.caller()?.member;
     let product = context.text("product").map(request::product).transpose()?;
     let is_by_ward = context.optional("wards")?.unwrap_or_default();
-    Ok(response::json(&overview::own_stock(&app, member, product.as_ref(), is_by_ward)?))
+    Ok(response::json(&block_in_place(|| overview::own_stock(&app, member, product.as_ref(), is_by_ward))?))
+}
+
+/// Returns the stock balance of a period.
+pub(crate) async fn balance(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    let query = BalanceQuery {
+        from: context.text("from").map(request::day).transpose()?,
+        to: context.text("to").map(request::day).transpose()?,
+        product: context.text("product").map(request::product).transpose()?,
+        page: context.page()?,
+        language: context.language,
+    };
+    let member = context.caller()?.member;
+    Ok(response::json(&block_in_place(|| balance::report(&app, member, &query))?))
+}
+
+/// Lists the quarantined and locked packs of the caller's member.
+pub(crate) async fn quarantine(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    let (member, page) = (context.caller()?.member, context.page()?);
+    Ok(response::json(&block_in_place(|| quarantine::list(&app, member, page))?))
 }
 
 /// Lists the partly dispensed packs of the caller's member.

@@ -3,7 +3,10 @@
 use super::{Inventory, damaged, decode_u64, member_key, split_member_key};
 use crate::{
     api::names::product_text,
-    inventory::types::{ReorderLevel, stock::StockRow},
+    inventory::types::{
+        ReorderLevel,
+        stock::{OwnStockRow, StockRow},
+    },
 };
 use medproof_basics::{clock::format_day, error::Result, rows::RowChange};
 use medproof_core::{
@@ -15,7 +18,7 @@ use medproof_ledger::index::StockStatus;
 
 impl Inventory {
     /// Returns the reorder levels of `member`, each with the stock that can be dispensed `today`.
-    pub(crate) fn levels(&self, member: MemberId, today: Day, stock: &[StockRow]) -> Result<Vec<ReorderLevel>> {
+    pub(crate) fn levels(&self, member: MemberId, today: Day, stock: &[OwnStockRow]) -> Result<Vec<ReorderLevel>> {
         let (mut levels, today) = (Vec::new(), format_day(today));
         for (key, level) in self.rows.from(LEVELS, &member_key(member, &[]), usize::MAX)? {
             let (of, product) = split_member_key(&key)?;
@@ -23,8 +26,9 @@ impl Inventory {
                 break;
             }
             let product = product_text(&ProductCode::from_wire(product).map_err(|cause| damaged().with_source(cause))?);
-            let own = stock.iter().filter(|row| row.product == product && is_dispensable(row, &today));
-            levels.push(ReorderLevel { packs: own.map(|row| row.packs).sum(), level: decode_u64(&level)?, product });
+            let own = stock.iter().filter(|own| own.row.product == product && is_dispensable(&own.row, &today));
+            let packs = own.map(|own| own.row.packs.saturating_sub(own.quarantined)).sum();
+            levels.push(ReorderLevel { packs, level: decode_u64(&level)?, product });
         }
         Ok(levels)
     }

@@ -1,14 +1,15 @@
 //! A member's stock, reorder levels and statistics.
 
-use super::stock;
+use super::{InventoryGuard, stock};
 use crate::{
     api::{
         names::{self, parameter},
         problem::Problem,
     },
+    bulk::service::overview::add_to_stock,
     inventory::types::{
-        MonthlyReport, NewReorderLevel, ReorderLevels,
-        stock::{MemberStockReport, Statistics},
+        NewReorderLevel, ReorderLevels,
+        stock::{OwnStock, Statistics},
     },
     packs::types::OpenedPacks,
     services::Services,
@@ -24,15 +25,16 @@ pub(crate) fn own_stock(
     member: MemberId,
     product: Option<&ProductCode>,
     is_by_ward: bool,
-) -> Result<MemberStockReport, Problem> {
-    let (node, view) = (&services.node, services.node.view());
-    let index = LedgerIndex::new(&view);
-    let mut stock = stock::of_member(&index, member, product)?;
-    if is_by_ward {
-        let (today, parameters) = (day_of(node.clock().now()), node.ledger().parameters(&view)?);
-        stock = services.inventory().by_ward(&index, member, (today, parameters.undo_days), stock)?;
-    }
-    Ok(MemberStockReport { stock })
+) -> Result<OwnStock, Problem> {
+    let guard = InventoryGuard::new(services);
+    let (rows, on_hold) = (stock::of_member(&guard.index(), member, product)?, guard.packs_on_hold(member)?);
+    let book = is_by_ward.then(|| guard.book(member)).transpose()?;
+    let mut rows = match book {
+        Some(book) => stock::split_by_ward(rows, book)?,
+        None => rows,
+    };
+    add_to_stock(services, member, product, is_by_ward, &mut rows)?;
+    Ok(OwnStock { stock: stock::with_quarantined(rows, &on_hold, book)? })
 }
 
 /// Lists a member's partly dispensed packs.
@@ -66,7 +68,7 @@ pub(crate) fn statistics(node: &Node, member: MemberId) -> Result<Statistics, Pr
 
 /// Lists a member's reorder levels with the current stock.
 pub(crate) fn reorder_levels(services: &Services, member: MemberId) -> Result<ReorderLevels, Problem> {
-    let stock = stock::of_member(&LedgerIndex::new(&services.node.view()), member, None)?;
+    let stock = own_stock(services, member, None, false)?.stock;
     let levels = services.inventory().levels(member, day_of(services.node.clock().now()), &stock)?;
     Ok(ReorderLevels { levels })
 }
@@ -81,9 +83,4 @@ pub(crate) fn set_reorder_level(
     let (product, _) = found.ok_or_else(|| parameter("product"))?;
     services.inventory().set_level(member, &product, request.level)?;
     reorder_levels(services, member)
-}
-
-/// Returns what a member received and dispensed in each month.
-pub(crate) fn monthly_totals(services: &Services, member: MemberId) -> Result<MonthlyReport, Problem> {
-    Ok(MonthlyReport { months: services.inventory().months(&LedgerIndex::new(&services.node.view()), member)? })
 }

@@ -1,8 +1,9 @@
 //! A member's stock.
 
+use super::{book::StockBook, holds::PackOnHold};
 use crate::{
     api::names::{product_text, state_name},
-    inventory::types::stock::StockRow,
+    inventory::types::stock::{OwnStockRow, StockRow},
     packs::types::OpenedPack,
 };
 use medproof_basics::{clock::format_day, error::Result};
@@ -11,11 +12,14 @@ use medproof_core::{
     leaf::{Leaf, State},
 };
 use medproof_ledger::{
-    index::{LedgerIndex, StockEntry},
+    index::{LedgerIndex, StockEntry, StockStatus},
     items::{self, CanonicalItem},
 };
 use medproof_rules::body::{EventBody, number};
-use std::{cmp::Reverse, collections::HashSet};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, HashSet},
+};
 
 /// Returns the stock of `member` by product and lot, with each lot's expiry date and state.
 pub(crate) fn of_member(
@@ -32,6 +36,49 @@ pub(crate) fn of_member(
         Ok(StockRow { expiry: Some(expiry), state: Some(state), ..to_stock_row(&stock) })
     };
     rows.map(with_lot).collect()
+}
+
+/// Splits each row of packs on hand into one row per ward and one row for the store.
+pub(super) fn split_by_ward(stock: Vec<StockRow>, book: StockBook<'_>) -> Result<Vec<StockRow>> {
+    let mut in_wards = BTreeMap::<_, Vec<_>>::new();
+    for (key, packs) in book.totals()? {
+        if let Some(ward) = key.location.ward().filter(|_| key.is_serialised) {
+            in_wards.entry((product_text(&key.product), key.lot.as_str().to_owned())).or_default().push((ward, packs));
+        }
+    }
+    let mut rows = Vec::new();
+    for mut row in stock {
+        if row.standing == StockStatus::Held.name() {
+            for (ward, packs) in in_wards.remove(&(row.product.clone(), row.lot.clone())).unwrap_or_default() {
+                row.packs = row.packs.saturating_sub(packs);
+                rows.push(StockRow { ward: Some(ward), packs, ..row.clone() });
+            }
+        }
+        if row.packs > 0 {
+            rows.push(row);
+        }
+    }
+    Ok(rows)
+}
+
+/// Adds the number of packs on hold to each row. Rows that are split by ward need the `book`.
+pub(super) fn with_quarantined(
+    rows: Vec<StockRow>,
+    on_hold: &[PackOnHold],
+    book: Option<StockBook<'_>>,
+) -> Result<Vec<OwnStockRow>> {
+    let mut counts = BTreeMap::<_, u64>::new();
+    for PackOnHold { pack, lot, state, .. } in on_hold {
+        let booked = book.map(|book| book.pack(pack)).transpose()?.flatten();
+        let ward = booked.filter(|booked| booked.is_on_hand()).and_then(|booked| booked.location.ward());
+        let key = (product_text(&pack.product), lot.as_str().to_owned(), state.standing.name().to_owned(), ward);
+        *counts.entry(key).or_default() += 1;
+    }
+    let with_count = |row: StockRow| {
+        let key = (row.product.clone(), row.lot.clone(), row.standing.clone(), row.ward);
+        OwnStockRow { quarantined: counts.remove(&key).unwrap_or(0), row }
+    };
+    Ok(rows.into_iter().map(with_count).collect())
 }
 
 /// Converts an index row to its API form.

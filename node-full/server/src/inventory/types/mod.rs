@@ -1,5 +1,7 @@
 //! A member's own inventory data, which is not on the ledger: wards, reorder levels and monthly totals.
 
+pub mod balance;
+pub mod quarantine;
 pub mod stock;
 
 use schemars::JsonSchema;
@@ -66,9 +68,9 @@ pub struct NewReorderLevel {
 pub struct MonthTotals {
     /// The month, `YYYY-MM`.
     pub month: String,
-    /// Whole packs dispensed, excluding those returned.
+    /// Whole packs dispensed, less those that were returned or undone in this month.
     pub packs: u64,
-    /// Packs received, including from the member's other sites.
+    /// Packs received or registered, including those from the member's other sites.
     pub received: u64,
 }
 

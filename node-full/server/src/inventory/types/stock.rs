@@ -28,9 +28,28 @@ pub struct StockRow {
     pub ward: Option<u64>,
 }
 
-/// The packs of the caller's member.
+/// The stock of the caller's member.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-#[schemars(rename = "OwnStock")]
+#[non_exhaustive]
+pub struct OwnStock {
+    /// Pack counts by product and lot.
+    pub stock: Vec<OwnStockRow>,
+}
+
+/// A row of the member's own stock.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct OwnStockRow {
+    /// The lot, the status and the number of packs.
+    #[serde(flatten)]
+    pub row: StockRow,
+    /// The number of those packs that are quarantined or locked, by themselves or with their case.
+    #[serde(default)]
+    pub quarantined: u64,
+}
+
+/// The part of [`OwnStock`] that the first releases had.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct MemberStockReport {
     /// Pack counts by product and lot.
     pub stock: Vec<StockRow>,

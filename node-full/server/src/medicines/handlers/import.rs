@@ -7,7 +7,10 @@ use crate::{
         request::{self, RequestContext, parameter},
         response,
     },
-    medicines::service::import::{self, ImportChunk, ImportPlan},
+    medicines::{
+        service::import::{self, ImportChunk, ImportPlan},
+        types::import::WithStock,
+    },
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 use medproof_lists::{DateOrder, ListReadOptions, ParsedList};
@@ -32,7 +35,7 @@ pub(crate) async fn preview(
     if context.text("parts") == Some("true") {
         answer.parts = Some(json!(import::parts(plan.list())));
     }
-    Ok(response::json(&answer))
+    Ok(response::json(&WithStock { list: answer, stock: plan.stock(limit) }))
 }
 
 /// Imports the list in the body. If the query has `proceed=true`, skips the rows that cannot be registered.
@@ -46,13 +49,13 @@ pub(crate) async fn register(
     drop((bytes, reading));
     let proceed = context.text("proceed") == Some("true");
     let registered = import::apply(&app, &request::member_request(&context)?, &plan, proceed, context.language).await?;
-    let status = if registered.failed.is_empty() { StatusCode::CREATED } else { StatusCode::MULTI_STATUS };
+    let status = if registered.list.failed.is_empty() { StatusCode::CREATED } else { StatusCode::MULTI_STATUS };
     Ok(response::with_status(status, &registered))
 }
 
 fn plan(app: &AppState, context: &RequestContext, bytes: &[u8]) -> Result<ImportPlan, Problem> {
     let list = parse_list(context, bytes)?;
-    import::prepare(&app.node, context.caller()?.member, list)
+    import::prepare(app, context.caller()?.member, list)
 }
 
 /// Parses the body as a list: either an uploaded file or a JSON part from a preview.

@@ -1,5 +1,6 @@
 //! Medicines: finding them by name, initials, code, holder or lot, and registering them.
 
+pub(crate) mod corrections;
 pub(crate) mod export;
 pub(crate) mod import;
 

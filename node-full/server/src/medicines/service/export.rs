@@ -1,19 +1,17 @@
 //! Exports medicines, lots and stock, with headings that the import recognizes.
 
 use super::import;
+use crate::{bulk, inventory::service::InventoryGuard, services::Services};
 use medproof_basics::{
     error::Result,
     messages::{self, Language},
 };
 use medproof_core::{
-    identity::{MemberId, ProductCode},
+    identity::{Lot, MemberId, ProductCode},
     info::ProductInfo,
     leaf::{Leaf, State, StateCode},
 };
-use medproof_ledger::{
-    index::{LedgerIndex, StockStatus},
-    node::Node,
-};
+use medproof_ledger::index::{LedgerIndex, StockStatus};
 use medproof_lists::{CellValue, ListFileFormat, product_text};
 use std::collections::BTreeMap;
 
@@ -58,20 +56,26 @@ impl ExportKind {
         let rows = match self {
             Self::Medicines => medicines(index, &products, language)?,
             Self::Lots => lots(index, &products, language)?,
-            Self::Stock => stock(index, &products, member, language)?,
+            Self::Stock => stock(index, member, language, &BTreeMap::new())?,
         };
         Ok(ExportTable { headings: self.headings(language).to_vec(), rows })
     }
 
-    /// Writes the list as a file in `format`.
+    /// Writes the list as a file in `format`. The stock list also gets the stock without serials, and shows packs on
+    /// hold in rows of their own.
     pub(crate) fn file(
         self,
-        node: &Node,
+        services: &Services,
         member: MemberId,
         language: Language,
         format: ListFileFormat,
     ) -> Result<Vec<u8>> {
-        let table = self.table(&LedgerIndex::new(&node.view()), member, language)?;
+        let table = match self {
+            Self::Stock => {
+                ExportTable { headings: self.headings(language).to_vec(), rows: all_stock(services, member, language)? }
+            }
+            _ => self.table(&LedgerIndex::new(&services.node.view()), member, language)?,
+        };
         medproof_lists::write(format, &table.headings, &table.rows).map_err(|cause| import::to_node_error(&cause))
     }
 
@@ -165,25 +169,70 @@ fn lots(
     Ok(rows)
 }
 
+fn all_stock(services: &Services, member: MemberId, language: Language) -> Result<Vec<Vec<CellValue>>> {
+    let (guard, mut on_hold) = (InventoryGuard::new(services), BTreeMap::new());
+    for held in guard.packs_on_hold(member)?.into_iter().filter(|held| held.state.standing == StockStatus::Held) {
+        *on_hold.entry((held.pack.product, held.lot)).or_default() += 1;
+    }
+    let mut rows = stock(&guard.index(), member, language, &on_hold)?;
+    rows.extend(counted_stock(services, &guard.index(), member, language)?);
+    Ok(rows)
+}
+
+/// Returns one row for each lot and status of packs with serials. `on_hold` has the packs on hand that are on hold.
 fn stock(
     index: &LedgerIndex<'_>,
-    products: &BTreeMap<ProductCode, ProductInfo>,
     member: MemberId,
     language: Language,
+    on_hold: &BTreeMap<(ProductCode, Lot), u64>,
 ) -> Result<Vec<Vec<CellValue>>> {
     let mut rows = Vec::new();
     for stock in index.stock(None, None)?.into_iter().filter(|stock| stock.member == member) {
-        let name = products.get(&stock.product).map(|info| name(info, language)).unwrap_or_default();
-        let expiry = match index.leaf(&index.paths().lot(&stock.product, &stock.lot))? {
-            Some(Leaf::Lot(lot)) => CellValue::Day(lot.expiry),
-            _ => CellValue::Text(String::new()),
-        };
-        let texts = [product_text(&stock.product), name, stock.lot.as_str().to_owned()].map(CellValue::Text);
-        let standing = CellValue::Text(title(standing_key(stock.standing), language));
-        let rest = [expiry, standing, CellValue::Number(stock.packs as f64)];
-        rows.push(texts.into_iter().chain(rest).collect());
+        let name = index.product_info(&stock.product)?.map(|info| name(&info, language)).unwrap_or_default();
+        let held = on_hold.get(&(stock.product.clone(), stock.lot.clone())).copied();
+        let held = held.filter(|_| stock.standing == StockStatus::Held).unwrap_or(0);
+        let free = (title(standing_key(stock.standing), language), stock.packs.saturating_sub(held));
+        for (standing, packs) in [free, (state(State::Quarantined.into(), language), held)] {
+            if packs > 0 {
+                rows.push(stock_row(index, &stock.product, &stock.lot, [name.clone(), standing], packs)?);
+            }
+        }
     }
     Ok(rows)
+}
+
+/// Returns one row for each lot without serials, summed over its locations.
+fn counted_stock(
+    services: &Services,
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    language: Language,
+) -> Result<Vec<Vec<CellValue>>> {
+    let mut totals = BTreeMap::<_, u64>::new();
+    for balance in bulk::service::balances(services, member, None, None)? {
+        *totals.entry((balance.product, balance.lot)).or_default() += balance.quantity;
+    }
+    let mut rows = Vec::new();
+    for ((product, lot), packs) in totals {
+        let name = index.product_info(&product)?.map(|info| name(&info, language)).unwrap_or_default();
+        rows.push(stock_row(index, &product, &lot, [name, title("cli.standing.counted", language)], packs)?);
+    }
+    Ok(rows)
+}
+
+fn stock_row(
+    index: &LedgerIndex<'_>,
+    product: &ProductCode,
+    lot: &Lot,
+    [name, standing]: [String; 2],
+    packs: u64,
+) -> Result<Vec<CellValue>> {
+    let expiry = match index.leaf(&index.paths().lot(product, lot))? {
+        Some(Leaf::Lot(lot)) => CellValue::Day(lot.expiry),
+        _ => CellValue::Text(String::new()),
+    };
+    let texts = [product_text(product), name, lot.as_str().to_owned()].map(CellValue::Text);
+    Ok(texts.into_iter().chain([expiry, CellValue::Text(standing), CellValue::Number(packs as f64)]).collect())
 }
 
 fn name(info: &ProductInfo, language: Language) -> String {

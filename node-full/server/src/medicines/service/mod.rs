@@ -1,7 +1,14 @@
 //! Medicine search and product changes.
 
+pub(crate) mod corrections;
 pub mod export;
 pub mod import;
+mod mass;
+mod pack_size;
+pub(crate) mod plausibility;
+
+pub(crate) use pack_size::units_of_product;
+pub use pack_size::units_per_pack;
 
 use crate::{
     api::{
@@ -11,7 +18,7 @@ use crate::{
     events::{service::call::MemberRequest, types::LedgerReceipt},
     medicines::types::{
         Medicine, MedicineInfo, MedicineLot, MedicineSearchResults, NewMedicine, NewProductAlias, Product,
-        RegisteredMedicine,
+        RegisteredMedicine, TemperatureLimits,
     },
     services::Services,
 };
@@ -23,13 +30,17 @@ use medproof_basics::{
         initials::{initials, pinyin_spellings},
         spelling::spellings,
     },
+    text::check_name,
 };
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
     info::ProductInfo,
     leaf,
 };
-use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_ledger::{
+    index::{LedgerIndex, NO_ISSUER},
+    node::Node,
+};
 use medproof_rules::{
     Rule,
     body::{Act, ProductAlias, ProductChange, ProductRegister},
@@ -51,11 +62,16 @@ pub(crate) struct MedicineQuery<'a> {
 pub(crate) fn search(node: &Node, query: &MedicineQuery<'_>) -> Result<MedicineSearchResults, Problem> {
     let view = node.view();
     let index = LedgerIndex::new(&view);
-    let words: Vec<String> = query.text.to_lowercase().split_whitespace().map(String::from).collect();
+    let words = mass::query_words(&query.text.to_lowercase());
     let (matches, similar) = find(&index, &words, query.lot.as_ref())?;
     let page = matches.iter().skip(query.offset).take(query.limit.unwrap_or(MAX_RESULTS).min(MAX_RESULTS));
     let medicines = page.map(|product| describe_with_lots(&index, product)).collect::<Result<_, _>>()?;
     Ok(MedicineSearchResults { medicines, total: matches.len(), similar })
+}
+
+/// Returns all products that match the words of `text`, and whether the matches are only approximate.
+pub(crate) fn find_by_text(index: &LedgerIndex<'_>, text: &str) -> Result<(Vec<ProductCode>, bool), NodeError> {
+    find(index, &mass::query_words(&text.to_lowercase()), None)
 }
 
 /// Looks up products by comma-separated codes, and returns them without their lots. Invalid codes are skipped, because
@@ -85,6 +101,10 @@ pub(crate) async fn register(
     let product = names::product(&medicine.product)?;
     if medicine.issuer.is_some() {
         return Err(parameter("issuer"));
+    }
+    let is_recorded = |(_, leaf): (_, leaf::Product)| leaf.issuer == NO_ISSUER;
+    if LedgerIndex::new(&services.node.view()).product(&product)?.is_some_and(is_recorded) {
+        return Err(Problem::new(Rule::ProductPresent).because("invalid.recorded-product"));
     }
     let random_serials = medicine.random_serials.unwrap_or_default();
     check_limits(&medicine)?;
@@ -198,7 +218,12 @@ fn has_words(
     );
     texts.extend([info.atc.to_lowercase(), info.approval_number.to_lowercase(), product.code().to_lowercase()]);
     texts.extend(index.aliases(product)?.iter().map(|alias| alias.code().to_lowercase()));
-    Ok(words.iter().all(|word| texts.iter().any(|text| has(text, word))))
+    // A mass must be equal, because `5mg` is also a part of `25mg`.
+    let has_mass = |mass| {
+        let mut texts = [&info.strength, &info.name_zh, &info.name_en].into_iter();
+        texts.any(|text| mass::find_all(&text.to_lowercase()).contains(&mass))
+    };
+    Ok(words.iter().all(|word| mass::parse(word).map_or_else(|| texts.iter().any(|text| has(text, word)), has_mass)))
 }
 
 /// Builds the action that updates a product. Omitted optional fields keep their values, so that `random_serials` and
@@ -220,11 +245,33 @@ fn change_action(index: &LedgerIndex<'_>, medicine: NewMedicine) -> Result<Act, 
 /// Rejects a temperature range whose minimum exceeds its maximum. The ledger rules would only report a malformed event,
 /// so this check gives a clearer error.
 fn check_limits(medicine: &NewMedicine) -> Result<(), Problem> {
-    if medicine.limits.flatten().is_some_and(|limits| limits.min_decicelsius > limits.max_decicelsius) {
+    check_range(medicine.limits.flatten())
+}
+
+fn check_range(limits: Option<TemperatureLimits>) -> Result<(), Problem> {
+    if limits.is_some_and(|limits| limits.min_decicelsius > limits.max_decicelsius) {
         return Err(Problem::new(Rule::EventBody).because("invalid.temperature-range"));
     }
     Ok(())
 }
+
+/// Checks that the ledger can store these details, and names the field that it cannot.
+pub(crate) fn check_info(info: &ProductInfo) -> Result<(), Problem> {
+    let ProductInfo { name_zh, name_en, holder, form, strength, pack_size, approval_number, atc, limits } = info;
+    let names = ["name_zh", "name_en", "holder", "form", "strength", "pack_size", "approval_number", "atc"];
+    for (name, text) in
+        names.into_iter().zip([name_zh, name_en, holder, form, strength, pack_size, approval_number, atc])
+    {
+        check_name(name, text)?;
+        if text.len() > MAX_TEXT_BYTES {
+            return Err(parameter(name).because("invalid.medicine-text").with("expected", MAX_TEXT_BYTES));
+        }
+    }
+    check_range(limits.map(TemperatureLimits::from))
+}
+
+/// Maximum length of each of a product's texts on the ledger.
+const MAX_TEXT_BYTES: usize = 200;
 
 /// Maximum number of products in one response.
 const MAX_RESULTS: usize = 200;

@@ -99,6 +99,45 @@ pub struct ListImportResult {
     pub failed: Vec<Value>,
 }
 
+/// A preview or a result, with the list's stock without serials.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "{T}WithStock")]
+pub struct WithStock<T> {
+    /// The medicines, lots and packs with serials.
+    #[serde(flatten)]
+    pub list: T,
+    /// The quantities of lots without serials.
+    pub stock: ListedStock,
+}
+
+/// The quantities in a list, which an import receives into the store.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ListedStock {
+    /// Counts of the lots with a quantity, by outcome.
+    pub batches: OutcomeCounts,
+    /// The number of packs that the import will receive or, in a result, has received.
+    pub packs: u64,
+    /// The first lots with a quantity.
+    pub rows: Vec<ListedStockRow>,
+}
+
+/// The total quantity of one lot in a list.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ListedStockRow {
+    /// The first row that mentions the lot.
+    pub row: u32,
+    /// The outcome. `known` means that an earlier import received this quantity.
+    pub fate: RowOutcome,
+    /// The product's code.
+    pub product: String,
+    /// The lot number.
+    pub lot: String,
+    /// The number of packs.
+    pub quantity: u64,
+}
+
 /// The number of items that an import registered.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, JsonSchema)]
 #[schemars(rename = "Registered")]

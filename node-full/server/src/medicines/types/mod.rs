@@ -1,5 +1,6 @@
 //! Medicines and their lots.
 
+pub mod corrections;
 pub mod import;
 
 use crate::{
@@ -225,6 +226,14 @@ impl From<&ProductInfo> for MedicineInfo {
             atc: info.atc,
             limits: info.limits.map(TemperatureLimits::from),
         }
+    }
+}
+
+impl From<MedicineInfo> for ProductInfo {
+    fn from(info: MedicineInfo) -> Self {
+        let MedicineInfo { name_zh, name_en, holder, form, strength, pack_size, approval_number, atc, limits } = info;
+        let limits = limits.map(StorageLimits::from);
+        Self { name_zh, name_en, holder, form, strength, pack_size, approval_number, atc, limits }
     }
 }
 

@@ -2,11 +2,13 @@
 
 use crate::{
     api::problem::Problem,
+    bulk::service as bulk,
     http::{
         app_state::SharedState,
         request::{RequestContext, parameter},
     },
     packs::service::action::ActionParams,
+    services::Services,
     trade::service as trade,
 };
 use medproof_core::{event::EventKind, identity::MemberId};
@@ -16,15 +18,24 @@ use medproof_rules::body::{CountryCode, SiteId, TradeId, number};
 #[derive(Clone, Copy)]
 pub(crate) struct ActionQueryParams<'a> {
     context: &'a RequestContext,
-    /// The node's own site, used if the query names none.
-    own_site: u64,
+    services: &'a Services,
     /// The event kind to undo if the query names none.
     default_undone: EventKind,
+    /// The number of the order to compare the items with.
+    order: Option<&'a str>,
+    /// The reason for accepting items that differ from the order.
+    override_reason: Option<&'a str>,
 }
 
 impl<'a> ActionQueryParams<'a> {
-    pub(crate) fn new(app: &SharedState, context: &'a RequestContext) -> Self {
-        Self { context, own_site: app.node.config().member.site, default_undone: number::DISPENSE }
+    pub(crate) fn new(app: &'a SharedState, context: &'a RequestContext) -> Self {
+        let (order, override_reason) = (context.text("order"), context.text("override"));
+        Self { context, services: app, default_undone: number::DISPENSE, order, override_reason }
+    }
+
+    /// Sets the order and the override, for a request that has them in its body.
+    pub(crate) const fn with_order(self, order: Option<&'a str>, override_reason: Option<&'a str>) -> Self {
+        Self { order, override_reason, ..self }
     }
 
     /// Sets the event kind to undo if the query names none.
@@ -37,7 +48,11 @@ impl ActionParams for ActionQueryParams<'_> {
     type Error = Problem;
 
     fn site(&self) -> Result<SiteId, Problem> {
-        Ok(SiteId(self.context.optional("site")?.unwrap_or(self.own_site)))
+        match (self.context.text("ward"), self.context.optional("site")?) {
+            (Some(ward), None) => bulk::ward(self.services, self.context.caller()?.member, ward),
+            (Some(_), Some(_)) => Err(parameter("site").because("invalid.ward-and-site")),
+            (None, site) => Ok(SiteId(site.unwrap_or(self.services.node.config().member.site))),
+        }
     }
 
     fn consignee(&self) -> Result<MemberId, Problem> {
@@ -46,6 +61,14 @@ impl ActionParams for ActionQueryParams<'_> {
 
     fn trade(&self) -> Result<Option<TradeId>, Problem> {
         self.context.text("trade").map(|text| trade::id(text).ok_or_else(|| parameter("trade"))).transpose()
+    }
+
+    fn order(&self) -> Option<&str> {
+        self.order
+    }
+
+    fn override_reason(&self) -> Option<&str> {
+        self.override_reason
     }
 
     fn reason<T>(&self, from_number: fn(u8) -> Option<T>) -> Result<Option<T>, Problem> {

@@ -5,9 +5,10 @@ use crate::{
     http::{
         app_state::SharedState,
         request::{self, RequestContext},
-        response,
+        response, warnings,
     },
-    packs::service::goods,
+    medicines::service::plausibility::lot_warnings,
+    packs::{service::goods, types::goods::NewLot},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
 
@@ -17,11 +18,10 @@ pub(crate) async fn release(
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
-    let request = request::json(&context, &bytes)?;
-    Ok(response::with_status(
-        StatusCode::CREATED,
-        &goods::release_lot(&app, &request::member_request(&context)?, request).await?,
-    ))
+    let request: NewLot = request::json(&context, &bytes)?;
+    let found = lot_warnings(&app, &request.product, &request.lot, &request.expiry);
+    let receipt = goods::release_lot(&app, &request::member_request(&context)?, request).await?;
+    Ok(warnings::attach(response::with_status(StatusCode::CREATED, &receipt), found))
 }
 
 /// Registers serials of a lot.

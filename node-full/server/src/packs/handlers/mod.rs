@@ -6,18 +6,23 @@ pub(crate) mod verify;
 
 use crate::{
     api::problem::Problem,
+    bulk::service as bulk,
     dispensing::service as dispensing,
     events::{service::call::recorded, types::LedgerReceipt},
     http::{
         app_state::SharedState,
         idempotency::DoNotCache,
         request::{self, RequestContext, member_request},
-        response,
+        response, warnings,
     },
     packs::{
         handlers::action_params::ActionQueryParams,
-        service::{self, ActionRequest, ActionResult},
+        service::{self, ActionRequest, ActionResult, action::ActionParams},
         types::{ItemResult, PackActionResult, ScannedItemInput},
+    },
+    trade::{
+        service::orders::movement,
+        types::orders::{MovementResult, OrderComparison},
     },
 };
 use axum::{
@@ -45,18 +50,30 @@ pub(crate) async fn act(
     let request = ActionRequest { kind, call: member_request(&context)?, capacity: context.text("capacity"), params };
     let items: Vec<_> = items.into_iter().map(service::RequestItem::from).collect();
     if kind != number::UNDO {
-        return Ok(build_response(&context, kind, service::act(&app, request, items).await?));
+        let member = request.call.caller.member;
+        let warning = if kind == number::WARD_ISSUE { bulk::ward_warning(&app, member, params.site()?)? } else { None };
+        let note = context.text("note").filter(|_| matches!(kind, number::RELEASE | number::UNLOCK));
+        let note = bulk::checked_text("note", note)?;
+        let done = service::act(&app, request, items).await?;
+        if let (Some(note), Some(SubmitStatus::Accepted(receipt))) = (note, &done.acted) {
+            // If this fails, a retry with the same idempotency key finds the event and stores the note.
+            block_in_place(|| service::notes::save(&*app.rows, member, recorded(receipt).index, note))?;
+        }
+        // The event is already recorded, so a failure to describe its order must not fail the request.
+        let order = block_in_place(|| movement::comparison(&app, member, kind, &params, &done.left_out)).ok().flatten();
+        return Ok(warnings::attach(build_response(&context, kind, done, order), warning));
     }
     let default_undone = block_in_place(|| dispensing::default_kind(&app, request.call.caller, &items));
     let request = ActionRequest { params: params.with_default_undone(default_undone), ..request };
     let (kind, done) = dispensing::undo_items(&app, request, items).await?;
-    Ok(build_response(&context, kind, done))
+    Ok(build_response(&context, kind, done, None))
 }
 
 fn build_response(
     context: &RequestContext,
     kind: EventKind,
     ActionResult { acted, left_out }: ActionResult,
+    order: Option<OrderComparison>,
 ) -> Response {
     let (mut refused, mut first) = (0_usize, None);
     let success_status =
@@ -76,7 +93,7 @@ fn build_response(
         let problem = first.unwrap_or_else(|| Problem::new(Rule::EventBody));
         return problem.extra("items", json!(items)).into_response();
     };
-    let done = packs_result(&acted, kind, items);
+    let done = MovementResult { result: packs_result(&acted, kind, items), order };
     let mut response =
         response::with_status(if refused == 0 { success_status } else { StatusCode::MULTI_STATUS }, &done);
     if matches!(acted, SubmitStatus::Waiting(_)) {

@@ -21,7 +21,7 @@ pub(crate) async fn verify(
     let items: Vec<ScannedItemInput> = request::json(&context, &bytes)?;
     let scans: Vec<String> = items.into_iter().map(ScannedItemInput::into_code).collect();
     let work = tokio::task::spawn_blocking(move || {
-        let purpose = context.text("purpose").unwrap_or("dispenser");
+        let purpose = (context.text("purpose").unwrap_or("dispenser"), context.optional("lookup")?.unwrap_or(false));
         Ok(response::json(&verdicts(&app, &member_request(&context)?, &scans, purpose, app.auth().clock.now())?))
     });
     work.await.unwrap_or_else(|_| Err(Problem::new(Code::NodeBusy)))

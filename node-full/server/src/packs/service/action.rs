@@ -6,8 +6,8 @@ use medproof_rules::{
     Rule,
     body::{
         Act, CountryCode, Destroy, DestroyReason, DispensedPortion, EventItems, Export, ItemsAtSite, Lock,
-        PackHoldReason, PartialDispenseBody, Quarantine, Receive, Release, Return, ReturnReason, Ship, SiteId,
-        TakeBack, TradeId, Undo, Unlock, number,
+        PackHoldReason, PartialDispenseBody, Quarantine, Receive, Release, Return, ReturnOutside, ReturnReason, Ship,
+        SiteId, TakeBack, TradeId, Undo, Unlock, number,
     },
 };
 
@@ -25,6 +25,16 @@ pub(crate) trait ActionParams {
 
     /// Returns the ID of the trade that a shipment, return or receipt belongs to, if any.
     fn trade(&self) -> Result<Option<TradeId>, Self::Error>;
+
+    /// Returns the number or ID of the order that a shipment or receipt fills, if any.
+    fn order(&self) -> Option<&str> {
+        None
+    }
+
+    /// Returns the caller's reason for shipping or receiving items that do not fit their order, if any.
+    fn override_reason(&self) -> Option<&str> {
+        None
+    }
 
     /// Returns the reason for the action, using `from_number` to decode its numeric code.
     fn reason<T>(&self, from_number: fn(u8) -> Option<T>) -> Result<Option<T>, Self::Error>;
@@ -55,6 +65,10 @@ pub(crate) fn act<S: ActionParams>(
         number::RETURN => {
             let reason = params.reason(ReturnReason::from_number)?.unwrap_or(ReturnReason::NotStated);
             Act::Return(Return { reason, consignee: params.consignee()?, site, trade: params.trade()?, items })
+        }
+        number::RETURN_OUTSIDE => {
+            let reason = params.reason(ReturnReason::from_number)?.unwrap_or(ReturnReason::NotStated);
+            Act::ReturnOutside(ReturnOutside { reason, site, items })
         }
         number::RECEIVE => Act::Receive(Receive { site, trade: params.trade()?, items }),
         number::PUT_AWAY => Act::PutAway(at(items)),

@@ -10,11 +10,16 @@ use crate::{
         service::call::{MemberRequest, recorded},
         types::LedgerReceipt,
     },
-    packs::types::goods::{NewLot, NewPackAliases, RegisterPacksRequest, UnitContents},
+    medicines::service::units_of_product,
+    packs::types::goods::{NewLot, NewPackAliases, PackRegistration, UnitContents},
     services::Services,
 };
+use medproof_basics::code::Code;
 use medproof_core::identity::Serial;
-use medproof_ledger::proofs::check_scan_count;
+use medproof_ledger::{
+    index::{LedgerIndex, NO_ISSUER},
+    proofs::check_scan_count,
+};
 use medproof_rules::{
     Rule,
     body::{Act, LotRelease, PackRegister},
@@ -29,16 +34,23 @@ pub(crate) async fn release_lot(
 ) -> Result<LedgerReceipt, Problem> {
     let NewLot { product, lot, expiry } = request;
     let lot = LotRelease { product: names::product(&product)?, lot: names::lot(&lot)?, expiry: names::day(&expiry)? };
-    submit_once(services, call, || Ok(Act::LotRelease(lot))).await
+    let product = LedgerIndex::new(&services.node.view()).product(&lot.product)?;
+    let is_ownerless = product.is_some_and(|(_, leaf)| leaf.issuer == NO_ISSUER);
+    submit_once(services, call, || Ok(Act::LotRelease(lot))).await.map_err(|problem| match problem.known() {
+        Some(Code::Rule(Rule::IssuerOther | Rule::ProductOwned)) if is_ownerless => {
+            problem.because("invalid.recorded-product").advise("advice.recorded-lot")
+        }
+        _ => problem,
+    })
 }
 
 /// Registers the serials of a lot.
 pub(crate) async fn register_packs(
     services: &Services,
     call: &MemberRequest<'_>,
-    request: RegisterPacksRequest,
+    request: PackRegistration,
 ) -> Result<LedgerReceipt, Problem> {
-    let RegisterPacksRequest { product, lot, quantity, serials } = request;
+    let PackRegistration { product, lot, quantity, serials } = request;
     check_scan_count(serials.len())?;
     let mut seen = HashSet::new();
     if let Some(twice) = serials.iter().find(|serial| !seen.insert(*serial) && Serial::new(serial).is_ok()) {
@@ -46,7 +58,9 @@ pub(crate) async fn register_packs(
     }
     let serials: Result<Vec<_>, _> = serials.iter().map(|serial| Serial::new(serial)).collect();
     let serials = serials.map_err(|_| parameter("serials"))?;
-    let packs = PackRegister { product: names::product(&product)?, lot: names::lot(&lot)?, quantity, serials };
+    let product = names::product(&product)?;
+    let quantity = quantity.map_or_else(|| units_of_product(&LedgerIndex::new(&services.node.view()), &product), Ok)?;
+    let packs = PackRegister { product, lot: names::lot(&lot)?, quantity, serials };
     submit_once(services, call, || Ok(Act::PackRegister(packs))).await
 }
 

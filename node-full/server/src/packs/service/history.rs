@@ -160,13 +160,15 @@ impl<'a> HistoryReader<'a> {
         let mut history = DispensingHistory { leaf, dispensings: Vec::new(), undoable: None };
         // `taken` counts the units removed from the pack so far. The pack's original quantity is read from its
         // registration event only when needed, because that event is large and may be archived.
-        let mut taken = 0_i64;
+        let (mut taken, mut registration) = (0_i64, None);
         for (at, (index, step)) in steps.iter().enumerate() {
             match step.entry().kind {
+                // A pack that was returned to an outside supplier can be recorded again, with another quantity.
+                number::PACK_REGISTER | number::PACK_RECORD => (taken, registration) = (0, Some(*index)),
                 number::DISPENSE | number::DISPENSE_PARTLY => {
                     let event = self.event(*index)?;
                     let known = event.portions.get(pack).copied().or(before_last.filter(|_| at + 1 == steps.len()));
-                    let amount = known.map_or_else(|| self.left_after(steps.first().map(|step| step.0), taken), Ok)?;
+                    let amount = known.map_or_else(|| self.left_after(registration, taken), Ok)?;
                     taken += i64::from(amount);
                     history.undoable = Some(history.dispensings.len());
                     let dispensing = DispensingEvent::new(event.id, event.head.clone(), amount);
@@ -196,7 +198,7 @@ impl<'a> HistoryReader<'a> {
     /// Returns the pack's original quantity, read from the `registration` event, minus `taken`.
     fn left_after(&mut self, registration: Option<LeafIndex>, taken: i64) -> Result<u16> {
         let event = self.event(registration.ok_or_else(index_error)?)?;
-        let Act::PackRegister(fields) = &event.act else { return Err(index_error()) };
+        let (Act::PackRegister(fields) | Act::PackRecord(fields)) = &event.act else { return Err(index_error()) };
         u16::try_from(i64::from(fields.quantity.get()) - taken).map_err(|_| index_error())
     }
 

@@ -1,11 +1,12 @@
 //! Checks on a request's items that the node runs before the ledger rules. They cannot be part of the rules, because
-//! they need data from the request or the outbox.
+//! they need data from the request, the outbox or the recall notices.
 
 use super::{PackAction, entry::ParsedItem, uses_outbox};
 use crate::{
     api::problem::Problem,
     events::service::outbox::refusal,
     packs::service::{action::ActionParams, history::HistoryReader, scanned::printed_data_mismatch},
+    recalls::service::blocking::is_blocked,
 };
 use medproof_basics::code::Code;
 use medproof_core::event::EventKind;
@@ -41,6 +42,9 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             && let Some(waiting) = self.services.outbox.waiting(item)?
         {
             return Ok(Some(refusal(waiting).code()));
+        }
+        if is_blocked(index, &*self.services.rows, self.call.caller.member, kind, item)? {
+            return Ok(Some(Code::NodeNoticeRecalled));
         }
         let CanonicalItem::Pack(pack) = item else { return Ok(entry.amount.map(|_| Code::RequestAmount)) };
         // Compare the printed lot and expiry date when the pack leaves the supply chain.

@@ -2,10 +2,16 @@
 //! reason.
 
 pub(crate) mod action;
+pub(crate) mod allowed;
 mod entry;
 pub(crate) mod goods;
 pub(crate) mod history;
+pub(crate) mod holds;
 mod mismatch;
+pub(crate) mod notes;
+mod order;
+mod packed;
+mod refusals;
 pub(crate) mod scanned;
 pub(crate) mod undoable;
 pub(crate) mod units;
@@ -19,10 +25,11 @@ use crate::{
     dispensing::service::actor::{self, RequestActor},
     events::service::{call::MemberRequest, outbox::ItemLockGuard},
     services::Services,
+    trade::service::orders::movement::OrderCheck,
 };
 use action::ActionParams;
 use entry::ParsedItem;
-use medproof_basics::{alert::storage::Alert, code::Code};
+use medproof_basics::code::Code;
 use medproof_core::{
     event::{Event, EventKind},
     hash::Digest,
@@ -33,8 +40,6 @@ use medproof_ledger::{
     node::SubmitStatus,
 };
 use medproof_rules::body::{Act, Capacity, DispensedPortion, EventBody, EventItems, EventPackRef, number};
-use scanned::item_view;
-use serde_json::json;
 use std::time::Duration;
 use tokio::task::block_in_place;
 
@@ -108,7 +113,10 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             self.mark_skipped(&event, entries)?;
         }
         let problems: Vec<_> = entries.iter().map(|entry| entry.problem.clone()).collect();
-        let sent = self.send_valid_items(entries).await;
+        let sent = match self.compare_with_order(entries).await {
+            Ok(order) => self.send_valid_items(entries, order.as_ref()).await,
+            Err(problem) => Err(problem),
+        };
         // If sending failed, look for this request on the ledger again. An attempt made before the node restarted may
         // have been committed in the meantime, and may be the reason why this attempt was refused.
         if !matches!(sent, Ok(Some(_)))
@@ -119,7 +127,7 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             return Ok(Some(SubmitStatus::Accepted(receipt)));
         }
         let acted = sent?;
-        self.raise_alerts(entries)?;
+        block_in_place(|| self.raise_alerts(entries))?;
         Ok(acted)
     }
 
@@ -150,13 +158,21 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     ///
     /// After the first rejection, checks all items individually, because one retry per rejected item could take too
     /// long.
-    async fn send_valid_items(&self, entries: &mut [ParsedItem]) -> Result<Option<SubmitStatus>, Problem> {
+    async fn send_valid_items(
+        &self,
+        entries: &mut [ParsedItem],
+        order_check: Option<&OrderCheck<'_>>,
+    ) -> Result<Option<SubmitStatus>, Problem> {
+        if let Some(queued) = self.unpack_items(entries).await? {
+            return Ok(Some(queued));
+        }
         for round in 0..MAX_ROUNDS {
             let (items, places) = self.resolve_items(entries)?;
             if items.is_empty() {
                 return Ok(None);
             }
-            let body = EventBody::new(self.call.id, self.build(items.clone(), entries, &places)?);
+            let mut body = EventBody::new(self.call.id, self.build(items.clone(), entries, &places)?);
+            order_check.map_or(Ok(()), |check| check.complete(&mut body))?;
             let order = in_body_order(&body);
             let sent = match self.lock_items(&order).await {
                 // Another request may have changed the packs' quantity or history while this one waited for the lock.
@@ -205,8 +221,8 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
     /// Records why an item is skipped.
     fn refuse(&self, entry: Option<&mut ParsedItem>, problem: Problem) -> Result<(), Problem> {
         let Some(entry) = entry else { return Err(problem) };
-        entry.problem =
-            Some(if self.was_last_changed_by_caller(entry)? { problem.by_own_event(self.kind) } else { problem });
+        let problem = if self.was_last_changed_by_caller(entry)? { problem.by_own_event(self.kind) } else { problem };
+        entry.problem = Some(self.explain(entry, problem)?);
         Ok(())
     }
 
@@ -276,21 +292,6 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
         places: &[(usize, CanonicalItem)],
     ) -> Result<Act, Problem> {
         action::act(self.kind, items, &self.params, |items| portions(items, entries, places))
-    }
-
-    /// Adds an alert for each refusal that would raise one in the European system (EMVS).
-    fn raise_alerts(&self, entries: &[ParsedItem]) -> Result<(), Problem> {
-        let (mut changes, member) = (Vec::new(), self.call.caller.member);
-        for entry in entries {
-            let (Some(problem), Ok((subject, _))) = (&entry.problem, &entry.read) else { continue };
-            let Some(code) = problem.member("emvs_alert") else { continue };
-            let item = item_view(subject);
-            let details = json!({ "emvs_alert": code, "kind": self.kind.0, "member": member.0, "item": item });
-            let alert = Alert::new("refusal", problem.code(), self.services.node.clock().now(), details)?;
-            changes.extend(alert.for_member(member).changes()?);
-        }
-        // Use a single commit, since a request can have thousands of rejected items.
-        if changes.is_empty() { Ok(()) } else { Ok(self.services.rows.put(changes)?) }
     }
 }
 

@@ -21,6 +21,14 @@ pub(crate) fn subject(index: &LedgerIndex<'_>, scan: &str) -> std::result::Resul
     read(index, scan).map(|(subject, _)| subject)
 }
 
+/// Like [`subject`], but takes a typed code that is not registered as it was typed, because somebody has checked it.
+pub(crate) fn confirmed_subject(index: &LedgerIndex<'_>, scan: &str) -> std::result::Result<ItemReference, Problem> {
+    subject(index, scan).or_else(|problem| match parse(scan, ParseMode::Tolerant).plausible().first() {
+        Some(typed) if problem.known() == Some(Code::IdentifierTyped) => subject_of(index, typed)?.ok_or(problem),
+        _ => Err(problem),
+    })
+}
+
 /// Returns the scanned pack or unit, and the data parsed from the scan.
 ///
 /// If the scan can be parsed in several ways, uses the [`ScanInterpretation`] that the core verifier selects. If the

@@ -6,15 +6,19 @@ use crate::{
     api::problem::Problem,
     events::service::call::MemberRequest,
     packs::types::{NodeVerdict, VerdictList},
+    recalls::service::notices,
     services::Services,
+    suspects::service as suspects,
 };
-use medproof_basics::code::Code;
+use medproof_basics::{code::Code, identifiers::parse_product};
 use medproof_core::{
     anchor::Anchor,
     encoding::Message,
     header::UnixMillis,
+    identity::Lot,
     plain::{Client, ManySettled, Policy, Settled, scan_codes},
     proof::{LookupKey, MAX_KEYS, Proof},
+    verdict::codes,
 };
 use medproof_ledger::{
     chain::tip,
@@ -27,20 +31,38 @@ use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 
 /// Returns a verdict for each scan. `purpose` is a purpose name from the client library, such as `dispenser`.
+///
+/// A check before dispensing raises an alert for each suspect pack, unless `is_lookup` is set.
 pub(crate) fn verdicts(
     services: &Services,
     call: &MemberRequest<'_>,
     scans: &[String],
-    purpose: &str,
+    (purpose, is_lookup): (&str, bool),
     now: UnixMillis,
 ) -> Result<VerdictList, Problem> {
     proofs::check_scan_count(scans.len())?;
     let (view, anchor) = (services.node.view(), services.node.anchors().in_use());
     let many = VerdictContext { view: &view, anchor: &anchor, purpose, now }.settle(scans)?;
+    if purpose == "dispenser" && !is_lookup {
+        raise_alerts(services, call, scans, &many);
+    }
     let responses =
         many.settled.iter().zip(scans).map(|(settled, scan)| verdict_response(services, call, settled, scan));
     let verdicts = responses.collect::<Result<_, _>>()?;
     Ok(VerdictList { verdicts, contents: json!(many.contents), height: tip(&view)?.height().0 })
+}
+
+/// Raises alerts for the suspect packs. A failure is only logged, because staff need the verdicts in any case.
+fn raise_alerts(services: &Services, call: &MemberRequest<'_>, scans: &[String], many: &ManySettled) {
+    let is_sound = |settled: &Settled| {
+        let has = |code: &'static str| settled.verdict.reasons.contains(&code);
+        has(codes::ACTIVE) && ![codes::LOT_MISMATCH, codes::EXPIRY_MISMATCH, codes::CODES_DIFFER].into_iter().any(has)
+    };
+    let doubtful = scans.iter().zip(&many.settled).filter(|(_, settled)| !is_sound(settled));
+    let doubtful: Vec<_> = doubtful.map(|(scan, _)| scan.as_str()).collect();
+    if let Err(error) = suspects::checked_for_dispensing(services, call.caller, &doubtful) {
+        tracing::error!(code = error.code().as_str(), "an alert about a suspect pack was not stored");
+    }
 }
 
 /// The ledger state, trust anchor, purpose and time used to compute verdicts.
@@ -120,7 +142,14 @@ fn verdict_response(
     settled: &Settled,
     scan: &str,
 ) -> Result<NodeVerdict, Problem> {
-    let verdict = if let Value::Object(members) = json!(settled.verdict) { members } else { Map::new() };
+    let mut verdict = if let Value::Object(members) = json!(settled.verdict) { members } else { Map::new() };
+    // The ledger cannot show a notice for a lot code, for an unrecorded serial or before the quarantine is recorded.
+    if let Some(notice) = recall_notice(services, call, settled)? {
+        let reasons = settled.verdict.reasons.iter().copied().filter(|reason| *reason != codes::ACTIVE);
+        let reasons: Vec<_> = [Code::NodeNoticeRecalled.as_str()].into_iter().chain(reasons).collect();
+        let fields = [("overall", json!("do-not-use")), ("reasons", json!(reasons)), ("recall_notice", json!(notice))];
+        verdict.extend(fields.map(|(name, value)| (name.to_owned(), value)));
+    }
     let item = canonical(services, scan)?;
     let waiting = item.as_ref().map(|item| services.outbox.waiting(item)).transpose()?.flatten();
     let undoable = match &item {
@@ -129,6 +158,23 @@ fn verdict_response(
     };
     let [waiting, undoable] = [waiting, undoable].map(|kind| kind.map(|kind| kind.0));
     Ok(NodeVerdict { verdict, reading: json!(settled.reading), waiting, undoable })
+}
+
+/// Returns the ID of the member's recall notice that covers a scan.
+fn recall_notice(services: &Services, call: &MemberRequest<'_>, settled: &Settled) -> Result<Option<String>, Problem> {
+    let (rows, member) = (&*services.rows, call.caller.member);
+    let Some(reading) = &settled.reading else { return Ok(None) };
+    if !notices::has_any(rows, member)? {
+        return Ok(None);
+    }
+    let lot = settled.verdict.axes.lot_ledger.as_ref().or(reading.lot.as_ref()).and_then(|lot| Lot::new(lot).ok());
+    let view = services.node.view();
+    for product in reading.products.iter().filter_map(|product| parse_product(product)) {
+        if let Some(id) = notices::covering(&LedgerIndex::new(&view), rows, member, (&product, lot.as_ref()))? {
+            return Ok(Some(id));
+        }
+    }
+    Ok(None)
 }
 
 /// Returns the registered pack or unit for a scan.

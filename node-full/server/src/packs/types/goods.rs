@@ -20,6 +20,22 @@ pub struct NewLot {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "NewPacks")]
+pub struct PackRegistration {
+    /// The product's code.
+    pub product: String,
+    /// The lot, which has been released.
+    pub lot: String,
+    /// Number of units per pack, such as tablets. Defaults to the number in the product's pack size.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "u16")]
+    pub quantity: Option<NonZeroU16>,
+    /// Their serials.
+    pub serials: Vec<String>,
+}
+
+/// A [`PackRegistration`] that always states its quantity.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
 pub struct RegisterPacksRequest {
     /// The product's code.
     pub product: String,

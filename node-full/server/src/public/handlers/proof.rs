@@ -5,7 +5,7 @@ use crate::{
     http::{
         app_state::{AppState, SharedState},
         request::{self, RequestContext, parameter},
-        response::{self, BUCKET, JSON, PROOF, ResponseFormat, negotiate},
+        response::{self, BUCKET, JSON, PROOF, REFUSAL, ResponseFormat, negotiate},
     },
     public::{
         service::proofs::{self, BucketProofContext, GuessQuota},
@@ -15,6 +15,7 @@ use crate::{
 use axum::{
     body::Bytes,
     extract::{Path, State},
+    http::header,
     response::Response,
 };
 use medproof_basics::code::Code;
@@ -69,13 +70,31 @@ pub(crate) async fn bucket(
     let bits =
         bits.parse().ok().filter(|bits| (MIN_BITS..=MAX_BITS).contains(bits)).ok_or_else(|| parameter("bits"))?;
     let prefix = prefix(bits, &hex).ok_or_else(|| parameter("prefix"))?;
-    let source = BucketProofContext::find(&app.node, &product)?;
-    let bucket = source.bucket(prefix, context.optional("have")?.map(Height))?;
+    let client_height = context.optional("have")?.map(Height);
+    let bucket = BucketProofContext::find(&app.node, &product).and_then(|source| source.bucket(prefix, client_height));
+    let bucket = match bucket {
+        Ok(bucket) => bucket,
+        Err(problem) => return refuse_bucket(problem, &context),
+    };
     if form == ResponseFormat::Bytes {
         return Ok(response::message(&bucket, BUCKET));
     }
     let leaves = bucket.state.as_state_proof().leaves().count();
     Ok(response::json(&BucketProofSummary { height: bucket.header.height().0, bits, leaves }))
+}
+
+/// Refuses a bucket, with the status 200 if the client accepts [`REFUSAL`]. A client continues with a longer prefix or an
+/// exact proof, but browsers would log the 4xx response as an error.
+fn refuse_bucket(problem: Problem, context: &RequestContext) -> Result<Response, Problem> {
+    let accept = context.headers.get(header::ACCEPT).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    if !problem.status().is_client_error() || !accept.split(',').any(|range| range.trim() == REFUSAL) {
+        return Err(problem);
+    }
+    let mut body = problem.to_item(context.language);
+    if let Some(members) = body.as_object_mut() {
+        members.insert("status".into(), problem.status().as_u16().into());
+    }
+    Ok(response::bytes(body.to_string().into_bytes(), REFUSAL))
 }
 
 /// Returns a callback that rate-limits lookups of guessable serials. Returns `None` for authenticated callers, who are

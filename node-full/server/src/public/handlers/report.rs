@@ -1,10 +1,10 @@
-//! Public submissions: reports of suspected falsification, and fork evidence.
+//! Fork evidence from the public.
 
 use crate::{
     api::problem::Problem,
     http::{
         app_state::SharedState,
-        request::{self, RequestContext},
+        request::RequestContext,
         response::{self, FORK},
     },
     public::service::submissions,
@@ -16,16 +16,6 @@ use axum::{
     response::Response,
 };
 use medproof_basics::code::Code;
-
-/// Adds a report to the alert inbox.
-pub(crate) async fn report(
-    State(app): State<SharedState>,
-    context: RequestContext,
-    bytes: Bytes,
-) -> Result<Response, Problem> {
-    let receipt = submissions::report(&app, request::json(&context, &bytes)?, app.auth().clock.now())?;
-    Ok(response::with_status(StatusCode::ACCEPTED, &receipt))
-}
 
 /// Accepts fork evidence: two certified headers at the same height.
 pub(crate) async fn fork(

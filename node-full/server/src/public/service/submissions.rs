@@ -23,12 +23,14 @@ use medproof_ledger::{chain, proofs};
 use serde_json::json;
 use sha2::{Digest as _, Sha256};
 
-/// Adds a report to the alert inbox.
+/// Adds a report to the alert inbox and returns its ID. A report with private parts is marked as such, and is never
+/// merged with an identical one.
 pub(crate) fn report(
     services: &Services,
     mut report: SuspiciousPackReport,
+    has_private_parts: bool,
     now: UnixMillis,
-) -> Result<SubmissionReceipt, Problem> {
+) -> Result<String, Problem> {
     validate_report(&report)?;
     // Reject scans that contain patient data, but accept unreadable ones.
     match proofs::keys_for_scan(&report.code) {
@@ -38,8 +40,14 @@ pub(crate) fn report(
         }
         _ => report.code = strip_free_text(&report.code),
     }
-    let alert = Alert::new("report", "report.suspected", now, json!(report))?;
-    Ok(SubmissionReceipt { id: file_alert(services, &alert)?, height: None })
+    let mut alert = Alert::new("report", "report.suspected", now, json!(report))?;
+    if !has_private_parts {
+        return file_alert(services, &alert);
+    }
+    if let Some(details) = alert.details.as_object_mut() {
+        details.insert("has_private_parts".into(), true.into());
+    }
+    alert::submit_distinct(&*services.rows, &alert).map_err(inbox_problem)
 }
 
 /// Verifies evidence of a fork (two certified headers at the same height) and raises an alert.
@@ -94,10 +102,15 @@ fn strip_free_text(code: &str) -> String {
     if elements.is_empty() { path.into() } else { format!("{path}?{}", elements.join("&")) }
 }
 
-/// Adds an alert to the inbox and returns its ID. If the inbox is full, the error asks the client to retry in an hour.
+/// Adds an alert to the inbox and returns its ID.
 fn file_alert(services: &Services, alert: &Alert) -> Result<String, Problem> {
-    alert::submit(&*services.rows, alert).map_err(|error| match error.code() {
+    alert::submit(&*services.rows, alert).map_err(inbox_problem)
+}
+
+/// Converts an error of the inbox. If the inbox is full, the problem asks the client to retry in an hour.
+fn inbox_problem(error: NodeError) -> Problem {
+    match error.code() {
         Code::NodeBusy => Problem::from(error).retry_after_s(3_600),
         _ => error.into(),
-    })
+    }
 }

@@ -13,7 +13,7 @@ use medproof_core::{
     identity::{Lot, Serial},
     plain::Settled,
     scan::{self, ParseMode, ScanInterpretation},
-    verdict::codes::{vrs_additional_info, vrs_failure_reason},
+    verdict::codes::{NOT_RECORDED, RECORDED, vrs_additional_info, vrs_failure_reason},
 };
 use medproof_ledger::node::Node;
 
@@ -78,7 +78,9 @@ fn verified(Settled { verdict, reading, .. }: &Settled, lot: &Lot, serial: &Seri
         (reading.lot.as_deref(), reading.serial.as_deref()) == (Some(lot.as_str()), Some(serial.as_str()))
     });
     let is_proved = (axes.trust, axes.identifier, axes.level) == ("quorum", "registered", Some("pack"));
-    let verified = is_requested_pack && is_proved && (axes.lot, axes.expiry) == ("match", "match");
+    // In this standard, "verified" is the manufacturer's word, which a hospital's record cannot give.
+    let is_recorded = [RECORDED, NOT_RECORDED].iter().any(|code| verdict.reasons.contains(code));
+    let verified = is_requested_pack && is_proved && !is_recorded && (axes.lot, axes.expiry) == ("match", "match");
     let failure = (!verified).then(|| vrs_failure_reason(&verdict.reasons).unwrap_or("No_reason_provided"));
     VerificationData {
         verified,

@@ -3,8 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A report of a suspicious pack. It has no names or free text: patient data is never requested, and only codes are
-/// stored.
+/// The part of a report of a suspicious pack that goes to the alert inbox. It has codes only, and no names or free text.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "Report")]

@@ -11,8 +11,10 @@ use crate::{
     trade::service::delivery,
 };
 use axum::{body::Bytes, extract::State, response::Response};
+use tokio::task::block_in_place;
 
-/// Compares the scans in the body with what was shipped under the despatch advice (shipping notice) named in the query.
+/// Compares the scans in the body with what was shipped under the despatch advice (shipping notice) named in the query,
+/// and with the order that it follows.
 pub(crate) async fn check(
     State(app): State<SharedState>,
     context: RequestContext,
@@ -21,5 +23,5 @@ pub(crate) async fn check(
     let items: Vec<ScannedItemInput> = request::json(&context, &bytes)?;
     let scans: Vec<String> = items.into_iter().map(ScannedItemInput::into_code).collect();
     let (member, advice) = (context.caller()?.member, context.text("advice"));
-    Ok(response::json(&delivery::report(&app.node, member, advice, &scans, context.language)?))
+    Ok(response::json(&block_in_place(|| delivery::report(&app, member, advice, &scans, context.language))?))
 }

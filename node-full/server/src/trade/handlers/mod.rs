@@ -4,6 +4,7 @@
 //! itself, with its lines and volumes, stays off the ledger.
 
 pub(crate) mod delivery;
+pub(crate) mod orders;
 
 use crate::{
     api::problem::Problem,

@@ -2,16 +2,20 @@
 //!
 //! The shipment is every item that was shipped or returned to the caller's member under the despatch advice (shipping
 //! notice). A closed case counts with all its contents, so run the check before unpacking the cases. The check reads
-//! only the ledger: it needs no document from the sender and gives both parties the same result.
+//! only the ledger for this: it needs no document from the sender. Scans that do not fit the order count as surplus.
 
-use super as trade;
+use super::{self as trade, orders::movement::compare_delivery};
 use crate::{
     api::{
         names::{parameter, state_name},
         problem::Problem,
     },
     packs::service::scanned::{item_view, printed_data_mismatch, read},
-    trade::types::DeliveryReport,
+    services::Services,
+    trade::types::{
+        DeliveryReport,
+        orders::{CheckedDelivery, OrderComparison},
+    },
 };
 use medproof_basics::{clock, code::Code, messages::Language};
 use medproof_core::{
@@ -19,13 +23,16 @@ use medproof_core::{
     leaf::Leaf,
     scan::ScanInterpretation,
 };
-use medproof_ledger::{index::LedgerIndex, items::ItemReference, node::Node};
+use medproof_ledger::{
+    index::LedgerIndex,
+    items::{CanonicalItem, ItemReference},
+};
 use medproof_rules::{
     Rule,
     body::{Act, EventBody, EventItems, TradeId},
 };
 use serde_json::{Map, Value};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The result of comparing a delivery with its shipment.
 pub(crate) struct DeliveryComparison {
@@ -39,6 +46,7 @@ pub(crate) struct DeliveryComparison {
     pub(crate) missing: Vec<Map<String, Value>>,
     pub(crate) over: Vec<ScanDiscrepancy>,
     pub(crate) misaligned: Vec<ScanDiscrepancy>,
+    pub(crate) order: Option<OrderComparison>,
 }
 
 /// A surplus or mismatched scan.
@@ -64,24 +72,26 @@ struct ScanResults {
     misaligned: Vec<ScanDiscrepancy>,
     over: Vec<ScanDiscrepancy>,
     seen: BTreeSet<PackId>,
+    /// The scans that belong to the shipment, by index, each with its item and its packs.
+    arrived: BTreeMap<usize, (ItemReference, Vec<PackId>)>,
 }
 
-/// Compares `scans` with a despatch advice, and explains each difference in `language`.
+/// Compares `scans` with a despatch advice and its order, and explains each difference in `language`.
 pub(crate) fn report(
-    node: &Node,
+    services: &Services,
     member: MemberId,
     advice: Option<&str>,
     scans: &[String],
     language: Language,
-) -> Result<DeliveryReport, Problem> {
+) -> Result<CheckedDelivery, Problem> {
     if scans.len() > MAX_SCANS {
         return Err(Problem::new(Code::ProofKeys).with("most", MAX_SCANS));
     }
     let id = advice.and_then(trade::id).ok_or_else(|| parameter("advice"))?;
-    let found = check(&LedgerIndex::new(&node.view()), member, id, scans)?;
+    let found = check(services, &LedgerIndex::new(&services.node.view()), member, id, scans)?;
     let explain =
         |findings: Vec<ScanDiscrepancy>| findings.into_iter().map(|finding| finding_view(finding, language)).collect();
-    Ok(DeliveryReport {
+    let report = DeliveryReport {
         advice: advice.map(str::to_owned),
         from: found.from.iter().map(|member| member.0).collect(),
         advised: found.advised,
@@ -90,7 +100,8 @@ pub(crate) fn report(
         missing: found.missing,
         over: explain(found.over),
         misaligned: explain(found.misaligned),
-    })
+    };
+    Ok(CheckedDelivery { report, order: found.order })
 }
 
 /// Converts an unexpected or mismatched scan to JSON.
@@ -105,6 +116,7 @@ fn finding_view(ScanDiscrepancy { scan_index: place, problem, item }: ScanDiscre
 
 /// Compares `scans` with the shipment to `member` under a despatch advice.
 fn check(
+    services: &Services,
     index: &LedgerIndex<'_>,
     member: MemberId,
     advice: TradeId,
@@ -115,6 +127,12 @@ fn check(
     for (place, scan) in scans.iter().enumerate() {
         tally.add(index, &shipment, (place, scan))?;
     }
+    let senders: Vec<_> = shipment.from.iter().copied().collect();
+    let arrived = tally.arrived.iter().map(|(place, (_, packs))| (*place, packs.clone())).collect();
+    let (order, differences) = compare_delivery(services, index, (member, advice), &senders, arrived)?.unzip();
+    for (place, problem) in differences.into_iter().flatten() {
+        tally.add_order_difference(place, problem);
+    }
     let missing = shipment.packs.difference(&tally.seen).map(|pack| pack_view(index, pack));
     Ok(DeliveryComparison {
         missing: missing.collect::<Result<_, _>>()?,
@@ -124,6 +142,7 @@ fn check(
         from: shipment.from,
         over: tally.over,
         misaligned: tally.misaligned,
+        order,
     })
 }
 
@@ -149,7 +168,7 @@ impl Shipment {
         // cancelled, or have been passed on.
         let mut own = BTreeSet::new();
         for pack in packs {
-            if holder(index, &pack)? == Some(member) {
+            if item_holder(index, &CanonicalItem::Pack(pack.clone()))? == Some(member) {
                 own.insert(pack);
             }
         }
@@ -172,7 +191,8 @@ impl ScanResults {
                 match found {
                     Some(packs) if packs.iter().any(|pack| shipment.packs.contains(pack)) => {
                         self.agreed.extend(packs.iter().filter(|pack| shipment.packs.contains(pack)).cloned());
-                        self.seen.extend(packs);
+                        self.seen.extend(packs.iter().cloned());
+                        self.arrived.insert(place, (ItemReference::Unit(sscc), packs));
                     }
                     known => {
                         let code = if known.is_some() { Code::NodeItemNotSent } else { Rule::UnitAbsent.into() };
@@ -183,6 +203,15 @@ impl ScanResults {
             }
         }
         Ok(())
+    }
+
+    /// Reports a scan that was sent, but does not fit the order.
+    fn add_order_difference(&mut self, scan_index: usize, problem: Problem) {
+        let Some((item, packs)) = self.arrived.get(&scan_index) else { return };
+        for pack in packs {
+            self.agreed.remove(pack);
+        }
+        self.over.push(ScanDiscrepancy { scan_index, problem, item: object_fields(item_view(item)) });
     }
 
     fn add_pack(
@@ -197,6 +226,9 @@ impl ScanResults {
             self.over.push(ScanDiscrepancy { scan_index: place, problem, item: id_view(scanned) });
             return Ok(());
         };
+        if shipment.packs.contains(&pack) && !self.seen.contains(&pack) {
+            self.arrived.insert(place, (ItemReference::Pack(pack.clone()), vec![pack.clone()]));
+        }
         if !self.seen.insert(pack.clone()) {
             self.over.push(ScanDiscrepancy {
                 scan_index: place,
@@ -227,10 +259,12 @@ fn collect_packs(index: &LedgerIndex<'_>, items: &EventItems, packs: &mut BTreeS
     Ok(())
 }
 
-fn holder(index: &LedgerIndex<'_>, pack: &PackId) -> Result<Option<MemberId>, Problem> {
-    let path = index.paths().pack(pack);
+/// Returns the member that holds an item, or to which it is in transit.
+pub(super) fn item_holder(index: &LedgerIndex<'_>, item: &CanonicalItem) -> Result<Option<MemberId>, Problem> {
+    let path = item.path(&index.paths());
     match index.leaf(&path)? {
         Some(Leaf::Pack(leaf)) => Ok(Some(index.pack_whereabouts(&path, &leaf)?.member)),
+        Some(Leaf::Unit(leaf)) => Ok(Some(index.unit_whereabouts(&path, &leaf)?.member)),
         _ => Ok(None),
     }
 }

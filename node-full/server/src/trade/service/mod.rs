@@ -1,7 +1,15 @@
 //! Trade steps. The ledger holds a commitment to each document, and the node stores the document.
 
 pub(crate) mod delivery;
+pub(crate) mod orders;
 pub mod parties;
+
+pub use orders::{
+    exchange::run as run_document_exchange,
+    receipts::{ReceiptCheck, book_receipt, book_return, check_receipt},
+};
+
+pub(crate) use orders::receipts::link_packs;
 
 use crate::{
     api::{names::parameter, problem::Problem},
@@ -26,6 +34,7 @@ use serde_json::{
     Value,
     value::{RawValue, to_raw_value},
 };
+use tokio::task::block_in_place;
 
 /// A page of trade steps with the same JSON form as [`TradeStepPage`](crate::trade::types::TradeStepPage). Each step is
 /// already serialised, because a parsed document can use 80 times as much memory as its text.
@@ -47,6 +56,7 @@ pub(crate) async fn record_step(
         None => {
             let (trade, counterparty) = (new_id(&services.node, new.trade.as_deref())?, MemberId(new.counterparty));
             let fields = body::TradeStep { trade, follows, counterparty };
+            block_in_place(|| orders::sequence::check(services, call.caller.member, new.step, &fields))?;
             submit_step(services, call, act(new.step, fields), &new.document).await?
         }
     };

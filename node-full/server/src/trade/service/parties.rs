@@ -4,6 +4,7 @@
 //! scanning the steps of all members each time would get slower with every trade. The node therefore caches log indexes
 //! by member and updates them incrementally.
 
+use super::orders::index::{OrderIndex, cancellation_id};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -21,9 +22,12 @@ use std::{
     sync::Mutex,
 };
 
-/// The log indexes of each member's trade steps.
+/// The indexes of each member's trade steps and orders.
 #[derive(Debug, Default)]
-pub struct TradeIndex(Mutex<IndexedTradeSteps>);
+pub struct TradeIndex {
+    steps: Mutex<IndexedTradeSteps>,
+    pub(super) orders: OrderIndex,
+}
 
 #[derive(Debug, Default)]
 struct IndexedTradeSteps {
@@ -37,6 +41,8 @@ struct IndexedTradeSteps {
     unsent: HashMap<MemberId, BTreeMap<LeafIndex, Vec<TradeId>>>,
     /// The seller and the order's log index, for each step listed in `unsent`.
     order_of: HashMap<TradeId, (MemberId, LeafIndex)>,
+    /// The buyer of each order in `unsent`.
+    buyers: HashMap<LeafIndex, MemberId>,
 }
 
 /// A filter for trade steps.
@@ -46,7 +52,7 @@ pub(crate) enum TradeStepFilter {
     All,
     /// Despatches to the member with no recorded delivery.
     Awaited,
-    /// Orders to the member that have not been shipped.
+    /// Orders to the member that have been neither shipped nor cancelled.
     Unsent,
 }
 
@@ -59,7 +65,7 @@ impl TradeIndex {
         before: LeafIndex,
         limit: usize,
     ) -> Result<Vec<LeafIndex>> {
-        let mut indexed = self.0.lock().map_err(|_| NodeError::new(Code::NodeIndex))?;
+        let mut indexed = self.steps.lock().map_err(|_| NodeError::new(Code::NodeIndex))?;
         indexed.catch_up(index)?;
         match filter {
             TradeStepFilter::Awaited => return Ok(newest(indexed.awaited.get(&member), before, limit)),
@@ -103,11 +109,17 @@ impl IndexedTradeSteps {
         if head.kind == number::ORDER {
             self.unsent.entry(fields.counterparty).or_default().insert(log_index, vec![fields.trade]);
             self.order_of.insert(fields.trade, (fields.counterparty, log_index));
+            self.buyers.insert(log_index, head.member);
             return;
         }
         let Some((seller, order)) = fields.follows.and_then(|step| self.order_of.get(&step).copied()) else { return };
         let Some(orders) = self.unsent.get_mut(&seller) else { return };
-        if head.kind == number::DESPATCH_ADVICE && head.member == seller {
+        let is_cancellation = orders.get(&order).and_then(|steps| steps.first()).is_some_and(|id| {
+            fields.trade == cancellation_id(*id)
+                && self.buyers.get(&order).is_some_and(|buyer| [seller, *buyer].contains(&head.member))
+        });
+        if is_cancellation || (head.kind == number::DESPATCH_ADVICE && head.member == seller) {
+            self.buyers.remove(&order);
             for step in orders.remove(&order).into_iter().flatten() {
                 self.order_of.remove(&step);
             }
@@ -138,5 +150,6 @@ pub(crate) fn read(event: &Event) -> Option<(TradeStep, Vec<Digest>)> {
     Some((fields, body.documents))
 }
 
-const KINDS: [EventKind; 6] =
+/// The event kinds of trade steps.
+pub(super) const KINDS: [EventKind; 6] =
     [number::ORDER, number::CONFIRMATION, number::SALE, number::DESPATCH_ADVICE, number::DELIVERY, number::DISCREPANCY];

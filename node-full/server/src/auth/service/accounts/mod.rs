@@ -11,6 +11,7 @@ pub mod openid;
 mod password;
 mod response_cache;
 mod session;
+mod setup;
 
 pub(crate) use session::id as session_id;
 
@@ -39,7 +40,7 @@ use serde::{Deserialize, Serialize};
 use session::SessionStore;
 use std::{
     collections::HashMap,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
     time::Instant,
 };
 use tokio::sync::Semaphore;
@@ -59,6 +60,8 @@ pub struct AccountStore {
     badges: Mutex<Option<HashMap<String, String>>>,
     /// Limits concurrent password hashing, which needs a lot of memory.
     hashing: Arc<Semaphore>,
+    /// The hash of the one-time code that creates the first account.
+    setup_code: OnceLock<[u8; 32]>,
 }
 
 /// The result of a successful login.
@@ -108,6 +111,7 @@ impl AccountStore {
             sessions: SessionStore::default(),
             badges: Mutex::default(),
             hashing: Arc::new(Semaphore::new(MAX_CONCURRENT_HASHES)),
+            setup_code: OnceLock::new(),
         }
     }
 
@@ -153,10 +157,7 @@ impl AccountStore {
     }
 
     async fn insert_account(&self, admin: &Administrator<'_>, new: NewAccount) -> Result<AccountWithCredentials> {
-        let name = new.name.trim();
-        if name.is_empty() || name.chars().count() > MAX_NAME_CHARS || name.chars().any(char::is_control) {
-            return Err(NodeError::new(Code::AccountName).with("most", MAX_NAME_CHARS));
-        }
+        let name = check_name(&new.name)?;
         let staff = parse_staff(&new.staff)?;
         let first = password::generate()?;
         let stored = StoredAccount {
@@ -406,6 +407,15 @@ impl StoredAccount {
         let purpose = Some(if treats { PurposeOfUse::Treat } else { PurposeOfUse::Hoperat });
         Caller { subject: self.name.clone(), member: MemberId(self.member), staff: self.staff.clone(), purpose }
     }
+}
+
+/// Trims an account's name. Rejects an empty or long name, and control characters.
+fn check_name(name: &str) -> Result<&str> {
+    let name = name.trim();
+    if name.is_empty() || name.chars().count() > MAX_NAME_CHARS || name.chars().any(char::is_control) {
+        return Err(NodeError::new(Code::AccountName).with("most", MAX_NAME_CHARS));
+    }
+    Ok(name)
 }
 
 /// Parses staff roles. Rejects `patient` and `machine`, because patients use invitation codes and client applications

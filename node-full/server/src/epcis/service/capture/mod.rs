@@ -27,6 +27,7 @@ mod plan;
 mod registry;
 mod request;
 mod storage;
+mod suspect;
 
 pub use anchored::{EventCommitmentProof, VerifiedEventCommitment};
 pub(crate) use arrival::{events_since, next_arrival, number_legacy_events, row as arrival_row};

@@ -7,8 +7,14 @@ use super::{
     registry::IndexedLedgerLookup,
     request::CaptureRequest,
     storage::{self, CapturedEvent},
+    suspect,
 };
-use crate::{access::Caller, events::service::role};
+use crate::{
+    access::Caller,
+    events::service::role,
+    recalls::service::blocking,
+    suspects::service::{self as suspects, Incident, Inspector},
+};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
@@ -80,6 +86,7 @@ pub(super) struct PlannedEvent {
 /// The state used while building a plan.
 struct CapturePlanner<'a> {
     node: &'a Node,
+    rows: &'a dyn RowStore,
     view: &'a StoreView,
     draft: EventBundleBuilder<'a>,
     request: &'a CaptureRequest,
@@ -88,6 +95,8 @@ struct CapturePlanner<'a> {
     plan: CapturePlan,
     /// The commitments of events that produced no ledger action, each with its event's index in the plan.
     unanchored: Vec<(Digest, usize)>,
+    /// The suspect packs in events that the ledger does not take.
+    incidents: Vec<Incident>,
 }
 
 /// The reason why an event could not be planned.
@@ -162,8 +171,9 @@ pub(super) fn build(
     let draft = EventBundleBuilder::new(node, &view, &state, member)?;
     let (caller, roles) = (request.caller(), node.roles(member)?);
     let plan = CapturePlan { end: from, ..CapturePlan::default() };
-    let start = Instant::now();
-    let mut planner = CapturePlanner { node, view: &view, draft, request, caller, roles, plan, unanchored: Vec::new() };
+    let (start, unanchored, incidents) = (Instant::now(), Vec::new(), Vec::new());
+    let mut planner =
+        CapturePlanner { node, rows, view: &view, draft, request, caller, roles, plan, unanchored, incidents };
     for (place, event) in prepared.iter().enumerate().skip(from) {
         if let Some(stored) = find_stored(rows, member, event)? {
             planner.add_stored(place, stored);
@@ -181,6 +191,7 @@ pub(super) fn build(
         planner.plan.end = place + 1;
     }
     planner.anchor_remaining()?;
+    suspects::raise(rows, member, node.clock().now(), planner.incidents)?;
     Ok((planner.plan, planner.draft.into_bundle()))
 }
 
@@ -217,7 +228,11 @@ impl CapturePlanner<'_> {
     fn add_event(&mut self, place: usize, event: &PreparedEvent<'_>) -> Result {
         let mut planned =
             PlannedEvent { place, known_as: None, done: EventOutcome::default(), actions: Vec::new(), carrier: None };
-        match self.sign_actions(event, &mut planned) {
+        let signed = self.sign_actions(event, &mut planned);
+        if signed.is_err() || planned.done.reason.is_some() {
+            self.inspect(event)?;
+        }
+        match signed {
             Ok(()) => {}
             Err(PlanError::Internal(error)) => return Err(error),
             Err(PlanError::Refused(error)) if self.request.proceed => {
@@ -232,6 +247,15 @@ impl CapturePlanner<'_> {
             self.unanchored.push((event.commitment(), self.plan.events.len()));
         }
         self.plan.events.push(planned);
+        Ok(())
+    }
+
+    /// Notes the suspect packs of an event that was refused or only stored.
+    fn inspect(&mut self, event: &PreparedEvent<'_>) -> Result {
+        let (member, now) = (self.request.member(), self.node.clock().now());
+        let inspector = Inspector { index: self.draft.index(), rows: self.rows, member, subject: None, now };
+        let incidents = suspect::incidents(&inspector, event.event)?;
+        self.incidents.extend(incidents);
         Ok(())
     }
 
@@ -294,6 +318,7 @@ impl CapturePlanner<'_> {
     ) -> std::result::Result<usize, PlanError> {
         permission::check(intent.kind, &self.caller, &self.roles).map_err(PlanError::Refused)?;
         let act = action::act(&self.draft.index(), intent, site)?;
+        blocking::check_act(&self.draft.index(), self.rows, self.request.member(), &act)?;
         let body = EventBody::new(call, act).with_documents(vec![event.commitment()]);
         let capacity = body.act.items().map(|items| items.capacity);
         let role = role::default_role(self.node, &self.caller, body.kind(), capacity)?;
@@ -330,8 +355,10 @@ impl CapturePlan {
 /// such as read and signing errors, are internal.
 impl From<NodeError> for PlanError {
     fn from(error: NodeError) -> Self {
-        let is_about_event =
-            matches!(error.code(), Code::Rule(_) | Code::Epcis(_) | Code::AccessStaffRole | Code::NodeItemTwice);
+        let is_about_event = matches!(
+            error.code(),
+            Code::Rule(_) | Code::Epcis(_) | Code::AccessStaffRole | Code::NodeItemTwice | Code::NodeNoticeRecalled
+        );
         if is_about_event { Self::Refused(error) } else { Self::Internal(error) }
     }
 }

@@ -1,5 +1,6 @@
 //! Ledger lookups for mapping an EPCIS event, answered from the point of view of its sender.
 
+use crate::medicines::service::units_of_product;
 use medproof_basics::error::{NodeError, Result};
 use medproof_core::{
     identity::{Lot, MemberId, PackId, ProductCode, Sscc},
@@ -13,6 +14,7 @@ use medproof_ledger::{
         project::{pack_stock_status, unit_stock_status},
     },
 };
+use std::num::NonZeroU16;
 
 /// A [`LedgerLookup`] backed by the ledger index at one block height.
 pub(super) struct IndexedLedgerLookup<'a> {
@@ -91,6 +93,10 @@ impl LedgerLookup for IndexedLedgerLookup<'_> {
     fn product(&self, product: &ProductCode) -> Result<Option<LedgerProduct>> {
         let found = self.index.product(product)?;
         Ok(found.map(|(product, leaf)| LedgerProduct { product, is_issuer: leaf.issuer == self.sender }))
+    }
+
+    fn units_per_pack(&self, product: &ProductCode) -> Result<NonZeroU16> {
+        units_of_product(&self.index, product)
     }
 
     /// Finds a member by its GLN on the ledger.

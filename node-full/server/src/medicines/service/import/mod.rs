@@ -2,13 +2,14 @@
 //!
 //! ```text
 //! List ─► Plan::of(index, member, today) ─┬─ preview: new, known and rejected rows
-//!                                         └─ steps: products, then lots, then packs
+//!                                         └─ steps: products, then lots, then packs, then quantities
 //! ```
 //!
 //! A plan depends only on the newest state, so importing the same list again produces no steps.
 
 mod part;
 mod plan;
+mod quantities;
 mod register;
 mod step;
 mod workflow;

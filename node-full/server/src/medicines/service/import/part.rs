@@ -7,7 +7,8 @@ use medproof_core::{
     leaf::StorageLimits,
 };
 use medproof_lists::{
-    Code as ListCode, ListError, ListedLot, ListedPack, ListedProduct, ParsedList, Result, product_text, written_day,
+    Code as ListCode, ListError, ListedLot, ListedPack, ListedProduct, MAX_QUANTITY, ParsedList, Result, product_text,
+    written_day,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -63,6 +64,9 @@ struct LotEntry {
     lot: String,
     #[serde(default)]
     expiry: Option<String>,
+    /// The number of packs without serials to receive.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    quantity: Option<u64>,
     /// Whether an earlier part also contains this lot.
     #[serde(skip)]
     is_again: bool,
@@ -137,7 +141,8 @@ impl ImportChunkBuilder<'_> {
         let product = self.product(listed.product)?;
         let (lot, expiry) = (listed.lot.as_str().to_owned(), listed.expiry.map(written_day));
         let is_again = !self.seen.insert((true, list_index));
-        self.part.lots.push(LotEntry { row: listed.row, product, lot, expiry, is_again });
+        let quantity = self.list.quantities.get(&list_index).copied();
+        self.part.lots.push(LotEntry { row: listed.row, product, lot, expiry, quantity, is_again });
         self.part_indexes.insert((true, list_index), self.part.lots.len() - 1);
         Some(self.part.lots.len() - 1)
     }
@@ -190,7 +195,7 @@ impl ImportChunk {
             let code = medproof_lists::product_code(&product).map_err(|serial_error| serial_error.in_row(row))?;
             list.products.push(ListedProduct { row, code, info: info.map(ProductInfoEntry::into_info) });
         }
-        for LotEntry { row, product, lot, expiry, .. } in self.lots {
+        for LotEntry { row, product, lot, expiry, quantity, .. } in self.lots {
             let serial_error =
                 |code, found: &str| ListError::new(code).with("column", "lot").with("found", found).in_row(row);
             let expiry = expiry
@@ -199,6 +204,10 @@ impl ImportChunk {
             let place =
                 list.products.get(product).map(|_| product).ok_or_else(|| serial_error(ListCode::NoProduct, &lot))?;
             let lot = Lot::new(&lot).map_err(|_| serial_error(ListCode::Lot, &lot))?;
+            if let Some(packs) = quantity.filter(|packs| !(1..=MAX_QUANTITY).contains(packs)) {
+                return Err(serial_error(ListCode::Quantity, &packs.to_string()));
+            }
+            list.quantities.extend(quantity.map(|packs| (list.lots.len(), packs)));
             list.lots.push(ListedLot { row, product: place, lot, expiry });
         }
         for PackEntry { row, lot, product, serial } in self.packs {
@@ -209,6 +218,9 @@ impl ImportChunk {
             };
             let product = product.ok_or_else(|| serial_error(ListCode::NoLot))?;
             let serial = Serial::new(&serial).map_err(|_| serial_error(ListCode::Serial))?;
+            if lot.is_some_and(|lot| list.quantities.contains_key(&lot)) {
+                return Err(serial_error(ListCode::QuantitySerials));
+            }
             list.packs.push(ListedPack { row, product, lot, serial });
         }
         Ok(list)

@@ -2,19 +2,24 @@
 
 pub use crate::medicines::types::import::{OutcomeCounts, RowOutcome};
 
+use super::quantities::PlannedQuantity;
+use crate::medicines::service::{units_of_product, units_per_pack};
 use medproof_basics::{error::Result, text::unsafe_in_product};
 use medproof_core::{
     identity::{Day, Lot, MemberId, PackId, ProductCode},
     info::ProductInfo,
-    leaf::{Leaf, State},
+    leaf::{Leaf, LeafPathBuilder, State},
 };
 use medproof_epcis::text::code_point;
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::index::{LedgerIndex, StockStatus};
 use medproof_lists::{
     Code as ListCode, ListError, ListedLot, ListedPack, ListedProduct, ParsedList, product_text, written_day,
 };
 use medproof_rules::was_taken_back;
-use std::collections::HashSet;
+use std::{
+    collections::{BTreeMap, HashSet},
+    num::NonZeroU16,
+};
 
 /// The planned outcome for each product, lot and pack of a list, by index.
 #[derive(Debug)]
@@ -22,9 +27,15 @@ pub struct ImportPlan {
     pub(super) list: ParsedList,
     /// The products' canonical codes.
     pub(super) codes: Vec<ProductCode>,
+    /// The number of units in a pack of each product.
+    pub(super) units: Vec<NonZeroU16>,
     pub(super) products: Vec<RowOutcome>,
     pub(super) lots: Vec<RowOutcome>,
     pub(super) packs: Vec<RowOutcome>,
+    /// The ledger's expiry date of each lot that the list corrects.
+    pub(super) corrected: BTreeMap<(ProductCode, Lot), Day>,
+    /// The receipts of stock without serials.
+    pub(super) quantities: Vec<PlannedQuantity>,
 }
 
 /// The preview of one row.
@@ -55,17 +66,36 @@ impl ImportPlan {
     /// Checks the list against the newest state.
     pub fn of(index: &LedgerIndex<'_>, member: MemberId, today: Day, list: ParsedList) -> Result<Self> {
         let context = ImportContext { index, member, today };
-        let mut plan = Self { list, codes: Vec::new(), products: Vec::new(), lots: Vec::new(), packs: Vec::new() };
+        let (codes, units) = (Vec::new(), Vec::new());
+        let mut plan = Self {
+            list,
+            codes,
+            units,
+            products: Vec::new(),
+            lots: Vec::new(),
+            packs: Vec::new(),
+            corrected: BTreeMap::new(),
+            quantities: Vec::new(),
+        };
         let mut errors = Vec::new();
         for product in &plan.list.products {
             let (code, found) = context.product(product)?;
+            let new_info = product.info.as_ref().filter(|_| found == Ok(RowOutcome::New));
+            plan.units.push(new_info.map_or_else(|| units_of_product(index, &code), |info| Ok(units_per_pack(info)))?);
             plan.codes.push(code);
             plan.products.push(outcome_or_record_error(found, product.row, &mut errors));
         }
         for lot in &plan.list.lots {
             let found = match (plan.products.get(lot.product), plan.codes.get(lot.product)) {
                 (Some(RowOutcome::Refused), _) | (None, _) | (_, None) => Ok(RowOutcome::Refused),
-                (Some(product), Some(code)) => context.lot(lot, code, *product)?,
+                (Some(product), Some(code)) => match context.date_to_correct(lot, code)? {
+                    Some((previous, note)) => {
+                        plan.corrected.insert((code.clone(), lot.lot.clone()), previous);
+                        plan.list.notes.push(note);
+                        Ok(RowOutcome::New)
+                    }
+                    None => context.lot(lot, code, *product)?,
+                },
             };
             plan.lots.push(outcome_or_record_error(found, lot.row, &mut errors));
         }
@@ -218,6 +248,22 @@ impl ImportContext<'_> {
         })
     }
 
+    /// Returns the ledger's expiry date and a note if the list corrects that date. It does so only for an own lot whose
+    /// packs were all taken back before they moved.
+    fn date_to_correct(self, listed: &ListedLot, code: &ProductCode) -> Result<Option<(Day, ListError)>> {
+        let path = self.index.paths().lot(code, &listed.lot);
+        let (Some(Leaf::Lot(leaf)), Some(expiry)) = (self.index.leaf(&path)?, listed.expiry) else { return Ok(None) };
+        if leaf.issuer != self.member || expiry == leaf.expiry || expiry < self.today {
+            return Ok(None);
+        }
+        let stock = self.index.stock(Some(code), Some(&listed.lot))?;
+        let is_taken_back = !stock.is_empty() && stock.iter().all(|row| row.standing == StockStatus::Out);
+        let is_unmoved = self.index.leaf(&LeafPathBuilder::lot_moved(&path))? == Some(Leaf::LotMoved(false));
+        let note = ListError::new(ListCode::NoteExpiry).in_row(listed.row).with("lot", listed.lot.as_str());
+        let note = note.with("first", written_day(leaf.expiry)).with("second", written_day(expiry));
+        Ok((is_taken_back && is_unmoved).then_some((leaf.expiry, note)))
+    }
+
     fn pack(self, listed: &ListedPack, lot: &Lot, closed: Option<ListCode>, code: &ProductCode) -> Result<CheckResult> {
         let path = self.index.paths().pack(&PackId { product: code.clone(), serial: listed.serial.clone() });
         let free =
@@ -258,4 +304,4 @@ fn outcome_or_record_error(found: CheckResult, row: u32, errors: &mut Vec<ListEr
 }
 
 /// Maximum number of rejected rows reported with a reason.
-const MAX_ERRORS: usize = 1_000;
+pub(super) const MAX_ERRORS: usize = 1_000;

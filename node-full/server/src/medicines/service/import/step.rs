@@ -2,7 +2,7 @@
 
 use super::plan::{ImportPlan, RowOutcome};
 use medproof_core::identity::{Lot, ProductCode, Serial};
-use medproof_rules::body::{Act, LotRelease, PackRegister, ProductRegister};
+use medproof_rules::body::{Act, HoldReason, LotCorrection, LotRelease, PackRegister, ProductRegister};
 use std::{collections::BTreeMap, num::NonZeroU16};
 
 /// One event of an import, with the first list row that needs this event.
@@ -30,8 +30,12 @@ impl ImportPlan {
         });
         let lots = self.list.lots.iter().zip(&self.lots).filter(|(_, outcome)| new(outcome)).filter_map(|(lot, _)| {
             let (product, expiry) = (self.codes.get(lot.product)?.clone(), lot.expiry?);
-            let act = LotRelease { product, lot: lot.lot.clone(), expiry };
-            Some(ImportStep { row: lot.row, count: 1, act: Act::LotRelease(act) })
+            let (row, lot, reason) = (lot.row, lot.lot.clone(), HoldReason::Mistake);
+            let act = match self.corrected.get(&(product.clone(), lot.clone())).copied() {
+                Some(previous) => Act::LotCorrect(LotCorrection { product, lot, previous, expiry, reason }),
+                None => Act::LotRelease(LotRelease { product, lot, expiry }),
+            };
+            Some(ImportStep { row, count: 1, act })
         });
         [products.collect(), lots.collect(), self.pack_steps()]
     }
@@ -45,16 +49,16 @@ impl ImportPlan {
         let mut steps = Vec::new();
         for (place, (row, serials)) in of_lots {
             let Some(lot) = self.list.lots.get(place) else { continue };
-            let Some(code) = self.codes.get(lot.product) else { continue };
-            steps.extend(serials.chunks(MAX_SERIALS).map(|part| step(row, code, &lot.lot, part)));
+            let Some((code, units)) = self.codes.get(lot.product).zip(self.units.get(lot.product)) else { continue };
+            steps.extend(serials.chunks(MAX_SERIALS).map(|part| step(row, code, &lot.lot, *units, part)));
         }
         steps
     }
 }
 
-fn step(row: u32, product: &ProductCode, lot: &Lot, serials: &[Serial]) -> ImportStep {
+fn step(row: u32, product: &ProductCode, lot: &Lot, quantity: NonZeroU16, serials: &[Serial]) -> ImportStep {
     let (product, lot, count) = (product.clone(), lot.clone(), serials.len());
-    let act = PackRegister { product, lot, quantity: NonZeroU16::MIN, serials: serials.to_vec() };
+    let act = PackRegister { product, lot, quantity, serials: serials.to_vec() };
     ImportStep { row, count, act: Act::PackRegister(act) }
 }
 

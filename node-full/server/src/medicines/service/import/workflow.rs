@@ -8,17 +8,23 @@ use super::{
 use crate::{
     api::{names::product_text, problem::Problem},
     events::service::call::MemberRequest,
-    medicines::types::import::{ListImportResult, ListPreview, ListRow, RegisteredCounts, RowOutcomes},
+    medicines::types::import::{
+        ListImportResult, ListPreview, ListRow, ListedStock, RegisteredCounts, RowOutcomes, WithStock,
+    },
     services::Services,
 };
 use medproof_basics::{clock::day_of, messages::Language};
 use medproof_core::identity::MemberId;
-use medproof_ledger::{index::LedgerIndex, node::Node};
+use medproof_ledger::index::LedgerIndex;
 use medproof_lists::{Code as ListCode, ParsedList, written_day};
+use tokio::task::block_in_place;
 
 /// Plans the import of a list against the newest state.
-pub(crate) fn prepare(node: &Node, member: MemberId, list: ParsedList) -> Result<ImportPlan, Problem> {
-    Ok(ImportPlan::of(&LedgerIndex::new(&node.view()), member, day_of(node.clock().now()), list)?)
+pub(crate) fn prepare(services: &Services, member: MemberId, list: ParsedList) -> Result<ImportPlan, Problem> {
+    let node = &services.node;
+    let mut plan = ImportPlan::of(&LedgerIndex::new(&node.view()), member, day_of(node.clock().now()), list)?;
+    plan.plan_quantities(services, member)?;
+    Ok(plan)
 }
 
 /// Describes what a plan would do, with details for at most `max_rows` rows.
@@ -48,16 +54,18 @@ pub(crate) async fn apply(
     plan: &ImportPlan,
     proceed: bool,
     language: Language,
-) -> Result<ListImportResult, Problem> {
+) -> Result<WithStock<ListImportResult>, Problem> {
     let preview = preview(plan, language, 0);
     if plan.list().refused_rows > 0 && !proceed {
         let problem = Problem::new(ListCode::Refused).with("count", plan.list().refused_rows);
         return Err(problem.extra("refused", preview.refused));
     }
-    let register::ImportResult { counts: [products, lots, packs], height, refused } =
+    let register::ImportResult { counts: [products, lots, packs], height, mut refused } =
         register(services, call, plan).await?;
+    let packs_received = block_in_place(|| plan.receive(services, call.caller, &mut refused))?;
     let failed = refused.into_iter().map(|(row, problem)| problem.extra("row", row).to_item(language)).collect();
-    Ok(ListImportResult { preview, done: RegisteredCounts { products, lots, packs }, height: height.0, failed })
+    let list = ListImportResult { preview, done: RegisteredCounts { products, lots, packs }, height: height.0, failed };
+    Ok(WithStock { list, stock: ListedStock { packs: packs_received, ..plan.stock(0) } })
 }
 
 fn rows(plan: &ImportPlan, max_rows: usize) -> Vec<ListRow> {

@@ -94,6 +94,30 @@ class Checker(
     }
 
     /**
+     * Judges the proof of `answer` for `scan` and `purpose`, without another request. A node's proof is judged by the age limit for
+     * online answers, a carried proof by that for carried ones. An answer without a proof is returned unchanged. `scan` must name
+     * the pack that `answer` is about.
+     */
+    fun rejudge(scan: String, purpose: Purpose, answer: Outcome.Answered): Outcome.Answered {
+        val proof = answer.proof ?: return answer
+        if (answer.node == null) return checkCarried(scan, purpose, proof)
+        val (text, policy) = wellFormed(scan) to Policy(purpose, Mode.ONLINE)
+        val verdict = when (proof.getOrNull(TYPE_OFFSET)) {
+            BUCKET_TYPE -> client.verifyBucket(text, proof, now(), policy)
+            BUNDLE_TYPE -> client.verifyBundle(text, proof, now(), policy).verdict
+            else -> client.settle(text, proof, now(), policy).verdict
+        }
+        val opened = answer.opened?.copy(verdict = verdict)
+        return answer.run { Outcome.Answered(verdict, node, proof, lookup, opened, historyShown, failures, reading, code) }
+    }
+
+    /** Judges the proof that `checkMany` got for `scans` for another purpose, without another request. */
+    fun rejudgeMany(scans: List<String>, purpose: Purpose, outcome: ManyOutcome): Many? {
+        val proof = outcome.proof ?: return outcome.many
+        return client.verifyMany(scans.map(::wellFormed), proof, now(), Policy(purpose, Mode.ONLINE))
+    }
+
+    /**
      * Who recalled a lot, or with `null` a whole product, when and why, as the first node says that can prove it; `null`
      * where none can. `product` is as `Reading.products` has it. Nodes learn no pack.
      */
@@ -118,6 +142,11 @@ class Checker(
 
     private fun now() = nowMs().toULong()
 }
+
+/** Position and values of a message's type byte. */
+private const val TYPE_OFFSET = 4
+private const val BUCKET_TYPE: Byte = 7
+private const val BUNDLE_TYPE: Byte = 12
 
 private fun Finding.answered(verdict: Verdict): Outcome.Answered {
     val learnt = lookup?.let { Lookup.valueOf(it.uppercase()) }

@@ -32,7 +32,7 @@ class MalformedTest {
             Modifier.isPublic(it.modifiers) && !it.isSynthetic && !it.name.startsWith("uniffi") && it.name != "use"
         }
         val methods = listOf(ClientInterface::class, InquiryInterface::class).flatMap { it.java.declaredMethods.toList() }
-        val made = setOf("Client", "resume", "check", "checkCarried", "checkMany", "recalled")
+        val made = setOf("Client", "resume", "check", "checkCarried", "checkMany", "recalled", "product", "seller")
         assertEquals((functions + methods).map { plainName(it.name) }.toSet() + made, called)
     }
 
@@ -63,6 +63,7 @@ class MalformedTest {
             "anchor" to { client.anchor() },
             "height" to { client.height() },
             "historySize" to { client.historySize() },
+            "renewedAnchor" to { client.renewedAnchor() },
             "fork" to { client.fork() },
             "bucketPrefix" to { client.bucketPrefix(text, time.toUByte()) },
             "bucketPrefix" to { client.bucketPrefix(scan, time.toUByte()) },
@@ -85,6 +86,10 @@ class MalformedTest {
             "checkCarried" to { end(Inquiry.checkCarried(client, text, policy.purpose, input), input) },
             "checkMany" to { end(Inquiry.checkMany(client, listOf(text, scan), policy.purpose), input) },
             "recalled" to { end(Inquiry.recalled(client, text, text), input) },
+            "settleMany" to { end(Inquiry.settleMany(client, listOf(text, scan), policy.purpose), input) },
+            "product" to { end(Inquiry.product(client, text), input) },
+            "seller" to { end(Inquiry.seller(client, "shop.example"), input) },
+            "details" to { Inquiry.seller(client, text).use { it.details() } },
             "begin" to { Inquiry.recalled(client, text, null).use { it.begin(listOf(text), listOf(text), time) } },
             "next" to { Inquiry.recalled(client, text, null).use { it.next(listOf(Reply.Answered(input)), time) } },
             "finding" to { Inquiry.recalled(client, text, null).use { it.finding() } },

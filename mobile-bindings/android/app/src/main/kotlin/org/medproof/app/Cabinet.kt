@@ -10,11 +10,12 @@ import java.security.MessageDigest
 /** The packs that a person keeps: a file for each, which no backup and no other app gets. */
 class Cabinet(context: Context) {
     private val folder = File(context.noBackupFilesDir, "packs").apply { mkdirs() }
+    private val denials = File(context.noBackupFilesDir, "denied").apply { mkdirs() }
 
     /** All of them, what needs attention first, then what expires first. */
     fun all(): List<KeptPack> = folder.listFiles { file -> file.extension == "json" }.orEmpty()
         .mapNotNull(::read)
-        .sortedWith(compareBy({ !it.isBad }, { it.expiryDay ?: Long.MAX_VALUE }))
+        .sortedWith(compareBy({ !it.isUnusable }, { it.expiryDay ?: Long.MAX_VALUE }))
 
     /** The pack that a code may mean among those of a register: most people mistype the case of a letter. */
     fun like(scan: String, network: String): KeptPack? {
@@ -42,8 +43,20 @@ class Cabinet(context: Context) {
         file(id).delete()
     }
 
+    /** Returns true if the person said that they did not get this pack on its dispensing day. */
+    fun isDenied(id: String): Boolean = denial(id).exists()
+
+    /** Stores or retracts that reply. It lasts whether or not the pack is kept, as an empty file. */
+    @Synchronized
+    fun setDenied(id: String, isDenied: Boolean) {
+        if (isDenied) FileMemory(denial(id)).save(ByteArray(0)) else denial(id).delete()
+    }
+
+    /** Ignores letter case, so that a typing slip cannot hide the reply. */
+    private fun denial(id: String) = File(denials, file(id.lowercase()).nameWithoutExtension)
+
     private fun read(file: File): KeptPack? = try {
-        KeptPack.fromJson(file.readText())
+        KeptPack.fromJson(file.readText()).run { copy(isDenied = isDenied(id)) }
     } catch (_: JSONException) {
         null
     } catch (_: IllegalArgumentException) {

@@ -1,58 +1,28 @@
 package org.medproof.app
 
 import org.medproof.Message
-import org.medproof.Outcome
 import org.medproof.Purpose
 import org.medproof.Reading
 import org.medproof.Verdict
 
-/** An answer in words, in the order of the patient page. */
-class Explanation(
-    val overall: Message,
-    /** What decided stands first. */
-    val reasons: List<Message>,
-    /** "Did you get it about then?", for a holder whose pack was given out. */
-    val question: Message?,
-    /** The time that the answer is about, where a quorum vouches for one. */
-    val asOf: String?,
-    val notProved: List<Message>,
-)
+/** A verdict in the catalogue's words. The reasons that decided it come first. */
+class Explanation(val overall: Message, val reasons: List<Message>)
 
-/** Says an answer in `words`. */
-fun explain(words: Words, answer: Outcome.Answered, purpose: Purpose, nowMs: Long): Explanation {
-    val verdict = answer.verdict
-    val values = values(words, verdict, answer.reading)
-    val code = if (isProductOnly(verdict)) "overall.product-only" else "overall.${verdict.overall}.${purpose.name.lowercase()}"
-    val said = words.say(code, values)
-    val isOver = expired(words, answer.reading, nowMs).takeIf { verdict.overall != "do-not-use" }
-    val givenOut = verdict.axes.sinceDay?.takeIf { purpose == Purpose.HOLDER && verdict.overall == "ok" && isOver == null }
-    val overall = when {
-        isOver != null -> isOver
-        // The question says what depends on the day.
-        givenOut != null -> said.copy(title = words["givenOut", "day" to words.day(givenOut)], next = "")
-        else -> said
-    }
-    val reasons = verdict.reasons.map { words.say(it, values) }.sortedByDescending { it.severity == said.severity }
-    val hidden = if (answer.node != null && !answer.historyShown) listOf("not-proved.history") else emptyList()
-    return Explanation(
-        overall,
-        reasons,
-        givenOut?.let { words.say("question.got-it-then", values).copy(detail = "") },
-        verdict.axes.timeMs?.let { words.say("axis.as-of", values).title },
-        (listOf("not-proved.copy", "not-proved.contents") + hidden).map { words.say(it) },
-    )
+/** Looks up the catalogue's words for a verdict. */
+fun explain(words: Words, verdict: Verdict, reading: Reading?, purpose: Purpose): Explanation {
+    val values = values(words, verdict, reading)
+    val code = if (isProductOnly(verdict)) "overall.product-only" else "overall.${verdict.overall}.${purpose.label}"
+    val overall = words.say(code, values)
+    return Explanation(overall, verdict.reasons.map { words.say(it, values) }.sortedByDescending { it.severity == overall.severity })
 }
 
-/** The headline for a pack whose printed date has passed, whether or not it is registered; nothing for all others. */
-fun expired(words: Words, reading: Reading?, nowMs: Long): Message? {
-    val last = reading?.expiryDay ?: return null
-    if (last.toLong() >= nowMs / DAY_MS) return null
-    return words.say("expiry.expired").copy(title = words["expired", "day" to words.day(last)], detail = words["expiredDetail"])
-}
+/** The purpose's name in labels and message codes. */
+val Purpose.label: String get() = name.lowercase()
 
-/** Whether the code names a product that is in order: that is no warning about a pack. */
+/** Returns true if the code names a product that is in order, which is no warning about a pack. */
 private fun isProductOnly(verdict: Verdict): Boolean = verdict.axes.run {
-    verdict.overall == "warn" && level == "product" && identifier == "registered" && states.effective == "active"
+    val isInOrder = identifier == "registered" && states.effective == "active" && RECORDED !in verdict.reasons
+    verdict.overall == "warn" && level == "product" && isInOrder
 }
 
 private fun values(words: Words, verdict: Verdict, reading: Reading?): Map<String, String> = verdict.axes.run {
@@ -69,5 +39,8 @@ private fun values(words: Words, verdict: Verdict, reading: Reading?): Map<Strin
         reading?.lot?.let { "lot_pack" to it },
     ).toMap()
 }
+
+/** The reason that names a hospital, not the manufacturer, as the source. Every answer that has it must show it. */
+const val RECORDED = "issuer.recorded-by-hospital"
 
 const val DAY_MS = 86_400_000L

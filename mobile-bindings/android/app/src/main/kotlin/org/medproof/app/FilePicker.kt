@@ -26,6 +26,20 @@ internal class FilePicker(private val activity: Activity) {
     /** Opens the picker for a saved answer. */
     fun pickSavedAnswer(): Unit = launch("*/*", SAVED_ANSWER_REQUEST)
 
+    /** Opens the picker for a photo that the current screen takes. */
+    fun pickAttachment(): Unit = launch("image/*", ATTACHMENT_REQUEST)
+
+    /** Opens the picker for a new file that the current screen writes. */
+    fun createFile(name: String, type: String): Unit =
+        launch(type, NEW_FILE_REQUEST, Intent(Intent.ACTION_CREATE_DOCUMENT).putExtra(Intent.EXTRA_TITLE, name))
+
+    /** Hands the result of [pickAttachment] or [createFile] to the screen that asked for it. */
+    fun deliver(screen: Screen, requestCode: Int, resultCode: Int, result: Intent?) {
+        val uri = result?.data?.takeIf { resultCode == Activity.RESULT_OK } ?: return
+        if (requestCode == ATTACHMENT_REQUEST) screen.receivePhoto(activity.applicationContext, uri)
+        if (requestCode == NEW_FILE_REQUEST) screen.writeFile(activity.applicationContext, uri)
+    }
+
     /** Returns the screen for the picked file, or null if the person cancelled. */
     fun screenFor(requestCode: Int, resultCode: Int, result: Intent?): Screen? {
         val carried = pendingProof.takeIf(File::exists)?.readBytes()
@@ -38,8 +52,8 @@ internal class FilePicker(private val activity: Activity) {
         }
     }
 
-    private fun launch(type: String, requestCode: Int) {
-        val intent = Intent(Intent.ACTION_GET_CONTENT).setType(type).addCategory(Intent.CATEGORY_OPENABLE)
+    private fun launch(type: String, requestCode: Int, intent: Intent = Intent(Intent.ACTION_GET_CONTENT)) {
+        intent.setType(type).addCategory(Intent.CATEGORY_OPENABLE)
         try {
             activity.startActivityForResult(intent, requestCode)
         } catch (_: ActivityNotFoundException) {
@@ -50,5 +64,7 @@ internal class FilePicker(private val activity: Activity) {
     private companion object {
         const val PHOTO_REQUEST: Int = 1
         const val SAVED_ANSWER_REQUEST: Int = 2
+        const val ATTACHMENT_REQUEST: Int = 3
+        const val NEW_FILE_REQUEST: Int = 4
     }
 }

@@ -38,7 +38,7 @@ class Frame(context: Context, val words: Words, private val colours: Colours, ho
             orientation = VERTICAL
             // Lines of a length that the eye can follow, on a tablet as well.
             val side = maxOf(dp(16), (resources.displayMetrics.widthPixels - dp(WIDEST)) / 2)
-            setPadding(side, dp(12), side, dp(40))
+            if (!screen.isFullBleed) setPadding(side, dp(12), side, dp(40))
             describePane(screen.title(words))
         }
         if (isMoved) scroll.scrollY = 0

@@ -3,7 +3,7 @@ package org.medproof.app
 import android.content.Context
 import android.content.Intent
 import android.net.Uri
-import org.medproof.app.screens.AskPurpose
+import org.medproof.app.screens.Answer
 import org.medproof.app.screens.MyMedicines
 import org.medproof.app.screens.OpenSaved
 import org.medproof.app.screens.Start
@@ -25,7 +25,7 @@ object Handed {
     /** A code, which may carry a proof at its end. The host of a link is data: nobody asks it. */
     fun code(text: String): Screen {
         val proof = proofIn(text)
-        return if (proof != null && !text.contains("/01/")) Start(proof) else AskPurpose(Pack(text.substringBefore("#mp1="), carried = proof))
+        return if (proof != null && !text.contains("/01/")) Start(proof) else Answer(Pack(text.substringBefore("#mp1="), carried = proof))
     }
 }
 

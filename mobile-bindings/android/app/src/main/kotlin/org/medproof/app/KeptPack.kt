@@ -5,6 +5,7 @@ import org.json.JSONObject
 import org.medproof.Outcome
 import org.medproof.Purpose
 import org.medproof.Reading
+import org.medproof.app.answer.dispensedDayOf
 import java.util.Base64
 
 /** What became of a kept pack while nobody looked, and the label that says so. */
@@ -40,8 +41,16 @@ data class KeptPack(
     val recall: Recall? = null,
     /** The register that it was checked with. */
     val network: String = "",
+    /** The day on which its holder must have got it for a good verdict to hold, and the day that they confirmed. */
+    val dispensedDay: Long? = null,
+    val confirmedDay: Long? = null,
+    /** True if its holder did not get it on that day. [Cabinet] stores this separately, also for packs that are not kept. */
+    val isDenied: Boolean = false,
 ) {
     val isBad get() = overall == "do-not-use"
+
+    /** True if the last verdict or the holder's own reply forbids using the pack. */
+    val isUnusable get() = isBad || isDenied
     private val isRecalled get() = reasons.any { it.startsWith("state.recalled") || it.startsWith("state.withdrawn") }
 
     /** The medicine, or else its number. */
@@ -52,7 +61,8 @@ data class KeptPack(
 
     /** Returns the message code to show. Good news needs `isConfirmed`, a node's answer just now; bad news counts at any age. */
     fun status(nowMs: Long, isConfirmed: Boolean = false): String = when {
-        isBad || (daysLeft(nowMs) ?: 0) < 0 -> "overall.do-not-use.holder"
+        isUnusable || (daysLeft(nowMs) ?: 0) < 0 -> "overall.do-not-use.holder"
+        isConfirmed && dispensedDay != null && dispensedDay != confirmedDay -> "question.got-it-then"
         isConfirmed || (overall != "ok" && nowMs - timeMs in 0..DAY_MS) -> "overall.$overall.${purpose.name.lowercase()}"
         else -> "freshness.stale"
     }
@@ -72,6 +82,7 @@ data class KeptPack(
             expiryDay = axes.expiryDay?.toLong() ?: expiryDay,
             timeMs = axes.timeMs?.toLong() ?: timeMs,
             checkedMs = nowMs,
+            dispensedDay = dispensedDayOf(answer.verdict, purpose),
             proof = answer.proof ?: proof,
         )
         return now.copy(news = now.newsAfter(this) ?: news)
@@ -95,22 +106,23 @@ data class KeptPack(
         put("expiryDay", expiryDay).put("overall", overall).put("reasons", JSONArray(reasons)).put("timeMs", timeMs)
         put("checkedMs", checkedMs).put("proof", Base64.getEncoder().encodeToString(proof)).put("news", news?.name).put("isSoonTold", isSoonTold)
         medicine?.run { put("medicine", JSONArray(listOf(english, chinese, strength, packSize))) }
-        put("recall", recall?.toJson()).put("network", network)
+        put("recall", recall?.toJson()).put("network", network).put("dispensedDay", dispensedDay).put("confirmedDay", confirmedDay)
         toString()
     }
 
     companion object {
-        /** What is worth keeping of an answer; nothing where nothing was proved. Whoever keeps a pack has it by now. */
+        /** Builds the saved form of an answer, or null if nothing was proved. `answer` is for [Pack.keptPurpose]. */
         fun of(pack: Pack, answer: Outcome.Answered, medicine: Medicine?, recall: Recall?, network: String, nowMs: Long): KeptPack? {
             val (overall, reasons, axes) = answer.verdict
             val reading = answer.reading ?: return null
             val proof = answer.proof ?: return null
             if (overall == "cannot-tell") return null
             return KeptPack(
-                id(reading, network), answer.code ?: pack.scan, if (pack.purpose == Purpose.BUYER) Purpose.HOLDER else pack.purpose,
+                id(reading, network), answer.code ?: pack.scan, pack.keptPurpose,
                 reading.products.firstOrNull() ?: reading.sscc, reading.serial, axes.lotLedger ?: reading.lot,
                 axes.expiryDay?.toLong() ?: reading.expiryDay?.toLong(), overall, reasons,
                 axes.timeMs?.toLong() ?: 0, nowMs, proof, medicine, recall = recall, network = network,
+                dispensedDay = dispensedDayOf(answer.verdict, pack.keptPurpose), confirmedDay = pack.confirmedDay,
             )
         }
 
@@ -122,14 +134,15 @@ data class KeptPack(
 
         fun fromJson(text: String): KeptPack = JSONObject(text).run {
             fun text(name: String) = if (isNull(name)) null else getString(name)
+            fun day(name: String) = if (isNull(name)) null else getLong(name)
             fun list(name: String) = optJSONArray(name)?.let { array -> List(array.length(), array::getString) }
             KeptPack(
                 getString("id"), getString("code"), Purpose.valueOf(getString("purpose")), text("product"), text("serial"), text("lot"),
-                if (isNull("expiryDay")) null else getLong("expiryDay"), getString("overall"), list("reasons").orEmpty(),
+                day("expiryDay"), getString("overall"), list("reasons").orEmpty(),
                 getLong("timeMs"), getLong("checkedMs"), Base64.getDecoder().decode(getString("proof")),
                 list("medicine")?.let { (english, chinese, strength, packSize) -> Medicine(english, chinese, strength, packSize) },
                 text("news")?.let(News::valueOf), optBoolean("isSoonTold"), optJSONObject("recall")?.let(Recall::fromJson),
-                optString("network"),
+                optString("network"), day("dispensedDay"), day("confirmedDay"),
             )
         }
 

@@ -2,11 +2,14 @@ package org.medproof.app
 
 import android.annotation.SuppressLint
 import android.app.Activity
+import android.content.ActivityNotFoundException
 import android.content.Intent
 import android.content.pm.PackageManager
 import android.content.res.Configuration
+import android.net.Uri
 import android.os.Bundle
 import android.view.ViewGroup.LayoutParams.MATCH_PARENT
+import android.widget.Toast
 import org.medproof.app.screens.Photo
 import org.medproof.app.screens.Start
 
@@ -17,7 +20,7 @@ class MainActivity : Activity(), App {
     override val cabinet by lazy { Cabinet(this) }
     override val networks by lazy { Networks(this) }
     private val picker = FilePicker(this)
-    private val back = BackGesture(this, ::stepBack)
+    private val backGesture = BackGesture(this, ::back)
     private lateinit var frame: Frame
     private lateinit var way: MutableList<Screen>
     private var isInForeground = false
@@ -63,6 +66,8 @@ class MainActivity : Activity(), App {
 
     override fun replace(screen: Screen) = change { way[way.lastIndex] = screen }
 
+    override fun back() = change { if (way.size > 1) way.removeAt(way.lastIndex) }
+
     override fun home(start: Screen) = change {
         way.clear()
         way += start
@@ -84,11 +89,23 @@ class MainActivity : Activity(), App {
 
     override fun choosePhoto(carried: ByteArray?) = picker.pickPhoto(carried)
 
+    override fun attachPhoto() = picker.pickAttachment()
+
+    override fun createFile(name: String, type: String) = picker.createFile(name, type)
+
+    override fun dial(number: String) = try {
+        startActivity(Intent(Intent.ACTION_DIAL, Uri.fromParts("tel", number, null)))
+    } catch (_: ActivityNotFoundException) {
+        // A tablet has no dialler.
+        Toast.makeText(this, number, Toast.LENGTH_LONG).show()
+    }
+
     override fun chooseSavedAnswer() = picker.pickSavedAnswer()
 
     override fun withdrawNotices() = Notices.withdraw(this)
 
     override fun onActivityResult(code: Int, result: Int, data: Intent?) {
+        picker.deliver(way.last(), code, result, data)
         val screen = picker.screenFor(code, result, data) ?: return
         if (way.last() is Photo) replace(screen) else go(screen)
     }
@@ -97,7 +114,7 @@ class MainActivity : Activity(), App {
     @SuppressLint("GestureBackNavigation")
     @Deprecated("Deprecated in Java")
     override fun onBackPressed() {
-        if (way.size > 1) stepBack() else finish()
+        if (way.size > 1) back() else finish()
     }
 
     /** What another app or the phone hands over: a link of a pack or a saved answer. */
@@ -110,8 +127,6 @@ class MainActivity : Activity(), App {
             way += taken
         }
     }
-
-    private fun stepBack() = change { way.removeAt(way.lastIndex) }
 
     private fun change(step: () -> Unit) {
         way.last().run {
@@ -126,9 +141,9 @@ class MainActivity : Activity(), App {
         val screen = way.last()
         title = screen.title(frame.words)
         screen.host = this
-        screen.drawAgain = { frame.show(screen, this, isMoved = false) }
+        screen.drawAgain = { fromTop -> frame.show(screen, this, isMoved = fromTop) }
         frame.show(screen, this, isMoved = true)
-        back.intercept(way.size > 1)
+        backGesture.intercept(way.size > 1)
         if (isInForeground) screen.resume(this)
     }
 

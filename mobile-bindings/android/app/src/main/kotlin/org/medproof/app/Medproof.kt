@@ -7,6 +7,7 @@ import org.medproof.Checker
 import org.medproof.ClientException
 import org.medproof.FileMemory
 import org.medproof.LookupPolicy
+import org.medproof.Many
 import org.medproof.Outcome
 import org.medproof.ProductInfo
 import org.medproof.Purpose
@@ -44,6 +45,19 @@ class Medproof(val network: Network) {
     /** Asks the nodes about a code; what was kept of it counts where none answers. Only from [ask]. */
     fun check(scan: String, purpose: Purpose, kept: ByteArray? = null, lookup: LookupPolicy = LookupPolicy.BUCKET): Outcome =
         checker.check(scan, purpose, kept, lookup)
+
+    /** Judges a saved proof without asking a node. Only from [ask]. */
+    fun checkCarried(scan: String, purpose: Purpose, proof: ByteArray): Outcome.Answered = checker.checkCarried(scan, purpose, proof)
+
+    /** Judges an answer's proof for another purpose, or for another code of the same pack. Only from [ask]. */
+    fun rejudge(scan: String, purpose: Purpose, answer: Outcome.Answered): Outcome.Answered = checker.rejudge(scan, purpose, answer)
+
+    /** Fetches one proof for all scans and judges it for each purpose. Empty if no node answers. Only from [ask]. */
+    fun checkMany(scans: List<String>): Map<Purpose, Many> {
+        val outcome = checker.checkMany(scans, Purpose.HOLDER)
+        val holder = outcome.many ?: return emptyMap()
+        return Purpose.entries.associateWith { if (it == Purpose.HOLDER) holder else checkNotNull(checker.rejudgeMany(scans, it, outcome)) }
+    }
 
     /** What a product (scheme, colon, code) is called, by asking for the product alone: nobody learns the pack. Only from [ask]. */
     fun product(code: String): ProductInfo? = names[code] ?: gtin(code)?.let { gtin ->

@@ -1,5 +1,9 @@
 package org.medproof.app
 
+import android.graphics.Typeface
+import android.text.SpannableString
+import android.text.Spanned
+import android.text.style.StyleSpan
 import org.json.JSONObject
 import org.medproof.Recalled
 import org.medproof.Verdict
@@ -11,12 +15,14 @@ data class Recall(val kind: Int, val day: Long, val role: Int, val severity: Int
         order.sender?.nameEn.orEmpty(), order.sender?.nameZh.orEmpty(),
     )
 
-    /** Who ordered it and when; then why and how bad it is, as far as that was stated. */
-    fun inWords(words: Words): String {
+    /** Describes the danger in bold and the reason, as far as they were stated, then who ordered it and when. */
+    fun inWords(words: Words): CharSequence {
         val name = words.name(english, chinese).ifEmpty { (words.messages.message("role.$role") ?: words.say("role.other")).title }
         val ordered = words.say("event-kind.$kind", mapOf("name" to name, "day" to words.day(day.toUInt()))).detail
-        val more = listOf("recall.reason.$reason", "recall.severity.$severity").mapNotNull { words.messages.message(it)?.title }
-        return (listOf(ordered) + more).joinToString("\n")
+        val (danger, why) = listOf("recall.severity.$severity", "recall.reason.$reason").map { words.messages.message(it)?.title }
+        return SpannableString(listOfNotNull(danger, why, ordered).joinToString("\n")).apply {
+            if (danger != null) setSpan(StyleSpan(Typeface.BOLD), 0, danger.length, Spanned.SPAN_EXCLUSIVE_EXCLUSIVE)
+        }
     }
 
     fun toJson(): JSONObject = JSONObject().put("kind", kind).put("day", day).put("role", role).put("severity", severity)

@@ -1,5 +1,7 @@
 package org.medproof.app
 
+import android.content.Context
+import android.net.Uri
 import org.medproof.Purpose
 import org.medproof.app.screens.Start
 
@@ -10,11 +12,14 @@ abstract class Screen {
         internal set
 
     /** How the window draws it. */
-    internal var drawAgain: () -> Unit = {}
+    internal var drawAgain: (fromTop: Boolean) -> Unit = {}
+
+    /** True if it fills the window without margins. */
+    open val isFullBleed: Boolean = false
 
     /** Draws it again, if it is still shown. */
-    fun redraw() {
-        if (host != null) drawAgain()
+    fun redraw(fromTop: Boolean = false) {
+        if (host != null) drawAgain(fromTop)
     }
 
     /** What a screen reader calls it. */
@@ -28,6 +33,12 @@ abstract class Screen {
 
     /** Runs when it leaves the foreground. */
     open fun pause() = Unit
+
+    /** Takes the photo that [App.attachPhoto] asked for. */
+    open fun receivePhoto(context: Context, file: Uri) = Unit
+
+    /** Writes the file that [App.createFile] asked for. */
+    open fun writeFile(context: Context, file: Uri) = Unit
 }
 
 /** What every screen can ask for. */
@@ -48,6 +59,9 @@ interface App {
     /** Shows another screen; the way back does not lead here. */
     fun replace(screen: Screen)
 
+    /** Returns to the screen before. */
+    fun back()
+
     /** To the first screen. */
     fun home(start: Screen = Start())
 
@@ -63,12 +77,21 @@ interface App {
     /** Lets the person choose a photo, and reads its code. `carried` is an open saved answer. */
     fun choosePhoto(carried: ByteArray?)
 
+    /** Lets the person choose a photo for the current screen. */
+    fun attachPhoto()
+
+    /** Lets the person choose where the current screen saves a file. */
+    fun createFile(name: String, type: String)
+
+    /** Opens the phone's dialler with a number. */
+    fun dial(number: String)
+
     /** Lets the person choose a saved answer, and opens it. */
     fun chooseSavedAnswer()
 }
 
 /** A code in hand. */
-class Pack(
+data class Pack(
     val scan: String,
     /** What stood in each field, where the code was typed: one wrong character is likely. */
     val typed: List<String>? = null,
@@ -76,14 +99,13 @@ class Pack(
     val isCompared: Boolean = false,
     /** A proof from a file or a QR code. */
     val carried: ByteArray? = null,
-    val purpose: Purpose = Purpose.HOLDER,
+    /** Null until the person chooses one. */
+    val purpose: Purpose? = null,
     /** The register that it was checked with before; nothing for a new scan. */
     val network: String? = null,
+    /** The dispensing day that the person has confirmed. */
+    val confirmedDay: Long? = null,
 ) {
-    fun with(
-        scan: String = this.scan,
-        typed: List<String>? = this.typed,
-        isCompared: Boolean = this.isCompared,
-        purpose: Purpose = this.purpose,
-    ) = Pack(scan, typed, isCompared, carried, purpose, network)
+    /** The purpose for later checks: a buyer who saves a pack has it by then. */
+    val keptPurpose: Purpose get() = purpose?.takeUnless { it == Purpose.BUYER } ?: Purpose.HOLDER
 }

@@ -3,7 +3,6 @@ package org.medproof.app
 import android.graphics.Canvas
 import android.graphics.ColorFilter
 import android.graphics.Paint
-import android.graphics.Path
 import android.graphics.PixelFormat
 import android.graphics.drawable.Drawable
 
@@ -11,8 +10,8 @@ import android.graphics.drawable.Drawable
 class Shape(severity: String, tone: Int, ground: Int) : Drawable() {
     private val body = Paint(Paint.ANTI_ALIAS_FLAG).apply { color = tone }
     private val mark = Paint(Paint.ANTI_ALIAS_FLAG).apply { color = ground }
-    private val bodies = outline(bodiesOf.getValue(severity.takeIf(bodiesOf::containsKey) ?: "cannot-tell"))
-    private val marks = outline(marksOf[severity.takeIf(bodiesOf::containsKey) ?: "cannot-tell"].orEmpty())
+    private val bodies = pathOf(bodiesOf.getValue(severity.takeIf(bodiesOf::containsKey) ?: "cannot-tell"))
+    private val marks = pathOf(marksOf[severity.takeIf(bodiesOf::containsKey) ?: "cannot-tell"].orEmpty())
 
     override fun draw(canvas: Canvas) {
         canvas.save()
@@ -35,28 +34,13 @@ class Shape(severity: String, tone: Int, ground: Int) : Drawable() {
     @Deprecated("Deprecated in Java")
     override fun getOpacity(): Int = PixelFormat.TRANSLUCENT
 
-    /** Polygons as `x,y x,y …`, and circles as `o x,y,radius`. */
-    private fun outline(figures: List<String>) = Path().apply {
-        for (figure in figures) {
-            if (figure.startsWith("o ")) {
-                val (x, y, radius) = figure.drop(2).split(',').map(String::toFloat)
-                addCircle(x, y, radius, Path.Direction.CW)
-                continue
-            }
-            figure.split(' ').map { point -> point.split(',').map(String::toFloat) }.forEachIndexed { at, (x, y) ->
-                if (at == 0) moveTo(x, y) else lineTo(x, y)
-            }
-            close()
-        }
-    }
-
     private companion object {
         const val SIDE = 40f
         val bodiesOf = mapOf(
             "ok" to listOf("o 20,20,18"),
             "warn" to listOf("20,3 39,37 1,37"),
             "bad" to listOf("12.5,2 27.5,2 38,12.5 38,27.5 27.5,38 12.5,38 2,27.5 2,12.5"),
-            "note" to listOf("o 20,20,10"),
+            "note" to listOf("o 20,20,18"),
             "unknown" to listOf("20,1 39,20 20,39 1,20"),
             "cannot-tell" to listOf("4,4 36,4 36,36 4,36"),
         )
@@ -64,6 +48,7 @@ class Shape(severity: String, tone: Int, ground: Int) : Drawable() {
             "ok" to listOf("16.6,28.8 9,21.2 11.8,18.4 16.6,23.1 28.2,11.5 31,14.4"),
             "warn" to listOf("18,14 22,14 22,26 18,26", "18,29 22,29 22,33 18,33"),
             "bad" to listOf("13,10 20,17 27,10 30,13 23,20 30,27 27,30 20,23 13,30 10,27 17,20 10,13"),
+            "note" to listOf("18,27 22,27 22,31 18,31", "13,16 14,12.3 16.5,9.9 20,9 23.5,9.9 26,12.3 27,16 26,19.6 23.6,22 22,23.2 22,24.5 18,24.5 18.4,21.9 21.5,18.8 23,16 22.1,13.9 20,13 17.9,13.9 17,16"),
             "unknown" to listOf("12,18 16,18 16,22 12,22", "18,18 22,18 22,22 18,22", "24,18 28,18 28,22 24,22"),
             "cannot-tell" to listOf("10,18 30,18 30,22 10,22"),
         )

@@ -47,6 +47,10 @@ class Words(language: String) {
         return format.withLocale(locale).format(Instant.ofEpochMilli(ms).atZone(ZoneId.systemDefault()))
     }
 
+    /** Formats the time of day in this phone's time zone. */
+    fun time(ms: Long): String =
+        DateTimeFormatter.ofLocalizedTime(FormatStyle.SHORT).withLocale(locale).format(Instant.ofEpochMilli(ms).atZone(ZoneId.systemDefault()))
+
     /** One message of the catalogue. A code that is newer than the catalogue is shown as it is. */
     fun say(code: String, values: Map<String, String> = emptyMap()): Message =
         messages.message(code, values) ?: Message(code, code, "", "", "cannot-tell")

@@ -27,6 +27,19 @@ object Demonstration {
         }.toList()
     }
 
+    /** Returns the code of the outcome with this name. */
+    fun scan(name: String): String = outcomes.first { it.name == name }.scan
+
+    /** A pallet's code, then those of its packs. */
+    val pallet by lazy { demo.getJSONObject("outcomes").getJSONObject("pallet_1000").run { listOf(getString("scan")) + texts(getJSONArray("packs")) } }
+
+    /** Fetches a resource as the regulator. */
+    fun get(path: String): ByteArray {
+        val connection = URI("$node$path").toURL().openConnection() as HttpURLConnection
+        connection.setRequestProperty("Authorization", "Bearer ${demo.getJSONObject("tokens").getString("regulator")}")
+        return connection.inputStream.use { it.readBytes() }
+    }
+
     /** Packs of a lot that is in order. */
     val ward by lazy { texts(demo.getJSONArray("ward")) }
 
@@ -41,14 +54,17 @@ object Demonstration {
     }
 
     /** The register of the app, with a node that nobody can reach: the port is taken, and nothing listens there. */
-    fun withoutConnection() {
+    fun withoutConnection() = useNode("http://127.0.0.1:${silent.localPort}")
+
+    /** Makes the app ask this node instead of the demonstration's. */
+    fun useNode(address: String) {
         val before = Medproof.of(RuntimeEnvironment.getApplication())
         // Two checkers must not write the same memory.
         val idle = CountDownLatch(1)
         before.ask({ idle.countDown() }) {}
         idle.await()
         val own = before.network
-        Medproof.use(Medproof(Network("", own.anchor, listOf("http://127.0.0.1:${silent.localPort}"), own.folder)))
+        Medproof.use(Medproof(Network("", own.anchor, listOf(address), own.folder)))
     }
 
     private val silent by lazy { Socket().apply { bind(InetSocketAddress("127.0.0.1", 0)) } }

@@ -13,7 +13,8 @@ internal object Labels {
 
     fun ofPage(language: String): Map<String, String> {
         val sources = File(System.getProperty("medproof.checkout"), "demo-web/src")
-        val files = listOf("shared/card/words", "shared/words", "patient/words", "patient/words/kept").map { File(sources, "$it/$language.ts") }
+        val folders = listOf("shared/card/words", "shared/answer/words", "shared/words", "patient/words", "patient/words/kept")
+        val files = folders.map { File(sources, "$it/$language.ts") }
         return files.flatMap { LABEL.findAll(it.readText()) }.associate { it.groupValues[1] to it.groupValues[2].replace("\\\"", "\"") }
     }
 

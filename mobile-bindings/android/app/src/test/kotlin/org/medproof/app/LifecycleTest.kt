@@ -1,16 +1,11 @@
 package org.medproof.app
 
-import android.app.Activity
 import android.app.job.JobInfo
 import android.app.job.JobScheduler
 import android.content.ComponentName
 import android.content.Intent
-import android.graphics.Bitmap
-import android.graphics.Color
 import android.net.Uri
 import android.os.Looper
-import com.google.zxing.BarcodeFormat
-import com.google.zxing.MultiFormatWriter
 import org.junit.Assert.assertEquals
 import org.junit.Assert.assertFalse
 import org.junit.Assert.assertTrue
@@ -28,8 +23,6 @@ import org.robolectric.annotation.Config
 import org.robolectric.annotation.GraphicsMode
 import org.robolectric.shadows.ShadowSystemClock
 import org.robolectric.util.ReflectionHelpers
-import org.robolectric.util.ReflectionHelpers.ClassParameter
-import java.io.ByteArrayOutputStream
 import java.io.File
 import java.time.Duration
 import java.util.concurrent.CountDownLatch
@@ -77,7 +70,8 @@ class LifecycleTest {
         person.pick(photoRequest, fileOf(photo()))
         person.press("I am about to buy it")
         person.sees("From a saved answer")
-        person.sees("This code is registered and not yet given out")
+        person.sees("Registered. No recall.")
+        person.sees("Could not be checked just now")
         assertFalse(person.seesGreen())
     }
 
@@ -118,34 +112,5 @@ class LifecycleTest {
         assertTrue(listOf("RECEIVE_BOOT_COMPLETED", "ACCESS_NETWORK_STATE").all { "\"android.permission.$it\"" in manifest })
     }
 
-    private fun Person.openPicker(label: String): Int {
-        press(label)
-        return shadowOf(activity).nextStartedActivityForResult.requestCode
-    }
-
-    private fun Person.pick(requestCode: Int, file: Uri) {
-        ReflectionHelpers.callInstanceMethod<Any?>(
-            activity,
-            "onActivityResult",
-            ClassParameter.from(Integer.TYPE, requestCode),
-            ClassParameter.from(Integer.TYPE, Activity.RESULT_OK),
-            ClassParameter.from(Intent::class.java, Intent().setData(file)),
-        )
-    }
-
-    private fun fileOf(content: ByteArray): Uri = Uri.parse("content://files.example/${content.contentHashCode()}").also {
-        shadowOf(app.contentResolver).registerInputStreamSupplier(it) { content.inputStream() }
-    }
-
-    private fun photo(): ByteArray {
-        val link = "https://id.example/01/${scan.substring(5, 19)}/21/$serial"
-        val symbol = MultiFormatWriter().encode(link, BarcodeFormat.QR_CODE, SIDE, SIDE)
-        val pixels = IntArray(SIDE * SIDE) { if (symbol[it % SIDE, it / SIDE]) Color.BLACK else Color.WHITE }
-        val picture = Bitmap.createBitmap(pixels, SIDE, SIDE, Bitmap.Config.ARGB_8888)
-        return ByteArrayOutputStream().also { picture.compress(Bitmap.CompressFormat.PNG, 100, it) }.toByteArray()
-    }
-
-    private companion object {
-        const val SIDE: Int = 300
-    }
+    private fun photo(): ByteArray = photoOf("https://id.example/01/${scan.substring(5, 19)}/21/$serial")
 }

@@ -34,7 +34,17 @@ class MyMedicinesTest {
         Medproof.use(null)
         val scan = Demonstration.outcomes.first { it.name == "dispensed" }.scan
         answer = Medproof.of(app).check(scan, Purpose.HOLDER) as Outcome.Answered
-        pack = requireNotNull(KeptPack.of(Pack(scan), answer, null, null, "", System.currentTimeMillis()))
+        pack =
+            requireNotNull(
+                KeptPack.of(
+                    Pack(scan, confirmedDay = answer.verdict.axes.sinceDay?.toLong()),
+                    answer,
+                    null,
+                    null,
+                    "",
+                    System.currentTimeMillis(),
+                ),
+            )
         Cabinet(app).keep(pack)
     }
 

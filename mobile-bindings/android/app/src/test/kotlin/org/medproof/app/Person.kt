@@ -1,19 +1,26 @@
 package org.medproof.app
 
+import android.app.Activity
 import android.content.Intent
 import android.graphics.Bitmap
 import android.graphics.Canvas
+import android.graphics.Rect
+import android.graphics.drawable.ColorDrawable
+import android.net.Uri
 import android.os.Bundle
 import android.os.Looper
 import android.view.View
 import android.view.View.MeasureSpec
 import android.view.ViewGroup
+import android.widget.CheckBox
 import android.widget.EditText
 import android.widget.TextView
 import org.junit.Assert.assertTrue
 import org.robolectric.Robolectric
 import org.robolectric.Shadows.shadowOf
 import org.robolectric.android.controller.ActivityController
+import org.robolectric.util.ReflectionHelpers
+import org.robolectric.util.ReflectionHelpers.ClassParameter
 import java.io.File
 
 /** Somebody who uses the app: sees its text, presses what says something, and types. */
@@ -44,7 +51,8 @@ class Person(intent: Intent? = null) : AutoCloseable {
     fun press(label: String) {
         sees(label)
         val button = views().filterIsInstance<TextView>().last { it.isClickable && label in it.text }
-        assertTrue("$label can be pressed", button.performClick())
+        // A check box toggles without a click listener.
+        assertTrue("$label can be pressed", button.performClick() || button is CheckBox)
         shadowOf(Looper.getMainLooper()).idle()
     }
 
@@ -81,7 +89,47 @@ class Person(intent: Intent? = null) : AutoCloseable {
     fun <T : View> all(type: Class<T>): List<T> = views().filterIsInstance(type)
 
     /** Returns true if some text has the colour of good news. */
-    fun seesGreen(): Boolean = all(TextView::class.java).any { it.currentTextColor == Colours(false).tone("ok") }
+    fun seesGreen(): Boolean = tone == "ok" || all(TextView::class.java).any { it.currentTextColor == Colours(false).tone("ok") }
+
+    /** The severity whose colour fills the verdict's panel, or null without a panel. */
+    val tone: String?
+        get() {
+            val fills = views().mapNotNull { (it.background as? ColorDrawable)?.color }
+            return listOf("ok", "bad", "warn", "unknown", "note", "cannot-tell").find { Colours(false).fill(it) in fills }
+        }
+
+    /** Types a whole code, as a hand scanner does, and goes on. */
+    fun enter(scan: String, words: Words = Words("en")) {
+        press(words["typeCode"])
+        type(words["product"], scan)
+        press(words["goOn"])
+    }
+
+    /** Returns true if the text is visible without scrolling, on a phone whose own bars take 48 dp. */
+    fun seesWithoutScrolling(words: String): Boolean {
+        sees(words)
+        val root = layOut() as ViewGroup
+        val view = all(TextView::class.java).first { words in it.text }
+        val bottom = Rect(0, 0, view.width, view.height).also { root.offsetDescendantRectToMyCoords(view, it) }.bottom
+        return bottom <= activity.resources.configuration.screenHeightDp * density - root.getChildAt(2).height - 48 * density
+    }
+
+    /** Presses a button that opens the system's picker, and returns the request code. */
+    fun openPicker(label: String): Int {
+        press(label)
+        return shadowOf(activity).nextStartedActivityForResult.requestCode
+    }
+
+    /** Picks a file in the system's picker. */
+    fun pick(requestCode: Int, file: Uri) {
+        ReflectionHelpers.callInstanceMethod<Any?>(
+            activity,
+            "onActivityResult",
+            ClassParameter.from(Integer.TYPE, requestCode),
+            ClassParameter.from(Integer.TYPE, Activity.RESULT_OK),
+            ClassParameter.from(Intent::class.java, Intent().setData(file)),
+        )
+    }
 
     /** What somebody with weak eyes, a shaking hand or a screen reader needs of every screen. */
     fun canUseAll() {

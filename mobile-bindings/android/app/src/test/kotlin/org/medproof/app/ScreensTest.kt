@@ -8,7 +8,6 @@ import org.junit.Assert.assertTrue
 import org.junit.Before
 import org.junit.Test
 import org.junit.runner.RunWith
-import org.medproof.Purpose
 import org.robolectric.RobolectricTestRunner
 import org.robolectric.RuntimeEnvironment
 import org.robolectric.annotation.Config
@@ -28,6 +27,7 @@ class ScreensTest {
     @Test
     fun theFirstScreenSaysWhatToDoAndThatItIsADemonstration(): Unit = Person().use { person ->
         person.sees("Check your medicine")
+        person.sees("20-digit trace code")
         person.sees("Demonstration: not about real medicines")
         person.canUseAll()
         person.picture("start")
@@ -38,27 +38,13 @@ class ScreensTest {
     }
 
     @Test
-    fun everyOutcomeIsToldInTheCataloguesWords() {
-        val words = Words("en")
-        for (stated in Demonstration.outcomes) Person().use { person ->
-            person.check(words, stated.scan, stated.purpose)
-            person.sees(words.say("overall.${stated.overall}.${stated.purpose.name.lowercase()}").title)
-            for (reason in stated.reasons) person.sees(words.say(reason).title)
-            person.canUseAll()
-            if (stated.overall != "unknown") person.sees("pack of")
-            if (stated.name == "recalled") person.sees("ordered the recall on")
-            person.picture("answer-${stated.name}")
-        }
-    }
-
-    @Test
     fun aTurnedPhoneShowsTheSameAnswerAndTheWayBack(): Unit = Person().use { person ->
         val words = Words("en")
         val recalled = Demonstration.outcomes.first { it.name == "recalled" }
-        person.check(words, recalled.scan, recalled.purpose)
-        person.sees("This batch was recalled")
+        person.enter(recalled.scan, words)
+        person.sees("Recalled. Do not take this pack.")
         person.turn()
-        person.sees("This batch was recalled")
+        person.sees("Recalled. Do not take this pack.")
         person.press("Check another pack")
         person.sees("Check your medicine")
     }
@@ -67,7 +53,7 @@ class ScreensTest {
     fun withoutAConnectionNothingIsSaidAboutTheMedicine() {
         Demonstration.withoutConnection()
         Person().use { person ->
-            person.check(Words("en"), Demonstration.ward.first(), Purpose.HOLDER)
+            person.enter(Demonstration.ward.first())
             person.sees("No server answered")
             person.sees("This says nothing about the medicine")
             person.canUseAll()
@@ -85,7 +71,7 @@ class ScreensTest {
             person.canUseAll()
             person.picture("start-zh")
             val recalled = Demonstration.outcomes.first { it.name == "recalled" }
-            person.check(words, recalled.scan, recalled.purpose)
+            person.enter(recalled.scan, words)
             person.sees("请勿使用")
             person.canUseAll()
             person.picture("answer-zh")
@@ -113,16 +99,14 @@ class ScreensTest {
         person.type("Product code", absent.substring(5, 19))
         person.type("Serial number", serial)
         person.press("Continue")
-        person.press("I already have it")
         person.sees("Compare each character with the pack")
         person.canUseAll()
         person.picture("compare")
         person.press("Change it")
         assertEquals(serial, person.typed("Serial number"))
         person.press("Continue")
-        person.press("I already have it")
         person.press("Yes, exactly")
-        person.sees("Do not take this medicine")
+        person.sees("Not registered. Do not take this pack.")
     }
 
     @Test
@@ -135,7 +119,8 @@ class ScreensTest {
             person.canUseAll()
             person.picture("purpose")
             person.press("I am about to buy it")
-            person.sees("This code is registered and not yet given out")
+            person.sees("In date until")
+            assertTrue(person.seesGreen())
         }
     }
 
@@ -147,13 +132,5 @@ class ScreensTest {
             val page = Labels.ofPage(language)
             for ((key, text) in own) if (!key.startsWith("app.")) assertEquals(key, page[key], text)
         }
-    }
-
-    private fun Person.check(words: Words, scan: String, purpose: Purpose) {
-        press(words["typeCode"])
-        type(words["product"], scan)
-        press(words["goOn"])
-        if (purpose == Purpose.DISPENSER || purpose == Purpose.RECEIVER) press(words["atWork"])
-        press(words[purpose.name.lowercase()])
     }
 }

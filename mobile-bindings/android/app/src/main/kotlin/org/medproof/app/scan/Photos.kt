@@ -1,17 +1,26 @@
 package org.medproof.app.scan
 
+import android.content.Context
 import android.graphics.Bitmap
 import android.graphics.BitmapFactory
+import android.net.Uri
+import org.medproof.app.bytesOf
 
-/** A photo in grey; nothing if the file is none. One of more pixels than phones have memory for is made smaller while it is read. */
-fun greyOf(file: ByteArray): Grey? {
+/** Returns the texts of all codes in a photo file. */
+fun codesInPhoto(context: Context, file: Uri): List<String> = bytesOf(context, file)?.let(::greyOf)?.let(CodeReader()::allInPhoto).orEmpty()
+
+/** A photo in grey; nothing if the file is none. */
+fun greyOf(file: ByteArray): Grey? = decodePhoto(file)?.let(::greyOf)
+
+/** Decodes a photo, or returns null. One of more pixels than phones have memory for is made smaller while it is read. */
+fun decodePhoto(file: ByteArray): Bitmap? {
     val size = BitmapFactory.Options().apply { inJustDecodeBounds = true }
     BitmapFactory.decodeByteArray(file, 0, file.size, size)
     if (size.outWidth <= 0) return null
     val options = BitmapFactory.Options().apply {
         inSampleSize = generateSequence(1) { it * 2 }.first { size.outWidth.toLong() * size.outHeight / (it * it) <= MOST_PIXELS }
     }
-    return BitmapFactory.decodeByteArray(file, 0, file.size, options)?.let(::greyOf)
+    return BitmapFactory.decodeByteArray(file, 0, file.size, options)
 }
 
 private fun greyOf(photo: Bitmap): Grey {

@@ -17,16 +17,14 @@ class Viewfinder(context: Context, private val spec: CameraSpec, private val onS
     var displayRotation: Int = Surface.ROTATION_0
         private set
 
+    /** The ratio of width to height, or null before the first layout. The camera thread reads it. */
+    @Volatile
+    var aspect: Float? = null
+        private set
+
     init {
         importantForAccessibility = IMPORTANT_FOR_ACCESSIBILITY_NO
         surfaceTextureListener = this
-    }
-
-    override fun onMeasure(widthSpec: Int, heightSpec: Int) {
-        val width = MeasureSpec.getSize(widthSpec)
-        val frame = spec.uprightSize(currentRotation())
-        // The whole preview must fit on the screen, or its centre is not where the person aims.
-        setMeasuredDimension(width, minOf(width * frame.height / frame.width, resources.displayMetrics.heightPixels / 2))
     }
 
     override fun onSurfaceTextureAvailable(surface: SurfaceTexture, width: Int, height: Int) {
@@ -50,7 +48,9 @@ class Viewfinder(context: Context, private val spec: CameraSpec, private val onS
 
     private fun align() {
         displayRotation = currentRotation()
-        if (width > 0 && height > 0) setTransform(previewTransform(spec, displayRotation, width.toFloat(), height.toFloat()))
+        if (width == 0 || height == 0) return
+        aspect = width.toFloat() / height
+        setTransform(previewTransform(spec, displayRotation, width.toFloat(), height.toFloat()))
     }
 }
 

@@ -1,15 +1,12 @@
 package org.medproof.app.screens
 
 import android.Manifest.permission.POST_NOTIFICATIONS
-import android.graphics.Typeface
 import android.os.Build
-import android.os.SystemClock
-import android.view.View
-import android.widget.Button
 import android.widget.TextView
 import org.medproof.Outcome
+import org.medproof.Purpose
 import org.medproof.app.App
-import org.medproof.app.Failed
+import org.medproof.app.Icon
 import org.medproof.app.KeptPack
 import org.medproof.app.Medicine
 import org.medproof.app.Pack
@@ -17,89 +14,185 @@ import org.medproof.app.Page
 import org.medproof.app.Recall
 import org.medproof.app.Screen
 import org.medproof.app.Words
-import org.medproof.app.answerCard
-import org.medproof.app.failureCard
-import org.medproof.app.say
-import org.medproof.app.shown
+import org.medproof.app.answer.CheckResult
+import org.medproof.app.answer.Facts
+import org.medproof.app.answer.Failed
+import org.medproof.app.answer.Summary
+import org.medproof.app.answer.checkPack
+import org.medproof.app.answer.dayQuestion
+import org.medproof.app.answer.dispensedDayOf
+import org.medproof.app.answer.howRow
+import org.medproof.app.answer.literalReading
+import org.medproof.app.answer.mayBeTypo
+import org.medproof.app.answer.medicineTile
+import org.medproof.app.answer.proofLine
+import org.medproof.app.answer.purposeQuestion
+import org.medproof.app.answer.purposeRow
+import org.medproof.app.answer.savedLines
+import org.medproof.app.answer.summarize
+import org.medproof.app.answer.verdictPanel
+import org.medproof.app.report.Report
 import org.medproof.parseScan
 import org.medproof.scanCodes
 
-/** The answer about the pack in hand, and what can be done with it. */
-class Answer(private val pack: Pack) : Screen() {
-    private var isAsked = false
-    private var found: Result<Outcome>? = null
+/** The answer about the pack in hand: the verdict, the next step, the medicine, and then everything else. */
+class Answer(private var pack: Pack) : Screen() {
+    private var isChecking = false
+    private var result: CheckResult? = null
     private var medicine: Medicine? = null
     private var recall: Recall? = null
     private var isKept = false
-    private var answeredAtMs = 0L
     private var network = ""
-    private var name: TextView? = null
-    private var ordered: TextView? = null
-    private val answer get() = found?.getOrNull() as? Outcome.Answered
-    private val reading by lazy { parseScan(pack.scan, false).readings.singleOrNull() }
+
+    /** Fills in the name and the recall order. They arrive later, and a redraw would interrupt a screen reader. */
+    private var showDetails: () -> Unit = {}
+    private val answer: Outcome.Answered? get() = result?.answers?.get(pack.purpose ?: Purpose.HOLDER)
+    private val readings get() = answer?.reading?.let(::listOf) ?: parseScan(pack.scan, false).readings
+    private val ids get() = readings.map { KeptPack.id(it, network) }
 
     override fun title(words: Words) = words["answerTitle"]
 
     override fun draw(page: Page, app: App): Unit = page.run {
-        if (found == null) {
+        val result = result
+        if (result == null) {
             title(words["answerTitle"])
             told(words["checking"])
-            return ask(app)
+            return check(app)
         }
-        // Which medicine it is stands before what is said about it.
-        name = title(medicine?.inWords(words) ?: words["answerTitle"])
-        val now = System.currentTimeMillis()
-        answer?.let { answerCard(it, pack.purpose, now) { recalled(it) } } ?: failureCard(Failed.of(found?.getOrNull()), reading, now)
-        (answer?.reading ?: reading)?.let { read ->
-            heading(words["codeRead"])
-            pairs(words.pairs(read))
-            read.host?.let { hint(words["codeHost", "host" to shown(it)]) }
-        }
+        val facts = factsOf(result, app)
+        val summary = summarize(words, facts, System.currentTimeMillis())
+        val cause = panel(result, summary)
+        nextStep(app, facts, summary)
+        // The panel of a good pack already names the date.
+        val name = medicineTile(medicine?.inWords(words), pack.scan, facts, showsExpiry = summary.tone != "ok")
         register(app.medproof(network).network)
-        ways(app)
+        actions(app, facts, summary)
+        showDetails = {
+            medicine?.inWords(words)?.let { name.text = it }
+            recall?.takeIf { facts.verdict?.let(Recall::isOrdered) == true }?.let { cause?.text = it.inWords(words) }
+        }
+        showDetails()
     }
 
-    /** Android keeps a screen for days while the app is in the background. */
     override fun resume(app: App) {
-        if (found != null && SystemClock.elapsedRealtime() - answeredAtMs > MAX_ANSWER_AGE_MS) app.replace(Answer(pack))
+        if (result?.time?.isStale == true) checkAgain()
     }
 
-    /** Who recalled it; a kept order counts only while it is recalled. */
-    private fun Page.recalled(answer: Outcome.Answered) {
-        val order = recall?.takeIf { Recall.isOrdered(answer.verdict) }
-        ordered = told(order?.inWords(words).orEmpty()).apply { typeface = Typeface.DEFAULT }
+    private fun factsOf(result: CheckResult, app: App) = Facts(
+        verdicts = result.answers.mapValues { it.value.verdict },
+        reading = answer?.reading ?: literalReading(pack.scan),
+        isCurrent = answer?.node != null,
+        failure = result.failure,
+        purpose = pack.purpose,
+        confirmedDay = pack.confirmedDay,
+        isDenied = ids.any(app.cabinet::isDenied),
+    )
+
+    private fun Page.panel(result: CheckResult, summary: Summary): TextView? = verdictPanel(summary) {
+        val proved = answer?.takeIf { it.verdict.axes.trust == "quorum" } ?: return@verdictPanel
+        savedLines(proved, summary)
+        proofLine(result.time)
     }
 
-    private fun Page.ways(app: App) {
-        val told = told(if (isKept) words["kept"] else "")
-        if (!isKept && packToKeep() != null) {
-            lateinit var keep: Button
-            keep = plain(words["keep"]) {
-                packToKeep()?.let(app.cabinet::keep)
-                isKept = true
-                told.say(words["kept"])
-                keep.visibility = View.GONE
-                if (Build.VERSION.SDK_INT >= Build.VERSION_CODES.TIRAMISU) app.askPermission(POST_NOTIFICATIONS)
+    /** Draws the advice, or the open question in its place. */
+    private fun Page.nextStep(app: App, facts: Facts, summary: Summary) {
+        val day = facts.dispensedDay.takeIf { summary.tone != "bad" }
+        when {
+            facts.isUndecided && summary.tone == "note" -> purposeQuestion(::choose)
+
+            day != null -> dayQuestion(day, day == facts.confirmedDay) { reply(app, it) }
+
+            summary.next != null -> tile {
+                heading(summary.next.title, above = 0)
+                text(summary.next.text, 16f, above = 4)
             }
         }
-        plain(words["recheck"]) { app.replace(Answer(pack)) }
-        main(words["again"]) { app.home() }
     }
 
-    private fun packToKeep() = answer?.let { KeptPack.of(pack, it, medicine, recall, network, System.currentTimeMillis()) }
+    private class Action(val label: String, val run: () -> Unit)
 
-    private fun ask(app: App) {
-        if (isAsked) return
-        isAsked = true
+    /** Draws the buttons. The primary one is the likely next step; an open question has none. */
+    private fun Page.actions(app: App, facts: Facts, summary: Summary) {
+        val canKeep = !isKept && packToKeep() != null && !(facts.isUndecided && summary.tone == "note")
+        val keep = Action("keep") { keep(app) }.takeIf { canKeep }
+        val again = Action("again") { app.home() }
+        val recheck = Action("recheck", ::checkAgain)
+        val report = Action("report") { app.go(ReportForm(report(facts), network)) }
+        val isSuspect = facts.isDenied || facts.verdict?.reasons.orEmpty().any(SUSPECT::containsMatchIn)
+        val primary = when (summary.tone) {
+            "ok" -> keep ?: again
+            "bad" -> if (isSuspect) report else again
+            "cannot-tell" -> recheck
+            "note" -> null
+            else -> again
+        }
+        if (isKept) told(words["kept"])
+        primary?.let { main(words[it.label], it.run) }
+        if (facts.isDenied) plain(words["notYoursBack"]) { reply(app, true) }
+        menu {
+            if (facts.differs(Purpose.entries)) purposeRow(pack.purpose, ::choose)
+            answer?.takeIf { it.verdict.axes.run { identifier == "registered" && level != "product" } }?.let { found ->
+                row(words["happened"], Icon.ROUTE) { app.go(journey(found)) }
+            }
+            if (primary !== report) row(words["report"], Icon.FLAG, report.run)
+            answer?.let { howRow(it, facts) }
+        }
+        listOfNotNull(keep, recheck, again).filter { it !== primary }.forEach { plain(words[it.label], it.run) }
+    }
+
+    private fun report(facts: Facts): Report {
+        // An unreadable code may be a person's, as on a wristband.
+        val code = if (readings.isEmpty()) "" else answer?.code ?: pack.scan
+        return Report(code, facts.verdict, answer?.proof, setOfNotNull("not-given-to-me".takeIf { facts.isDenied }))
+    }
+
+    private fun journey(found: Outcome.Answered) =
+        Journey(pack.copy(scan = found.code ?: pack.scan, network = network), found.verdict) { result = null }
+
+    private fun choose(purpose: Purpose) {
+        pack = pack.copy(purpose = purpose)
+        showReply()
+    }
+
+    /** Stores the reply to "Did you get this around …?". */
+    private fun reply(app: App, isYes: Boolean) {
+        val day = result?.answers?.get(Purpose.HOLDER)?.let { dispensedDayOf(it.verdict, Purpose.HOLDER) }
+        pack = pack.copy(confirmedDay = day.takeIf { isYes })
+        for (id in ids) {
+            app.cabinet.setDenied(id, !isYes)
+            app.cabinet.change(id) { it.copy(confirmedDay = pack.confirmedDay) }
+        }
+        showReply()
+    }
+
+    /** A screen that was left open must not turn green on an old proof. */
+    private fun showReply() = if (result?.time?.isStale == true) checkAgain() else redraw(fromTop = true)
+
+    private fun checkAgain() {
+        result = null
+        redraw(fromTop = true)
+    }
+
+    private fun keep(app: App) {
+        app.cabinet.keep(packToKeep() ?: return)
+        isKept = true
+        redraw()
+        if (Build.VERSION.SDK_INT >= Build.VERSION_CODES.TIRAMISU) app.askPermission(POST_NOTIFICATIONS)
+    }
+
+    private fun packToKeep(): KeptPack? =
+        result?.answers?.get(pack.keptPurpose)?.let { KeptPack.of(pack, it, medicine, recall, network, System.currentTimeMillis()) }
+
+    private fun check(app: App) {
+        if (isChecking) return
+        isChecking = true
         network = app.medproof(pack.network).network.id
         val kept = app.cabinet.like(pack.scan, network)
-        isKept = kept != null
-        medicine = kept?.medicine
-        recall = kept?.recall
-        app.medproof(network).ask({ check(pack.scan, pack.purpose, pack.carried ?: kept?.proof) }) { outcome ->
-            found = outcome
-            answeredAtMs = SystemClock.elapsedRealtime()
-            answer?.let { now -> kept?.let { app.cabinet.change(it.id) { known -> known.renewed(now, System.currentTimeMillis()).copy(news = null) } } }
+        val checked = pack
+        app.medproof(network).ask({ checkPack(checked, kept) }) { outcome ->
+            isChecking = false
+            result = outcome.getOrElse { CheckResult(emptyMap(), Failed.NO_START) }
+            adopt(app, kept?.takeIf { it.id in ids })
             val question = answer?.let(::questionOf)
             if (question != null) host?.replace(question) else redraw()
             if (medicine == null && answer?.node != null) learnName(app)
@@ -107,39 +200,46 @@ class Answer(private val pack: Pack) : Screen() {
         }
     }
 
-    /** The medicine's name, which a proof of the product gives. The answer does not wait for it. */
+    /** Takes over what is stored about this pack, and stores the new answer. */
+    private fun adopt(app: App, kept: KeptPack?) {
+        isKept = kept != null
+        if (kept == null) return
+        medicine = medicine ?: kept.medicine
+        recall = recall ?: kept.recall
+        pack = pack.copy(confirmedDay = pack.confirmedDay ?: kept.confirmedDay)
+        result?.keptAnswer?.let { now -> app.cabinet.change(kept.id) { it.renewed(now, System.currentTimeMillis()).copy(news = null) } }
+    }
+
     private fun learnName(app: App) {
         val product = answer?.reading?.products?.firstOrNull() ?: return
         app.medproof(network).ask({ product(product) }) { info ->
             val learnt = Medicine(info.getOrNull() ?: return@ask)
             medicine = learnt
-            packToKeep()?.let { app.cabinet.change(it.id) { known -> known.copy(medicine = learnt) } }
-            name?.run { text = learnt.inWords(Words.of(context)) ?: text }
+            ids.forEach { id -> app.cabinet.change(id) { it.copy(medicine = learnt) } }
+            showDetails()
         }
     }
 
-    /** Who recalled it, when and why: that changes nothing in the answer, which does not wait for it. */
     private fun learnRecall(app: App, recalled: Outcome.Answered) {
         app.medproof(network).ask({ recall(recalled) }) { order ->
             val learnt = order.getOrNull() ?: return@ask
             recall = learnt
-            packToKeep()?.let { app.cabinet.change(it.id) { known -> known.copy(recall = learnt) } }
-            ordered?.run { say(learnt.inWords(Words.of(context))) }
+            ids.forEach { id -> app.cabinet.change(id) { it.copy(recall = learnt) } }
+            showDetails()
         }
     }
 
-    /** The screen on which a person compares the code with the pack, where the ledger left it open what the code says. */
+    /** Returns the screen on which the user compares the code with the pack, if the ledger left open what the code says. */
     private fun questionOf(answer: Outcome.Answered): Screen? {
-        val (overall, reasons, axes) = answer.verdict
+        val reasons = answer.verdict.reasons
         return when {
             pack.isCompared -> null
             "identifier.scan.ambiguous" in reasons -> scanCodes(pack.scan).takeIf { it.size > 1 }?.let { ChooseReading(pack, it) }
-            "identifier.typed" in reasons || (pack.typed != null && axes.identifier == "absent" && overall == "do-not-use") -> Compare(pack, answer)
+            "identifier.typed" in reasons || (pack.typed != null && mayBeTypo(answer.verdict)) -> Compare(pack, answer)
             else -> null
         }
     }
-
-    private companion object {
-        const val MAX_ANSWER_AGE_MS = 60_000L
-    }
 }
+
+/** Reasons that suggest a falsified or diverted pack. */
+private val SUSPECT = Regex("^(identifier\\.absent|agreement\\.|state\\.(stolen|destroyed|exported|sample))")

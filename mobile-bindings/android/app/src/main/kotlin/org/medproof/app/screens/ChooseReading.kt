@@ -19,11 +19,11 @@ class ChooseReading(private val pack: Pack, private val codes: List<String>) : S
             // What tells a reading from the others stands first.
             val lines = words.pairs(reading).run { drop(1) + take(1) }
             plain(lines.joinToString("\n") { (name, value) -> "$name $value" }) {
-                app.replace(Answer(pack.with(scan = code, typed = null, isCompared = true)))
+                app.replace(Answer(pack.copy(scan = code, typed = null, isCompared = true)))
             }
         }
         // Without a choice the answer stays what it is: that the code can be read in several ways.
-        link(words["readingNone"]) { app.replace(Answer(pack.with(isCompared = true))) }
+        link(words["readingNone"]) { app.replace(Answer(pack.copy(isCompared = true))) }
     }
 
     private companion object {

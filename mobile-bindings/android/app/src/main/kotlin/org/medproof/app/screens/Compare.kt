@@ -9,17 +9,17 @@ import org.medproof.app.Screen
 import org.medproof.app.Words
 import org.medproof.app.shown
 
-/** What was typed is nowhere in the register: a person compares it with the pack before anything bad is said. */
+/** Asks the person to compare a typed code with the pack before a mismatch is reported as a problem. */
 class Compare(private val pack: Pack, private val answer: Outcome.Answered) : Screen() {
-    override fun title(words: Words) = words.say("identifier.typed").title
+    override fun title(words: Words) = words["confirmTitle"]
 
     override fun draw(page: Page, app: App): Unit = page.run {
         title(title(words))
-        text(words["confirmIntro"])
+        text(words[if (answer.verdict.axes.identifier == "registered") "confirmMismatch" else "confirmIntro"])
         val lines = answer.reading?.run {
             listOf("codeSerial" to serial, "codeLot" to lot, "codeUnit" to sscc, "codeProduct" to products.firstOrNull()?.substringAfter(':'))
         }
-        framed(colours.line) {
+        tile {
             lines.orEmpty().forEach { (name, value) ->
                 if (value == null) return@forEach
                 hint(words[name])
@@ -29,9 +29,10 @@ class Compare(private val pack: Pack, private val answer: Outcome.Answered) : Sc
                     contentDescription = shown(value)
                 }
             }
+            answer.reading?.expiryDay?.let { pairs(listOf(words["codeExpiry"] to words.day(it))) }
         }
         hint(words["confirmAlike"])
-        main(words["confirmYes"]) { app.replace(Answer(pack.with(scan = answer.code ?: pack.scan, typed = null, isCompared = true))) }
+        main(words["confirmYes"]) { app.replace(Answer(pack.copy(scan = answer.code ?: pack.scan, typed = null, isCompared = true))) }
         plain(words["confirmNo"]) { app.replace(TypeCode(pack.carried, pack.typed)) }
     }
 }

@@ -2,6 +2,7 @@ package org.medproof.app.screens
 
 import org.medproof.app.App
 import org.medproof.app.Invitation
+import org.medproof.app.KeptPack
 import org.medproof.app.Pack
 import org.medproof.app.Screen
 import org.medproof.app.isShopCode
@@ -20,17 +21,34 @@ internal sealed interface Found {
     class Other(val isAny: Boolean) : Found
 }
 
-/** The first code that is a pack's or holds a saved answer counts: others stand on every box. */
+/** Checks all packs if there are several. Otherwise takes the first code of a pack or saved answer; other codes are on every box. */
 internal fun found(codes: List<String>, carried: ByteArray?): Found {
-    for (code in codes.filterNot(::isShopCode)) {
+    val packs = packCodes(codes)
+    if (packs.size > 1) return Found.Next(Several(packs))
+    val savedProof = codes.firstNotNullOfOrNull(::proofIn)
+    for (code in packs.ifEmpty { codes.filterNot(::isShopCode) }) {
         Invitation.of(code)?.let { return Found.Next(Invited(it)) }
         val proof = proofIn(code)
         val read = parseScan(code, false)
-        if (read.result != "unreadable") return Found.Next(AskPurpose(Pack(code.substringBefore("#mp1="), carried = proof ?: carried)))
+        if (read.result != "unreadable") return Found.Next(Answer(Pack(code.substringBefore("#mp1="), carried = proof ?: savedProof ?: carried)))
         if (proof != null) return Found.Next(Start(proof))
     }
     return codes.find(::isShopCode)?.let(Found::Shop) ?: Found.Other(codes.isNotEmpty())
 }
 
+/**
+ * Returns the codes that name a pack, case or pallet. A pack may carry its number in two codes: the one with batch or
+ * expiry date counts. Codes that differ in those both stay.
+ */
+internal fun packCodes(codes: List<String>): List<String> {
+    val read = codes.distinct().mapNotNull { code ->
+        parseScan(code, false).readings.firstOrNull()?.takeIf { (it.serial ?: it.sscc) != null }?.let { code to it }
+    }
+    return read.groupBy { KeptPack.id(it.second) }.values.flatMap { same ->
+        val detailed = same.filter { (_, reading) -> reading.lot != null || reading.expiryDay != null }
+        detailed.distinctBy { (_, reading) -> reading.lot to reading.expiryDay }.ifEmpty { same.take(1) }
+    }.map { it.first }
+}
+
 /** Goes on with a shop's barcode: it leads to what is known about the product. */
-internal fun goOnWithProduct(app: App, code: String) = app.go(AskPurpose(Pack(code)))
+internal fun goOnWithProduct(app: App, code: String) = app.go(Answer(Pack(code)))

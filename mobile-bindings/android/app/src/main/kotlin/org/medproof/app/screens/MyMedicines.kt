@@ -5,6 +5,7 @@ import org.medproof.app.App
 import org.medproof.app.KeptPack
 import org.medproof.app.Pack
 import org.medproof.app.Page
+import org.medproof.app.RECORDED
 import org.medproof.app.Renewal
 import org.medproof.app.Screen
 import org.medproof.app.Words
@@ -40,11 +41,19 @@ class MyMedicines : Screen() {
     private fun Page.card(app: App, pack: KeptPack) {
         val now = System.currentTimeMillis()
         val code = pack.status(now, pack.id in confirmed)
-        val status = words.say(code).let { if (code == "freshness.stale" && renewal != null) it.copy(title = words["checking"]) else it }
-        framed(colours.tone(status.severity)) {
+        val status = words.say(code)
+        val title = when {
+            pack.isDenied && !pack.isBad -> words["holderStop", "cause" to words["causeCopied"]]
+            code == "freshness.stale" && renewal != null -> words["checking"]
+            code == "question.got-it-then" -> words["cabinetAskDay", "day" to pack.dispensedDay?.let { words.day(it.toUInt()) }.orEmpty()]
+            status.severity == "ok" -> words["noRecall"]
+            else -> status.title
+        }
+        tile {
             headed(status.severity) {
                 heading(pack.name(words), 21f, 0)
-                text(status.title, colour = colours.tone(status.severity)).typeface = Typeface.DEFAULT_BOLD
+                text(title, colour = colours.tone(status.severity)).typeface = Typeface.DEFAULT_BOLD
+                if (RECORDED in pack.reasons) text(words.say(RECORDED).title)
                 pack.news?.let { text(words[it.label, "medicine" to pack.name(words)]) }
             }
             val expiry = pack.expiryDay?.let { words.day(it.toUInt()) }
@@ -54,7 +63,8 @@ class MyMedicines : Screen() {
                 expiry?.let { words["codeExpiry"] to it },
             ))
             register(app.medproof(pack.network).network)
-            hint(words["cabinetChecked", "age" to words.messages.age(maxOf(0, now - pack.checkedMs).toULong())])
+            val ageMs = now - pack.checkedMs
+            hint(if (ageMs < 60_000) words["cabinetJustChecked"] else words["cabinetChecked", "age" to words.messages.age(ageMs.toULong())])
             // A screen reader says whose button it is.
             plain(words["cabinetOpen"]) { app.go(Answer(Pack(pack.code, isCompared = true, purpose = pack.purpose, network = pack.network))) }
                 .contentDescription = "${words["cabinetOpen"]}: ${pack.name(words)}"

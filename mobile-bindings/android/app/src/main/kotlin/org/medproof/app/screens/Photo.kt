@@ -6,9 +6,7 @@ import org.medproof.app.App
 import org.medproof.app.Page
 import org.medproof.app.Screen
 import org.medproof.app.Words
-import org.medproof.app.bytesOf
-import org.medproof.app.scan.CodeReader
-import org.medproof.app.scan.greyOf
+import org.medproof.app.scan.codesInPhoto
 
 /** The code in a photo: looks for it, and says what was found. */
 class Photo(private val file: Uri, private val carried: ByteArray?) : Screen() {
@@ -37,7 +35,7 @@ class Photo(private val file: Uri, private val carried: ByteArray?) : Screen() {
     private fun look(app: App, context: Context) {
         if (isAsked) return
         isAsked = true
-        app.medproof.beside({ bytesOf(context, file)?.let(::greyOf)?.let(CodeReader()::inPhoto).orEmpty() }) { codes ->
+        app.medproof.beside({ codesInPhoto(context, file) }) { codes ->
             val found = found(codes.getOrDefault(emptyList()), carried)
             seen = found
             if (found is Found.Next) host?.replace(found.screen) else redraw()

@@ -18,7 +18,7 @@ class Registers : Screen() {
     }
 
     private fun Page.card(app: App, network: Network) {
-        framed(colours.line) {
+        tile {
             heading(network.name, above = 0)
             pairs(listOf(words["fingerprint"] to grouped(network.info?.fingerprint.orEmpty()), words["aboutServers"] to network.nodes.joinToString("\n")))
             if (network.id == app.networks.chosen) hint(words["app.registerUsed"])

@@ -1,6 +1,9 @@
 package org.medproof.app.screens
 
+import android.view.Gravity
 import org.medproof.app.App
+import org.medproof.app.CodeSample
+import org.medproof.app.Icon
 import org.medproof.app.Page
 import org.medproof.app.Screen
 import org.medproof.app.Words
@@ -16,14 +19,24 @@ class Start(private val saved: ByteArray? = null, private val isNoAnswer: Boolea
         if (saved != null) notice(words["savedOpen"])
         told(if (isNoAnswer) words["savedNone"] else "")
         text(words["startIntro"])
+        tile { columns(listOf(sample("squareCode", isSquare = true), sample("traceCode", isSquare = false))) }
         main(words["scanCode"]) { app.go(Scanning(saved)) }
-        plain(words["choosePhoto"]) { app.choosePhoto(saved) }
-        plain(words["typeCode"]) { app.go(TypeCode(saved)) }
+        val photo: Page.() -> Unit = { plain(words["choosePhoto"]) { app.choosePhoto(saved) } }
+        val type: Page.() -> Unit = { plain(words["typeCode"]) { app.go(TypeCode(saved)) } }
+        columns(listOf(photo, type))
         val count = app.cabinet.all().size
-        link(if (count > 0) words["cabinetCount", "count" to count] else words["cabinetLink"]) { app.go(MyMedicines()) }
-        link(words["openSaved"]) { app.chooseSavedAnswer() }
-        link(words["app.aboutTitle"]) { app.go(About()) }
+        menu {
+            row(if (count > 0) words["cabinetCount", "count" to count] else words["cabinetLink"], Icon.CROSS) { app.go(MyMedicines()) }
+            row(words["severalLink"], Icon.BOX) { app.go(SeveralEntry()) }
+            row(words["openSaved"], Icon.SHIELD) { app.chooseSavedAnswer() }
+            row(words["app.aboutTitle"], Icon.PERSON) { app.go(About()) }
+        }
         hint(words["limits"])
+    }
+
+    private fun sample(label: String, isSquare: Boolean): Page.() -> Unit = {
+        add(CodeSample(into.context, isSquare), 0, dp(70))
+        text(words[label], 16f, colours.soft, 4).gravity = Gravity.CENTER_HORIZONTAL
     }
 
     /** The daily check may have found a recall while the app was in the background. */
@@ -42,7 +55,7 @@ class Start(private val saved: ByteArray? = null, private val isNoAnswer: Boolea
     private fun Page.news(app: App) {
         val packs = app.cabinet.all()
         val news = packs.mapNotNull { pack -> pack.news?.let { words[it.label, "medicine" to pack.name(words)] } }
-        val bad = packs.count { it.isBad }
+        val bad = packs.count { it.isUnusable }
         if (news.isEmpty() && bad == 0) return
         notice("", colours.tone("bad")) {
             news.forEach { text(it) }

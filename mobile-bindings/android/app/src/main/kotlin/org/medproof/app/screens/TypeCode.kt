@@ -1,8 +1,5 @@
 package org.medproof.app.screens
 
-import android.text.Editable
-import android.text.TextWatcher
-import android.widget.EditText
 import org.medproof.app.App
 import org.medproof.app.Digits
 import org.medproof.app.Pack
@@ -11,6 +8,7 @@ import org.medproof.app.Screen
 import org.medproof.app.Words
 import org.medproof.app.digitsIn
 import org.medproof.app.isShopCode
+import org.medproof.app.onChange
 import org.medproof.app.productIn
 import org.medproof.app.say
 import org.medproof.app.scanOfFields
@@ -36,10 +34,10 @@ class TypeCode(private val carried: ByteArray? = null, before: List<String>? = n
         main(words["goOn"]) {
             problem = faultIn(words)
             fault.say(problem.orEmpty())
-            if (problem == null) app.go(AskPurpose(pack())) else fault.parent.requestChildFocus(fault, fault)
+            if (problem == null) app.go(Answer(pack())) else fault.parent.requestChildFocus(fault, fault)
         }
         link(words["productOnly"]) {
-            if (productIn(typed[0]) != null) app.go(AskPurpose(Pack(scanOfFields(typed[0], "", ""), carried = carried)))
+            if (productIn(typed[0]) != null) app.go(Answer(Pack(scanOfFields(typed[0], "", ""), carried = carried)))
             else fault.say(words["productMissing"])
         }
     }
@@ -70,10 +68,3 @@ private fun digitHelp(words: Words, typed: String): String {
     val code = digits.code.chunked(4).joinToString(" ")
     return words[label, "code" to code, "found" to digits.code.length, "expected" to digits.expected]
 }
-
-
-private fun EditText.onChange(act: () -> Unit) = addTextChangedListener(object : TextWatcher {
-    override fun beforeTextChanged(text: CharSequence?, start: Int, count: Int, after: Int) = Unit
-    override fun onTextChanged(text: CharSequence?, start: Int, before: Int, count: Int) = Unit
-    override fun afterTextChanged(text: Editable?) = act()
-})

@@ -8,8 +8,10 @@ import android.hardware.camera2.CameraManager
 import android.media.ImageReader
 import android.util.Size
 import android.view.Surface
+import android.widget.ScrollView
 import org.junit.Assert.assertArrayEquals
 import org.junit.Assert.assertEquals
+import org.junit.Assert.assertTrue
 import org.junit.Before
 import org.junit.Test
 import org.junit.runner.RunWith
@@ -118,6 +120,24 @@ class CameraTest {
         shadowOf(app).grantPermissions(CAMERA)
         person.comeBack()
         assertEquals(1, openCameras())
+    }
+
+    @Test
+    fun thePreviewFillsTheScreenBehindAnAimingFrame(): Unit = Person().use { person ->
+        person.press("Scan the pack")
+        person.sees("20-digit trace barcode")
+        person.canUseAll()
+        person.picture("camera")
+        val (preview, scroll) = person.all(Viewfinder::class.java).single() to person.all(ScrollView::class.java).single()
+        assertEquals(scroll.width to scroll.height, preview.width to preview.height)
+        assertTrue(person.all(AimingFrame::class.java).single().height > preview.height / 3)
+    }
+
+    @Test
+    fun onlyTheVisiblePartOfAFrameIsRead() {
+        val frame = Grey(ByteArray(8) { it.toByte() }, 4, 2)
+        assertEquals("1256", frame.visiblePart(1f).pixels.joinToString(""))
+        assertEquals(8, frame.visiblePart(2f).pixels.size)
     }
 
     @Test

@@ -1,0 +1,189 @@
+//! Assigns a catalogue's columns to fields, by their headings.
+
+use crate::{
+    cell::{Cell, RawRow},
+    columns::{HEADING_SEARCH_ROWS, find_heading_row, is_data},
+    error::{Code, ListError, Result},
+    heading::{ColumnKind, normalize},
+};
+
+/// The meaning of a catalogue's column.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum CatalogueField {
+    /// Any code. A GTIN, a whole pack code or `scheme:code` is a product code; anything else is the list's own code.
+    Code,
+    /// A GTIN, EAN-13 or CIP13.
+    Gtin,
+    /// A German pharmacy product number.
+    Pzn,
+    /// The 7-digit Chinese drug identification code, or a whole trace code.
+    ChinaCode,
+    /// The list's own code, which is on no pack.
+    ListCode,
+    /// The name, in any language.
+    Name,
+    /// The Chinese name.
+    NameZh,
+    /// The English name.
+    NameEn,
+    /// The marketing authorisation holder.
+    Holder,
+    /// The dosage form.
+    Form,
+    /// The strength.
+    Strength,
+    /// The contents of a pack.
+    PackSize,
+    /// The approval number.
+    ApprovalNumber,
+    /// The ATC code.
+    Atc,
+}
+
+impl CatalogueField {
+    /// All fields.
+    pub const ALL: [Self; 14] = [
+        Self::Code,
+        Self::Gtin,
+        Self::Pzn,
+        Self::ChinaCode,
+        Self::ListCode,
+        Self::Name,
+        Self::NameZh,
+        Self::NameEn,
+        Self::Holder,
+        Self::Form,
+        Self::Strength,
+        Self::PackSize,
+        Self::ApprovalNumber,
+        Self::Atc,
+    ];
+
+    /// Returns the field's name in commands and requests.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Code => "code",
+            Self::Gtin => "gtin",
+            Self::Pzn => "pzn",
+            Self::ChinaCode => "china-code",
+            Self::ListCode => "list-code",
+            Self::Name => "name",
+            Self::NameZh => "name-zh",
+            Self::NameEn => "name-en",
+            Self::Holder => "holder",
+            Self::Form => "form",
+            Self::Strength => "strength",
+            Self::PackSize => "pack-size",
+            Self::ApprovalNumber => "approval-number",
+            Self::Atc => "atc",
+        }
+    }
+
+    /// Looks up a field by its name.
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|field| field.name() == name)
+    }
+
+    /// Recognizes a heading. Seven or eight digits may be a code of several schemes, so the heading decides which.
+    fn from_heading(heading: &str) -> Option<Self> {
+        let normalized = normalize(heading);
+        let has = |words: &[&str]| words.iter().any(|word| normalized.contains(word));
+        Some(match ColumnKind::from_heading(heading) {
+            Some(ColumnKind::Code | ColumnKind::Product) if has(CHINA_WORDS) => Self::ChinaCode,
+            Some(ColumnKind::Product) if has(GTIN_WORDS) => Self::Gtin,
+            Some(ColumnKind::Code | ColumnKind::Product) => Self::Code,
+            Some(ColumnKind::Pzn) => Self::Pzn,
+            Some(ColumnKind::Name) => Self::Name,
+            Some(ColumnKind::NameZh) => Self::NameZh,
+            Some(ColumnKind::NameEn) => Self::NameEn,
+            Some(ColumnKind::Holder) => Self::Holder,
+            Some(ColumnKind::Form) => Self::Form,
+            Some(ColumnKind::Strength) => Self::Strength,
+            Some(ColumnKind::PackSize) => Self::PackSize,
+            Some(ColumnKind::ApprovalNumber) => Self::ApprovalNumber,
+            Some(ColumnKind::Atc) => Self::Atc,
+            None if has(&["drugidentificationcode"]) => Self::ChinaCode,
+            None if has(LIST_CODE_WORDS) => Self::ListCode,
+            _ => return None,
+        })
+    }
+
+    const fn is_name(self) -> bool {
+        matches!(self, Self::Name | Self::NameZh | Self::NameEn)
+    }
+}
+
+/// A column that is read.
+pub(super) struct CatalogueColumn {
+    pub(super) index: usize,
+    pub(super) field: CatalogueField,
+    pub(super) heading: String,
+}
+
+/// The columns of a catalogue.
+pub(super) struct CatalogueLayout {
+    pub(super) columns: Vec<CatalogueColumn>,
+    /// The cells of the heading row.
+    pub(super) headings: Vec<Cell>,
+    /// The index of the first row below the headings.
+    pub(super) first_row: usize,
+    /// The headings of the columns that are not read.
+    pub(super) unknown: Vec<String>,
+}
+
+impl CatalogueLayout {
+    /// Finds the heading row and its fields. `chosen` has the headings that the user named.
+    pub(super) fn detect(records: &[RawRow], chosen: &[(CatalogueField, String)]) -> Result<Self> {
+        let named = |record: &RawRow| chosen.iter().any(|(_, heading)| positions(record, heading).next().is_some());
+        let index = records.iter().take(HEADING_SEARCH_ROWS).position(named).or_else(|| find_heading_row(records));
+        let (above, rest) = records.split_at(index.unwrap_or(0));
+        let heading = rest.first().ok_or_else(|| ListError::new(Code::Empty))?;
+        if let Some(data) = above.iter().find(|record| is_data(record, heading)) {
+            return Err(ListError::new(Code::Above).in_row(data.number).with("heading", heading.number));
+        }
+        let texts: Vec<String> = heading.cells.iter().map(Cell::display_text).collect();
+        let is_chosen = |field: &CatalogueField| chosen.iter().any(|(own, _)| own == field);
+        let mut fields: Vec<_> =
+            texts.iter().map(|text| CatalogueField::from_heading(text).filter(|field| !is_chosen(field))).collect();
+        for (field, name) in chosen {
+            if let Some(slot) = fields.get_mut(only_position(heading, name, &texts)?) {
+                *slot = Some(*field);
+            }
+        }
+        if !fields.iter().flatten().any(|field| field.is_name()) {
+            return Err(ListError::new(Code::NoNameColumn).with("found", texts.join(", ")));
+        }
+        let (mut columns, mut unknown) = (Vec::new(), Vec::new());
+        for (index, (field, heading)) in fields.into_iter().zip(texts).enumerate() {
+            match field {
+                Some(field) => columns.push(CatalogueColumn { index, field, heading }),
+                None if heading.is_empty() => {}
+                None => unknown.push(heading),
+            }
+        }
+        Ok(Self { columns, headings: heading.cells.clone(), first_row: above.len() + 1, unknown })
+    }
+}
+
+/// Returns the index of the one column with the heading `name`.
+fn only_position(heading: &RawRow, name: &str, texts: &[String]) -> Result<usize> {
+    let mut found = positions(heading, name);
+    match (found.next(), found.next()) {
+        (Some(index), None) => Ok(index),
+        (Some(_), Some(_)) => Err(ListError::new(Code::HeadingTwice).with("column", name).with("other", name)),
+        (None, _) => Err(ListError::new(Code::ColumnAbsent).with("column", name).with("found", texts.join(", "))),
+    }
+}
+
+/// Returns the indexes of the cells that equal `heading`, ignoring case, spaces and punctuation.
+fn positions<'r>(record: &'r RawRow, heading: &str) -> impl Iterator<Item = usize> + use<'r> {
+    let wanted = normalize(&Cell::text(heading).display_text());
+    let is_equal = move |cell: &Cell| !wanted.is_empty() && normalize(&cell.display_text()) == wanted;
+    record.cells.iter().enumerate().filter(move |(_, cell)| is_equal(cell)).map(|(index, _)| index)
+}
+
+const CHINA_WORDS: &[&str] = &["标识码", "追溯码", "溯源码", "监管码", "trace"];
+const GTIN_WORDS: &[&str] = &["gtin", "ean", "upc", "ntin", "jan", "cip13", "barcode", "条码", "条形码"];
+const LIST_CODE_WORDS: &[&str] =
+    &["医保编码", "医保代码", "医保药品代码", "医保药品编码", "本位码", "insurancecode", "cip7"];

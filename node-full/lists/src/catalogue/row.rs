@@ -1,0 +1,200 @@
+//! Parses the rows of a catalogue.
+
+use super::{
+    CatalogueField, CatalogueRow, ParsedCatalogue,
+    layout::{CatalogueColumn, CatalogueLayout},
+};
+use crate::{
+    cell::{Cell, RawRow},
+    error::{Code, ListError, Result},
+    row::{MAX_TEXT_BYTES, both_names},
+    scan, value,
+};
+use encoding_rs::WINDOWS_1252;
+use medproof_core::{
+    identity::{ProductCode, ProductCodeScheme},
+    info::ProductInfo,
+};
+use std::collections::HashMap;
+
+/// A reader that collects rows and their errors.
+pub(super) struct RowReader<'a> {
+    layout: &'a CatalogueLayout,
+    is_unsafe: fn(char) -> bool,
+    catalogue: ParsedCatalogue,
+    /// The row that has each code.
+    code_rows: HashMap<ProductCode, u32>,
+    shortened: usize,
+    /// The heading of a column with short numbers that could be product codes of several schemes.
+    ambiguous_column: Option<&'a str>,
+}
+
+impl<'a> RowReader<'a> {
+    pub(super) fn new(layout: &'a CatalogueLayout, is_unsafe: fn(char) -> bool) -> Self {
+        let catalogue = ParsedCatalogue::default();
+        Self { layout, is_unsafe, catalogue, code_rows: HashMap::new(), shortened: 0, ambiguous_column: None }
+    }
+
+    /// Adds a row, or the reason why it is left out.
+    pub(super) fn add(&mut self, record: &RawRow) {
+        match self.read(record) {
+            Ok(row) => self.catalogue.rows.push(row),
+            Err(error) => {
+                self.catalogue.refused_rows += 1;
+                push_error(&mut self.catalogue.refusals, error.in_row(record.number));
+            }
+        }
+    }
+
+    /// Returns the catalogue, with notes about its rows.
+    pub(super) fn finish(mut self) -> ParsedCatalogue {
+        let shortened = (self.shortened > 0).then(|| ListError::new(Code::NoteShortened).with("count", self.shortened));
+        let ambiguous = self.ambiguous_column.map(|column| ListError::new(Code::NoteOwnCodes).with("column", column));
+        self.catalogue.notes.extend(ambiguous.into_iter().chain(shortened));
+        self.catalogue
+    }
+
+    fn read(&mut self, record: &RawRow) -> Result<CatalogueRow> {
+        if let Some(extra) = record.cells.iter().skip(self.layout.headings.len()).find(|cell| !cell.is_empty()) {
+            return Err(ListError::new(Code::Cells).with("found", extra.display_text()));
+        }
+        let mut text = |field| self.first_text(record, field);
+        let names =
+            both_names(text(CatalogueField::Name)?, text(CatalogueField::NameZh)?, text(CatalogueField::NameEn)?);
+        let (name_zh, name_en) = names.ok_or_else(|| ListError::new(Code::NoName))?;
+        let info = ProductInfo {
+            name_zh,
+            name_en,
+            holder: text(CatalogueField::Holder)?,
+            form: text(CatalogueField::Form)?,
+            strength: text(CatalogueField::Strength)?,
+            pack_size: text(CatalogueField::PackSize)?,
+            approval_number: text(CatalogueField::ApprovalNumber)?,
+            atc: text(CatalogueField::Atc)?,
+            limits: None,
+        };
+        let (list_code, any_code) = (text(CatalogueField::ListCode)?, text(CatalogueField::Code));
+        let mut row = CatalogueRow { row: record.number, codes: Vec::new(), list_code, info };
+        let mut has_own_code = false;
+        for (column, cell) in filled(self.layout, record) {
+            match product_code(column.field, cell).and_then(|code| self.claim(code, &mut row)) {
+                Ok(false) if column.field == CatalogueField::Code => {
+                    has_own_code = true;
+                    self.ambiguous_column = self.ambiguous_column.or(is_short_number(cell).then_some(&*column.heading));
+                }
+                Ok(_) => {}
+                Err(error) => {
+                    self.catalogue.ignored_codes += 1;
+                    let error = error.with("column", &column.heading).in_row(record.number);
+                    push_error(&mut self.catalogue.code_errors, error);
+                }
+            }
+        }
+        if has_own_code && let Ok(own) = any_code {
+            row.list_code = if row.list_code.is_empty() { own } else { format!("{own} {}", row.list_code) };
+        }
+        Ok(row)
+    }
+
+    /// Gives `code` to `row`, unless an earlier row has it. Returns false if there is no code.
+    fn claim(&mut self, code: Option<ProductCode>, row: &mut CatalogueRow) -> Result<bool> {
+        let Some(code) = code else { return Ok(false) };
+        let first = *self.code_rows.entry(code.clone()).or_insert(row.row);
+        if first != row.row {
+            return Err(ListError::new(Code::CodeTwice).with("found", code.code()).with("other", first));
+        }
+        if !row.codes.contains(&code) {
+            row.codes.push(code);
+        }
+        Ok(true)
+    }
+
+    /// Returns the text of the first filled column of `field`, on one line and within the ledger's limit.
+    fn first_text(&mut self, record: &RawRow, field: CatalogueField) -> Result<String> {
+        let found = filled(self.layout, record).find(|(column, _)| column.field == field);
+        let Some((column, cell)) = found else { return Ok(String::new()) };
+        let error = |code, found: String| ListError::new(code).with("column", &column.heading).with("found", found);
+        if matches!(cell, Cell::Invalid(_)) {
+            return Err(error(Code::Broken, cell.display_text()));
+        }
+        let mut line = repair_windows_1252(cell.display_text()).split_whitespace().collect::<Vec<_>>().join(" ");
+        if let Some(hidden) = line.chars().find(|c| (self.is_unsafe)(*c)) {
+            return Err(error(Code::Character, format!("U+{:04X}", u32::from(hidden))));
+        }
+        if line.len() > MAX_TEXT_BYTES {
+            self.shortened += 1;
+            line.truncate((0..=MAX_TEXT_BYTES - '…'.len_utf8()).rfind(|end| line.is_char_boundary(*end)).unwrap_or(0));
+            line.push('…');
+        }
+        Ok(line)
+    }
+}
+
+/// Returns the row's non-empty cells in the columns that are read.
+fn filled<'l, 'r>(
+    layout: &'l CatalogueLayout,
+    record: &'r RawRow,
+) -> impl Iterator<Item = (&'l CatalogueColumn, &'r Cell)> {
+    let cells = layout.columns.iter().filter_map(move |column| Some((column, record.cells.get(column.index)?)));
+    cells.filter(|(_, cell)| !cell.is_empty() && !matches!(cell, Cell::Text(text) if PLACEHOLDERS.contains(&&**text)))
+}
+
+/// Parses a cell as a product code. Returns `None` for a text field or a list's own code.
+fn product_code(field: CatalogueField, cell: &Cell) -> Result<Option<ProductCode>> {
+    match field {
+        CatalogueField::Gtin => value::product(cell).map(Some),
+        CatalogueField::Pzn => value::pzn(cell).map(Some),
+        CatalogueField::ChinaCode => china_code(&value::code_text(cell)?).map(Some),
+        CatalogueField::Code if is_short_number(cell) => Ok(None),
+        CatalogueField::Code => match value::product(cell) {
+            Err(error) if error.code() == Code::Product => Ok(whole_code(&cell.display_text())),
+            parsed => parsed.map(Some),
+        },
+        _ => Ok(None),
+    }
+}
+
+fn china_code(text: &str) -> Result<ProductCode> {
+    let compact: String = text.split_whitespace().collect();
+    let code = ProductCode::new(ProductCodeScheme::China, &compact).ok().or_else(|| whole_code(&compact));
+    code.ok_or_else(|| ListError::new(Code::ChinaCode).with("found", text))
+}
+
+/// Returns the product of a GS1 pack code or a 20-digit trace code. Insurance codes such as `XJ01CAA040E001010102698`
+/// are not passed to the tolerant scan parser.
+fn whole_code(text: &str) -> Option<ProductCode> {
+    let is_trace_code = text.len() == 20 && is_digits(text);
+    (is_trace_code || scan::is_whole_code(text)).then(|| scan::read(text).ok()).flatten().map(|code| code.product)
+}
+
+/// Returns true for 7 or 8 digits, which may be a Chinese code, a PZN, a GTIN-8 or the list's own number.
+fn is_short_number(cell: &Cell) -> bool {
+    let text = cell.display_text();
+    matches!(text.len(), 7 | 8) && is_digits(&text)
+}
+
+fn is_digits(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Replaces C1 control characters with the Windows-1252 characters of the same number. Published lists contain them
+/// where a converter took Windows-1252 for Latin-1.
+fn repair_windows_1252(text: String) -> String {
+    let c1 = |c: char| u8::try_from(c).ok().filter(|byte| (0x80..0xa0).contains(byte));
+    if !text.contains(|c| c1(c).is_some()) {
+        return text;
+    }
+    let decode = |byte| WINDOWS_1252.decode_without_bom_handling(&[byte]).0.chars().next();
+    text.chars().map(|c| c1(c).and_then(decode).unwrap_or(c)).collect()
+}
+
+fn push_error(errors: &mut Vec<ListError>, error: ListError) {
+    if errors.len() < MAX_ERRORS {
+        errors.push(error);
+    }
+}
+
+/// Texts that lists use for an empty cell.
+const PLACEHOLDERS: [&str; 6] = ["无", "-", "--", "/", "—", "N/A"];
+
+const MAX_ERRORS: usize = 1_000;

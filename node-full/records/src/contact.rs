@@ -1,0 +1,73 @@
+//! Counts the patients who received recalled lots, and those whom staff have reached.
+//!
+//! A call to a patient is a `Communication` whose `topic.text` is `recall PRODUCT LOT`, or `recall PRODUCT` for all lots.
+//! The patient is reached if the last call has the status `completed`.
+
+use crate::{FhirResource, FhirResourceType, PatientRecordStore, ResourceId};
+use medproof_basics::error::Result;
+use medproof_core::identity::MemberId;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The numbers of one member's patients in a recall.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ContactCounts {
+    /// The patients who received any of the lots.
+    pub affected: u64,
+    /// The patients who were reached about each lot that they received.
+    pub reached: u64,
+}
+
+impl PatientRecordStore {
+    /// Counts each member's patients who received any of `lots`. `codes` are the product's codes, without their scheme.
+    ///
+    /// The result names no patient, so it leaves no entry in their access logs.
+    pub fn count_contacts(
+        &self,
+        members: &BTreeSet<MemberId>,
+        codes: &[String],
+        lots: &[&str],
+    ) -> Result<BTreeMap<MemberId, ContactCounts>> {
+        let mut counts = BTreeMap::<MemberId, ContactCounts>::new();
+        for ((member, patient), received) in self.patients_with_lots(members, codes, lots)? {
+            let calls = self.calls(member, patient)?;
+            let is_reached = |lot: &&str| {
+                let last = calls.iter().rfind(|call| is_about(call, codes, lot));
+                last.is_some_and(|call| call.value("status") == Some("completed"))
+            };
+            let count = counts.entry(member).or_default();
+            count.affected += 1;
+            count.reached += u64::from(received.iter().all(is_reached));
+        }
+        Ok(counts)
+    }
+
+    /// Returns the calls to a patient and to the duplicates merged into them, oldest first.
+    fn calls(&self, member: MemberId, patient: ResourceId) -> Result<Vec<FhirResource>> {
+        let (mut storage, mut calls) = (self.lock()?, Vec::new());
+        for patient in storage.merged_group(member, patient) {
+            for (id, meta) in self.all_about(&mut storage, patient)? {
+                if meta.kind == FhirResourceType::Communication {
+                    calls.push((meta.since, self.version(id, &meta, meta.version)?.0.resource));
+                }
+            }
+        }
+        calls.retain(|(_, call)| call.value("status") != Some("entered-in-error"));
+        calls.sort_by_cached_key(|(since, call)| (call.value("sent").map(str::to_owned), *since));
+        Ok(calls.into_iter().map(|(_, call)| call).collect())
+    }
+}
+
+/// Returns the `topic.text` of a call about a recall. `product` has the form `scheme:code`.
+pub fn recall_topic(product: &str, lot: Option<&str>) -> String {
+    [TOPIC, product].into_iter().chain(lot).collect::<Vec<_>>().join(" ")
+}
+
+fn is_about(call: &FhirResource, codes: &[String], lot: &str) -> bool {
+    let mut words = call.value("topic.text").unwrap_or_default().split(' ');
+    let (Some(TOPIC), Some(product)) = (words.next(), words.next()) else { return false };
+    let code = product.split_once(':').map_or(product, |(_, code)| code);
+    codes.iter().any(|known| known == code) && words.next().is_none_or(|named| named.eq_ignore_ascii_case(lot))
+}
+
+const TOPIC: &str = "recall";

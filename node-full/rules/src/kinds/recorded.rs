@@ -1,0 +1,174 @@
+//! Products, lots and packs that hospitals record because the manufacturer is not a member (rules version 3).
+//!
+//! Nobody owns a recorded product until a manufacturer takes it over. So any hospital may add lots and packs, and only
+//! a regulator may restrict them.
+
+use super::{
+    lots::{self, LotRelease},
+    movement::ReturnReason,
+    packs::{self, PackRegister},
+    products,
+};
+use crate::{
+    body::{EventItems, SiteId, field::fields},
+    check::ItemRequirements,
+    context::ExecutionContext,
+    hold,
+    item::ItemLeaf,
+    refusal::{ExecutionError, Rule, refuse, require},
+    table::ItemColumn,
+};
+use medproof_core::{
+    event::MemberRole,
+    identity::{Day, PackId, ProductCode},
+    info::ProductInfo,
+    leaf::{self, Leaf, Product, RecordedProduct, State},
+};
+use std::num::NonZeroU16;
+
+fields! {
+    /// The information that a hospital records for a product, or that its manufacturer states when taking it over.
+    ProductRecord {
+        /// The product's code.
+        product: ProductCode,
+        /// Names, details and storage limits.
+        info: ProductInfo,
+    }
+}
+
+fields! {
+    /// The return of recorded packs to a supplier that is not a member.
+    ReturnOutside {
+        /// The reason.
+        reason: ReturnReason,
+        /// The site that the packs leave.
+        site: SiteId,
+        /// The packs.
+        items: EventItems,
+    }
+}
+
+pub(crate) fn record_product(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &ProductRecord,
+) -> Result<(), ExecutionError> {
+    context.require_free_product(&fields.product)?;
+    let product = described(context, &fields.info);
+    let leaf = RecordedProduct { product, is_taken_over: false, last_expiry: Day(0), restricted: Vec::new() };
+    products::put_recorded(context, &fields.product, None, leaf, Some(fields.info.clone()));
+    Ok(())
+}
+
+pub(crate) fn take_over(context: &mut ExecutionContext<'_, '_>, fields: &ProductRecord) -> Result<(), ExecutionError> {
+    let before = context.product(&fields.product)?;
+    let Some(recorded) = context.recorded_product(&fields.product)?.filter(|leaf| !leaf.is_taken_over) else {
+        return refuse(Rule::ProductOwned);
+    };
+    let product = Product { state: before.state, ..described(context, &fields.info) };
+    let leaf = RecordedProduct { product, is_taken_over: true, ..recorded };
+    products::put_recorded(context, &fields.product, Some(before), leaf, Some(fields.info.clone()));
+    Ok(())
+}
+
+/// Records a lot. After a takeover only the manufacturer or a regulator may, for goods made before it joined.
+pub(crate) fn record_lot(context: &mut ExecutionContext<'_, '_>, fields: &LotRelease) -> Result<(), ExecutionError> {
+    let (path, lot) = lots::new_lot(context, fields)?;
+    let Some(recorded) = context.recorded_product(&fields.product)? else { return refuse(Rule::ProductOwned) };
+    match recorded.owner() {
+        _ if context.is_regulator() => {}
+        Some(owner) => require(owner == context.sender(), Rule::ProductOwned)?,
+        None => require(context.head.role == HOSPITAL, Rule::IssuerOther)?,
+    }
+    context.put(path, Leaf::RecordedLot(lot.clone()));
+    lots::mark_unmoved(context, &path)?;
+    lots::put(context, &fields.product, path, None, lot)
+}
+
+pub(crate) fn record_packs(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &PackRegister,
+) -> Result<(), ExecutionError> {
+    let (path, lot) = packs::open_lot(context, fields)?;
+    require(context.is_recorded_lot(&path)?, Rule::ProductOwned)?;
+    if lot.issuer != context.sender() {
+        // A second hospital has read the same date from its packs, so the first may no longer change it.
+        lots::mark_moved(context, &path)?;
+    }
+    let template = packs::new_pack(context, fields);
+    for (index, serial) in fields.serials.iter().enumerate() {
+        let pack = PackId { product: fields.product.clone(), serial: serial.clone() };
+        let recorded = match context.leaves.leaf(&context.paths.pack(&pack))? {
+            Some(Leaf::Pack(leaf)) if leaf.is_returned_outside() && leaf.lot == template.lot => {
+                record_again(context, &pack, fields.quantity)
+            }
+            _ => packs::register_one(context, pack, &fields.lot, &template),
+        };
+        recorded.map_err(|error| error.at_item(index))?;
+    }
+    Ok(())
+}
+
+/// Records a pack that an outside supplier took back and has delivered again. Its custody chain continues.
+fn record_again(
+    context: &mut ExecutionContext<'_, '_>,
+    pack: &PackId,
+    quantity: NonZeroU16,
+) -> Result<(), ExecutionError> {
+    let mut item = context.find_pack(pack)?;
+    item.set_state(State::Active, context.today);
+    item.set_quantity(quantity.get());
+    context.set_holder(&mut item, context.sender());
+    context.write_item(item);
+    Ok(())
+}
+
+/// Takes recorded packs off the ledger. An opened or quarantined pack is also emptied, so nobody can record it again.
+pub(crate) fn return_outside(
+    context: &mut ExecutionContext<'_, '_>,
+    fields: &ReturnOutside,
+) -> Result<(), ExecutionError> {
+    let check = ItemRequirements::new(ItemColumn::Return, fields.items.capacity);
+    context.update_items(&fields.items, check, |context, item| {
+        let ItemLeaf::Pack { leaf, .. } = &item.leaf else { return refuse(Rule::EventBody) };
+        require(context.is_recorded_lot(&leaf.lot.path(&item.path))?, Rule::ProductOwned)?;
+        if hold::underlying_state(item.state, item.prior) == State::InTransit.into() {
+            return item.refuse_state(State::InTransit);
+        }
+        if item.state != State::Active.into() {
+            item.set_quantity(0);
+        }
+        item.prior = None;
+        item.set_state(State::Exported, context.today);
+        Ok(())
+    })
+}
+
+/// Copies a recorded lot's state and expiry date into its product's leaf.
+pub(super) fn update_product(
+    context: &mut ExecutionContext<'_, '_>,
+    product: &ProductCode,
+    lot: &leaf::Lot,
+) -> Result<(), ExecutionError> {
+    let Some(mut leaf) = context.recorded_product(product)? else { return Ok(()) };
+    leaf.last_expiry = leaf.last_expiry.max(lot.expiry);
+    leaf.restricted.retain(|(_, listed)| *listed != lot.lot);
+    if lot.state != State::Active.into() {
+        leaf.restricted.push((lot.state, lot.lot.clone()));
+    }
+    // A recall is never refused for lack of room. The oldest entry goes; its lot's own leaf still has the state.
+    if leaf.restricted.len() > RecordedProduct::MAX_RESTRICTED {
+        leaf.restricted.remove(0);
+    }
+    let path = context.product_path(product);
+    context.put(path, Leaf::RecordedProduct(leaf));
+    Ok(())
+}
+
+/// Builds the fields of an active product that the sender describes. Its serials count as guessable, because nobody on
+/// the ledger chose them.
+fn described(context: &ExecutionContext<'_, '_>, info: &ProductInfo) -> Product {
+    let (state, issuer) = (State::Active.into(), context.sender());
+    Product { state, issuer, info_hash: info.hash(), random_serials: false, limits: info.limits }
+}
+
+const HOSPITAL: MemberRole = MemberRole(4);

@@ -1,0 +1,40 @@
+//! Warnings about a request that succeeded, but may not have done what the user meant.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// A reason to check a successful request. The response header `MedProof-Warning` lists the names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "RequestWarning")]
+#[non_exhaustive]
+pub enum Warning {
+    /// The medicine already has other details, so those in the request were not saved.
+    DetailsNotSaved,
+    /// The expiry date is more than ten years away.
+    DistantExpiry,
+    /// Another patient has the same identifier.
+    DuplicateIdentifier,
+    /// The date of birth is in the future.
+    FutureBirthDate,
+    /// The patient got packs of the same batch a few minutes ago.
+    RepeatedDispensing,
+    /// The product has another batch whose number differs only in case.
+    SimilarLot,
+    /// The ledger has no such batch of the product.
+    UnknownLot,
+    /// The ledger has no such product.
+    UnknownProduct,
+    /// The site is not one of the member's wards.
+    UnknownWard,
+}
+
+impl Warning {
+    /// The name of the response header. Its value is a comma-separated list.
+    pub const HEADER: &str = "medproof-warning";
+
+    /// Returns the name that the API uses.
+    pub fn name(self) -> String {
+        serde_json::json!(self).as_str().unwrap_or_default().to_owned()
+    }
+}

@@ -1,0 +1,69 @@
+//! Endpoints for stock without serials.
+
+use crate::{
+    access::{
+        StaffRole::{Admin, Auditor, GoodsIn, Machine, Nurse, Pharmacist, Qa},
+        permission::{STOCK_READERS, SUPPLY_CHAIN},
+    },
+    bulk::{
+        handlers,
+        types::{
+            CountedBalances, JournalAnchored, JournalCheck, JournalPage, StockDeliveryRequest, StockMoveRequest,
+            StockWriteOffRequest,
+        },
+    },
+    http::{
+        params::{LIMIT, QueryParam, optional},
+        route::Route,
+    },
+};
+use axum::routing::on;
+
+pub(crate) const ROUTES: &[Route] = &[
+    Route::post("/v1/stock/receive", |method| on(method, handlers::receive))
+        .summary("Receives stock without serials")
+        .staff(&[Pharmacist, GoodsIn, Machine])
+        .members(SUPPLY_CHAIN)
+        .body::<StockDeliveryRequest>()
+        .returns::<JournalPage>(),
+    Route::post("/v1/stock/move", |method| on(method, handlers::transfer))
+        .summary("Moves stock without serials between the store and wards")
+        .staff(&[Nurse, Pharmacist, GoodsIn, Machine])
+        .members(SUPPLY_CHAIN)
+        .body::<StockMoveRequest>()
+        .returns::<JournalPage>(),
+    Route::post("/v1/stock/write-off", |method| on(method, handlers::write_off))
+        .summary("Writes off stock without serials")
+        .staff(&[Pharmacist, Qa, Machine])
+        .members(SUPPLY_CHAIN)
+        .body::<StockWriteOffRequest>()
+        .returns::<JournalPage>(),
+    Route::post("/v1/stock/return", |method| on(method, handlers::return_to_supplier))
+        .summary("Returns stock without serials to the supplier")
+        .staff(&[Pharmacist, GoodsIn, Machine])
+        .members(SUPPLY_CHAIN)
+        .body::<StockDeliveryRequest>()
+        .returns::<JournalPage>(),
+    Route::get("/v1/stock/counted", |method| on(method, handlers::balances))
+        .summary("Lists stock without serials by batch and location")
+        .staff(&[Nurse, Pharmacist, GoodsIn, Qa, Auditor, Admin, Machine])
+        .query(&[PRODUCT, LOT, optional("location", "a ward's name or a site number")])
+        .returns::<CountedBalances>(),
+    Route::get("/v1/stock/journal", |method| on(method, handlers::journal))
+        .summary("Lists the journal of stock without serials, newest first")
+        .staff(STOCK_READERS)
+        .query(&[PRODUCT, LOT, optional("before", "the `next` value of the previous page"), LIMIT])
+        .returns::<JournalPage>(),
+    Route::get("/v1/stock/verify", |method| on(method, handlers::verify))
+        .summary("Checks the stock journal against its hashes, its balances and the ledger")
+        .staff(&[Pharmacist, Qa, Auditor, Admin, Machine])
+        .returns::<JournalCheck>(),
+    Route::post("/v1/stock/anchor", |method| on(method, handlers::anchor))
+        .summary("Anchors the stock journal on the ledger now")
+        .staff(&[Pharmacist, Qa, Admin, Machine])
+        .members(SUPPLY_CHAIN)
+        .returns::<JournalAnchored>(),
+];
+
+const PRODUCT: QueryParam = optional("product", "GTIN-14, or scheme:code");
+const LOT: QueryParam = optional("lot", "a batch number");

@@ -1,0 +1,34 @@
+//! Books and reads stock without serials.
+//!
+//! Each member has an append-only journal. Every entry changes one balance, so a balance is the sum of the changes of
+//! its entries. A booking writes all of its entries and balances in one transaction, or nothing.
+//!
+//! The synchronous functions block on the store: call them inside `block_in_place` from asynchronous code.
+
+mod anchor;
+pub(crate) mod batch;
+mod booking;
+mod delivery_note;
+pub(crate) mod dispensing;
+pub(crate) mod journal;
+mod location;
+pub(crate) mod overview;
+pub(crate) mod requests;
+pub(crate) mod scan;
+pub(crate) mod totals;
+mod transaction;
+mod verify;
+
+pub use anchor::anchor;
+pub(crate) use anchor::anchor_due;
+pub(crate) use booking::text as checked_text;
+pub use booking::{
+    Adjustment, Delivery, StockLine, adjust, check_receipt, receive, return_to_supplier, transfer, write_off,
+};
+pub(crate) use delivery_note::require_unused_note;
+pub use journal::{Balance, balances, entries};
+pub use location::location;
+pub(crate) use location::{ward, ward_warning};
+pub use transaction::Booking;
+pub(crate) use transaction::received_under;
+pub use verify::verify;

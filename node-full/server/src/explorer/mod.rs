@@ -1,0 +1,6 @@
+//! The ledger explorer: blocks, their signers and their events.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub(crate) mod service;
+pub(crate) mod types;

@@ -1,0 +1,156 @@
+//! Blocks and events, as the ledger explorer shows them.
+
+use crate::{packs::types::ItemIdentifier, public::types::proof::PublicLogEntry};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// A page of blocks, newest first.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub(crate) struct BlockPage {
+    /// The blocks.
+    pub(crate) blocks: Vec<LedgerBlock>,
+    /// The `before` value of the next page; null on the last page.
+    pub(crate) next: Option<u64>,
+}
+
+/// A block, with all that a client needs to rebuild its header and check its signatures. Hashes are hexadecimal.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub(crate) struct LedgerBlock {
+    /// The block's height.
+    pub(crate) height: u64,
+    /// The block time, in Unix ms.
+    pub(crate) time_ms: u64,
+    /// The header's hash.
+    pub(crate) hash: String,
+    /// The hash of the previous header.
+    pub(crate) parent_hash: String,
+    /// The root of the state tree.
+    pub(crate) state_root: String,
+    /// The root of the event log.
+    pub(crate) log_root: String,
+    /// Number of events in the log, including this block's.
+    pub(crate) log_size: u64,
+    /// The version of the rules.
+    pub(crate) rules_version: u32,
+    /// The encoded header, hexadecimal.
+    pub(crate) header: String,
+    /// The encoded previous header, hexadecimal; null at height 0. Its log size proves `event_count`.
+    pub(crate) parent_header: Option<String>,
+    /// The consensus round of the signatures; null at height 0, which nobody signs.
+    pub(crate) round: Option<u32>,
+    /// The validators of this block, in the order of their set.
+    pub(crate) validators: Vec<BlockValidator>,
+    /// Number of events in this block.
+    pub(crate) event_count: u64,
+    /// The block's first three events.
+    pub(crate) events: Vec<LedgerEvent>,
+}
+
+/// A validator of a block.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub(crate) struct BlockValidator {
+    /// Its key, hexadecimal.
+    pub(crate) key: String,
+    /// Its voting power.
+    pub(crate) power: u32,
+    /// Its signature, hexadecimal; null if this node's certificate has none.
+    pub(crate) signature: Option<String>,
+    /// The member that runs it, if known. Only staff see it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) member: Option<NamedMember>,
+}
+
+/// A page of events, newest first.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(rename = "LedgerEventPage")]
+pub(crate) struct EventPage {
+    /// The events. With `own`, a page can be short or empty although more follow.
+    pub(crate) events: Vec<LedgerEvent>,
+    /// The `before` value of the next page; null on the last page.
+    pub(crate) next: Option<u64>,
+}
+
+/// An event in the log.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub(crate) struct LedgerEvent {
+    /// Its index in the log.
+    pub(crate) index: u64,
+    /// The height of its block.
+    pub(crate) height: u64,
+    /// The time of its block, in Unix ms.
+    pub(crate) time_ms: u64,
+    /// Its kind, day and role.
+    #[serde(flatten)]
+    pub(crate) entry: PublicLogEntry,
+    /// The hash of its signed head, hexadecimal. It completes the log entry.
+    pub(crate) envelope: String,
+    /// Its contents, if the caller's member sent it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) own: Option<OwnEvent>,
+}
+
+/// The contents of an event that the caller's member sent.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub(crate) struct OwnEvent {
+    /// The event's id, hexadecimal.
+    pub(crate) id: String,
+    /// The change.
+    pub(crate) change: ChangeSummary,
+    /// Its first five packs and units.
+    pub(crate) items: Vec<ItemIdentifier>,
+}
+
+/// A change to the ledger or the stock journal. It has no serials and nothing about patients.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+pub(crate) struct ChangeSummary {
+    /// The event kind's name, or `stock-` and the kind of a journal entry.
+    pub(crate) kind: String,
+    /// Up to 20 medicines and lots.
+    pub(crate) medicines: Vec<ChangedMedicine>,
+    /// Whether the change concerns more medicines or lots than are listed.
+    pub(crate) has_more: bool,
+    /// Number of cases and pallets.
+    pub(crate) units: u64,
+    /// The consignee, the trading partner, or the member that was changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) member: Option<NamedMember>,
+}
+
+/// A medicine in a change.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+pub(crate) struct ChangedMedicine {
+    /// The product, as `scheme:code`.
+    pub(crate) product: String,
+    /// Its name in Chinese.
+    pub(crate) name_zh: String,
+    /// Its name in English.
+    pub(crate) name_en: String,
+    /// Its strength.
+    pub(crate) strength: String,
+    /// The lot, if the change names one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) lot: Option<String>,
+    /// Number of packs; 0 for a change to the product or lot itself, and negative for a stocktake's shortage.
+    pub(crate) packs: i64,
+    /// The quantity, such as tablets, that was dispensed from opened packs; otherwise 0.
+    pub(crate) amount: u64,
+}
+
+/// A member with its names.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "LedgerMember")]
+pub(crate) struct NamedMember {
+    /// The member's number.
+    pub(crate) number: u32,
+    /// Its name in Chinese.
+    pub(crate) name_zh: String,
+    /// Its name in English.
+    pub(crate) name_en: String,
+}
+
+/// Proofs that events are in the log (RFC 6962).
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub(crate) struct InclusionProofs {
+    /// For each requested index, the hashes from the entry's sibling upwards, hexadecimal.
+    pub(crate) proofs: Vec<Vec<String>>,
+}

@@ -1,0 +1,47 @@
+//! Handlers for goods-in.
+
+use crate::{
+    api::problem::Problem,
+    goods_in::{service, types::NewDelivery},
+    http::{
+        app_state::SharedState,
+        request::{self, RequestContext},
+        response, warnings,
+    },
+    packs::handlers::action_params::ActionQueryParams,
+};
+use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use std::collections::BTreeSet;
+use tokio::task::block_in_place;
+
+/// Checks a delivery without changing anything.
+pub(crate) async fn preview(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (delivery, member) = (request::json(&context, &bytes)?, context.caller()?.member);
+    let preview = block_in_place(|| service::preview(&app, member, &delivery, context.language))?;
+    let found: BTreeSet<_> = preview.lines.iter().flat_map(|line| line.warnings.clone()).collect();
+    Ok(warnings::attach(response::with_status(StatusCode::OK, &preview), found))
+}
+
+/// Receives all lines of a delivery, or refuses it.
+pub(crate) async fn receive(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (delivery, call): (NewDelivery, _) = (request::json(&context, &bytes)?, request::member_request(&context)?);
+    let params = ActionQueryParams::new(&app, &context);
+    let params = params.with_order(delivery.order.as_deref().map(str::trim), delivery.override_reason.as_deref());
+    let receipt = service::receive(&app, call, params, &delivery, context.language).await?;
+    Ok(warnings::attach(response::with_status(StatusCode::CREATED, &receipt), receipt.warnings))
+}
+
+/// Lists the member's goods receipts.
+pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    let (before, limit) = (context.optional("before")?, context.optional("limit")?);
+    let page = service::receipts::page(&*app.rows, context.caller()?.member, before, limit)?;
+    Ok(response::with_status(StatusCode::OK, &page))
+}

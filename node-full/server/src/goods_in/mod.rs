@@ -1,0 +1,6 @@
+//! Goods-in: receives a hospital's deliveries, whether or not their manufacturers are members.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub(crate) mod service;
+pub mod types;

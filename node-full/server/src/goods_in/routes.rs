@@ -1,0 +1,41 @@
+//! Endpoints for goods-in.
+
+use crate::{
+    access::{
+        StaffRole::{GoodsIn, Machine, Pharmacist},
+        permission::STOCK_READERS,
+    },
+    goods_in::{
+        handlers,
+        types::{DeliveryPreview, GoodsReceipt, GoodsReceiptPage, NewDelivery},
+    },
+    http::{
+        params::{LIMIT, optional},
+        route::{MIB, Route},
+    },
+};
+use axum::routing::on;
+use medproof_ledger::genesis_file::Role;
+
+pub(crate) const ROUTES: &[Route] = &[
+    Route::post("/v1/goods-in/preview", |method| on(method, handlers::preview))
+        .summary("Shows what receiving a delivery would do, and which details are missing")
+        .staff(&[Pharmacist, GoodsIn, Machine])
+        .members(&[Role::Hospital])
+        .read_only()
+        .max_body(4 * MIB)
+        .body::<NewDelivery>()
+        .returns::<DeliveryPreview>(),
+    Route::post("/v1/goods-in", |method| on(method, handlers::receive))
+        .summary("Receives a delivery of members' packs, outside packs and stock without serials")
+        .staff(&[Pharmacist, GoodsIn, Machine])
+        .members(&[Role::Hospital])
+        .max_body(4 * MIB)
+        .body::<NewDelivery>()
+        .returns::<GoodsReceipt>(),
+    Route::get("/v1/goods-in", |method| on(method, handlers::list))
+        .summary("Lists goods receipts, newest first")
+        .staff(STOCK_READERS)
+        .query(&[optional("before", "the `next` value of the previous page"), LIMIT])
+        .returns::<GoodsReceiptPage>(),
+];

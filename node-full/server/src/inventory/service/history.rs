@@ -1,0 +1,125 @@
+//! Facts about past events that the newest state no longer shows, reconstructed from custody chains.
+
+use super::{damaged, decoded};
+use medproof_basics::error::Result;
+use medproof_core::{
+    event::Event,
+    header::UnixMillis,
+    identity::PackId,
+    leaf::{Leaf, ParentUnitId, State},
+    log::LeafIndex,
+};
+use medproof_ledger::{
+    index::{
+        LedgerIndex, StockStatus,
+        project::{pack_stock_status, unit_stock_status},
+    },
+    items::{self, CanonicalItem},
+};
+use medproof_rules::{
+    ItemId,
+    body::{Act, EventBody, number},
+};
+use std::collections::BTreeSet;
+
+/// Returns the event at `position`, which the index has listed.
+pub(super) fn event_at(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Event> {
+    index.event(position)?.ok_or_else(damaged)
+}
+
+pub(super) fn act_of(event: &Event) -> Result<Act> {
+    decoded(EventBody::decode(event.head().kind, event.body())).map(|body| body.act)
+}
+
+/// Returns the time of the block that contains the event at `position`.
+pub(super) fn block_time(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<UnixMillis> {
+    let height = index.view().height_of(position)?.ok_or_else(damaged)?;
+    Ok(index.view().header(height)?.ok_or_else(damaged)?.time())
+}
+
+/// Returns the packs that `items` stood for just before the event at `position`. A case or pallet stands for its
+/// contents at that time, without those that had been reported stolen.
+pub(super) fn packs_at(
+    index: &LedgerIndex<'_>,
+    mut items: Vec<CanonicalItem>,
+    position: LeafIndex,
+) -> Result<Vec<PackId>> {
+    let mut packs = Vec::new();
+    while let Some(item) = items.pop() {
+        match item {
+            CanonicalItem::Pack(pack) => packs.push(pack),
+            CanonicalItem::Unit(unit) => {
+                for child in children_at(index, unit, position)? {
+                    if !was_stolen(index, &child, position)? {
+                        items.push(child);
+                    }
+                }
+            }
+        }
+    }
+    Ok(packs)
+}
+
+/// Returns true if the return at `position` put `item` into the consignee's stock without a receipt. The rules do so
+/// for opened and quarantined goods, which cannot be in transit.
+///
+/// The item's state at that time is gone, so this looks at what happened to it next.
+pub(super) fn arrived_with_return(index: &LedgerIndex<'_>, item: &CanonicalItem, position: LeafIndex) -> Result<bool> {
+    let path = item.path(&index.paths());
+    for (_, step) in index.custody(&path)?.into_iter().filter(|(at, _)| at.0 > position.0) {
+        match step.entry().kind {
+            number::LOCK | number::UNLOCK | number::QUARANTINE | number::RELEASE | number::READING => {}
+            number::RECEIVE | number::SHIP_CANCEL | number::RETURN | number::STOLEN => return Ok(false),
+            _ => return Ok(true),
+        }
+    }
+    Ok(match index.leaf(&path)? {
+        Some(Leaf::Pack(pack)) => pack_stock_status(&pack) == StockStatus::Held,
+        Some(Leaf::Unit(unit)) => unit_stock_status(&unit) == StockStatus::Held,
+        _ => false,
+    })
+}
+
+/// Replays the packing and unpacking of `unit` up to `position`.
+fn children_at(index: &LedgerIndex<'_>, unit: ParentUnitId, position: LeafIndex) -> Result<Vec<CanonicalItem>> {
+    let mut children = BTreeSet::new();
+    for (at, step) in index.custody(&index.paths().unit(unit))? {
+        let is_packing = matches!(step.entry().kind, number::AGGREGATE | number::DISAGGREGATE | number::DISSOLVE);
+        if at.0 >= position.0 || !is_packing {
+            continue;
+        }
+        let act = act_of(&event_at(index, at)?)?;
+        let named = items::affected_by(&act).into_iter().map(|item| match item {
+            CanonicalItem::Pack(pack) => ItemId::Pack(pack),
+            CanonicalItem::Unit(unit) => ItemId::Unit(unit),
+        });
+        match &act {
+            Act::Aggregate(packing) if packing.unit == unit => children.extend(named),
+            Act::Disaggregate(unpacking) if unpacking.unit == unit => {
+                for child in named {
+                    children.remove(&child);
+                }
+            }
+            Act::Dissolve(inner) => {
+                children.remove(&ItemId::Unit(inner.unit));
+            }
+            _ => {}
+        }
+    }
+    let canonical = |child| match child {
+        ItemId::Pack(pack) => CanonicalItem::Pack(pack),
+        ItemId::Unit(unit) => CanonicalItem::Unit(unit),
+    };
+    Ok(children.into_iter().map(canonical).collect())
+}
+
+/// Returns true if `item` was reported stolen before `position`. That state is final, so the report is its last event.
+fn was_stolen(index: &LedgerIndex<'_>, item: &CanonicalItem, position: LeafIndex) -> Result<bool> {
+    let path = item.path(&index.paths());
+    let state = match index.leaf(&path)? {
+        Some(Leaf::Pack(pack)) => pack.state.known(),
+        Some(Leaf::Unit(unit)) => unit.state.known(),
+        _ => None,
+    };
+    Ok(state == Some(State::Stolen) && index.custody(&path)?.last().is_some_and(|(at, _)| at.0 < position.0))
+}

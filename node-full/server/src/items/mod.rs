@@ -1,0 +1,6 @@
+//! The details of one pack, case, batch or medicine: its history, and the actions that the caller may take on it.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub(crate) mod service;
+pub mod types;

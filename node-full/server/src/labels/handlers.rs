@@ -1,0 +1,51 @@
+//! Handlers that generate serials, SSCCs and labels.
+
+use crate::{
+    api::problem::Problem,
+    http::{
+        app_state::SharedState,
+        request::{self, RequestContext},
+        response,
+    },
+    labels::{
+        service::{self, serials, ssccs},
+        types::{LabelFormat, LabelRequest},
+    },
+};
+use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use tokio::task::block_in_place;
+
+/// Generates and registers serials.
+pub(crate) async fn serials(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let generated =
+        serials::generate(&app, &request::member_request(&context)?, request::json(&context, &bytes)?).await?;
+    Ok(response::with_status(StatusCode::CREATED, &generated))
+}
+
+/// Generates SSCCs.
+pub(crate) async fn ssccs(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (member, request) = (context.caller()?.member, request::json(&context, &bytes)?);
+    Ok(response::with_status(StatusCode::CREATED, &block_in_place(|| ssccs::generate(&app, member, &request))?))
+}
+
+/// Returns labels as a file.
+pub(crate) async fn labels(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (member, request) = (context.caller()?.member, request::json::<LabelRequest>(&context, &bytes)?);
+    let file = block_in_place(|| service::print(&app, member, &request))?;
+    Ok(response::bytes(file, if request.format == LabelFormat::Pdf { PDF } else { ZPL }))
+}
+
+pub(crate) const PDF: &str = "application/pdf";
+pub(crate) const ZPL: &str = "application/zpl";

@@ -1,0 +1,6 @@
+//! Marking goods: random serials, SSCCs, and printable GS1 DataMatrix labels for packs, cases and pallets.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub mod service;
+pub mod types;

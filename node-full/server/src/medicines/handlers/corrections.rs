@@ -1,0 +1,45 @@
+//! Handlers for corrections and takeovers.
+
+use crate::{
+    api::problem::Problem,
+    http::{
+        app_state::SharedState,
+        request::{self, RequestContext},
+        response, warnings,
+    },
+    medicines::{
+        service::{corrections, plausibility::lot_warnings},
+        types::corrections::ExpiryCorrection,
+    },
+};
+use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use tokio::task::block_in_place;
+
+/// Corrects a batch's expiry date.
+pub(crate) async fn correct_expiry(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (correction, call): (ExpiryCorrection, _) =
+        (request::json(&context, &bytes)?, request::member_request(&context)?);
+    let receipt = corrections::correct_expiry(&app, &call, &correction).await?;
+    let found = lot_warnings(&app, &correction.product, &correction.lot, &correction.expiry);
+    Ok(warnings::attach(response::with_status(StatusCode::CREATED, &receipt), found))
+}
+
+/// Takes over a product that a hospital recorded.
+pub(crate) async fn take_over(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (medicine, call) = (request::json(&context, &bytes)?, request::member_request(&context)?);
+    Ok(response::with_status(StatusCode::CREATED, &corrections::take_over(&app, &call, medicine).await?))
+}
+
+/// Lists the changes to a medicine and its batches.
+pub(crate) async fn history(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    let product: String = context.required("product")?;
+    Ok(response::with_status(StatusCode::OK, &block_in_place(|| corrections::history(&app, &product))?))
+}

@@ -1,0 +1,177 @@
+//! Quarantines that the node records by itself, for a confirmed suspicion or a recall notice.
+//!
+//! The node remembers the packs that it quarantined for a notice, so that lifting the notice releases only those.
+//!
+//! | table | key | value |
+//! |---|---|---|
+//! | notice-hold | member u32 ‖ pack | number of the pack's events after the quarantine, u32 |
+
+use crate::{access::Caller, events::service::role, services::Services};
+use medproof_basics::{
+    code::Code,
+    error::{NodeError, Result},
+    keyring::random,
+    rows::RowChange,
+};
+use medproof_core::{
+    encoding::WireFormat,
+    hash::Digest,
+    identity::{MemberId, PackId},
+    leaf::{self, Leaf, State},
+    state::Path,
+};
+use medproof_ledger::{
+    genesis_file::Role,
+    index::{LedgerIndex, StockStatus},
+    items::CanonicalItem,
+    node::SubmitStatus,
+};
+use medproof_rules::body::{Act, Capacity, EventBody, EventItems, EventPackRef, PackHoldReason, Quarantine, Release};
+use std::time::Duration;
+use tokio::task::block_in_place;
+
+/// The cause of a quarantine.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Hold {
+    Suspect,
+    Notice,
+}
+
+/// Quarantines those of `packs` that are in the member's stock and not yet in quarantine. Returns true once the ledger
+/// shows all of them in quarantine, and false if the caller must try again.
+pub(crate) async fn quarantine(services: &Services, member: MemberId, packs: &[PackId], hold: Hold) -> Result<bool> {
+    let mut free = Vec::new();
+    for item in packs.iter().cloned().map(CanonicalItem::Pack) {
+        if services.outbox.waiting(&item)?.is_none() {
+            free.push(item);
+        }
+    }
+    let is_all = free.len() == packs.len();
+    let guard = services.outbox.hold(&free).await?;
+    let items = block_in_place(|| prepare_quarantine(services, member, &free, hold))?;
+    if items.is_empty() {
+        return Ok(is_all);
+    }
+    let reason =
+        if hold == Hold::Suspect { PackHoldReason::SuspectedFalsification } else { PackHoldReason::RecallExpected };
+    let body = EventBody::new(Digest(random()?), Act::Quarantine(Quarantine { reason, items }));
+    let sender = (member, role_for(services, member, &body)?);
+    let status = services.outbox.submit(&guard, sender, &body, COMMIT_TIMEOUT).await?;
+    Ok(is_all && matches!(status, SubmitStatus::Accepted(_)))
+}
+
+/// Releases the packs that were quarantined for a notice, except those for which `is_recalled` is still true. A pack
+/// that has had another event since stays in quarantine, for quality assurance to judge. Returns false if the caller must
+/// try again.
+pub(crate) async fn release(
+    services: &Services,
+    member: MemberId,
+    is_recalled: impl Fn(&LedgerIndex<'_>, &PackId) -> Result<bool> + Send + Sync,
+) -> Result<bool> {
+    let (prefix, mut is_done) = (member.0.to_be_bytes(), true);
+    let mut from = prefix.to_vec();
+    loop {
+        let page = services.rows.under(NOTICE_HOLDS, &prefix, &from, BATCH_SIZE)?;
+        let Some((last, _)) = page.last() else { return Ok(is_done) };
+        from = [&last[..], &[0]].concat();
+        let (mut items, mut finished) = (EventItems::new(Capacity::Holder), Vec::new());
+        block_in_place(|| -> Result {
+            let view = services.node.view();
+            let index = LedgerIndex::new(&view);
+            for (key, events) in page {
+                let pack = PackId::from_wire(key.get(prefix.len()..).unwrap_or_default())
+                    .map_err(|cause| NodeError::new(Code::NodeIndex).with("table", NOTICE_HOLDS).with_source(cause))?;
+                if services.outbox.waiting(&CanonicalItem::Pack(pack.clone()))?.is_some() {
+                    is_done = false;
+                } else if !is_recalled(&index, &pack)? {
+                    let is_untouched = |leaf: &leaf::Pack| is_quarantined(leaf) && events == leaf.events.to_be_bytes();
+                    add_if(&index, member, pack, is_untouched, &mut items)?;
+                    finished.push(RowChange { table: NOTICE_HOLDS, key, value: None });
+                }
+            }
+            Ok(())
+        })?;
+        if !items.is_empty() {
+            let act = Act::Release(Release { allowance_minutes: 0, items });
+            send(services, member, &EventBody::new(Digest::ZERO, act)).await?;
+        }
+        if !finished.is_empty() {
+            services.rows.put(finished)?;
+        }
+    }
+}
+
+/// Sends an event that no request is waiting for. Fails unless the ledger records it within a few seconds.
+pub(crate) async fn send(services: &Services, member: MemberId, body: &EventBody) -> Result {
+    let sender = (member, role_for(services, member, body)?);
+    services.sent.send(&services.node, sender, body, COMMIT_TIMEOUT).await.map(drop)
+}
+
+/// Returns true if the pack is on the member's shelves or on its way to them.
+pub(crate) fn is_in_stock(index: &LedgerIndex<'_>, member: MemberId, path: &Path, pack: &leaf::Pack) -> Result<bool> {
+    let standing = index.pack_standing(path, pack)?;
+    Ok(standing.holder == member && matches!(standing.status, StockStatus::Held | StockStatus::InTransit))
+}
+
+/// Returns true if the pack itself is in quarantine.
+pub(crate) fn is_quarantined(pack: &leaf::Pack) -> bool {
+    pack.state.known() == Some(State::Quarantined)
+}
+
+/// Selects the packs to quarantine, and notes whether lifting a notice may release them.
+fn prepare_quarantine(
+    services: &Services,
+    member: MemberId,
+    packs: &[CanonicalItem],
+    hold: Hold,
+) -> Result<EventItems> {
+    let view = services.node.view();
+    let index = LedgerIndex::new(&view);
+    let (mut items, mut changes) = (EventItems::new(Capacity::Holder), Vec::new());
+    for item in packs {
+        let CanonicalItem::Pack(pack) = item else { continue };
+        let added = add_if(&index, member, pack.clone(), |leaf| !is_quarantined(leaf), &mut items)?;
+        let key = [&member.0.to_be_bytes()[..], &pack.to_wire()].concat();
+        match (hold, added) {
+            (Hold::Suspect, _) => changes.push(RowChange { table: NOTICE_HOLDS, key, value: None }),
+            (Hold::Notice, Some(leaf)) => {
+                let value = Some(leaf.events.saturating_add(1).to_be_bytes().to_vec());
+                changes.push(RowChange { table: NOTICE_HOLDS, key, value });
+            }
+            (Hold::Notice, None) => {}
+        }
+    }
+    if !changes.is_empty() {
+        services.rows.put(changes)?;
+    }
+    Ok(items)
+}
+
+/// Adds a pack to `items` and returns its leaf, if it is in the member's stock and meets the condition.
+fn add_if(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    pack: PackId,
+    condition: impl FnOnce(&leaf::Pack) -> bool,
+    items: &mut EventItems,
+) -> Result<Option<leaf::Pack>> {
+    let path = index.paths().pack(&pack);
+    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(None) };
+    if !condition(&leaf) || !is_in_stock(index, member, &path, &leaf)? {
+        return Ok(None);
+    }
+    let salt = Some(index.pack_whereabouts(&path, &leaf)?.salt);
+    items.packs.push(EventPackRef { pack, salt });
+    Ok(Some(leaf))
+}
+
+fn role_for(services: &Services, member: MemberId, body: &EventBody) -> Result<Role> {
+    let caller = Caller { subject: String::new(), member, staff: Vec::new(), purpose: None };
+    role::default_role(&services.node, &caller, body.kind(), body.act.items().map(|items| items.capacity))
+}
+
+/// Maximum number of packs in one event.
+pub(crate) const BATCH_SIZE: usize = 1_000;
+
+const NOTICE_HOLDS: &str = "notice-hold";
+const COMMIT_TIMEOUT: Duration = Duration::from_secs(3);

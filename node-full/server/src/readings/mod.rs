@@ -1,0 +1,6 @@
+//! Temperature readings: importing loggers' files, and reading an item's series back.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub(crate) mod service;
+pub mod types;

@@ -1,0 +1,95 @@
+//! Finds the events of a pack and the members that sent it back, loose or inside a case.
+
+use medproof_basics::error::Result;
+use medproof_core::{custody::CustodyStep, event::EventKind, identity::MemberId, log::LeafIndex, state::Path};
+use medproof_ledger::index::LedgerIndex;
+use medproof_rules::body::number;
+use std::{
+    collections::{BTreeSet, HashMap},
+    ops::Range,
+    rc::Rc,
+};
+
+/// The returns of one pack.
+pub(super) struct Journey {
+    /// The members that returned it to another member and did not cancel that.
+    pub(super) returned_by: BTreeSet<MemberId>,
+    /// True if its last event is a return to a supplier that is not a member.
+    pub(super) is_returned_outside: bool,
+}
+
+/// A reader of journeys. It caches the custody steps of units, which many packs share.
+pub(crate) struct Journeys<'a> {
+    index: &'a LedgerIndex<'a>,
+    units: HashMap<Path, Rc<Vec<(LeafIndex, CustodyStep)>>>,
+}
+
+impl<'a> Journeys<'a> {
+    pub(crate) fn new(index: &'a LedgerIndex<'a>) -> Self {
+        Self { index, units: HashMap::new() }
+    }
+
+    /// Returns the events of the item at `path`, and of its units while it was inside them, oldest first.
+    pub(crate) fn events(&mut self, path: &Path) -> Result<Vec<(LeafIndex, EventKind)>> {
+        let mut events = Vec::new();
+        self.collect(&self.index.custody(path)?, &(0..u64::MAX), &mut events)?;
+        events.sort_by_key(|(position, _)| position.0);
+        events.dedup();
+        Ok(events)
+    }
+
+    /// Reads the journey of the pack at `path`.
+    pub(super) fn read(&mut self, path: &Path) -> Result<Journey> {
+        let mut events = self.events(path)?;
+        let is_returned_outside = events.last().is_some_and(|(_, kind)| *kind == number::RETURN_OUTSIDE);
+        events.retain(|(_, kind)| matches!(*kind, number::SHIP | number::RETURN | number::SHIP_CANCEL));
+        let mut returned_by = BTreeSet::new();
+        for (at, (position, kind)) in events.iter().enumerate() {
+            let is_cancelled = events.get(at + 1).is_some_and(|(_, next)| *next == number::SHIP_CANCEL);
+            if *kind == number::RETURN && !is_cancelled {
+                returned_by.insert(self.index.sender(*kind, *position)?);
+            }
+        }
+        Ok(Journey { returned_by, is_returned_outside })
+    }
+
+    /// Collects the events of an item within `period`, and those of each unit while the item was inside it.
+    fn collect(
+        &mut self,
+        steps: &[(LeafIndex, CustodyStep)],
+        period: &Range<u64>,
+        events: &mut Vec<(LeafIndex, EventKind)>,
+    ) -> Result {
+        let (mut stays, mut inside) = (Vec::new(), None);
+        for (position, step) in steps {
+            if period.contains(&position.0) {
+                events.push((*position, step.entry().kind));
+            }
+            // Steps through a unit alternate: the item joins the unit, and leaves it.
+            if let CustodyStep::Unit(unit, ..) = step {
+                match inside.take() {
+                    Some((joined, since)) => stays.push((joined, since..position.0)),
+                    None => inside = Some((*unit, position.0)),
+                }
+            }
+        }
+        stays.extend(inside.map(|(unit, since)| (unit, since..u64::MAX)));
+        for (unit, stay) in stays {
+            let overlap = stay.start.max(period.start)..stay.end.min(period.end);
+            if !overlap.is_empty() {
+                let steps = self.unit_steps(unit)?;
+                self.collect(&steps, &overlap, events)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn unit_steps(&mut self, unit: Path) -> Result<Rc<Vec<(LeafIndex, CustodyStep)>>> {
+        if let Some(steps) = self.units.get(&unit) {
+            return Ok(Rc::clone(steps));
+        }
+        let steps = Rc::new(self.index.custody(&unit)?);
+        self.units.insert(unit, Rc::clone(&steps));
+        Ok(steps)
+    }
+}

@@ -1,0 +1,62 @@
+//! The progress of a recall.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// The progress of a recall, by holder.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct RecallProgress {
+    /// The product's canonical code.
+    pub product: String,
+    /// The lot, or null for the whole product.
+    pub lot: Option<String>,
+    /// Whether the list covers all members or only the caller's.
+    pub sees_all: bool,
+    /// The members that have or had the medicine, by member number.
+    pub holders: Vec<HolderProgress>,
+}
+
+/// One member's part in a recall.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct HolderProgress {
+    /// The member.
+    pub member: u32,
+    /// Its packs with serial numbers.
+    pub packs: RecallCounts,
+    /// Its stock without serials. Null for other members, because that stock is not on the ledger.
+    pub without_serials: Option<RecallCounts>,
+    /// Its patients. Null means "not reported": this node keeps no records for the member.
+    pub patients: Option<PatientProgress>,
+}
+
+/// Numbers of packs, since the lot first arrived.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct RecallCounts {
+    /// Still on hand and not in quarantine, including opened packs.
+    pub on_hand: u64,
+    /// On the way to the member and not in quarantine.
+    pub in_transit: u64,
+    /// Quarantined or locked.
+    pub quarantined: u64,
+    /// Sent back. A pack returned to another member also counts there.
+    pub returned: u64,
+    /// Destroyed or written off.
+    pub destroyed: u64,
+    /// Dispensed in full.
+    pub dispensed: u64,
+    /// Sampled, exported, stolen, or missing at a stocktake.
+    pub other: u64,
+}
+
+/// Numbers of patients.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct PatientProgress {
+    /// The patients who received the medicine.
+    pub affected: u64,
+    /// The affected patients whom staff have reached.
+    pub reached: u64,
+}

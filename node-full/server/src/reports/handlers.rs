@@ -1,0 +1,82 @@
+//! Reports from the public, and their notes, places and photos for staff.
+
+use super::service;
+use crate::{
+    api::problem::Problem,
+    http::{
+        app_state::SharedState,
+        request::{self, RequestContext},
+        response::{self, JPEG},
+    },
+};
+use axum::{
+    body::Bytes,
+    extract::{Path, State},
+    http::{StatusCode, header},
+    response::{IntoResponse, Response},
+};
+use medproof_basics::code::Code;
+use tokio::task::block_in_place;
+
+/// Adds a report to the alert inbox, and stores its note and place.
+pub(crate) async fn submit(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let report = request::json(&context, &bytes)?;
+    let receipt = block_in_place(|| service::submit(&app, report, app.auth().clock.now()))?;
+    Ok(response::with_status(StatusCode::ACCEPTED, &receipt))
+}
+
+/// Adds a photo to the report that issued the ticket.
+pub(crate) async fn add_photo(
+    State(app): State<SharedState>,
+    Path(id): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    if context.headers.get(header::CONTENT_TYPE).is_none_or(|value| value != JPEG) {
+        return Err(Problem::new(Code::RequestMediaType));
+    }
+    let ticket: String = context.required("ticket")?;
+    Ok(response::json(&block_in_place(|| service::add_photo(&app, &id, &ticket, bytes, app.auth().clock.now()))?))
+}
+
+/// Returns a report's note and place.
+pub(crate) async fn details(
+    State(app): State<SharedState>,
+    Path(id): Path<String>,
+    context: RequestContext,
+) -> Result<Response, Problem> {
+    let caller = context.caller()?;
+    Ok(response::json(&block_in_place(|| service::details(&app, caller, &id, app.auth().clock.now()))?))
+}
+
+/// Returns a report's photo. A stranger chose its bytes, so the headers keep browsers from treating it as a document.
+pub(crate) async fn photo(
+    State(app): State<SharedState>,
+    Path(id): Path<String>,
+    context: RequestContext,
+) -> Result<Response, Problem> {
+    let caller = context.caller()?;
+    let photo = block_in_place(|| service::photo(&app, caller, &id, app.auth().clock.now()))?;
+    let headers = [
+        (header::CONTENT_DISPOSITION, "attachment; filename=\"photo.jpg\""),
+        (header::CONTENT_SECURITY_POLICY, "default-src 'none'; frame-ancestors 'none'; sandbox"),
+        // The upload shares this path, and public paths may be cached by default.
+        (header::CACHE_CONTROL, "no-store"),
+    ];
+    Ok((headers, response::bytes(photo, JPEG)).into_response())
+}
+
+/// Erases a report's note, place and photo.
+pub(crate) async fn erase(
+    State(app): State<SharedState>,
+    Path(id): Path<String>,
+    context: RequestContext,
+) -> Result<StatusCode, Problem> {
+    let caller = context.caller()?;
+    block_in_place(|| service::erase(&app, caller, &id, app.auth().clock.now()))?;
+    Ok(StatusCode::NO_CONTENT)
+}

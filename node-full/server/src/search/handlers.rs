@@ -1,0 +1,23 @@
+//! The search handler.
+
+use crate::{
+    api::problem::Problem,
+    http::{
+        app_state::SharedState,
+        request::{self, RequestContext},
+        response,
+    },
+    search::{service, types::SearchRequest},
+};
+use axum::{body::Bytes, extract::State, response::Response};
+use tokio::task::block_in_place;
+
+/// Searches everything that the caller may see.
+pub(crate) async fn search(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let SearchRequest { text } = request::json(&context, &bytes)?;
+    block_in_place(|| Ok(response::json(&service::search(&app, context.caller()?, &text)?)))
+}

@@ -1,0 +1,19 @@
+//! The search endpoint.
+
+use crate::{
+    access::permission::ALL_STAFF,
+    http::route::{KIB, Route},
+    search::{
+        handlers,
+        types::{SearchHits, SearchRequest},
+    },
+};
+use axum::routing::on;
+
+pub(crate) const ROUTES: &[Route] = &[Route::post("/v1/search", |method| on(method, handlers::search))
+    .summary("Searches medicines, lots, packs, orders and members")
+    .staff(ALL_STAFF)
+    .read_only()
+    .max_body(4 * KIB)
+    .body::<SearchRequest>()
+    .returns::<SearchHits>()];

@@ -1,0 +1,113 @@
+//! Stocktakes of the caller's member.
+
+use super::{
+    service::{self, booking, counting, differences},
+    types::{NewStocktake, ReasonRequest},
+};
+use crate::{
+    api::{invalid, page::Page, problem::Problem},
+    http::{
+        app_state::SharedState,
+        idempotency::DoNotCache,
+        request::{self, RequestContext, member_request},
+        response,
+    },
+    stocktakes::types::StocktakeStatus,
+};
+use axum::{
+    body::Bytes,
+    extract::{Path, State},
+    http::StatusCode,
+    response::Response,
+};
+use tokio::task::block_in_place;
+
+type HandlerResult = Result<Response, Problem>;
+
+/// Lists the stocktakes.
+pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
+    Ok(response::json(&service::list(&app, context.caller()?.member, context.page()?)?))
+}
+
+/// Starts a stocktake.
+pub(crate) async fn start(State(app): State<SharedState>, context: RequestContext, bytes: Bytes) -> HandlerResult {
+    let (new, call) = (request::json::<NewStocktake>(&context, &bytes)?, member_request(&context)?);
+    Ok(response::json(&block_in_place(|| service::start(&app, &call, new.location.as_deref()))?))
+}
+
+/// Returns a stocktake with its differences.
+pub(crate) async fn show(
+    State(app): State<SharedState>,
+    Path(number): Path<String>,
+    context: RequestContext,
+) -> HandlerResult {
+    let (id, page) = (id(&context, &number)?, context.page()?);
+    Ok(response::json(&block_in_place(|| differences::report(&app, id, page, context.language))?))
+}
+
+/// Adds scans and counts.
+pub(crate) async fn count(
+    State(app): State<SharedState>,
+    Path(number): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let (id, count, caller) = (id(&context, &number)?, request::json(&context, &bytes)?, context.caller()?);
+    let result = block_in_place(|| counting::add(&app, id, caller, &count, context.language))?;
+    let status = if result.rejected.is_empty() { StatusCode::OK } else { StatusCode::MULTI_STATUS };
+    Ok(response::with_status(status, &result))
+}
+
+/// Approves a stocktake and books its differences.
+pub(crate) async fn approve(
+    State(app): State<SharedState>,
+    Path(number): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let (id, approval, caller) = (id(&context, &number)?, request::json(&context, &bytes)?, context.caller()?);
+    block_in_place(|| service::approve(&app, id, caller, &approval))?;
+    book(&app, id, &context).await
+}
+
+/// Writes off the packs that are still missing.
+pub(crate) async fn write_off(
+    State(app): State<SharedState>,
+    Path(number): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let (id, caller) = (id(&context, &number)?, context.caller()?);
+    let ReasonRequest { reason } = request::json(&context, &bytes)?;
+    block_in_place(|| service::write_off(&app, id, caller, &reason))?;
+    book(&app, id, &context).await
+}
+
+/// Cancels a stocktake.
+pub(crate) async fn cancel(
+    State(app): State<SharedState>,
+    Path(number): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let (id, caller) = (id(&context, &number)?, context.caller()?);
+    let ReasonRequest { reason } = request::json(&context, &bytes)?;
+    Ok(response::json(&block_in_place(|| service::cancel(&app, id, caller, &reason))?))
+}
+
+/// Books the pending differences. Responds with 202 if some are left for the node to book later.
+async fn book(app: &SharedState, id: service::StocktakeId, context: &RequestContext) -> HandlerResult {
+    booking::run_within_timeout(app, id).await;
+    let report = block_in_place(|| differences::report(app, id, Page::FIRST, context.language))?;
+    if report.stocktake.status != StocktakeStatus::Booking {
+        return Ok(response::json(&report));
+    }
+    let mut response = response::with_status(StatusCode::ACCEPTED, &report);
+    response.extensions_mut().insert(DoNotCache);
+    Ok(response)
+}
+
+fn id(context: &RequestContext, number: &str) -> Result<service::StocktakeId, Problem> {
+    let number = number.parse().map_err(|_| invalid::value("number", number, "invalid.integer"))?;
+    Ok(service::StocktakeId { member: context.caller()?.member, number })
+}

@@ -1,0 +1,6 @@
+//! Stocktakes: staff scan or count what is at a location, and the node books the approved differences.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub(crate) mod service;
+pub mod types;

@@ -1,0 +1,225 @@
+//! Raises alerts about suspect packs, and carries a suspicion to the regulator and the issuer.
+//!
+//! ```text
+//! scan, refusal or staff report ─► alert ─► confirmed by staff ─┬─► report on the ledger ─► alerts at other nodes
+//!                                    └─ dispensed by another ───┘   and quarantine, if confirmed
+//! ```
+
+mod detect;
+mod follow_up;
+mod incoming;
+mod raise;
+
+pub(crate) use detect::{Inspector, Sighting};
+pub(crate) use raise::{Incident, raise};
+
+use crate::{
+    access::{Caller, permission},
+    api::{
+        names::{parameter, product_text},
+        problem::Problem,
+    },
+    events::service::outbox,
+    packs::{service::scanned, types::ItemIdentifier},
+    services::Services,
+    suspects::types::{AlertDetails, FollowUpState, NewSuspicion, SuspectPack, SuspectReason, SuspectStatus},
+};
+use medproof_basics::{
+    alert::{Alert, AlertOutcomeKind},
+    code::Code,
+    error::Result,
+    identifiers::parse_product,
+    rows::RowChange,
+};
+use medproof_core::{
+    event::Event,
+    identity::{MemberId, PackId, Serial},
+};
+use medproof_ledger::{
+    index::LedgerIndex,
+    items::{CanonicalItem, ItemReference},
+};
+use medproof_rules::body::number;
+use serde::de::DeserializeOwned;
+use serde_json::json;
+use std::{
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+use tokio::task::block_in_place;
+
+/// Raises an alert for each pack that goods-in refuses because another member holds or has dispensed it. A pack that
+/// another member has dispensed is also reported on the ledger. Blocks on the store.
+pub fn refused_at_goods_in(services: &Services, caller: &Caller, packs: &[PackId]) -> std::result::Result<(), Problem> {
+    let view = services.node.view();
+    let inspector = inspector(services, LedgerIndex::new(&view), caller);
+    let mut incidents = Vec::new();
+    for pack in packs {
+        incidents.extend(inspector.inspect_arrival(pack)?.map(|found| Incident::suspect(found, Some(number::RECEIVE))));
+    }
+    raise(inspector.rows, caller.member, inspector.now, incidents)?;
+    Ok(())
+}
+
+/// Raises alerts for the suspect packs among the scans that `caller` checks before dispensing. Does nothing for a
+/// caller who cannot dispense.
+pub(crate) fn checked_for_dispensing(services: &Services, caller: &Caller, scans: &[&str]) -> Result {
+    let Some(dispensers) = permission::for_event(number::DISPENSE) else { return Ok(()) };
+    let dispensers = permission::Permission { purposes: &[], ..dispensers };
+    if dispensers.check(caller, &services.node.roles(caller.member)?).is_err() {
+        return Ok(());
+    }
+    let view = services.node.view();
+    let inspector = inspector(services, LedgerIndex::new(&view), caller);
+    let mut incidents = Vec::new();
+    for scan in scans {
+        let Ok((ItemReference::Pack(pack), reading)) = scanned::read(&inspector.index, scan) else { continue };
+        let sighting = Sighting::scanned(&inspector.index, &pack, &reading)?;
+        incidents.extend(inspector.inspect(&sighting)?.map(|found| Incident::suspect(found, None)));
+    }
+    raise(inspector.rows, caller.member, inspector.now, incidents).map(drop)
+}
+
+/// Adds the suspect packs of a queued dispensing to the alert about its refusal. Returns the rows that queue the reports
+/// of proven findings.
+pub(crate) fn refused_in_outbox(services: &Services, event: &Event, alert: &mut Alert) -> Result<Vec<RowChange>> {
+    let (member, view) = (event.head().member, services.node.view());
+    if !matches!(event.head().kind, number::DISPENSE | number::DISPENSE_PARTLY) {
+        return Ok(Vec::new());
+    }
+    let (index, now) = (LedgerIndex::new(&view), services.node.clock().now());
+    let inspector = Inspector { index, rows: &*services.rows, member, subject: None, now };
+    let mut findings = Vec::new();
+    for item in outbox::items(event) {
+        let CanonicalItem::Pack(pack) = item else { continue };
+        findings.extend(inspector.inspect(&Sighting::of(pack))?);
+    }
+    if let Some(details) = alert.details.as_object_mut().filter(|_| !findings.is_empty()) {
+        let suspects: Vec<_> = findings.iter().map(|found| suspect_pack(&found.pack, found.reason)).collect();
+        details.insert("suspects".to_owned(), json!(suspects));
+    }
+    let proven = findings.iter().filter(|found| found.is_proven);
+    Ok(proven.map(|found| follow_up::report_row(member, &found.pack, found.reason)).collect())
+}
+
+/// Raises an alert for a pack that staff report, or returns the same report if it is still open.
+pub(crate) fn report(services: &Services, caller: &Caller, new: &NewSuspicion) -> std::result::Result<Alert, Problem> {
+    if new.signs.len() > MAX_SIGNS {
+        return Err(parameter("signs"));
+    }
+    let view = services.node.view();
+    let index = LedgerIndex::new(&view);
+    let subject =
+        if new.confirmed { scanned::confirmed_subject(&index, &new.code) } else { scanned::subject(&index, &new.code) };
+    let subject = subject.map_err(|problem| match problem.known() {
+        Some(Code::IdentifierTyped) => problem.advise("advice.confirm-code").extra("is_confirmable", true),
+        _ => problem,
+    });
+    let ItemReference::Pack(pack) = subject? else {
+        return Err(Problem::new(Code::RequestPacksOnly));
+    };
+    let incident = Incident::reported(&index.canonical_pack(&pack)?.unwrap_or(pack), new, &caller.subject);
+    let mut alerts = raise(&*services.rows, caller.member, services.node.clock().now(), vec![incident])?;
+    alerts.pop().ok_or_else(|| Problem::new(Code::NodeStore))
+}
+
+/// Returns the rows to store together with an alert's new outcome.
+pub(crate) fn outcome_rows(services: &Services, member: MemberId, alert: &Alert) -> Result<Vec<RowChange>> {
+    let mut changes = steps(services, member, alert)?;
+    changes.extend(incoming::close_row(alert).filter(|_| !raise::is_open(alert)));
+    Ok(changes)
+}
+
+/// Tries at once to report and quarantine the packs of a confirmed alert. The background task retries what fails.
+pub(crate) async fn act_on(services: &Services, member: MemberId, alert: &Alert) -> Result {
+    let keys = steps(services, member, alert)?.into_iter().map(|step| step.key).collect();
+    if let Err(error) = follow_up::take(services, keys).await {
+        tracing::warn!(code = error.code().as_str(), "a confirmed suspicion is not on the ledger yet");
+    }
+    Ok(())
+}
+
+/// Adds the state of its packs to an alert.
+pub(crate) fn details(services: &Services, member: MemberId, alert: Alert) -> Result<AlertDetails> {
+    let mut packs = Vec::new();
+    for (pack, reason) in packs_of(services, &alert)? {
+        let report = if alert.cause == incoming::CAUSE {
+            FollowUpState::Recorded
+        } else {
+            follow_up::report_state(services, member, &pack, reason)?
+        };
+        let quarantine = follow_up::quarantine_state(services, member, &pack)?;
+        packs.push(SuspectStatus { pack: suspect_pack(&pack, reason), report, quarantine });
+    }
+    Ok(AlertDetails { waiting_reports: incoming::waiting(&*services.rows, &alert)?, alert, packs })
+}
+
+/// Sends queued reports and reads other members' reports, until the node stops.
+pub(crate) async fn run(services: Arc<Services>) {
+    loop {
+        let read = block_in_place(|| incoming::catch_up(&services));
+        let result = read.and(follow_up::take_all(&services).await);
+        if let Err(error) = &result {
+            tracing::error!(code = error.code().as_str(), "reports of suspect packs are delayed");
+        }
+        tokio::time::sleep(if result.is_ok() { INTERVAL } else { RETRY_INTERVAL }).await;
+    }
+}
+
+/// Creates the checks for the packs that `caller` has in hand.
+pub(crate) fn inspector<'a>(services: &'a Services, index: LedgerIndex<'a>, caller: &'a Caller) -> Inspector<'a> {
+    let (member, subject) = (caller.member, Some(caller.subject.as_str()));
+    Inspector { index, rows: &*services.rows, member, subject, now: services.node.clock().now() }
+}
+
+/// Serializes the changes to alerts that depend on their stored state.
+pub(crate) fn lock_alerts() -> MutexGuard<'static, ()> {
+    static LOCK: Mutex<()> = Mutex::new(());
+    LOCK.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Returns the steps that follow from an alert's outcome.
+fn steps(services: &Services, member: MemberId, alert: &Alert) -> Result<Vec<RowChange>> {
+    let mut steps = Vec::new();
+    if alert.outcome.as_ref().is_some_and(|outcome| outcome.what == AlertOutcomeKind::Confirmed) {
+        for (pack, reason) in packs_of(services, alert)? {
+            steps.push(follow_up::quarantine_row(member, &pack));
+            // Another member's report is already on the ledger.
+            steps.extend((alert.cause != incoming::CAUSE).then(|| follow_up::report_row(member, &pack, reason)));
+        }
+    }
+    Ok(steps)
+}
+
+/// Returns the packs that an alert is about, each with the reason that a report would give.
+fn packs_of(services: &Services, alert: &Alert) -> Result<Vec<(PackId, SuspectReason)>> {
+    let view = services.node.view();
+    let index = LedgerIndex::new(&view);
+    let named: Vec<_> = if let Some(suspects) = detail::<Vec<SuspectPack>>(alert, "suspects") {
+        suspects.iter().filter_map(|one| Some((pack_id(&one.product, &one.serial)?, one.reason))).collect()
+    } else if let Some(code) = detail::<String>(alert, "code") {
+        let Ok(ItemReference::Pack(pack)) = scanned::confirmed_subject(&index, &code) else { return Ok(Vec::new()) };
+        vec![(pack, SuspectReason::PatientReport)]
+    } else {
+        let items = detail::<Vec<ItemIdentifier>>(alert, "items").into_iter().flatten().chain(detail(alert, "item"));
+        items.filter_map(|item| Some((pack_id(&item.product?, &item.serial?)?, SuspectReason::Other))).collect()
+    };
+    named.into_iter().map(|(pack, reason)| Ok((index.canonical_pack(&pack)?.unwrap_or(pack), reason))).collect()
+}
+
+fn detail<T: DeserializeOwned>(alert: &Alert, name: &str) -> Option<T> {
+    T::deserialize(alert.details.get(name)?).ok()
+}
+
+fn pack_id(product: &str, serial: &str) -> Option<PackId> {
+    Some(PackId { product: parse_product(product)?, serial: Serial::new(serial).ok()? })
+}
+
+fn suspect_pack(pack: &PackId, reason: SuspectReason) -> SuspectPack {
+    SuspectPack { product: product_text(&pack.product), serial: pack.serial.as_str().to_owned(), reason }
+}
+
+const MAX_SIGNS: usize = 8;
+
+const INTERVAL: Duration = Duration::from_millis(500);
+const RETRY_INTERVAL: Duration = Duration::from_secs(10);

@@ -1,0 +1,241 @@
+//! `medproof order create`, `show`, `search` and `cancel`: purchase orders.
+
+use super::{
+    CommandContext,
+    labels::DisplayNameResolver,
+    node_client::{NodeClient, typed},
+    output::{CommandOutput, Printer, Result},
+    table::table,
+};
+use clap::{ArgGroup, Args};
+use medproof_basics::{code::Code, error::NodeError, text::printable_name};
+use medproof_server::trade::types::orders::{
+    CancelOrderRequest, NewOrder, NewOrderLine, OrderComparison, OrderLine, OrderMatch, OrderNote, OrderStatus,
+    PurchaseOrder, PurchaseOrderPage, Supplier,
+};
+use serde::Serialize;
+use serde_json::{Value, json};
+
+/// A new order.
+#[derive(Debug, Args)]
+#[command(group(ArgGroup::new("seller").required(true).args(["with", "supplier"])))]
+pub(crate) struct NewOrderArgs {
+    /// The supplier's member number.
+    #[arg(long, value_name = "MEMBER")]
+    with: Option<u32>,
+    /// The name of a supplier who is not a member.
+    #[arg(long, value_name = "NAME")]
+    supplier: Option<String>,
+    /// The order number; generated if omitted.
+    #[arg(long)]
+    number: Option<String>,
+    /// The currency of the prices, such as CNY.
+    #[arg(long)]
+    currency: Option<String>,
+    /// A line, as CODE=QUANTITY or CODE=QUANTITY@PRICE; add =NAME for a product that is not on the ledger. Repeatable.
+    #[arg(long = "line", value_name = "LINE", required = true)]
+    lines: Vec<String>,
+}
+
+/// The filters of a list of orders.
+#[derive(Debug, Args)]
+pub(crate) struct SearchOrdersArgs {
+    /// Only orders with this status; separate several with commas.
+    #[arg(long, value_enum, value_delimiter = ',')]
+    status: Vec<OrderStatus>,
+    /// Only orders placed by this member.
+    #[arg(long, value_name = "MEMBER")]
+    buyer: Option<u32>,
+    /// Only orders to this supplier: a member number, or a part of an outside supplier's name.
+    #[arg(long)]
+    supplier: Option<String>,
+    /// Only orders for this product.
+    #[arg(long)]
+    product: Option<String>,
+    /// Continue after this order ID, as printed at the end of the previous page.
+    #[arg(long, value_name = "ID")]
+    before: Option<String>,
+}
+
+/// The order that a shipment or receipt fills.
+#[derive(Debug, Args)]
+pub(crate) struct OrderArgs {
+    /// Compare the items with this order, given by its number or ID.
+    #[arg(long)]
+    order: Option<String>,
+    /// Accept items that do not fit the order, and record this reason.
+    #[arg(long = "override", value_name = "REASON")]
+    override_reason: Option<String>,
+}
+
+impl NewOrderArgs {
+    pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+        let invalid = |text: &String| {
+            let cause = context.output.phrase("invalid.order-line", &[("value", &printable_name(text))]);
+            NodeError::new(Code::CliArguments).with("cause", cause)
+        };
+        let lines = self.lines.iter().map(|text| parse_line(text).ok_or_else(|| invalid(text).into()));
+        let new = NewOrder {
+            lines: lines.collect::<Result<_>>()?,
+            number: self.number,
+            supplier: Supplier { member: self.with, name: self.supplier },
+            currency: self.currency,
+        };
+        order_output(context, node.post(ORDERS_PATH, &[], &new)?)
+    }
+}
+
+impl SearchOrdersArgs {
+    pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+        let statuses = self.status.iter().map(wire_name).collect::<Vec<_>>().join(",");
+        let filters = [
+            ("status", Some(statuses).filter(|statuses| !statuses.is_empty())),
+            ("buyer", self.buyer.map(|buyer| buyer.to_string())),
+            ("supplier", self.supplier),
+            ("product", self.product),
+        ];
+        let mut page = PurchaseOrderPage { orders: Vec::new(), next: self.before };
+        // The node examines a limited number of orders for each request, so a filtered page can be short.
+        loop {
+            let given = filters.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?)));
+            let query: Vec<_> = given.chain(page.next.as_deref().map(|next| ("before", next))).collect();
+            let found: PurchaseOrderPage = typed(&node.get(ORDERS_PATH, &query)?)?;
+            page.orders.extend(found.orders);
+            page.next = found.next;
+            if page.next.is_none() || page.orders.len() >= PAGE_ORDERS {
+                break;
+            }
+        }
+        let (output, labels) = (&context.output, DisplayNameResolver::new(context));
+        let cells = |order: &PurchaseOrder| {
+            [
+                order.day.clone(),
+                order.number.as_ref().unwrap_or(&order.id).clone(),
+                labels.member(order.buyer),
+                supplier_label(&labels, &order.supplier),
+                status_label(output, order.status),
+                match_label(output, order.comparison),
+            ]
+        };
+        let mut lines = table(output, "columns.purchase-orders", page.orders.iter().map(cells));
+        lines.extend(page.next.iter().map(|next| output.phrase("order.more", &[("next", next)])));
+        Ok(CommandOutput::lines(lines, json!(page)))
+    }
+}
+
+impl OrderArgs {
+    /// Appends the given options to a request's query.
+    pub(super) fn added_to(self, mut query: Vec<(&'static str, String)>) -> Vec<(&'static str, String)> {
+        query.extend(self.order.map(|order| ("order", order)));
+        query.extend(self.override_reason.map(|reason| ("override", reason)));
+        query
+    }
+}
+
+pub(super) fn show(context: &CommandContext, node: &NodeClient, order: &str) -> Result<CommandOutput> {
+    order_output(context, node.get(&order_path(order), &[])?)
+}
+
+pub(super) fn cancel(
+    context: &CommandContext,
+    node: &NodeClient,
+    order: &str,
+    reason: Option<String>,
+) -> Result<CommandOutput> {
+    order_output(context, node.post(&format!("{}/cancel", order_path(order)), &[], &CancelOrderRequest { reason })?)
+}
+
+/// Describes the comparison with an order in the response to a shipment, receipt or delivery check, if it has one.
+pub(super) fn comparison_line(output: &Printer, response: &Value) -> Option<String> {
+    let OrderComparison { id, number, comparison } = typed(response.get("order")?).ok()?;
+    Some(comparison_text(output, &number.unwrap_or(id), comparison))
+}
+
+fn comparison_text(output: &Printer, number: &str, comparison: OrderMatch) -> String {
+    let key = if comparison == OrderMatch::NotCompared { "order.no-lines" } else { "order.comparison" };
+    output.phrase(key, &[("number", &number), ("result", &match_label(output, comparison))])
+}
+
+fn order_output(context: &CommandContext, response: Value) -> Result<CommandOutput> {
+    let (output, labels) = (&context.output, DisplayNameResolver::new(context));
+    let order: PurchaseOrder = typed(&response)?;
+    let (number, status) = (order.number.as_ref().unwrap_or(&order.id), status_label(output, order.status));
+    let (buyer, supplier) = (labels.member(order.buyer), supplier_label(&labels, &order.supplier));
+    let mut lines = vec![
+        output.phrase("order.heading", &[("number", number), ("day", &order.day), ("status", &status)]),
+        output.phrase("order.parties", &[("buyer", &buyer), ("supplier", &supplier)]),
+    ];
+    lines.extend(table(output, "columns.order-lines", order.lines.iter().map(|line| line_cells(&labels, line))));
+    if let Some(total) = &order.total {
+        let currency = order.currency.as_deref().unwrap_or_default();
+        lines.push(output.phrase("order.total", &[("total", total), ("currency", &currency)]));
+    }
+    if order.comparison != OrderMatch::Matches {
+        lines.push(comparison_text(output, number, order.comparison));
+    }
+    let note = |key: &str, note: &OrderNote| {
+        let (member, reason) = (labels.member(note.member), note.reason.as_deref().unwrap_or("-"));
+        output.phrase(key, &[("day", &note.day), ("member", &member), ("reason", &reason)])
+    };
+    lines.extend(order.overrides.iter().map(|entry| note("order.override", entry)));
+    lines.extend(order.cancellation.iter().map(|entry| note("order.cancellation", entry)));
+    lines.push(output.phrase("order.id", &[("id", &order.id)]));
+    Ok(CommandOutput::lines(lines, response))
+}
+
+fn line_cells(labels: &DisplayNameResolver<'_>, line: &OrderLine) -> [String; 8] {
+    let count = |count: Option<u64>| count.map_or_else(|| "?".to_owned(), |count| count.to_string());
+    let code = line.product.strip_prefix("1:").unwrap_or(&line.product);
+    [
+        line.name.as_ref().map_or_else(|| labels.product(code), |name| format!("{name} ({code})")),
+        count(line.ordered),
+        line.in_transit.to_string(),
+        line.received.to_string(),
+        line.returned.to_string(),
+        count(line.outstanding),
+        line.price.clone().unwrap_or_default(),
+        line.amount.clone().unwrap_or_default(),
+    ]
+}
+
+fn supplier_label(labels: &DisplayNameResolver<'_>, supplier: &Supplier) -> String {
+    supplier.member.map(|member| labels.member(member)).or_else(|| supplier.name.clone()).unwrap_or_default()
+}
+
+fn status_label(output: &Printer, status: OrderStatus) -> String {
+    output.phrase(&format!("order-status.{}", wire_name(&status)), &[])
+}
+
+fn match_label(output: &Printer, comparison: OrderMatch) -> String {
+    output.phrase(&format!("order-match.{}", wire_name(&comparison)), &[])
+}
+
+/// Returns an enum value's name in the API.
+fn wire_name(value: &impl Serialize) -> String {
+    json!(value).as_str().unwrap_or_default().to_owned()
+}
+
+/// Parses `CODE=QUANTITY[@PRICE][=NAME]`. Commas do not separate fields, because people type them inside numbers.
+fn parse_line(text: &str) -> Option<NewOrderLine> {
+    let mut fields = text.splitn(3, ['=', '＝']);
+    let (product, amounts) = (fields.next()?, fields.next()?);
+    let (quantity, price) = amounts.split_once('@').map_or((amounts, None), |(left, right)| (left, Some(right)));
+    Some(NewOrderLine {
+        product: product.to_owned(),
+        name: fields.next().map(str::to_owned),
+        quantity: quantity.trim().parse().ok()?,
+        price: price.map(str::to_owned),
+    })
+}
+
+/// Returns the path of an order. Its number is percent-encoded, because it can contain slashes or Chinese characters.
+fn order_path(order: &str) -> String {
+    let encode =
+        |byte: u8| if byte.is_ascii_alphanumeric() { char::from(byte).to_string() } else { format!("%{byte:02X}") };
+    format!("{ORDERS_PATH}/{}", order.bytes().map(encode).collect::<String>())
+}
+
+const ORDERS_PATH: &str = "/v1/purchase-orders";
+
+/// The number of orders after which a list stops.
+const PAGE_ORDERS: usize = 50;

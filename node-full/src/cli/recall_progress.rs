@@ -1,0 +1,63 @@
+//! `medproof recall progress` and `medproof recall reached`.
+
+use super::{
+    CommandContext,
+    labels::DisplayNameResolver,
+    node_client::{NodeClient, typed},
+    output::{CommandOutput, Result},
+    recall::RecallTargetArgs,
+    table::table,
+};
+use jiff::Timestamp;
+use medproof_records::recall_topic;
+use medproof_server::recalls::types::progress::{RecallCounts, RecallProgress};
+use serde_json::json;
+
+/// Prints the progress of a recall, with one row for each holder and one for stock without serials.
+pub(super) fn show(context: &CommandContext, node: &NodeClient, target: &RecallTargetArgs) -> Result<CommandOutput> {
+    let found = target.get(node, PATH)?;
+    let (progress, labels): (RecallProgress, _) = (typed(&found)?, DisplayNameResolver::new(context));
+    let (output, mut rows) = (&context.output, Vec::new());
+    for holder in progress.holders {
+        let patients = holder.patients.map(|patients| format!("{}/{}", patients.reached, patients.affected));
+        let patients = patients.unwrap_or_else(|| output.phrase("word.not-reported", &[]));
+        rows.push(cells(labels.member(holder.member), holder.packs, patients));
+        let without_serials = holder.without_serials.filter(|counts| *counts != RecallCounts::default());
+        rows.extend(
+            without_serials
+                .map(|counts| cells(output.phrase("word.recall-without-serials", &[]), counts, String::new())),
+        );
+    }
+    Ok(CommandOutput::lines(table(output, "columns.recall-progress", rows), found))
+}
+
+/// Records a call to a patient as a FHIR `Communication`, and prints the progress.
+pub(super) fn record_call(
+    context: &CommandContext,
+    node: &NodeClient,
+    target: &RecallTargetArgs,
+    patient: &str,
+    is_reached: bool,
+) -> Result<CommandOutput> {
+    let RecallProgress { product, lot, .. } = typed(&target.get(node, PATH)?)?;
+    let call = json!({
+        "resourceType": "Communication",
+        "status": if is_reached { "completed" } else { "not-done" },
+        "subject": { "reference": format!("Patient/{patient}") },
+        "topic": { "text": recall_topic(&product, lot.as_deref()) },
+        "sent": format!("{:.3}", Timestamp::now()),
+    });
+    node.post_document("/fhir/Communication", &[], call.to_string().as_bytes())?;
+    let done = if is_reached { "done.patient-reached" } else { "done.patient-not-reached" };
+    context.output.note(&context.output.phrase(done, &[("patient", &patient)]));
+    show(context, node, target)
+}
+
+fn cells(holder: String, counts: RecallCounts, patients: String) -> [String; 9] {
+    let RecallCounts { on_hand, in_transit, quarantined, returned, destroyed, dispensed, other, .. } = counts;
+    let [a, b, c, d, e, f, g] =
+        [on_hand, in_transit, quarantined, returned, destroyed, dispensed, other].map(|count| count.to_string());
+    [holder, a, b, c, d, e, f, g, patients]
+}
+
+const PATH: &str = "/v1/recalls/progress";

@@ -1,0 +1,140 @@
+//! `medproof stock balance` and `medproof stock quarantine`.
+
+use super::{
+    CommandContext,
+    labels::DisplayNameResolver,
+    node_client::{NodeClient, typed},
+    output::{CommandOutput, Printer, Result},
+    stock_tables::Locations,
+    table::table,
+};
+use clap::{Args, Subcommand};
+use medproof_server::inventory::types::{
+    balance::{BalanceFigures, BalanceRow, StockBalance},
+    quarantine::{HeldPack, Hold, QuarantineList},
+};
+use serde::Serialize;
+use serde_json::json;
+use std::collections::BTreeMap;
+
+/// Reports on the member's stock.
+#[derive(Debug, Subcommand)]
+pub(crate) enum StockReportCommand {
+    /// Show opening stock, movements and stock on hand for each batch and location.
+    Balance {
+        /// The first day, YYYY-MM-DD; defaults to the start of the month.
+        #[arg(long, value_name = "DAY")]
+        from: Option<String>,
+        /// The last day, YYYY-MM-DD; defaults to today.
+        #[arg(long, value_name = "DAY")]
+        to: Option<String>,
+        /// Show only this medicine, given by its code.
+        #[arg(long)]
+        product: Option<String>,
+        #[command(flatten)]
+        page: PageArgs,
+    },
+    /// List quarantined and locked packs, with the reason and the next step.
+    Quarantine(PageArgs),
+}
+
+/// The part of a long list to show.
+#[derive(Debug, Args)]
+pub(crate) struct PageArgs {
+    /// Skip this many rows.
+    #[arg(long, default_value = "0", value_name = "ROWS")]
+    offset: usize,
+    /// Show at most this many rows, up to 10,000.
+    #[arg(long, default_value = "1000", value_name = "ROWS")]
+    most: usize,
+}
+
+impl StockReportCommand {
+    pub(crate) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+        match self {
+            Self::Balance { from, to, product, page } => {
+                let query = [("from", &from), ("to", &to), ("product", &product)];
+                let query: Vec<_> = query.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?))).collect();
+                balance(context, node, &query, &page)
+            }
+            Self::Quarantine(page) => quarantine(context, node, &page),
+        }
+    }
+}
+
+impl PageArgs {
+    /// Requests this page of the list at `path`.
+    pub(super) fn get(&self, node: &NodeClient, path: &str, query: &[(&str, &str)]) -> Result<serde_json::Value> {
+        let (offset, most) = (self.offset.to_string(), self.most.to_string());
+        node.get(path, &[query, &[("offset", offset.as_str()), ("most", most.as_str())]].concat())
+    }
+
+    /// Returns a line that says how to see the rest, if this page does not reach the end of the list.
+    pub(super) fn rest(&self, output: &Printer, total: usize) -> Option<String> {
+        let next = self.offset.saturating_add(self.most);
+        (next < total).then(|| output.phrase("stock-report.more", &[("count", &total), ("offset", &next)]))
+    }
+}
+
+/// Returns the phrase of `family` that is named after a variant of one of the API's enums.
+pub(super) fn word(output: &Printer, family: &str, variant: impl Serialize) -> String {
+    output.phrase(&format!("{family}.{}", json!(variant).as_str().unwrap_or_default()), &[])
+}
+
+fn balance(
+    context: &CommandContext,
+    node: &NodeClient,
+    query: &[(&str, &str)],
+    page: &PageArgs,
+) -> Result<CommandOutput> {
+    let output = &context.output;
+    let (view, locations) = (page.get(node, "/v1/stock/balance", query)?, Locations::read(context, node)?);
+    let report: StockBalance = typed(&view)?;
+    let row = |row: &BalanceRow| {
+        let kind = output.phrase(if row.serialised { "word.yes" } else { "word.no" }, &[]);
+        balance_cells(
+            [row.name.clone(), row.product.clone(), row.lot.clone(), locations.of(row.ward), kind],
+            row.figures,
+        )
+    };
+    let label = [output.phrase("stock-report.sum", &[]), String::new(), String::new(), String::new(), String::new()];
+    let sum = (report.total > 0).then(|| balance_cells(label, report.sum));
+    let mut lines = vec![output.phrase("stock-report.period", &[("from", &report.from), ("to", &report.to)])];
+    lines.extend(table(output, "stock-report.balance", report.rows.iter().map(row).chain(sum)));
+    lines.extend(page.rest(output, report.total));
+    Ok(CommandOutput::lines(lines, view))
+}
+
+fn balance_cells(labels: [String; 5], figures: BalanceFigures) -> [String; 14] {
+    let BalanceFigures { opening, flows, on_hand, .. } = figures;
+    let incoming = [opening, flows.received, flows.moved_in];
+    let rest = [flows.moved_out, flows.dispensed, flows.written_off, flows.returned, flows.adjusted, on_hand];
+    let mut cells = labels.into_iter().chain(incoming.into_iter().chain(rest).map(|number| number.to_string()));
+    std::array::from_fn(|_| cells.next().unwrap_or_default())
+}
+
+fn quarantine(context: &CommandContext, node: &NodeClient, page: &PageArgs) -> Result<CommandOutput> {
+    let output = &context.output;
+    let (view, locations) = (page.get(node, "/v1/stock/quarantine", &[])?, Locations::read(context, node)?);
+    let (list, mut products) = (typed::<QuarantineList>(&view)?, BTreeMap::new());
+    let row = |pack: &HeldPack| {
+        let each = |cell: &dyn Fn(&Hold) -> String| {
+            pack.holds.iter().map(cell).collect::<Vec<_>>().join(&output.phrase("word.comma", &[]))
+        };
+        let product = products.entry(pack.product.clone());
+        [
+            product.or_insert_with(|| DisplayNameResolver::new(context).product(&pack.product)).clone(),
+            pack.lot.clone(),
+            pack.serial.clone(),
+            pack.sscc.clone().unwrap_or_default(),
+            if pack.standing == "held" { locations.of(pack.ward) } else { output.phrase("stock-report.transit", &[]) },
+            each(&|hold| word(output, "hold-reason", hold.reason)),
+            each(&|hold| hold.since.clone()),
+            each(&|hold| word(output, "hold-release", hold.released_by)),
+            word(output, "hold-next", pack.next),
+        ]
+    };
+    let mut lines = table(output, "stock-report.quarantine", list.packs.iter().map(row));
+    lines.extend(page.rest(output, list.total));
+    Ok(CommandOutput::lines(lines, view))
+}

@@ -1,0 +1,61 @@
+"""Checks that a released verifier never presents a hospital's record as the manufacturer's.
+
+Usage: `python3 tests/conformance/released_verifier.py COMMIT`. The Python verifier of that commit is taken from the
+git history and answers today's vectors named `recorded/…`.
+"""
+
+from __future__ import annotations
+
+import importlib
+import json
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from typing import Any
+
+REPOSITORY = Path(__file__).resolve().parents[2]
+RELEASED_FOLDER = "tests/python"
+FILES = ("verify.json", "settle.json", "bucket.json", "bundle.json")
+
+
+def extract(commit: str, folder: str) -> None:
+    """Writes the commit's Python verifier into `folder`."""
+    git = ["git", "-C", str(REPOSITORY), "archive", f"{commit}:{RELEASED_FOLDER}"]
+    archive = subprocess.run(git, check=True, stdout=subprocess.PIPE).stdout
+    subprocess.run(["tar", "-x", "-C", folder], check=True, input=archive)
+
+
+def is_cautious(answer: dict[str, Any]) -> bool:
+    """Returns true if the answer neither accepts the pack nor names an issuer."""
+    verdict = answer.get("verdict", answer)
+    has_issuer = verdict["axes"]["issuer"] is not None or answer.get("issuer") is not None
+    return verdict["overall"] in ("cannot-tell", "do-not-use") and not has_issuer
+
+
+def main(commit: str) -> int:
+    with tempfile.TemporaryDirectory() as folder:
+        extract(commit, folder)
+        sys.path.insert(0, folder)
+        answers = importlib.import_module("cases").ANSWERS
+    passed = failed = 0
+    for file in FILES:
+        cases = json.loads((REPOSITORY / "tests/vectors" / file).read_text(encoding="utf-8"))["cases"]
+        recorded = [case for case in cases if case["name"].startswith("recorded/")]
+        if not recorded:
+            sys.exit(f"{file} has no recorded pack")
+        for case in recorded:
+            answer = answers[file](case)
+            if is_cautious(answer):
+                passed += 1
+            else:
+                failed += 1
+                print(f"{case['name']}: {answer}")
+    print(f"{passed} passed, {failed} failed")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 2:
+        sys.exit("usage: released_verifier.py COMMIT")
+    sys.exit(main(sys.argv[1]))

@@ -1,0 +1,98 @@
+import { type Question, Reply } from "../glue/medproof_wasm.js";
+
+/** Sends the verifier's requests over HTTP. It trusts no response, and limits the size and duration of each. */
+export class Transport {
+  readonly #fetch: typeof fetch;
+  readonly #timeoutMs: number;
+
+  constructor(request: typeof fetch, timeoutMs: number) {
+    this.#fetch = request;
+    this.#timeoutMs = timeoutMs;
+  }
+
+  /** Sends one request. The promise never rejects. */
+  async send({ node, url, body, most_bytes: maxBytes }: Question): Promise<Reply> {
+    const signal = AbortSignal.timeout(this.#timeoutMs);
+    const init = body
+      ? { method: "POST", body: new TextDecoder().decode(body), headers: { "content-type": "application/json" } }
+      : { headers: { accept: `*/*, ${REFUSAL}` } };
+    try {
+      const response = await this.#fetch(new URL(url), { ...init, ...PRIVATE, signal });
+      if (!response.ok || response.headers.get("content-type") === REFUSAL) return await refusal(response);
+      const bytes = await readBody(response, maxBytes);
+      return bytes ? Reply.answered(bytes) : Reply.broken("too-large");
+    } catch {
+      if (signal.aborted) timeoutCounts.set(node, (timeoutCounts.get(node) ?? 0) + 1);
+      return Reply.broken(signal.aborted ? "timeout" : "network");
+    }
+  }
+}
+
+/** The number of timeouts for each node, across all checkers of this page. */
+const timeoutCounts = new Map<string, number>();
+
+/** Starts to watch for timeouts. The returned function lists the nodes that have had one since. */
+export function watchTimeouts(): () => string[] {
+  const before = new Map(timeoutCounts);
+  return () => [...timeoutCounts].filter(([node, count]) => count !== before.get(node)).map(([node]) => node);
+}
+
+/** Returns a node's base URL with a final slash. Throws unless it is HTTP or HTTPS. */
+export function baseUrl(address: string | URL): string {
+  const { protocol, origin, pathname } = new URL(address);
+  if (!/^https?:$/.test(protocol)) throw new TypeError(`a node's address begins with https, not ${protocol}`);
+  return origin + pathname.replace(/\/?$/, "/");
+}
+
+/** Reads the whole body, or returns null if it is longer than `maxBytes`. */
+async function readBody(response: Response, maxBytes: number): Promise<Uint8Array | null> {
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  const reader = response.body?.getReader();
+  while (reader) {
+    const { done, value } = await reader.read();
+    if (done) break;
+    length += value.length;
+    if (length > maxBytes) {
+      await reader.cancel();
+      return null;
+    }
+    chunks.push(value);
+  }
+  const whole = new Uint8Array(length);
+  let offset = 0;
+  for (const chunk of chunks) {
+    whole.set(chunk, offset);
+    offset += chunk.length;
+  }
+  return whole;
+}
+
+async function refusal(response: Response): Promise<Reply> {
+  const { type, bits, status } = await readProblem(response);
+  const code = typeof type === "string" ? type : null;
+  return Reply.refused(response.ok && isSmallCount(status) ? status : response.status, code, isSmallCount(bits) ? bits : null);
+}
+
+/** Reads a problem document. A refusal without one is still a refusal. */
+async function readProblem(response: Response): Promise<Record<string, unknown>> {
+  try {
+    const bytes = await readBody(response, MAX_PROBLEM_BYTES);
+    return { ...(JSON.parse(new TextDecoder().decode(bytes ?? undefined)) as object) };
+  } catch {
+    return {};
+  }
+}
+
+const isSmallCount = (value: unknown): value is number => typeof value === "number" && value === (value & 0xffff);
+
+/** Request options that identify no visitor, bypass caches and reach no other host. */
+const PRIVATE: RequestInit = { credentials: "omit", referrerPolicy: "no-referrer", cache: "no-store", redirect: "error", mode: "cors" };
+
+/**
+ * The media type of a refused bucket request that has the status 200. Such refusals are part of a successful check, and browsers
+ * log every 4xx response as an error.
+ */
+const REFUSAL = "application/vnd.medproof.refusal+json";
+
+const MAX_PROBLEM_BYTES = 64 * 1024;
