@@ -10,10 +10,13 @@ export function classicScript(file: string, source: string): Plugin {
   return {
     name: "medproof-classic-script",
     async generateBundle(_, bundle) {
-      const wasm = Object.values(bundle).find((output) => output.type === "asset" && output.names.includes("medproof_wasm_bg.wasm"));
-      if (wasm?.type !== "asset") throw new Error("the build has no verifier");
+      const pinned = (name: string): { url: string; integrity: string } => {
+        const wasm = Object.values(bundle).find((output) => output.type === "asset" && output.names.includes(name));
+        if (wasm?.type !== "asset") throw new Error(`the build has no ${name}`);
+        return { url: wasm.fileName, integrity: integrityOf(wasm.source) };
+      };
       const define = {
-        MEDPROOF_WASM: JSON.stringify({ url: wasm.fileName, integrity: integrityOf(wasm.source) }),
+        MEDPROOF_WASM: JSON.stringify({ simd: pinned("medproof_wasm_bg.wasm"), fallback: pinned("medproof_wasm_fallback_bg.wasm") }),
         // Only modules know where they lie.
         "import.meta.url": "undefined",
       };

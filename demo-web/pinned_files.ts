@@ -8,18 +8,22 @@ const PACKAGE = new URL("node_modules/@medproof/verify/", import.meta.url);
 /** The short name of a file, what it is called in the build, and its contents. */
 type File = [string, string, () => Buffer | string];
 
-/** What every page loads, and what only those load that show what happened to a pack. */
+/** The files that every page loads, and the node's messages, which only the console loads. */
 const MODULES: Record<string, File[]> = {
   "medproof:files": [
     ["wasm", "medproof_wasm_bg.wasm", () => wasm("medproof_wasm_bg.wasm")],
+    ["fallback", "medproof_wasm_fallback_bg.wasm", () => wasm("medproof_wasm_fallback_bg.wasm")],
     ["en", "en.json", () => catalogue("en")],
     ["zh-Hans", "zh-Hans.json", () => catalogue("zh-Hans")],
   ],
-  "medproof:full": [["wasm", "medproof_wasm_full_bg.wasm", () => wasm("medproof_wasm_full_bg.wasm")]],
+  "medproof:node-messages": [
+    ["en", "node-en.json", () => catalogue("node/en")],
+    ["zh-Hans", "node-zh-Hans.json", () => catalogue("node/zh-Hans")],
+  ],
 };
 
 /**
- * The modules `medproof:files` and `medproof:full`: where the wasm and the message catalogues lie, with the hash that each
+ * The modules `medproof:files` and `medproof:node-messages`: where the wasm and the message catalogues lie, with the hash that each
  * must have. A browser refuses what does not match, so whoever pins the script pins these as well.
  */
 export function pinnedFiles(): Plugin {

@@ -9,8 +9,8 @@ import { savedPage } from "./saved_page.ts";
 /** A service worker keeps its name: it is what the next build is compared with. */
 const FIXED: Record<string, string> = { sw: "[name].js" };
 
-/** What draws QR codes is as large as all else together, and few need it. */
-const isSaved = (file: string) => file !== "index.html" && !file.includes("zxing_writer");
+/** Selects the files to cache offline. Skips the large, rarely used QR writer and the demonstration's start page. */
+const isSaved = (file: string) => file !== "index.html" && !/zxing_writer|demo_start/.test(file);
 
 /** `import()` without Vite's helper, which loads styles beforehand: no part of the page has styles of its own. */
 function plainImports(): Plugin {

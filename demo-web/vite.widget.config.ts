@@ -1,3 +1,5 @@
+import { copyFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Plugin } from "vite";
 import { defineConfig } from "vite";
 import { BUILD } from "./own_page.ts";
@@ -17,11 +19,19 @@ function integrityFile(script: string): Plugin {
   };
 }
 
+/** Keeps the address of the former second wasm file working. The script does not load it. */
+function fullWasmAlias(): Plugin {
+  return {
+    name: "medproof-full-wasm-alias",
+    writeBundle: ({ dir = "" }) => copyFileSync(join(dir, "medproof_wasm_bg.wasm"), join(dir, "medproof_wasm_full_bg.wasm")),
+  };
+}
+
 // One script, so that one hash pins it; it carries the hashes of the files that it loads.
 export default defineConfig({
   base: "./",
   publicDir: false,
-  plugins: [pinnedFiles(), integrityFile("medproof-verify.js"), widgetZip()],
+  plugins: [pinnedFiles(), integrityFile("medproof-verify.js"), widgetZip(), fullWasmAlias()],
   build: {
     ...BUILD,
     modulePreload: { polyfill: false },

@@ -26,7 +26,13 @@ export function withDemo(prepare, { begin = startDemo, timeout = 180_000 } = {})
 export const startDemo = (...more) => startDemoWith("", ...more);
 
 /** The same with more settings in its `config.toml`. */
-export async function startDemoWith(settings, ...more) {
+export const startDemoWith = (settings, ...more) => run(copyYear(settings), ["--lots", "8", "--products", "20", "--plain", ...more]);
+
+/** Starts `medproof demo` with its own start page. The other functions serve the page of an ordinary node. */
+export const startWithSamples = (place = copyYear()) => run(place, []);
+
+/** Copies the year into the folder `data` of a new temporary folder, and returns the latter. */
+export function copyYear(settings = "") {
   const place = mkdtempSync(join(tmpdir(), "medproof-demo-"));
   const data = join(place, "data");
   cpSync(process.env.MEDPROOF_DEMO, data, { recursive: true });
@@ -35,29 +41,33 @@ export async function startDemoWith(settings, ...more) {
   // A validator does not sign from a copy of its folder, unless it is told that the other one is gone.
   rmSync(join(data, "signing/place"));
   appendFileSync(join(data, "config.toml"), settings);
-  return run(place, ["--lots", "8", "--products", "20", ...more]);
+  return place;
 }
 
-/** Starts `medproof demo` over a year of its own with so many packs, by the thousand. */
-export const startLarge = (thousands) => run(mkdtempSync(join(tmpdir(), "medproof-demo-")), ["--lots", `${thousands}`]);
+/** Starts `medproof demo` on new data with at least this many thousand packs. The pharmacy's year replaces 90 lots. */
+export const startLarge = (thousands) => run(mkdtempSync(join(tmpdir(), "medproof-demo-")), ["--lots", `${thousands + 90}`, "--plain"]);
 
 async function run(place, more) {
   const node = await start(place, ["demo", "--listen", "127.0.0.1:0", "--consensus", "127.0.0.1:0", "--web-dir", process.env.MEDPROOF_SITE, ...more]);
   return { ...node, demo: JSON.parse(readFileSync(join(node.data, "demo.json"), "utf8")) };
 }
 
-/** Runs a command that serves the folder `data` in `place`; `stop` removes the place. */
+/** Runs a command that serves the folder `data` in `place`; `stop` removes the place, and `halt` keeps it for another start. */
 export async function start(place, command) {
   const data = join(place, "data");
   const child = spawn(process.env.MEDPROOF_NODE, ["--data", data, ...command], { stdio: "ignore" });
   const ended = new Promise((resolve) => child.once("exit", resolve));
-  const stop = async () => {
+  const halt = async () => {
     child.kill("SIGTERM");
     await ended;
+    rmSync(join(data, "run.json"), { force: true });
+  };
+  const stop = async () => {
+    await halt();
     await rm(place, { recursive: true, force: true });
   };
   try {
-    return { ...(await ready(data, child)), data, stop };
+    return { ...(await ready(data, child)), data, place, halt, stop };
   } catch (cause) {
     await stop();
     throw cause;

@@ -4,10 +4,6 @@ import assert from "node:assert/strict";
 import { faults } from "./axe.js";
 import { measured } from "./measured.js";
 import { picture } from "./person.js";
-import { arrive } from "./staff.js";
-
-/** Opens the console so that axe can look at it. */
-export const arriveForAxe = (browser, node, role, options) => arrive(browser, node, role, { ...options, more: { bypassCSP: true } });
 
 /** Looks at the screen that is shown: by axe, in the dark, and on 320 px with text of twice the size. `site` is the page's in the names of pictures. */
 export async function inspect(page, language, name, { site = "console", hasDarkPictures = false } = {}) {

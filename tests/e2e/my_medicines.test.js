@@ -3,11 +3,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { readQr } from "../conformance/nodejs/qr.mjs";
+import { click, fill, goTo, openConsole } from "./console/driver.js";
+import { dispenseTo, heading, readQrCode } from "./console/people.js";
 import { withDemo } from "./demo.js";
 import { inspect, LANGUAGES } from "./inspect.js";
 import { picture, says, screen, visit } from "./person.js";
-import { arrive, asked, checked, enterPack, entered, enterPatient, given, giveTo, invited, newLot, newMedicine, newPatient, recall, scan, scanPack } from "./staff.js";
+import { asked, checked, enterPack, entered, invited, newLot, newMedicine, newPatient, recall } from "./staff.js";
 
 let node;
 let browser;
@@ -30,27 +31,20 @@ const kept = (page) => page.evaluate(async () => {
   return JSON.stringify([document.title, location.href, { ...localStorage }, { ...sessionStorage }, history.state, stored, document.body.innerText]);
 });
 
-test("from the counter to the recall", { timeout: 120_000 }, async () => {
+test("from the counter to the recall", { timeout: 120_000 }, async (t) => {
   const [[first], [second]] = [await newLot(node, gtin, "LOT-A", 1), await newLot(node, gtin, "LOT-B", 1)];
-  const staff = await arrive(browser, node, "pharmacist", { size: "desktop" });
-  await scanPack(staff, first);
-  await staff.locator("#do-dispense-patient").click();
-  await screen(staff, "patients");
-  await staff.locator("#new").click();
-  await enterPatient(staff, { family: "Lovelace", given: "Ada", number: "M-1", born: "1950-03-01" });
-  await screen(staff, "give");
-  await given(staff);
-  await scan(staff, second);
-  await given(staff, 2);
-  await staff.locator("#records").click();
-  await screen(staff, "patient");
-  await staff.locator("#invite").click();
-  await screen(staff, "invite");
-  assert.deepEqual(staff.complaints, []);
-  await picture(staff, "console-en-invite");
-  const { text: link } = await readQr(await staff.locator(".qr").screenshot());
+  const staff = await openConsole(t, browser, node, "pharmacist", { path: "/patients" });
+  await click(staff, "New patient");
+  await fill(staff, { "Family name": "Lovelace", "Given name": "Ada", "Patient number": "M-1", "Date of birth": "1950-03-01" });
+  await click(staff, "Register patient");
+  await heading(staff, "Ada Lovelace");
+  const patient = staff.url().split("/").at(-1);
+  await dispenseTo(staff, patient, first, second);
+  await goTo(staff, `/patients/${patient}`);
+  await click(staff, "Invite to My medicines");
+  const link = await readQrCode(staff);
   const [address, code] = link.split("#code=");
-  assert.deepEqual([address, code], [`${node.url}/my/`, (await staff.locator("#invite-code").innerText()).replaceAll(" ", "")]);
+  assert.deepEqual([address, code], [`${node.url}/my/`, (await staff.getByRole("dialog").locator(".code").innerText()).replaceAll(" ", "")]);
 
   const phone = await visit(browser, link);
   await screen(phone, "medicines");
@@ -73,42 +67,42 @@ test("from the counter to the recall", { timeout: 120_000 }, async () => {
   await picture(phone, "my-en-phone-recalled");
   await urgent.locator("button").click();
   await screen(phone, "medicine");
-  assert.equal(await phone.locator(".card h2").innerText(), says("overall.do-not-use.holder"));
+  assert.equal(await phone.locator(".verdict h2").innerText(), says("overall.do-not-use.holder"));
   assert.match(await phone.locator(".pairs").innerText(), /LOT-A/);
   for (const word of ["Lovelace", "1950-03-01", "LOT-A", code]) assert.ok(!phone.requests.slice(1).some((url) => url.includes(word)), word);
 
   const other = await visit(browser, link);
   await screen(other, "welcome");
   assert.equal(await other.locator("h1").innerText(), "This code does not work");
+  assert.match(await other.locator("main .notice").innerText(), /^If you typed the code, check each character.+ask for a new code/);
   await picture(other, "my-en-phone-refused");
-  await Promise.all([staff, phone, other].map((page) => page.context().close()));
+  await Promise.all([phone, other].map((page) => page.context().close()));
 });
 
 /** How good or bad the news is about each medicine of a list. */
 const looksOf = (page, list) => page.locator(`${list} > li`).evaluateAll((items) => items.map((item) => item.className));
 
-test("packs with Chinese and German codes are known by them", { timeout: 60_000 }, async () => {
+test("packs with Chinese and German codes are known by them", { timeout: 60_000 }, async (t) => {
   const serial = "0123456789012";
-  await isKnown("3:8123456", "Tu", serial, `8123456${serial}`);
-  await isKnown("2:03752864", "Koch", serial, `]d201${checked("0415003752864")}21${serial}`);
+  await isKnown(t, "3:8123456", "Tu", serial, `8123456${serial}`);
+  await isKnown(t, "2:03752864", "Koch", serial, `]d201${checked("0415003752864")}21${serial}`);
 });
 
-async function isKnown(product, family, serial, code) {
+async function isKnown(t, product, family, serial, code) {
   const lot = "LOT-C";
   const info = { name_zh: "阿莫西林", name_en: "Amoxicillin", holder: "华北制药", form: "capsule", strength: "250 mg", pack_size: "24" };
   await asked(node, "/v1/medicines", { product, ...info });
   await asked(node, "/v1/lots", { product, lot, expiry: `${new Date().getUTCFullYear() + 2}-06-30` });
   await asked(node, "/v1/packs/register", { product, lot, serials: [serial] });
   const patient = await newPatient(node, family);
-  const staff = await arrive(browser, node, "pharmacist");
-  await giveTo(staff, code, family);
+  await dispenseTo(await openConsole(t, browser, node, "pharmacist"), patient, code);
   const phone = await visit(browser, await linkFor(patient));
   await screen(phone, "medicines");
   assert.deepEqual(await looksOf(phone, "#given"), ["ok"]);
   await recall(node, product, lot);
   await phone.locator("#renew").click();
   assert.match(await phone.locator("#urgent > li").innerText(), /阿莫西林/);
-  await Promise.all([staff, phone].map((page) => page.context().close()));
+  await phone.context().close();
 }
 
 test("after leaving, going back or another way in nothing is left", { timeout: 60_000 }, async () => {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "./demo.js";
-import { check, home, picture, says, visit } from "./person.js";
+import { check, headline, home, picture, says, visit } from "./person.js";
 import { asked, newLot, newMedicine, recall } from "./staff.js";
 
 let node;
@@ -71,6 +71,29 @@ test("a pack that cannot be checked is not green until the connection is back", 
     await page.locator(".packs > li.ok").waitFor();
     await page.context().close();
   }
+});
+
+test("a saved pack that cannot be checked is grey at home, in the list and in its answer", { timeout: 120_000 }, async () => {
+  const { page } = await keepGoodPack("OFFLINE");
+  const greyAtHome = () => page.locator("#saved-medicines li.cannot-tell", { hasText: "Could not be checked just now" }).waitFor();
+  await home(page);
+  await page.locator("#saved-medicines li.ok").waitFor();
+  await page.context().setOffline(true);
+  await greyAtHome();
+  await page.context().setOffline(false);
+  await page.locator("#saved-medicines li.ok").waitFor();
+  await page.context().route("**/v1/**", (route) => route.abort());
+  await openList(page);
+  await page.locator(".packs > li.cannot-tell", { hasText: "Could not be checked just now" }).waitFor();
+  await home(page);
+  await greyAtHome();
+  await page.locator("#saved-medicines li button").click();
+  assert.equal(await headline(page), "No recall when last checked");
+  assert.equal(await page.locator(".verdict.cannot-tell #unchecked").count(), 1);
+  await page.context().unroute("**/v1/**");
+  await home(page);
+  await page.locator("#saved-medicines li.ok").waitFor();
+  await page.context().close();
 });
 
 test("a list that comes back into view shows a recall, also while a label is being typed", { timeout: 120_000 }, async () => {

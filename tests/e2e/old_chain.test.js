@@ -6,17 +6,19 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { until } from "./branch.js";
+import { openConsole } from "./console/driver.js";
+import { dispenseTo } from "./console/people.js";
 import { withDemo } from "./demo.js";
 import { DAY_MS, aged } from "./old_chain.js";
 import { check, picture, says, visit } from "./person.js";
-import { arrive, giveTo, newPacks, newPatient } from "./staff.js";
+import { newPacks, newPatient } from "./staff.js";
 
 let node;
 let browser;
 
 withDemo((here) => ({ node, browser } = here), { begin: () => aged(400) });
 
-test("on day 400 a new visitor, the console and the command line get verdicts", { timeout: 120_000 }, async () => {
+test("on day 400 a new visitor, the console and the command line get verdicts", { timeout: 120_000 }, async (t) => {
   const [pack, second] = await newPacks(node, 2);
   assert.equal(await check(await visit(browser, node.url), pack, "buyer"), says("overall.ok.buyer"));
   assert.equal(node.json("query", pack).overall, "ok");
@@ -26,7 +28,7 @@ test("on day 400 a new visitor, the console and the command line get verdicts", 
     assert.equal(node.json("verify", "--anchor", anchor, "--scan", pack, "--proof", "pack.mproof").overall, "ok");
   }
   const patient = await newPatient(node, "Sample");
-  await giveTo(await arrive(browser, node, "pharmacist", { size: "desktop" }), pack, "Sample");
+  await dispenseTo(await openConsole(t, browser, node, "pharmacist"), patient, pack);
   node.json("patient", "dispense", patient, second);
   assert.equal(node.json("patient", "show", patient).records.length, 2);
 });

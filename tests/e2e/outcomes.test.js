@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "./demo.js";
+import { inspect } from "./inspect.js";
 import { check, choose, codeRead, headline, listed, picture, reasons, says, type, visit } from "./person.js";
 
 let node;
@@ -64,9 +65,9 @@ function edges() {
 }
 
 for (const [column, [language, locale]] of [["en", "en-GB"], ["zh-Hans", "zh-CN"]].entries()) {
-  test(`cause, next step and medicine fit the first screen of 390 × 844, ${language}`, { timeout: 180_000 }, async () => {
+  test(`cause, next step and medicine fit the first screen of 390 × 844, and pass axe and 320 px, ${language}`, { timeout: 300_000 }, async () => {
     assert.deepEqual(Object.keys(PANELS).sort(), Object.keys(node.demo.outcomes).sort());
-    const page = await visit(browser, node.url, { locale, more: { viewport: { width: 390, height: 844 } } });
+    const page = await visit(browser, node.url, { locale, more: { bypassCSP: true, viewport: { width: 390, height: 844 } } });
     await picture(page, `first-${language}-home`, false);
     for (const [name, panels] of Object.entries(PANELS)) {
       await type(page, node.demo.outcomes[name].scan);
@@ -84,6 +85,8 @@ for (const [column, [language, locale]] of [["en", "en-GB"], ["zh-Hans", "zh-CN"
         assert.match(medicine, NAMELESS[name] ?? /pack of \d+|×\d+/, label);
         const bottoms = await page.evaluate(edges);
         assert.deepEqual(bottoms, bottoms.toSorted((left, right) => left - right), label);
+        if (!NAMELESS[name]) assert.doesNotMatch(await page.locator("#answer .verdict").innerText(), /pallet|everything in it|托盘|其中所有/, label);
+        await inspect(page, language, label, { site: "outcome" });
       }
     }
     await page.context().close();

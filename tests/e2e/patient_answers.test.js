@@ -97,7 +97,7 @@ test("a possible copy can be saved, and stays red everywhere until the No is tak
   await panel(page, "bad");
   await save(page);
   await reload(page);
-  await page.getByText("A pack in My medicines must not be used (1)").waitFor();
+  await page.getByText("Packs in My medicines that must not be used (1)").waitFor();
   await type(page, code("GIVEN-OUT"));
   assert.equal(await headline(page), COPY);
   await submitSeveral(page, [code("GIVEN-OUT")], "holder");

@@ -44,9 +44,10 @@ const LIES = {
 };
 
 test("each behaviour of a lying node is refused in words of its own", { timeout: 180_000 }, async () => {
-  const { scan } = here.liar.outcomes.recalled;
   const said = new Map();
   for (const [name, expected] of Object.entries(LIES)) {
+    // A bucket without a leaf has another root, as a tampered one has. Only a pack's own proof can be valid but incomplete.
+    const { scan } = here.liar.outcomes[name === "incomplete" ? "not_random" : "recalled"];
     const page = await open([name]);
     const title = await check(page, scan, "holder");
     if (expected === "cannot-tell") {
@@ -390,9 +391,10 @@ test("several packs: one code on two boxes is named", { timeout: 60_000 }, async
     await page.locator("#codes").fill([here.liar.outcomes.ok_buyer.scan, `(01)${gtin()}(21)ON-THE-SHELF`].join("\n"));
     await page.locator("#purpose-buyer").check();
     await page.locator('button[type="submit"]').click();
-    await page.locator("#results li.warn").waitFor({ timeout: 20_000 });
-    assert.match(await page.locator("#results h2").first().innerText(), /1[^]*2|2[^]*1/);
-    assert.match(await page.locator("#results li.warn").innerText(), said);
+    await page.locator("#results li.warn").nth(1).waitFor({ timeout: 20_000 });
+    assert.match(await page.locator("#results h2").first().innerText(), /2[^]*2/);
+    for (const row of await page.locator("#results li").allInnerTexts()) assert.match(row, said);
+    assert.equal(await page.locator("#results li.ok").count(), 0);
     await picture(page, `several-${language}-repeated`);
     await page.context().close();
   }
@@ -420,6 +422,9 @@ test("a scanner types into the field for several packs, with its separators and 
   await page.waitForTimeout(200);
   await page.keyboard.press("Tab");
   assert.notEqual(await page.evaluate(() => document.activeElement?.id), "codes", "a person's Tab goes on");
+  const passed = await field.evaluate((input) =>
+    [1, 2, 3].map(() => input.dispatchEvent(new KeyboardEvent("keydown", { key: "Tab", bubbles: true, cancelable: true }))));
+  assert.deepEqual(passed, [true, true, true], "a held Tab key is no scanner");
   await page.context().close();
 });
 
@@ -499,8 +504,10 @@ test("a date on the pack that has passed is said first: registered or not, with 
   const late = `${here.liar.outcomes.unknown_product.scan}\u001d17200131`;
   for (const [locale, title, date] of [["en-GB", "Expired. Do not take this pack.", /31 January 2020/], ["zh-CN", "已过期，请勿使用", /2020年1月31日/]]) {
     const page = await open(["honest"], { locale });
-    assert.equal(await check(page, late, "holder"), title);
-    assert.equal((await reasons(page))[0], says("identifier.unknown-product", locale === "en-GB" ? "en" : "zh-Hans"));
+    const language = locale === "en-GB" ? "en" : "zh-Hans";
+    assert.equal(await check(page, late, "holder"), says("overall.do-not-use.holder", language));
+    assert.equal(await headline(page), title);
+    assert.deepEqual(await reasons(page), ["expiry.expired-on-pack", "identifier.unknown-product"].map((code) => says(code, language)));
     assert.match(await page.locator("#answer .verdict.bad").innerText(), date);
     await picture(page, `answer-${locale}-expired-unknown`);
     await home(page);
@@ -532,7 +539,7 @@ test("200 hostile codes: nothing leaves but questions to the node, and nothing b
   }
   assert.notEqual(await page.title(), "ALERT");
   const asked = page.requests.filter((url) => !before.has(url));
-  for (const url of asked) assert.match(url, /^http:\/\/127\.0\.0\.1:\d+\/(honest\/v1\/(updates|proofs|bundles\?code=%5Dd201\d{14}&|buckets\/\d+\/[0-9a-f]+)|assets\/|anchor\.mpanchor)/, url.slice(0, 120));
+  for (const url of asked) assert.match(url, /^http:\/\/127\.0\.0\.1:\d+\/(honest\/v1\/(updates|proofs|recalled-lots\?product=[12]%3A\d{8,14}$|bundles\?code=%5Dd201\d{14}&|buckets\/\d+\/[0-9a-f]+)|assets\/|anchor\.mpanchor)/, url.slice(0, 120));
   assert.deepEqual(foreign(page), []);
   await page.context().close();
 });

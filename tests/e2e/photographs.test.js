@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { greyPng } from "../conformance/nodejs/png.mjs";
 import { withLiar } from "./liar.js";
-import { choose, codeRead, home, picture, says } from "./person.js";
+import { choose, codeRead, headline, home, picture, says } from "./person.js";
 import { isRead } from "./photographed.js";
 import { photographs } from "./photographs.js";
-import { ean13, qrCode, squareMatrix } from "./symbols.js";
+import { code128, ean13, qrCode, squareMatrix } from "./symbols.js";
 
 const here = withLiar();
 
@@ -34,7 +34,7 @@ test("ten photographs that are hard to read", { timeout: 120_000 }, async () => 
 
 /** Symbols below each other on white paper. */
 function sheet(...symbols) {
-  const [width, height] = [1_000, 400 * symbols.length];
+  const [width, height] = [Math.max(1_000, ...symbols.map((symbol) => symbol.width * SIZE + 200)), 400 * symbols.length];
   const data = new Uint8Array(width * height).fill(255);
   symbols.forEach((symbol, at) => {
     for (let y = 0; y < symbol.height * SIZE; y += 1) {
@@ -88,8 +88,35 @@ test("a photo with two packs checks both, and none is green before the purpose i
       await page.locator("#results h2").waitFor();
       assert.deepEqual(await tones(), ["bad", tone]);
     }
+    await page.locator("#results li", { hasText: "CALLED-BACK" }).locator("button.open").click();
+    assert.match(await codeRead(page), /CALLED-BACK/);
+    assert.match(await headline(page), /Do not buy|购买/);
     await page.context().close();
   }
+});
+
+test("one serial in two symbols of a kind is a copy, but not in two kinds, and a code without a serial never is", { timeout: 90_000 }, async () => {
+  const { scan } = here.liar.outcomes.ok_buyer;
+  const page = await here.open(["honest"]);
+  const give = async (...symbols) => {
+    await home(page);
+    await page.locator("#photo").setInputFiles({ name: "packs.png", mimeType: "image/png", buffer: sheet(...symbols) });
+  };
+  const [square, link] = [await squareMatrix(scan), await qrCode(`https://id.example/01/${here.gtin()}/21/ON-THE-SHELF`)];
+  await give(square, square);
+  await page.locator("#results h2", { hasText: "2 of 2 need attention" }).waitFor({ timeout: 20_000 });
+  assert.equal(await page.locator("#results li.warn", { hasText: "one is a copy" }).count(), 2);
+  assert.equal(await page.locator("#results button.open").count(), 0);
+  await give(square, link);
+  assert.equal(await choose(page, "buyer"), says("overall.ok.buyer"));
+  const product = await qrCode(`https://id.example/01/${here.gtin()}`);
+  await give(product, product);
+  assert.equal(await choose(page, "buyer"), says("overall.product-only"));
+  // Glare across a barcode leaves two bands.
+  const bars = await code128(`]d201${here.gtin()}21GIVEN-OUT`);
+  await give({ ...bars, height: 60, data: Uint8Array.from([...bars.data, ...bars.data]).fill(255, 20 * bars.width, 40 * bars.width) });
+  assert.match(await codeRead(page), /GIVEN-OUT/);
+  await page.context().close();
 });
 
 /** The photographs for another scanner, where pictures are wanted. */

@@ -37,15 +37,23 @@ test("each byte of each proof belongs to exactly one field", () => {
 test("fields say what the verifier found", () => {
   const taken = proofs.filter(({ expect: { axes } }) => axes.trust === "quorum" && axes.identifier === "registered" && axes.level === "pack");
   assert.ok(taken.length > 100, `${taken.length} proofs`);
-  for (const { name, bytes, expect: { axes } } of taken) {
+  for (const { name, bytes, expect: { axes, reasons } } of taken) {
     const message = map.readProof(bytes);
     const values = (group, field) => map.fieldsOf(message, group, field).map(({ value }) => String(value));
     assert.deepEqual(values("header", "height"), [axes.height], name);
     assert.deepEqual(values("header", "time"), [axes.time_ms], name);
     assert.ok(values("lot", "lot").includes(axes.lot_ledger), name);
     assert.ok(values("lot", "expiry").includes(String(axes.expiry_day)), name);
+    // The verifier leaves out the state of a pack whose record was cancelled.
+    if (reasons.includes("identifier.not-recorded")) continue;
     assert.ok([...values("pack", "state"), ...values("retired", "state")].includes(String(axes.states.pack)), name);
   }
+});
+
+test("a hospital's record names no issuer", () => {
+  const message = map.readProof(proofs.find(({ name }) => name === "recorded/active-buyer").bytes);
+  const values = (field) => ["product", "lot"].flatMap((group) => map.fieldsOf(message, group, field).map(({ value }) => value));
+  assert.deepEqual(["issuer", "recorder", "takenOver", "restrictedLots"].map(values), [[], [4n, 4n], [0n], [2n]]);
 });
 
 test("the tree of a proof leads to the signed hash, and is written as it was", () => {

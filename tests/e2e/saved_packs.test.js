@@ -32,7 +32,7 @@ test("packs that are kept: shown again, checked again, with notices of what beca
   await keep(page, expired.scan, "holder");
   await keep(page, recalled.scan, "holder");
   await reload(page);
-  await page.getByText("A pack in My medicines must not be used (2)").waitFor();
+  await page.getByText("Packs in My medicines that must not be used (2)").waitFor();
   await page.locator("#way-cabinet").click();
   await page.locator(".packs > li").nth(2).waitFor();
   assert.equal(await page.locator(".packs > li").count(), 3);
@@ -56,7 +56,7 @@ test("packs that are kept: shown again, checked again, with notices of what beca
   // What was kept while buying is at home by now.
   await page.locator(`.packs .status:text-is("${says("overall.do-not-use.holder")}")`).nth(2).waitFor();
   await home(page);
-  await page.getByText("A pack in My medicines must not be used (3)").waitFor();
+  await page.getByText("Packs in My medicines that must not be used (3)").waitFor();
   assert.match(await page.locator(".news").innerText(), /^Recalled since you last looked: <b>Mum’s/);
   await picture(page, "start-en-notices");
   await page.locator(".notice.bad button").first().click();
@@ -224,6 +224,9 @@ test("a report is sent with code, answer and proof, and reaches the inbox; witho
   assert.deepEqual([sent.code, sent.signs, sent.overall, sent.reasons], [scan, ["seal-broken"], "do-not-use", codes]);
   const inbox = await (await fetch(`${node.url}/v1/alerts`, { headers: { authorization: `Bearer ${node.demo.tokens.regulator}` } })).text();
   assert.ok(inbox.includes("report.suspected") && inbox.includes("seal-broken"), inbox.slice(0, 400));
+  await check(page, scan, "holder");
+  await page.locator("#way-report").click();
+  await page.locator("#signs-seal-broken").check();
   await page.context().setOffline(true);
   await page.locator('button[type="submit"]').click();
   await page.getByText("could not be sent").waitFor({ timeout: 15_000 });
@@ -273,6 +276,6 @@ test("a recall that came after the answer replaces the answer, and is stored", {
   await page.locator("#headline", { hasText: "Recalled. Do not" }).waitFor({ timeout: 20_000 });
   await page.locator("#keep").click();
   await home(page);
-  await page.getByText("A pack in My medicines must not be used (1)").waitFor();
+  await page.getByText("Packs in My medicines that must not be used (1)").waitFor();
   await page.context().close();
 });

@@ -73,7 +73,7 @@ export function answerTo(page, attributes) {
     const element = document.querySelector("medproof-verify");
     const told = () => {
       const card = element.shadowRoot.querySelector(".card");
-      resolve([card.getAttribute("part").split(" ")[1], card.querySelector("h2").textContent]);
+      resolve([card.getAttribute("part").split(" ")[1], card.querySelector("[part=title]").textContent]);
     };
     element.addEventListener("medproof-answer", told, { once: true });
     for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
@@ -84,7 +84,7 @@ export function answerTo(page, attributes) {
 export async function title(page) {
   await page.locator("medproof-verify .card").waitFor({ timeout: 20_000 });
   if (await page.locator("medproof-verify [part=seller]").count()) await sellerLine(page);
-  return page.locator("medproof-verify h2").innerText();
+  return page.locator("medproof-verify [part=title]").innerText();
 }
 
 /** The line about the seller, once nodes have answered. */

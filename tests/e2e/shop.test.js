@@ -7,7 +7,7 @@ import { faults } from "./axe.js";
 import { picture as pictureOf } from "./person.js";
 import { answerTo, foreign, sellerLine, shop, title, town } from "./shop.js";
 
-const TITLE = "This code is registered and not yet given out";
+const TITLE = "Registered. No recall.";
 const picture = (page, name) => pictureOf(page, `shop-${name}`);
 let here;
 
@@ -42,10 +42,10 @@ test("the guide's example works on a shop's origin under the guide's policy, and
 test("each check has its outcome, the record its time and age", { timeout: 60_000 }, async () => {
   const page = await shop(here, "en");
   await title(page);
-  const rows = await page.locator("medproof-verify details[part=checked] dl > div").allTextContents();
+  const rows = await page.locator("medproof-verify [part=checked] dl > div").allTextContents();
   assert.ok(rows.length >= 8, rows.join(" | "));
   assert.equal(await page.locator("medproof-verify dd[part=outcome] svg").count(), rows.length);
-  assert.match(await page.locator("medproof-verify details[part=checked] p").textContent(), /It was \d+ (second|minute)s? old/);
+  assert.match(await page.locator("medproof-verify .as-of").textContent(), /It was \d+ (second|minute)s? old/);
   assert.match(await page.locator("medproof-verify [part=seal] a").getAttribute("href"), new RegExp(`^http://127\\.0\\.0\\.1:\\d+/01/\\d{14}`));
 });
 
@@ -95,15 +95,15 @@ test("a seller that is not proved is told with the reason, and never by another'
   }
 });
 
-test("the second wasm is loaded for a seller only, and a changed one proves nothing", { timeout: 60_000 }, async () => {
+test("one wasm file checks the pack and the seller, and without a seller no node is asked about one", { timeout: 60_000 }, async () => {
   const without = await shop(here, "en", { change: (html) => html.replace(/seller="[^"]*"/, "") });
   await title(without);
   assert.equal(await without.locator("medproof-verify [part=seller]").count(), 0);
-  assert.match(await without.locator("medproof-verify [part=medicine]").innerText(), /^Amoxicillin \d/);
-  assert.deepEqual(without.requests.filter((url) => /full|seller=/.test(url)), []);
-  const page = await shop(here, "en", { spoil: spoiled("medproof_wasm_full_bg.wasm") });
-  assert.match(await sellerLine(page), /Not proved\. No server gave an answer about the seller/);
-  assert.equal(await title(page), TITLE);
+  assert.match(await without.locator("medproof-verify [part=medicine]:not(:empty)").innerText(), /^Amoxicillin \d/);
+  assert.deepEqual(without.requests.filter((url) => url.includes("seller=")), []);
+  const page = await shop(here, "en");
+  assert.match(await sellerLine(page), /Example Pharmacy/);
+  assert.deepEqual(page.requests.filter((url) => url.endsWith(".wasm")).map((url) => url.split("/").at(-1)), ["medproof_wasm_bg.wasm"]);
 });
 
 test("the proof is saved as the very bytes that were checked", { timeout: 60_000 }, async () => {
@@ -120,7 +120,7 @@ test("a product code alone is answered about the product", { timeout: 60_000 }, 
   const gtin = /01(\d{14})/.exec(here.liar.outcomes.ok.scan)[1];
   const page = await shop(here, "en", { change: (html) => html.replace(/code="[^"]*"/, `code="(01)${gtin}"`) });
   assert.equal(await title(page), "This product is registered. No pack was checked");
-  assert.match(await page.locator("medproof-verify details[part=checked] dl").textContent(), /A product/);
+  assert.match(await page.locator("medproof-verify [part=checked] dl").textContent(), /A product/);
   await picture(page, "product");
 });
 
@@ -135,19 +135,19 @@ test("a code of another product than the page sells gets no tick, and the card s
   assert.ok((await ticks.count()) > 1);
   const other = "This is another product's code";
   assert.deepEqual(await answerTo(page, { product: "950 400 000 0028" }), ["bad", other]);
-  assert.match(await page.locator("medproof-verify .head").textContent(), /sells the product 09504000000028\. The code belongs to 09504000000011\./);
+  assert.match(await page.locator("medproof-verify .verdict").textContent(), /sells the product 09504000000028\. The code belongs to 09504000000011\./);
   assert.equal(await ticks.count(), 0);
   await picture(page, "other-product");
   // A recall is not hidden behind it.
   assert.deepEqual(await answerTo(page, { code: here.liar.outcomes.recalled.scan }), ["bad", other]);
-  assert.match(await page.locator("medproof-verify ul").first().textContent(), /^Do not buy this pack/);
+  assert.match(await page.locator("medproof-verify .verdict").textContent(), /Recalled\. Do not buy this pack/);
   // A Chinese trace code names its product by other digits.
   assert.deepEqual(await answerTo(page, { code, product: "81234567890123456789" }), ["cannot-tell", "This may be another product"]);
   assert.equal(await ticks.count(), 0);
   const trace = { code: "81234560000000000001", product: "81234567890123456789" };
   assert.deepEqual(await answerTo(page, trace), ["unknown", "This medicine is not in this register"]);
   assert.deepEqual(await answerTo(page, { ...trace, code: "81999990000000000001" }), ["bad", other]);
-  const unusable = ["cannot-tell", "Could not be checked: this page is not set up correctly"];
+  const unusable = ["cannot-tell", "The check cannot start"];
   for (const product of ["", "9504000000012", "amoxicillin", "<b>1</b>"]) assert.deepEqual(await answerTo(page, { product }), unusable, product);
   // Without a pack's code the page asks about its product.
   assert.deepEqual(await answerTo(page, { code: "", product: "9504000000011" }), ["note", "This product is registered. No pack was checked"]);
@@ -160,7 +160,7 @@ test("the seal is one line, which a key or a press opens, and it says when no no
     const [line, card] = [page.locator("medproof-verify summary").first(), page.locator("medproof-verify .card")];
     await card.waitFor({ state: "attached", timeout: 20_000 });
     assert.equal(await line.textContent(), said);
-    assert.equal(await line.evaluate((line) => line.getBoundingClientRect().height), 44);
+    assert.equal(await line.evaluate((line) => line.getBoundingClientRect().height), 50);
     assert.equal(await card.isVisible(), false);
     await picture(page, `seal-${language}`);
     await line.press("Enter");
@@ -191,20 +191,16 @@ test("without a trust file there is no answer, and nobody is asked for one", { t
 
 test("an address that is none is told apart from a file that was changed", { timeout: 60_000 }, async () => {
   const page = await shop(here, "en", { change: (html) => html.replace(/nodes="[^"]*"/, 'nodes="javascript:alert(1)"') });
-  assert.equal(await title(page), "Could not be checked: this page is not set up correctly");
+  assert.match(await page.locator("medproof-verify .cause").innerText(), /^This page is not set up correctly\./);
+  assert.equal(await title(page), "The check cannot start");
 });
 
-test("a purpose that is none, or missing, is not taken for another", { timeout: 60_000 }, async () => {
+test("an invalid purpose is not taken for another", { timeout: 60_000 }, async () => {
   const under = async (purpose) => title(await shop(here, "en", { change: (html) => html.replace(/purpose="[^"]*"/, `purpose="${purpose}"`) }));
-  assert.equal(await under("customer"), "Could not be checked: this page is not set up correctly");
-  assert.equal(await under(""), "Could not be checked: this page is not set up correctly");
+  assert.equal(await under("customer"), "The check cannot start");
+  assert.equal(await under(""), "The check cannot start");
   assert.equal(await under(" Buyer"), await under("buyer"));
   assert.notEqual(await under("holder"), await under("buyer"));
-  // A pack that was given to somebody else must not look right to whoever is offered it.
-  const without = await shop(here, "en", { outcome: "dispensed", change: (html) => html.replace(/purpose="[^"]*"/, "") });
-  assert.equal(await title(without), "Could not be checked: this page is not set up correctly");
-  assert.match(await without.locator("medproof-verify .card").textContent(), /“purpose”/);
-  await picture(without, "no-purpose");
 });
 
 test("the language is that of the text around the element, through shadow roots", { timeout: 60_000 }, async () => {
@@ -219,7 +215,7 @@ test("the language is that of the text around the element, through shadow roots"
     outer.attachShadow({ mode: "open" }).append(inner);
     inner.attachShadow({ mode: "open" }).append(document.querySelector("medproof-verify"));
   });
-  await page.locator("medproof-verify h2", { hasText: /[\u4e00-\u9fff]/ }).waitFor({ timeout: 20_000 });
+  await page.locator("medproof-verify [part=title]", { hasText: /[\u4e00-\u9fff]/ }).waitFor({ timeout: 20_000 });
 });
 
 test("one byte changed in the wasm or in the sentences: the widget says that it cannot start", { timeout: 60_000 }, async () => {
@@ -254,13 +250,15 @@ test("200 hostile codes: nobody but the two nodes is asked, and no markup appear
     return dialog.dismiss();
   });
   for (const code of HOSTILE) {
-    const overall = await page.evaluate((code) => new Promise((resolve) => {
+    const { overall, text } = await page.evaluate((code) => new Promise((resolve) => {
       const element = document.querySelector("medproof-verify");
-      element.addEventListener("medproof-answer", () => resolve(element.shadowRoot.querySelector(".card").getAttribute("part")), { once: true });
+      const read = (card) => ({ overall: card.getAttribute("part"), text: card.textContent });
+      element.addEventListener("medproof-answer", () => resolve(read(element.shadowRoot.querySelector(".card"))), { once: true });
       element.setAttribute("code", code);
       element.toggleAttribute("again");
     }), code);
     assert.notEqual(overall, "card ok", code);
+    assert.doesNotMatch(text, /[\p{Cc}\p{Bidi_Control}]/u, code);
   }
   assert.equal(await page.locator("medproof-verify img, medproof-verify script, medproof-verify iframe").count(), 0);
   assert.deepEqual(foreign(page, here), []);

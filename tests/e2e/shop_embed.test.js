@@ -9,7 +9,7 @@ import { serve } from "../packaging/npm/browser.js";
 import { until } from "./branch.js";
 import { withDemo } from "./demo.js";
 import { DAY_MS, aged } from "./old_chain.js";
-import { picture, visit } from "./person.js";
+import { headline, picture, visit } from "./person.js";
 import { asked, newLot, newMedicine, recall } from "./staff.js";
 
 const NO_LIQUID = spawnSync("ruby", ["-e", 'require "liquid"']).status !== 0 && "Shopify's template engine is missing: install ruby-liquid";
@@ -74,6 +74,29 @@ test("the lines follow the product as it is typed, and the first press copies th
   await widgetPage.locator("#copy-embed + [role=status]:not(:empty)").waitFor();
 });
 
+test("the form says which entry is wrong and why, and offers no lines", { timeout: 60_000 }, async () => {
+  const page = await visit(browser, `${node.url}/widget/`);
+  await page.locator("#product").fill(healthy);
+  await page.getByText("More choices").click();
+  for (const [id, value, error] of [
+    ["product", "9504000000043", /check digit does not match/],
+    ["product", "amoxicillin", /not a product number/],
+    ["seller", "https://shop.example/", /not a domain/],
+    ["nodes", `${node.url}/widget/`, /without \/widget\//],
+  ]) {
+    const field = page.locator(`#${id}`);
+    const valid = await field.inputValue();
+    await field.fill(value);
+    await field.blur();
+    assert.match(await page.locator(`#${id}-error`).textContent(), error);
+    assert.match(await page.locator("#shown").textContent(), /^An entry below is incomplete or wrong/);
+    assert.equal(await page.locator("#embed").count(), 0);
+    await field.fill(valid);
+    await field.blur();
+    assert.equal(await page.locator("#embed").count(), 1);
+  }
+});
+
 test("the node lists a product's recalled lots to anyone", async () => {
   const listOf = async (gtin) => (await fetch(`${node.url}/v1/recalled-lots?product=${gtin}`)).json();
   assert.deepEqual([await listOf(healthy), await listOf(recalled)], [{ lots: [] }, { lots: ["B21/7"] }]);
@@ -90,20 +113,43 @@ test("the seal counts recalled and withdrawn lots, and turns red for the whole p
   await page.reload();
   await sealSays(page, "2 batches recalled or withdrawn");
   assert.match(await page.locator("medproof-verify .card").textContent(), /numbers: A1 \(withdrawn\), A2\./);
+  await page.locator("[part=line]").click();
+  await page.locator(".lot-order", { hasText: "Batch A2: It may cause death or lasting harm." }).waitFor();
   await restrict("recall");
   await page.reload();
   await page.locator("medproof-verify .card[part~=bad]").waitFor({ state: "attached", timeout: 20_000 });
 });
 
-test("if the node sends another script, the text inside the element stays", { timeout: 60_000 }, async () => {
-  const page = await openShop(await copyLines(healthy));
-  await page.route("**/medproof-verify.js", async (route) => {
+/** Reloads a shop's page with a changed file from the node. */
+async function changeFile(page, file) {
+  await sealSays(page, "Registered product");
+  await page.route(`**/${file}`, async (route) => {
     const response = await route.fetch();
-    await route.fulfill({ response, body: `${await response.text()} ` });
+    await route.fulfill({ response, body: Buffer.concat([await response.body(), Buffer.from(" ")]) });
   });
   await page.reload();
+}
+
+/** Checks that no seal is shown, and returns the addresses of the links for the customer and for the owner. */
+async function fallbackLinks(page) {
   assert.equal(await page.evaluate(() => customElements.get("medproof-verify") === undefined), true);
-  assert.match(await page.locator("medproof-verify").innerText(), /The check has not started/);
+  assert.match(await page.locator("medproof-verify").innerText(), /check has not started/);
+  return Promise.all([/^Check it on/, /^For the site owner$/].map((name) => page.getByRole("link", { name }).getAttribute("href")));
+}
+
+test("if the script is refused, the lines lead customers to its own check and the owner to new lines", { timeout: 60_000 }, async () => {
+  const page = await openShop(await copyLines(healthy));
+  await changeFile(page, "medproof-verify.js");
+  assert.deepEqual(await fallbackLinks(page), [`${node.url}/01/${healthy}`, `${node.url}/widget/`]);
+  await picture(page, "shop-script-refused");
+  await page.getByRole("link", { name: /^Check it on/ }).click();
+  assert.match(await headline(page), /This product is registered/);
+});
+
+test("the script with a changed wasm file gives no answer", { timeout: 60_000 }, async () => {
+  const page = await openShop(await copyLines(healthy));
+  await changeFile(page, "medproof_wasm_bg.wasm");
+  await sealSays(page, "The check cannot start");
 });
 
 test("the owner gets a calendar reminder, and the card warns in the anchor's last month", { timeout: 60_000 }, async () => {
@@ -156,9 +202,15 @@ test("the Shopify snippet follows the barcode of the chosen variant", { timeout:
   await choose("3");
   await page.locator("medproof-verify").waitFor({ state: "hidden" });
   await choose("4");
-  await sealSays(page, "Could not be checked");
+  await sealSays(page, "The check cannot start");
   assert.equal(await page.locator("img").count(), 0);
   assert.doesNotMatch(renderLiquid(snippet, [{ id: 1, barcode: hostile }]), /<img/);
+});
+
+test("if the script is refused, the Shopify snippet shows the same two links", { timeout: 60_000, skip: NO_LIQUID }, async () => {
+  const page = await openShop(renderLiquid(await downloadText("#download-shopify"), [{ id: 1, barcode: healthy }]));
+  await changeFile(page, "medproof-verify.js");
+  assert.deepEqual(await fallbackLinks(page), [`${node.url}/`, `${node.url}/widget/`]);
 });
 
 test("the Shopify snippet skips other products, speaks Chinese, and warns only in the theme editor", { timeout: 60_000, skip: NO_LIQUID }, async () => {

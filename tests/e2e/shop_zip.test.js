@@ -112,6 +112,6 @@ test("whatever a code has in it stays text in the lines to copy", { timeout: 60_
   // What is wrong is told at its field, and there is nothing to copy.
   await page.locator("#product").fill("9504000000012");
   await page.locator("#product").blur();
-  assert.match(await page.locator("#product-error").textContent(), /not a product number/);
+  assert.match(await page.locator("#product-error").textContent(), /check digit does not match/);
   assert.equal(await page.locator("#lines").count(), 0);
 });

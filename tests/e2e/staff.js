@@ -2,17 +2,11 @@
 
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { screen, visit } from "./person.js";
-
-/** The link that `medproof token --link` prints. */
-export const link = (node, role) => `${node.url}/console/#token=${node.demo.tokens[role]}`;
+import { screen } from "./person.js";
 
 /** A token that the demonstration has not made. */
 export const tokenOf = (node, ...about) =>
   execFileSync(process.env.MEDPROOF_NODE, ["--data", node.data, "token", ...about], { encoding: "utf8" }).trim();
-
-/** Opens the console as somebody of this role. */
-export const arrive = (browser, node, role, options) => visit(browser, link(node, role), options);
 
 /** The digits of a GS1 code with the one that checks them. */
 export function checked(digits) {
@@ -71,9 +65,6 @@ export async function entered(node, resource) {
 /** A code that opens a patient's records once. */
 export const invited = async (node, patient) => (await asked(node, `/fhir/Patient/${patient}/$invite`, {}, node.demo.tokens.nurse)).code;
 
-/** Sends a pack to another place of the same hospital. */
-export const ship = (node, code) => asked(node, "/v1/packs/ship?consignee=13", [code], node.demo.tokens["goods-in"]);
-
 /** Calls the node for quality assurance, or for whoever has `token`; its answer. */
 export const asked = async (node, path, body, token = node.demo.tokens.qa) => (await call(node, path, body, token)).json();
 
@@ -105,100 +96,4 @@ export async function scan(page, code) {
   await page.evaluate((keys) => {
     for (const key of keys) (document.activeElement ?? document.body).dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
   }, [...code].map((sign) => (sign === "\u001d" ? "F8" : sign)).concat("Enter"));
-}
-
-/** Scans a pack and waits for the answer; its title. */
-export async function scanPack(page, code) {
-  await scan(page, code);
-  await screen(page, "pack");
-  return page.locator("h1").innerText();
-}
-
-/** Waits until so many packs of a round were given out. */
-export const given = (page, count = 1) => page.locator('#round > [data-progress="given"]').nth(count - 1).waitFor();
-
-/** Gives a pack to the one patient of this name; the screen afterwards is left open. */
-export async function giveTo(page, pack, family) {
-  await scanPack(page, pack);
-  await press(page, "#do-dispense-patient", "patients");
-  await page.locator("#query").fill(family);
-  await page.locator('button[type="submit"]').click();
-  await page.locator("#found li button").click();
-  await screen(page, "give");
-  await given(page);
-}
-
-/** Fills in who a patient is, and sends it. */
-export async function enterPatient(page, { family, given, number, born }) {
-  await screen(page, "patient-new");
-  for (const [name, value] of Object.entries({ family, given, number, born })) await page.locator(`#${name}`).fill(value);
-  await page.locator("#gender-female").check();
-  await page.locator('button[type="submit"]').click();
-}
-
-/** Goes from screen to screen as a pharmacist; `at(name)` is called in each. */
-export async function staffTour(page, node, packs, at) {
-  const submit = () => page.locator('button[type="submit"]').click();
-  const next = (button, name) => press(page, button, name);
-  await at("start");
-  await submit();
-  await page.locator(".summary").waitFor();
-  await at("start-problem");
-  await scanPack(page, packs.pop());
-  await at("pack");
-  await next("#do-dispense-patient", "patients");
-  await submit();
-  await page.locator(".summary").waitFor();
-  await at("patients-problem");
-  await next("#new", "patient-new");
-  await at("patient-new");
-  const number = randomBytes(4).toString("hex");
-  // Somebody of the same name and day would be asked about.
-  const [year, month, day] = [...randomBytes(3)];
-  const born = `${1900 + (year % 100)}-${String(1 + (month % 12)).padStart(2, "0")}-${String(1 + (day % 28)).padStart(2, "0")}`;
-  await enterPatient(page, { family: "王", given: "小明", number, born: "tomorrow" });
-  await page.locator("#born-error:not(:empty)").waitFor();
-  await at("patient-new-problem");
-  await page.locator("#born").fill(born);
-  await submit();
-  await screen(page, "give");
-  await given(page);
-  await at("give");
-  await next("#records", "patient");
-  await at("patient");
-  await next("#invite", "invite");
-  await at("invite");
-  await page.goBack();
-  await screen(page, "patient");
-  await next("#give", "give");
-  await next("#finish", "start");
-  await next("#way-patients", "patients");
-  await page.locator("#query").fill("wxm");
-  await submit();
-  await page.locator("#found li").first().waitFor();
-  await at("patients");
-  await page.locator("button.home").click();
-  await next("#way-medicines", "medicines");
-  await page.locator("#query").fill("amox");
-  await submit();
-  await page.locator("#found li").first().waitFor();
-  await at("medicines");
-  await page.locator("button.home").click();
-  await next("#way-stock", "stock");
-  await at("stock");
-  await page.locator("button.home").click();
-  await page.locator("#code").fill("amox");
-  await submit();
-  await screen(page, "search");
-  await at("search");
-  await scanPack(page, node.demo.outcomes.recalled.scan);
-  await page.locator("[part=why] > summary").click();
-  await at("pack-recalled");
-  await next("#do-quarantine", "confirm");
-  await at("confirm-quarantine");
-  await scanPack(page, node.demo.outcomes.in_transit.scan);
-  await at("pack-in-case");
-  await scan(page, "]C1MONDAY-MENU");
-  await screen(page, "failed");
-  await at("failed");
 }

@@ -8,7 +8,7 @@ import { after, before, test } from "node:test";
 import { launch, serve } from "../packaging/npm/browser.js";
 import { faults } from "./axe.js";
 import { startDemo } from "./demo.js";
-import { picture, says } from "./person.js";
+import { picture } from "./person.js";
 
 let node;
 let browser;
@@ -88,10 +88,10 @@ test("names and events are proved, drawn, and said in both languages", { timeout
 });
 
 test("a recall that came after the answer replaces the answer", { timeout: 60_000 }, async () => {
-  const { scan, purpose } = node.demo.outcomes.ok;
+  const { scan } = node.demo.outcomes.ok;
   const page = await card("ok", "en");
-  const title = page.locator("medproof-verify h2");
-  assert.equal(await title.innerText(), says(`overall.ok.${purpose}`));
+  const title = page.locator("medproof-verify [part=title]");
+  assert.equal(await title.innerText(), "Registered. No recall.");
   const [, gtin, lot] = /^\]d201(\d{14}).*?\u001d10([^\u001d]+)/.exec(scan);
   const body = JSON.stringify({ measure: "recall", product: `1:${gtin}`, lot });
   const headers = { "content-type": "application/json", authorization: `Bearer ${node.demo.tokens.regulator}` };
@@ -99,7 +99,7 @@ test("a recall that came after the answer replaces the answer", { timeout: 60_00
   assert.ok(answered.ok, await answered.clone().text());
   await page.locator("medproof-verify details[part=timeline] summary").press("Enter");
   await page.locator("medproof-verify [part=history]").press("Enter");
-  await title.filter({ hasText: says(`overall.do-not-use.${purpose}`) }).waitFor({ timeout: 20_000 });
+  await title.filter({ hasText: "Recalled. Do not dispense this pack." }).waitFor({ timeout: 20_000 });
   await page.context().close();
 });
 

@@ -43,5 +43,5 @@ export interface Screen {
   needsEntry?: boolean;
 }
 
-export const SCREENS = ["medicines", "medicine", "accesses", "choose", "show", "keep", "check"] as const;
+export const SCREENS = ["medicines", "medicine", "add", "accesses", "choose", "show", "keep", "check"] as const;
 export type ScreenName = (typeof SCREENS)[number];

@@ -1,3 +1,4 @@
+import { RECORDED } from "../shared/answer/recorded.js";
 import { element, shape } from "../shared/dom.js";
 import { button, pairs } from "../shared/fields.js";
 import { dayOf } from "../shared/hospital/days.js";
@@ -29,11 +30,12 @@ export function medicineItem(app: App, judged: Judged): HTMLElement {
 function told(text: MyWords, { answer, reasons }: Judged): (string | null)[] {
   const { title, detail, next, severity } = answer;
   const why = reasons.map((reason) => reason.title);
-  if (severity === "ok") return [text.good];
+  if (severity === "ok") return [text.good, ...why];
   if (severity === "cannot-tell") return [title, ...why, text.uncheckedWhat, text.uncheckedNext];
   // What to do about a recall is not what to do about a medicine that has expired.
   if (severity === "bad") return [title, ...why, reasons[0]?.next ?? next];
-  return why.length > 0 && severity === "warn" ? [title, ...why, next] : [title, detail, next];
+  const isExplained = severity === "warn" && reasons.some(({ code }) => code !== RECORDED);
+  return isExplained ? [title, ...why, next] : [title, detail, ...why, next];
 }
 
 export function vaccineItem(app: App, entry: Entry): HTMLElement {

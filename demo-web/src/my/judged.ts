@@ -1,5 +1,7 @@
 import type { Verdict } from "@medproof/verify";
 import { type Catalogue, type Explanation, type Sentence, explain, sentence } from "@medproof/verify/explain";
+import { coversDay, isPartlyDispensed } from "../patient/hospital_record.js";
+import { RECORDED } from "../shared/answer/recorded.js";
 import { dayCount } from "../shared/hospital/days.js";
 import type { Entry } from "../shared/hospital/fhir.js";
 import { elementString } from "../shared/element_string.js";
@@ -11,7 +13,7 @@ export interface Judged {
   entry: Entry;
   /** What to know about it first. Where nothing was checked, it says so. */
   answer: Sentence;
-  /** What made it so, if it is not good news. */
+  /** The reasons, if it is not good news, and whether a hospital recorded the pack. */
   reasons: Sentence[];
   /** Everything that was checked; null if nothing was. */
   explanation: Explanation | null;
@@ -38,8 +40,8 @@ export function judge(catalogue: Catalogue, language: string, entry: Entry, pack
   const isOther = question !== null && !isSameDay(entry, verdict);
   const answer: Sentence = isOther ? { ...question, severity: "warn" } : overall;
   // What the page has compared by itself it does not ask.
-  const why = reasons.filter(({ severity }) => severity === overall.severity && severity !== "ok");
-  return { entry, answer, reasons: isOther ? [] : why, explanation: { ...explanation, overall: answer, question: null }, verdict };
+  const why = reasons.filter(({ code, severity }) => code === RECORDED || (!isOther && severity === overall.severity && severity !== "ok"));
+  return { entry, answer, reasons: why, explanation: { ...explanation, overall: answer, question: null }, verdict };
 }
 
 /** What must not be taken although it has not expired: a recall, a theft, a block. */
@@ -53,7 +55,7 @@ export const recallsFirst = (left: Judged, right: Judged): number => Number(isRe
 const isRecalled = ({ reasons }: Judged) => reasons.some(({ code }) => /^state\.(recalled|withdrawn)/.test(code));
 
 /** Whether register and record name one day. The register's days are those of UTC. */
-function isSameDay(entry: Entry, { axes: { since_day: day } }: Verdict): boolean {
+function isSameDay(entry: Entry, { reasons, axes: { since_day: day } }: Verdict): boolean {
   const recorded = dayCount(whenOf(entry));
-  return day === null || recorded === null || Math.abs(day - recorded) <= 1;
+  return day === null || recorded === null || coversDay({ day: recorded, isSplit: isPartlyDispensed(reasons) }, day);
 }

@@ -3,6 +3,7 @@
 import type { Entry } from "../shared/hospital/fhir.js";
 import type { Calls } from "../shared/hospital/node.js";
 import { anchor, trusted } from "../shared/hospital/trust.js";
+import { verifier } from "../shared/verifier.js";
 import { type ShownFile, opened } from "./shown_file.js";
 
 /** Whether the fields belong to a record on the ledger; `absent` if the ledger has no such record, or not yet. */
@@ -33,8 +34,7 @@ const newestProof = async (node: Calls, { record }: ShownFile) =>
   node.message(`/v1/proofs?record=${record}&have=${(await trusted()).height}`, "application/vnd.medproof.proof");
 
 async function judged({ disclosure }: ShownFile, proof: Uint8Array): Promise<Outcome> {
-  const [{ fullVerifier }, file] = await Promise.all([import("../shared/full_verifier.js"), anchor()]);
-  const client = (await fullVerifier()).client(file);
+  const client = (await verifier()).client(await anchor());
   try {
     const isCommitted = client.verifyRecord(disclosure, proof, Date.now());
     return isCommitted === null ? "absent" : isCommitted ? "committed" : "other";

@@ -2,7 +2,7 @@ import type { AnchorInfo, Purpose, ScanInfo } from "@medproof/verify";
 import type { Catalogue } from "@medproof/verify/explain";
 import type { Answer, Lookup } from "@medproof/verify/flow";
 import type { Check } from "./check/check.js";
-import type { Answers } from "./check/purposes.js";
+import type { Answers } from "../shared/answer/purposes.js";
 import type { Packs } from "./packs.js";
 import type { Scanner } from "./scan/scanner.js";
 import type { PageWords } from "./words/index.js";
@@ -75,5 +75,5 @@ export interface Shown {
 
 export type Screen = (app: App) => Shown | Promise<Shown>;
 
-export const SCREENS = ["start", "camera", "collect", "type", "reading", "confirm", "answer", "cabinet", "several", "report", "about"] as const;
+export const SCREENS = ["start", "camera", "collect", "type", "reading", "confirm", "answer", "cabinet", "several", "pharmacist", "report", "about"] as const;
 export type ScreenName = (typeof SCREENS)[number];

@@ -9,7 +9,7 @@ export function codeView({ session: { scan, read, answer }, text, language }: Ap
   const [reading, ...others] = (answer?.scan ?? read)?.readings ?? [];
   if (!reading || others.length > 0) return scan ? pairs([text.codeRead, shortened(scan)]) : null;
   const { products, serial, lot, expiry_day, sscc, host } = reading;
-  return element("div", {},
+  return element("div", { class: "code-values" },
     pairs(
       [text.codeProduct, products[0]?.replace(/^\d+:/, "")],
       [text.codeSerial, serial],
@@ -17,8 +17,11 @@ export function codeView({ session: { scan, read, answer }, text, language }: Ap
       [text.codeExpiry, expiry_day === null ? null : day(language, expiry_day)],
       [text.codeUnit, sscc],
     ),
-    host === null ? null : element("p", { class: "notice" }, filled(text.codeHost, { host: shortened(host) })));
+    isOtherHost(host) && element("p", { class: "notice" }, filled(text.codeHost, { host: shortened(host) })));
 }
+
+/** Returns true if a code links to another site. A link to this site needs no note: the user may just have opened it. */
+export const isOtherHost = (host: string | null): host is string => host !== null && host.toLowerCase() !== location.host;
 
 /** What is long in groups of four, for the eye alone: copied or read aloud, nothing stands between them. */
 export function inGroups(text: string): HTMLElement[] {

@@ -1,5 +1,6 @@
-import type { Purpose } from "@medproof/verify";
+import type { Purpose, Verdict } from "@medproof/verify";
 import type { Answer } from "@medproof/verify/flow";
+import { coversDay, withReasons } from "./hospital_record.js";
 import { type Pack, type Packs, daysLeft, dispensedDayOf, isRecalled, isUnusable } from "./packs.js";
 
 /** What became of a kept pack while nobody looked. */
@@ -19,9 +20,14 @@ export function statusOf(pack: Pack, nowMs: number): string {
   return isOld ? "freshness.stale" : `overall.${overall}.${purpose}`;
 }
 
-/** Returns true if a node has confirmed the stored answer at or after `sinceMs`. */
-export function isConfirmed({ checkedMs }: Pack, sinceMs: number): boolean {
-  return sinceMs <= checkedMs && checkedMs <= Date.now();
+/** Returns true if a node has confirmed the stored answer at or after `sinceMs`, and no check has failed since. */
+export function isConfirmed({ checkedMs, isUnchecked }: Pack, sinceMs: number): boolean {
+  return isUnchecked !== true && sinceMs <= checkedMs && checkedMs <= Date.now();
+}
+
+/** Returns the dispensing day if neither the holder nor a hospital's record has confirmed it. */
+export function openDay({ dispensedDay = null, confirmedDay, hospital }: Pack): number | null {
+  return dispensedDay === confirmedDay || coversDay(hospital, dispensedDay) ? null : dispensedDay;
 }
 
 /** Whether the last day of use is near, or over. */
@@ -43,9 +49,20 @@ export async function renew(packs: Packs, pack: Pack, answer: Answer | null): Pr
   const verdict = answer?.verdict;
   // Whatever was told, nothing of this register counts any more.
   if (verdict?.axes.trust === "fork") await packs.renew(pack.id, { timeMs: null });
-  if (!answer || !verdict || answer.lookup === "carried" || verdict.overall === "cannot-tell") return false;
+  if (!answer || !verdict || answer.lookup === "carried" || verdict.overall === "cannot-tell") {
+    await packs.renew(pack.id, { isUnchecked: true });
+    return false;
+  }
+  const now = { ...fieldsFrom(verdict, pack), proof: answer.proof ?? pack.proof };
+  const news = newsOf(pack, { ...pack, ...now });
+  await packs.renew(pack.id, news ? { ...now, news } : now);
+  return true;
+}
+
+/** Returns the fields of a saved pack that a new verdict changes. */
+export function fieldsFrom(verdict: Verdict, pack: Pack): Partial<Pack> {
   const { overall, reasons, axes } = verdict;
-  const now = {
+  return {
     purpose: keptFor(pack),
     overall,
     reasons,
@@ -53,11 +70,10 @@ export async function renew(packs: Packs, pack: Pack, answer: Answer | null): Pr
     expiryDay: axes.expiry_day ?? pack.expiryDay,
     dispensedDay: dispensedDayOf(verdict, keptFor(pack)),
     checkedMs: Date.now(),
-    proof: answer.proof ?? pack.proof,
+    isUnchecked: false,
+    lot: axes.lot_ledger ?? pack.lot,
+    ...(pack.hospital && { hospital: withReasons(pack.hospital, reasons) }),
   };
-  const news = newsOf(pack, { ...pack, ...now });
-  await packs.renew(pack.id, news ? { ...now, news } : now);
-  return true;
 }
 
 /** Asks about every kept pack about which nobody asked lately; whether anything is known better now. `ask` names no pack to a node. */
@@ -68,10 +84,13 @@ export async function renewAll(packs: Packs, ask: Ask): Promise<boolean> {
 /** Asks about the given packs in order, and calls `onRenewed` for each new answer. Returns true if there was one. */
 export async function renewEach(packs: Packs, due: Pack[], ask: Ask, onRenewed?: () => void): Promise<boolean> {
   let isRenewed = false;
-  for (const pack of due) {
-    const answer = await ask(pack.code ?? pack.scan, keptFor(pack));
+  for (const [index, pack] of due.entries()) {
+    const answer = await ask(pack.code ?? pack.scan, keptFor(pack), pack.hospital !== undefined);
     // The others would wait as long for nothing.
-    if (!isReached(answer)) break;
+    if (!isReached(answer)) {
+      for (const { id } of due.slice(index)) await packs.renew(id, { isUnchecked: true, askedMs: 0 });
+      break;
+    }
     await packs.renew(pack.id, { askedMs: Date.now() });
     if (!(await renew(packs, pack, answer))) continue;
     isRenewed = true;
@@ -80,11 +99,11 @@ export async function renewEach(packs: Packs, due: Pack[], ask: Ask, onRenewed?:
   return isRenewed;
 }
 
-type Ask = (scan: string, purpose: Purpose) => Promise<Answer>;
+type Ask = (scan: string, purpose: Purpose, isFromHospital: boolean) => Promise<Answer>;
 
 /** A clock that was set back makes no pack wait for ever. */
-function isDue({ checkedMs, askedMs = 0 }: Pack, nowMs: number): boolean {
-  return Math.abs(nowMs - Math.max(checkedMs, askedMs)) >= AGAIN_MS;
+function isDue({ checkedMs, askedMs = 0, isUnchecked }: Pack, nowMs: number): boolean {
+  return Math.abs(nowMs - Math.max(isUnchecked ? 0 : checkedMs, askedMs)) >= AGAIN_MS;
 }
 
 /** Whether a node said anything about the pack, if only that it says nothing. */

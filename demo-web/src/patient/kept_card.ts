@@ -2,9 +2,10 @@ import { type Catalogue, type Sentence, age, day, sentence } from "@medproof/ver
 import { element } from "../shared/dom.js";
 import { button, form, pairs, textField } from "../shared/fields.js";
 import { filled } from "../shared/language.js";
-import { toneShape } from "./answer/panel.js";
+import { toneShape } from "../shared/answer/panel.js";
+import { sourceLines } from "../shared/answer/recorded.js";
 import { type App, NO_PACK } from "./app.js";
-import { isSoonOver, keptFor, statusOf } from "./kept.js";
+import { isSoonOver, keptFor, openDay, statusOf } from "./kept.js";
 import { nameOf } from "./news.js";
 import { type Pack, daysLeft, isRecalled } from "./packs.js";
 import type { Confirmation } from "./recheck.js";
@@ -20,23 +21,28 @@ export function keptCard(app: App, catalogue: Catalogue, pack: Pack, confirmatio
   const text = keptWords(app);
   const overall = shownStatus(app, catalogue, pack, confirmation);
   const medicine = nameOf(app, pack);
+  const ageMs = Date.now() - pack.checkedMs;
+  const checked = ageMs < 60_000 ? text.cabinetJustChecked : filled(text.cabinetChecked, { age: age(catalogue, BigInt(ageMs)) });
   const more = element("div", {});
   const act = (label: string, work: () => void) => {
     const made = button(label, "plain", work);
     made.setAttribute("aria-label", `${label}: ${medicine}, ${text.codeSerial} ${pack.serial ?? "–"}`);
     return made;
   };
-  const remove = () => void packs.renew(pack.id, { isKept: false }).then(() => changed(text.cabinetRemoved, pack));
+  // Nothing of a hospital's record stays behind: others may use this device.
+  const remove = () => void (pack.hospital ? packs.remove(pack.id) : packs.renew(pack.id, { isKept: false })).then(() => changed(text.cabinetRemoved, pack));
   return element("li", { class: overall.severity, "data-id": pack.id },
     element("div", { class: "head" }, toneShape(overall.severity),
       element("div", {}, element("h2", { tabindex: "-1" }, medicine), element("p", { class: "status" }, overall.title), ...badges(app, pack),
+        ...reasonLines(catalogue, pack, overall.severity),
         confirmation === "failed" && overall.severity !== "bad" && element("p", { class: "hint" }, text.cabinetUncheckedNext))),
     pairs([text.codeProduct, pack.product], [text.codeSerial, pack.serial], [text.codeLot, pack.lot],
       [text.codeExpiry, pack.expiryDay === null ? null : day(language, pack.expiryDay)]),
-    element("p", { class: "hint age" }, filled(text.cabinetChecked, { age: age(catalogue, BigInt(Math.max(0, Date.now() - pack.checkedMs))) })),
+    pack.hospital ? element("p", { class: "hint" }, text.cabinetFromHospital) : null,
+    element("p", { class: "hint age" }, pack.checkedMs > 0 && checked),
     pack.proof ? null : element("p", { class: "hint" }, text.cabinetBare),
     element("div", { class: "ways" },
-      act(text.cabinetOpen, () => open(app, pack)),
+      act(text.cabinetOpen, () => openPack(app, pack)),
       act(text.share, () => more.replaceChildren(...(more.querySelector(".sharing") ? [] : [sharing(app, pack)]))),
       act(text.label, () => more.replaceChildren(...(more.querySelector("form") ? [] : [labelForm(app, pack, changed)]))),
       act(text.cabinetRemove, remove)),
@@ -55,18 +61,31 @@ export function updateStatus(card: Element, fresh: Element): void {
 /** Returns the stored status, except that a good answer shows only once a node and the pack's holder have confirmed it. */
 function shownStatus(app: App, catalogue: Catalogue, pack: Pack, confirmation: Confirmation): Pick<Sentence, "title" | "severity"> {
   const stored = sentence(catalogue, statusOf(pack, Date.now()));
-  if (stored.severity !== "ok") return stored;
+  if (stored.severity !== "ok" && pack.checkedMs > 0) return stored;
   const text = keptWords(app);
   if (confirmation !== "confirmed") return { title: confirmation === "pending" ? text.cabinetPending : text.cabinetUnchecked, severity: "cannot-tell" };
-  const { dispensedDay = null, confirmedDay } = pack;
-  if (dispensedDay === null || dispensedDay === confirmedDay) return stored;
+  const dispensedDay = openDay(pack);
+  if (dispensedDay === null) return stored;
   return { title: filled(text.cabinetAskDay, { day: day(app.language, dispensedDay) }), severity: "note" };
 }
 
-function open(app: App, pack: Pack): void {
+/** Builds the reasons for a warning, and names a hospital as the source. A recall needs no reason, because it has a badge. */
+function reasonLines(catalogue: Catalogue, pack: Pack, severity: Sentence["severity"]): HTMLElement[] {
+  const codes = (severity !== "warn" && severity !== "bad") || isRecalled(pack) ? [] : pack.reasons;
+  const titles = codes.map((code) => sentence(catalogue, code))
+    // Some titles need values that are not stored.
+    .filter((reason) => reason.severity === severity && !reason.title.includes("{"))
+    .map(({ title }) => title);
+  return [...new Set([...titles, ...sourceLines(catalogue, pack.reasons)])].map((title) => element("p", { class: "reason" }, title));
+}
+
+/** Shows the answer about a saved pack. */
+export function openPack(app: App, pack: Pack): void {
   const { session, check } = app;
-  Object.assign(session, NO_PACK, { scan: pack.scan, purpose: keptFor(pack) });
-  void check.read(pack.scan).then((read) => (session.read = read), () => undefined).then(() => app.go("answer"));
+  // The hospital's record confirms the settled code, so an earlier typing slip no longer matters.
+  const scan = (pack.hospital && pack.code) ?? pack.scan;
+  Object.assign(session, NO_PACK, { scan, purpose: keptFor(pack) });
+  void check.read(scan).then((read) => (session.read = read), () => undefined).then(() => app.go("answer"));
 }
 
 /** Whose the pack is, or what it is for: in a person's own words. */

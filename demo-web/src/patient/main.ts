@@ -1,4 +1,5 @@
 import "../shared/page.css";
+import "../shared/answer/answer.css";
 import "./patient.css";
 import { catalogueOf } from "../shared/language.js";
 import { once } from "../shared/once.js";

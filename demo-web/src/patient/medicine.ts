@@ -1,23 +1,20 @@
 import type { ProductInfo, Reading } from "@medproof/verify";
+import { medicineName } from "../shared/answer/medicine.js";
 import { element } from "../shared/dom.js";
-import { filled } from "../shared/language.js";
 import { printable } from "../shared/printable.js";
-import { gtinOfPzn, nameIn } from "../shared/product.js";
+import { gtinOfPzn } from "../shared/product.js";
 import type { App } from "./app.js";
 import type { Pack } from "./packs.js";
 
 /** What a medicine is called, as it was proved. */
-export type Named = Pick<Pack, "names" | "size">;
+export type Named = Pick<Pack, "names" | "size" | "hospital">;
 
 export const namedBy = (product: ProductInfo): Named =>
   ({ names: [product.name_en, product.name_zh], size: [product.strength, product.pack_size] });
 
-/** Name, strength and pack in one line; null where no name was proved. */
-export function medicineOf({ text, language }: Pick<App, "text" | "language">, { names: [name_en, name_zh] = ["", ""], size: [strength, pack] = ["", ""] }: Named): string | null {
-  const name = nameIn(language, { name_en, name_zh });
-  if (!name) return null;
-  const medicine = printable([name, strength].filter(Boolean).join(" "));
-  return pack ? filled(/^\d+$/.test(pack) ? text.medicineCount : text.medicinePack, { medicine, pack }) : medicine;
+/** Name, strength and pack in one line; without a proved name, the one in the hospital's record, or null. */
+export function medicineOf(app: Pick<App, "text" | "language">, { names: [name_en, name_zh] = ["", ""], size: [strength, pack_size] = ["", ""], hospital }: Named): string | null {
+  return medicineName(app, { name_en, name_zh, strength, pack_size }) ?? (printable(hospital?.name ?? "") || null);
 }
 
 /** The name of the medicine in hand, or else its product code. What is not known yet is asked for by the product alone, and kept. */

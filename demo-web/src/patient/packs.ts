@@ -1,5 +1,10 @@
-import type { Overall, Purpose, Reading, Recalled, ScanInfo, Verdict } from "@medproof/verify";
+import type { Overall, Purpose, Reading, Recalled, ScanInfo } from "@medproof/verify";
+import { idOf, packId } from "../shared/pack.js";
+import { gtinOfPzn } from "../shared/product.js";
+import type { HospitalRecord } from "./hospital_record.js";
 import type { News } from "./kept.js";
+
+export { daysLeft, dispensedDayOf, packId } from "../shared/pack.js";
 
 /** A pack that was checked: what it was, what came out, and the proof, to be judged again without a connection. */
 export interface Pack {
@@ -16,7 +21,7 @@ export interface Pack {
   overall: Overall;
   reasons: string[];
   expiryDay: number | null;
-  /** When it was checked, and the moment that the answer is about, in ms since 1970. */
+  /** When it was checked (0 if never), and the moment that the answer is about, in ms since 1970. */
   checkedMs: number;
   timeMs: number | null;
   proof: Uint8Array | null;
@@ -26,10 +31,14 @@ export interface Pack {
   confirmedDay?: number | null;
   /** Whether its holder did not get it on that day. Only the holder clears this; no check does. */
   isDenied?: boolean;
+  /** The hospital's record, if the patient added the pack from there. */
+  hospital?: HospitalRecord;
   /** Whose it is, or what it is for, in a person's own words. */
   label?: string;
   /** When the page last asked about it by itself, in ms since 1970. */
   askedMs?: number;
+  /** True if no node answered the latest check. */
+  isUnchecked?: boolean;
   /** What became of it since a person last looked. */
   news?: News | null;
   /** Names and events, proved, once a person has asked for them. */
@@ -56,6 +65,11 @@ export class Packs {
 
   async find(id: string): Promise<Pack | null> {
     return inStore("readonly", async (store) => (await finished<Pack | undefined>(store.get(id))) ?? null);
+  }
+
+  /** Finds the saved pack that `reading` names by any of its product codes. */
+  async findSaved(reading: Reading): Promise<Pack | null> {
+    return (await this.kept()).find(({ id }) => namesPack(reading, id)) ?? null;
   }
 
   /** The pack that a scan may mean: most people mistype the case of a letter. */
@@ -99,23 +113,10 @@ export class Packs {
   }
 }
 
-/** The same pack has one name, whatever else stood in its code. */
-export function packId(scan: string, read: ScanInfo): string {
-  const [reading] = read.readings;
-  if (read.result !== "read" || !reading) return scan;
-  return idOf(reading);
-}
-
-const idOf = ({ sscc, products, serial, lot }: Reading): string => [sscc ?? products[0] ?? "", serial ?? "", serial ? "" : (lot ?? "")].join(" ");
-
-/** Days from today to the last day of use; negative if it is over. */
-export function daysLeft(expiryDay: number, nowMs: number): number {
-  return expiryDay - Math.floor(nowMs / DAY_MS);
-}
-
-/** Returns the dispensing day if the verdict is good only for the patient who got the pack then. */
-export function dispensedDayOf({ overall, axes }: Verdict, purpose: Purpose): number | null {
-  return purpose === "holder" && overall === "ok" ? axes.since_day : null;
+/** Returns true if one of the reading's product codes gives the pack `id`. A PZN and the GTIN that embeds it are one code. */
+export function namesPack(reading: Reading, id: string): boolean {
+  const asGtin = (text: string) => text.replace(/^2:(\d{8})(?= )/, (_, pzn: string) => `1:${gtinOfPzn(pzn)}`);
+  return reading.products.some((product) => asGtin(idOf({ ...reading, products: [product] })) === asGtin(id));
 }
 
 /** Returns true if the last verdict or the holder's own answer forbids using the pack. */

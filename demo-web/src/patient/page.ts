@@ -10,6 +10,7 @@ import { about } from "./screens/about.js";
 import { answer } from "./screens/answer.js";
 import { camera, collect } from "./screens/camera.js";
 import { confirm } from "./screens/confirm.js";
+import { pharmacist } from "./screens/pharmacist.js";
 import { reading } from "./screens/reading.js";
 import { report } from "./screens/report.js";
 import { start } from "./screens/start.js";
@@ -24,7 +25,14 @@ export type Parts = Pick<App, "nodes" | "hotline" | "anchor" | "check" | "packs"
 const cabinet: Screen = async (app) => (await import("./screens/cabinet.js")).cabinet(app);
 const several: Screen = async (app) => (await import("./screens/several.js")).several(app);
 
-const screens: Record<ScreenName, Screen> = { start, camera, collect, type, reading, confirm, answer, cabinet, several, report, about };
+/** Only `medproof demo` marks its page. If the additions do not load, the ordinary screen still works. */
+const startOrDemo: Screen = async (app) => {
+  const shown = await start(app);
+  if (!document.querySelector('meta[name="medproof-demo"]')) return shown;
+  return import("./demo/demo_start.js").then(({ withDemo }) => withDemo(app, shown)).catch(() => shown);
+};
+
+const screens: Record<ScreenName, Screen> = { start: startOrDemo, camera, collect, type, reading, confirm, answer, cabinet, several, pharmacist, report, about };
 
 /** The page: one screen at a time, and what is known about the pack in hand. */
 export class Page implements App {
@@ -68,7 +76,11 @@ export class Page implements App {
 
   readonly about = once(() => this.check.about());
 
-  readonly watchKept: App["watchKept"] = once(async () => (await import("./watch.js")).watch(this));
+  readonly watchKept: App["watchKept"] = once(async () => {
+    // Loading the home screen's tile now lets it show without a connection later.
+    const [{ watch }] = await Promise.all([import("./watch.js"), import("./saved_tile.js")]);
+    watch(this);
+  });
 
   /** The first screen: what the address says, which is data as a scan is. */
   async begin(): Promise<void> {
@@ -78,6 +90,10 @@ export class Page implements App {
     // Before the pack: its link may carry a proof, and does not stand in the address afterwards.
     await this.#takeFragment();
     if (/^\/(01|8006|00)\//.test(location.pathname)) await this.take(location.href.replace(/#.*/, ""));
+    if (location.hash === "#my-medicines") {
+      history.replaceState(null, "", "/");
+      this.go("cabinet");
+    }
     // Most visitors keep nothing.
     if ((await this.packs.kept()).length > 0) await this.watchKept().catch(() => undefined);
   }
@@ -111,7 +127,7 @@ export class Page implements App {
     const run = ++this.#run;
     const { session } = this;
     const { scan, answer } = session;
-    const isEarly = /reading|confirm/.test(asked) ? !answer : /answer|report/.test(asked) && scan === null;
+    const isEarly = /reading|confirm|pharmacist/.test(asked) ? !answer : /answer|report/.test(asked) && scan === null;
     const name = isEarly ? "start" : asked;
     // No pack is in hand there; what was opened and judged nothing yet waits for one.
     if (name === "start") Object.assign(session, NO_PACK, !session.answer && { carried: session.carried });

@@ -1,4 +1,5 @@
 import type { Opened, Reading, Recalled, Verdict } from "@medproof/verify";
+import { insertRecall, isRecalled, recalledLot } from "../shared/answer/recall.js";
 import type { App } from "./app.js";
 import type { Pack } from "./packs.js";
 
@@ -16,28 +17,22 @@ const asked = new WeakMap<Verdict, Promise<Recalled | null>>();
 /** Puts the recall of a pack's batch or medicine among what happened to the pack. */
 export async function addRecall(app: App, { verdict, timeline }: Opened, reading: Reading | undefined, pack: Pack | null): Promise<void> {
   const order = timeline && (await recallOf(app, verdict, reading, pack));
-  if (order) timeline.splice(timeline.findLastIndex(({ day }) => day <= order.day) + 1, 0, order);
+  if (order) insertRecall(timeline, order);
 }
 
 /** The order that recalled a pack's batch or medicine; where no node proves it, the one that was kept. Nodes learn no pack. */
 async function recallOf(app: App, verdict: Verdict, reading: Reading | undefined, pack: Pack | null): Promise<Recalled | null> {
   const [product] = reading?.products ?? [];
   if (!product || !isRecalled(verdict)) return null;
-  const { states, lot_ledger } = verdict.axes;
   const kept = pack?.recall ?? null;
   try {
     // What reads an order is loaded now: few packs are recalled.
-    const [{ fullVerifier }, { Checker }, anchor] = await Promise.all([import("../shared/full_verifier.js"), import("@medproof/verify/flow"), app.anchor()]);
-    const checker = new Checker({ verifier: await fullVerifier(), anchor, nodes: [...app.nodes] });
-    const recall = await checker.recalled(product, isOrdered(states.lot) ? lot_ledger : null);
+    const [{ verifier }, { Checker }, anchor] = await Promise.all([import("../shared/verifier.js"), import("@medproof/verify/flow"), app.anchor()]);
+    const checker = new Checker({ verifier: await verifier(), anchor, nodes: [...app.nodes] });
+    const recall = await checker.recalled(product, recalledLot(verdict));
     if (recall && pack) await app.packs.change(pack, { recall });
     return recall ?? kept;
   } catch {
     return kept;
   }
 }
-
-const isRecalled = ({ axes: { states } }: Verdict) => isOrdered(states.lot) || isOrdered(states.product);
-
-/** Whether a batch or medicine is withdrawn or recalled. */
-const isOrdered = (state: number | null) => state === 9 || state === 10;

@@ -31,12 +31,21 @@ export async function takeCodes(app: App, codes: string[]): Promise<boolean> {
   return code !== undefined;
 }
 
-/** Returns the codes that name one pack, case or pallet, by its id. A pack may carry the same number in two codes. */
+/**
+ * Returns one code for each pack, case or pallet, by a key that is the same in every picture.
+ * A pack may carry its number in two kinds of symbol, and a case on two labels. A serial in two symbols of one kind is two packs.
+ */
 export async function packsIn({ check }: App, codes: string[]): Promise<Map<string, string>> {
   const packs = new Map<string, string>();
+  const symbols: string[] = [];
   for (const code of codes) {
     const read = await check.read(code).catch(() => null);
-    if (read?.readings.some(({ serial, sscc }) => serial ?? sscc)) packs.set(packId(code, read), code);
+    if (!read?.readings.some(({ serial, sscc }) => serial ?? sscc)) continue;
+    const id = packId(code, read);
+    const symbol = `${/^\]\w\w/.exec(code)?.[0] ?? ""} ${id}`;
+    const twins = read.readings.some(({ serial }) => serial) ? symbols.filter((earlier) => earlier === symbol).length : 0;
+    symbols.push(symbol);
+    packs.set(`${twins} ${id}`, code);
   }
   return packs;
 }

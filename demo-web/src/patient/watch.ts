@@ -6,13 +6,7 @@ import type { Pack } from "./packs.js";
 
 /** Checks the kept packs by itself: now, while the page stays open, when somebody comes back to it and when its connection does. */
 export function watch(app: App): void {
-  let isRunning = false;
-  const run = async () => {
-    if (isRunning || document.hidden || !navigator.onLine) return;
-    isRunning = true;
-    await renewAndTell(app).catch(() => undefined);
-    isRunning = false;
-  };
+  const run = () => refresh(app);
   document.addEventListener("visibilitychange", () => {
     // The service worker may have asked meanwhile, and what was known has aged.
     if (!document.hidden) tell(app);
@@ -24,9 +18,17 @@ export function watch(app: App): void {
   void checkDaily(app);
 }
 
+/** Checks the saved packs that are due, or joins the check that is running. It never rejects. */
+export async function refresh(app: App): Promise<void> {
+  if (document.hidden || !navigator.onLine) return;
+  running ??= renewAndTell(app).catch(() => undefined).finally(() => (running = null));
+  await running;
+}
+
+let running: Promise<void> | null = null;
+
 async function renewAndTell(app: App): Promise<void> {
-  if (!(await renewAll(app.packs, app.check.quietly))) return;
-  tell(app);
+  if (await renewAll(app.packs, app.check.quietly)) tell(app);
   if (await learnNames(app)) tell(app);
 }
 

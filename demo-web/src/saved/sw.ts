@@ -2,7 +2,7 @@
 
 import type { CheckKept } from "./kept.js";
 
-declare const self: ServiceWorkerGlobalScope & { checkKept: CheckKept };
+declare const self: ServiceWorkerGlobalScope & { checkKept: CheckKept; unusedWasm: string };
 /** Set by the build: the page's files, and a name that changes with them. */
 declare const MEDPROOF_FILES: string[];
 declare const MEDPROOF_VERSION: string;
@@ -47,7 +47,8 @@ async function showPage(): Promise<void> {
 async function fillCache(): Promise<void> {
   const cache = await caches.open(CACHE);
   // What is named by its hash may come out of the browser's own cache: the page has most of it.
-  const asked = [...[...files].map((file) => new Request(file)), ...[PAGE, ANCHOR].map((file) => new Request(file, { cache: "reload", credentials: "omit" }))];
+  const needed = [...files].filter((file) => file !== new URL(self.unusedWasm, ROOT).href);
+  const asked = [...needed.map((file) => new Request(file)), ...[PAGE, ANCHOR].map((file) => new Request(file, { cache: "reload", credentials: "omit" }))];
   await cache.addAll(asked);
 }
 

@@ -1,11 +1,11 @@
 /** Made by the build: `pinned_files.ts`. */
 declare module "medproof:files" {
-  const files: Record<"wasm" | "en" | "zh-Hans", { url: string; integrity: string }>;
+  const files: Record<"wasm" | "fallback" | "en" | "zh-Hans", { url: string; integrity: string }>;
   export default files;
 }
 
 /** Made by the build: `pinned_files.ts`. */
-declare module "medproof:full" {
-  const files: Record<"wasm", { url: string; integrity: string }>;
+declare module "medproof:node-messages" {
+  const files: Record<"en" | "zh-Hans", { url: string; integrity: string }>;
   export default files;
 }

@@ -8,6 +8,7 @@ export class Wedge {
   readonly #shortest: number;
   #text = "";
   #lastMs = 0;
+  #lastTypedMs = -Infinity;
   #firstMs = 0;
   #altDigits = "";
 
@@ -40,8 +41,9 @@ export class Wedge {
 
   /** Keys that mean something else in a field: the separator, and the Tab of a scanner, which comes as fast as its letters. */
   #write(event: KeyboardEvent, field: HTMLTextAreaElement): void {
-    const isScanned = event.timeStamp - this.#lastMs < MEAN_GAP_MS;
-    this.#lastMs = event.timeStamp;
+    const isScanned = event.timeStamp - this.#lastTypedMs < MEAN_GAP_MS;
+    // Only a character can precede a scanner's Tab. Otherwise a held Tab key would never leave the field.
+    this.#lastTypedMs = character(event) ? event.timeStamp : -Infinity;
     const sign = character(event) === GS ? GS : event.key === "Tab" && isScanned ? "\n" : "";
     if (!sign) return;
     event.preventDefault();

@@ -3,7 +3,7 @@
 import type { Reading, Verifier } from "@medproof/verify";
 import { element, folded } from "../shared/dom.js";
 import { type Choice, type Choices, choices, textField } from "../shared/fields.js";
-import { bare, soldAs } from "../widget/product.js";
+import { bare, hasWrongCheckDigit, soldAs } from "../widget/product.js";
 import type { Shop } from "./tag.js";
 import type { ShopWords } from "./words/index.js";
 
@@ -39,11 +39,12 @@ export function form(text: ShopWords, verifier: Verifier, shop: Shop): Form {
   });
   const read = (isTyping: boolean) => {
     const now = raw();
+    const productError = hasWrongCheckDigit(verifier, now.product) ? text.productCheckDigit : text.productWrong;
     const wrong = [
-      [product, now.product !== "" && !isSold(soldAs(verifier, now.product), now.code) && text.productWrong],
+      [product, now.product !== "" && !isSold(soldAs(verifier, now.product), now.code) && productError],
       [code, now.code !== "" && verifier.parseScan(now.code).result === "unreadable" && text.codeWrong],
       [seller, now.seller !== "" && !DOMAIN.test(now.seller) && text.sellerWrong],
-      [nodes, !(now.nodes.length > 0 && now.nodes.every(isAddress)) && text.nodesWrong],
+      [nodes, nodesError(text, now.nodes)],
     ] as const;
     for (const [field, problem] of wrong) field.fail((!isTyping && problem) || "");
     // What is wrong must be seen.
@@ -64,8 +65,14 @@ function isSold(reading: Reading | undefined, code: string): boolean {
   return reading !== undefined && (code !== "" || reading.level === "product");
 }
 
+function nodesError(text: ShopWords, nodes: string[]): string | false {
+  if (nodes.length === 0 || !nodes.every(isAddress)) return text.nodesWrong;
+  return nodes.some((node) => WIDGET_PAGE.test(new URL(node).pathname)) && text.nodesWidgetPage;
+}
+
 function isAddress(text: string): boolean {
   return /^https?:\/\//i.test(text) && URL.canParse(text);
 }
 
+const WIDGET_PAGE = /\/widget(\/+(index\.html)?)?$/i;
 const DOMAIN = /^[^\s/:@?#]+$/;

@@ -19,7 +19,7 @@ export function installOptions(shop: Shop, source: Source, language: string): HT
 
 function anyWebsite(shop: Shop, source: Source, language: string): HTMLElement {
   const text = words(language);
-  const lines = twoLines(shop, source, words(shop.lang || language).notStarted);
+  const lines = twoLines(shop, source, words(shop.lang || language));
   return section("embed", text.embedTitle, paragraph(text.embedHow), codeField(text, "embed", lines, 6), hint(text.embedUpgrade));
 }
 

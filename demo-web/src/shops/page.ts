@@ -67,7 +67,7 @@ export class Page {
     const { source } = this.#parts;
     const preview = shop && (shop.product || shop.code)
       ? element("medproof-verify", Object.fromEntries(attributes(shop, inlineAnchor(source.trust.bytes))), words(shop.lang || this.#language).notStarted)
-      : element("p", { class: "hint" }, text.exampleWait);
+      : element("p", { class: "hint" }, shop ? text.exampleWait : text.exampleInvalid);
     this.#shown.replaceChildren(preview);
     this.#files.replaceChildren(...(shop ? installOptions(shop, source, this.#language) : []));
   }

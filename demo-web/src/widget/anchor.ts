@@ -35,6 +35,6 @@ export const toBase64 = (bytes: Uint8Array): string => btoa(String.fromCharCode(
 export const fromBase64 = (text: string): Uint8Array => Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0));
 
 /** An anchor ends with its trusting period, a u64. */
-export const PERIOD_BYTES = 8;
+const PERIOD_BYTES = 8;
 
 const WARNING_MS = 30 * 86_400_000;

@@ -1,13 +1,20 @@
 import type { Reading } from "@medproof/verify";
-import type { Checker } from "@medproof/verify/flow";
+import { medicineName } from "../shared/answer/medicine.js";
 import { element } from "../shared/dom.js";
-import { nameIn } from "../shared/product.js";
+import type { Setting } from "./check.js";
 
-/** Puts the medicine's name and strength above its answer, once a node has proved them. It is asked by the product alone. */
-export async function nameAbove(card: HTMLElement, checker: Checker, reading: Reading | undefined, language: string): Promise<void> {
-  const [, gtin] = /^1:(\d{14})$/.exec(reading?.products[0] ?? "") ?? [];
-  const product = gtin && (await checker.product(`]d201${gtin}`).catch(() => null));
-  if (!product) return;
-  const name = nameIn(language, product);
-  if (name) card.prepend(element("p", { part: "medicine" }, `${name} ${product.strength}`.trim()));
+/** Builds the line that names the medicine once a node proves its name, and else shows its code. The request names no pack. */
+export function medicineLine(setting: Setting, reading: Reading | undefined): HTMLElement | null {
+  const [, scheme, code] = /^(\d+):(.*)$/.exec(reading?.products[0] ?? "") ?? [];
+  if (code === undefined) return null;
+  const line = element("p", { id: "medicine", part: "medicine" });
+  const fill = async () => {
+    const product = scheme === GTIN_SCHEME ? await setting.checker.product(`]d201${code}`).catch(() => null) : null;
+    line.textContent = (product && medicineName(setting, product)) ?? `${setting.text.codeProduct} ${code}`;
+  };
+  // The answer does not wait for the name.
+  void fill();
+  return line;
 }
+
+const GTIN_SCHEME = "1";

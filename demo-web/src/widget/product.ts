@@ -1,5 +1,5 @@
 import type { Reading, Verifier } from "@medproof/verify";
-import type { Explanation } from "@medproof/verify/explain";
+import type { Assessment } from "../shared/answer/assess.js";
 import { filled } from "../shared/language.js";
 import type { Words } from "./words.js";
 
@@ -14,24 +14,32 @@ export function soldAs(verifier: Verifier, code: string): Reading | undefined {
   return readings.find(({ products }) => products.length > 0);
 }
 
-/** Says first that a code is not of the product that the page sells. Then nothing about it gets a tick. */
-export function holdAgainst(sold: Reading, readings: Reading[], explanation: Explanation, text: Words): void {
-  const { overall, reasons, checks } = explanation;
+/** Returns true if `code` has the length of a GTIN, but not its check digit. */
+export function hasWrongCheckDigit(verifier: Verifier, code: string): boolean {
+  return /^(\d{8}|\d{12,14})$/.test(code) && soldAs(verifier, `(01)${code.padStart(14, "0")}`) === undefined;
+}
+
+/** Returns the assessment of a code that is not, or may not be, the product that the page sells; else null. Nothing in it has a tick. */
+export function compareWithSold(text: Words, sold: Reading, readings: Reading[], { summary, explanation, question }: Assessment): Assessment | null {
   const [own = ""] = sold.products;
   const found = readings.flatMap(({ products }) => products);
-  if (readings.length === 0 || found.includes(own)) return;
+  if (readings.length === 0 || found.includes(own)) return null;
   // Codes of another kind, such as Chinese trace codes, cannot be compared.
   const other = found.find((product) => product[0] === own[0]);
-  if (!other && overall.severity !== "ok") return;
-  for (const { answer } of checks) if (answer.severity === "ok") answer.severity = "note";
-  // What is wrong besides is told, too.
-  explanation.reasons = overall.severity === "ok" ? [] : [overall, ...reasons];
-  explanation.question = null;
-  explanation.overall = {
-    code: "",
-    title: other ? text.otherProduct : text.unclearProduct,
-    detail: other ? filled(text.otherProductDetail, { sold: own.slice(2), found: other.slice(2) }) : null,
-    next: text.otherProductNext,
-    severity: other ? "bad" : "cannot-tell",
+  const mayTurnGreen = summary.tone === "ok" || question !== null;
+  if (other === undefined && !mayTurnGreen) return null;
+  const detail = other === undefined ? [] : [filled(text.otherProductDetail, { sold: own.slice(2), found: other.slice(2) })];
+  const checks = explanation.checks.map((check) => (check.answer.severity === "ok" ? { ...check, answer: { ...check.answer, severity: "note" as const } } : check));
+  return {
+    summary: {
+      tone: other === undefined ? "cannot-tell" : "bad",
+      code: null,
+      headline: other === undefined ? text.unclearProduct : text.otherProduct,
+      // The mismatch must not hide a recall or any other finding.
+      lines: [...detail, ...(summary.headline === text.noRecall ? [] : [summary.headline])],
+      next: { title: text.next, text: text.otherProductNext },
+    },
+    explanation: { ...explanation, checks, reasons: summary.tone === "ok" ? [] : explanation.reasons },
+    question: null,
   };
 }

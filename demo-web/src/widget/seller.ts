@@ -1,7 +1,7 @@
 import { type Catalogue, moment, sentence } from "@medproof/verify/explain";
 import { Checker, type SellerAnswer } from "@medproof/verify/flow";
 import { element, shape } from "../shared/dom.js";
-import { fullVerifier } from "../shared/full_verifier.js";
+import { verifier } from "../shared/verifier.js";
 import { filled } from "../shared/language.js";
 import { nameIn } from "../shared/product.js";
 import type { Words } from "./words.js";
@@ -41,7 +41,7 @@ interface Told {
 
 async function told({ text, catalogue, language, anchor, nodes, seller: named }: SellerQuestion): Promise<Told> {
   const domain = domainOf(named);
-  const checker = new Checker({ verifier: await fullVerifier(), anchor, nodes });
+  const checker = new Checker({ verifier: await verifier(), anchor, nodes });
   const { seller, attempts } = await checker.seller(domain);
   if (!seller) return notProved(text, reasonOf(text, attempts));
   if (seller.proved && seller.info && seller.time_ms !== null) {

@@ -1,5 +1,6 @@
 import type { Screen, ScreenName } from "../app.js";
 import { accesses } from "./accesses.js";
+import { add } from "./add.js";
 import { check } from "./check.js";
 import { choose } from "./choose.js";
 import { keep } from "./keep.js";
@@ -11,6 +12,7 @@ import { show } from "./show.js";
 export const screens: Record<ScreenName, Screen> = {
   medicines: { draw: medicines },
   medicine: { draw: medicine, needsEntry: true },
+  add: { draw: add },
   accesses: { draw: accesses },
   choose: { draw: choose },
   show: { draw: show, needsEntry: true },

@@ -6,7 +6,7 @@ import { nameOf, type Patient } from "../../shared/hospital/fhir.js";
 import { filled } from "../../shared/language.js";
 import type { App, ScreenName, Shown } from "../app.js";
 import { medicineItem, vaccineItem } from "../items.js";
-import { type Judged, isUrgent, judge, recallsFirst } from "../judged.js";
+import { type Judged, isUrgent, judge, recallsFirst, scanIn } from "../judged.js";
 import { summary } from "../summary.js";
 import type { MyWords } from "../words/en.js";
 
@@ -31,6 +31,7 @@ export async function medicines(app: App): Promise<Shown> {
         button(text.checkAgain, "plain", renew, "renew"),
       ] : []),
       ...(urgent.length > 0 ? [element("h2", {}, text.medicinesUrgent), list("urgent", urgent.map((one) => medicineItem(app, one)))] : []),
+      medicines.some((entry) => scanIn(entry) !== null) && element("div", { class: "ways" }, button(text.addTitle, "main", () => app.go("add"), "way-add")),
       element("h2", {}, urgent.length > 0 ? text.medicinesOthers : text.medicinesAll),
       ...(others.length > 0 ? inParts(app, "given", others.map((one) => () => medicineItem(app, one))) : [element("p", {}, text.nothing)]),
       element("h2", {}, text.vaccines),

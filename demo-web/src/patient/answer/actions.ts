@@ -1,10 +1,11 @@
+import { isUndecided } from "../../shared/answer/assess.js";
+import type { Summary } from "../../shared/answer/summary.js";
 import { element } from "../../shared/dom.js";
 import { button } from "../../shared/fields.js";
 import { icon } from "../../shared/icon.js";
 import type { App } from "../app.js";
 import type { Pack } from "../packs.js";
-import { isUndecided, reply } from "./questions.js";
-import type { Summary } from "./summary.js";
+import { reply } from "./questions.js";
 
 /** The buttons of an answer: one primary button, a row in the menu, and the rest. */
 export interface Actions {
@@ -26,11 +27,13 @@ export function actions(app: App, { tone }: Summary, pack: Pack | null): Actions
   const retract = () => { void reply(app, pack, { isDenied: false, confirmedDay: pack?.dispensedDay ?? null }); };
   const undo = session.isDenied && pack ? button(text.notYoursBack, "plain", retract, "got-it-undo") : null;
   const isSuspect = session.isDenied || (session.answer?.verdict?.reasons ?? []).some((code) => SUSPECT.test(code));
-  const primary = { ok: keep ?? again, bad: isSuspect ? report : again, warn: again, unknown: again, "cannot-tell": recheck, note: null }[tone];
+  const isPatient = session.purpose !== "dispenser" && session.purpose !== "receiver";
+  const show = tone === "bad" && isPatient && session.answer ? button(text.showPharmacist, "plain", () => { app.go("pharmacist"); }, "way-pharmacist") : null;
+  const primary = { ok: keep ?? again, bad: isSuspect ? report : (show ?? again), warn: again, unknown: again, "cannot-tell": recheck, note: null }[tone];
   primary?.setAttribute("class", "main");
   if (primary !== report) report.prepend(icon("flag"));
   return {
-    primary: element("div", { class: "primary" }, primary, undo, status),
+    primary: element("div", { class: "primary" }, primary, primary !== show && show, undo, status),
     report: primary === report ? null : report,
     secondary: [keep, recheck, again].filter((other): other is HTMLElement => other !== null && other !== primary),
   };
@@ -43,12 +46,13 @@ function checkAgain(app: App): void {
 }
 
 function keepButton(app: App, pack: Pack, status: HTMLElement): HTMLElement {
-  const { text, session: { isDenied, confirmedDay } } = app;
+  const { text, session: { isDenied, confirmedDay, purpose } } = app;
   const save = async () => {
     // Without this the browser may evict the list when it needs room.
     const persisted = "storage" in navigator && "persist" in navigator.storage ? navigator.storage.persist().catch(() => false) : Promise.resolve(false);
     const hasProof = await app.packs.change(pack, { isKept: true, proof: pack.proof, isDenied, confirmedDay });
     status.textContent = hasProof ? text.kept : text.keptBare;
+    if (purpose === "buyer" && pack.reasons.includes("state.not-dispensed")) status.append(element("span", { class: "hint", id: "kept-as-holder" }, text.keptAsHolder));
     keep.remove();
     const explainEviction = async () => {
       const [{ lasting }] = await Promise.all([import("../lasting.js"), persisted]);

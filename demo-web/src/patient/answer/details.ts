@@ -1,32 +1,19 @@
 // The rows below an answer, which open when pressed.
 
 import type { Opened, Verdict } from "@medproof/verify";
-import { type Catalogue, type Explanation, sentence } from "@medproof/verify/explain";
+import type { Catalogue, Explanation } from "@medproof/verify/explain";
 import type { Answer } from "@medproof/verify/flow";
-import { answerDetails } from "../../shared/card/card.js";
+import { howChecked, row } from "../../shared/answer/rows.js";
 import { under } from "../../shared/card/host.js";
-import { type Child, element } from "../../shared/dom.js";
-import { type IconName, icon } from "../../shared/icon.js";
+import { element } from "../../shared/dom.js";
 import type { App } from "../app.js";
 import { namedBy } from "../medicine.js";
 import type { Pack } from "../packs.js";
 import { addRecall } from "../recall.js";
 
-/** Builds a row that opens to show `content`. */
-export function row(name: IconName, label: string, part: string, ...content: Child[]): HTMLElement {
-  return element("details", { part }, element("summary", {}, icon(name), label), ...content);
-}
-
 /** Builds the row with every reason, every check, the limits of the proof and its source. */
 export function howRow({ text }: App, catalogue: Catalogue, answer: Answer, explanation: Explanation, fingerprint: string): HTMLElement {
-  const { lookup, node, proof, scan, historyShown, stored } = answer;
-  const limits = ["not-proved.first-load", ...(!historyShown && node !== null ? ["not-proved.history"] : [])];
-  const notProved = [...explanation.notProved, ...limits.map((code) => sentence(catalogue, code))];
-  // Brackets are how people type, and no repair.
-  const repairs = scan.readings.length === 1 ? scan.readings.flatMap((reading) => reading.repairs).filter((name) => name !== "brackets") : [];
-  const notes = [...repairs.map((name) => sentence(catalogue, `repair.${name}`).title), ...(stored ? [] : [text.notStored])];
-  const footnotes = { lookup: lookup && text[lookup], node: node === null ? null : new URL(node).host, fingerprint, notes, proof };
-  return row("shield", text.how, "how", under(answerDetails(text, { ...explanation, notProved }, footnotes)));
+  return row("shield", text.how, "how", under(howChecked(text, catalogue, answer, explanation, { fingerprint })));
 }
 
 /** Builds the row with the pack's journey. Its code is loaded when the row is opened. */

@@ -1,35 +1,29 @@
-import type { Verdict } from "@medproof/verify";
-import { day } from "@medproof/verify/explain";
 import type { Answer } from "@medproof/verify/flow";
+import { packValues } from "../../shared/answer/medicine.js";
+import type { Summary } from "../../shared/answer/summary.js";
 import { element } from "../../shared/dom.js";
-import { pairs } from "../../shared/fields.js";
 import { catalogueOf, filled } from "../../shared/language.js";
 import type { App } from "../app.js";
-import { codeView, shortened } from "../code_view.js";
+import { codeView, isOtherHost, shortened } from "../code_view.js";
 import { medicineLine } from "../medicine.js";
 import type { Pack } from "../packs.js";
 import { isShopCode } from "../scan/digits.js";
 
 /** Builds the tile with the medicine's name and the values to compare with the pack. */
-export function medicineTile(app: App, answer: Answer | null, pack: Pack | null, showsExpiry: boolean): HTMLElement {
-  const { text, language, session } = app;
+export function medicineTile(app: App, answer: Answer | null, pack: Pack | null, summary: Summary): HTMLElement {
+  const { text, session } = app;
   const [reading, ...others] = answer?.scan.readings ?? [];
   const tile = element("section", { class: "tile medicine" });
   if (!answer || !reading || others.length > 0) {
     tile.append(codeView(app) ?? "");
     return tile;
   }
-  const axes: Partial<Verdict["axes"]> = answer.verdict?.axes ?? {};
-  const expiry = showsExpiry ? (reading.expiry_day ?? axes.expiry_day ?? null) : null;
   const notes = [
     readAs(app, answer),
-    reading.host !== null && element("p", { class: "hint" }, filled(text.codeHost, { host: shortened(reading.host) })),
+    isOtherHost(reading.host) && element("p", { class: "hint" }, filled(text.codeHost, { host: shortened(reading.host) })),
     isShopCode(session.scan ?? "") && element("p", { class: "hint" }, text.shopCode),
   ];
-  tile.append(medicineLine(app, reading, pack),
-    pairs([text.codeSerial, reading.serial], [text.codeLot, reading.lot ?? axes.lot_ledger],
-      [text.codeExpiry, expiry === null ? null : day(language, expiry)], [text.codeUnit, reading.sscc]),
-    element("div", {}, ...notes));
+  tile.append(medicineLine(app, reading, pack), packValues(app, reading, answer.verdict, summary), element("div", {}, ...notes));
   return tile;
 }
 

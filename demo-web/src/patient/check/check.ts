@@ -27,8 +27,11 @@ export class Check {
   readonly answers = (scan: string, carried: Uint8Array | null, isOffline = false) =>
     this.#ask("answers", scan, carried, isOffline) as ReturnType<Calls["answers"]>;
   /** For a pack that nobody has in hand: it gives way to every other call, and no node learns which pack it is. */
-  readonly quietly = (scan: string, purpose: Purpose) => this.#ask("quietly", scan, purpose) as ReturnType<Calls["quietly"]>;
+  readonly quietly = (scan: string, purpose: Purpose, isFromHospital: boolean) =>
+    this.#ask("quietly", scan, purpose, isFromHospital) as ReturnType<Calls["quietly"]>;
   readonly product = (code: string) => this.#ask("product", code) as ReturnType<Calls["product"]>;
+  /** Proves which lots of a product are recalled. `product` is `scheme:code`. */
+  readonly recalledLots = (product: string) => this.#ask("recalledLots", product) as ReturnType<Calls["recalledLots"]>;
   readonly several = (scans: string[], purpose: Purpose) =>
     this.#ask("several", scans, purpose) as ReturnType<Calls["several"]>;
 

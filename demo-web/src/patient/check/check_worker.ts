@@ -1,16 +1,17 @@
 // The verifier and the network flow, away from the page's own thread: nothing that is computed can make the page stall.
 
-import { load, type Purpose } from "@medproof/verify";
+import { load, type Purpose, supportsSimd } from "@medproof/verify";
 import { Checker, IndexedStorage } from "@medproof/verify/flow";
 import files from "medproof:files";
+import { findRecalledLots } from "../../shared/recalled_lots.js";
 import type { Asked, Given, Start, Told } from "./calls.js";
 import { GiveWay } from "./give_way.js";
-import { privateLookup } from "./private_lookup.js";
-import { forEveryPurpose } from "./purposes.js";
+import { forEveryPurpose } from "../../shared/answer/purposes.js";
+import { checkSaved } from "./saved_check.js";
 
 const started = (async () => {
   const start = await new Promise<Start>((resolve) => addEventListener("message", ({ data }) => resolve(data as Start), { once: true }));
-  const { url, integrity } = files.wasm;
+  const { url, integrity } = supportsSimd() ? files.wasm : files.fallback;
   const loading = load(fetch(url, { integrity, credentials: "omit" }));
   // The first date that is written takes Chromium some 70 ms, once for page and worker together: here nothing stalls.
   new Intl.DateTimeFormat().format();
@@ -54,9 +55,9 @@ const calls = {
     return way.first(() => checker.check(scan, purpose, carried));
   },
   /** As `check`, for a pack about which nobody asked just now: no node may learn which one it is, and nobody waits for it. */
-  async quietly(...[scan, purpose]: Parameters<Checker["check"]>) {
+  async quietly(scan: string, purpose: Purpose, isFromHospital: boolean) {
     const { verifier, storage, anchor, nodes } = await started;
-    return way.last((request) => new Checker({ verifier, storage, anchor, nodes, lookup: privateLookup(verifier, scan), fetch: request }).check(scan, purpose));
+    return way.last((request) => checkSaved({ verifier, storage, anchor, nodes, fetch: request }, scan, purpose, isFromHospital));
   },
   async answers(scan: string, carried: Uint8Array | null, isOffline: boolean) {
     const { verifier, checker, storage, anchor } = await started;
@@ -71,6 +72,10 @@ const calls = {
   async product(code: string) {
     const { checker } = await started;
     return way.first(() => checker.product(code));
+  },
+  async recalledLots(product: string) {
+    const { checker, nodes } = await started;
+    return way.first(() => findRecalledLots(checker, nodes, product));
   },
   async several(...[scans, purpose]: Parameters<Checker["checkMany"]>) {
     const { checker } = await started;

@@ -1,7 +1,7 @@
 import type { Verdict } from "@medproof/verify";
 import type { App } from "../app.js";
 import { packId } from "../packs.js";
-import type { Answers } from "./purposes.js";
+import type { Answers } from "../../shared/answer/purposes.js";
 
 /**
  * Judges `scan` by the proof that this device stored for its pack, or returns null if no stored proof covers it.

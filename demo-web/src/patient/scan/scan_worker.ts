@@ -6,6 +6,7 @@ import { changeContrast } from "./contrast.js";
 import { isShopCode } from "./digits.js";
 import { closerLooks, firstLook, type Look } from "./looks.js";
 import type { Found, Picture } from "./scanner.js";
+import { distinctSymbols } from "./symbols.js";
 
 // Left to itself the scanner would load its wasm from a server of strangers.
 prepareZXingModule({ overrides: { locateFile: () => new URL(wasmUrl, import.meta.url).href } });
@@ -47,7 +48,7 @@ async function codesBy(picture: ImageBitmap, look: Look, isPhoto: boolean): Prom
     // Beside a pack's code there may be a shop's, and links to anything.
     maxNumberOfSymbols: 8,
   });
-  return found.map(({ symbologyIdentifier, bytes }) => `${symbologyIdentifier}${new TextDecoder().decode(bytes)}`);
+  return distinctSymbols(found).map(({ symbologyIdentifier, bytes }) => `${symbologyIdentifier}${new TextDecoder().decode(bytes)}`);
 }
 
 function drawn(picture: ImageBitmap, { left, top, width, height, scale, turn }: Look): ImageData {

@@ -28,7 +28,7 @@ export async function about(app: App): Promise<Shown> {
       element("p", { class: "hint" }, text.aboutCompare),
       trusted && codeForApp(app, trusted.fingerprint),
       part(text.aboutLookup, line(session.lookup ? text[session.lookup] : text.aboutNone)),
-      part(text.aboutPrivacy, line(text.aboutPrivacyDetail)),
+      part(text.aboutPrivacy, line(text.aboutPrivacyDetail), line(text.aboutPrivacyHospital)),
       part(firstLoad.title, line(firstLoad.detail), line(firstLoad.next)),
       part(text.aboutOffline, line((await isReadyOffline()) ? text.aboutOfflineReady : text.aboutOfflineNot)),
       element("div", { class: "ways" }, forget), told,

@@ -1,11 +1,14 @@
+import type { Purpose } from "@medproof/verify";
 import type { Answer } from "@medproof/verify/flow";
 import { element } from "../../shared/dom.js";
 import { hush } from "../aloud.js";
+import { MAX_GREEN_AGE_MS } from "../answer/age.js";
 import { mayBeTypo } from "../answer/typo.js";
 import { answerView, failureView } from "../answer/view.js";
 import type { App, ScreenName, Session, Shown } from "../app.js";
-import type { Answers } from "../check/purposes.js";
+import type { Answers } from "../../shared/answer/purposes.js";
 import { judgeBySavedProof } from "../check/saved_proof.js";
+import { coversDay, withReasons } from "../hospital_record.js";
 import { dispensedDayOf, type Pack, packId } from "../packs.js";
 
 /** The answer about the pack in hand, and what can be done with it. */
@@ -13,12 +16,35 @@ export function answer(app: App): Shown {
   const { text } = app;
   const told = element("p", { role: "status", class: "told" }, text.checking);
   const body = element("div", { id: "answer" });
-  return { title: text.answerTitle, content: [told, body], enter: () => void run(app, body, told), leave: hush };
+  const expireGreen = () => {
+    if (document.hidden || !isOutdated(app.session) || !body.querySelector(".verdict.ok")) return;
+    body.replaceChildren();
+    app.go("answer");
+  };
+  let timer: ReturnType<typeof setInterval> | undefined;
+  const enter = () => {
+    timer = setInterval(expireGreen, EXPIRY_POLL_MS);
+    document.addEventListener("visibilitychange", expireGreen);
+    void run(app, body, told);
+  };
+  const leave = () => {
+    clearInterval(timer);
+    document.removeEventListener("visibilitychange", expireGreen);
+    hush();
+  };
+  return { title: text.answerTitle, content: [told, body], enter, leave };
 }
+
+/** Returns true if the answer in hand is a good one that must be checked again before it is shown. */
+function isOutdated({ answer, checkedMs }: Session): boolean {
+  return answer?.verdict?.overall === "ok" && Math.abs(Date.now() - checkedMs) > MAX_GREEN_AGE_MS;
+}
+
+const EXPIRY_POLL_MS = 60_000;
 
 async function run(app: App, body: HTMLElement, told: HTMLElement): Promise<void> {
   const { session } = app;
-  if (!session.answer) {
+  if (!session.answer || isOutdated(session)) {
     const { scan } = session;
     const answers = await ask(app).catch(() => null);
     // Another pack may be in hand by now.
@@ -29,12 +55,14 @@ async function run(app: App, body: HTMLElement, told: HTMLElement): Promise<void
   const question = found && questionOf(session, found);
   if (question) return app.go(question, true);
   session.lookup = found?.lookup ?? session.lookup;
-  const now = found && packOf(app, found, Date.now());
-  const before = await storedPack(app, now);
+  const checked = found && packOf(app, found, session.purpose ?? "holder");
+  const before = await storedPack(app, checked);
   if (!body.isConnected) return;
+  const now = checked && asStored(app, checked, before ?? checked);
   session.isDenied ||= before?.isDenied ?? false;
   if (before?.isKept) session.confirmedDay ??= before.confirmedDay ?? null;
   const pack = now && { ...before, ...now, isKept: before?.isKept ?? false };
+  if (pack && coversDay(pack.hospital, pack.dispensedDay ?? null)) session.confirmedDay = pack.dispensedDay ?? null;
   // What was shown before was stored then; it may be known better by now.
   const isNew = found !== stored;
   stored = found;
@@ -51,9 +79,19 @@ async function run(app: App, body: HTMLElement, told: HTMLElement): Promise<void
 }
 
 /** Finds the stored record of the pack in hand, also when the check gave no verdict. */
-async function storedPack({ session: { scan, read }, packs }: App, now: Pack | null): Promise<Pack | null> {
-  if (now) return packs.find(now.id).catch(() => null);
-  return scan && read ? packs.like(scan, read).catch(() => null) : null;
+async function storedPack({ session: { scan, read, answer }, packs }: App, now: Pack | null): Promise<Pack | null> {
+  if (!now) return scan && read ? packs.like(scan, read).catch(() => null) : null;
+  const [reading] = answer?.scan.readings ?? [];
+  const same = await packs.find(now.id).catch(() => null);
+  return same?.isKept || !reading ? same : ((await packs.findSaved(reading)) ?? same);
+}
+
+/** Keeps the stored pack's id. A buyer's pack and a hospital's are stored with a holder's verdict, which My medicines shows. */
+function asStored(app: App, checked: Pack, { id, hospital }: Pack): Pack {
+  if (!hospital && checked.purpose !== "buyer") return { ...checked, id };
+  const { answers } = app.session;
+  const held = (answers && packOf(app, answers.holder, "holder")) ?? checked;
+  return { ...held, id, ...(hospital && { hospital: withReasons(hospital, held.reasons) }) };
 }
 
 /** The answer that was stored last. */
@@ -79,7 +117,7 @@ async function ask(app: App): Promise<Answers> {
 }
 
 /** What is remembered of an answer; nothing where nothing was judged. */
-function packOf({ session: { scan, purpose } }: App, { verdict, scan: read, code = null, proof, lookup }: Answer, nowMs: number): Pack | null {
+function packOf({ session: { scan } }: App, { verdict, scan: read, code = null, proof, lookup }: Answer, purpose: Purpose): Pack | null {
   const [reading] = read.readings;
   if (!verdict || !scan || !reading || read.result !== "read") return null;
   const { expiry_day, time_ms, lot_ledger } = verdict.axes;
@@ -88,7 +126,7 @@ function packOf({ session: { scan, purpose } }: App, { verdict, scan: read, code
     id: packId(scan, read),
     scan,
     code,
-    purpose: purpose ?? "holder",
+    purpose,
     isKept: false,
     product: reading.products[0]?.replace(/^\d+:/, "") ?? reading.sscc,
     serial: reading.serial,
@@ -96,8 +134,9 @@ function packOf({ session: { scan, purpose } }: App, { verdict, scan: read, code
     overall: verdict.overall,
     reasons: verdict.reasons,
     expiryDay: expiry_day,
-    dispensedDay: dispensedDayOf(verdict, purpose ?? "holder"),
-    checkedMs: (lookup === "carried" ? timeMs : null) ?? nowMs,
+    dispensedDay: dispensedDayOf(verdict, purpose),
+    checkedMs: (lookup === "carried" ? timeMs : null) ?? Date.now(),
+    isUnchecked: lookup === "carried",
     timeMs,
     proof,
     // Whoever reads the answer has seen it.

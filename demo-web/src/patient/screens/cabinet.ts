@@ -42,7 +42,7 @@ export async function cabinet(app: App): Promise<Shown> {
     return kept;
   };
   const kept = await fillList(true);
-  const lines = () => [...list.querySelectorAll("h2, .status, .badge")].map((line) => line.textContent ?? "");
+  const lines = () => [...list.querySelectorAll("h2, .status, .badge, .reason")].map((line) => line.textContent ?? "");
   const ways = element("div", { class: "ways", id: "for-all" },
     button(text.cabinetAll, "main", () => void checks.run(() => recheck(app, told, renewed)), "recheck-all"),
     button(text.print, "plain", () => print(), "print"),
@@ -51,7 +51,7 @@ export async function cabinet(app: App): Promise<Shown> {
   return {
     title: text.cabinetTitle,
     content: [news, element("p", {}, kept.length ? text.cabinetIntro : text.cabinetEmpty), asOf,
-      ...(kept.length > 0 ? [ways, told, list, dailyView(app), lasting(app)] : [told])],
+      ...(kept.length > 0 ? [ways, told, list, dailyView(app), lasting(app)] : [told]), hospitalLink(app)],
     enter: () => {
       app.news.addEventListener("renewed", renewed, { signal: open.signal });
       keepChecking(app, checks, open.signal);
@@ -61,6 +61,12 @@ export async function cabinet(app: App): Promise<Shown> {
       hush();
     },
   };
+}
+
+/** Links to the hospital's records, if a node serves this page. */
+function hospitalLink(app: App): HTMLElement | null {
+  if (!app.nodes.some((node) => new URL(node).origin === location.origin)) return null;
+  return element("p", { class: "ways" }, element("a", { href: "/my/", class: "plain", id: "way-hospital" }, keptWords(app).cabinetAddHospital));
 }
 
 /** Checks every pack now, and again whenever the list comes back into view, the connection returns or the answers age. */

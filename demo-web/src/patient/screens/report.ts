@@ -1,50 +1,81 @@
 import { element } from "../../shared/dom.js";
 import { download } from "../../shared/download.js";
-import { button, choices, form, isRight } from "../../shared/fields.js";
+import { button, type Check, choices, type Field, fileButton, form, isRight, textField } from "../../shared/fields.js";
 import { filled } from "../../shared/language.js";
 import type { App, Shown } from "../app.js";
 import { codeView } from "../code_view.js";
-import { Report, send } from "../report.js";
+import { MAX_NOTE_CHARS, MAX_PLACE_CHARS, toJson } from "../report.js";
+import { ReportDraft } from "../report_draft.js";
+import { reportStatus } from "./report_status.js";
 
-/** A report of a pack that looks wrong: the code, the answer and its proof, and nothing about the person. */
+/** The form for reporting a pack that looks wrong. The receipt replaces it once a node has the report. */
 export function report(app: App): Shown {
-  const { text } = app;
-  const legend = element("legend", {}, text.reportWhat);
-  const asked = choices("checkbox", "signs", legend, SIGNS.map(([value, label]) =>
-    ({ value, label: text[label], isChosen: value === "not-given-to-me" && app.session.isDenied })));
+  const { text, session } = app;
+  const draft = ReportDraft.of(session);
+  const photo = photoField(app, draft);
   const problems = element("div", {});
-  const sent = element("div", { id: "sent", role: "status" });
-  const save = button(text.reportSave, "plain", () => download("report.json", "application/json", JSON.stringify(reportOf(app, asked.chosen()), null, 2)), "save-report");
+  const fields = element("fieldset", { class: "report-fields" }, reportForm(app, draft, problems, photo.whole));
+  const editor = element("div", {}, problems, element("p", {}, text.reportIntro), codeView(app), fields);
+  const status = element("div", { id: "sent", role: "status", tabindex: "-1" });
+  let wasSending = draft.isSending;
+  draft.onChange = () => {
+    photo.update();
+    // Text that is typed during sending would never arrive.
+    fields.toggleAttribute("disabled", draft.isSending);
+    editor.hidden = draft.receipt !== null;
+    status.replaceChildren(...reportStatus(app, draft));
+    if (wasSending !== draft.isSending) status.focus();
+    wasSending = draft.isSending;
+  };
+  draft.onChange();
+  const save = () => {
+    const json = { ...toJson(draft.report(session)), photo: draft.photo?.dataUrl, id: draft.receipt?.id };
+    download("report.json", "application/json", JSON.stringify(json, null, 2));
+  };
+  return { title: text.reportTitle, content: [editor, status, button(text.reportSave, "plain", save, "save-report"), hotline(app)] };
+}
+
+function reportForm({ text, session, nodes }: App, draft: ReportDraft, problems: HTMLElement, photo: HTMLElement): HTMLElement {
+  const signs = choices("checkbox", "signs", element("legend", {}, text.reportWhat),
+    SIGNS.map(([value, label]) => ({ value, label: text[label], isChosen: draft.signs.includes(value) })));
+  const note = textField("report-note", text.reportNote, text.reportNoteHint, draft.note, 4);
+  const place = textField("report-place", text.reportPlace, text.reportPlaceHint, draft.place);
+  const checkLength = (field: Field, most: number): Check =>
+    [field, [...field.input.value.trim()].length > most ? filled(text.reportTooLong, { most }) : ""];
   const submit = () => {
-    const signs = asked.chosen();
-    if (isRight(text, problems, [asked, signs.length ? "" : text.reportMissing])) void hand(app, reportOf(app, signs), sent);
+    const hasSign: Check = [signs, draft.signs.length > 0 ? "" : text.reportMissing];
+    if (isRight(text, problems, hasSign, checkLength(note, MAX_NOTE_CHARS), checkLength(place, MAX_PLACE_CHARS))) void draft.submit(session, nodes);
   };
-  return {
-    title: text.reportTitle,
-    content: [problems, element("p", {}, text.reportIntro), codeView(app),
-      form(text.reportSend, submit, asked.whole, element("p", { class: "hint" }, text.reportSends)), sent, save, hotline(app)],
+  const whole = form(text.reportSend, submit, signs.whole, note.whole, place.whole, photo, element("p", { class: "hint" }, text.reportSends));
+  // Capturing also sees the events that a keyboard scanner causes, which do not bubble.
+  whole.addEventListener("input", () => {
+    [draft.signs, draft.note, draft.place] = [signs.chosen(), note.input.value, place.input.value];
+  }, { capture: true });
+  return whole;
+}
+
+function photoField({ text }: App, draft: ReportDraft): { whole: HTMLElement; update: () => void } {
+  const error = element("p", { class: "error", role: "alert" });
+  const preview = element("div", {});
+  const add = fileButton("report-photo", text.reportPhotoAdd, "plain", "image/*", (file) => { draft.setPhoto(file); });
+  const remove = button(text.reportPhotoRemove, "plain", () => { draft.setPhoto(null); }, "remove-photo");
+  const action = element("div", {}, add);
+  const update = () => {
+    error.textContent = draft.isPhotoUnreadable ? text.reportPhotoUnreadable : "";
+    preview.replaceChildren(...(draft.photo ? [element("img", { class: "report-photo", src: draft.photo.dataUrl, alt: text.reportPhotoAlt })] : []));
+    const wanted = draft.photo ? remove : add;
+    if (action.contains(wanted)) return;
+    const hadFocus = action.contains(document.activeElement);
+    action.replaceChildren(wanted);
+    if (hadFocus) action.querySelector("button")?.focus();
   };
+  const hint = element("p", { class: "hint" }, text.reportPhotoHint);
+  return { whole: element("fieldset", { class: "group" }, element("legend", {}, text.reportPhoto), hint, error, preview, action), update };
 }
 
 function hotline({ text, hotline }: App): HTMLElement {
   const call = element("a", { href: `tel:${hotline}`, class: "plain call" }, filled(text.hotline, { number: hotline }));
   return element("div", { class: "notice" }, call, element("p", {}, text.hotlineDetail));
-}
-
-async function hand(app: App, report: Report, sent: HTMLElement): Promise<void> {
-  const { text } = app;
-  if (sent.querySelector("#sending")) return;
-  sent.replaceChildren(element("p", { id: "sending", class: "told" }, text.reportSending));
-  const id = await send(report, app.nodes);
-  const [title, detail] = id === null ? [text.problem, text.reportRefused] : [text.reportSent, filled(text.reportNumber, { id })];
-  sent.replaceChildren(element("div", { class: id === null ? "notice bad" : "notice" }, element("h2", {}, title), element("p", {}, detail)));
-}
-
-function reportOf({ session: { scan, read, answer } }: App, signs: string[]): Report {
-  const { overall = null, reasons = [] } = answer?.verdict ?? {};
-  // What is no medicine's code may be a person's, as on a wristband.
-  const isMedicine = read && read.result !== "unreadable";
-  return new Report(isMedicine ? (answer?.code ?? scan ?? "") : "", signs, overall, reasons, answer?.proof ?? null);
 }
 
 const SIGNS = [

@@ -29,7 +29,7 @@ export function several(app: App): Shown {
     const purpose = PURPOSES.find((value) => asked.chosen().includes(value));
     // Scanned codes are answered at once, with what holds for a holder and a buyer alike.
     const unchosen = purpose || hasScannedCodes ? "" : text.severalWhyMissing;
-    if (isRight(text, problems, [codes, problem], [asked, unchosen])) void run(app, scans, purpose, told, result);
+    if (isRight(text, problems, [codes, problem], [asked, unchosen])) void run(app, scans, purpose, hasScannedCodes, told, result);
   };
   // Results must not stay beside another purpose than their own.
   asked.whole.addEventListener("change", () => told.hasChildNodes() && send());
@@ -40,7 +40,7 @@ export function several(app: App): Shown {
   return { title: text.severalTitle, content: [problems, element("div", { id: "results" }, told, result), asked.whole, camera], enter: send };
 }
 
-async function run(app: App, scans: string[], purpose: Purpose | undefined, told: HTMLElement, result: HTMLElement): Promise<void> {
+async function run(app: App, scans: string[], purpose: Purpose | undefined, isScanned: boolean, told: HTMLElement, result: HTMLElement): Promise<void> {
   const { text } = app;
   const checking = element("p", { class: "told" }, text.checking);
   told.replaceChildren(checking);
@@ -55,11 +55,27 @@ async function run(app: App, scans: string[], purpose: Purpose | undefined, told
   }
   app.session.lookup = answer.lookup;
   const denied = new Set(stored.filter(({ isDenied }) => isDenied).map(({ id }) => id));
-  const { summary, details } = severalResults(app, catalogue, { scans, answer, purpose: purpose ?? "holder", buyer: buyer?.verdicts ?? null, denied });
-  told.replaceChildren(summary);
-  result.replaceChildren(details);
+  const typed = new Set(isScanned ? [] : scans.filter(looksTyped));
+  const confirmed = new Set<string>();
+  const draw = () => {
+    const checked = { scans, answer, purpose: purpose ?? "holder", buyer: buyer?.verdicts ?? null, denied, typed, confirmed };
+    const { summary, details } = severalResults(app, catalogue, checked, confirm);
+    told.replaceChildren(summary);
+    result.replaceChildren(details);
+  };
+  const confirm = (scan: string) => {
+    confirmed.add(scan);
+    draw();
+    // The button that had the focus is gone.
+    told.tabIndex = -1;
+    told.focus();
+  };
+  draw();
   told.scrollIntoView({ block: "nearest" });
 }
+
+/** Nobody types a symbology identifier, a separator or a link. */
+const looksTyped = (scan: string) => !/^(\]|https?:)/i.test(scan) && !scan.includes(GS);
 
 /** Replaces the control character between a code's fields with its visible symbol, and keeps the caret. */
 function showSeparators(input: HTMLInputElement | HTMLTextAreaElement): void {

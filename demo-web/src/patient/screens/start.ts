@@ -15,6 +15,8 @@ export async function start(app: App): Promise<Shown> {
   const kept = await app.packs.kept();
   const known = element("div", { role: "status" }, ...notices(app, kept));
   const renewed = () => void app.packs.kept().then((kept) => known.replaceChildren(...notices(app, kept)));
+  const saved = kept.length > 0 ? await import("../saved_tile.js").then(({ savedTile }) => savedTile(app, kept), () => null) : null;
+  const shown = new AbortController();
   const scan = button(text.scanCode, "main", () => app.go("camera"), "way-camera");
   scan.prepend(icon("scan"));
   return {
@@ -29,16 +31,20 @@ export async function start(app: App): Promise<Shown> {
         fileButton("photo", text.choosePhoto, "plain", "image/*", (file) => void codeInPhoto(app, file, told)),
         button(text.typeCode, "plain", () => app.go("type"), "way-type")),
       told,
-      element("nav", { class: "tile menu", "aria-label": text.cabinetLink }, element("ul", {},
-        item(button(kept.length ? filled(text.cabinetCount, { count: kept.length }) : text.cabinetLink, "row", () => app.go("cabinet"), "way-cabinet")),
+      saved?.content ?? null,
+      element("nav", { class: "tile menu", "aria-label": text.moreLinks }, element("ul", {},
+        !saved && item(button(kept.length ? filled(text.cabinetCount, { count: kept.length }) : text.cabinetLink, "row", () => app.go("cabinet"), "way-cabinet")),
         item(fileButton("saved", text.openSaved, "row", ".mproof,.mpbucket,.mpbundle", (file) => void openSaved(app, file, told))),
         item(button(text.severalLink, "row", () => app.go("several"), "way-several")),
         item(button(text.aboutLink, "row", () => app.go("about"), "way-about")),
         androidApp(text.appLink))),
       element("p", { class: "hint" }, text.limits),
     ],
-    enter: () => app.news.addEventListener("renewed", renewed),
-    leave: () => app.news.removeEventListener("renewed", renewed),
+    enter: () => {
+      app.news.addEventListener("renewed", renewed, { signal: shown.signal });
+      saved?.watch(shown.signal);
+    },
+    leave: () => shown.abort(),
   };
 }
 

@@ -10,13 +10,14 @@ const prior: Part = ["prior", (cursor) => [1, 36, 3][cursor.peek()] ?? 1];
 const state: Part = ["state", 1, "state"];
 const history: Part[] = [["events", 4, "number"], ["custody", 32]];
 const lotReference: Part = ["lotReference", 28];
+const productDetails: Part[] = [["infoHash", 32], ["randomSerials", 1, "number"], limits];
+const lot: Part = ["lot", (cursor) => 1 + cursor.peek(), "text"];
 
 /** The fields of each type of leaf (`docs/format.md`, section 5), and what the record is called. */
 const LEAVES: Record<number, [GroupName, Part[]]> = {
-  1: ["product", [state, ["issuer", 4, "number"], ["infoHash", 32], ["randomSerials", 1, "number"], limits]],
+  1: ["product", [state, ["issuer", 4, "number"], ...productDetails]],
   2: ["alias", [["otherCode", (cursor) => 2 + cursor.peek(1), "text"]]],
-  3: ["lot", [state, ["expiry", 4, "day"], ["issuer", 4, "number"], ["role", 1, "role"], ["keyNumber", 2, "number"], ["releaseDay", 4, "day"],
-    ["lot", (cursor) => 1 + cursor.peek(), "text"]]],
+  3: ["lot", [state, ["expiry", 4, "day"], ["issuer", 4, "number"], ["role", 1, "role"], ["keyNumber", 2, "number"], ["releaseDay", 4, "day"], lot]],
   4: ["pack", [state, lotReference, prior, ["quantity", 2, "number"], ["since", 4, "day"], place, ["keyNumber", 2, "number"],
     ["registered", 4, "day"], ...history]],
   5: ["alias", [["otherCode", (cursor) => 3 + cursor.peek(1) + cursor.peek(2 + cursor.peek(1)), "text"]]],
@@ -27,6 +28,8 @@ const LEAVES: Record<number, [GroupName, Part[]]> = {
   10: ["member", [["memberState", 1, "number"], ["roles", 2], ["keyNumber", 2, "number"], ["infoHash", 32]]],
   11: ["key", [["publicKey", 32], ["validFrom", 8, "time"], ["revokedAt", 8, "time"], ["compromisedSince", 8, "time"]]],
   12: ["record", []],
+  17: ["product", [state, ["recorder", 4, "number"], ...productDetails, ["takenOver", 1, "number"], ["lastExpiry", 4, "day"], ["restrictedLots", 1, "number"]]],
+  18: ["lot", [state, ["expiry", 4, "day"], ["recorder", 4, "number"], ["role", 1, "role"], ["keyNumber", 2, "number"], ["recordDay", 4, "day"], lot]],
 };
 
 /** What the record is called whose value lies so far ahead. */

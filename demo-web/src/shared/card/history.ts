@@ -1,7 +1,7 @@
 import type { Opened, Purpose, Reading, Verdict } from "@medproof/verify";
 import { type Catalogue, moment, sentence } from "@medproof/verify/explain";
 import { type Answer, Checker } from "@medproof/verify/flow";
-import { element, folded } from "../dom.js";
+import { element } from "../dom.js";
 import { saveButton } from "./save.js";
 import { opened } from "./timeline.js";
 import { verifier } from "../verifier.js";
@@ -28,11 +28,6 @@ export interface Question {
 }
 
 /** Names and timeline, once somebody asks for them: for this a node must learn which pack is meant. */
-export function history(question: Question): HTMLElement {
-  return folded(question.words.happened, "timeline", historyContent(question));
-}
-
-/** The content of `history`, for a page that has its own heading. */
 export function historyContent(question: Question): HTMLElement {
   const { words } = question;
   const button = element("button", { type: "button", part: "history" }, words.happenedAsk);

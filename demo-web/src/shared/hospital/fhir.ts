@@ -25,6 +25,7 @@ export interface Entry {
   medicationReference?: { reference?: string; display?: string };
   vaccineCode?: Coded;
   quantity?: { value?: number };
+  doseQuantity?: { value?: number };
   whenHandedOver?: string;
   occurrenceDateTime?: string;
   lotNumber?: string;

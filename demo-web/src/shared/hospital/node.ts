@@ -57,8 +57,6 @@ export class Silence extends Error {
 export class Calls {
   readonly #language: () => string;
   readonly #token: () => string | null;
-  /** Keys of changes that were not answered yet. With the same key the node does the same thing once. */
-  readonly #keys = new Map<string, string>();
 
   constructor(language: () => string, token: () => string | null) {
     [this.#language, this.#token] = [language, token];
@@ -78,57 +76,11 @@ export class Calls {
     return (await (await this.#call(path, posted(JSON.stringify(body), "application/json"))).json()) as T;
   }
 
-  /** Sends a JSON body to what gives no answer. */
-  async post(path: string, body: unknown): Promise<void> {
-    await this.#call(path, posted(JSON.stringify(body), "application/json"));
-  }
-
-  /** Asks with a file; nothing is changed. */
-  async askFile<T>(path: string, file: File): Promise<T> {
-    return (await (await this.#call(path, posted(file, FILE))).json()) as T;
-  }
-
-  /** Asks with a form: what stands in it stands in no address. */
-  async search<T>(path: string, form: Record<string, string>): Promise<T> {
-    return (await (await this.#call(path, posted(new URLSearchParams(form).toString(), "application/x-www-form-urlencoded"))).json()) as T;
-  }
-
-  /** Asks for a change. Until an answer came, the same change has the same key. */
-  async change(path: string, body: unknown): Promise<Response> {
-    const text = JSON.stringify(body);
-    return this.#change(path, `${path}\n${text}`, text, "application/json");
-  }
-
-  /** The same with a file. */
-  async changeFile(path: string, file: File): Promise<Response> {
-    return this.#change(path, [path, file.name, file.size, file.lastModified].join("\n"), file, FILE);
-  }
-
-  /** Writes a record anew in place of its newest version, which is kept as an older one. */
-  async rewrite(path: string, body: object): Promise<void> {
-    const newest = (await this.#call(path, {})).headers.get("etag") ?? "";
-    const headers = { "content-type": "application/json", "if-match": newest };
-    await this.#call(path, { method: "PUT", body: JSON.stringify(body), headers }, true);
-  }
-
-  async #change(path: string, change: string, body: BodyInit, type: string): Promise<Response> {
-    const key = this.#keys.get(change) ?? chance();
-    this.#keys.set(change, key);
-    try {
-      const answer = await this.#call(path, posted(body, type, { "idempotency-key": key }));
-      this.#keys.delete(change);
-      return answer;
-    } catch (cause) {
-      if (cause instanceof Refusal && cause.isFinal) this.#keys.delete(change);
-      throw cause;
-    }
-  }
-
-  async #call(path: string, { headers, ...more }: RequestInit, isChange = false): Promise<Response> {
+  async #call(path: string, { headers, ...more }: RequestInit): Promise<Response> {
     const token = this.#token();
     const said = { accept: "application/json", ...headers, "accept-language": this.#language(), ...(token && { authorization: `Bearer ${token}` }) };
     const silence = (cause: unknown) => {
-      throw new Silence(cause, isChange || "idempotency-key" in said);
+      throw new Silence(cause, false);
     };
     const answer = await fetch(path, { ...more, headers: said, credentials: "omit", cache: "no-store", signal: AbortSignal.timeout(PATIENCE_MS) }).catch(silence);
     // A connection may break off within an answer: until all of it is here, nobody was answered.
@@ -138,16 +90,10 @@ export class Calls {
   }
 }
 
-const posted = (body: BodyInit, type: string, more: Record<string, string> = {}) =>
-  ({ method: "POST", body, headers: { "content-type": type, ...more } });
-
-/** `crypto.randomUUID` is missing where a hospital serves its pages without TLS. */
-function chance(): string {
-  return [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, "0")).join("");
-}
+const posted = (body: BodyInit, type: string) => ({ method: "POST", body, headers: { "content-type": type } });
 
 /** A problem as RFC 9457 has it, or as FHIR has it. */
-function toldIn(answer: unknown): Told {
+export function toldIn(answer: unknown): Told {
   const { type, title, detail, next, issue, items } = (answer ?? {}) as Answered & { issue?: Issue[]; items?: Answered[] };
   const [first] = issue ?? [];
   if (first) return { code: first.details?.coding?.[0]?.code ?? "", title: first.details?.text ?? "", detail: first.diagnostics ?? "", next: "" };
@@ -158,8 +104,5 @@ interface Issue {
   details?: { text?: string; coding?: { code?: string }[] };
   diagnostics?: string;
 }
-
-/** Whatever kind of list it is: the node looks into it. */
-const FILE = "application/octet-stream";
 
 const PATIENCE_MS = 30_000;

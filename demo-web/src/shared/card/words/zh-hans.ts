@@ -29,7 +29,7 @@ export const chinese: CardWords = {
   reasons: "原因",
   checked: "核验了什么",
   notProved: "这不能证明什么",
-  how: "如何核验的",
+  how: "核验方式",
   // 与查询方式同名。
   bucket: "服务器只知道查询的是哪个品种，不知道是哪一盒。",
   exact: "服务器知道查询的是哪一盒。",

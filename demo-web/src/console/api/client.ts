@@ -1,0 +1,88 @@
+// Requests to the node that serves the console. A failure is thrown as `Refusal` or, without a response, as `Silence`.
+
+import createClient from "openapi-fetch";
+import { Refusal, Silence, toldIn } from "../../shared/hospital/node.js";
+import { tokenStore } from "../auth/token.js";
+import { currentLanguage } from "../i18n/language.js";
+import { takesIdempotencyKey } from "./operations.js";
+import type { components, paths } from "./schema.js";
+
+export { Refusal, Silence };
+
+/** A type of the API, by its name in `/openapi.json`. */
+export type Schema<Name extends keyof components["schemas"]> = components["schemas"][Name];
+
+/** The typed client. */
+export const api = createClient<paths>({ baseUrl: location.origin, fetch: send });
+
+/** Returns the body of a response of the typed client. */
+export async function body<T>(pending: Promise<{ data?: T }>): Promise<NonNullable<T>> {
+  const { data } = await pending;
+  if (data === undefined || data === null) throw new Silence("the response has no body", false);
+  return data;
+}
+
+/** Sends a request that the typed client cannot express: FHIR, uploads and downloads. */
+export function request(path: string, init: RequestInit = {}): Promise<Response> {
+  return send(new Request(path, init));
+}
+
+/** Dispatches `unauthorized` when the node no longer accepts the token. */
+export const apiEvents = new EventTarget();
+
+/** Idempotency keys of the changes whose outcome is unknown. A retry reuses the key, so the node acts only once. */
+const pendingKeys = new Map<string, string>();
+
+async function send(request: Request): Promise<Response> {
+  const token = tokenStore.get();
+  const { pathname } = new URL(request.url);
+  const isLogin = pathname.startsWith("/v1/login");
+  if (!request.headers.has("accept")) request.headers.set("accept", "application/json");
+  request.headers.set("accept-language", currentLanguage());
+  if (token !== null && !isLogin) request.headers.set("authorization", `Bearer ${token}`);
+  const change = isLogin ? undefined : await addIdempotencyKey(request, pathname);
+  try {
+    const response = await fetchWhole(request);
+    if (change) pendingKeys.delete(change);
+    return response;
+  } catch (error) {
+    if (change && error instanceof Refusal && error.isFinal) pendingKeys.delete(change);
+    const isCurrentToken = !isLogin && token !== null && token === tokenStore.get();
+    if (isCurrentToken && error instanceof Refusal && error.status === 401) apiEvents.dispatchEvent(new Event("unauthorized"));
+    throw error;
+  }
+}
+
+/** Adds a key to a change that has none, and returns the change's entry in `pendingKeys`. */
+async function addIdempotencyKey(request: Request, pathname: string): Promise<string | undefined> {
+  if (request.method !== "POST" || request.headers.has(KEY_HEADER) || !(await takesIdempotencyKey(pathname))) return undefined;
+  const change = `${request.url}\n${await request.clone().text()}`;
+  const key = pendingKeys.get(change) ?? randomKey();
+  pendingKeys.set(change, key);
+  request.headers.set(KEY_HEADER, key);
+  return change;
+}
+
+async function fetchWhole(request: Request): Promise<Response> {
+  const isChange = request.headers.has(KEY_HEADER) || ["PUT", "DELETE"].includes(request.method);
+  const timeout = request.headers.get("content-type") === "application/octet-stream" ? UPLOAD_TIMEOUT_MS : TIMEOUT_MS;
+  let response: Response;
+  try {
+    response = await fetch(request, { credentials: "omit", cache: "no-store", signal: AbortSignal.timeout(timeout) });
+    // A connection can break in the middle of a body, which counts as no response.
+    await response.clone().arrayBuffer();
+  } catch (error) {
+    throw new Silence(error, isChange);
+  }
+  if (!response.ok) throw new Refusal(response.status, toldIn(await response.json().catch(() => null)));
+  return response;
+}
+
+/** Returns a new idempotency key. `crypto.randomUUID` is missing where a hospital serves its pages without TLS. */
+export function randomKey(): string {
+  return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
+const KEY_HEADER = "idempotency-key";
+const TIMEOUT_MS = 30_000;
+const UPLOAD_TIMEOUT_MS = 300_000;

@@ -1,0 +1,16 @@
+import { download } from "../../shared/download.js";
+import { request } from "./client.js";
+
+/** Uploads a file and returns the JSON response. The node detects the file's format. */
+export async function uploadFile<T>(path: string, file: Blob): Promise<T> {
+  const response = await request(path, { method: "POST", body: file, headers: { "content-type": "application/octet-stream" } });
+  return (await response.json()) as T;
+}
+
+/** Saves the response to a request as the file `name`. */
+export async function downloadFile(name: string, path: string, init: RequestInit = {}): Promise<void> {
+  const headers = new Headers(init.headers);
+  if (!headers.has("accept")) headers.set("accept", "*/*");
+  const blob = await (await request(path, { ...init, headers })).blob();
+  download(name, blob.type, blob);
+}

@@ -1,0 +1,70 @@
+import { useMutation } from "@tanstack/react-query";
+import { App, Button, Flex, Form, type FormInstance, Modal } from "antd";
+import { type ReactNode, useId, useRef } from "react";
+import { COMMON } from "../i18n/common.js";
+import { useMessages } from "../i18n/messages.js";
+import { useScanner } from "../scanner/scanner.js";
+import { playSound } from "../scanner/sounds.js";
+import { ErrorAlert } from "./error_alert.js";
+import { MESSAGES } from "./messages.js";
+
+interface FormDialogProps<Values> {
+  title: string;
+  submitLabel?: string;
+  /** Marks an action that cannot be undone. */
+  isDangerous?: boolean;
+  initialValues?: Partial<Values>;
+  form?: FormInstance<Values>;
+  width?: number;
+  /** Sends the form. If it throws, the dialog shows the error and keeps the input. */
+  onSubmit: (values: Values) => Promise<unknown>;
+  /** The confirmation to show afterwards. */
+  success?: string;
+  /** Takes scans while the dialog is open. Without it, scans are refused. */
+  onScan?: (scan: string) => void;
+  onClose: () => void;
+  children?: ReactNode;
+}
+
+/** A form or confirmation in a dialog. Render it only while it is open. */
+export function FormDialog<Values extends object>(props: FormDialogProps<Values>): ReactNode {
+  const { title, submitLabel, isDangerous = false, initialValues = {}, width = 520, onSubmit, success, onScan, onClose, children } = props;
+  const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
+  const { message } = App.useApp();
+  const [form] = Form.useForm<Values>(props.form);
+  // A second click can arrive before the button shows that it is busy.
+  const isSending = useRef(false);
+  const submit = useMutation({
+    mutationFn: onSubmit,
+    gcTime: 0,
+    onSuccess: () => {
+      if (success) void message.success(success);
+      onClose();
+    },
+    onError: () => (isSending.current = false),
+  });
+  const finish = (values: Values): void => {
+    if (isSending.current) return;
+    isSending.current = true;
+    submit.mutate(values);
+  };
+  const refuseScan = (): void => {
+    playSound("refusal");
+    void message.warning(t("noScanHere"));
+  };
+  useScanner(onScan ?? refuseScan, "dialog");
+  return (
+    <Modal open title={title} width={width} footer={null} mask={{ closable: false }} onCancel={() => !submit.isPending && onClose()}>
+      <Form form={form} name={useId()} layout="vertical" initialValues={initialValues} onFinish={finish} clearOnDestroy>
+        {children}
+        <Flex vertical gap="middle">
+          <ErrorAlert error={submit.error} />
+          <Flex justify="end" gap="small" wrap>
+            <Button onClick={onClose} disabled={submit.isPending}>{common("cancel")}</Button>
+            <Button type="primary" htmlType="submit" danger={isDangerous} loading={submit.isPending}>{submitLabel ?? common("save")}</Button>
+          </Flex>
+        </Flex>
+      </Form>
+    </Modal>
+  );
+}

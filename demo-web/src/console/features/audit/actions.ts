@@ -1,0 +1,98 @@
+import type { Text } from "../../i18n/messages.js";
+
+/** An action in words: the routes that perform it, its name, and its English past tense. */
+type Action = readonly [routes: string, name: Text, past: string];
+
+/** The audited actions. Routes are separated by commas, as the node's filter takes them. */
+export const ACTIONS: readonly Action[] = [
+  ["POST /v1/login", ["Log in", "登录"], "Logged in"],
+  ["POST /v1/setup", ["Set up the node", "初始化节点"], "Set up the node"],
+  ["POST /v1/accounts", ["Create an account", "新增用户"], "Created the account"],
+  ["POST /v1/accounts/{name}", ["Change an account", "修改用户"], "Changed the account"],
+  ["POST /v1/accounts/{name}/unlink", ["Unlink an account from single sign-on", "解除统一登录绑定"], "Unlinked from single sign-on the account"],
+  ["POST /v1/api-keys", ["Create an API key", "创建 API 密钥"], "Created the API key"],
+  ["POST /v1/api-keys/{name}/revoke", ["Revoke an API key", "吊销 API 密钥"], "Revoked the API key"],
+  ["POST /v1/dispensings,POST /v1/packs/dispense,POST /v1/packs/dispense-partly", ["Dispense", "发药"], "Dispensed"],
+  ["POST /v1/dispensings/undo", ["Undo a dispensing", "撤销发药"], "Undid a dispensing"],
+  ["POST /v1/packs/undo", ["Undo a step", "撤销操作"], "Undid a step"],
+  ["POST /v1/goods-in,POST /v1/packs/receive,POST /v1/stock/receive", ["Receive a delivery", "收货"], "Received a delivery"],
+  ["POST /v1/packs/put-away,POST /v1/packs/ward-issue,POST /v1/stock/move", ["Move stock", "移库"], "Moved stock"],
+  ["POST /v1/packs/return,POST /v1/stock/return", ["Return to the supplier", "退货"], "Returned to the supplier"],
+  ["POST /v1/packs/destroy,POST /v1/stock/write-off", ["Write off stock", "报损"], "Wrote off stock"],
+  ["POST /v1/packs/stolen", ["Report a theft", "报告失窃"], "Reported a theft"],
+  ["POST /v1/packs/sample", ["Take a sample", "抽样"], "Took a sample"],
+  ["POST /v1/packs/export", ["Export packs", "出口"], "Exported packs"],
+  ["POST /v1/packs/ship", ["Ship packs", "发货"], "Shipped packs"],
+  ["POST /v1/packs/ship-cancel", ["Cancel a shipment", "取消发货"], "Cancelled a shipment"],
+  ["POST /v1/packs/quarantine", ["Quarantine packs", "隔离"], "Quarantined packs"],
+  ["POST /v1/packs/release", ["Release packs from quarantine", "解除隔离"], "Released packs from quarantine"],
+  ["POST /v1/packs/lock", ["Lock packs", "锁定"], "Locked packs"],
+  ["POST /v1/packs/unlock", ["Unlock packs", "解锁"], "Unlocked packs"],
+  ["POST /v1/packs/register,POST /v1/packs/alias,POST /v1/serials", ["Register pack codes", "登记追溯码"], "Registered pack codes"],
+  ["POST /v1/packs/take-back", ["Cancel the registration of packs", "注销误登记的追溯码"], "Cancelled the registration of packs"],
+  ["POST /v1/ssccs", ["Generate case codes", "生成箱码"], "Generated case codes"],
+  ["POST /v1/labels", ["Create labels", "生成标签"], "Created labels"],
+  ["POST /v1/units/pack", ["Pack a case", "装箱"], "Packed a case"],
+  ["POST /v1/units/unpack", ["Unpack a case", "拆箱"], "Unpacked a case"],
+  ["POST /v1/medicines", ["Register a medicine", "登记药品"], "Registered a medicine"],
+  ["POST /v1/medicines/change,POST /v1/medicines/alias,POST /v1/medicines/take-over", ["Change a medicine", "变更药品"], "Changed a medicine"],
+  ["POST /v1/lots", ["Release a batch", "批次放行"], "Released a batch"],
+  ["POST /v1/lots/correct", ["Correct an expiry date", "更正有效期"], "Corrected an expiry date"],
+  ["POST /v1/import", ["Import a list", "导入清单"], "Imported a list"],
+  ["POST /v1/catalogues", ["Import a catalogue", "导入药品目录"], "Imported a catalogue"],
+  ["POST /v1/catalogues/remove", ["Remove a catalogue", "删除药品目录"], "Removed a catalogue"],
+  ["POST /v1/readings/import", ["Import temperatures", "导入温度记录"], "Imported temperatures"],
+  ["POST /v1/stock/levels", ["Set a reorder level", "设置库存下限"], "Set a reorder level"],
+  ["POST /v1/stock/anchor", ["Seal the stock journal", "库存台账存证"], "Sealed the stock journal"],
+  ["POST /v1/wards", ["Change the wards", "修改病区"], "Changed the wards"],
+  ["POST /v1/stocktakes", ["Start a stocktake", "开始盘点"], "Started a stocktake"],
+  ["POST /v1/stocktakes/{number}/count", ["Count stock", "录入盘点数量"], "Counted stock in stocktake"],
+  ["POST /v1/stocktakes/{number}/approve", ["Approve a stocktake", "审核盘点"], "Approved stocktake"],
+  ["POST /v1/stocktakes/{number}/write-off", ["Write off missing packs", "盘亏报损"], "Wrote off the missing packs of stocktake"],
+  ["POST /v1/stocktakes/{number}/cancel", ["Cancel a stocktake", "取消盘点"], "Cancelled stocktake"],
+  ["POST /v1/purchase-orders", ["Place an order", "下单"], "Placed an order"],
+  ["POST /v1/purchase-orders/{order}/cancel", ["Cancel an order", "取消订单"], "Cancelled order"],
+  ["POST /v1/orders", ["Process an order", "处理订单"], "Processed an order"],
+  ["POST /v1/recalls", ["Recall, hold or release a medicine", "发起或解除召回、停用"], "Recalled, held or released a medicine"],
+  ["POST /v1/recalls/notices", ["Enter a recall notice", "录入召回通知"], "Entered a recall notice"],
+  ["POST /v1/recalls/notices/{id}/lift", ["Lift a recall notice", "解除召回通知"], "Lifted a recall notice"],
+  ["POST /v1/alerts", ["Report a suspect pack", "报告可疑药品"], "Reported a suspect pack"],
+  ["POST /v1/alerts/{id}", ["Settle an alert", "处理警报"], "Recorded an alert’s outcome"],
+  ["read report,read report photo", ["Read a patient’s report", "查看患者报告"], "Read a patient’s report"],
+  ["erase report,DELETE /v1/reports/{id}", ["Erase a patient’s report", "删除患者报告"], "Erased a patient’s report"],
+  ["POST /fhir/{kind}", ["Create a patient or record", "新建患者档案或记录"], "Created"],
+  ["PUT /fhir/{kind}/{id}", ["Correct a patient or record", "更正患者档案或记录"], "Corrected"],
+  ["POST /fhir", ["Import patients or records", "批量导入患者档案或记录"], "Imported patients or records"],
+  ["POST /fhir/Patient/$merge", ["Merge two patients", "合并患者档案"], "Merged two patients"],
+  ["POST /fhir/Patient/{id}/$unmerge", ["Undo a merge of patients", "撤销患者档案合并"], "Undid a merge of patients"],
+  ["POST /fhir/Patient/{id}/$invite", ["Give a patient a login code", "生成患者访问码"], "Gave a patient a login code"],
+  ["POST /fhir/Patient/{id}/$erase", ["Erase a patient", "删除患者档案"], "Erased a patient"],
+  ["POST /fhir/$give-up-lost", ["Remove unreadable records", "清除无法解密的记录"], "Removed unreadable records"],
+  ["POST /v1/members", ["Admit a member", "准入成员"], "Admitted a member"],
+  ["POST /v1/members/{member}", ["Change a member", "变更成员"], "Changed the member"],
+  ["POST /v1/members/{member}/keys", ["Change a member’s keys", "变更成员密钥"], "Changed the keys of"],
+  ["POST /v1/validators,POST /v1/parameters", ["Request a change to the ledger", "申请变更账本设置"], "Requested a change to the ledger"],
+  ["POST /v1/approvals", ["Apply an approved request", "提交已批准的申请"], "Applied an approved request"],
+  ["POST /v1/events,POST /epcis/capture,POST /epcis/events", ["Send events from another system", "对接系统上报事件"], "Sent events from another system"],
+  ["POST /epcis/queries,DELETE /epcis/queries/{name},POST /epcis/queries/{name}/subscriptions,DELETE /epcis/queries/{name}/subscriptions/{id}", ["Change an event subscription", "修改事件订阅"], "Changed an event subscription"],
+];
+
+const READING: Action = ["", ["Read data", "查看数据"], "Read data"];
+const OTHER: Action = ["", ["Send another request", "其他操作"], "Sent another request"];
+
+const RECORD_KINDS: Record<string, Text> = {
+  Patient: ["a patient’s file", "患者档案"],
+  MedicationDispense: ["a dispensing record", "发药记录"],
+  MedicationRequest: ["a prescription", "处方"],
+  MedicationAdministration: ["an administration record", "给药记录"],
+  Immunization: ["a vaccination record", "接种记录"],
+};
+
+/** Returns the words for a route that succeeded, or that was only attempted. `target` is the name that the node logged. */
+export function describeAction(route: string, isDone: boolean, target = ""): Text {
+  const [, [english, chinese], past] = ACTIONS.find(([routes]) => routes.split(",").includes(route)) ?? (route.startsWith("GET ") ? READING : OTHER);
+  if (!isDone) return [`Tried to ${english.charAt(0).toLowerCase()}${english.slice(1)}`, `尝试${chinese}`];
+  if (!route.includes("/fhir/{kind}")) return [`${past} ${target}`.trim(), `${chinese} ${target}`.trim()];
+  const record = RECORD_KINDS[target] ?? ["a patient’s record", "患者记录"];
+  return [`${past} ${record[0]}`, `${chinese.slice(0, 2)}${record[1]}`];
+}

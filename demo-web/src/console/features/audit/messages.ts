@@ -1,0 +1,27 @@
+import { defineMessages } from "../../i18n/messages.js";
+
+export const MESSAGES = defineMessages({
+  audit: ["Audit log", "审计日志"],
+  person: ["Person", "人员"],
+  action: ["Action", "操作"],
+  result: ["Result", "结果"],
+  from: ["From", "开始日期"],
+  until: ["To", "结束日期"],
+  all: ["All", "全部"],
+  apply: ["Filter", "查询"],
+  reset: ["Reset", "重置"],
+  done: ["Done", "成功"],
+  refused: ["Refused", "被拒绝"],
+  failed: ["Failed", "失败"],
+  queued: ["Queued", "待同步"],
+  queuedDetail: ["The ledger was paused at the time", "当时账本暂停同步"],
+  times: ["{count} times", "共 {count} 次"],
+  unknown: ["Not logged in", "未登录"],
+  apiKey: ["API key {name}", "API 密钥 {name}"],
+  empty: ["No entries", "没有记录"],
+  badRange: ["The end is before the start", "结束日期早于开始日期"],
+  export: ["Export the whole log", "导出完整日志"],
+  hint: ["Entries never name a patient. The export is the tamper-evident hash chain: check it with “medproof audit verify”.", "日志不含患者身份。导出文件为防篡改的哈希链，可用 medproof audit verify 校验。"],
+  recent: ["Recent activity", "最近操作"],
+  showAll: ["Show all", "查看全部"],
+});

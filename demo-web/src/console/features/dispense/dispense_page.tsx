@@ -1,0 +1,113 @@
+import { Alert, App, Button, Card, Flex, Input, Tabs } from "antd";
+import { memo, type ReactNode, useDeferredValue, useEffect, useLayoutEffect, useState } from "react";
+import { useSearchParams } from "react-router";
+import { CodeInput } from "../../components/fields.js";
+import { useMessages } from "../../i18n/messages.js";
+import { playSound } from "../../scanner/sounds.js";
+import { patientName } from "../patients/api.js";
+import { PatientSearch } from "../patients/patient_search.js";
+import { Banner, Failures } from "./banner.js";
+import { LineTable } from "./line_table.js";
+import { dispensingOf, type Line, type Round, sourceOf } from "./lines.js";
+import { MESSAGES } from "./messages.js";
+import { OpenedPacks } from "./opened.js";
+import { PatientBar } from "./patient_bar.js";
+import { useDesk, useDeskScanner, useDeskState } from "./provider.js";
+import { Questions } from "./questions.js";
+import { ReportDialog } from "./report_dialog.js";
+import { UndoDialog } from "./undo_dialog.js";
+import { useLineWords } from "./wording.js";
+
+interface OpenDialog {
+  kind: "undo" | "report";
+  line: Line;
+}
+
+/** Dispenses by scans alone: a wristband, then that patient's packs. */
+export function DispensePage(): ReactNode {
+  const [t, desk] = [useMessages(MESSAGES), useDesk()];
+  const { round, lines, latest, needsConfirmation } = useDeskState();
+  // The table is slow to render, and must not delay the banner.
+  const listedLines = useDeferredValue(lines);
+  const [dialog, setDialog] = useState<OpenDialog>();
+  usePatientFromAddress();
+  useDeskScanner();
+  // Nobody scrolls between two scans, so bring each answer into sight.
+  useEffect(() => {
+    scrollTo(0, 0);
+  }, [latest, round]);
+  return (
+    <Flex vertical gap="middle">
+      <PatientBar />
+      <Banner onReport={(line) => setDialog({ kind: "report", line })} />
+      {round && needsConfirmation && (
+        <Alert className="dispense-alert" type="warning" showIcon title={t("confirmTitle", { name: patientName(round.patient) })} description={t("confirmDetail")}
+          action={<Button type="primary" onClick={() => desk.select(round.patient)}>{t("confirm")}</Button>} />
+      )}
+      <Questions />
+      <Failures />
+      <Card size="small">
+        {round ? <ScanFields /> : <PatientSearch onSelect={desk.select} />}
+        <Lists round={round} lines={listedLines} onDialog={setDialog} />
+      </Card>
+      {dialog && <LineDialog {...dialog} onClose={() => setDialog(undefined)} />}
+    </Flex>
+  );
+}
+
+/** Selects the patient that a link names, and removes them from the address so that Back cannot select them again. */
+function usePatientFromAddress(): void {
+  const desk = useDesk();
+  const [params, setParams] = useSearchParams();
+  const id = params.get("patient");
+  useLayoutEffect(() => {
+    if (id) desk.select(id);
+  }, [desk, id]);
+  useEffect(() => {
+    if (id) setParams({}, { replace: true });
+  }, [id, setParams]);
+}
+
+function ScanFields(): ReactNode {
+  const [t, desk] = [useMessages(MESSAGES), useDesk()];
+  const { nextAmount } = useDeskState();
+  return (
+    <div className="dispense-fields">
+      <CodeInput label={t("scanPack")} onCode={desk.scan} />
+      {nextAmount && (
+        <label className="dispense-amount">
+          {t("nextQuantity")}
+          <Input size="large" autoFocus inputMode="numeric" autoComplete="off" value={nextAmount.text} onChange={({ target }) => desk.setNextAmount(target.value)} />
+        </label>
+      )}
+      <Button size="large" onClick={() => desk.setNextAmount(nextAmount ? undefined : "")}>{t(nextAmount ? "wholePack" : "part")}</Button>
+    </div>
+  );
+}
+
+const Lists = memo(function Lists({ round, lines, onDialog }: { round: Round | undefined; lines: Line[]; onDialog: (dialog: OpenDialog) => void }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const onUndo = (line: Line): void => onDialog({ kind: "undo", line });
+  const [params, setParams] = useSearchParams();
+  const items = [
+    ...(round ? [{ key: "patient", label: t("thisPatient"), children: <LineTable lines={lines.filter((line) => line.round === round)} showsPatient={false} onUndo={onUndo} /> }] : []),
+    { key: "all", label: t("allScans"), children: <LineTable lines={lines} showsPatient onUndo={onUndo} /> },
+    { key: "opened", label: t("opened"), children: <OpenedPacks /> },
+  ];
+  const activeKey = (items.find(({ key }) => key === params.get("tab")) ?? items[0])?.key ?? "";
+  return <Tabs items={items} activeKey={activeKey} onChange={(tab) => setParams({ tab }, { replace: true })} destroyOnHidden />;
+});
+
+function LineDialog({ kind, line, onClose }: OpenDialog & { onClose: () => void }): ReactNode {
+  const [t, desk, words] = [useMessages(MESSAGES), useDesk(), useLineWords()];
+  const { message } = App.useApp();
+  // The ignored scan may have been the next patient's wristband.
+  const onScan = (): void => {
+    desk.doubtPatient();
+    playSound("refusal");
+    void message.warning(t("scanIgnored"));
+  };
+  const shared = { medicine: words.summary(line), onScan, onClose };
+  if (kind === "report") return <ReportDialog code={line.code} reasons={line.check?.reasons ?? []} {...shared} />;
+  return <UndoDialog source={sourceOf(line)} dispensingId={dispensingOf(line)?.id ?? ""} {...shared} />;
+}

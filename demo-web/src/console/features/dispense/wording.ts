@@ -1,0 +1,114 @@
+// Puts a line into words and a colour.
+
+import { type Catalogue, sentence } from "@medproof/verify/explain";
+import { printable } from "../../../shared/printable.js";
+import { useCatalogue } from "../../api/catalogue.js";
+import { Refusal } from "../../api/client.js";
+import { medicineName } from "../../api/queries.js";
+import type { Tone } from "../../components/display.js";
+import { describeError } from "../../components/error_alert.js";
+import { type Language, useLanguage } from "../../i18n/language.js";
+import { type Translate, translate, translator } from "../../i18n/messages.js";
+import { patientName } from "../patients/api.js";
+import { type Check, type Dispensing, outstanding } from "./api.js";
+import { objections } from "./decide.js";
+import { type Cause, dispensingOf, type Line, lotOf } from "./lines.js";
+import { MESSAGES, NEXT_STEPS, REFUSALS } from "./messages.js";
+
+/** A line's outcome: `label` for the table, `title` and `detail` for the banner. */
+export interface Wording {
+  tone: Tone;
+  label: string;
+  title: string;
+  detail: string;
+}
+
+/** Describes lines in the user's language. */
+export class LineWords {
+  readonly #t: Translate<keyof typeof MESSAGES>;
+  readonly #language: Language;
+  readonly #catalogue: Catalogue | undefined;
+
+  constructor(language: Language, catalogue: Catalogue | undefined) {
+    [this.#t, this.#language, this.#catalogue] = [translator(MESSAGES, language), language, catalogue];
+  }
+
+  /** Returns the medicine's name, or the code if the node knows none. */
+  medicine({ medicine, code }: Line): string {
+    if (medicine) return medicineName(medicine, this.#language);
+    return code && this.#t("unknownCode", { code: printable(code.replace(/^\]\w\w/, "").replaceAll("\u001d", " ").slice(0, MAX_CODE_LENGTH)) });
+  }
+
+  /** Returns the medicine, batch and quantity. */
+  summary(line: Line): string {
+    const lot = lotOf(line);
+    return [this.medicine(line), lot && this.#t("batchOf", { lot: printable(lot) }), this.quantity(line)].filter(Boolean).join(" · ");
+  }
+
+  /** Returns the quantity that was dispensed, or an empty string. */
+  quantity(line: Line): string {
+    const count = dispensingOf(line)?.amount;
+    if (count === undefined) return "";
+    const left = (line.check?.axes.quantity_left ?? count) - count;
+    if (line.balance || (count === 1 && line.amount === undefined)) return this.#t("packs", { count });
+    return line.amount === undefined ? this.#t("whole", { count }) : this.#t("partOf", { count, left });
+  }
+
+  /** Returns the node's reasons against a pack. */
+  objections(check: Check): string[] {
+    const catalogue = this.#catalogue;
+    const sentences = catalogue ? objections(check).map((reason) => sentence(catalogue, reason)) : [];
+    return sentences.toSorted((a, b) => Number(b.severity === "bad") - Number(a.severity === "bad")).map(({ title }) => title);
+  }
+
+  /** Describes the outcome. Only a dispensing that is on the ledger or in the stock journal is green. */
+  outcome({ outcome, round }: Line): Wording {
+    const t = this.#t;
+    const name = round ? patientName(round.patient) : "";
+    switch (outcome.state) {
+      case "checking": return { tone: "neutral", label: t("stateChecking"), title: t("stateChecking"), detail: "" };
+      case "question": return { tone: "warning", label: t("stateQuestion"), title: t("stateQuestion"), detail: t("notYet") };
+      case "unknown": return { tone: "error", label: t("stateUnknown"), title: t("unknownTitle", { name }), detail: t("unknownDetail") };
+      case "queued": return { tone: "warning", label: t("stateQueued"), title: t("queuedTo", { name }), detail: t("queuedDetail") };
+      case "rejected": return { tone: "error", label: t("stateRejected"), title: t("rejectedTitle", { name }), detail: t("rejectedDetail") };
+      case "dispensed": return this.#dispensed(outcome.dispensing, name);
+      case "refused": return { tone: "error", ...this.#refused(outcome.cause) };
+    }
+  }
+
+  #dispensed(dispensing: Dispensing, name: string): Wording {
+    const t = this.#t;
+    if (outstanding(dispensing) === 0) return { tone: "neutral", label: t("stateUndone"), title: t("undoneFor", { name }), detail: "" };
+    const isVaccination = dispensing.record_type === "Immunization";
+    const returned = dispensing.returned > 0 ? t("stateReturned", { count: dispensing.returned }) : "";
+    const shortfall = dispensing.counted?.shortfall ?? 0;
+    return {
+      tone: "success",
+      label: [t(isVaccination ? "stateVaccinated" : "stateDispensed"), returned].filter(Boolean).join(" · "),
+      title: t(isVaccination ? "vaccinatedTo" : "dispensedTo", { name }),
+      detail: shortfall > 0 ? t("shortfall", { count: shortfall }) : returned,
+    };
+  }
+
+  #refused(cause: Cause): Omit<Wording, "tone"> {
+    const t = this.#t;
+    if ("verdict" in cause) {
+      const [reason = t("blocked"), ...others] = this.objections(cause.verdict);
+      const next = this.#catalogue && sentence(this.#catalogue, `overall.${cause.verdict.overall}.dispenser`).next;
+      return { label: t("notDispensedBecause", { reason }), title: t("doNotDispense", { reason }), detail: [...others, next].filter(Boolean).join(" · ") };
+    }
+    if ("error" in cause) {
+      const { title: reason, detail } = describeError(cause.error, this.#language);
+      const title = t("notDispensedBecause", { reason });
+      return { label: title, title, detail: cause.error instanceof Refusal && cause.error.isFinal ? detail : t("scanAgain") };
+    }
+    const reason = translate(REFUSALS[cause.refusal], this.#language);
+    const title = cause.refusal.startsWith("patient") ? reason : t("notDispensedBecause", { reason });
+    return { label: title, title, detail: translate(NEXT_STEPS[cause.refusal], this.#language) };
+  }
+}
+
+/** Returns the words for lines in the user's language. */
+export const useLineWords = (): LineWords => new LineWords(useLanguage(), useCatalogue());
+
+const MAX_CODE_LENGTH = 40;

@@ -1,0 +1,100 @@
+import { DownloadOutlined, UploadOutlined } from "@ant-design/icons";
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { Alert, Button, Card, Flex, Progress } from "antd";
+import { type ReactNode, useRef, useState } from "react";
+import { printable } from "../../../shared/printable.js";
+import { randomKey, Refusal } from "../../api/client.js";
+import { ErrorAlert, Loaded } from "../../components/error_alert.js";
+import { LeaveGuard } from "../../components/leave_guard.js";
+import { Page } from "../../components/page.js";
+import { formatNumber } from "../../i18n/format.js";
+import { useLanguage } from "../../i18n/language.js";
+import { translate, useMessages } from "../../i18n/messages.js";
+import { MESSAGES as STOCK } from "../stock/messages.js";
+import { MESSAGES } from "./messages.js";
+import { hasNews, ListPreview, Problems } from "./preview.js";
+import { importList, type ImportResult, loadPreview, type Preview } from "./requests.js";
+// The templates' columns are formatted as text, which keeps Excel from turning codes into numbers.
+import englishTemplate from "./template.en.xlsx?url&inline";
+import chineseTemplate from "./template.zh.xlsx?url&inline";
+
+/** Imports medicines, batches, packs and opening stock from a spreadsheet. */
+export function ImportPage(): ReactNode {
+  const [t, language] = [useMessages(MESSAGES), useLanguage()];
+  const input = useRef<HTMLInputElement>(null);
+  const [chosen, setChosen] = useState<{ id: string; file: File }>();
+  const [isBusy, setBusy] = useState(false);
+  const choose = (field: HTMLInputElement): void => {
+    const file = field.files?.[0];
+    if (file) setChosen({ id: randomKey(), file });
+    // Without this, choosing the corrected file again would fire no event.
+    field.value = "";
+  };
+  return (
+    <Page title={t("title")} parent={{ path: "/stock", label: translate(STOCK.stock, language) }}>
+      <Card size="small">
+        {t("intro")}
+        <ul>{(["ruleProduct", "ruleLot", "ruleSerial"] as const).map((rule) => <li key={rule}>{t(rule)}</li>)}</ul>
+        <Flex gap="small" wrap>
+          <Button icon={<DownloadOutlined aria-hidden />} href={language === "en" ? englishTemplate : chineseTemplate} download={t("templateName")}>{t("template")}</Button>
+          <Button icon={<UploadOutlined aria-hidden />} type={chosen ? "default" : "primary"} disabled={isBusy} onClick={() => input.current?.click()}>{t("choose")}</Button>
+          <input ref={input} type="file" hidden accept=".xlsx,.csv,.tsv,.txt" onChange={({ target }) => choose(target)} />
+        </Flex>
+      </Card>
+      {chosen && <FileImport key={chosen.id} {...chosen} onBusy={setBusy} />}
+      {isBusy && <LeaveGuard />}
+    </Page>
+  );
+}
+
+function FileImport({ id, file, onBusy }: { id: string; file: File; onBusy: (isBusy: boolean) => void }): ReactNode {
+  const [t, language] = [useMessages(MESSAGES), useLanguage()];
+  const [dates, setDates] = useState<string>();
+  const [percent, setPercent] = useState(0);
+  const isSending = useRef(false);
+  const setSending = (value: boolean): void => onBusy((isSending.current = value));
+  const run = useMutation({ mutationFn: (seen: Preview) => importList(seen, setPercent), onSettled: () => setSending(false) });
+  const preview = useQuery({ queryKey: ["import", id, dates, language], queryFn: () => loadPreview(file, dates), staleTime: "static", gcTime: 0, enabled: !run.isSuccess });
+  const start = (seen: Preview): void => {
+    if (isSending.current) return;
+    setSending(true);
+    run.mutate(seen);
+  };
+  const { data, error } = preview;
+  const button = data && hasNews(data) && !run.isSuccess && <Button type="primary" loading={run.isPending} onClick={() => start(data)}>{t(data.refused_rows > 0 ? "submitRest" : "submit")}</Button>;
+  let content = <Loaded query={preview}>{(loaded) => <ListPreview preview={loaded} />}</Loaded>;
+  if (run.isSuccess) content = <Result result={run.data} />;
+  else if (error instanceof Refusal && error.told.code.startsWith("list.dates")) content = <DateOrder detail={error.told.detail} onChoose={setDates} />;
+  return (
+    <Card title={<h2>{printable(file.name)}</h2>} extra={button}>
+      <Flex vertical gap="middle">
+        {run.isPending && <Progress aria-label={t("progress")} percent={percent} />}
+        {run.isError && <Alert type="warning" showIcon title={t("interrupted")} />}
+        <ErrorAlert error={run.error} />
+        {content}
+      </Flex>
+    </Card>
+  );
+}
+
+function DateOrder({ detail, onChoose }: { detail: string; onChoose: (order: string) => void }): ReactNode {
+  const t = useMessages(MESSAGES);
+  return (
+    <>
+      <Alert type="warning" showIcon title={t("dates")} description={printable(detail)} />
+      <Flex gap="small" wrap>{(["dmy", "mdy", "ymd"] as const).map((order) => <Button key={order} onClick={() => onChoose(order)}>{t(order)}</Button>)}</Flex>
+    </>
+  );
+}
+
+function Result({ result: { problems, ...counts } }: { result: ImportResult }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const isWhole = problems.length === 0;
+  const values = Object.fromEntries(Object.entries(counts).map(([kind, count]) => [kind, formatNumber(count)]));
+  return (
+    <>
+      <Alert type={isWhole ? "success" : "warning"} showIcon title={t(isWhole ? "done" : "donePartly")} description={t("doneCounts", values)} />
+      <Problems problems={problems} />
+    </>
+  );
+}

@@ -1,0 +1,112 @@
+// The confirmation of an action on one pack or case, with the fields that the action needs.
+
+import { Alert, App, Form, Input, InputNumber, Select } from "antd";
+import type { ReactNode } from "react";
+import { api, body, request, type Schema } from "../../api/client.js";
+import { useWards } from "../../api/queries.js";
+import { useUser } from "../../auth/user.js";
+import { Code } from "../../components/display.js";
+import { ErrorAlert } from "../../components/error_alert.js";
+import { MemberSelect } from "../../components/fields.js";
+import { FormDialog } from "../../components/form_dialog.js";
+import { COMMON } from "../../i18n/common.js";
+import { useLanguage } from "../../i18n/language.js";
+import { translate, useMessages } from "../../i18n/messages.js";
+import { playSound } from "../../scanner/sounds.js";
+import { ReleaseReasonField } from "../quarantine/release_dialog.js";
+import { locationName } from "./display.js";
+import { ACTIONS, reasonsOf } from "./labels.js";
+import type { Item } from "./lookup.js";
+import { FORM_MESSAGES, MESSAGES } from "./messages.js";
+
+/** The properties of a dialog that acts on an item. */
+export interface ItemDialogProps {
+  allowed: Schema<"AllowedItemAction">;
+  item: Item;
+  code: string;
+  name: string;
+  onClose: () => void;
+}
+
+/** The form's fields, which have the names of the request's parameters. */
+type Values = Partial<Record<"reason" | "consignee" | "site" | "country" | "allowance_minutes" | "note", string | number | null>>;
+
+/** Names the item that a dialog is about. */
+export function Subject({ name, id }: { name: string; id: string }): ReactNode {
+  return <p><strong>{name}</strong> · <Code>{id}</Code></p>;
+}
+
+/** Returns a function that announces a result: green if the ledger has it, and amber if it is queued. */
+export function useAnnounce(): (result: { ledger?: string | null }) => void {
+  const [t, { message }] = [useMessages(FORM_MESSAGES), App.useApp()];
+  return ({ ledger }) => {
+    playSound(ledger ? "warning" : "success");
+    void (ledger ? message.warning(t("queued")) : message.success(t("done")));
+  };
+}
+
+/** Asks for an action's parameters and sends it. */
+export function ActionDialog({ allowed, item, code, name, onClose }: ItemDialogProps): ReactNode {
+  const [t, language, user, announce] = [useMessages(FORM_MESSAGES), useLanguage(), useUser(), useAnnounce()];
+  const { action } = allowed;
+  const [label, effect] = ACTIONS[action];
+  const isFinal = FINAL.includes(action);
+  const supplier = item.history.findLast(({ kind, consignee }) => kind === "ship" && consignee?.member === user.member)?.member?.member;
+  const submit = async (values: Values): Promise<void> => announce(await send(allowed, item, code, values));
+  const notes = [effect && translate(effect, language), item.sscc && action !== "unpack" && t("wholeCase"), isFinal && t("final")].filter(Boolean).join(" ");
+  return (
+    <FormDialog<Values> title={translate(label, language)} submitLabel={translate(label, language)} isDangerous={isFinal}
+      initialValues={action === "return" && supplier ? { consignee: supplier } : {}} onSubmit={submit} onClose={onClose}>
+      <Subject name={name} id={item.serial ?? item.sscc ?? ""} />
+      {isFinal ? <Alert className="spaced" type="warning" showIcon title={notes} /> : notes && <p>{notes}</p>}
+      <Fields action={action} item={item} />
+    </FormDialog>
+  );
+}
+
+function Fields({ action, item }: { action: Schema<"ItemAction">; item: Item }): ReactNode {
+  const [t, words, common, language, user] = [useMessages(FORM_MESSAGES), useMessages(MESSAGES), useMessages(COMMON), useLanguage(), useUser()];
+  const reasons = reasonsOf(action).map((text, index) => ({ value: index + 1, label: translate(text, language) }));
+  const isPartner = ({ member, roles }: Schema<"Member">): boolean => member !== user.member && roles.some((role) => role !== "regulator");
+  return (
+    <>
+      {(action === "ship" || action === "return") && (
+        <Form.Item name="consignee" label={action === "ship" ? words("consignee") : common("supplier")} rules={REQUIRED}><MemberSelect filter={isPartner} /></Form.Item>
+      )}
+      {action === "ward-issue" && <WardField />}
+      {action === "export" && (
+        <Form.Item name="country" label={t("country")} extra={t("countryHint")} normalize={(text: string) => text.toUpperCase()} rules={[{ required: true, pattern: /^[A-Z]{2}$/, message: t("countryHint") }]}><Input /></Form.Item>
+      )}
+      {action === "release" && item.history.some(({ kind }) => kind === "reading") && (
+        <Form.Item name="allowance_minutes" label={t("allowance")} rules={[{ type: "integer", min: 0, max: 65_535 }]}><InputNumber /></Form.Item>
+      )}
+      {(action === "release" || action === "unlock") && <ReleaseReasonField />}
+      {reasons.length > 0 && <Form.Item name="reason" label={common("reason")} rules={REQUIRED}><Select options={reasons} /></Form.Item>}
+    </>
+  );
+}
+
+/** Asks for the ward, unless the hospital has named none. */
+function WardField(): ReactNode {
+  const [t, wards] = [useMessages(MESSAGES), useWards()];
+  if (wards.data?.length === 0) return null;
+  return (
+    <>
+      <Form.Item name="site" label={t("ward")} rules={REQUIRED}>
+        <Select loading={wards.isPending} showSearch={{ optionFilterProp: "label" }} options={wards.data?.map((ward) => ({ value: ward.site, label: locationName(t, ward) })) ?? []} />
+      </Form.Item>
+      <ErrorAlert error={wards.error} onRetry={() => void wards.refetch()} />
+    </>
+  );
+}
+
+async function send({ action, ...parameters }: Schema<"AllowedItemAction">, { sscc }: Item, code: string, values: Values): Promise<{ ledger?: string | null }> {
+  if (action === "unpack") return body(api.POST("/v1/units/unpack", { body: { sscc: sscc ?? "", items: [] } })).then(() => ({}));
+  const query = Object.entries({ ...parameters, ...values }).flatMap(([name, value]) => (value === null || value === undefined ? [] : [[name, String(value)]]));
+  const init = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify([code]) };
+  // The node answers with an error if it refuses the only item.
+  return (await (await request(`/v1/packs/${action}?${new URLSearchParams(query).toString()}`, init)).json()) as Schema<"PacksDone">;
+}
+
+const FINAL: Schema<"ItemAction">[] = ["destroy", "stolen", "take-back", "return-outside", "unpack"];
+const REQUIRED = [{ required: true }];

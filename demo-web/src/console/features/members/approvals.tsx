@@ -1,0 +1,69 @@
+import { useQuery } from "@tanstack/react-query";
+import { Button, Card, Descriptions, Form, InputNumber } from "antd";
+import { type ChangeEvent, type ReactNode, useState } from "react";
+import { api, body, type Schema } from "../../api/client.js";
+import { InputError, Loaded } from "../../components/error_alert.js";
+import { FormDialog } from "../../components/form_dialog.js";
+import { Page } from "../../components/page.js";
+import { type Translate, useMessages } from "../../i18n/messages.js";
+import { ChangeResult } from "./changes.js";
+import { MESSAGES } from "./messages.js";
+
+type Parameter = "undo_days" | "rules_version";
+
+/** Creates requests to change the ledger's settings, and submits requests that the validators have signed. */
+export function Approvals(): ReactNode {
+  const t = useMessages(MESSAGES);
+  const query = useQuery({ queryKey: ["parameters"], queryFn: () => body(api.GET("/v1/parameters")) });
+  const [dialog, setDialog] = useState<"submit" | Parameter>();
+  const [result, setResult] = useState<Schema<"Changed">>();
+  const close = (): void => setDialog(undefined);
+  const submit = async ({ files }: { files: File[] }): Promise<void> => setResult(await body(api.POST("/v1/approvals", { body: await mergeRequests(files, t) })));
+  const propose = async (values: Schema<"NewParameters">): Promise<void> => setResult(await body(api.POST("/v1/parameters", { body: values })));
+  const setting = (value: number, parameter: Parameter, label: string): ReactNode => <>{value}<Button type="link" size="small" onClick={() => setDialog(parameter)}>{label}</Button></>;
+  return (
+    <Page title={t("approvals")} parent={{ path: "/members", label: t("members") }} actions={<Button type="primary" onClick={() => setDialog("submit")}>{t("submitSigned")}</Button>}>
+      <span className="secondary">{t("approvalSteps")}</span>
+      <ChangeResult result={result} />
+      <Loaded query={query}>{(current) => (
+        <Card size="small" title={<h2>{t("parameters")}</h2>}>
+          <Descriptions column={1} items={[
+            { label: t("undoDays"), children: setting(current.undo_days, "undo_days", t("proposeUndo")) },
+            { label: t("rulesVersion"), children: setting(current.rules_version, "rules_version", t("proposeRules")) },
+          ]} />
+        </Card>
+      )}</Loaded>
+      {dialog === "submit" && (
+        <FormDialog title={t("submitSigned")} submitLabel={t("submit")} onSubmit={submit} onClose={close}>
+          <Form.Item name="files" label={t("signedFiles")} extra={t("signedHint")} rules={[{ required: true, type: "array" }]}
+            getValueProps={() => ({})} getValueFromEvent={({ target }: ChangeEvent<HTMLInputElement>) => [...(target.files ?? [])]}>
+            <input type="file" accept=".json" multiple />
+          </Form.Item>
+        </FormDialog>
+      )}
+      {dialog && dialog !== "submit" && (
+        <FormDialog title={t(dialog === "undo_days" ? "proposeUndo" : "proposeRules")} submitLabel={t("createRequest")} onSubmit={propose} onClose={close}>
+          <Form.Item name={dialog} label={t(dialog === "undo_days" ? "undoDays" : "rulesVersion")} extra={dialog === "rules_version" && t("rulesHint")} rules={[{ required: true, type: "integer", min: 0 }]}>
+            <InputNumber />
+          </Form.Item>
+        </FormDialog>
+      )}
+    </Page>
+  );
+}
+
+/** Reads signed copies of one request, and adds up their signatures. */
+async function mergeRequests(files: File[], t: Translate<keyof typeof MESSAGES>): Promise<Schema<"ApprovalRequest">> {
+  const read = async (file: File): Promise<Schema<"ApprovalRequest">> => {
+    const parsed: unknown = file.size > MAX_REQUEST_BYTES ? null : await new Response(file).json().catch(() => null);
+    if (typeof parsed !== "object" || parsed === null || !("signatures" in parsed) || !("body" in parsed)) throw new InputError(t("notRequest", { name: file.name }));
+    return parsed as Schema<"ApprovalRequest">;
+  };
+  const content = (request: Schema<"ApprovalRequest">): string => JSON.stringify({ ...request, signatures: null }, Object.keys(request).toSorted());
+  return (await Promise.all(files.map(read))).reduce((merged, copy) => {
+    if (content(merged) !== content(copy)) throw new InputError(t("differentRequests"));
+    return { ...merged, signatures: { ...merged.signatures, ...copy.signatures } };
+  });
+}
+
+const MAX_REQUEST_BYTES = 1 << 20;

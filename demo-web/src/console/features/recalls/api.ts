@@ -1,0 +1,136 @@
+// Recalls, withdrawals and holds of batches and whole medicines, and a hospital's own recall notices.
+
+import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { api, body, type Schema } from "../../api/client.js";
+import { type User, useUser } from "../../auth/user.js";
+
+/** A batch of a medicine, or without `lot` all of its batches. */
+export interface Scope {
+  product: string;
+  lot?: string;
+}
+
+/** The decision behind a restriction. A `severity` or `cause` of 0 is not stated. */
+export interface Order {
+  severity: number;
+  cause: number;
+  /** The reason for a hold. */
+  reason: number;
+  issuer: { name_en: string; name_zh: string } | undefined;
+  timeMs: number;
+}
+
+/** A batch or medicine with its current restriction, if it has one. */
+export interface Recall {
+  scope: Scope;
+  state: string;
+  medicine: Schema<"MedicineOverview">;
+  batch: Schema<"BatchDetails"> | undefined;
+  order: Order | undefined;
+  /** The member's own notice, if one is in force. */
+  notice: Schema<"StockNotice"> | undefined;
+  /** The measures that the user may take now. */
+  measures: Schema<"Measure">[];
+}
+
+/** A row of the list. `progress` is missing if the user may not see it, or if `isIncomplete`. */
+export interface RecallRow {
+  scope: Scope;
+  state: string;
+  names: Schema<"Names">;
+  progress?: Schema<"RecallProgress"> | undefined;
+  recall?: Recall | undefined;
+  isIncomplete: boolean;
+}
+
+export const READ_PROGRESS = "get /v1/recalls/progress";
+
+/** Builds a scope. An empty `lot` means the whole medicine. */
+export const scopeOf = (product: string, lot: string | null | undefined): Scope => ({ product, ...(lot && { lot }) });
+
+/** Returns true if the packs must come back, and are not only held until a question is settled. */
+export const isRecalled = (state: string): boolean => state === "recalled" || state === "withdrawn";
+
+/** Returns true if the state blocks dispensing. */
+export const isRestricted = (state: string): boolean => isRecalled(state) || state === "locked" || state === "quarantined";
+
+/** Loads a batch or medicine with its restriction. */
+export async function loadRecall({ product, lot }: Scope): Promise<Recall> {
+  const [medicine, batch] = await Promise.all([
+    body(api.GET("/v1/medicines/details", { params: { query: { product } } })),
+    lot === undefined ? undefined : body(api.GET("/v1/lots/details", { params: { query: { product, lot } } })),
+  ]);
+  const { notice: noticeId, measures, state } = batch ?? medicine;
+  const notice = noticeId ? (await loadNotices()).find(({ id }) => id === noticeId) : undefined;
+  const order = findOrder(medicine, batch, notice);
+  return { scope: scopeOf(medicine.product, batch?.lot), state: noticeId ? "recalled" : state, medicine, batch, order, notice, measures };
+}
+
+/** Finds the decision that caused the current state. A recall on the ledger comes before the member's own notice. */
+function findOrder(medicine: Recall["medicine"], batch: Recall["batch"], notice: Recall["notice"]): Order | undefined {
+  const state = notice ? "recalled" : (batch ?? medicine).state;
+  if (!isRestricted(state)) return undefined;
+  const latest = [batch?.history, medicine.history].map((history) => history?.findLast((event) => stateAfter(event) !== undefined));
+  const entry = latest.find((event) => event && stateAfter(event) === state);
+  if (entry) {
+    const reason = entry.reason ?? 0;
+    const [cause, holdReason] = isRecalled(state) ? [reason, 0] : [0, reason];
+    return { severity: entry.severity ?? 0, cause, reason: holdReason, issuer: entry.member ?? undefined, timeMs: entry.time_ms };
+  }
+  return notice && { severity: notice.severity, cause: notice.cause, reason: 0, issuer: { name_en: notice.issuer, name_zh: notice.issuer }, timeMs: notice.time_ms };
+}
+
+const stateAfter = ({ kind }: Schema<"HistoryEntry">): string | undefined => STATE_AFTER[kind.replace(/^(lot|product)-/, "")];
+
+/** Queries a batch or medicine with its restriction. */
+export function useRecall(scope: Scope): UseQueryResult<Recall> {
+  return useQuery({ queryKey: ["recall", scope], queryFn: () => loadRecall(scope) });
+}
+
+const loadProgress = (scope: Scope): Promise<Schema<"RecallProgress">> => body(api.GET("/v1/recalls/progress", { params: { query: scope } }));
+
+/** Queries where the packs are, if the user may see that. */
+export function useProgress(scope: Scope): UseQueryResult<Schema<"RecallProgress">> {
+  const enabled = useUser().may(READ_PROGRESS);
+  return useQuery({ queryKey: ["recall-progress", scope], queryFn: () => loadProgress(scope), enabled });
+}
+
+/** Loads the restrictions in force for which `isWanted` is true, newest first. One failed row does not hide the others. */
+export async function loadRecallRows(user: User, isWanted: (progress: Schema<"RecallProgress">) => boolean = () => true): Promise<RecallRow[]> {
+  const { products, lots } = await body(api.GET("/v1/recalls"));
+  const listed = [...products.map((entry) => ({ ...entry, lot: undefined })), ...lots];
+  const rows = await Promise.all(listed.map(async ({ product, lot, state, names }): Promise<RecallRow[]> => {
+    const row: RecallRow = { scope: scopeOf(product, lot), state, names, isIncomplete: false };
+    const fail = (): undefined => void (row.isIncomplete = true);
+    if (user.may(READ_PROGRESS)) row.progress = await loadProgress(row.scope).catch(fail);
+    if (row.progress && !isWanted(row.progress)) return [];
+    row.recall = await loadRecall(row.scope).catch(fail);
+    return [row];
+  }));
+  return rows.flat().toSorted((a, b) => (b.recall?.order?.timeMs ?? 0) - (a.recall?.order?.timeMs ?? 0));
+}
+
+/** Loads all of the member's recall notices, newest first. */
+export async function loadNotices(before?: string): Promise<Schema<"StockNotice">[]> {
+  const { notices, next } = await body(api.GET("/v1/recalls/notices", { params: { query: before ? { before } : {} } }));
+  return next ? [...notices, ...(await loadNotices(next))] : notices;
+}
+
+/** Loads all batch numbers of a medicine. */
+export async function loadLots(product: string, offset = 0): Promise<string[]> {
+  const { batches, total } = await body(api.GET("/v1/lots", { params: { query: { product, offset: String(offset) } } }));
+  const [lots, end] = [batches.map(({ lot }) => lot), offset + batches.length];
+  return lots.length > 0 && end < total ? [...lots, ...(await loadLots(product, end))] : lots;
+}
+
+/** The state to which each measure leads. A batch whose recall or lock is lifted stays in quarantine. */
+const STATE_AFTER: Record<string, string> = {
+  recall: "recalled",
+  "recall-reason": "recalled",
+  withdraw: "withdrawn",
+  lock: "locked",
+  quarantine: "quarantined",
+  unlock: "quarantined",
+  lift: "quarantined",
+  "release-quarantine": "active",
+};

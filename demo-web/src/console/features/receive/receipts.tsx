@@ -1,0 +1,67 @@
+import { useInfiniteQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { Link } from "react-router";
+import { printable } from "../../../shared/printable.js";
+import { api, body, type Schema } from "../../api/client.js";
+import { useMedicineNames } from "../../api/queries.js";
+import { useUser } from "../../auth/user.js";
+import { DataTable } from "../../components/data_table.js";
+import { BatchLink, StatusTag } from "../../components/display.js";
+import { Page } from "../../components/page.js";
+import { COMMON } from "../../i18n/common.js";
+import { formatTime } from "../../i18n/format.js";
+import { useMessages } from "../../i18n/messages.js";
+import { paths } from "../../paths.js";
+import { LoadedPages } from "../orders/load_more.js";
+import { MESSAGES } from "./messages.js";
+
+type Receipt = Schema<"GoodsReceipt">;
+
+/** The earlier goods receipts, newest first. */
+export function Receipts(): ReactNode {
+  const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
+  const user = useUser();
+  const query = useInfiniteQuery({
+    queryKey: ["receipts"],
+    queryFn: ({ pageParam }) => body(api.GET("/v1/goods-in", { params: { query: { most: "200", ...(pageParam && { before: pageParam }) } } })),
+    initialPageParam: "",
+    getNextPageParam: ({ next }) => next?.toString(),
+  });
+  const receipts = query.data?.pages.flatMap((page) => page.receipts) ?? [];
+  const showOrder = ({ order }: Receipt): ReactNode => order && (user.may("get /v1/purchase-orders/{order}") ? <Link to={paths.order(order)}>{printable(order)}</Link> : printable(order));
+  return (
+    <Page title={t("receipts")} {...(user.may("post /v1/packs/receive") && { parent: { path: "/receive", label: t("receiving") } })}>
+      <LoadedPages query={query}>
+        {() => (
+          <DataTable rows={receipts} rowKey={({ number }) => number} empty={t("noReceipts")} tableProps={{ expandable: { columnTitle: t("details"), columnWidth: 72, expandedRowRender: (receipt) => <ReceiptLines receipt={receipt} /> } }} columns={[
+            { title: t("receiptNumber"), value: ({ number }) => number },
+            { title: common("time"), value: (receipt) => formatTime(receipt.time_ms) },
+            { title: common("supplier"), value: ({ supplier }) => supplier },
+            { title: t("deliveryNote"), value: (receipt) => receipt.delivery_note },
+            { title: t("order"), value: ({ order }) => order, render: showOrder },
+            { title: t("packs"), align: "right", value: ({ lines }) => lines.reduce((sum, { action, packs }) => sum + (action === "in-stock" ? 0 : packs), 0) },
+            { title: t("receivedBy"), value: ({ staff }) => staff },
+            { title: common("status"), render: (receipt) => <StatusTag tone={receipt.is_complete ? "success" : "warning"}>{t(receipt.is_complete ? "receiptComplete" : "interrupted")}</StatusTag> },
+          ]} />
+        )}
+      </LoadedPages>
+    </Page>
+  );
+}
+
+/** A receipt's packs by batch. */
+export function ReceiptLines({ receipt }: { receipt: Receipt }): ReactNode {
+  const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
+  const nameOf = useMedicineNames(receipt.lines.map(({ product }) => product));
+  return (
+    <>
+      {!receipt.is_complete && <p>{t("interruptedHint")}</p>}
+      <DataTable rows={receipt.lines} rowKey={({ product, lot, action }) => `${product} ${lot} ${action}`} empty="" hasCard={false} hasFilter={false} pageSize={100} columns={[
+        { title: common("medicine"), render: ({ product }) => nameOf(product) },
+        { title: common("batch"), render: ({ product, lot }) => <BatchLink product={product} lot={lot} /> },
+        { title: t("packs"), align: "right", value: ({ packs }) => packs },
+        { title: t("source"), render: ({ action }) => t(`action.${action}`) },
+      ]} />
+    </>
+  );
+}

@@ -1,0 +1,125 @@
+// Receives a confirmed delivery. Every request has a fixed idempotency key, so the whole sequence can be repeated.
+
+import { useIsMutating, useMutation } from "@tanstack/react-query";
+import { api, body, Refusal, type Schema } from "../../api/client.js";
+import { useUser } from "../../auth/user.js";
+import { actOnItems } from "../../components/item_outcomes.js";
+import { parseCode } from "../../scanner/codes.js";
+import { playSound } from "../../scanner/sounds.js";
+import { recordStep } from "../orders/api.js";
+import type { Report } from "../orders/dialogs.js";
+import type { ReportedItem } from "../orders/documents.js";
+import type { CheckedLine } from "./check.js";
+import type { Despatch } from "./despatches.js";
+import { type Draft, toDeliveryLines, useDraft } from "./draft.js";
+
+/** A delivery as the user confirmed it, and how far it has got. */
+export interface Submission {
+  key: string;
+  papers: Omit<Schema<"NewDelivery">, "lines">;
+  accepted: CheckedLine[];
+  rejected: CheckedLine[];
+  despatches: Despatch[];
+  /** Set once the node has answered. `accepted` then has only the lines that it received. */
+  isReceived?: boolean;
+  receipt?: Schema<"GoodsReceipt">;
+  /** Set once the senders know that their despatches arrived. */
+  isAcknowledged?: boolean;
+  isReported?: boolean;
+  isQuarantined?: boolean;
+}
+
+/** The state of sending the draft's submission. */
+export interface Receiving {
+  isSending: boolean;
+  error: unknown;
+  send: (submission: Submission) => void;
+  reset: () => void;
+}
+
+/** Sends submissions and stores their progress in the draft. After a final refusal, the draft can be edited again. */
+export function useReceiving(): Receiving {
+  const [{ medicines }, update] = useDraft();
+  const hasGoodsIn = useUser().may("post /v1/goods-in");
+  const mutation = useMutation({
+    mutationKey: ["receive"],
+    mutationFn: async (begun: Submission) => {
+      update((draft) => ({ ...draft, submission: begun }));
+      const save = (progress: Partial<Submission>): void => update((draft) => (draft.submission?.key === begun.key ? { ...draft, submission: { ...draft.submission, ...progress } } : draft));
+      if (!begun.isReceived) save({ ...(await (hasGoodsIn ? receiveAtGoodsIn(begun, medicines) : receiveShipments(begun))), isReceived: true });
+      for (const { advice, sender, advised, arrived } of begun.despatches) {
+        await recordStep({ step: "delivery", counterparty: sender, follows: advice, document: { advised, arrived } }, `${begun.key}-${advice}`);
+      }
+      save({ isAcknowledged: true });
+    },
+    onError: (error) => {
+      playSound("refusal");
+      if (error instanceof Refusal && error.isFinal) update((draft) => (draft.submission?.isReceived ? draft : { ...draft, submission: undefined }));
+    },
+  });
+  // The request outlives the page, so a page that is opened meanwhile must see it too.
+  const isSending = useIsMutating({ mutationKey: ["receive"] }) > 0;
+  return { isSending, error: mutation.error, send: mutation.mutate, reset: mutation.reset };
+}
+
+async function receiveAtGoodsIn({ key, papers, accepted, rejected }: Submission, medicines: Draft["medicines"]): Promise<Partial<Submission>> {
+  await raiseAlerts(rejected, `${key}-refused`);
+  if (accepted.length === 0) return {};
+  const lines = toDeliveryLines(accepted.map(({ line }) => line), medicines);
+  return { receipt: await body(api.POST("/v1/goods-in", { params: { header: { "Idempotency-Key": key } }, body: { ...papers, lines } })) };
+}
+
+/** Presents the refused packs to goods-in, which raises alerts only for packs that it refuses itself. */
+async function raiseAlerts(rejected: CheckedLine[], key: string): Promise<void> {
+  const lines = rejected.filter(({ line, finding }) => line.reading.serial !== null && finding !== "surplus" && finding !== "doubtful").map(({ line }) => ({ code: line.code }));
+  if (lines.length === 0) return;
+  // A repeated line guarantees the refusal, even if the packs have become acceptable since the check.
+  await api.POST("/v1/goods-in", { params: { header: { "Idempotency-Key": key } }, body: { lines: [...lines, ...lines.slice(0, 1)] } }).catch((error: unknown) => {
+    if (!(error instanceof Refusal && error.isFinal)) throw error;
+  });
+}
+
+/** Confirms members' shipments, for wholesalers and pharmacies. The node accepts or refuses each item separately. */
+async function receiveShipments({ key, papers: { order, override_reason: override }, accepted, rejected }: Submission): Promise<Partial<Submission>> {
+  if (accepted.length === 0) return {};
+  const params = { query: { ...(order && { order }), ...(override && { override }) }, header: { "Idempotency-Key": key } };
+  const outcomes = await actOnItems(await toItems(accepted), (codes) => body(api.POST("/v1/packs/receive", { params, body: codes })));
+  const answers = new Map(outcomes.map((outcome) => [outcome.code, outcome]));
+  const isDone = ({ line }: CheckedLine): boolean => answers.get(line.code)?.result === "done";
+  const refused = accepted.filter((line) => !isDone(line)).map((line): CheckedLine => ({ ...line, finding: "refused", problem: answers.get(line.line.code)?.answer }));
+  return { accepted: accepted.filter(isDone), rejected: [...rejected, ...refused] };
+}
+
+/** Converts lines to the items of an action on packs. */
+export async function toItems(lines: CheckedLine[]): Promise<Parameters<typeof actOnItems>[0]> {
+  const parsed = await Promise.all(lines.map(async ({ line: { code } }) => (await parseCode(code)).readings.slice(0, 1).map((reading) => ({ code, reading }))));
+  return parsed.flat();
+}
+
+/** The differences from one despatch, in the form of a discrepancy step's document. */
+export interface Findings extends Pick<Despatch, "advised" | "arrived" | "missing"> {
+  over: ReportedItem[];
+  misaligned: ReportedItem[];
+}
+
+/** Returns the unsent report for each despatch that differs. With several senders, nobody knows who sent an unannounced item. */
+export function toReports({ despatches, rejected, isReceived, isReported }: Submission): (Report & { findings: Findings })[] {
+  if (!isReceived || isReported) return [];
+  const describe = ({ line: { reading }, difference }: CheckedLine): ReportedItem => ({
+    product: reading.products[0], serial: reading.serial ?? undefined, sscc: reading.sscc ?? undefined, lot: difference?.lot ?? reading.lot ?? undefined,
+    ...(difference?.lot_printed !== undefined && { lot_printed: difference.lot_printed, expiry_printed: difference.expiry_printed }),
+  });
+  return despatches.flatMap(({ advice, sender, advised, arrived, missing }) => {
+    const own = rejected.filter((line) => line.advice === advice || (line.advice === undefined && despatches.length === 1));
+    const [misaligned = [], over = []] = [true, false].map((isMismatched) => own.filter(({ finding }) => (finding === "mismatched") === isMismatched).map(describe));
+    return missing.length + own.length > 0 ? [{ counterparty: sender, follows: advice, findings: { advised, arrived, missing, over, misaligned } }] : [];
+  });
+}
+
+/** Returns the mismatched packs of the despatches, until they are in quarantine. One inside a received case is in stock. */
+export function toQuarantine({ rejected, isReceived, isQuarantined }: Submission): CheckedLine[] {
+  return isReceived && !isQuarantined ? rejected.filter(({ finding, advice }) => finding === "mismatched" && advice !== undefined) : [];
+}
+
+/** Returns true while something is left to send, report or quarantine. */
+export const hasOpenTasks = (submission: Submission): boolean => !submission.isAcknowledged || toReports(submission).length + toQuarantine(submission).length > 0;

@@ -1,0 +1,82 @@
+// The member's stock, as one list of packs with serials and counted stock.
+
+import { daysTo } from "../../../shared/hospital/days.js";
+import { api, body, type Schema } from "../../api/client.js";
+import { loadMedicines } from "../../api/queries.js";
+
+/** The packs of one batch that share a location and a state. */
+export interface Holding {
+  product: string;
+  lot: string;
+  expiry: string;
+  /** The ward's site number; `undefined` for the store. */
+  ward: number | undefined;
+  packs: number;
+  /** The name of a ledger state, or `blocked` for counted stock that only this node refuses to dispense. */
+  state: string;
+  isInTransit: boolean;
+  isCounted: boolean;
+}
+
+/** The stock with the medicines that it mentions. */
+export interface Stock {
+  holdings: Holding[];
+  medicines: Map<string, Schema<"Medicine">>;
+}
+
+export const NEAR_EXPIRY_DAYS = 90;
+
+export const isExpired = ({ expiry = "" }: { expiry?: string | null }): boolean => daysTo(expiry ?? "") < 0;
+
+export const isNearExpiry = (row: { expiry?: string | null }): boolean => !isExpired(row) && daysTo(row.expiry ?? "") <= NEAR_EXPIRY_DAYS;
+
+export const isRecalled = ({ state }: Holding): boolean => state === "recalled" || state === "withdrawn";
+
+export const isLow = ({ packs, level }: Schema<"ReorderLevel">): boolean => packs < level;
+
+export const sumPacks = (rows: readonly { packs: number }[]): number => rows.reduce((sum, { packs }) => sum + packs, 0);
+
+/** The tabs of the stock list, each with its condition. */
+export const VIEWS = {
+  onHand: (holding) => !holding.isInTransit,
+  nearExpiry: (holding) => !holding.isInTransit && isNearExpiry(holding),
+  expired: (holding) => !holding.isInTransit && isExpired(holding),
+  quarantined: (holding) => !holding.isInTransit && holding.state !== "active" && !isRecalled(holding),
+  recalled: (holding) => !holding.isInTransit && isRecalled(holding),
+  inTransit: (holding) => holding.isInTransit,
+} satisfies Record<string, (holding: Holding) => boolean>;
+
+/** Loads the batches on hand, without their locations. */
+export const loadBatchesOnHand = async (): Promise<Schema<"OwnStockRow">[]> =>
+  (await body(api.GET("/v1/stock"))).stock.filter(({ standing, packs }) => standing === "held" && packs > 0);
+
+/** Loads the reorder levels. */
+export const loadLevels = async (): Promise<Schema<"ReorderLevel">[]> => (await body(api.GET("/v1/stock/levels"))).levels;
+
+/** Loads the stock on hand and in transit. Unusable stock comes first, then the earliest expiry date. */
+export async function loadStock(): Promise<Stock> {
+  const [{ stock }, { balances, store }] = await Promise.all([body(api.GET("/v1/stock", { params: { query: { wards: "true" } } })), body(api.GET("/v1/stock/counted"))]);
+  const rows = stock.filter(({ standing }) => standing === "held" || standing === "in-transit");
+  const medicines = await loadMedicines(rows.map(({ product }) => product));
+  const counted = new Map(balances.map((balance) => [[balance.product, balance.lot, balance.site].join("\n"), balance]));
+  const holdings = rows.flatMap((row) => {
+    const balance = row.standing === "held" ? counted.get([row.product, row.lot, row.ward ?? store].join("\n")) : undefined;
+    return split(row, balance, medicines.get(row.product)?.state);
+  });
+  holdings.sort((a, b) => Number(a.state === "active") - Number(b.state === "active") || a.expiry.localeCompare(b.expiry));
+  return { holdings, medicines };
+}
+
+/** Separates a row's counted stock and quarantined packs from its other packs. */
+function split(row: Schema<"OwnStockRow">, balance: Schema<"CountedBalance"> | undefined, productState = "active"): Holding[] {
+  // The row has only the batch's state, and a recall may cover the whole medicine.
+  const state = productState === "active" ? (row.state ?? "unknown") : productState;
+  const base = { product: row.product, lot: row.lot, expiry: row.expiry ?? "", ward: row.ward ?? undefined, state, isInTransit: row.standing !== "held", isCounted: false };
+  const [counted, quarantined] = [balance?.quantity ?? 0, state === "active" ? (row.quarantined ?? 0) : 0];
+  const isBlocked = state === "active" && balance?.is_usable === false && !isExpired(row);
+  return [
+    { ...base, packs: row.packs - counted - quarantined },
+    { ...base, packs: quarantined, state: "quarantined" },
+    { ...base, packs: counted, isCounted: true, state: isBlocked ? "blocked" : state },
+  ].filter(({ packs }) => packs > 0);
+}

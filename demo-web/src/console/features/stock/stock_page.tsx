@@ -1,0 +1,51 @@
+import { DownOutlined } from "@ant-design/icons";
+import { useMutation } from "@tanstack/react-query";
+import { Button, Dropdown, Tabs } from "antd";
+import type { ReactNode } from "react";
+import { useSearchParams } from "react-router";
+import { downloadFile } from "../../api/files.js";
+import { useUser } from "../../auth/user.js";
+import { LinkButton } from "../../components/display.js";
+import { ErrorAlert } from "../../components/error_alert.js";
+import { Page } from "../../components/page.js";
+import { COMMON } from "../../i18n/common.js";
+import { useMessages } from "../../i18n/messages.js";
+import { Balance } from "./balance.js";
+import { Journal } from "./journal.js";
+import { Levels } from "./levels.js";
+import { MESSAGES } from "./messages.js";
+import { StockList } from "./stock_list.js";
+
+const TABS = [["batches", StockList], ["levels", Levels], ["balance", Balance], ["journal", Journal]] as const;
+
+const LINKS = [
+  ["import", "/import", "post /v1/import"],
+  ["writeOff", "/stock/write-off", "post /v1/stock/write-off"],
+  ["return", "/stock/return", "post /v1/stock/return"],
+  ["move", "/stock/move", "post /v1/packs/ward-issue"],
+] as const;
+
+/** The stock list, reorder levels and reports, with the ways to change the stock. */
+export function StockPage(): ReactNode {
+  const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
+  const user = useUser();
+  const [params, setParams] = useSearchParams();
+  const [active] = TABS.find(([key]) => key === params.get("tab")) ?? TABS[0];
+  const save = useMutation({ mutationFn: (format: string) => downloadFile(`stock.${format}`, `/v1/export/stock?format=${format}`), meta: { skipReload: true } });
+  const formats = [{ key: "xlsx", label: "Excel (.xlsx)" }, { key: "csv", label: "CSV (.csv)" }];
+  const actions = (
+    <>
+      <Dropdown trigger={["click"]} autoFocus menu={{ items: formats, onClick: ({ key }) => save.mutate(key) }}>
+        <Button loading={save.isPending} icon={<DownOutlined aria-hidden />} iconPlacement="end">{common("export")}</Button>
+      </Dropdown>
+      {LINKS.map(([label, path, operation]) => user.may(operation) && <LinkButton key={path} to={path}>{t(label)}</LinkButton>)}
+      {user.may("post /v1/stocktakes") && <LinkButton type="primary" to="/stocktakes?start">{t("startStocktake")}</LinkButton>}
+    </>
+  );
+  return (
+    <Page title={t("stock")} actions={actions}>
+      <ErrorAlert error={save.error} />
+      <Tabs activeKey={active} onChange={(tab) => setParams({ tab })} destroyOnHidden items={TABS.map(([key, Content]) => ({ key, label: t(key), children: <Content /> }))} />
+    </Page>
+  );
+}

@@ -1,0 +1,109 @@
+// Scans for a stocktake. Each goes to the node at once, so that several people can count together.
+
+import { Alert, Button, Card, Flex } from "antd";
+import { type ReactNode, useRef, useState } from "react";
+import type { Answered } from "../../../shared/hospital/node.js";
+import { printable } from "../../../shared/printable.js";
+import { api, body, Refusal } from "../../api/client.js";
+import { queryClient } from "../../api/queries.js";
+import { DataTable } from "../../components/data_table.js";
+import { Code, StatusTag } from "../../components/display.js";
+import { describeError } from "../../components/error_alert.js";
+import { CodeInput } from "../../components/fields.js";
+import { COMMON } from "../../i18n/common.js";
+import { useLanguage } from "../../i18n/language.js";
+import { useMessages } from "../../i18n/messages.js";
+import { normaliseCode, parseCode } from "../../scanner/codes.js";
+import { playSound } from "../../scanner/sounds.js";
+import { MESSAGES } from "./messages.js";
+
+interface Scan {
+  id: number;
+  code: string;
+  /** The serial number, once it is known. */
+  label?: string;
+  status: keyof typeof TONES;
+  problem?: string;
+  error?: unknown;
+}
+
+/** The scans of this visit, newest first. */
+export interface Scans {
+  scans: Scan[];
+  hasUnsaved: boolean;
+  add: (code: string) => void;
+  retry: () => void;
+}
+
+const TONES = { sending: "neutral", counted: "info", repeated: "warning", rejected: "error", unsent: "error" } as const;
+
+/** Sends scans in their order, and keeps those that did not reach the node. */
+export function useScans(number: string): Scans {
+  const [scans, setScans] = useState<Scan[]>([]);
+  const queue = useRef({ nextId: 0, length: 0, tail: Promise.resolve() });
+  const replace = (scan: Scan): void => setScans((known) => known.map((other) => (other.id === scan.id ? scan : other)));
+  const enqueue = (scan: Scan): void => {
+    const { current } = queue;
+    current.length += 1;
+    current.tail = current.tail.then(async () => {
+      const result = await send(number, scan);
+      replace(result);
+      playSound(result.status === "counted" ? "success" : result.status === "repeated" ? "warning" : "refusal");
+      current.length -= 1;
+      // The node compares the whole location for each report, so reload it only when the queue is empty.
+      if (current.length === 0) void queryClient.invalidateQueries({ queryKey: ["stocktakes", number] });
+    });
+  };
+  const add = (code: string): void => {
+    const scan: Scan = { id: queue.current.nextId++, code, status: "sending" };
+    setScans((known) => [scan, ...known]);
+    enqueue(scan);
+  };
+  const retry = (): void => {
+    for (const { id, code } of scans.filter(({ status }) => status === "unsent").toReversed()) {
+      replace({ id, code, status: "sending" });
+      enqueue({ id, code, status: "sending" });
+    }
+  };
+  return { scans, add, retry, hasUnsaved: scans.some(({ status }) => status === "sending" || status === "unsent") };
+}
+
+async function send(number: string, { id, code }: Scan): Promise<Scan> {
+  try {
+    const scan = await normaliseCode(code);
+    const [reading] = (await parseCode(scan)).readings;
+    const known = { id, code, label: reading?.sscc ?? reading?.serial ?? code };
+    const { rejected: [rejection], repeated } = await body(api.POST("/v1/stocktakes/{number}/count", { params: { path: { number } }, body: { scans: [scan] } }));
+    if (!rejection) return { ...known, status: repeated > 0 ? "repeated" : "counted" };
+    const { title, next } = rejection.problem as Answered;
+    return { ...known, status: "rejected", problem: [title, next].filter(Boolean).join(" · ") };
+  } catch (error) {
+    return { id, code, error, status: error instanceof Refusal && error.isFinal ? "rejected" : "unsent" };
+  }
+}
+
+/** The field for codes, and the result of each scan. The results stay when somebody closes the stocktake. */
+export function ScanCard({ scans: { scans, add, retry }, isOpen }: { scans: Scans; isOpen: boolean }): ReactNode {
+  const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
+  const unsent = scans.filter(({ status }) => status === "unsent").length;
+  const result = ({ status, problem = "", error }: Scan): ReactNode => (
+    <><StatusTag tone={TONES[status]}>{t(status)}</StatusTag> {error ? describeError(error, language).title : printable(problem)}</>
+  );
+  return (
+    <Card size="small" title={<h2>{t("scanTitle")}</h2>}>
+      <Flex vertical gap="small">
+        {isOpen && <span className="secondary">{t("scanHint")}</span>}
+        {isOpen && <CodeInput onCode={add} />}
+        {unsent > 0 && <Alert type="error" showIcon title={t("unsentCount", { count: unsent })} action={<Button onClick={retry}>{common("retry")}</Button>} />}
+        <div aria-live="polite">
+          {scans.length > 0 && (
+            <DataTable rows={scans} rowKey={({ id }) => id} empty="" hasCard={false} hasFilter={false} pageSize={5} columns={[
+              { title: t("code"), width: 280, render: ({ label, code }) => <Code>{label ?? code}</Code> },
+              { title: t("result"), value: ({ status }) => t(status), render: result },
+            ]} />
+          )}
+        </div>
+      </Flex>
+    </Card>
+  );
+}

@@ -1,0 +1,45 @@
+// An item's temperature readings.
+
+import { api, body, type Schema } from "../../api/client.js";
+import type { Translate } from "../../i18n/messages.js";
+
+export type Period = Schema<"TemperaturePeriod">;
+
+/** Loads all pages of an item's readings. */
+export async function loadSeries(code: string, from = 0): Promise<Schema<"ReadingSeries">> {
+  const series = await body(api.GET("/v1/readings", { params: { query: { code, from: String(from) } } }));
+  const end = from + series.readings.length;
+  if (series.readings.length === 0 || end >= series.total) return series;
+  return { ...series, readings: [...series.readings, ...(await loadSeries(code, end)).readings] };
+}
+
+/** Returns the period and the temperatures that two periods cover together. */
+export const join = (a: Period, b: Period): Period => ({
+  start_ms: Math.min(a.start_ms, b.start_ms),
+  end_ms: Math.max(a.end_ms, b.end_ms),
+  min_decicelsius: Math.min(a.min_decicelsius, b.min_decicelsius),
+  max_decicelsius: Math.max(a.max_decicelsius, b.max_decicelsius),
+});
+
+/** Splits readings at their gaps, and joins neighbours into periods of up to `stepMs`. Joining keeps every peak. */
+export function toRuns(readings: readonly Period[], stepMs: number): Period[][] {
+  const runs: Period[][] = [];
+  let end = -Infinity;
+  for (const reading of readings) {
+    const run = reading.start_ms - end > MAX_PAUSE_MS ? undefined : runs.at(-1);
+    const last = run?.at(-1);
+    if (!run || !last) runs.push([reading]);
+    else if (reading.end_ms - last.start_ms <= stepMs) run[run.length - 1] = join(last, reading);
+    else run.push(reading);
+    end = Math.max(end, reading.end_ms);
+  }
+  return runs;
+}
+
+/** Formats a range of temperatures. */
+export function formatRange(t: Translate<"range">, { min_decicelsius: min, max_decicelsius: max }: Pick<Period, "min_decicelsius" | "max_decicelsius">): string {
+  return t("range", { min: (min / 10).toFixed(1), max: (max / 10).toFixed(1) });
+}
+
+/** A longer pause between two readings is a gap, as in the node's import. */
+const MAX_PAUSE_MS = 30 * 60_000;

@@ -1,0 +1,36 @@
+import type { ScanInfo } from "@medproof/verify";
+import { asGiven } from "../../shared/as_given.js";
+import { elementString } from "../../shared/element_string.js";
+import { gtinOfPzn } from "../../shared/product.js";
+import { verifier } from "../../shared/verifier.js";
+
+/** Parses a scanned or typed code. */
+export async function parseCode(code: string): Promise<ScanInfo> {
+  return (await verifier()).parseScan(code);
+}
+
+/** Returns true if `text` is the code of a pack or case, even a mistyped one, and not a search term. */
+export async function isCode(text: string): Promise<boolean> {
+  return (await parseCode(text)).result !== "unreadable" || /^[(（]\d{2}[)）]/.test(text) || /^\d{12,}/.test(text);
+}
+
+/**
+ * Prepares a scanned or typed code for the node. A case's SSCC without a symbology identifier is as long as a Chinese
+ * trace code, but those start with 8.
+ */
+export async function normaliseCode(code: string): Promise<string> {
+  const loaded = await verifier();
+  const labelled = `]C1${code}`;
+  const isCase = /^00\d{18}$/.test(code) && loaded.parseScan(labelled).result === "read";
+  return asGiven(loaded, isCase ? labelled : code);
+}
+
+/** Builds the code that is printed on a pack or case, if its scheme defines one. */
+export function itemCode({ product, serial, sscc }: Partial<Record<"product" | "serial" | "sscc", string | null | undefined>>): string | undefined {
+  if (sscc) return elementString([["00", sscc]]);
+  const [scheme, code] = product?.split(":") ?? [];
+  if (!code || !serial) return undefined;
+  // A Chinese trace code is one number.
+  if (scheme === "3") return code + serial;
+  return scheme === "1" || scheme === "2" ? elementString([["01", scheme === "1" ? code : gtinOfPzn(code)], ["21", serial]]) : undefined;
+}

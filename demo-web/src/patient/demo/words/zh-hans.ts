@@ -1,0 +1,38 @@
+import type { DemoWords } from "./en.js";
+
+/** The Chinese labels of the demonstration's start page. */
+export const chinese: DemoWords = {
+  intro: "浏览器自行核验证明，无需信任服务器。",
+  links: "更多演示",
+  shops: "网店接入",
+  playground: "试试篡改结果",
+  samplesTitle: "手边没有药？点一盒，或对着屏幕扫码",
+  samplesHint: "药盒上显示的是购药前核验的当前结果。",
+  sample: "示例药品",
+  checking: "正在核验…",
+  unchecked: "未能核验",
+  recallTitle: "召回一个批次，看结果如何变化",
+  recallHint: "您将以监管机构的身份操作。召回会记入账本，之后可以解除。",
+  recall: "召回该批次",
+  release: "解除并恢复销售",
+  recording: "正在记入账本…",
+  recalled: "已召回，记入第 {height} 个区块。点击药盒查看完整结果。",
+  released: "已恢复销售，记入第 {height} 个区块。可以再次召回。",
+  failed: "操作未成功。{cause}",
+  noNode: "节点没有响应。",
+  rolesTitle: "或选择岗位，进入工作台",
+  rolesHint: "在本机上无需登录。请勿录入真实患者的数据。",
+  localOnly: "只有在运行演示的电脑上，才能免登录召回药品、进入工作台。地址见该电脑的终端。",
+  roles: {
+    "pharmacist": ["药师", "收货、发药"],
+    "nurse": ["护士", "病区给药"],
+    "goods-in": ["收货员", "到货验收"],
+    "qa": ["质量管理", "处理预警和召回"],
+    "records": ["病案管理", "维护患者记录"],
+    "auditor": ["审计员", "查阅审计日志"],
+    "admin": ["管理员", "管理账户"],
+    "manufacturer": ["生产企业", "登记药品、召回批次"],
+    "wholesaler": ["批发企业", "查看订单和库存"],
+    "regulator": ["监管人员", "跟踪召回和预警"],
+  },
+};

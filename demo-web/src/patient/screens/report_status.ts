@@ -1,0 +1,42 @@
+import { type Child, element } from "../../shared/dom.js";
+import { button } from "../../shared/fields.js";
+import { filled } from "../../shared/language.js";
+import type { App } from "../app.js";
+import type { Receipt } from "../report.js";
+import type { ReportDraft } from "../report_draft.js";
+
+/** Shows how far a report has got: being sent, not sent, or received with what happens next. */
+export function reportStatus(app: App, draft: ReportDraft): HTMLElement[] {
+  const { text, session, nodes } = app;
+  if (draft.isSending) return [element("p", { id: "sending", class: "told" }, text.reportSending)];
+  if (draft.receipt) return received(app, draft, draft.receipt);
+  if (draft.failure === "unsupported") {
+    const sendPlain = button(text.reportSendPlain, "plain", () => void draft.submit(session, nodes, true), "send-plain");
+    return [warning(element("h2", {}, text.problem), paragraph(text.reportOldNode), sendPlain)];
+  }
+  return draft.failure ? [warning(element("h2", {}, text.problem), paragraph(text.reportRefused))] : [];
+}
+
+function received({ text, session }: App, draft: ReportDraft, { id, host, kept, keepDays, photoUrl }: Receipt): HTMLElement[] {
+  const report = draft.report(session);
+  const written = (["note", "place"] as const).filter((part) => report[part] !== "");
+  const isTextLost = written.some((part) => !kept.includes(part));
+  const isPhotoLost = draft.photo !== null && !kept.includes("photo");
+  const steps = [filled(text.reportNextReview, { node: host }), text.reportNextKeep, text.reportNextReply];
+  if (keepDays !== null && kept.length > 0) steps.push(filled(text.reportNextErase, { days: keepDays }));
+  return [
+    element("div", { class: "tile" },
+      element("h2", {}, text.reportSent),
+      paragraph(filled(text.reportNumber, { id })),
+      written.length > 0 && !isTextLost && paragraph(text.reportTextKept),
+      draft.photo !== null && !isPhotoLost && paragraph(text.reportPhotoKept)),
+    ...(isTextLost || isPhotoLost ? [warning(
+      isTextLost && paragraph(text.reportTextLost),
+      isPhotoLost && paragraph(text.reportPhotoLost),
+      isPhotoLost && photoUrl !== null && button(text.reportPhotoRetry, "plain", () => void draft.retryPhoto(), "retry-photo"))] : []),
+    element("div", { class: "tile" }, element("h2", {}, text.reportNext), ...steps.map(paragraph)),
+  ];
+}
+
+const paragraph = (text: string): HTMLElement => element("p", {}, text);
+const warning = (...content: Child[]): HTMLElement => element("div", { class: "notice bad" }, ...content);

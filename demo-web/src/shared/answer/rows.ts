@@ -1,0 +1,29 @@
+// The rows below an answer, which open when pressed.
+
+import type { Verdict } from "@medproof/verify";
+import { type Catalogue, type Explanation, sentence } from "@medproof/verify/explain";
+import type { Answer } from "@medproof/verify/flow";
+import { answerDetails, type Footnotes } from "../card/card.js";
+import { type Child, element } from "../dom.js";
+import { type IconName, icon } from "../icon.js";
+import type { AnswerWords } from "./words/en.js";
+
+/** Builds a row that opens to show `content`. */
+export function row(name: IconName, label: string, part: string, ...content: Child[]): HTMLElement {
+  return element("details", { part }, element("summary", {}, icon(name), label), ...content);
+}
+
+/** Lists every reason, every check, the limits of the proof and its source. */
+export function howChecked(text: AnswerWords, catalogue: Catalogue, answer: Answer, explanation: Explanation, source: Pick<Footnotes, "fingerprint" | "recordOf">): HTMLElement {
+  const { lookup, node, proof, scan, historyShown, stored } = answer;
+  const limits = ["not-proved.first-load", ...(!historyShown && node !== null ? ["not-proved.history"] : [])];
+  const notProved = [...explanation.notProved, ...limits.map((code) => sentence(catalogue, code))];
+  // Brackets are how people type, and no repair.
+  const repairs = scan.readings.length === 1 ? scan.readings.flatMap((reading) => reading.repairs).filter((name) => name !== "brackets") : [];
+  const notes = [...repairs.map((name) => sentence(catalogue, `repair.${name}`).title), ...(stored ? [] : [text.notStored])];
+  const footnotes = { ...source, lookup: lookup && text[lookup], node: node === null ? null : new URL(node).host, notes, proof };
+  return answerDetails(text, { ...explanation, notProved }, footnotes);
+}
+
+/** Returns true if the verdict is about something that can have a journey. */
+export const hasJourney = ({ axes }: Verdict): boolean => axes.identifier === "registered" && axes.level !== "product";

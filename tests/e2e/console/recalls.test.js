@@ -1,0 +1,193 @@
+// Recalls in the console: issuing, working off, following and lifting them, and a hospital's own notices.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { withDemo } from "../demo.js";
+import { asked, newLot, newMedicine, newPatient } from "../staff.js";
+import { HOSPITAL, packed } from "../supplier.js";
+import { checkScreen, choose, click, fill, goTo, openConsole, openMenu, row, scan, shows, staffToken } from "./driver.js";
+
+const WHOLESALER = 7;
+const LOT = "R7/A";
+
+let node, browser, issuer, gtin, packs, otherBatch, box, mixedBox, path;
+
+withDemo(async (here) => {
+  ({ node, browser } = here);
+  issuer = staffToken(node, { member: WHOLESALER, roles: ["qa", "goods-in"] });
+  gtin = await newMedicine(node, { token: issuer });
+  packs = await newLot(node, gtin, LOT, 10, issuer);
+  [otherBatch] = await newLot(node, gtin, "R8", 1, issuer);
+  box = await packed(node, issuer, packs.slice(6, 8));
+  mixedBox = await packed(node, issuer, [packs[3], ...(await newLot(node, gtin, "R6", 1, issuer))]);
+  await deliver([...packs.slice(0, 6).toSpliced(3, 1), box, mixedBox, otherBatch]);
+  await asked(node, "/v1/dispensings", { patient: await newPatient(node, "Curie"), code: packs[4] }, node.demo.tokens.nurse);
+  await asked(node, "/v1/packs/dispense", [packs[5]], node.demo.tokens.pharmacist);
+  path = `/recalls/1%3A${gtin}/${encodeURIComponent(LOT)}`;
+});
+
+async function deliver(items) {
+  await asked(node, `/v1/packs/ship?consignee=${HOSPITAL}`, items, issuer);
+  await asked(node, "/v1/packs/receive", items, node.demo.tokens["goods-in"]);
+}
+
+const ownProgress = async (lot = LOT) => (await asked(node, `/v1/recalls/progress?${new URLSearchParams({ product: gtin, lot })}`)).holders[0];
+const stateOf = async (lot) => (await asked(node, "/v1/recalls")).lots.find((entry) => entry.lot === lot)?.state;
+const heading = (page, name) => page.getByRole("heading", { name, level: 1 }).waitFor();
+const buttons = (page, name) => page.locator("main").getByRole("button", { name }).or(page.locator("main").getByRole("link", { name })).count();
+
+test("the issuer recalls its batch with a class and a cause, after seeing the effect", async (t) => {
+  const page = await openConsole(t, browser, node, issuer, { path: "/recalls" });
+  await click(page, "New recall");
+  await heading(page, "New recall");
+  await scan(page, node.demo.outcomes.ok.scan);
+  await shows(page, "You cannot take a further measure here");
+  await scan(page, packs[0]);
+  await page.getByRole("radio", { name: /^Recall/ }).check();
+  await fill(page, { Batch: "" });
+  await shows(page, "Choose the medicine and the batch");
+  await scan(page, packs[0]);
+  await page.getByRole("radio", { name: /^Class I ·/ }).check();
+  await choose(page, "Cause", "Contaminated");
+  await openMenu(page, "Dashboard");
+  await click(page, "Stay");
+  await checkScreen(page, "recall-new");
+  await click(page, "Review");
+  await shows(page, "Holders affected: 2. Packs in stock: 8. In transit: 0. Dispensed: 2.");
+  await checkScreen(page, "recall-confirm");
+  assert.equal(await stateOf(LOT), undefined);
+  await click(page, "Recall");
+  await heading(page, `Class I recall: Ibuprofen 200 mg, batch ${LOT}`);
+  await shows(page, "Contaminated, or not sterile");
+  await page.getByRole("img", { name: /Flow diagram/ }).waitFor();
+  assert.equal(await stateOf(LOT), "recalled");
+  assert.equal(await buttons(page, /Lift/), 0, "only a regulator lifts a recall");
+});
+
+test("a pharmacist quarantines and returns the recalled packs, and no others", async (t) => {
+  const page = await openConsole(t, browser, node, "pharmacist");
+  await page.getByRole("link", { name: `batch ${LOT}: quarantine 6 packs` }).waitFor();
+  await page.getByRole("link", { name: "Open recall" }).waitFor();
+  await shows(page, "Patients reached: 0 of 1");
+  await checkScreen(page, "recall-dashboard");
+  await openMenu(page, "Recalls");
+  await row(page, LOT).getByText("Class I recall").waitFor();
+  await checkScreen(page, "recalls");
+  await row(page, LOT).getByRole("link", { name: "Ibuprofen" }).click();
+  await shows(page, "returned or destroyed: 0 of 6");
+  assert.equal(await page.getByText("Where the packs are").count(), 0, "other members' stock is private");
+  await checkScreen(page, "recall");
+  await click(page, "Quarantine packs");
+  await heading(page, "Quarantine packs");
+  // The second code has no batch number, and the wholesaler still holds the last pack.
+  for (const code of [otherBatch, node.demo.outcomes.ok.scan, packs[0], packs[0], packs[1].split("\u001d")[0], box, mixedBox, packs[9]]) await scan(page, code);
+  await shows(page, "2 scanned items are not part of this recall");
+  await shows(page, "A case also holds other goods");
+  await checkScreen(page, "recall-quarantine");
+  await click(page, "Quarantine 4 items");
+  await shows(page, "3 done · 1 refused");
+  assert.equal((await ownProgress()).packs.quarantined, 4);
+  assert.equal((await ownProgress("R8")).packs.quarantined, 0);
+  await page.getByRole("link", { name: `‹ Ibuprofen` }).click();
+  await click(page, "Discard and leave");
+  await click(page, "Return packs");
+  await heading(page, "Return packs");
+  for (const code of [packs[0], packs[2]]) await scan(page, code);
+  await click(page, "Return 2 items");
+  const { members } = await asked(node, "/v1/members");
+  const { name_en: name } = members.find(({ member }) => member === WHOLESALER);
+  await choose(page, "Supplier", name, name);
+  await click(page, "Return 2 items");
+  await shows(page, "2 done");
+  assert.equal((await ownProgress()).packs.returned, 2);
+  await goTo(page, `${path}?tab=patients`);
+  await shows(page, "1 pack was dispensed without a patient's record");
+});
+
+test("a nurse finds the patients and records the calls", async (t) => {
+  const page = await openConsole(t, browser, node, "nurse", { path });
+  await page.getByRole("tab", { name: "Affected patients" }).click();
+  await row(page, "Curie").getByText("Not called yet").waitFor();
+  await checkScreen(page, "recall-patients");
+  await page.route("**/fhir/Communication", (route) => route.abort(), { times: 1 });
+  await click(page, "Reached");
+  await shows(page, "The node did not answer");
+  await shows(page, "Still to reach: 1");
+  await click(page, "No answer");
+  await shows(page, /No answer on \d/);
+  await click(page, "Reached");
+  await shows(page, "Still to reach: 0");
+  await page.reload();
+  await shows(page, /Reached on \d/);
+  assert.deepEqual((await ownProgress()).patients, { affected: 1, reached: 1 });
+});
+
+test("the regulator follows the recall across holders, and lifts it in two steps", async (t) => {
+  const page = await openConsole(t, browser, node, "regulator");
+  await shows(page, "Recall progress");
+  await checkScreen(page, "regulator-dashboard");
+  await click(page, `Ibuprofen 200 mg, batch ${LOT}`);
+  await page.getByRole("img", { name: /Flow diagram/ }).getByText("Returned 2").waitFor();
+  await row(page, "1 / 1").waitFor();
+  assert.equal(await buttons(page, /Quarantine packs|Return packs/), 0);
+  await checkScreen(page, "recall-regulator");
+  for (const [action, title, state] of [["Lift the recall", /^Hold:/, "quarantined"], ["Release the batch", /^No recall or hold:/, undefined]]) {
+    await click(page, action);
+    await choose(page, "Reason", "Entered by mistake");
+    await click(page, action);
+    await heading(page, title);
+    assert.equal(await stateOf(LOT), state);
+  }
+});
+
+test("a hospital enters a notice for its own stock, and quality assurance lifts it", async (t) => {
+  const page = await openConsole(t, browser, node, "pharmacist", { path: `/recalls/new?product=1%3A${gtin}&lot=R9` });
+  await shows(page, "The ledger has no such medicine or batch");
+  await fill(page, { Batch: "R8" });
+  await page.getByText("The ledger has no such medicine or batch").waitFor({ state: "hidden" });
+  await page.getByRole("radio", { name: /^Enter a recall notice/ }).check();
+  assert.equal(await page.getByRole("radio", { name: /^Recall/ }).count(), 0);
+  await page.getByRole("radio", { name: /^Class II ·/ }).check();
+  await fill(page, { "Issued by": "Example Pharma", "Notice number": "EP-7" });
+  await click(page, "Review");
+  await click(page, "Enter a recall notice");
+  await heading(page, "Class II recall: Ibuprofen 200 mg, batch R8");
+  await shows(page, "From Example Pharma");
+  assert.equal(await buttons(page, /Lift/), 0);
+  const qa = await openConsole(t, browser, node, "qa", { path: "/recalls?tab=notices" });
+  await row(qa, "EP-7").getByText("In force").waitFor();
+  await checkScreen(qa, "recall-notices");
+  await click(qa, "Lift");
+  await fill(qa, { Reason: "The letter was withdrawn" });
+  await click(qa, "Lift the notice");
+  await row(qa, "The letter was withdrawn").waitFor();
+  assert.equal(await stateOf("R8"), undefined);
+});
+
+test("the regulator holds a batch and withdraws a whole medicine, whose patients are found", async (t) => {
+  const page = await openConsole(t, browser, node, "regulator", { path: `/recalls/new?product=1%3A${gtin}&lot=R8` });
+  await page.getByRole("radio", { name: /^Put on hold/ }).check();
+  await choose(page, "Reason", "Inspection");
+  await click(page, "Review");
+  await click(page, "Put on hold");
+  await heading(page, "Hold: Ibuprofen 200 mg, batch R8");
+  assert.equal(await stateOf("R8"), "locked");
+  await click(page, "Take a further measure");
+  await page.getByRole("radio", { name: "All batches" }).check();
+  await page.getByRole("radio", { name: /^Withdraw/ }).check();
+  await page.getByRole("radio", { name: /^Class III/ }).check();
+  await click(page, "Review");
+  await click(page, "Withdraw");
+  await heading(page, "Withdrawal: Ibuprofen 200 mg, all batches");
+  const nurse = await openConsole(t, browser, node, "nurse", { path: `/recalls/1%3A${gtin}?tab=patients` });
+  await row(nurse, "Curie").waitFor();
+});
+
+test("a recall whose progress does not load stays in the lists", async (t) => {
+  const page = await openConsole(t, browser, node, "pharmacist");
+  await page.route("**/v1/recalls/progress?*", (route) => route.abort());
+  await page.reload();
+  await shows(page, "check your stock, the progress could not be loaded");
+  await goTo(page, "/recalls?tab=own");
+  await row(page, "All batches").getByText("Not loaded").waitFor();
+});

@@ -1,0 +1,140 @@
+// Warnings that a verdict alone would not give: recalled batches, typing mistakes, old answers, and the screen for a pharmacist.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { withDemo } from "./demo.js";
+import { inspect, LANGUAGES } from "./inspect.js";
+import { check, headline, picture, screen, type, verdict, visit } from "./person.js";
+import { asked, newLot, newMedicine, press, recall } from "./staff.js";
+
+let node;
+let browser;
+let gtin;
+let good;
+let recalled;
+
+withDemo(async (here) => {
+  ({ node, browser } = here);
+  gtin = await newMedicine(node);
+  [[good], [recalled]] = [await newLot(node, gtin, "GOOD1", 1), await newLot(node, gtin, "BAD1", 1)];
+  await asked(node, "/v1/packs/dispense", [good], node.demo.tokens.nurse);
+  await recall(node, gtin, "BAD1");
+});
+
+const OPTIONS = { timeout: 120_000 };
+const HOUR_MS = 3_600_000;
+
+const typedCode = (scan, lot) => `(01)${gtin}(21)${scan.slice(21, 41)}(10)${lot}`;
+const lotsNotice = (page) => page.locator("#recalled-lots:not([aria-busy])").textContent();
+
+async function open(context, locale = "en-GB") {
+  const page = await visit(browser, node.url, { locale, more: { bypassCSP: true, viewport: { width: 390, height: 844 } } });
+  context.after(() => page.context().close());
+  return page;
+}
+
+async function checkProduct(page) {
+  await type(page, gtin);
+  await page.locator(".group button.link").click();
+  await verdict(page);
+}
+
+for (const [language, locale] of LANGUAGES) {
+  test(`a product-only check and a mistyped serial name the recalled batch, ${language}`, OPTIONS, async (context) => {
+    const page = await open(context, locale);
+    await checkProduct(page);
+    assert.match(await lotsNotice(page), /BAD1/);
+    assert.doesNotMatch(await page.locator("#answer").innerText(), /GOOD1|No recall|没有召回/);
+    await inspect(page, language, "product", { site: "lots" });
+    await type(page, `(01)${gtin}(21)MISTYPED`);
+    await screen(page, "confirm");
+    assert.match(await lotsNotice(page), /BAD1/);
+    await type(page, `(01)${gtin}(21)MISTYPED(10)BAD1`);
+    await screen(page, "confirm");
+    assert.match(await lotsNotice(page), /^(Batch BAD1 is recalled|批号 BAD1 已召回)/);
+    await inspect(page, language, "confirm", { site: "lots" });
+    await press(page, "#confirm-yes", "answer");
+    assert.match(await lotsNotice(page), /BAD1/);
+  });
+
+  test(`a bad answer can be shown to a pharmacist, ${language}`, OPTIONS, async (context) => {
+    const page = await open(context, locale);
+    await type(page, recalled);
+    const title = await headline(page);
+    await press(page, "#way-pharmacist.main", "pharmacist");
+    await page.locator(".verdict.bad #recall").waitFor();
+    assert.equal(await page.locator("#headline").innerText(), title);
+    assert.match(await page.locator(".compare").textContent(), new RegExp(`BAD1.*${recalled.slice(21, 41)}.*${gtin}`));
+    await inspect(page, language, "recalled", { site: "pharmacist" });
+    await type(page, good.replace("10GOOD1", "10FAKE1"));
+    await press(page, "#way-pharmacist", "pharmacist");
+    assert.match(await page.locator(".compare").textContent(), /FAKE1.*GOOD1/);
+    await check(page, good, "holder");
+    assert.equal(await page.locator("#way-pharmacist").count(), 0);
+  });
+}
+
+test("a node cannot invent a recalled batch, and a missing list is mentioned", OPTIONS, async (context) => {
+  const page = await open(context);
+  await page.context().route("**/v1/recalled-lots?*", (route) => route.fulfill({ json: { lots: ["GOOD1"] } }));
+  await checkProduct(page);
+  assert.equal(await lotsNotice(page), "");
+  await page.context().route("**/v1/recalled-lots?*", (route) => route.abort());
+  await checkProduct(page);
+  assert.match(await lotsNotice(page), /could not check whether a batch/);
+});
+
+test("several packs: a typed mismatch is red once confirmed, and a scanned one or a recall at once", OPTIONS, async (context) => {
+  const page = await open(context);
+  const tones = () => page.locator("#results .packs > li").evaluateAll((rows) => rows.map(({ className }) => className));
+  const submit = async (...lines) => {
+    await page.locator("#codes").fill(lines.join("\n"));
+    await page.locator('button[type="submit"]').click();
+    await page.locator("#results .packs").waitFor();
+  };
+  await press(page, "#way-several", "several");
+  await page.locator("#purpose-holder").check();
+  await submit(typedCode(good, "G00D1"), typedCode(recalled, "BADI"), `(01)${gtin}(21)MISTYPED`);
+  assert.deepEqual(await tones(), ["bad", "warn", "warn"]);
+  await inspect(page, "en", "typos", { site: "several" });
+  for (let left = 2; left > 0; left -= 1) await page.locator("#results li.warn button").first().click();
+  assert.deepEqual(await page.locator("#results li.bad .status").allInnerTexts(),
+    ["Batch does not match", "Recalled", "Not registered"].map((cause) => `${cause}. Do not take this pack.`));
+  await submit(good.replace("10GOOD1", "10G00D1"));
+  assert.deepEqual(await tones(), ["bad"]);
+});
+
+test("several packs: a product's code names the recalled batch, and a good pack can be opened", OPTIONS, async (context) => {
+  const page = await open(context);
+  await press(page, "#way-several", "several");
+  await page.locator("#purpose-buyer").check();
+  const [onSale] = await newLot(node, gtin, "SALE1", 1);
+  await page.locator("#codes").fill(`(01)${gtin}\n${onSale}`);
+  await page.locator('button[type="submit"]').click();
+  assert.match(await page.locator("#results li.warn .notice.bad").innerText(), /batch number BAD1/);
+  await inspect(page, "en", "lots", { site: "several" });
+  await page.locator("#results li.ok button.open").click();
+  assert.equal(await headline(page), "Registered. No recall.");
+});
+
+test("the question about the day allows for time zones", OPTIONS, async (context) => {
+  const page = await open(context);
+  await type(page, good);
+  await page.locator("#purpose-holder").click();
+  assert.match(await page.locator(".question").innerText(), /a day earlier or later/);
+});
+
+test("a good answer that was left open is not green an hour later without a connection, and a recall stays red", OPTIONS, async (context) => {
+  const page = await open(context);
+  await check(page, recalled, "holder");
+  await check(page, good, "holder");
+  await page.locator(".verdict.ok").waitFor();
+  await page.context().setOffline(true);
+  await page.clock.setFixedTime(Date.now() + HOUR_MS);
+  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+  await page.locator(".verdict.cannot-tell #saved-age").waitFor();
+  assert.equal(await headline(page), "No recall when last checked");
+  await picture(page, "first-en-old-answer", false);
+  await type(page, recalled);
+  assert.equal(await headline(page), "Recalled. Do not take this pack.");
+});
