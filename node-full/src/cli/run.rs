@@ -136,6 +136,10 @@ pub(super) async fn serve_until_stopped(
     drop(control);
     background_tasks.iter().for_each(JoinHandle::abort);
     let stopped = consensus.stop().await.map_err(consensus_errors::from_error);
+    // A task in a blocking section runs on until its next wait, and would panic if the runtime's timer were gone by then.
+    for task in background_tasks {
+        let _ = task.await;
+    }
     ended.and(stopped)?;
     save_mark(&node);
     Ok(CommandOutput::message(OutputMessage::new("cli.run.stopped"), json!({ "height": height(&node) })))
