@@ -33,6 +33,7 @@ impl PatientRecordStore {
             self.rows.put(changes)?;
             for (patient, terms) in indexed {
                 storage.remove_terms(context.caller.member, patient, terms);
+                storage.remove_lot_filters(patient);
             }
         }
         drop(storage);

@@ -1,12 +1,11 @@
 //! Finds the patients who received packs of a lot, as needed for a recall.
 //!
-//! There is no index by lot. Instead, each record's key row holds a small Bloom filter of its lots. A search decrypts
-//! the key rows, which is fast, and then only the few records whose filter matches.
+//! Each record's key row holds a small Bloom filter of its lots, and the filters are also kept in memory. A search
+//! decrypts only the few records whose filter matches.
 
 use crate::{
     AccessAction, AccessContext, FhirResource, FhirResourceType, MAX_RESPONSE_BYTES, PatientRecordStore, ResourceId,
-    SearchParameter, SearchResults, SearchValue, damaged,
-    storage::{RecordStoreState, after},
+    SearchParameter, SearchResults, SearchValue, damaged, storage::RecordStoreState,
 };
 use medproof_basics::{
     code::Code,
@@ -37,8 +36,8 @@ struct LotMatcher<'a> {
 }
 
 impl PatientRecordStore {
-    /// Finds up to `limit` records of `kind` about a lot, starting after `from`. Each request scans a limited number of
-    /// rows, so the result includes a cursor for the next request.
+    /// Finds up to `limit` records of `kind` about a lot, starting after `from`. Each request reads a limited number of
+    /// records, so the result includes a cursor for the next request.
     pub fn with_lot(
         &self,
         context: AccessContext<'_>,
@@ -53,29 +52,24 @@ impl PatientRecordStore {
         }
         let storage = self.lock()?;
         let matcher = LotMatcher::new(batch, self.medicines(&storage, context.caller.member, batch)?);
-        let (mut from, mut len_bytes) = (from.map_or_else(Vec::new, after), 0);
-        let (mut resources, mut seen) = (Vec::new(), Vec::new());
-        let mut last = None;
-        'rows: for _ in 0..MAX_PAGES {
-            let page = storage.page(&self.rows, &[], &from)?;
-            last = page.last().map(|(id, _)| *id);
-            let Some(end) = last else { break };
-            from = after(end);
-            for (id, meta) in page {
-                if (meta.kind, meta.member) != (kind, context.caller.member) || !matcher.may_match(meta.lots) {
-                    continue;
-                }
-                let (found, _) = self.version(id, &meta, meta.version)?;
-                if !matcher.matches(&found.resource) {
-                    continue;
-                }
-                len_bytes += found.resource.text().len();
-                seen.push((id, meta));
-                resources.push(storage.under_kept_patient(context.caller.member, found)?);
-                if resources.len() >= limit || len_bytes > MAX_RESPONSE_BYTES {
-                    last = Some(id);
-                    break 'rows;
-                }
+        let (mut resources, mut seen, mut len_bytes) = (Vec::new(), Vec::new(), 0);
+        let candidates = storage.lot_candidates(from, MAX_CANDIDATES, |lots| matcher.may_match(lots));
+        let mut last = candidates.last().copied().filter(|_| candidates.len() == MAX_CANDIDATES);
+        for id in candidates {
+            let meta = storage.metadata(&self.rows, id)?;
+            let Some(meta) = meta.filter(|meta| (meta.kind, meta.member) == (kind, context.caller.member)) else {
+                continue;
+            };
+            let (found, _) = self.version(id, &meta, meta.version)?;
+            if !matcher.matches(&found.resource) {
+                continue;
+            }
+            len_bytes += found.resource.text().len();
+            seen.push((id, meta));
+            resources.push(storage.under_kept_patient(context.caller.member, found)?);
+            if resources.len() >= limit || len_bytes > MAX_RESPONSE_BYTES {
+                last = Some(id);
+                break;
             }
         }
         if !seen.is_empty() {
@@ -98,20 +92,22 @@ impl PatientRecordStore {
             let (batch, storage) = (LotQuery { codes, lot }, self.lock()?);
             matchers.entry(member).or_default().push(LotMatcher::new(batch, self.medicines(&storage, member, batch)?));
         }
-        let (mut from, mut found) = (Vec::new(), BTreeMap::<_, BTreeSet<_>>::new());
+        let may_match = |lots| matchers.values().flatten().any(|matcher| matcher.may_match(lots));
+        let (mut from, mut found) = (None, BTreeMap::<_, BTreeSet<_>>::new());
         loop {
             let storage = self.lock()?;
-            let page = storage.page(&self.rows, &[], &from)?;
-            let Some((last, _)) = page.last() else { return Ok(found) };
-            from = after(*last);
-            for (id, meta) in page.iter().filter(|(_, meta)| GIVEN.contains(&meta.kind)) {
-                for matcher in matchers.get(&meta.member).into_iter().flatten() {
-                    if matcher.may_match(meta.lots)
-                        && matcher.matches(&self.version(*id, meta, meta.version)?.0.resource)
-                    {
-                        let patient = storage.kept(meta.member, id.patient());
-                        found.entry((meta.member, patient)).or_default().insert(matcher.batch.lot);
-                    }
+            let candidates = storage.lot_candidates(from, MAX_CANDIDATES, may_match);
+            let Some(last) = candidates.last() else { return Ok(found) };
+            from = Some(*last);
+            for id in candidates {
+                let meta = storage.metadata(&self.rows, id)?.filter(|meta| GIVEN.contains(&meta.kind));
+                let Some((own, meta)) = meta.and_then(|meta| Some((matchers.get(&meta.member)?, meta))) else {
+                    continue;
+                };
+                let (record, _) = self.version(id, &meta, meta.version)?;
+                for matcher in own.iter().filter(|matcher| matcher.matches(&record.resource)) {
+                    let patient = storage.kept(meta.member, id.patient());
+                    found.entry((meta.member, patient)).or_default().insert(matcher.batch.lot);
                 }
             }
         }
@@ -200,8 +196,8 @@ fn filter_bits(lot: &str) -> u64 {
     hash.iter().take(3).fold(0, |mark, byte| mark | 1 << (byte % 64))
 }
 
-/// Maximum number of pages of rows to scan per request. Scanning this many takes about 100 ms.
-const MAX_PAGES: usize = 20;
+/// Maximum number of records to decrypt while holding the lock. This many take about 100 ms.
+const MAX_CANDIDATES: usize = 1_000;
 
 #[cfg(test)]
 #[expect(clippy::expect_used, reason = "tests")]

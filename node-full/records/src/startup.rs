@@ -78,6 +78,7 @@ impl PatientRecordStore {
         storage.clear_index();
         let read = storage.read_files().and_then(|()| {
             storage.each(&self.rows, &[], |storage, id, meta| {
+                storage.add_lot_filter(id, &meta);
                 if id.is_patient() || id.is_medicine() {
                     let (stored, _) = self.version(id, &meta, meta.version)?;
                     storage.add_terms(meta.member, id, stored.resource.search_terms());

@@ -14,7 +14,10 @@ use medproof_basics::{
     rows::{RowChange, RowStore},
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
-use std::collections::BTreeSet;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Bound,
+};
 use zeroize::Zeroizing;
 
 /// A resource's metadata and encryption key.
@@ -50,6 +53,8 @@ type IndexEntry = (MemberId, SearchParameter, IndexedTerm, ResourceId);
 pub(crate) struct RecordStoreState {
     epochs: EpochSecrets,
     index: BTreeSet<IndexEntry>,
+    /// The Bloom filter of each record that mentions a lot. Bits are only ever added, so a rollback needs no undo.
+    lot_filters: BTreeMap<ResourceId, u64>,
     /// The undo log of the current transaction: each index entry that it added (`true`) or removed (`false`).
     journal: Option<Vec<(bool, IndexEntry)>>,
     /// The error from loading, if any. It makes all requests fail, because otherwise an unreadable patient would look
@@ -60,7 +65,7 @@ pub(crate) struct RecordStoreState {
 impl RecordStoreState {
     /// Creates a storage with an empty index. [`Self::add_terms`] fills it.
     pub(crate) const fn new(epochs: EpochSecrets) -> Self {
-        Self { epochs, index: BTreeSet::new(), journal: None, load_error: None }
+        Self { epochs, index: BTreeSet::new(), lot_filters: BTreeMap::new(), journal: None, load_error: None }
     }
 
     /// Sets or clears the error that all requests fail with.
@@ -71,6 +76,7 @@ impl RecordStoreState {
     /// Clears the search index.
     pub(crate) fn clear_index(&mut self) {
         self.index.clear();
+        self.lot_filters.clear();
     }
 
     /// Loads the epoch secrets from their key files.
@@ -91,6 +97,7 @@ impl RecordStoreState {
 
     /// Builds the row that stores a resource's metadata.
     pub(crate) fn row(&mut self, id: ResourceId, meta: &ResourceMeta) -> Result<RowChange> {
+        self.add_lot_filter(id, meta);
         self.seal(TABLE, &id.to_bytes(), &meta.to_bytes())
     }
 
@@ -125,12 +132,7 @@ impl RecordStoreState {
     }
 
     /// Returns one page of resource metadata under `prefix`, starting at the key `from`.
-    pub(crate) fn page(
-        &self,
-        rows: &dyn RowStore,
-        prefix: &[u8],
-        from: &[u8],
-    ) -> Result<Vec<(ResourceId, ResourceMeta)>> {
+    fn page(&self, rows: &dyn RowStore, prefix: &[u8], from: &[u8]) -> Result<Vec<(ResourceId, ResourceMeta)>> {
         let page = rows.from(TABLE, from, PAGE)?.into_iter().take_while(|(key, _)| key.starts_with(prefix));
         page.map(|(key, value)| {
             let id = ResourceId::from_bytes(&key).ok_or_else(damaged)?;
@@ -236,6 +238,29 @@ impl RecordStoreState {
         }
     }
 
+    /// Adds a resource's lots to the index.
+    pub(crate) fn add_lot_filter(&mut self, id: ResourceId, meta: &ResourceMeta) {
+        if meta.lots != 0 {
+            *self.lot_filters.entry(id).or_default() |= meta.lots;
+        }
+    }
+
+    /// Removes the lots of a patient's records from the index.
+    pub(crate) fn remove_lot_filters(&mut self, patient: ResourceId) {
+        self.lot_filters.retain(|id, _| id.patient() != patient);
+    }
+
+    /// Returns up to `limit` IDs after `after` whose lot filter satisfies `may_match`. The resources need not exist.
+    pub(crate) fn lot_candidates(
+        &self,
+        after: Option<ResourceId>,
+        limit: usize,
+        may_match: impl Fn(u64) -> bool,
+    ) -> Vec<ResourceId> {
+        let rest = self.lot_filters.range((after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
+        rest.filter(|(_, lots)| may_match(**lots)).map(|(id, _)| *id).take(limit).collect()
+    }
+
     /// Begins a transaction.
     pub(crate) fn begin(&mut self) {
         self.journal = Some(Vec::new());
@@ -299,7 +324,7 @@ fn index_entries(
 }
 
 /// Returns the first key after a resource's row.
-pub(crate) fn after(id: ResourceId) -> Vec<u8> {
+fn after(id: ResourceId) -> Vec<u8> {
     [&id.to_bytes()[..], &[0]].concat()
 }
 
