@@ -104,6 +104,8 @@ async fn packs_are_counted_in_the_ward_to_which_they_were_issued() {
     let month = &months[0];
     assert_eq!((months.as_array().map(Vec::len), &month["packs"], &month["received"]), (Some(1), &json!(1), &json!(8)));
     assert_eq!(inventory.post("/v1/wards", json!({ "site": site })).await, json!({ "wards": [] }));
+    let next = inventory.post("/v1/wards", json!({ "name": "Ward 4" })).await;
+    assert_ne!(next["wards"][0]["site"], site, "a new ward does not inherit a removed ward's packs");
 }
 
 #[tokio::test(flavor = "multi_thread")]

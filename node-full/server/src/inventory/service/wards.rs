@@ -11,6 +11,14 @@ use medproof_core::identity::MemberId;
 impl Inventory {
     /// Lists the wards of `member`, sorted by name.
     pub(crate) fn wards(&self, member: MemberId) -> Result<Vec<Ward>> {
+        let mut wards = self.wards_ever(member)?;
+        wards.retain(|ward| !ward.name.is_empty());
+        wards.sort_by(|a, b| a.name.cmp(&b.name));
+        Ok(wards)
+    }
+
+    /// Lists the wards of `member`, including the removed ones, which have no name.
+    fn wards_ever(&self, member: MemberId) -> Result<Vec<Ward>> {
         let mut wards = Vec::new();
         for (key, name) in self.rows.from(WARDS, &member_key(member, &[]), usize::MAX)? {
             let (of, site) = split_member_key(&key)?;
@@ -22,11 +30,11 @@ impl Inventory {
                 name: String::from_utf8(name).map_err(|cause| damaged().with_source(cause))?,
             });
         }
-        wards.sort_by(|a, b| a.name.cmp(&b.name));
         Ok(wards)
     }
 
-    /// Adds, renames or removes a ward of `member`. The packs of a removed ward stay assigned to its site number.
+    /// Adds, renames or removes a ward of `member`. The packs of a removed ward stay assigned to its site number, so a
+    /// new ward never gets that number by default.
     pub(crate) fn name_ward(&self, member: MemberId, new: &NewWard) -> std::result::Result<(), Problem> {
         let _held = self.lock();
         let wards = self.wards(member)?;
@@ -42,15 +50,18 @@ impl Inventory {
         if let Some(ward) = similar.filter(|_| same.is_none() && new.site.is_none()) {
             return Err(parameter("name").because("invalid.similar-ward").with("expected", &ward.name));
         }
-        let free = || wards.iter().map(|ward| ward.site + 1).fold(FIRST_SITE, u64::max);
-        let site = new.site.or(same).unwrap_or_else(free);
+        let free = self.wards_ever(member)?.iter().map(|ward| ward.site + 1).fold(FIRST_SITE, u64::max);
+        let site = new.site.or(same).unwrap_or(free);
         if site == 0 || site > LAST_SITE {
             return Err(parameter("site"));
         }
         if name.is_some() && wards.len() >= MAX_WARDS && !wards.iter().any(|ward| ward.site == site) {
             return Err(parameter("name"));
         }
-        let value = name.map(|name| name.as_bytes().to_vec());
+        if name.is_none() && !wards.iter().any(|ward| ward.site == site) {
+            return Ok(());
+        }
+        let value = Some(name.unwrap_or_default().as_bytes().to_vec());
         Ok(self.rows.put(vec![RowChange { table: WARDS, key: member_key(member, &site.to_be_bytes()), value }])?)
     }
 }
@@ -59,7 +70,7 @@ fn is_valid_name(name: &str) -> bool {
     !name.is_empty() && name.chars().count() <= MAX_NAME && !name.chars().any(char::is_control)
 }
 
-/// The table of ward names. The key is the member ID followed by the site number.
+/// The table of ward names. The key is the member ID followed by the site number. A removed ward has an empty name.
 const WARDS: &str = "house-ward";
 
 /// Maximum name length, in characters.
