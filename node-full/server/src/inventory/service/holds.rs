@@ -27,6 +27,7 @@ use medproof_ledger::{
 };
 use medproof_rules::body::{Act, Capacity, PackHoldReason, number};
 use serde::{Deserialize, Serialize};
+use std::sync::{Arc, PoisonError};
 
 /// A pack on hold.
 pub(crate) struct PackOnHold {
@@ -35,6 +36,12 @@ pub(crate) struct PackOnHold {
     pub(crate) state: EffectiveState,
     /// The pack's holds, each with its bit.
     pub(crate) notes: Vec<(u8, HoldNote)>,
+}
+
+/// A member's packs on hold at one size of the log.
+pub(super) struct CachedHolds {
+    key: (MemberId, u64),
+    packs: Arc<[PackOnHold]>,
 }
 
 /// The origin of one hold.
@@ -69,7 +76,18 @@ pub(crate) struct EffectiveState {
 
 impl InventoryGuard<'_> {
     /// Lists the packs on hold that `member` has, or that are on their way to it.
-    pub(crate) fn packs_on_hold(&self, member: MemberId) -> Result<Vec<PackOnHold>> {
+    pub(crate) fn packs_on_hold(&self, member: MemberId) -> Result<Arc<[PackOnHold]>> {
+        let mut cache = self.services.inventory().hold_cache.lock().unwrap_or_else(PoisonError::into_inner);
+        let key = (member, self.position());
+        if let Some(cached) = cache.as_ref().filter(|cached| cached.key == key) {
+            return Ok(Arc::clone(&cached.packs));
+        }
+        let packs: Arc<[_]> = self.read_holds(member)?.into();
+        *cache = Some(CachedHolds { key, packs: Arc::clone(&packs) });
+        Ok(packs)
+    }
+
+    fn read_holds(&self, member: MemberId) -> Result<Vec<PackOnHold>> {
         self.note_new_holds()?;
         let (index, mut packs, mut ended) = (self.index(), Vec::<PackOnHold>::new(), Vec::new());
         for (key, note) in self.rows.from(NOTES, &[], usize::MAX)? {

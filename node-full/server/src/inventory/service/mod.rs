@@ -32,6 +32,8 @@ pub struct Inventory {
     journal: Mutex<()>,
     /// Serialises access to the rows that are derived from the log, and changes to stocktakes.
     derived: Mutex<()>,
+    /// The packs on hold that were listed last. A dashboard asks for them three times at once.
+    hold_cache: Mutex<Option<holds::CachedHolds>>,
     /// Held while a stocktake's differences are being booked.
     pub(crate) booking: tokio::sync::Mutex<()>,
 }
@@ -48,7 +50,7 @@ impl Inventory {
     /// Opens the inventory stored in `rows`.
     pub fn new(rows: Arc<dyn RowStore>) -> Self {
         let (wards, journal, derived) = (Mutex::default(), Mutex::default(), Mutex::default());
-        Self { rows, wards, journal, derived, booking: tokio::sync::Mutex::default() }
+        Self { rows, wards, journal, derived, hold_cache: Mutex::default(), booking: tokio::sync::Mutex::default() }
     }
 
     /// Serialises bookings in the journals of stock without serials.

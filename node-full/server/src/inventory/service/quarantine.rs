@@ -20,7 +20,8 @@ use medproof_rules::body::PackHoldReason;
 /// Lists a member's packs on hold, those that have waited longest first.
 pub(crate) fn list(services: &Services, member: MemberId, page: Page) -> Result<QuarantineList, Problem> {
     let guard = InventoryGuard::new(services);
-    let (book, mut held) = (guard.book(member)?, guard.packs_on_hold(member)?);
+    let (book, on_hold) = (guard.book(member)?, guard.packs_on_hold(member)?);
+    let mut held: Vec<_> = on_hold.iter().collect();
     held.sort_by_cached_key(|held| held.notes.iter().map(|note| since(held, note)).min());
     let (total, mut packs) = (held.len(), Vec::new());
     for held in page.of(held) {
@@ -33,8 +34,8 @@ pub(crate) fn list(services: &Services, member: MemberId, page: Page) -> Result<
             ward: booked.and_then(|booked| booked.location.ward()),
             standing: held.state.standing.name().to_owned(),
             sscc: held.state.held_unit.map(|sscc| sscc.digits()),
-            holds: held.notes.iter().map(|note| describe(&held, note, mark)).collect(),
-            next: next_step(&held, mark),
+            holds: held.notes.iter().map(|note| describe(held, note, mark)).collect(),
+            next: next_step(held, mark),
         });
     }
     Ok(QuarantineList { total, packs })

@@ -171,8 +171,8 @@ fn lots(
 
 fn all_stock(services: &Services, member: MemberId, language: Language) -> Result<Vec<Vec<CellValue>>> {
     let (guard, mut on_hold) = (InventoryGuard::new(services), BTreeMap::new());
-    for held in guard.packs_on_hold(member)?.into_iter().filter(|held| held.state.standing == StockStatus::Held) {
-        *on_hold.entry((held.pack.product, held.lot)).or_default() += 1;
+    for held in guard.packs_on_hold(member)?.iter().filter(|held| held.state.standing == StockStatus::Held) {
+        *on_hold.entry((held.pack.product.clone(), held.lot.clone())).or_default() += 1;
     }
     let mut rows = stock(&guard.index(), member, language, &on_hold)?;
     rows.extend(counted_stock(services, &guard.index(), member, language)?);
