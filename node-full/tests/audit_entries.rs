@@ -91,5 +91,6 @@ async fn members_of_one_node_list_only_their_own_entries() {
     for (member, name) in members {
         let page = list(&node, member, "").await;
         assert_eq!((page["entries"].as_array().unwrap().len(), &page["entries"][0]["target"]), (1, &json!(name)));
+        assert_eq!(page["entries"][0]["account"]["staff"], json!(["qa"]));
     }
 }

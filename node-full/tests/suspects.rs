@@ -231,3 +231,44 @@ fn commands_report_confirm_and_dismiss() {
     let shown = String::from_utf8(cli.call(&["alert", "show", &first, "--language", "zh"]).stdout).unwrap();
     assert!(shown.contains("已确认") && shown.contains("疑似假药"), "{shown}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn one_request_reports_and_quarantines_a_pack_even_without_a_quorum() {
+    let mut chain = SupplyChain::new().await;
+    let report = |serial| json!({ "code": scan(serial), "quarantine": true });
+    chain.ok(HOSPITAL, "/v1/alerts", &report("S0")).await;
+    assert!(chain.is_quarantined("S0").await);
+    chain.ok(OTHER_HOSPITAL, "/v1/alerts", &report("S1")).await;
+    assert!(!chain.is_quarantined("S1").await, "only the holder quarantines");
+    assert_eq!(chain.post(AUTHORITY, "/v1/alerts", &report("S1")).await.status, 403);
+    chain.0.stop_consensus().await;
+    chain.ok(HOSPITAL, "/v1/alerts", &report("S2")).await;
+    assert_eq!(chain.post(HOSPITAL, "/v1/packs/dispense", &scans(&["S2"])).await.code(), "node.outbox.aside");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn goods_in_raises_alerts_for_refused_packs_and_tells_the_sender() {
+    let chain = SupplyChain::new().await;
+    let step = json!({ "step": "despatch-advice", "counterparty": OTHER_HOSPITAL.0, "document": {} });
+    let advice = chain.ok(MAKER, "/v1/orders", &step).await["trade"].as_str().unwrap().to_owned();
+    chain
+        .ok(MAKER, &format!("/v1/packs/ship?consignee={}&trade={advice}", OTHER_HOSPITAL.0), &scans(&["S6", "S7"]))
+        .await;
+    let awaited =
+        async || chain.get(OTHER_HOSPITAL, "/v1/orders?awaited=true").await["steps"].as_array().unwrap().len();
+
+    let unrelated = json!({ "lines": [], "refused": [scan("S0")], "advices": [advice] });
+    assert_eq!(chain.post(OTHER_HOSPITAL, "/v1/goods-in", &unrelated).await.code(), "request.parameter");
+    assert_eq!(awaited().await, 1);
+
+    let delivery = json!({ "lines": [{ "code": scan("S6") }], "refused": [scan("NOBODY")], "advices": [advice] });
+    assert_eq!(chain.ok(OTHER_HOSPITAL, "/v1/goods-in", &delivery).await["lines"][0]["packs"], 1);
+    assert_eq!(suspicions(&chain, OTHER_HOSPITAL).await, ["NOBODY not-registered", "S0 held-elsewhere"]);
+    let told = chain.get(MAKER, "/v1/orders").await["steps"][0].clone();
+    assert_eq!((&told["step"], &told["follows"]), (&json!("delivery"), &json!(advice)));
+    assert_eq!(told["documents"][0]["document"], json!({ "advised": 2, "arrived": 1 }));
+    assert_eq!(awaited().await, 0);
+
+    let all_refused = json!({ "lines": [], "refused": [scan("NOBODY")] });
+    assert_eq!(chain.ok(OTHER_HOSPITAL, "/v1/goods-in", &all_refused).await["lines"], json!([]));
+}

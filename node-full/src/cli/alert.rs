@@ -86,7 +86,7 @@ impl AlertCommand {
                 typed::<Alert>(&node.post(
                     "/v1/alerts",
                     &[],
-                    &NewSuspicion { code, reason, signs: Vec::new(), confirmed },
+                    &NewSuspicion { code, reason, signs: Vec::new(), confirmed, quarantine: false },
                 )?)?
                 .id
             }

@@ -3138,6 +3138,8 @@ export interface components {
         };
         /** @description An entry of the audit log. */
         AuditRow: {
+            /** @description The change to the account that `target` names. */
+            account?: components["schemas"]["AuditedAccountChange"] | null;
             /** @description The method and route, such as `POST /v1/dispensings`, or an access such as `read report`. */
             action: string;
             /** @description The changes to the ledger and the stock journal, one for each kind. */
@@ -3176,6 +3178,17 @@ export interface components {
             time_ms: number;
             /** @description Whether a change was queued, because the validators did not answer. */
             was_queued: boolean;
+        };
+        /** @description The roles, state and credentials that an action gave to an account. */
+        AuditedAccountChange: {
+            /** @description True if the account was closed, and false if it was reopened. */
+            closed: boolean | null;
+            /** @description Whether a badge was issued. */
+            new_badge: boolean;
+            /** @description Whether the password was reset. */
+            new_password: boolean;
+            /** @description The new staff roles; null if they stayed the same. */
+            staff: string[] | null;
         };
         /**
          * @description Quantities for which `opening + received + moved_in - moved_out - dispensed - written_off - returned + adjusted =
@@ -5326,6 +5339,11 @@ export interface components {
         /** @description A delivery to receive. */
         NewDelivery: {
             /**
+             * @description The IDs of the despatch advices that announced the goods, at most 100. The node records a delivery step for
+             *     each, which tells the sender how many packs arrived.
+             */
+            advices?: string[];
+            /**
              * @description True if the user has compared the new batches with their packs. Goods-in then accepts an expiry date that is
              *     more than ten years away, and a batch number that differs from a known one only in case.
              * @default false
@@ -5333,12 +5351,14 @@ export interface components {
             confirmed?: boolean;
             /** @description The number of the delivery note. A batch without serials is received only once under one number. */
             delivery_note?: string | null;
-            /** @description The scanned or typed lines, 1 to 10,000. */
+            /** @description The scanned or typed lines, at most 10,000. May be empty only if `refused` is not. */
             lines: components["schemas"]["DeliveryLine"][];
             /** @description The number of the order to compare the goods with. */
             order?: string | null;
             /** @description The reason for accepting goods that differ from the order. */
             override_reason?: string | null;
+            /** @description The scans of the packs that arrived and were set aside. The suspect ones raise alerts. */
+            refused?: string[];
             /** @description The supplier's name; it need not be a member. Defaults to the order's supplier. */
             supplier?: string | null;
         };
@@ -5599,6 +5619,11 @@ export interface components {
              * @default false
              */
             confirmed?: boolean;
+            /**
+             * @description True also quarantines the pack, if it is in the member's stock.
+             * @default false
+             */
+            quarantine?: boolean;
             /**
              * @description The reason; defaults to `looks-falsified`.
              * @default looks-falsified

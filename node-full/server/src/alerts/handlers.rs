@@ -49,7 +49,7 @@ pub(crate) async fn report(
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let (caller, report) = (context.caller()?, request::json(&context, &bytes)?);
-    Ok(response::with_status(StatusCode::CREATED, &block_in_place(|| suspects::report(&app, caller, &report))?))
+    Ok(response::with_status(StatusCode::CREATED, &suspects::report(&app, caller, &report).await?))
 }
 
 /// Records the outcome of an alert.

@@ -1,6 +1,6 @@
 //! The audit log, as people read it.
 
-use crate::explorer::types::ChangeSummary;
+use crate::{auth::types::account::AccountUpdate, explorer::types::ChangeSummary};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -60,8 +60,31 @@ pub(crate) struct AuditDetails {
     /// The account, API key, order, stocktake, member or FHIR resource type. Never a patient.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) target: Option<String>,
+    /// The change to the account that `target` names.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) account: Option<AccountChange>,
     /// The changes to the ledger and the stock journal, one for each kind.
     pub(crate) changes: Vec<ChangeSummary>,
     /// Whether a change was queued, because the validators did not answer.
     pub(crate) was_queued: bool,
+}
+
+/// The roles, state and credentials that an action gave to an account.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[schemars(rename = "AuditedAccountChange")]
+pub(crate) struct AccountChange {
+    /// The new staff roles; null if they stayed the same.
+    pub(crate) staff: Option<Vec<String>>,
+    /// True if the account was closed, and false if it was reopened.
+    pub(crate) closed: Option<bool>,
+    /// Whether the password was reset.
+    pub(crate) new_password: bool,
+    /// Whether a badge was issued.
+    pub(crate) new_badge: bool,
+}
+
+impl From<AccountUpdate> for AccountChange {
+    fn from(AccountUpdate { staff, closed, new_password, new_badge }: AccountUpdate) -> Self {
+        Self { staff, closed, new_password, new_badge }
+    }
 }

@@ -26,8 +26,15 @@ pub struct NewDelivery {
     /// more than ten years away, and a batch number that differs from a known one only in case.
     #[serde(default)]
     pub confirmed: bool,
-    /// The scanned or typed lines, 1 to 10,000.
+    /// The scanned or typed lines, at most 10,000. May be empty only if `refused` is not.
     pub lines: Vec<DeliveryLine>,
+    /// The scans of the packs that arrived and were set aside. The suspect ones raise alerts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub refused: Vec<String>,
+    /// The IDs of the despatch advices that announced the goods, at most 100. The node records a delivery step for
+    /// each, which tells the sender how many packs arrived.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub advices: Vec<String>,
 }
 
 /// One pack, one case, or a number of packs without serials.

@@ -43,6 +43,9 @@ pub struct NewSuspicion {
     /// True if the user has compared a typed code that is not registered with the pack.
     #[serde(default)]
     pub confirmed: bool,
+    /// True also quarantines the pack, if it is in the member's stock.
+    #[serde(default)]
+    pub quarantine: bool,
 }
 
 /// A suspect pack, as an alert lists it in `details.suspects`.

@@ -14,6 +14,7 @@ import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { Change } from "../explorer/change.js";
 import { formatSeconds } from "../explorer/tables.js";
+import { roleNames } from "../settings/roles.js";
 import { describeAction } from "./actions.js";
 import { MESSAGES } from "./messages.js";
 
@@ -48,7 +49,7 @@ export function RecentActivity(): ReactNode {
   );
 }
 
-function Action({ entry: { action, outcome, target, changes } }: { entry: Entry }): ReactNode {
+function Action({ entry: { action, outcome, target, account, changes } }: { entry: Entry }): ReactNode {
   const [language, memberName] = [useLanguage(), useMemberNames()];
   const name = target && action.includes("{member}") ? memberName(Number(target)) : (target ?? "");
   const [english, chinese] = describeAction(action, outcome === "done", printable(name));
@@ -57,9 +58,17 @@ function Action({ entry: { action, outcome, target, changes } }: { entry: Entry 
   return (
     <>
       <span title={action}>{language === "en" ? english : chinese}</span>
+      {account && <AccountChange change={account} />}
       {changes.map((change, index) => <div key={index} className="secondary"><Change change={change} /></div>)}
     </>
   );
+}
+
+function AccountChange({ change: { staff, closed, new_password: hasPassword, new_badge: hasBadge } }: { change: NonNullable<Entry["account"]> }): ReactNode {
+  const [t, language] = [useMessages(MESSAGES), useLanguage()];
+  const roles = staff && roleNames(staff, language);
+  const parts = [roles && t("roles", { roles }), typeof closed === "boolean" && t(closed ? "closed" : "reopened"), hasPassword && t("newPassword"), hasBadge && t("newBadge")];
+  return <div className="secondary">{parts.filter(Boolean).join(" · ")}</div>;
 }
 
 function Result({ entry, hasDetail }: { entry: Entry; hasDetail: boolean }): ReactNode {

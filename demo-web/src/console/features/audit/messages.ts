@@ -22,6 +22,11 @@ export const MESSAGES = defineMessages({
   badRange: ["The end is before the start", "结束日期早于开始日期"],
   export: ["Export the whole log", "导出完整日志"],
   hint: ["Entries never name a patient. The export is the tamper-evident hash chain: check it with “medproof audit verify”.", "日志不含患者身份。导出文件为防篡改的哈希链，可用 medproof audit verify 校验。"],
+  roles: ["Roles: {roles}", "角色：{roles}"],
+  closed: ["Closed", "已停用"],
+  reopened: ["Reopened", "已重新启用"],
+  newPassword: ["Password reset", "已重置密码"],
+  newBadge: ["New badge issued", "已发放新工牌"],
   recent: ["Recent activity", "最近操作"],
   showAll: ["Show all", "查看全部"],
 });

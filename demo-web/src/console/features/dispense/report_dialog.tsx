@@ -1,6 +1,7 @@
 import { Checkbox, Form, Radio } from "antd";
 import type { ReactNode } from "react";
-import { api, body, Refusal, type Schema } from "../../api/client.js";
+import { api, type Schema } from "../../api/client.js";
+import { useUser } from "../../auth/user.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
@@ -16,16 +17,13 @@ interface ReportDialogProps {
   onClose: () => void;
 }
 
-type Values = Omit<Schema<"NewSuspicion">, "code">;
+type Values = Omit<Schema<"NewSuspicion">, "code" | "quarantine">;
 
 /** Reports a suspect pack, which raises an alert, and quarantines it if it is in stock. Offer it if `user.may("post /v1/alerts")`. */
 export function ReportDialog({ code, medicine, reasons = [], onScan, onClose }: ReportDialogProps): ReactNode {
   const [t, common] = [useMessages(REPORT_MESSAGES), useMessages(COMMON)];
-  const submit = async (values: Values): Promise<void> => {
-    // Quarantine first: if the report then fails, the pack is safe and the user can send it again.
-    if (await mayQuarantine(code)) await api.POST("/v1/packs/quarantine", { params: { query: { reason: FOR_INSPECTION } }, body: [code] });
-    await api.POST("/v1/alerts", { body: { code, ...values } });
-  };
+  const quarantine = useUser().may("post /v1/packs/quarantine");
+  const submit = (values: Values): Promise<unknown> => api.POST("/v1/alerts", { body: { code, quarantine, ...values } });
   return (
     <FormDialog<Values> title={t("title")} submitLabel={t("send")} initialValues={{ reason: suggestReason(reasons), signs: [] }} success={t("done")} onSubmit={submit} onClose={onClose} {...(onScan && { onScan })}>
       {medicine && <p><strong>{medicine}</strong></p>}
@@ -39,22 +37,11 @@ export function ReportDialog({ code, medicine, reasons = [], onScan, onClose }: 
   );
 }
 
-async function mayQuarantine(code: string): Promise<boolean> {
-  try {
-    return (await body(api.GET("/v1/items", { params: { query: { code } } }))).actions.some(({ action }) => action === "quarantine");
-  } catch (error) {
-    // The ledger does not know the pack.
-    if (error instanceof Refusal && error.isFinal) return false;
-    throw error;
-  }
-}
-
 function suggestReason(reasons: string[]): Schema<"SuspectReason"> {
   if (reasons.includes("state.dispensed-pack")) return "dispensed-twice";
   if (reasons.includes("identifier.absent-pack")) return "not-registered";
   return reasons.some((reason) => reason.startsWith("agreement.")) ? "mislabelled" : "looks-falsified";
 }
 
-const FOR_INSPECTION = "7";
 const REASONS = ["looks-falsified", "dispensed-twice", "not-registered", "mislabelled", "other"] as const;
 const SIGNS = ["seal-broken", "pack-looks-wrong", "medicine-looks-wrong", "unexpected-effect"] as const;

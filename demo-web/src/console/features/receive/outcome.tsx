@@ -85,7 +85,7 @@ function Result({ submission: { accepted, rejected, despatches, receipt } }: { s
         </Card>
       )}
       {missing.length > 0 && <Card size="small"><ItemList title={t("missing", { count: missing.length })} items={missing} /></Card>}
-      {receipt && <Card size="small" title={<h2>{t("receivedGoods")}</h2>}><ReceiptLines receipt={receipt} /></Card>}
+      {receipt && receipt.lines.length > 0 && <Card size="small" title={<h2>{t("receivedGoods")}</h2>}><ReceiptLines receipt={receipt} /></Card>}
     </>
   );
 }

@@ -46,7 +46,8 @@ export function useReceiving(): Receiving {
     mutationFn: async (begun: Submission) => {
       update((draft) => ({ ...draft, submission: begun }));
       const save = (progress: Partial<Submission>): void => update((draft) => (draft.submission?.key === begun.key ? { ...draft, submission: { ...draft.submission, ...progress } } : draft));
-      if (!begun.isReceived) save({ ...(await (hasGoodsIn ? receiveAtGoodsIn(begun, medicines) : receiveShipments(begun))), isReceived: true });
+      if (hasGoodsIn) return save({ receipt: await receiveAtGoodsIn(begun, medicines), isReceived: true, isAcknowledged: true });
+      if (!begun.isReceived) save({ ...(await receiveShipments(begun)), isReceived: true });
       for (const { advice, sender, advised, arrived } of begun.despatches) {
         await recordStep({ step: "delivery", counterparty: sender, follows: advice, document: { advised, arrived } }, `${begun.key}-${advice}`);
       }
@@ -62,21 +63,11 @@ export function useReceiving(): Receiving {
   return { isSending, error: mutation.error, send: mutation.mutate, reset: mutation.reset };
 }
 
-async function receiveAtGoodsIn({ key, papers, accepted, rejected }: Submission, medicines: Draft["medicines"]): Promise<Partial<Submission>> {
-  await raiseAlerts(rejected, `${key}-refused`);
-  if (accepted.length === 0) return {};
+/** Sends the whole delivery in one request. The node receives the goods, raises the alerts and tells the senders. */
+function receiveAtGoodsIn({ key, papers, accepted, rejected, despatches }: Submission, medicines: Draft["medicines"]): Promise<Schema<"GoodsReceipt">> {
   const lines = toDeliveryLines(accepted.map(({ line }) => line), medicines);
-  return { receipt: await body(api.POST("/v1/goods-in", { params: { header: { "Idempotency-Key": key } }, body: { ...papers, lines } })) };
-}
-
-/** Presents the refused packs to goods-in, which raises alerts only for packs that it refuses itself. */
-async function raiseAlerts(rejected: CheckedLine[], key: string): Promise<void> {
-  const lines = rejected.filter(({ line, finding }) => line.reading.serial !== null && finding !== "surplus" && finding !== "doubtful").map(({ line }) => ({ code: line.code }));
-  if (lines.length === 0) return;
-  // A repeated line guarantees the refusal, even if the packs have become acceptable since the check.
-  await api.POST("/v1/goods-in", { params: { header: { "Idempotency-Key": key } }, body: { lines: [...lines, ...lines.slice(0, 1)] } }).catch((error: unknown) => {
-    if (!(error instanceof Refusal && error.isFinal)) throw error;
-  });
+  const refused = rejected.filter(({ finding }) => finding !== "doubtful").map(({ line }) => line.code);
+  return body(api.POST("/v1/goods-in", { params: { header: { "Idempotency-Key": key } }, body: { ...papers, lines, refused, advices: despatches.map(({ advice }) => advice) } }));
 }
 
 /** Confirms members' shipments, for wholesalers and pharmacies. The node accepts or refuses each item separately. */

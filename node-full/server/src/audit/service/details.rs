@@ -5,6 +5,7 @@
 
 use crate::{
     audit::types::AuditDetails,
+    auth::types::account::AccountUpdate,
     bulk::types::JournalEntry,
     explorer::{service::summary, types::ChangeSummary},
 };
@@ -39,6 +40,11 @@ pub(crate) fn note_journal(entries: &[JournalEntry]) {
 /// Notes the name of the account or API key that the request created.
 pub(crate) fn note_target(name: &str) {
     update(|details| details.target = Some(name.to_owned()));
+}
+
+/// Notes the roles, state and credentials that the request gave to an account.
+pub(crate) fn note_account(change: AccountUpdate) {
+    update(|details| details.account = Some(change.into()));
 }
 
 fn update(change: impl FnOnce(&mut AuditDetails)) {

@@ -1,13 +1,14 @@
 //! Receives a delivery in one operation.
 //!
 //! ```text
-//! check every line ─► store the receipt ─► confirm members' goods ─► record outside goods ─► book counted goods and the order
+//! check every line ─► store the receipt ─► confirm members' goods ─► record outside goods ─► tell the senders ─► book
 //! ```
 //!
 //! If one line has a problem, nothing is received. Otherwise the user could not send the corrected delivery again
 //! without counting its other lines twice. Every later step derives its work from the ledger and from the stored
 //! receipt, so sending an interrupted delivery again completes it.
 
+mod advices;
 mod checks;
 mod line;
 mod plan;
@@ -83,6 +84,7 @@ pub(crate) async fn receive<S: ActionParams<Error = Problem>>(
     let call = MemberRequest { id: Digest(stored.id), ..call };
     confirm_shipments(services, call, params, delivery, &plan).await?;
     record_outside_goods(services, call, delivery, language).await?;
+    advices::acknowledge(services, call, delivery).await?;
     block_in_place(|| {
         book(services, &call, &stored.receipt, delivery)?;
         if let Some(order) = &stored.receipt.order {
@@ -110,7 +112,9 @@ fn begin(
     let (member, rows) = (call.caller.member, &*services.rows);
     let (mut plan, papers) = checked_plan(services, member, delivery)?;
     raise_alerts(services, call, &plan)?;
+    raise_alerts(services, call, &plan_refused(services, member, delivery))?;
     require_ready(&plan, language)?;
+    advices::arrivals(services, member, delivery)?;
     let content = content_hash(&papers, &plan, delivery);
     let _guard = NUMBERING.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(earlier) = receipts::find(rows, member, &content)?
@@ -122,7 +126,7 @@ fn begin(
     let order_supplier = compare_with_order(services, member, delivery, &call.id, &mut plan)?;
     require_ready(&plan, language)?;
     let lines = receipt_lines(&plan);
-    if lines.iter().all(|line| line.action == ReceiptAction::InStock) {
+    if !lines.is_empty() && lines.iter().all(|line| line.action == ReceiptAction::InStock) {
         return Err(Problem::new(Code::RequestReceivedBefore));
     }
     let receipt = GoodsReceipt {
@@ -147,14 +151,20 @@ fn checked_plan(
     member: MemberId,
     delivery: &NewDelivery,
 ) -> Result<(Plan, bulk::Delivery), Problem> {
-    if delivery.lines.is_empty() {
+    if delivery.lines.is_empty() && delivery.refused.is_empty() {
         return Err(invalid::missing("lines"));
     }
-    check_scan_count(delivery.lines.len())?;
+    check_scan_count(delivery.lines.len() + delivery.refused.len())?;
     let NewDelivery { supplier, delivery_note, order, .. } = delivery;
     let papers =
         bulk::Delivery { supplier: supplier.clone(), delivery_note: delivery_note.clone(), order: order.clone() };
     Ok((Plan::new(services, member, delivery), papers.checked()?))
+}
+
+/// Checks the packs that the user set aside as if they were a delivery of their own.
+fn plan_refused(services: &Services, member: MemberId, delivery: &NewDelivery) -> Plan {
+    let lines = delivery.refused.iter().map(|code| DeliveryLine { code: code.clone(), ..DeliveryLine::default() });
+    Plan::new(services, member, &NewDelivery { lines: lines.collect(), ..NewDelivery::default() })
 }
 
 /// Raises an alert for each refused pack that another member holds or has dispensed, or that its issuer never registered.

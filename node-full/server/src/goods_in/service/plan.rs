@@ -32,12 +32,12 @@ use medproof_core::{
 };
 use medproof_ledger::{
     index::{
-        LedgerIndex, NO_ISSUER, StockStatus,
+        ItemRow, LedgerIndex, NO_ISSUER, StockStatus,
         project::{pack_stock_status, unit_stock_status},
     },
     items::ItemReference,
 };
-use medproof_rules::{RefusedObjectKind, Rule};
+use medproof_rules::{ItemId, RefusedObjectKind, Rule};
 use std::{
     collections::{BTreeMap, HashSet},
     num::NonZeroU16,
@@ -303,8 +303,9 @@ impl Planner<'_> {
         let mut above = self.index.packed_in(path)?;
         while let Some(path) = above {
             if matches!(self.index.leaf(&path)?, Some(Leaf::Unit(unit)) if unit_stock_status(&unit) != StockStatus::Held)
+                && let Some(ItemRow { name: ItemId::Unit(unit), .. }) = self.index.item(&path)?
             {
-                return Err(Problem::new(Code::RequestScanCase));
+                return Err(Problem::new(Code::RequestScanCase).with("sscc", unit.sscc.digits()));
             }
             above = self.index.packed_in(&path)?;
         }

@@ -102,8 +102,28 @@ pub(crate) fn refused_in_outbox(services: &Services, event: &Event, alert: &mut 
     Ok(proven.map(|found| follow_up::report_row(member, &found.pack, found.reason)).collect())
 }
 
-/// Raises an alert for a pack that staff report, or returns the same report if it is still open.
-pub(crate) fn report(services: &Services, caller: &Caller, new: &NewSuspicion) -> std::result::Result<Alert, Problem> {
+/// Raises an alert for a pack that staff report, or returns the same report if it is still open. The alert and the
+/// request for a quarantine are stored together, and the background task retries a quarantine that fails.
+pub(crate) async fn report(
+    services: &Services,
+    caller: &Caller,
+    new: &NewSuspicion,
+) -> std::result::Result<Alert, Problem> {
+    if let Some(permission) = permission::for_event(number::QUARANTINE).filter(|_| new.quarantine) {
+        permission.check(caller, &services.node.roles(caller.member)?).map_err(Problem::new)?;
+    }
+    let (pack, alert) = block_in_place(|| store_report(services, caller, new))?;
+    if new.quarantine {
+        take_now(services, vec![follow_up::quarantine_row(caller.member, &pack)]).await;
+    }
+    Ok(alert)
+}
+
+fn store_report(
+    services: &Services,
+    caller: &Caller,
+    new: &NewSuspicion,
+) -> std::result::Result<(PackId, Alert), Problem> {
     if new.signs.len() > MAX_SIGNS {
         return Err(parameter("signs"));
     }
@@ -118,9 +138,10 @@ pub(crate) fn report(services: &Services, caller: &Caller, new: &NewSuspicion) -
     let ItemReference::Pack(pack) = subject? else {
         return Err(Problem::new(Code::RequestPacksOnly));
     };
-    let incident = Incident::reported(&index.canonical_pack(&pack)?.unwrap_or(pack), new, &caller.subject);
+    let pack = index.canonical_pack(&pack)?.unwrap_or(pack);
+    let incident = Incident::reported(&pack, new, &caller.subject);
     let mut alerts = raise(&*services.rows, caller.member, services.node.clock().now(), vec![incident])?;
-    alerts.pop().ok_or_else(|| Problem::new(Code::NodeStore))
+    Ok((pack, alerts.pop().ok_or_else(|| Problem::new(Code::NodeStore))?))
 }
 
 /// Returns the rows to store together with an alert's new outcome.
@@ -132,11 +153,15 @@ pub(crate) fn outcome_rows(services: &Services, member: MemberId, alert: &Alert)
 
 /// Tries at once to report and quarantine the packs of a confirmed alert. The background task retries what fails.
 pub(crate) async fn act_on(services: &Services, member: MemberId, alert: &Alert) -> Result {
-    let keys = steps(services, member, alert)?.into_iter().map(|step| step.key).collect();
-    if let Err(error) = follow_up::take(services, keys).await {
-        tracing::warn!(code = error.code().as_str(), "a confirmed suspicion is not on the ledger yet");
-    }
+    take_now(services, steps(services, member, alert)?).await;
     Ok(())
+}
+
+/// Tries queued steps without waiting for the background task.
+async fn take_now(services: &Services, steps: Vec<RowChange>) {
+    if let Err(error) = follow_up::take(services, steps.into_iter().map(|step| step.key).collect()).await {
+        tracing::warn!(code = error.code().as_str(), "a suspect pack's report or quarantine is not on the ledger yet");
+    }
 }
 
 /// Adds the state of its packs to an alert.

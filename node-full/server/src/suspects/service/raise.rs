@@ -32,6 +32,8 @@ pub(crate) struct Incident {
     context: Map<String, Value>,
     /// The finding to report at once.
     proven: Option<Finding>,
+    /// The pack to quarantine at once.
+    quarantined: Option<PackId>,
 }
 
 impl Incident {
@@ -42,13 +44,20 @@ impl Incident {
         let emvs = finding.emvs_alert().map(|code| ("emvs_alert".to_owned(), json!(code)));
         let context = emvs.into_iter().chain(kind.map(|kind| ("kind".to_owned(), json!(kind.0)))).collect();
         let code = finding.rule.code().to_owned();
-        Self { cause: REFUSAL, code, identity, context, proven: finding.is_proven.then_some(finding) }
+        Self {
+            cause: REFUSAL,
+            code,
+            identity,
+            context,
+            proven: finding.is_proven.then_some(finding),
+            quarantined: None,
+        }
     }
 
     /// Describes a refusal that is no suspicion, but for which the European system (EMVS) raises an alert.
     pub(crate) fn refusal(item: &ItemReference, kind: EventKind, code: &str, emvs_alert: &str) -> Self {
         let identity = json!({ "emvs_alert": emvs_alert, "kind": kind.0, "item": item_view(item) });
-        Self { cause: REFUSAL, code: code.to_owned(), identity, context: Map::new(), proven: None }
+        Self { cause: REFUSAL, code: code.to_owned(), identity, context: Map::new(), proven: None, quarantined: None }
     }
 
     /// Describes a pack that the staff member `subject` reports.
@@ -56,7 +65,8 @@ impl Incident {
         let (item, suspect) = (item_view(&ItemReference::Pack(pack.clone())), suspect_pack(pack, report.reason));
         let identity = json!({ "item": item, "suspects": [suspect], "signs": report.signs });
         let context = Map::from_iter([("reported_by".to_owned(), json!(subject))]);
-        Self { cause: STAFF, code: Code::NodeSuspectPack.as_str().to_owned(), identity, context, proven: None }
+        let (code, quarantined) = (Code::NodeSuspectPack.as_str().to_owned(), report.quarantine.then(|| pack.clone()));
+        Self { cause: STAFF, code, identity, context, proven: None, quarantined }
     }
 
     fn key(&self, member: MemberId) -> Vec<u8> {
@@ -73,8 +83,8 @@ impl Incident {
     }
 }
 
-/// Raises an alert for each incident that has no open one, and queues the reports of proven findings. Returns the open
-/// alert of each distinct incident.
+/// Raises an alert for each incident that has no open one, and queues its report and quarantine, if any. Returns the
+/// open alert of each distinct incident.
 pub(crate) fn raise(
     rows: &dyn RowStore,
     member: MemberId,
@@ -92,6 +102,7 @@ pub(crate) fn raise(
             continue;
         }
         changes.extend(incident.proven.as_ref().map(|found| follow_up::report_row(member, &found.pack, found.reason)));
+        changes.extend(incident.quarantined.as_ref().map(|pack| follow_up::quarantine_row(member, pack)));
         let earlier = rows.get(BY_ITEM, &key)?.map(|id| load(rows, &id)).transpose()?.flatten();
         if let Some(open) = earlier.filter(is_open) {
             alerts.push(open);

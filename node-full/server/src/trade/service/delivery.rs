@@ -115,7 +115,7 @@ fn finding_view(ScanDiscrepancy { scan_index: place, problem, item }: ScanDiscre
 }
 
 /// Compares `scans` with the shipment to `member` under a despatch advice.
-fn check(
+pub(crate) fn check(
     services: &Services,
     index: &LedgerIndex<'_>,
     member: MemberId,
