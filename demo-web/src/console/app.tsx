@@ -30,7 +30,8 @@ export function App({ router }: { router: DataRouter }): ReactNode {
     <ConfigProvider theme={THEME} locale={locale} wave={{ disabled: true }} button={{ autoInsertSpace: false }}>
       <AntApp>
         <QueryClientProvider client={queryClient}>
-          <RouterProvider router={router} />
+          {/* A transition would leave the previous page usable under the new address. */}
+          <RouterProvider router={router} useTransitions={false} />
         </QueryClientProvider>
       </AntApp>
     </ConfigProvider>

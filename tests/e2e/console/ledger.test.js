@@ -28,7 +28,8 @@ async function search(page, text) {
 }
 
 test("the public browses, searches and verifies, and sees no contents", async (t) => {
-  const page = await openConsole(t, browser, node, null, { path: "/ledger" });
+  const page = await openConsole(t, browser, node, null);
+  await click(page, "Browse the public ledger");
   await row(page, "Dispensed").first().waitFor();
   assert.doesNotMatch(await page.locator("main").innerText(), /Ibuprofen/);
   await click(page, VERIFY);
@@ -47,6 +48,8 @@ test("the public browses, searches and verifies, and sees no contents", async (t
   await shows(page, "This ledger has no such block");
   await search(page, block.hash.toUpperCase());
   await page.waitForURL(`**/ledger/blocks/${block.height}`);
+  // The address changes first, and the list that was on screen has dispensings and a button to verify too.
+  await page.getByRole("heading", { name: "Validators", level: 2 }).waitFor();
   await row(page, "Dispensed").waitFor();
   await click(page, VERIFY);
   await shows(page, VERIFIED);
@@ -134,12 +137,15 @@ test("blocks on both sides of a change of validators are verified", async (t) =>
 });
 
 test("an auditor reads, filters and exports the audit log", async (t) => {
+  await asked(node, "/v1/accounts", { name: "Night shift", staff: ["nurse"] }, node.demo.tokens.admin);
+  await asked(node, "/v1/accounts/Night%20shift", { staff: ["pharmacist"], closed: true }, node.demo.tokens.admin);
   const page = await openConsole(t, browser, node, "auditor");
   await shows(page, "Recent activity");
   await openMenu(page, "Audit log");
   await shows(page, "Export the whole log");
   assert.match(await row(page, "Dispensed: Ibuprofen 200 mg, 1 pack").innerText(), /demo-nurse[^]*Done/);
   await row(page, "Created a patient’s file").first().waitFor();
+  await row(page, "Changed the account Night shift").getByText("Roles: Pharmacist · Closed").waitFor();
   assert.doesNotMatch(await page.locator("main").innerText(), /Secretname|\/fhir|\/v1\//);
   await checkScreen(page, "audit");
 

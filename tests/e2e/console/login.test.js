@@ -43,6 +43,16 @@ async function openTab(page) {
   return tab;
 }
 
+test("a user who keeps the first password is logged out", async (t) => {
+  const first = await addAccount("Ward 8 nurse");
+  const page = await openConsole(t, browser, node, null);
+  await logIn(page, "Ward 8 nurse", first);
+  await shows(page, "Somebody else knows your first password");
+  await click(page, "Log out");
+  await heading(page, "Log in");
+  assert.equal(await tokenIn(page), null);
+});
+
 test("a nurse chooses her password, works in two tabs, and logs out of both", async (t) => {
   const first = await addAccount("Ward 7 nurse");
   const page = await openConsole(t, browser, node, null);

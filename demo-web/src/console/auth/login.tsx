@@ -1,6 +1,7 @@
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { Alert, Button, Card, Collapse, Flex, Form, Input } from "antd";
 import type { ReactNode } from "react";
+import { Link } from "react-router";
 import { trusted } from "../../shared/hospital/trust.js";
 import { isLocal } from "../../shared/is_local.js";
 import { answered } from "../../shared/pinned.js";
@@ -49,6 +50,7 @@ export function Login({ isExpired, error }: { isExpired: boolean; error: unknown
           </Form>
         </Card>
         <Collapse ghost items={[{ key: "link", label: t("noAccount"), children: <LinkForm /> }]} />
+        <Link to="/ledger">{t("ledger")}</Link>
       </Page>
     </div>
   );

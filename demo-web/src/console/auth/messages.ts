@@ -18,6 +18,8 @@ export const MESSAGES = defineMessages({
   linkHint: ["“medproof token --link” prints a link that lasts up to 12 hours.", "medproof token --link 可生成登录链接，最长 12 小时有效。"],
   linkInvalid: ["Paste the whole link, including #token=", "请粘贴完整的链接（含 #token=）"],
   useLink: ["Continue", "继续"],
+  ledger: ["Browse the public ledger", "浏览公开账本"],
+  logout: ["Log out", "退出登录"],
   changePassword: ["Change password", "修改密码"],
   initialPassword: ["Somebody else knows your first password. Choose one that only you know.", "初始密码他人也知道，请设置只有您本人知道的密码。"],
   oldPassword: ["Current password", "原密码"],

@@ -11,6 +11,7 @@ import { MESSAGES } from "./messages.js";
 interface FormDialogProps<Values> {
   title: string;
   submitLabel?: string;
+  cancelLabel?: string;
   /** Marks an action that cannot be undone. */
   isDangerous?: boolean;
   initialValues?: Partial<Values>;
@@ -28,7 +29,7 @@ interface FormDialogProps<Values> {
 
 /** A form or confirmation in a dialog. Render it only while it is open. */
 export function FormDialog<Values extends object>(props: FormDialogProps<Values>): ReactNode {
-  const { title, submitLabel, isDangerous = false, initialValues = {}, width = 520, onSubmit, success, onScan, onClose, children } = props;
+  const { title, submitLabel, cancelLabel, isDangerous = false, initialValues = {}, width = 520, onSubmit, success, onScan, onClose, children } = props;
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const { message } = App.useApp();
   const [form] = Form.useForm<Values>(props.form);
@@ -60,7 +61,7 @@ export function FormDialog<Values extends object>(props: FormDialogProps<Values>
         <Flex vertical gap="middle">
           <ErrorAlert error={submit.error} />
           <Flex justify="end" gap="small" wrap>
-            <Button onClick={onClose} disabled={submit.isPending}>{common("cancel")}</Button>
+            <Button onClick={onClose} disabled={submit.isPending}>{cancelLabel ?? common("cancel")}</Button>
             <Button type="primary" htmlType="submit" danger={isDangerous} loading={submit.isPending}>{submitLabel ?? common("save")}</Button>
           </Flex>
         </Flex>

@@ -33,7 +33,7 @@ function BlockDetails({ block, parent }: { block: Block; parent: { path: string;
   const events = useEvents({ height: String(height) });
   const isLatest = (page?: { rows: Block[] }): boolean => (page?.rows[0]?.height ?? 0) <= height;
   const newest = useQuery({ queryKey: [...useLedgerKey(), "recent", "1"], queryFn: () => loadBlocks({ most: "1" }), refetchInterval: ({ state }) => isLatest(state.data) && REFRESH_MS });
-  const verification = useVerification([block], events.data?.rows);
+  const verification = useVerification(events.isSuccess ? [block] : [], events.data?.rows);
   const actions = (
     <>
       {height > 0 && <LinkButton to={paths.block(height - 1)}>{t("previous")}</LinkButton>}
