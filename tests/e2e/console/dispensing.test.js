@@ -6,6 +6,7 @@ import { withDemo } from "../demo.js";
 import { asked, checked, entered, newLot, newMedicine, newWearer } from "../staff.js";
 import { answers, askForPart, listen, recorded, scanFor, wristband } from "./bedside.js";
 import { checkScreen, choose, click, fill, goTo, openConsole, row, scan, shows } from "./driver.js";
+import { addCounted, onHand } from "./stock_setup.js";
 
 const WIDTHS = { widths: [1440, 1024, 390] };
 let node, browser, packs, boxes, curie, hopper, zhang;
@@ -202,4 +203,30 @@ test("unfit packs are refused with their reason, and a suspect one is reported",
   const [alert] = (await read("/v1/alerts?cause=staff")).alerts;
   assert.match(JSON.stringify(alert.details), /dispensed-twice/);
   assert.match(JSON.stringify(alert.details), /seal-broken/);
+});
+
+test("stock without a barcode is dispensed by name, to the confirmed patient only", async (t) => {
+  const gtin = await newProduct("0950400005300", { name_en: "Glycerol enema", name_zh: "开塞露", strength: "20 ml" });
+  await addCounted(node, gtin, "GL1", 10);
+  const page = await openConsole(t, browser, node, "nurse", { path: "/dispense" });
+  await wristband(page, "20001", "Curie");
+  await choose(page, "No barcode? Choose by name", "Glycerol enema", "开塞");
+  await choose(page, "Batch and location", "GL1 · Store");
+  await page.getByRole("textbox", { name: "Quantity" }).fill("2");
+  await click(page, "Dispense");
+  await answers(page, "success", "Dispensed to Curie");
+  await goTo(page, "/");
+  await goTo(page, "/dispense");
+  await choose(page, "No barcode? Choose by name", "Glycerol enema", "glyc");
+  await answers(page, "error", "The patient is not confirmed");
+  assert.deepEqual(await onHand(node, "GL1"), { store: 8 });
+});
+
+test("the advice for a recalled pack is to give it to the pharmacy", async (t) => {
+  const gtin = await newMedicine(node, { digits: "0950400005301" });
+  const [code] = await newLot(node, gtin, "RC1", 1);
+  await asked(node, "/v1/recalls", { measure: "recall", product: gtin, lot: "RC1", severity: 1, depth: 3 });
+  const page = await openConsole(t, browser, node, "nurse", { path: "/dispense" });
+  await wristband(page, "20001", "Curie");
+  await scanFor(page, code, "error", "give it to the pharmacy for the recall");
 });

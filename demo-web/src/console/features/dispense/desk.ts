@@ -5,7 +5,7 @@ import { randomKey, Refusal, type Schema } from "../../api/client.js";
 import { normaliseCode } from "../../scanner/codes.js";
 import { playSound, type Sound } from "../../scanner/sounds.js";
 import { loadPatient, mergedInto, type Patient } from "../patients/api.js";
-import { checkCode, dispense, type Dispensing, findMedicine, listDispensings, loadOutbox, parseQuantity } from "./api.js";
+import { checkCode, dispense, type Dispensing, findMedicine, listDispensings, loadBalances, loadOutbox, parseQuantity } from "./api.js";
 import { classify, decideBatch, decidePack, identify, refused } from "./decide.js";
 import { type Cause, dispensingOf, isGiven, isPack, type Line, type Outcome, type Round, sourceOf } from "./lines.js";
 
@@ -50,12 +50,26 @@ export class Desk {
   readonly scan = (scan: string): void => {
     const [timeMs, { nextAmount }] = [Date.now(), this.#state];
     this.#enqueue(async () => {
-      if (timeMs - this.#activeMs > MAX_PAUSE_MS) this.#requireConfirmation();
-      this.#activeMs = timeMs;
+      this.#noteActivity(timeMs);
       const kind = await classify(scan, this.#state.round?.patient).catch(() => "failed" as const);
       if (kind === "goods") await this.#takeGoods(scan, nextAmount?.isUsed ? undefined : nextAmount);
       else if (typeof kind === "object") this.#begin(kind);
       else this.#losePatient(scan, kind === "failed" ? "patientUnchecked" : "patientNotFound");
+    });
+  };
+
+  /** Takes a medicine without a barcode, and asks for its batch and quantity. */
+  readonly pick = (product: string): void => {
+    const timeMs = Date.now();
+    this.#enqueue(async () => {
+      this.#noteActivity(timeMs);
+      const [id, obstacle] = [this.#add("", { identity: product }), this.#findObstacle([], undefined)];
+      const ask = async (): Promise<Outcome> => {
+        const [medicine, stock] = await Promise.all([findMedicine(product), loadBalances(product)]);
+        this.#update(id, { medicine });
+        return obstacle ? refused(obstacle) : { state: "question", question: { about: "batch", stock } };
+      };
+      this.#settle(id, await ask().catch((error: unknown) => refused({ error })));
     });
   };
 
@@ -144,6 +158,11 @@ export class Desk {
   #losePatient(code: string, refusal: "patientNotFound" | "patientUnchecked" | "patientInactive"): void {
     this.#switchTo(undefined);
     this.#settle(this.#add(code), refused({ refusal }));
+  }
+
+  #noteActivity(timeMs: number): void {
+    if (timeMs - this.#activeMs > MAX_PAUSE_MS) this.#requireConfirmation();
+    this.#activeMs = timeMs;
   }
 
   /** Changes the round. Returns true if that left questions unanswered, which the user is warned about. */
@@ -271,7 +290,7 @@ export class Desk {
 }
 
 function requestFor({ code, round, amount, balance }: Line): Schema<"DispenseRequest"> {
-  const batch = balance && { lot: balance.lot, location: String(balance.site) };
+  const batch = balance && { lot: balance.lot, location: String(balance.site), ...(!code && { product: balance.product }) };
   return { code, patient: round?.patient.id ?? "", ...batch, ...(amount !== undefined && { amount }) };
 }
 

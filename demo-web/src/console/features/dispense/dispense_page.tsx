@@ -7,6 +7,7 @@ import { playSound } from "../../scanner/sounds.js";
 import { patientName } from "../patients/api.js";
 import { PatientSearch } from "../patients/patient_search.js";
 import { Banner, Failures } from "./banner.js";
+import { MedicineByName } from "./by_name.js";
 import { LineTable } from "./line_table.js";
 import { dispensingOf, type Line, type Round, sourceOf } from "./lines.js";
 import { MESSAGES } from "./messages.js";
@@ -81,6 +82,7 @@ function ScanFields(): ReactNode {
         </label>
       )}
       <Button size="large" onClick={() => desk.setNextAmount(nextAmount ? undefined : "")}>{t(nextAmount ? "wholePack" : "part")}</Button>
+      <MedicineByName onSelect={desk.pick} />
     </div>
   );
 }

@@ -31,6 +31,7 @@ export type Outcome =
 export interface Line {
   id: number;
   timeMs: number;
+  /** Empty for a medicine that was chosen by name. */
   code: string;
   /** Absent if no patient was selected. */
   round: Round | undefined;

@@ -19,6 +19,8 @@ export const MESSAGES = defineMessages({
   confirm: ["Yes, same patient", "是，同一位患者"],
   scanIgnored: ["The scan was ignored. Close this dialog first.", "本次扫码未处理，请先关闭当前对话框。"],
   part: ["Part of a pack", "拆零发药"],
+  byName: ["No barcode? Choose by name", "无条码药品：按名称选择"],
+  noCounted: ["No such stock without serial numbers", "没有符合条件的无追溯码库存"],
   wholePack: ["Whole pack", "整盒发药"],
   nextQuantity: ["Quantity from the next pack", "下一盒的拆零数量"],
   checking: ["Checking {count} scan…|Checking {count} scans…", "正在核验 {count} 条扫码……"],
@@ -27,7 +29,7 @@ export const MESSAGES = defineMessages({
   vaccinatedTo: ["Vaccination recorded for {name}", "已登记接种：{name}"],
   shortfall: ["The books had {count} too few at this location. The pharmacy has been alerted.", "该库位账面数量少 {count}，已通知药剂科。"],
   queuedTo: ["Queued for {name}: not on the ledger yet", "待同步：{name} 的发药尚未写入账本"],
-  queuedDetail: ["The patient's record is written. If the ledger refuses the pack later, an alert is raised.", "用药记录已保存。如账本恢复后拒绝该药品，系统将发出预警。"],
+  queuedDetail: ["The patient's record is written. If the ledger refuses the pack later, an alert is raised.", "用药记录已保存。如账本恢复后拒绝该药品，系统将发出警报。"],
   repeat: ["Scanned twice: the second scan was ignored", "重复扫码，本次已忽略"],
   repeatDetail: ["If this is a second pack with the same code, keep it apart and report it.", "如果这是追溯码相同的另一盒药，请单独存放并上报。"],
   doNotDispense: ["Do not dispense: {reason}", "禁止发药：{reason}"],
@@ -38,7 +40,7 @@ export const MESSAGES = defineMessages({
   unknownDetail: ["Send it again. It will not be recorded twice.", "请重新发送，不会重复记录。"],
   sendAgain: ["Send again", "重新发送"],
   rejectedTitle: ["The ledger refused a pack that {name} was given", "账本拒绝了已发给 {name} 的药品"],
-  rejectedDetail: ["Stop its use and call the pharmacy. An alert has been raised.", "请暂停使用并联系药剂科，系统已发出预警。"],
+  rejectedDetail: ["Stop its use and call the pharmacy. An alert has been raised.", "请暂停使用并联系药剂科，系统已发出警报。"],
   undoneFor: ["Dispensing to {name} undone", "已撤销 {name} 的发药"],
   pinned: ["{count} earlier scan needs your attention|{count} earlier scans need your attention", "此前有 {count} 条扫码需要处理"],
   dismiss: ["Dismiss", "知道了"],
@@ -100,6 +102,13 @@ export const REFUSALS = defineMessages({
   unknownForOther: ["This pack may be recorded for another patient", "该药品可能已记录给其他患者"],
   cancelled: ["Cancelled", "已取消"],
   unanswered: ["The question was not answered", "未完成确认"],
+});
+
+/** The next step for a pack that is known, but must not be used. */
+export const ADVICE = defineMessages({
+  recalled: ["Take another pack. Keep this one apart and give it to the pharmacy for the recall.", "请另取一盒。该药品请单独存放，交药剂科按召回处理。"],
+  expired: ["Take another pack. Keep this one apart so that the pharmacy can write it off.", "请另取一盒。该药品请单独存放，交药剂科报损。"],
+  held: ["Take another pack. Keep this one apart until quality assurance releases it.", "请另取一盒。该药品请单独存放，待质量管理员放行。"],
 });
 
 const PATIENT_CLEARED = ["No patient is selected now. Scan the wristband again, or search by name.", "当前未选择任何患者。请重新扫描腕带，或按姓名查找。"] as const;
@@ -170,7 +179,7 @@ export const OUTBOX_MESSAGES = defineMessages({
   own: ["Your queued dispensings", "您的待同步发药及结果"],
   refused: ["Refused by the ledger", "账本已拒绝"],
   noneRefused: ["No refusal is waiting for review", "没有待处理的拒绝记录"],
-  othersAlerted: ["If the ledger refuses a pack later, the pharmacy gets an alert.", "如账本事后拒绝某件药品，药剂科会收到预警。"],
+  othersAlerted: ["If the ledger refuses a pack later, the pharmacy gets an alert.", "如账本事后拒绝某盒药品，药剂科会收到警报。"],
   todoKind: ["Ledger", "账本"],
   todo: ["{count} item is waiting for the ledger|{count} items are waiting for the ledger", "{count} 条记录待同步"],
 });

@@ -13,7 +13,7 @@ import { patientName } from "../patients/api.js";
 import { type Check, type Dispensing, outstanding } from "./api.js";
 import { objections } from "./decide.js";
 import { type Cause, dispensingOf, type Line, lotOf } from "./lines.js";
-import { MESSAGES, NEXT_STEPS, REFUSALS } from "./messages.js";
+import { ADVICE, MESSAGES, NEXT_STEPS, REFUSALS } from "./messages.js";
 
 /** A line's outcome: `label` for the table, `title` and `detail` for the banner. */
 export interface Wording {
@@ -94,7 +94,7 @@ export class LineWords {
     const t = this.#t;
     if ("verdict" in cause) {
       const [reason = t("blocked"), ...others] = this.objections(cause.verdict);
-      const next = this.#catalogue && sentence(this.#catalogue, `overall.${cause.verdict.overall}.dispenser`).next;
+      const next = adviceFor(objections(cause.verdict), this.#language) ?? (this.#catalogue && sentence(this.#catalogue, `overall.${cause.verdict.overall}.dispenser`).next);
       return { label: t("notDispensedBecause", { reason }), title: t("doNotDispense", { reason }), detail: [...others, next].filter(Boolean).join(" · ") };
     }
     if ("error" in cause) {
@@ -108,7 +108,15 @@ export class LineWords {
   }
 }
 
+/** Returns the next step for a recalled, expired or held pack. Returns nothing if a reason suggests a scanning error or a forgery. */
+export function adviceFor(reasons: readonly string[], language: Language): string | undefined {
+  if (reasons.some((reason) => /^(agreement\.|identifier\.absent|state\.(dispensed|stolen|destroyed|exported))/.test(reason))) return undefined;
+  const found = ADVICE_BY_REASON.find(([pattern]) => reasons.some((reason) => pattern.test(reason)));
+  return found && translate(found[1], language);
+}
+
 /** Returns the words for lines in the user's language. */
 export const useLineWords = (): LineWords => new LineWords(useLanguage(), useCatalogue());
 
+const ADVICE_BY_REASON = [[/^state\.(recalled|withdrawn)-/, ADVICE.recalled], [/^expiry\./, ADVICE.expired], [/^state\.(quarantined|locked)-/, ADVICE.held]] as const;
 const MAX_CODE_LENGTH = 40;

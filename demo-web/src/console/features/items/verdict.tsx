@@ -12,6 +12,7 @@ import { translate, translator, useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { playSound } from "../../scanner/sounds.js";
 import { HARMLESS_REASONS } from "../dispense/decide.js";
+import { adviceFor } from "../dispense/wording.js";
 import { eventName } from "./labels.js";
 import type { Found } from "./lookup.js";
 import { MESSAGES } from "./messages.js";
@@ -58,12 +59,13 @@ function fromProof({ item }: Found, { verdict, purpose, reading, timeline }: Pro
   const t = translator(MESSAGES, language);
   const { overall, reasons: [reason = overall] } = explain(catalogue, verdict, { purpose, language, reading });
   const isDispensable = timeline && item && isSameHistory(timeline, item.history) && item.actions.some(({ action }) => action === "dispense");
-  if (overall.severity === "ok") return isDispensable ? { type: "success", title: t("okToDispense"), detail: t("okDetail") } : undefined;
+  const okDetail = t(verdict.reasons.includes("issuer.recorded-by-hospital") ? "okRecorded" : "okDetail");
+  if (overall.severity === "ok") return isDispensable ? { type: "success", title: t("okToDispense"), detail: okDetail } : undefined;
   // The verifier warns about every opened pack, because it cannot know who opened it.
   const isOpenedHere = isDispensable && item.state === "partly-dispensed" && verdict.reasons.every((code) => HARMLESS_REASONS.includes(code))
     && item.history.every(({ kind, member }) => kind !== "dispense-partly" || member?.member === item.holder?.member);
   if (isOpenedHere) return { type: "info", title: t("openedHere", { count: item.units_left ?? 0 }), detail: t("openedDetail") };
   const type = overall.severity === "bad" ? "error" : "warning";
   // The catalogue's advice addresses patients, so staff get the overall instruction in its place.
-  return { type, title: reason.title, detail: [reason.detail, purpose === "dispenser" && reason !== overall && overall.next].filter(Boolean).join(" ") };
+  return { type, title: reason.title, detail: [reason.detail, purpose === "dispenser" && reason !== overall && (adviceFor(verdict.reasons, language) ?? overall.next)].filter(Boolean).join(" ") };
 }
