@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { cpus, loadavg } from "node:os";
 import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import { goTo, openConsole } from "./console/driver.js";
 import { startLarge, withDemo } from "./demo.js";
 import { asked } from "./staff.js";
@@ -14,6 +15,7 @@ const TIMES = 20;
 const AIM_MS = 300;
 /** A page has settled after this long without a request or a change. The wait is not part of its time. */
 const QUIET_MS = 150;
+const DEBOUNCE_MS = 450;
 const FAMILIES = ["王", "李", "张", "刘", "陈", "Smith", "Jones", "Taylor"];
 const GIVEN = ["小明", "伟", "芳", "Anna", "Tom", "Maria"];
 let here;
@@ -100,6 +102,9 @@ async function timeList(page, path) {
 
 async function timeSearch(page, path, selector, query) {
   await restAt(page, path);
+  // The patients' page remembers its search, and repeating that would change nothing.
+  await page.locator(selector).first().fill("");
+  await pause(DEBOUNCE_MS);
   const ms = await page.locator(selector).first().evaluate((field, text) => window.timeUntilSettled(() => {
     Reflect.set(HTMLInputElement.prototype, "value", text, field);
     field.dispatchEvent(new Event("input", { bubbles: true }));
