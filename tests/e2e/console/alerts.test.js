@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
 import { says } from "../person.js";
-import { asked, enterPack, newPacks, newPatient, refused, tokenOf } from "../staff.js";
+import { asked, enterPack, newLot, newMedicine, newPacks, newPatient, refused, tokenOf } from "../staff.js";
 import { checkScreen, click, goTo, openConsole, openMenu, row, shows } from "./driver.js";
 
 let node, browser, packs;
@@ -156,4 +156,16 @@ test("the list says that older alerts exist, and a failure is not an empty list"
   await page.getByTitle("All", { exact: true }).click();
   await shows(page, "The node did not answer");
   assert.equal(await page.getByText("No alerts").count(), 0);
+});
+
+test("an alert about a dispensed pack leads to the patient", async (t) => {
+  const [code] = await newLot(node, await newMedicine(node, { digits: "0950400005302" }), "GIVEN1", 1);
+  const patient = await newPatient(node, "Recipient");
+  await asked(node, "/v1/dispensings", { code, patient }, node.demo.tokens.nurse);
+  const { id } = await asked(node, "/v1/alerts", { code, quarantine: true }, node.demo.tokens.nurse);
+  const page = await openConsole(t, browser, node, "pharmacist", { path: `/alerts/${id}` });
+  await shows(page, "Your organisation dispensed a pack with this code");
+  await click(page, "Show who received it");
+  await click(page, "Open the patient's record");
+  await page.getByRole("heading", { name: "Recipient", level: 1 }).waitFor();
 });

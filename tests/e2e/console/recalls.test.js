@@ -46,7 +46,8 @@ test("the issuer recalls its batch with a class and a cause, after seeing the ef
   await page.getByRole("radio", { name: /^Recall/ }).check();
   await fill(page, { Batch: "" });
   await shows(page, "Choose the medicine and the batch");
-  await scan(page, packs[0]);
+  await fill(page, { "Scan a pack, or type a batch number or product code": LOT.toLowerCase() });
+  await page.keyboard.press("Enter");
   await page.getByRole("radio", { name: /^Class I ·/ }).check();
   await choose(page, "Cause", "Contaminated");
   await openMenu(page, "Dashboard");

@@ -44,14 +44,26 @@ test("the stock list separates locations, quarantined packs and counted stock", 
 
 test("a recall of a whole medicine, or a recall notice, never shows as available", async (t) => {
   const recalled = await addPacks(node, "0950400005001", "WHOLE1", 2);
+  await asked(node, "/v1/packs/quarantine?reason=1", [recalled.packs[0]]);
   await asked(node, "/v1/recalls", { measure: "recall", product: recalled.gtin, severity: 1, depth: 3 });
   const noticed = await newMedicine(node, { digits: "0950400005002" });
   await addCounted(node, noticed, "NOTICE1", 9);
   await asked(node, "/v1/recalls/notices", { product: noticed, lot: "NOTICE1", issuer: "Example Pharma" });
   const page = await openConsole(t, browser, node, "goods-in", { path: "/stock?view=recalled" });
-  await row(page, "WHOLE1").getByText("Recalled").waitFor();
+  await row(page, "WHOLE1").getByText("Recalled", { exact: true }).waitFor();
   await goTo(page, "/stock?view=quarantined");
   await row(page, "NOTICE1").getByText("Blocked").waitFor();
+  await row(page, "WHOLE1").getByText("Recalled · Quarantined").waitFor();
+});
+
+test("expired stock is written off from its list", async (t) => {
+  const page = await openConsole(t, browser, node, "pharmacist");
+  await page.clock.setSystemTime(Date.now() + 40 * 86_400_000);
+  await goTo(page, "/stock?view=expired");
+  await filter(page, "list2");
+  await row(page, "Ward 3").getByRole("link", { name: "Write off" }).click();
+  await page.getByRole("button", { name: /LIST2.*Ward 3/ }).click();
+  await page.getByRole("spinbutton", { name: /LIST2/ }).waitFor();
 });
 
 test("a failed request is not shown as empty stock", async (t) => {

@@ -37,6 +37,7 @@ export const MESSAGES = defineMessages({
   quarantined: ["Quarantined", "已隔离"],
   pending: ["Waiting for the ledger", "待同步"],
   notHeld: ["Not in your stock", "不在本单位库存"],
+  dispensedHere: ["Your organisation dispensed a pack with this code. Check whether a patient must be contacted.", "本单位曾发出该追溯码的药品，请核实是否需要联系患者。"],
   findRecipient: ["Show who received it", "查看用药患者"],
   noRecipient: ["No patient's record names this pack. Ask the staff who were on duty.", "没有患者记录涉及该药品，请向当班人员核实。"],
   outcome: ["Outcome", "处理结果"],

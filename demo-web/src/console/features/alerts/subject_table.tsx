@@ -1,6 +1,6 @@
 // The packs and cases that an alert is about.
 
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { useMutation, useQueries } from "@tanstack/react-query";
 import { Alert as Notice, Button, Card } from "antd";
 import type { ReactNode } from "react";
 import { Link } from "react-router";
@@ -13,6 +13,7 @@ import { ErrorAlert } from "../../components/error_alert.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
+import type { Item } from "../items/lookup.js";
 import { READ_PATIENTS } from "../patients/api.js";
 import { findPackRecipients } from "../recalls/recipients.js";
 import type { Alert, Subject } from "./api.js";
@@ -32,16 +33,25 @@ export function SubjectTable({ alert: { cause, subjects, packs, details } }: { a
     return text && (code ? <Link to={paths.item(code)}><Code>{text}</Code></Link> : <Code>{text}</Code>);
   };
   const { count = 0 } = details;
+  const codes = subjects.flatMap(({ serial, code }) => (serial && code ? [code] : []));
+  const items = useQueries({ queries: codes.map((code) => ({ queryKey: ["alert-item", code], queryFn: () => body(api.GET("/v1/items", { params: { query: { code } } })) })) });
+  const itemOf = ({ code = "" }: Subject): Item | undefined => items[codes.indexOf(code)]?.data;
+  const isDispensedHere = (subject: Subject): boolean => wasDispensedBy(itemOf(subject), user.member);
+  const hasDispensed = subjects.some(isDispensedHere);
   return (
-    <Card size="small" title={<h2>{t("packs")}</h2>}>
+    <Card size="small" title={<h2>{t("packs")}</h2>} aria-busy={items.some(({ isPending }) => isPending)}>
+      {hasDispensed && <Notice className="spaced" type="error" showIcon title={t("dispensedHere")} />}
       {count > subjects.length && <Notice className="spaced" type="warning" showIcon title={t("somePacks", { count, shown: subjects.length })} />}
       <DataTable rows={subjects.map((subject, key) => ({ ...subject, key }))} rowKey={({ key }) => key} empty="" hasCard={false} hasFilter={false} pageSize={10} columns={[
         { title: common("medicine"), render: ({ product, sscc }) => (product ? nameOf(product) : sscc && t("case")) },
-        { title: common("batch"), render: (subject) => <Batch subject={subject} /> },
+        { title: common("batch"), render: (subject) => <Code>{subject.lot ?? itemOf(subject)?.batch?.lot ?? ""}</Code> },
         { title: common("serial"), render: serial },
         packs.length > 0 && { title: t("report"), render: (subject) => <FollowUp state={statusOf(subject)?.report} labels={["notReported", "reported"]} /> },
         packs.length > 0 && { title: t("quarantine"), render: (subject) => <FollowUp state={statusOf(subject)?.quarantine} labels={["notQuarantined", "quarantined"]} /> },
-        cause === "outbox" && user.may(READ_PATIENTS) && { title: common("patient"), render: (subject) => subject.serial && <Recipients subject={subject} /> },
+        (cause === "outbox" || hasDispensed) && user.may(READ_PATIENTS) && {
+          title: common("patient"),
+          render: (subject) => subject.serial && (cause === "outbox" || isDispensedHere(subject)) && <Recipients subject={subject} batch={itemOf(subject)?.batch} />,
+        },
       ]} />
     </Card>
   );
@@ -55,25 +65,14 @@ function FollowUp({ state, labels: [notStarted, recorded] }: { state: Schema<"Fo
   return state === "recorded" ? <StatusTag tone="success">{t(recorded)}</StatusTag> : <StatusTag tone="neutral">{t(notStarted)}</StatusTag>;
 }
 
-async function loadBatch(code: string | undefined): Promise<Schema<"BatchSummary"> | null> {
-  return code ? ((await body(api.GET("/v1/items", { params: { query: { code } } }))).batch ?? null) : null;
+/** Returns true if `member` dispensed all or part of the pack. */
+function wasDispensedBy(item: Item | undefined, member: number): boolean {
+  return item?.history.some((event) => (event.kind === "dispense" || event.kind === "dispense-partly") && event.member?.member === member) ?? false;
 }
 
-/** The batch in the code, or else on the ledger. A pack that is not registered has none. */
-function Batch({ subject: { lot, serial, code } }: { subject: Subject }): ReactNode {
-  const { data, isLoading } = useQuery({ queryKey: ["alert-batch", code], queryFn: () => loadBatch(code), enabled: !lot && Boolean(serial) });
-  return <span aria-busy={isLoading}><Code>{lot ?? data?.lot ?? ""}</Code></span>;
-}
-
-function Recipients({ subject: { code, serial } }: { subject: Subject }): ReactNode {
+function Recipients({ subject: { serial }, batch }: { subject: Subject; batch: Item["batch"] | undefined }): ReactNode {
   const t = useMessages(MESSAGES);
-  const find = useMutation({
-    mutationFn: async () => {
-      const batch = await loadBatch(code);
-      return batch && serial ? findPackRecipients(batch.product, batch.lot, serial) : [];
-    },
-    meta: { skipReload: true },
-  });
-  if (!find.data) return <><Button size="small" loading={find.isPending} onClick={() => find.mutate()}>{t("findRecipient")}</Button><ErrorAlert error={find.error} /></>;
+  const find = useMutation({ mutationFn: async () => (batch && serial ? findPackRecipients(batch.product, batch.lot, serial) : []), meta: { skipReload: true } });
+  if (!find.data) return <><Button size="small" disabled={!batch} loading={find.isPending} onClick={() => find.mutate()}>{t("findRecipient")}</Button><ErrorAlert error={find.error} /></>;
   return find.data.length === 0 ? t("noRecipient") : find.data.map((id) => <div key={id}><Link to={paths.patient(id)}>{t("showPatient")}</Link></div>);
 }

@@ -29,7 +29,7 @@ export const MESSAGES = defineMessages({
   packing: ["Packing", "装箱"],
   packingHint: ["Scan the packs of one case, or the cases of one pallet.", "请扫描同一箱内的药品，或同一托盘上的各箱。"],
   pack: ["Close the case", "封箱"],
-  packTitle: ["Pack {count} item|Pack {count} items", "将 {count} 件装箱"],
+  packTitle: ["Pack {count} item|Pack {count} items", "将 {count} 项装箱"],
   newSscc: ["Generate a case code", "生成箱码"],
   ownSscc: ["Use a printed case code", "使用已印制的箱码"],
   caseCode: ["Case code", "箱码"],
@@ -38,7 +38,7 @@ export const MESSAGES = defineMessages({
   noSscc: ["This is not the code of a case", "该条码不是箱码"],
   prefix: ["GS1 company prefix", "GS1 厂商识别代码"],
   prefixInvalid: ["Enter 4 to 12 digits", "请输入 4 至 12 位数字"],
-  packed: ["Case {sscc} is packed with {count} item|Case {sscc} is packed with {count} items", "已装箱 {count} 件，箱码 {sscc}"],
+  packed: ["Case {sscc} is packed with {count} item|Case {sscc} is packed with {count} items", "已装箱 {count} 项，箱码 {sscc}"],
   caseLabel: ["Label for case {sscc}", "箱码 {sscc} 的标签"],
   openCase: ["Show the case", "查看该箱"],
 });

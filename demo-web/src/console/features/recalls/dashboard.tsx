@@ -1,11 +1,11 @@
 // The recalls' banner, card and tasks on the dashboard.
 
-import { useQuery } from "@tanstack/react-query";
+import { queryOptions, useQuery } from "@tanstack/react-query";
 import { Alert, Card, Flex } from "antd";
 import type { ReactNode } from "react";
 import { Link } from "react-router";
 import type { Schema } from "../../api/client.js";
-import { localName } from "../../api/queries.js";
+import { localName, queryClient } from "../../api/queries.js";
 import { type User, useUser } from "../../auth/user.js";
 import { LinkButton } from "../../components/display.js";
 import type { Todo } from "../../feature.js";
@@ -27,10 +27,12 @@ function isUnfinished({ holders }: Schema<"RecallProgress">): boolean {
   return open + unreached + counts.quarantined > 0;
 }
 
+const unfinishedQuery = (user: User) => queryOptions({ queryKey: ["recalls-unfinished"], queryFn: () => loadRecallRows(user, isUnfinished) });
+
 /** Returns the unfinished recalls, the most serious first. The to-do list reports a failure to load them. */
 function useUnfinished(): LoadedRow[] {
   const user = useUser();
-  const { data = [] } = useQuery({ queryKey: ["recalls-unfinished"], queryFn: () => loadRecallRows(user, isUnfinished), refetchInterval: REFRESH_MS });
+  const { data = [] } = useQuery({ ...unfinishedQuery(user), refetchInterval: REFRESH_MS });
   const rank = ({ recall }: RecallRow): number => recall?.order?.severity || 4;
   return data.filter((row): row is LoadedRow => row.progress !== undefined && isRecalled(row.state)).toSorted((a, b) => rank(a) - rank(b));
 }
@@ -83,7 +85,7 @@ export function RecallProgressCard(): ReactNode {
 /** Lists the open steps of each recall. Staff who cannot see the stock get the recent recalls instead. */
 export async function loadRecallTodos(user: User, language: Language): Promise<Todo[]> {
   const t = translator(MESSAGES, language);
-  return (await loadRecallRows(user, isUnfinished)).flatMap((row) => {
+  return (await queryClient.fetchQuery(unfinishedQuery(user))).flatMap((row) => {
     const { scope, state, progress, recall } = row;
     const [name, path, sinceMs] = [scopeName(t, rowMedicine(row, language), scope), paths.recall(scope.product, scope.lot), recall?.order?.timeMs];
     const todo = (severity: Todo["severity"], task: keyof typeof MESSAGES, count = 1, to = path): Todo[] =>

@@ -13,7 +13,7 @@ import { CodeInput, MedicineSelect } from "../../components/fields.js";
 import { LeaveGuard } from "../../components/leave_guard.js";
 import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
-import { useMessages } from "../../i18n/messages.js";
+import { type Translate, useMessages } from "../../i18n/messages.js";
 import { normaliseCode, parseCode } from "../../scanner/codes.js";
 import { useScanner } from "../../scanner/scanner.js";
 import { loadLots, loadRecall, type Recall, type Scope, scopeOf } from "./api.js";
@@ -28,6 +28,7 @@ interface Values extends Omit<Draft, "scope" | "isOnLedger"> {
 }
 
 const REQUIRED = [{ required: true }];
+const MAX_SEARCH_LENGTH = 200;
 
 /** Asks for the goods first, and then offers the measures that the node allows for them. */
 export function NewRecall(): ReactNode {
@@ -39,7 +40,7 @@ export function NewRecall(): ReactNode {
   const scope = chosenScope(values);
   const target = useQuery({ queryKey: ["recall-target", scope], queryFn: () => (scope ? loadRecall(scope).catch(nullIfAbsent) : null), enabled: scope !== undefined });
   const choices = target.isSuccess ? choicesFor(target.data, user.may("post /v1/recalls/notices")) : [];
-  const fill = useMutation({ mutationFn: (code: string) => readScope(code, t("unreadable")), meta: { skipReload: true }, onSuccess: ({ product, lot = "" }) => form.setFieldsValue({ product, lot, isWhole: false }) });
+  const fill = useMutation({ mutationFn: (code: string) => readScope(code, t), meta: { skipReload: true }, onSuccess: ({ product, lot = "" }) => form.setFieldsValue({ product, lot, isWhole: false }) });
   useScanner(fill.mutate);
   if (donePath) return <Navigate to={donePath} replace />;
   const choice = choices.find((allowed) => allowed === values.choice);
@@ -90,14 +91,22 @@ function choicesFor(recall: Recall | null, mayEnterNotice: boolean): Choice[] {
   return actions.includes("enter-notice") ? [...onLedger, "notice"] : onLedger;
 }
 
-async function readScope(input: string, problem: string): Promise<Scope> {
+async function readScope(input: string, t: Translate<keyof typeof FORM_MESSAGES>): Promise<Scope> {
   const [reading, another] = (await parseCode(await normaliseCode(input))).readings;
   const product = reading?.products[0];
-  if (!product || another) throw new InputError(problem);
+  if (!product || another) return findBatch(input, t);
   if (reading.lot !== null || reading.serial === null) return scopeOf(product, reading.lot);
   // A Chinese trace code states no batch. If the ledger cannot name it, the user types it.
   const item = await body(api.GET("/v1/items", { params: { query: { code: input } } })).catch(() => undefined);
   return scopeOf(product, item?.batch?.lot);
+}
+
+/** Finds the one batch whose number is `text`, in any case. */
+async function findBatch(text: string, t: Translate<keyof typeof FORM_MESSAGES>): Promise<Scope> {
+  const { batches } = await body(api.POST("/v1/search", { body: { text: text.slice(0, MAX_SEARCH_LENGTH) } }));
+  const [batch, another] = batches.filter(({ lot }) => lot.toUpperCase() === text.normalize("NFKC").toUpperCase());
+  if (!batch || another) throw new InputError(t(another ? "sharedBatch" : "unreadable"));
+  return scopeOf(batch.product, batch.lot);
 }
 
 function ScopeFields({ product, isWhole }: { product: string | undefined; isWhole: boolean }): ReactNode {

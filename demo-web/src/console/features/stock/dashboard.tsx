@@ -6,6 +6,7 @@ import type { ChartConfiguration } from "chart.js";
 import dayjs from "dayjs";
 import { type ReactNode, useMemo } from "react";
 import { api, body, type Schema } from "../../api/client.js";
+import { queryClient } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { Chart } from "../../components/chart.js";
 import { Figure } from "../../components/display.js";
@@ -13,13 +14,13 @@ import { Loaded } from "../../components/error_alert.js";
 import type { Todo } from "../../feature.js";
 import { type Language, useLanguage } from "../../i18n/language.js";
 import { translator, useMessages } from "../../i18n/messages.js";
-import { isExpired, isLow, isNearExpiry, loadBatchesOnHand, loadLevels, NEAR_EXPIRY_DAYS, sumPacks } from "./holdings.js";
+import { isExpired, isLow, isNearExpiry, levelsQuery, NEAR_EXPIRY_DAYS, onHandQuery, sumPacks } from "./holdings.js";
 import { MESSAGES } from "./messages.js";
 
 /** Loads the tasks for expired stock, stock near its expiry date, and medicines below their reorder level. */
 export async function loadStockTodos(language: Language): Promise<Todo[]> {
   const t = translator(MESSAGES, language);
-  const [batches, levels] = await Promise.all([loadBatchesOnHand(), loadLevels()]);
+  const [batches, levels] = await Promise.all([queryClient.fetchQuery(onHandQuery), queryClient.fetchQuery(levelsQuery)]);
   const [expired, near, low] = [sumPacks(batches.filter(isExpired)), sumPacks(batches.filter(isNearExpiry)), levels.filter(isLow).length];
   const todos: (Todo | false)[] = [
     expired > 0 && { severity: "error", kind: t("expired"), task: t("todoExpired", { count: expired }), path: "/stock?view=expired" },
@@ -32,7 +33,7 @@ export async function loadStockTodos(language: Language): Promise<Todo[]> {
 /** The number of packs on hand and near their expiry date. */
 export function StockFigures(): ReactNode {
   const t = useMessages(MESSAGES);
-  const query = useQuery({ queryKey: ["stock", "on-hand"], queryFn: loadBatchesOnHand });
+  const query = useQuery(onHandQuery);
   return (
     <Loaded query={query}>{(batches) => {
       const near = batches.filter(isNearExpiry);

@@ -1,5 +1,6 @@
 // The member's stock, as one list of packs with serials and counted stock.
 
+import { queryOptions } from "@tanstack/react-query";
 import { daysTo } from "../../../shared/hospital/days.js";
 import { api, body, type Schema } from "../../api/client.js";
 import { loadMedicines } from "../../api/queries.js";
@@ -16,6 +17,8 @@ export interface Holding {
   state: string;
   isInTransit: boolean;
   isCounted: boolean;
+  /** True for packs that are in quarantine themselves, whatever the state of their batch. */
+  isHeld?: boolean;
 }
 
 /** The stock with the medicines that it mentions. */
@@ -41,17 +44,19 @@ export const VIEWS = {
   onHand: (holding) => !holding.isInTransit,
   nearExpiry: (holding) => !holding.isInTransit && isNearExpiry(holding),
   expired: (holding) => !holding.isInTransit && isExpired(holding),
-  quarantined: (holding) => !holding.isInTransit && holding.state !== "active" && !isRecalled(holding),
+  quarantined: (holding) => !holding.isInTransit && holding.state !== "active" && (holding.isHeld === true || !isRecalled(holding)),
   recalled: (holding) => !holding.isInTransit && isRecalled(holding),
   inTransit: (holding) => holding.isInTransit,
 } satisfies Record<string, (holding: Holding) => boolean>;
 
-/** Loads the batches on hand, without their locations. */
-export const loadBatchesOnHand = async (): Promise<Schema<"OwnStockRow">[]> =>
-  (await body(api.GET("/v1/stock"))).stock.filter(({ standing, packs }) => standing === "held" && packs > 0);
+/** The query for the batches on hand, without their locations. */
+export const onHandQuery = queryOptions({
+  queryKey: ["stock", "on-hand"],
+  queryFn: async () => (await body(api.GET("/v1/stock"))).stock.filter(({ standing, packs }) => standing === "held" && packs > 0),
+});
 
-/** Loads the reorder levels. */
-export const loadLevels = async (): Promise<Schema<"ReorderLevel">[]> => (await body(api.GET("/v1/stock/levels"))).levels;
+/** The query for the reorder levels. */
+export const levelsQuery = queryOptions({ queryKey: ["stock", "levels"], queryFn: async () => (await body(api.GET("/v1/stock/levels"))).levels });
 
 /** Loads the stock on hand and in transit. Unusable stock comes first, then the earliest expiry date. */
 export async function loadStock(): Promise<Stock> {
@@ -72,11 +77,11 @@ function split(row: Schema<"OwnStockRow">, balance: Schema<"CountedBalance"> | u
   // The row has only the batch's state, and a recall may cover the whole medicine.
   const state = productState === "active" ? (row.state ?? "unknown") : productState;
   const base = { product: row.product, lot: row.lot, expiry: row.expiry ?? "", ward: row.ward ?? undefined, state, isInTransit: row.standing !== "held", isCounted: false };
-  const [counted, quarantined] = [balance?.quantity ?? 0, state === "active" ? (row.quarantined ?? 0) : 0];
+  const [counted, quarantined] = [balance?.quantity ?? 0, row.quarantined ?? 0];
   const isBlocked = state === "active" && balance?.is_usable === false && !isExpired(row);
   return [
     { ...base, packs: row.packs - counted - quarantined },
-    { ...base, packs: quarantined, state: "quarantined" },
+    { ...base, packs: quarantined, isHeld: true, state: state === "active" ? "quarantined" : state },
     { ...base, packs: counted, isCounted: true, state: isBlocked ? "blocked" : state },
   ].filter(({ packs }) => packs > 0);
 }

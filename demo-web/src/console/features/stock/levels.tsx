@@ -14,7 +14,7 @@ import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { loadOutstanding } from "../orders/api.js";
-import { isLow, loadLevels } from "./holdings.js";
+import { isLow, levelsQuery } from "./holdings.js";
 import { MESSAGES } from "./messages.js";
 
 type Level = Schema<"ReorderLevel">;
@@ -23,7 +23,7 @@ type Level = Schema<"ReorderLevel">;
 export function Levels(): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const user = useUser();
-  const levels = useQuery({ queryKey: ["stock", "levels"], queryFn: loadLevels });
+  const levels = useQuery(levelsQuery);
   const nameOf = useMedicineNames(levels.data?.map(({ product }) => product) ?? []);
   const ordered = useQuery({ queryKey: ["stock", "on-order"], queryFn: () => loadOutstanding(user.member), enabled: user.may("get /v1/purchase-orders") });
   const [edited, setEdited] = useState<Partial<Level>>();

@@ -49,7 +49,7 @@ export const MESSAGES = defineMessages({
   detect: ["From the file", "自动识别"],
   imported: ["{count} new reading recorded|{count} new readings recorded", "已导入 {count} 条新记录"],
   importedRange: ["{start} to {end}, {range}.", "{start} 至 {end}，{range}。"],
-  importedQuarantined: ["{count} item is now in quarantine.|{count} items are now in quarantine.", "{count} 件已隔离。"],
+  importedQuarantined: ["{count} item is now in quarantine.|{count} items are now in quarantine.", "{count} 项已隔离。"],
   importedGaps: ["The temperature is unknown for {minutes} minutes in {count} gap.|The temperature is unknown for {minutes} minutes in {count} gaps.", "记录中断 {count} 处，共 {minutes} 分钟，期间温度不明。"],
   importedSkipped: ["Row {rows} has no valid temperature and was skipped.|{count} rows have no valid temperature and were skipped: {rows}.", "{count} 行因温度无效被跳过（第 {rows} 行）。"],
 });

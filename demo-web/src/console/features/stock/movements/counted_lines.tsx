@@ -4,6 +4,7 @@ import type { Reading } from "@medproof/verify";
 import { queryOptions, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { Alert, Button, Flex, InputNumber, Select } from "antd";
 import { type ReactNode, useState } from "react";
+import { useSearchParams } from "react-router";
 import { printable } from "../../../../shared/printable.js";
 import { api, body, type Schema } from "../../../api/client.js";
 import { useMedicineNames } from "../../../api/queries.js";
@@ -42,14 +43,17 @@ export const countedStockQuery = queryOptions({ queryKey: ["stock", "counted"], 
 
 const keyOf = ({ product, lot, site }: Line | Balance): string => [product, lot, site].join("\n");
 
-/** Holds the lines. Each scan of a batch's barcode adds one pack. */
+/** Holds the lines. Each scan of a batch's barcode adds one pack. A batch in the address is offered first. */
 export function useCountedLines(): CountedLinesHandle {
   const stock = useQuery(countedStockQuery);
   const [lines, setLines] = useState<Line[]>([]);
-  const [candidates, setCandidates] = useState<Balance[]>();
+  const [scanned, setScanned] = useState<{ candidates?: Balance[] }>();
+  const [params] = useSearchParams();
+  const linked = stock.data?.balances.filter(({ product, lot }) => product === params.get("product") && lot === params.get("lot"));
+  const candidates = scanned ? scanned.candidates : linked?.length ? linked : undefined;
   const add = (balance: Balance): void => {
     const isSame = (line: Line): boolean => keyOf(line) === keyOf(balance);
-    setCandidates(undefined);
+    setScanned({});
     setLines((known) => (known.some(isSame) ? known.map((line) => (isSame(line) ? { ...line, quantity: (line.quantity ?? 0) + 1 } : line)) : [{ ...balance, quantity: 1 }, ...known]));
   };
   const addScan = ({ products, lot }: Reading): void => {
@@ -60,7 +64,7 @@ export function useCountedLines(): CountedLinesHandle {
     const isCertain = only && !another && lot !== null;
     playSound(isCertain ? "success" : only ? "warning" : "refusal");
     if (isCertain) add(only);
-    else setCandidates(fitting);
+    else setScanned({ candidates: fitting });
   };
   return {
     stock, lines, candidates, add, addScan,

@@ -12,9 +12,9 @@ export const MESSAGES = defineMessages({
   whichBatch: ["Not added yet. Choose the batch and location.", "尚未添加，请选择批次和库位。"],
   badQuantity: ["Enter a whole number of 1 or more for each batch.", "请为每个批次填写不小于 1 的整数。"],
   stillUsable: ["{count} scanned item is neither expired nor blocked. Check it before you go on.|{count} scanned items are neither expired nor blocked. Check them before you go on.", "其中 {count} 项未过期，也未被停用，请核对后再报损。"],
-  scannedSummary: ["Scanned packs and cases: {count}", "已扫码：{count} 件"],
+  scannedSummary: ["Scanned packs and cases: {count}", "已扫码：{count} 项"],
   countedSummary: ["Packs without serials: {count}", "无追溯码药品：{count} 盒"],
-  countedDone: ["{title} · {count} pack without serials done|{title} · {count} packs without serials done", "{title} · 无追溯码药品已完成 {count} 件"],
+  countedDone: ["{title} · {count} pack without serials done|{title} · {count} packs without serials done", "{title} · 无追溯码药品已完成 {count} 项"],
   result: ["Result", "处理结果"],
 
   moveIntro: ["Scan or add what goes to a ward or back to the store. Then choose where it goes.", "请扫码或添加要发往病区或退回药库的药品，再选择调入库位。"],
