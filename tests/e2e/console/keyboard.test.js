@@ -15,8 +15,8 @@ const visited = new Set();
 function unreached() {
   const isPointer = (element) => element !== null && getComputedStyle(element).cursor === "pointer";
   const isControl = (element) => element.matches("a[href], button, input, textarea") || (isPointer(element) && !isPointer(element.parentElement));
-  // Arrow keys move within these groups, and a label or a select belongs to its input.
-  const unit = (element) => element.closest('[role="tablist"], [role="radiogroup"], .ant-radio-group, .ant-select, .ant-picker, .ant-input-number, .ant-pagination li, th, label') ?? element;
+  // Arrow keys move within a group, and a label or a select belongs to its input.
+  const unit = (element) => element.closest('[role="tablist"], [role="radiogroup"]') ?? element.closest(".ant-select, .ant-picker, .ant-input-number, .ant-pagination li, th, label") ?? element;
   const controls = [...document.body.querySelectorAll("*")].filter((element) => isControl(element) && element.checkVisibility({ visibilityProperty: true }));
   const enabled = controls.filter((element) => !element.closest(':disabled, [aria-disabled="true"], [aria-hidden="true"]'));
   return enabled.filter((element) => ![...window.focused].some((stop) => unit(element).contains(stop))).map(({ outerHTML }) => outerHTML.slice(0, 200));

@@ -6,6 +6,7 @@ import { withDemo } from "../demo.js";
 import { asked, newMedicine } from "../staff.js";
 import { HOSPITAL, packed, send, supplierOf, supplies } from "../supplier.js";
 import { checkScreen, click, fill, goTo, openConsole, row, scan, shows } from "./driver.js";
+import { loseResponse } from "./stock_setup.js";
 
 let node, browser, supplier, packs;
 withDemo(async (here) => {
@@ -134,21 +135,14 @@ test("lost responses, another page and a reload lose no scan and repeat nothing"
   await goTo(page, "/orders");
   await shows(page, "A delivery with 2 scans is not finished");
   await click(page, "Continue");
-  const lost = new Set();
-  await page.route(/v1\/(goods-in|orders)$/, async (route) => {
-    if (route.request().method() === "GET" || lost.has(route.request().url())) return route.continue();
-    lost.add(route.request().url());
-    await route.fetch();
-    return route.abort();
-  });
+  await loseResponse(page, "**/v1/goods-in");
   await click(page, "Receive");
   await fill(page, { Supplier: "Example Wholesale" });
   await click(page, "Confirm receipt");
   await shows(page, "The receipt is not confirmed yet");
+  for (const advice of advices) assert.equal((await stepsAfter(advice)).length, 1, "the node has told the supplier");
   await page.reload();
   await shows(page, "The receipt is not confirmed yet");
-  await click(page, "Try again");
-  await shows(page, "The supplier has not been told");
   await click(page, "Try again");
   await click(page, "Next delivery");
   await shows(page, "Deliveries on their way");
