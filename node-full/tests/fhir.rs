@@ -74,6 +74,28 @@ async fn search_matches_name_spellings_and_sorts() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn padding_in_names_is_ignored() {
+    let ward = WardFixture::new().await;
+    for (name, queries) in [
+        (
+            json!({ "text": "示 例" }),
+            &["name=示例", "name=示 例", "name=例 示", "name=sl", "name=shili", "given=例"][..],
+        ),
+        (json!({ "text": " 王\u{3000}小  明 " }), &["name=王小明", "name=小明", "name=wxm", "name:contains=小明"]),
+        (json!({ "text": "赵大伟" }), &["name=赵 大 伟", "name=赵\u{3000}大伟", "given=大 伟"]),
+        (json!({ "family": "欧 阳 ", "given": [" 丽 华"] }), &["name=欧阳丽华", "family=欧阳", "name=oylh"]),
+        (json!({ "family": " van  der Berg " }), &["family=van der b", "family:exact=van der Berg", "name=berg"]),
+    ] {
+        let id = ward.create("Patient", &json!({ "resourceType": "Patient", "name": [name] })).await;
+        for query in queries {
+            let form = form_urlencoded::Serializer::new(String::new()).extend_pairs(query.split_once('=')).finish();
+            let found = ward.search(&form).await.json();
+            assert_eq!((&found["total"], &found["entry"][0]["resource"]["id"]), (&json!(1), &json!(id)), "{query}");
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn unknown_parameters_are_ignored_unless_strict() {
     let ward = WardFixture::new().await;
     ward.create("Patient", &patient("Lovelace", "7")).await;
@@ -147,12 +169,12 @@ fn with_family(read: &Value, family: &str) -> Value {
     changed
 }
 
-fn entry(full_url: &str, resource: Value) -> Value {
+pub(crate) fn entry(full_url: &str, resource: Value) -> Value {
     let request = json!({ "method": "POST", "url": resource["resourceType"] });
     json!({ "fullUrl": full_url, "resource": resource, "request": request })
 }
 
-fn transaction(entries: &[Value]) -> Value {
+pub(crate) fn transaction(entries: &[Value]) -> Value {
     json!({ "resourceType": "Bundle", "type": "transaction", "entry": entries })
 }
 
@@ -174,7 +196,7 @@ async fn transaction_is_atomic() {
             "entry[1].resource.birthDate (YYYY",
         ),
         (
-            transaction(&[person.clone(), entry("", json!({ "resourceType": "Encounter" }))]),
+            transaction(&[person.clone(), json!({ "request": { "method": "GET", "url": "Encounter" } })]),
             "entry[1].request.url (Pat",
         ),
         (json!({ "resourceType": "Bundle", "type": "collection" }), "type (transaction | batch)"),

@@ -46,7 +46,7 @@ impl WardFixture {
         self.server.call("POST", path, Some(&self.nurse), &body.to_string()).await
     }
 
-    async fn put(&self, path: &str, version: &str, body: &Value) -> TestResponse {
+    pub(crate) async fn put(&self, path: &str, version: &str, body: &Value) -> TestResponse {
         let mut body = body.clone();
         body["id"] = path.rsplit('/').next().into();
         let headers = [("authorization", self.nurse.as_str()), ("if-match", version)];

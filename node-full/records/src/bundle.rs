@@ -1,33 +1,32 @@
-//! FHIR bundles, which write patients and records either atomically (`transaction`) or independently (`batch`).
-//!
-//! Resources in a transaction refer to each other by the caller's `fullUrl` values. They are written in dependency
-//! order, and the references are rewritten to this node's IDs.
+//! Parses FHIR bundles, which write patients and records either atomically (`transaction`) or independently (`batch`).
 
 use crate::{
-    AccessContext, FhirResource, FhirResourceType, FhirSearch, PatientRecordStore, ResourceId, WriteResult, element,
-    reference::rewrite_references, resource::expected_format, storage::RecordStoreState,
+    FhirResource, FhirResourceType, FhirSearch, ResourceId, element,
+    resource::{expected_format, invalid_element},
 };
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
 };
-use medproof_core::hash::Digest;
 use serde::Deserialize;
 use serde_json::value::RawValue;
-use sha2::{Digest as _, Sha256};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A FHIR `Bundle`: several resources in one request.
 #[derive(Debug)]
 pub struct FhirBundle {
     entries: Vec<FhirBundleEntry>,
     is_batch: bool,
+    /// The type of each entry that this node does not store, by index.
+    unsupported: BTreeMap<usize, String>,
+    /// The `fullUrl` values of those entries.
+    unsupported_urls: BTreeSet<String>,
 }
 
 /// One resource and the operation to perform on it.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct FhirBundleEntry {
+pub(crate) struct FhirBundleEntry {
     #[serde(default)]
     full_url: String,
     resource: Option<Box<RawValue>>,
@@ -43,12 +42,32 @@ struct EntryRequest {
     if_none_exist: Option<String>,
 }
 
-/// A map from each reference that the caller wrote to the stored resource's reference, such as `Patient/ID`.
-type ReferenceMap = BTreeMap<String, String>;
+/// The write that an entry asks for.
+pub(crate) enum Operation {
+    /// Replace this version of a resource.
+    Update(ResourceId, u32),
+    /// Create the resource, unless the search finds it.
+    Create(Option<Box<FhirSearch>>),
+}
 
 impl FhirBundle {
-    /// Reads a FHIR `Bundle` of type `transaction` or `batch`.
+    /// Reads a FHIR `Bundle` of type `transaction` or `batch`. Refuses a transaction with resource types that this node
+    /// does not store, and names them. In a batch, only those entries fail.
     pub fn read(text: &str) -> Result<Self> {
+        let bundle = Self::parse(text)?;
+        if !bundle.is_batch && !bundle.unsupported.is_empty() {
+            return Err(unsupported_error(bundle.unsupported.values()));
+        }
+        bundle.within_limit()
+    }
+
+    /// Like [`Self::read`], but accepts resource types that this node does not store. Their entries are never written;
+    /// [`Self::unsupported_type`] identifies them.
+    pub fn read_skipping_unsupported(text: &str) -> Result<Self> {
+        Self::parse(text)?.within_limit()
+    }
+
+    fn parse(text: &str) -> Result<Self> {
         let members = element::members(text)?;
         let find = |name: &str| members.iter().find(|(member, _)| member == name).map(|(_, value)| value.get());
         let word = |name| find(name).and_then(|value| serde_json::from_str::<String>(value).ok());
@@ -65,12 +84,25 @@ impl FhirBundle {
         if entries.len() > MAX_ENTRIES {
             return Err(NodeError::new(Code::RecordFields).with("most", MAX_ENTRIES));
         }
-        let read = |(at, entry): (usize, &&RawValue)| {
-            serde_json::from_str(entry.get())
-                .map_err(|_| expected_format(&format!("entry[{at}]"), "resource, request.method, request.url"))
-        };
-        let entries = entries.iter().enumerate().map(read).collect::<Result<_>>()?;
-        Ok(Self { entries, is_batch })
+        let mut bundle =
+            Self { entries: Vec::new(), is_batch, unsupported: BTreeMap::new(), unsupported_urls: BTreeSet::new() };
+        for (at, entry) in entries.iter().enumerate() {
+            let entry: FhirBundleEntry = serde_json::from_str(entry.get())
+                .map_err(|_| expected_format(&format!("entry[{at}]"), "resource, request.method, request.url"))?;
+            if let Some(name) = entry.unsupported_type() {
+                bundle.unsupported.insert(at, name);
+                bundle.unsupported_urls.insert(entry.full_url.clone());
+            }
+            bundle.entries.push(entry);
+        }
+        Ok(bundle)
+    }
+
+    fn within_limit(self) -> Result<Self> {
+        if self.supported_entries().count() > MAX_SUPPORTED_ENTRIES {
+            return Err(NodeError::new(Code::RecordFields).with("most", MAX_SUPPORTED_ENTRIES));
+        }
+        Ok(self)
     }
 
     /// Returns true if the entries are processed independently.
@@ -94,130 +126,94 @@ impl FhirBundle {
         (request.method == "GET").then_some(request.url.as_str())
     }
 
-    /// Returns the entries with their indexes, in dependency order: an entry comes after any entries that it can
-    /// reference.
-    fn in_order(&self) -> Vec<(usize, &FhirBundleEntry)> {
-        let mut entries: Vec<_> = self.entries.iter().enumerate().collect();
-        entries.sort_by_key(|(_, entry)| match entry.kind() {
-            Some(FhirResourceType::Patient) => 0,
-            Some(FhirResourceType::Medication) => 1,
-            _ => 2,
-        });
-        entries
-    }
-}
-
-impl PatientRecordStore {
-    /// Writes all resources of a transaction atomically, and returns them in the bundle's order.
-    pub fn transact(
-        &self,
-        context: AccessContext<'_>,
-        request_id: &Digest,
-        bundle: &FhirBundle,
-    ) -> Result<Vec<WriteResult>> {
-        self.write_atomically(context, request_id, bundle.in_order())
+    /// Returns the resource type of the entry at index `at`, if this node does not store that type.
+    pub fn unsupported_type(&self, at: usize) -> Option<&str> {
+        self.unsupported.get(&at).map(String::as_str)
     }
 
-    /// Writes the resource of one entry.
-    pub fn write_one(
-        &self,
-        context: AccessContext<'_>,
-        request_id: &Digest,
-        bundle: &FhirBundle,
-        at: usize,
-    ) -> Result<WriteResult> {
-        let entry = bundle.entries.get(at).map(|entry| (at, entry));
-        let written = self.write_atomically(context, request_id, entry.into_iter().collect())?;
-        written.into_iter().next().ok_or_else(|| invalid_element("entry"))
+    /// Returns true if `url` is the `fullUrl` of an entry that this node does not store.
+    pub(crate) fn is_unsupported_url(&self, url: &str) -> bool {
+        self.unsupported_urls.contains(url)
     }
 
-    fn write_atomically(
-        &self,
-        context: AccessContext<'_>,
-        request_id: &Digest,
-        entries: Vec<(usize, &FhirBundleEntry)>,
-    ) -> Result<Vec<WriteResult>> {
-        let mut storage = self.lock()?;
-        let staged = self.rows.begin();
-        storage.begin();
-        let done = self.write_entries(&mut storage, context, request_id, entries);
-        let done = done.and_then(|done| staged.commit().map(|()| done));
-        storage.end(done.is_ok());
-        done
+    /// Returns the entries with their indexes, except those that this node does not store.
+    pub(crate) fn supported_entries(&self) -> impl Iterator<Item = (usize, &FhirBundleEntry)> {
+        self.entries.iter().enumerate().filter(|(at, _)| !self.unsupported.contains_key(at))
     }
 
-    fn write_entries(
-        &self,
-        storage: &mut RecordStoreState,
-        context: AccessContext<'_>,
-        request_id: &Digest,
-        entries: Vec<(usize, &FhirBundleEntry)>,
-    ) -> Result<Vec<WriteResult>> {
-        let (mut names, mut done) = (ReferenceMap::new(), BTreeMap::new());
-        for (at, entry) in entries {
-            let written = self.write_entry(storage, context, &entry_request_id(request_id, at), entry, &names);
-            let written = written.map_err(|error| in_entry(at, &error))?;
-            let stored = &written.kept;
-            let name = format!("{}/{}", stored.resource.kind().name(), stored.id);
-            let own = stored.resource.own_id().map(|own| format!("{}/{own}", stored.resource.kind().name()));
-            names.extend(own.into_iter().chain([entry.full_url.clone()]).map(|known| (known, name.clone())));
-            done.insert(at, written);
-        }
-        Ok(done.into_values().collect())
-    }
-
-    fn write_entry(
-        &self,
-        storage: &mut RecordStoreState,
-        context: AccessContext<'_>,
-        request_id: &Digest,
-        entry: &FhirBundleEntry,
-        names: &ReferenceMap,
-    ) -> Result<WriteResult> {
-        let kind = entry.kind().ok_or_else(|| {
-            expected_format("request.url", &FhirResourceType::ALL.map(FhirResourceType::name).join(" | "))
-        })?;
-        let resource = FhirResource::read(kind, &entry.resolve_references(names)?)
-            .map_err(|error| with_path_prefix("resource", &error))?;
-        match (&*entry.request.method, entry.request.url.split_once('/')) {
-            ("POST", None) => {
-                let unless = entry
-                    .request
-                    .if_none_exist
-                    .as_deref()
-                    .map(|search| FhirSearch::if_none_exist(kind, search))
-                    .transpose();
-                self.create_unless_in(storage, context, request_id, (unless?.as_ref(), resource))
-            }
-            ("PUT", Some((_, id))) if resource.own_id() == Some(id) => {
-                let seen = entry.request.if_match.as_deref().map_or_else(|| resource.version_seen(), parse_etag);
-                let version = seen.ok_or_else(|| expected_format("request.ifMatch", "W/\"1\""))?;
-                let stored = self.update_in(storage, context, (id.parse::<ResourceId>()?, version), resource)?;
-                Ok(WriteResult { kept: stored, is_new: false })
-            }
-            ("PUT", Some(_)) => Err(invalid_element("resource.id")),
-            _ => Err(expected_format("request", "POST KIND | PUT KIND/ID")),
+    /// Returns the entry at index `at`. Fails if this node does not store its type.
+    pub(crate) fn supported_entry(&self, at: usize) -> Result<&FhirBundleEntry> {
+        match self.unsupported.get(&at) {
+            Some(name) => Err(unsupported_error([name])),
+            None => self.entries.get(at).ok_or_else(|| invalid_element("entry")),
         }
     }
 }
 
 impl FhirBundleEntry {
-    fn kind(&self) -> Option<FhirResourceType> {
-        FhirResourceType::find(self.request.url.split('/').next()?)
+    /// Parses the resource. It cannot be validated until its references are resolved.
+    pub(crate) fn draft(&self) -> Result<FhirResource> {
+        let kind = FhirResourceType::find(self.url_type()).ok_or_else(|| {
+            expected_format("request.url", &FhirResourceType::ALL.map(FhirResourceType::name).join(" | "))
+        })?;
+        let resource = self.resource.as_ref().ok_or_else(|| invalid_element("resource"))?;
+        FhirResource::stored(kind, resource.get()).map_err(|error| with_path_prefix("resource", &error))
     }
 
-    /// Returns the resource with its references to earlier entries rewritten.
-    fn resolve_references(&self, names: &ReferenceMap) -> Result<String> {
-        let mut unknown = None;
-        let resource = self.resource.as_ref().ok_or_else(|| invalid_element("resource"))?;
-        let text = rewrite_references(resource.get(), |reference| {
-            let name = names.get(reference).cloned();
-            if name.is_none() && reference.starts_with("urn:") {
-                unknown = Some(reference.to_owned());
+    /// Parses the request for the entry's resource `draft`.
+    pub(crate) fn operation(&self, draft: &FhirResource) -> Result<Operation> {
+        let request = &self.request;
+        match (&*request.method, request.url.split_once('/')) {
+            ("POST", None) if !request.url.contains('?') => {
+                let parse = |search| FhirSearch::if_none_exist(draft.kind(), search).map(Box::new);
+                request.if_none_exist.as_deref().map(parse).transpose().map(Operation::Create)
             }
-            name
-        });
-        unknown.map_or(Ok(text), |name| Err(expected_format("resource.reference", element::shortened(&name).as_str())))
+            ("PUT", Some((_, id))) if draft.own_id() == Some(id) => {
+                let seen = request.if_match.as_deref().map_or_else(|| draft.version_seen(), parse_etag);
+                let version = seen.ok_or_else(|| expected_format("request.ifMatch", "W/\"1\""))?;
+                Ok(Operation::Update(id.parse()?, version))
+            }
+            ("PUT", Some(_)) if !request.url.contains('?') => Err(invalid_element("resource.id")),
+            _ => Err(expected_format("request", "POST KIND | PUT KIND/ID")),
+        }
+    }
+
+    /// Returns the references by which other entries can name this one: its `fullUrl`, and `TYPE/ID` with the sender's
+    /// own ID.
+    pub(crate) fn aliases(&self, draft: &FhirResource) -> impl Iterator<Item = String> {
+        let kind = draft.kind().name();
+        let in_url = self.full_url.rsplit_once(&format!("/{kind}/")).map(|(_, id)| id);
+        let relative = draft.own_id().or(in_url).map(|id| format!("{kind}/{id}"));
+        relative.into_iter().chain(Some(self.full_url.clone()).filter(|url| !url.is_empty()))
+    }
+
+    /// Returns a key that orders entries by their content.
+    pub(crate) fn sort_key(&self) -> (Option<&str>, Option<&str>, &str) {
+        (self.resource.as_deref().map(RawValue::get), self.request.if_none_exist.as_deref(), &self.full_url)
+    }
+
+    fn url_type(&self) -> &str {
+        self.request.url.split(['/', '?']).next().unwrap_or_default()
+    }
+
+    /// Returns the type that the entry writes, if this node does not store it. An entry that names a stored type in
+    /// either its URL or its resource does not count, so a mistyped entry is refused and never skipped.
+    fn unsupported_type(&self) -> Option<String> {
+        #[derive(Deserialize)]
+        #[serde(rename_all = "camelCase")]
+        struct Typed {
+            resource_type: String,
+        }
+        if self.request.method == "GET" || FhirResourceType::find(self.url_type()).is_some() {
+            return None;
+        }
+        let name = match &self.resource {
+            Some(resource) => serde_json::from_str::<Typed>(resource.get()).ok()?.resource_type,
+            None => self.url_type().to_owned(),
+        };
+        let is_name = (1..=MAX_TYPE_BYTES).contains(&name.len()) && name.bytes().all(|byte| byte.is_ascii_alphabetic());
+        let is_stored = FhirResourceType::ALL.iter().any(|kind| kind.name().eq_ignore_ascii_case(&name));
+        (is_name && !is_stored).then_some(name)
     }
 }
 
@@ -226,29 +222,30 @@ pub fn parse_etag(tag: &str) -> Option<u32> {
     tag.trim().trim_start_matches("W/").trim_matches('"').parse().ok()
 }
 
-/// Derives the idempotency digest of the entry at index `at` from the digest of the whole request.
-fn entry_request_id(request_id: &Digest, at: usize) -> Digest {
-    if *request_id == Digest::ZERO {
-        return Digest::ZERO;
+/// Builds the error that lists each of the resource types in `names` with its count.
+fn unsupported_error<'a>(names: impl IntoIterator<Item = &'a String>) -> NodeError {
+    let mut counts = BTreeMap::<&str, usize>::new();
+    for name in names {
+        *counts.entry(name.as_str()).or_default() += 1;
     }
-    Digest(Sha256::new().chain_update(request_id.0).chain_update(at.to_be_bytes()).finalize().into())
-}
-
-fn invalid_element(name: &str) -> NodeError {
-    NodeError::new(Code::RecordElement).with("name", name)
-}
-
-fn in_entry(at: usize, error: &NodeError) -> NodeError {
-    with_path_prefix(&format!("entry[{at}]"), error)
+    let list: Vec<_> = counts.iter().map(|(name, count)| format!("{name} ({count})")).collect();
+    NodeError::new(Code::RecordUnsupported).with("name", list.join(", "))
 }
 
 /// Prefixes the element path in an error with `place`.
-fn with_path_prefix(place: &str, error: &NodeError) -> NodeError {
+pub(crate) fn with_path_prefix(place: &str, error: &NodeError) -> NodeError {
     error.values().iter().fold(NodeError::new(error.code()), |prefixed, (name, value)| match *name {
         "name" if !value.is_empty() => prefixed.with(name, format!("{place}.{value}")),
         _ => prefixed.with(name, value),
     })
 }
 
-/// Maximum entries per bundle. All other record access is blocked while a bundle is written.
-const MAX_ENTRIES: usize = 500;
+/// Maximum entries per bundle, not counting unsupported types. All other record access is blocked while a bundle is
+/// written.
+const MAX_SUPPORTED_ENTRIES: usize = 500;
+
+/// Maximum entries per bundle, of any type.
+const MAX_ENTRIES: usize = 5_000;
+
+/// Maximum length of a resource type's name.
+const MAX_TYPE_BYTES: usize = 64;

@@ -8,7 +8,7 @@
 //! only with a copy of the old epoch's key file. An erasure that is interrupted after the first step resumes at the
 //! next start.
 
-use crate::{ACCESS, AccessContext, FhirResourceType, PAGE, PatientRecordStore, RECORD, ResourceId, due, storage};
+use crate::{ACCESS, AccessContext, PAGE, PatientRecordStore, RECORD, ResourceId, due, storage};
 use medproof_basics::{
     clock,
     code::Code,
@@ -26,13 +26,14 @@ impl PatientRecordStore {
             let (mut changes, mut indexed) = (Vec::new(), Vec::new());
             for patient in self.visible_group(&storage, context, patient)? {
                 changes.extend(self.erasure_changes(&mut storage, context, patient)?);
-                let meta = self.metadata(&storage, context, FhirResourceType::Patient, patient)?;
-                indexed.push((patient, self.version(patient, &meta, meta.version)?.0.resource.search_terms()));
+                for (id, meta) in self.all_about(&mut storage, patient)? {
+                    indexed.push((id, self.version(id, &meta, meta.version)?.0.resource.search_terms()));
+                }
             }
             storage.begin_epoch(0)?;
             self.rows.put(changes)?;
-            for (patient, terms) in indexed {
-                storage.remove_terms(context.caller.member, patient, terms);
+            for (id, terms) in indexed {
+                storage.remove_terms(context.caller.member, id, terms);
             }
         }
         drop(storage);

@@ -36,6 +36,11 @@ impl FhirResourceType {
         Self::ALL.into_iter().find(|kind| kind.name() == name)
     }
 
+    /// Returns true for a record about a patient.
+    pub(crate) const fn is_record(self) -> bool {
+        self.subject().is_some()
+    }
+
     /// Returns the path of the element that references the patient.
     pub(crate) const fn subject(self) -> Option<&'static str> {
         match self {

@@ -13,14 +13,15 @@
 //! epoch's secret (a file, in no backup) ─► a secret for each resource ─► its versions
 //! ```
 //!
-//! The search index of patients and medications is held in memory only and rebuilt at startup. The ledger holds
-//! commitments to dispensing, immunization and communication records, but not to `Patient` or standalone `Medication`
-//! resources.
+//! The search index of patients and medications is held in memory only and rebuilt at startup. Records'
+//! identifiers are added to it on first use. The ledger holds commitments to dispensing, immunization and communication
+//! records, but not to `Patient` or standalone `Medication` resources.
 
 mod access_log;
 mod bundle;
 mod commitment;
 mod compat;
+mod condition;
 mod contact;
 mod datatype;
 mod dispensed;
@@ -37,6 +38,7 @@ mod lot;
 mod merge;
 mod order;
 mod plausibility;
+mod record_index;
 mod reference;
 mod report_store;
 mod resource;
@@ -50,6 +52,7 @@ mod storage;
 mod stored;
 #[cfg(test)]
 mod tests;
+mod transaction;
 mod vaccine;
 mod write;
 
@@ -258,13 +261,24 @@ impl PatientRecordStore {
             found.extend(self.all_about(&mut storage, patient)?);
         }
         found.retain(|(_, meta)| meta.kind == kind);
+        self.page_of_records(&storage, context, found, paging)
+    }
+
+    /// Returns one page of the records in `found`, newest first by default.
+    fn page_of_records(
+        &self,
+        storage: &RecordStoreState,
+        context: AccessContext<'_>,
+        mut found: Vec<(ResourceId, ResourceMeta)>,
+        paging: &PagingOptions,
+    ) -> Result<SearchResults> {
         found.sort_by_key(|(_, meta)| Reverse(meta.since));
         let total = found.len();
         if paging.is_sorted(total) {
             found = self.sorted(found, &paging.order)?;
         }
         let chosen: Vec<_> = found.into_iter().skip(paging.from).take(paging.most).collect();
-        self.read_all(&storage, context, total, &chosen)
+        self.read_all(storage, context, total, &chosen)
     }
 
     /// Returns selected fields of a record, with proofs against its ledger commitment.

@@ -1,6 +1,6 @@
 //! The sort order of search results, such as `_sort=-birthdate,family`.
 
-use crate::{kind::FhirResourceType, stored::StoredResource};
+use crate::{kind::FhirResourceType, search_terms::without_padding, stored::StoredResource};
 use medproof_basics::search::initials::pinyin_spellings;
 use std::cmp::Ordering;
 
@@ -36,6 +36,7 @@ impl SortOrder {
             SortField::Updated => format!("{:020}", stored.time.0),
             SortField::Elements(paths) => {
                 let value = paths.iter().find_map(|path| stored.resource.value(path)).unwrap_or_default();
+                let value = &without_padding(value);
                 // Normalize timestamps to UTC and a fixed width.
                 let moment = value.parse::<jiff::Timestamp>().map(|time| format!("{time:.9}"));
                 // Sort Chinese names by pinyin.

@@ -5,17 +5,15 @@ use medproof_basics::error::Result;
 use medproof_core::identity::MemberId;
 
 impl PatientRecordStore {
-    /// Returns true if `stored` is a patient with an identifier that has no system, and another patient of `member` has
-    /// that value too. Identifiers with a system are always unique.
+    /// Returns true if `stored` is a patient, and another patient of `member` has one of its identifiers in upper or
+    /// lower case. An identifier without a system is compared with those of all systems.
     pub fn shares_identifier(&self, member: MemberId, stored: &StoredResource) -> Result<bool> {
-        let patient = &stored.resource;
-        let is_plain = |path: &str| {
-            let parent = path.strip_suffix(".value").filter(|parent| parent.starts_with("identifier["));
-            parent.is_some_and(|parent| !parent.contains('.') && patient.value(&format!("{parent}.system")).is_none())
+        let search_value = |(system, value): (&str, &str)| {
+            let token = if system.is_empty() { value.to_owned() } else { format!("{system}|{value}") };
+            SearchValue::whole(SearchParameter::IdentifierIgnoreCase, &token)
         };
-        let plain = patient.elements().filter(|element| stored.id.is_patient() && is_plain(&element.path));
         let values: Vec<_> =
-            plain.map(|element| SearchValue::whole(SearchParameter::Identifier, &element.value)).collect();
+            stored.resource.identifiers().filter(|_| stored.id.is_patient()).map(search_value).collect();
         if values.is_empty() {
             return Ok(false);
         }

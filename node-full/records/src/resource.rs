@@ -25,7 +25,7 @@ impl FhirResource {
     /// Parses and validates a resource of `kind` from a client.
     pub fn read(kind: FhirResourceType, text: &str) -> Result<Self> {
         let resource = Self::stored(kind, text)?;
-        resource.check(&element::members(text)?)?;
+        resource.validate()?;
         Ok(resource)
     }
 
@@ -82,8 +82,9 @@ impl FhirResource {
         element.is_text.then_some(element.value.as_str())
     }
 
-    fn check(&self, members: &JsonProperties) -> Result {
-        self.check_names(members)?;
+    /// Checks the resource against the rules for new data.
+    pub(crate) fn validate(&self) -> Result {
+        self.check_names(&element::members(&self.text)?)?;
         self.elements.iter().try_for_each(|element| self.check_value(element))?;
         match self.kind.subject() {
             Some(subject) if self.subject().is_none() => Err(expected_format(subject, "Patient/ID")),
@@ -155,7 +156,7 @@ fn missing_list(path: &str) -> Option<&str> {
     first.or_else(|| path.ends_with(".given").then_some(path))
 }
 
-fn invalid_element(path: &str) -> NodeError {
+pub(crate) fn invalid_element(path: &str) -> NodeError {
     NodeError::new(Code::RecordElement).with("name", shortened(path))
 }
 

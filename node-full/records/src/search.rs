@@ -56,9 +56,30 @@ impl FhirSearch {
     /// Parses the condition of a conditional create, such as `identifier=SYSTEM|NUMBER`. Parsing is strict, because
     /// ignoring a parameter could match the wrong patient.
     pub fn if_none_exist(kind: FhirResourceType, search: &str) -> Result<Self> {
-        let pairs = form_urlencoded::parse(search.rsplit('?').next().unwrap_or_default().as_bytes()).into_owned();
-        let search = Self::read(Some(kind), &pairs.collect::<Vec<_>>(), true)?;
-        if search.criteria.is_empty() { Err(invalid_parameter("If-None-Exist")) } else { Ok(search) }
+        // Some clients send the whole search URL. A question mark after the first `=` belongs to a value.
+        let (url, query) = search.split_once('?').filter(|(url, _)| !url.contains('=')).unwrap_or(("", search));
+        let pairs: Vec<_> = form_urlencoded::parse(query.as_bytes()).into_owned().collect();
+        let mut search = Self::read(Some(kind), &pairs, true)?;
+        if pairs.is_empty() || !["", kind.name()].contains(&url.rsplit('/').next().unwrap_or_default()) {
+            return Err(invalid_parameter("If-None-Exist"));
+        }
+        if search.lot.is_some() || search.code.is_some() {
+            return Err(invalid_parameter(if search.lot.is_some() { "lot-number" } else { "code" }));
+        }
+        search.criteria.iter_mut().flatten().try_for_each(SearchValue::for_condition)?;
+        let is_enough = match kind {
+            FhirResourceType::Patient => search.has(is_identifying) || search.has(SearchParameter::is_name),
+            _ => !search.criteria.is_empty(),
+        };
+        if is_enough { Ok(search) } else { Err(invalid_parameter("identifier")) }
+    }
+
+    /// Parses the query of a conditional reference. It must name a patient by identifier or ID, because the only
+    /// patient with a name may be a namesake of the one who is meant.
+    pub(crate) fn conditional_reference(kind: FhirResourceType, query: &str) -> Result<Self> {
+        let search = Self::if_none_exist(kind, query)?;
+        let is_enough = kind != FhirResourceType::Patient || search.has(is_identifying);
+        if is_enough { Ok(search) } else { Err(invalid_parameter("identifier")) }
     }
 
     /// Returns the search criteria.
@@ -66,9 +87,18 @@ impl FhirSearch {
         &self.criteria
     }
 
+    /// Returns the patient to whose records the search is limited.
+    pub(crate) const fn patient(&self) -> Option<ResourceId> {
+        self.patient
+    }
+
+    fn has(&self, is_wanted: fn(SearchParameter) -> bool) -> bool {
+        self.criteria.iter().flatten().any(|value| is_wanted(value.parameter()))
+    }
+
     /// Applies one parameter. Returns false if it is not recognized.
     fn apply_parameter(&mut self, name: &str, value: &str) -> Result<bool> {
-        let is_record = self.kind.is_none_or(|kind| SearchParameter::of(kind).is_empty());
+        let is_record = self.kind.is_none_or(FhirResourceType::is_record);
         // Limit the number of comma-separated values. Each search value needs an index lookup, and each sort key takes
         // memory for every result.
         let max_values = if name == "_sort" { MAX_SORT_KEYS } else { MAX_VALUES };
@@ -103,9 +133,12 @@ impl FhirSearch {
     /// Adds a search criterion. Returns false if the resource type has no such parameter.
     fn add_criterion(&mut self, name: &str, value: &str) -> Result<bool> {
         let (name, modifier) = name.split_once(':').map_or((name, None), |(name, rest)| (name, Some(rest)));
-        let known = self.kind.map(SearchParameter::of).unwrap_or_default();
-        let Some(parameter) = known.iter().find(|parameter| parameter.name() == name) else { return Ok(false) };
-        self.criteria.extend(SearchValue::read(*parameter, modifier, value)?);
+        let Some(kind) = self.kind else { return Ok(false) };
+        let mut known = SearchParameter::of(kind).iter();
+        let Some(parameter) = known.find(|parameter| parameter.name() == name) else { return Ok(false) };
+        let mut criteria = SearchValue::read(*parameter, modifier, value)?;
+        criteria.iter_mut().flatten().for_each(|value| value.for_kind(kind));
+        self.criteria.extend(criteria);
         Ok(true)
     }
 
@@ -149,6 +182,9 @@ impl FhirSearch {
         let mut found = match (&self.lot, self.patient) {
             (Some(lot), _) => self.of_lot(records, context, kind, LotQuery { codes, lot })?,
             _ if self.code.is_some() || self.after.is_some() => return Err(invalid_parameter("lot-number")),
+            (None, _) if kind.is_record() && !self.criteria.is_empty() => {
+                records.by_identifier(context, kind, self, &self.paging)?
+            }
             (None, Some(patient)) => records.about(context, patient, kind, &self.paging)?,
             // Listing all patients is not allowed.
             (None, None) if self.criteria.is_empty() => return Err(invalid_parameter(required_parameter(kind))),
@@ -176,7 +212,7 @@ impl FhirSearch {
         if self.is_count {
             return Err(invalid_parameter("_count"));
         }
-        if self.patient.is_some() || batch.lot.trim().is_empty() {
+        if self.patient.is_some() || !self.criteria.is_empty() || batch.lot.trim().is_empty() {
             return Err(invalid_parameter("lot-number"));
         }
         records.with_lot(context, kind, batch, self.after, self.paging.most)
@@ -204,6 +240,10 @@ fn patient_in(value: &str) -> Result<ResourceId> {
     id.filter(|id| id.is_patient()).ok_or_else(|| invalid_parameter("patient"))
 }
 
+const fn is_identifying(parameter: SearchParameter) -> bool {
+    matches!(parameter, SearchParameter::Identifier | SearchParameter::Id)
+}
+
 /// Returns the parameter to suggest when a search for `kind` has no criteria.
 const fn required_parameter(kind: FhirResourceType) -> &'static str {
     match kind {
@@ -225,7 +265,7 @@ const fn max_page_size(kind: Option<FhirResourceType>) -> usize {
 
 /// Maximum number of criteria per search. Each parameter is one criterion, except that each word of a name counts
 /// separately.
-const MAX_CRITERIA: usize = 16;
+pub(crate) const MAX_CRITERIA: usize = 16;
 
 /// Maximum number of comma-separated values in one parameter.
 const MAX_VALUES: usize = 200;

@@ -1,4 +1,4 @@
-//! Search terms for patients and standalone medications.
+//! The search terms of a resource.
 
 use crate::{element::ScalarElement, kind::FhirResourceType, resource::FhirResource};
 use medproof_basics::search::{
@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum SearchParameter {
-    /// An external identifier: `value`, `system|value` or `system|`.
+    /// An external identifier: `value`, `system|value` or `system|`. It is case-sensitive.
     Identifier,
     /// Any part of a name. Chinese names also match their initials and pinyin.
     Name,
@@ -35,6 +35,8 @@ pub enum SearchParameter {
     Replaces,
     /// A telephone number in any notation, or its last four digits.
     Phone,
+    /// A patient's identifier in upper or lower case, for staff who type it. Conditions cannot use it.
+    IdentifierIgnoreCase,
 }
 
 /// An indexed search term.
@@ -51,8 +53,7 @@ pub(crate) enum IndexedTerm {
 pub(crate) struct SearchTerms(pub(super) BTreeSet<(SearchParameter, IndexedTerm)>);
 
 impl SearchParameter {
-    /// Returns the search parameters for `kind`. Records about patients have none, because they are found through the
-    /// patient.
+    /// Returns the search parameters for `kind`. Records are also found by patient and by lot, which need no index.
     pub const fn of(kind: FhirResourceType) -> &'static [Self] {
         match kind {
             FhirResourceType::Patient => &[
@@ -65,10 +66,11 @@ impl SearchParameter {
                 Self::Phone,
                 Self::Id,
                 Self::Link,
+                Self::IdentifierIgnoreCase,
             ],
             FhirResourceType::Medication => &[Self::Identifier, Self::Code, Self::LotNumber, Self::Id],
             FhirResourceType::MedicationDispense | FhirResourceType::Immunization | FhirResourceType::Communication => {
-                &[]
+                &[Self::Identifier]
             }
         }
     }
@@ -88,14 +90,24 @@ impl SearchParameter {
             Self::LotNumber => "lot-number",
             Self::Link => "link",
             Self::Replaces => "replaces",
+            Self::IdentifierIgnoreCase => "identifier-ignore-case",
         }
+    }
+
+    /// Returns true for a name or a part of one.
+    pub(crate) const fn is_name(self) -> bool {
+        matches!(self, Self::Name | Self::Family | Self::Given)
     }
 }
 
 impl FhirResource {
-    /// Extracts the search terms of a patient or medication.
+    /// Extracts the search terms. A record has only those of its identifiers.
     pub(crate) fn search_terms(&self) -> SearchTerms {
         let mut terms = SearchTerms::default();
+        self.identifiers().for_each(|(system, value)| terms.identifier(self.kind(), system, value));
+        if self.kind().is_record() {
+            return terms;
+        }
         for ScalarElement { path, value, .. } in self.elements() {
             let (parent_path, last) = path.rsplit_once('.').unwrap_or(("", path));
             let last = last.split('[').next().unwrap_or_default();
@@ -103,16 +115,16 @@ impl FhirResource {
             match (parent_path.split('[').next().unwrap_or_default(), last) {
                 ("", "birthDate") => terms.put(SearchParameter::Birthdate, value),
                 ("", "gender") => terms.put(SearchParameter::Gender, value),
-                ("identifier", "value") if !parent_path.contains('.') => {
-                    terms.code(SearchParameter::Identifier, system(), value)
-                }
                 ("telecom", "value") if !parent_path.contains('.') && matches!(system(), "phone" | "sms" | "") => {
                     terms.phone(value);
                 }
-                ("code.coding", "code") => terms.code(SearchParameter::Code, system(), value),
+                ("code.coding", "code") => terms.code(system(), value),
                 ("batch", "lotNumber") => terms.put(SearchParameter::LotNumber, value),
                 ("name", "family" | "given" | "text") if !parent_path.contains('.') => {
-                    terms.name(last, value, self.value(&format!("{parent_path}.family")));
+                    let family = self.value(&format!("{parent_path}.family")).map(without_padding);
+                    for name in BTreeSet::from([value.trim(), &without_padding(value)]) {
+                        terms.name(last, name, family.as_deref());
+                    }
                 }
                 _ => {}
             }
@@ -124,13 +136,18 @@ impl FhirResource {
         terms
     }
 
+    /// Returns the system and value of each of the resource's own identifiers. The system may be empty.
+    pub(crate) fn identifiers(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.elements().filter_map(|element| {
+            let parent = element.path.strip_suffix(".value").filter(|parent| !parent.contains('.'))?;
+            let system = || self.value(&format!("{parent}.system")).unwrap_or_default().trim();
+            (parent.split('[').next() == Some("identifier")).then(|| (system(), element.value.trim()))
+        })
+    }
+
     /// Returns the patient's identifiers that must be unique: those with a system.
     pub(crate) fn unique_identifiers(&self) -> impl Iterator<Item = String> {
-        let is_own = |value: &str| value.find('|').is_some_and(|at| at > 0) && !value.ends_with('|');
-        self.search_terms().0.into_iter().filter_map(move |term| match term {
-            (SearchParameter::Identifier, IndexedTerm::Normalized(value)) if is_own(&value) => Some(value),
-            _ => None,
-        })
+        self.identifiers().filter(|(system, _)| !system.is_empty()).map(|(system, value)| format!("{system}|{value}"))
     }
 }
 
@@ -144,13 +161,18 @@ impl SearchTerms {
         self.0.insert((parameter, IndexedTerm::Normalized(value.trim().to_lowercase())));
     }
 
-    /// Adds terms for an identifier or code, so that it can be found as `value`, `system|value` or `system|`.
-    fn code(&mut self, parameter: SearchParameter, system: &str, value: &str) {
-        self.put(parameter, value);
-        self.put(parameter, &format!("{system}|{value}"));
-        if !system.is_empty() {
-            self.put(parameter, &format!("{system}|"));
+    fn identifier(&mut self, kind: FhirResourceType, system: &str, value: &str) {
+        for token in tokens(system, value) {
+            let term = identifier_term(kind, &token);
+            if kind == FhirResourceType::Patient {
+                self.put(SearchParameter::IdentifierIgnoreCase, &term);
+            }
+            self.0.insert((SearchParameter::Identifier, IndexedTerm::Exact(term)));
         }
+    }
+
+    fn code(&mut self, system: &str, value: &str) {
+        tokens(system, value).for_each(|token| self.put(SearchParameter::Code, &token));
     }
 
     /// Adds a telephone number and its last digits, by which staff often ask for it.
@@ -177,7 +199,7 @@ impl SearchTerms {
             // People type a Chinese name as one word, the family name first.
             ("given", Some(family)) => self.add_name_word(&format!("{family}{value}")),
             ("text", None) => {
-                if let Some((family, given)) = split_name(value.trim()) {
+                if let Some((family, given)) = split_name(value) {
                     self.add_spellings(SearchParameter::Family, family);
                     self.add_spellings(SearchParameter::Given, given);
                     self.add_name_word(given);
@@ -198,6 +220,30 @@ impl SearchTerms {
         let typed = spellings(word).into_iter().chain(pinyin_spellings(word)).chain(initials(word));
         self.0.extend(typed.map(|word| (SearchParameter::Name, IndexedTerm::Normalized(word))));
     }
+}
+
+/// Returns the tokens that find an identifier or code: `value`, `system|value` and `system|`.
+fn tokens(system: &str, value: &str) -> impl Iterator<Item = String> {
+    let any_value = (!system.is_empty()).then(|| format!("{system}|"));
+    [value.to_owned(), format!("{system}|{value}")].into_iter().chain(any_value)
+}
+
+/// Returns the indexed form of an identifier token. A record's term starts with its type, which its ID does not tell.
+pub(crate) fn identifier_term(kind: FhirResourceType, token: &str) -> String {
+    let token = token.split('|').map(str::trim).collect::<Vec<_>>().join("|");
+    if kind.is_record() { format!("{}/{token}", kind.name()) } else { token }
+}
+
+/// Removes the spaces that pad a name to a column's width. One space stays between words, except between Chinese
+/// characters: `示　例` becomes `示例`.
+pub(crate) fn without_padding(name: &str) -> String {
+    let is_han =
+        |letter| matches!(letter, '\u{3400}'..='\u{9fff}' | '\u{f900}'..='\u{faff}' | '\u{20000}'..='\u{323af}');
+    name.split_whitespace().fold(String::new(), |mut text, word| {
+        let is_joined = text.is_empty() || (text.ends_with(is_han) && word.starts_with(is_han));
+        text.extend([if is_joined { "" } else { " " }, word]);
+        text
+    })
 }
 
 /// Returns the digits of a telephone number, without the country code of a Chinese mobile number.
@@ -225,9 +271,9 @@ mod tests {
         let SearchTerms(terms) = resource.search_terms();
         let has = |parameter, value: &str| terms.contains(&(parameter, IndexedTerm::Normalized(value.into())));
         for (parameter, value) in [
-            (SearchParameter::Identifier, "a-7"),
-            (SearchParameter::Identifier, "urn:ward|a-7"),
-            (SearchParameter::Identifier, "urn:ward|"),
+            (SearchParameter::IdentifierIgnoreCase, "a-7"),
+            (SearchParameter::IdentifierIgnoreCase, "urn:ward|a-7"),
+            (SearchParameter::IdentifierIgnoreCase, "urn:ward|"),
             (SearchParameter::Family, "张"),
             (SearchParameter::Family, "zhang"),
             (SearchParameter::Given, "伟"),
@@ -243,6 +289,6 @@ mod tests {
             assert!(has(parameter, value), "{parameter:?} {value} {terms:?}");
         }
         assert!(!has(SearchParameter::Name, "li"), "a relative is not the patient");
-        assert_eq!(resource.unique_identifiers().collect::<Vec<_>>(), ["urn:ward|a-7"]);
+        assert_eq!(resource.unique_identifiers().collect::<Vec<_>>(), ["urn:ward|A-7"]);
     }
 }

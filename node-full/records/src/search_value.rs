@@ -2,13 +2,16 @@
 
 use crate::{
     datatype::is_date,
-    search_terms::{IndexedTerm, SearchParameter, phone_digits},
+    kind::FhirResourceType,
+    search::MAX_CRITERIA,
+    search_terms::{IndexedTerm, SearchParameter, identifier_term, phone_digits, without_padding},
 };
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     search::spelling::spellings,
 };
+use std::collections::BTreeSet;
 
 /// One value to search for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,9 +56,10 @@ impl SearchValue {
     pub(crate) fn read(parameter: SearchParameter, modifier: Option<&str>, value: &str) -> Result<SearchCriteria> {
         let name = [Some(parameter.name()), modifier].into_iter().flatten().collect::<Vec<_>>().join(":");
         let invalid = || NodeError::new(Code::RequestParameter).with("name", &name);
-        let is_name = matches!(parameter, SearchParameter::Name | SearchParameter::Family | SearchParameter::Given);
+        let is_name = parameter.is_name();
         let comparison = match modifier {
             None if is_name => MatchMode::StartsWith,
+            None if parameter == SearchParameter::Identifier => MatchMode::Exact,
             None => MatchMode::EqualsIgnoreCase,
             Some("exact") if is_name => MatchMode::Exact,
             Some("contains") if is_name => MatchMode::Contains,
@@ -68,15 +72,52 @@ impl SearchValue {
         if values.iter().any(String::is_empty) {
             return Err(invalid());
         }
-        // The words of a name match independently, in any order.
+        // The words of a name match independently, in any order, or else together as one padded name.
         if let ([name], SearchParameter::Name, MatchMode::StartsWith) = (&values[..], parameter, comparison) {
-            return Ok(name.split_whitespace().map(|word| Self::variants(parameter, comparison, word)).collect());
+            // Refuse early, because each word gets a copy of the whole name.
+            if name.split_whitespace().count() > MAX_CRITERIA {
+                return Err(invalid());
+            }
+            let joined = Some(without_padding(name)).filter(|joined| !joined.contains(' '));
+            let group = |word| Self::variants(parameter, comparison, [word].into_iter().chain(joined.as_deref()));
+            return Ok(name.split_whitespace().map(group).collect());
         }
         if parameter == SearchParameter::Birthdate {
             let days = values.iter().map(|day| Self::day(day).ok_or_else(invalid)).collect::<Result<_>>()?;
             return Ok(vec![days]);
         }
-        Ok(vec![values.iter().flat_map(|value| Self::variants(parameter, comparison, value)).collect()])
+        if is_name && comparison != MatchMode::Exact {
+            values = values.into_iter().flat_map(|name| [without_padding(&name), name]).collect();
+        }
+        Ok(vec![Self::variants(parameter, comparison, values.iter().map(String::as_str))])
+    }
+
+    /// Creates a search value that matches exactly this identifier of a patient.
+    pub(crate) fn patient_identifier(token: &str) -> Self {
+        let value = identifier_term(FhirResourceType::Patient, token);
+        Self { parameter: SearchParameter::Identifier, modifier: MatchMode::Exact, value }
+    }
+
+    /// Converts an identifier to the form in which the index has it for resources of `kind`.
+    pub(crate) fn for_kind(&mut self, kind: FhirResourceType) {
+        if matches!(self.parameter, SearchParameter::Identifier | SearchParameter::IdentifierIgnoreCase) {
+            self.value = identifier_term(kind, &self.value);
+        }
+    }
+
+    /// Makes the value safe for a condition, where no person checks the match: a name must match as a whole. Fails for
+    /// a value that is meant to match loosely, such as `SYSTEM|` without a number.
+    pub(crate) fn for_condition(&mut self) -> Result<()> {
+        let is_loose = self.parameter == SearchParameter::IdentifierIgnoreCase
+            || self.modifier == MatchMode::Contains
+            || self.value.ends_with('|');
+        if is_loose {
+            return Err(NodeError::new(Code::RequestParameter).with("name", self.parameter.name()));
+        }
+        if self.parameter.is_name() && self.modifier == MatchMode::StartsWith {
+            self.modifier = MatchMode::EqualsIgnoreCase;
+        }
+        Ok(())
     }
 
     /// Creates a search value that matches a whole identifier or code, ignoring case.
@@ -84,13 +125,18 @@ impl SearchValue {
         Self { parameter, modifier: MatchMode::EqualsIgnoreCase, value: value.to_lowercase() }
     }
 
-    /// Returns a search value for each spelling of `value`.
-    fn variants(parameter: SearchParameter, comparison: MatchMode, value: &str) -> Vec<Self> {
-        let values = match comparison {
-            MatchMode::StartsWith | MatchMode::Contains => spellings(value).into_iter().collect(),
-            MatchMode::Exact => vec![value.to_owned()],
-            MatchMode::EqualsIgnoreCase | MatchMode::Date(_) => vec![value.to_lowercase()],
+    /// Returns a search value for each distinct spelling of `values`.
+    fn variants<'a>(
+        parameter: SearchParameter,
+        comparison: MatchMode,
+        values: impl Iterator<Item = &'a str>,
+    ) -> Vec<Self> {
+        let spell = |value: &str| match comparison {
+            MatchMode::StartsWith | MatchMode::Contains => spellings(value),
+            MatchMode::Exact => BTreeSet::from([value.to_owned()]),
+            MatchMode::EqualsIgnoreCase | MatchMode::Date(_) => BTreeSet::from([value.to_lowercase()]),
         };
+        let values: BTreeSet<String> = values.flat_map(spell).collect();
         values.into_iter().map(|value| Self { parameter, modifier: comparison, value }).collect()
     }
 

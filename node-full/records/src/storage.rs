@@ -55,12 +55,14 @@ pub(crate) struct RecordStoreState {
     /// The error from loading, if any. It makes all requests fail, because otherwise an unreadable patient would look
     /// like a missing one.
     load_error: Option<NodeError>,
+    /// The key from which records' identifiers have yet to be indexed, or `None` once all of them are.
+    pub(crate) unindexed_from: Option<Vec<u8>>,
 }
 
 impl RecordStoreState {
     /// Creates a storage with an empty index. [`Self::add_terms`] fills it.
     pub(crate) const fn new(epochs: EpochSecrets) -> Self {
-        Self { epochs, index: BTreeSet::new(), journal: None, load_error: None }
+        Self { epochs, index: BTreeSet::new(), journal: None, load_error: None, unindexed_from: Some(Vec::new()) }
     }
 
     /// Sets or clears the error that all requests fail with.
@@ -71,6 +73,7 @@ impl RecordStoreState {
     /// Clears the search index.
     pub(crate) fn clear_index(&mut self) {
         self.index.clear();
+        self.unindexed_from = Some(Vec::new());
     }
 
     /// Loads the epoch secrets from their key files.
@@ -282,7 +285,7 @@ impl ResourceMeta {
     }
 }
 
-/// Returns the index entries for a resource, including one for its ID and, for a merged patient, the reverse link.
+/// Returns the index entries for a resource, including a patient's or medication's ID and a merge's reverse link.
 fn index_entries(
     member: MemberId,
     id: ResourceId,
@@ -295,7 +298,8 @@ fn index_entries(
         }
         _ => None,
     });
-    terms.into_iter().chain([own]).map(move |(parameter, word)| (member, parameter, word, id)).chain(reverse)
+    let own = (!id.is_record()).then_some(own);
+    terms.into_iter().chain(own).map(move |(parameter, word)| (member, parameter, word, id)).chain(reverse)
 }
 
 /// Returns the first key after a resource's row.

@@ -237,3 +237,40 @@ fn commitments_are_spread_over_the_window() {
     // The chance that all 40 commitments fall in the same half of the window is 1 in 2^39.
     assert!((1..40).contains(&due(7)) || (1..40).contains(&due(8)));
 }
+
+#[test]
+fn patients_whose_stored_identifiers_differ_only_in_padding_can_be_merged() {
+    let (fixture, nurse) = (Fixture::new(), nurse());
+    let text = |number: &str| {
+        format!(r#"{{"resourceType":"Patient","identifier":[{{"system":"urn:a","value":"{number}"}}]}}"#)
+    };
+    let kept = fixture.enter(FhirResourceType::Patient, &text("7"));
+    // Hide the first patient from the check for unique identifiers, which earlier releases made without trimming.
+    fixture.records.guard().clear_index();
+    let duplicate = fixture.enter(FhirResourceType::Patient, &text(" 7"));
+    let fixture = Fixture::on(fixture.dir, fixture.rows);
+    let third = FhirResource::read(FhirResourceType::Patient, &text("7 ")).expect("a patient");
+    let refused = fixture.records.create(context(&nurse), &Digest::ZERO, third).expect_err("taken");
+    assert_eq!(refused.code(), Code::RecordIdentifier);
+    fixture.records.merge(context(&nurse), duplicate, kept).expect("merged");
+}
+
+#[test]
+fn the_index_of_records_covers_every_page_and_forgets_erased_patients() {
+    let (fixture, nurse) = (Fixture::new(), nurse());
+    let patients = [fixture.patient("Ada"), fixture.patient("Eve")];
+    for patient in patients.iter().cycle().take(PAGE + 2) {
+        let text = format!(
+            r#"{{"resourceType":"Communication","status":"completed","identifier":[{{"value":"C"}}],
+            "subject":{{"reference":"Patient/{patient}"}}}}"#
+        );
+        fixture.enter(FhirResourceType::Communication, &text);
+    }
+    let fixture = Fixture::on(fixture.dir, fixture.rows);
+    let pairs = [("identifier".to_owned(), "C".to_owned())];
+    let search = FhirSearch::read(Some(FhirResourceType::Communication), &pairs, true).expect("a search");
+    let total = || search.perform(&fixture.records, context(&nurse), &[]).expect("found").total;
+    assert_eq!(total(), Some(PAGE + 2));
+    fixture.records.erase(context(&nurse), patients[0]).expect("erased");
+    assert_eq!(total(), Some(PAGE / 2 + 1));
+}

@@ -2,7 +2,7 @@
 
 use crate::{
     AccessAction, AccessContext, FhirResource, FhirResourceType, FhirSearch, PatientRecordStore, RECORD, ResourceId,
-    ResourceVersion, SearchParameter, SearchValue, StoredResource,
+    ResourceVersion, SearchValue, StoredResource,
     commitment::CommitmentKey,
     damaged, due, resource,
     seal::{RowLocation, RowSecret},
@@ -27,16 +27,31 @@ pub struct WriteResult {
     pub is_new: bool,
 }
 
+/// The ID under which a resource is to be created.
+#[derive(Clone, Copy)]
+pub(crate) struct NewId {
+    pub(crate) id: ResourceId,
+    /// Whether an earlier attempt of the same request has already created the resource.
+    pub(crate) is_retry: bool,
+}
+
 impl PatientRecordStore {
     /// Returns the existing resource if the search matches one. Otherwise creates a new resource.
     pub fn create_unless(
         &self,
         context: AccessContext<'_>,
         request_id: &Digest,
-        new: (Option<&FhirSearch>, FhirResource),
+        (unless, resource): (Option<&FhirSearch>, FhirResource),
     ) -> Result<WriteResult> {
-        let mut storage = self.lock()?;
-        self.create_unless_in(&mut storage, context, request_id, new)
+        let kind = resource.kind();
+        let mut storage = self.lock_for_search(unless.is_some() && kind.is_record())?;
+        if let Some(search) = unless
+            && let Some(id) = storage.existing(context.caller.member, kind, search, resource.subject())?
+        {
+            return self.read_existing(&storage, context, request_id, (kind, id));
+        }
+        let new = self.new_id(&storage, context, request_id, (kind, resource.subject()))?;
+        Ok(WriteResult { kept: self.create_in(&mut storage, context, new, resource)?, is_new: true })
     }
 
     /// Creates a resource. `request_id` is the request's idempotency digest: a retry within 30 days returns the
@@ -47,8 +62,7 @@ impl PatientRecordStore {
         request_id: &Digest,
         resource: FhirResource,
     ) -> Result<StoredResource> {
-        let mut storage = self.lock()?;
-        self.create_in(&mut storage, context, request_id, resource)
+        self.create_unless(context, request_id, (None, resource)).map(|written| written.kept)
     }
 
     /// Writes a new version of a resource. `version` must be the current one.
@@ -63,23 +77,14 @@ impl PatientRecordStore {
         self.update_in(&mut storage, context, (id, version), resource)
     }
 
-    pub(crate) fn create_unless_in(
+    /// Returns the resource that a conditional create has matched, and logs the access.
+    pub(crate) fn read_existing(
         &self,
-        storage: &mut RecordStoreState,
+        storage: &RecordStoreState,
         context: AccessContext<'_>,
         request_id: &Digest,
-        (unless, resource): (Option<&FhirSearch>, FhirResource),
+        (kind, id): (FhirResourceType, ResourceId),
     ) -> Result<WriteResult> {
-        let kind = resource.kind();
-        let found =
-            unless.map(|search| storage.find_kept(context.caller.member, kind, search.criteria())).unwrap_or_default();
-        let mut found = found.into_iter();
-        let Some(id) = found.next() else {
-            return Ok(WriteResult { kept: self.create_in(storage, context, request_id, resource)?, is_new: true });
-        };
-        if found.next().is_some() {
-            return Err(NodeError::new(Code::RecordSeveral));
-        }
         let meta = self.metadata(storage, context, kind, id)?;
         let (stored, _) = self.version(id, &meta, meta.version)?;
         let mut changes = self.access_log_rows(storage, context, &[(id, &meta)], AccessAction::Read)?;
@@ -94,31 +99,45 @@ impl PatientRecordStore {
         Ok(WriteResult { kept: stored, is_new: false })
     }
 
+    /// Chooses the ID of a new resource of `kind`, which is about `patient` if it is a record.
+    pub(crate) fn new_id(
+        &self,
+        storage: &RecordStoreState,
+        context: AccessContext<'_>,
+        request_id: &Digest,
+        (kind, patient): (FhirResourceType, Option<ResourceId>),
+    ) -> Result<NewId> {
+        let derive = |call| match patient {
+            Some(patient) => patient.new_record(call),
+            None if kind == FhirResourceType::Medication => ResourceId::new_medicine(call),
+            None => ResourceId::new_patient(call),
+        };
+        let id = derive(request_id)?;
+        self.refuse_repeat_after_erasure(context, id)?;
+        let earlier = storage.metadata(&self.rows, id)?;
+        let is_retry =
+            earlier.as_ref().is_some_and(|meta| context.now.0 < meta.since.0.saturating_add(IDEMPOTENCY_TTL_MS));
+        let is_taken = !is_retry && (earlier.is_some() || self.was_erased(id)?);
+        Ok(NewId { id: if is_taken { derive(&Digest::ZERO)? } else { id }, is_retry })
+    }
+
     pub(crate) fn create_in(
         &self,
         storage: &mut RecordStoreState,
         context: AccessContext<'_>,
-        request_id: &Digest,
+        NewId { id, is_retry }: NewId,
         resource: FhirResource,
     ) -> Result<StoredResource> {
         let patient = resource.subject();
         if let Some(patient) = patient {
             self.require_patient(storage, context, patient)?;
-        }
-        let name = |call| match patient {
-            Some(patient) => patient.new_record(call),
-            None if resource.kind() == FhirResourceType::Medication => ResourceId::new_medicine(call),
-            None => ResourceId::new_patient(call),
-        };
-        let mut id = name(request_id)?;
-        self.refuse_repeat_after_erasure(context, id)?;
-        if let Some(meta) = storage.metadata(&self.rows, id)? {
-            if context.now.0 < meta.since.0.saturating_add(IDEMPOTENCY_TTL_MS) {
-                return self.version(id, &meta, 1).map(|(stored, _)| stored);
+            if patient != id.patient() {
+                return Err(NodeError::new(Code::RecordPatient));
             }
-            id = name(&Digest::ZERO)?;
-        } else if self.was_erased(id)? {
-            id = name(&Digest::ZERO)?;
+        }
+        if is_retry {
+            let meta = storage.metadata(&self.rows, id)?.ok_or_else(damaged)?;
+            return self.version(id, &meta, 1).map(|(stored, _)| stored);
         }
         let (secret, kind) = (RowSecret::generate()?, resource.kind());
         if let Some(patient) = patient.filter(|_| kind != FhirResourceType::Communication && resource.was_given()) {
@@ -127,9 +146,7 @@ impl PatientRecordStore {
         let meta =
             ResourceMeta { secret, kind, version: 1, member: context.caller.member, since: context.now, lots: 0 };
         let stored = self.write(storage, context, (id, meta), resource)?;
-        if !id.is_record() {
-            storage.add_terms(context.caller.member, id, stored.resource.search_terms());
-        }
+        storage.add_terms(context.caller.member, id, stored.resource.search_terms());
         Ok(stored)
     }
 
@@ -159,10 +176,8 @@ impl PatientRecordStore {
             };
         }
         let stored = self.write(storage, context, (id, ResourceMeta { version: version + 1, ..meta }), resource)?;
-        if !id.is_record() {
-            storage.remove_terms(context.caller.member, id, newest.resource.search_terms());
-            storage.add_terms(context.caller.member, id, stored.resource.search_terms());
-        }
+        storage.remove_terms(context.caller.member, id, newest.resource.search_terms());
+        storage.add_terms(context.caller.member, id, stored.resource.search_terms());
         Ok(stored)
     }
 
@@ -189,6 +204,26 @@ impl PatientRecordStore {
         Ok(())
     }
 
+    /// Fails if a patient's version adds an identifier that another patient has.
+    fn require_unique_identifiers(
+        &self,
+        storage: &RecordStoreState,
+        (id, meta): (ResourceId, &ResourceMeta),
+        patient: &FhirResource,
+    ) -> Result {
+        for identifier in patient.unique_identifiers() {
+            let criteria = [vec![SearchValue::patient_identifier(&identifier)]];
+            let owners = storage.find(meta.member, FhirResourceType::Patient, &criteria);
+            let Some(other) = owners.into_iter().find(|other| *other != id) else { continue };
+            // Earlier releases accepted identifiers that differ only in padding. Such patients must stay editable.
+            let previous = (meta.version > 1).then(|| self.version(id, meta, meta.version - 1)).transpose()?;
+            if !previous.is_some_and(|(old, _)| old.resource.unique_identifiers().any(|had| had == identifier)) {
+                return Err(NodeError::new(Code::RecordIdentifier).with("patient", other));
+            }
+        }
+        Ok(())
+    }
+
     /// Atomically writes a version and its related rows. Fails if another patient has one of its identifiers.
     pub(crate) fn write(
         &self,
@@ -198,12 +233,8 @@ impl PatientRecordStore {
         resource: FhirResource,
     ) -> Result<StoredResource> {
         let meta = ResourceMeta { lots: resource.lot_filter(), ..meta };
-        for identifier in resource.unique_identifiers().filter(|_| id.is_patient()) {
-            let criteria = [vec![SearchValue::whole(SearchParameter::Identifier, &identifier)]];
-            let same = storage.find(context.caller.member, FhirResourceType::Patient, &criteria);
-            if let Some(other) = same.into_iter().find(|other| *other != id) {
-                return Err(NodeError::new(Code::RecordIdentifier).with("patient", other));
-            }
+        if id.is_patient() {
+            self.require_unique_identifiers(storage, (id, &meta), &resource)?;
         }
         if let Some(medicine) = resource.medicine().filter(|_| resource.was_given()) {
             self.metadata(storage, context, FhirResourceType::Medication, medicine)

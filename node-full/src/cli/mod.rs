@@ -60,6 +60,7 @@ mod output;
 mod pack;
 mod parameters;
 mod patient;
+mod patient_bundle;
 mod patient_edit;
 mod postgres;
 mod print_labels;

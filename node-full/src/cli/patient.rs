@@ -6,6 +6,7 @@ use super::{
     dispensing, lan,
     node_client::NodeClient,
     output::{CommandOutput, OutputMessage, Printer, Result},
+    patient_bundle,
     patient_edit::{self, EditPatientArgs, MergePatientsArgs},
     run_file::RunningNodeInfo,
     stock::BatchArgs,
@@ -21,7 +22,7 @@ use medproof_core::{
 };
 use medproof_ledger::anchors;
 use medproof_server::dispensing::types::DispenseRequest;
-use serde_json::{Value, json};
+use serde_json::{Value, json, value::RawValue};
 use std::{
     collections::BTreeMap,
     num::NonZeroU16,
@@ -68,10 +69,13 @@ pub(crate) enum PatientCommand {
         #[arg(long)]
         amount: Option<NonZeroU16>,
     },
-    /// Add a record for a patient.
+    /// Add a record for a patient, or import a FHIR Bundle.
     Record {
-        /// A file with a FHIR resource, MedicationDispense or Immunization.
+        /// A file with a FHIR resource, such as an Immunization, or with a transaction or batch Bundle.
         file: PathBuf,
+        /// Skip a Bundle's entries of types that the node does not store, and save the rest.
+        #[arg(long)]
+        skip_unsupported: bool,
     },
     /// Save chosen fields of a record in one file, and their proof in another.
     Disclose(DiscloseArgs),
@@ -171,14 +175,7 @@ impl PatientCommand {
                 let code = scan.unwrap_or_default();
                 dispensing::dispense(context, &node, &DispenseRequest { code, product, lot, location, patient, amount })
             }
-            Self::Record { file } => {
-                let bytes = folder::read(&file)?;
-                // Some Windows programs add a byte-order mark.
-                let document = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&bytes);
-                let resource: Value =
-                    serde_json::from_slice(document).map_err(|cause| NodeError::invalid_file(&file, cause))?;
-                create_resource(output, &node, text(&resource, "/resourceType"), &bytes)
-            }
+            Self::Record { file, skip_unsupported } => record(output, &node, &file, skip_unsupported),
             Self::Disclose(disclose) => disclose.perform(context, &node),
             Self::Invite { patient } => invite(context, &node, &patient),
             Self::WithLot { product, lot } => with_lot(context, &node, &product, &lot),
@@ -232,7 +229,7 @@ impl FindPatientArgs {
     fn perform(self, output: &Printer, node: &NodeClient) -> Result<CommandOutput> {
         let name = self.name.join(" ");
         let mut form = vec![("name", name.as_str())];
-        form.extend(self.identifier.as_deref().map(|text| ("identifier", text)));
+        form.extend(self.identifier.as_deref().map(|text| ("identifier-ignore-case", text)));
         form.extend(self.birth_date.as_deref().map(|text| ("birthdate", text)));
         form.retain(|(_, value)| !value.is_empty());
         let found = node.search("/fhir/Patient/_search", &form)?;
@@ -280,6 +277,24 @@ pub(super) fn verify(output: &Printer, anchor: &[u8], record: &Path, proof: &[u8
         }
         Some(false) => Err(NodeError::new(Code::CliRecordOther).into()),
         None => Err(NodeError::new(Code::CliRecordAbsent).into()),
+    }
+}
+
+/// Saves the resource or bundle in `file`.
+fn record(output: &Printer, node: &NodeClient, file: &Path, skip_unsupported: bool) -> Result<CommandOutput> {
+    let bytes = folder::read(file)?;
+    // Some Windows programs add a byte-order mark.
+    let document = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&bytes);
+    let invalid = |cause: serde_json::Error| NodeError::invalid_file(file, cause);
+    let resource: Value = serde_json::from_slice(document).map_err(invalid)?;
+    match text(&resource, "/resourceType") {
+        "Bundle" => {
+            // Send the original text, because `Value` would change decimals such as 1.10.
+            let original: &RawValue = serde_json::from_slice(document).map_err(invalid)?;
+            let query = [("skip-unsupported", if skip_unsupported { "true" } else { "false" })];
+            Ok(patient_bundle::report(output, &resource, node.post("/fhir", &query, &original)?))
+        }
+        kind => create_resource(output, node, kind, &bytes),
     }
 }
 

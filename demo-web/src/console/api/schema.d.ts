@@ -8284,7 +8284,10 @@ export interface operations {
     };
     post_fhir: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description `true` skips the resource types that the node does not store */
+                "skip-unsupported"?: string;
+            };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
@@ -8584,8 +8587,10 @@ export interface operations {
             query?: {
                 /** @description patients: the start of a name, or the initials or pinyin of a Chinese name */
                 name?: string;
-                /** @description patients, medicines: `value`, `system|value` or `system|` */
+                /** @description `value`, `system|value` or `system|`; case-sensitive */
                 identifier?: string;
+                /** @description patients: an identifier in upper or lower case */
+                "identifier-ignore-case"?: string;
                 /** @description patients: a day, month or year of birth, or a range such as `ge1950` */
                 birthdate?: string;
                 /** @description patients: the patient that they were merged into */

@@ -26,6 +26,7 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::post("/fhir", |method| on(method, bundle::process))
         .summary("Processes a transaction or batch of patients and records")
         .allow(WRITE_RECORDS)
+        .query(&[optional(bundle::SKIP_UNSUPPORTED, "`true` skips the resource types that the node does not store")])
         .accepts(&[FHIR_JSON])
         .produces(&[FHIR_JSON])
         .allow_trailing_slash(),
@@ -34,7 +35,8 @@ pub(crate) const ROUTES: &[Route] = &[
         .allow(READ_RECORDS)
         .query(&[
             optional("name", "patients: the start of a name, or the initials or pinyin of a Chinese name"),
-            optional("identifier", "patients, medicines: `value`, `system|value` or `system|`"),
+            optional("identifier", "`value`, `system|value` or `system|`; case-sensitive"),
+            optional("identifier-ignore-case", "patients: an identifier in upper or lower case"),
             optional("birthdate", "patients: a day, month or year of birth, or a range such as `ge1950`"),
             optional("link", "patients: the patient that they were merged into"),
             optional("patient", "records: the patient they belong to"),

@@ -10,6 +10,7 @@ use crate::{
         app_state::{AppState, SharedState},
         idempotency::DoNotCache,
         request::RequestContext,
+        response::set,
     },
 };
 use axum::{body::Bytes, extract::State};
@@ -37,13 +38,19 @@ pub(crate) async fn process(
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
-    let bundle = FhirBundle::read(&normalized_body(&preferences, &context, &bytes)?)?;
+    let is_skipping = context.optional(SKIP_UNSUPPORTED)?.unwrap_or(false);
+    let read = if is_skipping { FhirBundle::read_skipping_unsupported } else { FhirBundle::read };
+    let bundle = read(&normalized_body(&preferences, &context, &bytes)?)?;
     if bundle.is_batch() {
-        return process_batch(&app, &preferences, &context, &bundle);
+        return process_batch(&app, &preferences, &context, &bundle, is_skipping);
     }
     let actor = request_actor(&app, &context)?;
-    let written = block_in_place(|| app.records.transact(actor, &context.call, &bundle))?;
-    let entry = written.iter().map(entry).collect::<Result<Vec<ResponseEntry>, Problem>>()?;
+    let mut written = block_in_place(|| app.records.transact(actor, &context.call, &bundle))?.into_iter();
+    let respond = |at| match bundle.unsupported_type(at) {
+        Some(name) => Ok(skipped_entry(name, &context)),
+        None => entry(&written.next().ok_or_else(|| Problem::new(Code::RecordDamaged))?),
+    };
+    let entry = (0..bundle.len()).map(respond).collect::<Result<Vec<ResponseEntry>, Problem>>()?;
     fhir_response(&context, &json!({ "resourceType": "Bundle", "type": "transaction-response", "entry": entry }))
 }
 
@@ -53,6 +60,7 @@ fn process_batch(
     preferences: &ClientPreferences,
     context: &RequestContext,
     bundle: &FhirBundle,
+    is_skipping: bool,
 ) -> HandlerResult {
     #[derive(Serialize)]
     #[serde(rename_all = "camelCase")]
@@ -69,7 +77,10 @@ fn process_batch(
             len_bytes += entry.resource.as_ref().map_or(0, |resource| resource.get().len());
             Ok(entry)
         }
-        None => entry(&block_in_place(|| app.records.write_one(actor, &context.call, bundle, at))?),
+        None => match bundle.unsupported_type(at).filter(|_| is_skipping) {
+            Some(name) => Ok(skipped_entry(name, context)),
+            None => entry(&block_in_place(|| app.records.write_one(actor, &context.call, bundle, at))?),
+        },
     };
     let entry = (0..bundle.len())
         .map(|at| process_entry(at).unwrap_or_else(|problem| error_entry(&problem, context)))
@@ -112,6 +123,19 @@ fn entry(written: &WriteResult) -> Result<ResponseEntry, Problem> {
     });
     Ok(ResponseEntry { resource: None, response })
 }
+
+/// Builds the response to a skipped entry: no location, and a warning that names the resource type.
+fn skipped_entry(name: &str, context: &RequestContext) -> ResponseEntry {
+    let mut outcome = Problem::new(Code::RecordSkipped).with("name", name).to_outcome(context.language);
+    if let Some(issue) = outcome.pointer_mut("/issue/0") {
+        set(issue, "severity", "warning");
+        set(issue, "code", "not-supported");
+    }
+    ResponseEntry { resource: None, response: json!({ "status": "204 No Content", "outcome": outcome }) }
+}
+
+/// The query parameter with which the caller accepts that entries of unsupported types are skipped.
+pub(crate) const SKIP_UNSUPPORTED: &str = "skip-unsupported";
 
 /// Once a response exceeds this size, further reads in the batch are refused.
 const MAX_RESPONSE_BYTES: usize = 4 << 20;

@@ -31,25 +31,24 @@ fn resource(kind: FhirResourceType) -> Value {
         "type": kind.name(),
         "interaction": interactions,
         "versioning": "versioned-update",
-        "conditionalCreate": !SearchParameter::of(kind).is_empty(),
+        "conditionalCreate": true,
         "searchParam": parameters(kind),
     })
 }
 
-/// Returns a resource type's search parameters. Records are searched by patient, or by product code and lot number.
+/// Returns a resource type's search parameters. Records are also searched by patient, or by product code and lot number.
 fn parameters(kind: FhirResourceType) -> Vec<Value> {
-    let records = |code, lot| {
-        vec![search_parameter("patient", "reference"), search_parameter(code, "token"), search_parameter(lot, "string")]
-    };
-    match kind {
-        FhirResourceType::MedicationDispense => records("medication.code", "medication.lot-number"),
-        FhirResourceType::Immunization => records("vaccine-code", "lot-number"),
-        FhirResourceType::Communication => vec![search_parameter("patient", "reference")],
-        FhirResourceType::Patient | FhirResourceType::Medication => {
-            let known = SearchParameter::of(kind).iter();
-            known.map(|parameter| search_parameter(parameter.name(), parameter_type(*parameter))).collect()
+    const PATIENT: (&str, &str) = ("patient", "reference");
+    let unindexed: &[(&str, &str)] = match kind {
+        FhirResourceType::MedicationDispense => {
+            &[PATIENT, ("medication.code", "token"), ("medication.lot-number", "string")]
         }
-    }
+        FhirResourceType::Immunization => &[PATIENT, ("vaccine-code", "token"), ("lot-number", "string")],
+        FhirResourceType::Communication => &[PATIENT],
+        FhirResourceType::Patient | FhirResourceType::Medication => &[],
+    };
+    let indexed = SearchParameter::of(kind).iter().map(|parameter| (parameter.name(), parameter_type(*parameter)));
+    unindexed.iter().copied().chain(indexed).map(|(name, kind)| search_parameter(name, kind)).collect()
 }
 
 fn search_parameter(name: &str, kind: &str) -> Value {
@@ -59,6 +58,7 @@ fn search_parameter(name: &str, kind: &str) -> Value {
 const fn parameter_type(parameter: SearchParameter) -> &'static str {
     match parameter {
         SearchParameter::Identifier
+        | SearchParameter::IdentifierIgnoreCase
         | SearchParameter::Gender
         | SearchParameter::Phone
         | SearchParameter::Id

@@ -60,9 +60,9 @@ pub(crate) async fn create(
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
-    let resource = parse_resource(&preferences, &context, find_kind(&kind)?, &bytes)?;
+    let resource = parse_resource(&app, &preferences, &context, find_kind(&kind)?, &bytes)?;
     let actor = request_actor(&app, &context)?;
-    let unless = match context.headers.get(IF_NONE_EXIST).map(|search| search.to_str()) {
+    let unless = match context.headers.get(IF_NONE_EXIST).map(|search| str::from_utf8(search.as_bytes())) {
         Some(search) => {
             Some(FhirSearch::if_none_exist(resource.kind(), search.map_err(|_| parameter(IF_NONE_EXIST))?)?)
         }
@@ -83,7 +83,7 @@ pub(crate) async fn update(
     context: RequestContext,
     bytes: Bytes,
 ) -> HandlerResult {
-    let resource = parse_resource(&preferences, &context, find_kind(&kind)?, &bytes)?;
+    let resource = parse_resource(&app, &preferences, &context, find_kind(&kind)?, &bytes)?;
     // Require a matching id, so that one patient's document cannot overwrite another's.
     if resource.own_id() != Some(&id) {
         return Err(Problem::new(Code::RecordElement).with("name", "id"));
@@ -167,12 +167,14 @@ fn find_kind(name: &str) -> Result<FhirResourceType, Problem> {
 }
 
 fn parse_resource(
+    app: &AppState,
     preferences: &ClientPreferences,
     context: &RequestContext,
     kind: FhirResourceType,
     bytes: &[u8],
 ) -> Result<FhirResource, Problem> {
-    Ok(FhirResource::read(kind, &normalized_body(preferences, context, bytes)?)?)
+    let (actor, text) = (request_actor(app, context)?, normalized_body(preferences, context, bytes)?);
+    Ok(block_in_place(|| app.records.read_resolved(actor, kind, &text))?)
 }
 
 /// Validates a JSON body and normalises it for storage.
