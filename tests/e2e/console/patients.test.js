@@ -68,6 +68,30 @@ test("a patient is registered once, and leaves no trace in the browser", async (
   assert.deepEqual(requests.filter((url) => !url.startsWith(`${node.url}/`)), []);
 });
 
+test("a typed number is found in any case, but a wristband only in its own", async (t) => {
+  await newWearer(node, "Lower", "ab12");
+  const page = await openConsole(t, browser, node, "records", { path: "/patients" });
+  await search(page, "AB12");
+  await row(page, "Lower").waitFor();
+  await scan(page, "AB12");
+  await shows(page, "Patient not found: wristband AB12");
+  await click(page, "Register a patient with this number");
+  await fill(page, { "Family name": "Upper" });
+  await click(page, "Register patient");
+  await page.getByLabel("This is a different person").check();
+  await confirm(page, "Register patient");
+  await heading(page, "Upper");
+  await openMenu(page, "Patients");
+  await heading(page, "Patients");
+  // With Caps Lock on, a scanner types the wristband AB12 as ab12.
+  await page.evaluate(() => {
+    for (const key of ["a", "b", "1", "2", "Enter"]) document.body.dispatchEvent(new KeyboardEvent("keydown", { key, modifierCapsLock: true, bubbles: true }));
+  });
+  await shows(page, "Caps Lock is on");
+  await scan(page, "AB12");
+  await heading(page, "Upper");
+});
+
 test("search finds by pinyin, number and date of birth, and a failure is not an empty list", async (t) => {
   const identifier = [{ system: "urn:medproof:patient-number", value: "Z-77" }];
   await entered(node, { resourceType: "Patient", name: [{ family: "欧阳", given: ["小明"] }], birthDate: "1901-02-03", identifier });

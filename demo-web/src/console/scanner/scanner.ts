@@ -12,8 +12,15 @@ const handlers: { level: ScanLevel; handle: (scan: string) => void }[] = [];
 /** Some wristbands have only a few digits. */
 const MIN_SCAN_LENGTH = 3;
 
+let hasCapsLock = false;
+
+/** Returns true if Caps Lock was on at the last key. It swaps upper and lower case in what most scanners type. */
+export const isCapsLockOn = (): boolean => hasCapsLock;
+
 /** Starts listening for scans. */
 export function startScanner(): void {
+  // A browser's autofill sends key events that are not keyboard events.
+  document.addEventListener("keydown", (event) => (hasCapsLock = event instanceof KeyboardEvent && event.getModifierState("CapsLock")), { capture: true });
   new Wedge((scan) => {
     removeFromFocusedField(scan);
     dispatchScan(scan);

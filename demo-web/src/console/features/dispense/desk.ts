@@ -4,7 +4,7 @@
 import { randomKey, Refusal, type Schema } from "../../api/client.js";
 import { normaliseCode } from "../../scanner/codes.js";
 import { playSound, type Sound } from "../../scanner/sounds.js";
-import { loadPatient, mergedInto, type Patient } from "../patients/api.js";
+import { CapsLockError, loadPatient, mergedInto, type Patient } from "../patients/api.js";
 import { checkCode, dispense, type Dispensing, findMedicine, listDispensings, loadOutbox, parseQuantity } from "./api.js";
 import { classify, decideBatch, decidePack, identify, refused } from "./decide.js";
 import { type Cause, dispensingOf, isGiven, isPack, type Line, type Outcome, type Round, sourceOf } from "./lines.js";
@@ -52,10 +52,10 @@ export class Desk {
     this.#enqueue(async () => {
       if (timeMs - this.#activeMs > MAX_PAUSE_MS) this.#requireConfirmation();
       this.#activeMs = timeMs;
-      const kind = await classify(scan, this.#state.round?.patient).catch(() => "failed" as const);
+      const kind = await classify(scan, this.#state.round?.patient).catch((error: unknown) => (error instanceof CapsLockError ? "capsLock" : "patientUnchecked"));
       if (kind === "goods") await this.#takeGoods(scan, nextAmount?.isUsed ? undefined : nextAmount);
       else if (typeof kind === "object") this.#begin(kind);
-      else this.#losePatient(scan, kind === "failed" ? "patientUnchecked" : "patientNotFound");
+      else this.#losePatient(scan, kind === "unknown-wristband" ? "patientNotFound" : kind);
     });
   };
 
@@ -141,7 +141,7 @@ export class Desk {
     playSound("success");
   }
 
-  #losePatient(code: string, refusal: "patientNotFound" | "patientUnchecked" | "patientInactive"): void {
+  #losePatient(code: string, refusal: "patientNotFound" | "patientUnchecked" | "patientInactive" | "capsLock"): void {
     this.#switchTo(undefined);
     this.#settle(this.#add(code), refused({ refusal }));
   }

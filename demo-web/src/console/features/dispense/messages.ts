@@ -87,6 +87,7 @@ export const MESSAGES = defineMessages({
 /** The console's own reasons for not dispensing a scan. */
 export const REFUSALS = defineMessages({
   patientNotFound: ["Patient not found", "未找到患者"],
+  capsLock: ["Turn off Caps Lock: it changes the wristband's letters", "请关闭大写锁定，以免腕带编号的大小写出错"],
   patientUnchecked: ["The patient could not be looked up", "无法查询患者"],
   patientInactive: ["This patient's record is inactive or merged", "该患者档案已停用或已合并"],
   noPatient: ["No patient is selected", "尚未选择患者"],
@@ -110,6 +111,7 @@ const SCAN_AGAIN = ["Scan the pack again if you still want to dispense it.", "�
 export const NEXT_STEPS = defineMessages<keyof typeof REFUSALS>({
   patientNotFound: PATIENT_CLEARED,
   patientUnchecked: PATIENT_CLEARED,
+  capsLock: PATIENT_CLEARED,
   patientInactive: ["No patient is selected now. Ask medical records.", "当前未选择任何患者，请联系病案室。"],
   noPatient: ["Scan the wristband first, then this pack again.", "请先扫描腕带，再重新扫描该药品。"],
   unconfirmed: SCAN_AGAIN,

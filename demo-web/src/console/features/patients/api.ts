@@ -5,7 +5,12 @@ import { type Bundle, nameOf, numberOf, type Patient as FhirPatient, resources }
 import { printable } from "../../../shared/printable.js";
 import { Refusal, request } from "../../api/client.js";
 import type { Operation } from "../../api/operations.js";
+import { InputError } from "../../components/error_alert.js";
+import { currentLanguage } from "../../i18n/language.js";
+import { translate } from "../../i18n/messages.js";
 import { parseCode } from "../../scanner/codes.js";
+import { isCapsLockOn } from "../../scanner/scanner.js";
+import { MESSAGES } from "./messages.js";
 
 /** A stored patient. */
 export interface Patient extends FhirPatient {
@@ -22,6 +27,9 @@ export interface PatientMatches {
   patients: Patient[];
   nextOffset: number | undefined;
 }
+
+/** The refusal of a wristband whose letters Caps Lock may have changed. */
+export class CapsLockError extends InputError {}
 
 /** The permission to find and read patients. */
 export const READ_PATIENTS: Operation = "post /fhir/{kind}/_search";
@@ -65,12 +73,22 @@ export async function searchPatients(text: string, offset = 0): Promise<PatientM
   return { patients: [...unique.values()], nextOffset: hasMore ? offset + PAGE_SIZE : undefined };
 }
 
-/** Returns the patient who wears this wristband. Returns nothing unless exactly one patient has its number. */
+/** Returns the patient who wears this wristband. Returns nothing unless exactly one patient has its number, in the same case. */
 export async function findByWristband(scan: string): Promise<Patient | undefined> {
   const number = wristbandNumber(scan);
-  if (!number) return undefined;
+  // In a FHIR search, `SYSTEM|` matches any number.
+  if (!number || number.endsWith("|")) return undefined;
+  if (isCapsLockOn() && /[a-z]/i.test(number)) {
+    if ((await findIgnoringCase(number)).length === 0) return undefined;
+    throw new CapsLockError(translate(MESSAGES.capsLock, currentLanguage()));
+  }
   const [patient, another] = resources(await queryPatients({ identifier: escapeValue(number) }));
   return another ? undefined : patient;
+}
+
+/** Finds the patients who have this number in upper or lower case. A person must choose among them. */
+export async function findIgnoringCase(number: string): Promise<Patient[]> {
+  return number ? resources(await queryPatients({ "identifier-ignore-case": escapeValue(number) })) : [];
 }
 
 /** Returns the number on a wristband, without a symbology identifier or GS1's application identifier 8018. */
@@ -97,7 +115,7 @@ export const escapeValue = (value: string): string => value.replace(/[\\,]/g, "\
 function interpretations(text: string): Record<string, string>[] {
   if (!text) return [];
   const [date, plain] = [normaliseDate(text), text.normalize("NFKC")];
-  const searches: Record<string, string>[] = [{ identifier: escapeValue(plain) }];
+  const searches: Record<string, string>[] = [{ "identifier-ignore-case": escapeValue(plain) }];
   if (/^\d{4}-\d{2}(-\d{2})?$/.test(date)) searches.push({ birthdate: date });
   if (/^\+?[\d\s()-]{4,}$/.test(plain)) searches.push({ phone: plain });
   if (/\p{L}/u.test(text)) searches.push({ name: escapeValue(text.replace(/[,，]/g, " ")) });

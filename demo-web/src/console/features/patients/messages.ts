@@ -29,6 +29,7 @@ export const MESSAGES = defineMessages({
   nameMissing: ["Enter a name or a patient number", "请填写姓名或患者编号"],
   dateInvalid: ["Enter a date such as 1950-03-01", "请按 1950-03-01 的格式填写"],
   dateInFuture: ["This date is in the future", "出生日期不能晚于今天"],
+  capsLock: ["Caps Lock is on. Turn it off and scan the wristband again.", "大写锁定已开启，请关闭后重新扫描腕带。"],
   notWristband: ["That is a medicine’s code, not a wristband.", "扫描的是药品追溯码，不是腕带。"],
   numberTaken: ["Another patient already has this number", "该编号已被其他患者使用"],
   maybeDuplicate: ["This patient may already be registered. Choose them above, or confirm that this is somebody else.", "该患者可能已建档。请选择上方的已有档案，或确认不是同一人。"],

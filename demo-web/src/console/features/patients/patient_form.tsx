@@ -7,7 +7,7 @@ import { FormDialog } from "../../components/form_dialog.js";
 import { formatDate } from "../../i18n/format.js";
 import { useMessages } from "../../i18n/messages.js";
 import { playSound } from "../../scanner/sounds.js";
-import { escapeValue, isPackScan, normaliseDate, type Patient, queryPatients, wristbandNumber } from "./api.js";
+import { escapeValue, findIgnoringCase, isPackScan, normaliseDate, type Patient, queryPatients, wristbandNumber } from "./api.js";
 import { createPatient, updateResource } from "./changes.js";
 import { BLANK_PATIENT, type Details, detailsOf, withDetails } from "./details.js";
 import { GENDERS, MESSAGES } from "./messages.js";
@@ -29,7 +29,7 @@ export function NewPatientDialog({ number = "", onDone, onClose }: NewPatientPro
   const [isDifferent, setDifferent] = useState(false);
   const submit = async (details: Details): Promise<void> => {
     const owners = await findOwners(details.number);
-    const patients = owners.length > 0 ? owners : await findNamesakes(details);
+    const patients = owners.length > 0 ? owners : await findSimilar(details);
     // The confirmation holds only for the patients that the user has seen.
     const isConfirmed = isDifferent && owners.length === 0 && patients.every(({ id }) => similar?.patients.some((shown) => shown.id === id));
     if (patients.length === 0 || isConfirmed) return onDone(await createPatient(withDetails(BLANK_PATIENT, details)));
@@ -121,6 +121,12 @@ function birthDateProblem(date: string): "dateInvalid" | "dateInFuture" | undefi
 /** Finds the patients with this number in any numbering system, because a shared number makes a wristband ambiguous. */
 async function findOwners(number: string): Promise<Patient[]> {
   return number.trim() ? resources(await queryPatients({ identifier: escapeValue(number.trim()) })) : [];
+}
+
+/** Finds namesakes, and patients whose number differs only in case. */
+async function findSimilar(details: Details): Promise<Patient[]> {
+  const found = await Promise.all([findIgnoringCase(details.number.trim()), findNamesakes(details)]);
+  return [...new Map(found.flat().map((patient) => [patient.id, patient])).values()];
 }
 
 /** Finds patients with the same name, unless both dates of birth are known and differ. */
