@@ -60,12 +60,21 @@ pub(crate) struct RecordStoreState {
     /// The error from loading, if any. It makes all requests fail, because otherwise an unreadable patient would look
     /// like a missing one.
     load_error: Option<NodeError>,
+    /// The key from which records' identifiers have yet to be indexed, or `None` once all of them are.
+    pub(crate) unindexed_from: Option<Vec<u8>>,
 }
 
 impl RecordStoreState {
     /// Creates a storage with an empty index. [`Self::add_terms`] fills it.
     pub(crate) const fn new(epochs: EpochSecrets) -> Self {
-        Self { epochs, index: BTreeSet::new(), lot_filters: BTreeMap::new(), journal: None, load_error: None }
+        Self {
+            epochs,
+            index: BTreeSet::new(),
+            lot_filters: BTreeMap::new(),
+            journal: None,
+            load_error: None,
+            unindexed_from: Some(Vec::new()),
+        }
     }
 
     /// Sets or clears the error that all requests fail with.
@@ -77,6 +86,7 @@ impl RecordStoreState {
     pub(crate) fn clear_index(&mut self) {
         self.index.clear();
         self.lot_filters.clear();
+        self.unindexed_from = Some(Vec::new());
     }
 
     /// Loads the epoch secrets from their key files.
@@ -132,7 +142,12 @@ impl RecordStoreState {
     }
 
     /// Returns one page of resource metadata under `prefix`, starting at the key `from`.
-    fn page(&self, rows: &dyn RowStore, prefix: &[u8], from: &[u8]) -> Result<Vec<(ResourceId, ResourceMeta)>> {
+    pub(crate) fn page(
+        &self,
+        rows: &dyn RowStore,
+        prefix: &[u8],
+        from: &[u8],
+    ) -> Result<Vec<(ResourceId, ResourceMeta)>> {
         let page = rows.from(TABLE, from, PAGE)?.into_iter().take_while(|(key, _)| key.starts_with(prefix));
         page.map(|(key, value)| {
             let id = ResourceId::from_bytes(&key).ok_or_else(damaged)?;
@@ -245,9 +260,9 @@ impl RecordStoreState {
         }
     }
 
-    /// Removes the lots of a patient's records from the index.
-    pub(crate) fn remove_lot_filters(&mut self, patient: ResourceId) {
-        self.lot_filters.retain(|id, _| id.patient() != patient);
+    /// Removes a resource's lots from the index.
+    pub(crate) fn remove_lot_filter(&mut self, id: ResourceId) {
+        self.lot_filters.remove(&id);
     }
 
     /// Returns up to `limit` IDs after `after` whose lot filter satisfies `may_match`. The resources need not exist.
@@ -307,7 +322,7 @@ impl ResourceMeta {
     }
 }
 
-/// Returns the index entries for a resource, including one for its ID and, for a merged patient, the reverse link.
+/// Returns the index entries for a resource, including a patient's or medication's ID and a merge's reverse link.
 fn index_entries(
     member: MemberId,
     id: ResourceId,
@@ -320,11 +335,12 @@ fn index_entries(
         }
         _ => None,
     });
-    terms.into_iter().chain([own]).map(move |(parameter, word)| (member, parameter, word, id)).chain(reverse)
+    let own = (!id.is_record()).then_some(own);
+    terms.into_iter().chain(own).map(move |(parameter, word)| (member, parameter, word, id)).chain(reverse)
 }
 
 /// Returns the first key after a resource's row.
-fn after(id: ResourceId) -> Vec<u8> {
+pub(crate) fn after(id: ResourceId) -> Vec<u8> {
     [&id.to_bytes()[..], &[0]].concat()
 }
 
