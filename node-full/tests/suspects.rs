@@ -261,14 +261,29 @@ async fn goods_in_raises_alerts_for_refused_packs_and_tells_the_sender() {
     assert_eq!(chain.post(OTHER_HOSPITAL, "/v1/goods-in", &unrelated).await.code(), "request.parameter");
     assert_eq!(awaited().await, 1);
 
-    let delivery = json!({ "lines": [{ "code": scan("S6") }], "refused": [scan("NOBODY")], "advices": [advice] });
+    let mislabelled = format!("{}\u{1d}10L9", scan("S7"));
+    let delivery =
+        json!({ "lines": [{ "code": scan("S6") }], "refused": [scan("NOBODY"), mislabelled], "advices": [advice] });
     assert_eq!(chain.ok(OTHER_HOSPITAL, "/v1/goods-in", &delivery).await["lines"][0]["packs"], 1);
-    assert_eq!(suspicions(&chain, OTHER_HOSPITAL).await, ["NOBODY not-registered", "S0 held-elsewhere"]);
+    assert_eq!(
+        suspicions(&chain, OTHER_HOSPITAL).await,
+        ["NOBODY not-registered", "S0 held-elsewhere", "S7 mislabelled"]
+    );
     let told = chain.get(MAKER, "/v1/orders").await["steps"][0].clone();
     assert_eq!((&told["step"], &told["follows"]), (&json!("delivery"), &json!(advice)));
-    assert_eq!(told["documents"][0]["document"], json!({ "advised": 2, "arrived": 1 }));
+    assert_eq!(told["documents"][0]["document"], json!({ "advised": 2, "arrived": 2 }));
     assert_eq!(awaited().await, 0);
 
     let all_refused = json!({ "lines": [], "refused": [scan("NOBODY")] });
     assert_eq!(chain.ok(OTHER_HOSPITAL, "/v1/goods-in", &all_refused).await["lines"], json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_reported_pack_goes_into_quarantine_when_its_dispensing_is_undone() {
+    let chain = SupplyChain::new().await;
+    let _task = start_reports(&chain);
+    chain.ok(HOSPITAL, "/v1/packs/dispense", &scans(&["S0"])).await;
+    chain.ok(HOSPITAL, "/v1/alerts", &json!({ "code": scan("S0"), "quarantine": true })).await;
+    chain.ok(HOSPITAL, "/v1/packs/undo?kind=1000", &scans(&["S0"])).await;
+    eventually(async || chain.is_quarantined("S0").await).await;
 }

@@ -48,6 +48,8 @@ test("a user who keeps the first password is logged out", async (t) => {
   const page = await openConsole(t, browser, node, null);
   await logIn(page, "Ward 8 nurse", first);
   await shows(page, "Somebody else knows your first password");
+  await page.reload();
+  await shows(page, "Somebody else knows your first password");
   await click(page, "Log out");
   await heading(page, "Log in");
   assert.equal(await tokenIn(page), null);

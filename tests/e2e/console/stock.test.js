@@ -51,8 +51,9 @@ test("a recall of a whole medicine, or a recall notice, never shows as available
   await asked(node, "/v1/recalls/notices", { product: noticed, lot: "NOTICE1", issuer: "Example Pharma" });
   const page = await openConsole(t, browser, node, "goods-in", { path: "/stock?view=recalled" });
   await row(page, "WHOLE1").getByText("Recalled", { exact: true }).waitFor();
+  await row(page, "NOTICE1").getByText("Recalled").waitFor();
   await goTo(page, "/stock?view=quarantined");
-  await row(page, "NOTICE1").getByText("Blocked").waitFor();
+  await row(page, "NOTICE1").waitFor({ state: "detached" });
   await row(page, "WHOLE1").getByText("Recalled · Quarantined").waitFor();
 });
 

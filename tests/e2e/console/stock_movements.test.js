@@ -133,3 +133,16 @@ test("only recorded packs and counted stock go back to an outside supplier", asy
   const [{ supplier, delivery_note: note }] = await journal(gtin);
   assert.deepEqual([supplier, note], ["County Supplies", "R-17"]);
 });
+
+test("a dispensed pack is written off only after a question", async (t) => {
+  const { packs } = await addPacks(node, "0950400005303", "COPY1", 1);
+  await asked(node, "/v1/packs/dispense", packs, node.demo.tokens.pharmacist);
+  const page = await openConsole(t, browser, node, "pharmacist", { path: "/stock/write-off" });
+  await scan(page, packs[0]);
+  await click(page, "Give the reason");
+  await choose(page, "Reason", "Damaged");
+  await shows(page, "Such a code may be a copy");
+  await click(page, "Write off");
+  await shows(page, "Confirm this, or remove the packs");
+  assert.equal((await asked(node, `/v1/items?code=${encodeURIComponent(packs[0])}`)).state, "dispensed");
+});

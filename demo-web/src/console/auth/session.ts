@@ -59,7 +59,8 @@ class Session {
   /** Continues a session that the node has just started. */
   adopt(created: Tokens, hasInitialPassword = false): void {
     this.#save(created);
-    this.#activate(hasInitialPassword);
+    noteInitialPassword(hasInitialPassword);
+    this.#activate();
   }
 
   loginWithToken(token: string): void {
@@ -74,8 +75,7 @@ class Session {
     await api.POST("/v1/login/password", { body: { name, password, new: chosen } });
     const created = await body(api.POST("/v1/login", { body: { name, password: chosen } })).catch(() => undefined);
     if (!created) return this.#end("expired");
-    this.#save(created);
-    this.#activate();
+    this.adopt(created);
     if (replaces !== null) this.#post({ type: "session", token: created.token, renewal: created.renewal, replaces });
   }
 
@@ -169,7 +169,8 @@ class Session {
     this.#renewedMs = Date.now();
   }
 
-  #activate(hasInitialPassword = false): void {
+  #activate(): void {
+    const hasInitialPassword = this.hasAccount && localStorage.getItem(INITIAL_PASSWORD_KEY) !== null;
     this.#publish({ status: "active", generation: this.#state.generation + 1, hasInitialPassword });
   }
 
@@ -189,6 +190,13 @@ class Session {
   }
 }
 
+/** Remembers across reloads and tabs that the user must still change the password. */
+function noteInitialPassword(isInitial: boolean): void {
+  if (isInitial) localStorage.setItem(INITIAL_PASSWORD_KEY, "true");
+  else localStorage.removeItem(INITIAL_PASSWORD_KEY);
+}
+
+const INITIAL_PASSWORD_KEY = "medproof-initial-password";
 const TICK_MS = 30_000;
 const IDLE_TIMEOUT_MS = 900_000;
 const RENEW_AFTER_MS = 600_000;

@@ -63,6 +63,9 @@ pub(crate) struct AuditDetails {
     /// The change to the account that `target` names.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) account: Option<AccountChange>,
+    /// The number of items of a delivery that were not received.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) set_aside: Option<usize>,
     /// The changes to the ledger and the stock journal, one for each kind.
     pub(crate) changes: Vec<ChangeSummary>,
     /// Whether a change was queued, because the validators did not answer.

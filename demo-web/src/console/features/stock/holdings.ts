@@ -60,22 +60,24 @@ export const levelsQuery = queryOptions({ queryKey: ["stock", "levels"], queryFn
 
 /** Loads the stock on hand and in transit. Unusable stock comes first, then the earliest expiry date. */
 export async function loadStock(): Promise<Stock> {
-  const [{ stock }, { balances, store }] = await Promise.all([body(api.GET("/v1/stock", { params: { query: { wards: "true" } } })), body(api.GET("/v1/stock/counted"))]);
+  const [{ stock }, { balances, store }, recalls] = await Promise.all([
+    body(api.GET("/v1/stock", { params: { query: { wards: "true" } } })), body(api.GET("/v1/stock/counted")), body(api.GET("/v1/recalls")),
+  ]);
+  // A row has only its batch's state on the ledger. A recall may also cover the whole medicine, or be the member's own notice.
+  const restricted = new Map([...recalls.products.map(({ product, state }) => [product, state] as const), ...recalls.lots.map(({ product, lot, state }) => [`${product}\n${lot}`, state] as const)]);
   const rows = stock.filter(({ standing }) => standing === "held" || standing === "in-transit");
   const medicines = await loadMedicines(rows.map(({ product }) => product));
   const counted = new Map(balances.map((balance) => [[balance.product, balance.lot, balance.site].join("\n"), balance]));
   const holdings = rows.flatMap((row) => {
     const balance = row.standing === "held" ? counted.get([row.product, row.lot, row.ward ?? store].join("\n")) : undefined;
-    return split(row, balance, medicines.get(row.product)?.state);
+    return split(row, balance, restricted.get(row.product) ?? restricted.get(`${row.product}\n${row.lot}`) ?? row.state ?? "unknown");
   });
   holdings.sort((a, b) => Number(a.state === "active") - Number(b.state === "active") || a.expiry.localeCompare(b.expiry));
   return { holdings, medicines };
 }
 
 /** Separates a row's counted stock and quarantined packs from its other packs. */
-function split(row: Schema<"OwnStockRow">, balance: Schema<"CountedBalance"> | undefined, productState = "active"): Holding[] {
-  // The row has only the batch's state, and a recall may cover the whole medicine.
-  const state = productState === "active" ? (row.state ?? "unknown") : productState;
+function split(row: Schema<"OwnStockRow">, balance: Schema<"CountedBalance"> | undefined, state: string): Holding[] {
   const base = { product: row.product, lot: row.lot, expiry: row.expiry ?? "", ward: row.ward ?? undefined, state, isInTransit: row.standing !== "held", isCounted: false };
   const [counted, quarantined] = [balance?.quantity ?? 0, row.quarantined ?? 0];
   const isBlocked = state === "active" && balance?.is_usable === false && !isExpired(row);

@@ -47,6 +47,11 @@ pub(crate) fn note_account(change: AccountUpdate) {
     update(|details| details.account = Some(change.into()));
 }
 
+/// Notes the number of items that goods-in set aside.
+pub(crate) fn note_set_aside(count: usize) {
+    update(|details| details.set_aside = Some(count).filter(|count| *count > 0));
+}
+
 fn update(change: impl FnOnce(&mut AuditDetails)) {
     // The only error is that no request is running.
     let _ = DETAILS.try_with(|details| change(&mut details.borrow_mut()));

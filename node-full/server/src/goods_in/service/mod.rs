@@ -21,6 +21,7 @@ use crate::{
         names::{self, parameter, product_text},
         problem::Problem,
     },
+    audit::service::details as audit,
     bulk::service::{self as bulk, Booking, StockLine},
     dispensing::service::actor::ensure_request_id,
     events::service::call::MemberRequest,
@@ -112,7 +113,8 @@ fn begin(
     let (member, rows) = (call.caller.member, &*services.rows);
     let (mut plan, papers) = checked_plan(services, member, delivery)?;
     raise_alerts(services, call, &plan)?;
-    raise_alerts(services, call, &plan_refused(services, member, delivery))?;
+    suspects::service::set_aside_at_goods_in(services, call.caller, &delivery.refused)?;
+    audit::note_set_aside(delivery.refused.len());
     require_ready(&plan, language)?;
     advices::arrivals(services, member, delivery)?;
     let content = content_hash(&papers, &plan, delivery);
@@ -159,12 +161,6 @@ fn checked_plan(
     let papers =
         bulk::Delivery { supplier: supplier.clone(), delivery_note: delivery_note.clone(), order: order.clone() };
     Ok((Plan::new(services, member, delivery), papers.checked()?))
-}
-
-/// Checks the packs that the user set aside as if they were a delivery of their own.
-fn plan_refused(services: &Services, member: MemberId, delivery: &NewDelivery) -> Plan {
-    let lines = delivery.refused.iter().map(|code| DeliveryLine { code: code.clone(), ..DeliveryLine::default() });
-    Plan::new(services, member, &NewDelivery { lines: lines.collect(), ..NewDelivery::default() })
 }
 
 /// Raises an alert for each refused pack that another member holds or has dispensed, or that its issuer never registered.

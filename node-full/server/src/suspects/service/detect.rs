@@ -132,11 +132,11 @@ impl Inspector<'_> {
     }
 
     /// Returns the evidence against a pack that arrives although the ledger has it at another member.
-    pub(super) fn inspect_arrival(&self, pack: &PackId) -> Result<Option<Finding>> {
-        if let Some(finding) = self.inspect(&Sighting::of(pack.clone()))? {
+    pub(super) fn inspect_arrival(&self, sighting: &Sighting) -> Result<Option<Finding>> {
+        if let Some(finding) = self.inspect(sighting)? {
             return Ok(Some(finding));
         }
-        let Some(pack) = self.index.canonical_pack(pack)? else { return Ok(None) };
+        let Some(pack) = self.index.canonical_pack(&sighting.pack)? else { return Ok(None) };
         let path = self.index.paths().pack(&pack);
         let Some(Leaf::Pack(leaf)) = self.index.leaf(&path)? else { return Ok(None) };
         let is_elsewhere =

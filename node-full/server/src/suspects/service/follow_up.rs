@@ -5,15 +5,17 @@
 //!
 //! | table | key | value |
 //! |---|---|---|
-//! | suspect-step | member u32 ‖ pack ‖ the report's reason u8, or 255 for the quarantine | nothing |
+//! | suspect-step | member u32 ‖ pack ‖ the report's reason u8, or 255 for the quarantine | for a quarantine, the alert's ID |
 
 use crate::{
+    alerts::service::load,
     packs::service::holds::{self, Hold},
     services::Services,
     suspects::types::{FollowUpState, SuspectReason},
 };
 use futures_util::future::join_all;
 use medproof_basics::{
+    alert::Alert,
     code::Code,
     error::{NodeError, Result},
     rows::RowChange,
@@ -24,7 +26,7 @@ use medproof_core::{
     identity::{MemberId, PackId},
     leaf::Leaf,
 };
-use medproof_ledger::index::LedgerIndex;
+use medproof_ledger::index::{LedgerIndex, StockStatus};
 use medproof_rules::body::{self, Act, EventBody, PackIdList, Suspicion, SuspicionReason};
 
 /// Builds the row that queues a report.
@@ -32,9 +34,9 @@ pub(super) fn report_row(member: MemberId, pack: &PackId, reason: SuspectReason)
     RowChange { table: STEPS, key: key(member, pack, ledger_reason(reason)), value: Some(Vec::new()) }
 }
 
-/// Builds the row that queues a quarantine.
-pub(super) fn quarantine_row(member: MemberId, pack: &PackId) -> RowChange {
-    RowChange { table: STEPS, key: key(member, pack, QUARANTINE), value: Some(Vec::new()) }
+/// Builds the row that queues a quarantine for `alert`.
+pub(super) fn quarantine_row(member: MemberId, pack: &PackId, alert: &Alert) -> RowChange {
+    RowChange { table: STEPS, key: key(member, pack, QUARANTINE), value: Some(alert.id.clone().into_bytes()) }
 }
 
 /// Tries each queued step once. A step that fails stays queued and does not hold up the others.
@@ -80,7 +82,9 @@ pub(super) fn quarantine_state(services: &Services, member: MemberId, pack: &Pac
 async fn take_one(services: &Services, key: Vec<u8>) -> Result {
     let (member, pack, step) = parse(&key).map_err(|cause| damaged().with_source(cause))?;
     if step == QUARANTINE {
-        if !holds::quarantine(services, member, &[pack], Hold::Suspect).await? {
+        if may_come_back(services, member, &pack, &key)?
+            || !holds::quarantine(services, member, &[pack], Hold::Suspect).await?
+        {
             return Ok(());
         }
     } else if !is_reported(services, member, &key)? {
@@ -89,6 +93,21 @@ async fn take_one(services: &Services, key: Vec<u8>) -> Result {
         holds::send(services, member, &EventBody::new(request_id(member, &key), act)).await?;
     }
     services.rows.put(vec![RowChange { table: STEPS, key, value: None }])
+}
+
+/// Returns true if the member has dispensed the pack and its alert is not dismissed. The quarantine then waits, because
+/// an undo or a patient's return would put the pack back on the shelf.
+fn may_come_back(services: &Services, member: MemberId, pack: &PackId, key: &[u8]) -> Result<bool> {
+    let view = services.node.view();
+    let index = LedgerIndex::new(&view);
+    let path = index.paths().pack(pack);
+    let Some(Leaf::Pack(leaf)) = index.leaf(&path)? else { return Ok(false) };
+    let standing = index.pack_standing(&path, &leaf)?;
+    if (standing.holder, standing.status) != (member, StockStatus::Dispensed) {
+        return Ok(false);
+    }
+    let alert = services.rows.get(STEPS, key)?.map(|id| load(&*services.rows, &id)).transpose()?.flatten();
+    Ok(alert.is_some_and(|alert| super::raise::is_open(&alert) || super::is_confirmed(&alert)))
 }
 
 fn is_reported(services: &Services, member: MemberId, key: &[u8]) -> Result<bool> {

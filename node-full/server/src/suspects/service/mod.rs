@@ -51,14 +51,35 @@ use tokio::task::block_in_place;
 /// Raises an alert for each pack that goods-in refuses because another member holds or has dispensed it. A pack that
 /// another member has dispensed is also reported on the ledger. Blocks on the store.
 pub fn refused_at_goods_in(services: &Services, caller: &Caller, packs: &[PackId]) -> std::result::Result<(), Problem> {
+    Ok(raise_for_arrivals(services, caller, packs.iter().cloned().map(Sighting::of))?)
+}
+
+/// Like [`refused_at_goods_in`], for scans that staff have set aside. A label that differs from the ledger is suspect too.
+pub(crate) fn set_aside_at_goods_in(services: &Services, caller: &Caller, scans: &[String]) -> Result {
+    let sightings = sightings(&LedgerIndex::new(&services.node.view()), scans.iter().map(String::as_str))?;
+    raise_for_arrivals(services, caller, sightings)
+}
+
+fn raise_for_arrivals(services: &Services, caller: &Caller, sightings: impl IntoIterator<Item = Sighting>) -> Result {
     let view = services.node.view();
     let inspector = inspector(services, LedgerIndex::new(&view), caller);
     let mut incidents = Vec::new();
-    for pack in packs {
-        incidents.extend(inspector.inspect_arrival(pack)?.map(|found| Incident::suspect(found, Some(number::RECEIVE))));
+    for sighting in sightings {
+        let finding = inspector.inspect_arrival(&sighting)?;
+        incidents.extend(finding.map(|found| Incident::suspect(found, Some(number::RECEIVE))));
     }
-    raise(inspector.rows, caller.member, inspector.now, incidents)?;
-    Ok(())
+    raise(inspector.rows, caller.member, inspector.now, incidents).map(drop)
+}
+
+/// Reads the scans that name a pack, and skips the others.
+fn sightings<'a>(index: &LedgerIndex<'_>, scans: impl Iterator<Item = &'a str>) -> Result<Vec<Sighting>> {
+    let mut sightings = Vec::new();
+    for scan in scans {
+        if let Ok((ItemReference::Pack(pack), reading)) = scanned::read(index, scan) {
+            sightings.push(Sighting::scanned(index, &pack, &reading)?);
+        }
+    }
+    Ok(sightings)
 }
 
 /// Raises alerts for the suspect packs among the scans that `caller` checks before dispensing. Does nothing for a
@@ -72,9 +93,7 @@ pub(crate) fn checked_for_dispensing(services: &Services, caller: &Caller, scans
     let view = services.node.view();
     let inspector = inspector(services, LedgerIndex::new(&view), caller);
     let mut incidents = Vec::new();
-    for scan in scans {
-        let Ok((ItemReference::Pack(pack), reading)) = scanned::read(&inspector.index, scan) else { continue };
-        let sighting = Sighting::scanned(&inspector.index, &pack, &reading)?;
+    for sighting in sightings(&inspector.index, scans.iter().copied())? {
         incidents.extend(inspector.inspect(&sighting)?.map(|found| Incident::suspect(found, None)));
     }
     raise(inspector.rows, caller.member, inspector.now, incidents).map(drop)
@@ -114,7 +133,7 @@ pub(crate) async fn report(
     }
     let (pack, alert) = block_in_place(|| store_report(services, caller, new))?;
     if new.quarantine {
-        take_now(services, vec![follow_up::quarantine_row(caller.member, &pack)]).await;
+        take_now(services, vec![follow_up::quarantine_row(caller.member, &pack, &alert)]).await;
     }
     Ok(alert)
 }
@@ -206,14 +225,18 @@ pub(crate) fn lock_alerts() -> MutexGuard<'static, ()> {
 /// Returns the steps that follow from an alert's outcome.
 fn steps(services: &Services, member: MemberId, alert: &Alert) -> Result<Vec<RowChange>> {
     let mut steps = Vec::new();
-    if alert.outcome.as_ref().is_some_and(|outcome| outcome.what == AlertOutcomeKind::Confirmed) {
+    if is_confirmed(alert) {
         for (pack, reason) in packs_of(services, alert)? {
-            steps.push(follow_up::quarantine_row(member, &pack));
+            steps.push(follow_up::quarantine_row(member, &pack, alert));
             // Another member's report is already on the ledger.
             steps.extend((alert.cause != incoming::CAUSE).then(|| follow_up::report_row(member, &pack, reason)));
         }
     }
     Ok(steps)
+}
+
+fn is_confirmed(alert: &Alert) -> bool {
+    alert.outcome.as_ref().is_some_and(|outcome| outcome.what == AlertOutcomeKind::Confirmed)
 }
 
 /// Returns the packs that an alert is about, each with the reason that a report would give.

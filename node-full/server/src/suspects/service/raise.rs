@@ -102,15 +102,17 @@ pub(crate) fn raise(
             continue;
         }
         changes.extend(incident.proven.as_ref().map(|found| follow_up::report_row(member, &found.pack, found.reason)));
-        changes.extend(incident.quarantined.as_ref().map(|pack| follow_up::quarantine_row(member, pack)));
+        let quarantined = incident.quarantined.clone();
         let earlier = rows.get(BY_ITEM, &key)?.map(|id| load(rows, &id)).transpose()?.flatten();
-        if let Some(open) = earlier.filter(is_open) {
-            alerts.push(open);
-            continue;
-        }
-        let alert = incident.into_alert(member, now)?;
-        changes.extend(alert.changes()?);
-        changes.push(RowChange { table: BY_ITEM, key, value: Some(alert.id.clone().into_bytes()) });
+        let alert = if let Some(open) = earlier.filter(is_open) {
+            open
+        } else {
+            let alert = incident.into_alert(member, now)?;
+            changes.extend(alert.changes()?);
+            changes.push(RowChange { table: BY_ITEM, key, value: Some(alert.id.clone().into_bytes()) });
+            alert
+        };
+        changes.extend(quarantined.map(|pack| follow_up::quarantine_row(member, &pack, &alert)));
         alerts.push(alert);
     }
     // Use a single commit, since a request can have thousands of refused items.

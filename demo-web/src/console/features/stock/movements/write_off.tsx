@@ -1,4 +1,4 @@
-import { Alert, Form, Input } from "antd";
+import { Alert, Checkbox, Form, Input } from "antd";
 import type { ReactNode } from "react";
 import { api, body } from "../../../api/client.js";
 import type { ScannedItem } from "../../../components/scan_list.js";
@@ -15,6 +15,7 @@ export function WriteOffPage(): ReactNode {
     <>
       <Alert className="spaced" type="warning" showIcon title={t("writeOffWarning")} />
       <UsableWarning count={items.filter(({ verdict }) => verdict?.overall === "ok").length} />
+      <DoubtfulQuestion count={items.filter(isDoubtful).length} />
       <ReasonField reasons={WRITE_OFF_REASONS} />
       {hasCounted && <Form.Item name="note" label={common("note")} extra={t("noteHint")}><Input maxLength={150} /></Form.Item>}
     </>
@@ -23,6 +24,20 @@ export function WriteOffPage(): ReactNode {
     <MovementPage<{ reason: number; note?: string }> kind="writeOff" fields={fields}
       sendCounted={({ reason, note }, location, lines) => api.POST("/v1/stock/write-off", { body: { location, lines, reason: [reasonText(reason), note?.trim()].filter(Boolean).join(": ") } })}
       sendPacks={({ reason }, codes) => body(api.POST("/v1/packs/destroy", { params: { query: { reason: String(reason) } }, body: codes }))} />
+  );
+}
+
+/** Returns true for a code that may be a copy. Writing it off would mark the genuine pack as destroyed. */
+const isDoubtful = ({ verdict }: ScannedItem): boolean => verdict?.reasons.some((reason) => reason === "state.dispensed-pack" || reason.startsWith("agreement.")) ?? false;
+
+function DoubtfulQuestion({ count }: { count: number }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const validator = (_: unknown, isChecked?: boolean): Promise<void> => (isChecked ? Promise.resolve() : Promise.reject(new Error(t("doubtfulRequired"))));
+  return count > 0 && (
+    <>
+      <Alert className="spaced" type="error" showIcon title={t("doubtful", { count })} description={t("doubtfulDetail")} />
+      <Form.Item name="isGenuine" valuePropName="checked" rules={[{ validator }]}><Checkbox>{t("doubtfulChecked")}</Checkbox></Form.Item>
+    </>
   );
 }
 
