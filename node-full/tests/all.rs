@@ -35,6 +35,8 @@ mod epcis;
 mod epcis_cases;
 mod epcis_documents;
 mod epcis_endpoints;
+mod epcis_partners;
+mod epcis_suite;
 mod expansion;
 mod explorer;
 mod extremes;

@@ -193,7 +193,7 @@ fn capture_reports_the_outcome_of_each_event() {
     };
     let mut created = event("A1", "commissioning", "active", "ADD");
     created["ilmd"] = serde_json::json!({ "cbvmda:lotNumber": "L1" });
-    let good = write("good.json", &[created, event("nobody", "dispensing", "dispensed", "OBSERVE")]);
+    let good = write("good.json", &[created, event("nobody", "storing", "in_progress", "OBSERVE")]);
     let output = cli.call(&["capture", &good]);
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     assert_eq!(code(&output), Some(0), "{text}{}", String::from_utf8_lossy(&output.stderr));
@@ -203,6 +203,22 @@ fn capture_reports_the_outcome_of_each_event() {
     assert_eq!(code(&cli.call(&["query", &scan("A1"), "--purpose", "dispenser"])), Some(0));
     let chinese = cli.command(&["capture", &good]).env("LANG", "zh_CN.UTF-8").output().expect("ran");
     assert!(String::from_utf8_lossy(&chinese.stdout).contains("仅存储"), "{chinese:?}");
+
+    let unknown = write("unknown.json", &[event("nobody", "destroying", "destroyed", "DELETE")]);
+    let output = cli.call(&["capture", &unknown]);
+    let text = String::from_utf8_lossy(&output.stdout).into_owned();
+    assert!(code(&output) == Some(1) && text.contains("/eventList/0: The event was not applied: "), "{output:?}");
+
+    let packing = serde_json::json!({
+        "type": "AggregationEvent", "eventTime": "2026-01-05T11:00:00Z", "eventTimeZoneOffset": "+00:00",
+        "action": "ADD", "parentID": "urn:epc:id:sgtin:9504000.500151.C1",
+        "childEPCs": [format!("https://id.gs1.org/01/{GTIN}/21/A1")],
+    });
+    cli.json(&["capture", &write("packing.json", &[packing])]);
+    for (serial, expected) in [("C1", "registered"), ("C2", "unknown-product")] {
+        let output = cli.call(&["query", "--json", &format!("(01)59504000001518(21){serial}")]);
+        assert_eq!(serde_json::from_slice::<Value>(&output.stdout).expect("JSON")["axes"]["identifier"], expected);
+    }
 
     let bad = write("bad.json", &[event("A1", "dispensing", "dispensed", "NOTHING")]);
     let refused = cli.command(&["capture", &good, &bad, "--json"]).output().expect("ran");

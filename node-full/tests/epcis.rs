@@ -173,7 +173,11 @@ async fn rule_rejection_rolls_back_the_document_unless_proceed() {
     assert_eq!((test_node.node.view().log_size(), test_node.state("C1")), (size, None));
     assert!(test_node.find_events("/epcis/events").await.is_empty());
     let job = test_node.capture_document(&text, "proceed").await;
-    assert_eq!(job["success"], true, "{job}");
+    assert_eq!(
+        (&job["success"], &job["errors"][0]["code"]),
+        (&json!(false), &json!("node.capture.unapplied")),
+        "{job}"
+    );
     let reasons: Vec<&Value> = job["events"].as_array().expect("a list").iter().map(|event| &event["reason"]).collect();
     assert_eq!(reasons, [&Value::Null, &Value::Null, &json!("rules.state.dispensed-pack"), &Value::Null]);
     assert_eq!(test_node.state("C2"), Some(StateCode::from(State::Dispensed)));

@@ -64,7 +64,8 @@ async fn a_notice_blocks_and_quarantines_only_the_members_own_stock() {
     chain.ok(OTHER_HOSPITAL, "/v1/packs/dispense", &scans(&["S6"])).await;
     chain.ok(HOSPITAL, "/v1/packs/dispense", &scans(&["T0"])).await;
     chain.ok(HOSPITAL, "/v1/packs/return?consignee=2", &scans(&["S0", "S7"])).await;
-    assert_eq!(chain.alerts(HOSPITAL).await, Vec::<Value>::new());
+    let causes: Vec<_> = chain.alerts(HOSPITAL).await.iter().map(|alert| alert["cause"].clone()).collect();
+    assert_eq!(causes, ["epcis"], "only the refused document raises an alert");
 }
 
 #[tokio::test(flavor = "multi_thread")]

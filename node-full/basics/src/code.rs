@@ -210,6 +210,7 @@ codes! {
     NodeBusy = "node.busy" => Unavailable,
     NodeCaptureBlock = "node.capture.block" => Internal,
     NodeCaptureCrashed = "node.capture.crashed" => Internal,
+    NodeCaptureUnapplied = "node.capture.unapplied" => Conflict,
     NodeClock = "node.clock" => Unavailable,
     NodeConsensus = "node.consensus" => Internal,
     NodeDemoCode = "node.demo.code" => Internal,

@@ -96,6 +96,7 @@ impl JsonLdContext {
     pub(crate) fn full_key<'k>(&self, key: &'k str) -> Cow<'k, str> {
         match key.split_once(':') {
             Some((prefix, name)) => match self.namespace(prefix) {
+                Some(NO_NAMESPACE) => Cow::Borrowed(name),
                 Some(namespace) if !name.starts_with("//") => Cow::Owned(["{", namespace, "}", name].concat()),
                 _ => Cow::Borrowed(key),
             },
@@ -231,6 +232,9 @@ impl JsonLdContext {
         }
     }
 }
+
+/// The namespace given to XML extension elements that have none, because JSON-LD needs one. The event hash omits it.
+pub(crate) const NO_NAMESPACE: &str = "urn:medproof:xml:no-namespace:";
 
 const MAX_DEPTH: usize = 16;
 

@@ -39,7 +39,7 @@ pub struct Document<'a> {
     pub form: DocumentForm,
     /// The document's JSON-LD context.
     pub context: Arc<JsonLdContext>,
-    /// The document's creation time.
+    /// The document's creation time, if it is given with a time zone.
     pub creation_date: Option<UnixMicros>,
     /// All top-level properties except the type, context and body. These are the version, date, sender, receiver,
     /// header and master data.
@@ -145,9 +145,9 @@ impl<'a> Document<'a> {
         mut intake: IncomingEventParser,
     ) -> Result<Self, Vec<DocumentError>> {
         let envelope = read_envelope(members)?;
-        let context = context_of(&envelope)?;
-        let mut errors = check_envelope(&envelope, form, &context);
         let body = members.iter().find(|(key, _)| key == "epcisBody").map(|(_, body)| body.get());
+        let context = context_of(&envelope, body.filter(|_| form == DocumentForm::QueryDocument))?;
+        let mut errors = check_envelope(&envelope, form, &context);
         let found =
             body.map_or_else(|| Err(missing(&JsonPath::Root("").key("epcisBody"))), |body| event_list(body, form));
         let (pointer, list) = match found {
@@ -202,16 +202,26 @@ fn read_envelope<'a>(members: &RawMembers<'a>) -> Result<Json<'a>, Vec<DocumentE
     read.collect::<Result<_, DocumentError>>().map(Json::Object).map_err(|error| vec![error])
 }
 
-fn context_of(envelope: &Json<'_>) -> Result<Arc<JsonLdContext>, Vec<DocumentError>> {
+/// Builds the document's context. `query_body` is the body of a query document, which can also list ignored fields.
+fn context_of(envelope: &Json<'_>, query_body: Option<&str>) -> Result<Arc<JsonLdContext>, Vec<DocumentError>> {
     let path = JsonPath::Root("").key("@context");
     let own = envelope.get("@context").ok_or_else(|| vec![missing(&path)])?;
     check_declarations(own, &path).map_err(|error| vec![error])?;
     let context = JsonLdContext::default().with(own, &path).map_err(|error| vec![error])?;
-    let Some((key, ignored)) = envelope.members().iter().find(|(key, _)| key.ends_with(IGNORE_FIELDS)) else {
-        return Ok(Arc::new(context));
-    };
+    let of_results = query_body.and_then(ignored_in_results);
+    let of_envelope = envelope.members().iter().find(|(key, _)| key.ends_with(IGNORE_FIELDS));
+    let Some((key, ignored)) = of_envelope.or(of_results.as_ref()) else { return Ok(Arc::new(context)) };
     check_declarations(ignored, &JsonPath::Root("").key(key)).map_err(|error| vec![error])?;
     Ok(Arc::new(context.ignoring(ignored)))
+}
+
+/// Returns the property of `queryResults` that lists the ignored fields.
+fn ignored_in_results(body: &str) -> Option<(Cow<'_, str>, Json<'_>)> {
+    let path = JsonPath::Root("/epcisBody");
+    let (_, results) = raw_members(body, &path).ok()?.into_iter().find(|(key, _)| key == "queryResults")?;
+    let (key, fields) =
+        raw_members(results.get(), &path).ok()?.into_iter().find(|(key, _)| key.ends_with(IGNORE_FIELDS))?;
+    Some((key, Json::read(fields.get(), &path, MAX_DEPTH).ok()?))
 }
 
 /// Removes the envelope's type and context, which are stored with each event.
@@ -233,7 +243,7 @@ fn check_envelope(envelope: &Json<'_>, form: DocumentForm, context: &JsonLdConte
             "id" => checker.check(&ValueSchema::Uri, value, &path),
             "type" | "instanceIdentifier" | "sender" | "receiver" => checker.check(&ValueSchema::Text, value, &path),
             "schemaVersion" => checker.check(&ValueSchema::Form(is_version, "a version such as 2.0"), value, &path),
-            "creationDate" => checker.check(&ValueSchema::Time, value, &path),
+            "creationDate" => checker.check(&ValueSchema::LenientTime, value, &path),
             // The UN/CEFACT Standard Business Document Header. EPCIS defines its structure only for XML, so accept any
             // value.
             "sbdh" => checker.check(&ValueSchema::Any, value, &path),

@@ -22,6 +22,12 @@ pub fn earlier_event_hash(event: &Event<'_>) -> Option<String> {
     pre_hash::write_rounded(event).map(|text| uri(&text))
 }
 
+/// Returns all hashes that earlier versions of MedProof may have computed for the event instead of [`event_hash`].
+/// They differ for very large integers, for extensions whose names end in `List`, and for ignored fields.
+pub fn earlier_event_hashes(event: &Event<'_>) -> Vec<String> {
+    pre_hash::write_earlier(event).iter().map(|text| uri(text)).collect()
+}
+
 fn uri(pre_hash_string: &str) -> String {
     let mut uri = String::with_capacity(START.len() + 64 + END.len());
     uri.push_str(START);

@@ -2,9 +2,12 @@
 //!
 //! | `itemExpirationDate` | expiry date |
 //! |---|---|
-//! | `2030-05-31` | the date as written |
+//! | `2030-05-31`, `2030-05-31Z`, `2030-05-31+08:00` | the date as written |
 //! | `2030-05-31T00:00:00Z`, `2030-05-31T23:59:59Z`, with or without offset | the date as written |
 //! | `2030-05-30T16:00:00.000Z` in an event at `+08:00` | 31 May, the local date at the event's location |
+//!
+//! Both values can be in the CBV's master data namespace or in that of GS1 US Healthcare (`gs1ushc`). If an event has
+//! both, they must agree.
 //!
 //! An event whose lot number or expiry date cannot be parsed is rejected when it is submitted. If it were accepted, no
 //! lot would be created, and nobody would notice until the packs were dispensed.
@@ -46,7 +49,7 @@ impl LotData {
     }
 }
 
-fn registers_packs(event: &Event<'_>) -> bool {
+pub(crate) fn registers_packs(event: &Event<'_>) -> bool {
     event.kind == EventType::Object
         && event.action == Some(EventAction::Add)
         && event.biz_step.as_ref().is_some_and(|step| step.as_str() == "commissioning")
@@ -54,30 +57,38 @@ fn registers_packs(event: &Event<'_>) -> bool {
         && event.epcs.iter().any(|epc| matches!(epc.named, IdentifierTarget::Pack(_)))
 }
 
-fn value<T>(
+fn value<T: PartialEq>(
     event: &Event<'_>,
     path: &JsonPath<'_>,
     name: &str,
     expected: &str,
     read: impl Fn(&str) -> Option<T>,
 ) -> Result<Option<T>, DocumentError> {
-    let Some((parent, key, value)) = event.extension_member(&MASTER_DATA, name) else { return Ok(None) };
-    let ilmd = path.key("ilmd");
-    let field_path = if parent == Some("ilmd") { ilmd.key(key) } else { path.key(key) };
-    let reject = |rule| DocumentError::new(&field_path, rule, expected, &value.type_name());
-    let Json::Text(text) = value else { return Err(reject(Rule::Type)) };
-    read(text.trim()).map(Some).ok_or_else(|| reject(Rule::Form))
+    let mut found = None;
+    for namespaces in [MASTER_DATA.as_slice(), US_HEALTHCARE.as_slice()] {
+        let Some((parent, key, value)) = event.extension_member(namespaces, name) else { continue };
+        let ilmd = path.key("ilmd");
+        let field_path = if parent == Some("ilmd") { ilmd.key(key) } else { path.key(key) };
+        let reject = |rule, expected: &str| DocumentError::new(&field_path, rule, expected, &value.type_name());
+        let Json::Text(text) = value else { return Err(reject(Rule::Type, expected)) };
+        let parsed = read(text.trim()).ok_or_else(|| reject(Rule::Form, expected))?;
+        if found.as_ref().is_some_and(|first| *first != parsed) {
+            return Err(reject(Rule::NotAllowed, &format!("the same value as in cbvmda:{name}")));
+        }
+        found = Some(parsed);
+    }
+    Ok(found)
 }
 
 /// Parses a date or timestamp as a day, for an event in the time zone `offset`.
 fn parse_day(text: &str, offset: &str) -> Option<Day> {
     let (date, time) = text.split_at_checked("2030-05-31".len())?;
     let midnight = UnixMicros::read(&[date, "T00:00:00Z"].concat())?.unix_micros();
-    if time.is_empty() {
+    if time.is_empty() || offset_seconds(time).is_some() {
         return day_from_micros(midnight);
     }
     let written = UnixMicros::read(text);
-    let moment = written.or_else(|| UnixMicros::read(&[text, "Z"].concat()))?;
+    let moment = UnixMicros::read_assuming_utc(text)?;
     if DAY_ENDS.iter().any(|end| time.starts_with(end)) {
         return day_from_micros(midnight);
     }
@@ -100,6 +111,9 @@ const EXPIRY: &str = "a date such as 2030-05-31";
 pub(crate) const MASTER_DATA: [&str; 4] =
     ["urn:epcglobal:cbv:mda:", "urn:epcglobal:cbv:mda", "https://ref.gs1.org/voc/", "https://gs1.org/voc/"];
 
+/// The namespace of GS1 US Healthcare, which partners under the US supply chain law use.
+const US_HEALTHCARE: [&str; 2] = ["http://epcis.gs1us.org/hc/ns", "http://epcis.gs1us.org/hc/ns/"];
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -109,6 +123,8 @@ mod tests {
         let last_of_may = Day::from_date(2030, 5, 31);
         for (text, offset) in [
             ("2030-05-31", "+08:00"),
+            ("2030-05-31Z", "-05:00"),
+            ("2030-05-31+14:00", "-05:00"),
             ("2030-05-30T16:00:00.000Z", "+08:00"),
             ("2030-05-31T15:59:59.999Z", "+08:00"),
             ("2030-05-31T00:00:00+08:00", "+08:00"),

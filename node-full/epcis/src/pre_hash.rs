@@ -9,6 +9,8 @@
 //! * An extension inside a member follows that member if its namespace ends with `/`. Anything else without a fixed
 //!   position is written at the end, prefixed with the names of its parents.
 //! * A value that parses as a number is always written as one, so the lot `00123` becomes `123`.
+//! * An array whose name ends in `List` gets a wrapper, as the standard's lists have in XML. Any other value with such
+//!   a name is an ordinary extension.
 
 use crate::{
     context::JsonLdContext,
@@ -25,21 +27,62 @@ use std::borrow::Cow;
 
 /// Returns the pre-hash string of `event`.
 pub(crate) fn write(event: &Event<'_>) -> String {
-    let builder = NodeBuilder { context: &event.context };
-    let mut nodes = builder.members(&event.json, "", IGNORED);
-    nodes.retain(|node| !event.context.ignores(&node.name));
-    let mut out = ["eventType=", event.kind.name()].concat();
-    out.push_str(&in_order(&mut nodes, EVENT));
-    out.push_str(&sorted(&nodes));
-    out
+    write_variant(event, Variant { wraps_only_arrays: true, skips_ignored: true })
 }
 
 /// Returns the legacy pre-hash string, in which digits beyond float precision were written as zeros. Returns `None` if
 /// the event has no integer that large.
 pub(crate) fn write_rounded(event: &Event<'_>) -> Option<String> {
     let numbers = long_numbers(&event.json);
-    let rounded = |text: String, number: f64| text.replace(&format!("={number:.0}"), &format!("={number}"));
-    (!numbers.is_empty()).then(|| numbers.into_iter().fold(write(event), rounded))
+    (!numbers.is_empty()).then(|| round(write_variant(event, Variant::EARLIER), &numbers))
+}
+
+/// Returns the pre-hash strings that earlier versions may have computed for `event`. Most events have none.
+pub(crate) fn write_earlier(event: &Event<'_>) -> Vec<String> {
+    let mut texts = Vec::from_iter(write_rounded(event));
+    if has_extension_named_list(&event.json) {
+        texts.push(write_variant(event, Variant::EARLIER));
+    }
+    // Earlier versions overlooked the list of ignored fields in a query document.
+    if event.json.members().iter().any(|(key, _)| event.context.ignores(&event.context.full_key(key))) {
+        let complete = write_variant(event, Variant { skips_ignored: false, ..Variant::EARLIER });
+        texts.extend([round(complete.clone(), &long_numbers(&event.json)), complete]);
+    }
+    texts
+}
+
+/// The parts of the algorithm that have changed between versions.
+#[derive(Clone, Copy)]
+struct Variant {
+    wraps_only_arrays: bool,
+    skips_ignored: bool,
+}
+
+impl Variant {
+    const EARLIER: Self = Self { wraps_only_arrays: false, skips_ignored: true };
+}
+
+fn write_variant(event: &Event<'_>, variant: Variant) -> String {
+    let builder = NodeBuilder { context: &event.context, variant };
+    let mut nodes = builder.members(&event.json, "", IGNORED);
+    nodes.retain(|node| !(variant.skips_ignored && event.context.ignores(&node.name)));
+    let mut out = ["eventType=", event.kind.name()].concat();
+    out.push_str(&in_order(&mut nodes, EVENT));
+    out.push_str(&sorted(&nodes));
+    out
+}
+
+fn round(text: String, numbers: &[f64]) -> String {
+    numbers.iter().fold(text, |text, number| text.replace(&format!("={number:.0}"), &format!("={number}")))
+}
+
+/// Returns true if a property at any depth is named like a list but is no array.
+fn has_extension_named_list(json: &Json<'_>) -> bool {
+    let is_named_list = |key: &str| key.ends_with("List") || key == "childEPCs";
+    json.elements().iter().any(has_extension_named_list)
+        || json.members().iter().any(|(key, member)| {
+            (is_named_list(key) && !matches!(member, Json::List(_))) || has_extension_named_list(member)
+        })
 }
 
 /// Returns the whole numbers in `json` that a float cannot hold exactly.
@@ -146,6 +189,7 @@ fn format_node(node: &FieldNode<'_>) -> String {
 /// A converter from JSON to [`FieldNode`]s. It names list elements as the XML format does.
 struct NodeBuilder<'c> {
     context: &'c JsonLdContext,
+    variant: Variant,
 }
 
 impl NodeBuilder<'_> {
@@ -157,6 +201,7 @@ impl NodeBuilder<'_> {
                 continue;
             }
             let list = match key.as_ref() {
+                _ if self.variant.wraps_only_arrays && !matches!(member, Json::List(_)) => None,
                 "childEPCs" => Some("epc"),
                 "quantityList" | "childQuantityList" | "inputQuantityList" | "outputQuantityList" => {
                     Some("quantityElement")

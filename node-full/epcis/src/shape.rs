@@ -25,6 +25,8 @@ pub(crate) enum ValueSchema {
     Context,
     Uri,
     Time,
+    /// A time that decides nothing, and may therefore lack its zone.
+    LenientTime,
     Offset,
     Text,
     Number,
@@ -108,6 +110,7 @@ impl SchemaChecker<'_> {
         let (is_valid, rule) = match shape {
             ValueSchema::Uri => (is_uri(text), Rule::Uri),
             ValueSchema::Time => (UnixMicros::read(text).is_some(), Rule::Time),
+            ValueSchema::LenientTime => (UnixMicros::read_assuming_utc(text).is_some(), Rule::Time),
             ValueSchema::Offset => (is_offset(text), Rule::Form),
             ValueSchema::Form(test, _) => (test(text), Rule::Form),
             ValueSchema::Enum(words) => (words.contains(&text.as_ref()), Rule::Word),
@@ -193,11 +196,19 @@ impl ObjectSchema {
     }
 }
 
+/// Returns true if `name` is a property of any event type, ignoring case.
+pub(crate) fn is_event_field(name: &str) -> bool {
+    let groups = [&OBJECT_EVENT, &AGGREGATION_EVENT, &TRANSFORMATION_EVENT].into_iter().flat_map(|event| event.fields);
+    groups.copied().flatten().any(|(field, _)| field.eq_ignore_ascii_case(name))
+}
+
 /// Describes the expected value for error messages.
 fn describe(shape: &ValueSchema) -> Cow<'static, str> {
     Cow::Borrowed(match shape {
         ValueSchema::Uri => "a URI",
-        ValueSchema::Time => "a date and time with offset, such as 2026-01-31T09:30:00+01:00",
+        ValueSchema::Time | ValueSchema::LenientTime => {
+            "a date and time with offset, such as 2026-01-31T09:30:00+01:00"
+        }
         ValueSchema::Offset => "an offset from -14:00 to +14:00",
         ValueSchema::Form(_, name) => name,
         ValueSchema::Word(vocabulary) => vocabulary.name,
@@ -340,7 +351,7 @@ static COMMON: [PropertySchema; 13] = [
     ("@context", ValueSchema::Context),
     ("type", ValueSchema::Text),
     ("eventTime", ValueSchema::Time),
-    ("recordTime", ValueSchema::Time),
+    ("recordTime", ValueSchema::LenientTime),
     ("eventTimeZoneOffset", ValueSchema::Offset),
     ("eventID", ValueSchema::Uri),
     ("certificationInfo", ValueSchema::OneOrMany(&URIS)),

@@ -40,6 +40,11 @@ impl UnixMicros {
         Some(Self(seconds.checked_mul(1_000_000)?.checked_add(micros)?))
     }
 
+    /// Parses a timestamp like [`Self::read`], but takes one without an offset as UTC.
+    pub(crate) fn read_assuming_utc(text: &str) -> Option<Self> {
+        Self::read(text).or_else(|| Self::read(&[text, "Z"].concat()))
+    }
+
     /// Formats the time for the CBV event hash, such as `2005-04-04T02:33:31.116Z`. Milliseconds are rounded half to
     /// even.
     pub fn to_hash_text(self) -> String {

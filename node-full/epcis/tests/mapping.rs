@@ -270,9 +270,13 @@ fn each_row_leads_to_its_kind() {
             object,
             "DELETE",
             "decommissioning",
-            json!({"epcList": held, "disposition": "inactive"}),
+            json!({"epcList": held, "disposition": "inactive", "gs1:countryCode": "Norway"}),
             "epcis.stored.no-country",
         ),
+        (object, "DELETE", "decommissioning", json!({"epcList": held, "disposition": "inactive"}), "1102"),
+        (object, "DELETE", "decommissioning", json!({"epcList": held}), "1102"),
+        (object, "DELETE", "decommissioning", json!({"epcList": held, "disposition": "destroyed"}), "1004"),
+        (object, "DELETE", "destroying", json!({"epcList": held, "disposition": "expired"}), "1004"),
         (object, "DELETE", "destroying", json!({"epcList": held, "disposition": "destroyed"}), "1004"),
         (object, "OBSERVE", "holding", json!({"quantityList": class, "disposition": "recalled"}), "506"),
         (object, "OBSERVE", "holding", json!({"epcList": held, "disposition": "recalled"}), "1102"),
@@ -459,4 +463,7 @@ fn temperatures_become_readings_of_the_topmost_unit() {
     assert_eq!((readings[0].lowest_decicelsius, readings[0].highest_decicelsius), (19, 100));
     assert_eq!(readings[0].end_ms - readings[0].start_ms, 10 * 3_600_000);
     assert!(read(json!([sgtin("N1")])).wishes.is_empty());
+    let fields = json!({"epcList": [sgtin("H1")], "sensorElementList": sensors, "disposition": "destroyed"});
+    let mapping = map_event(&StubLedger { dispenses: false }, &event("ObjectEvent", "OBSERVE", "other", fields));
+    assert_eq!(outcome(&mapping), "epcis.stored.no-kind", "readings do not hide a change that is not applied");
 }

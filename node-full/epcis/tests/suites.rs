@@ -67,7 +67,17 @@ fn every_valid_document_in_xml_is_read() {
 
 #[test]
 fn every_event_hash_and_pre_hash_string_is_that_of_the_vectors() {
-    let Some(folder) = suites::find("epcis/event-hash") else { return };
+    compare_hashes("epcis/event-hash", 1);
+}
+
+#[test]
+fn the_other_vectors_of_the_reference_match_too() {
+    compare_hashes("epcis/event-hash-more", 2);
+}
+
+/// Compares the hashes of a suite. `expected_stale` of its pre-hash strings do not belong to their hashes.
+fn compare_hashes(suite: &str, expected_stale: usize) {
+    let Some(folder) = suites::find(suite) else { return };
     let (mut hashes, mut strings, mut stale) = (0, 0, 0);
     for file in [files(&folder, "jsonld"), files(&folder, "xml")].concat() {
         let bytes = json_of(&file);
@@ -94,8 +104,8 @@ fn every_event_hash_and_pre_hash_string_is_that_of_the_vectors() {
             hashes += 1;
         }
     }
-    assert_eq!(stale, 1, "one pre-hash string of the suite is not that of its hash");
-    report::ran("epcis/event-hash", hashes + strings);
+    assert_eq!(stale, expected_stale);
+    report::ran(suite, hashes + strings);
 }
 
 /// Reads a file and converts it to JSON.

@@ -6,7 +6,8 @@ use crate::mutation::mutations;
 use medproof_epcis::{
     document::{Document, ParseLimits},
     error::DocumentError,
-    event_hash::event_hash,
+    event::Event,
+    event_hash::{earlier_event_hashes, event_hash, pre_hash_string},
     source,
 };
 use serde_json::{Value, json};
@@ -30,6 +31,22 @@ fn document(events: &str) -> String {
          creationDate='2026-03-02T00:00:00Z'><EPCISBody><EventList>{events}</EventList></EPCISBody>\
          </epcis:EPCISDocument>"
     )
+}
+
+/// Returns a document whose event has one more field.
+fn with_field(field: &str) -> String {
+    document(&EVENT.replace("</ObjectEvent>", &format!("{field}</ObjectEvent>")))
+}
+
+fn us_lot(lot: &str) -> String {
+    format!("<us:lotNumber xmlns:us='http://epcis.gs1us.org/hc/ns'>{lot}</us:lotNumber>")
+}
+
+/// Applies `read` to the first event of a valid document.
+fn of_event<T>(text: &str, read: fn(&Event<'_>) -> T) -> T {
+    let json = source::to_json(text.as_bytes(), None, &ParseLimits::default()).unwrap();
+    let document = Document::read(&json, &ParseLimits::default()).unwrap();
+    read(document.events[0].event.as_ref().unwrap())
 }
 
 fn json_of(text: &str) -> Value {
@@ -96,6 +113,44 @@ fn one_event_has_one_hash_in_both_forms() {
 }
 
 #[test]
+fn harmless_deviations_leave_the_event_unchanged() {
+    let plain = document(EVENT);
+    for text in [
+        plain.replace("00:00:00Z'>", "00:00:00.123456'>"),
+        plain.replace("<EPCISBody>", "<EPCISHeader><Routing><To>A</To></Routing></EPCISHeader><EPCISBody>"),
+        with_field("<recordTime>2026-03-02T00:00:01</recordTime>"),
+        plain.replace("schemaVersion=", "createdAt='today' schemaVersion="),
+        with_field("<disposition/>"),
+    ] {
+        assert_ne!(text, plain);
+        assert_eq!(of_event(&text, event_hash), of_event(&plain, event_hash), "{text}");
+    }
+}
+
+#[test]
+fn extensions_are_hashed_under_their_own_names() {
+    for (field, expected) in [
+        ("<SAPExtension><Lot>B4</Lot><GroupList/></SAPExtension>", "SAPExtensionGroupListLot=B4"),
+        ("<extension><line>A</line></extension>", "line=A"),
+        ("<own:checkList>A</own:checkList>", "{}checkList=A"),
+        ("<own:aList><own:bList><own:c>A</own:c></own:bList></own:aList>", "{}aList{}bList{}c=A"),
+        (&us_lot("007"), "{http://epcis.gs1us.org/hc/ns}lotNumber=7"),
+    ] {
+        let text = of_event(&with_field(field), pre_hash_string).replace("https://own.example/", "");
+        assert!(text.contains(expected) && !text.contains("medproof"), "{text}");
+    }
+}
+
+#[test]
+fn an_extension_named_like_a_list_keeps_its_earlier_hash() {
+    // Earlier versions inserted an element that is named like the list without its ending.
+    let hashed_as = with_field("<own:checkList><own:check>A</own:check></own:checkList>");
+    let earlier = of_event(&with_field("<own:checkList>A</own:checkList>"), earlier_event_hashes);
+    assert_eq!(earlier, [of_event(&hashed_as, event_hash)]);
+    assert!(of_event(&document(EVENT), earlier_event_hashes).is_empty());
+}
+
+#[test]
 fn preserves_the_header() {
     let header = "<EPCISHeader><s:StandardBusinessDocumentHeader xmlns:s='http://www.unece.org/x'><s:Sender>S</s:Sender>\
         </s:StandardBusinessDocumentHeader><extension><EPCISMasterData><VocabularyList>\
@@ -138,7 +193,21 @@ fn rejects_invalid_xml_with_its_location() {
             "/epcisBody/eventList/0/quantityList/0/quantity",
             "`two`",
         ),
-        (document(&EVENT.replace("own:part", "part")), "epcis.unknown", "/epcisBody/eventList/0/part", "a list"),
+        (with_field("<part>1</part>"), "epcis.unknown", "/epcisBody/eventList/0/part", "`1`"),
+        (with_field("<ILMD><own:a>1</own:a></ILMD>"), "epcis.unknown", "/epcisBody/eventList/0/ILMD", ""),
+        (with_field("<epcs><epc>urn:x:1</epc></epcs>"), "epcis.unknown", "/epcisBody/eventList/0/epcs", ""),
+        (
+            with_field(&us_lot("008")).replace("A&amp;B", "AB"),
+            "epcis.not-allowed",
+            "/epcisBody/eventList/0/us:lotNumber",
+            "`008`",
+        ),
+        (
+            document(EVENT).replace("00Z</eventTime>", "00</eventTime>"),
+            "epcis.time",
+            "/epcisBody/eventList/0/eventTime",
+            "",
+        ),
     ] {
         let error = first_error(&text, &standard);
         assert_eq!((error.rule.code(), error.pointer.as_str()), (rule, pointer), "{error}\n{text}");

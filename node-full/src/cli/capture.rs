@@ -7,7 +7,7 @@ use super::{
     progress,
 };
 use clap::Args;
-use medproof_basics::folder;
+use medproof_basics::{code::Code, folder};
 use medproof_core::event::EventKind;
 use medproof_rules::kind;
 use serde_json::{Value, json};
@@ -20,6 +20,9 @@ use std::{
 ///
 /// Without `--proceed`, a document is stored entirely or not at all: one unreadable or refused event rejects it. An
 /// event about items that are not on the ledger is still stored. It changes no state and is shown as "stored only".
+///
+/// Events are applied in time order. The command fails if one should change packs but cannot. Send the document again
+/// once the cause is removed.
 #[derive(Debug, Args)]
 pub(crate) struct CaptureCommand {
     /// The documents: EPCIS in JSON or XML.
@@ -40,6 +43,8 @@ struct DocumentOutcome {
     stored: usize,
     count: usize,
     is_success: bool,
+    /// Whether a stored event has failed to change its packs.
+    has_unapplied: bool,
 }
 
 impl CaptureCommand {
@@ -94,6 +99,9 @@ fn job_outcome(file: &Path, job: Value, output: &Printer) -> DocumentOutcome {
         stored,
         count,
         is_success,
+        has_unapplied: errors
+            .iter()
+            .any(|error| error.get("code") == Some(&json!(Code::NodeCaptureUnapplied.as_str()))),
         view: json!({ "file": file.display().to_string(), "job": job }),
     }
 }
@@ -104,14 +112,14 @@ fn refused(file: &Path, problem: Value, output: &Printer) -> DocumentOutcome {
     let errors = problem.get("errors").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
     lines.extend(errors.iter().map(|error| error_line(file, error, output)));
     let view = json!({ "file": file.display().to_string(), "problem": problem });
-    DocumentOutcome { lines, stored: 0, count: 0, is_success: false, view }
+    DocumentOutcome { lines, stored: 0, count: 0, is_success: false, has_unapplied: false, view }
 }
 
 /// Formats one error with its location, description and expected value.
 fn error_line(file: &Path, error: &Value, output: &Printer) -> String {
     let text = |name: &str| error.get(name).and_then(Value::as_str).unwrap_or_default();
     let subject = output.title(&OutputMessage::new(text("code")));
-    let line = format!("{} {}: {subject}", file.display(), text("pointer"));
+    let line = format!("{} {}: {subject}{}", file.display(), text("pointer"), reason_text(error, output));
     if text("expected").is_empty() {
         return line;
     }
@@ -126,10 +134,15 @@ fn event_line(file: &Path, event: &Value, output: &Printer) -> String {
     let kinds: Vec<String> = accepted.iter().filter_map(|action| action.get("kind")?.as_u64()).map(kind_text).collect();
     let subject =
         if kinds.is_empty() { output.title(&OutputMessage::new("cli.capture.stored-only")) } else { kinds.join(", ") };
-    let text = |name: &str| event.get(name).and_then(Value::as_str);
+    format!("{} {}: {subject}{}", file.display(), pointer(event), reason_text(event, output))
+}
+
+/// Formats the reason in an event's outcome or error, with the identifier that it refers to.
+fn reason_text(entry: &Value, output: &Printer) -> String {
+    let text = |name: &str| entry.get(name).and_then(Value::as_str);
     let why = text("reason").map(|code| format!(": {}", output.title(&OutputMessage::new(code)))).unwrap_or_default();
     let about = text("identifier").map(|identifier| format!(" ({identifier})")).unwrap_or_default();
-    format!("{} {}: {subject}{why}{about}", file.display(), pointer(event))
+    why + &about
 }
 
 fn pointer(value: &Value) -> &str {
@@ -155,8 +168,9 @@ fn summary(outcomes: Vec<DocumentOutcome>) -> CommandOutput {
     let (stored, count) =
         outcomes.iter().fold((0, 0), |(stored, count), outcome| (stored + outcome.stored, count + outcome.count));
     let is_success = outcomes.iter().all(|outcome| outcome.is_success);
-    let message =
-        OutputMessage::new("cli.capture").with("done", stored).with("count", count).with("len", outcomes.len());
+    let has_unapplied = outcomes.iter().any(|outcome| outcome.has_unapplied);
+    let headline = if has_unapplied { "cli.capture.unapplied" } else { "cli.capture" };
+    let message = OutputMessage::new(headline).with("done", stored).with("count", count).with("len", outcomes.len());
     let mut lines = Vec::new();
     let mut views = Vec::with_capacity(outcomes.len());
     for outcome in outcomes {

@@ -2964,7 +2964,7 @@ export interface components {
         };
         /** @description An incident that needs review. */
         Alert: {
-            /** @description The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `stock` or `emergency`. */
+            /** @description The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis`, `stock` or `emergency`. */
             cause: string;
             /** @description The alert's code in the message catalogue. */
             code: string;
@@ -2989,7 +2989,7 @@ export interface components {
         };
         /** @description An alert with the state of the packs that it concerns. */
         AlertDetails: {
-            /** @description The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `stock` or `emergency`. */
+            /** @description The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis`, `stock` or `emergency`. */
             cause: string;
             /** @description The alert's code in the message catalogue. */
             code: string;
@@ -9152,7 +9152,7 @@ export interface operations {
             query?: {
                 /** @description only alerts older than the one with this id */
                 before?: string;
-                /** @description report, refusal, staff, suspicion, fork, outbox or emergency */
+                /** @description report, refusal, staff, suspicion, fork, outbox, epcis or emergency */
                 cause?: string;
                 /** @description `true` returns only alerts that nobody has reviewed */
                 open?: string;

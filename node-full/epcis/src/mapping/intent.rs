@@ -234,6 +234,12 @@ reasons! {
     NotQuarantined = "epcis.stored.not-quarantined",
     /// The event has more packs and units than fit in one ledger event.
     TooManyItems = "epcis.stored.too-many-items",
+    /// The event takes items out of use in a form that no row of the mapping table covers.
+    NotRemoved = "epcis.stored.not-removed",
+    /// The decommissioned items are already out of use.
+    OutOfUse = "epcis.stored.out-of-use",
+    /// The event is history: its packs have expired since it happened.
+    ExpiredLot = "epcis.stored.expired-lot",
     /// The pack is not registered.
     PackAbsent = "rules.pack.absent",
     /// The unit is not registered.

@@ -4,6 +4,7 @@
 //! The result is a list of proposed ledger events ([`LedgerIntent`]), which the ledger's rules still have to accept. If they
 //! refuse one, the EPCIS event is only stored, together with the refusal code.
 
+mod expectation;
 mod intent;
 mod readings;
 mod registry;
@@ -11,6 +12,7 @@ mod table;
 
 #[doc(hidden)]
 pub use crate::compat::in_mapping::*;
+pub use expectation::{ExpectedChange, expected_change, expiry_dates, names_known_goods};
 pub use intent::{
     LedgerEventKind, LedgerIntent, LedgerIntentData, NoLedgerEffectExplanation, PacksAndUnits, Reason,
     TemperatureReading,
@@ -25,7 +27,12 @@ use crate::{
     pointer::JsonPath,
 };
 use medproof_core::identity::{Day, Lot, MemberId, PackId, ProductCode, Serial, Sscc};
-use std::{borrow::Cow, cmp::Ordering, collections::BTreeMap, num::NonZeroU16};
+use std::{
+    borrow::Cow,
+    cmp::Ordering,
+    collections::{BTreeMap, BTreeSet},
+    num::NonZeroU16,
+};
 use table::{MappedAction, TABLE};
 
 /// The result of mapping an event.
@@ -46,7 +53,9 @@ pub fn map<R: LedgerLookup>(event: &Event<'_>, registry: &R) -> Result<MappingRe
     let site = mapper.site()?;
     let (mut intents, mut stored_only) = match mapper.intents() {
         Ok(intents) => {
-            let left_out = mapper.unmapped_class(&intents);
+            let registers = intents.iter().any(|intent| intent.kind == LedgerEventKind::PackRegister);
+            let unregistered = if registers { mapper.unregistered_product()? } else { None };
+            let left_out = unregistered.or_else(|| mapper.unmapped_class(&intents));
             (intents, left_out)
         }
         Err(MappingError::StoredOnly(stored_only_reason)) => (Vec::new(), Some(stored_only_reason)),
@@ -56,8 +65,8 @@ pub fn map<R: LedgerLookup>(event: &Event<'_>, registry: &R) -> Result<MappingRe
         match mapper.readings() {
             Ok(readings) => {
                 // An event that has only sensor data is fully mapped by its readings, so do not report it as unmapped.
-                stored_only = stored_only
-                    .filter(|stored_only_reason| readings.is_empty() || stored_only_reason.reason != Reason::NoKind);
+                let is_covered = !readings.is_empty() && expected_change(event) == ExpectedChange::None;
+                stored_only = stored_only.filter(|why| !is_covered || why.reason != Reason::NoKind);
                 intents.extend(readings);
             }
             // The sensor readings cannot be mapped. Ignore the reason, because mapping the rest of the event has
@@ -139,7 +148,10 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
             MappedAction::WardIssue => simple(LedgerEventKind::WardIssue, LedgerIntentData::None),
             MappedAction::Dispense => simple(LedgerEventKind::Dispense, LedgerIntentData::None),
             MappedAction::DispensePartly => self.dispense_partly(),
-            MappedAction::Export => simple(LedgerEventKind::Export, LedgerIntentData::Country(self.country()?)),
+            MappedAction::Decommission if self.is_export() => {
+                simple(LedgerEventKind::Export, LedgerIntentData::Country(self.country()?))
+            }
+            MappedAction::Decommission => self.decommission(),
             MappedAction::Destroy => simple(LedgerEventKind::Destroy, LedgerIntentData::Reason(self.destroy_reason())),
             MappedAction::Items(kind) => simple(kind, LedgerIntentData::None),
             MappedAction::Quarantine => {
@@ -258,21 +270,41 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         }
         let mut intents = Vec::new();
         for ((product, lot), serials) in groups {
-            self.register_lot(product, lot, serials, expiry, &mut intents)?;
+            // Packing lines commission packs together with their cases, whose GTINs are not registered.
+            if let Some(registered) = self.registry.product(product).map_err(MappingError::Registry)? {
+                self.register_lot(registered, lot, serials, expiry, &mut intents)?;
+            }
+        }
+        if intents.is_empty()
+            && let Some(unregistered) = self.unregistered_product().map_err(MappingError::Registry)?
+        {
+            return Err(unregistered.into());
         }
         Ok(intents)
     }
 
+    /// Reports the first product of the event's packs that is not registered.
+    fn unregistered_product(&self) -> Result<Option<NoLedgerEffectExplanation>, R::Error> {
+        let products = self.event.epcs.iter().filter_map(|identifier| match &identifier.named {
+            IdentifierTarget::Pack(pack) => Some(&pack.product),
+            _ => None,
+        });
+        for product in products.collect::<BTreeSet<_>>() {
+            if self.registry.product(product)?.is_none() {
+                return Ok(Some(Reason::ProductAbsent.with_identifier(product.code())));
+            }
+        }
+        Ok(None)
+    }
+
     fn register_lot(
         &self,
-        product: &ProductCode,
+        registered: LedgerProduct,
         lot: &Lot,
         mut serials: Vec<Serial>,
         expiry: Option<Day>,
         intents: &mut Vec<LedgerIntent>,
     ) -> Result<(), MappingError<R::Error>> {
-        let registered = self.registry.product(product).map_err(MappingError::Registry)?;
-        let registered = registered.ok_or_else(|| Reason::ProductAbsent.with_identifier(product.code()))?;
         let released = self.registry.lot(&registered.product, lot).map_err(MappingError::Registry)?;
         let product = registered.product;
         match (released, expiry) {
@@ -407,6 +439,32 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
         let mut classes = self.event.quantities.iter();
         let left = classes.find(|quantity| !intents.iter().all(|intent| is_used(quantity, intent)))?;
         Some(Reason::NoSerial.with_identifier(&left.class.text))
+    }
+
+    fn is_export(&self) -> bool {
+        self.marks()("inactive") && self.event.extension(&MASTER_DATA, "countryCode").is_some()
+    }
+
+    /// Quarantines the decommissioned items that are still in use. The ledger has no state of its own for them, and a
+    /// destruction could not be reversed.
+    fn decommission(&self) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
+        let named = self.resolve_objects()?.items;
+        let mut items = PacksAndUnits::default();
+        for unit in named.units {
+            if !self.registry.is_unit_out_of_use(unit).map_err(MappingError::Registry)? {
+                items.units.push(unit);
+            }
+        }
+        for pack in named.packs {
+            if !self.registry.is_pack_out_of_use(&pack).map_err(MappingError::Registry)? {
+                items.packs.push(pack);
+            }
+        }
+        if items.is_empty() {
+            return Err(Reason::OutOfUse.without_identifier().into());
+        }
+        let detail = LedgerIntentData::Reason(self.quarantine_reason());
+        Ok(vec![LedgerIntent { kind: LedgerEventKind::Quarantine, items, detail }])
     }
 
     fn country(&self) -> Result<[u8; 2], MappingError<R::Error>> {

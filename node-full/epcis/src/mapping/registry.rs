@@ -32,6 +32,16 @@ pub trait LedgerLookup {
         Ok(NonZeroU16::MIN)
     }
 
+    /// Returns true if a pack has left the supply chain, or if the sender has already quarantined it.
+    fn is_pack_out_of_use(&self, _pack: &PackId) -> Result<bool, Self::Error> {
+        Ok(false)
+    }
+
+    /// Returns true if a unit is dissolved or has left the supply chain, or if the sender has already quarantined it.
+    fn is_unit_out_of_use(&self, _unit: Sscc) -> Result<bool, Self::Error> {
+        Ok(false)
+    }
+
     /// Looks up the member organisation that a source or destination identifies.
     fn member(&self, party: &PartyOrLocation) -> Result<Option<MemberId>, Self::Error>;
 

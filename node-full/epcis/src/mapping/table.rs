@@ -60,7 +60,8 @@ pub(crate) enum MappedAction {
     WardIssue,
     Dispense,
     DispensePartly,
-    Export,
+    /// Export, or quarantine if the event names no country.
+    Decommission,
     Destroy,
     /// An event kind that needs no data other than its packs and units.
     Items(LedgerEventKind),
@@ -265,15 +266,23 @@ pub(crate) static TABLE: &[MappingRow] = &[
         &[Object],
         &[Observe, Delete],
         &["decommissioning"],
-        DispositionCondition::OneOf(&["inactive"]),
+        DispositionCondition::AnyBut(&["destroyed", "disposed"]),
         EventObjectCondition::Any,
-        MappedAction::Export,
+        MappedAction::Decommission,
+    ),
+    row(
+        &[Object],
+        &[Observe, Delete],
+        &["decommissioning"],
+        DispositionCondition::OneOf(&["destroyed", "disposed"]),
+        EventObjectCondition::Any,
+        MappedAction::Destroy,
     ),
     row(
         &[Object],
         &[Observe, Delete],
         &["destroying"],
-        DispositionCondition::OneOfOrNone(&["destroyed", "disposed"]),
+        DispositionCondition::OneOfOrNone(&["destroyed", "disposed", "inactive", "expired", "damaged", "recalled"]),
         EventObjectCondition::Any,
         MappedAction::Destroy,
     ),
@@ -312,7 +321,7 @@ pub(crate) static TABLE: &[MappingRow] = &[
     row(&[Transaction], &[Add], &[], DispositionCondition::Any, EventObjectCondition::Any, MappedAction::Trade),
 ];
 
-const QUARANTINE_DISPOSITIONS: &[&str] = &[
+pub(super) const QUARANTINE_DISPOSITIONS: &[&str] = &[
     "non_sellable_other",
     "damaged",
     "non_conformant",
@@ -371,7 +380,7 @@ mod tests {
             MappedAction::WardIssue => vec![905],
             MappedAction::Dispense => vec![1000],
             MappedAction::DispensePartly => vec![1001],
-            MappedAction::Export => vec![1003],
+            MappedAction::Decommission => vec![1003, 1102],
             MappedAction::Destroy => vec![1004],
             MappedAction::Quarantine => vec![1102],
             MappedAction::Release => vec![1103],

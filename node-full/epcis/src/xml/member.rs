@@ -82,8 +82,8 @@ impl ObjectBuilder {
         for element in elements {
             match element.key.as_str() {
                 EXTENSION | "baseExtension" => self.add_all(element.children),
-                // Treat an empty `ilmd` as absent.
-                "ilmd" if element.children.is_empty() && element.text.is_empty() => {}
+                // Some systems write optional elements even if they have no value.
+                "ilmd" | "disposition" | "recordTime" if element.children.is_empty() && element.text.is_empty() => {}
                 key => {
                     let name = RENAMED.iter().find(|(old, _)| *old == key).map_or(key, |(_, new)| new).to_owned();
                     let value = if key.contains(':') { custom(element) } else { standard(element) };

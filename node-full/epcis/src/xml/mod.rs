@@ -11,6 +11,7 @@
 mod member;
 mod names;
 mod tree;
+mod vendor;
 
 use crate::{
     document::ParseLimits,

@@ -3,7 +3,11 @@
 //! XML does not interpret values, but JSON-LD expands the value `example:x` if the prefix `example` is declared. That
 //! would change the event hash. So if any value in the document starts with a prefix, we never declare that prefix.
 
-use crate::{budget::MAX_NAMESPACE_BYTES, context::ContextEdition, json::Json};
+use crate::{
+    budget::MAX_NAMESPACE_BYTES,
+    context::{ContextEdition, NO_NAMESPACE},
+    json::Json,
+};
 use quick_xml::name::{Namespace, QName, ResolveResult};
 use std::{borrow::Cow, collections::HashSet};
 
@@ -54,6 +58,11 @@ impl<'x> NamespaceTable<'x> {
                 Ok(Some([self.prefix(uri, wanted)?, ":", local].concat()))
             }
         }
+    }
+
+    /// Returns the JSON key of a vendor's element or attribute that has no namespace.
+    pub(super) fn vendor_key(&mut self, name: &str) -> Result<String, NameError> {
+        Ok([self.prefix(NO_NAMESPACE, "vendor")?, ":", name].concat())
     }
 
     /// Detects the EPCIS edition from a declared namespace URI. The edition determines what `gs1:` means in values.

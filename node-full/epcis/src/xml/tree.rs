@@ -4,7 +4,10 @@
 //! predefined entities are allowed. Each event is passed to a callback as soon as it ends, so only one is in memory at
 //! a time.
 
-use super::names::{NameError, NamespaceTable};
+use super::{
+    names::{NameError, NamespaceTable},
+    vendor::{is_vendor_attribute, is_vendor_element},
+};
 use crate::{
     document::ParseLimits,
     error::{DocumentError, Rule},
@@ -105,6 +108,12 @@ impl TreeBuilder<'_, '_> {
             }
             let space = reader.resolver().resolve_attribute(attribute.key).0;
             let key = self.names.key(attribute.key, space).map_err(|error| self.name_error(&error))?;
+            let key = match key {
+                Some(key) if self.open.is_empty() && is_vendor_attribute(&element, &key) => {
+                    Some(self.names.vendor_key(&key).map_err(|error| self.name_error(&error))?)
+                }
+                key => key,
+            };
             let is_nil = key.is_none() && attribute.key.local_name().into_inner() == "nil";
             element.is_nil |= is_nil && matches!(value.as_ref(), "true" | "1");
             element.attributes.extend(key.map(|key| (key, value.into_owned())));
@@ -119,6 +128,9 @@ impl TreeBuilder<'_, '_> {
         if self.is_event(&element) {
             self.nodes_left = element.nodes_left;
             return (self.on_event)(element);
+        }
+        if is_vendor_element(&element, &self.open) {
+            element.key = self.names.vendor_key(&element.key).map_err(|error| self.name_error(&error))?;
         }
         match self.open.last_mut() {
             Some(_) if element.is_nil => {}

@@ -29,7 +29,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .staff(READERS)
         .query(&[
             optional("before", "only alerts older than the one with this id"),
-            optional("cause", "report, refusal, staff, suspicion, fork, outbox or emergency"),
+            optional("cause", "report, refusal, staff, suspicion, fork, outbox, epcis or emergency"),
             optional("open", "`true` returns only alerts that nobody has reviewed"),
             LIMIT,
         ])

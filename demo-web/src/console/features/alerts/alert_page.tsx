@@ -57,7 +57,7 @@ function Facts({ alert }: { alert: Alert }): ReactNode {
   const [user, catalogue, memberOf] = [useUser(), useCatalogue(), useMemberNames()];
   const { cause, details } = alert;
   const { reporter, patient, height, signs = [], reasons = [] } = details;
-  const isRefusal = cause === "refusal" || cause === "outbox";
+  const isRefusal = ["refusal", "outbox", "epcis"].includes(cause);
   // A reporter can send any text as a code, so only the catalogue's codes are shown.
   const titles = (codes: string[]): string => codes.flatMap((code) => (catalogue && Object.hasOwn(catalogue, code) ? sentence(catalogue, code).title : [])).join(" · ");
   const suspicion = isRefusal ? undefined : SUSPICIONS[details.suspects?.[0]?.reason ?? ""];
@@ -73,6 +73,7 @@ function Facts({ alert }: { alert: Alert }): ReactNode {
     [t("action"), titles([`event-kind.${details.kind ?? ""}`])],
     [t(isRefusal ? "refusal" : "verdict"), titles(isRefusal ? [alert.code] : reasons)],
     [t("emvs"), details.emvs_alert],
+    [t("eventId"), details.event_id !== undefined && <Code key="event">{details.event_id}</Code>],
     [t("shortfall"), details.shortfall],
     [t("block"), height !== undefined && <Link to={paths.block(height)}>{height}</Link>],
   ];

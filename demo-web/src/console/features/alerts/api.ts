@@ -36,6 +36,8 @@ export interface Details {
   /** The user who opened a patient's records, or dispensed more than was in stock. */
   subject?: string;
   patient?: string;
+  /** The first EPCIS event that was not applied. */
+  event_id?: string;
   shortfall?: number;
   /** The height of two conflicting blocks. */
   height?: number;

@@ -31,6 +31,7 @@ const KINDS: Record<string, Kind> = {
   report: { title: ["Pack reported by a patient", "患者举报"], advice: ["Somebody who has this pack thinks that something is wrong with it. Check other packs of the batch, too.", "持有人认为该药品有问题，请同时检查同批次的其他药品。"] },
   outbox: { title: ["Dispensed, then refused by the ledger", "已发药，但账本拒绝登记"], advice: ["The ledger was unreachable when the pack was dispensed. Find out who has it and whether it may be used.", "发药时无法连接账本。请查明药品去向，并确认能否使用。"] },
   blocked: { title: ["Set aside, then refused by the ledger", "已隔离，但账本拒绝登记"], advice: ["The ledger was unreachable when the pack was set aside. Find it and keep it from being used.", "隔离时无法连接账本。请找到该药品并防止其被使用。"] },
+  epcis: { title: ["EPCIS event not applied", "EPCIS 事件未生效"], advice: ["The ledger still shows these packs in their earlier state. Set aside any that must not be used, remove the cause, and have the document sent again.", "账本中这些药品仍为原状态。请将不得使用的药品单独存放，排除原因后重新发送该文档。"] },
   stock: { title: ["Dispensed more than was in stock", "发药数量超出账面库存"], advice: ["The shortfall was booked as an adjustment. Look for a receipt or move that was not booked, and count the stock.", "不足部分已按库存调整补记。请核查是否漏记入库或调拨，并盘点库存。"] },
   fork: { title: ["The ledger has two conflicting versions", "账本出现两个冲突版本"], advice: ["Do not rely on any answer. Tell the node's administrator and the regulator at once.", "所有核验结果均不可采信，请立即通知节点管理员和监管部门。"] },
   emergency: { title: ["Patient's records opened in an emergency", "紧急调阅患者记录"], advice: ["Ask the user whether it was an emergency.", "请向调阅人核实是否确属紧急情况。"] },
@@ -71,6 +72,7 @@ const INVESTIGATING = { "under-investigation": PACK_OUTCOMES["under-investigatio
 const OUTCOMES: Record<string, Partial<Outcomes>> = {
   report: { ...PACK_OUTCOMES, procedural: { label: ["Nothing wrong with the pack", "药品无问题"], hint: ["The reporter was mistaken.", "举报人误判。"] } },
   fork: { ...INVESTIGATING, technical: PACK_OUTCOMES.technical, confirmed: { label: ["Confirmed, regulator informed", "属实，已通知监管部门"], hint: ["Rely on no answer until the regulator gives the all-clear.", "监管部门宣布恢复前，不要采信任何结果。"] } },
+  epcis: { ...INVESTIGATING, procedural: { label: ["Wrong or missing data", "数据有误或缺失"], hint: ["The document or the medicine's record was corrected.", "已更正文档或药品信息。"] }, technical: PACK_OUTCOMES.technical },
   stock: { ...INVESTIGATING, procedural: { label: ["Booking error", "漏记或错记"], hint: ["A receipt or move was not booked.", "入库或调拨未登记。"] }, technical: PACK_OUTCOMES.technical },
   emergency: {
     ...INVESTIGATING,

@@ -51,8 +51,9 @@ pub(crate) async fn job(
     Ok(with_gs1_headers(response::bytes(job, response::JSON)))
 }
 
-/// Captures one event and returns 201 with its location once it is on the ledger. If the ledger's rules refuse the
-/// event, the request fails. With the error behaviour `proceed`, such an event is instead stored without being applied.
+/// Captures one event and returns 201 with its location once it is on the ledger. The request fails if the ledger's
+/// rules refuse the event, or if it should change packs but cannot. With the error behaviour `proceed`, a refused event
+/// is stored all the same.
 pub(crate) async fn event(
     State(app): State<SharedState>,
     request_context: RequestContext,

@@ -51,6 +51,13 @@ impl Incident {
         Self { cause: REFUSAL, code: code.to_owned(), identity, context: Map::new(), proven: None }
     }
 
+    /// Describes EPCIS events that should have changed packs but failed with `code`. `event_id` names the first of them,
+    /// and `items` lists the first of their `count` packs and units.
+    pub(crate) fn unapplied(code: String, event_id: &str, items: &[Value], count: usize) -> Self {
+        let identity = json!({ "event_id": event_id, "items": items, "count": count });
+        Self { cause: EPCIS, code, identity, context: Map::new(), proven: None }
+    }
+
     /// Describes a pack that the staff member `subject` reports.
     pub(super) fn reported(pack: &PackId, report: &NewSuspicion, subject: &str) -> Self {
         let (item, suspect) = (item_view(&ItemReference::Pack(pack.clone())), suspect_pack(pack, report.reason));
@@ -118,5 +125,7 @@ const BY_ITEM: &str = "alert-item";
 
 /// The cause of an alert about a refused action or a failed check.
 const REFUSAL: &str = "refusal";
+/// The cause of an alert about EPCIS events that were not applied.
+const EPCIS: &str = "epcis";
 /// The cause of an alert that staff raised by hand.
 const STAFF: &str = "staff";

@@ -1,7 +1,7 @@
 //! Capture jobs and the outcome of each event.
 
-use medproof_basics::error::NodeError;
-use medproof_epcis::mapping::{LedgerEventKind, NoLedgerEffectExplanation};
+use medproof_basics::{code::Code, error::NodeError};
+use medproof_epcis::mapping::{LedgerEventKind, NoLedgerEffectExplanation, Reason};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -69,6 +69,22 @@ impl CaptureJob {
         self.fail(pointer, error);
     }
 
+    /// Records that the event at `pointer` is stored, but has failed to change the ledger.
+    pub(super) fn fail_unapplied(&mut self, pointer: &str, outcome: &EventOutcome) {
+        let values = [("reason", &outcome.reason), ("identifier", &outcome.identifier)];
+        let values = values.into_iter().filter_map(|(name, value)| Some((name, value.as_ref()?)));
+        let error = NodeError::new(Code::NodeCaptureUnapplied);
+        self.fail(pointer, values.fold(error, |error, (name, value)| error.with(name, value)));
+    }
+
+    /// Puts the outcomes back into the order of the document.
+    pub(super) fn sort_events(&mut self) {
+        self.events.sort_by_cached_key(|event| {
+            let pointer = event.get("pointer").and_then(Value::as_str).unwrap_or_default();
+            pointer.rsplit('/').next().and_then(|index| index.parse::<usize>().ok())
+        });
+    }
+
     /// Records an error.
     pub(super) fn fail(&mut self, pointer: &str, failure: NodeError) {
         let mut error = json!({ "pointer": pointer, "code": failure.code().as_str() });
@@ -99,6 +115,25 @@ impl EventOutcome {
     pub(super) fn accept(&mut self, kind: u16, index: u64) {
         self.kinds.push((kind, index));
         self.anchored.get_or_insert(index);
+    }
+
+    /// Returns true if the event had its main effect. A lot release and temperature readings only accompany it.
+    pub(super) fn is_applied(&self) -> bool {
+        let side_effects = [LedgerEventKind::LotRelease, LedgerEventKind::Reading].map(LedgerEventKind::number);
+        self.kinds.iter().any(|(kind, _)| !side_effects.contains(kind))
+    }
+
+    pub(super) fn has_kind(&self, wanted: LedgerEventKind) -> bool {
+        self.kinds.iter().any(|(kind, _)| *kind == wanted.number())
+    }
+
+    pub(super) fn has_reason(&self, reason: Reason) -> bool {
+        self.reason.as_deref() == Some(reason.code())
+    }
+
+    /// Sets a reason that refers to the whole event.
+    pub(super) fn replace_reason(&mut self, code: &str) {
+        (self.reason, self.identifier) = (Some(code.into()), None);
     }
 
     pub(super) fn set_reason(&mut self, why: &NoLedgerEffectExplanation) {

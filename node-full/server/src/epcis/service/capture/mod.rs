@@ -12,6 +12,9 @@
 //! With the error behaviour `rollback`, a refusal by the ledger's rules therefore rejects the whole document too. A
 //! document too large for one block is rejected in `rollback` mode, and split into parts in `proceed` mode.
 //!
+//! Events are applied in order of their event time. One that should change packs but cannot is stored, fails the job and
+//! raises an alert (see `review`). It is tried again when it is resent.
+//!
 //! The request is saved before the node responds, and the signed events are saved before they are sent, so an
 //! interrupted job resumes with the same bytes. A job is abandoned if the node crashes twice while running it.
 
@@ -20,12 +23,15 @@ mod anchored;
 mod arrival;
 mod attempt;
 mod event_id;
+mod history;
 mod job;
 mod matching;
 mod permission;
 mod plan;
+mod prepared;
 mod registry;
 mod request;
+mod review;
 mod storage;
 mod suspect;
 
@@ -56,7 +62,8 @@ use medproof_ledger::{
     node::Node,
     pool::{BundleOutcome, EventBundle},
 };
-use plan::{CapturePlan, PreparedEvent};
+use plan::CapturePlan;
+use prepared::PreparedEvent;
 use serde_json::{Value, json};
 use std::{
     collections::HashMap,
@@ -210,6 +217,7 @@ impl CaptureService {
     /// Marks `job` as ended, and returns the rows that record this.
     fn end(&self, request: &CaptureRequest, job: &mut CaptureJob) -> Vec<RowChange> {
         job.is_running = false;
+        job.sort_events();
         job.finished = Some(self.now_text());
         let mut rows = storage::delete_request(request);
         rows.push(storage::job_row(request.member(), &job.id, job.to_json().to_string().into_bytes()));
@@ -231,6 +239,7 @@ impl CaptureService {
             let error = NodeError::new(Code::RequestEventId);
             if request.proceed { job.fail(&conflict.pointer, error) } else { job.refuse(&conflict.pointer, error) }
         }
+        prepared::mark_superseded(&*self.rows, request.member(), &mut prepared)?;
         Ok(prepared)
     }
 
@@ -328,10 +337,19 @@ impl CaptureService {
         let (mut changes, mut arrival) = (Vec::new(), next_arrival(&*self.rows, request.member())?);
         for planned in plan.events {
             let Some(event) = prepared.get(planned.place) else { continue };
-            let known_as = planned.known_as.clone();
+            let (known_as, retried_key, has_failed) =
+                (planned.known_as.clone(), planned.retried_key, planned.has_failed);
             let done = planned.into_outcome(receipts);
             job.events.push(done.to_json(event.pointer, known_as.as_deref().unwrap_or(&event.id)));
-            if known_as.is_none() {
+            if has_failed {
+                job.fail_unapplied(event.pointer, &done);
+            }
+            if let Some(key) = retried_key {
+                let stored = load_event(&*self.rows, request.member(), &key)?.ok_or_else(corrupt_event)?;
+                if stored.done != done {
+                    changes.push(storage::event_row(request.member(), &key, &CapturedEvent { done, ..stored })?);
+                }
+            } else if known_as.is_none() {
                 let stored = event.to_stored(now, done, arrival);
                 changes.extend(storage::rows(request.member(), &event.key, event.event, &event.id, &stored)?);
                 changes.push(arrival::row(request.member(), arrival, &event.key));

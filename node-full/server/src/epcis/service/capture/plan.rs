@@ -1,32 +1,24 @@
 //! Plans a document's ledger events against the newest state before anything is sent.
 
 use super::{
-    action, commitment,
+    action, commitment, corrupt_event,
     job::EventOutcome,
     permission,
+    prepared::{PreparedEvent, in_time_order},
     registry::IndexedLedgerLookup,
     request::CaptureRequest,
-    storage::{self, CapturedEvent},
-    suspect,
+    review::{Review, Trial},
+    storage::CapturedEvent,
 };
-use crate::{
-    access::Caller,
-    events::service::role,
-    recalls::service::blocking,
-    suspects::service::{self as suspects, Incident, Inspector},
-};
+use crate::{access::Caller, events::service::role, recalls::service::blocking};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
     keyring,
     rows::RowStore,
 };
-use medproof_core::{hash::Digest, header::UnixMillis, identity::MemberId, log::LeafIndex};
-use medproof_epcis::{
-    document::Document,
-    event::Event,
-    mapping::{self, LedgerIntent},
-};
+use medproof_core::{hash::Digest, identity::PackId, log::LeafIndex};
+use medproof_epcis::mapping::{self, LedgerEventKind, LedgerIntent, LedgerIntentData};
 use medproof_ledger::{
     chain::{MAX_BLOCK_LEAVES, StoreViewAdapter, has_single_validator},
     draft::EventBundleBuilder,
@@ -38,20 +30,7 @@ use medproof_ledger::{
 use medproof_rules::body::{self, Act, DocumentStore, EventBody};
 use medproof_store::StoreView;
 use serde::{Deserialize, Serialize};
-use std::{
-    collections::HashSet,
-    time::{Duration, Instant},
-};
-
-/// A valid, deduplicated event of a document.
-pub(super) struct PreparedEvent<'d> {
-    pub(super) pointer: &'d str,
-    pub(super) event: &'d Event<'d>,
-    pub(super) key: [u8; 32],
-    pub(super) id: String,
-    bytes: &'d str,
-    salt: [u8; 32],
-}
+use std::time::{Duration, Instant};
 
 /// The plan for one part of a document: the outcome that each event will have once the ledger accepts the bundle of
 /// signed events.
@@ -59,7 +38,7 @@ pub(super) struct PreparedEvent<'d> {
 pub(super) struct CapturePlan {
     /// The events.
     pub(super) events: Vec<PlannedEvent>,
-    /// The index at which the next part of the document starts.
+    /// The position in time order at which the next part of the document starts.
     pub(super) end: usize,
     /// If the whole document is rejected, the JSON pointer of the offending event and the error.
     #[serde(skip)]
@@ -67,12 +46,18 @@ pub(super) struct CapturePlan {
 }
 
 /// The planned outcome of one event.
-#[derive(Debug, Deserialize, Serialize)]
+#[derive(Debug, Default, Deserialize, Serialize)]
 pub(super) struct PlannedEvent {
     /// The index among the prepared events.
     pub(super) place: usize,
     /// The ID under which the event is already stored, if any.
     pub(super) known_as: Option<String>,
+    /// The key under which the event is already stored, if it is tried again.
+    #[serde(default)]
+    pub(super) retried_key: Option<[u8; 32]>,
+    /// Whether the job reports the event as an error. A resumed job works this out again.
+    #[serde(skip)]
+    pub(super) has_failed: bool,
     /// The outcome so far.
     done: EventOutcome,
     /// The event kind of each ledger action, and its index in the bundle of signed events.
@@ -95,8 +80,9 @@ struct CapturePlanner<'a> {
     plan: CapturePlan,
     /// The commitments of events that produced no ledger action, each with its event's index in the plan.
     unanchored: Vec<(Digest, usize)>,
-    /// The suspect packs in events that the ledger does not take.
-    incidents: Vec<Incident>,
+    review: Review<'a>,
+    /// Whether the block has any content yet.
+    has_content: bool,
 }
 
 /// The reason why an event could not be planned.
@@ -105,41 +91,6 @@ enum PlanError {
     Internal(NodeError),
     /// The rules or the permission table rejected the event.
     Refused(NodeError),
-}
-
-impl<'d> PreparedEvent<'d> {
-    /// Returns the valid events of a document, keeping the first of any duplicates.
-    pub(super) fn all(document: &'d Document<'d>, request: &CaptureRequest) -> Vec<Self> {
-        let mut seen = HashSet::with_capacity(document.events.len());
-        let mut prepared = Vec::with_capacity(document.events.len());
-        for received in &document.events {
-            let Ok(event) = &received.event else { continue };
-            let (key, id) = storage::key_and_id(event);
-            if seen.insert(key) {
-                let (pointer, bytes) = (received.pointer.as_str(), received.bytes);
-                prepared.push(Self { pointer, event, key, id, bytes, salt: request.salt(&key) });
-            }
-        }
-        prepared
-    }
-
-    /// Converts the event to its stored form.
-    pub(super) fn to_stored(&self, now: UnixMillis, done: EventOutcome, arrival: u64) -> CapturedEvent {
-        CapturedEvent {
-            id: self.id.clone(),
-            record_ms: now.0,
-            event_ms: self.event.event_time.unix_millis(),
-            context: self.event.context.to_json().to_string(),
-            bytes: self.bytes.to_owned(),
-            salt: keyring::to_hex(&self.salt),
-            done,
-            arrival: Some(arrival),
-        }
-    }
-
-    fn commitment(&self) -> Digest {
-        commitment(&self.salt, self.bytes)
-    }
 }
 
 impl PlannedEvent {
@@ -157,7 +108,7 @@ impl PlannedEvent {
     }
 }
 
-/// Plans as many events as fit into one block, starting at `from`.
+/// Plans as many events as fit into one block, in time order, skipping the first `from`.
 pub(super) fn build(
     node: &Node,
     rows: &dyn RowStore,
@@ -171,50 +122,66 @@ pub(super) fn build(
     let draft = EventBundleBuilder::new(node, &view, &state, member)?;
     let (caller, roles) = (request.caller(), node.roles(member)?);
     let plan = CapturePlan { end: from, ..CapturePlan::default() };
-    let (start, unanchored, incidents) = (Instant::now(), Vec::new(), Vec::new());
-    let mut planner =
-        CapturePlanner { node, rows, view: &view, draft, request, caller, roles, plan, unanchored, incidents };
-    for (place, event) in prepared.iter().enumerate().skip(from) {
-        if let Some(stored) = find_stored(rows, member, event)? {
-            planner.add_stored(place, stored);
-        } else if !planner.has_room(event) || (!planner.plan.is_all_known() && planner.exceeds_work_limit(start)?) {
-            if !request.proceed {
-                planner.plan.refused = Some((String::new(), NodeError::new(Code::NodeCaptureBlock)));
+    let (start, unanchored, review) = (Instant::now(), Vec::new(), Review::new(rows, member, node.clock().now()));
+    let mut planner = CapturePlanner {
+        node,
+        rows,
+        view: &view,
+        draft,
+        request,
+        caller,
+        roles,
+        plan,
+        unanchored,
+        review,
+        has_content: false,
+    };
+    for (place, event) in in_time_order(prepared).into_iter().skip(from) {
+        match event.find_stored(rows, member)? {
+            Some((_, stored)) if !event.may_retry(&stored.done) => planner.add_stored(place, event, stored)?,
+            _ if planner.has_content && (!planner.has_room(event) || planner.exceeds_work_limit(start)?) => {
+                if !request.proceed {
+                    planner.plan.refused = Some((String::new(), NodeError::new(Code::NodeCaptureBlock)));
+                }
+                break;
             }
-            break;
-        } else {
-            planner.add_event(place, event)?;
+            Some((key, stored)) => planner.retry(place, event, key, stored)?,
+            None => planner.apply(event, event.commitment(), PlannedEvent { place, ..PlannedEvent::default() })?,
         }
         if planner.plan.refused.is_some() {
             break;
         }
-        planner.plan.end = place + 1;
+        planner.plan.end += 1;
     }
     planner.anchor_remaining()?;
-    suspects::raise(rows, member, node.clock().now(), planner.incidents)?;
+    planner.review.finish()?;
     Ok((planner.plan, planner.draft.into_bundle()))
 }
 
-/// Looks up the event in the store.
-fn find_stored(rows: &dyn RowStore, member: MemberId, event: &PreparedEvent<'_>) -> Result<Option<CapturedEvent>> {
-    match (storage::load_event(rows, member, &event.key)?, storage::legacy_key(event.event)) {
-        (None, Some(earlier)) => storage::load_event(rows, member, &earlier),
-        (stored, _) => Ok(stored),
-    }
-}
-
 impl CapturePlanner<'_> {
-    /// Adds an event that is already stored.
-    fn add_stored(&mut self, place: usize, stored: CapturedEvent) {
-        let known_as = Some(stored.id);
-        self.plan.events.push(PlannedEvent { place, known_as, done: stored.done, actions: Vec::new(), carrier: None });
+    /// Adds an event that is already stored and is not tried again.
+    fn add_stored(&mut self, place: usize, event: &PreparedEvent<'_>, stored: CapturedEvent) -> Result {
+        let mut planned =
+            PlannedEvent { place, known_as: Some(stored.id), done: stored.done, ..PlannedEvent::default() };
+        self.review(event, None, &mut planned)?;
+        self.plan.events.push(planned);
+        Ok(())
     }
 
-    /// Returns true if the event still fits into the block. The first new event always fits.
+    /// Plans an event that was stored without effect. Its actions carry the commitment of the stored copy.
+    fn retry(&mut self, place: usize, event: &PreparedEvent<'_>, key: [u8; 32], stored: CapturedEvent) -> Result {
+        let salt = keyring::from_hex::<32>(&stored.salt).ok_or_else(corrupt_event)?;
+        let done = EventOutcome { kinds: stored.done.kinds, anchored: stored.done.anchored, ..EventOutcome::default() };
+        let planned =
+            PlannedEvent { place, known_as: Some(stored.id), retried_key: Some(key), done, ..PlannedEvent::default() };
+        self.apply(event, commitment(&salt, &stored.bytes), planned)
+    }
+
+    /// Returns true if the event still fits into the block.
     fn has_room(&self, event: &PreparedEvent<'_>) -> bool {
         let len_bytes =
             2 * event.bytes.len() + ACTION_OVERHEAD_BYTES + (self.unanchored.len() + 1) * size_of::<Digest>();
-        self.plan.is_all_known() || self.draft.has_room(MAX_ACTIONS, len_bytes)
+        self.draft.has_room(MAX_ACTIONS, len_bytes)
     }
 
     /// Returns true if a larger block would take other validators too long to execute. Executing takes longer than
@@ -224,50 +191,61 @@ impl CapturePlanner<'_> {
             && !has_single_validator(self.view)?)
     }
 
-    /// Plans one event.
-    fn add_event(&mut self, place: usize, event: &PreparedEvent<'_>) -> Result {
-        let mut planned =
-            PlannedEvent { place, known_as: None, done: EventOutcome::default(), actions: Vec::new(), carrier: None };
-        let signed = self.sign_actions(event, &mut planned);
-        if signed.is_err() || planned.done.reason.is_some() {
-            self.inspect(event)?;
-        }
-        match signed {
-            Ok(()) => {}
+    /// Signs the actions of one event and adds it to the plan, or rejects the document.
+    fn apply(&mut self, event: &PreparedEvent<'_>, commitment: Digest, mut planned: PlannedEvent) -> Result {
+        let refusal = match self.sign_actions(event, commitment, &mut planned) {
+            Ok(()) => None,
             Err(PlanError::Internal(error)) => return Err(error),
-            Err(PlanError::Refused(error)) if self.request.proceed => {
-                planned.done.reason = Some(error.code().as_str().into())
-            }
             Err(PlanError::Refused(error)) => {
-                self.plan.refused = Some((event.pointer.to_owned(), error));
-                return Ok(());
+                planned.done.replace_reason(error.code().as_str());
+                Some(error)
             }
+        };
+        self.review(event, refusal.as_ref(), &mut planned)?;
+        // An event that is already stored cannot be rolled back, so it does not hold up the new ones.
+        let rolls_back = planned.has_failed && !self.request.proceed && planned.known_as.is_none();
+        if let Some(error) = refusal.filter(|_| rolls_back) {
+            self.plan.refused = Some((event.pointer.to_owned(), error));
+            return Ok(());
         }
         if planned.actions.is_empty() && planned.done.anchored.is_none() {
-            self.unanchored.push((event.commitment(), self.plan.events.len()));
+            self.unanchored.push((commitment, self.plan.events.len()));
         }
+        self.has_content |= !planned.actions.is_empty() || !self.unanchored.is_empty();
         self.plan.events.push(planned);
         Ok(())
     }
 
-    /// Notes the suspect packs of an event that was refused or only stored.
-    fn inspect(&mut self, event: &PreparedEvent<'_>) -> Result {
-        let (member, now) = (self.request.member(), self.node.clock().now());
-        let inspector = Inspector { index: self.draft.index(), rows: self.rows, member, subject: None, now };
-        let incidents = suspect::incidents(&inspector, event.event)?;
-        self.incidents.extend(incidents);
+    /// Decides whether the event has failed, assuming that the ledger accepts its actions.
+    fn review(&mut self, event: &PreparedEvent<'_>, refusal: Option<&NodeError>, planned: &mut PlannedEvent) -> Result {
+        let ledger =
+            IndexedLedgerLookup { index: self.draft.index(), sender: self.request.member(), roles: &self.roles };
+        let trial = Trial { event, refusal, is_resent: planned.known_as.is_some() };
+        let mut outcome = planned.done.clone();
+        outcome.kinds.extend(planned.actions.iter().map(|(kind, _)| (*kind, 0)));
+        planned.has_failed = self.review.check(&trial, &mut outcome, &ledger)?;
+        (planned.done.reason, planned.done.identifier) = (outcome.reason, outcome.identifier);
         Ok(())
     }
 
-    /// Signs the event's actions in order. If one is rejected, the earlier ones stay in the plan.
+    /// Signs the event's actions that the ledger lacks, in order. If one is rejected, the earlier ones stay in the plan.
     fn sign_actions(
         &mut self,
         event: &PreparedEvent<'_>,
+        commitment: Digest,
         planned: &mut PlannedEvent,
     ) -> std::result::Result<(), PlanError> {
-        let sent = self.sent_before(event).map_err(PlanError::Internal)?;
-        if !sent.kinds.is_empty() {
-            planned.done = sent;
+        let mut key = planned.retried_key.unwrap_or(event.key);
+        for candidate in event.keys() {
+            let sent = self.sent_before(candidate, commitment).map_err(PlanError::Internal)?;
+            if sent.kinds.len() > planned.done.kinds.len() {
+                planned.done = EventOutcome { anchored: planned.done.anchored.or(sent.anchored), ..sent };
+                key = *candidate;
+            }
+        }
+        let resumes_registration =
+            planned.retried_key.is_some() && planned.done.has_kind(LedgerEventKind::PackRegister);
+        if planned.done.is_applied() && !resumes_registration {
             return Ok(());
         }
         let registry =
@@ -276,25 +254,29 @@ impl CapturePlanner<'_> {
         if let Some(why) = &mapped.stored_only {
             planned.done.set_reason(why);
         }
-        for (number, intent) in (0..).zip(&mapped.wishes) {
-            let call = self.request_id(event, number);
-            planned.actions.push((intent.kind.number(), self.sign_action(event, intent, mapped.site, call)?));
+        let mut intents = Vec::with_capacity(mapped.wishes.len());
+        for intent in &mapped.wishes {
+            intents.extend((!is_done(intent, &planned.done, &registry)?).then_some(intent));
+        }
+        for (number, intent) in (0..).skip(planned.done.kinds.len()).zip(intents) {
+            let call = self.request_id(&key, number);
+            planned.actions.push((intent.kind.number(), self.sign_action(commitment, intent, mapped.site, call)?));
         }
         Ok(())
     }
 
-    /// Derives the request ID for one of the event's actions. `number` is the action's position in the event.
-    fn request_id(&self, event: &PreparedEvent<'_>, number: u16) -> Digest {
-        body::idempotency(self.request.member(), &event.key, &number.to_be_bytes())
+    /// Derives the request ID for one of an event's actions. `number` is the action's position in the event.
+    fn request_id(&self, key: &[u8; 32], number: u16) -> Digest {
+        body::idempotency(self.request.member(), key, &number.to_be_bytes())
     }
 
-    /// Returns the actions that the ledger already has for this EPCIS event. Another of the member's nodes may have
-    /// sent them, or this node may have sent them before it lost its data. They are reused because converting the event
-    /// again could give different actions, now that the state has changed.
-    fn sent_before(&self, event: &PreparedEvent<'_>) -> Result<EventOutcome> {
+    /// Returns the actions that the ledger already has for the EPCIS event with this key. Another of the member's nodes
+    /// may have sent them, or this node may have sent them before it lost its data. They are reused because converting
+    /// the event again could give different actions, now that the state has changed.
+    fn sent_before(&self, key: &[u8; 32], commitment: Digest) -> Result<EventOutcome> {
         let (index, mut done) = (LedgerIndex::new(self.view), EventOutcome::default());
         for number in 0.. {
-            let Some(place) = index.find_by_request(self.request.member(), &self.request_id(event, number))? else {
+            let Some(place) = index.find_by_request(self.request.member(), &self.request_id(key, number))? else {
                 break;
             };
             let found = index.event(place)?.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", "events"))?;
@@ -302,7 +284,7 @@ impl CapturePlanner<'_> {
             done.kinds.push((found.head().kind.0, place.0));
             // Another node may have computed the commitment with a different salt, and this node cannot build a proof
             // for such a commitment. Count the event as anchored only if the ledger has this node's own commitment.
-            if body.is_ok_and(|body| body.documents.contains(&event.commitment())) {
+            if body.is_ok_and(|body| body.documents.contains(&commitment)) {
                 done.anchored.get_or_insert(place.0);
             }
         }
@@ -311,7 +293,7 @@ impl CapturePlanner<'_> {
 
     fn sign_action(
         &mut self,
-        event: &PreparedEvent<'_>,
+        commitment: Digest,
         intent: &LedgerIntent,
         site: Option<u64>,
         call: Digest,
@@ -319,7 +301,7 @@ impl CapturePlanner<'_> {
         permission::check(intent.kind, &self.caller, &self.roles).map_err(PlanError::Refused)?;
         let act = action::act(&self.draft.index(), intent, site)?;
         blocking::check_act(&self.draft.index(), self.rows, self.request.member(), &act)?;
-        let body = EventBody::new(call, act).with_documents(vec![event.commitment()]);
+        let body = EventBody::new(call, act).with_documents(vec![commitment]);
         let capacity = body.act.items().map(|items| items.capacity);
         let role = role::default_role(self.node, &self.caller, body.kind(), capacity)?;
         Ok(self.draft.add(role, &body)?)
@@ -344,11 +326,20 @@ impl CapturePlanner<'_> {
     }
 }
 
-impl CapturePlan {
-    /// Returns true if the plan has no new events yet.
-    fn is_all_known(&self) -> bool {
-        self.events.iter().all(|planned| planned.known_as.is_some())
+/// Returns true if an earlier try, with the outcome `done`, has already carried out `intent`.
+fn is_done(intent: &LedgerIntent, done: &EventOutcome, ledger: &IndexedLedgerLookup<'_>) -> Result<bool> {
+    if !done.has_kind(intent.kind) {
+        return Ok(false);
     }
+    let LedgerIntentData::Register { product, serials, .. } = &intent.detail else {
+        return Ok(intent.kind == LedgerEventKind::Reading);
+    };
+    for serial in serials {
+        if ledger.index.canonical_pack(&PackId { product: product.clone(), serial: serial.clone() })?.is_none() {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 /// Classifies an error. Errors from the rules, the EPCIS mapping and the permission table reject the event. All others,

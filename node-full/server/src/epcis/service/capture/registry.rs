@@ -4,7 +4,7 @@ use crate::medicines::service::units_of_product;
 use medproof_basics::error::{NodeError, Result};
 use medproof_core::{
     identity::{Lot, MemberId, PackId, ProductCode, Sscc},
-    leaf::{Leaf, ParentUnitId, State, StateCode, UnitLocation},
+    leaf::{HoldFlags, Leaf, ParentUnitId, PriorState, State, StateCode, UnitLocation},
 };
 use medproof_epcis::mapping::{LedgerLookup, LedgerLot, LedgerPack, LedgerProduct, LedgerUnit, PartyOrLocation};
 use medproof_ledger::{
@@ -99,6 +99,22 @@ impl LedgerLookup for IndexedLedgerLookup<'_> {
         units_of_product(&self.index, product)
     }
 
+    fn is_pack_out_of_use(&self, pack: &PackId) -> Result<bool> {
+        let path = self.index.paths().pack(pack);
+        let Some(Leaf::Pack(leaf)) = self.index.leaf(&path)? else { return Ok(false) };
+        Ok(self.index.pack_whereabouts(&path, &leaf)?.member == self.sender && is_out_of_use(leaf.state, leaf.prior))
+    }
+
+    fn is_unit_out_of_use(&self, sscc: Sscc) -> Result<bool> {
+        let Some(unit) = self.index.unit(sscc)? else { return Ok(false) };
+        let path = self.index.paths().unit(unit);
+        let Some(Leaf::Unit(leaf)) = self.index.leaf(&path)? else { return Ok(false) };
+        if matches!(leaf.place, UnitLocation::Dissolved(_)) {
+            return Ok(true);
+        }
+        Ok(self.index.unit_whereabouts(&path, &leaf)?.member == self.sender && is_out_of_use(leaf.state, leaf.prior))
+    }
+
     /// Finds a member by its GLN on the ledger.
     fn member(&self, party: &PartyOrLocation) -> Result<Option<MemberId>> {
         let Some(gln) = party.gln else { return Ok(None) };
@@ -106,4 +122,10 @@ impl LedgerLookup for IndexedLedgerLookup<'_> {
         let members = self.index.members()?;
         Ok(members.into_iter().find(|(_, info)| info.gln == gln).map(|(member, _)| member))
     }
+}
+
+/// Returns true if an item has left the supply chain or is in its holder's quarantine.
+fn is_out_of_use(state: StateCode, prior: Option<PriorState>) -> bool {
+    matches!(state.known(), Some(State::Dispensed | State::Sample | State::Exported | State::Stolen | State::Destroyed))
+        || matches!(prior, Some(PriorState::Held { holds, .. }) if holds.bits() & HoldFlags::QUARANTINE != 0)
 }

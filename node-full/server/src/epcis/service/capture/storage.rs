@@ -20,7 +20,7 @@ use medproof_basics::{
 use medproof_core::identity::MemberId;
 use medproof_epcis::{
     event::Event,
-    event_hash::{earlier_event_hash, event_hash},
+    event_hash::{earlier_event_hashes, event_hash},
     query::{IndexField, index_keys},
 };
 use medproof_ledger::{block, pool::EventBundle};
@@ -61,15 +61,15 @@ pub(super) fn key_and_id(event: &Event<'_>) -> ([u8; 32], String) {
     (key, event.event_id.as_ref().map_or(hash, |id| id.as_ref().into()))
 }
 
-/// Returns the key that older versions used for the event, if it differs.
-pub(super) fn legacy_key(event: &Event<'_>) -> Option<[u8; 32]> {
-    earlier_event_hash(event).map(|hash| key_of(event, &hash))
+/// Returns the other keys that older versions may have used for the event.
+pub(super) fn legacy_keys(event: &Event<'_>) -> Vec<[u8; 32]> {
+    earlier_event_hashes(event).iter().map(|hash| key_of(event, hash)).collect()
 }
 
 /// Returns every key under which this event could be stored: with the current or legacy hash, and as an event or an
 /// error declaration.
 pub(super) fn possible_keys(event: &Event<'_>) -> Vec<[u8; 32]> {
-    let hashes = [Some(event_hash(event)), earlier_event_hash(event)].into_iter().flatten();
+    let hashes = std::iter::once(event_hash(event)).chain(earlier_event_hashes(event));
     hashes.flat_map(|text| KEY_PREFIXES.map(|mark| hash(&[mark, text.as_bytes()]))).collect()
 }
 
@@ -89,13 +89,17 @@ pub(super) fn rows(
     let time = stored.event_ms.to_be_bytes();
     let owner = member.0.to_be_bytes();
     let mark = |table, parts: &[&[u8]]| RowChange { table, key: parts.concat(), value: Some(Vec::new()) };
-    let value = serde_json::to_vec(stored).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?;
-    let row = RowChange { table: EVENT, key: [&owner[..], key].concat(), value: Some(value) };
-    let mut rows = vec![row, mark(TIME, &[&owner, &time, key])];
+    let mut rows = vec![event_row(member, key, stored)?, mark(TIME, &[&owner, &time, key])];
     for (field, text) in index_keys(event, id) {
         rows.push(mark(KEY, &[&owner, &field_hash(field, &text), &time, key]));
     }
     Ok(rows)
+}
+
+/// Builds the row that stores an event, without its index rows.
+pub(super) fn event_row(member: MemberId, key: &[u8; 32], stored: &CapturedEvent) -> Result<RowChange> {
+    let value = serde_json::to_vec(stored).map_err(|cause| NodeError::new(Code::NodeStore).caused_by(cause))?;
+    Ok(RowChange { table: EVENT, key: [&member.0.to_be_bytes()[..], key].concat(), value: Some(value) })
 }
 
 /// Loads the event with this key.
