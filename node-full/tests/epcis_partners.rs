@@ -191,7 +191,8 @@ async fn a_resent_event_does_not_reverse_what_happened_after_it() {
 async fn history_of_an_expired_lot_is_stored_and_changes_nothing() {
     let chain = SupplyChain::new().await;
     let packs = [link("H1"), link("H2")];
-    let events = [commissioning(&packs, "2026-01-31"), aggregation("ADD", &case_link(), &packs[..1])];
+    let labels = [link("H1"), link("H2"), CASE_LABEL.into(), case_link()];
+    let events = [commissioning(&labels, "2026-01-31"), aggregation("ADD", &case_link(), &packs[..1])];
     let expired = "epcis.stored.expired-lot";
     assert_eq!(summary(&chain.send_events(MAKER, &events).await), format!("true: {expired}, {expired}"));
     let job = chain.send_events(MAKER, &[shipping(&[case_link(), link("H2")])]).await;

@@ -93,11 +93,13 @@ pub fn names_known_goods<R: LedgerLookup>(event: &Event<'_>, registry: &R) -> Re
 }
 
 /// Returns the expiry date of each entry of `event.epcs`, where it is known: the date on the ledger, or else the one
-/// with which `event` commissions the pack.
+/// with which `event` commissions it. That can also be the label of a case.
 pub fn expiry_dates<R: LedgerLookup>(event: &Event<'_>, registry: &R) -> Result<Vec<Option<Day>>, R::Error> {
     let stated = registers_packs(event).then(|| LotData::read(event, &JsonPath::Root("")).unwrap_or_default());
     let expiry = |identifier: &Identifier<'_>| {
-        let IdentifierTarget::Pack(pack) = &identifier.named else { return Ok(None) };
+        let IdentifierTarget::Pack(pack) = &identifier.named else {
+            return Ok(stated.as_ref().and_then(|stated| stated.expiry));
+        };
         if let Some(registered) = registry.pack(pack)? {
             return Ok(Some(registered.expiry));
         }
