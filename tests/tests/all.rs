@@ -31,6 +31,7 @@ mod scan_faults;
 mod scan_kinds;
 mod scan_properties;
 mod scan_suite;
+mod scan_text;
 mod seeded_encodings;
 mod state_alloc;
 mod state_encoding;

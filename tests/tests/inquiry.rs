@@ -97,6 +97,17 @@ fn the_honest_node_gives_each_outcome_and_learns_no_pack() {
 }
 
 #[test]
+fn the_text_around_a_code_is_not_sent() {
+    let world = LyingNodeChains::new(NOW_MS);
+    for lookup in ["exact", "bundle"] {
+        let mut device = TestDevice::new(&world);
+        let pasted = "https://shop.example/?session=secret&code=81234560000000000017";
+        device.ask(check(pasted, "buyer", lookup, None), &[NodeBehaviour::Honest]);
+        assert!(device.has_sent("81234560000000000017") && !device.has_sent("secret"), "{lookup}");
+    }
+}
+
+#[test]
 fn each_lie_is_rejected_alone_and_harmless_with_an_honest_node() {
     let world = LyingNodeChains::new(NOW_MS);
     let honest = [

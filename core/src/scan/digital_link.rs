@@ -215,8 +215,24 @@ fn key_part(path: &[u8], older: bool) -> Result<&[u8], ScanError> {
         rest = before;
     }
     let (_, last) = cut_last(path, b'/');
-    let is_base64url = last.iter().all(|c| c.is_ascii_alphanumeric() || matches!(c, b'-' | b'_'));
-    Err(if is_base64url && last.len() >= 10 { ScanError::CompressedLink } else { ScanError::NoKey })
+    Err(if is_compressed(last) { ScanError::CompressedLink } else { ScanError::NoKey })
+}
+
+/// Returns true if `segment` is base64url that starts like a compressed GTIN: one byte for AI 01 or for a sequence of
+/// identifiers that starts with it, then the GTIN in 47 bits. This tells a compressed link from a maker's short link.
+fn is_compressed(segment: &[u8]) -> bool {
+    let sextet = |c: &u8| BASE64URL.iter().position(|known| known == c);
+    if segment.len() < 10 || !segment.iter().all(|c| sextet(c).is_some()) {
+        return false;
+    }
+    let bits = segment.iter().take(10).filter_map(sextet).fold(0_u64, |bits, next| bits << 6 | next as u64);
+    let (header, mut gtin) = (bits >> 52, bits >> 5 & ((1 << 47) - 1));
+    let mut sum = 0_u64;
+    for weight in [1, 3].into_iter().cycle().take(14) {
+        sum += gtin % 10 * weight;
+        gtin /= 10;
+    }
+    (header == 1 || header < 0x40 && header & 0xf >= 0xa) && gtin == 0 && sum.is_multiple_of(10)
 }
 
 /// Returns true for a registered name, IPv4 address or bracketed IPv6 address with an optional port (RFC 3986 section
@@ -270,6 +286,8 @@ fn hex(digit: Option<&u8>) -> Result<u8, ScanError> {
         _ => Err(ScanError::BadValue),
     }
 }
+
+const BASE64URL: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 const KEYS: &[u8] = b"\
 01>22,10,21|235

@@ -57,6 +57,10 @@ pub enum ScanError {
     Code32,
     /// The qualifiers in a Digital Link's path are out of order. The lot must precede the serial.
     LinkOrder,
+    /// Tolerant mode: a Chinese trace code has more or fewer than 20 digits.
+    TraceCodeLength,
+    /// Tolerant mode: labelled text has a value that is missing, given twice or not in a known form.
+    Labels,
 }
 
 impl ScanError {
@@ -89,6 +93,8 @@ impl ScanError {
             Self::NoProduct => "identifier.scan.no-product",
             Self::Code32 => "identifier.scan.code-32",
             Self::LinkOrder => "identifier.scan.link-order",
+            Self::TraceCodeLength => "identifier.scan.trace-code-length",
+            Self::Labels => "identifier.scan.labels",
         }
     }
 }

@@ -15,13 +15,15 @@ pub(super) fn refine_error(text: &[u8], error: ScanError) -> ScanError {
         error,
         ScanError::NotMedicine | ScanError::NoKey | ScanError::UnknownAi | ScanError::BadValue | ScanError::Envelope
     );
-    if !is_general {
+    if !is_general && error != ScanError::Symbology {
         return error;
     }
     let exchanged = control_names::replace_names(text);
     let text = exchanged.as_deref().unwrap_or(text);
-    let Ok(ScanEnvelope { symbology, data, .. }) = ScanEnvelope::open(text) else { return error };
-    if symbology.is_none() && looks_like_non_latin_keyboard(text) {
+    let Ok(ScanEnvelope { symbology, data, .. }) = ScanEnvelope::open(text) else {
+        return if looks_like_other_keyboard(text) { ScanError::Keyboard } else { error };
+    };
+    if symbology.is_none() && looks_like_other_keyboard(text) {
         ScanError::Keyboard
     } else if symbology.is_none_or(|id| id.starts_with(b"]A")) && is_code_32(data) {
         ScanError::Code32
@@ -34,9 +36,14 @@ pub(super) fn refine_error(text: &[u8], error: ScanError) -> ScanError {
     }
 }
 
-/// Returns true if the text has at least eight digits and also non-ASCII characters, which no scanner sends.
-fn looks_like_non_latin_keyboard(text: &[u8]) -> bool {
-    !text.is_ascii() && text.iter().filter(|c| c.is_ascii_digit()).count() >= 8
+/// Returns true if the text looks like a scan, but has characters that no scanner sends.
+fn looks_like_other_keyboard(text: &[u8]) -> bool {
+    let has_separator = text.iter().any(|c| c.is_ascii_control() && !c.is_ascii_whitespace());
+    let is_code = has_separator || text.iter().filter(|c| c.is_ascii_digit()).count() >= 8;
+    // A blank or a Chinese character before the first digit shows that a person wrote the text.
+    let is_prose = text.iter().take_while(|c| !c.is_ascii_digit()).any(|c| matches!(c, b' ' | 0xe3..));
+    // In ASCII, the only sign is another character in place of the `]` of a DataMatrix's symbology identifier.
+    if text.is_ascii() { matches!(text, [_, b'd', b'2', b'0', b'1', ..]) } else { is_code && !is_prose }
 }
 
 /// Returns true for an Italian AIC number, either as six Code 32 characters or in its printed nine-digit form.

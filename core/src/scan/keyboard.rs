@@ -34,7 +34,10 @@ pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, ScanRepa
                 AZERTY => ScanRepair::KeyboardAzerty,
                 _ => ScanRepair::KeyboardOther,
             };
-            add(&mut variants, text, typed, repair);
+            let qwerty = (at >= LAYOUTS.len() - QWERTY_VARIANT_LAYOUTS).then(|| typed.iter().map(swap_y_z).collect());
+            for typed in [Some(typed), qwerty].into_iter().flatten() {
+                add(&mut variants, text, typed, repair);
+            }
         }
     }
     variants
@@ -43,6 +46,14 @@ pub(super) fn variants(text: &[u8], is_readable: bool) -> Vec<(Vec<u8>, ScanRepa
 fn add(variants: &mut Vec<(Vec<u8>, ScanRepairSet)>, text: &[u8], typed: Vec<u8>, repair: ScanRepair) {
     if typed != text && !variants.iter().any(|(known, _)| *known == typed) {
         variants.push((typed, ScanRepairSet::NONE.and(repair)));
+    }
+}
+
+const fn swap_y_z(c: &u8) -> u8 {
+    match *c {
+        b'Y' | b'y' => *c + 1,
+        b'Z' | b'z' => *c - 1,
+        other => other,
     }
 }
 
@@ -91,6 +102,10 @@ pub(super) const AZERTY: &str =
 
 /// The number of leading entries in [`LAYOUTS`] that produce digits without Shift.
 const UNSHIFTED_DIGIT_LAYOUTS: usize = 14;
+
+/// The number of final entries in [`LAYOUTS`] that also exist as QWERTY variants. The text does not show which variant
+/// typed it, so both are tried.
+const QWERTY_VARIANT_LAYOUTS: usize = 3;
 
 /// Keyboards with Latin letters.
 const LAYOUTS: [&str; 19] = [

@@ -9,6 +9,7 @@
 //!                    IFA PPN in ISO/IEC 15434
 //!                    Chinese trace code
 //!                    (01)… as printed or typed
+//!                    PC: … SN: … as labelled text
 //! ```
 //!
 //! *Strict* mode accepts only conforming data. *Tolerant* mode also handles damage from scanners and keyboards. It
@@ -43,12 +44,15 @@ mod elements;
 mod envelope;
 mod epc_urn;
 mod error;
+mod free_text;
 mod gtin;
 mod hint;
 mod keyboard;
+mod labels;
 mod notation;
 mod plausible;
 mod printed;
+mod printed_date;
 mod pzn;
 mod reading;
 mod repair;

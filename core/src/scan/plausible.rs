@@ -40,9 +40,11 @@ impl Scan {
 }
 
 impl ScanInterpretation {
-    /// Returns true if the code was typed or given in human-readable bracketed form.
+    /// Returns true if the code was typed or given in a human-readable form: with brackets, in groups or in a text.
     pub const fn is_typed(&self) -> bool {
         self.repairs.contains(ScanRepair::Brackets)
+            || self.repairs.contains(ScanRepair::DigitGroups)
+            || self.repairs.contains(ScanRepair::SurroundingText)
     }
 
     /// Returns an unambiguous code in scanner format that parses to exactly this interpretation, if there is one.

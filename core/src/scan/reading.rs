@@ -116,11 +116,15 @@ pub enum ScanRepair {
     OtherCode,
     /// The letter case of typed text was changed.
     LetterCase,
+    /// A trace code was typed in groups, with blanks or dashes between them.
+    DigitGroups,
+    /// The code was taken from behind its labels, or from other text or a link around it.
+    SurroundingText,
 }
 
 impl ScanRepair {
     /// All repairs.
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 18] = [
         Self::LeadingByte,
         Self::TrailingByte,
         Self::SeparatorReplaced,
@@ -137,12 +141,14 @@ impl ScanRepair {
         Self::FullWidth,
         Self::OtherCode,
         Self::LetterCase,
+        Self::DigitGroups,
+        Self::SurroundingText,
     ];
 }
 
 /// A set of repairs.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub struct ScanRepairSet(u16);
+pub struct ScanRepairSet(u32);
 
 impl ScanRepairSet {
     /// No repairs.
@@ -214,6 +220,8 @@ impl ScanRepair {
             Self::FullWidth => "full-width",
             Self::OtherCode => "other-code",
             Self::LetterCase => "letter-case",
+            Self::DigitGroups => "digit-groups",
+            Self::SurroundingText => "surrounding-text",
         }
     }
 }

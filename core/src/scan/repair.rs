@@ -6,6 +6,7 @@
 //! 2. Drop the product's EAN if it was joined to the code and the rest can be parsed.
 //! 3. Parse the scan as is, allowing for separators that arrived as other characters.
 //! 4. Restore missing separators wherever the result conforms.
+//! 5. If nothing could be read, look for a code in typed or pasted text.
 //!
 //! Steps 3 and 4 also try other keyboard layouts and Caps Lock, unless an intact symbology identifier rules them out.
 //! Step 4 runs if step 3 found nothing, or if a value from step 3 may contain further elements.
@@ -15,7 +16,7 @@
 use super::{
     MAX_READINGS, ParseMode, concatenated, control_names,
     error::ScanError,
-    hint, keyboard, notation,
+    free_text, hint, keyboard, notation,
     reading::{Scan, ScanInterpretation, ScanNotation, ScanRepair, ScanRepairSet, ScanTarget},
     restore,
     split::GS,
@@ -26,7 +27,9 @@ use alloc::{string::String, vec::Vec};
 /// Parses `text` with repairs.
 pub(super) fn read(text: &str) -> Scan {
     let (text, edges) = cleaned(text);
-    match without_ean(text.as_bytes()) {
+    // Web pages put no-break and thin spaces between groups of digits.
+    let plain_blanks = || text.chars().map(|c| if !c.is_ascii() && is_blank(c) { ' ' } else { c }).collect::<String>();
+    match without_ean(text.as_bytes()).or_else(|error| free_text::read(plain_blanks().as_bytes(), error)) {
         Ok(readings) if readings.len() > MAX_READINGS => Scan::Unreadable(ScanError::TooManyReadings),
         Ok(mut readings) => {
             readings.iter_mut().for_each(|reading| reading.repairs = reading.repairs.union(edges));

@@ -1,5 +1,7 @@
 //! Helpers for splitting text and searching small text tables.
 
+use alloc::vec::Vec;
+
 /// Group separator, which scanners send for FNC1 between elements (General Specifications section 7.8).
 pub(super) const GS: u8 = 0x1d;
 
@@ -58,4 +60,15 @@ pub(super) fn matches(pattern: &[u8], name: &[u8]) -> bool {
 /// Returns true if `text` contains only decimal digits.
 pub(super) fn is_digits(text: &[u8]) -> bool {
     text.iter().all(u8::is_ascii_digit)
+}
+
+/// Returns true for the characters that people type between groups of digits.
+pub(super) const fn is_group_separator(c: &u8) -> bool {
+    c.is_ascii_whitespace() || *c == b'-'
+}
+
+/// Joins groups of digits. Returns `None` if `text` contains anything else.
+pub(super) fn digit_groups(text: &[u8]) -> Option<Vec<u8>> {
+    let digits: Vec<u8> = text.iter().copied().filter(|c| !is_group_separator(c)).collect();
+    is_digits(&digits).then_some(digits)
 }

@@ -4,7 +4,7 @@
 //!
 //! | | GS1 | IFA | Chinese trace code |
 //! |---|---|---|---|
-//! | main code | `01` | `9N`, `8P` | first 7 characters |
+//! | main code | `01`, or `02` on a case | `9N`, `8P` | first 7 characters |
 //! | other codes | `710`–`717` | `8P` | |
 //! | serial | `21` | `S` | other 13 characters |
 //! | lot | `10` | `1T` | |
@@ -93,18 +93,19 @@ impl InterpretationBuilder {
 }
 
 fn target(elements: &ScanElements, keys: usize) -> Result<ScanTarget, ScanError> {
-    let products = products(elements, keys)?;
+    let mut products = products(elements, keys)?;
     if let Some(sscc) = elements.first(ElementIdentifier::of(b"00"), keys) {
         if !products.is_empty() {
             return Err(ScanError::TwoKeys);
         }
         return Ok(ScanTarget::Unit(Sscc::new(sscc).map_err(|_| ScanError::CheckDigit)?));
     }
-    if products.is_empty() {
-        return Err(ScanError::NoKey);
-    }
     let trace_serial = elements.first(ElementIdentifier::of(b""), keys).and_then(|code| code.get(7..));
-    if let Some(serial) = first_of(elements, [b"21", b"S"], keys).or(trace_serial) {
+    if products.is_empty() {
+        // A case label whose SSCC is in another barcode. It names the goods inside, and never a single pack.
+        let contents = elements.first(ElementIdentifier::of(b"02"), keys).ok_or(ScanError::NoKey)?;
+        products.push(ProductCode::from_gtin14(contents).map_err(|_| ScanError::BadValue)?);
+    } else if let Some(serial) = first_of(elements, [b"21", b"S"], keys).or(trace_serial) {
         let mut packs = Vec::with_capacity(products.len());
         for product in products {
             packs.push(PackId { product, serial: Serial::new(serial).map_err(|_| ScanError::BadValue)? });

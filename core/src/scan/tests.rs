@@ -394,6 +394,8 @@ fn codes_are_distinct_and_grouped() {
         ScanError::NoProduct,
         ScanError::Code32,
         ScanError::LinkOrder,
+        ScanError::TraceCodeLength,
+        ScanError::Labels,
     ];
     let mut codes: Vec<String> = all.iter().map(ToString::to_string).collect();
     assert!(codes.iter().all(|code| code.starts_with("identifier.scan.")));

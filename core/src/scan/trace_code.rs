@@ -5,9 +5,12 @@
 
 use super::{error::ScanError, reading::ScanNotation, target::InterpretationBuilder};
 
+/// Number of characters in a trace code.
+pub(super) const LEN: usize = 20;
+
 /// Reads `data` if it is a trace code.
 pub(super) fn read(data: &[u8], draft: &mut InterpretationBuilder) -> Result<(), ScanError> {
-    if data.len() != 20 || !data.iter().all(|c| c.is_ascii_digit() || c.is_ascii_uppercase()) {
+    if data.len() != LEN || !data.iter().all(|c| c.is_ascii_digit() || c.is_ascii_uppercase()) {
         return Err(ScanError::NotMedicine);
     }
     draft.begin(ScanNotation::ChinaTrace);

@@ -3,7 +3,7 @@
 use crate::error::{Code, ListError, Result};
 use medproof_core::{
     identity::{Day, Lot, ProductCode, Serial},
-    scan::{ParseMode, Scan, ScanTarget, parse},
+    scan::{ParseMode, Scan, ScanError, ScanRepair, ScanTarget, parse},
     verdict::codes,
 };
 
@@ -26,6 +26,10 @@ pub(crate) fn is_whole_code(text: &str) -> bool {
 pub(crate) fn read(text: &str) -> Result<ScannedCode> {
     let refused = |code: &str| ListError::new(Code::Scan).with("found", text).with("cause", code);
     let reading = match parse(text, ParseMode::Tolerant) {
+        // Words beside a code may say that the pack is void, so a cell must hold the code alone.
+        Scan::Read(reading) if reading.repairs.contains(ScanRepair::SurroundingText) => {
+            return Err(refused(ScanError::NotMedicine.code()));
+        }
         Scan::Read(reading) => reading,
         Scan::Ambiguous(_) => return Err(refused(codes::AMBIGUOUS)),
         Scan::Unreadable(error) => return Err(refused(error.code())),

@@ -31,9 +31,16 @@ LAYOUTS = (
     ' 1!3457§908ˇ,=.-é+ľščťžýáí"ô?´:_2ABCDEFGHIJKLMNOPQRSTUVWXZYúňä6%;abcdefghijklmnopqrstuvwxzy/)(°',  # Slovak
 )
 WITH_DIGITS = 14
+# The Hungarian, Czech and Slovak keyboards also exist with Y and Z in their American places.
+WITH_QWERTY = LAYOUTS[-3:]
 
 _NAMES = {GERMAN: "keyboard-qwertz", FRENCH: "keyboard-azerty"}
-_BACK = [(_NAMES.get(shown, "keyboard-other"), dict(zip(shown, AMERICAN, strict=True))) for shown in LAYOUTS]
+_Y_Z = str.maketrans("YZyz", "ZYzy")
+_BACK = [
+    (_NAMES.get(layout, "keyboard-other"), dict(zip(shown, AMERICAN, strict=True)))
+    for layout in LAYOUTS
+    for shown in ([layout, layout.translate(_Y_Z)] if layout in WITH_QWERTY else [layout])
+]
 
 
 def keyboard_repairs(text: str, readable: bool) -> list[tuple[str, str]]:

@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass, field, replace
 from typing import Callable
 
+from free_text import read_free_text
 from gs1 import GS, IDENTIFIERS, Element, Identifier, Reading, identifier_at, value_end
 from identities import DIGITS, KEY_LOT, KEY_PACK, KEY_PRODUCT, KEY_UNIT, SET_82, Key, Product, gs1_check_holds, only
 from keyboards import keyboard_repairs
@@ -30,7 +31,7 @@ AT_ONCE = ("patient-data", "two-keys", "too-many-readings")
 REPAIRS = (
     "leading-byte", "trailing-byte", "separator-replaced", "separator-restored", "caps-lock", "keyboard-qwertz",
     "keyboard-azerty", "unmarked", "envelope-end", "short-gtin", "link-word", "keyboard-other", "brackets", "full-width",
-    "other-code", "letter-case",
+    "other-code", "letter-case", "digit-groups", "surrounding-text",
 )
 RESTORED = frozenset(["01", "10", "11", "17", "21", "7003", "91", "92", "93", *(str(ai) for ai in range(710, 718))])
 TAIL_LENGTHS = {"91": (4,), "93": (4,), "92": (44, 88)}
@@ -125,16 +126,36 @@ def _read_link_urn_envelope(data: str, notes: Notes) -> Reading | None:
 
 
 def _read_tolerant(text: str) -> list[Reading]:
-    """All steps: first without an EAN that ran into the code, if the rest can be read."""
+    """All steps."""
     check_length(text)
     text, edges = cleaned(text)
+    try:
+        readings = _without_ean(text)
+    except ScanFault as fault:
+        readings = _free_text(text, fault)
+    return distinct(marked(readings, *edges))
+
+
+def _free_text(text: str, fault: ScanFault) -> list[Reading]:
+    """Step 5."""
+    if text.startswith("]") and not SYMBOLOGY.match(text):
+        raise fault
+    identifier, data = split_symbology(text)
+    if identifier in ELEMENT_STRING_IDS or identifier in GTIN_IDS:
+        raise fault
+    readings, repair = read_free_text(data, fault.reason, _read_as_is)
+    return marked(readings, repair)
+
+
+def _without_ean(text: str) -> list[Reading]:
+    """Steps 2 to 4: first without an EAN that ran into the code, if the rest can be read."""
     shorter = without_ean(text)
     if not shorter:
-        return distinct(marked(_steps(text), *edges))
+        return _steps(text)
     readings = _readings_or_none(lambda: _steps(text), True) if text.startswith("]") else []
     for other in shorter:
         readings += marked(_readings_or_none(lambda: _steps(other), True), "other-code")
-    return distinct(marked(readings or _steps(text), *edges))
+    return readings or _steps(text)
 
 
 def _steps(text: str) -> list[Reading]:

@@ -17,16 +17,24 @@ def reason(text: str, fault: str) -> str:
     """The reason for `text`, with which `fault` is wrong as it stands."""
     text = exchange_names(text) or text
     marked = text.startswith("]")
-    if fault not in GENERAL or marked and not SYMBOLOGY.match(text):
+    if fault not in (*GENERAL, "symbology"):
         return fault
+    if marked and not SYMBOLOGY.match(text):
+        return "keyboard" if _is_other_keyboard(text) else fault
     data = text[3:] if marked else text
-    if not marked and not text.isascii() and len(re.findall("[0-9]", text)) >= 8:
+    if not marked and _is_other_keyboard(text):
         return "keyboard"
     if (not marked or text[1] == "A") and CODE_32.fullmatch(data):
         return "code-32"
     if _lacks_separator(data):
         return "separator-lost"
     return "no-product" if fault == "no-key" and _names_no_product(data) else fault
+
+
+def _is_other_keyboard(text: str) -> bool:
+    is_code = re.search(r"[\x00-\x08\x0b\x0e-\x1f\x7f]", text) or len(re.findall("[0-9]", text)) >= 8
+    is_prose = re.match(r"[^0-9]*[ \u3000-\U0010ffff]", text)
+    return text[1:5] == "d201" if text.isascii() else bool(is_code and not is_prose)
 
 
 def _lacks_separator(data: str) -> bool:

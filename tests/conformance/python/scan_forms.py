@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import re
 from dataclasses import dataclass, field
 
@@ -67,10 +68,13 @@ def reading_of(
     products = _products(named) if "01" in named else ()
     if "00" in named and products:
         raise ScanFault("two-keys")
+    serial = named.get("21") if products else None
     if "00" not in named and not products:
-        raise ScanFault("no-key")
+        if "02" not in named:
+            raise ScanFault("no-key")
+        products = (_gtin_code(named["02"]),)
     return Reading(
-        form, tuple(elements), products, named.get("21") if products else None, named.get("00"), values.get("10"),
+        form, tuple(elements), products, serial, named.get("00"), values.get("10"),
         expiry_of(values), crypto_tail(values), host, tuple(notes.repairs),
     )
 
@@ -165,7 +169,15 @@ def _path_elements(segments: list[str], notes: Notes) -> tuple[list[Element], li
                 _open_alternatives(labels[: count + 1])
                 add_element(elements, (labels[count], _link_value(labels[count], raw, notes)))
             return elements, _open_alternatives(labels)
-    raise ScanFault("compressed-link" if COMPRESSED.fullmatch(segments[-1]) else "no-key")
+    raise ScanFault("compressed-link" if _is_compressed(segments[-1]) else "no-key")
+
+
+def _is_compressed(segment: str) -> bool:
+    if not COMPRESSED.fullmatch(segment):
+        return False
+    start = base64.urlsafe_b64decode(segment[:10] + "==")
+    gtin = f"{int.from_bytes(start[1:], 'big') >> 1:014}"
+    return bool(re.fullmatch("01|[0-3][a-f]", start[:1].hex())) and len(gtin) == 14 and gs1_check_holds(gtin)
 
 
 def _label(text: str, notes: Notes) -> str:

@@ -11,7 +11,7 @@ from client import Client
 from gs1 import Reading
 from pairing import ScanFault
 from scan import MAX_READINGS, keys_of, scan
-from scan_forms import Notes, reading_of
+from scan_forms import TRACE_CODE, Notes, reading_of
 from verdict import CANNOT_TELL, DO_NOT_USE, Policy, Verdict, unscanned, untrusted
 from wire import Fault
 
@@ -29,11 +29,15 @@ def plausible(text: str) -> list[Reading]:
     """All readings, and those of what was typed in other letter cases."""
     readings = list(scan(text, tolerant=True).readings)
     for reading in list(readings):
-        for change in CASES if "brackets" in reading.repairs else ():
+        for change in CASES if _is_typed(reading) and reading.form != TRACE_CODE else ():
             other = _changed(reading, change)
             if other and all(known.elements != other.elements for known in readings):
                 readings.append(other)
     return readings[:MAX_READINGS]
+
+
+def _is_typed(reading: Reading) -> bool:
+    return any(repair in reading.repairs for repair in ("brackets", "digit-groups", "surrounding-text"))
 
 
 def _changed(reading: Reading, change: Callable[[str], str]) -> Reading | None:
@@ -77,7 +81,7 @@ def settle(judged: Judged) -> tuple[Verdict, Reading | None]:
     reading, verdict = (registered or judged)[0]
     unlisted = verdict.axes["identifier"] == "unknown-product" or "identifier.not-recorded" in verdict.reasons
     absent = not registered and not unlisted
-    if bad and absent and "brackets" in reading.repairs:
+    if bad and absent and _is_typed(reading):
         verdict = Verdict(CANNOT_TELL, ["identifier.typed"], verdict.axes)
     return verdict, reading
 

@@ -15,6 +15,7 @@ mod newer_leaves;
 mod recorded;
 mod scan;
 mod scan_faults;
+mod scan_text;
 mod seller;
 mod settle;
 mod state;

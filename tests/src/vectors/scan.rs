@@ -247,6 +247,7 @@ fn texts() -> Vec<(&'static str, String, &'static str, &'static str)> {
     texts.extend(edges(&g));
     texts.extend(links_and_urns(&g));
     texts.extend(super::scan_faults::texts(&g));
+    texts.extend(super::scan_text::texts(&g));
     // Some cases leave their expected result empty. Fill those in with the parser's current result, so that a later
     // change is noticed. Such a result only records today's behaviour; the specification decides what is correct.
     for (_, text, strict, tolerant) in &mut texts {

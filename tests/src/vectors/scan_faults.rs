@@ -60,8 +60,11 @@ fn keyboards(g: &str) -> Vec<ParseCase> {
         ("nordic", format!("¨d201{g}21KT47UM{GS}10R8C4"), NO_SYMBOLOGY, READ),
         ("swiss", format!("¨d201{g}21KY'7UM{GS}10R8C4"), NO_SYMBOLOGY, READ),
         ("turkish", format!("üd201{g}21Kı47UM{GS}10R8C4"), NO_SYMBOLOGY, READ),
-        ("hungarian", format!("úd2{}", format!("01{g}21KY47UM").replace('0', "ö")), NO_SYMBOLOGY, READ),
+        ("hungarian", format!("úd2{}", format!("01{g}21KY47UM").replace('0', "ö")), NO_SYMBOLOGY, AMBIGUOUS),
         ("czech", ")ě=".into(), NO_SYMBOLOGY, NOT_MEDICINE),
+        ("czech-with-y", ")děé+éířéčééééří+é+ě+KYč".into(), NO_SYMBOLOGY, AMBIGUOUS),
+        ("dutch", format!("*d201{g}21KT47UM"), NO_SYMBOLOGY, KEYBOARD),
+        ("greek", format!("]δ201{g}21ΚΤ47ΘΜ"), "identifier.scan.symbology", KEYBOARD),
         ("cyrillic", format!("ъв201{g}21ЛЕ47ГЬ{GS}10К8С4"), NO_SYMBOLOGY, KEYBOARD),
         ("greek-without-mark", format!("01{g}21ΚΤ47ΘΜ{GS}10Ρ8Ψ4"), NO_SYMBOLOGY, KEYBOARD),
     ]

@@ -7,6 +7,7 @@ use super::{
 };
 use crate::{
     plain::{Client, Opened, Problem, Reading, policy, read_scan, scan_codes, scan_parts},
+    scan::{Scan, ScanRepair},
     verdict::{Policy, ProofOrigin, fits},
 };
 use alloc::{string::String, vec::Vec};
@@ -68,7 +69,7 @@ impl ScanLookup {
             LookupMode::Bucket | LookupMode::BucketOnly if has_bucket() => {
                 Some(NodeQuery::bucket(self.text.clone(), self.product()))
             }
-            LookupMode::Bundle if self.codes.len() == 1 => Some(NodeQuery::Bundle { code: self.text.clone() }),
+            LookupMode::Bundle if self.codes.len() == 1 => Some(NodeQuery::Bundle { code: self.only_code() }),
             LookupMode::Bucket | LookupMode::Exact | LookupMode::Bundle => Some(self.exact()),
             LookupMode::BucketOnly | LookupMode::Carried => None,
         }
@@ -133,12 +134,22 @@ impl ScanLookup {
         findings
     }
 
-    /// Builds the query that reveals the exact pack. A scan with only one interpretation is sent unchanged.
+    /// Builds the query that reveals the exact pack.
     fn exact(&self) -> NodeQuery {
         match self.codes.as_slice() {
-            [_] => NodeQuery::Proof { code: self.text.clone() },
+            [_] => NodeQuery::Proof { code: self.only_code() },
             codes => NodeQuery::Proofs { codes: codes.to_vec() },
         }
+    }
+
+    /// Returns what to send for a scan with only one interpretation: the scan itself, unless the code was taken from a
+    /// text or a link. The rest of such a text may be private.
+    fn only_code(&self) -> String {
+        let is_extracted = matches!(
+            read_scan(&self.text, false),
+            Scan::Read(reading) if reading.repairs.contains(ScanRepair::SurroundingText)
+        );
+        self.codes.first().filter(|_| is_extracted).unwrap_or(&self.text).clone()
     }
 
     /// Returns the first product code in the scan's first interpretation.

@@ -1,8 +1,9 @@
-import type { ScanInfo } from "@medproof/verify";
+import type { ScanInfo, Verdict } from "@medproof/verify";
 import { asGiven } from "../../shared/as_given.js";
 import { elementString } from "../../shared/element_string.js";
 import { gtinOfPzn } from "../../shared/product.js";
 import { verifier } from "../../shared/verifier.js";
+import { api, body } from "../api/client.js";
 
 /** Parses a scanned or typed code. */
 export async function parseCode(code: string): Promise<ScanInfo> {
@@ -22,7 +23,18 @@ export async function normaliseCode(code: string): Promise<string> {
   const loaded = await verifier();
   const labelled = `]C1${code}`;
   const isCase = /^00\d{18}$/.test(code) && loaded.parseScan(labelled).result === "read";
-  return asGiven(loaded, isCase ? labelled : code);
+  const given = asGiven(loaded, isCase ? labelled : code);
+  if (loaded.parseScan(given).result !== "ambiguous") return given;
+  // Without an answer the code stays ambiguous, and the caller says so.
+  return (await onlyRegistered(loaded.scanCodes(given)).catch(() => undefined)) ?? given;
+}
+
+/** Looks up the readings of an ambiguous scan. Returns one if no other is registered with its batch and expiry date. */
+async function onlyRegistered(codes: string[]): Promise<string | undefined> {
+  const { verdicts } = await body(api.POST("/v1/packs/verify", { params: { query: { purpose: "receiver", lookup: "true" } }, body: codes }));
+  const fits = (verdicts as unknown as Verdict[]).map(({ axes }) => axes.identifier === "registered" && axes.lot !== "mismatch" && axes.expiry !== "mismatch");
+  const [code, another] = codes.filter((_, index) => fits[index]);
+  return another === undefined ? code : undefined;
 }
 
 /** Builds the code that is printed on a pack or case, if its scheme defines one. */

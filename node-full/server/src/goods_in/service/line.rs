@@ -15,6 +15,7 @@ use medproof_core::{
     scan::{ParseMode, Scan, ScanInterpretation, ScanTarget, parse},
 };
 use medproof_ledger::{index::LedgerIndex, items::ItemReference};
+use std::num::NonZeroU32;
 
 /// The goods that a line names.
 #[derive(Clone, Debug)]
@@ -45,7 +46,10 @@ impl Goods {
 /// Parses a line. Refuses a typed value that contradicts the code.
 pub(super) fn parse_line(index: &LedgerIndex<'_>, line: &DeliveryLine) -> Result<ParsedLine, Problem> {
     let (target, lot, expiry) = match (read(index, &line.code), names::product(line.code.trim())) {
-        (Ok(reading), _) => (reading.target, reading.lot, reading.expiry),
+        (Ok(reading), _) => {
+            check_case_quantity(&reading, line)?;
+            (reading.target, reading.lot, reading.expiry)
+        }
         (Err(_), Ok(product)) => (ScanTarget::Product(vec![product]), None, None),
         (Err(problem), Err(_)) => return Err(problem),
     };
@@ -71,6 +75,18 @@ pub(super) fn parse_line(index: &LedgerIndex<'_>, line: &DeliveryLine) -> Result
         expiry: agreed("expiry", expiry, typed_expiry, |day| format_day(*day))?,
         case: line.case.as_deref().map(|text| names::sscc(text.trim())).transpose()?,
     }))
+}
+
+/// Refuses the label of a case's contents (AI 02) unless the quantity is that of whole cases, so that one scan of a case
+/// is not booked as one pack.
+fn check_case_quantity(reading: &ScanInterpretation, line: &DeliveryLine) -> Result<(), Problem> {
+    let is_contents = reading.elements.get("02").is_some() && !matches!(reading.target, ScanTarget::Unit(_));
+    let per_case = reading.elements.get("37").and_then(|count| count.parse::<u32>().ok());
+    let quantity = line.quantity.map_or(1, NonZeroU32::get);
+    if !is_contents || per_case.map_or(quantity > 1, |per_case| quantity.is_multiple_of(per_case)) {
+        return Ok(());
+    }
+    Err(parameter("quantity").because("invalid.case-quantity"))
 }
 
 /// Reads a scan. The ledger cannot settle a code that it has never seen, so a new code must have a single reading.
