@@ -8,11 +8,14 @@
 //! GS1 assigns no company prefix starting with 2, so the number cannot collide with a real SSCC. Every node derives the
 //! same number.
 
-use medproof_core::identity::{PackId, Sscc};
+use medproof_core::{
+    identity::{PackId, Sscc},
+    scan::ScanTarget,
+};
 use sha2::{Digest, Sha256};
 
 /// Derives the substitute SSCC for `case`.
-pub(crate) fn case_number(case: &PackId) -> Option<Sscc> {
+pub fn case_number(case: &PackId) -> Option<Sscc> {
     let hash = Sha256::new().chain_update("medproof case").chain_update(case.product.code());
     let hash = hash.chain_update("/").chain_update(case.serial.as_str()).finalize();
     let number = hash.iter().take(8).fold(0_u64, |number, byte| number << 8 | u64::from(*byte));
@@ -20,6 +23,17 @@ pub(crate) fn case_number(case: &PackId) -> Option<Sscc> {
     let (first, rest) = digits.split_at_checked(1)?;
     // Find the check digit by trying all ten. Exactly one gives a valid SSCC.
     (0..10).find_map(|check| Sscc::new(&format!("{first}2{rest}{check}")).ok())
+}
+
+/// Returns the substitute SSCC that a scan with a serial number has if it is the label of a case.
+pub fn of_scan(target: &ScanTarget) -> Option<Sscc> {
+    let ScanTarget::Pack(packs) = target else { return None };
+    case_number(packs.first()?)
+}
+
+/// Returns the text that a scanner sends for `sscc`.
+pub fn scan_text(sscc: Sscc) -> String {
+    format!("]C100{}", sscc.digits())
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@
 #![forbid(unsafe_code)]
 #![warn(missing_docs, clippy::exhaustive_enums, clippy::exhaustive_structs)]
 
+pub mod case_number;
 pub mod context;
 pub mod document;
 pub mod epc;
@@ -31,7 +32,6 @@ pub mod time;
 pub mod words;
 
 mod budget;
-mod case_number;
 mod compat;
 mod encoding;
 mod intake;

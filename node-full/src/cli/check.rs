@@ -21,15 +21,20 @@ use medproof_core::{
     encoding::Message,
     event::EventKind,
     plain::{Client, Policy, Reading, Recalled, Settled, Verdict, message_from_text, scan_codes},
-    verdict::codes::{NOT_RECORDED, READ_AS},
+    scan::{ParseMode, parse},
+    verdict::codes::{NOT_RECORDED, READ_AS, UNKNOWN_PRODUCT},
 };
+use medproof_epcis::case_number;
 use medproof_ledger::anchors;
 use medproof_server::{
     epcis::service::capture::EventCommitmentProof, events::service::outbox, http::path_segment,
     packs::types::VerdictList,
 };
 use serde_json::{Value, json};
-use std::path::{Path, PathBuf};
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+};
 
 /// Query the running node about a scan, and verify its proof locally.
 #[derive(Debug, Args)]
@@ -117,6 +122,9 @@ impl QueryCommand {
         if let Some(code) = settled.code.as_ref().filter(|code| **code != self.scan && codes.first() == Some(code)) {
             settled.verdict =
                 client.verify(code, &proof(&node, &anchor, ("code", code))?, now, &policy).map_err(refused)?;
+        }
+        if settled.verdict.overall == "unknown" && settled.verdict.reasons.contains(&UNKNOWN_PRODUCT) {
+            settled = labelled_case(&node, (&anchor, &mut client), &self.scan, (now, &policy))?.unwrap_or(settled);
         }
         let code = settled.code.as_deref().unwrap_or(&self.scan);
         if let Some(waiting) = waiting {
@@ -214,6 +222,23 @@ fn local_refusal(node: &NodeClient, scan: &str) -> Result<Option<Code>> {
         return Ok(Some(Code::NodeNoticeRecalled));
     }
     Ok(verdicts.first().and_then(|verdict| verdict.waiting).map(|kind| outbox::refusal(EventKind(kind)).code()))
+}
+
+/// Verifies a scan of an unknown product as the label of a case. Returns `None` unless it names exactly one case.
+fn labelled_case(
+    node: &NodeClient,
+    (anchor, client): (&Anchor, &mut Client),
+    scan: &str,
+    (now, policy): (u64, &Policy),
+) -> Result<Option<Settled>> {
+    let readings = parse(scan, ParseMode::Tolerant).plausible();
+    let numbers: BTreeSet<_> = readings.iter().filter_map(|reading| case_number::of_scan(&reading.target)).collect();
+    let mut cases = Vec::new();
+    for code in numbers.into_iter().map(case_number::scan_text) {
+        let case = client.settle(&code, &proof(node, anchor, ("code", &code))?, now, policy).map_err(refused)?;
+        cases.extend((case.verdict.axes.identifier == "registered").then_some(case));
+    }
+    Ok(cases.pop().filter(|_| cases.is_empty()))
 }
 
 /// Fetches and verifies the recall of a scan's lot or product. The verdict stands without it, so failures are ignored.

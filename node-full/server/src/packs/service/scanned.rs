@@ -7,11 +7,12 @@ use crate::{
 };
 use medproof_basics::{code::Code, error::Result};
 use medproof_core::{
-    identity::PackId,
+    identity::{PackId, Sscc},
     prove::{judge_own, scan_keys},
     scan::{ParseMode, Scan, ScanInterpretation, ScanTarget, parse},
     verdict::{self, Policy, Purpose, Verdict, codes, fits, settle},
 };
+use medproof_epcis::case_number;
 use medproof_ledger::{chain::tip, index::LedgerIndex, items::ItemReference, proofs};
 use medproof_rules::Rule;
 use serde_json::{Value, json};
@@ -43,9 +44,39 @@ pub(crate) fn read(
     }
     let none = || Problem::new(Code::RequestBody).with("cause", "a scan names no pack and no unit");
     let mut readings = scan.plausible();
+    if let Some((sscc, mut reading)) = labelled_case(index, &readings)? {
+        reading.target = ScanTarget::Unit(sscc);
+        return Ok((ItemReference::Unit(sscc), reading));
+    }
     let reading =
         if readings.len() > 1 { select_reading(index, &readings)? } else { readings.pop().ok_or_else(none)? };
     Ok((subject_of(index, &reading)?.ok_or_else(none)?, reading))
+}
+
+/// Finds the case whose label has a product code and a serial number instead of an SSCC. Returns the case's substitute
+/// SSCC and the reading that names it.
+///
+/// The code of a registered product is never a case, so that nobody can disguise an unregistered pack as one.
+pub(crate) fn labelled_case(
+    index: &LedgerIndex<'_>,
+    readings: &[ScanInterpretation],
+) -> Result<Option<(Sscc, ScanInterpretation)>> {
+    let mut cases = Vec::new();
+    for reading in readings {
+        let ScanTarget::Pack(packs) = &reading.target else { continue };
+        for pack in packs {
+            if index.product(&pack.product)?.is_some() {
+                return Ok(None);
+            }
+        }
+        if let Some(sscc) = case_number::of_scan(&reading.target)
+            && index.unit(sscc)?.is_some()
+        {
+            cases.push((sscc, reading));
+        }
+    }
+    let only = cases.first().filter(|(first, _)| cases.iter().all(|(sscc, _)| sscc == first));
+    Ok(only.map(|(sscc, reading)| (*sscc, (*reading).clone())))
 }
 
 /// Selects one of the possible parses of an ambiguous scan. Fails if the scan could refer to more than one pack, even

@@ -18,8 +18,10 @@ use medproof_core::{
     identity::Lot,
     plain::{Client, ManySettled, Policy, Settled, scan_codes},
     proof::{LookupKey, MAX_KEYS, Proof},
+    scan::{ParseMode, parse},
     verdict::codes,
 };
+use medproof_epcis::case_number;
 use medproof_ledger::{
     chain::tip,
     index::LedgerIndex,
@@ -42,6 +44,8 @@ pub(crate) fn verdicts(
 ) -> Result<VerdictList, Problem> {
     proofs::check_scan_count(scans.len())?;
     let (view, anchor) = (services.node.view(), services.node.anchors().in_use());
+    let index = LedgerIndex::new(&view);
+    let scans = &scans.iter().map(|scan| code_to_prove(&index, scan, now)).collect::<Result<Vec<_>, _>>()?;
     let many = VerdictContext { view: &view, anchor: &anchor, purpose, now }.settle(scans)?;
     if purpose == "dispenser" && !is_lookup {
         raise_alerts(services, call, scans, &many);
@@ -50,6 +54,14 @@ pub(crate) fn verdicts(
         many.settled.iter().zip(scans).map(|(settled, scan)| verdict_response(services, call, settled, scan));
     let verdicts = responses.collect::<Result<_, _>>()?;
     Ok(VerdictList { verdicts, contents: json!(many.contents), height: tip(&view)?.height().0 })
+}
+
+/// Returns the substitute SSCC for the label of a case, and any other scan unchanged. A label whose printed date has
+/// passed also stays, so that its verdict says so.
+fn code_to_prove(index: &LedgerIndex<'_>, scan: &str, now: UnixMillis) -> Result<String, Problem> {
+    let case = scanned::labelled_case(index, &parse(scan, ParseMode::Tolerant).plausible())?;
+    let case = case.filter(|(_, label)| label.expiry.is_none_or(|day| now.0 < day.end_ms()));
+    Ok(case.map_or_else(|| scan.to_owned(), |(sscc, _)| case_number::scan_text(sscc)))
 }
 
 /// Raises alerts for the suspect packs. A failure is only logged, because staff need the verdicts in any case.
