@@ -67,6 +67,7 @@ mod operate_page;
 mod orders;
 mod outbox;
 mod pack_sizes;
+mod packing_line;
 mod patient_merge;
 mod patients;
 mod proposals;

@@ -33,6 +33,7 @@ mod logger;
 mod numbers;
 mod options;
 mod package;
+mod packing;
 mod quantity;
 mod row;
 mod scan;
@@ -53,6 +54,7 @@ pub use logger::{
     LoggerOptions, MAX_LOGGER_BYTES, TemperatureLog, TemperatureSample, TemperatureUnit, read_temperatures, time_zone,
 };
 pub use options::ListReadOptions;
+pub use packing::{ListedCase, MAX_CASE_CONTENTS, printed_code};
 pub use quantity::MAX_QUANTITY;
 pub use value::{product_code, product_text};
 pub use write::{CellValue, ListFileFormat, write};
@@ -62,7 +64,14 @@ use limits::TableLimits;
 
 /// Reads a list of medicines, lots or packs.
 pub fn read(bytes: &[u8], options: &ListReadOptions) -> Result<ParsedList> {
-    ParsedList::from_table(&table(bytes, options)?, options)
+    if packing::is_xml(bytes) {
+        return packing::read_relations(bytes, options);
+    }
+    let mut table = table(bytes, options)?;
+    let packing = packing::PackingColumns::take(&mut table)?;
+    let mut list = ParsedList::from_table(&table, options)?;
+    packing.add_to(&mut list)?;
+    Ok(list)
 }
 
 /// Reads the rows of a list.

@@ -28,6 +28,8 @@ pub struct ParsedList {
     pub lots: Vec<ListedLot>,
     /// The distinct packs, in row order.
     pub packs: Vec<ListedPack>,
+    /// The cases with their contents, lowest packing level first.
+    pub cases: Vec<crate::ListedCase>,
     /// The total number of packs without serials, by the index of their lot. No such lot has a listed pack.
     pub quantities: BTreeMap<usize, u64>,
     /// One error for each invalid row, up to a thousand.

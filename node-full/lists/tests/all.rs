@@ -14,5 +14,6 @@ mod documentation;
 mod encodings;
 mod months;
 mod office;
+mod packing;
 mod spellings;
 mod workbooks;

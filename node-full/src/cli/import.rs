@@ -72,6 +72,7 @@ struct ImportTotals {
     products: OutcomeCounts,
     lots: OutcomeCounts,
     packs: OutcomeCounts,
+    cases: OutcomeCounts,
     stock: ListedStock,
     rows: Vec<Value>,
     refused: Vec<Value>,
@@ -90,6 +91,7 @@ impl ImportCommand {
             Ok(())
         })?;
         let has_new = total.products.new + total.lots.new + total.packs.new + total.stock.batches.new > 0;
+        let has_new = has_new || total.cases.new > 0;
         let can_proceed = total.refused_rows == 0 || self.proceed;
         if self.dry_run || !has_new || !can_proceed {
             let exit = u8::from(!can_proceed);
@@ -99,10 +101,11 @@ impl ImportCommand {
             return Err(NodeError::new(Code::CliImportNotConfirmed).into());
         }
         let mut failed = Vec::new();
-        total.stock.packs = 0;
+        (total.stock.packs, total.cases.new) = (0, 0);
         for_each_part(&parts, |part| {
             let answer = node.post("/v1/import", &[("proceed", "true")], part)?;
             total.stock.packs += listed_stock(&answer)?.packs;
+            total.cases.new += case_counts(&answer).new;
             failed.extend(answer.get("failed").and_then(Value::as_array).into_iter().flatten().cloned());
             Ok(())
         })?;
@@ -155,6 +158,11 @@ fn listed_stock(answer: &Value) -> Result<ListedStock> {
     answer.get("stock").map_or_else(|| Ok(ListedStock::default()), typed)
 }
 
+/// Reads the case counts in a response. A node of an older version sends none.
+fn case_counts(answer: &Value) -> OutcomeCounts {
+    answer.get("cases").and_then(|cases| typed(cases).ok()).unwrap_or_default()
+}
+
 /// Calls `act` on each part while showing a progress bar of rows.
 fn for_each_part(parts: &[ImportChunk], mut act: impl FnMut(&ImportChunk) -> Result<()>) -> Result<()> {
     let bar = progress::bar(parts.iter().map(|part| part.len() as u64).sum());
@@ -180,6 +188,7 @@ impl ImportTotals {
         self.products += products;
         self.lots += lots;
         self.packs += serde_json::from_value::<OutcomeCounts>(read("/packs")).unwrap_or_default();
+        self.cases += case_counts(answer);
         let list = |place| read(place).as_array().cloned().unwrap_or_default();
         let room = MAX_LINES.saturating_sub(self.rows.len());
         self.rows.extend(list("/rows").into_iter().take(room));
@@ -236,6 +245,10 @@ impl ImportTotals {
         if !lines.is_empty() && all > self.rows.len() {
             lines.push(format!("… +{}", all - self.rows.len()));
         }
+        if !list.cases.is_empty() {
+            lines
+                .push(output.phrase("label.import-cases", &[("count", &self.cases.new), ("known", &self.cases.known)]));
+        }
         lines.extend(self.stock_lines(output));
         lines.extend(self.refused.iter().chain(&notes).take(MAX_LINES).map(error_line));
         if self.refused.len() > MAX_LINES {
@@ -244,6 +257,7 @@ impl ImportTotals {
         let view = json!({
             "products": self.products, "lots": self.lots, "packs": self.packs, "rows": self.rows,
             "refused_rows": self.refused_rows, "refused": self.refused, "notes": notes, "stock": self.stock,
+            "cases": self.cases,
         });
         CommandOutput { lines, ..CommandOutput::message(self.summary_message(code), view) }
     }

@@ -62,6 +62,19 @@ for (const [index, [locale, template, submit, done]] of [["en-GB", "Download the
   });
 }
 
+test("a packing line's file registers its packs and cases", async (t) => {
+  const page = await openConsole(t, browser, node, "qa", { path: "/import" });
+  await upload(page, "medicine.csv", [["GTIN", "Name"], ["3:8999001", "Examplol"]]);
+  await click(page, "Import");
+  await shows(page, "Import finished");
+  const codes = '<Code curCode="89990020000000011234" packLayer="2"/><Code curCode="89990010000000011234" packLayer="1" parentCode="89990020000000011234"/>';
+  await upload(page, "line.xml", [[`<Document><Events><Event name="RelationCreate"><Relation><Batch batchNo="LINE1" validateDate="${YEAR}-02-28">${codes}</Batch></Relation></Event></Events></Document>`]]);
+  await row(page, "Cases").waitFor();
+  await click(page, "Import");
+  await shows(page, "Cases: 1");
+  assert.deepEqual(await onHand(node, "LINE1"), { store: 1 });
+});
+
 test("a long list is imported in parts, and continues after a lost response", { timeout: 180_000 }, async (t) => {
   const gtin = await newMedicine(node, { digits: "0950400006200" });
   const page = await openConsole(t, browser, node, "qa", { path: "/import" });

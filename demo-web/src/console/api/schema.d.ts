@@ -4655,6 +4655,8 @@ export interface components {
         };
         /** @description The products, lots and packs sent in one request. A lot refers to its product by index, and a pack to its lot. */
         ListPart: {
+            /** @description Cases to pack. Their contents are in this part or in earlier ones. */
+            cases?: components["schemas"]["ListedCase"][];
             /** @default [] */
             lots?: components["schemas"]["ListedLot"][];
             /** @default [] */
@@ -4663,6 +4665,8 @@ export interface components {
         };
         /** @description A preview or a result, with the list's stock without serials. */
         ListPreviewWithStock: {
+            /** @description Case counts by outcome. In a result, `new` is the number of cases that were packed. */
+            cases: components["schemas"]["Count"];
             /** @description The outcome for each product and lot. */
             fates: components["schemas"]["Fates"];
             /** @description Lot counts by outcome. */
@@ -4689,6 +4693,8 @@ export interface components {
         };
         /** @description A preview or a result, with the list's stock without serials. */
         ListRegisteredWithStock: {
+            /** @description Case counts by outcome. In a result, `new` is the number of cases that were packed. */
+            cases: components["schemas"]["Count"];
             /** @description The number of items registered. */
             done: components["schemas"]["Registered"];
             /** @description Rows that the ledger refused, as problem documents. */
@@ -4743,6 +4749,21 @@ export interface components {
             row: number;
             /** @description The serial number, if the row describes a pack. */
             serial: string | null;
+        };
+        /** @description A case and its direct contents. Each code is a pair of a product code and a serial. */
+        ListedCase: {
+            /** @default [] */
+            cases?: string[][];
+            code: string[];
+            /**
+             * Format: uint8
+             * @description The packing level, from 2. Lower levels are packed first.
+             */
+            level: number;
+            /** @default [] */
+            packs?: string[][];
+            /** Format: uint32 */
+            row: number;
         };
         ListedInfo: {
             /** @default  */

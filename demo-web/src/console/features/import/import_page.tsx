@@ -34,11 +34,11 @@ export function ImportPage(): ReactNode {
     <Page title={t("title")} parent={{ path: "/stock", label: translate(STOCK.stock, language) }}>
       <Card size="small">
         {t("intro")}
-        <ul>{(["ruleProduct", "ruleLot", "ruleSerial"] as const).map((rule) => <li key={rule}>{t(rule)}</li>)}</ul>
+        <ul>{(["ruleProduct", "ruleLot", "ruleSerial", "ruleRelations"] as const).map((rule) => <li key={rule}>{t(rule)}</li>)}</ul>
         <Flex gap="small" wrap>
           <Button icon={<DownloadOutlined aria-hidden />} href={language === "en" ? englishTemplate : chineseTemplate} download={t("templateName")}>{t("template")}</Button>
           <Button icon={<UploadOutlined aria-hidden />} type={chosen ? "default" : "primary"} disabled={isBusy} onClick={() => input.current?.click()}>{t("choose")}</Button>
-          <input ref={input} type="file" hidden accept=".xlsx,.csv,.tsv,.txt" onChange={({ target }) => choose(target)} />
+          <input ref={input} type="file" hidden accept=".xlsx,.csv,.tsv,.txt,.xml" onChange={({ target }) => choose(target)} />
         </Flex>
       </Card>
       {chosen && <FileImport key={chosen.id} {...chosen} onBusy={setBusy} />}
@@ -93,7 +93,7 @@ function Result({ result: { problems, ...counts } }: { result: ImportResult }): 
   const values = Object.fromEntries(Object.entries(counts).map(([kind, count]) => [kind, formatNumber(count)]));
   return (
     <>
-      <Alert type={isWhole ? "success" : "warning"} showIcon title={t(isWhole ? "done" : "donePartly")} description={t("doneCounts", values)} />
+      <Alert type={isWhole ? "success" : "warning"} showIcon title={t(isWhole ? "done" : "donePartly")} description={t("doneCounts", values) + (counts.cases > 0 ? ` · ${t("doneCases", values)}` : "")} />
       <Problems problems={problems} />
     </>
   );

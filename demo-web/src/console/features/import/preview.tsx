@@ -10,7 +10,7 @@ import { useMessages } from "../../i18n/messages.js";
 import { MESSAGES } from "./messages.js";
 import { MAX_ROWS, type Preview, type RowProblem } from "./requests.js";
 
-const KINDS = ["products", "lots", "packs"] as const;
+const KINDS = ["products", "lots", "packs", "cases"] as const;
 const TONES = { new: "info", known: "neutral", refused: "error" } as const;
 
 /** Returns true if importing would register or receive anything. */
@@ -27,7 +27,7 @@ export function ListPreview({ preview }: { preview: Preview }): ReactNode {
       {refusedRows > 0 && <Alert type="error" showIcon title={t("refusedRows", { count: refusedRows })} description={refused.length < refusedRows ? t("firstProblems") : undefined} />}
       <Problems problems={refused} />
       {notes.map(({ title, detail, next }, index) => <Alert key={index} type="warning" showIcon title={printable(title)} description={printable([detail, next].filter(Boolean).join(" "))} />)}
-      <DataTable rows={KINDS.map((kind) => ({ kind, ...preview[kind] }))} rowKey={({ kind }) => kind} empty="" hasCard={false} hasFilter={false} columns={[
+      <DataTable rows={KINDS.map((kind) => ({ kind, ...preview[kind] })).filter((counts) => counts.kind !== "cases" || counts.new + counts.known > 0)} rowKey={({ kind }) => kind} empty="" hasCard={false} hasFilter={false} columns={[
         { title: t("kind"), render: ({ kind }) => t(kind) },
         { title: t("new"), align: "right", value: (counts) => counts.new },
         { title: t("known"), align: "right", value: ({ known }) => known },

@@ -20,6 +20,7 @@ export interface Preview extends Schema<"ListPreviewWithStock"> {
 /** The numbers of registered items, and the rows that were skipped. */
 export interface ImportResult extends Schema<"Registered"> {
   stock: number;
+  cases: number;
   problems: RowProblem[];
 }
 
@@ -32,13 +33,14 @@ export const loadPreview = (file: File, dates: string | undefined): Promise<Prev
 
 /** Imports a previewed list part by part, and reports the percentage that is done. */
 export async function importList({ parts, refused }: Preview, onProgress: (percent: number) => void): Promise<ImportResult> {
-  const result = { products: 0, lots: 0, packs: 0, stock: 0 };
+  const result = { products: 0, lots: 0, packs: 0, stock: 0, cases: 0 };
   const problems = [...refused];
   for (const [index, part] of parts.entries()) {
     onProgress(Math.round((100 * index) / parts.length));
     const answer = await body(api.POST("/v1/import", { params: { query: { proceed: "true" } }, body: part }));
     for (const kind of ["products", "lots", "packs"] as const) result[kind] += answer.done[kind];
     result.stock += answer.stock.packs;
+    result.cases += answer.cases.new;
     problems.push(...([...answer.refused, ...answer.failed] as RowProblem[]));
   }
   // The node repeats some of the preview's problems.

@@ -35,7 +35,7 @@ pub(crate) async fn preview(
     if context.text("parts") == Some("true") {
         answer.parts = Some(json!(import::parts(plan.list())));
     }
-    Ok(response::json(&WithStock { list: answer, stock: plan.stock(limit) }))
+    Ok(response::json(&WithStock { list: answer, stock: plan.stock(limit), cases: plan.case_counts() }))
 }
 
 /// Imports the list in the body. If the query has `proceed=true`, skips the rows that cannot be registered.

@@ -108,6 +108,8 @@ pub struct WithStock<T> {
     pub list: T,
     /// The quantities of lots without serials.
     pub stock: ListedStock,
+    /// Case counts by outcome. In a result, `new` is the number of cases that were packed.
+    pub cases: OutcomeCounts,
 }
 
 /// The quantities in a list, which an import receives into the store.

@@ -2,11 +2,12 @@
 //!
 //! ```text
 //! List ─► Plan::of(index, member, today) ─┬─ preview: new, known and rejected rows
-//!                                         └─ steps: products, then lots, then packs, then quantities
+//!                                         └─ steps: products, then lots, then packs, then cases and quantities
 //! ```
 //!
 //! A plan depends only on the newest state, so importing the same list again produces no steps.
 
+mod cases;
 mod part;
 mod plan;
 mod quantities;

@@ -1,6 +1,9 @@
 //! A parsed list as JSON, split into parts so that a long list can be sent in several requests.
 
-use super::plan::{OutcomeCounts, RowOutcome};
+use super::{
+    cases::CaseEntry,
+    plan::{OutcomeCounts, RowOutcome},
+};
 use medproof_core::{
     identity::{Lot, Serial},
     info::ProductInfo,
@@ -24,6 +27,9 @@ pub struct ImportChunk {
     lots: Vec<LotEntry>,
     #[serde(default)]
     packs: Vec<PackEntry>,
+    /// Cases to pack. Their contents are in this part or in earlier ones.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    cases: Vec<CaseEntry>,
 }
 
 #[derive(Debug, Deserialize, Serialize, JsonSchema)]
@@ -105,7 +111,8 @@ pub fn parts(list: &ParsedList) -> Vec<ImportChunk> {
         builder.product(product);
     });
     builder.finish_part();
-    builder.parts
+    let cases = CaseEntry::groups(&list.cases).into_iter().map(|cases| ImportChunk { cases, ..ImportChunk::default() });
+    builder.parts.into_iter().chain(cases).collect()
 }
 
 /// A builder for parts. Each product and lot is repeated in every part whose packs need it.
@@ -170,9 +177,9 @@ impl ImportChunkBuilder<'_> {
 }
 
 impl ImportChunk {
-    /// Returns the number of packs, or the number of lots and products if there are no packs.
+    /// Returns the number of packs, or the number of lots, products and cases if there are no packs.
     pub fn len(&self) -> usize {
-        if self.packs.is_empty() { self.lots.len() + self.products.len() } else { self.packs.len() }
+        if self.packs.is_empty() { self.lots.len() + self.products.len() + self.cases.len() } else { self.packs.len() }
     }
 
     /// Returns true if the part is empty.
@@ -223,6 +230,7 @@ impl ImportChunk {
             }
             list.packs.push(ListedPack { row, product, lot, serial });
         }
+        list.cases = self.cases.into_iter().map(CaseEntry::into_case).collect::<Result<_>>()?;
         Ok(list)
     }
 }

@@ -36,6 +36,7 @@ pub struct ImportPlan {
     pub(super) corrected: BTreeMap<(ProductCode, Lot), Day>,
     /// The receipts of stock without serials.
     pub(super) quantities: Vec<PlannedQuantity>,
+    pub(super) cases: Vec<RowOutcome>,
 }
 
 /// The preview of one row.
@@ -76,6 +77,7 @@ impl ImportPlan {
             packs: Vec::new(),
             corrected: BTreeMap::new(),
             quantities: Vec::new(),
+            cases: Vec::new(),
         };
         let mut errors = Vec::new();
         for product in &plan.list.products {

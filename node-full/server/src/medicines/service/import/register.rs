@@ -29,21 +29,34 @@ pub(crate) async fn register(
     plan: &ImportPlan,
 ) -> Result<ImportResult, Problem> {
     let mut registered = ImportResult { counts: [0; 3], height: Height(0), refused: Vec::new() };
-    for (wave, done) in plan.steps().into_iter().zip(&mut registered.counts) {
-        let mut sent = stream::iter(wave).map(|step| send(services, request, step)).buffer_unordered(MAX_IN_FLIGHT);
-        while let Some((row, sent)) = sent.next().await {
-            match sent {
-                Ok((count, at)) => {
-                    *done += count;
-                    registered.height = registered.height.max(at);
-                }
-                // Stop on a server error. The user can import the same list again to submit the remaining events.
-                Err(problem) if problem.status().is_server_error() => return Err(problem),
-                Err(problem) => registered.refused.push((row, problem)),
+    let mut counts = [0; 3];
+    for (wave, done) in plan.steps().into_iter().zip(&mut counts) {
+        *done = send_all(services, request, wave, &mut registered).await?;
+    }
+    Ok(ImportResult { counts, ..registered })
+}
+
+/// Submits events that do not depend on each other, and returns the number of entries that the ledger accepted.
+pub(super) async fn send_all(
+    services: &Services,
+    request: &MemberRequest<'_>,
+    steps: Vec<ImportStep>,
+    registered: &mut ImportResult,
+) -> Result<usize, Problem> {
+    let mut done = 0;
+    let mut sent = stream::iter(steps).map(|step| send(services, request, step)).buffer_unordered(MAX_IN_FLIGHT);
+    while let Some((row, sent)) = sent.next().await {
+        match sent {
+            Ok((count, at)) => {
+                done += count;
+                registered.height = registered.height.max(at);
             }
+            // Stop on a server error. The user can import the same list again to submit the remaining events.
+            Err(problem) if problem.status().is_server_error() => return Err(problem),
+            Err(problem) => registered.refused.push((row, problem)),
         }
     }
-    Ok(registered)
+    Ok(done)
 }
 
 /// Signs and sends one event. If the import is retried while the event is pending, the same event is reused.

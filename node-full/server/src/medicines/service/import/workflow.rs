@@ -1,7 +1,7 @@
 //! The stages of an import: prepare a plan, preview it, apply it.
 
 use super::{
-    ImportPlan, RowPreview,
+    ImportPlan, OutcomeCounts, RowPreview,
     register::{self, register},
     view,
 };
@@ -24,6 +24,7 @@ pub(crate) fn prepare(services: &Services, member: MemberId, list: ParsedList) -
     let node = &services.node;
     let mut plan = ImportPlan::of(&LedgerIndex::new(&node.view()), member, day_of(node.clock().now()), list)?;
     plan.plan_quantities(services, member)?;
+    plan.plan_cases(&LedgerIndex::new(&node.view()))?;
     Ok(plan)
 }
 
@@ -60,12 +61,13 @@ pub(crate) async fn apply(
         let problem = Problem::new(ListCode::Refused).with("count", plan.list().refused_rows);
         return Err(problem.extra("refused", preview.refused));
     }
-    let register::ImportResult { counts: [products, lots, packs], height, mut refused } =
-        register(services, call, plan).await?;
+    let mut result = register(services, call, plan).await?;
+    let cases = OutcomeCounts { new: plan.pack_cases(services, call, &mut result).await?, ..plan.case_counts() };
+    let register::ImportResult { counts: [products, lots, packs], height, mut refused } = result;
     let packs_received = block_in_place(|| plan.receive(services, call.caller, &mut refused))?;
     let failed = refused.into_iter().map(|(row, problem)| problem.extra("row", row).to_item(language)).collect();
     let list = ListImportResult { preview, done: RegisteredCounts { products, lots, packs }, height: height.0, failed };
-    Ok(WithStock { list, stock: ListedStock { packs: packs_received, ..plan.stock(0) } })
+    Ok(WithStock { list, stock: ListedStock { packs: packs_received, ..plan.stock(0) }, cases })
 }
 
 fn rows(plan: &ImportPlan, max_rows: usize) -> Vec<ListRow> {
