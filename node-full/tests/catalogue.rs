@@ -198,6 +198,40 @@ async fn all_french_packs_are_imported() {
     report::ran("French packs", expected.len());
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn french_files_are_mapped_and_previewed_as_published() {
+    let Some(folder) = suites::find("catalogues/fr-bdpm") else { return };
+    let (Some(medicines), Some(packs)) = (unpack(&folder, "CIS_bdpm"), unpack(&folder, "CIS_CIP_bdpm")) else {
+        return report::skipped("xz is not installed");
+    };
+    let server = node().await;
+    let pharmacy = Pharmacy::new(&server, MemberId(1));
+    for (text, columns, name_index, counts) in [
+        (&medicines, "list-code=1\nname=2\nform=3\nholder=11", 1, [15_799, 0]),
+        (&packs, "name=3\ngtin=7", 2, [20_875; 2]),
+    ] {
+        let query = [("name", "BDPM"), ("columns", columns), ("dry-run", "true")];
+        let preview = pharmacy.import(&query, text.as_bytes()).await.json();
+        assert_eq!([&preview["catalogue"]["entries"], &preview["catalogue"]["entries_with_code"]], counts, "{columns}");
+        assert_eq!(preview["entries"][0]["info"]["name_en"].as_str(), text.split('\t').nth(name_index));
+    }
+    assert!(pharmacy.names("").await.is_empty());
+    report::ran("French files", 2);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_list_without_headings_is_mapped_by_position() {
+    let server = node().await;
+    let pharmacy = Pharmacy::new(&server, MemberId(1));
+    let file = format!("Aspirin;x;{GTIN}\n").into_bytes();
+    assert_eq!(pharmacy.import(&[("name", "list")], &file).await.code(), "list.no-name-column");
+    let query = [("name", "list"), ("columns", "name=A\ngtin=3"), ("dry-run", "true")];
+    assert_eq!(strings(&pharmacy.import(&query, &file).await.json()["notes"], "/detail"), ["They are: B."]);
+    assert!(pharmacy.names(GTIN).await.is_empty());
+    pharmacy.import(&query[..2], &file).await;
+    assert_eq!(pharmacy.names(GTIN).await, ["Aspirin"]);
+}
+
 fn unpack(folder: &Path, name: &str) -> Option<String> {
     let output = Command::new("xz").arg("-dc").arg(folder.join(format!("{name}.txt.xz"))).output().ok()?;
     assert!(output.status.success(), "{name}");

@@ -234,7 +234,7 @@ async fn outside_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     ]
 }
 
-/// Builds the requests that generate codes, and that import and remove a catalogue.
+/// Builds the requests that generate codes, and that add and remove a catalogue and a column mapping.
 fn code_requests() -> Vec<TestRequest> {
     let list = format!("GTIN,Name\n{GTIN},Amoxicillin\n").into_bytes();
     let import = json_request("/v1/catalogues", "?name=list", Value::Null);
@@ -243,6 +243,8 @@ fn code_requests() -> Vec<TestRequest> {
         json_request("/v1/ssccs", "", json!({ "company_prefix": "9504000", "count": 2 })),
         TestRequest { body: list, media_type: "application/octet-stream", ..import },
         json_request("/v1/catalogues/remove", "", json!({ "name": "list" })),
+        json_request("/v1/import/mappings", "", json!({ "supplier": "A", "mapping": { "columns": ["lot=Ref"] } })),
+        json_request("/v1/import/mappings/remove", "", json!({ "supplier": "A" })),
     ]
 }
 
@@ -427,6 +429,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
                 "/v1/stocktakes" | "/v1/stocktakes/{number}/count" | "/v1/stocktakes/{number}/cancel"
             )
             || matches!(call.route, "/v1/ssccs" | "/v1/catalogues" | "/v1/catalogues/remove")
+            || call.route.starts_with("/v1/import/mappings")
             || call.route.starts_with("/epcis/queries");
         let is_secret = matches!(call.route, "/v1/accounts" | "/v1/accounts/{name}" | "/v1/api-keys");
         let events = u64::from(!is_local && !is_secret && !call.route.starts_with("/fhir"));
@@ -441,10 +444,12 @@ async fn every_change_that_is_sent_three_times_counts_once() {
         assert_eq!(state(&server).await, after, "{}", call.uri);
         assert_eq!(after.1, alerts, "{}: no alert", call.uri);
         // Skip the lost-response check for alerts, imports, counts and EPCIS, where the response can differ. For example, a
-        // repeated import reports its rows as already known. SSCCs and catalogues are not on the ledger.
+        // repeated import reports its rows as already known. SSCCs, catalogues and mappings are not on the ledger.
         if ["/v1/alerts/{id}", "/v1/import", "/v1/readings/import", "/v1/stocktakes/{number}/count"]
             .contains(&call.route)
-            || ["/epcis", "/v1/ssccs", "/v1/catalogues"].iter().any(|start| call.route.starts_with(start))
+            || ["/epcis", "/v1/ssccs", "/v1/catalogues", "/v1/import/"]
+                .iter()
+                .any(|start| call.route.starts_with(start))
         {
             continue;
         }

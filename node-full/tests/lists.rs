@@ -4,10 +4,12 @@
 
 use crate::test_node::{GTIN, TestNode, TestResponse};
 use axum::http::StatusCode;
+use medproof_core::{hash::Digest, identity::PackId, leaf::LeafPathBuilder};
 use medproof_lists::{CellValue as Cell, ListFileFormat, ListReadOptions, product_text, read, write, written_day};
 use medproof_server::{
     access::{PurposeOfUse, StaffRole},
     http::limits::RateLimits,
+    medicines::service::import::parts_in_tree_order,
 };
 use medproof_tests::calendar;
 use serde_json::{Value, json};
@@ -129,4 +131,72 @@ async fn export_round_trips_imported_list() {
     }
     let csv = server.call("GET", "/v1/export/medicines?format=csv", Some(&token), "").await.text();
     assert!(csv.contains(",'=1+1,") && csv.contains(",'@Maker,"), "{csv}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_question_shows_the_columns_and_its_answer_is_saved_for_the_supplier() {
+    let server = TestNode::new(&RateLimits::default()).await;
+    let expiry = calendar::expiry_date();
+    let text = format!("S/N,Name,GTIN,Ref,Expiry\n1,Metformin,{OTHER},M1,{expiry}\n2,Metformin,{OTHER},M2,{expiry}\n");
+    let post = async |path: &str| post_list(&server, path, text.as_bytes()).await;
+    let refused = post("/v1/import?proceed=true").await;
+    assert_eq!((refused.status, refused.code().as_str()), (StatusCode::BAD_REQUEST, "list.column-values"));
+    let asked = post("/v1/import/preview?ask=true").await.json();
+    assert_eq!(
+        (&asked["question"]["type"], &asked["layout"]),
+        (&json!("list.column-values"), &refused.json()["layout"])
+    );
+    let column = &asked["layout"]["columns"][0];
+    assert_eq!((&column["field"], &column["examples"]), (&Value::Null, &json!(["1", "2"])));
+
+    let preview = post("/v1/import/preview?columns=ignore%3D1%0Alot%3DD").await.json();
+    assert_eq!(counts(&preview), [[1, 0, 0], [2, 0, 0], [0, 0, 0]]);
+    let mapping = &preview["layout"]["mapping"];
+    assert_eq!(mapping["columns"], json!(["ignore=S/N", "lot=Ref"]));
+    let token = server.token(&[StaffRole::Qa], PurposeOfUse::Hoperat);
+    let change = async |path: &str, body: Value| server.call("POST", path, Some(&token), &body.to_string()).await;
+    let wrong = change("/v1/import/mappings", json!({ "supplier": "North", "mapping": { "columns": ["x=1"] } })).await;
+    assert_eq!(wrong.code(), "list.choice");
+    assert!(
+        change("/v1/import/mappings", json!({ "supplier": "North", "mapping": mapping })).await.status.is_success()
+    );
+    assert_eq!(post("/v1/import?supplier=north").await.json()["done"], json!({ "products": 1, "lots": 2, "packs": 0 }));
+    assert!(change("/v1/import/mappings/remove", json!({ "supplier": "North" })).await.status.is_success());
+    assert_eq!(post("/v1/import?supplier=North").await.code(), "list.mapping-absent");
+}
+
+#[test]
+fn the_parts_of_a_long_list_do_not_overlap_in_the_state_tree() {
+    let rows: String = (0..12_000).map(|number| format!("{GTIN},L{},S{number}\n", number / 4_000)).collect();
+    let list = read(format!("GTIN,Lot,Serial\n{rows}").as_bytes(), &ListReadOptions::default()).expect("a list");
+    let (chain_id, mut paths) = (Digest([7; 32]), Vec::new());
+    let parts = parts_in_tree_order(&list, &chain_id);
+    assert_eq!(parts.len(), 2);
+    for part in parts.into_iter().map(|part| part.into_list().expect("a list")) {
+        for pack in &part.packs {
+            assert_eq!(part.lots[pack.lot.expect("a lot")].lot.as_str(), format!("L{}", (pack.row - 2) / 4_000));
+            let id = PackId { product: part.products[0].code.clone(), serial: pack.serial.clone() };
+            paths.push(LeafPathBuilder::new(&chain_id).pack(&id));
+        }
+    }
+    assert!(paths.len() == 12_000 && paths.is_sorted_by(|one, other| one < other));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_row_that_disagrees_with_the_ledger_says_so() {
+    let server = TestNode::new(&RateLimits::default()).await;
+    let list = |cells: &str| format!("GTIN,Name,Strength\n{OTHER},{cells}\n").into_bytes();
+    assert_eq!(post_list(&server, "/v1/import", &list("Metformin,500 mg")).await.status, StatusCode::CREATED);
+    for (cells, difference) in [
+        ("METFORMIN,500mg", None),
+        ("Metformin,", None),
+        ("Warfarin,500 mg", Some("The list says: Warfarin. The ledger says: Metformin.")),
+        ("Metformin,5.00 mg", Some("The list says: 5.00 mg. The ledger says: 500 mg.")),
+    ] {
+        let preview = post_list(&server, "/v1/import/preview", &list(cells)).await.json();
+        let detail = preview["notes"][0]["detail"].as_str();
+        assert_eq!(detail.is_some(), difference.is_some(), "{preview}");
+        assert!(detail.zip(difference).is_none_or(|(detail, text)| detail.contains(text)), "{preview}");
+        assert!(difference.is_none() || preview["rows"][0]["name_en"] == "Metformin", "{preview}");
+    }
 }

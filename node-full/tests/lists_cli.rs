@@ -131,6 +131,22 @@ fn other_commands_read_the_same_files() {
     register_sample_lists(&register);
 }
 
+#[test]
+fn columns_are_shown_chosen_and_saved() {
+    let fixture = RunningNode::new();
+    let list = |name: &str| format!("{GTIN};{name};L1;{}\n", calendar::expiry_date());
+    let file = fixture.file("bare.csv", list("Amoxicillin").as_bytes());
+    let asked = fixture.text(&["import", &file, "--yes"], 1);
+    assert!(asked.contains("? (choose)  Amoxicillin") && asked.contains("The columns have no headings"), "{asked}");
+    let choices = ["--column", "name=2", "--column", "lot=C", "--column", "expiry=4", "--save-mapping", "North"];
+    let preview = fixture.text(&[&["import", &file, "--dry-run"], &choices[..]].concat(), 0);
+    assert!(preview.contains("lot      L1") && preview.contains("Saved the column choices for North"), "{preview}");
+    assert!(fixture.text(&["import", &file, "--yes", "--supplier", "North"], 0).contains("New lots: 1."));
+    assert!(fixture.text(&["import", &file, "--supplier", "South"], 1).contains("saved columns: North"));
+    let other = fixture.file("other.csv", list("Warfarin").as_bytes());
+    assert!(fixture.text(&["import", &other, "--supplier", "North"], 0).contains("The ledger says: Amoxicillin"));
+}
+
 fn added(count: usize) -> String {
     format!("Packs added to lot L1 of Amoxicillin ({GTIN}): {count}.")
 }

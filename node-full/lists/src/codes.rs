@@ -2,11 +2,12 @@
 
 use crate::{
     cell::Cell,
-    columns::ColumnLayout,
+    columns::{ColumnLayout, Purpose},
     date::format_day,
     error::{Code, ListError, Result},
     heading::ColumnKind,
     list::{ListedPack, ParsedList},
+    mapping::ColumnMapping,
     options::ListReadOptions,
     table,
     value::code_text,
@@ -19,32 +20,40 @@ use medproof_core::{
 /// Reads a list and returns each row's number and pack code, in the form that a scanner produces. Codes come from a
 /// code column, or are built from the product, lot and serial columns.
 pub fn codes(bytes: &[u8], options: &ListReadOptions) -> Result<Vec<(u32, String)>> {
-    let table = table(bytes, options)?;
-    if table.records.is_empty() {
-        return Err(ListError::new(Code::Empty));
-    }
-    let columns = ColumnLayout::detect(&table, options)?;
+    let mut table = table(bytes, options)?;
+    let mut columns = ColumnLayout::detect(&mut table, options, &ColumnMapping::default(), Purpose::Codes)?;
+    let is_needed = |field: ColumnKind| field.is_identifier() || matches!(field, ColumnKind::Serial | ColumnKind::Lot);
     let (code, serial) = (columns.find(ColumnKind::Code), columns.find(ColumnKind::Serial));
+    let is_open = |field: ColumnKind| is_needed(field) && (code.is_none() || columns.heading_row == 0);
+    if let Some((_, question)) = columns.questions.iter().find(|(field, _)| is_open(*field)) {
+        return Err(question.clone());
+    }
     if code.is_none()
         && columns.find(ColumnKind::Product).or(columns.find(ColumnKind::Pzn)).is_some()
         && serial.is_some()
     {
-        let list = ParsedList::from_table(&table, options)?;
+        // A list of packs to destroy or return may well call them expired.
+        columns
+            .fields
+            .iter_mut()
+            .filter(|field| **field == ColumnKind::Status)
+            .for_each(|field| *field = ColumnKind::Other);
+        let list = ParsedList::from_table(&table, &columns, options)?;
         return match list.faults.first() {
             Some(error) => Err(error.clone()),
             None => list.packs.iter().map(|pack| Ok((pack.row, scan_of(&list, pack)?))).collect(),
         };
     }
-    let (index, field) = match (code, serial) {
-        (Some(index), _) => (index, ColumnKind::Code),
-        (None, Some(index)) => (index, ColumnKind::Serial),
-        _ => return Err(ListError::new(Code::NoCodes)),
-    };
-    let rows = table.records.iter().skip(columns.heading.map_or(0, |index| index + 1));
-    let cells = rows.filter_map(|record| Some((record.number, record.cells.get(index)?)));
+    // Plain GTINs under a heading such as "Code" are scans too.
+    let scans = columns
+        .find(ColumnKind::Product)
+        .filter(|_| ColumnKind::from_heading(columns.name(ColumnKind::Product)) == Some(ColumnKind::Code));
+    let index = code.or(serial).or(scans).ok_or_else(|| ListError::new(Code::NoCodes))?;
+    let name = columns.names.get(index).map_or("", String::as_str);
+    let cells = table.records.iter().filter_map(|record| Some((record.number, record.cells.get(index)?)));
     let cells = cells.filter(|(_, cell): &(u32, &Cell)| !cell.is_empty());
     let text = |(row, cell)| {
-        let with_location = |error: ListError| error.in_row(row).with("column", columns.name(field));
+        let with_location = |error: ListError| error.in_row(row).with("column", name);
         code_text(cell).map(|text| (row, text)).map_err(with_location)
     };
     cells.map(text).collect()

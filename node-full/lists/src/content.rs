@@ -1,73 +1,82 @@
 //! Infers what each column holds when a table has no headings. Only unambiguous tables are accepted: for example, two
-//! columns that could both hold serials are an error.
+//! columns that could both hold serials are a question.
 
 use crate::{
+    assign::Assignment,
     cell::{Cell, RawRow},
-    columns::letter,
+    columns::Purpose,
     date,
-    error::{Code, ListError, Result},
+    error::{Code, ListError},
     heading::ColumnKind,
+    mapping::letter,
     options::ListReadOptions,
+    sample::ColumnValues,
     scan::is_whole_code,
     value,
 };
 
-/// Infers the field of each column.
-pub(crate) fn fields(records: &[RawRow], options: &ListReadOptions) -> Result<Vec<ColumnKind>> {
-    let len = records.iter().map(|record| record.cells.len()).max().unwrap_or_default();
-    if len == 1 {
-        return Ok(vec![ColumnKind::Serial]);
+/// Assigns the fields that the values show. Once the user has chosen a column, only the product's code is inferred.
+pub(crate) fn assign(assignment: &mut Assignment<'_>, rows: &[RawRow], options: &ListReadOptions, purpose: Purpose) {
+    let has_choices = assignment.free().count() < assignment.columns.len();
+    if assignment.columns.len() == 1 && !has_choices {
+        return assignment.set(0, ColumnKind::Serial);
     }
-    let fields: Vec<Option<ColumnKind>> = (0..len).map(|index| infer_field(records, index, options)).collect();
-    let undecided = |fields: &[Option<ColumnKind>]| {
-        let undecided = fields.iter().zip(0..).filter(|(field, _)| field.is_none()).map(|(_, index)| index);
-        undecided.collect::<Vec<usize>>()
-    };
-    let has_code = fields.contains(&Some(ColumnKind::Code));
-    let row = records.first().map_or(1, |record| record.number);
-    match undecided(&fields).as_slice() {
-        [] if has_code => {}
-        [_] if !has_code => {}
-        [first, second, ..] => {
-            return Err(ListError::new(Code::Columns)
-                .in_row(row)
-                .with("column", letter(*first))
-                .with("other", letter(*second)));
+    let inferred = assignment.free().map(|(index, column)| (index, infer_field(column.values, rows.len(), options)));
+    let mut inferred: Vec<(usize, Option<ColumnKind>)> = inferred.collect();
+    if has_choices {
+        let is_needed = !assignment.has(ColumnKind::is_identifier);
+        inferred.retain(|(_, field)| is_needed && field.is_some_and(ColumnKind::is_identifier));
+    }
+    let having = |field| inferred.iter().filter(move |(_, own)| *own == field).map(|(index, _)| *index);
+    let is_unique = |field: ColumnKind| field.is_repeatable() || having(Some(field)).count() == 1;
+    let unclear = inferred.iter().filter(|(_, field)| !field.is_some_and(is_unique)).map(|(index, _)| *index);
+    let unclear: Vec<usize> = unclear.collect();
+    let has_code = having(Some(ColumnKind::Code)).next().is_some();
+    // A column of codes could hold lots or names too. It holds serials only if the caller expects them.
+    let expects_serials = options.product.is_some() || purpose == Purpose::Codes;
+    let mut question = ListError::new(Code::Columns).in_row(rows.first().map_or(1, |record| record.number));
+    for (index, name) in unclear.iter().zip(["column", "other"]) {
+        question = question.with(name, letter(*index));
+    }
+    match unclear[..] {
+        [] if has_code || has_choices => {}
+        [index] if expects_serials && !has_code && having(None).next() == Some(index) => {
+            assignment.set(index, ColumnKind::Serial);
         }
-        _ => return Err(ListError::new(Code::Columns).in_row(row)),
+        _ => assignment.ask(ColumnKind::Product, &unclear, question),
     }
-    let unique_fields = [ColumnKind::Product, ColumnKind::Expiry, ColumnKind::Lot, ColumnKind::Code];
-    if unique_fields.iter().any(|field| fields.iter().filter(|known| **known == Some(*field)).count() > 1) {
-        return Err(ListError::new(Code::Columns).in_row(row));
+    for (index, field) in &inferred {
+        if let Some(field) = field.filter(|field| is_unique(*field)) {
+            assignment.set(*index, field);
+        }
     }
-    Ok(fields.into_iter().map(|field| field.unwrap_or(ColumnKind::Serial)).collect())
 }
 
 /// Returns a column's field if its cells identify it unambiguously.
-fn infer_field(records: &[RawRow], index: usize, options: &ListReadOptions) -> Option<ColumnKind> {
-    let cells = || records.iter().filter_map(|record| record.cells.get(index)).filter(|cell| !cell.is_empty());
-    if cells().next().is_none() {
-        return Some(ColumnKind::Other);
-    }
+fn infer_field(values: &ColumnValues<'_>, rows: usize, options: &ListReadOptions) -> Option<ColumnKind> {
     let text = |cell: &Cell| value::code_text(cell).unwrap_or_default();
-    let is_all = |is: &dyn Fn(&Cell) -> bool| cells().all(is);
-    if options.lot.as_ref().is_some_and(|lot| is_all(&|cell| text(cell) == lot.as_str())) {
+    let is_all = |is: &dyn Fn(&Cell) -> bool| values.cells.iter().all(|cell| is(cell));
+    let counts_rows = || values.cells.iter().zip(1_u32..).all(|(cell, count)| text(cell) == count.to_string());
+    if values.is_empty() {
+        Some(ColumnKind::Other)
+    } else if options.lot.as_ref().is_some_and(|lot| is_all(&|cell| text(cell) == lot.as_str())) {
         Some(ColumnKind::Lot)
-    } else if records
-        .iter()
-        .zip(1_u32..)
-        .all(|(record, count)| record.cells.get(index).is_some_and(|cell| text(cell) == count.to_string()))
-    {
+    } else if values.cells.len() == rows && counts_rows() {
         Some(ColumnKind::Other)
     } else if is_all(&|cell| is_whole_code(&text(cell))) {
         Some(ColumnKind::Code)
-    } else if is_all(&|cell| matches!(text(cell).len(), 13 | 14) && value::gtin(&text(cell)).is_some()) {
+    } else if is_all(&|cell| is_barcode(&text(cell))) {
         Some(ColumnKind::Product)
     } else if is_all(&is_date) {
         Some(ColumnKind::Expiry)
     } else {
         None
     }
+}
+
+/// Returns true for a GTIN-13 or GTIN-14.
+fn is_barcode(text: &str) -> bool {
+    matches!(text.len(), 13 | 14) && value::gtin(text).is_some() && !value::is_national_code(text)
 }
 
 /// Returns true if a cell is a date. Digit-only text does not count, because it could be a serial.

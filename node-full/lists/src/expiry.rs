@@ -5,6 +5,7 @@ use crate::{
     cell::{Cell, RawRow},
     date::{self, DateOrder, ParsedDate, format_day},
     error::{Code, ListError, Result},
+    sample::is_digits,
 };
 use medproof_core::identity::Day;
 
@@ -63,6 +64,7 @@ impl DateParser {
             Cell::Number(number) if number.fract() == 0.0 && *number >= 0.0 => {
                 date::read(&format!("{number:.0}")).ok_or_else(error)?
             }
+            Cell::Text(text) if may_be_october(text) => return Err(ListError::new(Code::DateMonth).with("found", text)),
             Cell::Text(text) => date::read(text).ok_or_else(error)?,
             _ => return Err(error()),
         };
@@ -80,6 +82,11 @@ impl DateParser {
         found.dedup();
         found
     }
+}
+
+/// Returns true for `2035.1`, which is how a spreadsheet saves `2035.10`.
+fn may_be_october(text: &str) -> bool {
+    text.len() == 6 && [".1", ",1"].iter().any(|month| text.strip_suffix(month).is_some_and(is_digits))
 }
 
 fn by_order(cell: &Cell) -> Option<[Option<Day>; 3]> {

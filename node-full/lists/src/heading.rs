@@ -1,48 +1,79 @@
 //! The recognized column headings: Chinese and English names, and the headings written by software that exports such
 //! lists.
 
+pub(crate) use crate::field::ColumnKind;
 use std::{collections::HashMap, sync::LazyLock};
 
-/// The meaning of a column.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum ColumnKind {
-    /// A complete pack code: a GS1 element string, a Chinese drug trace code or a URL.
-    Code,
-    /// A product's code: a GTIN, or `scheme:code`.
-    Product,
-    /// A German pharmacy product number.
-    Pzn,
-    /// The product name, in any language.
-    Name,
-    NameZh,
-    NameEn,
-    Holder,
-    Form,
-    Strength,
-    PackSize,
-    ApprovalNumber,
-    Atc,
-    MinCelsius,
-    MaxCelsius,
-    OutsideMinutes,
-    Lot,
-    Expiry,
-    Serial,
-    /// A recognized column that is not imported, such as a row number or price.
-    Other,
+/// A recognized heading, and how clearly it names its field.
+#[derive(Clone, Debug)]
+pub(crate) struct Heading {
+    pub(crate) text: String,
+    pub(crate) field: ColumnKind,
+    /// Whether lists also use this word for other things, as with `Item`, `S/N` or `批次`.
+    pub(crate) is_vague: bool,
+    /// Whether only a part of the heading is known.
+    is_partial: bool,
+    /// Whether its parts name different things, as in `Name (supplier)`.
+    pub(crate) is_contradictory: bool,
+    /// Whether it stands for a product's code in some lists and for its name in others.
+    pub(crate) may_be_name: bool,
+    /// Whether it may stand for any text, such as remarks.
+    pub(crate) is_free_text: bool,
+}
+
+impl Heading {
+    /// Recognizes a heading, with or without a unit in brackets or a translation.
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        if text.len() > MAX_HEADING_BYTES {
+            return None;
+        }
+        let whole = normalize(text);
+        let (chinese, latin): (String, String) = whole.chars().partition(|c| !c.is_ascii());
+        let parts = [whole.clone(), normalize(before_brackets(text)), chinese, latin];
+        let (word, field) = parts.iter().find_map(|part| Some((part, find(part)?)))?;
+        let is_partial = *word != whole;
+        let is_other = |own: ColumnKind| {
+            own != field && !(own.is_name() && field.is_name() || own.is_identifier() && field.is_identifier())
+        };
+        let mut others = parts.iter().cloned().chain(bracketed(text).map(normalize)).filter_map(|part| find(&part));
+        let is_key = field.is_name() || field.is_identifier() || matches!(field, ColumnKind::Lot | ColumnKind::Serial);
+        Some(Self {
+            text: text.to_owned(),
+            field,
+            is_vague: parts.iter().filter(|part| find(part).is_some()).all(|part| is_vague(part)),
+            is_partial,
+            is_contradictory: is_partial && is_key && others.any(is_other),
+            may_be_name: word == "product",
+            is_free_text: word == "description",
+        })
+    }
+
+    /// Returns a value that is greater for a clearer heading.
+    pub(crate) const fn rank(&self) -> (bool, bool) {
+        (!self.is_vague, !self.is_partial)
+    }
 }
 
 impl ColumnKind {
     /// Looks up the field for a heading.
     pub(crate) fn from_heading(heading: &str) -> Option<Self> {
-        let whole = normalize(heading);
-        if whole.is_empty() || heading.len() > MAX_HEADING_BYTES {
-            return None;
-        }
-        let without_unit = normalize(heading.split(['(', '（', '[', '【']).next().unwrap_or_default());
-        let (chinese, latin): (String, String) = whole.chars().partition(|c| !c.is_ascii());
-        find(&whole).or_else(|| find(&without_unit)).or_else(|| find(&chinese)).or_else(|| find(&latin))
+        Heading::parse(heading).map(|heading| heading.field)
     }
+}
+
+/// Returns the part of a heading before its brackets.
+pub(crate) fn before_brackets(heading: &str) -> &str {
+    heading.split(OPENING_BRACKETS).next().unwrap_or_default()
+}
+
+/// Returns the text in a heading's first brackets.
+pub(crate) fn bracketed(heading: &str) -> Option<&str> {
+    let (_, rest) = heading.split_once(OPENING_BRACKETS)?;
+    rest.split([')', '）', ']', '】']).next().map(str::trim).filter(|text| !text.is_empty())
+}
+
+fn is_vague(normalized: &str) -> bool {
+    VAGUE_HEADINGS.split_whitespace().any(|word| word == normalized)
 }
 
 /// Counts the cells that are recognized headings.
@@ -67,6 +98,14 @@ fn find(normalized: &str) -> Option<ColumnKind> {
 pub(crate) fn normalize(heading: &str) -> String {
     heading.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
+
+const OPENING_BRACKETS: [char; 4] = ['(', '（', '[', '【'];
+
+/// The headings in [`HEADINGS`] that lists also use for something else.
+const VAGUE_HEADINGS: &str = "code codes productcode productid product itemcode articlecode medicinecode drugcode \
+    产品代码 产品编码 药品编码 药品代码 商品码 产品码 description itemdescription productdescription item article artikel generic \
+    company producer labeler labeller 产家 dose dosage concentration 含量 剂量 packaging package pack packung 包装 包装单位 转换比 装量 \
+    approval registrationnumber registrationno 批次 批次号 charge 有效期 效期 截止日期 有效日期 validuntil validto sn 系列号 串号";
 
 const MAX_HEADING_BYTES: usize = 80;
 const FIRST_LINES: usize = 30;
@@ -122,10 +161,13 @@ const HEADINGS: &[(ColumnKind, &str)] = &[
          registrationnumber registrationno ndanumber zulassungsnummer 批准文号 国药准字 国药准字号 注册证号 批准文号注册证号 药品批准文号",
     ),
     (ColumnKind::Atc, "atc atccode atc编码 atc代码"),
-    (ColumnKind::MinCelsius, "mincelsius minc mintemperature mintemp lowesttemperature lowestc 最低温度 最低储存温度"),
+    (
+        ColumnKind::MinCelsius,
+        "mincelsius minc minf minfahrenheit mintempc mintempf mintemperaturec mintemperaturef mintemperature mintemp lowesttemperature lowestc 最低温度 最低储存温度",
+    ),
     (
         ColumnKind::MaxCelsius,
-        "maxcelsius maxc maxtemperature maxtemp highesttemperature highestc 最高温度 最高储存温度",
+        "maxcelsius maxc maxf maxfahrenheit maxtempc maxtempf maxtemperaturec maxtemperaturef maxtemperature maxtemp highesttemperature highestc 最高温度 最高储存温度",
     ),
     (ColumnKind::OutsideMinutes, "minutesoutside outsideminutes cumulativeminutes 超温分钟 允许超温分钟"),
     (
@@ -145,11 +187,16 @@ const HEADINGS: &[(ColumnKind, &str)] = &[
          序列号 系列号 序列码 产品序列号 药品序列号 包装序列号 串号",
     ),
     (
+        ColumnKind::Status,
+        "status state standing disposition packstatus serialstatus lotstatus batchstatus stockstatus qualitystatus qcstatus \
+         状态 质量状态 库存状态 药品状态 码状态 追溯码状态",
+    ),
+    (
         ColumnKind::Other,
         "no nr row rownumber line lineno linenumber counter index count pos position qty quantity stock stockquantity amount price \
-         unitprice total unit units uom note notes remark remarks comment comments status state date manufacturedate \
-         manufacturingdate mfg mfgdate mfd productiondate packed supplier location shelf standing packs member issuer randomserials \
-         序号 行号 编号 数量 库存 库存数量 入库数量 单价 价格 金额 合计 单位 备注 说明 状态 生产日期 供应商 供货单位 货位 库位 日期 入库日期 商品名 盒数",
+         unitprice total unit units uom note notes remark remarks comment comments date manufacturedate \
+         manufacturingdate mfg mfgdate mfd productiondate packed supplier location shelf packs member issuer randomserials \
+         序号 行号 编号 数量 库存 库存数量 入库数量 单价 价格 金额 合计 单位 备注 说明 生产日期 供应商 供货单位 货位 库位 日期 入库日期 商品名 盒数",
     ),
 ];
 
@@ -192,5 +239,6 @@ mod tests {
                 assert_eq!(known.insert(name, *field), None, "{name}");
             }
         }
+        assert!(VAGUE_HEADINGS.split_whitespace().all(|name| known.contains_key(name)));
     }
 }

@@ -1,12 +1,12 @@
-//! Reads and writes lists of medicines, lots and packs as Excel workbooks and text files.
+//! Reads and writes lists of medicines, lots and packs as workbooks and text files.
 //!
 //! ```text
 //! bytes ─┬─ workbook ──────────────┬─ table ── columns ── rows ── List: products, lots, packs
-//!        └─ decode ── separated ───┘           heading, or content
+//!        └─ decode ── separated ───┘           mapping, then headings and values
 //! ```
 //!
 //! Each value is either parsed as its author intended or rejected with its row, column and expected format. Nothing is
-//! guessed: ambiguous dates need the user's choice, and digits lost by a spreadsheet are never invented.
+//! guessed: unclear columns and ambiguous dates need the user's choice, and digits lost by a spreadsheet are never invented.
 //!
 //! ```
 //! let list = medproof_lists::read(b"GTIN;Lot;EXP;Serial\r\n9504000059101;L1;31.05.2030;A1\r\n", &Default::default());
@@ -15,6 +15,7 @@
 
 #![forbid(unsafe_code)]
 
+mod assign;
 mod budget;
 mod catalogue;
 mod cell;
@@ -26,20 +27,31 @@ mod date;
 mod decode;
 mod error;
 mod expiry;
+mod field;
 mod heading;
+mod judge;
 mod limits;
 mod list;
 mod logger;
+mod mapping;
+mod notes;
 mod numbers;
+mod ods;
 mod options;
 mod package;
 mod quantity;
 mod row;
+mod sample;
 mod scan;
 mod separated;
+mod several;
+mod status;
+mod tidy;
+mod units;
 mod value;
 mod workbook;
 mod write;
+mod xls;
 
 pub use catalogue::{CatalogueField, CatalogueOptions, CatalogueRow, ParsedCatalogue, read_catalogue};
 pub use codes::{codes, gtin};
@@ -47,22 +59,38 @@ pub use codes::{codes, gtin};
 pub use compat::*;
 pub use date::{DateOrder, day, format_day as written_day};
 pub use error::{Code, ListError, Result};
+pub use field::ColumnKind;
 pub use limits::{MAX_CATALOGUE_BYTES, MAX_CATALOGUE_ROWS, MAX_FILE_BYTES, MAX_ROWS};
 pub use list::{ListedLot, ListedPack, ListedProduct, ParsedList};
 pub use logger::{
     LoggerOptions, MAX_LOGGER_BYTES, TemperatureLog, TemperatureSample, TemperatureUnit, read_temperatures, time_zone,
 };
+pub use mapping::{ColumnChoice, ColumnMapping, ListColumn, MappedList};
 pub use options::ListReadOptions;
 pub use quantity::MAX_QUANTITY;
 pub use value::{product_code, product_text};
 pub use write::{CellValue, ListFileFormat, write};
 
 use cell::RawTable;
+use columns::{ColumnLayout, Purpose};
 use limits::TableLimits;
 
 /// Reads a list of medicines, lots or packs.
 pub fn read(bytes: &[u8], options: &ListReadOptions) -> Result<ParsedList> {
-    ParsedList::from_table(&table(bytes, options)?, options)
+    read_mapped(bytes, options, &ColumnMapping::default())?.list
+}
+
+/// Reads a list with the user's choices of columns, and describes how each column is read.
+///
+/// Fails if the file has no readable table, or lacks a column that `mapping` names.
+pub fn read_mapped(bytes: &[u8], options: &ListReadOptions, mapping: &ColumnMapping) -> Result<MappedList> {
+    let mut table = table(bytes, options)?;
+    let layout = ColumnLayout::detect(&mut table, options, mapping, Purpose::Import)?;
+    let list = match layout.questions.first() {
+        Some((_, question)) => Err(question.clone()),
+        None => ParsedList::from_table(&table, &layout, options),
+    };
+    Ok(MappedList { columns: layout.columns, heading_row: layout.heading_row, mapping: layout.mapping, list })
 }
 
 /// Reads the rows of a list.
@@ -77,8 +105,7 @@ fn table_within(bytes: &[u8], sheet: Option<&str>, limits: TableLimits) -> Resul
     }
     match bytes {
         [b'P', b'K', 3 | 5, ..] => workbook::table(bytes, sheet, limits),
-        // Legacy or password-protected workbooks.
-        [0xd0, 0xcf, 0x11, 0xe0, ..] => Err(ListError::new(Code::Old)),
+        [0xd0, 0xcf, 0x11, 0xe0, ..] => xls::table(bytes, sheet, limits),
         [b'%', b'P', b'D', b'F', ..] | [0x89, b'P', b'N', b'G', ..] | [0xff, 0xd8, ..] => {
             Err(ListError::new(Code::Kind))
         }

@@ -7,10 +7,13 @@ use crate::{
     error::{Code, ListError, Result},
     expiry::DateParser,
     heading::ColumnKind,
+    limits::MAX_ROWS,
+    notes::{self, UnusedValues},
     numbers,
     options::ListReadOptions,
     quantity::{MAX_QUANTITY, QuantityColumn},
     row::{ParsedRow, RowParser},
+    several, status,
 };
 use medproof_core::{
     identity::{Day, Lot, ProductCode, Serial},
@@ -85,37 +88,106 @@ struct ListIndex {
     lots: HashMap<(usize, Lot), usize>,
 }
 
+/// A reader that adds the rows of one table to a list.
+struct ListBuilder<'a> {
+    list: ParsedList,
+    indexes: ListIndex,
+    parser: RowParser<'a>,
+    quantities: Option<QuantityColumn<'a>>,
+    unused: UnusedValues,
+    /// The number of packs found in cells that list several.
+    split_packs: usize,
+}
+
+impl ListBuilder<'_> {
+    /// Adds a row, or one row for each pack if a cell lists several. Fails if that makes the list too long.
+    fn add_record(&mut self, record: &RawRow) -> Result {
+        match self.split(record) {
+            Ok(None) => self.add_or_reject(record),
+            Ok(Some((index, packs))) => {
+                self.split_packs += packs.len();
+                if self.split_packs > MAX_ROWS {
+                    return Err(ListError::new(Code::Rows).with("most", MAX_ROWS));
+                }
+                // The quantity counts these packs, so each of them stands for one.
+                let (mut one, refused) = (record.clone(), self.list.refused_rows);
+                let stated = self.quantities.as_ref().filter(|own| own.stated(record) == Some(packs.len() as u64));
+                stated
+                    .and_then(|own| one.cells.get_mut(own.index))
+                    .into_iter()
+                    .for_each(|cell| *cell = Cell::text("1"));
+                for pack in packs {
+                    one.cells.get_mut(index).into_iter().for_each(|cell| *cell = Cell::text(pack));
+                    self.add_or_reject(&one);
+                }
+                self.list.refused_rows = self.list.refused_rows.min(refused + 1);
+            }
+            Err(error) => self.list.reject_row(error.in_row(record.number)),
+        }
+        Ok(())
+    }
+
+    /// Returns the index and the parts of a cell that lists several packs.
+    fn split<'r>(&self, record: &'r RawRow) -> Result<Option<(usize, Vec<&'r str>)>> {
+        for field in [ColumnKind::Serial, ColumnKind::Code] {
+            let Some(index) = self.parser.columns.find(field) else { continue };
+            let Some(Cell::Text(text)) = record.cells.get(index) else { continue };
+            let parts = if field == ColumnKind::Code {
+                several::codes(text)
+            } else {
+                let quantity = self.quantities.as_ref().and_then(|column| column.stated(record));
+                several::serials(text, quantity)
+                    .map_err(|error| error.with("column", self.parser.columns.name(field)))?
+            };
+            if let Some(parts) = parts {
+                return Ok(Some((index, parts)));
+            }
+        }
+        Ok(None)
+    }
+
+    fn add_or_reject(&mut self, record: &RawRow) {
+        if let Err(error) = self.add_row(record) {
+            self.list.reject_row(error.in_row(record.number));
+        }
+    }
+
+    fn add_row(&mut self, record: &RawRow) -> Result {
+        let row = self.parser.read(record)?;
+        let packs = self.quantities.as_mut().map_or(Ok(0), |column| column.read(record, &row))?;
+        if let Some((column, found)) = status::first_not_usable(self.parser.columns, record) {
+            let report = |code| ListError::new(code).with("column", column).with("found", &found).in_row(record.number);
+            if row.serial.is_some() || packs > 0 {
+                return Err(report(Code::Status));
+            }
+            self.list.note(report(Code::NoteStatus));
+        }
+        self.unused.add(self.parser.columns, record, &row);
+        self.list.add(record.number, row, packs, &mut self.indexes)
+    }
+}
+
 impl ParsedList {
-    /// Parses the rows of a table.
-    pub(crate) fn from_table(table: &RawTable, options: &ListReadOptions) -> Result<Self> {
-        if table.records.is_empty() {
-            return Err(ListError::new(Code::Empty));
-        }
-        let columns = ColumnLayout::detect(table, options)?;
-        let rows = table.records.get(columns.heading.map_or(0, |index| index + 1)..).unwrap_or_default();
-        if rows.is_empty() {
-            return Err(ListError::new(Code::Empty));
-        }
-        let zeros = numbers::check(&columns, rows, table.is_typed)?;
+    /// Parses the data rows of a table.
+    pub(crate) fn from_table(table: &RawTable, columns: &ColumnLayout, options: &ListReadOptions) -> Result<Self> {
+        let rows = &table.records;
+        let zeros = numbers::check(columns, rows, table.is_typed)?;
         let expiry = columns.find(ColumnKind::Expiry);
         let name = columns.name(ColumnKind::Expiry);
         let dates = expiry.map(|index| DateParser::detect(rows, index, name, options.dates)).transpose()?;
-        let heading = columns.heading.and_then(|index| table.records.get(index)).map(|record| &record.cells);
-        let mut list = Self { notes: notes(table, &columns), ..Self::default() };
-        list.notes.extend(zeros);
-        let (reader, mut indexes) = (RowParser { columns: &columns, options, dates }, ListIndex::default());
-        let mut quantities = QuantityColumn::find(&columns, &mut list.notes);
-        for record in rows.iter().filter(|record| Some(&record.cells) != heading && !is_total(record)) {
-            let added = reader.read(record).and_then(|row| {
-                let packs = quantities.as_mut().map_or(Ok(0), |column| column.read(record, &row))?;
-                list.add(record.number, row, packs, &mut indexes)
-            });
-            if let Err(error) = added {
-                list.reject_row(error.in_row(record.number));
-            }
-        }
+        let mut builder = ListBuilder {
+            list: Self::default(),
+            indexes: ListIndex::default(),
+            parser: RowParser { columns, options, dates },
+            quantities: QuantityColumn::find(columns),
+            unused: UnusedValues::default(),
+            split_packs: 0,
+        };
+        rows.iter().try_for_each(|record| builder.add_record(record))?;
+        let mut list = builder.list;
         list.remove_duplicates();
-        if let Some(column) = quantities {
+        list.notes.splice(..0, notes::of_list(table, columns, options, &builder.unused).into_iter().chain(zeros));
+        if let Some(column) = builder.quantities {
             list.drop_quantities_of_serials(column);
         }
         Ok(list)
@@ -207,7 +279,7 @@ impl ParsedList {
         if duplicates.is_empty() {
             return;
         }
-        self.note(ListError::new(Code::NoteTwice).with("count", duplicates.len()));
+        self.notes.push(ListError::new(Code::NoteTwice).with("count", duplicates.len()));
         duplicates.sort_unstable();
         let (mut duplicates, mut index) = (duplicates.into_iter().peekable(), 0..);
         self.packs.retain(|_| duplicates.next_if_eq(&index.next().unwrap_or_default()).is_none());
@@ -219,32 +291,6 @@ impl ParsedList {
             self.notes.push(note);
         }
     }
-}
-
-/// Builds notes about ignored sheets and columns, and an uncertain encoding.
-pub(crate) fn source_notes(table: &RawTable, unknown: &[String]) -> Vec<ListError> {
-    let mut notes = Vec::new();
-    if let Some((sheet, others)) = table.sheet.as_ref().filter(|(_, others)| *others > 0) {
-        notes.push(ListError::new(Code::NoteSheet).with("found", sheet).with("count", others));
-    }
-    if let Some(encoding) = table.encoding {
-        notes.push(ListError::new(Code::NoteEncoding).with("found", encoding));
-    }
-    if !unknown.is_empty() {
-        notes.push(ListError::new(Code::NoteColumns).with("found", unknown.join(", ")));
-    }
-    notes
-}
-
-/// Builds the notes of [`source_notes`], and one about expiry dates without lots.
-fn notes(table: &RawTable, columns: &ColumnLayout) -> Vec<ListError> {
-    let mut notes = source_notes(table, &columns.unknown);
-    if columns.find(ColumnKind::Expiry).is_some()
-        && columns.find(ColumnKind::Lot).or(columns.find(ColumnKind::Code)).is_none()
-    {
-        notes.push(ListError::new(Code::NoteNoLot).with("found", columns.name(ColumnKind::Expiry)));
-    }
-    notes
 }
 
 /// Returns true for a totals row.

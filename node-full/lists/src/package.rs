@@ -19,12 +19,19 @@ use std::{
 };
 use zip::ZipArchive;
 
-/// Rejects a workbook that would take too much memory or time, regardless of its declared sizes.
-pub(crate) fn check(bytes: &[u8], limits: TableLimits) -> Result {
+/// The format of a workbook in a ZIP archive.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum PackageKind {
+    Excel,
+    OpenDocument,
+}
+
+/// Rejects a workbook that would take too much memory or time, regardless of its declared sizes. Returns its format.
+pub(crate) fn check(bytes: &[u8], limits: TableLimits) -> Result<PackageKind> {
     let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
-    if archive.index_for_name("[Content_Types].xml").is_none() {
-        return Err(ListError::new(Code::Kind));
-    }
+    let kinds = [("[Content_Types].xml", PackageKind::Excel), ("META-INF/manifest.xml", PackageKind::OpenDocument)];
+    let kind = kinds.into_iter().find(|(part, _)| archive.index_for_name(part).is_some());
+    let (_, kind) = kind.ok_or_else(|| ListError::new(Code::Kind))?;
     require(archive.len(), MAX_PARTS)?;
     let mut left = limits.unpacked_bytes;
     for index in 0..archive.len() {
@@ -35,7 +42,8 @@ pub(crate) fn check(bytes: &[u8], limits: TableLimits) -> Result {
             .ok_or_else(|| ListError::new(Code::Large).with("most", limits.unpacked_bytes >> 20))?;
     }
     let mut totals = WorkbookTotals::new(limits);
-    (0..archive.len()).try_for_each(|index| totals.add_part(archive.by_index(index).map_err(damaged)?))
+    (0..archive.len()).try_for_each(|index| totals.add_part(archive.by_index(index).map_err(damaged)?))?;
+    Ok(kind)
 }
 
 /// Running counts of the strings, styles and sheets in all parts of a workbook.
@@ -159,19 +167,20 @@ fn attributes<'t>(tag: &'t BytesStart<'_>, name: &'t str) -> impl Iterator<Item 
     all.flatten().filter(move |found| found.key.local_name().into_inner() == name).map(|found| found.value.into_owned())
 }
 
-fn damaged(cause: impl std::fmt::Display) -> ListError {
+/// Builds the error for a file that breaks the rules of its format.
+pub(crate) fn damaged(cause: impl std::fmt::Display) -> ListError {
     ListError::new(Code::Damaged).with("cause", cause)
 }
 
 const MAX_PARTS: usize = 10_000;
-const MAX_SHEETS: usize = 256;
-const MAX_SHARED_STRINGS: usize = 2_000_000;
+pub(crate) const MAX_SHEETS: usize = 256;
+pub(crate) const MAX_SHARED_STRINGS: usize = 2_000_000;
 
 /// Maximum number of merged ranges, fonts, fills, borders, number formats, names and relationships together.
-const MAX_DEFINITIONS: usize = 500_000;
+pub(crate) const MAX_DEFINITIONS: usize = 500_000;
 
 /// Maximum number of styles. Excel allows just under 65,536 cell formats and the same number of named styles.
-const MAX_STYLES: usize = 131_072;
+pub(crate) const MAX_STYLES: usize = 131_072;
 const MAX_STYLE_BYTES: usize = 2_048;
 const MAX_COPIED_STYLE_BYTES: usize = 32 << 20;
 

@@ -3,40 +3,54 @@
 //! Beside a serial, a quantity may mean tablets in the pack or packs in the lot, so it is never used. A note says so.
 
 use crate::{
+    assign::Assignment,
     cell::{Cell, RawRow},
     columns::ColumnLayout,
     error::{Code, ListError, Result},
-    heading::normalize,
+    heading::{ColumnKind, before_brackets, bracketed, normalize},
     row::ParsedRow,
 };
 
-/// The quantity column of a table, if it has one.
+/// Assigns the quantity column. Returns a note instead if there are several, or if one may not count packs.
+pub(crate) fn assign(assignment: &mut Assignment<'_>) -> Option<ListError> {
+    if assignment.has(|field| field == ColumnKind::Quantity) {
+        return None;
+    }
+    let named = |headings: &'static [&'static str]| {
+        assignment.free().filter(move |(_, column)| has_heading(column.name, headings))
+    };
+    let has_other_units = named(&UNIT_HEADINGS).any(|(_, column)| column.values.any(|unit| !is_pack_unit(unit)));
+    let found: Vec<(usize, &str)> = named(&HEADINGS).map(|(index, column)| (index, column.name)).collect();
+    if let [(index, name)] = found[..]
+        && !has_other_units
+        && counts_packs(name)
+    {
+        assignment.set(index, ColumnKind::Quantity);
+        return None;
+    }
+    let unclear = named(&UNCLEAR_HEADINGS).map(|(_, column)| column.name);
+    let names: Vec<&str> = found.into_iter().map(|(_, name)| name).chain(unclear).collect();
+    (!names.is_empty()).then(|| ListError::new(Code::NoteQuantityColumn).with("found", names.join(", ")))
+}
+
+/// The quantity column of a table.
 pub(crate) struct QuantityColumn<'a> {
-    index: usize,
+    pub(crate) index: usize,
     name: &'a str,
     /// The first row whose quantity was not used.
     unused: Option<u32>,
 }
 
 impl<'a> QuantityColumn<'a> {
-    /// Finds the column. Adds a note instead if there are several, or if the heading may mean something else.
-    pub(crate) fn find(columns: &'a ColumnLayout, notes: &mut Vec<ListError>) -> Option<Self> {
-        let named = |headings: &[&str]| -> Vec<(usize, &'a str)> {
-            let names = columns.names.iter().map(String::as_str).enumerate();
-            names.filter(|(_, name)| has_heading(name, headings)).collect()
-        };
-        let mut found = named(&HEADINGS);
-        if let [(index, name)] = found[..]
-            && !OTHER_UNITS.iter().any(|unit| normalize(name).contains(unit))
-        {
-            return Some(Self { index, name, unused: None });
-        }
-        found.extend(named(&UNCLEAR_HEADINGS));
-        let names: Vec<&str> = found.into_iter().map(|(_, name)| name).collect();
-        notes.extend(
-            (!names.is_empty()).then(|| ListError::new(Code::NoteQuantityColumn).with("found", names.join(", "))),
-        );
-        None
+    /// Finds the column, if the table has one.
+    pub(crate) fn find(columns: &'a ColumnLayout) -> Option<Self> {
+        let index = columns.find(ColumnKind::Quantity)?;
+        Some(Self { index, name: columns.name(ColumnKind::Quantity), unused: None })
+    }
+
+    /// Returns a row's quantity, if it is a whole number.
+    pub(crate) fn stated(&self, record: &RawRow) -> Option<u64> {
+        record.cells.get(self.index).and_then(whole_number)
     }
 
     /// Returns the packs to receive for a row: 0 if it has no quantity, a serial or no lot.
@@ -67,9 +81,21 @@ impl<'a> QuantityColumn<'a> {
 
 /// Returns true if a heading is one of `headings`, apart from a unit in brackets or a translation.
 fn has_heading(heading: &str, headings: &[&str]) -> bool {
-    let name = normalize(heading.split(['(', '（', '[', '【']).next().unwrap_or_default());
+    let name = normalize(before_brackets(heading));
     let (chinese, latin): (String, String) = name.chars().partition(|c| !c.is_ascii());
     headings.contains(&if chinese.is_empty() { latin.as_str() } else { chinese.as_str() })
+}
+
+/// Returns true if a heading has no unit, or a unit that means one pack.
+fn counts_packs(heading: &str) -> bool {
+    let latin: String = normalize(before_brackets(heading)).chars().filter(char::is_ascii).collect();
+    let is_harmless = |text: &str| is_pack_unit(text) || has_heading(text, &HEADINGS);
+    (latin.is_empty() || is_harmless(&latin)) && bracketed(heading).is_none_or(is_harmless)
+}
+
+fn is_pack_unit(unit: &str) -> bool {
+    let unit = normalize(unit);
+    PACK_UNITS.split_whitespace().any(|known| known == unit || unit.strip_suffix('s') == Some(known))
 }
 
 /// Parses `600` or `600.00`. Refuses `1,200` and `1.000`, whose meaning depends on the country.
@@ -87,4 +113,8 @@ const HEADINGS: [&str; 8] = ["qty", "quantity", "stock", "stockquantity", "数�
 /// Headings that may hold something else. The stock export uses the first two, also for dispensed packs.
 const UNCLEAR_HEADINGS: [&str; 5] = ["packs", "盒数", "count", "amount", "units"];
 
-const OTHER_UNITS: [&str; 9] = ["case", "carton", "pallet", "tablet", "capsule", "箱", "件", "片", "粒"];
+/// Headings of a column that gives the unit of each row's quantity.
+const UNIT_HEADINGS: [&str; 6] = ["unit", "uom", "unitofmeasure", "单位", "计量单位", "库存单位"];
+
+const PACK_UNITS: &str =
+    "pack pk package box boxes bottle bag vial tube ampoule ea each pc piece 盒 瓶 袋 支 包 罐 最小包装";

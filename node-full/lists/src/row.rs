@@ -8,7 +8,9 @@ use crate::{
     expiry::DateParser,
     heading::ColumnKind,
     options::ListReadOptions,
+    sample::{has_chinese, is_number},
     scan::{self, ScannedCode},
+    units::{self, TemperatureScale, decicelsius},
     value::{self, product_text},
 };
 use medproof_core::{
@@ -99,20 +101,36 @@ impl RowParser<'_> {
             name_en,
             holder: text(ColumnKind::Holder)?,
             form: text(ColumnKind::Form)?,
-            strength: text(ColumnKind::Strength)?,
-            pack_size: text(ColumnKind::PackSize)?,
+            strength: self.amount(record, ColumnKind::Strength)?,
+            pack_size: self.amount(record, ColumnKind::PackSize)?,
             approval_number: text(ColumnKind::ApprovalNumber)?,
             atc: text(ColumnKind::Atc)?,
             limits: self.limits(record)?,
         }))
     }
 
+    /// Parses a strength or pack size. A bare number gets the unit that its heading names.
+    fn amount(&self, record: &RawRow, field: ColumnKind) -> Result<String> {
+        let amount = self.value(record, field, |cell| {
+            let amount = text(cell)?;
+            match units::amount_unit(self.columns.name(field)).filter(|_| is_number(&amount)) {
+                Some(unit) => text(&Cell::text(&format!("{amount} {unit}"))),
+                None => Ok(amount),
+            }
+        });
+        amount.map(Option::unwrap_or_default)
+    }
+
     fn limits(&self, record: &RawRow) -> Result<Option<StorageLimits>> {
-        let celsius = |field| self.value(record, field, decicelsius);
+        let read = |field, scale| self.value(record, field, |cell| decicelsius(cell, scale));
+        let either = |celsius, fahrenheit| -> Result<Option<i16>> {
+            Ok(read(celsius, TemperatureScale::Celsius)?.or(read(fahrenheit, TemperatureScale::Fahrenheit)?))
+        };
         let minutes = self.value(record, ColumnKind::OutsideMinutes, |cell| {
             cell.display_text().parse().map_err(|_| ListError::new(Code::Number).with("found", cell.display_text()))
         })?;
-        let (min, max) = (celsius(ColumnKind::MinCelsius)?, celsius(ColumnKind::MaxCelsius)?);
+        let min = either(ColumnKind::MinCelsius, ColumnKind::MinFahrenheit)?;
+        let max = either(ColumnKind::MaxCelsius, ColumnKind::MaxFahrenheit)?;
         Ok(min.zip(max).map(|(min_decicelsius, max_decicelsius)| StorageLimits {
             min_decicelsius,
             max_decicelsius,
@@ -130,8 +148,7 @@ impl RowParser<'_> {
 /// Returns the Chinese and the English name, if there is any name. `name` is in either language. A name that is given in
 /// only one language is used for both.
 pub(crate) fn both_names(name: String, mut zh: String, mut en: String) -> Option<(String, String)> {
-    let is_chinese = name.chars().any(|c| ('\u{3400}'..='\u{9fff}').contains(&c));
-    let target = if is_chinese { &mut zh } else { &mut en };
+    let target = if has_chinese(&name) { &mut zh } else { &mut en };
     if target.is_empty() {
         *target = name;
     }
@@ -166,14 +183,6 @@ fn text(cell: &Cell) -> Result<String> {
     }
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
     if line.len() > MAX_TEXT_BYTES { Err(ListError::new(Code::Text).with("found", line)) } else { Ok(line) }
-}
-
-fn decicelsius(cell: &Cell) -> Result<i16> {
-    let text = cell.display_text().replace(',', ".").replace('−', "-");
-    let number =
-        text.trim_end_matches(['°', 'C', ' ', '℃']).parse::<f32>().ok().filter(|number| number.abs() < 1_000.0);
-    let number = number.ok_or_else(|| ListError::new(Code::Number).with("found", cell.display_text()))?;
-    Ok((number * 10.0).round() as i16)
 }
 
 /// Maximum length of a product information field, in bytes.

@@ -60,6 +60,9 @@ fn sample(text: &str, separator: u8) -> Vec<StringRecord> {
 
 /// Returns the column count shared by at least 80% of the rows. Returns 0 if there is no such count, or if it is 1.
 fn common_len(records: &[StringRecord]) -> usize {
+    // Titles above at least two rows do not count.
+    let titles = records.iter().take_while(|record| record.len() == 1).count();
+    let records = records.get(titles..).filter(|rest| rest.len() > 1).unwrap_or(records);
     let widest = records.iter().map(StringRecord::len).max().unwrap_or_default();
     let alike = |len: usize| records.iter().filter(|record| record.len() == len).count();
     let all = records.len();

@@ -64,6 +64,11 @@ pub(crate) fn is_scientific(text: &str) -> bool {
     is_mantissa && power.len() >= 2 && power.bytes().all(|c| c.is_ascii_digit())
 }
 
+/// Returns true for China's national drug code (药品本位码). It has a GTIN's check digit, but is in no barcode.
+pub(crate) fn is_national_code(text: &str) -> bool {
+    text.len() == 14 && text.starts_with("869") && text.bytes().all(|c| c.is_ascii_digit())
+}
+
 /// Parses a GTIN of 8 to 14 digits with a valid check digit, restoring its leading zeros.
 pub(crate) fn gtin(text: &str) -> Option<ProductCode> {
     let digits: String = text.chars().filter(|c| !is_blank(*c) && *c != '-').collect();

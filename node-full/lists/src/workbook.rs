@@ -1,4 +1,4 @@
-//! Reads sheets of Excel workbooks.
+//! Reads the sheets of Excel workbooks (.xlsx), and chooses the sheet in a workbook of any format.
 
 use crate::{
     budget::TableSizeBudget,
@@ -7,7 +7,8 @@ use crate::{
     error::{Code, ListError, Result},
     heading,
     limits::{MAX_CELL_BYTES, MAX_COLUMNS, TableLimits},
-    package,
+    ods,
+    package::{self, PackageKind},
     separated::push,
 };
 use calamine::{DataRef, DataType, Dimensions, ExcelDateTime, Reader, SheetType, SheetVisible, Style, Xlsx, XlsxError};
@@ -16,28 +17,39 @@ use std::{collections::HashSet, io::Cursor, mem};
 
 type Workbook<'a> = Xlsx<Cursor<&'a [u8]>>;
 
-/// Reads the named sheet, or else the visible sheet with the most known headings.
+/// Reads a sheet of an .xlsx or .ods file.
 pub(crate) fn table(bytes: &[u8], sheet: Option<&str>, limits: TableLimits) -> Result<RawTable> {
-    package::check(bytes, limits)?;
+    if package::check(bytes, limits)? == PackageKind::OpenDocument {
+        return ods::table(bytes, sheet, limits);
+    }
     let mut budget = TableSizeBudget::new(limits);
     let mut workbook: Workbook<'_> = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
-    let visible = workbook.sheets_metadata().iter();
-    let visible = visible.filter(|sheet| sheet.typ == SheetType::WorkSheet && sheet.visible == SheetVisible::Visible);
-    let names: Vec<String> = visible.map(|sheet| sheet.name.clone()).collect();
+    let sheets = workbook.sheets_metadata().iter();
+    let sheets =
+        sheets.map(|own| (own.name.clone(), own.typ == SheetType::WorkSheet && own.visible == SheetVisible::Visible));
+    choose_sheet(&sheets.collect::<Vec<_>>(), sheet, |_, name| records(&mut workbook, name, &mut budget))
+}
+
+/// Reads the `wanted` sheet, or else the visible sheet with the most known headings. `sheets` has each sheet's name and
+/// whether it is visible, and `read` reads a sheet by its index and name.
+pub(crate) fn choose_sheet(
+    sheets: &[(String, bool)],
+    wanted: Option<&str>,
+    mut read: impl FnMut(usize, &str) -> Result<Vec<RawRow>>,
+) -> Result<RawTable> {
+    let names: Vec<&str> = sheets.iter().map(|(name, _)| name.as_str()).collect();
     if names.iter().collect::<HashSet<_>>().len() < names.len() {
         return Err(ListError::new(Code::Damaged).with("cause", "two sheets have one name"));
     }
-    if let Some(name) = sheet {
-        let all = workbook.sheet_names();
-        let known = all.iter().find(|known| known.trim() == name.trim());
-        let known =
-            known.ok_or_else(|| ListError::new(Code::Sheet).with("found", name).with("sheets", all.join(", ")))?;
-        let records = records(&mut workbook, known, &mut budget)?;
-        return Ok(RawTable { records, is_typed: true, ..RawTable::default() });
+    if let Some(name) = wanted {
+        let known = names.iter().enumerate().find(|(_, known)| known.trim() == name.trim());
+        let (index, known) =
+            known.ok_or_else(|| ListError::new(Code::Sheet).with("found", name).with("sheets", names.join(", ")))?;
+        return Ok(RawTable { records: read(index, known)?, is_typed: true, ..RawTable::default() });
     }
     let (mut best, mut filled) = (None, 0);
-    for name in names {
-        let records = records(&mut workbook, &name, &mut budget)?;
+    for (index, (name, _)) in sheets.iter().enumerate().filter(|(_, (_, is_visible))| *is_visible) {
+        let records = read(index, name)?;
         if records.is_empty() {
             continue;
         }
@@ -48,7 +60,7 @@ pub(crate) fn table(bytes: &[u8], sheet: Option<&str>, limits: TableLimits) -> R
         }
     }
     let Some((_, name, records)) = best else { return Ok(RawTable::default()) };
-    Ok(RawTable { records, is_typed: true, sheet: Some((name, filled - 1)), ..RawTable::default() })
+    Ok(RawTable { records, is_typed: true, sheet: Some((name.clone(), filled - 1)), ..RawTable::default() })
 }
 
 fn damaged(cause: XlsxError) -> ListError {
@@ -64,44 +76,71 @@ fn known_headings(record: &RawRow) -> usize {
 }
 
 fn records(workbook: &mut Workbook<'_>, sheet: &str, budget: &mut TableSizeBudget) -> Result<Vec<RawRow>> {
-    let mut merged = MergedCells::new(workbook.merge_cells_by_sheet_name(sheet).unwrap_or_default());
+    let mut rows = SheetRows::new(workbook.merge_cells_by_sheet_name(sheet).unwrap_or_default());
     let mut reader = workbook.worksheet_cells_reader(sheet).map_err(damaged)?;
-    let (mut records, mut open) = (Vec::new(), RawRow { number: 0, cells: Vec::new() });
     while let Some((cell, style)) = reader.next_cell_with_style_id().map_err(damaged)? {
-        let (row, column) = cell.get_position();
-        let format = number_format(reader.styles().get(style));
-        // Count the text against the budget before copying it: one shared string can fill any number of cells, and a
-        // number format can add any number of leading zeros.
-        budget.charge(0, cell.get_value().get_string().map_or(0, str::len) + padded_digits(format))?;
-        let value = value(cell.get_value(), format);
-        if value.is_empty() {
-            continue;
-        }
-        if row + 1 != open.number {
-            let next = RawRow { number: row + 1, cells: Vec::new() };
-            finish(&mut records, mem::replace(&mut open, next), &mut merged, budget)?;
-        }
-        if column as usize >= MAX_COLUMNS {
-            return Err(ListError::new(Code::Wide).with("most", MAX_COLUMNS).in_row(row + 1));
-        }
-        put(&mut open.cells, column as usize, value, budget)?;
+        rows.add_data(cell.get_position(), cell.get_value(), number_format(reader.styles().get(style)), budget)?;
     }
-    finish(&mut records, open, &mut merged, budget)?;
-    Ok(records)
+    rows.finish(budget)
 }
 
-fn finish(
-    records: &mut Vec<RawRow>,
-    mut record: RawRow,
-    merged: &mut MergedCells,
-    budget: &mut TableSizeBudget,
-) -> Result {
-    if record.number > 0 {
-        merged.fill(&mut record, budget)?;
-        record.cells.shrink_to_fit();
-        push(records, record, budget.limits)?;
+/// A builder for the rows of a sheet, which takes cells in row order.
+pub(crate) struct SheetRows {
+    records: Vec<RawRow>,
+    open: RawRow,
+    merged: MergedCells,
+}
+
+impl SheetRows {
+    /// Starts a sheet with these merged ranges.
+    pub(crate) fn new(merged: Vec<Dimensions>) -> Self {
+        Self { records: Vec::new(), open: RawRow { number: 0, cells: Vec::new() }, merged: MergedCells::new(merged) }
     }
-    Ok(())
+
+    /// Adds a value as the number format `format` displays it.
+    pub(crate) fn add_data(
+        &mut self,
+        position: (u32, u32),
+        data: &DataRef<'_>,
+        format: &str,
+        budget: &mut TableSizeBudget,
+    ) -> Result {
+        // Count the text against the budget before copying it: one shared string can fill any number of cells, and a
+        // number format can add any number of leading zeros.
+        budget.charge(0, data.get_string().map_or(0, str::len) + padded_digits(format))?;
+        self.add(position, value(data, format), budget)
+    }
+
+    /// Adds the cell at a zero-based row and column.
+    pub(crate) fn add(&mut self, (row, column): (u32, u32), value: Cell, budget: &mut TableSizeBudget) -> Result {
+        if value.is_empty() {
+            return Ok(());
+        }
+        let number = row.saturating_add(1);
+        if number != self.open.number {
+            self.start_row(number, budget)?;
+        }
+        if column as usize >= MAX_COLUMNS {
+            return Err(ListError::new(Code::Wide).with("most", MAX_COLUMNS).in_row(number));
+        }
+        put(&mut self.open.cells, column as usize, value, budget)
+    }
+
+    /// Returns the rows that are not empty.
+    pub(crate) fn finish(mut self, budget: &mut TableSizeBudget) -> Result<Vec<RawRow>> {
+        self.start_row(0, budget)?;
+        Ok(self.records)
+    }
+
+    fn start_row(&mut self, number: u32, budget: &mut TableSizeBudget) -> Result {
+        let mut record = mem::replace(&mut self.open, RawRow { number, cells: Vec::new() });
+        if record.number > 0 {
+            self.merged.fill(&mut record, budget)?;
+            record.cells.shrink_to_fit();
+            push(&mut self.records, record, budget.limits)?;
+        }
+        Ok(())
+    }
 }
 
 fn put(cells: &mut Vec<Cell>, column: usize, value: Cell, budget: &mut TableSizeBudget) -> Result {
@@ -149,14 +188,24 @@ impl MergedCells {
 fn number_format(style: Option<&Style>) -> &str {
     match style.and_then(|style| style.number_format.as_ref()) {
         None => "",
-        // Calamine reports built-in formats that depend on the locale as "General", so recognize the Chinese
-        // year-and-month formats by their ID.
-        Some(format) if format.format_code == "General" => match format.format_id {
-            Some(id) if CHINESE_MONTH_FORMATS.contains(&id) => "yyyy\"年\"m\"月\"",
-            _ => "",
-        },
+        // Calamine reports built-in formats that depend on the locale as "General".
+        Some(format) if format.format_code == "General" => format.format_id.map_or("", built_in_format),
         Some(format) => &format.format_code,
     }
+}
+
+/// Returns a format that shows the same parts of a date as the built-in format `id`, or an empty one if it is no date.
+pub(crate) fn built_in_format(id: u32) -> &'static str {
+    match id {
+        _ if id == 17 || CHINESE_MONTH_FORMATS.contains(&id) => "yyyy-mm",
+        14..=22 | 27..=36 | 45..=47 | 50..=58 => "yyyy-mm-dd",
+        _ => "",
+    }
+}
+
+/// Returns a number format in lower case, without quoted literals and bracketed locale codes.
+pub(crate) fn shown_parts(format: &str) -> String {
+    format.split(['"', '[', ']']).step_by(2).collect::<String>().to_lowercase()
 }
 
 /// Converts a cell to the value that the sheet displays.
@@ -176,7 +225,8 @@ fn value(data: &DataRef<'_>, format: &str) -> Cell {
     }
 }
 
-fn text_cell(text: &str) -> Cell {
+/// Converts a text, which is invalid if it is too long.
+pub(crate) fn text_cell(text: &str) -> Cell {
     if text.len() > MAX_CELL_BYTES { Cell::Invalid(text.into()) } else { Cell::text(text) }
 }
 
@@ -201,8 +251,7 @@ fn day(time: &ExcelDateTime, format: &str) -> Option<Day> {
     }
     let (year, month, day, ..) = time.to_ymd_hms_milli();
     let (year, month) = (u32::from(year), u32::from(month));
-    // Skip quoted literals and bracketed locale codes.
-    let shown = format.split(['"', '[', ']']).step_by(2).collect::<String>().to_lowercase();
+    let shown = shown_parts(format);
     let shows_month_alone = shown.contains('m') && shown.contains('y') && !shown.contains('d');
     if shows_month_alone { end_of_month(year, month) } else { Day::from_date(year, month, u32::from(day)) }
 }

@@ -10,9 +10,12 @@
 )]
 
 mod cases;
+mod columns;
 mod documentation;
 mod encodings;
+mod formats;
 mod months;
 mod office;
+mod shuffled;
 mod spellings;
 mod workbooks;

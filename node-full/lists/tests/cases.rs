@@ -96,7 +96,7 @@ fn errors_include_row_column_and_value() {
     }
     assert_eq!(row("A1\nSerial\nA2\n"), "list.above 1 - -");
     assert_eq!(row("A1;B1\nA2;B2\n"), "list.columns 1 A -");
-    assert_eq!(row("GTIN;Lot;Batch\n1;2;3\n"), "list.heading-twice - Lot -");
+    assert_eq!(row("GTIN;Lot;Batch\n09504000059101;L2;L3\n"), "list.heading-twice - Lot -");
     assert_eq!(row("SN\n81234567890123400000\n81234567890123500000\n"), "list.rounded 2 SN 81234567890123400000");
     assert_eq!(row(""), "list.empty - - -");
     assert_eq!(row("GTIN;Lot\n"), "list.empty - - -");

@@ -192,7 +192,8 @@ fn require_vote(folder: &DataFolder, key: &str) -> error::Result {
     }
 }
 
-fn chain_id(folder: &DataFolder) -> error::Result<Digest> {
+/// Reads the chain's ID from the genesis in the data folder.
+pub(super) fn chain_id(folder: &DataFolder) -> error::Result<Digest> {
     let path = folder.genesis();
     let genesis = Genesis::from_bytes(&folder::read(&path)?)
         .map_err(|cause| NodeError::contents(&path, cause.code()).with_source(cause))?;

@@ -13,14 +13,14 @@ use medproof_basics::{clock::format_time, error::NodeError, messages::Language};
 use medproof_core::header::UnixMillis;
 use medproof_lists::{Code as ListCode, MAX_CATALOGUE_BYTES};
 use medproof_server::catalogue::types::{
-    CatalogueEntries, CatalogueImport, CatalogueList, CatalogueMessage, RemoveCatalogue,
+    CatalogueEntries, CatalogueEntry, CatalogueImport, CatalogueList, CatalogueMessage, RemoveCatalogue,
 };
 use std::{fs, path::PathBuf};
 
 /// Import and search reference lists of medicines.
 #[derive(Debug, Subcommand)]
 pub(crate) enum CatalogueCommand {
-    /// Import a list with headings; it replaces the catalogue of the same name.
+    /// Import a list; it replaces the catalogue of the same name.
     Import(ImportArgs),
     /// Find medicines by a scan, code, name, initials or approval number.
     Find {
@@ -48,7 +48,7 @@ pub(crate) enum CatalogueCommand {
 /// The arguments of an import.
 #[derive(Debug, Args)]
 pub(crate) struct ImportArgs {
-    /// A workbook (.xlsx) or a text file in any encoding.
+    /// A workbook (.xlsx, .xls, .ods) or a text file in any encoding.
     file: PathBuf,
     /// The catalogue's name; defaults to the file's name without its extension.
     #[arg(long)]
@@ -56,9 +56,12 @@ pub(crate) struct ImportArgs {
     /// The sheet to read.
     #[arg(long)]
     sheet: Option<String>,
-    /// Choose the column of a field, as in `gtin=CIP` or `name=Libellé`; may be given more than once.
-    #[arg(long = "column", value_name = "FIELD=HEADING")]
+    /// Choose the column of a field, as in `name=Libellé` or `gtin=7`; may be given more than once.
+    #[arg(long = "column", value_name = "FIELD=COLUMN")]
     columns: Vec<String>,
+    /// Show how the file is read, and import nothing.
+    #[arg(long)]
+    dry_run: bool,
 }
 
 impl CatalogueCommand {
@@ -98,13 +101,21 @@ impl ImportArgs {
         let columns = self.columns.join("\n");
         let mut query = vec![("name", &*name), ("columns", &*columns)];
         query.extend(self.sheet.as_deref().map(|sheet| ("sheet", sheet)));
+        query.extend(self.dry_run.then_some(("dry-run", "true")));
         let view = node.post_file("/v1/catalogues", &query, &read_file(&self.file)?)?;
         let result: CatalogueImport = typed(&view)?;
         let (count, coded) = (result.catalogue.entries, result.catalogue.entries_with_code);
-        let done = if result.replaced.is_some() { "done.catalogue-replace" } else { "done.catalogue-import" };
+        let done = match result.replaced {
+            _ if self.dry_run => "done.catalogue-preview",
+            Some(_) => "done.catalogue-replace",
+            None => "done.catalogue-import",
+        };
         let mut lines = vec![output.phrase(done, &[("name", &name), ("count", &count), ("coded", &coded)])];
         let read = result.columns.into_iter().map(|column| [column.heading, column.field]);
         lines.extend(table(output, "columns.catalogue-fields", read));
+        if self.dry_run {
+            lines.extend(entry_lines(output, result.entries));
+        }
         for (key, count, messages) in [
             ("note.catalogue-refused", result.refused_rows, &result.refusals),
             ("note.catalogue-codes", result.ignored_codes, &result.code_errors),
@@ -132,17 +143,21 @@ fn find(
     let view = node.get("/v1/catalogues/entries", &query)?;
     let page: CatalogueEntries = typed(&view)?;
     let next = from.saturating_add(page.entries.len());
-    let rows = page.entries.into_iter().map(|entry| {
+    let mut lines = entry_lines(output, page.entries);
+    if next < page.total {
+        lines.push(output.phrase("note.catalogue-more", &[("count", &page.total), ("next", &next)]));
+    }
+    Ok(CommandOutput::lines(lines, view))
+}
+
+fn entry_lines(output: &Printer, entries: Vec<CatalogueEntry>) -> Vec<String> {
+    let rows = entries.into_iter().map(|entry| {
         let code = if entry.codes.is_empty() { entry.list_code } else { entry.codes.join(" ") };
         let info = entry.info;
         let name = if output.language() == Language::Chinese { info.name_zh } else { info.name_en };
         [code, name, info.strength, info.pack_size, info.holder, info.approval_number, entry.catalogue]
     });
-    let mut lines = table(output, "columns.catalogue-entries", rows);
-    if next < page.total {
-        lines.push(output.phrase("note.catalogue-more", &[("count", &page.total), ("next", &next)]));
-    }
-    Ok(CommandOutput::lines(lines, view))
+    table(output, "columns.catalogue-entries", rows)
 }
 
 fn one_line(output: &Printer, message: &CatalogueMessage) -> String {

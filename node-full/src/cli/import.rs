@@ -1,11 +1,11 @@
 //! `medproof import`: previews and then registers a list of medicines, lots and packs.
 
 use super::{
-    CommandContext, confirm,
+    CommandContext, approval, confirm,
+    list_columns::{self, ColumnArgs},
     node_client::{NodeClient, typed},
-    output::{CommandOutput, INPUT_FILE, OutputMessage, Printer, Result},
+    output::{CommandOutput, OutputMessage, Printer, Result},
     progress,
-    serials::read_file,
     table::table,
 };
 use clap::Args;
@@ -15,18 +15,22 @@ use medproof_server::{
     api::{names, problem::Problem},
     medicines::{
         service::import::{self, ImportChunk, OutcomeCounts, RowOutcome, parts},
-        types::import::{ListedStock, ListedStockRow},
+        types::{
+            columns::ListLayout,
+            import::{ListedStock, ListedStockRow},
+        },
     },
 };
 use serde_json::{Value, json};
 use std::{
+    collections::HashSet,
     io::{self, IsTerminal},
     path::PathBuf,
 };
 
 /// Register the medicines, lots and packs of a list.
 ///
-/// The list is an Excel workbook (.xlsx) or text (.csv, .tsv, .txt), with headings such as GTIN, Name, Lot, Expiry and
+/// The list is a workbook (.xlsx, .xls, .ods) or text (.csv, .tsv, .txt), with headings such as GTIN, Name, Lot, Expiry and
 /// Serial, in English or Chinese, in any order. A preview is shown first. Importing the same list again changes
 /// nothing.
 #[derive(Debug, Args)]
@@ -35,6 +39,8 @@ pub(crate) struct ImportCommand {
     file: PathBuf,
     #[command(flatten)]
     defaults: ImportDefaults,
+    #[command(flatten)]
+    columns: ColumnArgs,
     /// Show what would be registered, and register nothing.
     #[arg(long)]
     dry_run: bool,
@@ -76,13 +82,18 @@ struct ImportTotals {
     rows: Vec<Value>,
     refused: Vec<Value>,
     refused_rows: usize,
+    notes: Vec<Value>,
+    /// The errors and notes so far, as JSON text.
+    reported: HashSet<String>,
+    layout: Option<ListLayout>,
 }
 
 impl ImportCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
-        let list = read(&self.file, &self.defaults.options(&context.output)?)?;
+        let (layout, list) = self.columns.read(context, &self.file, self.defaults.options(&context.output)?)?;
         let (node, parts) = (NodeClient::new(context)?, parts(&list));
-        let mut total = ImportTotals::from_list(&list, &context.output);
+        self.columns.save(&node, &layout, &context.output)?;
+        let mut total = ImportTotals { layout: Some(layout), ..ImportTotals::from_list(&list, &context.output) };
         for_each_part(&parts, |part| {
             let answer = node.post("/v1/import/preview", &[("most", &MAX_LINES.to_string())], part)?;
             total.add(part, &answer);
@@ -100,7 +111,7 @@ impl ImportCommand {
         }
         let mut failed = Vec::new();
         total.stock.packs = 0;
-        for_each_part(&parts, |part| {
+        for_each_part(&import::parts_in_tree_order(&list, &approval::chain_id(&context.folder)?), |part| {
             let answer = node.post("/v1/import", &[("proceed", "true")], part)?;
             total.stock.packs += listed_stock(&answer)?.packs;
             failed.extend(answer.get("failed").and_then(Value::as_array).into_iter().flatten().cloned());
@@ -145,11 +156,6 @@ impl ImportDefaults {
     }
 }
 
-fn read(file: &std::path::Path, options: &ListReadOptions) -> Result<ParsedList> {
-    Ok(medproof_lists::read(&read_file(file)?, options)
-        .map_err(|error| import::to_node_error(&error).with(INPUT_FILE, file.display()))?)
-}
-
 /// Reads the quantities in a response. A node of an older version sends none.
 fn listed_stock(answer: &Value) -> Result<ListedStock> {
     answer.get("stock").map_or_else(|| Ok(ListedStock::default()), typed)
@@ -167,10 +173,11 @@ fn for_each_part(parts: &[ImportChunk], mut act: impl FnMut(&ImportChunk) -> Res
 }
 
 impl ImportTotals {
-    /// Starts with the errors found while parsing the list.
+    /// Starts with the errors and notes found while parsing the list.
     fn from_list(list: &ParsedList, output: &Printer) -> Self {
-        let refused = list.faults.iter().map(|error| import::view(error, output.language())).collect();
-        Self { refused, refused_rows: list.refused_rows, ..Self::default() }
+        let [refused, notes] = [&list.faults, &list.notes]
+            .map(|errors| errors.iter().map(|error| import::view(error, output.language())).collect());
+        Self { refused, notes, refused_rows: list.refused_rows, ..Self::default() }
     }
 
     fn add(&mut self, part: &ImportChunk, answer: &Value) {
@@ -184,9 +191,12 @@ impl ImportTotals {
         let room = MAX_LINES.saturating_sub(self.rows.len());
         self.rows.extend(list("/rows").into_iter().take(room));
         // Report a product or lot only once, even if it occurs in several parts.
-        let new = list("/refused").into_iter().filter(|error| !self.refused.contains(error)).collect::<Vec<_>>();
-        self.refused_rows += new.len();
-        self.refused.extend(new);
+        let [refused, notes] = ["/refused", "/notes"].map(|place| {
+            list(place).into_iter().filter(|error| self.reported.insert(error.to_string())).collect::<Vec<_>>()
+        });
+        self.refused_rows += refused.len();
+        self.refused.extend(refused);
+        self.notes.extend(notes);
     }
 
     fn add_stock(&mut self, stock: ListedStock) {
@@ -227,7 +237,6 @@ impl ImportTotals {
     }
 
     fn to_output(&self, code: &str, list: &ParsedList, output: &Printer) -> CommandOutput {
-        let notes: Vec<Value> = list.notes.iter().map(|note| import::view(note, output.language())).collect();
         let mut lines: Vec<String> = Vec::new();
         if !self.rows.is_empty() {
             lines = table(output, "columns.import", self.rows.iter().map(|row| row_cells(row, output)));
@@ -237,13 +246,17 @@ impl ImportTotals {
             lines.push(format!("… +{}", all - self.rows.len()));
         }
         lines.extend(self.stock_lines(output));
-        lines.extend(self.refused.iter().chain(&notes).take(MAX_LINES).map(error_line));
-        if self.refused.len() > MAX_LINES {
-            lines.push(format!("… +{}", self.refused.len() - MAX_LINES));
+        lines.extend(self.layout.iter().flat_map(|layout| list_columns::lines(layout, output)));
+        for messages in [&self.refused, &self.notes] {
+            lines.extend(messages.iter().take(MAX_LINES).map(error_line));
+            if messages.len() > MAX_LINES {
+                lines.push(format!("… +{}", messages.len() - MAX_LINES));
+            }
         }
         let view = json!({
+            "layout": self.layout,
             "products": self.products, "lots": self.lots, "packs": self.packs, "rows": self.rows,
-            "refused_rows": self.refused_rows, "refused": self.refused, "notes": notes, "stock": self.stock,
+            "refused_rows": self.refused_rows, "refused": self.refused, "notes": self.notes, "stock": self.stock,
         });
         CommandOutput { lines, ..CommandOutput::message(self.summary_message(code), view) }
     }

@@ -50,6 +50,7 @@ mod join;
 mod keys;
 mod labels;
 mod lan;
+mod list_columns;
 mod medicine;
 mod medicine_details;
 mod member;

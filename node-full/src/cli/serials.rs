@@ -21,8 +21,8 @@ use std::{
 pub(crate) struct CodeInputArgs {
     /// Codes, as a scanner reads them or as printed on the pack.
     codes: Vec<String>,
-    /// A file of codes: a workbook (.xlsx), or text with one code per line or with column headings; `-` is standard
-    /// input.
+    /// A file of codes: a workbook (.xlsx, .xls, .ods), or text with one code per line or with column headings; `-` is
+    /// standard input.
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
 }

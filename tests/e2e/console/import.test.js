@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
 import { asked, checked, newMedicine } from "../staff.js";
-import { checkScreen, click, openConsole, row, shows } from "./driver.js";
+import { checkScreen, choose, click, fill, openConsole, row, shows } from "./driver.js";
 import { loseResponse, onHand } from "./stock_setup.js";
 
 let node, browser;
@@ -27,7 +27,7 @@ test("a list is previewed with each row's problem, and registered once", async (
   await upload(page, "packs.csv", rows);
   await click(page, "Day, month, year");
   await shows(page, "1 row has a problem");
-  assert.match(await row(page, /serial/i).first().innerText(), /^5\s/);
+  assert.match(await row(page, /not a valid serial/).first().innerText(), /^5\s/);
   assert.deepEqual(await onHand(node, "IMP1"), {});
   await checkScreen(page, "import-preview");
   await click(page, "Import the rest");
@@ -43,6 +43,33 @@ test("a list is previewed with each row's problem, and registered once", async (
   assert.equal(await page.getByRole("button", { name: /^Import/ }).count(), 0);
   await upload(page, "page.html", [["<html>"]]);
   await page.locator(".error-alert").waitFor();
+});
+
+test("an unclear column is a question, and the answer is saved for the supplier", async (t) => {
+  const page = await openConsole(t, browser, node, "pharmacist", { path: "/import" });
+  const [gtin, expiry] = [checked("0950400006120"), `${YEAR}-05-31`];
+  await upload(page, "north.csv", [["S/N", "Name", "GTIN", "Ref", "Expiry", "Qty"], [1, "Saline", gtin, "MAP1", expiry, 20], [2, "Saline", gtin, "MAP2", expiry, 30]]);
+  await shows(page, "S/N has values such as 1, 2");
+  assert.equal(await page.getByRole("button", { name: /^Import/ }).count(), 0);
+  await checkScreen(page, "import-question");
+  await choose(page, "Read S/N as", "Not used");
+  await shows(page, "They are: S/N, Ref");
+  await page.locator(".ant-select-dropdown:visible").waitFor({ state: "detached" });
+  await choose(page, "Read Ref as", /^Batch$/);
+  await shows(page, "50 packs without serials will be received");
+  await click(page, "Save for a supplier");
+  await fill(page, { Supplier: "North Trading" });
+  await click(page, "Save");
+  await shows(page, "Saved for North Trading");
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+
+  await upload(page, "north2.csv", [["Ref", "S/N", "GTIN", "Name", "Expiry", "Qty"], ["MAP3", 1, gtin, "Saline", expiry, 7]]);
+  await shows(page, "S/N has values such as 1.");
+  await choose(page, "Use a supplier's columns", "North Trading");
+  await shows(page, "7 packs without serials will be received");
+  await click(page, "Import");
+  await shows(page, "Import finished");
+  assert.deepEqual([await onHand(node, "MAP1"), await onHand(node, "MAP3")], [{}, { store: 7 }]);
 });
 
 for (const [index, [locale, template, submit, done]] of [["en-GB", "Download the template", "Import", "Import finished"], ["zh-CN", "下载模板", "确认导入", "导入完成"]].entries()) {

@@ -2,9 +2,11 @@
 
 use crate::{
     cell::{Cell, RawRow},
-    columns::{HEADING_SEARCH_ROWS, find_heading_row, is_data},
+    columns::{find_heading_row, find_unknown_headings, is_data},
     error::{Code, ListError, Result},
     heading::{ColumnKind, normalize},
+    mapping::{column_name, find_column},
+    sample::ColumnValues,
 };
 
 /// The meaning of a catalogue's column.
@@ -124,7 +126,7 @@ pub(super) struct CatalogueColumn {
 /// The columns of a catalogue.
 pub(super) struct CatalogueLayout {
     pub(super) columns: Vec<CatalogueColumn>,
-    /// The cells of the heading row.
+    /// The cells of the heading row, which are empty if the list has none.
     pub(super) headings: Vec<Cell>,
     /// The index of the first row below the headings.
     pub(super) first_row: usize,
@@ -133,54 +135,49 @@ pub(super) struct CatalogueLayout {
 }
 
 impl CatalogueLayout {
-    /// Finds the heading row and its fields. `chosen` has the headings that the user named.
+    /// Finds the heading row and its fields. `chosen` has the columns that the user named. A list without headings
+    /// needs them by number or letter.
     pub(super) fn detect(records: &[RawRow], chosen: &[(CatalogueField, String)]) -> Result<Self> {
-        let named = |record: &RawRow| chosen.iter().any(|(_, heading)| positions(record, heading).next().is_some());
-        let index = records.iter().take(HEADING_SEARCH_ROWS).position(named).or_else(|| find_heading_row(records));
-        let (above, rest) = records.split_at(index.unwrap_or(0));
-        let heading = rest.first().ok_or_else(|| ListError::new(Code::Empty))?;
-        if let Some(data) = above.iter().find(|record| is_data(record, heading)) {
-            return Err(ListError::new(Code::Above).in_row(data.number).with("heading", heading.number));
-        }
-        let texts: Vec<String> = heading.cells.iter().map(Cell::display_text).collect();
+        let (first_row, headings) = heading_cells(records, chosen)?;
+        let texts: Vec<String> = headings.iter().map(Cell::display_text).collect();
         let is_chosen = |field: &CatalogueField| chosen.iter().any(|(own, _)| own == field);
         let mut fields: Vec<_> =
             texts.iter().map(|text| CatalogueField::from_heading(text).filter(|field| !is_chosen(field))).collect();
         for (field, name) in chosen {
-            if let Some(slot) = fields.get_mut(only_position(heading, name, &texts)?) {
+            if let Some(slot) = fields.get_mut(find_column(&texts, &Cell::text(name).display_text())?) {
                 *slot = Some(*field);
             }
         }
         if !fields.iter().flatten().any(|field| field.is_name()) {
-            return Err(ListError::new(Code::NoNameColumn).with("found", texts.join(", ")));
+            let first = records.get(first_row.saturating_sub(1)).into_iter().flat_map(|record| &record.cells);
+            let found: Vec<String> = first.map(Cell::display_text).collect();
+            return Err(ListError::new(Code::NoNameColumn).with("found", found.join(", ")));
         }
         let (mut columns, mut unknown) = (Vec::new(), Vec::new());
-        for (index, (field, heading)) in fields.into_iter().zip(texts).enumerate() {
+        for (index, (field, text)) in fields.into_iter().zip(texts).enumerate() {
+            let heading = column_name(&text, index);
             match field {
                 Some(field) => columns.push(CatalogueColumn { index, field, heading }),
-                None if heading.is_empty() => {}
+                None if text.is_empty() && ColumnValues::of(records, index).is_empty() => {}
                 None => unknown.push(heading),
             }
         }
-        Ok(Self { columns, headings: heading.cells.clone(), first_row: above.len() + 1, unknown })
+        Ok(Self { columns, headings, first_row, unknown })
     }
 }
 
-/// Returns the index of the one column with the heading `name`.
-fn only_position(heading: &RawRow, name: &str, texts: &[String]) -> Result<usize> {
-    let mut found = positions(heading, name);
-    match (found.next(), found.next()) {
-        (Some(index), None) => Ok(index),
-        (Some(_), Some(_)) => Err(ListError::new(Code::HeadingTwice).with("column", name).with("other", name)),
-        (None, _) => Err(ListError::new(Code::ColumnAbsent).with("column", name).with("found", texts.join(", "))),
+/// Returns the index of the first data row, and the cells of the heading row. They are empty if there is none.
+fn heading_cells(records: &[RawRow], chosen: &[(CatalogueField, String)]) -> Result<(usize, Vec<Cell>)> {
+    let named: Vec<&str> = chosen.iter().map(|(_, column)| column.as_str()).collect();
+    let index = find_heading_row(records, &named).or_else(|| find_unknown_headings(records));
+    let Some((above, [heading, ..])) = index.map(|index| records.split_at(index)) else {
+        let width = records.iter().map(|record| record.cells.len()).max().ok_or_else(|| ListError::new(Code::Empty))?;
+        return Ok((0, vec![Cell::text(""); width]));
+    };
+    match above.iter().find(|record| is_data(record, heading)) {
+        Some(data) => Err(ListError::new(Code::Above).in_row(data.number).with("heading", heading.number)),
+        None => Ok((above.len() + 1, heading.cells.clone())),
     }
-}
-
-/// Returns the indexes of the cells that equal `heading`, ignoring case, spaces and punctuation.
-fn positions<'r>(record: &'r RawRow, heading: &str) -> impl Iterator<Item = usize> + use<'r> {
-    let wanted = normalize(&Cell::text(heading).display_text());
-    let is_equal = move |cell: &Cell| !wanted.is_empty() && normalize(&cell.display_text()) == wanted;
-    record.cells.iter().enumerate().filter(move |(_, cell)| is_equal(cell)).map(|(index, _)| index)
 }
 
 const CHINA_WORDS: &[&str] = &["标识码", "追溯码", "溯源码", "监管码", "trace"];

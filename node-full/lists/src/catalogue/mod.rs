@@ -11,8 +11,8 @@ pub use layout::CatalogueField;
 use crate::{
     error::{Code, ListError, Result},
     limits::{MAX_CATALOGUE_ROWS, TableLimits},
-    list::{is_total, source_notes},
-    table_within,
+    list::is_total,
+    notes, table_within,
 };
 use layout::CatalogueLayout;
 use medproof_core::{identity::ProductCode, info::ProductInfo};
@@ -24,7 +24,7 @@ use row::RowReader;
 pub struct CatalogueOptions {
     /// The name of the workbook sheet to read.
     pub sheet: Option<String>,
-    /// The heading of each field that the user chose. It replaces the columns recognized for that field.
+    /// The heading, number or letters of each column that the user chose. It replaces the columns recognized for that field.
     pub columns: Vec<(CatalogueField, String)>,
 }
 
@@ -75,7 +75,7 @@ pub fn read_catalogue(
     if table.records.len() - layout.first_row > MAX_CATALOGUE_ROWS {
         return Err(too_long());
     }
-    let notes = source_notes(&table, &layout.unknown);
+    let notes = notes::of_source(&table, &layout.unknown);
     let mut reader = RowReader::new(&layout, is_unsafe);
     // Consume the table, so that each row's memory is freed as soon as it has been read.
     let records = table.records.into_iter().skip(layout.first_row);

@@ -8,7 +8,10 @@ use crate::{
     cell::{Cell, RawRow},
     error::{Code, ListError, Result},
     row::{MAX_TEXT_BYTES, both_names},
-    scan, value,
+    sample::is_digits,
+    scan,
+    tidy::is_placeholder,
+    value,
 };
 use encoding_rs::WINDOWS_1252;
 use medproof_core::{
@@ -136,7 +139,7 @@ fn filled<'l, 'r>(
     record: &'r RawRow,
 ) -> impl Iterator<Item = (&'l CatalogueColumn, &'r Cell)> {
     let cells = layout.columns.iter().filter_map(move |column| Some((column, record.cells.get(column.index)?)));
-    cells.filter(|(_, cell)| !cell.is_empty() && !matches!(cell, Cell::Text(text) if PLACEHOLDERS.contains(&&**text)))
+    cells.filter(|(_, cell)| !cell.is_empty() && !matches!(cell, Cell::Text(text) if is_placeholder(text)))
 }
 
 /// Parses a cell as a product code. Returns `None` for a text field or a list's own code.
@@ -173,10 +176,6 @@ fn is_short_number(cell: &Cell) -> bool {
     matches!(text.len(), 7 | 8) && is_digits(&text)
 }
 
-fn is_digits(text: &str) -> bool {
-    text.bytes().all(|byte| byte.is_ascii_digit())
-}
-
 /// Replaces C1 control characters with the Windows-1252 characters of the same number. Published lists contain them
 /// where a converter took Windows-1252 for Latin-1.
 fn repair_windows_1252(text: String) -> String {
@@ -193,8 +192,5 @@ fn push_error(errors: &mut Vec<ListError>, error: ListError) {
         errors.push(error);
     }
 }
-
-/// Texts that lists use for an empty cell.
-const PLACEHOLDERS: [&str; 6] = ["无", "-", "--", "/", "—", "N/A"];
 
 const MAX_ERRORS: usize = 1_000;

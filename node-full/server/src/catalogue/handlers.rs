@@ -21,7 +21,7 @@ pub(crate) async fn list(State(app): State<SharedState>, context: RequestContext
     Ok(response::json(&service::list(&app, context.caller()?.member)?))
 }
 
-/// Imports the file in the body.
+/// Imports the file in the body, or only previews it.
 pub(crate) async fn import(
     State(app): State<SharedState>,
     context: RequestContext,
@@ -31,8 +31,9 @@ pub(crate) async fn import(
     let mut options = CatalogueOptions::default();
     options.sheet = context.text("sheet").map(str::to_owned);
     options.columns = context.text("columns").unwrap_or_default().lines().map(column).collect::<Result<_, _>>()?;
-    let imported = service::import(&app, context.caller()?.member, &name, &bytes, &options, context.language).await?;
-    Ok(response::with_status(StatusCode::CREATED, &imported))
+    let (member, is_dry_run) = (context.caller()?.member, context.optional("dry-run")? == Some(true));
+    let imported = service::import(&app, member, &name, &bytes, &options, is_dry_run, context.language).await?;
+    Ok(response::with_status(if is_dry_run { StatusCode::OK } else { StatusCode::CREATED }, &imported))
 }
 
 /// Searches the caller's catalogues.

@@ -29,7 +29,8 @@ pub(crate) const ROUTES: &[Route] = &[
         .query(&[
             required("name", "the catalogue's name"),
             optional("sheet", "the sheet of a workbook"),
-            optional("columns", "lines of FIELD=HEADING, for headings that are not recognized"),
+            optional("columns", "lines of FIELD=COLUMN, where COLUMN is a heading, number or letter"),
+            optional("dry-run", "`true` only shows how the file is read"),
         ])
         .accepts(&["application/octet-stream"])
         .returns::<CatalogueImport>(),

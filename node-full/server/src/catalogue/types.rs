@@ -36,6 +36,9 @@ pub struct CatalogueImport {
     pub replaced: Option<CatalogueSummary>,
     /// The columns that were read.
     pub columns: Vec<CatalogueColumn>,
+    /// The first entries.
+    #[serde(default)]
+    pub entries: Vec<CatalogueEntry>,
     /// The number of rows that were left out.
     pub refused_rows: usize,
     /// The causes of the first 1,000 rows that were left out.

@@ -9,15 +9,16 @@ use crate::{
     http::{
         params::{LIMIT, QueryParam, ROLE, optional, required},
         response::JSON,
-        route::{MIB, Route},
+        route::{KIB, MIB, Route},
     },
     medicines::{
         handlers::{self, corrections, export, import},
         service::import::ImportChunk,
         types::{
             MedicineSearchResults, NewMedicine, NewProductAlias, RegisteredMedicine,
+            columns::{ListPreviewWithColumns, RemoveMapping, SupplierMapping, SupplierMappings},
             corrections::{ExpiryCorrection, MedicineHistory},
-            import::{ListImportResult, ListPreview, WithStock},
+            import::{ListImportResult, WithStock},
         },
     },
 };
@@ -74,12 +75,16 @@ pub(crate) const ROUTES: &[Route] = &[
             EXPIRY,
             DATES,
             SHEET,
+            COLUMNS,
+            HEADING_ROW,
+            SUPPLIER,
+            optional("ask", "`true` returns a question about the columns or dates in the preview, not as an error"),
             optional("most", "the maximum number of rows"),
             optional("parts", "`true` also returns the list, split into request bodies for /v1/import"),
         ])
         .accepts(&[JSON, "application/octet-stream"])
         .body::<ImportChunk>()
-        .returns::<WithStock<ListPreview>>(),
+        .returns::<ListPreviewWithColumns>(),
     Route::post("/v1/import", |method| on(method, import::register))
         .summary("Registers the medicines, lots and packs in a list")
         .staff(&[Pharmacist, Qa, Machine])
@@ -91,11 +96,29 @@ pub(crate) const ROUTES: &[Route] = &[
             EXPIRY,
             DATES,
             SHEET,
+            COLUMNS,
+            HEADING_ROW,
+            SUPPLIER,
             optional("proceed", "`true` skips rows that cannot be registered"),
         ])
         .accepts(&[JSON, "application/octet-stream"])
         .body::<ImportChunk>()
         .returns::<WithStock<ListImportResult>>(),
+    Route::get("/v1/import/mappings", |method| on(method, import::mappings))
+        .summary("Lists the column mappings that are saved for suppliers")
+        .staff(&[Pharmacist, Qa, Machine])
+        .returns::<SupplierMappings>(),
+    Route::post("/v1/import/mappings", |method| on(method, import::save_mapping))
+        .summary("Saves the column mapping for a supplier's lists, replacing an earlier one")
+        .staff(&[Pharmacist, Qa, Machine])
+        .max_body(32 * KIB)
+        .body::<SupplierMapping>()
+        .returns::<SupplierMapping>(),
+    Route::post("/v1/import/mappings/remove", |method| on(method, import::remove_mapping))
+        .summary("Removes the column mapping for a supplier")
+        .staff(&[Pharmacist, Qa, Machine])
+        .body::<RemoveMapping>()
+        .returns::<SupplierMapping>(),
     Route::get("/v1/export/{list}", |method| on(method, export::export))
         .summary("Exports medicines, lots or stock as a spreadsheet")
         .staff(STOCK_READERS)
@@ -118,3 +141,6 @@ const LOT: QueryParam = optional("lot", "the default lot for rows without one");
 const EXPIRY: QueryParam = optional("expiry", "the default expiry for lots without one, YYYY-MM-DD");
 const DATES: QueryParam = optional("dates", "how to read ambiguous dates: dmy, mdy or ymd");
 const SHEET: QueryParam = optional("sheet", "the sheet of a workbook");
+const COLUMNS: QueryParam = optional("columns", "lines of FIELD=COLUMN, where COLUMN is a heading, number or letter");
+const HEADING_ROW: QueryParam = optional("heading-row", "the number of the heading row; 0 for a list without headings");
+const SUPPLIER: QueryParam = optional("supplier", "the supplier whose saved mapping to use");

@@ -39,6 +39,7 @@ export const ACTIONS: readonly Action[] = [
   ["POST /v1/lots", ["Release a batch", "批次放行"], "Released a batch"],
   ["POST /v1/lots/correct", ["Correct an expiry date", "更正有效期"], "Corrected an expiry date"],
   ["POST /v1/import", ["Import a list", "导入清单"], "Imported a list"],
+  ["POST /v1/import/mappings,POST /v1/import/mappings/remove", ["Change a supplier's columns", "变更供应商列设置"], "Changed a supplier's columns"],
   ["POST /v1/catalogues", ["Import a catalogue", "导入药品目录"], "Imported a catalogue"],
   ["POST /v1/catalogues/remove", ["Remove a catalogue", "删除药品目录"], "Removed a catalogue"],
   ["POST /v1/readings/import", ["Import temperatures", "导入温度记录"], "Imported temperatures"],

@@ -1,9 +1,9 @@
 import { DownloadOutlined, UploadOutlined } from "@ant-design/icons";
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { keepPreviousData, useMutation, useQuery } from "@tanstack/react-query";
 import { Alert, Button, Card, Flex, Progress } from "antd";
 import { type ReactNode, useRef, useState } from "react";
 import { printable } from "../../../shared/printable.js";
-import { randomKey, Refusal } from "../../api/client.js";
+import { randomKey } from "../../api/client.js";
 import { ErrorAlert, Loaded } from "../../components/error_alert.js";
 import { LeaveGuard } from "../../components/leave_guard.js";
 import { Page } from "../../components/page.js";
@@ -11,9 +11,10 @@ import { formatNumber } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { translate, useMessages } from "../../i18n/messages.js";
 import { MESSAGES as STOCK } from "../stock/messages.js";
+import { ColumnChoices } from "./columns.js";
 import { MESSAGES } from "./messages.js";
 import { hasNews, ListPreview, Problems } from "./preview.js";
-import { importList, type ImportResult, loadPreview, type Preview } from "./requests.js";
+import { type Choices, importList, type ImportResult, loadPreview, type Preview, type RowProblem } from "./requests.js";
 // The templates' columns are formatted as text, which keeps Excel from turning codes into numbers.
 import englishTemplate from "./template.en.xlsx?url&inline";
 import chineseTemplate from "./template.zh.xlsx?url&inline";
@@ -38,7 +39,7 @@ export function ImportPage(): ReactNode {
         <Flex gap="small" wrap>
           <Button icon={<DownloadOutlined aria-hidden />} href={language === "en" ? englishTemplate : chineseTemplate} download={t("templateName")}>{t("template")}</Button>
           <Button icon={<UploadOutlined aria-hidden />} type={chosen ? "default" : "primary"} disabled={isBusy} onClick={() => input.current?.click()}>{t("choose")}</Button>
-          <input ref={input} type="file" hidden accept=".xlsx,.csv,.tsv,.txt" onChange={({ target }) => choose(target)} />
+          <input ref={input} type="file" hidden accept=".xlsx,.xls,.ods,.csv,.tsv,.txt" onChange={({ target }) => choose(target)} />
         </Flex>
       </Card>
       {chosen && <FileImport key={chosen.id} {...chosen} onBusy={setBusy} />}
@@ -49,40 +50,47 @@ export function ImportPage(): ReactNode {
 
 function FileImport({ id, file, onBusy }: { id: string; file: File; onBusy: (isBusy: boolean) => void }): ReactNode {
   const [t, language] = [useMessages(MESSAGES), useLanguage()];
-  const [dates, setDates] = useState<string>();
+  const [choices, setChoices] = useState<Choices>({ columns: [] });
   const [percent, setPercent] = useState(0);
   const isSending = useRef(false);
   const setSending = (value: boolean): void => onBusy((isSending.current = value));
   const run = useMutation({ mutationFn: (seen: Preview) => importList(seen, setPercent), onSettled: () => setSending(false) });
-  const preview = useQuery({ queryKey: ["import", id, dates, language], queryFn: () => loadPreview(file, dates), staleTime: "static", gcTime: 0, enabled: !run.isSuccess });
+  const preview = useQuery({ queryKey: ["import", id, choices, language], queryFn: () => loadPreview(file, choices), staleTime: "static", gcTime: 0, placeholderData: keepPreviousData, enabled: !run.isSuccess });
   const start = (seen: Preview): void => {
     if (isSending.current) return;
     setSending(true);
     run.mutate(seen);
   };
-  const { data, error } = preview;
-  const button = data && hasNews(data) && !run.isSuccess && <Button type="primary" loading={run.isPending} onClick={() => start(data)}>{t(data.refused_rows > 0 ? "submitRest" : "submit")}</Button>;
+  // While a new preview loads, the old one stays on screen but cannot be imported.
+  const { data, isPlaceholderData: isOutdated } = preview;
+  const button = data && hasNews(data) && !run.isSuccess && <Button type="primary" disabled={isOutdated} loading={run.isPending} onClick={() => start(data)}>{t(data.refused_rows > 0 ? "submitRest" : "submit")}</Button>;
   let content = <Loaded query={preview}>{(loaded) => <ListPreview preview={loaded} />}</Loaded>;
   if (run.isSuccess) content = <Result result={run.data} />;
-  else if (error instanceof Refusal && error.told.code.startsWith("list.dates")) content = <DateOrder detail={error.told.detail} onChoose={setDates} />;
+  else if (data?.question) content = <Question question={data.question} onDates={(dates) => setChoices({ ...choices, dates })} />;
   return (
     <Card title={<h2>{printable(file.name)}</h2>} extra={button}>
       <Flex vertical gap="middle">
         {run.isPending && <Progress aria-label={t("progress")} percent={percent} />}
         {run.isError && <Alert type="warning" showIcon title={t("interrupted")} />}
         <ErrorAlert error={run.error} />
+        {!run.isSuccess && !preview.isPending && <ColumnChoices choices={choices} layout={data?.layout ?? undefined} isDisabled={run.isPending} onChange={setChoices} />}
         {content}
       </Flex>
     </Card>
   );
 }
 
-function DateOrder({ detail, onChoose }: { detail: string; onChoose: (order: string) => void }): ReactNode {
+/** Says why the rows cannot be read yet: the columns or the order of dates are not clear, or the file needs correcting. */
+function Question({ question: { type, title, detail = "", next = "" }, onDates }: { question: RowProblem; onDates: (order: string) => void }): ReactNode {
   const t = useMessages(MESSAGES);
+  if (!type.startsWith("list.dates")) {
+    const advice = /^list\.(column|heading)/.test(type) ? t("answerAbove") : next;
+    return <Alert type="warning" showIcon title={printable(title)} description={printable(`${detail} ${advice}`)} />;
+  }
   return (
     <>
       <Alert type="warning" showIcon title={t("dates")} description={printable(detail)} />
-      <Flex gap="small" wrap>{(["dmy", "mdy", "ymd"] as const).map((order) => <Button key={order} onClick={() => onChoose(order)}>{t(order)}</Button>)}</Flex>
+      <Flex gap="small" wrap>{(["dmy", "mdy", "ymd"] as const).map((order) => <Button key={order} onClick={() => onDates(order)}>{t(order)}</Button>)}</Flex>
     </>
   );
 }

@@ -2,7 +2,7 @@ import { defineMessages } from "../../i18n/messages.js";
 
 export const MESSAGES = defineMessages({
   title: ["Import a list", "导入清单"],
-  intro: ["Register medicines, batches, packs and opening stock from Excel (.xlsx) or text (.csv, .tsv, .txt). You see a preview before anything is registered.", "从 Excel（.xlsx）或文本文件（.csv、.tsv、.txt）导入药品、批次、追溯码和期初库存。导入前可先预览。"],
+  intro: ["Register medicines, batches, packs and opening stock from a workbook (.xlsx, .xls, .ods) or text (.csv, .tsv, .txt). You see a preview before anything is registered.", "从工作簿（.xlsx、.xls、.ods）或文本文件（.csv、.tsv、.txt）导入药品、批次、追溯码和期初库存。导入前可先预览。"],
   ruleProduct: ["Every row needs the medicine's GTIN. A new medicine also needs its name.", "每行都要填写商品条码；新药品还要填写药品名称。"],
   ruleLot: ["A new batch needs its expiry date, such as 2030-05-31.", "新批次要填写有效期至，如 2030-05-31。"],
   ruleSerial: ["Give each pack with a serial number its own row. For stock without serials, enter a quantity instead.", "有序列号的药品每盒一行；无追溯码的药品不填序列号，填写数量。"],
@@ -13,6 +13,21 @@ export const MESSAGES = defineMessages({
   dmy: ["Day, month, year", "日、月、年"],
   mdy: ["Month, day, year", "月、日、年"],
   ymd: ["Year, month, day", "年、月、日"],
+
+  column: ["Column", "表头"],
+  examples: ["Examples", "内容示例"],
+  readAs: ["Read as", "对应字段"],
+  readColumnAs: ["Read {name} as", "{name} 对应的字段"],
+  chooseField: ["Choose", "请选择"],
+  answerAbove: ["Choose above how to read the columns.", "请在上表中选择各列对应的字段。"],
+  headingRow: ["Heading row (0 for none)", "表头所在行（无表头填 0）"],
+  savedColumns: ["Use a supplier's columns", "使用供应商的列设置"],
+  saveColumns: ["Save for a supplier", "保存为供应商列设置"],
+  removeColumns: ["Remove the saved columns", "删除该列设置"],
+  supplier: ["Supplier", "供应商"],
+  supplierHint: ["This replaces the columns saved under the same name.", "同名供应商已有的列设置将被替换。"],
+  save: ["Save", "保存"],
+  savedFor: ["Saved for {name}", "已保存 {name} 的列设置"],
 
   kind: ["Contents", "内容"],
   products: ["Medicines", "药品"],
@@ -38,4 +53,31 @@ export const MESSAGES = defineMessages({
   done: ["Import finished", "导入完成"],
   donePartly: ["Import finished, but some rows were skipped", "导入结束，部分行已跳过"],
   doneCounts: ["Medicines: {products} · Batches: {lots} · Packs with a serial number: {packs} · Packs without serials: {stock}", "药品 {products} 个 · 批次 {lots} 个 · 追溯码 {packs} 个 · 无追溯码药品 {stock} 件"],
+});
+
+/** The fields that a column can hold, by their names in requests. */
+export const FIELDS = defineMessages({
+  ignore: ["Not used", "不使用"],
+  gtin: ["Medicine code (GTIN)", "商品条码"],
+  code: ["Whole pack code", "追溯码"],
+  name: ["Name", "药品名称"],
+  lot: ["Batch", "批号"],
+  expiry: ["Expiry date", "有效期至"],
+  serial: ["Serial number", "序列号"],
+  quantity: ["Quantity in packs", "数量（最小包装）"],
+  status: ["Status", "状态"],
+  strength: ["Strength", "规格"],
+  form: ["Dosage form", "剂型"],
+  "pack-size": ["Pack size", "包装规格"],
+  holder: ["Authorisation holder", "上市许可持有人"],
+  "approval-number": ["Approval number", "批准文号"],
+  atc: ["ATC code", "ATC 编码"],
+  pzn: ["PZN", "德国 PZN"],
+  "name-zh": ["Chinese name", "中文名称"],
+  "name-en": ["English name", "英文名称"],
+  "min-celsius": ["Lowest temperature, °C", "最低储存温度（°C）"],
+  "max-celsius": ["Highest temperature, °C", "最高储存温度（°C）"],
+  "min-fahrenheit": ["Lowest temperature, °F", "最低储存温度（°F）"],
+  "max-fahrenheit": ["Highest temperature, °F", "最高储存温度（°F）"],
+  "minutes-outside": ["Minutes outside the limits", "允许超温分钟数"],
 });

@@ -11,10 +11,22 @@ export interface RowProblem {
 }
 
 /** A preview, with the list split into requests. */
-export interface Preview extends Schema<"ListPreviewWithStock"> {
+export interface Preview extends Schema<"ListPreviewWithColumns"> {
+  question?: RowProblem;
   refused: RowProblem[];
   notes: RowProblem[];
   parts: Schema<"ListPart">[];
+}
+
+/** The user's choices of how to read a file. */
+export interface Choices {
+  /** `FIELD=NUMBER` for each column that the user changed. A later choice of a field replaces an earlier one. */
+  columns: string[];
+  headingRow?: number | undefined;
+  /** The order in which to read ambiguous dates. */
+  dates?: string | undefined;
+  /** The supplier whose saved choices apply as well. */
+  supplier?: string | undefined;
 }
 
 /** The numbers of registered items, and the rows that were skipped. */
@@ -26,9 +38,12 @@ export interface ImportResult extends Schema<"Registered"> {
 /** The most rows and problems that the node lists. */
 export const MAX_ROWS = 1_000;
 
-/** Asks the node what importing `file` would do. `dates` is the order in which to read ambiguous dates. */
-export const loadPreview = (file: File, dates: string | undefined): Promise<Preview> =>
-  uploadFile(`/v1/import/preview?parts=true&most=${MAX_ROWS}${dates ? `&dates=${dates}` : ""}`, file);
+/** Asks the node what importing `file` would do. */
+export function loadPreview(file: File, { columns, headingRow, dates, supplier }: Choices): Promise<Preview> {
+  const query = new URLSearchParams({ parts: "true", ask: "true", most: String(MAX_ROWS), columns: columns.join("\n") });
+  for (const [name, value] of Object.entries({ "heading-row": headingRow, dates, supplier })) if (value !== undefined) query.set(name, String(value));
+  return uploadFile(`/v1/import/preview?${query}`, file);
+}
 
 /** Imports a previewed list part by part, and reports the percentage that is done. */
 export async function importList({ parts, refused }: Preview, onProgress: (percent: number) => void): Promise<ImportResult> {

@@ -84,24 +84,30 @@ pub(crate) fn search(
     let limit = query.limit.unwrap_or(DEFAULT_RESULTS).min(MAX_RESULTS);
     for (catalogue, position) in matches.into_iter().skip(query.offset).take(limit) {
         let entry = catalogue.entry(&view, position)?;
-        page.entries.push(CatalogueEntry {
-            catalogue: catalogue.summary.name.clone(),
-            row: entry.row,
-            codes: entry.codes.iter().map(product_text).collect(),
-            list_code: entry.list_code,
-            info: MedicineInfo::from(&entry.info),
-        });
+        page.entries.push(entry_view(&catalogue.summary.name, entry.row, &entry.codes, &entry.list_code, &entry.info));
     }
     Ok(page)
 }
 
-/// Imports a file as the catalogue `name`. The old catalogue of that name answers until the new one is complete.
+fn entry_view(catalogue: &str, row: u32, codes: &[ProductCode], list_code: &str, info: &ProductInfo) -> CatalogueEntry {
+    CatalogueEntry {
+        catalogue: catalogue.to_owned(),
+        row,
+        codes: codes.iter().map(product_text).collect(),
+        list_code: list_code.to_owned(),
+        info: MedicineInfo::from(info),
+    }
+}
+
+/// Imports a file as the catalogue `name`. The old catalogue of that name answers until the new one is complete. A dry
+/// run stores nothing.
 pub(crate) async fn import(
     services: &Services,
     member: MemberId,
     name: &str,
     file: &[u8],
     options: &CatalogueOptions,
+    is_dry_run: bool,
     language: Language,
 ) -> Result<CatalogueImport, Problem> {
     let name = name.trim();
@@ -123,13 +129,17 @@ pub(crate) async fn import(
             entries_with_code: parsed.rows.iter().filter(|row| !row.codes.is_empty()).count(),
             imported_ms: services.node.clock().now().0,
         };
-        storage::save(&*services.rows, member, catalogue.clone(), &parsed.rows)?;
+        if !is_dry_run {
+            storage::save(&*services.rows, member, catalogue.clone(), &parsed.rows)?;
+        }
+        let first = parsed.rows.iter().take(DEFAULT_RESULTS);
         let render = |errors: &[ListError]| errors.iter().map(|error| message(error, language)).collect::<Vec<_>>();
         let columns = parsed.columns.into_iter();
         Ok(CatalogueImport {
             catalogue,
             replaced,
             columns: columns.map(|(field, heading)| CatalogueColumn { heading, field: field.name().into() }).collect(),
+            entries: first.map(|row| entry_view(name, row.row, &row.codes, &row.list_code, &row.info)).collect(),
             refused_rows: parsed.refused_rows,
             refusals: render(&parsed.refusals),
             ignored_codes: parsed.ignored_codes,

@@ -8,12 +8,15 @@ use crate::{
         response,
     },
     medicines::{
-        service::import::{self, ImportChunk, ImportPlan},
-        types::import::WithStock,
+        service::import::{self, ImportChunk, ImportPlan, suppliers},
+        types::{
+            columns::{ListLayout, ListPreviewWithColumns, RemoveMapping, SupplierMappings},
+            import::WithStock,
+        },
     },
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
-use medproof_lists::{DateOrder, ListReadOptions, ParsedList};
+use medproof_lists::{DateOrder, ListError, ListReadOptions, ParsedList};
 use serde_json::json;
 use tokio::{sync::Mutex, task::block_in_place};
 
@@ -22,20 +25,28 @@ use tokio::{sync::Mutex, task::block_in_place};
 static PARSE_LOCK: Mutex<()> = Mutex::const_new(());
 
 /// Previews the import of the list in the body. If the query has `parts=true`, also returns the list split into request
-/// bodies for [`register`].
+/// bodies for [`register`]. With `ask=true`, a question about the columns is part of the preview instead of an error.
 pub(crate) async fn preview(
     State(app): State<SharedState>,
     context: RequestContext,
     bytes: Bytes,
 ) -> Result<Response, Problem> {
     let _reading = PARSE_LOCK.lock().await;
-    let plan = block_in_place(|| plan(&app, &context, &bytes))?;
+    let (layout, list) = block_in_place(|| parse_list(&app, &context, &bytes))?;
+    let (list, question) = match list {
+        Err(question) if layout.is_some() && context.optional("ask")? == Some(true) => {
+            (ParsedList::default(), Some(import::view(&question, context.language)))
+        }
+        list => (list.map_err(|error| problem(&error, layout.as_ref()))?, None),
+    };
+    let plan = block_in_place(|| import::prepare(&app, context.caller()?.member, list))?;
     let limit = context.optional("most")?.unwrap_or(MAX_ROWS).min(MAX_ROWS);
     let mut answer = import::preview(&plan, context.language, limit);
     if context.text("parts") == Some("true") {
-        answer.parts = Some(json!(import::parts(plan.list())));
+        answer.parts = Some(json!(import::parts_in_tree_order(plan.list(), app.node.ledger().chain_id())));
     }
-    Ok(response::json(&WithStock { list: answer, stock: plan.stock(limit) }))
+    let preview = WithStock { list: answer, stock: plan.stock(limit) };
+    Ok(response::json(&ListPreviewWithColumns { preview, layout, question }))
 }
 
 /// Imports the list in the body. If the query has `proceed=true`, skips the rows that cannot be registered.
@@ -53,23 +64,58 @@ pub(crate) async fn register(
     Ok(response::with_status(status, &registered))
 }
 
-fn plan(app: &AppState, context: &RequestContext, bytes: &[u8]) -> Result<ImportPlan, Problem> {
-    let list = parse_list(context, bytes)?;
-    import::prepare(app, context.caller()?.member, list)
+/// Lists the mappings that the caller's member has saved.
+pub(crate) async fn mappings(State(app): State<SharedState>, context: RequestContext) -> Result<Response, Problem> {
+    Ok(response::json(&SupplierMappings { mappings: suppliers::list(&app, context.caller()?.member)? }))
 }
 
-/// Parses the body as a list: either an uploaded file or a JSON part from a preview.
-fn parse_list(context: &RequestContext, bytes: &[u8]) -> Result<ParsedList, Problem> {
-    let list = if request::require_json(context).is_ok() {
-        request::json::<ImportChunk>(context, bytes)?.into_list()
-    } else {
-        medproof_lists::read(bytes, &options(context)?)
-    };
-    list.map_err(|error| {
-        let row = error.row();
-        let problem = Problem::from(import::to_node_error(&error));
-        row.into_iter().fold(problem, |problem, row| problem.extra("row", row))
-    })
+/// Saves the mapping for a supplier.
+pub(crate) async fn save_mapping(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (member, mapping) = (context.caller()?.member, request::json(&context, &bytes)?);
+    Ok(response::json(&block_in_place(|| suppliers::save(&app, member, mapping))?))
+}
+
+/// Removes the mapping for a supplier.
+pub(crate) async fn remove_mapping(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let (member, RemoveMapping { supplier }) = (context.caller()?.member, request::json(&context, &bytes)?);
+    Ok(response::json(&block_in_place(|| suppliers::remove(&app, member, &supplier))?))
+}
+
+fn plan(app: &AppState, context: &RequestContext, bytes: &[u8]) -> Result<ImportPlan, Problem> {
+    let (layout, list) = parse_list(app, context, bytes)?;
+    import::prepare(app, context.caller()?.member, list.map_err(|error| problem(&error, layout.as_ref()))?)
+}
+
+/// Parses the body as a list: either an uploaded file, which has a layout, or a JSON part from a preview.
+fn parse_list(
+    app: &AppState,
+    context: &RequestContext,
+    bytes: &[u8],
+) -> Result<(Option<ListLayout>, Result<ParsedList, ListError>), Problem> {
+    if request::require_json(context).is_ok() {
+        return Ok((None, request::json::<ImportChunk>(context, bytes)?.into_list()));
+    }
+    let member = context.caller()?.member;
+    let saved = context.text("supplier").map(|supplier| suppliers::find(app, member, supplier)).transpose()?;
+    let columns: Vec<String> = context.text("columns").unwrap_or_default().lines().map(String::from).collect();
+    let chosen = (&*columns, context.optional("heading-row")?);
+    let file = import::read_list(bytes, options(context)?, chosen, &saved.unwrap_or_default(), context.language);
+    file.map(|file| (Some(file.layout), file.list)).map_err(|error| problem(&error, None))
+}
+
+/// Builds the response to a list that cannot be read. It has the columns, so that the caller can choose their fields.
+fn problem(error: &ListError, layout: Option<&ListLayout>) -> Problem {
+    let extras = [error.row().map(|row| ("row", json!(row))), layout.map(|layout| ("layout", json!(layout)))];
+    let problem = Problem::from(import::to_node_error(error));
+    extras.into_iter().flatten().fold(problem, |problem, (name, value)| problem.extra(name, value))
 }
 
 fn options(context: &RequestContext) -> Result<ListReadOptions, Problem> {

@@ -1,5 +1,6 @@
 //! Medicines and their lots.
 
+pub mod columns;
 pub mod corrections;
 pub mod import;
 

@@ -7,14 +7,18 @@
 //!
 //! A plan depends only on the newest state, so importing the same list again produces no steps.
 
+mod differences;
+mod layout;
 mod part;
 mod plan;
 mod quantities;
 mod register;
 mod step;
+pub mod suppliers;
 mod workflow;
 
-pub use part::{ImportChunk, parts};
+pub use layout::{ReadFile, read_list};
+pub use part::{ImportChunk, parts, parts_in_tree_order};
 pub use plan::{ImportPlan, OutcomeCounts, RowOutcome, RowPreview};
 pub use step::ImportStep;
 pub(crate) use workflow::{apply, prepare, preview};

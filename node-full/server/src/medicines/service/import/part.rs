@@ -2,9 +2,10 @@
 
 use super::plan::{OutcomeCounts, RowOutcome};
 use medproof_core::{
-    identity::{Lot, Serial},
+    hash::Digest,
+    identity::{Lot, PackId, Serial},
     info::ProductInfo,
-    leaf::StorageLimits,
+    leaf::{LeafPathBuilder, StorageLimits},
 };
 use medproof_lists::{
     Code as ListCode, ListError, ListedLot, ListedPack, ListedProduct, MAX_QUANTITY, ParsedList, Result, product_text,
@@ -90,6 +91,25 @@ struct PackEntry {
 pub fn parts(list: &ParsedList) -> Vec<ImportChunk> {
     let mut packs: Vec<&ListedPack> = list.packs.iter().collect();
     packs.sort_by_key(|pack| pack.lot);
+    split(list, packs)
+}
+
+/// Splits a list into parts whose packs are neighbours in the state tree of the chain `chain_id`.
+///
+/// Packs in list order are spread over their product's whole subtree. Every part would then rewrite most pages of the
+/// parts before it, and the time of an import would grow faster than its length.
+pub fn parts_in_tree_order(list: &ParsedList, chain_id: &Digest) -> Vec<ImportChunk> {
+    let paths = LeafPathBuilder::new(chain_id);
+    let mut packs: Vec<&ListedPack> = list.packs.iter().collect();
+    packs.sort_by_cached_key(|pack| {
+        let id = |listed: &ListedProduct| PackId { product: listed.code.clone(), serial: pack.serial.clone() };
+        let path = list.products.get(pack.product).map(|listed| paths.pack(&id(listed)));
+        (pack.product, pack.lot.map(|lot| lot / MAX_MIXED_LOTS), path)
+    });
+    split(list, packs)
+}
+
+fn split(list: &ParsedList, packs: Vec<&ListedPack>) -> Vec<ImportChunk> {
     let mut builder = ImportChunkBuilder {
         list,
         parts: Vec::new(),
@@ -265,6 +285,9 @@ impl ProductInfoEntry {
 
 /// Maximum packs per request, which is the limit for one event.
 const MAX_PACKS: usize = 10_000;
+
+/// Maximum number of lots whose packs are sorted together. Each lot needs its own event in every part.
+const MAX_MIXED_LOTS: usize = 32;
 
 /// Maximum lots or products per request. Each needs its own event.
 const MAX_LOTS_OR_PRODUCTS: usize = 500;

@@ -2,7 +2,7 @@
 
 pub use crate::medicines::types::import::{OutcomeCounts, RowOutcome};
 
-use super::quantities::PlannedQuantity;
+use super::{differences, quantities::PlannedQuantity};
 use crate::medicines::service::{units_of_product, units_per_pack};
 use medproof_basics::{error::Result, text::unsafe_in_product};
 use medproof_core::{
@@ -27,6 +27,8 @@ pub struct ImportPlan {
     pub(super) list: ParsedList,
     /// The products' canonical codes.
     pub(super) codes: Vec<ProductCode>,
+    /// The ledger's description of each product that the list describes differently.
+    pub(super) registered: BTreeMap<ProductCode, ProductInfo>,
     /// The number of units in a pack of each product.
     pub(super) units: Vec<NonZeroU16>,
     pub(super) products: Vec<RowOutcome>,
@@ -70,6 +72,7 @@ impl ImportPlan {
         let mut plan = Self {
             list,
             codes,
+            registered: BTreeMap::new(),
             units,
             products: Vec::new(),
             lots: Vec::new(),
@@ -126,7 +129,22 @@ impl ImportPlan {
         plan.list.refused_rows += errors.len();
         let room = MAX_ERRORS.saturating_sub(plan.list.faults.len());
         plan.list.faults.extend(errors.into_iter().take(room));
+        plan.note_differences(index)?;
         Ok(plan)
+    }
+
+    /// Adds a note for each registered product that the list describes differently. An import never changes it.
+    fn note_differences(&mut self, index: &LedgerIndex<'_>) -> Result {
+        for ((listed, code), outcome) in self.list.products.iter().zip(&self.codes).zip(&self.products) {
+            let Some(info) = listed.info.as_ref().filter(|_| *outcome == RowOutcome::Known) else { continue };
+            let Some(registered) = index.product_info(code)? else { continue };
+            let Some(note) = differences::note(info, &registered) else { continue };
+            if self.registered.len() < MAX_ERRORS {
+                self.list.notes.push(note.with("first", product_text(code)).in_row(listed.row));
+            }
+            self.registered.insert(code.clone(), registered);
+        }
+        Ok(())
     }
 
     /// Returns the list, with the rejected rows added to its errors.

@@ -44,7 +44,9 @@ impl ImportPlan {
         let mut of_lots: BTreeMap<usize, (u32, Vec<Serial>)> = BTreeMap::new();
         for (pack, _) in self.list.packs.iter().zip(&self.packs).filter(|(_, outcome)| **outcome == RowOutcome::New) {
             let Some(lot) = pack.lot else { continue };
-            of_lots.entry(lot).or_insert_with(|| (pack.row, Vec::new())).1.push(pack.serial.clone());
+            let (first_row, serials) = of_lots.entry(lot).or_insert_with(|| (pack.row, Vec::new()));
+            *first_row = pack.row.min(*first_row);
+            serials.push(pack.serial.clone());
         }
         let mut steps = Vec::new();
         for (place, (row, serials)) in of_lots {

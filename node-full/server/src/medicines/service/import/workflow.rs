@@ -71,7 +71,7 @@ pub(crate) async fn apply(
 fn rows(plan: &ImportPlan, max_rows: usize) -> Vec<ListRow> {
     let outcomes = plan.outcomes();
     let row = |outcome: &RowPreview<'_>| {
-        let info = plan.info(outcome.product);
+        let info = plan.registered.get(outcome.product).or_else(|| plan.info(outcome.product));
         ListRow {
             row: outcome.row,
             fate: outcome.fate,
