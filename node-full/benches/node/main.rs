@@ -4,6 +4,7 @@
 //! execute   rules, state tree and store only, over a million packs
 //! fill      fills a data folder with a million packs and events through consensus
 //! growth    a writer and a reader with PostgreSQL and S3, up to 10 million packs; only on request
+//! import    `medproof import` with a list, and with one that is ten times as long
 //! join      a snapshot versus replaying 100,000 blocks; only on request
 //! patients  a hospital's records in the node's own store
 //! running   the `medproof` binary on that folder, over HTTP: proofs, timelines, impact, submission, capture
@@ -27,6 +28,7 @@ mod client;
 mod execute;
 mod fill;
 mod growth;
+mod import;
 mod join;
 mod lookups;
 mod meter;
@@ -57,6 +59,9 @@ fn main() -> ExitCode {
     }
     if arguments.includes(BenchPart::Patients) {
         patients::measure(&scale, &mut results);
+    }
+    if arguments.includes(BenchPart::Import) {
+        import::measure(&scale, &mut results);
     }
     if arguments.includes(BenchPart::Growth) {
         growth::measure(&scale, &mut results);

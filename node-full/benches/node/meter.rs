@@ -34,9 +34,19 @@ impl Stopwatch {
 
 /// Returns a process's CPU seconds, with a resolution of 10 ms.
 fn cpu_seconds(pid: u32) -> f64 {
+    stat_seconds(pid, 11)
+}
+
+/// Returns the CPU seconds of this process's children that have ended.
+pub(crate) fn children_cpu_seconds() -> f64 {
+    stat_seconds(process::id(), 13)
+}
+
+/// Adds the user and system times that start at the field `index` after the name in `/proc/PID/stat`.
+fn stat_seconds(pid: u32, index: usize) -> f64 {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap();
     let after = stat.rsplit(')').next().unwrap();
-    let ticks: f64 = after.split_whitespace().skip(11).take(2).map(|ticks| ticks.parse::<f64>().unwrap()).sum();
+    let ticks: f64 = after.split_whitespace().skip(index).take(2).map(|ticks| ticks.parse::<f64>().unwrap()).sum();
     ticks / 100.0
 }
 

@@ -28,6 +28,9 @@ pub(crate) struct BenchArgs {
     /// Number of patients.
     #[arg(long)]
     patients: Option<u64>,
+    /// Number of rows in the longer list to import.
+    #[arg(long)]
+    imported: Option<u64>,
     /// Store the filled data folder here, and reuse it if it exists.
     #[arg(long, value_name = "DIR")]
     pub(crate) data: Option<PathBuf>,
@@ -48,6 +51,8 @@ pub(crate) enum BenchPart {
     Serve,
     /// Patients' records.
     Patients,
+    /// How the time to import a list grows with its rows.
+    Import,
     /// How time and disk usage grow with the number of packs, using PostgreSQL and object storage.
     Growth,
     /// A new node joining from a snapshot and by replay.
@@ -87,6 +92,10 @@ pub(crate) struct WorkloadSize {
     pub(crate) captured: u64,
     /// Number of patients.
     pub(crate) patients: u64,
+    /// Rows in the longer list to import.
+    pub(crate) imported: u64,
+    /// Number of timed imports of each list.
+    pub(crate) import_runs: usize,
 }
 
 impl WorkloadSize {
@@ -101,6 +110,7 @@ impl WorkloadSize {
         scale.events = arguments.events.unwrap_or(scale.events);
         scale.captured = arguments.captured.unwrap_or(scale.captured);
         scale.patients = arguments.patients.unwrap_or(scale.patients);
+        scale.imported = arguments.imported.unwrap_or(scale.imported);
         scale.connections = arguments.connections.unwrap_or(scale.connections);
         scale.load = arguments.seconds.map_or(scale.load, Duration::from_secs_f64);
         scale
@@ -125,6 +135,8 @@ impl WorkloadSize {
             submissions: 200,
             captured: 100_000,
             patients: 20_000,
+            imported: 100_000,
+            import_runs: 3,
         }
     }
 
@@ -142,6 +154,8 @@ impl WorkloadSize {
             submissions: 5,
             captured: 200,
             patients: 20,
+            imported: 200,
+            import_runs: 1,
         }
     }
 }
