@@ -10,10 +10,13 @@
 )]
 
 mod cases;
+mod columns;
 mod documentation;
 mod encodings;
+mod formats;
 mod months;
 mod office;
 mod packing;
+mod shuffled;
 mod spellings;
 mod workbooks;
