@@ -1174,6 +1174,41 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/import/mappings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the column mappings that are saved for suppliers */
+        get: operations["get_import_mappings"];
+        put?: never;
+        /** Saves the column mapping for a supplier's lists, replacing an earlier one */
+        post: operations["post_import_mappings"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/import/mappings/remove": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Removes the column mapping for a supplier */
+        post: operations["post_import_mappings_remove"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/import/preview": {
         parameters: {
             query?: never;
@@ -3169,6 +3204,11 @@ export interface components {
             reason: string | null;
             /** @description The request id, as in the node's log. */
             request: string;
+            /**
+             * Format: uint
+             * @description The number of items of a delivery that were not received.
+             */
+            set_aside?: number | null;
             /** @description The account, API key, order, stocktake, member or FHIR resource type. Never a patient. */
             target?: string | null;
             /**
@@ -3494,6 +3534,11 @@ export interface components {
             /** @description The columns that were read. */
             columns: components["schemas"]["CatalogueColumn"][];
             /**
+             * @description The first entries.
+             * @default []
+             */
+            entries: components["schemas"]["CatalogueEntry"][];
+            /**
              * Format: uint
              * @description The number of invalid or repeated codes. Their rows were kept without them.
              */
@@ -3623,6 +3668,24 @@ export interface components {
             order?: components["schemas"]["OrderComparison"] | null;
             /** @description Scanned items that were not sent, each with the reason. */
             over: unknown[];
+        };
+        /** @description One column, and how it is read. */
+        ColumnReading: {
+            /** @description The first different values. */
+            examples: string[];
+            /** @description The field, such as `gtin`, `lot` or `ignore`. It is null while `question` is open. */
+            field: string | null;
+            /** @description Whether the user or a saved mapping chose the field. */
+            is_chosen: boolean;
+            /** @description The heading or, without one, the spreadsheet letters. */
+            name: string;
+            /**
+             * Format: uint
+             * @description The position, from 1.
+             */
+            number: number;
+            /** @description The problem document that says why the user must choose the field. */
+            question?: unknown;
         };
         /** @description A node's condition. */
         Condition: "votes" | "follows" | "behind" | "clock-fast" | "clock-slow" | "restored" | "not-signing" | "silent" | "unreachable" | "unreported";
@@ -4666,6 +4729,35 @@ export interface components {
              */
             warnings: components["schemas"]["RequestWarning"][];
         };
+        /** @description The columns of a file. */
+        ListLayout: {
+            /** @description The columns that have a heading or a value. */
+            columns: components["schemas"]["ColumnReading"][];
+            /**
+             * Format: uint32
+             * @description The number of the heading row, or 0 if there is none.
+             */
+            heading_row: number;
+            /** @description The choices that were applied, ready to be saved for a supplier. */
+            mapping: components["schemas"]["ListMapping"];
+        };
+        /** @description The user's choices of how to read a list. */
+        ListMapping: {
+            /** @description Choices as `FIELD=COLUMN`, where `COLUMN` is a heading, a number from 1, or spreadsheet letters. */
+            columns: string[];
+            /** @description The order of ambiguous dates: `dmy`, `mdy` or `ymd`. */
+            dates?: string | null;
+            /**
+             * Format: uint32
+             * @description The number of the heading row, or 0 for a list without headings. Without it, the row is detected.
+             */
+            heading_row?: number | null;
+            /**
+             * Format: uint
+             * @description The number of columns that a file must have, if a choice refers to a position.
+             */
+            width?: number | null;
+        };
         /** @description The products, lots and packs sent in one request. A lot refers to its product by index, and a pack to its lot. */
         ListPart: {
             /** @description Cases to pack. Their contents are in this part or in earlier ones. */
@@ -4676,12 +4768,14 @@ export interface components {
             packs?: components["schemas"]["ListedPack"][];
             products: components["schemas"]["ListedProduct"][];
         };
-        /** @description A preview or a result, with the list's stock without serials. */
-        ListPreviewWithStock: {
+        /** @description A preview, with the columns of its file. */
+        ListPreviewWithColumns: {
             /** @description Case counts by outcome. In a result, `new` is the number of cases that were packed. */
             cases: components["schemas"]["Count"];
             /** @description The outcome for each product and lot. */
             fates: components["schemas"]["Fates"];
+            /** @description How the file's columns are read. A list that was sent as JSON has none. */
+            layout?: components["schemas"]["ListLayout"] | null;
             /** @description Lot counts by outcome. */
             lots: components["schemas"]["Count"];
             /** @description Warnings, in the same format. */
@@ -4692,6 +4786,8 @@ export interface components {
             parts?: unknown;
             /** @description Product counts by outcome. */
             products: components["schemas"]["Count"];
+            /** @description The problem document that says why the rows cannot be read yet. Only with `ask=true`. */
+            question?: unknown;
             /** @description The errors, as problem documents with the row and column. */
             refused: unknown[];
             /**
@@ -6380,6 +6476,11 @@ export interface components {
             /** @description Its name. */
             name: string;
         };
+        /** @description A request to remove a saved mapping. */
+        RemoveMapping: {
+            /** @description The supplier's name. */
+            supplier: string;
+        };
         /** @description A request to renew or end a session. */
         Renewal: {
             /**
@@ -7017,6 +7118,18 @@ export interface components {
             member?: number | null;
             /** @description The name of a supplier who is not a member. */
             name?: string | null;
+        };
+        /** @description The mapping for one supplier's lists. */
+        SupplierMapping: {
+            /** @description The choices. */
+            mapping: components["schemas"]["ListMapping"];
+            /** @description The supplier's name. */
+            supplier: string;
+        };
+        /** @description A member's saved mappings. */
+        SupplierMappings: {
+            /** @description The mappings, sorted by supplier. */
+            mappings: components["schemas"]["SupplierMapping"][];
         };
         /** @description The reason why a pack is suspect. */
         SuspectReason: "other" | "dispensed-twice" | "not-registered" | "mislabelled" | "looks-falsified" | "patient-report" | "held-elsewhere";
@@ -9726,8 +9839,10 @@ export interface operations {
                 name: string;
                 /** @description the sheet of a workbook */
                 sheet?: string;
-                /** @description lines of FIELD=HEADING, for headings that are not recognized */
+                /** @description lines of FIELD=COLUMN, where COLUMN is a heading, number or letter */
                 columns?: string;
+                /** @description `true` only shows how the file is read */
+                "dry-run"?: string;
             };
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
@@ -10300,6 +10415,12 @@ export interface operations {
                 dates?: string;
                 /** @description the sheet of a workbook */
                 sheet?: string;
+                /** @description lines of FIELD=COLUMN, where COLUMN is a heading, number or letter */
+                columns?: string;
+                /** @description the number of the heading row; 0 for a list without headings */
+                "heading-row"?: string;
+                /** @description the supplier whose saved mapping to use */
+                supplier?: string;
                 /** @description `true` skips rows that cannot be registered */
                 proceed?: string;
             };
@@ -10339,6 +10460,112 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    get_import_mappings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SupplierMappings"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SupplierMappings"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_import_mappings: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 32768 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SupplierMapping"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SupplierMapping"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SupplierMapping"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_import_mappings_remove: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RemoveMapping"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SupplierMapping"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SupplierMapping"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     post_import_preview: {
         parameters: {
             query?: {
@@ -10352,6 +10579,14 @@ export interface operations {
                 dates?: string;
                 /** @description the sheet of a workbook */
                 sheet?: string;
+                /** @description lines of FIELD=COLUMN, where COLUMN is a heading, number or letter */
+                columns?: string;
+                /** @description the number of the heading row; 0 for a list without headings */
+                "heading-row"?: string;
+                /** @description the supplier whose saved mapping to use */
+                supplier?: string;
+                /** @description `true` returns a question about the columns or dates in the preview, not as an error */
+                ask?: string;
                 /** @description the maximum number of rows */
                 most?: string;
                 /** @description `true` also returns the list, split into request bodies for /v1/import */
@@ -10375,7 +10610,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["ListPreviewWithStock"];
+                    "application/json": components["schemas"]["ListPreviewWithColumns"];
                 };
             };
             /** @description Success. */
@@ -10384,7 +10619,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["ListPreviewWithStock"];
+                    "application/json": components["schemas"]["ListPreviewWithColumns"];
                 };
             };
             default: components["responses"]["Problem"];
