@@ -107,6 +107,22 @@ async fn decommissioned_packs_cannot_be_dispensed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_removal_with_an_unknown_serial_quarantines_the_others_until_it_is_resent() {
+    let chain = SupplyChain::new().await;
+    let event = [destroying(&[link("S6"), link("LATE"), link("S0")])];
+    for _ in 0..2 {
+        assert_eq!(summary(&chain.send_events(MAKER, &event).await), "false: 1102 rules.pack.absent");
+    }
+    assert!(chain.is_quarantined("S6").await && !chain.is_quarantined("S0").await, "the hospital holds S0");
+
+    let event = [object("DELETE", "decommissioning", "inactive", &[link("S7"), link("LATE")])];
+    assert_eq!(summary(&chain.send_events(MAKER, &event).await), "false: 1102 rules.pack.absent");
+    chain.ok(MAKER, "/v1/packs/register", &json!({ "product": GTIN, "lot": "L1", "serials": ["LATE"] })).await;
+    assert_eq!(chain.send_events(MAKER, &event).await["success"], true);
+    assert!(chain.is_quarantined("S7").await && chain.is_quarantined("LATE").await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_event_that_cannot_change_its_packs_fails_and_raises_one_alert() {
     let chain = SupplyChain::new().await;
     let failing = [
@@ -129,7 +145,7 @@ async fn an_event_that_cannot_change_its_packs_fails_and_raises_one_alert() {
     }
     let alerts = chain.alerts(MAKER).await;
     let first = alerts.iter().find(|alert| alert["code"] == "rules.pack.absent").unwrap();
-    assert_eq!((&first["cause"], &first["details"]["items"][0]["serial"]), (&json!("epcis"), &json!("S6")));
+    assert_eq!((&first["cause"], &first["details"]["items"][0]["serial"]), (&json!("epcis"), &json!("NOBODY")));
 
     // The rules refuse to destroy another member's pack.
     assert_eq!(summary(&chain.send_events(HOSPITAL, &[destroying(&[link("S6")])]).await), "false: ");

@@ -58,7 +58,7 @@ pub fn map<R: LedgerLookup>(event: &Event<'_>, registry: &R) -> Result<MappingRe
             let left_out = unregistered.or_else(|| mapper.unmapped_class(&intents));
             (intents, left_out)
         }
-        Err(MappingError::StoredOnly(stored_only_reason)) => (Vec::new(), Some(stored_only_reason)),
+        Err(MappingError::StoredOnly(why)) => (mapper.precaution(why.reason)?.into_iter().collect(), Some(why)),
         Err(MappingError::Registry(error)) => return Err(error),
     };
     if event.error.is_none() {
@@ -448,23 +448,47 @@ impl<'a, R: LedgerLookup> EventMapper<'_, 'a, R> {
     /// Quarantines the decommissioned items that are still in use. The ledger has no state of its own for them, and a
     /// destruction could not be reversed.
     fn decommission(&self) -> Result<Vec<LedgerIntent>, MappingError<R::Error>> {
-        let named = self.resolve_objects()?.items;
+        let quarantine = self.quarantine_in_use(self.resolve_objects()?.items).map_err(MappingError::Registry)?;
+        Ok(vec![quarantine.ok_or_else(|| Reason::OutOfUse.without_identifier())?])
+    }
+
+    /// Quarantines the sender's items of a removal that failed because it also names unknown ones. They must not be
+    /// dispensed until the event is corrected or resent.
+    fn precaution(&self, reason: Reason) -> Result<Option<LedgerIntent>, R::Error> {
+        let is_unknown = matches!(reason, Reason::PackAbsent | Reason::UnitAbsent | Reason::NotOnLedger);
+        if !is_unknown || self.event.parent.is_some() || expected_change(self.event) != ExpectedChange::Removal {
+            return Ok(None);
+        }
+        let mut held = PacksAndUnits::default();
+        for identifier in &self.event.epcs {
+            match self.resolve(std::slice::from_ref(identifier)) {
+                Ok(found) if found.is_all_held => {
+                    held.packs.extend(found.items.packs);
+                    held.units.extend(found.items.units);
+                }
+                Ok(_) | Err(MappingError::StoredOnly(_)) => {}
+                Err(MappingError::Registry(error)) => return Err(error),
+            }
+        }
+        held.sort_and_dedup();
+        self.quarantine_in_use(held)
+    }
+
+    /// Builds the quarantine of those `named` items that are still in use, if there are any.
+    fn quarantine_in_use(&self, named: PacksAndUnits) -> Result<Option<LedgerIntent>, R::Error> {
         let mut items = PacksAndUnits::default();
         for unit in named.units {
-            if !self.registry.is_unit_out_of_use(unit).map_err(MappingError::Registry)? {
+            if !self.registry.is_unit_out_of_use(unit)? {
                 items.units.push(unit);
             }
         }
         for pack in named.packs {
-            if !self.registry.is_pack_out_of_use(&pack).map_err(MappingError::Registry)? {
+            if !self.registry.is_pack_out_of_use(&pack)? {
                 items.packs.push(pack);
             }
         }
-        if items.is_empty() {
-            return Err(Reason::OutOfUse.without_identifier().into());
-        }
         let detail = LedgerIntentData::Reason(self.quarantine_reason());
-        Ok(vec![LedgerIntent { kind: LedgerEventKind::Quarantine, items, detail }])
+        Ok((!items.is_empty()).then_some(LedgerIntent { kind: LedgerEventKind::Quarantine, items, detail }))
     }
 
     fn country(&self) -> Result<[u8; 2], MappingError<R::Error>> {

@@ -131,6 +131,11 @@ impl EventOutcome {
         self.reason.as_deref() == Some(reason.code())
     }
 
+    /// Returns true if the reason is an item that is not on the ledger.
+    pub(super) fn names_unknown_item(&self) -> bool {
+        [Reason::PackAbsent, Reason::UnitAbsent, Reason::NotOnLedger].into_iter().any(|reason| self.has_reason(reason))
+    }
+
     /// Sets a reason that refers to the whole event.
     pub(super) fn replace_reason(&mut self, code: &str) {
         (self.reason, self.identifier) = (Some(code.into()), None);

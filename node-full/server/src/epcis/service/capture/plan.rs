@@ -18,7 +18,7 @@ use medproof_basics::{
     rows::RowStore,
 };
 use medproof_core::{hash::Digest, identity::PackId, log::LeafIndex};
-use medproof_epcis::mapping::{self, LedgerEventKind, LedgerIntent, LedgerIntentData};
+use medproof_epcis::mapping::{self, ExpectedChange, LedgerEventKind, LedgerIntent, LedgerIntentData};
 use medproof_ledger::{
     chain::{MAX_BLOCK_LEAVES, StoreViewAdapter, has_single_validator},
     draft::EventBundleBuilder,
@@ -243,9 +243,10 @@ impl CapturePlanner<'_> {
                 key = *candidate;
             }
         }
-        let resumes_registration =
-            planned.retried_key.is_some() && planned.done.has_kind(LedgerEventKind::PackRegister);
-        if planned.done.is_applied() && !resumes_registration {
+        // A retried event may have registered some of its packs, or have quarantined those that it could not remove.
+        let is_partial =
+            planned.done.has_kind(LedgerEventKind::PackRegister) || event.expected == ExpectedChange::Removal;
+        if planned.done.is_applied() && !(planned.retried_key.is_some() && is_partial) {
             return Ok(());
         }
         let registry =

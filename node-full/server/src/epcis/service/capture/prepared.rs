@@ -97,8 +97,14 @@ impl<'d> PreparedEvent<'d> {
     /// Returns true if the event should be tried again, given the outcome with which it was stored. An inspection that
     /// found nothing to release must not release a later quarantine.
     pub(super) fn may_retry(&self, earlier: &EventOutcome) -> bool {
-        let is_incomplete = !earlier.is_applied() || earlier.has_reason(Reason::ProductAbsent);
+        let is_incomplete =
+            !earlier.is_applied() || earlier.has_reason(Reason::ProductAbsent) || self.is_failed_removal(earlier);
         is_incomplete && !earlier.has_reason(Reason::NotQuarantined) && !self.is_superseded
+    }
+
+    /// Returns true for a removal that named unknown items, so that the others were only quarantined.
+    pub(super) fn is_failed_removal(&self, earlier: &EventOutcome) -> bool {
+        self.expected == ExpectedChange::Removal && earlier.names_unknown_item()
     }
 
     /// Returns the packs and units that the event names.

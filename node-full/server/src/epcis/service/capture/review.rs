@@ -24,6 +24,7 @@ use medproof_epcis::mapping::{
     LedgerEventKind::{self, Destroy, Dispense, Export, Quarantine, Sample, Stolen},
     Reason, names_known_goods,
 };
+use medproof_ledger::items::ItemReference;
 use medproof_rules::Rule;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -87,7 +88,7 @@ impl<'a> Review<'a> {
         if is_history {
             outcome.replace_reason(Reason::ExpiredLot.code());
         } else if has_failed && !is_suspect && event.expected != ExpectedChange::None {
-            self.add_failure(event, outcome);
+            self.add_failure(event, outcome, ledger)?;
         }
         Ok(has_failed && !is_history)
     }
@@ -110,13 +111,28 @@ impl<'a> Review<'a> {
         Ok(self.suspects.len() > before)
     }
 
-    fn add_failure(&mut self, event: &PreparedEvent<'_>, outcome: &EventOutcome) {
+    fn add_failure(
+        &mut self,
+        event: &PreparedEvent<'_>,
+        outcome: &EventOutcome,
+        ledger: &IndexedLedgerLookup<'_>,
+    ) -> Result {
+        let mut items = Vec::new();
+        for item in event.items() {
+            // The alert says that its packs are not registered, so leave out those that are.
+            let is_registered = match &item {
+                ItemReference::Pack(pack) => ledger.index.canonical_pack(pack)?.is_some(),
+                ItemReference::Unit(sscc) => ledger.index.unit(*sscc)?.is_some(),
+            };
+            items.extend((!is_registered || !outcome.has_reason(Reason::PackAbsent)).then_some(item));
+        }
         let key = (event.expected, outcome.reason.clone().unwrap_or_default());
         let new = || FailureGroup { first_event_id: event.id.clone(), items: Vec::new(), item_count: 0 };
         let group = self.failures.entry(key).or_insert_with(new);
         let room = MAX_LISTED_ITEMS.saturating_sub(group.items.len());
-        group.items.extend(event.items().take(room).map(|item| item_view(&item)));
-        group.item_count += event.items().count();
+        group.items.extend(items.iter().take(room).map(item_view));
+        group.item_count += items.len();
+        Ok(())
     }
 }
 
