@@ -5,7 +5,7 @@ use super::{
     node_client::{NodeClient, typed},
     output::{CommandError, CommandOutput, INPUT_FILE, OutputMessage, Printer, Result},
     patient,
-    serials::read_json,
+    serials::{prefix_ssccs, read_json},
     table::table,
 };
 use clap::{Args, ValueEnum};
@@ -102,7 +102,8 @@ pub(super) enum VerdictAudience {
 }
 
 impl QueryCommand {
-    pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
+    pub(crate) fn perform(mut self, context: &CommandContext) -> Result<CommandOutput> {
+        self.scan = prefix_ssccs(vec![self.scan]).concat();
         let node = NodeClient::new(context)?;
         let anchor = anchors::stored(&context.folder)?;
         // Check the outbox before fetching the proof. In this order, an event that moves from the outbox to the ledger

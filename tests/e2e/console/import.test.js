@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
 import { asked, checked, newMedicine } from "../staff.js";
-import { checkScreen, choose, click, fill, openConsole, row, shows } from "./driver.js";
+import { checkScreen, choose, click, fill, goTo, openConsole, row, shows } from "./driver.js";
 import { loseResponse, onHand } from "./stock_setup.js";
 
 let node, browser;
@@ -100,6 +100,10 @@ test("a packing line's file registers its packs and cases", async (t) => {
   await click(page, "Import");
   await shows(page, "Cases: 1");
   assert.deepEqual(await onHand(node, "LINE1"), { store: 1 });
+  await goTo(page, "/scan/89990020000000011234");
+  await shows(page, "Internal case number");
+  await shows(page, "Verified in this browser");
+  assert.doesNotMatch(await page.locator("main").innerText(), /not in this regist/);
 });
 
 test("a long list is imported in parts, and continues after a lost response", { timeout: 180_000 }, async (t) => {

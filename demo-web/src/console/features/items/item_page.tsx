@@ -104,7 +104,7 @@ function ItemFacts({ item }: { item: Item }): ReactNode {
   const holderLabel = item.state === "in-transit" ? "consignee" : GONE.includes(item.state) ? "lastHolder" : "holder";
   return (
     <Facts facts={[
-      [t("sscc"), item.sscc && <Code>{item.sscc}</Code>],
+      [t(item.sscc?.[1] === "2" ? "internalCase" : "sscc"), item.sscc && <Code>{item.sscc}</Code>],
       [common("serial"), item.serial && <Code>{item.serial}</Code>],
       [common("batch"), batch && <BatchLink product={batch.product} lot={batch.lot} />],
       [common("expiry"), batch?.expiry],

@@ -34,14 +34,16 @@ export async function lookUp(input: string, user: User, isScanned: boolean): Pro
   const code = await normaliseCode(input);
   const { readings } = await parseCode(code);
   const reading = readings.length === 1 ? readings[0] : undefined;
-  const purpose = user.may("post /v1/packs/dispense") && reading?.level !== "unit" ? "dispenser" : "receiver";
   const found = await (reading && !reading.serial && !reading.sscc ? findGoods(reading) : body(api.GET("/v1/items", { params: { query: { code } } }))).catch(keepRefusal);
   if ("path" in found) return found;
   if (found instanceof Refusal && (await isSearchText(input, readings))) return { path: "/search", query: input };
   const [item, refusal] = found instanceof Refusal ? [undefined, found] : [found, undefined];
+  // A case may be labelled like a pack, while the ledger knows it by a number of its own.
+  const isCase = reading?.level === "unit" || Boolean(item?.sscc);
+  const purpose = user.may("post /v1/packs/dispense") && !isCase ? "dispenser" : "receiver";
   const isChecked = readings.length > 0 && (isScanned || !item) && user.may("post /v1/packs/verify");
   const hasNotice = (isChecked && (await check(code, purpose, isScanned))) || Boolean(item?.batch?.notice);
-  return { code, provable: reading ? code : (item?.code ?? undefined), reading, purpose, item, refusal, hasNotice };
+  return { code, provable: reading && !item?.sscc ? code : (item?.code ?? undefined), reading, purpose, item, refusal, hasNotice };
 }
 
 /** Returns true if an unknown code is more likely a serial, batch or telephone number that reads as a code by chance. */

@@ -6,6 +6,7 @@ export const MESSAGES = defineMessages({
   batchNumber: ["Batch {lot}", "批号 {lot}"],
   medicines: ["Medicines", "药品"],
   productCode: ["Product code", "产品编码"],
+  internalCase: ["Internal case number", "内部箱号"],
   sscc: ["Case code (SSCC)", "箱码（SSCC）"],
   holder: ["Holder", "持有单位"],
   lastHolder: ["Last holder", "最后持有单位"],
