@@ -96,7 +96,7 @@ fn import_previews_requires_confirmation_and_is_idempotent() {
             .contains("Row 3, 序列号: Ä2")
     );
     assert_eq!(fixture.packs(), 0);
-    assert!(fixture.text(&["import", &list, "--yes"], 0).starts_with("The list is registered"));
+    assert!(fixture.text(&["import", &list, "--yes"], 0).starts_with("The import has finished"));
     assert_eq!(fixture.packs(), 2);
     let again = fixture.text(&["import", &list, "--yes"], 0);
     assert!(again.contains("New packs: 0. Registered already: 4"), "{again}");
@@ -145,6 +145,14 @@ fn columns_are_shown_chosen_and_saved() {
     assert!(fixture.text(&["import", &file, "--supplier", "South"], 1).contains("saved columns: North"));
     let other = fixture.file("other.csv", list("Warfarin").as_bytes());
     assert!(fixture.text(&["import", &other, "--supplier", "North"], 0).contains("The ledger says: Amoxicillin"));
+
+    let dated =
+        |heading: &str| fixture.file("dated.csv", format!("GTIN,Lot,{heading}\n{GTIN},L2,03/04/2040").as_bytes());
+    fixture.text(&["import", &dated("Exp"), "--dry-run", "--dates", "dmy", "--save-mapping", "East"], 0);
+    for (heading, expiry) in [("Exp", "2040-04-03"), ("Exp (MM/DD/YYYY)", "2040-03-04")] {
+        let preview = fixture.text(&["import", &dated(heading), "--dry-run", "--supplier", "East"], 0);
+        assert!(preview.contains(expiry), "{preview}");
+    }
 }
 
 fn added(count: usize) -> String {

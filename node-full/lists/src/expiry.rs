@@ -102,7 +102,7 @@ fn by_order(cell: &Cell) -> Option<[Option<Day>; 3]> {
 }
 
 /// Extracts the order from a heading such as `EXP (DD/MM/YYYY)`.
-fn order_of_heading(heading: &str) -> Option<DateOrder> {
+pub fn order_of_heading(heading: &str) -> Option<DateOrder> {
     let heading = heading.to_lowercase();
     let index = |names: [&str; 3]| names.iter().find_map(|name| heading.find(name));
     let (day, month, year) =

@@ -60,6 +60,7 @@ pub use codes::{codes, gtin};
 pub use compat::*;
 pub use date::{DateOrder, day, format_day as written_day};
 pub use error::{Code, ListError, Result};
+pub use expiry::order_of_heading;
 pub use field::ColumnKind;
 pub use limits::{MAX_CATALOGUE_BYTES, MAX_CATALOGUE_ROWS, MAX_FILE_BYTES, MAX_ROWS};
 pub use list::{ListedLot, ListedPack, ListedProduct, ParsedList};

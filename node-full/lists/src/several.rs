@@ -41,7 +41,9 @@ pub(crate) fn serials(text: &str, quantity: Option<u64>) -> Result<Option<Vec<&s
         Some(count) if count == parts.len() as u64 && !is_grouped => Ok(Some(parts)),
         None if is_clear && is_even => Ok(Some(parts)),
         Some(1) if !is_clear => Ok(None),
-        _ if is_clear || has_commas || is_even && text.contains('/') && quantity.is_some() => refusal(),
+        _ if is_clear || has_commas || is_even && text.contains('/') && (quantity.is_some() || is_series(&parts)) => {
+            refusal()
+        }
         _ => Ok(None),
     }
 }
@@ -54,7 +56,14 @@ fn is_separator(c: char) -> bool {
     c.is_whitespace() || ",;/|，；、".contains(c)
 }
 
-/// Returns true for `A100-A105`, and for `100-105` beside the quantity 6.
+/// Returns true for parts such as `K01` and `K02`, which differ only in the number at their end.
+fn is_series(parts: &[&str]) -> bool {
+    let stem = |part: &&str| part.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
+    let stems: Vec<String> = parts.iter().map(stem).collect();
+    stems.iter().zip(parts).all(|(own, part)| !own.is_empty() && own != part && Some(own) == stems.first())
+}
+
+/// Returns true for `A100-A105`, and for `100-105` or `A100-105` beside the quantity 6.
 fn is_range(text: &str, quantity: Option<u64>) -> bool {
     fn prefix_and_number(text: &str) -> Option<(&str, u64)> {
         let prefix = text.trim().trim_end_matches(|c: char| c.is_ascii_digit());
@@ -62,6 +71,7 @@ fn is_range(text: &str, quantity: Option<u64>) -> bool {
     }
     let ends = text.split_once('-').and_then(|(first, last)| prefix_and_number(first).zip(prefix_and_number(last)));
     ends.is_some_and(|((prefix, first), (other, last))| {
-        prefix == other && first < last && (!prefix.is_empty() || quantity == (last - first).checked_add(1))
+        let is_counted = || other.is_empty() && quantity == (last - first).checked_add(1);
+        first < last && (prefix == other && !prefix.is_empty() || is_counted())
     })
 }

@@ -25,9 +25,16 @@ fn is_usable(status: &str) -> bool {
     USABLE.split_whitespace().any(|word| word == status)
 }
 
-/// Returns true if a cell holds nothing but a status that is known to mean unusable stock.
+/// Returns true if a cell mentions a status that means unusable stock, as in `Recalled by the maker`.
 pub(crate) fn is_unusable(cell: &Cell) -> bool {
-    matches!(cell, Cell::Text(text) if UNUSABLE.iter().any(|word| word.eq_ignore_ascii_case(text)))
+    let Cell::Text(text) = cell else { return false };
+    let mut words = text.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| word.len() > 3);
+    let has_phrase = || {
+        let text = text.to_ascii_lowercase();
+        UNUSABLE_PHRASES.iter().any(|phrase| text.contains(phrase))
+    };
+    words.any(|word| UNUSABLE_WORDS.iter().any(|known| known.eq_ignore_ascii_case(word)))
+        || (text.contains(' ') || !text.is_ascii()) && has_phrase()
 }
 
 /// Words in the form produced by [`normalize`].
@@ -35,7 +42,7 @@ const USABLE: &str = "active commissioned available instock onhand ok good norma
     received sellable saleable sellableaccessible unrestricted new packed aktiv freigegeben verfügbar \
     正常 合格 合格品 在库 库存中 有效 可用 可售 启用 在用 已激活 已入库 已验收 已放行";
 
-const UNUSABLE: [&str; 32] = [
+const UNUSABLE_WORDS: &[&str] = &[
     "destroyed",
     "recalled",
     "withdrawn",
@@ -46,18 +53,19 @@ const UNUSABLE: [&str; 32] = [
     "quarantine",
     "quarantined",
     "blocked",
-    "on hold",
     "rejected",
     "dispensed",
     "sold",
     "inactive",
     "scrapped",
+];
+
+const UNUSABLE_PHRASES: &[&str] = &[
+    "on hold",
+    "do not use",
     "销毁",
-    "已销毁",
     "召回",
-    "已召回",
     "过期",
-    "已过期",
     "破损",
     "报损",
     "不合格",
@@ -68,4 +76,5 @@ const UNUSABLE: [&str; 32] = [
     "已发药",
     "已售出",
     "已注销",
+    "勿用",
 ];

@@ -74,6 +74,10 @@ fn values_decide_between_headings_or_raise_a_question() {
         ("条形码,批次\n@,1", "gtin ?column-values"),
         ("Ref,Name\n@,Examplol", "?column-unused name"),
         ("GTIN,Serial,Remarks\n@,K1,\n@,K2,Destroyed", "gtin serial ?column-unused"),
+        ("GTIN,Serial,Remarks\n@,K1,Recalled by the maker", "gtin serial ?column-unused"),
+        ("GTIN,Serial,Remarks\n@,K1,DO NOT USE", "gtin serial ?column-unused"),
+        ("GTIN,Serial,备注\n@,K1,已过期，勿用", "gtin serial ?column-unused"),
+        ("GTIN,Serial,Remarks\n@,K1,Soldered lid undamaged", "gtin serial ignore"),
         ("GTIN,Lot,Qty,Unit\n@,B1,6,box", "gtin lot quantity ignore"),
         ("GTIN,Lot,Qty,Unit\n@,B1,6,tablet", "gtin lot ignore ignore"),
         ("GTIN,Lot,Qty (x1000)\n@,B1,6", "gtin lot ignore"),
@@ -169,6 +173,9 @@ fn several_serials_in_a_cell_are_split_only_with_evidence() {
         ("2", "K1,K2,K3", None),
         ("", "K1-K3", None),
         ("3", "5001-5003", None),
+        ("5", "M01-05", None),
+        ("", "K01/K02", None),
+        ("", "aB3x/9Qz1", Some(&["aB3x/9Qz1"])),
     ] {
         let list = list(&format!("GTIN,Lot,Qty,Serial\n@,B1,{quantity},\"{cell}\""), &[]);
         assert_eq!(serials(&list), expected.unwrap_or_default(), "{cell}");

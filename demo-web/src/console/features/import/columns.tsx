@@ -89,7 +89,7 @@ function SavedMappings({ choices, layout, isDisabled, onChange }: ChoicesProps):
       <ErrorAlert error={saved.error ?? remove.error} />
       {isSaving && (
         <FormDialog title={t("saveColumns")} submitLabel={t("save")} initialValues={{ supplier: supplier ?? "" }} onSubmit={save} onClose={() => setSaving(false)}>
-          <Form.Item name="supplier" label={t("supplier")} extra={t("supplierHint")} rules={[{ required: true, whitespace: true }]}><Input maxLength={100} /></Form.Item>
+          <Form.Item name="supplier" label={t("supplier")} extra={t("supplierHint")} rules={[{ required: true, whitespace: true }]}><Input autoFocus maxLength={100} /></Form.Item>
         </FormDialog>
       )}
     </>

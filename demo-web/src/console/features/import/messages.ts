@@ -20,6 +20,7 @@ export const MESSAGES = defineMessages({
   readAs: ["Read as", "对应字段"],
   readColumnAs: ["Read {name} as", "{name} 对应的字段"],
   chooseField: ["Choose", "请选择"],
+  chooseColumn: ["To change how a column is read, use “Read as” above.", "如需更改某列的读取方式，请在上方的“对应字段”中选择。"],
   answerAbove: ["Choose above how to read the columns.", "请在上表中选择各列对应的字段。"],
   headingRow: ["Heading row (0 for none)", "表头所在行（无表头填 0）"],
   savedColumns: ["Use a supplier's columns", "使用供应商的列设置"],

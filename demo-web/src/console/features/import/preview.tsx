@@ -26,7 +26,7 @@ export function ListPreview({ preview }: { preview: Preview }): ReactNode {
       {!hasNews(preview) && <Alert type="info" showIcon title={t("nothingNew")} />}
       {refusedRows > 0 && <Alert type="error" showIcon title={t("refusedRows", { count: refusedRows })} description={refused.length < refusedRows ? t("firstProblems") : undefined} />}
       <Problems problems={refused} />
-      {notes.map(({ title, detail, next }, index) => <Alert key={index} type="warning" showIcon title={printable(title)} description={printable([detail, next].filter(Boolean).join(" "))} />)}
+      {notes.map(({ title, detail, next }, index) => <Alert key={index} type="warning" showIcon title={printable(title)} description={printable([detail, consoleAdvice(next, t)].filter(Boolean).join(" "))} />)}
       <DataTable rows={KINDS.map((kind) => ({ kind, ...preview[kind] })).filter((counts) => counts.kind !== "cases" || counts.new + counts.known > 0)} rowKey={({ kind }) => kind} empty="" hasCard={false} hasFilter={false} columns={[
         { title: t("kind"), render: ({ kind }) => t(kind) },
         { title: t("new"), align: "right", value: (counts) => counts.new },
@@ -57,7 +57,10 @@ export function Problems({ problems }: { problems: RowProblem[] }): ReactNode {
     <DataTable rows={problems.map((problem, key) => ({ ...problem, key }))} rowKey={({ key }) => key} empty="" hasCard={false} hasFilter={problems.length > 10} pageSize={10} columns={[
       { title: t("row"), width: 80, value: ({ row }) => row },
       { title: t("problem"), value: ({ title, detail = "" }) => `${title} ${detail}`, render: describe },
-      { title: t("next"), value: ({ next }) => next },
+      { title: t("next"), value: ({ next }) => consoleAdvice(next, t) },
     ]} />
   );
 }
+
+/** Replaces the node's advice where it names an option of the command line. */
+const consoleAdvice = (next: string | undefined, t: (key: "chooseColumn") => string): string | undefined => (next?.includes("--column") ? t("chooseColumn") : next);

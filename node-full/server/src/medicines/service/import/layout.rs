@@ -4,7 +4,8 @@ use super::view;
 use crate::medicines::types::columns::{ColumnReading, ListLayout, ListMapping};
 use medproof_basics::messages::Language;
 use medproof_lists::{
-    ColumnChoice, ColumnMapping, DateOrder, ListColumn, ListReadOptions, ParsedList, Result, read_mapped,
+    ColumnChoice, ColumnKind, ColumnMapping, DateOrder, ListColumn, ListReadOptions, ParsedList, Result,
+    order_of_heading, read_mapped,
 };
 
 /// A file's columns, and its contents or the reason why they cannot be read yet.
@@ -17,7 +18,8 @@ pub struct ReadFile {
     pub list: Result<ParsedList>,
 }
 
-/// Reads a file. `columns` (each `FIELD=COLUMN`), `heading_row` and `options` override the `saved` mapping.
+/// Reads a file. `columns` (each `FIELD=COLUMN`), `heading_row` and `options` override the `saved` mapping,
+/// and a heading such as `Exp (MM/DD/YYYY)` overrides its date order.
 pub fn read_list(
     bytes: &[u8],
     mut options: ListReadOptions,
@@ -25,9 +27,17 @@ pub fn read_list(
     saved: &ListMapping,
     language: Language,
 ) -> Result<ReadFile> {
-    options.dates = options.dates.or(saved.dates.as_deref().and_then(DateOrder::from_name));
+    let saved_order = saved.dates.as_deref().and_then(DateOrder::from_name).filter(|_| options.dates.is_none());
+    options.dates = options.dates.or(saved_order);
     let chosen = ListMapping { columns: columns.to_vec(), heading_row, ..ListMapping::default() };
-    let read = read_mapped(bytes, &options, &parse(&chosen)?.over(parse(saved)?))?;
+    let choices = parse(&chosen)?.over(parse(saved)?);
+    let mut read = read_mapped(bytes, &options, &choices)?;
+    let expiry = read.columns.iter().find(|column| column.field == Ok(ColumnKind::Expiry));
+    let stated_order = expiry.and_then(|column| order_of_heading(&column.name));
+    if saved_order.zip(stated_order).is_some_and(|(saved, stated)| saved != stated) {
+        options.dates = stated_order;
+        read = read_mapped(bytes, &options, &choices)?;
+    }
     let mapping = ListMapping {
         columns: read.mapping.columns.iter().map(ToString::to_string).collect(),
         heading_row: read.mapping.heading_row,
