@@ -51,7 +51,7 @@ pub(crate) enum BenchPart {
     Serve,
     /// Patients' records.
     Patients,
-    /// How the time to import a list grows with its rows.
+    /// The growth of an import's time with its rows.
     Import,
     /// How time and disk usage grow with the number of packs, using PostgreSQL and object storage.
     Growth,

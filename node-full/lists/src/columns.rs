@@ -32,7 +32,7 @@ pub(crate) struct ColumnLayout {
     pub(crate) mapping: ColumnMapping,
 }
 
-/// What the caller needs from a list.
+/// The purpose for which a list is read.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
     /// Medicines, lots and packs to register.

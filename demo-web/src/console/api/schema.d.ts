@@ -4774,7 +4774,7 @@ export interface components {
             cases: components["schemas"]["Count"];
             /** @description The outcome for each product and lot. */
             fates: components["schemas"]["Fates"];
-            /** @description How the file's columns are read. A list that was sent as JSON has none. */
+            /** @description The reading of the file's columns. A list that was sent as JSON has none. */
             layout?: components["schemas"]["ListLayout"] | null;
             /** @description Lot counts by outcome. */
             lots: components["schemas"]["Count"];

@@ -1,4 +1,4 @@
-//! What the sender of an event expects to change. The node uses it to tell a failure from an event that is merely stored.
+//! The change that the sender of an event expects. The node uses it to tell a failure from an event that is merely stored.
 
 use super::{
     intent::LedgerEventKind,

@@ -1,4 +1,4 @@
-//! How the columns of a list are read, and the mappings that a member saves for its suppliers.
+//! The reading of a list's columns, and the mappings that a member saves for its suppliers.
 
 use super::import::{ListPreview, WithStock};
 use schemars::JsonSchema;
@@ -12,7 +12,7 @@ pub struct ListPreviewWithColumns {
     /// The medicines, lots, packs and stock.
     #[serde(flatten)]
     pub preview: WithStock<ListPreview>,
-    /// How the file's columns are read. A list that was sent as JSON has none.
+    /// The reading of the file's columns. A list that was sent as JSON has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub layout: Option<ListLayout>,
     /// The problem document that says why the rows cannot be read yet. Only with `ask=true`.

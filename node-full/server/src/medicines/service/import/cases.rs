@@ -121,7 +121,7 @@ impl ImportPlan {
     }
 }
 
-/// What a case still lacks.
+/// The contents that a case still lacks.
 struct CaseWork<'a> {
     sscc: Sscc,
     /// The registered contents that are not in the case yet.

@@ -12,7 +12,7 @@ use medproof_lists::{
 #[derive(Debug)]
 #[expect(clippy::exhaustive_structs, reason = "callers take both parts")]
 pub struct ReadFile {
-    /// How the columns are read.
+    /// The reading of each column.
     pub layout: ListLayout,
     /// The contents, or the first question.
     pub list: Result<ParsedList>,
