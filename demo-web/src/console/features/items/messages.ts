@@ -25,8 +25,8 @@ export const MESSAGES = defineMessages({
   temperatures: ["Temperature record", "温度记录"],
   okToDispense: ["OK to dispense", "可以发药"],
   okRecorded: [
-    "No recall, hold or earlier dispensing found. A hospital recorded this pack at goods-in: its manufacturer has not confirmed that it is genuine.",
-    "未发现召回、停用或重复发药。该药品由医院在收货时录入，真伪未经生产企业确认。",
+    "No recall, hold or earlier dispensing found. A hospital recorded this pack at goods-in: its manufacturer has not confirmed the code or the details.",
+    "未发现召回、停用或重复发药。该药品由医院在收货时录入，追溯码和药品信息未经生产企业确认。",
   ],
   okDetail: ["No recall, hold or earlier dispensing found.", "未发现召回、停用或重复发药。"],
   openedHere: ["Opened here: {count} unit left|Opened here: {count} units left", "本单位已拆零，剩余数量 {count}"],
