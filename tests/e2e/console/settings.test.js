@@ -48,6 +48,7 @@ test("on a new node, an administrator adds a nurse, changes her account and clos
   await confirm(page, "Issue badge");
   const badge = await readQrCode(page);
   await checkScreen(page, "account-badge");
+  // A confirmation of an earlier step may still be on the screen. It must not be printed either.
   await page.emulateMedia({ media: "print" });
   assert.equal((await page.locator("body").innerText()).replace(/\s+/g, " ").trim(), "Example Hospital 李 Anna");
   await page.emulateMedia({ media: "screen" });
