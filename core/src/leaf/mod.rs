@@ -8,6 +8,7 @@
 //! numbers for the same reason.
 
 mod chain;
+mod contract;
 mod item;
 mod member;
 pub mod path;
@@ -19,6 +20,7 @@ mod unit;
 #[doc(hidden)]
 pub use crate::compat::in_leaf::*;
 pub use chain::{ChainParameters, ReplayWindow};
+pub use contract::{ContractId, ContractLeaf, MAX_CONTRACT_KEY_BYTES, MAX_CONTRACT_VALUE_BYTES};
 pub use item::{HoldFlags, Lot, Pack, PriorState, Product, RetiredPack, StorageLimits};
 pub(crate) use item::{get_limits, put_limits};
 pub use member::{Member, MemberKeyLeaf, MemberState};
@@ -32,11 +34,11 @@ pub use unit::{
 };
 
 use crate::{
-    encoding::{DecodeError, DecodeField, Reader, WireFormat},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat, put_bytes16},
     hash::Digest,
     identity::{PackId, ProductCode},
 };
-use alloc::vec::Vec;
+use alloc::{string::String, vec::Vec};
 
 /// The leaf version that this crate reads and writes.
 pub const LEAF_VERSION: u8 = 0;
@@ -91,6 +93,14 @@ pub enum Leaf {
     RecordedLot(Lot),
     /// Whether a pack of a lot has moved. Only the rules read it, to decide who may extend the expiry date.
     LotMoved(bool),
+    /// Whether the contracts with some published code are skipped.
+    ContractFrozen(bool),
+    /// A ledger contract.
+    Contract(ContractLeaf),
+    /// A contract's public value.
+    ContractValue(String),
+    /// A salted part of a contract's code, settings or private state. Only the rules and members' nodes read it.
+    ContractData(Vec<u8>),
 }
 
 /// An error in decoding a leaf.
@@ -148,7 +158,10 @@ impl Leaf {
             Self::Parameters(parameters) => parameters.put(&mut out),
             Self::Counter(counter) => counter.put(&mut out),
             Self::RecordedProduct(product) => product.put(&mut out),
-            Self::LotMoved(has_moved) => out.push(u8::from(*has_moved)),
+            Self::LotMoved(flag) | Self::ContractFrozen(flag) => out.push(u8::from(*flag)),
+            Self::Contract(contract) => contract.put(&mut out),
+            Self::ContractValue(text) => put_bytes16(&mut out, text.as_bytes()),
+            Self::ContractData(data) => put_bytes16(&mut out, data),
         }
         out
     }
@@ -174,6 +187,10 @@ impl Leaf {
             Self::RecordedProduct(_) => 17,
             Self::RecordedLot(_) => 18,
             Self::LotMoved(_) => 19,
+            Self::ContractFrozen(_) => 20,
+            Self::Contract(_) => 21,
+            Self::ContractValue(_) => 22,
+            Self::ContractData(_) => 23,
         }
     }
 
@@ -198,6 +215,14 @@ impl Leaf {
             17 => Self::RecordedProduct(RecordedProduct::read(reader)),
             18 => Self::RecordedLot(Lot::read(reader)),
             19 => Self::LotMoved(reader.bit()),
+            20 => Self::ContractFrozen(reader.bit()),
+            21 => Self::Contract(ContractLeaf::read(reader)),
+            22 => {
+                let text = core::str::from_utf8(reader.vector(2, 1, MAX_CONTRACT_VALUE_BYTES));
+                reader.require(text.is_ok(), DecodeError::Text);
+                Self::ContractValue(text.unwrap_or_default().into())
+            }
+            23 => Self::ContractData(reader.vector(2, 32, 1_020).to_vec()),
             _ => return None,
         })
     }
@@ -217,7 +242,7 @@ mod tests {
             assert_eq!(Leaf::from_value(&[version]), Err(LeafError::Newer));
             assert_eq!(Leaf::from_value(&[version, 15, 1]), Err(LeafError::Newer));
         }
-        for leaf_type in (0..=255).filter(|number| !(1..=19).contains(number)) {
+        for leaf_type in (0..=255).filter(|number| !(1..=23).contains(number)) {
             assert_eq!(Leaf::from_value(&[LEAF_VERSION, leaf_type, 1, 2, 3]), Err(LeafError::Newer));
         }
     }
@@ -243,6 +268,10 @@ mod tests {
             (Leaf::Rules(1), 15),
             (Leaf::Counter(counter), 16),
             (Leaf::LotMoved(true), 19),
+            (Leaf::ContractFrozen(true), 20),
+            (Leaf::Contract(ContractLeaf { code: digest, owner: crate::identity::MemberId(2) }), 21),
+            (Leaf::ContractValue("已确认".into()), 22),
+            (Leaf::ContractData(vec![3; 40]), 23),
         ] {
             let value = leaf.to_value();
             assert_eq!(value.get(..2), Some(&[0, number][..]));

@@ -24,10 +24,14 @@
 //! | 3 records | 0 record | record id 32 | record id 32 |
 //! | 4 chain | 0 validators, 1 parameters, 2 rules | empty | empty |
 //! | | 3 counter | member u32 | member u32 ‖ key number u16 ‖ lane u16 |
+//! | 5 contracts | 0 frozen flag of code | code hash 32 | code hash 32 |
+//! | | 1 contract | contract u32 | contract u32 |
+//! | | 2 public value | contract u32 | contract u32 ‖ key |
+//! | | 3 data | set by the rules | set by the rules |
 //!
 //! A product or pack code has only one path. It therefore cannot be both a canonical code and an alias.
 
-use super::ParentUnitId;
+use super::{ContractId, ParentUnitId};
 #[doc(hidden)]
 pub use crate::compat::in_leaf_path::*;
 use crate::{
@@ -54,6 +58,8 @@ pub enum LeafFamily {
     Records = 3,
     /// The chain's own state.
     Chain = 4,
+    /// Ledger contracts.
+    Contracts = 5,
 }
 
 /// The value of a path's `kind` field for a product or product alias.
@@ -208,6 +214,30 @@ impl<'a> LeafPathBuilder<'a> {
         identity.extend_from_slice(&key.0.to_be_bytes());
         identity.extend_from_slice(&lane.to_be_bytes());
         self.path(LeafFamily::Chain, 3, &owner, &identity)
+    }
+
+    /// Returns the path of the flag that says whether the code with this hash is frozen.
+    pub fn contract_code(&self, code: &Digest) -> Path {
+        self.path(LeafFamily::Contracts, 0, &code.0, &code.0)
+    }
+
+    /// Returns the path of a ledger contract.
+    pub fn contract(&self, contract: ContractId) -> Path {
+        let identity = contract.0.to_be_bytes();
+        self.path(LeafFamily::Contracts, 1, &identity, &identity)
+    }
+
+    /// Returns the path of a contract's public value.
+    pub fn contract_value(&self, contract: ContractId, key: &str) -> Path {
+        let owner = contract.0.to_be_bytes();
+        let mut identity = owner.to_vec();
+        identity.extend_from_slice(key.as_bytes());
+        self.path(LeafFamily::Contracts, 2, &owner, &identity)
+    }
+
+    /// Returns the path of contract data that only members read.
+    pub fn contract_data(&self, owner: &[u8], identity: &[u8]) -> Path {
+        self.path(LeafFamily::Contracts, 3, owner, identity)
     }
 
     fn path(&self, family: LeafFamily, kind: u8, owner: &[u8], identity: &[u8]) -> Path {

@@ -2,6 +2,7 @@
 
 use crate::{
     body::{EventSalt, SiteId},
+    contract::{ContractRefusal, ContractRunner},
     effect::{ItemId, LeafEffect, NewHolder},
     item::ItemLeaf,
     overlay::{ReadError, StateOverlay},
@@ -35,6 +36,9 @@ pub(crate) struct ExecutionContext<'t, 's> {
     pub(crate) today: Day,
     pub(crate) leaves: &'t mut StateOverlay<'s>,
     pub(crate) effects: Vec<LeafEffect>,
+    contract_runner: Option<&'s dyn ContractRunner>,
+    /// The details of a contract's refusal or failure.
+    pub(crate) contract_refusal: Option<ContractRefusal>,
     /// A cache of the most recently computed product path. Items are sorted by product, so most lookups are cache hits.
     last_product: Option<(ProductCode, Path)>,
 }
@@ -54,15 +58,34 @@ macro_rules! typed {
 }
 
 impl<'t, 's> ExecutionContext<'t, 's> {
-    pub(crate) const fn new(
+    pub(crate) fn new(
         chain_id: &'t Digest,
         now: UnixMillis,
         head: &'t EventHeader,
         entry: LogEntry,
         leaves: &'t mut StateOverlay<'s>,
+        contract_runner: Option<&'s dyn ContractRunner>,
     ) -> Self {
         let (paths, today) = (LeafPathBuilder::new(chain_id), day_of(now));
-        Self { chain_id, paths, head, entry, now, today, leaves, effects: Vec::new(), last_product: None }
+        let (effects, contract_refusal) = (Vec::new(), None);
+        Self {
+            chain_id,
+            paths,
+            head,
+            entry,
+            now,
+            today,
+            leaves,
+            effects,
+            contract_runner,
+            contract_refusal,
+            last_product: None,
+        }
+    }
+
+    /// Returns the contract engine.
+    pub(crate) fn contract_runner(&self) -> Result<&'s dyn ContractRunner, ReadError> {
+        self.contract_runner.ok_or(ReadError::NoContractRunner)
     }
 
     typed! {

@@ -1,8 +1,8 @@
 //! The effects of an event, with everything that projections (indexes, timelines, streams) need.
 
-use crate::body::EventSalt;
 #[doc(hidden)]
 pub use crate::compat::in_effect::*;
+use crate::{body::EventSalt, contract::ContractEffect};
 use medproof_core::{
     custody::CustodyStep,
     hash::Digest,
@@ -97,6 +97,8 @@ pub enum LeafEffect {
         /// The commitment to its fields.
         commitment: Digest,
     },
+    /// A contract was published, created, followed, left or run.
+    Contract(ContractEffect),
 }
 
 /// The identifier of a pack or a logistic unit.

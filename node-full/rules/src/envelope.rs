@@ -3,6 +3,7 @@
 use crate::{
     body::{Capacity, EventBody, approval_of},
     context::ExecutionContext,
+    contract::ContractAttachment,
     event_numbers, kind,
     refusal::{ExecutionError, Rule, refuse, require},
 };
@@ -47,7 +48,7 @@ pub(crate) fn check_and_decode(
     context: &mut ExecutionContext<'_, '_>,
     event: &Event,
     signed: Option<PublicKey>,
-) -> Result<EventBody, ExecutionError> {
+) -> Result<(EventBody, ContractAttachment), ExecutionError> {
     let head = context.head;
     require(head.chain_id == *context.chain_id, Rule::EventChain)?;
     let member = acting_member(context)?;
@@ -63,14 +64,16 @@ pub(crate) fn check_and_decode(
     let Some(kind) = kind::find(head.kind) else { return refuse(Rule::EventKind) };
     require(kind.rules_version <= context.rules_version()?, Rule::EventKind)?;
     require(!kind.senders_of(head.role).is_empty(), Rule::EventSender)?;
-    let mut body = EventBody::decode(head.kind, event.body()).or_else(|_| refuse(Rule::EventBody))?;
+    let (mut body, attachment) =
+        EventBody::decode_with_attachment(head.kind, event.body()).or_else(|_| refuse(Rule::EventBody))?;
+    require(attachment.is_empty() || context.rules_version()? >= 3, Rule::EventBody)?;
     // A suspended member may still submit an event that the validators approved. Otherwise a thief with a regulator's
     // key could suspend every other member, and nobody could reverse it.
     let is_approved = approval_of(&mut body.act).is_some_and(|approval| approval.is_some());
     require(is_approved || member.known_state() == Some(MemberState::Admitted), Rule::EventSuspended)?;
     match body.act.items() {
         Some(items) if !kind.allows(head.role, items.capacity) => refuse(wrong_capacity(items.capacity)),
-        _ => Ok(body),
+        _ => Ok((body, attachment)),
     }
 }
 

@@ -3,11 +3,12 @@
 use crate::{
     body::{Act, EventBody},
     context::ExecutionContext,
+    contract::{ContractRefusal, ContractRunner, run_contracts},
     effect::LeafEffect,
     envelope::{self, VerifiedEvent},
     kinds::{
-        cold_chain, governance, holds, keys, lots, members, movement, outcome, packs, products, recorded, records,
-        returns, trade, units,
+        cold_chain, contracts, governance, holds, keys, lots, members, movement, outcome, packs, products, recorded,
+        records, returns, trade, units,
     },
     overlay::{ReadError, StateOverlay, StateReader},
     refusal::ExecutionError,
@@ -41,6 +42,8 @@ pub struct BlockExecutor<'s> {
     chain_id: Digest,
     now: UnixMillis,
     leaves: StateOverlay<'s>,
+    contract_runner: Option<&'s dyn ContractRunner>,
+    contract_refusal: Option<ContractRefusal>,
 }
 
 /// The result of an accepted event.
@@ -66,7 +69,18 @@ pub struct StateChanges {
 impl<'s> BlockExecutor<'s> {
     /// Starts a block on `state` for the chain `chain_id`, with header time `now`.
     pub fn new(chain_id: Digest, state: &'s dyn StateReader, now: UnixMillis) -> Self {
-        Self { chain_id, now, leaves: StateOverlay::new(state) }
+        Self { chain_id, now, leaves: StateOverlay::new(state), contract_runner: None, contract_refusal: None }
+    }
+
+    /// Sets the engine for contracts. Without one, an event that needs it fails with [`ReadError::NoContractRunner`].
+    #[must_use]
+    pub fn with_contracts(self, runner: &'s dyn ContractRunner) -> Self {
+        Self { contract_runner: Some(runner), ..self }
+    }
+
+    /// Returns the details if a contract refused the last event or failed on it.
+    pub const fn contract_refusal(&self) -> Option<&ContractRefusal> {
+        self.contract_refusal.as_ref()
     }
 
     /// Applies an event atomically.
@@ -137,9 +151,14 @@ impl<'s> BlockExecutor<'s> {
     /// Runs one event. The caller must commit or roll back its writes.
     fn run_one(&mut self, event: &Event, key: Option<PublicKey>) -> Result<AppliedEvent, ExecutionError> {
         let entry = event.log_entry();
-        let mut context = ExecutionContext::new(&self.chain_id, self.now, event.head(), entry, &mut self.leaves);
-        let body = envelope::check_and_decode(&mut context, event, key)?;
+        let (head, runner) = (event.head(), self.contract_runner);
+        let mut context = ExecutionContext::new(&self.chain_id, self.now, head, entry, &mut self.leaves, runner);
+        self.contract_refusal = None;
+        let (body, attachment) = envelope::check_and_decode(&mut context, event, key)?;
         run(&mut context, &body)?;
+        let outcome = run_contracts(&mut context, &body.act, &attachment);
+        self.contract_refusal = context.contract_refusal.take();
+        outcome?;
         Ok(AppliedEvent { entry, body, effects: std::mem::take(&mut context.effects) })
     }
 }
@@ -212,6 +231,12 @@ fn run(context: &mut ExecutionContext<'_, '_>, body: &EventBody) -> Result<(), E
         Act::Release(fields) => holds::release(context, fields),
         Act::Reading(fields) => cold_chain::apply_reading(context, fields),
         Act::RecordCommit(fields) => records::commit(context, body, fields),
+        Act::ContractPublish(fields) => contracts::publish(context, body, fields),
+        Act::ContractCreate(fields) => contracts::create(context, fields),
+        Act::ContractFollow(fields) => contracts::follow(context, fields),
+        Act::ContractLeave(fields) => contracts::unfollow(context, fields.contract),
+        Act::ContractCall(fields) => contracts::check_call(context, fields),
+        Act::ContractFreeze(fields) => contracts::freeze(context, body, fields),
         // These event kinds are only recorded in the log. No leaf changes except the sender's counter.
         Act::DocumentStore(_) | Act::AuditAnchor(_) | Act::Suspicion(_) => Ok(()),
     }

@@ -50,6 +50,11 @@ pub fn find(number: EventKind) -> Option<&'static EventKindDefinition> {
     KINDS.get(index)
 }
 
+/// Looks up a kind by name.
+pub fn find_by_name(name: &str) -> Option<&'static EventKindDefinition> {
+    KINDS.iter().find(|kind| kind.name == name)
+}
+
 const REGULATOR_OR_APPROVED: [&str; 5] = ["r", "v", "v", "v", "v"];
 const SELF_OR_REGULATOR: [&str; 5] = ["r m", "m", "m", "m", "m"];
 const SELF_OR_APPROVED: [&str; 5] = ["m v"; 5];
@@ -171,6 +176,12 @@ pub const KINDS: &[EventKindDefinition] = &[
     plain(1301, "document-store", ANYONE),
     plain(1302, "audit-anchor", ANYONE),
     plain(1303, "suspicion", ANYONE),
+    plain(32768, "contract-publish", ANYONE).since(3),
+    plain(32769, "contract-create", ANYONE).since(3),
+    plain(32770, "contract-follow", ANYONE).since(3),
+    plain(32771, "contract-leave", ANYONE).since(3),
+    plain(32772, "contract-call", ANYONE).since(3),
+    plain(32773, "contract-freeze", REGULATOR_OR_APPROVED).since(3),
 ];
 
 const DISPENSER_OF_RECORDS: [&str; 5] = ["", "", "", "•", "•"];

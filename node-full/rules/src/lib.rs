@@ -5,6 +5,7 @@
 //!
 //! * [`body`] builds, encodes and decodes event bodies.
 //! * [`BlockExecutor`] applies events in sequence on top of a [`StateReader`] and returns the block's [`StateChanges`].
+//! * [`contract`] runs members' contracts through an engine that the caller provides.
 //! * [`effect`] describes the changes for projections, including identifiers that leaves do not store.
 //! * [`table`] has the state tables, [`kind`] the kinds and their permitted senders, and [`nmvs`] the
 //!   mapping of refusals to the European verification system.
@@ -16,6 +17,7 @@ pub mod body;
 mod check;
 mod compat;
 mod context;
+pub mod contract;
 pub mod effect;
 mod envelope;
 mod event_numbers;

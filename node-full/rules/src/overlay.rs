@@ -27,6 +27,8 @@ pub enum ReadError {
     Tree(Path),
     /// A leaf has a state code that only a newer rules version defines.
     State(StateCode),
+    /// The event needs a contract engine, and the executor has none.
+    NoContractRunner,
 }
 
 impl core::fmt::Display for ReadError {
@@ -34,6 +36,7 @@ impl core::fmt::Display for ReadError {
         let (path, problem) = match self {
             Self::Store(error) => return write!(f, "the store could not be read: {error}"),
             Self::State(StateCode(state)) => return write!(f, "state {state} needs newer rules"),
+            Self::NoContractRunner => return f.write_str("the event needs a contract engine"),
             Self::Leaf(path, LeafError::Newer) => (path, "needs newer rules"),
             Self::Leaf(path, _) => (path, "does not decode"),
             Self::Tree(path) => (path, "does not fit the leaves around it"),

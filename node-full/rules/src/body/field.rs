@@ -10,7 +10,7 @@ use medproof_core::{
     identity::{Day, Lot, MemberId, PackId, ProductCode, Serial},
     info::{MemberInfo, ProductInfo},
     keys::{KeyNumber, PublicKey, Signature},
-    leaf::ParentUnitId,
+    leaf::{ContractId, ParentUnitId},
     validators::ValidatorSet,
 };
 
@@ -109,7 +109,7 @@ macro_rules! number {
     )*};
 }
 pub(crate) use number;
-number!(MemberId: u32, KeyNumber: u16, Day: u32, UnixMillis: u64, EventKind: u16);
+number!(MemberId: u32, KeyNumber: u16, Day: u32, UnixMillis: u64, EventKind: u16, ContractId: u32);
 
 /// Implements [`BodyField`] for messages of at most 2,048 bytes with a two-byte length prefix.
 macro_rules! message {

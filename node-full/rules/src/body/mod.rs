@@ -18,7 +18,10 @@ pub(crate) mod items;
 
 #[doc(hidden)]
 pub use crate::compat::in_body::*;
-use crate::kind;
+use crate::{
+    contract::{ContractAttachment, TRIGGERS},
+    kind,
+};
 use field::BodyField;
 use medproof_core::{
     encoding::{DecodeError, Reader},
@@ -29,6 +32,10 @@ use medproof_core::{
 
 pub use crate::kinds::{
     cold_chain::{Reading, TemperatureRangeOverTime},
+    contracts::{
+        Blob, ContractCall, ContractCreate, ContractFollow, ContractFreeze, ContractLeave, ContractPublish,
+        MAX_ARGUMENT_BYTES, MAX_CODE_BYTES, MAX_PARAMETER_BYTES,
+    },
     governance::{Approval, ParametersChange, RulesVersion, ValidatorSetChangeBody, approval_message, approval_of},
     holds::{Lock, PackHoldReason, Quarantine, Release, Unlock},
     keys::{KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, NewKey},
@@ -112,15 +119,25 @@ impl EventBody {
         out
     }
 
-    /// Reads the body of an event of `kind`.
+    /// Reads the body of an event of `kind`. An attachment for contracts is checked and dropped.
     pub fn decode(kind: EventKind, bytes: &[u8]) -> Result<Self, DecodeError> {
+        Self::decode_with_attachment(kind, bytes).map(|(body, _)| body)
+    }
+
+    /// Reads the body of an event of `kind`, and its attachment for contracts.
+    pub fn decode_with_attachment(kind: EventKind, bytes: &[u8]) -> Result<(Self, ContractAttachment), DecodeError> {
         let mut reader = Reader::new(bytes);
         let idempotency = BodyField::get(&mut reader)?;
         let documents = get_documents(&mut reader)?;
         let act = Act::get(kind, &mut reader)?;
+        let attachment = if TRIGGERS.contains(&kind) {
+            ContractAttachment::read(&mut reader)?
+        } else {
+            ContractAttachment::default()
+        };
         reader.finish()?;
         act.check_items()?;
-        Ok(Self { idempotency, documents, act })
+        Ok((Self { idempotency, documents, act }, attachment))
     }
 }
 
@@ -251,6 +268,12 @@ acts! {
     1301 DOCUMENT_STORE DocumentStore(DocumentStore),
     1302 AUDIT_ANCHOR AuditAnchor(AuditLogCommitment),
     1303 SUSPICION Suspicion(Suspicion),
+    32768 CONTRACT_PUBLISH ContractPublish(ContractPublish),
+    32769 CONTRACT_CREATE ContractCreate(ContractCreate),
+    32770 CONTRACT_FOLLOW ContractFollow(ContractFollow),
+    32771 CONTRACT_LEAVE ContractLeave(ContractLeave),
+    32772 CONTRACT_CALL ContractCall(ContractCall),
+    32773 CONTRACT_FREEZE ContractFreeze(ContractFreeze),
 }
 
 impl Act {

@@ -183,6 +183,8 @@ pub fn approval_of(act: &mut Act) -> Option<&mut Option<Approval>> {
         Act::Validators(fields) => &mut fields.approval,
         Act::Parameters(fields) => &mut fields.approval,
         Act::RulesVersion(fields) => &mut fields.approval,
+        Act::ContractPublish(fields) => &mut fields.approval,
+        Act::ContractFreeze(fields) => &mut fields.approval,
         _ => return None,
     })
 }

@@ -1,6 +1,7 @@
 //! The kinds of events, by group: the fields of their bodies and the rules that they follow.
 
 pub(crate) mod cold_chain;
+pub(crate) mod contracts;
 pub(crate) mod governance;
 pub(crate) mod holds;
 pub(crate) mod keys;
