@@ -133,6 +133,8 @@ const PLACEHOLDERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("cli.anchor.", &["day"]),
+    ("node.contract.in-force", &["contract"]),
+    ("rules.contract.", &["cause", "contract", "name", "sentence"]),
     ("cli.capture.fault", &["expected", "found"]),
     ("cli.demo", &["console"]),
     ("cli.dispensings", &["left"]),

@@ -156,6 +156,10 @@ codes! {
     CliCancelled = "cli.cancelled" => Internal,
     CliClock = "cli.clock" => Internal,
     CliClockShift = "cli.clock-shift" => Internal,
+    CliContractBuild = "cli.contract.build" => Internal,
+    CliContractExists = "cli.contract.exists" => Internal,
+    CliContractTests = "cli.contract.tests" => Internal,
+    CliContractToolchain = "cli.contract.toolchain" => Internal,
     CliDeliveryNobody = "cli.delivery.nobody" => Internal,
     CliDisk = "cli.disk" => Internal,
     CliDoctorFuture = "cli.doctor.future" => Internal,
@@ -213,6 +217,13 @@ codes! {
     NodeCaptureUnapplied = "node.capture.unapplied" => Conflict,
     NodeClock = "node.clock" => Unavailable,
     NodeConsensus = "node.consensus" => Internal,
+    NodeContractAlert = "node.contract.alert" => Conflict,
+    NodeContractInForce = "node.contract.in-force" => Conflict,
+    NodeContractInvalid = "node.contract.invalid" => Unprocessable,
+    NodeContractOldRules = "node.contract.old-rules" => Conflict,
+    NodeContractOverride = "node.contract.override" => Conflict,
+    NodeContractProposalAbsent = "node.contract.proposal-absent" => NotFound,
+    NodeContractProposalDecided = "node.contract.proposal-decided" => Conflict,
     NodeDemoCode = "node.demo.code" => Internal,
     NodeDemoOutcome = "node.demo.outcome" => Internal,
     NodeEvent = "node.event" => InvalidInput,
@@ -384,7 +395,9 @@ const fn rule_kind(rule: Rule) -> ErrorKind {
         | Rule::HolderOther
         | Rule::IssuerOther
         | Rule::RegulatorOnly => ErrorKind::PermissionDenied,
-        Rule::KeyAbsent
+        Rule::ContractAbsent
+        | Rule::ContractCodeAbsent
+        | Rule::KeyAbsent
         | Rule::LotAbsent
         | Rule::MemberAbsent
         | Rule::PackAbsent

@@ -2,7 +2,7 @@
 //! message catalogue.
 
 use crate::code::Code;
-use medproof_rules::Refusal;
+use medproof_rules::{ReadError, Refusal};
 use medproof_store::StoreError;
 use std::{
     error::Error,
@@ -133,6 +133,16 @@ impl From<StoreError> for NodeError {
             .into_iter()
             .fold(Self::new(&cause), |error, (name, value)| error.with(name, value))
             .with_source(cause)
+    }
+}
+
+/// Keeps the store's or the node's own error, if there is one.
+impl From<ReadError> for NodeError {
+    fn from(error: ReadError) -> Self {
+        let own = error.source().and_then(|cause| {
+            cause.downcast_ref::<Self>().cloned().or_else(|| Some(cause.downcast_ref::<StoreError>()?.clone().into()))
+        });
+        own.unwrap_or_else(|| Self::new(Code::NodeStore).caused_by(error))
     }
 }
 

@@ -77,14 +77,17 @@ pub fn find(code: &str, language: Language) -> Option<&'static CatalogueMessage>
 /// Renders the message for a code, filling its placeholders from `values`.
 ///
 /// The title, detail and next step are filled separately. If one of them needs a value that is missing from `values`,
-/// that part is left empty. For an unknown code, the title is the code itself.
+/// that part is left empty. For an unknown code, the title is the code itself. In Chinese, a value named `name.zh`
+/// takes the place of `name`.
 pub fn render(code: &str, values: &BTreeMap<String, String>, language: Language) -> CatalogueMessage {
     let Some(message) = find(code, language) else {
         return CatalogueMessage { title: code.into(), detail: String::new(), next: String::new() };
     };
     let fill = |text: &str| {
-        let filled =
-            values.iter().fold(text.to_owned(), |text, (name, value)| text.replace(&format!("{{{name}}}"), value));
+        let filled = values.iter().fold(text.to_owned(), |text, (name, value)| {
+            let translated = values.get(&format!("{name}.zh")).filter(|_| language == Language::Chinese);
+            text.replace(&format!("{{{name}}}"), translated.unwrap_or(value))
+        });
         let is_complete =
             text.split('{').skip(1).all(|rest| rest.split('}').next().is_some_and(|name| values.contains_key(name)));
         if is_complete { filled } else { String::new() }
