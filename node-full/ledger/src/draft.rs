@@ -12,6 +12,7 @@ use crate::{
     author::EventSigningParams,
     block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES},
     chain::{StoreViewAdapter, chain_id, tip},
+    contracts,
     genesis_file::Role,
     index::{IndexOverlay, LedgerIndex, project::IndexProjection},
     node::Node,
@@ -21,8 +22,9 @@ use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
 };
+use medproof_contracts::Budget;
 use medproof_core::{event::Event, header::UnixMillis, identity::MemberId, leaf::Leaf, log::LeafIndex, state::Path};
-use medproof_rules::{AppliedEvent, BlockExecutor, ExecutionError as Refused, body::EventBody};
+use medproof_rules::{AppliedEvent, BlockExecutor, ExecutionError as Refused, Refusal, body::EventBody};
 use medproof_store::StoreView;
 use std::{cell::RefCell, mem};
 
@@ -57,7 +59,7 @@ impl<'a> EventBundleBuilder<'a> {
             node,
             view,
             member,
-            executor: RefCell::new(BlockExecutor::new(*chain_id(view), state, now)),
+            executor: RefCell::new(BlockExecutor::new(*chain_id(view), state, now).with_contracts(&Budget::Propose)),
             rows: RefCell::new(rows),
             events: Vec::new(),
             len_bytes: 0,
@@ -72,10 +74,15 @@ impl<'a> EventBundleBuilder<'a> {
     /// Signs and appends an event, and returns its position. If the rules refuse it, the draft is unchanged.
     pub fn add(&mut self, role: Role, body: &EventBody) -> Result<usize> {
         let intent = EventSigningParams { member: self.member, role, kind: body.kind() };
-        let event = self.node.author().sign_next(intent, body.to_bytes(), &|path| IndexOverlay::leaf(self, path))?;
+        let mut bytes = body.to_bytes();
+        contracts::attachment_for(self.index(), self.member, body)?.append_to(&mut bytes);
+        let event = self.node.author().sign_next(intent, bytes, &|path| IndexOverlay::leaf(self, path))?;
         let applied = match self.executor.get_mut().apply(&event) {
             Ok(applied) => applied,
-            Err(Refused::Refused(refusal)) => return Err(NodeError::new(refusal.rule)),
+            Err(Refused::Refused(refusal)) => {
+                let details = self.executor.get_mut().contract_refusal().cloned();
+                return Err(contracts::refusal_error(self.index(), Refusal::new(refusal.rule), details.as_ref()));
+            }
             Err(Refused::Read(cause)) => return Err(NodeError::new(Code::NodeStore).caused_by(cause)),
         };
         self.len_bytes += event.body().len() + ENVELOPE_BYTES;
@@ -109,13 +116,22 @@ impl IndexOverlay for EventBundleBuilder<'_> {
     }
 
     fn row(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>> {
-        let mut rows = self.rows.borrow_mut();
-        for (event, applied) in mem::take(&mut rows.waiting) {
-            let leaf_index = rows.next;
-            rows.projection.add(leaf_index, &event, &applied)?;
-            rows.next = LeafIndex(leaf_index.0 + 1);
+        self.rows.borrow_mut().projection()?.get(table, key)
+    }
+
+    fn keys_under(&self, table: &'static str, prefix: &[u8]) -> Result<Vec<Vec<u8>>> {
+        self.rows.borrow_mut().projection()?.keys_under(table, prefix)
+    }
+}
+
+impl<'a> DraftIndexRows<'a> {
+    /// Returns the projection, after adding the waiting events.
+    fn projection(&mut self) -> Result<&IndexProjection<'a>> {
+        for (event, applied) in mem::take(&mut self.waiting) {
+            self.projection.add(self.next, &event, &applied)?;
+            self.next = LeafIndex(self.next.0 + 1);
         }
-        rows.projection.get(table, key)
+        Ok(&self.projection)
     }
 }
 

@@ -13,6 +13,7 @@ pub mod bundles;
 pub mod chain;
 mod compat;
 pub mod consensus_errors;
+pub mod contracts;
 pub mod documents;
 pub mod draft;
 pub mod genesis_file;

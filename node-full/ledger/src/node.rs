@@ -6,7 +6,7 @@ use crate::{
     author::{EventSigner, EventSigningParams},
     block,
     chain::{self, Ledger},
-    consensus_errors,
+    consensus_errors, contracts,
     genesis_file::{self, GenesisFile, GenesisValidatorEntry, MemberEntry, Role, first_anchor},
     index::{LedgerIndex, tables},
     lag::ReplicationLag,
@@ -318,7 +318,8 @@ impl Node {
         let view = self.view();
         // Sign with the next unused counter in the committed state, so that pending events do not affect the check.
         let intent = EventSigningParams { member, role, kind: body.kind() };
-        let event = self.author.sign_next(intent, body.to_bytes(), &|path| LedgerIndex::new(&view).leaf(path))?;
+        let event =
+            self.author.sign_next(intent, self.encode(intent, body)?, &|path| LedgerIndex::new(&view).leaf(path))?;
         self.refusal(&event)?.map_or(Ok(()), Err)
     }
 
@@ -458,7 +459,28 @@ impl Node {
     pub fn sign(&self, member: MemberId, role: Role, body: &EventBody) -> Result<Event> {
         let view = self.view();
         let intent = EventSigningParams { member, role, kind: body.kind() };
-        self.author.sign(intent, body.to_bytes(), &|path| LedgerIndex::new(&view).leaf(path))
+        self.author.sign(intent, self.encode(intent, body)?, &|path| LedgerIndex::new(&view).leaf(path))
+    }
+
+    /// Encodes a body with the attachment that the sender's contracts need. An overridden contract still runs, unless a
+    /// dry run shows that it fails.
+    fn encode(&self, intent: EventSigningParams, body: &EventBody) -> Result<Vec<u8>> {
+        let view = self.view();
+        let index = LedgerIndex::new(&view);
+        let mut attachment = contracts::attachment_for(index, intent.member, body)?;
+        loop {
+            let mut bytes = body.to_bytes();
+            attachment.append_to(&mut bytes);
+            if attachment.overrides.iter().all(|entry| entry.is_skipped) {
+                return Ok(bytes);
+            }
+            let event = self.author.sign_next(intent, bytes.clone(), &|path| index.leaf(path))?;
+            let failed = self.refusal(&event)?.as_ref().and_then(contracts::refusing_contract);
+            match attachment.overrides.iter_mut().find(|entry| Some(entry.contract) == failed && !entry.is_skipped) {
+                Some(entry) => entry.is_skipped = true,
+                None => return Ok(bytes),
+            }
+        }
     }
 
     /// Returns the key number of the current signing key of `member`, together with the key that will replace it.

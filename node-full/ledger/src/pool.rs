@@ -148,12 +148,22 @@ impl EventPool {
     /// Returns the oldest bundles that together fit in `max_bytes` and `max_events`. A bundle that exceeds a limit by
     /// itself is skipped.
     pub fn first(&self, max_bytes: usize, max_events: usize) -> Vec<EventBundle> {
+        self.first_where(max_bytes, max_events, |_| true)
+    }
+
+    /// Like [`Self::first`], but skips the bundles that `admit` rejects.
+    pub(crate) fn first_where(
+        &self,
+        max_bytes: usize,
+        max_events: usize,
+        mut admit: impl FnMut(&EventBundle) -> bool,
+    ) -> Vec<EventBundle> {
         let waiting = self.lock();
         let (mut len_bytes, mut events) = (0, 0);
         let entries = waiting.order.iter().filter_map(|name| waiting.entries.get(name));
         let is_small =
             |entry: &&PoolEntry| entry.bundle.len_bytes <= max_bytes && entry.bundle.events.len() <= max_events;
-        let fitting = entries.filter(is_small).take_while(|entry| {
+        let fitting = entries.filter(is_small).filter(|entry| admit(&entry.bundle)).take_while(|entry| {
             len_bytes += entry.bundle.len_bytes;
             events += entry.bundle.events.len();
             len_bytes <= max_bytes && events <= max_events

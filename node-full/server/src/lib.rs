@@ -17,6 +17,7 @@ pub mod auth;
 pub mod bulk;
 pub mod catalogue;
 mod compat;
+pub mod contracts;
 pub mod dispensing;
 pub mod epcis;
 pub mod events;

@@ -3,7 +3,7 @@
 use crate::{
     audit::service::{AuditLog, anchor},
     auth::service::accounts::{AccountStore, openid::OpenIdClient},
-    bulk,
+    bulk, contracts,
     dispensing::service::counted,
     epcis::service::{capture::CaptureService, subscriptions::SubscriptionService},
     events::service::{in_flight::InFlightEvents, outbox::Outbox, queued},
@@ -139,6 +139,19 @@ impl Services {
     /// Reports suspect packs on the ledger, and raises alerts for other members' reports, until the node stops.
     pub async fn run_suspect_reports(self: Arc<Self>) {
         suspects::service::run(self).await;
+    }
+
+    /// Raises contracts' alerts after each block, until the node stops.
+    pub async fn run_contract_alerts(self: Arc<Self>) {
+        let mut tip = self.node.ledger().tip();
+        loop {
+            if let Err(error) = block_in_place(|| contracts::service::alerts::catch_up(&self)) {
+                tracing::error!(code = error.code().as_str(), "the alerts of contracts are delayed");
+            }
+            if tip.changed().await.is_err() {
+                return;
+            }
+        }
     }
 
     /// Keeps the packs of recall notices in quarantine, until the node stops.

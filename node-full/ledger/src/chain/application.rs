@@ -16,6 +16,7 @@ use medproof_basics::{
 use medproof_consensus::{
     Block, BlockOrigin, BlockValidity, Chain, ChainError, DecidedBlock, NextHeightInfo, NodeName, Round, StoredProposal,
 };
+use medproof_contracts::Budget;
 use medproof_core::{
     certificate::Certificate,
     encoding::{Reader, put_bytes16},
@@ -162,7 +163,8 @@ impl Ledger {
         if self.lock().contains_key(&hash) {
             return Ok(BlockValidity::Valid);
         }
-        match tokio::task::block_in_place(|| CandidateBlock::execute(self.store(), &view, header, body))? {
+        let budget = if origin == BlockOrigin::Synced { Budget::Replay } else { Budget::Validate };
+        match tokio::task::block_in_place(|| CandidateBlock::execute(self.store(), &view, header, body, budget))? {
             Some(candidate) => {
                 self.cache_candidate(candidate);
                 Ok(BlockValidity::Valid)

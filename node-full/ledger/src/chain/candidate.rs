@@ -1,8 +1,9 @@
 //! A block before it is decided: built from the pool, or executed from another validator's proposal.
 
-use super::signing_set;
+use super::{contract_quota::ContractQuota, signing_set};
 use crate::{
-    block,
+    block, contracts,
+    index::LedgerIndex,
     pool::EventBundle,
     state::{StoreViewAdapter, chain_id, tip},
 };
@@ -10,6 +11,7 @@ use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
 };
+use medproof_contracts::{BlockRunner, Budget};
 use medproof_core::{
     encoding::WireFormat,
     event::Event,
@@ -19,10 +21,10 @@ use medproof_core::{
     state::Path,
 };
 use medproof_rules::{
-    AppliedEvent, BlockExecutor, ExecutionError as Refused, ReadError, Rule, StateChanges,
+    AppliedEvent, BlockExecutor, ExecutionError as Refused, Rule, StateChanges,
     body::{Act, EventBody},
 };
-use medproof_store::{LogTail, StagedChanges, Store, StoreError, StoreView};
+use medproof_store::{LogTail, StagedChanges, Store, StoreView};
 use std::time::{Duration, Instant};
 
 /// An executed but undecided block, with everything needed to commit it.
@@ -63,9 +65,16 @@ impl CandidateBlock {
     }
 
     /// Executes another validator's block. Returns `None` if the result does not match its header.
-    pub(crate) fn execute(store: &Store, view: &StoreView, header: &Header, body: &[u8]) -> Result<Option<Self>> {
+    pub(crate) fn execute(
+        store: &Store,
+        view: &StoreView,
+        header: &Header,
+        body: &[u8],
+        budget: Budget,
+    ) -> Result<Option<Self>> {
         let Ok(events) = block::split(body) else { return Ok(None) };
-        let executed = execute(view, &[EventBundle::new(events)], header.time(), &BlockBuildLimits::NONE)?;
+        let limits = BlockBuildLimits { budget, ..BlockBuildLimits::NONE };
+        let executed = execute(view, &[EventBundle::new(events)], header.time(), &limits)?;
         if !executed.refused.is_empty() {
             return Ok(None);
         }
@@ -136,22 +145,25 @@ struct BlockBuildLimits {
     /// Maximum number of leaves read or written. Once it is exceeded, no more bundles are started. The first bundle is
     /// always started.
     leaves: usize,
+    /// The fuel for contracts.
+    budget: Budget,
 }
 
 impl BlockBuildLimits {
     /// No limits. Use this to execute other validators' blocks, because a block's validity must not depend on this
     /// node's speed.
-    const NONE: Self = Self { start_deadline: None, finish_deadline: None, leaves: usize::MAX };
+    const NONE: Self = Self { start_deadline: None, finish_deadline: None, leaves: usize::MAX, budget: Budget::Replay };
 
     fn of(view: &StoreView) -> Result<Self> {
         let now = Instant::now();
         if has_single_validator(view)? {
-            return Ok(Self { start_deadline: Some(now + SOLO_TIME_BUDGET), ..Self::NONE });
+            return Ok(Self { start_deadline: Some(now + SOLO_TIME_BUDGET), budget: Budget::Propose, ..Self::NONE });
         }
         Ok(Self {
             start_deadline: Some(now + TIME_BUDGET),
             finish_deadline: Some(now + MAX_BUNDLE_TIME),
             leaves: MAX_BLOCK_LEAVES,
+            budget: Budget::Propose,
         })
     }
 
@@ -178,14 +190,21 @@ fn execute(
     time: UnixMillis,
     limits: &BlockBuildLimits,
 ) -> Result<ExecutionResult> {
-    let state = StoreViewAdapter(view);
-    let mut executor = BlockExecutor::new(*chain_id(view), &state, time);
+    let (state, runner, index) = (StoreViewAdapter(view), BlockRunner::new(limits.budget), LedgerIndex::new(view));
+    let mut executor = BlockExecutor::new(*chain_id(view), &state, time).with_contracts(&runner);
+    let mut quota = ContractQuota::of_fuel(index);
     let (mut events, mut applied, mut refused) = (Vec::new(), Vec::new(), Vec::new());
     for (number, bundle) in bundles.iter().enumerate() {
         if number > 0 && limits.are_reached(executor.touched()) {
             break;
         }
-        match executor.apply_all_while(bundle.events(), || !has_passed(limits.finish_deadline)) {
+        if !quota.admits(bundle) {
+            continue;
+        }
+        let fuel_before = runner.fuel_used();
+        let outcome = executor.apply_all_while(bundle.events(), || !has_passed(limits.finish_deadline));
+        quota.charge(bundle, runner.fuel_used() - fuel_before);
+        match outcome {
             Ok(None) if number == 0 => refused.push((*bundle.name(), 0, NodeError::new(Code::NodeCaptureBlock))),
             // This bundle ran out of time. It stays in the pool and can be the first bundle of the next block.
             Ok(None) => break,
@@ -193,20 +212,17 @@ fn execute(
                 applied.extend(effects);
                 events.extend_from_slice(bundle.events());
             }
-            Err((place, Refused::Refused(refusal))) => refused.push((*bundle.name(), place, refusal.into())),
-            Err((_, Refused::Read(cause))) => return Err(read_error(&cause)),
+            Err((place, Refused::Refused(refusal))) => {
+                refused.push((
+                    *bundle.name(),
+                    place,
+                    contracts::refusal_error(index, refusal, executor.contract_refusal()),
+                ));
+            }
+            Err((_, Refused::Read(cause))) => return Err(cause.into()),
         }
     }
     Ok(ExecutionResult { events, applied, refused, changes: executor.finish() })
-}
-
-/// Converts a state read error, preserving the store's own error if there is one.
-fn read_error(cause: &ReadError) -> NodeError {
-    let store = match cause {
-        ReadError::Store(cause) => cause.downcast_ref::<StoreError>(),
-        _ => None,
-    };
-    store.map_or_else(|| NodeError::new(Code::NodeStore).with("cause", cause), |cause| cause.clone().into())
 }
 
 /// Returns the log with a block's entries appended.

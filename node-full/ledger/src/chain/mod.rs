@@ -6,6 +6,7 @@
 
 mod application;
 mod candidate;
+mod contract_quota;
 mod deduplication;
 mod own_rows;
 
@@ -15,11 +16,12 @@ pub use candidate::{CandidateBlock, MAX_BLOCK_LEAVES, has_single_validator};
 
 use crate::{
     block::{MAX_BLOCK_EVENTS, MAX_PROPOSED_BYTES},
-    index::project::IndexProjection,
+    index::{LedgerIndex, project::IndexProjection},
     peers::PeerTracker,
     pool::{EventBundle, EventPool, EventReceipt},
     postgres::feed,
 };
+use contract_quota::ContractQuota;
 use medproof_basics::{
     clock::Clock,
     code::Code,
@@ -27,6 +29,7 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_consensus::{Block, ChainStatus, NextHeightInfo, Round};
+use medproof_contracts::Budget;
 use medproof_core::{
     certificate::Certificate,
     encoding::{Message, WireFormat},
@@ -145,7 +148,12 @@ impl Ledger {
     fn build(&self, round: Round) -> Result<CandidateBlock> {
         let view = self.view();
         let halves = if has_single_validator(&view)? { 0 } else { round.0.min(usize::BITS - 1) };
-        let bundles = self.pool.first(MAX_PROPOSED_BYTES >> halves, MAX_BLOCK_EVENTS >> halves);
+        let mut quota = ContractQuota::of_bundles(LedgerIndex::new(&view));
+        let bundles = self.pool.first_where(MAX_PROPOSED_BYTES >> halves, MAX_BLOCK_EVENTS >> halves, |bundle| {
+            let is_admitted = quota.admits(bundle);
+            quota.charge(bundle, is_admitted.into());
+            is_admitted
+        });
         let bundles = deduplication::deduplicate(&view, &self.pool, bundles)?;
         let parent = tip(&view)?.time();
         let time = UnixMillis(self.clock.now().0.max(parent.0 + 1));
@@ -263,7 +271,7 @@ impl Ledger {
         if let Some(known) = self.lock().remove(&header.hash()) {
             return Ok(Some(known));
         }
-        CandidateBlock::execute(&self.store, &self.view(), header, body)
+        CandidateBlock::execute(&self.store, &self.view(), header, body, Budget::Replay)
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<Digest, CandidateBlock>> {

@@ -3,11 +3,13 @@
 //! All of it is derived from the events in the log, and is written in the same transaction as their block. A node
 //! configured to read from PostgreSQL reads the pack and unit tables from there instead.
 
+mod contracts;
 mod lot_packs;
 pub mod project;
 mod read;
 pub(crate) mod tables;
 
+pub use contracts::LoggedRun;
 pub use lot_packs::PackStanding;
 pub use read::{HolderAndLocation, LedgerIndex, NO_ISSUER, StockEntry};
 pub(crate) use read::{IndexOverlay, as_ordinary, stock_row};

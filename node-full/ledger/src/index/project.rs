@@ -149,6 +149,7 @@ impl<'a> IndexProjection<'a> {
             }
             LeafEffect::Pack(pack) => self.pack(index, sender, pack)?,
             LeafEffect::Unit(unit) => self.unit(index, sender, unit)?,
+            LeafEffect::Contract(contract) => self.contract(index, sender, contract)?,
             _ => {}
         }
         Ok(())
@@ -371,8 +372,22 @@ impl<'a> IndexProjection<'a> {
         }
     }
 
-    fn put(&mut self, table: &'static str, key: &[u8], value: Vec<u8>) {
+    /// Returns the keys that start with `prefix`, with the changes so far applied.
+    pub(crate) fn keys_under(&self, table: &'static str, prefix: &[u8]) -> Result<Vec<Vec<u8>>> {
+        let stored = self.view.rows_under(table, prefix)?.into_iter().map(|(key, _)| key);
+        let mut keys: Vec<_> = stored.filter(|key| !self.rows.contains_key(&(table, key.clone()))).collect();
+        let changed = self.rows.range((table, prefix.to_vec())..);
+        let changed = changed.take_while(|((of, key), _)| *of == table && key.starts_with(prefix));
+        keys.extend(changed.filter(|(_, value)| value.is_some()).map(|((_, key), _)| key.clone()));
+        Ok(keys)
+    }
+
+    pub(super) fn put(&mut self, table: &'static str, key: &[u8], value: Vec<u8>) {
         self.rows.insert((table, key.to_vec()), Some(value));
+    }
+
+    pub(super) fn delete(&mut self, table: &'static str, key: Vec<u8>) {
+        self.rows.insert((table, key), None);
     }
 }
 

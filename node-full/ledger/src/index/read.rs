@@ -36,6 +36,9 @@ pub(crate) trait IndexOverlay {
 
     /// Returns the row at `key` of `table`.
     fn row(&self, table: &'static str, key: &[u8]) -> Result<Option<Vec<u8>>>;
+
+    /// Returns the keys of `table` that start with `prefix`.
+    fn keys_under(&self, table: &'static str, prefix: &[u8]) -> Result<Vec<Vec<u8>>>;
 }
 
 /// An item's holder and enclosing unit, with the salt that opens the holder commitment (a salted hash of the holder).
@@ -208,6 +211,16 @@ impl<'a> LedgerIndex<'a> {
             children.push(row.ok_or_else(|| NodeError::new(Code::NodeIndex).with("table", tables::INSIDE))?);
         }
         Ok(children)
+    }
+
+    /// Returns the paths of the items directly in a unit. Unlike [`Self::children`], it includes the overlay.
+    pub(crate) fn child_paths(&self, unit: ParentUnitId) -> Result<Vec<Path>> {
+        let prefix = *self.paths.unit(unit).as_bytes();
+        let keys = match self.overlay {
+            Some(overlay) => overlay.keys_under(tables::INSIDE, &prefix)?,
+            None => self.rows(tables::INSIDE, &prefix)?.into_iter().map(|(key, _)| key).collect(),
+        };
+        Ok(keys.iter().filter_map(|key| key.last_chunk().copied().map(Path::new)).collect())
     }
 
     /// Returns the packs in a unit, at any depth.

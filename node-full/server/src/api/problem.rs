@@ -243,9 +243,9 @@ impl From<NodeError> for Problem {
 /// The name of the placeholder value that holds the key of the phrase for `next`.
 const ADVICE_PHRASE: &str = "advice_phrase";
 
-/// The placeholder values that are also sent as JSON numbers: `bits` (the prefix length to request) and `item` (the
-/// index of the offending item).
-const NUMERIC_VALUES: [&str; 2] = ["bits", "item"];
+/// The placeholder values that are also sent as JSON numbers: `bits` (the prefix length to request), `contract` (the
+/// contract to override) and `item` (the index of the offending item).
+const NUMERIC_VALUES: [&str; 3] = ["bits", "contract", "item"];
 
 /// Lets handlers return a problem. The response gets only its status here; the body is added later, when the caller's
 /// language is known.

@@ -17,6 +17,8 @@ pub enum Warning {
     DuplicateIdentifier,
     /// The date of birth is in the future.
     FutureBirthDate,
+    /// A contract put some of the packs into quarantine. An alert has its reason.
+    QuarantinedByContract,
     /// The patient got packs of the same batch a few minutes ago.
     RepeatedDispensing,
     /// The product has another batch whose number differs only in case.

@@ -70,6 +70,12 @@ pub(crate) struct AuditDetails {
     pub(crate) changes: Vec<ChangeSummary>,
     /// Whether a change was queued, because the validators did not answer.
     pub(crate) was_queued: bool,
+    /// The caller's reason for overriding contracts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) contract_override: Option<String>,
+    /// Whether a contract quarantined some of the packs.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) was_quarantined: bool,
 }
 
 /// The roles, state and credentials that an action gave to an account.

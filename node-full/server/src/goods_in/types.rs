@@ -151,6 +151,9 @@ pub struct LinePreview {
     /// The reasons to check a line that can be received.
     #[serde(default)]
     pub warnings: Vec<Warning>,
+    /// The sentence of a contract that will put the goods into quarantine.
+    #[serde(default)]
+    pub quarantine: Option<String>,
     /// The reason why the line cannot be received, as a problem document.
     pub problem: Option<Value>,
 }

@@ -6,14 +6,15 @@
 
 use super::{
     body::{self, MemoryBudget},
+    contract_override,
     idempotency::{self, IdempotencyStore},
     limits::{RateLimitKey, RateLimiters},
     metrics::Metrics,
-    router,
+    router, warnings,
 };
 use crate::{
     access::{self, AccessPolicy, Caller, Endpoint, HttpMethod},
-    api::problem::Problem,
+    api::{problem::Problem, warning::Warning},
     audit::service::{AuditEntry, AuditLog, AuditOutcome, actor, details},
     auth::service::token::{self, TokenVerifier},
 };
@@ -30,7 +31,7 @@ use medproof_basics::{
     error::{NodeError, Result},
 };
 use medproof_core::{header::UnixMillis, identity::MemberId};
-use medproof_ledger::genesis_file::Role;
+use medproof_ledger::{contracts::OverrideRequest, genesis_file::Role};
 use std::{
     net::{IpAddr, SocketAddr},
     sync::Arc,
@@ -201,12 +202,16 @@ async fn dispatch(
 ) -> Response {
     let Some(caller) = caller else { return next.run(request).await };
     request.extensions_mut().insert(caller.clone());
+    let overrides = match contract_override::parse(request.headers()) {
+        Ok(overrides) => overrides,
+        Err(problem) => return problem.into_response(),
+    };
     if !endpoint.is_change() {
-        return next.run(request).await;
+        return OverrideRequest::scope(overrides, next.run(request)).await;
     }
     // Run a state-changing request in its own task, so that it completes and its response is cached for a retry even if
     // the client disconnects.
-    let change = tokio::spawn(run_change(auth, endpoint, caller, request, next));
+    let change = tokio::spawn(OverrideRequest::scope(overrides, run_change(auth, endpoint, caller, request, next)));
     change.await.unwrap_or_else(|_| Problem::new(Code::NodeStopped).into_response())
 }
 
@@ -229,6 +234,8 @@ async fn run_change(
     request.extensions_mut().insert(in_flight.call());
     let target = path_target(&mut request).await;
     let (response, mut details) = details::collect(next.run(request)).await;
+    let response = warnings::attach(response, details.was_quarantined.then_some(Warning::QuarantinedByContract));
+    details.contract_override = OverrideRequest::current_reason();
     // The path of a refused request can hold any text, including a patient's name.
     details.target = details.target.or(target).filter(|_| response.status().is_success());
     let entry = audit_entry(&auth, endpoint, &caller, &response, id);
@@ -338,7 +345,7 @@ fn action(endpoint: &Endpoint) -> String {
 }
 
 /// The path parameters that the audit log shows. `id` must never be one, because it can identify a patient.
-const AUDITED_PARAMS: [&str; 5] = ["name", "kind", "number", "order", "member"];
+const AUDITED_PARAMS: [&str; 7] = ["name", "kind", "number", "order", "member", "contract", "code"];
 
 /// The interval between evictions of idle rate limit entries.
 const CLEANUP_INTERVAL: Duration = Duration::from_secs(10);

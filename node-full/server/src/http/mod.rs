@@ -12,6 +12,7 @@ pub(crate) mod app_state;
 pub mod body;
 pub(crate) mod compression;
 mod connection;
+pub mod contract_override;
 pub(crate) mod headers;
 pub(crate) mod idempotency;
 pub mod limits;

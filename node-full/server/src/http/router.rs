@@ -24,6 +24,7 @@ const FEATURES: &[&[Route]] = &[
     crate::bulk::routes::ROUTES,
     crate::stocktakes::routes::ROUTES,
     crate::trade::routes::ROUTES,
+    crate::contracts::routes::ROUTES,
     crate::recalls::routes::ROUTES,
     crate::reports::routes::ROUTES,
     crate::alerts::routes::ROUTES,

@@ -9,7 +9,7 @@ use crate::{
     events::types::LedgerReceipt,
     http::{
         params::{QueryParam, optional},
-        route::Route,
+        route::{MIB, Route},
     },
     members::{
         handlers::{self, approval},
@@ -66,6 +66,8 @@ pub(crate) const ROUTES: &[Route] = &[
     Route::post("/v1/approvals", |method| on(method, approval::send))
         .summary("Submits a request that the validators have approved")
         .staff(&[Admin, Regulator])
+        // The request may carry a contract's code.
+        .max_body(MIB)
         .body::<ApprovalRequest>()
         .returns::<LedgerReceipt>(),
 ];

@@ -52,6 +52,11 @@ pub(crate) fn note_set_aside(count: usize) {
     update(|details| details.set_aside = Some(count).filter(|count| *count > 0));
 }
 
+/// Notes that a contract quarantined packs.
+pub(crate) fn note_quarantine() {
+    update(|details| details.was_quarantined = true);
+}
+
 fn update(change: impl FnOnce(&mut AuditDetails)) {
     // The only error is that no request is running.
     let _ = DETAILS.try_with(|details| change(&mut details.borrow_mut()));

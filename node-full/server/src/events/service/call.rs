@@ -1,7 +1,10 @@
 //! Requests made on behalf of a member. Each is signed and submitted only once, however often it is retried.
 
 use super::role;
-use crate::{access::Caller, api::problem::Problem, events::types::LedgerReceipt, services::Services};
+use crate::{
+    access::Caller, api::problem::Problem, contracts::service::activity, events::types::LedgerReceipt,
+    services::Services,
+};
 use medproof_basics::{code::Code, error::NodeError, keyring::to_hex, text};
 use medproof_core::{
     encoding::Message,
@@ -76,6 +79,10 @@ impl MemberRequest<'_> {
             && let Some((_, receipt)) = self.sent_before(services)?
         {
             return Ok(receipt);
+        }
+        match &sent {
+            Ok(receipt) => activity::note_quarantines(services, kind, receipt.index)?,
+            Err(error) => activity::record_refusal(services, self.caller.member, error, None)?,
         }
         sent.map_err(|error| match error.code() {
             Code::NodeQuorum | Code::NodeSlow | Code::NodeBusy => Problem::from(error).retry_after_s(RETRY_S),

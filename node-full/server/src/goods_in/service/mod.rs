@@ -10,6 +10,7 @@
 
 mod advices;
 mod checks;
+mod contracts;
 mod line;
 mod plan;
 pub(crate) mod receipts;
@@ -64,6 +65,7 @@ pub(crate) fn preview(
     let (mut plan, _) = checked_plan(services, member, delivery)?;
     refuse_repeated_counts(services, member, delivery, &mut plan);
     compare_with_order(services, member, delivery, &Digest::ZERO, &mut plan)?;
+    contracts::check(services, member, &mut plan, true)?;
     let lines: Vec<_> = plan.lines.iter().map(|line| preview_line(line, language)).collect();
     Ok(DeliveryPreview { is_ready: lines.iter().all(|line| line.problem.is_none()), lines })
 }
@@ -115,6 +117,7 @@ fn begin(
     raise_alerts(services, call, &plan)?;
     suspects::service::set_aside_at_goods_in(services, call.caller, &delivery.refused)?;
     audit::note_set_aside(delivery.refused.len());
+    contracts::check(services, member, &mut plan, false)?;
     require_ready(&plan, language)?;
     advices::arrivals(services, member, delivery)?;
     let content = content_hash(&papers, &plan, delivery);
@@ -352,6 +355,7 @@ fn preview_line(line: &PlannedLine, language: Language) -> LinePreview {
         missing: line.missing.iter().map(|name| (*name).to_owned()).collect(),
         units_per_pack: line.units,
         warnings: line.warning.into_iter().collect(),
+        quarantine: line.quarantine.as_ref().map(|sentence| sentence.get(language).to_owned()),
         problem: line.outcome.as_ref().err().map(|problem| problem.to_item(language)),
     }
 }

@@ -12,6 +12,7 @@ use crate::{
         warning::Warning,
     },
     catalogue,
+    contracts::types::BilingualText,
     goods_in::types::{DeliveryLine, MedicineDetails, NewDelivery, ReceiptAction},
     medicines::{
         self,
@@ -65,6 +66,8 @@ pub(super) struct PlannedLine {
     /// The units in a pack that is recorded.
     pub(super) units: Option<NonZeroU16>,
     pub(super) warning: Option<Warning>,
+    /// The sentence of a contract that will quarantine the goods.
+    pub(super) quarantine: Option<BilingualText>,
     pub(super) outcome: Result<ReceiptAction, Problem>,
 }
 
@@ -90,6 +93,7 @@ impl Plan {
                 missing: vec![],
                 units: None,
                 warning: None,
+                quarantine: None,
                 outcome,
             };
             planned.outcome = parsed.and_then(|parsed| match parsed {

@@ -105,9 +105,12 @@ fn parameters(route: &Route) -> Vec<Value> {
             false,
             "The same key and body have the same answer for 30 days.",
         ));
+        parameters.push(parameter("header", "MedProof-Override", false, OVERRIDE_HELP));
     }
     parameters
 }
+
+const OVERRIDE_HELP: &str = "Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded.";
 
 fn parameter(location: &str, name: &str, is_required: bool, about: &str) -> Value {
     json!({ "in": location, "name": name, "required": is_required, "description": about, "schema": { "type": "string" } })

@@ -23,23 +23,23 @@ use medproof_rules::{
 use std::collections::BTreeSet;
 
 /// Returns the event at `position`, which the index has listed.
-pub(super) fn event_at(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Event> {
+pub(crate) fn event_at(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Event> {
     index.event(position)?.ok_or_else(damaged)
 }
 
-pub(super) fn act_of(event: &Event) -> Result<Act> {
+pub(crate) fn act_of(event: &Event) -> Result<Act> {
     decoded(EventBody::decode(event.head().kind, event.body())).map(|body| body.act)
 }
 
 /// Returns the time of the block that contains the event at `position`.
-pub(super) fn block_time(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<UnixMillis> {
+pub(crate) fn block_time(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<UnixMillis> {
     let height = index.view().height_of(position)?.ok_or_else(damaged)?;
     Ok(index.view().header(height)?.ok_or_else(damaged)?.time())
 }
 
 /// Returns the packs that `items` stood for just before the event at `position`. A case or pallet stands for its
 /// contents at that time, without those that had been reported stolen.
-pub(super) fn packs_at(
+pub(crate) fn packs_at(
     index: &LedgerIndex<'_>,
     mut items: Vec<CanonicalItem>,
     position: LeafIndex,

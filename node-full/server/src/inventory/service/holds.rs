@@ -14,13 +14,13 @@ use medproof_basics::{clock::day_of, error::Result, rows::RowChange};
 use medproof_core::{
     encoding::WireFormat,
     event::EventKind,
-    identity::{Day, Lot, MemberId, PackId, Sscc},
+    identity::{Day, Lot, MemberId, PackId, Serial, Sscc},
     leaf::{HoldFlags, Leaf, PackLocation, PriorState, UnitLocation},
     log::LeafIndex,
 };
 use medproof_ledger::{
     index::{
-        LedgerIndex, StockStatus,
+        LedgerIndex, LoggedRun, StockStatus,
         project::{pack_stock_status, unit_stock_status},
     },
     items::{self, CanonicalItem},
@@ -129,7 +129,7 @@ impl InventoryGuard<'_> {
         let index = self.index();
         loop {
             let next = self.rows.get(CURSOR, &[])?.as_deref().map_or(Ok(0), decode_u64)?;
-            let batch = index.of_kinds_since(&KINDS, LeafIndex(next), BATCH_SIZE)?;
+            let batch = hold_events(&index, LeafIndex(next))?;
             let Some(last) = batch.last() else { return Ok(()) };
             let value = Some((last.0 + 1).to_be_bytes().to_vec());
             let mut changes = vec![RowChange { table: CURSOR, key: Vec::new(), value }];
@@ -185,6 +185,17 @@ impl EffectiveState {
     }
 }
 
+/// Returns the next events from `first` on that may have set a hold: those of [`KINDS`], and contracts' runs.
+fn hold_events(index: &LedgerIndex<'_>, first: LeafIndex) -> Result<Vec<LeafIndex>> {
+    let (mut events, runs) = (index.of_kinds_since(&KINDS, first, BATCH_SIZE)?, index.runs_since(first, BATCH_SIZE)?);
+    // Each list is complete only up to its last entry, so stop at the earlier of the two.
+    let end = events.last().into_iter().chain(runs.last().map(|run| &run.index)).map(|last| last.0).min();
+    events.extend(runs.iter().map(|run| run.index));
+    events.retain(|position| end.is_some_and(|end| position.0 <= end));
+    events.sort_by_key(|position| position.0);
+    Ok(events)
+}
+
 /// Returns a note for each pack that the event at `position` covered and that still has its hold.
 fn notes_of(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Vec<RowChange>> {
     let act = history::act_of(&history::event_at(index, position)?)?;
@@ -193,9 +204,17 @@ fn notes_of(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Vec<RowChang
         Act::Lock(lock) if lock.items.capacity == Capacity::Issuer => (HoldFlags::ISSUER, lock.reason),
         Act::Lock(lock) => (HoldFlags::HOLDER, lock.reason),
         Act::Quarantine(quarantine) => (HoldFlags::QUARANTINE, quarantine.reason),
-        _ => (HoldFlags::EXCURSION, PackHoldReason::Temperature),
+        Act::Reading(_) => (HoldFlags::EXCURSION, PackHoldReason::Temperature),
+        _ if index.runs_at(position)?.iter().any(LoggedRun::has_quarantined) => {
+            (HoldFlags::QUARANTINE, PackHoldReason::NotStated)
+        }
+        _ => return Ok(Vec::new()),
     };
     let mut named = Vec::new();
+    if let Act::PackRegister(fields) | Act::PackRecord(fields) = &act {
+        let pack = |serial: &Serial| PackId { product: fields.product.clone(), serial: serial.clone() };
+        named.extend(fields.serials.iter().map(pack).map(CanonicalItem::Pack));
+    }
     for item in items::affected_by(&act) {
         // Most readings are in range. Do not look into a unit that never left its range.
         let is_unexposed = match &item {

@@ -5,7 +5,7 @@
 
 pub(crate) mod balance;
 pub(crate) mod book;
-mod history;
+pub(crate) mod history;
 pub(crate) mod holds;
 mod levels;
 pub(crate) mod overview;

@@ -16,11 +16,12 @@ use medproof_basics::{
     error::{NodeError, Result},
     keyring::{bytes_from_hex, from_hex, public_key, to_hex},
 };
+use medproof_contracts::{Manifest, Program};
 use medproof_core::{
     certificate::SignerSet,
     encoding::WireFormat,
     event::{EventHeader, EventKind, MemberRole},
-    hash::Digest,
+    hash::{Digest, sha256},
     header::UnixMillis,
     identity::{Day, MemberId},
     keys::{KeyNumber, PublicKey, Signature},
@@ -342,7 +343,22 @@ fn describe_body(decoded: &DecodedRequest) -> Value {
         Act::Validators(fields) => json!({ "validators": validators_view(fields.set.validators()) }),
         Act::Parameters(fields) => json!(ChainParameterValues::from(&fields.parameters)),
         Act::RulesVersion(fields) => json!({ "version": fields.version }),
+        Act::ContractPublish(fields) => describe_code(&fields.code.0),
+        Act::ContractFreeze(fields) => json!({ "code": to_hex(&fields.code.0), "is_frozen": fields.is_frozen }),
         _ => Value::Null,
+    }
+}
+
+/// Describes a contract's module. Validators compare its hash with that of their own build of the source.
+fn describe_code(wasm: &[u8]) -> Value {
+    let (code, manifest) =
+        (to_hex(&sha256(wasm).0), Program::load(wasm).and_then(|program| program.manifest().cloned()));
+    match manifest {
+        Ok(Manifest { name, title, ledger, .. }) => {
+            let triggers = ledger.map(|part| part.triggers);
+            json!({ "code": code, "name": name, "name_en": title.en, "name_zh": title.zh, "triggers": triggers })
+        }
+        Err(error) => json!({ "code": code, "invalid": error.to_string() }),
     }
 }
 

@@ -1,0 +1,6 @@
+//! Contracts: their code, switching them on and off, their state and what they did.
+
+pub(crate) mod handlers;
+pub(crate) mod routes;
+pub(crate) mod service;
+pub mod types;
