@@ -31,7 +31,20 @@ fn code_texts_appear_only_in_their_tables() {
     let prefixes: Vec<String> = texts.iter().filter_map(|text| Some(format!("{}.", text.split_once('.')?.0))).collect();
     texts.extend(prefixes);
     let mut found = Vec::new();
-    let crates = ["", "basics", "consensus", "demo", "epcis", "ledger", "lists", "records", "rules", "server", "store"];
+    let crates = [
+        "",
+        "basics",
+        "consensus",
+        "contracts",
+        "demo",
+        "epcis",
+        "ledger",
+        "lists",
+        "records",
+        "rules",
+        "server",
+        "store",
+    ];
     for folder in crates {
         for file in sources(&node.join(folder).join("src")) {
             let name = file.strip_prefix(node).expect("a source").display().to_string();

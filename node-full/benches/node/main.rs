@@ -1,6 +1,7 @@
 //! Measures a node's throughput and resource use against the project's targets.
 //!
 //! ```text
+//! contracts what ledger contracts add to receiving and dispensing
 //! execute   rules, state tree and store only, over a million packs
 //! fill      fills a data folder with a million packs and events through consensus
 //! growth    a writer and a reader with PostgreSQL and S3, up to 10 million packs; only on request
@@ -25,6 +26,9 @@
 
 mod capture;
 mod client;
+#[path = "../../tests/contract_chain/mod.rs"]
+mod contract_chain;
+mod contracts;
 mod execute;
 mod fill;
 mod growth;
@@ -62,6 +66,9 @@ fn main() -> ExitCode {
     }
     if arguments.includes(BenchPart::Import) {
         import::measure(&scale, &mut results);
+    }
+    if arguments.includes(BenchPart::Contracts) {
+        contracts::measure(&scale, &mut results);
     }
     if arguments.includes(BenchPart::Growth) {
         growth::measure(&scale, &mut results);

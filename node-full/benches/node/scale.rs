@@ -53,6 +53,8 @@ pub(crate) enum BenchPart {
     Patients,
     /// The growth of an import's time with its rows.
     Import,
+    /// The cost of ledger contracts.
+    Contracts,
     /// How time and disk usage grow with the number of packs, using PostgreSQL and object storage.
     Growth,
     /// A new node joining from a snapshot and by replay.

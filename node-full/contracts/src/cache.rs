@@ -25,6 +25,11 @@ pub fn insert(wasm: &[u8]) -> Result<Arc<Program>> {
     Ok(program)
 }
 
+/// Empties the cache, as a restart does.
+pub fn clear() {
+    lock().clear();
+}
+
 fn lock() -> MutexGuard<'static, Vec<Arc<Program>>> {
     static PROGRAMS: Mutex<Vec<Arc<Program>>> = Mutex::new(Vec::new());
     PROGRAMS.lock().unwrap_or_else(PoisonError::into_inner)

@@ -2,4 +2,9 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic, reason = "tests")]
 
+mod authoring;
+mod hostile;
+mod random_modules;
+mod specification;
 mod standard;
+mod values;

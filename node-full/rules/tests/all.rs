@@ -10,6 +10,7 @@
 )]
 
 mod bodies;
+mod contracts;
 mod invariants;
 mod ledger;
 mod packs;

@@ -2,6 +2,7 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
+use crate::contracts;
 use crate::ledger::{
     HOSPITAL, LIMITS, SITE, TestLedger, lot_name, member_info, pack, product, product_info, public_key, set_of,
     signing_key, unit,
@@ -12,15 +13,15 @@ use medproof_core::{
     header::UnixMillis,
     identity::{Day, MemberId, PackId, ProductCode, ProductCodeScheme, Serial},
     keys::{KeyNumber, Signature},
-    leaf::ChainParameters,
+    leaf::{ChainParameters, ContractId},
 };
 use medproof_rules::{
     body::{
-        Act, AggregationBody, AliasPair, Approval, AuditLogCommitment, Capacity, CountryCode, Destroy, DestroyReason,
-        DisaggregationBody, DispenseReturn, DispensedPortion, Dissolve, DocumentStore, EventBody, EventItems,
-        EventSalt, Export, HoldReason, ItemsAtSite, KeyCompromised, KeyRegister, KeyRevoke, KeyRotate, Lock, LotHold,
-        LotRecallReason, LotRelease, LotRestriction, MemberAdmit, MemberChange, MemberReason, MemberRoles,
-        MemberStatusChange, NewKey, PackAlias, PackHoldReason, PackIdList, PackRegister, ParametersChange,
+        Act, AggregationBody, AliasPair, Approval, AuditLogCommitment, Capacity, ContractLeave, CountryCode, Destroy,
+        DestroyReason, DisaggregationBody, DispenseReturn, DispensedPortion, Dissolve, DocumentStore, EventBody,
+        EventItems, EventSalt, Export, HoldReason, ItemsAtSite, KeyCompromised, KeyRegister, KeyRevoke, KeyRotate,
+        Lock, LotHold, LotRecallReason, LotRelease, LotRestriction, MemberAdmit, MemberChange, MemberReason,
+        MemberRoles, MemberStatusChange, NewKey, PackAlias, PackHoldReason, PackIdList, PackRegister, ParametersChange,
         PartialDispenseBody, ProductAlias, ProductChange, ProductLift, ProductRecallReason, ProductRegister,
         ProductRestriction, Quarantine, Reading, RecallDepth, RecallReason, Receive, RecordCommit, Release, Return,
         ReturnOutside, ReturnReason, RulesVersion, Severity, Ship, SiteId, Suspicion, SuspicionReason, TakeBack,
@@ -222,6 +223,12 @@ fn samples() -> Vec<EventBody> {
             reason: SuspicionReason::LooksFalsified,
             packs: PackIdList(vec![pack(1, "B"), pack(1, "A")]),
         }),
+        contracts::publish(b"code"),
+        contracts::create(2, Some(1)),
+        contracts::follow(1),
+        Act::ContractLeave(ContractLeave { contract: ContractId(1) }),
+        contracts::call(1),
+        contracts::freeze(b"code", true),
     ];
     let documents = vec![Digest([9; 32]), Digest([8; 32])];
     let body = |act| EventBody::new(idempotency(MemberId(1), &[7; 32], b"key"), act).with_documents(documents.clone());

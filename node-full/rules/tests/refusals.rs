@@ -2,6 +2,7 @@
 
 #![allow(clippy::expect_used, clippy::panic, clippy::indexing_slicing, reason = "tests")]
 
+mod contracts;
 mod governance;
 
 use crate::ledger;
@@ -50,7 +51,7 @@ impl TriggeredRefusalCodes {
 #[test]
 fn every_code_is_reached() {
     let mut coverage = TriggeredRefusalCodes::default();
-    let scenarios: [fn(&mut TriggeredRefusalCodes); 20] = [
+    let scenarios: [fn(&mut TriggeredRefusalCodes); 21] = [
         envelope,
         numbers,
         members,
@@ -71,6 +72,7 @@ fn every_code_is_reached() {
         recorded_goods,
         holds_and_readings,
         trade_and_records,
+        contracts::contracts,
     ];
     scenarios.iter().for_each(|scenario| scenario(&mut coverage));
     let missing: Vec<_> = CODES.iter().filter(|code| !coverage.0.contains(*code)).collect();

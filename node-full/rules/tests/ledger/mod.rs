@@ -32,6 +32,7 @@ use medproof_rules::{
         Act, Capacity, EventBody, EventItems, EventSalt, ItemsAtSite, LotRelease, PackRegister, ProductRegister,
         Receive, Ship, SiteId, approval_message,
     },
+    contract::{ContractOutput, ContractRunner, ContractState, RunError, TriggerEvent},
 };
 use std::{collections::BTreeMap, num::NonZeroU16};
 
@@ -67,6 +68,27 @@ pub struct TestLedger {
     counters: BTreeMap<u32, u64>,
     salts: u64,
     pub log: Vec<LogEntry>,
+    /// The behaviour of every contract.
+    pub contract: ContractScript,
+}
+
+/// A function that takes the place of a contract's code.
+pub type ContractScript = fn(&TriggerEvent, &mut dyn ContractState) -> Result<ContractOutput, RunError>;
+
+impl ContractRunner for TestLedger {
+    fn is_standard(&self, code: &Digest) -> bool {
+        *code == sha256(b"standard")
+    }
+
+    fn run(
+        &self,
+        _: &Digest,
+        _: &[u8],
+        event: &TriggerEvent,
+        state: &mut dyn ContractState,
+    ) -> Result<ContractOutput, RunError> {
+        (self.contract)(event, state)
+    }
 }
 
 /// An index of packs and units, built only from the effects of applied events.
@@ -113,6 +135,7 @@ impl TestLedger {
             counters: BTreeMap::new(),
             salts: 0,
             log: Vec::new(),
+            contract: |_, _| Ok(ContractOutput::default()),
         }
     }
 
@@ -228,7 +251,7 @@ impl TestLedger {
 
     /// Applies one event in its own block.
     pub fn apply(&mut self, event: &Event) -> Result<AppliedEvent, Refusal> {
-        let mut executor = BlockExecutor::new(self.chain_id, &*self, self.now);
+        let mut executor = BlockExecutor::new(self.chain_id, &*self, self.now).with_contracts(&*self);
         let applied = match executor.apply(event) {
             Ok(applied) => applied,
             Err(ExecutionError::Refused(refusal)) => {
