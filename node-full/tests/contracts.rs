@@ -194,7 +194,7 @@ async fn an_approved_contract_that_fails_is_overridden_and_frozen() {
     let decoded = request.read(&node.node.genesis().chain_id()).unwrap();
     assert_eq!(request.view(&decoded)["says"]["code"], published["code"]["hash"]);
     request.sign(&decoded, &validator_key(node.node.folder()).unwrap().key, node.node.clock().now()).unwrap();
-    assert_eq!(as_admin(node, HOSPITAL, "/v1/approvals", &json!(request)).await.status, 200);
+    assert_eq!(as_admin(node, HOSPITAL, "/v1/approvals", &json!(request)).await.status, 201);
     switch_on(&chain, HOSPITAL, json!({ "code": "starter" })).await;
 
     ship(&chain, &scans(&["S6", "S7"])).await;

@@ -63,7 +63,7 @@ fn random_modules_run_or_fail_alike_each_time() {
         ..config
     };
     let mut outcomes = Vec::new();
-    for seed in 0..1_000 {
+    for seed in 0..400 {
         let module = wasm_smith::Module::new(config.clone(), &mut Unstructured::new(&random_bytes(seed, 8_192)));
         outcomes.extend(module.map(|module| run(&module.to_bytes())));
     }

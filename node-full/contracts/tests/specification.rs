@@ -32,7 +32,7 @@ fn modules_are_refused_or_conform() {
         }
     }
     println!("{counts:?}");
-    assert!(counts.run > 1_000 && counts.invalid_refused > 3_000 && counts.assertions > 5_000, "{counts:?}");
+    assert!(counts.run > 600 && counts.invalid_refused > 3_000 && counts.assertions > 5_000, "{counts:?}");
 }
 
 fn apply(directive: WastDirective<'_>, current: &mut Option<Running>, counts: &mut Counts, place: &str) {

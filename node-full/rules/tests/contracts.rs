@@ -326,7 +326,9 @@ fn an_attachment_round_trips_and_no_changed_byte_panics() {
 fn private_values_and_their_keys_depend_on_secret_salts() {
     let private_leaves = |skipped_salts| {
         let mut ledger = shipped_with_contract(count_and_refuse);
-        (0..skipped_salts).for_each(|_| drop(ledger.head(CLINIC, 4, &call(1))));
+        for _ in 0..skipped_salts {
+            ledger.head(CLINIC, 4, &call(1));
+        }
         ledger.apply_ok(HOSPITAL, create(2, Some(1)));
         let (before, receipt) = (ledger.values.clone(), receive(ledger.held(&["S1"])));
         send(&mut ledger, receipt, &overriding(2, false)).unwrap();
