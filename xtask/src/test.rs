@@ -25,7 +25,7 @@ const QUICK_STAGES: &[TestStage] = &[
 ///
 /// The first stages mostly wait for nodes and browsers, which leaves CPU time to prebuild for the later ones.
 const STAGES: &[TestStage] = &[
-    TestStage::new("tests", &[&setup::SERVERS], tests),
+    TestStage::new("tests", &[&setup::SERVERS, &setup::BARE_TARGET], tests),
     TestStage::new("vectors", &[], vectors::stage).with_prebuild(programs::build_all),
     TestStage::new("witness", &[], witness::stage).with_prebuild(witness::build),
     TestStage::new("bench-node", &[&setup::SERVERS], bench::node_stage)
@@ -48,6 +48,7 @@ const STAGES: &[TestStage] = &[
         .with_prebuild(|| command::run(&mut clippy())),
     TestStage::new("docs", &[], |run| run.check(&mut docs())).with_prebuild(|| command::run(&mut docs())),
     TestStage::new("core-plain", &[], |run| run.check(&mut core_plain())).with_prebuild(|| compile(core_plain())),
+    TestStage::new("contract-sdk", &[&setup::LINTERS, &setup::BARE_TARGET], contract_sdk),
     TestStage::new("no-std", &[&setup::BARE_TARGET], |run| run.check(&mut no_std()?))
         .with_prebuild(|| command::run(&mut no_std()?)),
 ];
@@ -170,6 +171,23 @@ fn no_std() -> Result<Command> {
     let mut build = setup::cargo_for(setup::BARE, "check")?;
     build.args(["--package", "medproof-core", "--no-default-features", "--features", "prove,serde"]);
     Ok(build)
+}
+
+/// Lints the parts of the contracts' SDK that exist only in WebAssembly.
+fn contract_sdk(run: &mut TestRun) -> Result<StageOutcome> {
+    if !setup::has_library(setup::BARE) {
+        return Ok(StageOutcome::Skipped("rustup has no target `wasm32v1-none`".into()));
+    }
+    run.check(&mut cargo(&[
+        "clippy",
+        "--package",
+        "medproof-contract",
+        "--target",
+        setup::BARE,
+        "--",
+        "-D",
+        "warnings",
+    ]))
 }
 
 fn docs() -> Command {

@@ -78,21 +78,23 @@ pub fn find(code: &str, language: Language) -> Option<&'static CatalogueMessage>
 ///
 /// The title, detail and next step are filled separately. If one of them needs a value that is missing from `values`,
 /// that part is left empty. For an unknown code, the title is the code itself. In Chinese, a value named `name.zh`
-/// takes the place of `name`.
+/// takes the place of `name`. A value named `sentence`, which a contract wrote, takes the place of the title.
 pub fn render(code: &str, values: &BTreeMap<String, String>, language: Language) -> CatalogueMessage {
     let Some(message) = find(code, language) else {
         return CatalogueMessage { title: code.into(), detail: String::new(), next: String::new() };
     };
+    let value =
+        |name: &str| values.get(&format!("{name}.zh")).filter(|_| language == Language::Chinese).or(values.get(name));
     let fill = |text: &str| {
-        let filled = values.iter().fold(text.to_owned(), |text, (name, value)| {
-            let translated = values.get(&format!("{name}.zh")).filter(|_| language == Language::Chinese);
-            text.replace(&format!("{{{name}}}"), translated.unwrap_or(value))
+        let filled = values.keys().fold(text.to_owned(), |text, name| {
+            text.replace(&format!("{{{name}}}"), value(name).map_or("", String::as_str))
         });
         let is_complete =
             text.split('{').skip(1).all(|rest| rest.split('}').next().is_some_and(|name| values.contains_key(name)));
         if is_complete { filled } else { String::new() }
     };
-    CatalogueMessage { title: fill(&message.title), detail: fill(&message.detail), next: fill(&message.next) }
+    let title = value("sentence").cloned().unwrap_or_else(|| fill(&message.title));
+    CatalogueMessage { title, detail: fill(&message.detail), next: fill(&message.next) }
 }
 
 /// Parses a weight such as `q=0.8` into thousandths.

@@ -18,7 +18,7 @@ pub(crate) const WASM_TARGET: Prerequisite = Prerequisite {
 
 pub(crate) const BARE_TARGET: Prerequisite = Prerequisite {
     name: "bare-target",
-    about: "the check that core needs no standard library",
+    about: "contracts, and the check that core needs no standard library",
     present: || present(BARE),
     install: || add(BARE),
 };
