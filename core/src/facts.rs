@@ -22,10 +22,10 @@ use crate::{
     identity::{Day, MemberId, PackId, ProductCode, Sscc},
     keys::KeyNumber,
     leaf::{self, Leaf, LeafError, LeafPathBuilder, MAX_UNIT_DEPTH, PackLocation, ParentUnitId, UnitLocation},
-    proof::LookupKey,
+    proof::{ContractValueKey, LookupKey},
     state::{Path, PathLookupResult, StateProof, StateProofError},
 };
-use alloc::vec::Vec;
+use alloc::{string::String, vec::Vec};
 
 /// The value at a path, or `None` where the path is proved to be empty.
 pub type Found<'a> = Option<&'a [u8]>;
@@ -129,8 +129,22 @@ pub struct LedgerDataForScan {
     pub(crate) absent: Vec<ProductCode>,
     /// Whether the codes on one pack refer to different products.
     pub(crate) has_conflicting_products: bool,
+    /// The contract that a contract value key names, if it exists.
+    pub(crate) contract: Option<ProvedContract>,
     /// Whether the proof contains a leaf or state code that this client is too old to understand.
     pub(crate) newer: bool,
+}
+
+/// A ledger contract and its value under one key.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ProvedContract {
+    /// The contract's code hash and owner.
+    pub contract: leaf::ContractLeaf,
+    /// Whether the code is frozen. A frozen contract does not run, so its values may lag behind events.
+    pub is_frozen: bool,
+    /// The public value, or `None` if it is proved to be absent.
+    pub value: Option<String>,
 }
 
 /// A registered pack.
@@ -178,6 +192,7 @@ pub fn derive<'a>(
             LookupKey::Unit(sscc) => derivation.unit_scan(*sscc)?,
             LookupKey::Record(id) => derivation.standalone(paths.record(id), leaf::RECORD)?,
             LookupKey::Member(member) => derivation.standalone(paths.member(*member), leaf::MEMBER)?,
+            LookupKey::ContractValue(key) => derivation.contract_value(key)?,
         }
     }
     Ok(derivation.facts)
@@ -435,6 +450,23 @@ impl<'d, 'a> LedgerDataBuilder<'d, 'a> {
             Some(Leaf::Key(key)) => Some(key),
             _ => None,
         })
+    }
+
+    /// Looks up a contract and, if it exists, its code's frozen flag and its public value.
+    fn contract_value(&mut self, key: &ContractValueKey) -> Result<(), ProofCoverageError> {
+        let Some(Leaf::Contract(contract)) = self.optional(&self.paths.contract(key.contract()), leaf::CONTRACT)?
+        else {
+            return Ok(());
+        };
+        let frozen = self.required(&self.paths.contract_code(&contract.code), leaf::CONTRACT_FROZEN)?;
+        let value = match self.optional(&self.paths.contract_value(key.contract(), key.key()), leaf::CONTRACT_VALUE)? {
+            Some(Leaf::ContractValue(value)) => Some(value),
+            _ => None,
+        };
+        if let (Some(Leaf::ContractFrozen(is_frozen)), false) = (frozen, self.unread) {
+            self.facts.contract = Some(ProvedContract { contract, is_frozen, value });
+        }
+        Ok(())
     }
 
     /// Looks up a leaf and checks its type. The leaf is not added to `self.facts`, because the caller reads it directly

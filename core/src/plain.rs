@@ -4,6 +4,7 @@
 //! from 1970-01-01 UTC, and names follow `docs/format.md`.
 
 mod bundle;
+mod contract;
 #[doc(hidden)]
 pub mod flat;
 mod inquiry;
@@ -13,6 +14,7 @@ mod seller;
 mod settle;
 
 pub use bundle::{Happening, MemberInfo, Opened, ProductInfo};
+pub use contract::ContractValue;
 pub use inquiry::{Attempt, Fault, Finding, Inquiry, InquiryDetails, Question, Reply};
 pub use message::read_message;
 pub use notice::Recalled;

@@ -1,6 +1,9 @@
 //! A thread-safe wrapper around the light client.
 
-use crate::{Advanced, AnchorInfo, ClientError, Many, ManySettled, Opened, Policy, Recalled, Seller, Settled, Verdict};
+use crate::{
+    Advanced, AnchorInfo, ClientError, ContractValue, Many, ManySettled, Opened, Policy, Recalled, Seller, Settled,
+    Verdict,
+};
 use medproof_core::plain;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -124,6 +127,18 @@ impl Client {
         policy: Policy,
     ) -> Result<Seller, ClientError> {
         Ok(self.with(|client| client.verify_seller(&domain, &bundle, now_ms, &policy.into()))?.into())
+    }
+
+    /// Verifies the public value that a ledger contract has under `key`, or its absence.
+    pub fn verify_contract_value(
+        &self,
+        contract: u32,
+        key: String,
+        proof: Vec<u8>,
+        now_ms: u64,
+        policy: Policy,
+    ) -> Result<ContractValue, ClientError> {
+        Ok(self.with(|client| client.verify_contract_value(contract, &key, &proof, now_ms, &policy.into()))?.into())
     }
 
     /// Verifies a notice that says who recalled or withdrew a lot or product, when and why. `product` has the form

@@ -2,7 +2,8 @@
 //! requests.
 
 use crate::{
-    Client, ClientError, Many, Opened, ProductInfo, Purpose, Reading, Recalled, Seller, Verdict, record::record,
+    Client, ClientError, ContractValue, Many, Opened, ProductInfo, Purpose, Reading, Recalled, Seller, Verdict,
+    record::record,
 };
 use medproof_core::plain;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -99,6 +100,8 @@ record! {
         product: Option<ProductInfo>,
         /// The result of `Inquiry.seller`, unless no node sent a bundle.
         seller: Option<Seller>,
+        /// The result of `Inquiry.contract_value`. That inquiry has one even if no node answered.
+        contract_value: Option<ContractValue>,
     }
 }
 
@@ -173,6 +176,12 @@ impl Inquiry {
     #[uniffi::constructor]
     pub fn seller(client: Arc<Client>, domain: String) -> Arc<Self> {
         Self::new(client, plain::Inquiry::seller(&domain))
+    }
+
+    /// Creates an inquiry for the public value that a ledger contract has under `key`.
+    #[uniffi::constructor]
+    pub fn contract_value(client: Arc<Client>, contract: u32, key: String) -> Arc<Self> {
+        Self::new(client, plain::Inquiry::contract_value(contract, &key))
     }
 
     /// Creates an inquiry for the recall of a lot, or of a whole product if `lot` is absent. `product` has the form

@@ -8,6 +8,7 @@
 
 mod bundle;
 mod client;
+mod contract;
 mod error;
 mod functions;
 mod inquiry;
@@ -19,6 +20,7 @@ mod verdict;
 
 pub use bundle::{Happening, MemberInfo, Opened, ProductInfo};
 pub use client::Client;
+pub use contract::ContractValue;
 pub use error::ClientError;
 pub use functions::{check_fork, message_from_text, parse_scan, read_message, scan_codes};
 pub use inquiry::{Attempt, Fault, Finding, Inquiry, InquiryDetails, Question, Reply};

@@ -7,9 +7,10 @@ use medproof_mobile::{Client, ClientError, Mode, Policy, Purpose, check_fork, re
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const SOURCES: [&str; 9] = [
+const SOURCES: [&str; 10] = [
     include_str!("../src/bundle.rs"),
     include_str!("../src/client.rs"),
+    include_str!("../src/contract.rs"),
     include_str!("../src/functions.rs"),
     include_str!("../src/inquiry.rs"),
     include_str!("../src/notice.rs"),

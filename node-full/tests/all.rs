@@ -27,6 +27,7 @@ mod cli;
 mod cli_fixture;
 mod cli_messages;
 mod cold_chain;
+mod contract_proofs;
 mod demo;
 mod demo_pharmacy;
 mod dispensing;

@@ -43,6 +43,10 @@ async fn a_bucket_hides_the_pack_and_is_for_random_serials_only() {
     }
     let guessable = server.call("GET", &format!("/v1/buckets/32/00000002?product=1:{GTIN}"), None, "").await;
     assert_eq!((guessable.status.as_u16(), guessable.code().as_str()), (422, "proof.bucket"));
+    let prefix = to_hex(&client.bucket_prefix(&format!("]d201{GTIN}21S00000"), 32).expect("a pack"));
+    let borrowed =
+        server.call("GET", &format!("/v1/buckets/32/{prefix}?product={RANDOM_SERIALS_GTIN}"), None, "").await;
+    assert_eq!(borrowed.code(), "request.parameter", "another product's name opens no bucket");
     for path in [
         "/v1/buckets/31/00000002",
         "/v1/buckets/65/00000000000000000",

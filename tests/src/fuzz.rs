@@ -188,7 +188,7 @@ fn check_plain(data: &[u8]) {
     let mut client = plain::Client::new(&anchor).expect("the honest anchor");
     let now = HONEST.now.0;
     let (_, scan, proof) = &HONEST.proofs[0];
-    match selector % 13 {
+    match selector % 14 {
         0 => drop(plain::Client::new(data).map(|client| (client.anchor(), client.memory()))),
         1 => drop(
             plain::Client::resume(&anchor, data).map(|client| (client.height(), client.history_size(), client.fork())),
@@ -203,7 +203,8 @@ fn check_plain(data: &[u8]) {
         9 => drop(client.verify_record(data, &proof.to_bytes(), now)),
         10 => drop(plain::message_from_text(&String::from_utf8_lossy(data))),
         11 => drop(client.verify_seller("shop.example", data, now, &plain_policy(*selector))),
-        _ => drop(client.verify_notice("1:09504000059101", Some("L1"), data, now)),
+        12 => drop(client.verify_notice("1:09504000059101", Some("L1"), data, now)),
+        _ => drop(client.verify_contract_value(1, "overrides", data, now, &plain_policy(*selector))),
     }
 }
 
@@ -226,7 +227,7 @@ fn plain_seeds() -> Vec<Vec<u8>> {
     let bundle = Bundle { proof: proof.clone(), product: None, issuer: None, chains: Vec::new() }.to_bytes();
     let notice = seeds("notice").remove(0);
     let arguments = honest.into_iter().chain([
-        proof,
+        proof.clone(),
         scan.clone(),
         fork,
         scan,
@@ -236,6 +237,7 @@ fn plain_seeds() -> Vec<Vec<u8>> {
         text,
         bundle,
         notice,
+        proof,
     ]);
     (0..).zip(arguments).map(|(selector, argument)| [&[selector][..], &argument].concat()).collect()
 }

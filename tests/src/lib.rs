@@ -2,6 +2,7 @@
 
 pub mod allocation;
 pub mod calendar;
+pub mod contracts;
 pub mod crowd;
 pub mod examples;
 pub mod fuzz;

@@ -50,6 +50,11 @@ fn every_public_type_has_its_name() {
     values::<client::RecordVerification>();
     values::<client::SellerVerdict>();
     errors::<client::SellerFailureReason>();
+    values::<client::ContractVerdict>();
+    errors::<client::ContractFailureReason>();
+    values::<facts::ProvedContract>();
+    values::<proof::ContractValueKey>();
+    values::<leaf::ContractLeaf>();
     values::<client::Update>();
     values::<leaf::Leaf>();
     values::<leaf::ReplayWindow>();
@@ -124,6 +129,7 @@ fn names_and_numbers_can_be_keys_of_maps() {
     map_keys::<identity::Day>();
     map_keys::<identity::Lot>();
     map_keys::<identity::MemberId>();
+    map_keys::<leaf::ContractId>();
     map_keys::<identity::PackId>();
     map_keys::<identity::ProductCode>();
     map_keys::<identity::ProductCodeScheme>();
@@ -197,6 +203,7 @@ fn records_of_the_bindings_go_through_json() {
     records::<plain::AnchorInfo>();
     records::<plain::Axes>();
     records::<plain::Contents>();
+    records::<plain::ContractValue>();
     records::<plain::Issuer>();
     records::<plain::Happening>();
     records::<plain::Many>();

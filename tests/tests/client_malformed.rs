@@ -8,7 +8,7 @@ use medproof_core::{
     identity::{Lot, MemberId, PackId, Serial, Sscc},
     keys::KeyNumber,
     leaf::{
-        ChainParameters, Leaf, Pack, PackLocation, PatientRecordLeaf, RecordedProduct, ReplayWindow,
+        ChainParameters, ContractLeaf, Leaf, Pack, PackLocation, PatientRecordLeaf, RecordedProduct, ReplayWindow,
         TemperatureExposure, UnitLocation,
     },
     state::Path,
@@ -38,7 +38,7 @@ fn verify_modified(scene: &ChainFixture, text: &str, queried: &[Path], change: i
 }
 
 /// Returns one leaf of each type, with its type number.
-fn samples(ledger: &Ledger) -> [(u8, Leaf); 19] {
+fn samples(ledger: &Ledger) -> [(u8, Leaf); 23] {
     let other = PackId { product: product_code(2), serial: Serial::new("S").expect("a serial") };
     let member = |path| medproof_core::leaf::Leaf::from_value(ledger.tree.get(&path).expect("present"));
     let paths = ledger.paths();
@@ -65,6 +65,10 @@ fn samples(ledger: &Ledger) -> [(u8, Leaf); 19] {
         (17, Leaf::RecordedProduct(recorded)),
         (18, Leaf::RecordedLot(lot())),
         (19, Leaf::LotMoved(false)),
+        (20, Leaf::ContractFrozen(false)),
+        (21, Leaf::Contract(ContractLeaf { code: sha256(b"code"), owner: MANUFACTURER })),
+        (22, Leaf::ContractValue("1".into())),
+        (23, Leaf::ContractData(vec![0; 32])),
     ]
 }
 

@@ -5,7 +5,10 @@ use medproof_core::{
     plain::{Client, Finding, Inquiry, InquiryDetails, Question, Reply},
 };
 use medproof_tests::{
-    liar::{AMBIGUOUS_SCANS, CACHED_PROOF_CASES, LyingNodeChains, NodeBehaviour, OUTCOMES, respond},
+    liar::{
+        AMBIGUOUS_SCANS, CACHED_PROOF_CASES, LyingNodeChains, NodeBehaviour, OUTCOMES, contract_value_cases, respond,
+    },
+    scans::clients::dispenser,
     stock::{LOT, gtin, unit_scan},
 };
 use serde_json::Value;
@@ -296,6 +299,40 @@ fn several_ambiguous_scans_are_settled_like_single_ones() {
         let alone =
             TestDevice::new(&world).details(check(&scans[index], "buyer", "exact", None), &[NodeBehaviour::Honest]);
         assert_eq!(alone.choices.len(), if case.serial.is_some() { 0 } else { 2 }, "{}", case.name);
+    }
+}
+
+#[test]
+fn no_node_forges_or_hides_a_contracts_value() {
+    let world = LyingNodeChains::new(NOW_MS);
+    for case in contract_value_cases() {
+        let details = TestDevice::new(&world).details(Inquiry::contract_value(case.contract, case.key), &case.nodes);
+        let found = details.contract_value.expect("a result");
+        let expected = (case.status, case.value, case.frozen, case.reason);
+        assert_eq!((found.status, found.value.as_deref(), found.frozen, found.reason), expected, "{case:?}");
+    }
+    let mut device = TestDevice::new(&world);
+    let malformed = device.details(Inquiry::contract_value(1, ""), &[NodeBehaviour::Honest]).contract_value;
+    assert_eq!((malformed.and_then(|found| found.reason), device.sent), (Some("contract.malformed-key"), vec![]));
+}
+
+#[test]
+fn no_changed_byte_changes_a_contracts_value() {
+    let world = LyingNodeChains::new(NOW_MS);
+    let proof = respond(&world, NodeBehaviour::Honest, "v1/contracts/1/proof", "key=overrides", &[]).body;
+    let mut device = TestDevice::new(&world);
+    let mut verify = |proof: &[u8]| {
+        device.client.verify_contract_value(1, "overrides", proof, NOW_MS, &dispenser()).expect("a policy")
+    };
+    let honest = verify(&proof);
+    assert_eq!(honest.value.as_deref(), Some("2"));
+    for offset in 0..proof.len() {
+        let mut changed = proof.clone();
+        changed[offset] ^= 1;
+        // The client has cached the header's certificate, so it ignores changes to that.
+        let found = verify(&changed);
+        assert!(found == honest || (found.status, &found.value) == ("not-proved", &None), "byte {offset}: {found:?}");
+        assert_eq!(verify(&proof[..offset]).status, "not-proved");
     }
 }
 

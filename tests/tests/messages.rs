@@ -19,8 +19,18 @@ const ENGLISH: &str = include_str!("../../core/messages/en.json");
 const CHINESE: &str = include_str!("../../core/messages/zh-Hans.json");
 
 /// Prefixes of reason codes. String literals in core that start with one are treated as codes.
-const REASON_PREFIXES: [&str; 9] =
-    ["trust.", "freshness.", "identifier.", "agreement.", "state.", "expiry.", "issuer.", "bundle.", "seller."];
+const REASON_PREFIXES: [&str; 10] = [
+    "trust.",
+    "freshness.",
+    "identifier.",
+    "agreement.",
+    "state.",
+    "expiry.",
+    "issuer.",
+    "bundle.",
+    "seller.",
+    "contract.",
+];
 
 /// Prefixes of the node's error and message codes.
 const NODE_CODE_PREFIXES: [&str; 15] = [
@@ -438,6 +448,7 @@ fn bad_unknown_and_could_not_check_are_distinct() {
             "identifier.typed" => &["cannot-tell"],
             _ if is_refusal || code.starts_with("identifier.scan.") => &["cannot-tell"],
             _ if code.starts_with("freshness.") => &["note", "cannot-tell"],
+            _ if code.starts_with("contract.") => &["cannot-tell"],
             _ if code.starts_with("seller.") => &["warn", "cannot-tell"],
             _ => &["note", "warn", "bad"],
         };

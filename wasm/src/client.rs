@@ -2,7 +2,7 @@
 
 use crate::convert::{self, JsResult, record, thrown};
 use medproof_core::plain::{
-    self, Advanced, AnchorInfo, Many, ManySettled, Opened, Policy, Recalled, Seller, Settled, Verdict,
+    self, Advanced, AnchorInfo, ContractValue, Many, ManySettled, Opened, Policy, Recalled, Seller, Settled, Verdict,
 };
 use tsify::Ts;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -132,6 +132,19 @@ impl Client {
         policy: Ts<Policy>,
     ) -> JsResult<Ts<Seller>> {
         record(self.0.verify_seller(domain, bundle, now_ms, &convert::policy(policy)?))
+    }
+
+    /// Verifies the public value that a ledger contract has under `key`, or its absence.
+    #[wasm_bindgen(js_name = verifyContractValue)]
+    pub fn verify_contract_value(
+        &mut self,
+        contract: u32,
+        key: &str,
+        proof: &[u8],
+        now_ms: u64,
+        policy: Ts<Policy>,
+    ) -> JsResult<Ts<ContractValue>> {
+        record(self.0.verify_contract_value(contract, key, proof, now_ms, &convert::policy(policy)?))
     }
 
     /// Verifies a notice that says who recalled or withdrew a lot or product, when and why.

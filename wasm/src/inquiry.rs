@@ -41,6 +41,12 @@ impl Inquiry {
         Self(plain::Inquiry::seller(domain))
     }
 
+    /// Creates an inquiry for a ledger contract's public value.
+    #[wasm_bindgen(js_name = contractValue)]
+    pub fn contract_value(contract: u32, key: &str) -> Self {
+        Self(plain::Inquiry::contract_value(contract, key))
+    }
+
     /// Returns the first requests. The nodes are tried in the given order.
     #[wasm_bindgen(unchecked_return_type = "Question[]")]
     pub fn begin(&mut self, client: &mut Client, nodes: Vec<String>, now_ms: u64) -> JsResult<JsValue> {

@@ -50,6 +50,9 @@ pub(crate) const UNIT: u8 = 8;
 pub(crate) const MEMBER: u8 = 10;
 pub(crate) const KEY: u8 = 11;
 pub(crate) const RECORD: u8 = 12;
+pub(crate) const CONTRACT_FROZEN: u8 = 20;
+pub(crate) const CONTRACT: u8 = 21;
+pub(crate) const CONTRACT_VALUE: u8 = 22;
 
 /// A decoded value of the state tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -187,9 +190,9 @@ impl Leaf {
             Self::RecordedProduct(_) => 17,
             Self::RecordedLot(_) => 18,
             Self::LotMoved(_) => 19,
-            Self::ContractFrozen(_) => 20,
-            Self::Contract(_) => 21,
-            Self::ContractValue(_) => 22,
+            Self::ContractFrozen(_) => CONTRACT_FROZEN,
+            Self::Contract(_) => CONTRACT,
+            Self::ContractValue(_) => CONTRACT_VALUE,
             Self::ContractData(_) => 23,
         }
     }
@@ -215,9 +218,9 @@ impl Leaf {
             17 => Self::RecordedProduct(RecordedProduct::read(reader)),
             18 => Self::RecordedLot(Lot::read(reader)),
             19 => Self::LotMoved(reader.bit()),
-            20 => Self::ContractFrozen(reader.bit()),
-            21 => Self::Contract(ContractLeaf::read(reader)),
-            22 => {
+            CONTRACT_FROZEN => Self::ContractFrozen(reader.bit()),
+            CONTRACT => Self::Contract(ContractLeaf::read(reader)),
+            CONTRACT_VALUE => {
                 let text = core::str::from_utf8(reader.vector(2, 1, MAX_CONTRACT_VALUE_BYTES));
                 reader.require(text.is_ok(), DecodeError::Text);
                 Self::ContractValue(text.unwrap_or_default().into())

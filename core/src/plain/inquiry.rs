@@ -157,6 +157,12 @@ impl Inquiry {
         Self::new(InquiryTarget::Seller { domain: domain.into() })
     }
 
+    /// Creates an inquiry for the public value that a ledger contract has under `key`. A malformed key is not sent to
+    /// nodes.
+    pub fn contract_value(contract: u32, key: &str) -> Self {
+        Self::new(InquiryTarget::ContractValue { contract, key: key.into() })
+    }
+
     /// Creates an inquiry that looks up a lot's recall. If `lot` is `None`, it looks up a recall of the whole product.
     /// No pack is revealed to nodes.
     ///

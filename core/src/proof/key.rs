@@ -1,10 +1,11 @@
 //! The lookup keys of a proof.
 
 use crate::{
-    encoding::{DecodeError, DecodeField, Reader, WireFormat, bytes32, put, put_number},
+    encoding::{DecodeError, DecodeField, Reader, WireFormat, bytes32, put, put_bytes8, put_number},
     identity::{Lot, MemberId, PackId, ProductCode, Sscc},
+    leaf::{ContractId, MAX_CONTRACT_KEY_BYTES},
 };
-use alloc::vec::Vec;
+use alloc::{string::String, vec::Vec};
 
 /// A lookup key: identifies one item that a proof covers.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,6 +23,32 @@ pub enum LookupKey {
     Record([u8; 32]),
     /// A member. Used only in seller proofs, never for scans.
     Member(MemberId),
+    /// A ledger contract's public value. Never used for scans.
+    ContractValue(ContractValueKey),
+}
+
+/// A ledger contract and the key of one of its public values.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ContractValueKey {
+    contract: ContractId,
+    key: String,
+}
+
+impl ContractValueKey {
+    /// Returns `None` if `key` is empty or longer than [`MAX_CONTRACT_KEY_BYTES`].
+    pub fn new(contract: ContractId, key: &str) -> Option<Self> {
+        (1..=MAX_CONTRACT_KEY_BYTES).contains(&key.len()).then(|| Self { contract, key: key.into() })
+    }
+
+    /// Returns the contract.
+    pub const fn contract(&self) -> ContractId {
+        self.contract
+    }
+
+    /// Returns the value's key.
+    pub fn key(&self) -> &str {
+        &self.key
+    }
 }
 
 impl LookupKey {
@@ -52,6 +79,7 @@ impl WireFormat for LookupKey {
             Self::Unit(_) => 4,
             Self::Record(_) => 5,
             Self::Member(_) => 6,
+            Self::ContractValue(_) => 7,
         };
         put_number(out, kind, 1);
         match self {
@@ -59,10 +87,12 @@ impl WireFormat for LookupKey {
             Self::Unit(sscc) => sscc.put(out),
             Self::Record(id) => put(out, id),
             Self::Member(member) => put_number(out, u64::from(member.0), 4),
+            Self::ContractValue(value) => put_number(out, u64::from(value.contract.0), 4),
         }
         match self {
             Self::Lot(_, lot) => lot.put(out),
             Self::Pack(pack) => pack.serial.put(out),
+            Self::ContractValue(value) => put_bytes8(out, value.key.as_bytes()),
             _ => {}
         }
     }
@@ -80,6 +110,12 @@ impl DecodeField for LookupKey {
             3 => Self::Pack(PackId::read(reader)),
             4 => Self::Unit(Sscc::read(reader)),
             6 => Self::Member(MemberId(reader.number(4) as u32)),
+            7 => {
+                let contract = ContractId(reader.number(4) as u32);
+                let key = core::str::from_utf8(reader.vector(1, 1, MAX_CONTRACT_KEY_BYTES));
+                reader.require(key.is_ok(), DecodeError::Text);
+                Self::ContractValue(ContractValueKey { contract, key: key.unwrap_or_default().into() })
+            }
             kind => {
                 reader.require(kind == 5, DecodeError::Value);
                 Self::Record(bytes32(reader))

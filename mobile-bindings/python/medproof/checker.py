@@ -15,6 +15,7 @@ from medproof.lookup import Failure, Lookup, LookupPolicy
 from medproof.medproof_mobile import (
     AnchorInfo,
     Client,
+    ContractValue,
     Finding,
     Inquiry,
     Many,
@@ -117,6 +118,17 @@ class Checker:
         ``product`` is as ``Reading.products`` has it. Nodes learn no pack.
         """
         return self._ask(Inquiry.recalled(self._client, product, lot)).recalled
+
+    def check_contract_value(self, contract: int, key: str) -> ContractValue:
+        """Checks the public value that a ledger contract has under ``key``, or its absence.
+
+        Read ``status`` first: a ``value`` of ``None`` alone does not prove absence. Nodes learn the contract and the key.
+        """
+        inquiry = Inquiry.contract_value(self._client, contract, key)
+        self._ask(inquiry)
+        result = inquiry.details().contract_value
+        assert result is not None, "this inquiry always has a result"
+        return result
 
     def _ask(self, inquiry: Inquiry) -> Finding:
         """Carries questions and replies until the finding is there."""

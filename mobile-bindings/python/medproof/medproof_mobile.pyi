@@ -250,6 +250,36 @@ class Opened:
         refused: list[str],
     ) -> None: ...
 
+class ContractValue:
+    status: str
+    value: str | None
+    code_hash: str | None
+    owner: int | None
+    frozen: bool | None
+    reason: str | None
+    trust: str
+    problem: Problem | None
+    freshness: str | None
+    age_ms: int | None
+    height: int | None
+    time_ms: int | None
+    def __init__(
+        self,
+        *,
+        status: str,
+        value: str | None,
+        code_hash: str | None,
+        owner: int | None,
+        frozen: bool | None,
+        reason: str | None,
+        trust: str,
+        problem: Problem | None,
+        freshness: str | None,
+        age_ms: int | None,
+        height: int | None,
+        time_ms: int | None,
+    ) -> None: ...
+
 class Advanced:
     height: int
     history_shown: bool
@@ -316,6 +346,9 @@ class Client(ClientProtocol):
     def verify_bucket(self, scan: str, bucket: bytes, now_ms: int, policy: Policy) -> Verdict: ...
     def verify_bundle(self, scan: str, bundle: bytes, now_ms: int, policy: Policy) -> Opened: ...
     def verify_seller(self, domain: str, bundle: bytes, now_ms: int, policy: Policy) -> Seller: ...
+    def verify_contract_value(
+        self, contract: int, key: str, proof: bytes, now_ms: int, policy: Policy
+    ) -> ContractValue: ...
     def verify_notice(self, product: str, lot: str | None, notice: bytes, now_ms: int) -> Recalled: ...
     def verify_many(self, scans: list[str], proof: bytes, now_ms: int, policy: Policy) -> Many: ...
     def verify_record(self, disclosure: bytes, proof: bytes, now_ms: int) -> bool | None: ...
@@ -388,6 +421,7 @@ class InquiryDetails:
     readings: list[Reading | None]
     product: ProductInfo | None
     seller: Seller | None
+    contract_value: ContractValue | None
     def __init__(
         self,
         *,
@@ -396,6 +430,7 @@ class InquiryDetails:
         readings: list[Reading | None],
         product: ProductInfo | None,
         seller: Seller | None,
+        contract_value: ContractValue | None,
     ) -> None: ...
 
 class InquiryProtocol(typing.Protocol): ...
@@ -416,6 +451,8 @@ class Inquiry(InquiryProtocol):
     def product(cls, client: Client, code: str) -> Inquiry: ...
     @classmethod
     def seller(cls, client: Client, domain: str) -> Inquiry: ...
+    @classmethod
+    def contract_value(cls, client: Client, contract: int, key: str) -> Inquiry: ...
     @classmethod
     def recalled(cls, client: Client, product: str, lot: str | None) -> Inquiry: ...
     def begin(self, nodes: list[str], order: list[str], now_ms: int) -> list[Question]: ...

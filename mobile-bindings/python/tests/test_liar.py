@@ -79,6 +79,15 @@ class Liar(unittest.TestCase):
             self.assertEqual(found.lookup, Lookup.BUCKET if is_hidden else Lookup.EXACT, name)
         report("outcomes by the honest node", len(self.world["outcomes"]))
 
+    def test_no_node_forges_or_hides_a_contracts_value(self) -> None:
+        cases = self.world["contract_values"]
+        for case in cases:
+            found = self.checker(*case["nodes"]).check_contract_value(case["contract"], case["key"])
+            expected = (case["status"], case["value"], case["frozen"], case["reason"])
+            self.assertEqual((found.status, found.value, found.frozen, found.reason), expected, case)
+        self.assertTrue(cases)
+        report("contract values from the lying node", len(cases))
+
     def test_each_behaviour_gets_its_answer_alone_and_beside_an_honest_node(self) -> None:
         for behaviour, stated in self.world["answers"].items():
             alone, beside = self.ask("recalled", behaviour), self.ask("recalled", behaviour, "honest")

@@ -89,6 +89,8 @@ class Malformed(unittest.TestCase):
             ("verify_seller", lambda: client.verify_seller(text, one, then, asking)),
             ("verify_notice", lambda: client.verify_notice("1:09504000059101", "L1", one, then)),
             ("verify_notice", lambda: client.verify_notice(text, None, one, then)),
+            ("verify_contract_value", lambda: client.verify_contract_value(1, "overrides", one, then, asking)),
+            ("verify_contract_value", lambda: client.verify_contract_value(now >> 32, text, one, then, asking)),
             ("verify_many", lambda: client.verify_many([text, scan], one, then, asking)),
             ("verify_record", lambda: client.verify_record(one, one, then)),
             ("check_fork", lambda: medproof.check_fork(one)),
@@ -129,6 +131,7 @@ def inquiries(client: Client, scan: str, one: bytes) -> list[Inquiry]:
         Inquiry.check_carried(client, scan, Purpose.BUYER, one),
         Inquiry.check_many(client, [scan, "hello"], Purpose.RECEIVER),
         Inquiry.recalled(client, product, "L1"),
+        Inquiry.contract_value(client, 1, "overrides"),
     ]
 
 

@@ -122,6 +122,11 @@ ANSWERS: dict[str, Callable[[Case], Any]] = {
     "bundle.json": lambda case: plain(
         client(case).verify_bundle(case["scan"], data(case["bundle"]), int(case["now_ms"]), policy(case))
     ),
+    "contract.json": lambda case: plain(
+        client(case).verify_contract_value(
+            case["contract"], case["key"], data(case["proof"]), int(case["now_ms"]), policy(case)
+        )
+    ),
     "decode.json": decode,
     "disclosure.json": record,
     "fork.json": lambda case: {"height": str(medproof.check_fork(data(case["fork"])))},

@@ -14,6 +14,7 @@ from bucket import decode_bucket
 from bundle import decode_bundle, open_bundle
 from certificate import decode_header
 from client import Client
+from contract import verify_contract_value
 from disclosure import decode_disclosure
 from event import decode_event
 from gs1 import Reading
@@ -93,6 +94,11 @@ def seller_case(case: Case) -> Any:
     return verify_seller(client, case["domain"], data(case["bundle"]), policy, now)
 
 
+def contract_case(case: Case) -> Any:
+    client, policy, now = _started(case), _policy(case), int(case["now_ms"])
+    return verify_contract_value(client, case["contract"], case["key"], data(case["proof"]), policy, now)
+
+
 def many_case(case: Case) -> Any:
     client, policy, now = _started(case), _policy(case), int(case["now_ms"])
     verdicts, contents = answers.answer_scans(client, case["scans"], data(case["proof"]), policy, now)
@@ -161,5 +167,5 @@ ANSWERS: dict[str, Callable[[Case], Any]] = {
     "decode.json": decode_case, "text.json": text_case, "scan.json": scan_case, "verify.json": verify_case,
     "bucket.json": bucket_case, "bundle.json": bundle_case, "seller.json": seller_case, "many.json": many_case,
     "advance.json": advance_case, "disclosure.json": disclosure_case, "fork.json": fork_case,
-    "settle.json": settle_case,
+    "settle.json": settle_case, "contract.json": contract_case,
 }

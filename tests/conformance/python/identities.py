@@ -15,7 +15,8 @@ MAX_CODE = 22
 MAX_SERIAL = 20
 SSCC_LIMIT = 10**18
 
-KEY_PRODUCT, KEY_LOT, KEY_PACK, KEY_UNIT, KEY_RECORD, KEY_MEMBER = 1, 2, 3, 4, 5, 6
+KEY_PRODUCT, KEY_LOT, KEY_PACK, KEY_UNIT, KEY_RECORD, KEY_MEMBER, KEY_CONTRACT = 1, 2, 3, 4, 5, 6, 7
+MAX_CONTRACT_KEY = 128
 
 
 def gs1_check_holds(digits: str) -> bool:
@@ -82,6 +83,7 @@ class Key:
     sscc: int = 0
     record: bytes = b""
     member: int = 0
+    contract: int = 0
 
     def encode(self) -> bytes:
         head = bytes([self.kind])
@@ -89,6 +91,9 @@ class Key:
             return head + self.sscc.to_bytes(8, "big")
         if self.kind == KEY_MEMBER:
             return head + self.member.to_bytes(4, "big")
+        if self.kind == KEY_CONTRACT:
+            text = self.text.encode()
+            return head + self.contract.to_bytes(4, "big") + bytes([len(text)]) + text
         if self.kind == KEY_RECORD or self.product is None:
             return head + self.record
         tail = b"" if self.kind == KEY_PRODUCT else encode_sized(self.text)
@@ -122,6 +127,13 @@ def ascii_text(data: bytes) -> str:
     return data.decode("ascii")
 
 
+def utf8_text(data: bytes) -> str:
+    try:
+        return data.decode("utf-8")
+    except UnicodeDecodeError:
+        raise text_fault() from None
+
+
 def read_set_82(reader: Reader) -> str:
     """A serial or a lot."""
     text = ascii_text(reader.sized(1, 1, MAX_SERIAL))
@@ -144,7 +156,7 @@ def read_pack(reader: Reader) -> Pack:
 
 
 def read_key(reader: Reader) -> Key:
-    """One of the six kinds of key of section 9."""
+    """One of the seven kinds of key of section 9."""
     kind = reader.u8()
     if kind == KEY_PRODUCT:
         return Key(kind, product=read_product(reader))
@@ -156,4 +168,6 @@ def read_key(reader: Reader) -> Key:
         return Key(kind, record=reader.hash32())
     if kind == KEY_MEMBER:
         return Key(kind, member=reader.u32())
+    if kind == KEY_CONTRACT:
+        return Key(kind, contract=reader.u32(), text=utf8_text(reader.sized(1, 1, MAX_CONTRACT_KEY)))
     raise value_fault()

@@ -6,13 +6,14 @@ from dataclasses import astuple, dataclass, replace
 from typing import Callable
 
 from hashes import tagged
-from identities import Pack, Product, read_pack, read_product, read_set_82, read_sscc
+from identities import Pack, Product, read_pack, read_product, read_set_82, read_sscc, utf8_text
 from wire import Fault, Reader, order, value_fault
 
-TRADE_ITEMS, UNITS, MEMBERS, RECORDS, CHAIN = 0, 1, 2, 3, 4
+TRADE_ITEMS, UNITS, MEMBERS, RECORDS, CHAIN, CONTRACTS = 0, 1, 2, 3, 4, 5
 MAX_LEAF = 1_024
 MAX_EXPOSURES = 60
 MAX_RESTRICTED = 40
+MAX_CONTRACT_VALUE = 900
 ACTIVE, EXPORTED, DESTROYED = 1, 6, 12
 LAST_STATE = 12
 STATE_NAMES = {
@@ -63,6 +64,17 @@ class Paths:
 
     def record(self, record: bytes) -> bytes:
         return self.path(RECORDS, 0, record, record)
+
+    def contract_code(self, code: bytes) -> bytes:
+        return self.path(CONTRACTS, 0, code, code)
+
+    def contract(self, contract: int) -> bytes:
+        identity = contract.to_bytes(4, "big")
+        return self.path(CONTRACTS, 1, identity, identity)
+
+    def contract_value(self, contract: int, key: str) -> bytes:
+        owner = contract.to_bytes(4, "big")
+        return self.path(CONTRACTS, 2, owner, owner + key.encode())
 
 
 def lot_path(pack_path: bytes, lot_reference: bytes) -> bytes:
@@ -210,6 +222,22 @@ class RecordLeaf:
 
 
 @dataclass(frozen=True)
+class FrozenLeaf:
+    frozen: bool
+
+
+@dataclass(frozen=True)
+class ContractLeaf:
+    code: bytes
+    owner: int
+
+
+@dataclass(frozen=True)
+class ValueLeaf:
+    text: str
+
+
+@dataclass(frozen=True)
 class OtherLeaf:
     """A leaf of a known type that no scan asks for."""
 
@@ -223,7 +251,7 @@ class NewerLeaf:
 
 LeafValue = (
     ProductLeaf | ProductAlias | LotLeaf | PackLeaf | PackAlias | RetiredPack | HeadLeaf | UnitLeaf
-    | MemberLeaf | KeyLeaf | RecordLeaf | OtherLeaf | NewerLeaf
+    | MemberLeaf | KeyLeaf | RecordLeaf | FrozenLeaf | ContractLeaf | ValueLeaf | OtherLeaf | NewerLeaf
 )
 
 
@@ -381,9 +409,27 @@ def _read_counter(reader: Reader) -> OtherLeaf:
     return OtherLeaf(16)
 
 
+def _read_frozen(reader: Reader) -> FrozenLeaf:
+    return FrozenLeaf(reader.flag())
+
+
+def _read_contract(reader: Reader) -> ContractLeaf:
+    return ContractLeaf(reader.hash32(), reader.u32())
+
+
+def _read_contract_value(reader: Reader) -> ValueLeaf:
+    return ValueLeaf(utf8_text(reader.sized(2, 1, MAX_CONTRACT_VALUE)))
+
+
+def _read_contract_data(reader: Reader) -> OtherLeaf:
+    reader.sized(2, 32, MAX_LEAF - 4)
+    return OtherLeaf(23)
+
+
 _READERS: dict[int, Callable[[Reader], LeafValue]] = {
     1: _read_product_leaf, 2: _read_product_alias, 3: _read_lot, 4: _read_pack_leaf, 5: _read_pack_alias,
     6: _read_retired, 7: _read_head, 8: _read_unit, 9: _read_exposure, 10: _read_member, 11: _read_key,
     12: _read_record, 13: _read_validators, 14: _read_parameters, 15: _read_rules, 16: _read_counter,
-    17: _read_recorded_product, 18: _read_recorded_lot, 19: _read_lot_moved,
+    17: _read_recorded_product, 18: _read_recorded_lot, 19: _read_lot_moved, 20: _read_frozen, 21: _read_contract,
+    22: _read_contract_value, 23: _read_contract_data,
 }

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Protocol, TypeVar
 
-from identities import KEY_LOT, KEY_MEMBER, KEY_PACK, KEY_UNIT, Key, Pack, Product
+from identities import KEY_CONTRACT, KEY_LOT, KEY_MEMBER, KEY_PACK, KEY_UNIT, Key, Pack, Product
 from leaves import (
-    INSIDE, HeadLeaf, KeyLeaf, LeafValue, LotLeaf, MemberLeaf, NewerLeaf, PackAlias, PackLeaf, Paths, ProductAlias,
-    ProductLeaf, RecordLeaf, RetiredPack, UnitLeaf, decode_leaf, lot_path,
+    INSIDE, ContractLeaf, FrozenLeaf, HeadLeaf, KeyLeaf, LeafValue, LotLeaf, MemberLeaf, NewerLeaf, PackAlias, PackLeaf,
+    Paths, ProductAlias, ProductLeaf, RecordLeaf, RetiredPack, UnitLeaf, ValueLeaf, decode_leaf, lot_path,
 )
 from wire import Fault, require
 
@@ -56,6 +56,9 @@ class Findings:
     absent: list[Product] = field(default_factory=list)
     record: RecordLeaf | None = None
     member: MemberLeaf | None = None
+    contract: ContractLeaf | None = None
+    frozen: FrozenLeaf | None = None
+    value: ValueLeaf | None = None
 
     @property
     def has_foreign_code(self) -> bool:
@@ -88,6 +91,8 @@ class Derivation:
             self._unit_key(key.sscc)
         elif key.kind == KEY_MEMBER:
             self._member_key(key.member)
+        elif key.kind == KEY_CONTRACT:
+            self._contract_key(key.contract, key.text)
         elif key.product is None:
             self._record_key(key.record)
         else:
@@ -214,6 +219,16 @@ class Derivation:
         leaf = self._ask(self.paths.member(member))
         if leaf is not None:
             self.found.member = _optional(leaf, MemberLeaf)
+
+    def _contract_key(self, number: int, key: str) -> None:
+        leaf = self._ask(self.paths.contract(number))
+        contract = self.found.contract = None if leaf is None else _optional(leaf, ContractLeaf)
+        if contract is None:
+            return
+        self.found.frozen = _optional(self._named(self.paths.contract_code(contract.code)), FrozenLeaf)
+        leaf = self._ask(self.paths.contract_value(number, key))
+        if leaf is not None:
+            self.found.value = _optional(leaf, ValueLeaf)
 
     def bucket_leaf(self, path: bytes, value: bytes) -> None:
         """A leaf under a bucket's prefix, with what it requires."""

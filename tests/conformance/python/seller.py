@@ -39,7 +39,7 @@ def verify_seller(client: Client, domain: str, data: bytes, policy: Policy, now:
     if found.member is not None or found.newer:
         client.seen[path] = max(client.seen.get(path, 0), height)
     latest = max(now, client.newest.time, checked.header.time)
-    freshness, age = _freshness(checked.header.time, policy, latest, now, superseded)
+    freshness, age = proof_freshness(checked.header.time, policy, latest, now, superseded)
     reason = _doubt(found, bundle.issuer, domain) or {"stale": "seller.stale", "future": "seller.future"}.get(freshness)
     answer = _answer(
         proved=reason is None, reason=reason,
@@ -62,7 +62,7 @@ def _answer(**fields: Any) -> dict[str, Any]:
     return {**empty, **fields}
 
 
-def _freshness(time: int, policy: Policy, latest: int, now: int, superseded: bool) -> tuple[str, int]:
+def proof_freshness(time: int, policy: Policy, latest: int, now: int, superseded: bool) -> tuple[str, int]:
     """As of a pack, section 12."""
     if time - now > policy.clock_tolerance_ms:
         return "future", time - now

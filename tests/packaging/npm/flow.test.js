@@ -301,6 +301,26 @@ test("a seller is proved by an honest node, whoever is asked first, and by no li
   assert.equal((await checker(["honest"]).seller("shop.example")).seller.proved, true, "the main entry point checks sellers too");
 });
 
+test("no node forges or hides a contract's value", async () => {
+  assert.ok(liar.contract_values.length > 0);
+  for (const { nodes, contract, key, ...expected } of liar.contract_values) {
+    const { status, value, frozen, reason, network } = await checker(nodes).checkContractValue(contract, key);
+    assert.deepEqual({ status, value, frozen, reason }, expected, `${nodes.join()} ${contract} ${key}`);
+    assert.equal(network, reason === "contract.no-answer" ? "no-answer" : "answered");
+  }
+});
+
+test("a contract's number may be text, and a malformed number or key reaches no node", async () => {
+  assert.equal((await checker(["honest"]).checkContractValue("1", "overrides")).value, "2");
+  const asking = checker(["honest"]);
+  for (const contract of [-1, 1.5, 2 ** 32 + 1, "4294967297", "n1", "", " 1", NaN, null, true, [1]]) {
+    await assert.rejects(asking.checkContractValue(contract, "overrides"), { code: "argument.contract" });
+  }
+  for (const key of [7, undefined, "\ud800"]) await assert.rejects(asking.checkContractValue(1, key), { code: "argument.text" });
+  const { status, reason, network } = await asking.checkContractValue(1, "");
+  assert.deepEqual([status, reason, network, asking.asked], ["not-proved", "contract.malformed-key", "not-asked", []]);
+});
+
 test("a renewed anchor starts at the newest header, and a fork gives none", async () => {
   const storage = new VolatileStorage();
   const { verdict } = await checker(["honest"], { storage }).check(outcome("ok").scan, "holder");

@@ -22,6 +22,8 @@ const RUNNERS = {
     client.verifyBucket(test.scan, base64(test.bucket), BigInt(test.now_ms), policy(test))),
   "bundle.json": withClient((client, test) =>
     client.verifyBundle(test.scan, base64(test.bundle), BigInt(test.now_ms), policy(test))),
+  "contract.json": withClient((client, test) =>
+    client.verifyContractValue(test.contract, test.key, base64(test.proof), BigInt(test.now_ms), policy(test))),
   "decode.json": decode,
   "disclosure.json": withClient((client, test) => ({
     committed: client.verifyRecord(base64(test.disclosure), base64(test.proof), BigInt(test.now_ms)),
@@ -70,7 +72,7 @@ function assertRestores(verifier, anchor, client) {
 function withClient(run) {
   return (verifier, test) => {
     const client = verifier.client(base64(test.anchor), test.have && base64(test.have));
-    const isAdvance = !test.scan && !test.scans && !test.disclosure && test.domain === undefined;
+    const isAdvance = !test.scan && !test.scans && !test.disclosure && test.domain === undefined && test.contract === undefined;
     if (!isAdvance) (test.updates ?? []).forEach((update) => client.advance(base64(update), BigInt(test.now_ms)));
     const answer = run(client, test);
     if (test.have === null) assertRestores(verifier, base64(test.anchor), client);

@@ -13,7 +13,7 @@ pub enum NodeBehaviour {
     ForgedThenError,
     /// Responds like `Tampered`, but with a success status other than 200.
     OtherStatus,
-    /// Omits a required leaf from each proof, normally the lot's leaf.
+    /// Omits a required leaf from each proof, normally the lot's leaf or a contract's frozen flag.
     Incomplete,
     /// Shows the chain as it was a day ago.
     Old,
@@ -41,9 +41,10 @@ pub enum NodeBehaviour {
     Redirect,
     /// Rejects every bucket request, so that the client has to reveal which pack it is checking.
     Nosy,
-    /// Returns the same seller for every domain.
+    /// Returns the same seller for every domain, and the proof for another key of a contract.
     Impostor,
-    /// Returns another seller's member information, with its domain replaced by the requested one.
+    /// Returns another seller's member information, with its domain replaced by the requested one, and another
+    /// contract's value under the requested key.
     Renamed,
 }
 

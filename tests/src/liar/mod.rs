@@ -4,6 +4,7 @@
 //! `…/honest/` and `…/tampered/` sees two nodes, of which the second lies.
 
 mod behaviour;
+mod contracts;
 mod http;
 mod live_world;
 mod outcomes;
@@ -12,6 +13,7 @@ mod responses;
 mod world;
 
 pub use behaviour::NodeBehaviour;
+pub use contracts::{ContractValueCase, contract_value_cases};
 pub use http::{now_ms, serve};
 pub use live_world::BlockProducingChains;
 pub use outcomes::{

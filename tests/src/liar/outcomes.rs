@@ -208,6 +208,7 @@ pub fn describe(world: &LyingNodeChains, base: &str, now_ms: u64) -> Value {
         "lies": lies.into_iter().collect::<Map<_, _>>(),
         "answers": answers.into_iter().collect::<Map<_, _>>(),
         "kept": cached_cases,
+        "contract_values": super::contract_value_cases().iter().map(super::ContractValueCase::to_json).collect::<Vec<_>>(),
         "several": case.collect::<Map<_, _>>(),
     })
 }

@@ -2,6 +2,7 @@
 
 use super::{
     behaviour::NodeBehaviour,
+    contracts,
     world::{ChainSnapshot, LyingNodeChains, PRODUCTS, SELLERS, flipped, info},
 };
 use crate::{
@@ -96,6 +97,7 @@ impl ScriptedNode<'_> {
                 Some(domain) => self.seller(domain),
                 None => parameter(query, "code").and_then(|code| self.bundle(code)),
             },
+            ["v1", "contracts", contract, "proof"] => self.contract_value(contract, query),
             ["v1", "notices"] => self.notice(query),
             ["v1", "buckets", bits, hex] => {
                 parameter(query, "product").and_then(|product| self.bucket(bits, hex, &product))
@@ -187,6 +189,12 @@ impl ScriptedNode<'_> {
         let proof = prove(&self.ledger().tree, &question, Vec::new(), &block.header, &block.certificate).ok()?;
         let bundle = Bundle { proof: proof.to_bytes(), product: None, issuer: Some(info), chains: Vec::new() };
         Some(MockResponse::of("bundle", bundle.to_bytes()))
+    }
+
+    fn contract_value(&self, contract: &str, query: &str) -> Option<MockResponse> {
+        let (contract, key) = (contract.parse().ok()?, parameter(query, "key")?);
+        let proof = contracts::proof(self.ledger(), &self.block(), self.behaviour, contract, &key);
+        Some(MockResponse::of("proof", proof.to_bytes()))
     }
 
     /// Builds the recall notice, or returns `None` if `query` does not name the recalled lot.

@@ -8,14 +8,14 @@ use medproof_core::{
     identity::{Day, MemberId},
     keys::KeyNumber,
     leaf::{
-        ChainParameters, ExcursionInterval, HoldFlags, Leaf, LogisticUnitLeaf, Lot, Member, MemberKeyLeaf, Pack,
-        PatientRecordLeaf, PriorState, Product, RecordedProduct, ReplayWindow, RetiredPack, StateCode, StorageLimits,
-        TemperatureExposure,
+        ChainParameters, ContractLeaf, ExcursionInterval, HoldFlags, Leaf, LogisticUnitLeaf, Lot, Member,
+        MemberKeyLeaf, Pack, PatientRecordLeaf, PriorState, Product, RecordedProduct, ReplayWindow, RetiredPack,
+        StateCode, StorageLimits, TemperatureExposure,
     },
 };
 
 /// The leaf types of the state tree, ordered by type number starting at 1.
-pub const LEAVES: [WireFormatCase; 19] = [
+pub const LEAVES: [WireFormatCase; 23] = [
     leaf::<1>("leaf-product"),
     leaf::<2>("leaf-product-alias"),
     leaf::<3>("leaf-lot"),
@@ -35,6 +35,10 @@ pub const LEAVES: [WireFormatCase; 19] = [
     leaf::<17>("leaf-recorded-product"),
     leaf::<18>("leaf-recorded-lot"),
     leaf::<19>("leaf-lot-moved"),
+    leaf::<20>("leaf-contract-frozen"),
+    leaf::<21>("leaf-contract"),
+    leaf::<22>("leaf-contract-value"),
+    leaf::<23>("leaf-contract-data"),
 ];
 
 const fn leaf<const TYPE: u8>(name: &'static str) -> WireFormatCase {
@@ -67,7 +71,11 @@ fn of_type(number: u8, rng: &mut Rng) -> Leaf {
         17 => Leaf::RecordedProduct(GenerateFromSeed::seeded(rng)),
         18 => Leaf::RecordedLot(GenerateFromSeed::seeded(rng)),
         19 => Leaf::LotMoved(rng.flag()),
-        _ => unreachable!("19 types"),
+        20 => Leaf::ContractFrozen(rng.flag()),
+        21 => Leaf::Contract(ContractLeaf { code: GenerateFromSeed::seeded(rng), owner: MemberId(rng.number()) }),
+        22 => Leaf::ContractValue(rng.text("abc 012\né已确认", 1, 300)),
+        23 => Leaf::ContractData(rng.list(32, 1_020, |rng| rng.number())),
+        _ => unreachable!("23 types"),
     }
 }
 

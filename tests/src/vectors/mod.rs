@@ -7,6 +7,7 @@ mod advance;
 mod bundle;
 mod case;
 mod client_memory;
+mod contract;
 mod decode;
 mod first_reading;
 mod invalid;
@@ -48,6 +49,7 @@ pub fn write_all(folder: &Path) -> std::io::Result<Vec<(&'static str, usize)>> {
         ("bucket.json", [many::bucket_cases(), recorded::bucket_cases()].concat()),
         ("bundle.json", [bundle::cases(), recorded::bundle_cases()].concat()),
         ("seller.json", seller::cases()),
+        ("contract.json", contract::cases()),
         ("settle.json", [settle::cases(), recorded::settle_cases()].concat()),
         ("advance.json", advance::cases()),
         ("disclosure.json", many::disclosure_cases()),

@@ -47,6 +47,14 @@ export function texts(value: unknown): string[] {
   return value.map(text);
 }
 
+/** Checks a ledger contract's number and a key. The wasm would wrap a larger number and replace half a surrogate pair. */
+export function contractKey(contract: unknown, key: unknown): [number, string] {
+  const number = typeof contract === "string" && /^\d+$/.test(contract) ? Number(contract) : contract;
+  if (typeof number !== "number" || number !== number >>> 0) throw new VerifyError(problem("argument.contract"));
+  if (/\p{Surrogate}/u.test(text(key))) throw new VerifyError(problem("argument.text"));
+  return [number, text(key)];
+}
+
 /** A count of ms, or a time in ms. */
 export function milliseconds(value: unknown): bigint {
   const isWhole = typeof value === "bigint" || (typeof value === "number" && Number.isSafeInteger(value));

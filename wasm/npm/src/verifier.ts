@@ -1,7 +1,7 @@
 import * as argument from "./arguments.js";
 import { attempt } from "./error.js";
 import * as wasm from "./glue/medproof_wasm.js";
-import type { Advanced, AnchorInfo, Many, ManySettled, Opened, Policy, Recalled, ScanInfo, Seller, Settled, Verdict } from "./records.js";
+import type { Advanced, AnchorInfo, ContractValue, Many, ManySettled, Opened, Policy, Recalled, ScanInfo, Seller, Settled, Verdict } from "./records.js";
 
 /** The verifier, once its wasm has started. Get it from `load`. */
 export class Verifier {
@@ -130,6 +130,11 @@ export class Client {
    */
   verifySeller(domain: string, bundle: Uint8Array, nowMs: number | bigint, policy: Policy): Seller {
     return attempt(() => this.inner.verifySeller(argument.text(domain), ...proofArguments(bundle, nowMs, policy)));
+  }
+
+  /** Verifies the public value that a ledger contract has under `key`, or its absence. */
+  verifyContractValue(contract: number | string, key: string, proof: Uint8Array, nowMs: number | bigint, policy: Policy): ContractValue {
+    return attempt(() => this.inner.verifyContractValue(...argument.contractKey(contract, key), ...proofArguments(proof, nowMs, policy)));
   }
 
   /** Verifies who recalled or withdrew a lot (null: the whole product), when and why. `product` is one of a reading's `products`. */

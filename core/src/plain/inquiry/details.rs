@@ -1,6 +1,6 @@
 //! The parts of an inquiry's result that only some callers need.
 
-use crate::plain::{ProductInfo, Reading, Seller};
+use crate::plain::{ContractValue, ProductInfo, Reading, Seller};
 use alloc::{string::String, vec::Vec};
 
 #[cfg(feature = "serde")]
@@ -25,6 +25,8 @@ pub struct InquiryDetails {
     pub product: Option<ProductInfo>,
     /// The result of `Inquiry::seller`, unless no node sent a bundle.
     pub seller: Option<Seller>,
+    /// The result of `Inquiry::contract_value`. That inquiry has one even if no node answered.
+    pub contract_value: Option<ContractValue>,
 }
 
 /// A request to a node and its outcome.

@@ -12,7 +12,7 @@ use alloc::{string::String, vec::Vec};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Rank {
     pub(super) quality: ResponseQuality,
-    /// The height of a seller's proof. Other responses of equal quality rank the same at any height.
+    /// The height of a seller's or contract's proof. Other responses of equal quality rank the same at any height.
     pub(super) height: Option<u64>,
     /// Whether the response proves everything that was requested, such as a bundle's names and timeline.
     pub(super) is_complete: bool,

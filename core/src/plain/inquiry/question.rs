@@ -50,6 +50,8 @@ pub(super) enum NodeQuery {
     Notice { product: String, lot: Option<String> },
     /// A request for the proof and information of the member that sells at a domain.
     Seller { domain: String },
+    /// A proof of a contract's public value.
+    ContractValue { contract: u32, key: String },
 }
 
 impl NodeQuery {
@@ -81,7 +83,7 @@ impl NodeQuery {
         match self {
             Self::Update => "update",
             Self::Bucket { .. } => "bucket",
-            Self::Proof { .. } | Self::Proofs { .. } => "proof",
+            Self::Proof { .. } | Self::Proofs { .. } | Self::ContractValue { .. } => "proof",
             Self::Bundle { .. } | Self::Names { .. } => "bundle",
             Self::Notice { .. } => "notice",
             Self::Seller { .. } => "seller",
@@ -114,6 +116,9 @@ impl NodeQuery {
             }
             Self::Notice { product, lot: None } => Question::get(node, "v1/notices", &[("product", product), have]),
             Self::Seller { domain } => Question::get(node, "v1/bundles", &[("seller", domain), have]),
+            Self::ContractValue { contract, key } => {
+                Question::get(node, &format!("v1/contracts/{contract}/proof"), &[("key", key), have])
+            }
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The things that an inquiry can look up: one scan, several scans, a product, a recall or a seller.
+//! The things that an inquiry can look up: one scan, several scans, a product, a recall, a seller or a contract's value.
 
 use super::{
     Finding, InquiryDetails,
@@ -7,9 +7,15 @@ use super::{
     scan_lookup::ScanLookup,
 };
 use crate::{
+    client::{ContractFailureReason, ContractVerdict},
     header::UnixMillis,
     info::is_domain,
-    plain::{Client, Contents, Many, Problem, Reading, Seller, Verdict, policy, read_scan, scan_codes, scan_parts},
+    leaf::ContractId,
+    plain::{
+        Client, Contents, ContractValue, Many, Problem, Reading, Seller, Verdict, policy, read_scan, scan_codes,
+        scan_parts,
+    },
+    proof::ContractValueKey,
     verdict::{self, Policy, ProofOrigin, Purpose, TrustStatus},
 };
 use alloc::{string::String, vec::Vec};
@@ -27,6 +33,8 @@ pub(super) enum InquiryTarget {
     Recall { product: String, lot: Option<String> },
     /// The seller at a domain.
     Seller { domain: String },
+    /// A contract's public value.
+    ContractValue { contract: u32, key: String },
 }
 
 /// Several scans, and the codes to request for them.
@@ -65,6 +73,7 @@ impl InquiryTarget {
             Self::Scan(scan) => scan.needs_nodes(),
             Self::Scans(scans) => !scans.codes.is_empty(),
             Self::Seller { domain } => is_domain(domain),
+            Self::ContractValue { contract, key } => ContractValueKey::new(ContractId(*contract), key).is_some(),
             Self::Product { .. } | Self::Recall { .. } => true,
         }
     }
@@ -87,6 +96,9 @@ impl InquiryTarget {
             Self::Product { code } => Some(NodeQuery::Bundle { code: code.clone() }),
             Self::Recall { product, lot } => Some(NodeQuery::Notice { product: product.clone(), lot: lot.clone() }),
             Self::Seller { domain } => Some(NodeQuery::Seller { domain: domain.clone() }),
+            Self::ContractValue { contract, key } => {
+                Some(NodeQuery::ContractValue { contract: *contract, key: key.clone() })
+            }
         }
     }
 
@@ -108,6 +120,7 @@ impl InquiryTarget {
                 ResponseEvaluation::all_or_nothing(findings.map_err(|problem| problem.code))
             }
             Self::Seller { domain } => judge_seller(client, domain, response, now_ms),
+            Self::ContractValue { contract, key } => judge_contract(client, *contract, key, response, now_ms),
         }
     }
 
@@ -118,6 +131,12 @@ impl InquiryTarget {
             Self::Scan(scan) => return scan.without_nodes(client, now_ms),
             Self::Scans(scans) if needs_no_proof => scans.judge(client, &[], now_ms).findings,
             Self::Seller { domain } if needs_no_proof => judge_seller(client, domain, &[], now_ms).findings,
+            Self::ContractValue { contract, key } if needs_no_proof => {
+                judge_contract(client, *contract, key, &[], now_ms).findings
+            }
+            Self::ContractValue { .. } => {
+                rank_contract(ContractVerdict::rejected(ContractFailureReason::NoAnswer)).findings
+            }
             _ => None,
         };
         let mut findings = findings.unwrap_or_default();
@@ -180,6 +199,27 @@ fn judge_seller(client: &mut Client, domain: &str, bundle: &[u8], now_ms: u64) -
     let findings = Findings {
         finding: Finding { lookup: Some("exact"), ..Finding::default() },
         details: InquiryDetails { seller: Some(seller), ..InquiryDetails::default() },
+    };
+    ResponseEvaluation { rank, findings: Some(findings), problem, retry_reason: problem.filter(|_| !rank.is_final()) }
+}
+
+fn judge_contract(client: &mut Client, contract: u32, key: &str, proof: &[u8], now_ms: u64) -> ResponseEvaluation {
+    let policy = Policy::new(Purpose::Holder, ProofOrigin::Online);
+    rank_contract(client.0.verify_contract_value(ContractId(contract), key, proof, UnixMillis(now_ms), &policy))
+}
+
+/// Ranks the result of a contract's proof. Only a current proof or a fork is final.
+fn rank_contract(verdict: ContractVerdict) -> ResponseEvaluation {
+    let value = ContractValue::from(verdict);
+    let quality = match (value.reason, value.trust) {
+        (None, _) | (_, "fork") => ResponseQuality::Newest,
+        (_, "quorum") => ResponseQuality::Old,
+        _ => ResponseQuality::Refused,
+    };
+    let (rank, problem) = (Rank { quality, height: value.height, is_complete: true }, value.reason);
+    let findings = Findings {
+        finding: Finding { lookup: Some("exact"), ..Finding::default() },
+        details: InquiryDetails { contract_value: Some(value), ..InquiryDetails::default() },
     };
     ResponseEvaluation { rank, findings: Some(findings), problem, retry_reason: problem.filter(|_| !rank.is_final()) }
 }

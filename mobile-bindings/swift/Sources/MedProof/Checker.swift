@@ -101,6 +101,17 @@ public final class Checker: Sendable {
         try await ask(Inquiry.recalled(client: client, product: product, lot: lot)).recalled
     }
 
+    /// Checks the public value that a ledger contract has under `key`, or its absence. Read `status` first: a nil
+    /// `value` alone does not prove absence. Nodes learn the contract and the key.
+    public func checkContractValue(contract: UInt32, key: String) async throws -> ContractValue {
+        let inquiry = Inquiry.contractValue(client: client, contract: contract, key: key)
+        _ = try await ask(inquiry)
+        guard let result = inquiry.details().contractValue else {
+            preconditionFailure("this inquiry always has a result")
+        }
+        return result
+    }
+
     /// Carries questions and replies until the finding is there.
     private func ask(_ inquiry: Inquiry) async throws -> Finding {
         let (all, turns) = (nodes.map(\.absoluteString), order(nodes).map(\.absoluteString))

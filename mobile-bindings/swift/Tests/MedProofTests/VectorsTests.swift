@@ -54,6 +54,13 @@ final class VectorsTests: XCTestCase {
                 return .text(refused.code)
             }
         },
+        "contract.json": { test in
+            guard case .number(let contract) = test["contract"] else { return .null }
+            return plain(
+                try test.clientAfterUpdates().verifyContractValue(
+                    contract: UInt32(contract), key: test.text("key"), proof: test.bytes("proof"), nowMs: test.nowMs,
+                    policy: test.policy()))
+        },
         "disclosure.json": { test in
             let committed = try test.clientAfterUpdates().verifyRecord(
                 disclosure: test.bytes("disclosure"), proof: test.bytes("proof"), nowMs: test.nowMs)

@@ -84,6 +84,13 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<ProofSummary>()
         .returns_binary(PROOF)
         .produces(&["text/plain"]),
+    Route::get("/v1/contracts/{contract}/proof", |method| on(method, proof::prove_contract_value))
+        .summary("Returns the proof of a ledger contract's public value, or of its absence")
+        .public(RateLimitClass::Query)
+        .query(&[required("key", "the value's key, 1 to 128 bytes"), HAVE])
+        .returns::<ProofSummary>()
+        .returns_binary(PROOF)
+        .produces(&["text/plain"]),
     Route::get("/v1/buckets/{bits}/{hex}", |method| on(method, proof::bucket))
         .summary("Returns all packs of a product whose paths share a prefix")
         .public(RateLimitClass::Query)

@@ -39,6 +39,11 @@ export async function sells(anchor: Uint8Array, domain: string): Promise<string 
   return seller?.proved ? (seller.info?.name_en ?? null) : (seller?.reason ?? null);
 }
 
+export async function overrides(checker: Checker): Promise<string | null> {
+  const { status, value, reason } = await checker.checkContractValue(3, "overrides");
+  return status === "not-proved" ? reason : value;
+}
+
 export function code(thrown: unknown): string {
   return thrown instanceof VerifyError ? thrown.problem.code : "other";
 }

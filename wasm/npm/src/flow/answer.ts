@@ -1,4 +1,4 @@
-import type { Contents, Opened, ScanInfo, Seller, Verdict } from "../records.js";
+import type { Contents, ContractValue, Opened, ScanInfo, Seller, Verdict } from "../records.js";
 
 /** What a node learnt: a bucket hides the pack and shows the product, `exact` shows the pack. */
 export type Lookup = "bucket" | "exact" | "carried";
@@ -58,6 +58,9 @@ export interface SellerAnswer extends Common {
   /** Null if no node sent a bundle about a member. */
   seller: Seller | null;
 }
+
+/** The answer about a contract's public value. Read `status` first: a null `value` alone does not prove absence. */
+export interface ContractValueAnswer extends Common, ContractValue {}
 
 /** What was proved beside the verdict about one scan. */
 export interface OpenedAnswer extends Common {

@@ -1,8 +1,9 @@
 import * as argument from "../arguments.js";
+import { VerifyError, problem } from "../error.js";
 import { Inquiry } from "../glue/medproof_wasm.js";
 import type { ProductInfo, Purpose, Reading, Recalled, ScanInfo } from "../records.js";
 import type { Verifier } from "../verifier.js";
-import type { Answer, Attempt, Common, LookupPolicy, ManyAnswer, OpenedAnswer, SellerAnswer } from "./answer.js";
+import type { Answer, Attempt, Common, ContractValueAnswer, LookupPolicy, ManyAnswer, OpenedAnswer, SellerAnswer } from "./answer.js";
 import { type Environment, type Outcome, runInquiry } from "./session.js";
 import { IndexedStorage, type Storage, VolatileStorage } from "./storage.js";
 import { Transport, baseUrl } from "./transport.js";
@@ -106,6 +107,15 @@ export class Checker {
   async seller(domain: string): Promise<SellerAnswer> {
     const outcome = await runInquiry(this.#environment, () => Inquiry.seller(argument.text(domain)));
     return { ...common(outcome, outcome.seller !== null), seller: outcome.seller };
+  }
+
+  /** Checks the public value that a ledger contract has under `key`, or its absence. Nodes learn the contract and the key. */
+  async checkContractValue(contract: number | string, key: string): Promise<ContractValueAnswer> {
+    const subject = argument.contractKey(contract, key);
+    const outcome = await runInquiry(this.#environment, () => Inquiry.contractValue(...subject));
+    const result = outcome.contract_value;
+    if (result === null) throw new VerifyError(problem("verifier.failed"));
+    return { ...common(outcome, result.reason !== "contract.no-answer"), ...result };
   }
 
   async #check(scan: string, read: ScanInfo, purpose: Purpose, lookup: string, carried: Uint8Array | null | undefined): Promise<Answer> {

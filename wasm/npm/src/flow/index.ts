@@ -3,5 +3,5 @@
  */
 
 export { Checker, type Options } from "./checker.js";
-export type { Answer, Attempt, Common, Lookup, LookupPolicy, ManyAnswer, OpenedAnswer, SellerAnswer } from "./answer.js";
+export type { Answer, Attempt, Common, ContractValueAnswer, Lookup, LookupPolicy, ManyAnswer, OpenedAnswer, SellerAnswer } from "./answer.js";
 export { IndexedStorage, VolatileStorage, type Storage } from "./storage.js";

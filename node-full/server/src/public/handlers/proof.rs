@@ -1,4 +1,5 @@
-//! Handlers that serve proofs for scans, and buckets (proofs of all packs that share a path prefix).
+//! Handlers that serve proofs for scans and contract values, and buckets (proofs of all packs that share a path
+//! prefix).
 
 use crate::{
     api::problem::Problem,
@@ -23,7 +24,8 @@ use medproof_core::{
     bucket::{MAX_BITS, MIN_BITS},
     encoding::Message,
     header::Height,
-    proof::{Proof, QrProof},
+    leaf::ContractId,
+    proof::{ContractValueKey, Proof, QrProof},
     state::{self, Prefix},
     text,
 };
@@ -56,6 +58,18 @@ pub(crate) async fn prove_many(
         serve(&proof, form)
     });
     work.await.unwrap_or_else(|_| Err(Problem::new(Code::NodeBusy)))
+}
+
+/// Returns the proof of a ledger contract's public value. An unknown contract or key gets a proof of absence.
+pub(crate) async fn prove_contract_value(
+    State(app): State<SharedState>,
+    Path(contract): Path<String>,
+    context: RequestContext,
+) -> Result<Response, Problem> {
+    let form = negotiate(&context.headers, FORMATS)?;
+    let contract = contract.parse().map(ContractId).map_err(|_| parameter("contract"))?;
+    let key = ContractValueKey::new(contract, &context.required::<String>("key")?).ok_or_else(|| parameter("key"))?;
+    serve(&proofs::prove_contract_value(&app.node, key, context.optional("have")?.map(Height))?, form)
 }
 
 /// Returns all packs of `product` whose Merkle paths start with a given prefix, so that the node does not learn which

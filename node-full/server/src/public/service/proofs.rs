@@ -1,16 +1,18 @@
-//! Builds proofs for scans and patient records, buckets (all packs under a path prefix), and recall notices.
+//! Builds proofs for scans, patient records and contract values, buckets (all packs under a path prefix), and recall
+//! notices.
 
-use crate::api::problem::Problem;
+use crate::api::{names::parameter, problem::Problem};
 use medproof_basics::{code::Code, error::NodeError};
 use medproof_core::{
     bucket::Bucket,
     header::Height,
     identity::{Lot, ProductCode},
+    leaf::{LeafPathBuilder, path::KIND_PACK},
     notice::RecallNotice,
-    proof::{LookupKey, Proof},
+    proof::{ContractValueKey, LookupKey, Proof},
     state::Prefix,
 };
-use medproof_ledger::{index::LedgerIndex, node::Node, notices, proofs};
+use medproof_ledger::{chain::chain_id, index::LedgerIndex, node::Node, notices, proofs};
 use medproof_rules::Rule;
 use medproof_store::StoreView;
 
@@ -22,23 +24,31 @@ pub(crate) type GuessQuota<'a> = Option<Box<dyn FnOnce(usize) -> Result<(), Prob
 pub(crate) struct BucketProofContext {
     view: StoreView,
     product: ProductCode,
+    /// The code in the request, which may be an alias of `product`.
+    requested: ProductCode,
 }
 
 impl BucketProofContext {
     /// Looks up a product. Fails if its serials are guessable, because a bucket proof would reveal them to anyone who
     /// tries likely values.
-    pub(crate) fn find(node: &Node, product: &ProductCode) -> Result<Self, Problem> {
+    pub(crate) fn find(node: &Node, requested: &ProductCode) -> Result<Self, Problem> {
         let view = node.view();
         let (product, leaf) =
-            LedgerIndex::new(&view).product(product)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
+            LedgerIndex::new(&view).product(requested)?.ok_or_else(|| Problem::new(Rule::ProductAbsent))?;
         if !leaf.random_serials {
             return Err(Problem::new(Code::ProofBucket));
         }
-        Ok(Self { view, product })
+        Ok(Self { view, product, requested: requested.clone() })
     }
 
-    /// Builds the bucket of all packs under `prefix`.
+    /// Builds the bucket of all packs under `prefix`. Fails if the prefix selects anything but the product's packs,
+    /// because a bucket reveals every leaf under it.
     pub(crate) fn bucket(&self, prefix: Prefix, client_height: Option<Height>) -> Result<Bucket, Problem> {
+        let (paths, first) = (LeafPathBuilder::new(chain_id(&self.view)), prefix.first());
+        let is_under = |product| first.shares_prefix(&paths.product(product), FAMILY_AND_OWNER_BITS);
+        if first.as_bytes()[3] & 15 != KIND_PACK || !(is_under(&self.product) || is_under(&self.requested)) {
+            return Err(parameter("prefix"));
+        }
         Ok(proofs::bucket(&self.view, &self.product, prefix, client_height)?)
     }
 }
@@ -60,6 +70,15 @@ pub(crate) fn prove(
 /// Builds the proof of the commitment to a patient's record.
 pub(crate) fn prove_record(node: &Node, record: [u8; 32], client_height: Option<Height>) -> Result<Proof, Problem> {
     Ok(proofs::prove(&node.view(), &[vec![LookupKey::Record(record)]], client_height)?)
+}
+
+/// Builds the proof of a contract's public value, or of its absence.
+pub(crate) fn prove_contract_value(
+    node: &Node,
+    key: ContractValueKey,
+    client_height: Option<Height>,
+) -> Result<Proof, Problem> {
+    Ok(proofs::prove(&node.view(), &[vec![LookupKey::ContractValue(key)]], client_height)?)
 }
 
 /// Returns the recall notice of a product or lot.
@@ -91,3 +110,6 @@ pub(super) fn count_guessable<'k>(
     }
     charge(guessable)
 }
+
+/// The number of leading path bits that a product shares with its packs.
+const FAMILY_AND_OWNER_BITS: usize = 28;

@@ -123,18 +123,31 @@ class Checker(
      */
     fun recalled(product: String, lot: String?): Recalled? = ask(Inquiry.recalled(client, product, lot)).recalled
 
+    /**
+     * Checks the public value that a ledger contract has under `key`, or its absence. Read `status` first: a null `value` alone
+     * does not prove absence. Nodes learn the contract and the key.
+     */
+    fun checkContractValue(contract: UInt, key: String): ContractValue = Inquiry.contractValue(client, contract, key).use {
+        exchange(it)
+        checkNotNull(it.details().contractValue) { "this inquiry always has a result" }
+    }
+
     override fun close() = client.close()
 
-    /** Carries questions and replies until the finding is there. */
     private fun ask(inquiry: Inquiry): Finding = inquiry.use {
-        var questions = it.begin(nodes, order(nodes), now())
+        exchange(it)
+        it.finding()
+    }
+
+    /** Sends the inquiry's requests and passes the replies back, until it is finished. */
+    private fun exchange(inquiry: Inquiry) {
+        var questions = inquiry.begin(nodes, order(nodes), now())
         while (questions.isNotEmpty()) {
             val replies = questions.parallelStream().map { question -> question.send(timeoutMs) }
-            questions = it.next(replies.collect(Collectors.toList()), now())
+            questions = inquiry.next(replies.collect(Collectors.toList()), now())
         }
         // Stores what was learnt before the answer is given; one after the other, so that the newest stays.
-        synchronized(memory) { it.memory()?.let(memory::save) }
-        it.finding()
+        synchronized(memory) { inquiry.memory()?.let(memory::save) }
     }
 
     /** Half a character, which only a damaged scan has, is no text to other languages. */

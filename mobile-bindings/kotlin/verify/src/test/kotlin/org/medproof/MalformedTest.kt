@@ -32,7 +32,7 @@ class MalformedTest {
             Modifier.isPublic(it.modifiers) && !it.isSynthetic && !it.name.startsWith("uniffi") && it.name != "use"
         }
         val methods = listOf(ClientInterface::class, InquiryInterface::class).flatMap { it.java.declaredMethods.toList() }
-        val made = setOf("Client", "resume", "check", "checkCarried", "checkMany", "recalled", "product", "seller")
+        val made = setOf("Client", "resume", "check", "checkCarried", "checkMany", "recalled", "product", "seller", "contractValue")
         assertEquals((functions + methods).map { plainName(it.name) }.toSet() + made, called)
     }
 
@@ -79,6 +79,8 @@ class MalformedTest {
             "verifySeller" to { client.verifySeller(text, input, now, policy) },
             "verifyNotice" to { client.verifyNotice("1:09504000059101", "L1", input, now) },
             "verifyNotice" to { client.verifyNotice(text, null, input, now) },
+            "verifyContractValue" to { client.verifyContractValue(1u, "overrides", input, now, policy) },
+            "verifyContractValue" to { client.verifyContractValue(time.toUInt(), text, input, now, policy) },
             "verifyMany" to { client.verifyMany(listOf(text, scan), input, now, policy) },
             "verifyRecord" to { client.verifyRecord(input, input, now) },
             "check" to { end(Inquiry.check(client, scan, policy.purpose, "bucket", input), input) },
@@ -89,6 +91,7 @@ class MalformedTest {
             "settleMany" to { end(Inquiry.settleMany(client, listOf(text, scan), policy.purpose), input) },
             "product" to { end(Inquiry.product(client, text), input) },
             "seller" to { end(Inquiry.seller(client, "shop.example"), input) },
+            "contractValue" to { end(Inquiry.contractValue(client, 1u, "overrides"), input) },
             "details" to { Inquiry.seller(client, text).use { it.details() } },
             "begin" to { Inquiry.recalled(client, text, null).use { it.begin(listOf(text), listOf(text), time) } },
             "next" to { Inquiry.recalled(client, text, null).use { it.next(listOf(Reply.Answered(input)), time) } },

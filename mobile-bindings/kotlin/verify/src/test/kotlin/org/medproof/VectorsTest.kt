@@ -50,6 +50,10 @@ class VectorsTest {
         "bundle.json" to answering { client, case ->
             client.verifyBundle(case.text("scan"), case.bytes("bundle"), case.nowMs(), case.policy())
         },
+        "contract.json" to answering { client, case ->
+            val contract = case["contract"].asLong.toUInt()
+            client.verifyContractValue(contract, case.text("key"), case.bytes("proof"), case.nowMs(), case.policy())
+        },
         "decode.json" to ::decode,
         "disclosure.json" to { case ->
             val committed = case.clientAfterUpdates().use {

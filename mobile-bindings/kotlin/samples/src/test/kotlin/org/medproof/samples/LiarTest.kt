@@ -76,6 +76,19 @@ class LiarTest {
     }
 
     @Test
+    fun noNodeForgesOrHidesAContractsValue() {
+        val cases = world["contract_values"].asJsonArray.map { it.asJsonObject }
+        for (case in cases) {
+            val nodes = case["nodes"].asJsonArray.map { it.asString }
+            val found = checker(nodes).use { it.checkContractValue(case["contract"].asLong.toUInt(), case["key"].asString) }
+            val expected = listOf("status", "value", "frozen", "reason").map { name -> case[name].takeUnless { it.isJsonNull }?.asString }
+            assertEquals(expected, listOf(found.status, found.value, found.frozen?.toString(), found.reason), case.toString())
+        }
+        assertTrue(cases.isNotEmpty())
+        report("contract values from the lying node", cases.size)
+    }
+
+    @Test
     fun aForkIsNoAnswerWhoeverElseIsHonest() {
         val found = assertIs<Outcome.Answered>(ask("recalled", "honest", "fork"))
         assertEquals("cannot-tell" to listOf("trust.fork"), found.verdict.overall to found.verdict.reasons)
