@@ -29,6 +29,7 @@ mod cli_messages;
 mod cold_chain;
 mod contract_blocks;
 mod contract_chain;
+mod contract_proofs;
 mod contracts;
 mod demo;
 mod demo_pharmacy;
