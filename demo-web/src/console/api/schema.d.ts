@@ -985,6 +985,211 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/contract-code": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Stores a node contract's code, or returns the approval request for a ledger contract's */
+        post: operations["post_contract_code"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contract-code/{code}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Returns a contract's WebAssembly module */
+        get: operations["get_contract_code_code"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contract-code/{code}/freeze": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Freezes or unfreezes code; only a regulator's freeze needs no approval */
+        post: operations["post_contract_code_code_freeze"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contract-trials": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Replays the member's last 30 days, and lists what a contract would have done */
+        post: operations["post_contract_trials"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contracts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the contracts in force, and the code that can be switched on */
+        get: operations["get_contracts"];
+        put?: never;
+        /** Switches a contract on, or replaces one */
+        post: operations["post_contracts"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contracts/{contract}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Returns a contract */
+        get: operations["get_contracts_contract"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contracts/{contract}/activity": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists what a contract did, and why */
+        get: operations["get_contracts_contract_activity"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contracts/{contract}/call": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Calls a ledger contract */
+        post: operations["post_contracts_contract_call"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contracts/{contract}/follow": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Switches an existing contract on for the member */
+        post: operations["post_contracts_contract_follow"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contracts/{contract}/leave": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Switches a contract off for the member */
+        post: operations["post_contracts_contract_leave"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contracts/{contract}/query": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Asks a contract a question; the answer has no proof */
+        post: operations["post_contracts_contract_query"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contracts/{contract}/state": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists a contract's stored values */
+        get: operations["get_contracts_contract_state"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/deliveries/check": {
         parameters: {
             query?: never;
@@ -2999,7 +3204,10 @@ export interface components {
         };
         /** @description An incident that needs review. */
         Alert: {
-            /** @description The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis`, `stock` or `emergency`. */
+            /**
+             * @description The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis`, `stock`, `emergency` or
+             *     `contract`.
+             */
             cause: string;
             /** @description The alert's code in the message catalogue. */
             code: string;
@@ -3024,7 +3232,10 @@ export interface components {
         };
         /** @description An alert with the state of the packs that it concerns. */
         AlertDetails: {
-            /** @description The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis`, `stock` or `emergency`. */
+            /**
+             * @description The source: `report`, `refusal`, `staff`, `suspicion`, `fork`, `outbox`, `epcis`, `stock`, `emergency` or
+             *     `contract`.
+             */
             cause: string;
             /** @description The alert's code in the message catalogue. */
             code: string;
@@ -3181,6 +3392,8 @@ export interface components {
             changes: components["schemas"]["ChangeSummary"][];
             /** @description The error code, unless the action succeeded. */
             code: string | null;
+            /** @description The caller's reason for overriding contracts. */
+            contract_override?: string | null;
             /**
              * Format: uint32
              * @description Number of identical attempts that this entry stands for.
@@ -3216,6 +3429,8 @@ export interface components {
              * @description The time, in Unix ms.
              */
             time_ms: number;
+            /** @description Whether a contract quarantined some of the packs. */
+            was_quarantined?: boolean;
             /** @description Whether a change was queued, because the validators did not answer. */
             was_queued: boolean;
         };
@@ -3430,6 +3645,13 @@ export interface components {
             product: string;
             /** @description The worse state of the batch and its product; `recalled` under one of the member's recall notices. */
             state: string;
+        };
+        /** @description A text in English and Chinese. */
+        BilingualText: {
+            /** @description The English text. */
+            en: string;
+            /** @description The Chinese text. */
+            zh: string;
         };
         /** @description A page of blocks, newest first. */
         BlockPage: {
@@ -3693,6 +3915,234 @@ export interface components {
         Connectivity: {
             /** @description The responder's GLN. */
             responderGLN: string;
+        };
+        /** @description A contract: code with parameters and state. */
+        Contract: {
+            /** @description Its code. */
+            code: components["schemas"]["ContractCode"];
+            /** @description The members that follow it. */
+            followers: number[];
+            /** @description Its ID: a number such as `3` on the ledger, or `n3` for a node contract. */
+            id: string;
+            /** @description Whether other members may follow it. */
+            is_shared: boolean;
+            /** @description The settings of a node contract; null for a ledger contract. */
+            node: components["schemas"]["NodeContractSettings"] | null;
+            /**
+             * Format: uint32
+             * @description The member that created it.
+             */
+            owner: number;
+            /** @description Its parameters, by name. */
+            parameters: unknown;
+            /** @description The contract that it replaced. */
+            predecessor: string | null;
+            /**
+             * Format: uint64
+             * @description The number of its runs. On the ledger, only accepted events count.
+             */
+            runs: number;
+            /** @description Its status for the caller's member. */
+            status: components["schemas"]["ContractStatus"];
+        };
+        /** @description A page of what a contract did, newest first. */
+        ContractActivity: {
+            /** @description The entries. */
+            entries: components["schemas"]["ContractActivityEntry"][];
+            /** @description Whether older entries follow. */
+            has_more: boolean;
+        };
+        /** @description One thing that a contract did, and why. */
+        ContractActivityEntry: {
+            /**
+             * Format: uint64
+             * @description The log index of the event, if it is on the ledger.
+             */
+            event_index: number | null;
+            /** @description The kind of entry. */
+            kind: components["schemas"]["ContractActivityKind"];
+            /**
+             * Format: uint32
+             * @description The member for which the contract ran.
+             */
+            member: number;
+            /** @description The number of the order that the contract placed. */
+            order: string | null;
+            /** @description A person's reason for overriding the contract or declining its proposal. */
+            reason: string | null;
+            /** @description The contract's sentence, or the cause of its failure. */
+            text: components["schemas"]["BilingualText"];
+            /**
+             * Format: uint64
+             * @description The time, in Unix ms.
+             */
+            time_ms: number;
+        };
+        /** @description The kinds of a contract's activity. */
+        ContractActivityKind: "refused" | "failed" | "overridden" | "quarantined" | "note" | "alert" | "proposed" | "sent" | "declined";
+        /** @description A contract's answer. This node computed it, and it has no proof. */
+        ContractAnswer: {
+            /** @description The answer. */
+            answer: unknown;
+        };
+        /** @description The result of a call. */
+        ContractCallResult: {
+            /** @description The event's id, hexadecimal. */
+            event: string;
+            /**
+             * Format: uint64
+             * @description The height of its block.
+             */
+            height: number;
+            /**
+             * Format: uint64
+             * @description Its index in the log.
+             */
+            index: number;
+            /**
+             * Format: uint64
+             * @description The event time, in ms since 1970.
+             */
+            time_ms: number;
+        };
+        /** @description A contract's WebAssembly module. */
+        ContractCode: {
+            /** @description Its SHA-256 hash. */
+            hash: string;
+            /** @description Whether a regulator or the validators have frozen it. */
+            is_frozen: boolean;
+            /** @description Whether it is on the ledger. */
+            is_published: boolean;
+            /** @description Whether it ships with the node and needs no approval. */
+            is_standard: boolean;
+            /** @description Its description; null if the module has no valid one. */
+            manifest: components["schemas"]["ContractManifest"] | null;
+        };
+        /** @description The result of publishing, freezing or unfreezing code. */
+        ContractCodeChange: {
+            /** @description The approval request, if the validators must sign the change. Once they have, send it to `/v1/approvals`. */
+            approval: unknown;
+            /** @description The code as it is now. */
+            code: components["schemas"]["ContractCode"];
+        };
+        /** @description The contracts that concern the caller's member. */
+        ContractList: {
+            /** @description The code that can be switched on: standard, published, or stored on this node. */
+            available: components["schemas"]["ContractCode"][];
+            /** @description The contracts that the member has switched on. */
+            contracts: components["schemas"]["Contract"][];
+            /** @description The ledger contracts that only other members follow. Those that are shared can be followed. */
+            others: components["schemas"]["Contract"][];
+        };
+        /** @description A contract's name, triggers, parameters, queries and sentences. */
+        ContractManifest: {
+            /** @description One or two sentences about its effect. */
+            description: components["schemas"]["BilingualText"];
+            /** @description Present if it runs on the ledger. In a node contract, this is the part that the contract calls. */
+            ledger?: components["schemas"]["LedgerPart"] | null;
+            /**
+             * @description Its sentences by key. `{name}` is a placeholder; `{name:product}` and `{name:member}` show a name for a code.
+             * @default {}
+             */
+            messages: {
+                [key: string]: components["schemas"]["BilingualText"];
+            };
+            /** @description A short name of lower-case letters, digits and hyphens. */
+            name: string;
+            /** @description Present if it is a node contract. */
+            node?: components["schemas"]["NodePart"] | null;
+            /**
+             * @description The fields of the form that switches it on.
+             * @default []
+             */
+            parameters: components["schemas"]["ContractParameter"][];
+            /**
+             * @description The questions that it answers.
+             * @default []
+             */
+            queries: components["schemas"]["ContractQuery"][];
+            /** @description The name shown to staff. */
+            title: components["schemas"]["BilingualText"];
+        };
+        /** @description One field of a contract's form, or of a query's argument. */
+        ContractParameter: {
+            /** @description The value if none is given. */
+            default?: unknown;
+            /** @description Its label. */
+            label: components["schemas"]["BilingualText"];
+            /**
+             * Format: int64
+             * @description The largest integer, or the maximum length of a list or text.
+             */
+            max?: number | null;
+            /**
+             * Format: int64
+             * @description The smallest integer, or the minimum length of a list or text.
+             */
+            min?: number | null;
+            /** @description Its name. */
+            name: string;
+            /**
+             * @description Whether it may stay empty without a default.
+             * @default false
+             */
+            optional: boolean;
+            /** @description Its type. */
+            type: components["schemas"]["ParameterType"];
+        };
+        /** @description A question that a contract answers. */
+        ContractQuery: {
+            /** @description Its label. */
+            label: components["schemas"]["BilingualText"];
+            /** @description Its name. */
+            name: string;
+            /**
+             * @description The fields of its argument.
+             * @default []
+             */
+            parameters: components["schemas"]["ContractParameter"][];
+        };
+        /** @description A question to a contract. */
+        ContractQueryRequest: {
+            /** @description The name of one of the contract's queries. */
+            name: string;
+            /**
+             * @description The query's parameters, by name.
+             * @default {}
+             */
+            parameters?: {
+                [key: string]: unknown;
+            };
+        };
+        /** @description A page of a contract's stored values. */
+        ContractState: {
+            /** @description Whether more values follow. */
+            has_more: boolean;
+            /** @description The values that this contract has written. Values that it only inherits are listed with its predecessor. */
+            values: components["schemas"]["ContractValue"][];
+        };
+        /** @description The status of a contract for one member. */
+        ContractStatus: "in-force" | "off" | "frozen";
+        /** @description The result of a trial, which changes nothing. */
+        ContractTrial: {
+            /** @description What the contract would have done, oldest first. */
+            entries: components["schemas"]["ContractActivityEntry"][];
+            /** @description Whether the trial stopped early, after 1,000 entries or 20 seconds. */
+            is_truncated: boolean;
+            /**
+             * Format: uint64
+             * @description The number of runs.
+             */
+            runs: number;
+        };
+        /** @description A stored value. */
+        ContractValue: {
+            /** @description Whether anybody who knows the key can get it with a proof. */
+            is_public: boolean;
+            /** @description Its key. */
+            key: string;
+            /** @description The value. A public one is a text. */
+            value: unknown;
         };
         /** @description The number of items with each outcome. */
         Count: {
@@ -3980,6 +4430,11 @@ export interface components {
         };
         /** @description The state of a step that the node takes on the ledger. */
         FollowUpState: "not-started" | "pending" | "recorded";
+        /** @description A request to freeze or unfreeze code. */
+        FreezeRequest: {
+            /** @description Whether every contract with the code is skipped. */
+            is_frozen: boolean;
+        };
         /** @description A request to generate random serials and register them as packs of a lot. */
         GenerateSerials: {
             /**
@@ -4676,6 +5131,19 @@ export interface components {
              */
             number: number;
         };
+        /** @description The settings of a contract's part on the ledger. */
+        LedgerPart: {
+            /**
+             * @description Whether other members may follow it, and so share its parameters and state.
+             * @default false
+             */
+            shared: boolean;
+            /**
+             * @description The kinds of a follower's events that run it, such as `receive`.
+             * @default []
+             */
+            triggers: string[];
+        };
         /** @description A request to lift a recall notice. */
         LiftNoticeRequest: {
             /** @description The reason, at most 200 characters. */
@@ -4715,6 +5183,11 @@ export interface components {
             problem: unknown;
             /** @description The product's code, if the line names one. */
             product: string | null;
+            /**
+             * @description The sentence of a contract that will put the goods into quarantine.
+             * @default null
+             */
+            quarantine: string | null;
             /** @description The pack's serial. */
             serial: string | null;
             /**
@@ -5453,6 +5926,54 @@ export interface components {
             /** @description The key's staff roles, such as `machine`. The roles `admin` and `patient` are not allowed. */
             staff: string[];
         };
+        /** @description A contract to switch on. */
+        NewContract: {
+            /** @description The code's name, or at least the first eight digits of its hash. */
+            code: string;
+            /**
+             * Format: uint32
+             * @description Maximum number of actions that a node contract sends by itself in one day. The default is 20.
+             */
+            daily_limit?: number | null;
+            /** @description Whether a node contract acts without asking a person first. The default is false. */
+            is_automatic?: boolean | null;
+            /**
+             * @description The parameters, by name. Omitted ones get their defaults.
+             * @default {}
+             */
+            parameters?: {
+                [key: string]: unknown;
+            };
+            /** @description The ID of a contract in force that this one replaces, and whose state it inherits. */
+            replaces?: string | null;
+        };
+        /** @description A call to a ledger contract. */
+        NewContractCall: {
+            /**
+             * @description The argument: any JSON without fractions.
+             * @default null
+             */
+            argument?: unknown;
+        };
+        /** @description A module to publish. */
+        NewContractCode: {
+            /** @description The module, in base64. */
+            wasm: string;
+        };
+        /** @description A contract to try on the member's last 30 days. Exactly one of `code` and `wasm` is set. */
+        NewContractTrial: {
+            /** @description The name or hash of available code. */
+            code?: string | null;
+            /**
+             * @description The parameters, by name.
+             * @default {}
+             */
+            parameters?: {
+                [key: string]: unknown;
+            };
+            /** @description A module, in base64. */
+            wasm?: string | null;
+        };
         /** @description A delivery to receive. */
         NewDelivery: {
             /**
@@ -5767,6 +6288,25 @@ export interface components {
              */
             site?: number | null;
         };
+        /** @description The settings of a node contract. */
+        NodeContractSettings: {
+            /**
+             * Format: uint32
+             * @description Maximum number of actions that it sends by itself in one day. Further ones become proposals.
+             */
+            daily_limit: number;
+            /** @description Whether it acts without asking a person first. */
+            is_automatic: boolean;
+            /** @description The ID of its part on the ledger, if it has one. */
+            ledger_part: string | null;
+            /**
+             * Format: uint32
+             * @description The number of actions that it has sent by itself today.
+             */
+            sent_today: number;
+        };
+        /** @description The data that a node contract can see. */
+        NodeData: "stock" | "orders";
         /** @description The node's version, newest block, disk usage and last backup. */
         NodeHealth: {
             /**
@@ -5810,6 +6350,24 @@ export interface components {
              * @description Number of events waiting for a block.
              */
             waiting: number;
+        };
+        /** @description The settings of a node contract. */
+        NodePart: {
+            /**
+             * @description The data that it sees.
+             * @default []
+             */
+            reads: components["schemas"]["NodeData"][];
+            /**
+             * Format: uint32
+             * @description The interval at which it also runs.
+             */
+            timer_minutes?: number | null;
+            /**
+             * @description The kinds of events after which it runs.
+             * @default []
+             */
+            triggers: string[];
         };
         /** @description The end of a recall notice. */
         NoticeLifting: {
@@ -6043,6 +6601,8 @@ export interface components {
              */
             time_ms?: number | null;
         };
+        /** @description The type of a parameter. */
+        ParameterType: "integer" | "boolean" | "text" | "member" | "product" | "products";
         /** @description Numbers of patients. */
         PatientProgress: {
             /**
@@ -6590,7 +7150,7 @@ export interface components {
             photo_ticket?: string | null;
         };
         /** @description A reason to check a successful request. The response header `MedProof-Warning` lists the names. */
-        RequestWarning: "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "repeated-dispensing" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward";
+        RequestWarning: "details-not-saved" | "distant-expiry" | "duplicate-identifier" | "future-birth-date" | "quarantined-by-contract" | "repeated-dispensing" | "similar-lot" | "unknown-lot" | "unknown-product" | "unknown-ward";
         /** @description An organisation's role on the ledger. */
         Role: "regulator" | "manufacturer" | "wholesaler" | "hospital" | "pharmacy";
         /** @description The matches of a search. Each list has at most 20. */
@@ -7798,6 +8358,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -7998,6 +8560,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -8131,6 +8695,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -8201,6 +8767,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 name: string;
@@ -8303,6 +8871,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 name: string;
@@ -8376,6 +8946,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 name: string;
@@ -8450,6 +9022,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -8488,6 +9062,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -8559,6 +9135,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -8597,6 +9175,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 id: string;
@@ -8677,6 +9257,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 id: string;
@@ -8796,6 +9378,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 kind: string;
@@ -8906,6 +9490,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 kind: string;
@@ -9199,6 +9785,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -9237,6 +9825,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 name: string;
@@ -9277,6 +9867,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 name: string;
@@ -9356,6 +9948,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -9426,6 +10020,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 id: string;
@@ -9531,6 +10127,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -9569,6 +10167,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 name: string;
@@ -9609,6 +10209,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -9847,6 +10449,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -9924,6 +10528,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -9951,6 +10557,494 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["CatalogueSummary"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_contract_code: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewContractCode"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractCodeChange"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractCodeChange"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_contract_code_code: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                code: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/wasm": string;
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/wasm": string;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_contract_code_code_freeze: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path: {
+                code: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["FreezeRequest"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractCodeChange"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractCodeChange"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_contract_trials: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewContractTrial"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractTrial"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractTrial"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_contracts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractList"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractList"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_contracts: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewContract"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Contract"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Contract"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_contracts_contract: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                contract: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Contract"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Contract"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_contracts_contract_activity: {
+        parameters: {
+            query?: {
+                /** @description the number of results to skip */
+                offset?: string;
+                /** @description the maximum number of results */
+                most?: string;
+            };
+            header?: never;
+            path: {
+                contract: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractActivity"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractActivity"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_contracts_contract_call: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path: {
+                contract: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewContractCall"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractCallResult"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractCallResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_contracts_contract_follow: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path: {
+                contract: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": Record<string, never>;
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Contract"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Contract"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_contracts_contract_leave: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path: {
+                contract: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": Record<string, never>;
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Contract"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Contract"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_contracts_contract_query: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                contract: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ContractQueryRequest"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractAnswer"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractAnswer"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_contracts_contract_state: {
+        parameters: {
+            query?: {
+                /** @description the number of results to skip */
+                offset?: string;
+                /** @description the maximum number of results */
+                most?: string;
+            };
+            header?: never;
+            path: {
+                contract: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractState"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractState"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -10044,6 +11138,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -10085,6 +11181,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -10123,6 +11221,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -10301,6 +11401,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -10427,6 +11529,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -10496,6 +11600,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -10534,6 +11640,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11063,6 +12171,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11104,6 +12214,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11298,6 +12410,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11336,6 +12450,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11374,6 +12490,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11478,6 +12596,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11552,6 +12672,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11593,6 +12715,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 member: string;
@@ -11636,6 +12760,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 member: string;
@@ -11826,6 +12952,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11903,6 +13031,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11950,6 +13080,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -11997,6 +13129,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12044,6 +13178,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12093,6 +13229,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12140,6 +13278,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12226,6 +13366,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12273,6 +13415,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12326,6 +13470,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12373,6 +13519,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12424,6 +13572,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12475,6 +13625,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12522,6 +13674,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12569,6 +13723,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12624,6 +13780,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12671,6 +13829,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12718,6 +13878,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12765,6 +13927,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12814,6 +13978,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12863,6 +14029,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -12960,6 +14128,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13028,6 +14198,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13224,6 +14396,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13294,6 +14468,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 order: string;
@@ -13374,6 +14550,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13475,6 +14653,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13581,6 +14761,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -13619,6 +14801,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 id: string;
@@ -13761,6 +14945,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 id: string;
@@ -13906,6 +15092,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14009,6 +15197,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14112,6 +15302,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14327,6 +15519,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14365,6 +15559,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14438,6 +15634,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14476,6 +15674,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14544,6 +15744,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14617,6 +15819,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14692,6 +15896,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 number: string;
@@ -14732,6 +15938,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 number: string;
@@ -14772,6 +15980,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 number: string;
@@ -14812,6 +16022,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path: {
                 number: string;
@@ -14885,6 +16097,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -14923,6 +16137,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -15028,6 +16244,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
@@ -15096,6 +16314,8 @@ export interface operations {
             header?: {
                 /** @description The same key and body have the same answer for 30 days. */
                 "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
             };
             path?: never;
             cookie?: never;
