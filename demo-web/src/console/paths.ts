@@ -17,6 +17,7 @@ export const paths = {
   newRecall: (product: string, lot?: string | null): string => `/recalls/new?product=${encode(product)}${lot ? `&lot=${encode(lot)}` : ""}`,
   temperature: (code: string): string => `/temperature?code=${encode(code)}`,
   alert: (id: string | number): string => `/alerts/${encode(id)}`,
+  contract: (id: string | number): string => `/contracts/${encode(id)}`,
   member: (member: number): string => `/members/${member}`,
   block: (height: number): string => `/ledger/blocks/${height}`,
 };

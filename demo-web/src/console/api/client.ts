@@ -27,7 +27,10 @@ export function request(path: string, init: RequestInit = {}): Promise<Response>
   return send(new Request(path, init));
 }
 
-/** Dispatches `unauthorized` when the node no longer accepts the token. */
+/** Returns true if the node warns that a contract quarantined some of the request's packs. */
+export const hasQuarantined = ({ headers }: Response): boolean => (headers.get("medproof-warning") ?? "").split(/,\s*/).includes("quarantined-by-contract");
+
+/** Dispatches `unauthorized` when the node no longer accepts the token, and `quarantined` when a contract quarantines packs. */
 export const apiEvents = new EventTarget();
 
 /** Idempotency keys of the changes whose outcome is unknown. A retry reuses the key, so the node acts only once. */
@@ -44,6 +47,7 @@ async function send(request: Request): Promise<Response> {
   try {
     const response = await fetchWhole(request);
     if (change) pendingKeys.delete(change);
+    if (hasQuarantined(response)) apiEvents.dispatchEvent(new Event("quarantined"));
     return response;
   } catch (error) {
     if (change && error instanceof Refusal && error.isFinal) pendingKeys.delete(change);

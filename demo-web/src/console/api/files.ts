@@ -7,6 +7,11 @@ export async function uploadFile<T>(path: string, file: Blob): Promise<T> {
   return (await response.json()) as T;
 }
 
+/** Encodes a file for a JSON request. */
+export async function toBase64(file: Blob): Promise<string> {
+  return btoa(Array.from(new Uint8Array(await file.arrayBuffer()), (byte) => String.fromCharCode(byte)).join(""));
+}
+
 /** Saves the response to a request as the file `name`. */
 export async function downloadFile(name: string, path: string, init: RequestInit = {}): Promise<void> {
   const headers = new Headers(init.headers);

@@ -24,6 +24,9 @@ export function localName({ name_en: english, name_zh: chinese }: { name_en?: st
   return printable((language === "en" ? english || chinese : chinese || english) ?? "");
 }
 
+/** Returns a contract's text in `language`. */
+export const localText = ({ en, zh }: Schema<"BilingualText">, language: Language): string => localName({ name_en: en, name_zh: zh }, language);
+
 /** Returns a medicine's name and strength, or its code if it has no name. */
 export function medicineName({ info, product }: Pick<Schema<"Medicine">, "info" | "product">, language: Language): string {
   return info ? printable(`${localName(info, language)} ${info.strength}`.trim()) : productCode(product);

@@ -2,7 +2,7 @@
 
 import { ScanOutlined } from "@ant-design/icons";
 import { useQuery } from "@tanstack/react-query";
-import { Button, Input, Select, Space } from "antd";
+import { Button, Input, Select, type SelectProps, Space } from "antd";
 import { type ReactNode, useState } from "react";
 import { api, body, type Schema } from "../api/client.js";
 import { localName, medicineName, productCode, useMedicineNames, useMembers } from "../api/queries.js";
@@ -16,6 +16,7 @@ interface ControlProps<Value> {
   value?: Value;
   onChange?: (value: Value) => void;
   disabled?: boolean;
+  allowClear?: boolean;
 }
 
 /** A field for typing a code that does not scan. Pass the same handler to `useScanner`. */
@@ -37,16 +38,25 @@ export function CodeInput({ label, submitLabel, onCode }: { label?: string; subm
 
 /** Chooses a medicine by name, pinyin initials or code. The value is its product code. */
 export function MedicineSelect(props: ControlProps<string>): ReactNode {
+  return <Select<string> {...props} {...useMedicineSearch(props.value ? [props.value] : [])} />;
+}
+
+/** Chooses several medicines. */
+export function MedicinesSelect(props: ControlProps<string[]>): ReactNode {
+  return <Select<string[]> {...props} mode="multiple" {...useMedicineSearch(props.value ?? [])} />;
+}
+
+function useMedicineSearch(chosen: string[]): Pick<SelectProps, "showSearch" | "placeholder" | "options" | "loading" | "labelRender" | "notFoundContent"> {
   const t = useMessages(MESSAGES);
   const language = useLanguage();
   const [text, setText] = useState("");
-  const nameOf = useMedicineNames(props.value ? [props.value] : []);
+  const nameOf = useMedicineNames(chosen);
   const found = useQuery({ queryKey: ["medicine-options", text], queryFn: () => body(api.GET("/v1/medicines", { params: { query: { q: text } } })) });
   const options = found.data?.medicines.map((medicine) => ({ value: medicine.product, label: `${medicineName(medicine, language)} · ${productCode(medicine.product)}` }));
-  return (
-    <Select<string> {...props} showSearch={{ filterOption: false, onSearch: setText }} placeholder={t("searchMedicine")} options={options ?? []} loading={found.isFetching}
-      labelRender={({ value }) => nameOf(String(value))} notFoundContent={found.error ? describeError(found.error, language).title : undefined} />
-  );
+  return {
+    showSearch: { filterOption: false, onSearch: setText }, placeholder: t("searchMedicine"), options: options ?? [], loading: found.isFetching,
+    labelRender: ({ value }) => nameOf(String(value)), notFoundContent: found.error ? describeError(found.error, language).title : undefined,
+  };
 }
 
 /** Chooses an admitted member for which `filter` is true, by its name in either language. */

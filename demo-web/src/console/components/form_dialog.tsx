@@ -1,12 +1,14 @@
 import { useMutation } from "@tanstack/react-query";
 import { App, Button, Flex, Form, type FormInstance, Modal } from "antd";
-import { type ReactNode, useId, useRef } from "react";
+import { type ReactNode, useId, useRef, useState } from "react";
+import { type Objection, objectionsOf, type Override } from "../api/override.js";
 import { COMMON } from "../i18n/common.js";
 import { useMessages } from "../i18n/messages.js";
 import { useScanner } from "../scanner/scanner.js";
 import { playSound } from "../scanner/sounds.js";
 import { ErrorAlert } from "./error_alert.js";
 import { MESSAGES } from "./messages.js";
+import { OverrideFields, type OverrideValues, toOverride } from "./override_fields.js";
 
 interface FormDialogProps<Values> {
   title: string;
@@ -17,8 +19,8 @@ interface FormDialogProps<Values> {
   initialValues?: Partial<Values>;
   form?: FormInstance<Values>;
   width?: number;
-  /** Sends the form. If it throws, the dialog shows the error and keeps the input. */
-  onSubmit: (values: Values) => Promise<unknown>;
+  /** Sends the form. If it throws, the dialog shows the error and keeps the input. If a contract refused, the dialog also offers an `override`. */
+  onSubmit: (values: Values, override: Override | undefined) => Promise<unknown>;
   /** The confirmation to show afterwards. */
   success?: string;
   /** Takes scans while the dialog is open. Without it, scans are refused. */
@@ -35,19 +37,30 @@ export function FormDialog<Values extends object>(props: FormDialogProps<Values>
   const [form] = Form.useForm<Values>(props.form);
   // A second click can arrive before the button shows that it is busy.
   const isSending = useRef(false);
+  const [objections, setObjections] = useState<Objection[]>([]);
   const submit = useMutation({
-    mutationFn: onSubmit,
+    mutationFn: (all: Values & OverrideValues) => {
+      const { isOverriding: _choice, overrideReason: _reason, ...values } = all;
+      return objections.length > 0 ? onSubmit(values as Values, toOverride(all, objections)) : onSubmit(all, undefined);
+    },
     gcTime: 0,
     onSuccess: () => {
       if (success) void message.success(success);
       onClose();
     },
-    onError: () => (isSending.current = false),
+    onError: (error) => {
+      isSending.current = false;
+      setObjections((seen) => objectionsOf(error, seen));
+    },
   });
   const finish = (values: Values): void => {
     if (isSending.current) return;
     isSending.current = true;
     submit.mutate(values);
+  };
+  // Contracts objected to the earlier input, so an override must not cover the new one.
+  const change = (changed: object): void => {
+    if (objections.length > 0 && !("isOverriding" in changed || "overrideReason" in changed)) setObjections([]);
   };
   const refuseScan = (): void => {
     playSound("refusal");
@@ -56,10 +69,11 @@ export function FormDialog<Values extends object>(props: FormDialogProps<Values>
   useScanner(onScan ?? refuseScan, "dialog");
   return (
     <Modal open title={title} width={width} footer={null} mask={{ closable: false }} onCancel={() => !submit.isPending && onClose()}>
-      <Form form={form} name={useId()} layout="vertical" initialValues={initialValues} onFinish={finish} clearOnDestroy>
+      <Form form={form} name={useId()} layout="vertical" initialValues={initialValues} onValuesChange={change} onFinish={finish} clearOnDestroy>
         {children}
+        {objections.length > 0 && <OverrideFields objections={objections} />}
         <Flex vertical gap="middle">
-          <ErrorAlert error={submit.error} />
+          <ErrorAlert error={objectionsOf(submit.error).length === 0 && submit.error} />
           <Flex justify="end" gap="small" wrap>
             <Button onClick={onClose} disabled={submit.isPending}>{cancelLabel ?? common("cancel")}</Button>
             <Button type="primary" htmlType="submit" danger={isDangerous} loading={submit.isPending}>{submitLabel ?? common("save")}</Button>

@@ -6,12 +6,14 @@ export interface Told {
   title: string;
   detail: string;
   next: string;
+  /** The ledger contract that refused or failed. */
+  contract?: number;
   /** What became of each thing, where the call was about many. */
   items?: Answered[];
 }
 
 /** What became of one thing among many; it was done if its `status` is 200 or 202. */
-export type Answered = Partial<Record<"type" | "title" | "detail" | "next", string>> & { status?: number };
+export type Answered = Partial<Record<"type" | "title" | "detail" | "next", string>> & { status?: number; contract?: number };
 
 /** Who the token says that somebody is. */
 export interface Me {
@@ -94,10 +96,10 @@ const posted = (body: BodyInit, type: string) => ({ method: "POST", body, header
 
 /** A problem as RFC 9457 has it, or as FHIR has it. */
 export function toldIn(answer: unknown): Told {
-  const { type, title, detail, next, issue, items } = (answer ?? {}) as Answered & { issue?: Issue[]; items?: Answered[] };
+  const { type, title, detail, next, contract, issue, items } = (answer ?? {}) as Answered & { issue?: Issue[]; items?: Answered[] };
   const [first] = issue ?? [];
   if (first) return { code: first.details?.coding?.[0]?.code ?? "", title: first.details?.text ?? "", detail: first.diagnostics ?? "", next: "" };
-  return { code: type ?? "", title: title ?? "", detail: detail ?? "", next: next ?? "", ...(items && { items }) };
+  return { code: type ?? "", title: title ?? "", detail: detail ?? "", next: next ?? "", ...(contract !== undefined && { contract }), ...(items && { items }) };
 }
 
 interface Issue {

@@ -2,7 +2,7 @@ import { useInfiniteQuery } from "@tanstack/react-query";
 import { Alert as Notice, Button, Flex, Segmented, Select, Skeleton } from "antd";
 import type { ReactNode } from "react";
 import { Link, useLocation, useSearchParams } from "react-router";
-import { useMedicineNames, useMemberNames } from "../../api/queries.js";
+import { localText, useMedicineNames, useMemberNames } from "../../api/queries.js";
 import { DataTable } from "../../components/data_table.js";
 import { Code } from "../../components/display.js";
 import { ErrorAlert } from "../../components/error_alert.js";
@@ -52,13 +52,15 @@ function AlertTable({ alerts, empty }: { alerts: Alert[]; empty: string }): Reac
   const [nameOf, memberOf] = [useMedicineNames(alerts.flatMap(({ subjects }) => subjects.flatMap(({ product }) => product ?? []))), useMemberNames()];
   const { search } = useLocation();
   const title = (alert: Alert): string => translate(kindOf(alert).title, language);
+  const sentence = ({ details: { activity } }: Alert): string => (activity ? localText(activity.text, language) : "");
+  const showTitle = (alert: Alert): ReactNode => <><Link to={paths.alert(alert.id)} state={{ search }}>{title(alert)}</Link>{sentence(alert) && <div className="secondary">{sentence(alert)}</div>}</>;
   const medicines = ({ subjects }: Alert): string => [...new Set(subjects.map(({ product, sscc }) => (product ? nameOf(product) : sscc ? t("case") : "")))].join(" · ");
-  const reporterOf = ({ details: { reporter, reported_by: user } }: Alert): string | undefined => (reporter === undefined ? user : memberOf(reporter));
+  const reporterOf = ({ details: { activity, reporter = activity?.member, reported_by: user } }: Alert): string | undefined => (reporter === undefined ? user : memberOf(reporter));
   const serial = ({ subjects: [first, second] }: Alert): string => `${first?.serial ?? first?.sscc ?? ""}${second ? " …" : ""}`;
   return (
     <DataTable rows={alerts} rowKey={({ id }) => id} empty={empty} columns={[
       { title: common("time"), width: 150, value: ({ time_ms: time }) => formatTime(time) },
-      { title: t("alert"), value: title, render: (alert) => <Link to={paths.alert(alert.id)} state={{ search }}>{title(alert)}</Link> },
+      { title: t("alert"), value: (alert) => `${title(alert)} ${sentence(alert)}`, render: showTitle },
       { title: common("medicine"), value: medicines },
       { title: common("serial"), value: serial, render: (alert) => <Code>{serial(alert)}</Code> },
       alerts.some(reporterOf) && { title: t("reporter"), value: reporterOf },

@@ -5,7 +5,7 @@ import { type ReactNode, useState } from "react";
 import { Link, useLocation, useParams } from "react-router";
 import { printable } from "../../../shared/printable.js";
 import { useCatalogue } from "../../api/catalogue.js";
-import { useMemberNames } from "../../api/queries.js";
+import { localText, useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { Code } from "../../components/display.js";
 import { Loaded } from "../../components/error_alert.js";
@@ -56,17 +56,21 @@ function Facts({ alert }: { alert: Alert }): ReactNode {
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
   const [user, catalogue, memberOf] = [useUser(), useCatalogue(), useMemberNames()];
   const { cause, details } = alert;
-  const { reporter, patient, height, signs = [], reasons = [] } = details;
+  const { reporter, patient, height, contract, title, activity, signs = [], reasons = [] } = details;
   const isRefusal = ["refusal", "outbox", "epcis"].includes(cause);
   // A reporter can send any text as a code, so only the catalogue's codes are shown.
   const titles = (codes: string[]): string => codes.flatMap((code) => (catalogue && Object.hasOwn(catalogue, code) ? sentence(catalogue, code).title : [])).join(" · ");
   const suspicion = isRefusal ? undefined : SUSPICIONS[details.suspects?.[0]?.reason ?? ""];
+  const contractName = (title && localText(title, language)) || `#${contract ?? ""}`;
   const facts: [string, ReactNode][] = [
     [common("status"), <OutcomeTag key="status" alert={alert} what={alert.outcome?.what} />],
     [common("time"), formatTime(alert.time_ms)],
     [t(cause === "report" ? "reportNumber" : "number"), <Code key="id">{alert.id}</Code>],
     [t("reporter"), reporter === undefined ? printable(details.reported_by ?? "") : <Link to={paths.member(reporter)}>{memberOf(reporter)}</Link>],
     [common("reason"), suspicion && translate(suspicion, language)],
+    [t("contract"), contract !== undefined && (user.may("get /v1/contracts/{contract}") ? <Link to={paths.contract(contract)}>{contractName}</Link> : contractName)],
+    [t("member"), activity && memberOf(activity.member)],
+    [t("overrideReason"), printable(activity?.reason ?? "")],
     [t("signs"), signs.length > 0 && signs.map((sign, index) => <div key={index}>{translate(SIGNS[sign] ?? OTHER_SIGN, language)}</div>)],
     [t("user"), printable(details.subject ?? "")],
     [common("patient"), patient !== undefined && user.may(READ_PATIENTS) && <Link to={paths.patient(patient)}>{t("showPatient")}</Link>],
@@ -79,6 +83,7 @@ function Facts({ alert }: { alert: Alert }): ReactNode {
   ];
   return (
     <Card size="small">
+      {activity && <p><strong>{localText(activity.text, language)}</strong></p>}
       <Descriptions size="small" layout="vertical" colon={false} column={{ xs: 1, sm: 2, md: 3, lg: 3, xl: 3, xxl: 3 }}
         items={facts.filter(([, value]) => Boolean(value)).map(([label, value]) => ({ label, children: <div>{value}</div> }))} />
     </Card>

@@ -41,6 +41,10 @@ export interface Details {
   shortfall?: number;
   /** The height of two conflicting blocks. */
   height?: number;
+  /** The ID and the name of the contract that raised the alert, and what it did. */
+  contract?: string;
+  title?: Schema<"BilingualText">;
+  activity?: Schema<"ContractActivityEntry">;
 }
 
 /** An alert with the packs that it is about. */

@@ -33,6 +33,9 @@ const KINDS: Record<string, Kind> = {
   blocked: { title: ["Set aside, then refused by the ledger", "已隔离，但账本拒绝登记"], advice: ["The ledger was unreachable when the pack was set aside. Find it and keep it from being used.", "隔离时无法连接账本。请找到该药品并防止其被使用。"] },
   epcis: { title: ["EPCIS event not applied", "EPCIS 事件未生效"], advice: ["The ledger still shows these packs in their earlier state. Set aside any that must not be used, remove the cause, and have the document sent again.", "账本中这些药品仍为原状态。请将不得使用的药品单独存放，排除原因后重新发送该文档。"] },
   stock: { title: ["Dispensed more than was in stock", "发药数量超出账面库存"], advice: ["The shortfall was booked as an adjustment. Look for a receipt or move that was not booked, and count the stock.", "不足部分已按库存调整补记。请核查是否漏记入库或调拨，并盘点库存。"] },
+  contract: { title: ["A contract needs attention", "合约提醒"], advice: ["Read the contract’s message, and check the goods or documents that it names.", "请查看合约提示，并核对所涉药品或单据。"] },
+  "contract-override": { title: ["A contract was overridden", "合约被例外放行"], advice: ["Staff went on although a contract refused or failed. Check their reason.", "合约拒绝或运行失败后，操作人仍继续了操作。请核实放行理由。"] },
+  "contract-quarantine": { title: ["Packs quarantined by a contract", "药品被合约隔离"], advice: ["Examine the packs under Quarantine, then release or return them.", "请在“隔离”页面核查这些药品，再解除隔离或退货。"] },
   fork: { title: ["The ledger has two conflicting versions", "账本出现两个冲突版本"], advice: ["Do not rely on any answer. Tell the node's administrator and the regulator at once.", "所有核验结果均不可采信，请立即通知节点管理员和监管部门。"] },
   emergency: { title: ["Patient's records opened in an emergency", "紧急调阅患者记录"], advice: ["Ask the user whether it was an emergency.", "请向调阅人核实是否确属紧急情况。"] },
 };
@@ -46,7 +49,9 @@ const HOLD_EVENTS = [1100, 1102];
 export const kindOf = (alert: Alert): Kind => KINDS[kindKey(alert)] ?? OTHER;
 
 /** The European system has one code for several refusals, which need different advice. */
-function kindKey({ cause, code, details: { emvs_alert: emvs = "", kind = 0 } }: Alert): string {
+function kindKey({ cause, code, details: { emvs_alert: emvs = "", kind = 0, activity } }: Alert): string {
+  if (cause === "contract" && code === "node.contract.override") return "contract-override";
+  if (cause === "contract" && activity?.kind === "quarantined") return "contract-quarantine";
   if (cause === "outbox" && HOLD_EVENTS.includes(kind)) return "blocked";
   if (cause !== "refusal") return cause;
   if (code === "rules.holder.other") return "elsewhere";
@@ -74,6 +79,11 @@ const OUTCOMES: Record<string, Partial<Outcomes>> = {
   fork: { ...INVESTIGATING, technical: PACK_OUTCOMES.technical, confirmed: { label: ["Confirmed, regulator informed", "属实，已通知监管部门"], hint: ["Rely on no answer until the regulator gives the all-clear.", "监管部门宣布恢复前，不要采信任何结果。"] } },
   epcis: { ...INVESTIGATING, procedural: { label: ["Wrong or missing data", "数据有误或缺失"], hint: ["The document or the medicine's record was corrected.", "已更正文档或药品信息。"] }, technical: PACK_OUTCOMES.technical },
   stock: { ...INVESTIGATING, procedural: { label: ["Booking error", "漏记或错记"], hint: ["A receipt or move was not booked.", "入库或调拨未登记。"] }, technical: PACK_OUTCOMES.technical },
+  contract: {
+    ...INVESTIGATING,
+    procedural: { label: ["Reviewed and settled", "已核实并处理"], hint: ["Nothing more needs to be done.", "无需进一步处理。"] },
+    technical: { label: ["Fault in the contract", "合约或参数有误"], hint: ["Its code or parameters need correcting.", "需更正合约代码或参数。"] },
+  },
   emergency: {
     ...INVESTIGATING,
     procedural: { label: ["It was an emergency", "确属紧急情况"], hint: ["The patient needed help at once.", "患者当时急需救治。"] },

@@ -49,16 +49,18 @@ export function RecentActivity(): ReactNode {
   );
 }
 
-function Action({ entry: { action, outcome, target, account, set_aside: setAside, changes } }: { entry: Entry }): ReactNode {
+function Action({ entry: { action, outcome, target, account, set_aside: setAside, contract_override: override, was_quarantined: wasQuarantined, changes } }: { entry: Entry }): ReactNode {
   const [t, language, memberName] = [useMessages(MESSAGES), useLanguage(), useMemberNames()];
   const name = target && action.includes("{member}") ? memberName(Number(target)) : (target ?? "");
   const [english, chinese] = describeAction(action, outcome === "done", printable(name));
   // A single change says all that the action's name would, unless it is only a consequence.
-  if (changes.length === 1 && outcome === "done" && !target && !setAside && !/\/(notices|alerts)/.test(action)) return <Change change={changes[0]} />;
+  if (changes.length === 1 && outcome === "done" && !target && !setAside && !override && !wasQuarantined && !/\/(notices|alerts)/.test(action)) return <Change change={changes[0]} />;
   return (
     <>
       <span title={action}>{language === "en" ? english : chinese}</span>
       {setAside && <div className="secondary">{t(changes.length > 0 ? "setAside" : "allSetAside", { count: setAside })}</div>}
+      {override && <div><StatusTag tone="warning">{t("overridden")}</StatusTag> {printable(override)}</div>}
+      {wasQuarantined && <div className="secondary">{t("quarantined")}</div>}
       {account && <AccountChange change={account} />}
       {changes.map((change, index) => <div key={index} className="secondary"><Change change={change} /></div>)}
     </>

@@ -24,6 +24,8 @@ export const MESSAGES = defineMessages({
   hint: ["Entries never name a patient. The export is the tamper-evident hash chain: check it with “medproof audit verify”.", "日志不含患者身份。导出文件为防篡改的哈希链，可用 medproof audit verify 校验。"],
   setAside: ["{count} set aside", "拒收 {count} 项"],
   allSetAside: ["Nothing entered stock: {count} set aside", "未入库：拒收 {count} 项"],
+  overridden: ["Contract override", "合约例外放行"],
+  quarantined: ["A contract put packs into quarantine", "部分药品已被合约隔离"],
   roles: ["Roles: {roles}", "角色：{roles}"],
   closed: ["Closed", "已停用"],
   reopened: ["Reopened", "已重新启用"],

@@ -72,6 +72,12 @@ export const EVENT_KINDS: readonly (readonly [number, string, Text])[] = [
   [1301, "document-store", ["Sealed a document", "文件存证"]],
   [1302, "audit-anchor", ["Sealed the audit log", "审计日志存证"]],
   [1303, "suspicion", ["Reported suspect packs", "报告可疑药品"]],
+  [32768, "contract-publish", ["Published a contract’s code", "发布合约代码"]],
+  [32769, "contract-create", ["Created a contract", "创建合约"]],
+  [32770, "contract-follow", ["Followed a contract", "加入合约"]],
+  [32771, "contract-leave", ["Left a contract", "退出合约"]],
+  [32772, "contract-call", ["Called a contract", "调用合约"]],
+  [32773, "contract-freeze", ["Froze or unfroze a contract’s code", "冻结或解冻合约代码"]],
 ];
 
 const JOURNAL_KINDS: Record<string, Text> = {

@@ -4,8 +4,10 @@ import { Alert, Button, Card, Flex, Progress } from "antd";
 import { type ReactNode, useRef, useState } from "react";
 import { printable } from "../../../shared/printable.js";
 import { randomKey } from "../../api/client.js";
+import { objectionsIn, objectionsOf, type Override } from "../../api/override.js";
 import { ErrorAlert, Loaded } from "../../components/error_alert.js";
 import { LeaveGuard } from "../../components/leave_guard.js";
+import { OverrideOffer } from "../../components/override_offer.js";
 import { Page } from "../../components/page.js";
 import { formatNumber } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
@@ -54,13 +56,14 @@ function FileImport({ id, file, onBusy }: { id: string; file: File; onBusy: (isB
   const [percent, setPercent] = useState(0);
   const isSending = useRef(false);
   const setSending = (value: boolean): void => onBusy((isSending.current = value));
-  const run = useMutation({ mutationFn: (seen: Preview) => importList(seen, setPercent), onSettled: () => setSending(false) });
+  const run = useMutation({ mutationFn: ({ seen, override }: { seen: Preview; override: Override | undefined }) => importList(seen, setPercent, override), onSettled: () => setSending(false) });
   const preview = useQuery({ queryKey: ["import", id, choices, language], queryFn: () => loadPreview(file, choices), staleTime: "static", gcTime: 0, placeholderData: keepPreviousData, enabled: !run.isSuccess });
-  const start = (seen: Preview): void => {
+  const start = (seen: Preview, override?: Override): void => {
     if (isSending.current) return;
     setSending(true);
-    run.mutate(seen);
+    run.mutate({ seen, override });
   };
+  const [sent, objections] = [run.variables, objectionsOf(run.error, objectionsIn(run.data?.problems ?? []))];
   // While a new preview loads, the old one stays on screen but cannot be imported.
   const { data, isPlaceholderData: isOutdated } = preview;
   const button = data && hasNews(data) && !run.isSuccess && <Button type="primary" disabled={isOutdated} loading={run.isPending} onClick={() => start(data)}>{t(data.refused_rows > 0 ? "submitRest" : "submit")}</Button>;
@@ -72,7 +75,9 @@ function FileImport({ id, file, onBusy }: { id: string; file: File; onBusy: (isB
       <Flex vertical gap="middle">
         {run.isPending && <Progress aria-label={t("progress")} percent={percent} />}
         {run.isError && <Alert type="warning" showIcon title={t("interrupted")} />}
-        <ErrorAlert error={run.error} />
+        {sent && objections.length > 0
+          ? <OverrideOffer objections={[...(sent.override?.objections ?? []), ...objections]} scope={t("overrideScope")} reason={sent.override?.reason} onOverride={(override) => start(sent.seen, override)} />
+          : <ErrorAlert error={run.error} />}
         {!run.isSuccess && !preview.isPending && <ColumnChoices choices={choices} layout={data?.layout ?? undefined} isDisabled={run.isPending} onChange={setChoices} />}
         {content}
       </Flex>

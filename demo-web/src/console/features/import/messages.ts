@@ -53,6 +53,7 @@ export const MESSAGES = defineMessages({
   submit: ["Import", "确认导入"],
   submitRest: ["Import the rest", "导入其余各行"],
   progress: ["Import progress", "导入进度"],
+  overrideScope: ["The list is imported again with the refused rows. Nothing is registered twice.", "将重新导入本清单（含被拒绝的行），已导入的内容不会重复。"],
   interrupted: ["The import stopped before its end. Import again to continue: nothing is registered twice.", "导入已中断。再次导入即可继续，已导入的内容不会重复。"],
   done: ["Import finished", "导入完成"],
   donePartly: ["Import finished, but some rows were skipped", "导入结束，部分行已跳过"],

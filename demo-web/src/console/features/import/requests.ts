@@ -1,5 +1,6 @@
 import { api, body, type Schema } from "../../api/client.js";
 import { uploadFile } from "../../api/files.js";
+import { type Override, overrideHeaders } from "../../api/override.js";
 
 /** An error or warning about a list. The API's description leaves its type open. */
 export interface RowProblem {
@@ -8,6 +9,8 @@ export interface RowProblem {
   title: string;
   detail?: string;
   next?: string;
+  /** The contract that refused the row. */
+  contract?: number;
 }
 
 /** A preview, with the list split into requests. */
@@ -47,12 +50,12 @@ export function loadPreview(file: File, { columns, headingRow, dates, supplier }
 }
 
 /** Imports a previewed list part by part, and reports the percentage that is done. */
-export async function importList({ parts, refused }: Preview, onProgress: (percent: number) => void): Promise<ImportResult> {
+export async function importList({ parts, refused }: Preview, onProgress: (percent: number) => void, override?: Override): Promise<ImportResult> {
   const result = { products: 0, lots: 0, packs: 0, stock: 0, cases: 0 };
   const problems = [...refused];
   for (const [index, part] of parts.entries()) {
     onProgress(Math.round((100 * index) / parts.length));
-    const answer = await body(api.POST("/v1/import", { params: { query: { proceed: "true" } }, body: part }));
+    const answer = await body(api.POST("/v1/import", { params: { query: { proceed: "true" } }, headers: overrideHeaders(override), body: part }));
     for (const kind of ["products", "lots", "packs"] as const) result[kind] += answer.done[kind];
     result.stock += answer.stock.packs;
     result.cases += answer.cases.new;

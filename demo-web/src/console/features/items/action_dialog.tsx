@@ -2,7 +2,8 @@
 
 import { Alert, App, Form, Input, InputNumber, Select } from "antd";
 import type { ReactNode } from "react";
-import { api, body, request, type Schema } from "../../api/client.js";
+import { api, body, hasQuarantined, request, type Schema } from "../../api/client.js";
+import { type Override, overrideHeaders } from "../../api/override.js";
 import { useWards } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { Code } from "../../components/display.js";
@@ -36,12 +37,19 @@ export function Subject({ name, id }: { name: string; id: string }): ReactNode {
   return <p><strong>{name}</strong> · <Code>{id}</Code></p>;
 }
 
-/** Returns a function that announces a result: green if the ledger has it, and amber if it is queued. */
-export function useAnnounce(): (result: { ledger?: string | null }) => void {
+/** The result of an action. `ledger` is set if it is queued. */
+interface ActionResult {
+  ledger?: string | null;
+  isQuarantined?: boolean;
+}
+
+/** Returns a function that announces a result: green if the ledger has it, and amber if it is queued or quarantined. */
+export function useAnnounce(): (result: ActionResult) => void {
   const [t, { message }] = [useMessages(FORM_MESSAGES), App.useApp()];
-  return ({ ledger }) => {
-    playSound(ledger ? "warning" : "success");
-    void (ledger ? message.warning(t("queued")) : message.success(t("done")));
+  return ({ ledger, isQuarantined }) => {
+    const warning = isQuarantined ? t("quarantinedByContract") : ledger && t("queued");
+    playSound(warning ? "warning" : "success");
+    void (warning ? message.warning(warning) : message.success(t("done")));
   };
 }
 
@@ -52,7 +60,7 @@ export function ActionDialog({ allowed, item, code, name, onClose }: ItemDialogP
   const [label, effect] = ACTIONS[action];
   const isFinal = FINAL.includes(action);
   const supplier = item.history.findLast(({ kind, consignee }) => kind === "ship" && consignee?.member === user.member)?.member?.member;
-  const submit = async (values: Values): Promise<void> => announce(await send(allowed, item, code, values));
+  const submit = async (values: Values, override?: Override): Promise<void> => announce(await send(allowed, item, code, values, override));
   const notes = [effect && translate(effect, language), item.sscc && action !== "unpack" && t("wholeCase"), isFinal && t("final")].filter(Boolean).join(" ");
   return (
     <FormDialog<Values> title={translate(label, language)} submitLabel={translate(label, language)} isDangerous={isFinal}
@@ -100,12 +108,13 @@ function WardField(): ReactNode {
   );
 }
 
-async function send({ action, ...parameters }: Schema<"AllowedItemAction">, { sscc }: Item, code: string, values: Values): Promise<{ ledger?: string | null }> {
+async function send({ action, ...parameters }: Schema<"AllowedItemAction">, { sscc }: Item, code: string, values: Values, override: Override | undefined): Promise<ActionResult> {
   if (action === "unpack") return body(api.POST("/v1/units/unpack", { body: { sscc: sscc ?? "", items: [] } })).then(() => ({}));
   const query = Object.entries({ ...parameters, ...values }).flatMap(([name, value]) => (value === null || value === undefined ? [] : [[name, String(value)]]));
-  const init = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify([code]) };
+  const init = { method: "POST", headers: { "content-type": "application/json", ...overrideHeaders(override) }, body: JSON.stringify([code]) };
   // The node answers with an error if it refuses the only item.
-  return (await (await request(`/v1/packs/${action}?${new URLSearchParams(query).toString()}`, init)).json()) as Schema<"PacksDone">;
+  const response = await request(`/v1/packs/${action}?${new URLSearchParams(query).toString()}`, init);
+  return { ...((await response.json()) as Schema<"PacksDone">), isQuarantined: hasQuarantined(response) };
 }
 
 const FINAL: Schema<"ItemAction">[] = ["destroy", "stolen", "take-back", "return-outside", "unpack"];

@@ -101,6 +101,7 @@ export const MESSAGES = defineMessages({
 export const FORM_MESSAGES = defineMessages({
   more: ["More", "更多"],
   done: ["Recorded on the ledger", "已记入账本"],
+  quarantinedByContract: ["Received into quarantine", "已收货并隔离"],
   queued: ["Saved on this node, waiting for the ledger", "已在本节点保存，待同步"],
   final: ["This cannot be undone.", "此操作不可撤销。"],
   wholeCase: ["This applies to everything in the case.", "此操作适用于箱内全部药品。"],

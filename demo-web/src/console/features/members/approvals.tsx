@@ -1,13 +1,14 @@
 import { useQuery } from "@tanstack/react-query";
 import { Button, Card, Descriptions, Form, InputNumber } from "antd";
-import { type ChangeEvent, type ReactNode, useState } from "react";
+import { type ReactNode, useState } from "react";
 import { api, body, type Schema } from "../../api/client.js";
-import { InputError, Loaded } from "../../components/error_alert.js";
+import { Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { Page } from "../../components/page.js";
-import { type Translate, useMessages } from "../../i18n/messages.js";
+import { useMessages } from "../../i18n/messages.js";
 import { ChangeResult } from "./changes.js";
 import { MESSAGES } from "./messages.js";
+import { SubmitDialog } from "./signed_requests.js";
 
 type Parameter = "undo_days" | "rules_version";
 
@@ -18,7 +19,6 @@ export function Approvals(): ReactNode {
   const [dialog, setDialog] = useState<"submit" | Parameter>();
   const [result, setResult] = useState<Schema<"Changed">>();
   const close = (): void => setDialog(undefined);
-  const submit = async ({ files }: { files: File[] }): Promise<void> => setResult(await body(api.POST("/v1/approvals", { body: await mergeRequests(files, t) })));
   const propose = async (values: Schema<"NewParameters">): Promise<void> => setResult(await body(api.POST("/v1/parameters", { body: values })));
   const setting = (value: number, parameter: Parameter, label: string): ReactNode => <>{value}<Button type="link" size="small" onClick={() => setDialog(parameter)}>{label}</Button></>;
   return (
@@ -33,14 +33,7 @@ export function Approvals(): ReactNode {
           ]} />
         </Card>
       )}</Loaded>
-      {dialog === "submit" && (
-        <FormDialog title={t("submitSigned")} submitLabel={t("submit")} onSubmit={submit} onClose={close}>
-          <Form.Item name="files" label={t("signedFiles")} extra={t("signedHint")} rules={[{ required: true, type: "array" }]}
-            getValueProps={() => ({})} getValueFromEvent={({ target }: ChangeEvent<HTMLInputElement>) => [...(target.files ?? [])]}>
-            <input type="file" accept=".json" multiple />
-          </Form.Item>
-        </FormDialog>
-      )}
+      {dialog === "submit" && <SubmitDialog onResult={setResult} onClose={close} />}
       {dialog && dialog !== "submit" && (
         <FormDialog title={t(dialog === "undo_days" ? "proposeUndo" : "proposeRules")} submitLabel={t("createRequest")} onSubmit={propose} onClose={close}>
           <Form.Item name={dialog} label={t(dialog === "undo_days" ? "undoDays" : "rulesVersion")} extra={dialog === "rules_version" && t("rulesHint")} rules={[{ required: true, type: "integer", min: 0 }]}>
@@ -51,19 +44,3 @@ export function Approvals(): ReactNode {
     </Page>
   );
 }
-
-/** Reads signed copies of one request, and adds up their signatures. */
-async function mergeRequests(files: File[], t: Translate<keyof typeof MESSAGES>): Promise<Schema<"ApprovalRequest">> {
-  const read = async (file: File): Promise<Schema<"ApprovalRequest">> => {
-    const parsed: unknown = file.size > MAX_REQUEST_BYTES ? null : await new Response(file).json().catch(() => null);
-    if (typeof parsed !== "object" || parsed === null || !("signatures" in parsed) || !("body" in parsed)) throw new InputError(t("notRequest", { name: file.name }));
-    return parsed as Schema<"ApprovalRequest">;
-  };
-  const content = (request: Schema<"ApprovalRequest">): string => JSON.stringify({ ...request, signatures: null }, Object.keys(request).toSorted());
-  return (await Promise.all(files.map(read))).reduce((merged, copy) => {
-    if (content(merged) !== content(copy)) throw new InputError(t("differentRequests"));
-    return { ...merged, signatures: { ...merged.signatures, ...copy.signatures } };
-  });
-}
-
-const MAX_REQUEST_BYTES = 1 << 20;

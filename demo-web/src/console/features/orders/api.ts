@@ -3,6 +3,7 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { printable } from "../../../shared/printable.js";
 import { api, body, Refusal, type Schema } from "../../api/client.js";
+import { type Override, overrideHeaders } from "../../api/override.js";
 import { productCode, useMedicineNames, useMemberNames } from "../../api/queries.js";
 
 export type Order = Schema<"PurchaseOrder">;
@@ -82,8 +83,8 @@ export async function loadTrade(id: string): Promise<Step[]> {
 }
 
 /** Records a step. With the same `key`, a repeated call records it only once. */
-export function recordStep(step: Schema<"NewStep">, key?: string): Promise<Schema<"TakenStep">> {
-  return body(api.POST("/v1/orders", { body: step, ...(key !== undefined && { params: { header: { "Idempotency-Key": key } } }) }));
+export function recordStep(step: Schema<"NewStep">, key?: string, override?: Override): Promise<Schema<"TakenStep">> {
+  return body(api.POST("/v1/orders", { body: step, headers: overrideHeaders(override), ...(key !== undefined && { params: { header: { "Idempotency-Key": key } } }) }));
 }
 
 /** Loads the number of packs that `buyer` has ordered and not yet received, by product. */

@@ -1,6 +1,7 @@
 import { Form, Input, InputNumber } from "antd";
 import { type ReactNode, useRef } from "react";
 import { api, body } from "../../api/client.js";
+import { type Override, overrideHeaders } from "../../api/override.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
@@ -17,9 +18,9 @@ export function ConfirmOrderDialog({ order, onClose }: OrderDialogProps): ReactN
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   const lines = order.lines.filter(({ ordered }) => ordered);
   const lineName = useLineNames(lines);
-  const confirm = ({ packs = [], note }: { packs?: number[]; note?: string }): Promise<unknown> => {
+  const confirm = ({ packs = [], note }: { packs?: number[]; note?: string }, override?: Override): Promise<unknown> => {
     const document = { lines: lines.map(({ product }, index) => ({ product, packs: packs[index] })), note };
-    return recordStep({ step: "confirmation", counterparty: order.buyer, follows: order.id, document });
+    return recordStep({ step: "confirmation", counterparty: order.buyer, follows: order.id, document }, undefined, override);
   };
   return (
     <FormDialog title={t("confirmTitle", { number: orderNumber(order) })} submitLabel={t("confirmOrder")} success={t("step.confirmation")} initialValues={{ packs: lines.map(({ ordered }) => ordered ?? 0) }} onSubmit={confirm} onClose={onClose}>
@@ -37,7 +38,8 @@ export function ConfirmOrderDialog({ order, onClose }: OrderDialogProps): ReactN
 /** Cancels the outstanding part of an order. */
 export function CancelOrderDialog({ order, onClose }: OrderDialogProps): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
-  const cancel = ({ reason }: { reason: string }): Promise<unknown> => body(api.POST("/v1/purchase-orders/{order}/cancel", { params: { path: { order: order.id } }, body: { reason: reason.trim() } }));
+  const cancel = ({ reason }: { reason: string }, override?: Override): Promise<unknown> =>
+    body(api.POST("/v1/purchase-orders/{order}/cancel", { params: { path: { order: order.id } }, headers: overrideHeaders(override), body: { reason: reason.trim() } }));
   return (
     <FormDialog title={t("cancelTitle", { number: orderNumber(order) })} submitLabel={t("cancelOrder")} isDangerous success={t("step.cancellation")} onSubmit={cancel} onClose={onClose}>
       <p>{t("cancelHint")} {hasGoodsInTransit(order) && <strong>{t("cancelInTransit")}</strong>}</p>
@@ -57,9 +59,9 @@ export interface Report {
 export function DiscrepancyDialog({ reports, onSent, onClose, children }: { reports: Report[]; onSent?: () => void; onClose: () => void; children?: ReactNode }): ReactNode {
   const t = useMessages(MESSAGES);
   const sent = useRef(new Set<string>());
-  const send = async ({ note }: { note?: string }): Promise<void> => {
+  const send = async ({ note }: { note?: string }, override?: Override): Promise<void> => {
     for (const { counterparty, follows, findings } of reports.filter((report) => !sent.current.has(report.follows))) {
-      await recordStep({ step: "discrepancy", counterparty, follows, document: { ...findings, note } });
+      await recordStep({ step: "discrepancy", counterparty, follows, document: { ...findings, note } }, undefined, override);
       sent.current.add(follows);
     }
     onSent?.();

@@ -5,8 +5,15 @@ import { Loaded } from "../../components/error_alert.js";
 import { useMessages } from "../../i18n/messages.js";
 import { MESSAGES } from "./messages.js";
 
+interface LoadedPagesProps<T> {
+  query: UseInfiniteQueryResult<InfiniteData<T>>;
+  /** The texts for a list that is not ordered by time. */
+  labels?: { hidden: string; load: string };
+  children: (pages: T[]) => ReactNode;
+}
+
 /** Renders the pages loaded so far, and offers the older ones. */
-export function LoadedPages<T>({ query, children }: { query: UseInfiniteQueryResult<InfiniteData<T>>; children: (pages: T[]) => ReactNode }): ReactNode {
+export function LoadedPages<T>({ query, labels, children }: LoadedPagesProps<T>): ReactNode {
   const t = useMessages(MESSAGES);
   return (
     <Loaded query={query}>{({ pages }) => (
@@ -14,8 +21,8 @@ export function LoadedPages<T>({ query, children }: { query: UseInfiniteQueryRes
         {children(pages)}
         {query.hasNextPage && (
           <Flex justify="center" align="center" gap="small" wrap>
-            <span className="secondary">{t("olderHidden")}</span>
-            <Button loading={query.isFetchingNextPage} onClick={() => void query.fetchNextPage()}>{t("loadOlder")}</Button>
+            <span className="secondary">{labels?.hidden ?? t("olderHidden")}</span>
+            <Button loading={query.isFetchingNextPage} onClick={() => void query.fetchNextPage()}>{labels?.load ?? t("loadOlder")}</Button>
           </Flex>
         )}
       </>

@@ -72,6 +72,7 @@ export const MESSAGES = defineMessages({
   removeLine: ["Remove line {number}", "删除第 {number} 行"],
   discard: ["Discard", "放弃"],
   place: ["Place order", "提交订单"],
+  overrideScope: ["The order is placed as it is.", "将按当前内容提交订单。"],
   placed: ["Order {number} placed", "订单 {number} 已提交"],
   noScanHere: ["The scan was ignored. Search for the medicine by name or code.", "本次扫码未处理，请按名称或编码查找药品。"],
 

@@ -4,11 +4,13 @@ import { App, Button, Card, Col, Flex, Form, Input, InputNumber, Radio, Row, Sel
 import { type ReactNode, useRef } from "react";
 import { useNavigate, useSearchParams } from "react-router";
 import { api, body, type Schema } from "../../api/client.js";
+import { objectionsOf, type Override, overrideHeaders } from "../../api/override.js";
 import { useMembers } from "../../api/queries.js";
 import { useStored } from "../../auth/stored.js";
 import { useUser } from "../../auth/user.js";
 import { ErrorAlert } from "../../components/error_alert.js";
 import { MedicineSelect, MemberSelect } from "../../components/fields.js";
+import { OverrideOffer } from "../../components/override_offer.js";
 import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
@@ -47,22 +49,28 @@ export function NewOrder(): ReactNode {
   const [{ member: own }, members] = [useUser(), useMembers()];
   const isSeller = ({ member, roles }: Schema<"Member">): boolean => member !== own && roles.some((role) => role !== "regulator");
   const isOutside = draft.isOutside ?? members.data?.some(isSeller) === false;
-  const save = (): void => setDraft(() => form.getFieldsValue(true) as OrderValues);
+  const save = (): void => {
+    setDraft(() => form.getFieldsValue(true) as OrderValues);
+    // Contracts objected to the earlier order, so an override must not cover the changed one.
+    if (isRefused) place.reset();
+  };
   const leave = (path: string): void => {
     setDraft(() => EMPTY);
     void navigate(path, { replace: true });
   };
   const isSending = useRef(false);
   const place = useMutation({
-    mutationFn: (values: OrderValues) => body(api.POST("/v1/purchase-orders", { body: toRequest(values, isOutside) })),
+    mutationFn: ({ values, override }: { values: OrderValues; override?: Override }) =>
+      body(api.POST("/v1/purchase-orders", { headers: overrideHeaders(override), body: toRequest(values, isOutside) })),
     onSuccess: (order) => {
       void message.success(t("placed", { number: orderNumber(order) }));
       leave(paths.order(order.id));
     },
     onError: () => (isSending.current = false),
   });
-  const finish = (values: OrderValues): void => {
-    if (!isSending.current) place.mutate(values);
+  const [isRefused, sent] = [objectionsOf(place.error).length > 0, place.variables];
+  const send = (order: { values: OrderValues; override?: Override }): void => {
+    if (!isSending.current) place.mutate(order);
     isSending.current = true;
   };
   useScanner(() => {
@@ -72,7 +80,7 @@ export function NewOrder(): ReactNode {
   const required = [{ required: true, message: t("supplierRequired") }];
   return (
     <Page title={t("newOrder")} parent={{ path: "/orders", label: t("orders") }}>
-      <Form form={form} name="order" layout="vertical" initialValues={{ ...draft, lines: initialLines(draft, product) }} onValuesChange={save} onFinish={finish} scrollToFirstError>
+      <Form form={form} name="order" layout="vertical" initialValues={{ ...draft, lines: initialLines(draft, product) }} onValuesChange={save} onFinish={(values) => send({ values })} scrollToFirstError>
         <Flex vertical gap="middle">
           <Card size="small" title={<h2>{common("supplier")}</h2>}>
             <Radio.Group className="spaced" aria-label={t("supplierKind")} value={isOutside} options={[{ value: false, label: t("memberSupplier") }, { value: true, label: t("outsideSupplier") }]}
@@ -88,7 +96,9 @@ export function NewOrder(): ReactNode {
             </Row>
           </Card>
           <Card size="small" title={<h2>{t("lines")}</h2>}><LineFields isOutside={isOutside} onChange={save} /></Card>
-          <ErrorAlert error={place.error} />
+          {isRefused && sent
+            ? <OverrideOffer objections={objectionsOf(place.error, sent.override?.objections)} scope={t("overrideScope")} reason={sent.override?.reason} onOverride={(override) => send({ ...sent, override })} />
+            : <ErrorAlert error={place.error} />}
           <Flex justify="end" gap="small">
             <Button disabled={place.isPending} onClick={() => leave("/orders")}>{t("discard")}</Button>
             <Button type="primary" loading={place.isPending} onClick={() => form.submit()}>{t("place")}</Button>

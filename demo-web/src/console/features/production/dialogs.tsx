@@ -1,6 +1,7 @@
 import { Form, Input, InputNumber, Select } from "antd";
 import type { ReactNode } from "react";
 import { api, body, type Schema } from "../../api/client.js";
+import { type Override, overrideHeaders } from "../../api/override.js";
 import { medicineName, productCode } from "../../api/queries.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { COMMON } from "../../i18n/common.js";
@@ -21,7 +22,8 @@ export interface Batch {
 export function ReleaseDialog({ medicines, product, onClose }: { medicines: Schema<"Medicine">[]; product: string | undefined; onClose: () => void }): ReactNode {
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
   const options = medicines.map((medicine) => ({ value: medicine.product, label: `${medicineName(medicine, language)} · ${productCode(medicine.product)}` }));
-  const release = (lot: Schema<"NewLot">): Promise<unknown> => api.POST("/v1/lots", { body: { ...lot, lot: lot.lot.trim(), expiry: lot.expiry.trim() } });
+  const release = (lot: Schema<"NewLot">, override?: Override): Promise<unknown> =>
+    api.POST("/v1/lots", { headers: overrideHeaders(override), body: { ...lot, lot: lot.lot.trim(), expiry: lot.expiry.trim() } });
   return (
     <FormDialog title={t("release")} initialValues={product ? { product } : {}} success={t("released")} onSubmit={release} onClose={onClose}>
       <Form.Item name="product" label={common("medicine")} rules={[{ required: true }]}><Select showSearch={{ optionFilterProp: "label" }} options={options} /></Form.Item>
@@ -34,8 +36,8 @@ export function ReleaseDialog({ medicines, product, onClose }: { medicines: Sche
 /** Generates and registers serials. */
 export function SerialsDialog({ batch, onGenerated, onClose }: { batch: Batch; onGenerated: (serials: string[]) => void; onClose: () => void }): ReactNode {
   const t = useMessages(MESSAGES);
-  const generate = async ({ count }: { count: number }): Promise<void> =>
-    onGenerated((await body(api.POST("/v1/serials", { body: { product: batch.product, lot: batch.lot, count } }))).serials);
+  const generate = async ({ count }: { count: number }, override?: Override): Promise<void> =>
+    onGenerated((await body(api.POST("/v1/serials", { headers: overrideHeaders(override), body: { product: batch.product, lot: batch.lot, count } }))).serials);
   return (
     <FormDialog title={t("generateFor", { lot: batch.lot })} submitLabel={t("generate")} onSubmit={generate} onClose={onClose}>
       <Form.Item name="count" label={t("count")} extra={t("generateHint")} rules={[{ required: true, type: "integer", min: 1, max: MAX_PACKS }]}><InputNumber autoFocus /></Form.Item>

@@ -4,6 +4,7 @@ import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
 import type { Answered } from "../../../shared/hospital/node.js";
 import { api, body, type Schema } from "../../api/client.js";
+import { isObjection } from "../../api/override.js";
 import { loadMedicines } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import type { Tone } from "../../components/display.js";
@@ -17,6 +18,7 @@ export const FINDINGS = {
   ready: { effect: "receive", tone: "success" },
   record: { effect: "receive", tone: "info" },
   unannounced: { effect: "receive", tone: "warning" },
+  quarantine: { effect: "receive", tone: "warning" },
   covered: { effect: "none", tone: "neutral" },
   outsideCase: { effect: "none", tone: "neutral" },
   inStock: { effect: "none", tone: "warning" },
@@ -26,6 +28,7 @@ export const FINDINGS = {
   otherOrder: { effect: "block", tone: "warning" },
   surplus: { effect: "reject", tone: "warning" },
   doubtful: { effect: "reject", tone: "warning" },
+  contract: { effect: "reject", tone: "error" },
   mismatched: { effect: "reject", tone: "error" },
   suspect: { effect: "reject", tone: "error" },
   refused: { effect: "reject", tone: "error" },
@@ -62,7 +65,9 @@ async function checkDelivery({ lines, medicines }: Pick<Draft, "lines" | "medici
   const cases = new Set(lines.map((line) => line.case));
   const checked = lines.map((line, index): CheckedLine => {
     const [preview, { advice, difference } = {}] = [previews[index], matches.get(line.id)];
-    const problem = (preview?.problem as Answered | null | undefined) ?? relevant(difference, advice, hasGoodsIn);
+    const [previewed, differing] = [(preview?.problem ?? undefined) as Answered | undefined, relevant(difference, advice, hasGoodsIn)];
+    // A contract's refusal can be overridden, so it must not hide another problem.
+    const problem = isObjection(previewed) ? (differing ?? previewed) : (previewed ?? differing);
     const facts = { line, preview, advice, difference, problem, isNewMedicine: typeof preview?.product === "string" && !known.has(preview.product) };
     const shippedUnder = despatches.find((despatch) => despatch.advice === advice)?.order;
     if (order && shippedUnder && shippedUnder.id !== order.id) return { ...facts, finding: "otherOrder" };
@@ -81,10 +86,12 @@ function classify({ preview, problem, advice, difference, isNewMedicine }: Omit<
   const type = problem?.type ?? "";
   if (advice && difference?.type === "node.item.twice" && (!problem || type === "request.scan-case")) return "covered";
   // Without a pack size, the node would record each pack as a single dose.
-  if (isNewMedicine && !preview?.medicine?.pack_size && (!problem || type.startsWith("request.order."))) return "incomplete";
+  if (isNewMedicine && !preview?.medicine?.pack_size && (!problem || isObjection(problem) || type.startsWith("request.order."))) return "incomplete";
+  if (isObjection(problem)) return "contract";
   if (problem && "is_confirmable" in problem) return "doubtful";
   if (problem) return PROBLEMS.find(([pattern]) => pattern.test(type))?.[1] ?? "refused";
   if (!preview) return advice ? "ready" : "unannounced";
+  if (preview.quarantine) return "quarantine";
   return preview.action === "in-stock" ? "inStock" : preview.action === "receive" ? "ready" : "record";
 }
 

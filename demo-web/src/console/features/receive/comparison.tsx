@@ -19,13 +19,14 @@ export function DespatchComparison({ check: { despatches, lines }, isCurrent }: 
   return despatches.map(({ advice, sender, advised, arrived, missing, order }) => {
     const hasProblem = lines.some((line) => (line.advice ?? advice) === advice && ["block", "reject"].includes(FINDINGS[line.finding].effect));
     const verdict = hasProblem ? "despatchDiffers" : missing.length > 0 ? "despatchIncomplete" : "despatchComplete";
+    const isFine = isCurrent && !lines.some((line) => line.advice === advice && line.finding === "quarantine");
     const description = (
       <Flex vertical gap={4}>
         <span>{[memberName(sender), order && orderNumber(order), t("scannedOf", { arrived, advised })].filter(Boolean).join(" · ")}</span>
         <ItemList title={t("missing", { count: missing.length })} items={missing} />
       </Flex>
     );
-    return <Alert key={advice} role="status" showIcon type={verdict !== "despatchComplete" ? "warning" : isCurrent ? "success" : "info"} title={t(verdict)} description={description} />;
+    return <Alert key={advice} role="status" showIcon type={verdict !== "despatchComplete" ? "warning" : isFine ? "success" : "info"} title={t(verdict)} description={description} />;
   });
 }
 

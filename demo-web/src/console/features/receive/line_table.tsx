@@ -54,7 +54,7 @@ export function LineTable({ rows, toolbar, actions }: { rows: Row[]; toolbar?: R
   return <DataTable rows={rows} rowKey={({ line }) => line.id} empty={t("nothingScanned")} toolbar={toolbar} hasCard={false} hasFilter={rows.length > PAGE_SIZE} pageSize={PAGE_SIZE} columns={isWide ? wide : [narrow]} tableProps={{ showHeader: isWide === true }} />;
 }
 
-function FindingCell({ row: { finding, problem, difference } }: { row: Row }): ReactNode {
+function FindingCell({ row: { finding, problem, difference, preview } }: { row: Row }): ReactNode {
   const t = useMessages(MESSAGES);
   if (!finding) return <span className="secondary">{t("notChecked")}</span>;
   const { tone, effect } = FINDINGS[finding];
@@ -66,6 +66,7 @@ function FindingCell({ row: { finding, problem, difference } }: { row: Row }): R
     <div>
       <StatusTag tone={tone}>{t(`finding.${finding}`)}</StatusTag>
       {hint && <div className="secondary">{hint}</div>}
+      {finding === "quarantine" && <div>{printable(preview?.quarantine ?? "")}</div>}
       {effect === "reject" && <><div>{printable(problem?.title ?? "")}</div><div className="secondary">{printable(detail ?? "")}</div></>}
     </div>
   );

@@ -2,12 +2,15 @@ import { useMutation } from "@tanstack/react-query";
 import { Alert, App, Button, Card, Flex } from "antd";
 import { type ReactNode, useState } from "react";
 import { printable } from "../../../shared/printable.js";
-import { api, body } from "../../api/client.js";
+import { api, body, randomKey } from "../../api/client.js";
+import { objectionsOf, type Override } from "../../api/override.js";
 import { useUser } from "../../auth/user.js";
 import { LinkButton } from "../../components/display.js";
 import { ErrorAlert } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { acceptedCodes, actOnItems, ItemOutcomes } from "../../components/item_outcomes.js";
+import { MESSAGES as SHARED } from "../../components/messages.js";
+import { OverrideOffer } from "../../components/override_offer.js";
 import { COMMON } from "../../i18n/common.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
@@ -19,14 +22,14 @@ import { EMPTY, useDraft } from "./draft.js";
 import { LineTable } from "./line_table.js";
 import { MESSAGES } from "./messages.js";
 import { ReceiptLines } from "./receipts.js";
-import { hasOpenTasks, type Receiving, type Submission, toItems, toQuarantine, toReports } from "./submission.js";
+import { hasOpenTasks, type Receiving, refusedPart, type Submission, toItems, toQuarantine, toReports } from "./submission.js";
 
 /** Shows what became of a confirmed delivery, and what is left to do about it. */
 export function Outcome({ submission, receiving }: { submission: Submission; receiving: Receiving }): ReactNode {
-  const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
+  const t = useMessages(MESSAGES);
   const [[, update], { message }] = [useDraft(), App.useApp()];
   const [dialog, setDialog] = useState<"report" | "finish">();
-  const { isReceived, isAcknowledged, isReported } = submission;
+  const { isReceived, isReported } = submission;
   const mark = (progress: Partial<Submission>): void => update((draft) => ({ ...draft, submission: draft.submission && { ...draft.submission, ...progress } }));
   const misprinted = toQuarantine(submission);
   const quarantine = useMutation({
@@ -36,6 +39,8 @@ export function Outcome({ submission, receiving }: { submission: Submission; rec
   const mayQuarantine = useUser().may("post /v1/packs/quarantine") && misprinted.length > 0;
   const reports = toReports(submission);
   const hasTasks = hasOpenTasks(submission);
+  const mayGoBack = !isReceived && objectionsOf(receiving.error).length > 0;
+  const goBack = (): void => (receiving.reset(), update((draft) => ({ ...draft, submission: undefined })));
   const finish = (): Promise<void> => Promise.resolve((receiving.reset(), update(() => EMPTY)));
   useScanner(() => {
     playSound("refusal");
@@ -45,10 +50,7 @@ export function Outcome({ submission, receiving }: { submission: Submission; rec
   return (
     <>
       {isReceived && <Result submission={submission} />}
-      <ErrorAlert error={receiving.error} />
-      {!isAcknowledged && !receiving.isSending && (
-        <Alert type="warning" showIcon title={t(isReceived ? "notAcknowledged" : "unconfirmed")} description={t("retrySafe")} action={<Button type="primary" onClick={() => receiving.send(submission)}>{common("retry")}</Button>} />
-      )}
+      {!receiving.isSending && <Obstacle submission={submission} receiving={receiving} />}
       <ErrorAlert error={quarantine.error} />
       {quarantine.data && <Card size="small"><ItemOutcomes title={t("quarantine")} outcomes={quarantine.data} /></Card>}
       {isReported && <Alert type="info" showIcon title={t("reported")} />}
@@ -56,7 +58,9 @@ export function Outcome({ submission, receiving }: { submission: Submission; rec
         {isReceived && <Button size="large" onClick={() => print()}>{t("print")}</Button>}
         {mayQuarantine && <Button size="large" loading={quarantine.isPending} onClick={() => quarantine.mutate()}>{t("quarantineMismatched")}</Button>}
         {reports.length > 0 && <Button size="large" type="primary" onClick={() => setDialog("report")}>{t("report")}</Button>}
-        <Button size="large" type={hasTasks ? "default" : "primary"} disabled={receiving.isSending} onClick={() => (hasTasks ? setDialog("finish") : void finish())}>{t(isReceived ? "nextDelivery" : "discard")}</Button>
+        {mayGoBack
+          ? <Button size="large" type="primary" onClick={goBack}>{t("backToList")}</Button>
+          : <Button size="large" type={hasTasks ? "default" : "primary"} disabled={receiving.isSending} onClick={() => (hasTasks ? setDialog("finish") : void finish())}>{t(isReceived ? "nextDelivery" : "discard")}</Button>}
       </Flex>
       {dialog === "report" && (
         <DiscrepancyDialog reports={reports} onSent={() => mark({ isReported: true })} onClose={() => setDialog(undefined)}>
@@ -70,15 +74,39 @@ export function Outcome({ submission, receiving }: { submission: Submission; rec
   );
 }
 
-function Result({ submission: { accepted, rejected, despatches, receipt } }: { submission: Submission }): ReactNode {
-  const t = useMessages(MESSAGES);
+/** Shows what keeps the submission from being complete, and offers to try again or to override contracts. */
+function Obstacle({ submission, receiving }: { submission: Submission; receiving: Receiving }): ReactNode {
+  const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
+  const { isReceived, isAcknowledged, overridden } = submission;
+  const [isRefused, { objections, lines }] = [objectionsOf(receiving.error).length > 0, refusedPart(submission, receiving.error)];
+  // The node remembers its refusal under the old key.
+  const resend = (override: Override): void => receiving.send({ ...submission, key: randomKey(), override, overridden: lines });
+  const isUnconfirmed = !isReceived || overridden !== undefined;
+  return (
+    <>
+      <ErrorAlert error={!isRefused && receiving.error} />
+      {(isUnconfirmed || !isAcknowledged) && (
+        <Alert type="warning" showIcon title={t(isUnconfirmed ? "unconfirmed" : "notAcknowledged")} description={isRefused ? undefined : t("retrySafe")}
+          action={!isRefused && <Button type="primary" onClick={() => receiving.send(submission)}>{common("retry")}</Button>} />
+      )}
+      <OverrideOffer objections={objections} scope={lines ? t("overrideRefused", { count: lines.length }) : t("overrideDelivery")} reason={submission.override?.reason} onOverride={resend} />
+    </>
+  );
+}
+
+function Result({ submission: { accepted, rejected, despatches, receipt, hasContractQuarantine } }: { submission: Submission }): ReactNode {
+  const [t, shared] = [useMessages(MESSAGES), useMessages(SHARED)];
   const missing = despatches.flatMap((despatch) => despatch.missing);
-  const [type, title] = accepted.length === 0 ? (["warning", "receivedNothing"] as const)
-    : rejected.length + missing.length > 0 ? (["warning", "receivedPartly"] as const) : (["success", "received"] as const);
+  // The answer to a repeated request has no warning, so the preview counts too.
+  const quarantined = accepted.filter(({ preview }) => preview?.quarantine);
+  const hasQuarantine = hasContractQuarantine === true || quarantined.length > 0;
+  const title = accepted.length === 0 ? "receivedNothing" : hasQuarantine ? "receivedQuarantined" : rejected.length + missing.length > 0 ? "receivedPartly" : "received";
   const papers = receipt && [t("receiptNamed", { number: receipt.number }), receipt.supplier, receipt.delivery_note, receipt.order].filter(Boolean).join(" · ");
   return (
     <>
-      <Alert type={type} showIcon title={<strong>{t(title)}</strong>} description={papers && printable(papers)} />
+      <Alert type={title === "received" ? "success" : "warning"} showIcon title={<strong>{t(title)}</strong>}
+        description={(papers || hasQuarantine) && <>{printable(papers ?? "")}{hasQuarantine && <div>{shared("contractQuarantineDetail")}</div>}</>} />
+      {quarantined.length > 0 && <Card size="small" title={<h2>{t("inQuarantine", { count: quarantined.length })}</h2>}><LineTable rows={quarantined} /></Card>}
       {rejected.length > 0 && (
         <Card size="small" title={<h2>{t("setAside", { count: rejected.length })}</h2>}>
           <LineTable rows={rejected} actions={({ line }) => line.reading.serial !== null && <LinkButton size="small" type="link" to={paths.item(line.code)}>{t("view")}</LinkButton>} />

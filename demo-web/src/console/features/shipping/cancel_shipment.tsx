@@ -2,6 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Flex, Modal } from "antd";
 import { type ReactNode, useRef, useState } from "react";
 import { api, body } from "../../api/client.js";
+import type { Override } from "../../api/override.js";
 import { useMemberNames } from "../../api/queries.js";
 import { InputError, Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
@@ -22,12 +23,12 @@ export function CancelShipmentDialog({ advice, onClose }: { advice: Step; onClos
   // Kept across attempts, so that a retry only tells the recipient.
   const outcomes = useRef<ItemOutcome[]>(undefined);
   const [result, setResult] = useState<ItemOutcome[]>();
-  const cancel = async (): Promise<void> => {
+  const cancel = async (_values: object, override?: Override): Promise<void> => {
     const items = list.items.length > 0 ? list.ordered : (shipped.data ?? []);
     if (items.length === 0) throw new InputError(t("scanToCancel"));
     outcomes.current ??= await actOnItems(items, (codes) => body(api.POST("/v1/packs/ship-cancel", { body: codes })));
     const withdrawn = acceptedCodes(outcomes.current).length;
-    if (withdrawn > 0) await recordStep({ step: "discrepancy", counterparty: advice.counterparty, follows: advice.trade, document: { withdrawn } });
+    if (withdrawn > 0) await recordStep({ step: "discrepancy", counterparty: advice.counterparty, follows: advice.trade, document: { withdrawn } }, undefined, override);
   };
   const close = (): void => {
     list.clear();

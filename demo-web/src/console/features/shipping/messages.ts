@@ -25,6 +25,8 @@ export const MESSAGES = defineMessages({
   recipient: ["Recipient", "收货单位"],
   recipientRequired: ["Choose the recipient", "请选择收货单位"],
   override: ["Reason for shipping goods that differ from the order", "与订单不符仍发货的原因"],
+  overrideItems: ["The refused item is shipped. Later scans stay in the list.|The {count} refused items are shipped. Later scans stay in the list.", "将发出被拒绝的 {count} 项，之后扫描的药品仍留在列表中。"],
+  overrideAdvice: ["The buyer gets the despatch advice for {count} item.|The buyer gets the despatch advice for {count} items.", "将向收货单位发送 {count} 项药品的发货通知。"],
   overrideHint: ["Without a reason, such goods are not shipped.", "不填写原因，则与订单不符的药品不予发出。"],
   unfinished: ["The last shipment is not finished", "上一次发货尚未完成"],
   unfinishedDetail: ["Try again before the goods leave. Nothing is shipped twice.", "请在货物发出前重试，不会重复发货。"],

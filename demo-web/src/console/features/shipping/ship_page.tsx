@@ -3,6 +3,7 @@ import { type ReactNode, useState } from "react";
 import { Link, useSearchParams } from "react-router";
 import { printable } from "../../../shared/printable.js";
 import type { Schema } from "../../api/client.js";
+import { objectionsOf } from "../../api/override.js";
 import { useMemberNames } from "../../api/queries.js";
 import { useUser } from "../../auth/user.js";
 import { DataTable } from "../../components/data_table.js";
@@ -11,6 +12,7 @@ import { ErrorAlert, Loaded } from "../../components/error_alert.js";
 import { MemberSelect } from "../../components/fields.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { acceptedCodes, ItemOutcomes } from "../../components/item_outcomes.js";
+import { OverrideOffer } from "../../components/override_offer.js";
 import { Page } from "../../components/page.js";
 import { ScanList, type ScannedItem, useScanList } from "../../components/scan_list.js";
 import { COMMON } from "../../i18n/common.js";
@@ -63,14 +65,16 @@ function Picking({ order }: { order?: Order }): ReactNode {
   );
 }
 
-function Outcome({ shipping: { isUnfinished, isSending, error, result, retry }, order }: { shipping: Shipping; order: Order | undefined }): ReactNode {
+function Outcome({ shipping: { isUnfinished, isSending, error, result, refusedItems, refusedAdvice, retry }, order }: { shipping: Shipping; order: Order | undefined }): ReactNode {
   const [t, common] = [useMessages(MESSAGES), useMessages(COMMON)];
   if (isSending) return null;
   return (
     <>
-      <ErrorAlert error={error} />
+      <ErrorAlert error={objectionsOf(error).length === 0 && error} />
+      {refusedItems && <OverrideOffer objections={refusedItems.objections} scope={t("overrideItems", { count: refusedItems.count })} reason={refusedItems.reason} onOverride={refusedItems.override} />}
       {isUnfinished && <Alert type="warning" showIcon title={t("unfinished")} description={t("unfinishedDetail")} action={<Button type="primary" onClick={retry}>{common("retry")}</Button>} />}
-      {result?.adviceRefusal && <Alert type="warning" showIcon title={t("notAdvised")} description={printable(result.adviceRefusal.told.title)} />}
+      {result?.adviceRefusal && <Alert type="warning" showIcon title={t("notAdvised")} description={refusedAdvice ? undefined : printable(result.adviceRefusal.told.title)} />}
+      {refusedAdvice && <OverrideOffer objections={refusedAdvice.objections} scope={t("overrideAdvice", { count: refusedAdvice.count })} reason={refusedAdvice.reason} onOverride={refusedAdvice.override} />}
       {result && (
         <Card size="small">
           <ItemOutcomes title={t("shipment")} outcomes={result.outcomes} />

@@ -4,6 +4,7 @@ import { useMutation } from "@tanstack/react-query";
 import { Alert, Col, Flex, Form, Input, Row, Select, Tag } from "antd";
 import { type ChangeEvent, type ReactNode, useState } from "react";
 import { api, body, type Schema } from "../../api/client.js";
+import { toBase64 } from "../../api/files.js";
 import { Code } from "../../components/display.js";
 import { ErrorAlert, InputError } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
@@ -71,10 +72,6 @@ function Options(): ReactNode {
     ["until", t("end"), <Input key="until" placeholder="YYYY-MM-DD HH:mm" />],
   ];
   return <Row gutter={16}>{fields.map(([name, label, control]) => <Col key={name} xs={24} sm={12}><Form.Item name={name} label={label}>{control}</Form.Item></Col>)}</Row>;
-}
-
-async function toBase64(file: File): Promise<string> {
-  return btoa(Array.from(new Uint8Array(await file.arrayBuffer()), (byte) => String.fromCharCode(byte)).join(""));
 }
 
 /** The result of an import. It is green only if the record is complete and nothing went into quarantine. */

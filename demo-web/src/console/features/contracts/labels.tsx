@@ -1,0 +1,27 @@
+import type { ReactNode } from "react";
+import { printable } from "../../../shared/printable.js";
+import { StatusTag } from "../../components/display.js";
+import { useLanguage } from "../../i18n/language.js";
+import { translate, useMessages } from "../../i18n/messages.js";
+import { kindLabel } from "../explorer/kinds.js";
+import type { Contract, Manifest } from "./api.js";
+import { MESSAGES } from "./messages.js";
+
+/** A contract's status for the user's member. */
+export function ContractStatus({ contract: { status, code } }: { contract: Contract }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const shown = code.is_frozen ? "frozen" : status;
+  return <StatusTag tone={TONES[shown]}>{t(`status.${shown}`)}</StatusTag>;
+}
+
+/** Returns a function that lists the events and the timer that run a contract. */
+export function useTriggerNames(): (manifest: Manifest) => string {
+  const [t, language] = [useMessages(MESSAGES), useLanguage()];
+  return ({ node, ledger }) => {
+    const events = (node ?? ledger)?.triggers.map((kind) => translate(kindLabel(kind), language)) ?? [];
+    const timer = node?.timer_minutes ? [t("everyMinutes", { count: node.timer_minutes })] : [];
+    return printable([...events, ...timer].join(" · ")) || t("onlyCalls");
+  };
+}
+
+const TONES = { "in-force": "success", off: "neutral", frozen: "error" } as const;

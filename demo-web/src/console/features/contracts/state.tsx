@@ -1,0 +1,36 @@
+import { useInfiniteQuery } from "@tanstack/react-query";
+import { Card } from "antd";
+import type { ReactNode } from "react";
+import { api, body } from "../../api/client.js";
+import { DataTable } from "../../components/data_table.js";
+import { Code, StatusTag } from "../../components/display.js";
+import { useMessages } from "../../i18n/messages.js";
+import { LoadedPages } from "../orders/load_more.js";
+import { MESSAGES } from "./messages.js";
+import { valueText } from "./parameters.js";
+
+/** The values that a contract has stored. */
+export function State({ contract, title }: { contract: string; title: string }): ReactNode {
+  const t = useMessages(MESSAGES);
+  const query = useInfiniteQuery({
+    queryKey: ["contract-state", contract],
+    queryFn: ({ pageParam }) => body(api.GET("/v1/contracts/{contract}/state", { params: { path: { contract }, query: { offset: String(pageParam), limit: String(LIMIT) } } })),
+    initialPageParam: 0,
+    getNextPageParam: (last, _pages, offset) => (last.has_more ? offset + last.values.length : null),
+  });
+  const rows = query.data?.pages.flatMap(({ values }) => values).toSorted((a, b) => Number(b.is_public) - Number(a.is_public)) ?? [];
+  return (
+    <Card size="small" title={<h2>{title}</h2>}>
+      <LoadedPages query={query} labels={{ hidden: t("moreValues"), load: t("loadMore") }}>{() => (
+        <DataTable rows={rows} rowKey={({ key, is_public: isPublic }) => `${isPublic} ${key}`} empty={t("noState")} hasCard={false} hasFilter={rows.length > PAGE_SIZE} pageSize={PAGE_SIZE} columns={[
+          { title: t("key"), value: ({ key }) => key, render: ({ key }) => <span className="contract-value"><Code>{key}</Code></span> },
+          { title: t("value"), value: ({ value }) => valueText(value), render: ({ value }) => <span className="contract-value">{valueText(value)}</span> },
+          { title: t("visibility"), width: 130, render: ({ is_public: isPublic }) => <StatusTag tone={isPublic ? "info" : "neutral"}>{t(isPublic ? "public" : "private")}</StatusTag> },
+        ]} />
+      )}</LoadedPages>
+    </Card>
+  );
+}
+
+const LIMIT = 100;
+const PAGE_SIZE = 10;

@@ -1,0 +1,158 @@
+// The Contracts page: trying, switching on, changing, following, uploading and freezing contracts.
+
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import { test } from "node:test";
+import { withDemo } from "../demo.js";
+import { newMedicine } from "../staff.js";
+import { memberOf, newBatch, publish, refuser, ship, sign, switchOn } from "./contract_setup.js";
+import { checkScreen, choose, click, fill, goTo, openConsole, openMenu, row, shows, staffToken } from "./driver.js";
+import { confirm, heading } from "./people.js";
+
+let node, browser, maker, wholesaler, hospital, gtin;
+withDemo(async (here) => {
+  ({ node, browser } = here);
+  [maker, wholesaler, hospital] = [6, 12, 19].map((member) => memberOf(node, member));
+  gtin = await newMedicine(node, { token: maker.token, digits: "0950400007200" });
+});
+
+const MIN_DAYS = "Minimum remaining shelf life, in days";
+const open = (t, { token }, path = "/contracts") => openConsole(t, browser, node, token, { path });
+const card = (page, name) => page.getByRole("group", { name, exact: true });
+const idOf = (page) => new URL(page.url()).hash.split("/").at(-1);
+const inForce = async ({ call }, name) => (await call("/v1/contracts")).contracts.filter(({ code, status }) => code.manifest.name === name && status !== "off");
+
+test("an administrator tries a contract, switches it on, changes it and switches it off", async (t) => {
+  const packs = await newBatch(maker, gtin, "PAST", 1, 40);
+  await ship(maker, hospital, packs);
+  await hospital.call("/v1/packs/receive", packs);
+  const page = await open(t, hospital, "/");
+  await openMenu(page, "Contracts");
+  await card(page, "Minimum shelf life").getByRole("link", { name: "Set up" }).click();
+  await fill(page, { [MIN_DAYS]: 0.5 });
+  await click(page, "Switch on");
+  await shows(page, "Enter a whole number from 1 to 3,650");
+  await fill(page, { [MIN_DAYS]: 90 });
+  await click(page, "Try on the last 30 days");
+  await row(page, "Batch PAST of Ibuprofen").getByText("Refused").waitFor();
+  assert.deepEqual(await inForce(hospital, "shelf-life"), []);
+  await checkScreen(page, "contract-trial", { widths: [1440, 390] });
+  await choose(page, "Exempt medicines", gtin, gtin);
+  await page.keyboard.press("Escape");
+  await page.getByRole("heading", { name: "What it would have done" }).waitFor({ state: "hidden" });
+  await page.getByRole("button", { name: "Switch on" }).dblclick();
+  await page.getByText("In force", { exact: true }).waitFor();
+  await shows(page, "Ibuprofen 200 mg");
+  const first = idOf(page);
+  assert.deepEqual((await inForce(hospital, "shelf-life")).map(({ parameters }) => parameters), [{ min_days: 90, quarantine: false, exempt: [`1:${gtin}`] }]);
+  await click(page, "Ask");
+  await page.getByRole("status").filter({ hasText: /^\d{4}-\d\d-\d\d/ }).getByText("No proof").waitFor();
+
+  await click(page, "Change parameters");
+  await fill(page, { [MIN_DAYS]: 120 });
+  await click(page, "Save changes");
+  await page.getByText("Replaces").waitFor();
+  assert.deepEqual((await inForce(hospital, "shelf-life")).map(({ predecessor, parameters }) => [predecessor, parameters]), [[first, { min_days: 120, quarantine: false, exempt: [`1:${gtin}`] }]]);
+  await click(page, "Switch off");
+  await confirm(page, "Switch off");
+  await page.getByText("Off", { exact: true }).waitFor();
+  assert.deepEqual(await inForce(hospital, "shelf-life"), []);
+});
+
+test("a member follows a shared contract, and reads its activity, state and answers", async (t) => {
+  const id = await switchOn(t, maker, "controlled-limit", { products: [gtin], max_packs: 3 });
+  t.after(() => wholesaler.call(`/v1/contracts/${id}/leave`, {}));
+  const packs = await newBatch(maker, gtin, "SHARED", 4);
+  const headers = { "content-type": "application/json", authorization: `Bearer ${maker.token}`, "medproof-override": `contract=${id}&reason=<b>Flood</b>` };
+  assert.ok((await fetch(`${node.url}/v1/packs/ship?consignee=${hospital.member}`, { method: "POST", headers, body: JSON.stringify(packs) })).ok);
+  const page = await open(t, wholesaler);
+  const listed = page.locator("tr.ant-table-row").filter({ has: page.locator(`a[href="#/contracts/${id}"]`) });
+  await listed.getByText("Ibuprofen 200 mg").waitFor();
+  await listed.getByRole("button", { name: "Follow" }).click();
+  await shows(page, "You share its parameters and state with Central Pharmaceuticals");
+  await confirm(page, "Follow");
+  await listed.getByText("In force").waitFor();
+  await checkScreen(page, "contracts", { widths: [1440, 1024, 390] });
+  await listed.getByRole("link").click();
+  await shows(page, "Central Pharmaceuticals · Green Pine Wholesale");
+  await row(page, "Overridden").getByText("Reason: <b>Flood</b>").waitFor();
+  await row(page, `${hospital.member}/1:${gtin}`).getByText("Not public").waitFor();
+  await click(page, "Ask");
+  await shows(page, "Choose a member");
+  await choose(page, "Consignee", "White Stone Hospital", "White Stone");
+  await choose(page, "Medicine", gtin, gtin);
+  await click(page, "Ask");
+  await page.getByRole("status").filter({ hasText: /Shipped\s*4\s*Remaining\s*0/ }).getByText("No proof").waitFor();
+  await checkScreen(page, "contract", { widths: [1440, 1024, 390] });
+});
+
+test("roles that cannot change contracts see no buttons for it", async (t) => {
+  const id = await switchOn(t, hospital, "shelf-life", { min_days: 7 });
+  const controls = (page) => page.locator("main .ant-btn").allInnerTexts();
+  const auditor = await open(t, { token: staffToken(node, { member: hospital.member, roles: ["auditor"] }) });
+  await card(auditor, "Minimum shelf life").waitFor();
+  assert.deepEqual(await controls(auditor), []);
+  await goTo(auditor, `/contracts/${id}`);
+  await shows(auditor, "In force");
+  assert.deepEqual(await controls(auditor), ["Download", "Ask"]);
+  const qa = await open(t, { token: staffToken(node, { member: hospital.member, roles: ["qa"] }) });
+  await card(qa, "Minimum shelf life").getByRole("link").click();
+  await shows(qa, "Only an administrator can switch it on");
+  assert.deepEqual(await controls(qa), ["Try on the last 30 days"]);
+});
+
+async function submitSigned(page, name) {
+  const file = join(node.place, name);
+  const [download] = await Promise.all([page.waitForEvent("download"), click(page, "Download the request")]);
+  await download.saveAs(file);
+  sign(node, file);
+  await click(page, "Approvals");
+  await click(page, "Submit signed requests");
+  await page.getByLabel("Signed request files").setInputFiles(file);
+}
+
+test("an uploaded ledger contract is available once the validators have approved it", async (t) => {
+  const wasm = refuser("house-rule", ["confirmation"]);
+  const page = await open(t, hospital);
+  const upload = async (buffer) => {
+    await page.getByLabel("WebAssembly module").setInputFiles({ name: "contract.wasm", mimeType: "application/wasm", buffer });
+    await click(page, "Upload");
+  };
+  await click(page, "Upload a contract");
+  await upload(Buffer.alloc(65_537));
+  await shows(page, "at most 64 KiB");
+  await upload(Buffer.from("not a module"));
+  await shows(page, "This is not a valid contract");
+  await upload(wasm);
+  await page.getByRole("dialog").waitFor({ state: "hidden" });
+  await shows(page, "Nothing has changed yet");
+  assert.equal(await card(page, "house-rule").count(), 0);
+  await submitSigned(page, "publish.json");
+  for (const text of ["Publish a contract’s code", "house-rule", createHash("sha256").update(wasm).digest("hex")]) await shows(page, text);
+  await checkScreen(page, "contract-approval");
+  await confirm(page, "Submit");
+  await goTo(page, "/ledger");
+  await shows(page, "Published a contract’s code");
+  await goTo(page, "/contracts");
+  await card(page, "house-rule").getByRole("link", { name: "Set up" }).click();
+  await heading(page, "house-rule");
+});
+
+test("a regulator freezes code at once, and unfreezes it with the validators' approval", async (t) => {
+  const hash = await publish(node, hospital, refuser("faulty-rule", ["confirmation"]));
+  const id = await switchOn(t, hospital, hash);
+  const page = await open(t, { token: "regulator" });
+  await card(page, "faulty-rule").getByRole("button", { name: "Freeze" }).click();
+  await confirm(page, "Freeze");
+  await card(page, "faulty-rule").getByText("Frozen").waitFor();
+  const owner = await open(t, hospital, `/contracts/${id}`);
+  await shows(owner, "This contract is frozen");
+  await card(page, "faulty-rule").getByRole("button", { name: "Unfreeze" }).click();
+  await confirm(page, "Create the request");
+  await submitSigned(page, "unfreeze.json");
+  for (const text of ["Unfreeze a contract’s code", "faulty-rule", hash]) await shows(page, text);
+  assert.equal((await hospital.call(`/v1/contracts/${id}`)).status, "frozen");
+  await confirm(page, "Submit");
+  assert.equal((await hospital.call(`/v1/contracts/${id}`)).status, "in-force");
+});
