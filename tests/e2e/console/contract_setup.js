@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { asked } from "../staff.js";
 import { staffToken } from "./driver.js";
 
@@ -18,6 +19,16 @@ export async function switchOn(t, { call }, code, parameters = {}, settings = {}
   const { id } = await call("/v1/contracts", { code, parameters, ...settings });
   t.after(() => call(`/v1/contracts/${id}/leave`, {}));
   return id;
+}
+
+/** Waits for work that the node does in the background, and returns the first truthy result of `find`. */
+export async function eventually(find) {
+  for (let attempt = 0; attempt < 600; attempt += 1) {
+    const found = await find();
+    if (found) return found;
+    await pause(200);
+  }
+  throw new Error(`never came true: ${find}`);
 }
 
 /** Returns the date that is `days` from now. */

@@ -23,6 +23,12 @@ const card = (page, name) => page.getByRole("group", { name, exact: true });
 const idOf = (page) => new URL(page.url()).hash.split("/").at(-1);
 const inForce = async ({ call }, name) => (await call("/v1/contracts")).contracts.filter(({ code, status }) => code.manifest.name === name && status !== "off");
 
+async function shipOverLimit(contract, packs, reason) {
+  const headers = { "content-type": "application/json", authorization: `Bearer ${maker.token}`, "medproof-override": new URLSearchParams({ contract, reason }).toString() };
+  const response = await fetch(`${node.url}/v1/packs/ship?consignee=${hospital.member}`, { method: "POST", headers, body: JSON.stringify(packs) });
+  assert.ok(response.ok, await response.text());
+}
+
 test("an administrator tries a contract, switches it on, changes it and switches it off", async (t) => {
   const packs = await newBatch(maker, gtin, "PAST", 1, 40);
   await ship(maker, hospital, packs);
@@ -63,9 +69,7 @@ test("an administrator tries a contract, switches it on, changes it and switches
 test("a member follows a shared contract, and reads its activity, state and answers", async (t) => {
   const id = await switchOn(t, maker, "controlled-limit", { products: [gtin], max_packs: 3 });
   t.after(() => wholesaler.call(`/v1/contracts/${id}/leave`, {}));
-  const packs = await newBatch(maker, gtin, "SHARED", 4);
-  const headers = { "content-type": "application/json", authorization: `Bearer ${maker.token}`, "medproof-override": `contract=${id}&reason=<b>Flood</b>` };
-  assert.ok((await fetch(`${node.url}/v1/packs/ship?consignee=${hospital.member}`, { method: "POST", headers, body: JSON.stringify(packs) })).ok);
+  await shipOverLimit(id, await newBatch(maker, gtin, "SHARED", 4), "<b>Flood</b>");
   const page = await open(t, wholesaler);
   const listed = page.locator("tr.ant-table-row").filter({ has: page.locator(`a[href="#/contracts/${id}"]`) });
   await listed.getByText("Ibuprofen 200 mg").waitFor();
@@ -83,8 +87,35 @@ test("a member follows a shared contract, and reads its activity, state and answ
   await choose(page, "Consignee", "White Stone Hospital", "White Stone");
   await choose(page, "Medicine", gtin, gtin);
   await click(page, "Ask");
-  await page.getByRole("status").filter({ hasText: /Shipped\s*4\s*Remaining\s*0/ }).getByText("No proof").waitFor();
+  await page.getByRole("status").filter({ hasText: /Shipped\s*4/ }).filter({ hasText: /Remaining\s*0/ }).getByText("No proof").waitFor();
   await checkScreen(page, "contract", { widths: [1440, 1024, 390] });
+});
+
+test("a public value is green only if its proof agrees with it", async (t) => {
+  const id = await switchOn(t, maker, "controlled-limit", { products: [gtin], max_packs: 1 });
+  await shipOverLimit(id, await newBatch(maker, gtin, "PROVED", 2), "Flood");
+  const page = await open(t, hospital, `/contracts/${id}`);
+  const value = row(page, "overrides").filter({ has: page.getByText("Public", { exact: true }) });
+  const check = () => value.getByRole("button", { name: "Check on this device" }).click();
+  const damage = async (route) => {
+    const response = await route.fetch();
+    const body = await response.body();
+    body[body.length - 1] ^= 1;
+    await route.fulfill({ response, body });
+  };
+  await page.route("**/v1/contracts/*/proof*", damage);
+  await check();
+  await value.getByText("Not proved").waitFor();
+  await page.unroute("**/v1/contracts/*/proof*");
+  await check();
+  await value.getByText("Proved on this device").waitFor();
+  await checkScreen(page, "contract-proof");
+
+  await page.route("**/v1/contracts/*/state*", (route) => route.fulfill({ json: { values: [{ key: "overrides", value: "0", is_public: true }], has_more: false } }));
+  await page.reload();
+  await check();
+  await value.getByText("The proved value is “1”.").waitFor();
+  assert.equal(await value.locator(".status-success").count(), 0);
 });
 
 test("roles that cannot change contracts see no buttons for it", async (t) => {

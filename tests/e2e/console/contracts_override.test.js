@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
-import { checked, newMedicine } from "../staff.js";
-import { inDays, memberOf, newBatch, overridesOf, publish, refuser, ship, statesOf, switchOn, variantOf } from "./contract_setup.js";
+import { asked, checked, newMedicine } from "../staff.js";
+import { eventually, inDays, memberOf, newBatch, overridesOf, publish, refuser, ship, statesOf, switchOn, variantOf } from "./contract_setup.js";
 import { checkScreen, choose, click, fill, goTo, openConsole, row, scan, shows } from "./driver.js";
 import { confirm } from "./people.js";
 import { loseResponse, serialOf } from "./stock_setup.js";
@@ -19,6 +19,7 @@ withDemo(async (here) => {
 const REASON = "Reason for the override";
 const greens = (page) => page.locator("main .ant-alert-success, main .status-success").count();
 const open = (t, { token }, path) => openConsole(t, browser, node, token, { path });
+const alertOf = ({ token }, id) => eventually(async () => (await asked(node, "/v1/alerts?cause=contract", undefined, token)).alerts.find(({ details }) => details.contract === id));
 
 async function scanAll(page, codes) {
   for (const code of codes) await scan(page, code);
@@ -137,8 +138,7 @@ test("a contract's quarantine shows on the line, in the result, on the pack page
   await confirm(page, "Receive");
   await shows(page, "A contract put packs into quarantine");
   assert.deepEqual(await statesOf(hospital, packs), ["quarantined", "quarantined"]);
-  // The node raises the alert in the background.
-  while (!(await hospital.call("/v1/alerts?cause=contract")).alerts.some(({ details }) => details.contract === id)) await page.waitForTimeout(200);
+  await alertOf(hospital, id);
   await click(page, "Show the alerts");
   await row(page, "Batch SHORT4").first().getByRole("link", { name: "Packs quarantined by a contract" }).click();
   await page.getByRole("link", { name: "Minimum shelf life" }).click();
@@ -188,9 +188,7 @@ test("an override at shipping leaves out later scans, and the regulator reads it
   assert.deepEqual(await overridesOf(maker, id), ["Palliative ward"]);
 
   const regulator = { token: node.demo.tokens.regulator };
-  const alerts = async () => (await (await fetch(`${node.url}/v1/alerts?cause=contract`, { headers: { authorization: `Bearer ${regulator.token}` } })).json()).alerts;
-  let alert;
-  while (!(alert = (await alerts()).find(({ details }) => details.contract === id))) await page.waitForTimeout(200);
+  const alert = await alertOf(regulator, id);
   const review = await open(t, regulator, `/alerts/${alert.id}`);
   for (const text of ["A contract was overridden", "2 more exceed the limit of 1", "Central Pharmaceuticals", "Palliative ward"]) await shows(review, text);
   await checkScreen(review, "contract-alert");

@@ -34,9 +34,9 @@ export function mayFollow(user: User, contract: Contract): boolean {
   return status === "off" && !code.is_frozen && !isLedgerPart(contract) && (isShared || owner === user.member) && user.may("post /v1/contracts/{contract}/follow");
 }
 
-/** Returns true if the user can freeze or unfreeze the code, or ask the validators to. Only code on the ledger can be frozen. */
+/** Returns true if the user is offered to freeze or unfreeze the code. Freezing a standard contract is left to regulators. */
 export function mayFreeze(user: User, code: Code): boolean {
-  return user.may("post /v1/contract-code/{code}/freeze") && (code.is_published || (code.is_standard && isRegulator(user)));
+  return user.may("post /v1/contract-code/{code}/freeze") && (code.is_frozen || (code.is_standard ? isRegulator(user) : code.is_published));
 }
 
 /** Returns true if the user freezes code without the validators' approval. */

@@ -18,6 +18,7 @@ import { FollowDialog, FreezeDialog, UploadDialog } from "./dialogs.js";
 import { ContractStatus } from "./labels.js";
 import { MESSAGES } from "./messages.js";
 import { ParameterSummary } from "./parameters.js";
+import { Proposals } from "./proposals.js";
 
 /** Open proposals, the member's contracts, the code that can be switched on, and other members' contracts. */
 export function ContractList(): ReactNode {
@@ -35,6 +36,7 @@ export function ContractList(): ReactNode {
     <Page title={t("contracts")} actions={actions}>
       <span className="secondary">{t("intro")}</span>
       <ChangeResult result={approval} />
+      <Proposals />
       <Loaded query={query}>{({ contracts, others, available }) => (
         <>
           <Card size="small" title={<h2>{t("own")}</h2>}><ContractTable contracts={contracts} /></Card>
@@ -80,12 +82,15 @@ function ContractTable({ contracts, hasOwner = false }: { contracts: Contract[];
 function CodeCard({ code, isInUse, onFreeze }: { code: Code; isInUse: boolean; onFreeze: (code: Code) => void }): ReactNode {
   const [t, language, user] = [useMessages(MESSAGES), useLanguage(), useUser()];
   const { manifest, is_frozen: isFrozen } = code;
-  const formLabel = user.may("post /v1/contracts") ? (isInUse ? "addAnother" : "setUp") : user.may("post /v1/contract-trials") && "try";
+  // A member runs a node contract's code only once.
+  const maySetUp = user.may("post /v1/contracts") && !(isInUse && manifest?.node);
+  const formLabel = maySetUp ? (isInUse ? "addAnother" : "setUp") : !user.may("post /v1/contracts") && user.may("post /v1/contract-trials") && "try";
   return (
     <Card size="small" role="group" aria-label={titleOf(code, language)}>
       <Flex gap="small" align="center" wrap>
         <h3>{titleOf(code, language)}</h3>
         {code.is_standard && <StatusTag tone="info">{t("standard")}</StatusTag>}
+        {isInUse && !isFrozen && <StatusTag tone="success">{t("inUse")}</StatusTag>}
         {isFrozen && <StatusTag tone="error">{t("status.frozen")}</StatusTag>}
       </Flex>
       <p>{manifest ? localText(manifest.description, language) : t("noManifest")}</p>

@@ -19,6 +19,7 @@ import { FollowDialog, LeaveDialog } from "./dialogs.js";
 import { ContractStatus, useTriggerNames } from "./labels.js";
 import { MESSAGES } from "./messages.js";
 import { ParameterList } from "./parameters.js";
+import { Proposals } from "./proposals.js";
 import { Queries } from "./queries.js";
 import { State } from "./state.js";
 
@@ -53,16 +54,17 @@ function Actions({ contract }: { contract: Contract }): ReactNode {
 
 function Details({ contract }: { contract: Contract }): ReactNode {
   const t = useMessages(MESSAGES);
-  const { id, code: { manifest, is_frozen: isFrozen }, parameters, node } = contract;
+  const { id, code: { hash, manifest, is_frozen: isFrozen }, parameters, node } = contract;
   return (
     <>
       {isFrozen && <Alert type="error" showIcon title={t("frozen")} description={t("frozenDetail")} />}
       <Facts contract={contract} />
       {manifest && manifest.parameters.length > 0 && !isLedgerPart(contract) && <Card size="small" title={<h2>{t("parameters")}</h2>}><ParameterList form={manifest.parameters} values={parameters} /></Card>}
+      {node && <Proposals contract={id} />}
       <Activity contract={id} />
       {manifest && manifest.queries.length > 0 && !isFrozen && <Queries contract={id} queries={manifest.queries} />}
-      <State contract={id} title={t("state")} />
-      {node?.ledger_part && <State contract={node.ledger_part} title={t("ledgerState")} />}
+      <State contract={id} codeHash={hash} title={t("state")} />
+      {node?.ledger_part && <State contract={node.ledger_part} codeHash={hash} title={t("ledgerState")} />}
     </>
   );
 }

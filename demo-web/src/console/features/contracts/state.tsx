@@ -8,9 +8,10 @@ import { useMessages } from "../../i18n/messages.js";
 import { LoadedPages } from "../orders/load_more.js";
 import { MESSAGES } from "./messages.js";
 import { valueText } from "./parameters.js";
+import { ValueProof } from "./value_proof.js";
 
 /** The values that a contract has stored. */
-export function State({ contract, title }: { contract: string; title: string }): ReactNode {
+export function State({ contract, codeHash, title }: { contract: string; codeHash: string; title: string }): ReactNode {
   const t = useMessages(MESSAGES);
   const query = useInfiniteQuery({
     queryKey: ["contract-state", contract],
@@ -26,6 +27,11 @@ export function State({ contract, title }: { contract: string; title: string }):
           { title: t("key"), value: ({ key }) => key, render: ({ key }) => <span className="contract-value"><Code>{key}</Code></span> },
           { title: t("value"), value: ({ value }) => valueText(value), render: ({ value }) => <span className="contract-value">{valueText(value)}</span> },
           { title: t("visibility"), width: 130, render: ({ is_public: isPublic }) => <StatusTag tone={isPublic ? "info" : "neutral"}>{t(isPublic ? "public" : "private")}</StatusTag> },
+          rows.some((row) => row.is_public) && {
+            title: t("proof"),
+            width: 260,
+            render: ({ key, value, is_public: isPublic }) => isPublic && <ValueProof key={valueText(value)} contract={contract} codeHash={codeHash} name={key} value={value} />,
+          },
         ]} />
       )}</LoadedPages>
     </Card>

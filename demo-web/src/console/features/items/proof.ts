@@ -17,12 +17,16 @@ export interface Proof {
   bundle: Uint8Array | null;
 }
 
-/** Fetches the proof for `code` from this node and verifies it. */
-export async function prove(code: string, purpose: Purpose): Promise<Proof> {
+/** Creates a checker that asks this node, and trusts only the page's anchor. */
+export async function createChecker(): Promise<Checker> {
   const [loaded, trusted] = await Promise.all([verifier(), anchor()]);
   // A shared computer must not keep a record of the packs that were checked.
-  const checker = new Checker({ verifier: loaded, anchor: trusted, nodes: [location.origin], storage: new VolatileStorage(), fetch: fetchWithToken, timeoutMs: TIMEOUT_MS });
-  const { opened, proof, scan } = await checker.open(code, purpose);
+  return new Checker({ verifier: loaded, anchor: trusted, nodes: [location.origin], storage: new VolatileStorage(), fetch: fetchWithToken, timeoutMs: TIMEOUT_MS });
+}
+
+/** Fetches the proof for `code` from this node and verifies it. */
+export async function prove(code: string, purpose: Purpose): Promise<Proof> {
+  const { opened, proof, scan } = await (await createChecker()).open(code, purpose);
   if (!opened) throw new Silence("the node sent no proof", false);
   const { verdict, timeline } = opened;
   const isValid = verdict.axes.trust === "quorum" && verdict.axes.freshness === "fresh";

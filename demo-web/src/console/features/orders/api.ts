@@ -8,6 +8,10 @@ import { productCode, useMedicineNames, useMemberNames } from "../../api/queries
 
 export type Order = Schema<"PurchaseOrder">;
 export type Step = Schema<"TradeStep">;
+type NamedLine = Pick<Schema<"NewOrderLine">, "product" | "name">;
+
+/** The form of a price per pack. */
+export const PRICE_PATTERN = /^\d{1,9}(\.\d{1,4})?$/;
 
 /** Loads an order by its number, its ID or the ID of one of its steps. */
 export const loadOrder = (order: string): Promise<Order> => body(api.GET("/v1/purchase-orders/{order}", { params: { path: { order } } }));
@@ -42,7 +46,7 @@ export function useSupplierNames(): (order: Order) => string {
 }
 
 /** Returns a function that names an order line. A product that is not on the ledger has the buyer's name for it. */
-export function useLineNames(lines: readonly Schema<"OrderLine">[]): (line: Schema<"OrderLine">) => string {
+export function useLineNames(lines: readonly NamedLine[]): (line: NamedLine) => string {
   const nameOf = useMedicineNames(lines.map(({ product }) => product));
   return ({ product, name }) => (name && nameOf(product) === productCode(product) ? printable(name) : nameOf(product));
 }

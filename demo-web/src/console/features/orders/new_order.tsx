@@ -17,7 +17,7 @@ import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { useScanner } from "../../scanner/scanner.js";
 import { playSound } from "../../scanner/sounds.js";
-import { orderNumber } from "./api.js";
+import { orderNumber, PRICE_PATTERN } from "./api.js";
 import { MESSAGES } from "./messages.js";
 import { ProductSelect } from "./product_select.js";
 
@@ -132,7 +132,7 @@ function LineFields({ isOutside, onChange }: { isOutside: boolean; onChange: () 
                 <Form.Item name={[name, "quantity"]} label={t("packs")} rules={[{ required: true, type: "integer", min: 1, message: t("wholePacks") }]}><InputNumber style={{ width: "100%" }} /></Form.Item>
               </Col>
               <Col xs={10} md={5}>
-                <Form.Item name={[name, "price"]} label={t("price")} rules={[{ pattern: /^\d{1,9}(\.\d{1,4})?$/, message: t("priceFormat") }]}><Input inputMode="decimal" placeholder={t("optional")} /></Form.Item>
+                <Form.Item name={[name, "price"]} label={t("price")} rules={[{ pattern: PRICE_PATTERN, message: t("priceFormat") }]}><Input inputMode="decimal" placeholder={t("optional")} /></Form.Item>
               </Col>
               <Col xs={4} md={2}>
                 <Button style={{ marginTop: 30 }} type="text" icon={<DeleteOutlined />} aria-label={t("removeLine", { number: name + 1 })} disabled={fields.length === 1} onClick={() => remove(name)} />

@@ -14,6 +14,7 @@ import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { isOpen, isUnknownOrder, loadOrder, loadTrade, type Order, orderNumber, type Step, unshipped, useLineNames, useSupplierNames } from "./api.js";
 import { CancelOrderDialog, ConfirmOrderDialog, DiscrepancyDialog } from "./dialogs.js";
+import { Invoices } from "./invoices.js";
 import { MESSAGES } from "./messages.js";
 import { OrderStatus, Received } from "./order_list.js";
 import { Steps } from "./steps.js";
@@ -49,6 +50,7 @@ export function OrderPage(): ReactNode {
           <>
             {order && <Summary order={order} />}
             {order && <Lines order={order} />}
+            {typeof order?.supplier.member === "number" && <Invoices order={order} />}
             {steps.length > 0 && <Steps steps={steps} order={order} />}
           </>
         )}

@@ -127,6 +127,7 @@ export const MESSAGES = defineMessages({
   receivedGoods: ["Goods received", "入库明细"],
   setAside: ["Set aside: {count}", "请单独存放：{count} 项"],
   unconfirmed: ["The receipt is not confirmed yet", "尚未确认是否入库"],
+  stoppedByContract: ["A contract has stopped this receipt", "本次收货被合约拦截"],
   notAcknowledged: ["The supplier has not been told that the delivery arrived", "尚未通知供应商已到货"],
   retrySafe: ["Try again. Nothing is received twice.", "请重试，不会重复入库。"],
   pressNext: ["The scan was ignored. Press “Next delivery”, then scan again.", "本次扫码未处理，请点击“验收下一批”后重新扫码。"],

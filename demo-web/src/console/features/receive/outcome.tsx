@@ -86,7 +86,7 @@ function Obstacle({ submission, receiving }: { submission: Submission; receiving
     <>
       <ErrorAlert error={!isRefused && receiving.error} />
       {(isUnconfirmed || !isAcknowledged) && (
-        <Alert type="warning" showIcon title={t(isUnconfirmed ? "unconfirmed" : "notAcknowledged")} description={isRefused ? undefined : t("retrySafe")}
+        <Alert type="warning" showIcon title={t(!isUnconfirmed ? "notAcknowledged" : isRefused ? "stoppedByContract" : "unconfirmed")} description={isRefused ? undefined : t("retrySafe")}
           action={!isRefused && <Button type="primary" onClick={() => receiving.send(submission)}>{common("retry")}</Button>} />
       )}
       <OverrideOffer objections={objections} scope={lines ? t("overrideRefused", { count: lines.length }) : t("overrideDelivery")} reason={submission.override?.reason} onOverride={resend} />
