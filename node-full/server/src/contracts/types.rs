@@ -1,6 +1,9 @@
 //! Requests and responses about contracts.
 
-use crate::events::types::LedgerReceipt;
+use crate::{
+    events::types::LedgerReceipt,
+    trade::types::{OrderLine, Supplier},
+};
 pub use medproof_contracts::{Manifest, manifest::BilingualText};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -234,6 +237,63 @@ pub enum ActivityKind {
     Sent,
     /// A person declined its proposal.
     Declined,
+}
+
+/// The open proposals of the member's node contracts.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct ContractProposalList {
+    /// The proposals, oldest first.
+    pub proposals: Vec<ContractProposal>,
+}
+
+/// An action of a node contract that waits for a person to accept or decline it.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct ContractProposal {
+    /// Its number, unique for the member.
+    pub number: u64,
+    /// The contract's ID.
+    pub contract: String,
+    /// The contract's title.
+    pub title: BilingualText,
+    /// The time at which it was made, in Unix ms.
+    pub time_ms: u64,
+    /// The kind of action.
+    pub action: ProposedAction,
+    /// The contract's reason.
+    pub text: BilingualText,
+    /// The order that would be placed; null for other actions.
+    pub order: Option<ProposedOrder>,
+}
+
+/// The kinds of action that a node contract can propose.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum ProposedAction {
+    /// Place an order.
+    Order,
+    /// Call the contract's part on the ledger.
+    Call,
+    /// Quarantine packs.
+    Quarantine,
+}
+
+/// An order that a node contract proposes.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct ProposedOrder {
+    /// The supplier.
+    pub supplier: Supplier,
+    /// The lines, with the prices of the last order to this supplier.
+    pub lines: Vec<OrderLine>,
+    /// The currency of the prices.
+    pub currency: Option<String>,
+}
+
+/// A request to decline a proposal.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct DeclineRequest {
+    /// The reason.
+    pub reason: Option<String>,
 }
 
 /// A contract to try on the member's last 30 days. Exactly one of `code` and `wasm` is set.

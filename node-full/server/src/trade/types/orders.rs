@@ -156,6 +156,56 @@ pub struct PurchaseOrderPage {
     pub next: Option<String>,
 }
 
+/// An invoice that the caller's member issues as the seller of an order.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewInvoice {
+    /// The invoice number, unique for the order.
+    pub number: String,
+    /// The lines, one for each product. The default is the packs that were shipped and not yet invoiced, at the
+    /// order's prices.
+    pub lines: Option<Vec<NewOrderLine>>,
+}
+
+/// An invoice for an order.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct OrderInvoice {
+    /// Its ID, which is also the ID of its trade step.
+    pub id: String,
+    /// Its number.
+    pub number: String,
+    /// The day on which it was issued, `YYYY-MM-DD`.
+    pub day: String,
+    /// The currency of the prices.
+    pub currency: Option<String>,
+    /// The sum of the lines' amounts, if every line has a price.
+    pub total: Option<String>,
+    /// The lines.
+    #[schemars(with = "Vec<InvoiceLine>")]
+    pub lines: Vec<NewOrderLine>,
+}
+
+/// A line of an invoice.
+#[derive(JsonSchema)]
+#[expect(dead_code, reason = "the schema of `NewOrderLine` in responses, which leaves the request's schema as released")]
+struct InvoiceLine {
+    /// The product's code.
+    product: String,
+    /// The product's name, if the seller gave one.
+    name: Option<String>,
+    /// The number of packs.
+    quantity: NonZeroU32,
+    /// The price of one pack as a decimal string.
+    price: Option<String>,
+}
+
+/// The invoices of an order.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct OrderInvoiceList {
+    /// The invoices whose documents this node has, oldest first.
+    pub invoices: Vec<OrderInvoice>,
+}
+
 /// The order that goods were compared with, and the result.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct OrderComparison {
