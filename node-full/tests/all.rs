@@ -64,6 +64,7 @@ mod manual;
 mod memory;
 mod mistakes;
 mod network_faults;
+mod node_contracts;
 mod notices;
 mod one_node;
 mod openid;

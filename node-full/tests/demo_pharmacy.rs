@@ -71,6 +71,7 @@ async fn the_full_demo_has_a_working_pharmacy() {
     hospital.check_excursion().await;
     hospital.check_orders_and_alerts().await;
     hospital.check_patients().await;
+    hospital.check_contracts().await;
 }
 
 struct Hospital(TestNode);
@@ -98,7 +99,7 @@ impl Hospital {
         assert_eq!(wards.len(), 6);
         assert!(wards.iter().all(|ward| distinct("ward").contains(&ward["site"].to_string())), "{wards:?}");
         let levels = self.list("/v1/stock/levels", "levels").await;
-        assert_eq!(levels.iter().filter(|level| number(&level["packs"]) < number(&level["level"])).count(), 4);
+        assert_eq!(levels.iter().filter(|level| number(&level["packs"]) < number(&level["level"])).count(), 5);
     }
 
     async fn check_recall(&self) {
@@ -144,6 +145,26 @@ impl Hospital {
         let outcomes: Vec<&str> =
             alerts.iter().map(|alert| alert["outcome"]["what"].as_str().unwrap_or("new")).collect();
         assert_eq!(outcomes, ["new", "new", "under-investigation", "technical", "procedural"], "{alerts:?}");
+    }
+
+    async fn check_contracts(&self) {
+        let (mut activity, contracts) = (Vec::new(), self.get("/v1/contracts").await);
+        for contract in ["contracts", "others"].iter().flat_map(|list| contracts[list].as_array().expect("a list")) {
+            let path = format!("/v1/contracts/{}/activity", contract["id"].as_str().expect("an ID"));
+            let kinds: BTreeSet<_> =
+                self.list(&path, "entries").await.iter().map(|it| it["kind"].to_string()).collect();
+            activity.push(format!("{} {}", contract["code"]["manifest"]["name"], Vec::from_iter(kinds).join(" ")));
+        }
+        let expected = [
+            "shelf-life refused",
+            "three-way-match note sent",
+            "reorder proposed",
+            "controlled-limit alert overridden",
+        ];
+        assert_eq!(activity.join(", ").replace('"', ""), expected.join(", "));
+        assert!(self.get("/v1/contracts/n1/activity").await.to_string().contains("matched, due on"));
+        let proposals = self.list("/v1/contract-proposals", "proposals").await;
+        assert_eq!((proposals.len(), &proposals[0]["order"]["lines"][0]["amount"]), (1, &json!("1044.00")));
     }
 
     async fn check_patients(&self) {

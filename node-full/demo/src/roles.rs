@@ -25,4 +25,4 @@ fn caller(name: &str, member: MemberId, staff: &[StaffRole]) -> Caller {
 /// The manufacturer of the recalled lot.
 const MANUFACTURER: MemberId = MemberId(2);
 /// The wholesaler that sold the recalled lot.
-const WHOLESALER: MemberId = MemberId(7);
+pub(crate) const WHOLESALER: MemberId = MemberId(7);

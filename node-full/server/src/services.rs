@@ -1,6 +1,7 @@
 //! The node's services and their background tasks.
 
 use crate::{
+    api::problem::Problem,
     audit::service::{AuditLog, anchor},
     auth::service::accounts::{AccountStore, openid::OpenIdClient},
     bulk, contracts,
@@ -152,6 +153,16 @@ impl Services {
                 return;
             }
         }
+    }
+
+    /// Runs the members' node contracts on their triggers and timers, until the node stops.
+    pub async fn run_node_contracts(self: Arc<Self>) {
+        contracts::service::node::scheduler::run(&self).await;
+    }
+
+    /// Runs each node contract once, and sends its automatic actions.
+    pub async fn run_node_contracts_once(&self) -> std::result::Result<(), Problem> {
+        contracts::service::node::scheduler::run_all(self).await
     }
 
     /// Keeps the packs of recall notices in quarantine, until the node stops.

@@ -104,6 +104,7 @@ pub(super) async fn serve_until_stopped(
         tokio::spawn(dispensing::sync::run(Arc::clone(&app.services))),
         tokio::spawn(Arc::clone(&app.services).run_suspect_reports()),
         tokio::spawn(Arc::clone(&app.services).run_contract_alerts()),
+        tokio::spawn(Arc::clone(&app.services).run_node_contracts()),
         tokio::spawn(Arc::clone(&app.services).run_recall_notices()),
         tokio::spawn(medproof_server::trade::service::run_document_exchange(Arc::clone(&app.services))),
         tokio::spawn(Arc::clone(&app.subscriptions).run()),

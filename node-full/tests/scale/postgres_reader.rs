@@ -105,7 +105,7 @@ impl ThreeNodeFixture {
                 "audit/entries" | "ledger/blocks" | "ledger/blocks/{block}" => {}
                 "ledger/inclusions" => requests.push(format!("{path}?size=2&indexes=0,1")),
                 // The list of orders has the same contents.
-                "purchase-orders/{order}" => {}
+                "purchase-orders/{order}" | "orders/{order}/invoices" => {}
                 "alerts/{id}" | "stocktakes/{number}" | "reports/{id}" | "reports/{id}/photo" => {}
                 "proofs" | "bundles" | "timeline" | "readings" | "items" => {
                     requests.extend(self.scans.iter().map(|scan| format!("{path}?code={scan}")))

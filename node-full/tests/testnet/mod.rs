@@ -102,6 +102,12 @@ impl NodeHandle {
         Self { number, data: dir.join(format!("node-{number}")), agent, token: Arc::default() }
     }
 
+    /// Returns a handle whose requests have another staff role than `machine`.
+    pub(crate) fn as_staff(&self, role: &str) -> Self {
+        let token = format!("Bearer {}", self.output(&format!("token --subject {role} --staff {role}")).trim());
+        Self { number: self.number, data: self.data.clone(), agent: self.agent.clone(), token: Arc::new(token.into()) }
+    }
+
     /// Builds a command from the words of `line`, to run in the parent of the data directory.
     pub(crate) fn command(&self, line: &str) -> Command {
         let mut command = Command::new(PROGRAM);

@@ -78,6 +78,11 @@ impl Pharmacy<'_> {
         self.client.post(Pharmacist, "/v1/stock/write-off", &write_off).await.map(drop)
     }
 
+    /// Sets a reorder level for Ringer's lactate that is above its stock.
+    pub(super) async fn set_infusion_level(&self) -> Result {
+        self.client.post(Pharmacist, "/v1/stock/levels", &json!({ "product": gtin(2), "level": 150 })).await.map(drop)
+    }
+
     /// Returns the order's number. The pharmacy never places that many other orders on one day.
     fn infusion_order(&self) -> String {
         order_number(Day(self.plan.today.0 - 21), 51)

@@ -4,6 +4,7 @@
 //! formulary ─► simulation ─► plan ─► ledger events and API calls
 //! ```
 
+mod contracts;
 mod formulary;
 mod incidents;
 mod infusions;
@@ -69,9 +70,10 @@ impl<'a> Pharmacy<'a> {
         Ok(())
     }
 
-    /// Carries out the rest of the plan.
+    /// Carries out the rest of the plan, and switches the contracts on.
     pub(crate) async fn finish(mut self) -> Result {
         self.run_until(UnixMillis(u64::MAX)).await?;
+        self.use_contracts().await?;
         self.client.finish()
     }
 

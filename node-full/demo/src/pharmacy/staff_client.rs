@@ -8,11 +8,12 @@ use axum::{
     http::{Request, header},
 };
 use medproof_basics::{
-    caller::StaffRole,
+    caller::{Caller, StaffRole},
     clock::Clock,
     code::Code,
     error::{NodeError, Result},
 };
+use medproof_core::identity::MemberId;
 use medproof_ledger::node::Node;
 use medproof_server::{
     auth::service::token::{TokenIssuer, issuer},
@@ -37,16 +38,31 @@ impl StaffClient {
 
     /// Sends a request that must succeed, and returns the response.
     pub(super) async fn post(&self, role: StaffRole, path: &str, body: &Value) -> Result<Value> {
-        self.send(role, ("POST", path), body.to_string(), true).await
+        self.send((staff(role), None), ("POST", path), body.to_string(), true).await
+    }
+
+    /// Like [`Self::post`], for another member's staff. `overrides` is the header that overrides contracts.
+    pub(super) async fn post_as(
+        &self,
+        (member, role): (MemberId, StaffRole),
+        path: &str,
+        body: &Value,
+        overrides: Option<&str>,
+    ) -> Result<Value> {
+        self.send((Caller { member, ..staff(role) }, overrides), ("POST", path), body.to_string(), true).await
     }
 
     /// Sends a request that the node must refuse.
     pub(super) async fn post_refused(&self, role: StaffRole, path: &str, body: &Value) -> Result {
-        self.send(role, ("POST", path), body.to_string(), false).await.map(drop)
+        self.send((staff(role), None), ("POST", path), body.to_string(), false).await.map(drop)
     }
 
     pub(super) async fn get(&self, role: StaffRole, path: &str) -> Result<Value> {
-        self.send(role, ("GET", path), String::new(), true).await
+        self.send((staff(role), None), ("GET", path), String::new(), true).await
+    }
+
+    pub(super) async fn run_node_contracts(&self) -> Result {
+        self.state.run_node_contracts_once().await.map_err(|problem| unexpected("contracts", problem.code()))
     }
 
     /// Writes the audit entries that are still in memory.
@@ -54,9 +70,17 @@ impl StaffClient {
         self.state.audit.flush(self.state.node.clock().now())
     }
 
-    async fn send(&self, role: StaffRole, (method, path): (&str, &str), body: String, succeeds: bool) -> Result<Value> {
-        let token = self.issuer.issue(&staff(role), Clock::wall().now(), 1)?;
-        let request = Request::builder()
+    async fn send(
+        &self,
+        (caller, overrides): (Caller, Option<&str>),
+        (method, path): (&str, &str),
+        body: String,
+        succeeds: bool,
+    ) -> Result<Value> {
+        let token = self.issuer.issue(&caller, Clock::wall().now(), 1)?;
+        let request = overrides
+            .into_iter()
+            .fold(Request::builder(), |request, value| request.header("medproof-override", value))
             .method(method)
             .uri(path)
             .header(header::AUTHORIZATION, format!("Bearer {token}"))

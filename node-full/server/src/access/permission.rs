@@ -116,6 +116,9 @@ pub(crate) const ENTER_NOTICE: Permission = Permission::staff(&[Pharmacist, Qa])
 /// Permission to list purchase orders.
 pub(crate) const READ_ORDERS: Permission = Permission::staff(&[Pharmacist, GoodsIn, Auditor, Machine]);
 
+/// Permission to call a ledger contract.
+pub(crate) const CALL_CONTRACT: Permission = Permission::staff(&[Admin, Machine]);
+
 /// Every staff role except `patient`.
 pub(crate) const ALL_STAFF: &[StaffRole] =
     &[Nurse, Pharmacist, GoodsIn, Qa, Records, Auditor, Admin, Regulator, Machine];

@@ -1,7 +1,7 @@
 //! Contracts of the caller's member.
 
 use super::{
-    service::{self, ContractKey, activity, code, ledger, trial},
+    service::{self, ContractKey, activity, code, ledger, node::proposals, trial},
     types::{FreezeRequest, NewContractCall, NewContractCode},
 };
 use crate::{
@@ -103,6 +103,32 @@ pub(crate) async fn activity(
 ) -> HandlerResult {
     let (member, key, page) = (context.caller()?.member, ContractKey::parse(&id)?, context.page()?);
     Ok(response::json(&block_in_place(|| activity::list(&app, member, key, page))?))
+}
+
+/// Lists the open proposals.
+pub(crate) async fn proposals(State(app): State<SharedState>, context: RequestContext) -> HandlerResult {
+    let caller = context.caller()?;
+    Ok(response::json(&block_in_place(|| proposals::list(&app, caller))?))
+}
+
+/// Accepts a proposal.
+pub(crate) async fn accept(
+    State(app): State<SharedState>,
+    Path(number): Path<String>,
+    context: RequestContext,
+) -> HandlerResult {
+    Ok(response::json(&proposals::accept(&app, &member_request(&context)?, &number).await?))
+}
+
+/// Declines a proposal.
+pub(crate) async fn decline(
+    State(app): State<SharedState>,
+    Path(number): Path<String>,
+    context: RequestContext,
+    bytes: Bytes,
+) -> HandlerResult {
+    let request = request::json(&context, &bytes)?;
+    Ok(response::json(&proposals::decline(&app, &member_request(&context)?, &number, &request).await?))
 }
 
 /// Publishes code.

@@ -2,15 +2,15 @@
 
 use crate::{
     access::{
-        StaffRole::{self, Admin, Machine, Pharmacist, Qa, Regulator},
-        permission::EVENT_READERS,
+        StaffRole::{self, Admin, GoodsIn, Machine, Pharmacist, Qa, Regulator},
+        permission::{CALL_CONTRACT, EVENT_READERS},
     },
     contracts::{
         handlers,
         types::{
-            Contract, ContractActivity, ContractAnswer, ContractCallResult, ContractCodeChange, ContractList,
-            ContractQueryRequest, ContractState, ContractTrial, FreezeRequest, NewContract, NewContractCall,
-            NewContractCode, NewContractTrial,
+            ActivityEntry, Contract, ContractActivity, ContractAnswer, ContractCallResult, ContractCodeChange,
+            ContractList, ContractProposalList, ContractQueryRequest, ContractState, ContractTrial, DeclineRequest,
+            FreezeRequest, NewContract, NewContractCall, NewContractCode, NewContractTrial,
         },
     },
     http::{
@@ -44,7 +44,7 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<Contract>(),
     Route::post("/v1/contracts/{contract}/call", |method| on(method, handlers::call))
         .summary("Calls a ledger contract")
-        .staff(&[Admin, Machine])
+        .allow(CALL_CONTRACT)
         .body::<NewContractCall>()
         .returns::<ContractCallResult>(),
     Route::post("/v1/contracts/{contract}/query", |method| on(method, handlers::query))
@@ -63,6 +63,19 @@ pub(crate) const ROUTES: &[Route] = &[
         .staff(EVENT_READERS)
         .query(&[OFFSET, LIMIT])
         .returns::<ContractActivity>(),
+    Route::get("/v1/contract-proposals", |method| on(method, handlers::proposals))
+        .summary("Lists the actions that node contracts propose")
+        .staff(EVENT_READERS)
+        .returns::<ContractProposalList>(),
+    Route::post("/v1/contract-proposals/{number}/accept", |method| on(method, handlers::accept))
+        .summary("Carries out a proposal; the caller needs the permission for its action")
+        .staff(DECIDERS)
+        .returns::<ActivityEntry>(),
+    Route::post("/v1/contract-proposals/{number}/decline", |method| on(method, handlers::decline))
+        .summary("Declines a proposal; the caller needs the permission for its action")
+        .staff(DECIDERS)
+        .body::<DeclineRequest>()
+        .returns::<ActivityEntry>(),
     Route::post("/v1/contract-code", |method| on(method, handlers::publish))
         .summary("Stores a node contract's code, or returns the approval request for a ledger contract's")
         .staff(&[Admin])
@@ -87,4 +100,5 @@ pub(crate) const ROUTES: &[Route] = &[
         .returns::<ContractTrial>(),
 ];
 
+const DECIDERS: &[StaffRole] = &[Pharmacist, GoodsIn, Qa, Admin, Machine];
 const TESTERS: &[StaffRole] = &[Pharmacist, Qa, Admin];

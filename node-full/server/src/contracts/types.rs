@@ -2,7 +2,7 @@
 
 use crate::{
     events::types::LedgerReceipt,
-    trade::types::{OrderLine, Supplier},
+    trade::types::orders::{OrderLine, Supplier},
 };
 pub use medproof_contracts::{Manifest, manifest::BilingualText};
 use schemars::JsonSchema;
@@ -125,7 +125,7 @@ pub struct NewContract {
     /// Whether a node contract acts without asking a person first. The default is false.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub is_automatic: Option<bool>,
-    /// Maximum number of actions that a node contract sends by itself in one day. The default is 20.
+    /// Maximum number of actions that a node contract sends by itself in one day, up to 10,000. The default is 20.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub daily_limit: Option<u32>,
 }
@@ -168,7 +168,8 @@ pub struct ContractAnswer {
 /// A page of a contract's stored values.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct ContractState {
-    /// The values that this contract has written. Values that it only inherits are listed with its predecessor.
+    /// The values that this contract has written. On the ledger, values that it only inherits are listed with its
+    /// predecessor.
     pub values: Vec<ContractValue>,
     /// Whether more values follow.
     pub has_more: bool,
@@ -282,7 +283,7 @@ pub enum ProposedAction {
 pub struct ProposedOrder {
     /// The supplier.
     pub supplier: Supplier,
-    /// The lines, with the prices of the last order to this supplier.
+    /// The lines, with the prices of the last order to this supplier. Staff who may not read orders get no prices.
     pub lines: Vec<OrderLine>,
     /// The currency of the prices.
     pub currency: Option<String>,

@@ -14,7 +14,10 @@ use crate::{
         handlers::{self, delivery, orders},
         types::{
             NewTradeStep, RecordedTradeStep, TradeStepPage,
-            orders::{CancelOrderRequest, CheckedDelivery, NewOrder, PurchaseOrder, PurchaseOrderPage},
+            orders::{
+                CancelOrderRequest, CheckedDelivery, NewInvoice, NewOrder, OrderInvoice, OrderInvoiceList,
+                PurchaseOrder, PurchaseOrderPage,
+            },
         },
     },
 };
@@ -59,6 +62,15 @@ pub(crate) const ROUTES: &[Route] = &[
         .allow_event(number::ORDER)
         .body::<CancelOrderRequest>()
         .returns::<PurchaseOrder>(),
+    Route::get("/v1/orders/{order}/invoices", |method| on(method, orders::list_invoices))
+        .summary("Lists the invoices of an order")
+        .allow(READ_ORDERS)
+        .returns::<OrderInvoiceList>(),
+    Route::post("/v1/orders/{order}/invoices", |method| on(method, orders::create_invoice))
+        .summary("Issues an invoice, as the seller of an order")
+        .allow_event(number::SALE)
+        .body::<NewInvoice>()
+        .returns::<OrderInvoice>(),
     Route::post("/v1/deliveries/check", |method| on(method, delivery::check))
         .summary("Compares a delivery with its despatch advice and order: missing, surplus and mismatched packs")
         .staff(&[Pharmacist, GoodsIn, Machine])

@@ -8,6 +8,7 @@ use crate::{
     api::{names::product_text, problem::Problem},
     audit::service::details as audit_details,
     bulk::types::{EntryDetails, EntryKind, JournalEntry},
+    inventory::service::changes::LocalChange,
     services::Services,
 };
 use medproof_basics::{
@@ -75,6 +76,7 @@ pub(super) fn commit(
         changes.push(RowChange { table: REQUESTS, key, value: Some(range) });
     }
     rows.put(changes)?;
+    services.inventory().changes.note(member, LocalChange::Stock);
     audit_details::note_journal(&entries);
     Ok(entries)
 }

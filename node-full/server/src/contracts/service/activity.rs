@@ -35,6 +35,10 @@ pub(crate) fn list(
     page: Page,
 ) -> std::result::Result<ContractActivity, Problem> {
     super::show(services, member, key)?;
+    let key = match key {
+        ContractKey::Node(number) => super::node::activity_key(services, member, number)?,
+        ContractKey::Ledger(_) => key,
+    };
     let (prefix, limit, mut entries) = (prefix(member, key), page.end().saturating_add(1), Vec::new());
     let end = [&prefix[..], &[u8::MAX]].concat();
     for (_, value) in

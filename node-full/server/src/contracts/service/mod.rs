@@ -5,12 +5,13 @@ pub(crate) mod alerts;
 pub(crate) mod code;
 mod form;
 pub(crate) mod ledger;
+pub(crate) mod node;
 pub(crate) mod preview;
 pub(crate) mod trial;
 
 use super::types::{Contract, ContractAnswer, ContractList, ContractQueryRequest, ContractState, NewContract};
 use crate::{
-    api::{page::Page, problem::Problem},
+    api::{invalid, page::Page, problem::Problem},
     events::service::call::MemberRequest,
     services::Services,
 };
@@ -54,13 +55,17 @@ impl fmt::Display for ContractKey {
 
 /// Lists the contracts and the available code.
 pub(crate) fn list(services: &Services, member: MemberId) -> Result<ContractList, Problem> {
-    let (contracts, others) = ledger::list(services, member)?;
+    let (mut contracts, others) = ledger::list(services, member)?;
+    contracts.extend(node::list(services, member)?);
     Ok(ContractList { contracts, others, available: code::list(services, member)? })
 }
 
 /// Returns one contract.
 pub(crate) fn show(services: &Services, member: MemberId, key: ContractKey) -> Result<Contract, Problem> {
-    ledger::describe(services, member, key.on_ledger()?)
+    match key {
+        ContractKey::Ledger(contract) => ledger::describe(services, member, contract),
+        ContractKey::Node(number) => node::describe(services, member, number),
+    }
 }
 
 /// Switches a new contract on.
@@ -73,8 +78,19 @@ pub(crate) async fn enable(
     let program = block_in_place(|| code::program(services, member, &code::find(services, member, &new.code)?))?;
     let parameters = form::complete(services, &program.manifest()?.parameters, &new.parameters)?;
     let replaces = new.replaces.as_deref().map(ContractKey::parse).transpose()?;
-    let predecessor = replaces.map(ContractKey::on_ledger).transpose()?;
-    let key = ContractKey::Ledger(ledger::create(services, call, &program, &parameters, predecessor).await?);
+    let is_node_contract = program.manifest()?.node.is_some();
+    if replaces.is_some_and(|key| matches!(key, ContractKey::Node(_)) != is_node_contract) {
+        return Err(invalid::parameter("replaces").because("invalid.contract-place"));
+    }
+    let key = if is_node_contract {
+        ContractKey::Node(node::enable(services, call, &program, &parameters, (new, replaces)).await?)
+    } else if new.is_automatic.is_some() || new.daily_limit.is_some() {
+        let name = if new.is_automatic.is_some() { "is_automatic" } else { "daily_limit" };
+        return Err(invalid::parameter(name).because("invalid.contract-node-setting"));
+    } else {
+        let predecessor = replaces.map(ContractKey::on_ledger).transpose()?;
+        ContractKey::Ledger(ledger::create(services, call, &program, &parameters, predecessor).await?)
+    };
     block_in_place(|| show(services, member, key))
 }
 
@@ -84,7 +100,10 @@ pub(crate) async fn follow(
     call: &MemberRequest<'_>,
     key: ContractKey,
 ) -> Result<Contract, Problem> {
-    ledger::follow(services, call, key.on_ledger()?).await?;
+    match key {
+        ContractKey::Ledger(contract) => ledger::follow(services, call, contract).await?,
+        ContractKey::Node(number) => node::resume(services, call, number).await?,
+    }
     block_in_place(|| show(services, call.caller.member, key))
 }
 
@@ -94,7 +113,10 @@ pub(crate) async fn leave(
     call: &MemberRequest<'_>,
     key: ContractKey,
 ) -> Result<Contract, Problem> {
-    ledger::leave(services, call, key.on_ledger()?).await?;
+    match key {
+        ContractKey::Ledger(contract) => ledger::leave(services, call, contract).await?,
+        ContractKey::Node(number) => node::disable(services, call, number).await?,
+    }
     block_in_place(|| show(services, call.caller.member, key))
 }
 
@@ -105,7 +127,10 @@ pub(crate) fn query(
     key: ContractKey,
     query: &ContractQueryRequest,
 ) -> Result<ContractAnswer, Problem> {
-    ledger::query(services, member, key.on_ledger()?, query)
+    match key {
+        ContractKey::Ledger(contract) => ledger::query(services, member, contract, query),
+        ContractKey::Node(number) => node::query(services, member, number, query),
+    }
 }
 
 /// Lists a contract's stored values.
@@ -116,5 +141,8 @@ pub(crate) fn state(
     page: Page,
 ) -> Result<ContractState, Problem> {
     show(services, member, key)?;
-    ledger::state(services, key.on_ledger()?, page)
+    match key {
+        ContractKey::Ledger(contract) => ledger::state(services, contract, page),
+        ContractKey::Node(number) => node::state(services, member, number, page),
+    }
 }

@@ -1,6 +1,6 @@
 //! Replays a member's last 30 days through a contract, on state in memory.
 
-use super::{activity, code, form};
+use super::{activity, code, form, node};
 use crate::{
     api::{invalid, problem::Problem},
     contracts::types::{ActivityEntry, ActivityKind, ContractTrial, NewContractTrial},
@@ -64,7 +64,11 @@ pub(crate) fn run(
         deadline: Instant::now() + TIMEOUT,
         result: ContractTrial::default(),
     };
-    trial.replay_events()?;
+    if program.manifest()?.node.is_some() {
+        node::replay::run(services, &mut trial)?;
+    } else {
+        trial.replay_events()?;
+    }
     Ok(trial.result)
 }
 

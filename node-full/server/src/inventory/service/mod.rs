@@ -5,9 +5,10 @@
 
 pub(crate) mod balance;
 pub(crate) mod book;
+pub(crate) mod changes;
 pub(crate) mod history;
 pub(crate) mod holds;
-mod levels;
+pub(crate) mod levels;
 pub(crate) mod overview;
 pub(crate) mod quarantine;
 pub(crate) mod stock;
@@ -22,7 +23,10 @@ use medproof_basics::{
 use medproof_core::identity::MemberId;
 use medproof_ledger::index::LedgerIndex;
 use medproof_store::StoreView;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::{
+    collections::HashMap,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
 
 /// The inventories of the members that this node serves.
 pub struct Inventory {
@@ -36,6 +40,10 @@ pub struct Inventory {
     hold_cache: Mutex<Option<holds::CachedHolds>>,
     /// Held while a stocktake's differences are being booked.
     pub(crate) booking: tokio::sync::Mutex<()>,
+    /// The changes that node contracts have not seen yet.
+    pub(crate) changes: changes::LocalChanges,
+    /// Serialises each member's node contracts and their proposals.
+    pub(crate) contract_locks: Mutex<HashMap<MemberId, Arc<tokio::sync::Mutex<()>>>>,
 }
 
 /// Exclusive access to the derived rows, with a view of the ledger that is at least as new as they are.
@@ -50,7 +58,16 @@ impl Inventory {
     /// Opens the inventory stored in `rows`.
     pub fn new(rows: Arc<dyn RowStore>) -> Self {
         let (wards, journal, derived) = (Mutex::default(), Mutex::default(), Mutex::default());
-        Self { rows, wards, journal, derived, hold_cache: Mutex::default(), booking: tokio::sync::Mutex::default() }
+        Self {
+            rows,
+            wards,
+            journal,
+            derived,
+            hold_cache: Mutex::default(),
+            booking: tokio::sync::Mutex::default(),
+            changes: changes::LocalChanges::default(),
+            contract_locks: Mutex::default(),
+        }
     }
 
     /// Serialises bookings in the journals of stock without serials.

@@ -1,4 +1,4 @@
-//! Quarantines that the node records by itself, for a confirmed suspicion or a recall notice.
+//! Quarantines that the node records by itself, for a confirmed suspicion, a recall notice or a node contract.
 //!
 //! The node remembers the packs that it quarantined for a notice, so that lifting the notice releases only those.
 //!
@@ -16,7 +16,7 @@ use medproof_basics::{
 use medproof_core::{
     encoding::WireFormat,
     hash::Digest,
-    identity::{MemberId, PackId},
+    identity::{Lot, MemberId, PackId, ProductCode},
     leaf::{self, Leaf, State},
     state::Path,
 };
@@ -26,7 +26,10 @@ use medproof_ledger::{
     items::CanonicalItem,
     node::SubmitStatus,
 };
-use medproof_rules::body::{Act, Capacity, EventBody, EventItems, EventPackRef, PackHoldReason, Quarantine, Release};
+use medproof_rules::{
+    ItemId,
+    body::{Act, Capacity, EventBody, EventItems, EventPackRef, PackHoldReason, Quarantine, Release},
+};
 use std::time::Duration;
 use tokio::task::block_in_place;
 
@@ -35,6 +38,7 @@ use tokio::task::block_in_place;
 pub(crate) enum Hold {
     Suspect,
     Notice,
+    Contract,
 }
 
 /// Quarantines those of `packs` that are in the member's stock and not yet in quarantine. Returns true once the ledger
@@ -52,8 +56,11 @@ pub(crate) async fn quarantine(services: &Services, member: MemberId, packs: &[P
     if items.is_empty() {
         return Ok(is_all);
     }
-    let reason =
-        if hold == Hold::Suspect { PackHoldReason::SuspectedFalsification } else { PackHoldReason::RecallExpected };
+    let reason = match hold {
+        Hold::Suspect => PackHoldReason::SuspectedFalsification,
+        Hold::Notice => PackHoldReason::RecallExpected,
+        Hold::Contract => PackHoldReason::Quality,
+    };
     let body = EventBody::new(Digest(random()?), Act::Quarantine(Quarantine { reason, items }));
     let sender = (member, role_for(services, member, &body)?);
     let status = services.outbox.submit(&guard, sender, &body, COMMIT_TIMEOUT).await?;
@@ -113,6 +120,26 @@ pub(crate) fn is_in_stock(index: &LedgerIndex<'_>, member: MemberId, path: &Path
     Ok(standing.holder == member && matches!(standing.status, StockStatus::Held | StockStatus::InTransit))
 }
 
+/// Lists the member's packs of `lots` that are not in quarantine. This reads every pack of the product.
+pub(crate) fn unquarantined(
+    index: &LedgerIndex<'_>,
+    member: MemberId,
+    product: &ProductCode,
+    lots: &[Lot],
+) -> Result<Vec<PackId>> {
+    let mut packs = Vec::new();
+    index.each_pack(product, lots, |path, leaf| {
+        if !is_quarantined(leaf) && is_in_stock(index, member, path, leaf)? {
+            let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name) else {
+                return Err(NodeError::new(Code::NodeIndex).with("table", "item"));
+            };
+            packs.push(pack);
+        }
+        Ok(())
+    })?;
+    Ok(packs)
+}
+
 /// Returns true if the pack itself is in quarantine.
 pub(crate) fn is_quarantined(pack: &leaf::Pack) -> bool {
     pack.state.known() == Some(State::Quarantined)
@@ -133,7 +160,7 @@ fn prepare_quarantine(
         let added = add_if(&index, member, pack.clone(), |leaf| !is_quarantined(leaf), &mut items)?;
         let key = [&member.0.to_be_bytes()[..], &pack.to_wire()].concat();
         match (hold, added) {
-            (Hold::Suspect, _) => changes.push(RowChange { table: NOTICE_HOLDS, key, value: None }),
+            (Hold::Suspect | Hold::Contract, _) => changes.push(RowChange { table: NOTICE_HOLDS, key, value: None }),
             (Hold::Notice, Some(leaf)) => {
                 let value = Some(leaf.events.saturating_add(1).to_be_bytes().to_vec());
                 changes.push(RowChange { table: NOTICE_HOLDS, key, value });

@@ -8,13 +8,9 @@ use crate::{
     recalls::types::notice::StockNotice,
     services::Services,
 };
-use medproof_basics::{
-    code::Code,
-    error::{NodeError, Result},
-};
+use medproof_basics::error::Result;
 use medproof_core::identity::{MemberId, PackId};
 use medproof_ledger::index::{LedgerIndex, StockEntry, StockStatus};
-use medproof_rules::ItemId;
 use std::{
     collections::HashMap,
     sync::Arc,
@@ -109,17 +105,7 @@ fn unquarantined(services: &Services, member: MemberId, notice: &StockNotice) ->
     let view = services.node.view();
     let index = LedgerIndex::new(&view);
     let Some((product, lots)) = notices::scope(&index, notice)? else { return Ok(Vec::new()) };
-    let mut packs = Vec::new();
-    index.each_pack(&product, &lots, |path, leaf| {
-        if !holds::is_quarantined(leaf) && holds::is_in_stock(&index, member, path, leaf)? {
-            let Some(ItemId::Pack(pack)) = index.item(path)?.map(|row| row.name) else {
-                return Err(NodeError::new(Code::NodeIndex).with("table", "item"));
-            };
-            packs.push(pack);
-        }
-        Ok(())
-    })?;
-    Ok(packs)
+    holds::unquarantined(&index, member, &product, &lots)
 }
 
 /// The lock that keeps a release from overtaking a quarantine of the same packs.

@@ -1,4 +1,4 @@
-//! Places, lists, shows and cancels purchase orders.
+//! Places, lists, shows, cancels and invoices purchase orders.
 
 use crate::{
     api::{invalid, problem::Problem},
@@ -67,6 +67,28 @@ pub(crate) async fn cancel(
 ) -> Result<Response, Problem> {
     let cancellation = request::json_with_names(&context, &bytes)?;
     Ok(response::json(&orders::cancel(&app, &request::member_request(&context)?, &name, &cancellation).await?))
+}
+
+/// Issues an invoice for an order.
+pub(crate) async fn create_invoice(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    Path(name): Path<String>,
+    bytes: Bytes,
+) -> Result<Response, Problem> {
+    let new = request::json_with_names(&context, &bytes)?;
+    let invoice = orders::invoices::create(&app, &request::member_request(&context)?, &name, &new).await?;
+    Ok(response::with_status(StatusCode::CREATED, &invoice))
+}
+
+/// Lists an order's invoices.
+pub(crate) async fn list_invoices(
+    State(app): State<SharedState>,
+    context: RequestContext,
+    Path(name): Path<String>,
+) -> Result<Response, Problem> {
+    let member = context.caller()?.member;
+    Ok(response::json(&block_in_place(|| orders::invoices::list(&app, member, &name))?))
 }
 
 fn status(text: &str) -> Result<OrderStatus, Problem> {

@@ -163,7 +163,7 @@ pub struct NewInvoice {
     /// The invoice number, unique for the order.
     pub number: String,
     /// The lines, one for each product. The default is the packs that were shipped and not yet invoiced, at the
-    /// order's prices.
+    /// order's prices. A line without a price also gets the order's.
     pub lines: Option<Vec<NewOrderLine>>,
 }
 
@@ -187,7 +187,7 @@ pub struct OrderInvoice {
 
 /// A line of an invoice.
 #[derive(JsonSchema)]
-#[expect(dead_code, reason = "the schema of `NewOrderLine` in responses, which leaves the request's schema as released")]
+#[allow(dead_code, reason = "the schema of `NewOrderLine` in responses, which leaves the request's schema as released")]
 struct InvoiceLine {
     /// The product's code.
     product: String,

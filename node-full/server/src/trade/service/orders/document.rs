@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::{collections::BTreeSet, fmt, num::NonZeroU32};
 
-/// The private contents of an order.
+/// The private contents of an order or an invoice.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub(super) struct OrderDocument {
     /// The number that the buyer gave. A generated number is not stored, because both parties can derive it.
@@ -29,7 +29,7 @@ pub(super) struct OrderDocument {
 
 /// An exact amount of money.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Money {
+pub(crate) struct Money {
     /// The amount in units of 10^-[`MAX_DECIMALS`].
     units: u128,
     /// The number of decimal places to show.
@@ -90,7 +90,7 @@ impl OrderDocument {
 
 impl Money {
     /// Parses a non-negative decimal number with a point, such as `12.50`.
-    pub(super) fn parse(text: &str) -> Option<Self> {
+    pub(crate) fn parse(text: &str) -> Option<Self> {
         let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
         let is_valid = (1..=MAX_WHOLE_DIGITS).contains(&whole.len())
             && fraction.len() <= MAX_DECIMALS
@@ -99,12 +99,17 @@ impl Money {
         Some(Self { units, decimals: fraction.len() })
     }
 
+    /// Returns the amount in ten-thousandths, if it fits.
+    pub(crate) fn ten_thousandths(self) -> Option<i64> {
+        self.units.try_into().ok()
+    }
+
     /// Multiplies by a quantity. The limits on digits and lines keep products and their sums below 2^96.
-    pub(super) fn times(self, quantity: NonZeroU32) -> Self {
+    fn times(self, quantity: NonZeroU32) -> Self {
         Self { units: self.units * u128::from(quantity.get()), ..self }
     }
 
-    pub(super) fn plus(self, other: Self) -> Self {
+    fn plus(self, other: Self) -> Self {
         Self { units: self.units + other.units, decimals: self.decimals.max(other.decimals) }
     }
 }
@@ -120,8 +125,19 @@ impl fmt::Display for Money {
     }
 }
 
+/// Returns a line's price multiplied by its quantity.
+pub(crate) fn amount(line: &NewOrderLine) -> Option<Money> {
+    Some(Money::parse(line.price.as_deref()?)?.times(line.quantity))
+}
+
+/// Returns the sum of the lines' amounts, if there are lines and each has a price.
+pub(super) fn total(lines: &[NewOrderLine]) -> Option<Money> {
+    lines.first()?;
+    lines.iter().try_fold(Money::default(), |sum, line| Some(sum.plus(amount(line)?)))
+}
+
 /// Trims a name or reason, and rejects it if it is empty, too long or has control characters.
-pub(super) fn checked_text(name: &str, value: &str) -> Result<String, Problem> {
+pub(crate) fn checked_text(name: &str, value: &str) -> Result<String, Problem> {
     limited_text(name, value, MAX_TEXT_CHARS)
 }
 

@@ -1,4 +1,4 @@
-//! Fetches the documents of orders and cancellations from the other party's node.
+//! Fetches the documents of orders, cancellations and invoices from the other party's node.
 //!
 //! ```text
 //! message = signature 64 ‖ JSON           the signature covers "medproof trade document" ‖ chain id 32 ‖ JSON
@@ -11,7 +11,7 @@
 //! receiver stores a document only if it matches the ledger's commitment.
 
 use super::index::with_orders;
-use crate::{services::Services, trade::service::parties};
+use crate::{inventory::service::changes::LocalChange, services::Services, trade::service::parties};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_basics::{
     code::Code,
@@ -143,6 +143,7 @@ impl DocumentExchange {
         {
             self.pending.remove(&position);
             with_orders(&services, |orders| orders.document_arrived(&*services.rows, position))??;
+            parties.into_iter().for_each(|party| services.inventory().changes.note(party, LocalChange::Orders));
         }
         Ok(None)
     }

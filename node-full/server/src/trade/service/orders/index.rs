@@ -1,6 +1,6 @@
 //! An in-memory index of orders by member, number and trade step. It follows the ledger incrementally.
 
-use super::{document::OrderDocument, store};
+use super::{document::OrderDocument, store, summary::ClosedOrder};
 use crate::{
     services::Services,
     trade::service::parties::{self, KINDS},
@@ -48,6 +48,16 @@ pub(super) struct OrderHead {
     pub(super) steps: Vec<TradeId>,
     /// The log index of the step that cancelled an order between members.
     pub(super) cancelled_at: Option<LeafIndex>,
+    /// The seller's `sale` steps that have a document, oldest first.
+    pub(super) sales: Vec<SaleStep>,
+}
+
+/// A `sale` step, which may be an invoice.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct SaleStep {
+    pub(super) id: TradeId,
+    pub(super) day: Day,
+    pub(super) commitment: Digest,
 }
 
 #[derive(Debug, Default)]
@@ -64,8 +74,9 @@ pub(super) struct IndexedOrders {
     by_number: HashMap<String, BTreeSet<TradeId>>,
     /// The log indexes of returns and take-backs, by sender.
     returns: HashMap<MemberId, Vec<LeafIndex>>,
-    /// For each party, the orders and cancellations whose documents this node lacks, with the order's ID.
+    /// For each party, the orders, cancellations and sales whose documents this node lacks, with the order's ID.
     missing: HashMap<MemberId, BTreeMap<LeafIndex, TradeId>>,
+    pub(super) closed: HashMap<TradeId, ClosedOrder>,
 }
 
 impl OrderIndex {
@@ -142,7 +153,7 @@ impl IndexedOrders {
         returns.rev().take_while(|position| **position > first).copied().collect()
     }
 
-    /// Returns the log indexes of the member's orders and cancellations whose documents are missing, newest first.
+    /// Returns the log indexes of the member's steps whose documents are missing, newest first.
     pub(super) fn missing(&self, member: MemberId) -> Vec<LeafIndex> {
         self.missing.get(&member).into_iter().flat_map(|missing| missing.keys().rev()).copied().collect()
     }
@@ -167,6 +178,7 @@ impl IndexedOrders {
             commitment: None,
             steps: vec![id],
             cancelled_at: None,
+            sales: Vec::new(),
         };
         self.add_number(&head, &order.document);
         self.add_head(head);
@@ -219,6 +231,7 @@ impl IndexedOrders {
                     commitment,
                     steps: vec![step.trade],
                     cancelled_at: None,
+                    sales: Vec::new(),
                 };
                 match head.document(rows)? {
                     Some(document) => self.add_number(&head, &document),
@@ -229,7 +242,15 @@ impl IndexedOrders {
             // A despatch advice from the buyer announces a return, not a delivery of the order.
             Some(head) if header.kind != number::DESPATCH_ADVICE || head.seller == Some(header.member) => {
                 head.steps.push(step.trade);
-                self.order_of.insert(step.trade, head.id);
+                let id = head.id;
+                self.order_of.insert(step.trade, id);
+                let is_sale = header.kind == number::SALE && head.seller == Some(header.member);
+                if let Some(commitment) = commitment.filter(|_| is_sale) {
+                    head.sales.push(SaleStep { id: step.trade, day: header.day, commitment });
+                    if documents::find(rows, &commitment)?.is_none() {
+                        self.add_missing(parties, position, id);
+                    }
+                }
             }
             _ => {}
         }

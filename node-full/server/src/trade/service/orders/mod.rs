@@ -7,10 +7,12 @@ mod compare;
 mod document;
 pub(crate) mod exchange;
 pub(crate) mod index;
+pub(crate) mod invoices;
 pub(crate) mod movement;
 pub(crate) mod receipts;
 pub(crate) mod sequence;
 mod store;
+pub(crate) mod summary;
 mod tally;
 pub(crate) mod view;
 
@@ -18,12 +20,14 @@ use super::{parties, submit_step};
 use crate::{
     api::{invalid, names, problem::Problem},
     events::service::call::{MemberRequest, RETRY_S, commit_timeout, event_with_receipt},
+    inventory::service::changes::LocalChange,
     services::Services,
     trade::types::orders::{
         CancelOrderRequest, NewOrder, NewOrderLine, OrderNote, OrderStatus, PurchaseOrder, Supplier,
     },
 };
-use document::{OrderDocument, checked_text, text_field};
+pub(crate) use document::{Money, amount, checked_text};
+use document::{OrderDocument, text_field};
 use index::{OrderHead, cancellation_id, with_orders};
 use medproof_basics::{
     clock,
@@ -59,6 +63,7 @@ struct Order {
 #[derive(Clone, Copy)]
 enum OrderRole {
     Buyer,
+    Seller,
     SellerTo(MemberId),
     Either,
 }
@@ -69,12 +74,29 @@ pub(crate) async fn create(
     call: &MemberRequest<'_>,
     new: &NewOrder,
 ) -> Result<PurchaseOrder, Problem> {
+    let order = place(services, call, new).await?;
+    services.inventory().changes.note(call.caller.member, LocalChange::Orders);
+    Ok(order)
+}
+
+/// Validates an order without placing it.
+pub(crate) fn check(services: &Services, buyer: MemberId, new: &NewOrder) -> Result<(), Problem> {
+    if let Some(seller) = checked_supplier(services, buyer, &new.supplier)?.member {
+        services.node.roles(MemberId(seller))?;
+    }
+    OrderDocument::new(&LedgerIndex::new(&services.node.view()), new).map(drop)
+}
+
+/// Like [`create`], but does not trigger node contracts.
+pub(crate) async fn place(
+    services: &Services,
+    call: &MemberRequest<'_>,
+    new: &NewOrder,
+) -> Result<PurchaseOrder, Problem> {
     let buyer = call.caller.member;
     let supplier = checked_supplier(services, buyer, &new.supplier)?;
     let _guard = lock(services, buyer).await?;
-    // Derive the ID from the request, so that a retry after a crash finds the order.
-    let seed = if call.id == Digest::ZERO { keyring::random()? } else { call.id.0 };
-    let id = TradeId(sha256(&[&b"medproof order"[..], &seed].concat()).0);
+    let id = step_id(b"medproof order", call)?;
     if !block_in_place(|| with_orders(services, |orders| orders.of_step(id).is_some()))? {
         let document = OrderDocument::new(&LedgerIndex::new(&services.node.view()), new)?;
         if let Some(number) = &document.number
@@ -129,6 +151,7 @@ pub(crate) async fn cancel(
             let cancellation = Some(OrderNote { day, member: member.0, reason });
             let stored = store::order(&*services.rows, head.id)?;
             store::save_order(&*services.rows, head.id, &OutsideOrder { cancellation, ..stored })?;
+            services.inventory().changes.note(member, LocalChange::Orders);
         }
     }
     block_in_place(|| view::describe(services, &Order::with_id(services, head.id)?))
@@ -198,8 +221,11 @@ fn find(services: &Services, member: MemberId, name: &str, role: OrderRole) -> R
     found.retain(|head: &OrderHead| match role {
         OrderRole::Buyer => head.buyer == member,
         OrderRole::SellerTo(_) => head.seller.is_some() || head.buyer == member,
-        OrderRole::Either => head.has_party(member),
+        OrderRole::Seller | OrderRole::Either => head.has_party(member),
     });
+    if matches!(role, OrderRole::Seller) && found.iter().any(|head| head.seller == Some(member)) {
+        found.retain(|head| head.seller == Some(member));
+    }
     let buyer = if let OrderRole::SellerTo(buyer) = role { buyer } else { member };
     if found.iter().any(|head| head.buyer == buyer) {
         found.retain(|head| head.buyer == buyer);
@@ -212,6 +238,18 @@ fn find(services: &Services, member: MemberId, name: &str, role: OrderRole) -> R
         (Some(_), false) => Err(problem(Code::RequestOrderAmbiguous)),
         (None, _) => Err(problem(Code::RequestOrderUnknown)),
     }
+}
+
+/// Returns the buyer and the seller of the order that a trade step belongs to.
+pub(crate) fn parties_of(services: &Services, step: TradeId) -> Result<Vec<MemberId>, Problem> {
+    let parties = |head: &OrderHead| head.seller.into_iter().chain([head.buyer]).collect::<Vec<_>>();
+    Ok(with_orders(services, |orders| orders.of_step(step).map(parties))?.unwrap_or_default())
+}
+
+/// Derives the ID of a new order or invoice from the request, so that a retry after a crash finds it.
+fn step_id(domain: &[u8], call: &MemberRequest<'_>) -> Result<TradeId, Problem> {
+    let seed = if call.id == Digest::ZERO { keyring::random()? } else { call.id.0 };
+    Ok(TradeId(sha256(&[domain, &seed].concat()).0))
 }
 
 /// Waits for the member's other changes to its orders.

@@ -12,6 +12,7 @@ use super::{
 };
 use crate::{
     api::{names::product_text, problem::Problem},
+    inventory::service::changes::LocalChange,
     services::Services,
     trade::types::orders::Supplier,
 };
@@ -116,5 +117,7 @@ fn book(
 ) -> Result<(), Problem> {
     let order = find(services, member, number, OrderRole::Buyer)?;
     let request = if *request == Digest::ZERO { Digest(keyring::random()?) } else { *request };
-    Ok(store::save_booking(&*services.rows, order.id, &request, &booking)?)
+    store::save_booking(&*services.rows, order.id, &request, &booking)?;
+    services.inventory().changes.note(member, LocalChange::Orders);
+    Ok(())
 }

@@ -43,6 +43,8 @@ pub(super) struct Tally {
     pub(super) bookings: Vec<(Digest, Booking)>,
     /// The overrides of shipments and receipts, by log index.
     overrides: BTreeMap<LeafIndex, OrderNote>,
+    /// A day, `YYYY-MM-DD`, after which the counts did not change. Empty if nothing was counted.
+    pub(super) last_change: String,
 }
 
 /// The counts of one product.
@@ -66,17 +68,31 @@ pub(super) struct LoggedEvent {
 pub(super) struct MovementReader<'a> {
     index: &'a LedgerIndex<'a>,
     events: HashMap<LeafIndex, Rc<LoggedEvent>>,
+    /// The last day whose movements count; `None` for all.
+    last_day: Option<Day>,
 }
 
 impl Tally {
     pub(super) fn of(services: &Services, index: &LedgerIndex<'_>, order: &Order) -> Result<Self, Problem> {
+        Self::until(services, index, order, None)
+    }
+
+    /// Counts the goods as they were at the end of `last_day`.
+    pub(super) fn until(
+        services: &Services,
+        index: &LedgerIndex<'_>,
+        order: &Order,
+        last_day: Option<Day>,
+    ) -> Result<Self, Problem> {
         let head = &order.head;
         let mut tally = Self { bookings: store::bookings(&*services.rows, head.id)?, ..Self::default() };
-        let mut reader = MovementReader::new(index);
+        tally.bookings.retain(|(_, booking)| last_day.is_none_or(|last| booking.day <= clock::format_day(last)));
+        let mut reader = MovementReader { last_day, ..MovementReader::new(index) };
         for position in related_events(services, index, order)? {
             let event = reader.event(position)?;
             let is_by_buyer = event.member == head.buyer;
             match &event.body.act {
+                _ if reader.is_too_late(&event) => {}
                 Act::Ship(ship) if head.seller == Some(event.member) && ship.consignee == head.buyer => {
                     tally.add_shipment(services, &mut reader, order, &event)?;
                 }
@@ -93,6 +109,9 @@ impl Tally {
             }
         }
         tally.add_outside_returns(services, &mut reader, head.buyer)?;
+        let last_event = reader.events.values().map(|event| event.day).max().map(clock::format_day);
+        let booked = tally.bookings.iter().map(|(_, booking)| booking.day.clone());
+        tally.last_change = booked.chain(last_event).max().unwrap_or_default();
         Ok(tally)
     }
 
@@ -221,6 +240,7 @@ impl Tally {
         for position in positions.into_iter().rev().filter(|position| position.0 < log_size) {
             let event = reader.event(position)?;
             let (items, is_return) = match &event.body.act {
+                _ if reader.is_too_late(&event) => break,
                 Act::ReturnOutside(fields) => (&fields.items, true),
                 Act::TakeBack(fields) => (&fields.items, false),
                 _ => continue,
@@ -251,7 +271,11 @@ impl Tally {
 
 impl<'a> MovementReader<'a> {
     pub(super) fn new(index: &'a LedgerIndex<'a>) -> Self {
-        Self { index, events: HashMap::new() }
+        Self { index, events: HashMap::new(), last_day: None }
+    }
+
+    fn is_too_late(&self, event: &LoggedEvent) -> bool {
+        self.last_day.is_some_and(|last| event.day > last)
     }
 
     /// Returns the latest event that sent, received or wrote off the item.
@@ -271,6 +295,9 @@ impl<'a> MovementReader<'a> {
     ) -> Result<Option<Rc<LoggedEvent>>, Problem> {
         for position in positions {
             let event = self.event(position)?;
+            if self.is_too_late(&event) {
+                continue;
+            }
             if matches!(
                 event.body.act,
                 Act::Ship(_) | Act::ShipCancel(_) | Act::Receive(_) | Act::Return(_) | Act::Stolen(_) | Act::Destroy(_)
@@ -335,6 +362,14 @@ impl<'a> MovementReader<'a> {
 /// Returns a product's canonical code, or `code` itself if the product is not on the ledger.
 pub(super) fn canonical(index: &LedgerIndex<'_>, code: &ProductCode) -> Result<ProductCode, Problem> {
     Ok(index.product(code)?.map_or_else(|| code.clone(), |(canonical, _)| canonical))
+}
+
+/// Returns a number that grows with each event or booking that can change a delivered or cancelled order.
+pub(super) fn revision(services: &Services, index: &LedgerIndex<'_>, order: &Order) -> Result<usize, Problem> {
+    let head = &order.head;
+    let returns = with_orders(services, |orders| orders.returns_after(head.buyer, LeafIndex(0)))?;
+    let returns = returns.iter().filter(|position| position.0 < index.view().log_size().0).count();
+    Ok(returns + related_events(services, index, order)?.len() + store::bookings(&*services.rows, head.id)?.len())
 }
 
 /// Returns the log indexes of the events that name the order or its steps, and of the buyer's later returns.

@@ -2,7 +2,7 @@
 
 use super::{
     Order,
-    document::Money,
+    document::{amount, total},
     index::{OrderHead, with_orders},
     tally::{Progress, Tally, canonical},
 };
@@ -15,7 +15,7 @@ use crate::{
     services::Services,
     trade::{
         service as trade,
-        types::orders::{NewOrderLine, OrderLine, OrderMatch, OrderStatus, PurchaseOrder, PurchaseOrderPage},
+        types::orders::{OrderLine, OrderMatch, OrderStatus, PurchaseOrder, PurchaseOrderPage},
     },
 };
 use medproof_basics::clock;
@@ -94,10 +94,7 @@ pub(super) fn describe(services: &Services, order: &Order) -> Result<PurchaseOrd
         Some(_) if lines.iter().any(is_exceeded) => OrderMatch::Differs,
         Some(_) => OrderMatch::Matches,
     };
-    let total = order.lines().and_then(|lines| {
-        let add = |sum: Money, line: &NewOrderLine| Some(sum.plus(amount(line)?));
-        lines.iter().try_fold(Money::default(), add)
-    });
+    let total = order.lines().and_then(total);
     Ok(PurchaseOrder {
         id: order.id_text(),
         number: order.number(),
@@ -130,7 +127,7 @@ impl OrderQuery<'_> {
     }
 }
 
-fn lines(index: &LedgerIndex<'_>, order: &Order, tally: &Tally) -> Result<Vec<OrderLine>, Problem> {
+pub(super) fn lines(index: &LedgerIndex<'_>, order: &Order, tally: &Tally) -> Result<Vec<OrderLine>, Problem> {
     let mut progress = tally.progress(index, &|_| false)?;
     let mut quantities = order.quantities(index)?.unwrap_or_default();
     let line = |product: &ProductCode, ordered: Option<u64>, Progress { in_transit, received, returned }: Progress| {
@@ -154,10 +151,6 @@ fn lines(index: &LedgerIndex<'_>, order: &Order, tally: &Tally) -> Result<Vec<Or
     }
     lines.extend(progress.iter().map(|(product, progress)| line(product, order.lines().map(|_| 0), *progress)));
     Ok(lines)
-}
-
-fn amount(line: &NewOrderLine) -> Option<Money> {
-    Some(Money::parse(line.price.as_deref()?)?.times(line.quantity))
 }
 
 fn status(order: &Order, lines: &[OrderLine]) -> OrderStatus {

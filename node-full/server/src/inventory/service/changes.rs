@@ -1,0 +1,45 @@
+//! Notifications of changes that are in no block.
+
+use medproof_core::identity::MemberId;
+use std::{
+    collections::HashSet,
+    mem,
+    sync::{Mutex, PoisonError},
+};
+use tokio::sync::Notify;
+
+/// The changes that the background task has not taken yet. Repeated changes count once.
+#[derive(Default)]
+pub(crate) struct LocalChanges {
+    pending: Mutex<HashSet<(MemberId, LocalChange)>>,
+    notify: Notify,
+}
+
+/// The data that has changed.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) enum LocalChange {
+    /// Stock without serials, or a reorder level.
+    Stock,
+    /// An outside order, a receipt that was booked on an order, or a trade document.
+    Orders,
+    /// A node contract or one of its proposals.
+    Contracts,
+}
+
+impl LocalChanges {
+    /// Notes a change that has been stored.
+    pub(crate) fn note(&self, member: MemberId, change: LocalChange) {
+        self.pending.lock().unwrap_or_else(PoisonError::into_inner).insert((member, change));
+        self.notify.notify_one();
+    }
+
+    /// Removes and returns all changes.
+    pub(crate) fn take(&self) -> HashSet<(MemberId, LocalChange)> {
+        mem::take(&mut *self.pending.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// Waits for a change since the last wait.
+    pub(crate) async fn wait(&self) {
+        self.notify.notified().await;
+    }
+}
