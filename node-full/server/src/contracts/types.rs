@@ -1,6 +1,9 @@
 //! Requests and responses about contracts.
 
-use crate::events::types::LedgerReceipt;
+use crate::{
+    events::types::LedgerReceipt,
+    trade::types::orders::{OrderLine, Supplier},
+};
 pub use medproof_contracts::{Manifest, manifest::BilingualText};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -122,7 +125,7 @@ pub struct NewContract {
     /// Whether a node contract acts without asking a person first. The default is false.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub is_automatic: Option<bool>,
-    /// Maximum number of actions that a node contract sends by itself in one day. The default is 20.
+    /// Maximum number of actions that a node contract sends by itself in one day, up to 10,000. The default is 20.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub daily_limit: Option<u32>,
 }
@@ -165,7 +168,8 @@ pub struct ContractAnswer {
 /// A page of a contract's stored values.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct ContractState {
-    /// The values that this contract has written. Values that it only inherits are listed with its predecessor.
+    /// The values that this contract has written. On the ledger, values that it only inherits are listed with its
+    /// predecessor.
     pub values: Vec<ContractValue>,
     /// Whether more values follow.
     pub has_more: bool,
@@ -234,6 +238,63 @@ pub enum ActivityKind {
     Sent,
     /// A person declined its proposal.
     Declined,
+}
+
+/// The open proposals of the member's node contracts.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct ContractProposalList {
+    /// The proposals, oldest first.
+    pub proposals: Vec<ContractProposal>,
+}
+
+/// An action of a node contract that waits for a person to accept or decline it.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct ContractProposal {
+    /// Its number, unique for the member.
+    pub number: u64,
+    /// The contract's ID.
+    pub contract: String,
+    /// The contract's title.
+    pub title: BilingualText,
+    /// The time at which it was made, in Unix ms.
+    pub time_ms: u64,
+    /// The kind of action.
+    pub action: ProposedAction,
+    /// The contract's reason.
+    pub text: BilingualText,
+    /// The order that would be placed; null for other actions.
+    pub order: Option<ProposedOrder>,
+}
+
+/// The kinds of action that a node contract can propose.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum ProposedAction {
+    /// Place an order.
+    Order,
+    /// Call the contract's part on the ledger.
+    Call,
+    /// Quarantine packs.
+    Quarantine,
+}
+
+/// An order that a node contract proposes.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+pub struct ProposedOrder {
+    /// The supplier.
+    pub supplier: Supplier,
+    /// The lines, with the prices of the last order to this supplier. Staff who may not read orders get no prices.
+    pub lines: Vec<OrderLine>,
+    /// The currency of the prices.
+    pub currency: Option<String>,
+}
+
+/// A request to decline a proposal.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct DeclineRequest {
+    /// The reason.
+    pub reason: Option<String>,
 }
 
 /// A contract to try on the member's last 30 days. Exactly one of `code` and `wasm` is set.
