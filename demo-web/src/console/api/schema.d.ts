@@ -1036,6 +1036,57 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/contract-proposals": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the actions that node contracts propose */
+        get: operations["get_contract_proposals"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contract-proposals/{number}/accept": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Carries out a proposal; the caller needs the permission for its action */
+        post: operations["post_contract_proposals_number_accept"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contract-proposals/{number}/decline": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Declines a proposal; the caller needs the permission for its action */
+        post: operations["post_contract_proposals_number_decline"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/contract-trials": {
         parameters: {
             query?: never;
@@ -1906,6 +1957,24 @@ export interface paths {
         put?: never;
         /** Records one step of a trade, from the order to a discrepancy report */
         post: operations["post_orders"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orders/{order}/invoices": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Lists the invoices of an order */
+        get: operations["get_orders_order_invoices"];
+        put?: never;
+        /** Issues an invoice, as the seller of an order */
+        post: operations["post_orders_order_invoices"];
         delete?: never;
         options?: never;
         head?: never;
@@ -4090,6 +4159,34 @@ export interface components {
             /** @description Its type. */
             type: components["schemas"]["ParameterType"];
         };
+        /** @description An action of a node contract that waits for a person to accept or decline it. */
+        ContractProposal: {
+            /** @description The kind of action. */
+            action: components["schemas"]["ProposedAction"];
+            /** @description The contract's ID. */
+            contract: string;
+            /**
+             * Format: uint64
+             * @description Its number, unique for the member.
+             */
+            number: number;
+            /** @description The order that would be placed; null for other actions. */
+            order: components["schemas"]["ProposedOrder"] | null;
+            /** @description The contract's reason. */
+            text: components["schemas"]["BilingualText"];
+            /**
+             * Format: uint64
+             * @description The time at which it was made, in Unix ms.
+             */
+            time_ms: number;
+            /** @description The contract's title. */
+            title: components["schemas"]["BilingualText"];
+        };
+        /** @description The open proposals of the member's node contracts. */
+        ContractProposalList: {
+            /** @description The proposals, oldest first. */
+            proposals: components["schemas"]["ContractProposal"][];
+        };
         /** @description A question that a contract answers. */
         ContractQuery: {
             /** @description Its label. */
@@ -4118,7 +4215,10 @@ export interface components {
         ContractState: {
             /** @description Whether more values follow. */
             has_more: boolean;
-            /** @description The values that this contract has written. Values that it only inherits are listed with its predecessor. */
+            /**
+             * @description The values that this contract has written. On the ledger, values that it only inherits are listed with its
+             *     predecessor.
+             */
             values: components["schemas"]["ContractValue"][];
         };
         /** @description The status of a contract for one member. */
@@ -4245,6 +4345,11 @@ export interface components {
             secret: string;
             /** @description The key's staff roles. */
             staff: string[];
+        };
+        /** @description A request to decline a proposal. */
+        DeclineRequest: {
+            /** @description The reason. */
+            reason?: string | null;
         };
         /** @description One pack, one case, or a number of packs without serials. */
         DeliveryLine: {
@@ -4736,6 +4841,20 @@ export interface components {
              * @description The expiry time, in ms since 1970.
              */
             until_ms: number;
+        };
+        /** @description A line of an invoice. */
+        InvoiceLine: {
+            /** @description The product's name, if the seller gave one. */
+            name: string | null;
+            /** @description The price of one pack as a decimal string. */
+            price: string | null;
+            /** @description The product's code. */
+            product: string;
+            /**
+             * Format: uint32
+             * @description The number of packs.
+             */
+            quantity: number;
         };
         /** @description An action on a pack or unit. Unless stated otherwise, its endpoint is `POST /v1/packs/` followed by its name. */
         ItemAction: "receive" | "dispense" | "dispense-partly" | "undo-dispensing" | "release" | "unlock" | "ward-issue" | "put-away" | "unpack" | "quarantine" | "lock" | "ship" | "ship-cancel" | "return" | "return-outside" | "sample" | "export" | "undo" | "take-back" | "stolen" | "destroy";
@@ -5932,7 +6051,7 @@ export interface components {
             code: string;
             /**
              * Format: uint32
-             * @description Maximum number of actions that a node contract sends by itself in one day. The default is 20.
+             * @description Maximum number of actions that a node contract sends by itself in one day, up to 10,000. The default is 20.
              */
             daily_limit?: number | null;
             /** @description Whether a node contract acts without asking a person first. The default is false. */
@@ -5999,6 +6118,16 @@ export interface components {
             refused?: string[];
             /** @description The supplier's name; it need not be a member. Defaults to the order's supplier. */
             supplier?: string | null;
+        };
+        /** @description An invoice that the caller's member issues as the seller of an order. */
+        NewInvoice: {
+            /**
+             * @description The lines, one for each product. The default is the packs that were shipped and not yet invoiced, at the
+             *     order's prices. A line without a price also gets the order's.
+             */
+            lines?: components["schemas"]["NewOrderLine"][] | null;
+            /** @description The invoice number, unique for the order. */
+            number: string;
         };
         /** @description A lot to release. */
         NewLot: {
@@ -6426,6 +6555,26 @@ export interface components {
             /** @description The order's number, if this node has it. */
             number: string | null;
         };
+        /** @description An invoice for an order. */
+        OrderInvoice: {
+            /** @description The currency of the prices. */
+            currency: string | null;
+            /** @description The day on which it was issued, `YYYY-MM-DD`. */
+            day: string;
+            /** @description Its ID, which is also the ID of its trade step. */
+            id: string;
+            /** @description The lines. */
+            lines: components["schemas"]["InvoiceLine"][];
+            /** @description Its number. */
+            number: string;
+            /** @description The sum of the lines' amounts, if every line has a price. */
+            total: string | null;
+        };
+        /** @description The invoices of an order. */
+        OrderInvoiceList: {
+            /** @description The invoices whose documents this node has, oldest first. */
+            invoices: components["schemas"]["OrderInvoice"][];
+        };
         /** @description The progress of one product of an order. All quantities count packs. */
         OrderLine: {
             /** @description The price multiplied by the ordered quantity. */
@@ -6752,6 +6901,17 @@ export interface components {
              * @description The block time, in ms since 1970.
              */
             time_ms: number;
+        };
+        /** @description The kinds of action that a node contract can propose. */
+        ProposedAction: "order" | "call" | "quarantine";
+        /** @description An order that a node contract proposes. */
+        ProposedOrder: {
+            /** @description The currency of the prices. */
+            currency: string | null;
+            /** @description The lines, with the prices of the last order to this supplier. Staff who may not read orders get no prices. */
+            lines: components["schemas"]["OrderLine"][];
+            /** @description The supplier. */
+            supplier: components["schemas"]["Supplier"];
         };
         /** @description An order with its progress. */
         PurchaseOrder: {
@@ -10676,6 +10836,120 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    get_contract_proposals: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractProposalList"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractProposalList"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_contract_proposals_number_accept: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path: {
+                number: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": Record<string, never>;
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractActivityEntry"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractActivityEntry"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_contract_proposals_number_decline: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path: {
+                number: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DeclineRequest"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractActivityEntry"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ContractActivityEntry"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     post_contract_trials: {
         parameters: {
             query?: never;
@@ -12981,6 +13255,80 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["TakenStep"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_orders_order_invoices: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                order: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OrderInvoiceList"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OrderInvoiceList"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    post_orders_order_invoices: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The same key and body have the same answer for 30 days. */
+                "Idempotency-Key"?: string;
+                /** @description Overrides ledger contracts, on record: `contract=3&reason=…`, form-encoded. */
+                "MedProof-Override"?: string;
+            };
+            path: {
+                order: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1048576 bytes. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewInvoice"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OrderInvoice"];
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OrderInvoice"];
                 };
             };
             default: components["responses"]["Problem"];
