@@ -1,4 +1,4 @@
-import { Button, Card, Flex } from "antd";
+import { Button, Card, Flex, Grid } from "antd";
 import { type ReactNode, useState } from "react";
 import { Link } from "react-router";
 import type { Schema } from "../../api/client.js";
@@ -54,7 +54,7 @@ export function ContractList(): ReactNode {
 
 function ContractTable({ contracts, hasOwner = false }: { contracts: Contract[]; hasOwner?: boolean }): ReactNode {
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
-  const [user, memberName] = [useUser(), useMemberNames()];
+  const [user, memberName, isWide] = [useUser(), useMemberNames(), Grid.useBreakpoint().md === true];
   const [following, setFollowing] = useState<Contract>();
   const showName = ({ id, code, node }: Contract): ReactNode => (
     <>
@@ -68,9 +68,9 @@ function ContractTable({ contracts, hasOwner = false }: { contracts: Contract[];
     <>
       <DataTable rows={contracts} rowKey={({ id }) => id} empty={t("noContracts")} hasCard={false} hasFilter={contracts.length > PAGE_SIZE} pageSize={PAGE_SIZE} columns={[
         { title: t("contract"), value: ({ code }) => titleOf(code, language), render: showName },
-        { title: t("parameters"), render: ({ code, parameters }) => <ParameterSummary form={code.manifest?.parameters ?? []} values={parameters} /> },
+        isWide && { title: t("parameters"), render: ({ code, parameters }) => <ParameterSummary form={code.manifest?.parameters ?? []} values={parameters} /> },
         hasOwner && { title: t("owner"), value: ({ owner }) => memberName(owner) },
-        { title: t("runs"), align: "right", value: ({ runs }) => runs },
+        isWide && { title: t("runs"), align: "right", value: ({ runs }) => runs },
         (!hasOwner || contracts.some(({ code }) => code.is_frozen)) && { title: common("status"), render: (contract) => (!hasOwner || contract.code.is_frozen) && <ContractStatus contract={contract} /> },
         contracts.some((contract) => mayFollow(user, contract)) && { title: common("actions"), render: showFollow },
       ]} />

@@ -93,4 +93,4 @@ function useParameterText(form: Parameter[], values: unknown): (parameter: Param
 }
 
 /** Formats any value of a contract as text. */
-export const valueText = (value: unknown): string => printable(typeof value === "string" ? value : JSON.stringify(value));
+export const valueText = (value: unknown): string => printable(typeof value === "string" ? value : JSON.stringify(value, null, 1).replace(/\n */g, " "));

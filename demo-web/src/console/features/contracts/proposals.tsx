@@ -1,7 +1,7 @@
 // Node contracts' actions that wait for a person.
 
 import { useQuery } from "@tanstack/react-query";
-import { App, Button, Card, Flex, Form, Input } from "antd";
+import { App, Button, Card, Flex, Form, Grid, Input } from "antd";
 import { type ReactNode, useState } from "react";
 import { Link } from "react-router";
 import { printable } from "../../../shared/printable.js";
@@ -51,6 +51,7 @@ export async function loadProposalTodos(user: User, language: Language): Promise
 export function Proposals({ contract }: { contract?: string }): ReactNode {
   const [t, common, language, user] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage(), useUser()];
   const query = useQuery({ queryKey: ["contract-proposals"], queryFn: loadProposals, refetchInterval: REFRESH_MS });
+  const { md: isWide } = Grid.useBreakpoint();
   const [dialog, setDialog] = useState<{ proposal: Proposal; isAccepting: boolean }>();
   const proposals = query.isSuccess ? query.data.filter((proposal) => contract === undefined || proposal.contract === contract) : [];
   const showDecision = (proposal: Proposal): ReactNode => (mayDecide(user, proposal) ? (
@@ -59,6 +60,16 @@ export function Proposals({ contract }: { contract?: string }): ReactNode {
       <Button size="small" type="link" onClick={() => setDialog({ proposal, isAccepting: false })}>{t("decline")}</Button>
     </Flex>
   ) : <span className="secondary">{t(`decider.${proposal.action}`)}</span>);
+  const showText = (proposal: Proposal): ReactNode => (
+    <Flex vertical gap={4}>
+      {localText(proposal.text, language)}
+      <Flex className="secondary" gap="small" wrap>
+        {contract === undefined && <Link to={paths.contract(proposal.contract)}>{localText(proposal.title, language)}</Link>}
+        <span>{formatTime(proposal.time_ms)}</span>
+      </Flex>
+      {!isWide && showDecision(proposal)}
+    </Flex>
+  );
   const Dialog = dialog?.isAccepting ? AcceptDialog : DeclineDialog;
   return (
     <>
@@ -66,10 +77,8 @@ export function Proposals({ contract }: { contract?: string }): ReactNode {
       {proposals.length > 0 && (
         <Card size="small" title={<h2>{t("proposals")}</h2>}>
           <DataTable rows={proposals} rowKey={({ number }) => number} empty="" hasCard={false} hasFilter={proposals.length > PAGE_SIZE} pageSize={PAGE_SIZE} columns={[
-            { title: common("time"), width: 150, value: (proposal) => formatTime(proposal.time_ms) },
-            contract === undefined && { title: t("contract"), width: 170, render: (proposal) => <Link to={paths.contract(proposal.contract)}>{localText(proposal.title, language)}</Link> },
-            { title: t("proposal"), value: ({ text }) => localText(text, language) },
-            { title: common("actions"), width: 190, render: showDecision },
+            { title: t("proposal"), value: ({ text }) => localText(text, language), render: showText },
+            isWide === true && { title: common("actions"), width: 200, render: showDecision },
           ]} />
         </Card>
       )}
