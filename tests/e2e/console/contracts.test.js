@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { withDemo } from "../demo.js";
@@ -91,31 +92,31 @@ test("a member follows a shared contract, and reads its activity, state and answ
   await checkScreen(page, "contract", { widths: [1440, 1024, 390] });
 });
 
-test("a public value is green only if its proof agrees with it", async (t) => {
-  const id = await switchOn(t, maker, "controlled-limit", { products: [gtin], max_packs: 1 });
-  await shipOverLimit(id, await newBatch(maker, gtin, "PROVED", 2), "Flood");
-  const page = await open(t, hospital, `/contracts/${id}`);
-  const value = row(page, "overrides").filter({ has: page.getByText("Public", { exact: true }) });
-  const check = () => value.getByRole("button", { name: "Check on this device" }).click();
-  const damage = async (route) => {
-    const response = await route.fetch();
-    const body = await response.body();
-    body[body.length - 1] ^= 1;
-    await route.fulfill({ response, body });
+test("a public value is green only if its proof agrees with the value and the code on the page", async (t) => {
+  // The vectors have a chain of their own, so the page gets its anchor, its time and its contract.
+  const vector = JSON.parse(readFileSync("../vectors/contract.json", "utf8")).cases.find(({ expect, have }) => expect.status === "present" && have === null);
+  const { contract, key, expect: { value, code_hash: hash, time_ms: time } } = vector;
+  const own = await hospital.call(`/v1/contracts/${await switchOn(t, hospital, "shelf-life", { min_days: 5 })}`);
+  const [proof, page] = [Buffer.from(vector.proof, "base64"), await open(t, hospital, "/")];
+  const served = {};
+  await page.clock.setFixedTime(Number(time) + 1_000);
+  await page.route("**/anchor.mpanchor", (route) => route.fulfill({ body: Buffer.from(vector.anchor, "base64") }));
+  await page.route(`**/v1/contracts/${contract}`, (route) => route.fulfill({ json: { ...own, id: String(contract), code: { ...own.code, hash: served.hash } } }));
+  await page.route(`**/v1/contracts/${contract}/state?*`, (route) => route.fulfill({ json: { values: [{ key, value: served.value, is_public: true }], has_more: false } }));
+  await page.route(`**/v1/contracts/${contract}/proof?key=${key}*`, (route) => route.fulfill({ body: served.proof }));
+  const check = async (changes, outcome) => {
+    Object.assign(served, { hash, value, proof }, changes);
+    await goTo(page, `/contracts/${contract}`);
+    await page.reload();
+    await click(page, "Check on this device");
+    await row(page, key).getByText(outcome).waitFor();
+    return row(page, key).locator(".status-success").count();
   };
-  await page.route("**/v1/contracts/*/proof*", damage);
-  await check();
-  await value.getByText("Not proved").waitFor();
-  await page.unroute("**/v1/contracts/*/proof*");
-  await check();
-  await value.getByText("Proved on this device").waitFor();
+  assert.equal(await check({ proof: proof.subarray(0, -1) }, "Not proved"), 0);
+  assert.equal(await check({ value: "another" }, `The proved value is “${value}”.`), 0);
+  assert.equal(await check({ hash: own.code.hash }, "no such contract with this code"), 0);
+  assert.equal(await check({}, "Proved on this device"), 1);
   await checkScreen(page, "contract-proof");
-
-  await page.route("**/v1/contracts/*/state*", (route) => route.fulfill({ json: { values: [{ key: "overrides", value: "0", is_public: true }], has_more: false } }));
-  await page.reload();
-  await check();
-  await value.getByText("The proved value is “1”.").waitFor();
-  assert.equal(await value.locator(".status-success").count(), 0);
 });
 
 test("roles that cannot change contracts see no buttons for it", async (t) => {
