@@ -3,10 +3,15 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { printable } from "../../../shared/printable.js";
 import { api, body, Refusal, type Schema } from "../../api/client.js";
+import { type Override, overrideHeaders } from "../../api/override.js";
 import { productCode, useMedicineNames, useMemberNames } from "../../api/queries.js";
 
 export type Order = Schema<"PurchaseOrder">;
 export type Step = Schema<"TradeStep">;
+type NamedLine = Pick<Schema<"NewOrderLine">, "product" | "name">;
+
+/** The form of a price per pack. */
+export const PRICE_PATTERN = /^\d{1,9}(\.\d{1,4})?$/;
 
 /** Loads an order by its number, its ID or the ID of one of its steps. */
 export const loadOrder = (order: string): Promise<Order> => body(api.GET("/v1/purchase-orders/{order}", { params: { path: { order } } }));
@@ -41,7 +46,7 @@ export function useSupplierNames(): (order: Order) => string {
 }
 
 /** Returns a function that names an order line. A product that is not on the ledger has the buyer's name for it. */
-export function useLineNames(lines: readonly Schema<"OrderLine">[]): (line: Schema<"OrderLine">) => string {
+export function useLineNames(lines: readonly NamedLine[]): (line: NamedLine) => string {
   const nameOf = useMedicineNames(lines.map(({ product }) => product));
   return ({ product, name }) => (name && nameOf(product) === productCode(product) ? printable(name) : nameOf(product));
 }
@@ -82,8 +87,8 @@ export async function loadTrade(id: string): Promise<Step[]> {
 }
 
 /** Records a step. With the same `key`, a repeated call records it only once. */
-export function recordStep(step: Schema<"NewStep">, key?: string): Promise<Schema<"TakenStep">> {
-  return body(api.POST("/v1/orders", { body: step, ...(key !== undefined && { params: { header: { "Idempotency-Key": key } } }) }));
+export function recordStep(step: Schema<"NewStep">, key?: string, override?: Override): Promise<Schema<"TakenStep">> {
+  return body(api.POST("/v1/orders", { body: step, headers: overrideHeaders(override), ...(key !== undefined && { params: { header: { "Idempotency-Key": key } } }) }));
 }
 
 /** Loads the number of packs that `buyer` has ordered and not yet received, by product. */
