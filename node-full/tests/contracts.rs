@@ -121,8 +121,10 @@ async fn quarantined_arrivals_are_announced_listed_and_released() {
         [true, true, false]
     );
 
-    let receipt = chain.post(HOSPITAL, "/v1/goods-in", &lines).await;
-    assert_eq!(receipt.headers["medproof-warning"], "quarantined-by-contract", "{}", receipt.text());
+    for _ in 0..2 {
+        let receipt = post_with(&chain, HOSPITAL, "/v1/goods-in", ("idempotency-key", "one"), &lines).await;
+        assert_eq!(receipt.headers["medproof-warning"], "quarantined-by-contract", "{}", receipt.text());
+    }
     let listed = chain.get(HOSPITAL, "/v1/stock/quarantine").await.to_string();
     assert!(
         ["N0", "N1", "S7"].iter().all(|serial| listed.contains(&format!("\"{serial}\""))) && !listed.contains("\"S6\""),

@@ -11,8 +11,8 @@ pub const HEADER: &str = "medproof-override";
 /// Parses the header, if the request has it.
 pub(super) fn parse(headers: &HeaderMap) -> Result<Option<OverrideRequest>, Problem> {
     let Some(value) = headers.get(HEADER) else { return Ok(None) };
-    let pairs = super::request::pairs(str::from_utf8(value.as_bytes()).unwrap_or_default())?;
-    let values = |wanted| pairs.iter().filter(move |(name, _)| name == wanted).map(|(_, value)| value.as_str());
+    let pairs: Vec<_> = form_urlencoded::parse(value.as_bytes()).collect();
+    let values = |wanted| pairs.iter().filter(move |(name, _)| name == wanted).map(|(_, value)| &**value);
     let contracts: Option<Vec<_>> = values("contract").map(|number| number.parse().ok().map(ContractId)).collect();
     Ok(Some(OverrideRequest::new(contracts.unwrap_or_default(), values("reason").next().unwrap_or_default())?))
 }

@@ -97,6 +97,7 @@ struct CachedResponse {
     language: String,
     location: String,
     etag: String,
+    warnings: String,
     body: String,
 }
 
@@ -231,7 +232,7 @@ impl CacheEntry {
 
 impl IntoResponse for CacheEntry {
     fn into_response(self) -> Response {
-        let CachedResponse { status, media_type, language, location, etag, body } = self.answer;
+        let CachedResponse { status, media_type, language, location, etag, warnings, body } = self.answer;
         let status = StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
         let mut response = match Problem::from_cached(&body, status) {
             Some(problem) if media_type == PROBLEM => problem.into_response(),
@@ -243,6 +244,7 @@ impl IntoResponse for CacheEntry {
             (header::CONTENT_LANGUAGE, language),
             (header::LOCATION, location),
             (header::ETAG, etag),
+            (WARNINGS, warnings),
         ];
         for (name, value) in named {
             if let Ok(value) = HeaderValue::from_str(&value)
@@ -284,6 +286,7 @@ async fn to_cacheable(response: Response) -> (Response, Option<CachedResponse>) 
         language: text(header::CONTENT_LANGUAGE),
         location: text(header::LOCATION),
         etag: text(header::ETAG),
+        warnings: text(WARNINGS),
         body,
     });
     (Response::from_parts(parts, Body::from(bytes)), entry)
@@ -291,6 +294,7 @@ async fn to_cacheable(response: Response) -> (Response, Option<CachedResponse>) 
 
 const TABLE: &str = "answer";
 const PROBLEM: &str = "application/problem+json";
+const WARNINGS: HeaderName = HeaderName::from_static(crate::api::warning::Warning::HEADER);
 const KEY_HEADER: HeaderName = HeaderName::from_static("idempotency-key");
 const REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 const MAX_KEY_BYTES: usize = 128;

@@ -94,7 +94,11 @@ impl MemberRequest<'_> {
     /// and responding, or if another of the member's nodes handled the request first.
     pub(crate) fn sent_before(&self, services: &Services) -> Result<Option<(Event, EventReceipt)>, Problem> {
         let index = LedgerIndex::new(&services.node.view()).find_by_request(self.caller.member, &self.id)?;
-        index.map(|index| event_with_receipt(services, index)).transpose()
+        let Some((event, receipt)) = index.map(|index| event_with_receipt(services, index)).transpose()? else {
+            return Ok(None);
+        };
+        activity::note_quarantines(services, event.head().kind, receipt.index)?;
+        Ok(Some((event, receipt)))
     }
 }
 
