@@ -27,6 +27,8 @@ mod cli;
 mod cli_fixture;
 mod cli_messages;
 mod cold_chain;
+mod contract_cli;
+mod contract_manual;
 mod demo;
 mod demo_pharmacy;
 mod dispensing;

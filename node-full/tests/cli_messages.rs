@@ -14,7 +14,7 @@ use std::{
 
 /// Runs the command `line`, split into arguments at spaces. Checks its exit code, and returns standard output followed
 /// by standard error.
-fn run(cli: &CliFixture, line: &str, exit: i32) -> String {
+pub(crate) fn run(cli: &CliFixture, line: &str, exit: i32) -> String {
     let output = cli.command(&line.split(' ').collect::<Vec<_>>()).current_dir(cli.folder.path()).output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert_eq!(output.status.code(), Some(exit), "{line}: {text}");
@@ -22,13 +22,13 @@ fn run(cli: &CliFixture, line: &str, exit: i32) -> String {
 }
 
 #[track_caller]
-fn prints(cli: &CliFixture, line: &str, exit: i32, expected: &str) {
+pub(crate) fn prints(cli: &CliFixture, line: &str, exit: i32, expected: &str) {
     let text = run(cli, line, exit);
     assert!(text.contains(expected), "{line}: expected `{expected}` in:\n{text}");
 }
 
 /// Runs a command on a pseudo-terminal, types `reply`, and returns the exit code and the screen.
-fn run_on_terminal(cli: &CliFixture, line: &str, reply: &str) -> (Option<i32>, String) {
+pub(crate) fn run_on_terminal(cli: &CliFixture, line: &str, reply: &str) -> (Option<i32>, String) {
     const SCRIPT: &str = "import os, pty, subprocess, sys
 user, terminal = pty.openpty()
 os.write(user, sys.argv[1].encode() + b'\\n')
@@ -45,7 +45,7 @@ sys.exit(code)";
     (output.status.code(), String::from_utf8(output.stdout).unwrap())
 }
 
-fn add_wholesaler(cli: &CliFixture) {
+pub(crate) fn add_wholesaler(cli: &CliFixture) {
     let key = cli.json(&["keys", "new", "--member", "3"]);
     let [key, signature] = ["public", "signature"].map(|name| key[name].as_str().unwrap().to_owned());
     let line = format!(
@@ -283,7 +283,7 @@ fn every_phrase_in_use_exists_in_both_languages() {
         assert!(!chinese.is_ascii(), "{key}");
     }
     let families: BTreeSet<&str> = phrases.keys().filter_map(|key| Some(key.split_once('.')?.0)).collect();
-    let files = ["basics/src", "server/src/api", "src/cli"]
+    let files = ["basics/src", "server/src/api", "src/cli", "src/cli/contract"]
         .into_iter()
         .flat_map(|folder| fs::read_dir(sources.join(folder)).unwrap());
     for path in files.map(|entry| entry.unwrap().path()).filter(|path| path.extension().is_some_and(|end| end == "rs"))

@@ -136,7 +136,7 @@ serves() {
 "#;
 
 /// Returns the shell commands of a page with their line numbers.
-fn commands(text: &str) -> Vec<(usize, String)> {
+pub(crate) fn commands(text: &str) -> Vec<(usize, String)> {
     let (mut found, mut is_shell, mut is_open): (Vec<(usize, String)>, _, _) = (Vec::new(), false, false);
     for (line, number) in text.lines().zip(1..) {
         if line.starts_with("```") {
@@ -183,7 +183,7 @@ fn script(language: &str) -> (String, usize) {
     (script, count)
 }
 
-fn read(page: &str) -> String {
+pub(crate) fn read(page: &str) -> String {
     fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(page)).expect("a page")
 }
 

@@ -48,6 +48,8 @@ fn each_proof_of_the_hospital_scenario_is_verified_offline() {
         "dispense",
         "return",
         "recall",
+        "reorder",
+        "shelf-life",
     ];
     assert_eq!(names, expected);
     for proof in steps.iter().flat_map(|step| step["proofs"].as_array().expect("proofs")) {
@@ -83,6 +85,12 @@ fn each_proof_of_the_hospital_scenario_is_verified_offline() {
     };
     let found = [packs(13, "held"), packs(13, "dispensed"), packs(7, "held"), packs(13, "out")];
     assert_eq!(found, [Some(json!(496)), Some(json!(1)), Some(json!(1)), Some(json!(2))], "{stock:?}");
+    let order = &step("reorder")["figures"];
+    let line = &order["lines"][0];
+    assert_eq!((&order["buyer"], &order["supplier"]["member"]), (&json!(13), &json!(7)), "{order}");
+    // Twice the reorder level, less the two lost packs and the returned one, which the first order still expects.
+    assert_eq!(line["ordered"], 197, "{order}");
+    assert_eq!(step("shelf-life")["refused"], json!([{ "code": "rules.contract.refused", "emvs_alert": null }]));
     // A second run into the same directory fails because the directory is in use.
     let again = medproof("C.UTF-8", &["scenario", "hospital", "--out", &out.display().to_string()]);
     assert_eq!(again.status.code(), Some(1));

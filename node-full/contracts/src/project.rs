@@ -44,13 +44,18 @@ pub fn build(folder: &Path) -> Result<Vec<u8>> {
     let path = folder.join(MANIFEST_FILE);
     let text = fs::read_to_string(&path).map_err(|cause| NodeError::file(&path, &cause))?;
     let manifest = Manifest::from_toml(&text)?;
+    // Cargo trusts modification times, so it would keep the old module after an older source file is moved back.
+    let built = folder.join("target").join(TARGET);
+    if built.exists() {
+        fs::remove_dir_all(&built).map_err(|cause| NodeError::file(&built, &cause))?;
+    }
     let mut cargo = Command::new("cargo");
     cargo.args(["build", "--quiet", "--release", "--target", TARGET, "--target-dir", "target"]).current_dir(folder);
     cargo.env("CARGO_ENCODED_RUSTFLAGS", compiler_flags(folder)?).stdin(Stdio::null());
     if !cargo.status().map_err(|_| NodeError::new(Code::CliContractToolchain))?.success() {
         return Err(NodeError::new(Code::CliContractBuild));
     }
-    let path = folder.join("target").join(TARGET).join("release/contract.wasm");
+    let path = built.join("release/contract.wasm");
     let mut wasm = fs::read(&path).map_err(|cause| NodeError::file(&path, &cause))?;
     manifest.append_to(&mut wasm)?;
     Program::load(&wasm)?;

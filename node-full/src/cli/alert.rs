@@ -3,6 +3,7 @@
 use super::{
     CommandContext,
     confirm::ConfirmationArgs,
+    contract::activity_text,
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Printer, Result},
@@ -11,10 +12,12 @@ use super::{
 use clap::{Subcommand, ValueEnum};
 use medproof_basics::alert::{Alert, AlertList, AlertOutcomeKind, NewAlertOutcome};
 use medproof_server::{
+    contracts::types::{ActivityEntry, BilingualText},
     http::path_segment,
     packs::types::ItemIdentifier,
     suspects::types::{AlertDetails, FollowUpState, NewSuspicion, SuspectReason, SuspectStatus},
 };
+use serde::Deserialize;
 use serde_json::Value;
 
 /// Review alerts, and report suspect packs.
@@ -71,6 +74,14 @@ pub(crate) enum FalseAlarm {
     Technical,
 }
 
+/// The details of an alert with the cause `contract`.
+#[derive(Deserialize)]
+struct ContractAlert {
+    contract: String,
+    title: BilingualText,
+    activity: ActivityEntry,
+}
+
 impl AlertCommand {
     pub(crate) fn perform(self, context: &CommandContext) -> Result<CommandOutput> {
         let node = NodeClient::new(context)?;
@@ -120,6 +131,10 @@ fn show(context: &CommandContext, found: Value) -> Result<CommandOutput> {
         let member = DisplayNameResolver::new(context).member(reporter);
         lines.push(output.phrase("note.alert-reporter", &[("member", &member), ("count", &waiting_reports)]));
     }
+    if let Ok(ContractAlert { contract, title, activity }) = typed(&alert.details) {
+        let (title, member) = (title.get(output.language()), DisplayNameResolver::new(context).member(activity.member));
+        lines.push(output.phrase("note.alert-contract", &[("id", &contract), ("title", &title), ("member", &member)]));
+    }
     if !packs.is_empty() {
         lines.push(String::new());
         lines.extend(table(output, "columns.suspects", packs.iter().map(|pack| pack_cells(output, pack))));
@@ -134,9 +149,12 @@ fn cells(output: &Printer, alert: &Alert) -> [String; 5] {
         Some(AlertOutcomeKind::Confirmed) => "word.alert-confirmed",
         Some(AlertOutcomeKind::Procedural | AlertOutcomeKind::Technical) => "word.alert-dismissed",
     };
-    let problem = match alert.cause.as_str() {
-        "report" => output.phrase("word.suspect-patient-report", &[]),
-        _ => output.title(&OutputMessage::new(&alert.code)),
+    let title = output.title(&OutputMessage::new(&alert.code));
+    let problem = match (alert.cause.as_str(), typed(&alert.details)) {
+        ("report", _) => output.phrase("word.suspect-patient-report", &[]),
+        ("contract", Ok(ContractAlert { activity, .. })) => output
+            .phrase("label.catalogue-message", &[("title", &title), ("detail", &activity_text(output, &activity))]),
+        _ => title,
     };
     [alert.id.clone(), local_time_ms(alert.time_ms), output.phrase(state, &[]), problem, first_item(alert)]
 }

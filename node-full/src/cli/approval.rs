@@ -5,7 +5,7 @@ use super::{
     confirm::ConfirmationArgs,
     doctor,
     labels::DisplayNameResolver,
-    node_client::NodeClient,
+    node_client::{NodeClient, typed},
     output::{CommandOutput, OutputMessage, Result},
     proposal::describe,
     run_file::RunningNodeInfo,
@@ -20,8 +20,10 @@ use medproof_basics::{
     folder::{self, DataFolder},
     keyring::{public_key, to_hex},
 };
+use medproof_contracts::Program;
 use medproof_core::{encoding::Message, genesis::Genesis, hash::Digest};
 use medproof_ledger::{genesis_file::Role, node::validator_key};
+use medproof_rules::body::Act;
 use medproof_server::members::service::approval::{ApprovalProgress, ApprovalRequest, DecodedRequest};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -53,7 +55,7 @@ pub(crate) enum ApprovalCommand {
 }
 
 /// The option to request approval instead of making a change directly.
-#[derive(Debug, Args)]
+#[derive(Debug, Default, Args)]
 pub(crate) struct ApprovalArgs {
     /// Save an approval request in this file instead of making the change.
     #[arg(long = "for-approval", value_name = "FILE")]
@@ -74,6 +76,9 @@ impl ApprovalCommand {
                 let mut request = read(&file)?;
                 let proposal = request.read(&chain_id)?;
                 request.progress(&proposal)?;
+                if let Act::ContractPublish(fields) = &proposal.body.act {
+                    Program::load(&fields.code.0)?;
+                }
                 let key = validator_key(&context.folder)?.key;
                 if proposal.is_new(&public_key(&key)) {
                     require_vote(&context.folder, &to_hex(&public_key(&key).0))?;
@@ -88,18 +93,7 @@ impl ApprovalCommand {
                 let mut requests = files.iter().map(|file| read(file));
                 let first = requests.next().ok_or_else(|| NodeError::new(Code::ApprovalUnreadable))??;
                 let merged = requests.try_fold(first, |merged, next| merged.joined(next?))?;
-                let proposal = merged.read(&chain_id)?;
-                merged.approved(&proposal)?;
-                let change = describe(context, &proposal).join("\n");
-                confirmation.require_for(output, "ask.approval-send", || change.clone())?;
-                // A regulator's action must be sent by the regulator's staff.
-                let is_regulator = merged.role() == Role::Regulator;
-                let node = if is_regulator { NodeClient::as_regulator(context) } else { NodeClient::new(context) };
-                Ok(output.recorded(
-                    "done.approval-send",
-                    &[("change", &change)],
-                    node?.post("/v1/approvals", &[], &merged)?,
-                ))
+                send(context, &merged, &merged.read(&chain_id)?, &confirmation)
             }
         }
     }
@@ -124,6 +118,58 @@ impl ApprovalArgs {
             Some(file) => save_request(file, node.post(path, &[("approval", "request")], body)?),
         }
     }
+
+    /// Takes a request of this member as far as its own node can: signs it if the node is a validator, and sends it if
+    /// that is enough. Otherwise saves it in a new file named after `stem`. With `--for-approval`, only saves it.
+    pub(super) fn pursue(
+        &self,
+        context: &CommandContext,
+        request: Value,
+        stem: &str,
+        confirmation: &ConfirmationArgs,
+    ) -> Result<CommandOutput> {
+        let mut request: ApprovalRequest = typed(&request)?;
+        let proposal = request.read(&chain_id(&context.folder)?)?;
+        let is_validator = |public| proposal.set.validators().iter().any(|validator| validator.key == public);
+        let own = validator_key(&context.folder).ok().map(|own| own.key);
+        if let Some(key) = own.filter(|key| self.is_immediate() && is_validator(public_key(key))) {
+            request.sign(&proposal, &key, Clock::wall().now())?;
+            if request.progress(&proposal)?.is_complete {
+                return send(context, &request, &proposal, confirmation);
+            }
+            confirmation
+                .require_for(&context.output, "ask.approval-sign", || describe(context, &proposal).join("\n"))?;
+        }
+        let file = self.file.clone().unwrap_or_else(|| unused_file(stem));
+        let saved = save_request(&file, json!(request))?;
+        let mut answer = request_output(context, &request, &proposal)?;
+        if let Value::Object(members) = &mut answer.view {
+            members.insert("path".into(), file.display().to_string().into());
+        }
+        Ok(CommandOutput { message: saved.message, ..answer })
+    }
+}
+
+fn send(
+    context: &CommandContext,
+    request: &ApprovalRequest,
+    proposal: &DecodedRequest,
+    confirmation: &ConfirmationArgs,
+) -> Result<CommandOutput> {
+    request.approved(proposal)?;
+    let (output, change) = (&context.output, describe(context, proposal).join("\n"));
+    confirmation.require_for(output, "ask.approval-send", || change.clone())?;
+    // A regulator's action must be sent by the regulator's staff.
+    let is_regulator = request.role() == Role::Regulator;
+    let node = if is_regulator { NodeClient::as_regulator(context) } else { NodeClient::new(context) };
+    Ok(output.recorded("done.approval-send", &[("change", &change)], node?.post("/v1/approvals", &[], request)?))
+}
+
+/// Returns `STEM.json`, or `STEM-2.json` and so on if that file exists.
+fn unused_file(stem: &str) -> PathBuf {
+    let numbered = (2..u32::MAX).map(|number| format!("{stem}-{number}.json"));
+    let mut files = [format!("{stem}.json")].into_iter().chain(numbered).map(PathBuf::from);
+    files.find(|file| !file.exists()).unwrap_or_default()
 }
 
 /// Saves an approval request from the node to `file`.

@@ -9,7 +9,7 @@ use super::{
 use clap::Args;
 use medproof_basics::{code::Code, folder};
 use medproof_core::event::EventKind;
-use medproof_rules::kind;
+use medproof_rules::{Rule, kind};
 use serde_json::{Value, json};
 use std::{
     path::{Path, PathBuf},
@@ -140,7 +140,12 @@ fn event_line(file: &Path, event: &Value, output: &Printer) -> String {
 /// Formats the reason in an event's outcome or error, with the identifier that it refers to.
 fn reason_text(entry: &Value, output: &Printer) -> String {
     let text = |name: &str| entry.get(name).and_then(Value::as_str);
-    let why = text("reason").map(|code| format!(": {}", output.title(&OutputMessage::new(code)))).unwrap_or_default();
+    let title = |code: &str| match Code::find(code) {
+        // This title is the contract's sentence, which the job does not keep.
+        Some(Code::Rule(Rule::ContractRefused)) => output.phrase("contract.refused", &[]),
+        _ => output.title(&OutputMessage::new(code)),
+    };
+    let why = text("reason").map(|code| format!(": {}", title(code))).unwrap_or_default();
     let about = text("identifier").map(|identifier| format!(" ({identifier})")).unwrap_or_default();
     why + &about
 }

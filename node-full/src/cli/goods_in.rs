@@ -145,7 +145,9 @@ fn check(output: &Printer, node: &NodeClient, delivery: &NewDelivery) -> Result<
     let preview: DeliveryPreview = typed(&view)?;
     let row = |(line, given): (LinePreview, &DeliveryLine)| {
         let names = line.medicine.map(|info| [info.name_zh, info.name_en, info.strength].join(" ").trim().to_owned());
-        let outcome = line.action.map(|action| action_text(output, action)).or(line.problem.as_ref().map(item_text));
+        let quarantine = line.quarantine.map(|reason| output.phrase("goods-in.quarantine", &[("reason", &reason)]));
+        let action = line.action.map(|action| quarantine.unwrap_or_else(|| action_text(output, action)));
+        let outcome = action.or(line.problem.as_ref().map(item_text));
         let units = line.units_per_pack.map(|units| units.to_string());
         [Some(given.code.replace('\u{1d}', " ")), names, line.lot, line.expiry, units, outcome]
             .map(Option::unwrap_or_default)

@@ -1,4 +1,4 @@
-//! Names of members, medicines and validators for messages.
+//! Names of members, medicines, contracts and validators for messages.
 //!
 //! Lookups are best effort: if a name is not found, the label shows only the number or code and the command goes on.
 
@@ -15,6 +15,7 @@ use medproof_basics::{
 };
 use medproof_ledger::{genesis_file::GenesisFile, network_file::NetworkConfigFile, node::validator_key};
 use medproof_server::{
+    contracts::types::ContractList,
     medicines::types::MedicineSearchResults,
     members::types::{MemberList, Role},
 };
@@ -69,6 +70,14 @@ impl<'a> DisplayNameResolver<'a> {
         let product = self.product(product);
         let label = |lot| self.context.output.phrase("label.lot", &[("lot", &lot), ("product", &product)]);
         lot.map_or_else(|| product.clone(), label)
+    }
+
+    /// Returns the name and hash of a contract's code.
+    pub(super) fn contract_code(&self, hash: &str) -> String {
+        let list = self.get::<ContractList>("/v1/contracts", &[]);
+        let manifest = list.and_then(|list| list.available.into_iter().find(|code| code.hash == hash)?.manifest);
+        let label = |name| self.context.output.phrase("label.product", &[("name", &name), ("code", &hash)]);
+        manifest.map_or_else(|| hash.to_owned(), |manifest| label(manifest.name))
     }
 
     /// Returns the label of the member that runs a validator. That member is looked up in the node's files, because the

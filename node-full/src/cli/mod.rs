@@ -6,8 +6,8 @@
 //!                       ├─ on nodes of its own         demo, scenario, testnet
 //!                       ├─ over HTTP, with a token      medicine, lot, pack, unit, capture, import, export, patient,
 //!                       │                             member, order, delivery, recall, query, prove, validator, parameters,
-//!                       │                             approval, audit, account, api_key, report, status, anchor
-//!                       └─ on files alone               verify, audit verify
+//!                       │                             approval, audit, account, api_key, report, status, anchor, contract
+//!                       └─ on files alone               verify, audit verify, contract new, contract build, contract test
 //! ```
 //!
 //! | exit code | meaning |
@@ -34,6 +34,8 @@ mod check;
 mod choices;
 mod confirm;
 mod connectivity;
+mod contract;
+mod contract_override;
 mod control;
 mod corrections;
 mod demo;
@@ -90,6 +92,7 @@ mod warnings;
 
 use attempt::CommandAttempt;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use contract::ContractCommand;
 use medproof_basics::{folder::DataFolder, messages::Language};
 use output::{CommandError, CommandOutput, Printer};
 use std::{path::PathBuf, process::ExitCode, sync::Arc};
@@ -110,6 +113,8 @@ struct CliArgs {
     /// The output language, `zh` or `en`.
     #[arg(long, global = true, env = "LANG", default_value = "en", value_name = "LANGUAGE", hide_env = true)]
     language: String,
+    #[command(flatten)]
+    overrides: contract_override::OverrideArgs,
     #[command(subcommand)]
     command: Command,
 }
@@ -175,6 +180,9 @@ enum Command {
     /// Review alerts, and report suspect packs.
     #[command(subcommand)]
     Alert(alert::AlertCommand),
+    /// Write, publish and operate contracts.
+    #[command(subcommand)]
+    Contract(ContractCommand),
     /// Manage reports from the public.
     #[command(subcommand)]
     Report(report::ReportCommand),
@@ -232,30 +240,47 @@ struct CommandContext {
     output: Printer,
     attempt: Arc<CommandAttempt>,
     warnings: warnings::ReceivedWarnings,
+    /// The value of the request header that overrides contracts.
+    contract_override: Option<String>,
 }
 
 pub(crate) fn main() -> ExitCode {
     let language = help::language();
     let read = help::localised(CliArgs::command(), language).try_get_matches();
-    let CliArgs { data, json, language, command } = match read.and_then(|read| CliArgs::from_arg_matches(&read)) {
-        Ok(arguments) => arguments,
-        Err(error) => return help::explain(&error, language),
-    };
+    let CliArgs { data, json, language, overrides, command } =
+        match read.and_then(|read| CliArgs::from_arg_matches(&read)) {
+            Ok(arguments) => arguments,
+            Err(error) => return help::explain(&error, language),
+        };
     let output = Printer::new(json, Language::of_locale(&language));
-    let attempt = Arc::new(CommandAttempt::new(&data, &format!("{command:?}")));
+    let can_override = command.can_override();
+    let contract_override = match overrides.header(&output, can_override) {
+        Ok(header) => header,
+        Err(failure) => return output.fail(&failure),
+    };
+    let attempt = Arc::new(CommandAttempt::new(&data, &format!("{command:?} {overrides:?}")));
     let context = CommandContext {
         folder: DataFolder::new(data),
         output,
         attempt,
         warnings: warnings::ReceivedWarnings::default(),
+        contract_override,
     };
-    let exit = match command.perform(&context) {
+    let result = command.perform(&context);
+    let hint = match &result {
+        Ok(CommandOutput { view, exit: 1, .. }) | Err(CommandError::Refused(view)) => overrides.hint(&output, view),
+        _ => None,
+    };
+    let exit = match result {
         Ok(answer) => context.output.show(&context.warnings.report(&output, answer)),
         Err(CommandError::Local(fault)) => {
             context.output.fail(&backup::with_path(fault, &context.folder.store()).into())
         }
         Err(failure) => context.output.fail(&failure),
     };
+    if let Some(hint) = hint.filter(|_| can_override) {
+        output.note(&hint);
+    }
     if let Some(message) = context.attempt.end().filter(|_| !json) {
         eprintln!("{}", output.render(&message));
     }
@@ -263,6 +288,11 @@ pub(crate) fn main() -> ExitCode {
 }
 
 impl Command {
+    /// Returns false for EPCIS documents, which a background job applies, and for calls, which only the contract decides.
+    const fn can_override(&self) -> bool {
+        !matches!(self, Self::Capture(_) | Self::Contract(ContractCommand::Call(_)))
+    }
+
     fn perform(self, context: &CommandContext) -> output::Result<CommandOutput> {
         match self {
             Self::Init(init) => init.perform(context),
@@ -298,6 +328,7 @@ impl Command {
             Self::Delivery(delivery) => delivery.perform(context),
             Self::Recall(recall) => recall.perform(context),
             Self::Alert(alert) => alert.perform(context),
+            Self::Contract(contract) => contract.perform(context),
             Self::Report(report) => report.perform(context),
             Self::Keys(keys) => keys.perform(context),
             Self::Validator(validator) => validator.perform(context),

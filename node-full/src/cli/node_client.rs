@@ -13,7 +13,7 @@ use medproof_core::identity::MemberId;
 use medproof_server::{
     access::{Endpoint, HttpMethod},
     api::warning::Warning,
-    http::find_endpoint,
+    http::{contract_override, find_endpoint},
     members::types::{CallerInfo, Role},
 };
 use serde::{Serialize, de::DeserializeOwned};
@@ -31,6 +31,7 @@ pub(crate) struct NodeClient {
     /// with the command, because a rerun cannot reach the same node.
     attempt: Option<Arc<CommandAttempt>>,
     warnings: ReceivedWarnings,
+    contract_override: Option<String>,
 }
 
 impl NodeClient {
@@ -68,7 +69,8 @@ impl NodeClient {
 
     fn for_command(context: &CommandContext, run: RunningNodeInfo, token: String) -> Self {
         let (attempt, warnings) = (Some(Arc::clone(&context.attempt)), context.warnings.clone());
-        Self { attempt, warnings, ..Self::with(run.local, token, context.output.language()) }
+        let contract_override = context.contract_override.clone();
+        Self { attempt, warnings, contract_override, ..Self::with(run.local, token, context.output.language()) }
     }
 
     /// Builds a client for the node at `api` that authenticates with `token`.
@@ -83,6 +85,7 @@ impl NodeClient {
             language: language.tag(),
             attempt: None,
             warnings: ReceivedWarnings::default(),
+            contract_override: None,
         }
     }
 
@@ -161,10 +164,14 @@ impl NodeClient {
     }
 
     fn with_headers(&self, request: RequestBuilder<WithBody>, media_type: &str) -> RequestBuilder<WithBody> {
-        request
+        let request = request
             .header("authorization", format!("Bearer {}", self.token))
             .header("accept-language", self.language)
-            .header("content-type", media_type)
+            .header("content-type", media_type);
+        match &self.contract_override {
+            Some(value) => request.header(contract_override::HEADER, value),
+            None => request,
+        }
     }
 
     /// Sends `body` to `path`, with an idempotency key if the endpoint changes state. Returns the response body and

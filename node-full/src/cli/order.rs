@@ -1,4 +1,4 @@
-//! `medproof order create`, `show`, `search` and `cancel`: purchase orders.
+//! `medproof order create`, `show`, `search`, `cancel`, `invoice` and `invoices`: purchase orders.
 
 use super::{
     CommandContext,
@@ -8,10 +8,10 @@ use super::{
     table::table,
 };
 use clap::{ArgGroup, Args};
-use medproof_basics::{code::Code, error::NodeError, text::printable_name};
+use medproof_basics::text::printable_name;
 use medproof_server::trade::types::orders::{
-    CancelOrderRequest, NewOrder, NewOrderLine, OrderComparison, OrderLine, OrderMatch, OrderNote, OrderStatus,
-    PurchaseOrder, PurchaseOrderPage, Supplier,
+    CancelOrderRequest, NewInvoice, NewOrder, NewOrderLine, OrderComparison, OrderInvoice, OrderInvoiceList, OrderLine,
+    OrderMatch, OrderNote, OrderStatus, PurchaseOrder, PurchaseOrderPage, Supplier,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -34,6 +34,19 @@ pub(crate) struct NewOrderArgs {
     currency: Option<String>,
     /// A line, as CODE=QUANTITY or CODE=QUANTITY@PRICE; add =NAME for a product that is not on the ledger. Repeatable.
     #[arg(long = "line", value_name = "LINE", required = true)]
+    lines: Vec<String>,
+}
+
+/// An invoice for an order.
+#[derive(Debug, Args)]
+pub(crate) struct InvoiceArgs {
+    /// The order's number or ID.
+    order: String,
+    /// The invoice number.
+    #[arg(long)]
+    number: String,
+    /// A line, as CODE=QUANTITY@PRICE; defaults to the packs shipped and not yet invoiced. Repeatable.
+    #[arg(long = "line", value_name = "LINE")]
     lines: Vec<String>,
 }
 
@@ -70,18 +83,21 @@ pub(crate) struct OrderArgs {
 
 impl NewOrderArgs {
     pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
-        let invalid = |text: &String| {
-            let cause = context.output.phrase("invalid.order-line", &[("value", &printable_name(text))]);
-            NodeError::new(Code::CliArguments).with("cause", cause)
-        };
-        let lines = self.lines.iter().map(|text| parse_line(text).ok_or_else(|| invalid(text).into()));
         let new = NewOrder {
-            lines: lines.collect::<Result<_>>()?,
+            lines: parse_lines(&context.output, &self.lines)?,
             number: self.number,
             supplier: Supplier { member: self.with, name: self.supplier },
             currency: self.currency,
         };
         order_output(context, node.post(ORDERS_PATH, &[], &new)?)
+    }
+}
+
+impl InvoiceArgs {
+    pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
+        let lines = Some(parse_lines(&context.output, &self.lines)?).filter(|lines| !lines.is_empty());
+        let view = node.post(&invoices_path(&self.order), &[], &NewInvoice { number: self.number, lines })?;
+        Ok(CommandOutput::lines(invoice_lines(context, &typed(&view)?), view))
     }
 }
 
@@ -145,6 +161,14 @@ pub(super) fn cancel(
     order_output(context, node.post(&format!("{}/cancel", order_path(order)), &[], &CancelOrderRequest { reason })?)
 }
 
+pub(super) fn invoices(context: &CommandContext, node: &NodeClient, order: &str) -> Result<CommandOutput> {
+    let view = node.get(&invoices_path(order), &[])?;
+    let OrderInvoiceList { invoices } = typed(&view)?;
+    let mut lines = invoices.iter().map(|it| invoice_lines(context, it)).collect::<Vec<_>>().join(&String::new());
+    lines.extend(invoices.is_empty().then(|| context.output.phrase("word.no-rows", &[])));
+    Ok(CommandOutput::lines(lines, view))
+}
+
 /// Describes the comparison with an order in the response to a shipment, receipt or delivery check, if it has one.
 pub(super) fn comparison_line(output: &Printer, response: &Value) -> Option<String> {
     let OrderComparison { id, number, comparison } = typed(response.get("order")?).ok()?;
@@ -166,10 +190,7 @@ fn order_output(context: &CommandContext, response: Value) -> Result<CommandOutp
         output.phrase("order.parties", &[("buyer", &buyer), ("supplier", &supplier)]),
     ];
     lines.extend(table(output, "columns.order-lines", order.lines.iter().map(|line| line_cells(&labels, line))));
-    if let Some(total) = &order.total {
-        let currency = order.currency.as_deref().unwrap_or_default();
-        lines.push(output.phrase("order.total", &[("total", total), ("currency", &currency)]));
-    }
+    lines.extend(total_line(output, order.total.as_deref(), order.currency.as_deref()));
     if order.comparison != OrderMatch::Matches {
         lines.push(comparison_text(output, number, order.comparison));
     }
@@ -181,6 +202,23 @@ fn order_output(context: &CommandContext, response: Value) -> Result<CommandOutp
     lines.extend(order.cancellation.iter().map(|entry| note("order.cancellation", entry)));
     lines.push(output.phrase("order.id", &[("id", &order.id)]));
     Ok(CommandOutput::lines(lines, response))
+}
+
+fn invoice_lines(context: &CommandContext, invoice: &OrderInvoice) -> Vec<String> {
+    let (output, labels) = (&context.output, DisplayNameResolver::new(context));
+    let row = |line: &NewOrderLine| {
+        let product = labels.product(line.product.strip_prefix("1:").unwrap_or(&line.product));
+        [product, line.quantity.to_string(), line.price.clone().unwrap_or_default()]
+    };
+    let mut lines = vec![output.phrase("order.invoice", &[("number", &invoice.number), ("day", &invoice.day)])];
+    lines.extend(table(output, "columns.invoice-lines", invoice.lines.iter().map(row)));
+    lines.extend(total_line(output, invoice.total.as_deref(), invoice.currency.as_deref()));
+    lines.push(output.phrase("order.id", &[("id", &invoice.id)]));
+    lines
+}
+
+fn total_line(output: &Printer, total: Option<&str>, currency: Option<&str>) -> Option<String> {
+    Some(output.phrase("order.total", &[("total", &total?), ("currency", &currency.unwrap_or_default())]))
 }
 
 fn line_cells(labels: &DisplayNameResolver<'_>, line: &OrderLine) -> [String; 8] {
@@ -198,7 +236,7 @@ fn line_cells(labels: &DisplayNameResolver<'_>, line: &OrderLine) -> [String; 8]
     ]
 }
 
-fn supplier_label(labels: &DisplayNameResolver<'_>, supplier: &Supplier) -> String {
+pub(super) fn supplier_label(labels: &DisplayNameResolver<'_>, supplier: &Supplier) -> String {
     supplier.member.map(|member| labels.member(member)).or_else(|| supplier.name.clone()).unwrap_or_default()
 }
 
@@ -215,6 +253,11 @@ fn wire_name(value: &impl Serialize) -> String {
     json!(value).as_str().unwrap_or_default().to_owned()
 }
 
+fn parse_lines(output: &Printer, lines: &[String]) -> Result<Vec<NewOrderLine>> {
+    let invalid = |text| output.invalid_argument("invalid.order-line", &[("value", &printable_name(text))]);
+    lines.iter().map(|text| parse_line(text).ok_or_else(|| invalid(text))).collect()
+}
+
 /// Parses `CODE=QUANTITY[@PRICE][=NAME]`. Commas do not separate fields, because people type them inside numbers.
 fn parse_line(text: &str) -> Option<NewOrderLine> {
     let mut fields = text.splitn(3, ['=', '＝']);
@@ -228,11 +271,19 @@ fn parse_line(text: &str) -> Option<NewOrderLine> {
     })
 }
 
-/// Returns the path of an order. Its number is percent-encoded, because it can contain slashes or Chinese characters.
-fn order_path(order: &str) -> String {
+pub(super) fn order_path(order: &str) -> String {
+    format!("{ORDERS_PATH}/{}", encoded(order))
+}
+
+fn invoices_path(order: &str) -> String {
+    format!("/v1/orders/{}/invoices", encoded(order))
+}
+
+/// Percent-encodes an order's number, because it can contain slashes, dots or Chinese characters.
+fn encoded(order: &str) -> String {
     let encode =
         |byte: u8| if byte.is_ascii_alphanumeric() { char::from(byte).to_string() } else { format!("%{byte:02X}") };
-    format!("{ORDERS_PATH}/{}", order.bytes().map(encode).collect::<String>())
+    order.bytes().map(encode).collect()
 }
 
 const ORDERS_PATH: &str = "/v1/purchase-orders";

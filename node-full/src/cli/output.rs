@@ -141,6 +141,16 @@ impl Printer {
         phrases::phrase(key, values, self.language)
     }
 
+    /// Joins texts with commas, or says that there are none.
+    pub(crate) fn list(&self, texts: &[String]) -> String {
+        if texts.is_empty() { self.phrase("word.no-rows", &[]) } else { texts.join(&self.phrase("word.comma", &[])) }
+    }
+
+    /// Builds the error for an invalid argument. The phrase `key` gives the cause.
+    pub(crate) fn invalid_argument(&self, key: &str, values: &[(&str, &dyn Display)]) -> CommandError {
+        NodeError::new(Code::CliArguments).with("cause", self.phrase(key, values)).into()
+    }
+
     /// Prints a remark on standard error, so that standard output has only the value that scripts capture.
     pub(crate) fn note(&self, text: &str) {
         if !self.is_json {

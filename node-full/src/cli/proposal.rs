@@ -3,9 +3,10 @@
 //! The description is built only from the bytes that the validators sign. Display names are added for readability,
 //! always next to the member ID or key that they stand for.
 
-use super::{CommandContext, labels::DisplayNameResolver, parameters};
+use super::{CommandContext, labels::DisplayNameResolver, output::Printer, parameters};
 use medproof_basics::{clock::format_time, keyring::to_hex, text::printable_name};
-use medproof_core::validators::Validator;
+use medproof_contracts::{Manifest, Program};
+use medproof_core::{hash::sha256, validators::Validator};
 use medproof_rules::body::{Act, MemberStatusChange};
 use medproof_server::{
     members::{service::approval::DecodedRequest, types::Role},
@@ -60,6 +61,11 @@ pub(super) fn describe(context: &CommandContext, request: &DecodedRequest) -> Ve
             [output.phrase("change.parameters", &[])].into_iter().chain(values).collect()
         }
         Act::RulesVersion(fields) => vec![output.phrase("change.rules-version", &[("number", &fields.version)])],
+        Act::ContractPublish(fields) => contract_code(output, &fields.code.0),
+        Act::ContractFreeze(fields) => {
+            let key = if fields.is_frozen { "change.contract-freeze" } else { "change.contract-unfreeze" };
+            vec![output.phrase(key, &[("code", &labels.contract_code(&to_hex(&fields.code.0)))])]
+        }
         _ => vec![output.phrase("change.unknown", &[])],
     };
     // Replace line breaks in names, so that a name cannot fake another line of the description.
@@ -92,6 +98,21 @@ fn validators(
     let total: u64 = new.iter().map(|validator| u64::from(validator.power)).sum();
     lines.push(context.output.phrase("change.validator-total", &[("count", &new.len()), ("power", &total)]));
     lines
+}
+
+/// Describes a module. Validators compare its hash with that of their own build of the source.
+fn contract_code(output: &Printer, wasm: &[u8]) -> Vec<String> {
+    let hash = output.phrase("change.contract-hash", &[("hash", &to_hex(&sha256(wasm).0)), ("len", &wasm.len())]);
+    let Ok(Manifest { name, title, ledger, .. }) = Program::load(wasm).and_then(|program| program.manifest().cloned())
+    else {
+        return vec![output.phrase("change.contract-invalid", &[]), hash];
+    };
+    let triggers = output.list(&ledger.map(|part| part.triggers).unwrap_or_default());
+    vec![
+        output.phrase("change.contract-publish", &[("name", &name), ("title", &title.get(output.language()))]),
+        hash,
+        output.phrase("change.contract-triggers", &[("triggers", &triggers)]),
+    ]
 }
 
 fn or_dash(text: String) -> String {

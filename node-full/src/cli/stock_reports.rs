@@ -1,4 +1,4 @@
-//! `medproof stock balance` and `medproof stock quarantine`.
+//! `medproof stock balance`, `quarantine` and `levels`.
 
 use super::{
     CommandContext,
@@ -10,6 +10,7 @@ use super::{
 };
 use clap::{Args, Subcommand};
 use medproof_server::inventory::types::{
+    NewReorderLevel, ReorderLevel, ReorderLevels,
     balance::{BalanceFigures, BalanceRow, StockBalance},
     quarantine::{HeldPack, Hold, QuarantineList},
 };
@@ -36,6 +37,15 @@ pub(crate) enum StockReportCommand {
     },
     /// List quarantined and locked packs, with the reason and the next step.
     Quarantine(PageArgs),
+    /// List the reorder levels, or set one.
+    Levels {
+        /// The medicine's code.
+        #[arg(long, requires = "level")]
+        product: Option<String>,
+        /// The number of packs below which to reorder; 0 removes the level.
+        #[arg(long, value_name = "PACKS", requires = "product")]
+        level: Option<u64>,
+    },
 }
 
 /// The part of a long list to show.
@@ -58,6 +68,10 @@ impl StockReportCommand {
                 balance(context, node, &query, &page)
             }
             Self::Quarantine(page) => quarantine(context, node, &page),
+            Self::Levels { product, level } => {
+                let level = level.filter(|level| *level > 0);
+                levels(context, node, product.map(|product| NewReorderLevel { product, level }))
+            }
         }
     }
 }
@@ -73,6 +87,11 @@ impl PageArgs {
     pub(super) fn rest(&self, output: &Printer, total: usize) -> Option<String> {
         let next = self.offset.saturating_add(self.most);
         (next < total).then(|| output.phrase("stock-report.more", &[("count", &total), ("offset", &next)]))
+    }
+
+    /// Returns a line that says how to see the next page of a list of unknown length.
+    pub(super) fn more(&self, output: &Printer) -> String {
+        output.phrase("note.next-page", &[("offset", &self.offset.saturating_add(self.most))])
     }
 }
 
@@ -111,6 +130,14 @@ fn balance_cells(labels: [String; 5], figures: BalanceFigures) -> [String; 14] {
     let rest = [flows.moved_out, flows.dispensed, flows.written_off, flows.returned, flows.adjusted, on_hand];
     let mut cells = labels.into_iter().chain(incoming.into_iter().chain(rest).map(|number| number.to_string()));
     std::array::from_fn(|_| cells.next().unwrap_or_default())
+}
+
+fn levels(context: &CommandContext, node: &NodeClient, new: Option<NewReorderLevel>) -> Result<CommandOutput> {
+    let (path, labels) = ("/v1/stock/levels", DisplayNameResolver::new(context));
+    let view = new.map_or_else(|| node.get(path, &[]), |new| node.post(path, &[], &new))?;
+    let row = |row: ReorderLevel| [labels.product(&row.product), row.level.to_string(), row.packs.to_string()];
+    let rows = typed::<ReorderLevels>(&view)?.levels.into_iter().map(row);
+    Ok(CommandOutput::lines(table(&context.output, "stock-report.levels", rows), view))
 }
 
 fn quarantine(context: &CommandContext, node: &NodeClient, page: &PageArgs) -> Result<CommandOutput> {

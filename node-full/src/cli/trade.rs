@@ -4,7 +4,7 @@ use super::{
     CommandContext,
     labels::DisplayNameResolver,
     node_client::{NodeClient, typed},
-    order::{self, NewOrderArgs, SearchOrdersArgs},
+    order::{self, InvoiceArgs, NewOrderArgs, SearchOrdersArgs},
     output::{CommandOutput, OutputMessage, Result, item_text},
     serials::{CodeInputArgs, read_json},
     table::table,
@@ -36,6 +36,13 @@ pub(crate) enum OrderCommand {
         /// The reason for cancelling, which the other party can read.
         #[arg(long)]
         reason: Option<String>,
+    },
+    /// Issue an invoice for an order, as its seller.
+    Invoice(InvoiceArgs),
+    /// Show an order's invoices.
+    Invoices {
+        /// The order's number or ID.
+        order: String,
     },
     /// List the member's trade steps, newest first.
     List,
@@ -93,6 +100,8 @@ impl OrderCommand {
             Self::Show { order } => order::show(context, &node, &order),
             Self::Search(args) => args.perform(context, &node),
             Self::Cancel { order, reason } => order::cancel(context, &node, &order, reason),
+            Self::Invoice(args) => args.perform(context, &node),
+            Self::Invoices { order } => order::invoices(context, &node, &order),
             Self::List => {
                 let found = node.get("/v1/orders", &[])?;
                 let (TradeStepPage { steps, .. }, labels) = (typed(&found)?, DisplayNameResolver::new(context));

@@ -2,6 +2,7 @@
 
 use super::{
     super::{check::VerdictAudience, output::Result},
+    contracts,
     goods::{LOT, OTHER_LOT, PACKS, PACKS_PER_CASE, Pack, ScenarioGoods, case_code, case_scans, scans},
     node::ScenarioClientFactory,
     recorder::{ScenarioRecorder, require_all_done, unexpected},
@@ -28,7 +29,7 @@ pub(super) struct HospitalScenario {
 type StepFn = fn(&mut HospitalScenario) -> Result<()>;
 
 /// The steps, each with its message code.
-pub(super) const STEPS: [(&str, StepFn); 12] = [
+pub(super) const STEPS: [(&str, StepFn); 14] = [
     ("cli.scenario.order", HospitalScenario::order),
     ("cli.scenario.confirmation", HospitalScenario::confirmation),
     ("cli.scenario.sale", HospitalScenario::sale),
@@ -41,6 +42,8 @@ pub(super) const STEPS: [(&str, StepFn); 12] = [
     ("cli.scenario.dispense", HospitalScenario::dispense),
     ("cli.scenario.return", HospitalScenario::return_misprinted),
     ("cli.scenario.recall", HospitalScenario::recall),
+    ("cli.scenario.reorder", |scenario| contracts::reorder(&mut scenario.recorder, &scenario.goods)),
+    ("cli.scenario.shelf-life", |scenario| contracts::shelf_life(&mut scenario.recorder, &scenario.goods)),
 ];
 
 impl HospitalScenario {
@@ -288,7 +291,7 @@ fn count_by_category(report: &Value) -> Value {
     names.into_iter().map(|name| (name.to_owned(), report.get(name).map_or(Value::Null, count))).collect()
 }
 
-fn number(member: MemberId) -> String {
+pub(super) fn number(member: MemberId) -> String {
     member.0.to_string()
 }
 
@@ -296,8 +299,8 @@ fn number(member: MemberId) -> String {
 const ALREADY_DISPENSED: Rule = Rule::State(State::Dispensed, RefusedObjectKind::Pack);
 
 /// The member ID of the manufacturer in the scenario.
-const MAKER: MemberId = MemberId(2);
-const WHOLESALER: MemberId = MemberId(7);
+pub(super) const MAKER: MemberId = MemberId(2);
+pub(super) const WHOLESALER: MemberId = MemberId(7);
 const OTHER_HOSPITAL: MemberId = MemberId(14);
 
 /// The hospital's internal site number for a ward.

@@ -5,6 +5,7 @@
 //! DIR/proofs/   the anchor and one proof per table row, for `medproof verify`
 //! ```
 
+mod contracts;
 mod goods;
 mod hospital;
 mod node;

@@ -96,6 +96,7 @@ async fn execute(context: &CommandContext, nodes: &mut [TestnetProcess], line: &
                 output: context.output,
                 attempt: Arc::clone(&context.attempt),
                 warnings: context.warnings.clone(),
+                contract_override: None,
             };
             return block_in_place(|| status::perform(&node_context));
         }

@@ -187,7 +187,10 @@ pub struct OrderInvoice {
 
 /// A line of an invoice.
 #[derive(JsonSchema)]
-#[expect(dead_code, reason = "the schema of `NewOrderLine` in responses, which leaves the request's schema as released")]
+#[expect(
+    dead_code,
+    reason = "the schema of `NewOrderLine` in responses, which leaves the request's schema as released"
+)]
 struct InvoiceLine {
     /// The product's code.
     product: String,
