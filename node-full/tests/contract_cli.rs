@@ -106,7 +106,7 @@ fn parameters_are_typed_by_the_manifest_and_survive_a_change() {
         ("--set min_days", "must have the form NAME=VALUE"),
         ("--set min_days=1 --set min_days=2", "is set twice"),
         ("--set exempt=09504000059118", "not a medicine on the ledger"),
-        ("--automatic", "only to node contracts"),
+        ("--automatic", "Only a node contract has"),
     ] {
         prints(&cli, &format!("contract enable shelf-life {options}"), 1, expected);
     }

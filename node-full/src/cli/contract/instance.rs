@@ -190,9 +190,6 @@ impl ChangeArgs {
 
 impl FormArgs {
     fn request(&self, output: &Printer, code: String, manifest: &Manifest) -> Result<NewContract> {
-        if manifest.node.is_none() && (self.automatic.is_some() || self.daily_limit.is_some()) {
-            return Err(output.invalid_argument("invalid.contract-node-option", &[]));
-        }
         let parameters = self.settings.parse(output, &manifest.parameters)?;
         let (is_automatic, daily_limit) = (self.automatic, self.daily_limit);
         Ok(NewContract { code, parameters, replaces: None, is_automatic, daily_limit })
