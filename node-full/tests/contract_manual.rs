@@ -94,7 +94,7 @@ fn both_pages_have_the_shipped_starter_and_the_same_commands() {
     let pages = [ENGLISH, CHINESE].map(read);
     for page in &pages {
         let manifest = STARTER.manifest.replacen("starter", "min-expiry", 1);
-        for (language, file) in [("rust", STARTER.code), ("toml", &manifest), ("toml", STARTER.tests)] {
+        for (language, file) in [("rust", STARTER.code), ("toml", manifest.as_str()), ("toml", STARTER.tests)] {
             assert!(page.contains(&format!("```{language}\n{file}```")), "{file}");
         }
     }

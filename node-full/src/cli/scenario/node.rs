@@ -21,12 +21,14 @@ use medproof_server::{
     },
 };
 use std::{net::Ipv4Addr, path::Path, sync::Arc};
+use tokio::task::JoinHandle;
 
 /// A running scenario node.
 pub(super) struct ScenarioNode {
     node: Arc<Node>,
     consensus: ConsensusHandle,
     serving: RunningServer,
+    contracts: JoinHandle<()>,
     language: Language,
 }
 
@@ -50,8 +52,10 @@ impl ScenarioNode {
         let config = Config::load(&data)?;
         let node = Arc::new(Node::open(data, config, Clock::wall())?);
         let consensus = node.start().await?;
-        let serving = serve(AppState::new(Arc::clone(&node))?.router(), &node.config().api).await?;
-        Ok(Self { node, consensus, serving, language })
+        let app = AppState::new(Arc::clone(&node))?;
+        let serving = serve(app.router(), &node.config().api).await?;
+        let contracts = tokio::spawn(Arc::clone(&app.services).run_node_contracts());
+        Ok(Self { node, consensus, serving, contracts, language })
     }
 
     /// Returns the connection details.
@@ -74,7 +78,9 @@ impl ScenarioNode {
     /// Stops the node after in-flight requests finish.
     pub(super) async fn stop(self) {
         self.serving.stop().await;
+        self.contracts.abort();
         // The scenario is over, so a shutdown error does not affect its result.
+        let _ = self.contracts.await;
         let _ = self.consensus.stop().await;
     }
 }
