@@ -30,7 +30,9 @@ fn edit(cli: &CliFixture, file: &str, from: &str, to: &str) {
 /// Returns the arguments of `goods-in` for an outside pack that expires in 30 days.
 fn short_dated(serial: &str) -> String {
     let expiry = format_day(Day(calendar::today().0 + 30));
-    format!("(01)09504000059118(21){serial} --lot S1 --expiry {expiry} --name-zh 布洛芬 --name-en Ibuprofen")
+    format!(
+        "(01)09504000059118(21){serial} --lot S1 --expiry {expiry} --name-zh 布洛芬 --name-en Ibuprofen --pack-size 20"
+    )
 }
 
 #[test]

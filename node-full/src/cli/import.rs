@@ -307,7 +307,8 @@ fn row_cells(row: &Value, output: &Printer) -> [String; 7] {
 
 fn error_line(error: &Value) -> String {
     let text = |name: &str| error.get(name).and_then(Value::as_str).unwrap_or_default();
-    format!("{}. {} {}", text("title"), text("detail"), text("next"))
+    // A contract's sentence has its own full stop.
+    format!("{}. {} {}", text("title").trim_end_matches(['.', '。']), text("detail"), text("next"))
 }
 
 /// Maximum number of rows, and of errors, in text output; JSON output has more.
