@@ -205,9 +205,12 @@ fn proposals_are_listed_accepted_and_declined() {
 #[test]
 fn a_seller_invoices_an_order() {
     let cli = CliFixture::new();
-    let _node = cli.run();
+    let node = cli.run();
     cli.add_medicine();
     add_wholesaler(&cli);
+    // The node loads the wholesaler's key when it starts, and can then place its order.
+    node.stop();
+    let _node = cli.run();
     run(&cli, &format!("pack register --product {GTIN} --lot L1 A1 A2"), 0);
     let token = json(&cli, "token --subject erp --staff machine --member 3")["token"].as_str().unwrap().to_owned();
     let api: Value = serde_json::from_slice(&fs::read(cli.data().join("run.json")).unwrap()).unwrap();
