@@ -29,6 +29,8 @@ mod cli_messages;
 mod cold_chain;
 mod contract_blocks;
 mod contract_chain;
+mod contract_cli;
+mod contract_manual;
 mod contract_proofs;
 mod contracts;
 mod demo;
