@@ -37,6 +37,9 @@ fn short_dated(serial: &str) -> String {
 
 #[test]
 fn a_test_shows_the_difference_and_never_runs_a_stale_module() {
+    if !medproof_tests::toolchain::can_build_contracts() {
+        return;
+    }
     let cli = without_node();
     prints(&cli, "contract new mine", 0, "medproof contract test mine");
     prints(&cli, "contract new mine", 1, "The folder is not empty");
@@ -55,6 +58,9 @@ fn a_test_shows_the_difference_and_never_runs_a_stale_module() {
 
 #[test]
 fn an_unchanged_copy_builds_the_shipped_module() {
+    if !medproof_tests::toolchain::can_build_contracts() {
+        return;
+    }
     let compiler = Command::new("rustc").arg("--version").output().unwrap().stdout;
     if compiler != standard::COMPILER.as_bytes() {
         return report::skipped(&format!("the modules were built with {}", standard::COMPILER.trim()));
@@ -66,6 +72,9 @@ fn an_unchanged_copy_builds_the_shipped_module() {
 
 #[test]
 fn the_only_validator_publishes_with_one_command() {
+    if !medproof_tests::toolchain::can_build_contracts() {
+        return;
+    }
     let cli = CliFixture::new();
     let _node = cli.run();
     run(&cli, "contract new mine", 0);

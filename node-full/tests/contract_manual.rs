@@ -65,6 +65,9 @@ fn run(folder: &Path, line: &str) -> (bool, String) {
 
 #[test]
 fn the_manual_leads_from_a_new_contract_to_a_refused_delivery() {
+    if !medproof_tests::toolchain::can_build_contracts() {
+        return;
+    }
     let (folder, page) = (tempfile::tempdir().unwrap(), read(ENGLISH));
     let (mut network, mut refused, mut printed) = (None::<Network>, Vec::new(), String::new());
     for ((number, line), count) in commands(&page).into_iter().zip(1..) {

@@ -8,6 +8,7 @@ use crate::{
     test_node::{GTIN, ME, TestNode, TestResponse},
 };
 use axum::http::StatusCode;
+use base64::prelude::{BASE64_STANDARD, Engine};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_basics::{
     keyring::{MemberKey, public_key, to_hex},
@@ -279,6 +280,25 @@ async fn partner_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
     ]
 }
 
+/// Switches the shelf-life contract on, and builds the requests that create and use a second one.
+async fn contract_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
+    let new = |min_days: u32| json!({ "code": "shelf-life", "parameters": { "min_days": min_days } });
+    assert_eq!(server.call("POST", "/v1/contracts", Some(token), &new(1).to_string()).await.status, 200);
+    let at = |row: &'static str, body| TestRequest {
+        uri: row.replace("{contract}", "2").replace("{code}", "shelf-life"),
+        ..json_request(row, "", body)
+    };
+    let wasm = BASE64_STANDARD.encode(medproof_contracts::standard::ALL[0].wasm);
+    vec![
+        at("/v1/contract-code", json!({ "wasm": wasm })),
+        at("/v1/contracts", new(2)),
+        at("/v1/contracts/{contract}/call", json!({ "argument": 1 })),
+        TestRequest { body: Vec::new(), ..at("/v1/contracts/{contract}/leave", Value::Null) },
+        TestRequest { body: Vec::new(), ..at("/v1/contracts/{contract}/follow", Value::Null) },
+        at("/v1/contract-code/{code}/freeze", json!({ "is_frozen": true })),
+    ]
+}
+
 /// Builds the account and API key requests. The node never caches responses that contain secrets.
 fn account_requests() -> Vec<TestRequest> {
     let change = json_request("/v1/accounts/{name}", "", json!({ "new_badge": true }));
@@ -422,6 +442,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
     calls.push(signed);
     calls.extend(account_requests());
     calls.extend(partner_requests(&server, &token).await);
+    calls.extend(contract_requests(&server, &token).await);
     calls.extend(inventory_requests());
     calls.extend(outside_requests(&server, &token).await);
     calls.extend(code_requests());
@@ -454,7 +475,7 @@ async fn every_change_that_is_sent_three_times_counts_once() {
                 call.route,
                 "/v1/stock/receive" | "/v1/stock/move" | "/v1/stock/write-off" | "/v1/stock/return"
             )
-            || call.route == "/v1/contract-proposals/{number}/decline"
+            || matches!(call.route, "/v1/contract-proposals/{number}/decline" | "/v1/contract-code")
             || matches!(call.route, "/v1/accounts/{name}/unlink" | "/v1/api-keys/{name}/revoke")
             || matches!(call.route, "/v1/alerts" | "/v1/recalls/notices" | "/v1/recalls/notices/{id}/lift")
             || matches!(

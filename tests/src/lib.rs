@@ -17,6 +17,7 @@ pub mod scans;
 pub mod seeded;
 pub mod stock;
 pub mod suites;
+pub mod toolchain;
 pub mod vectors;
 pub mod world;
 

@@ -84,6 +84,9 @@ fn invalid_test_files_name_the_cause() {
 
 #[test]
 fn a_panic_names_its_line() {
+    if !medproof_tests::toolchain::can_build_contracts() {
+        return;
+    }
     let folder = tempfile::tempdir().unwrap();
     let code = standard::STARTER.code.replace(r#""min_days""#, r#""misspelt""#).leak();
     project::create(folder.path(), &standard::Source { code, ..standard::STARTER }, None).unwrap();

@@ -107,6 +107,9 @@ impl ThreeNodeFixture {
                 "ledger/inclusions" => requests.push(format!("{path}?size=2&indexes=0,1")),
                 // The list of orders has the same contents.
                 "purchase-orders/{order}" | "orders/{order}/invoices" => {}
+                // Contracts are in the state tree and in a table that every node keeps itself.
+                "contracts/{contract}" | "contracts/{contract}/state" | "contracts/{contract}/activity" => {}
+                "contract-code/{code}" => requests.push(path.replace("{code}", "reorder")),
                 "alerts/{id}" | "stocktakes/{number}" | "reports/{id}" | "reports/{id}/photo" => {}
                 "proofs" | "bundles" | "timeline" | "readings" | "items" => {
                     requests.extend(self.scans.iter().map(|scan| format!("{path}?code={scan}")))
