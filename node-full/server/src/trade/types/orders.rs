@@ -192,10 +192,12 @@ struct InvoiceLine {
     /// The product's code.
     product: String,
     /// The product's name, if the seller gave one.
+    #[schemars(skip_serializing_if = "Option::is_none")]
     name: Option<String>,
     /// The number of packs.
     quantity: NonZeroU32,
     /// The price of one pack as a decimal string.
+    #[schemars(skip_serializing_if = "Option::is_none")]
     price: Option<String>,
 }
 
