@@ -1207,6 +1207,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/contracts/{contract}/proof": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Returns the proof of a ledger contract's public value, or of its absence */
+        get: operations["get_contracts_contract_proof"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/contracts/{contract}/query": {
         parameters: {
             query?: never;
@@ -4845,9 +4862,9 @@ export interface components {
         /** @description A line of an invoice. */
         InvoiceLine: {
             /** @description The product's name, if the seller gave one. */
-            name: string | null;
+            name?: string | null;
             /** @description The price of one pack as a decimal string. */
-            price: string | null;
+            price?: string | null;
             /** @description The product's code. */
             product: string;
             /**
@@ -11245,6 +11262,47 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Contract"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    get_contracts_contract_proof: {
+        parameters: {
+            query: {
+                /** @description the value's key, 1 to 128 bytes */
+                key: string;
+                /** @description the client's newest height */
+                have?: string;
+            };
+            header?: never;
+            path: {
+                contract: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ProofView"];
+                    "application/vnd.medproof.proof": string;
+                    "text/plain": unknown;
+                };
+            };
+            /** @description Success. */
+            "2XX": {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ProofView"];
+                    "application/vnd.medproof.proof": string;
+                    "text/plain": unknown;
                 };
             };
             default: components["responses"]["Problem"];
