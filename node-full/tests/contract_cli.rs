@@ -168,7 +168,7 @@ fn goods_in_shows_refusals_and_quarantines_and_can_override() {
 }
 
 #[test]
-fn a_limit_answers_queries_and_counts_overrides() {
+fn a_limit_answers_queries_and_proves_its_overrides() {
     let cli = CliFixture::new();
     let _node = cli.run();
     cli.add_medicine();
@@ -181,7 +181,10 @@ fn a_limit_answers_queries_and_counts_overrides() {
     assert_eq!(usage["answer"], json!({ "shipped": 1, "remaining": 0 }));
     prints(&cli, "contract query 1 other", 1, "Its queries: usage");
     prints(&cli, &format!("{ship}2"), 1, "1 more exceed the limit of 1");
+    prints(&cli, "contract verify 1 overrides", 5, "has no public value with this key");
     run(&cli, &format!("{ship}2 --override-contract 1 --override-reason Emergency"), 0);
+    prints(&cli, "contract verify 1 overrides", 0, ": 1\nCode: SHA-256 4dc85120");
+    prints(&cli, "contract verify 2 overrides", 5, "there is no contract 2");
     prints(&cli, "contract state 1", 0, &format!("3/1:{GTIN}  no"));
     prints(&cli, "contract state 1 --most 2", 0, "--offset 2");
 }

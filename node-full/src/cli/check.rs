@@ -312,15 +312,15 @@ pub(super) fn verdict(
     Ok(client(anchor)?.verify(scan, proof, Clock::wall().now().0, &policy(purpose, mode)).map_err(refused)?)
 }
 
-fn client(anchor: &[u8]) -> Result<Client> {
+pub(super) fn client(anchor: &[u8]) -> Result<Client> {
     Ok(Client::new(anchor).map_err(refused)?)
 }
 
-fn refused(cause: medproof_core::plain::Problem) -> NodeError {
+pub(super) fn refused(cause: medproof_core::plain::Problem) -> NodeError {
     NodeError::new(Code::CliAnchor).with("cause", cause.code)
 }
 
-fn policy(purpose: VerdictAudience, mode: &str) -> Policy {
+pub(super) fn policy(purpose: VerdictAudience, mode: &str) -> Policy {
     Policy {
         purpose: purpose.name().into(),
         mode: mode.into(),
@@ -369,4 +369,4 @@ fn plain(value: &Value) -> String {
 }
 
 const NOTICE: &str = "application/vnd.medproof.notice";
-const PROOF: &str = "application/vnd.medproof.proof";
+pub(super) const PROOF: &str = "application/vnd.medproof.proof";

@@ -6,6 +6,7 @@ mod proposals;
 mod report;
 mod settings;
 mod source;
+mod verify;
 
 use super::{
     CommandContext,
@@ -17,6 +18,7 @@ use code::{DownloadArgs, FreezeArgs, PublishArgs, TrialArgs};
 use instance::{CallArgs, ChangeArgs, ContractArgs, EnableArgs, PageOfContractArgs, QueryArgs};
 pub(super) use report::activity_text;
 use source::{FolderArgs, NewArgs};
+use verify::VerifyArgs;
 
 /// Write, publish and operate contracts.
 #[derive(Debug, Subcommand)]
@@ -41,6 +43,8 @@ pub(crate) enum ContractCommand {
     Activity(PageOfContractArgs),
     /// Ask a contract a question; the answer has no proof.
     Query(QueryArgs),
+    /// Fetch a ledger contract's public value, and verify its proof locally.
+    Verify(VerifyArgs),
     /// Switch a new contract on.
     Enable(EnableArgs),
     /// Change a contract's parameters or code; its private values carry over.
@@ -88,6 +92,7 @@ impl ContractCommand {
             Self::State(args) => args.state(context, &node()?),
             Self::Activity(args) => args.activity(context, &node()?),
             Self::Query(args) => args.perform(context, &node()?),
+            Self::Verify(args) => args.perform(context, &node()?),
             Self::Enable(args) => args.perform(context, &node()?),
             Self::Change(args) => args.perform(context, &node()?),
             Self::Follow(args) => args.switch(context, &node()?, "follow"),
