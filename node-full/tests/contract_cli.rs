@@ -128,6 +128,7 @@ fn parameters_are_typed_by_the_manifest_and_survive_a_change() {
     assert_eq!(json(&cli, "contract change 2 --set exempt=")["parameters"]["exempt"], json!([]));
     prints(&cli, "contract disable shelf-life --language zh", 0, "合约 3（收货效期要求）：未启用");
     prints(&cli, "contract show shelf-life", 1, "No contract named `shelf-life` is in force");
+    prints(&cli, "contract disable 3", 1, "not in force for your organisation");
     prints(&cli, "contract follow 3", 0, "in force");
     run(&cli, "contract enable shelf-life", 0);
     prints(&cli, "contract disable shelf-life", 1, "Give the ID of one: 3, 4");

@@ -9,7 +9,10 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_basics::clock::{day_of, format_day};
 use medproof_core::identity::{Day, Lot, MemberId, ProductCode, Serial};
 use medproof_ledger::node::validator_key;
-use medproof_rules::body::{Act, LotRelease, PackRegister};
+use medproof_rules::{
+    body::{Act, LotRelease, PackRegister},
+    contract::MAX_PREDECESSORS,
+};
 use medproof_server::{
     access::{PurposeOfUse, StaffRole},
     members::service::approval::ApprovalRequest,
@@ -176,6 +179,8 @@ async fn the_limit_alerts_the_regulator_and_survives_a_change_of_parameters() {
     replacement["replaces"] = json!("1");
     assert_eq!(switch_on(&chain, MAKER, replacement).await["id"], "2");
     assert_eq!(column(&chain.get(MAKER, "/v1/contracts").await["contracts"], "id"), ["2"]);
+    let inherited = chain.get(MAKER, "/v1/contracts/2/state").await;
+    assert_eq!(column(&inherited["values"], "is_public"), [false, false], "{inherited}");
     let query = json!({ "name": "usage", "parameters": { "consignee": HOSPITAL.0, "product": GTIN } });
     assert_eq!(
         chain.ok(MAKER, "/v1/contracts/2/query", &query).await["answer"],
@@ -211,6 +216,38 @@ async fn an_approved_contract_that_fails_is_overridden_and_frozen() {
     assert_eq!(chain.ok(AUTHORITY, uri, &freeze).await["code"]["is_frozen"], true);
     assert_eq!(chain.get(HOSPITAL, "/v1/contracts/1").await["status"], "frozen");
     chain.ok(HOSPITAL, "/v1/packs/receive", &scans(&["S7"])).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_change_is_refused_before_it_would_lose_values() {
+    let chain = start().await;
+    let change = |old: usize| {
+        let (parameters, replaces) =
+            (json!({ "products": [GTIN], "max_packs": old + 1 }), (old > 0).then(|| old.to_string()));
+        json!({ "code": "controlled-limit", "parameters": parameters, "replaces": replaces })
+    };
+    switch_on(&chain, MAKER, change(0)).await;
+    ship(&chain, &scans(&["S6"])).await;
+    for old in 1..=MAX_PREDECESSORS {
+        switch_on(&chain, MAKER, change(old)).await;
+    }
+    let last = MAX_PREDECESSORS + 1;
+    let query = json!({ "name": "usage", "parameters": { "consignee": HOSPITAL.0, "product": GTIN } });
+    assert_eq!(chain.ok(MAKER, &format!("/v1/contracts/{last}/query"), &query).await["answer"]["shipped"], 1);
+    assert!(
+        as_admin(&chain.0, MAKER, "/v1/contracts", &change(last)).await.text().contains("would lose its oldest values")
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn all_packs_of_a_refused_lot_get_the_same_refusal() {
+    let chain = start().await;
+    switch_on(&chain, HOSPITAL, json!({ "code": "shelf-life", "parameters": { "min_days": 90 } })).await;
+    chain.ok(MAKER, "/v1/units/pack", &json!({ "sscc": CASE, "items": scans(&["N0", "S7"]) })).await;
+    let items = json!([format!("(00){CASE}"), scan("N1"), scan("N2"), scan("S6")]);
+    ship(&chain, &items).await;
+    let result = chain.post(HOSPITAL, "/v1/packs/receive", &items).await.json();
+    assert_eq!(column(&result["items"], "status"), [409, 409, 409, 200], "{result}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -8,7 +8,6 @@ use crate::{
     test_node::{GTIN, ME, TestNode, TestResponse},
 };
 use axum::http::StatusCode;
-use base64::prelude::{BASE64_STANDARD, Engine};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use medproof_basics::{
     keyring::{MemberKey, public_key, to_hex},
@@ -288,7 +287,7 @@ async fn contract_requests(server: &TestNode, token: &str) -> Vec<TestRequest> {
         uri: row.replace("{contract}", "2").replace("{code}", "shelf-life"),
         ..json_request(row, "", body)
     };
-    let wasm = BASE64_STANDARD.encode(medproof_contracts::standard::ALL[0].wasm);
+    let wasm = STANDARD.encode(medproof_contracts::standard::ALL[0].wasm);
     vec![
         at("/v1/contract-code", json!({ "wasm": wasm })),
         at("/v1/contracts", new(2)),

@@ -207,6 +207,12 @@ impl Manifest {
         check_names([&self.name])?;
         check_names(self.messages.keys())?;
         check_names(self.queries.iter().map(|query| &query.name))?;
+        let placeholders =
+            self.messages.values().flat_map(|text| [&text.en, &text.zh]).flat_map(|text| text.split('{').skip(1));
+        let mut types = placeholders.filter_map(|rest| Some(rest.split_once('}')?.0.split_once(':')?.1));
+        if let Some(unknown) = types.find(|name| !["product", "member"].contains(name)) {
+            return Err(format!("a placeholder has the type `{unknown}`; the types are `product` and `member`"));
+        }
         let mut texts: Vec<_> = [&self.title, &self.description].into_iter().chain(self.messages.values()).collect();
         texts.extend(self.queries.iter().map(|query| &query.label));
         for form in self.queries.iter().map(|query| &query.parameters).chain([&self.parameters]) {

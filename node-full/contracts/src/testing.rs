@@ -3,7 +3,11 @@
 //! Each step lists the lines that it expects, in the order refusal, notices, actions, public values, answer. A line is
 //! a kind and a message key, such as `refuse too-short`, followed by any of the message's values, such as `days=89`.
 
-use crate::{EntryPoint, Manifest, Program, RunOutput, Simulator, invalid, json, parameters};
+use crate::{
+    EntryPoint, Manifest, Program, RunOutput, Simulator, invalid, json,
+    manifest::{LedgerPart, NodeData},
+    parameters,
+};
 use medproof_basics::{error::Result, text::printable_name};
 use medproof_contract::{Day, Event, FromValue, Snapshot, Value, abi::Input};
 use medproof_rules::contract::{ContractMessage, NoticeKind, Visibility};
@@ -83,6 +87,9 @@ impl Test {
                 Day::parse(today).ok_or_else(|| invalid_file(format_args!("`{today}` is not a YYYY-MM-DD date")))?;
             let member = step.member.unwrap_or(1);
             let (entry, data) = step.data(member)?;
+            if let Some(cause) = never_happens(manifest, entry, &data) {
+                return Err(invalid_file(format_args!("test “{}”, step {number}: {cause}", self.name)));
+            }
             let input = Input { member, today, parameters: parameters.clone(), data };
             let found = match simulator.run(entry, input, step.is_overridden) {
                 Ok(output) => lines(manifest, entry, &output, step.is_overridden),
@@ -107,9 +114,38 @@ impl Step {
     }
 }
 
+/// Returns the reason why a node would never give the contract this input, if there is one.
+fn never_happens(manifest: &Manifest, entry: EntryPoint, data: &Value) -> Option<String> {
+    let data = json::from_value(data);
+    let text = |pointer| data.pointer(pointer).and_then(Json::as_str).unwrap_or_default();
+    match entry {
+        EntryPoint::Event => {
+            let kind = text("/kind");
+            let runs = |part: &LedgerPart| kind == "contract-call" || part.triggers.iter().any(|name| name == kind);
+            (!manifest.ledger.as_ref().is_some_and(runs))
+                .then(|| format!("`ledger.triggers` in contract.toml lacks `{kind}`"))
+        }
+        EntryPoint::Node => {
+            let is_read = |list| manifest.node.as_ref().is_some_and(|part| part.reads.contains(&list));
+            let is_given = |name| data.get(name).and_then(|list| list.get(0)).is_some();
+            let mut lists = [("stock", NodeData::Stock), ("orders", NodeData::Orders)].into_iter();
+            let (name, _) = lists.find(|(name, list)| is_given(*name) && !is_read(*list))?;
+            Some(format!("`node.reads` in contract.toml lacks `{name}`"))
+        }
+        EntryPoint::Query => {
+            let is_declared = manifest.queries.iter().any(|query| query.name == text("/0"));
+            (!is_declared).then(|| format!("`queries` in contract.toml lacks `{}`", text("/0")))
+        }
+    }
+}
+
 /// Reads an input. Missing fields get their defaults, but unknown ones are an error.
 fn read<T: FromValue + Into<Value> + Clone>(given: &Json) -> Result<T> {
-    let wrong_type = || invalid_file(format_args!("a field has the wrong type; write dates in quotes: {given}"));
+    let wrong_type = || {
+        invalid_file(format_args!(
+            "a field has the wrong type; write dates in quotes, and whole numbers without: {given}"
+        ))
+    };
     let input = json::to_value(given).and_then(T::from_value).ok_or_else(wrong_type)?;
     match unknown_field(given, &json::from_value(&input.clone().into())) {
         Some(name) => Err(invalid_file(format_args!("unknown field `{name}`"))),

@@ -20,6 +20,7 @@ fn invalid_manifests_name_the_cause() {
         ("default = 90", "default = 0", "the default of `min_days`"),
         ("default = 90", "default = 1.5", "the default of `min_days`"),
         (r#""starter""#, r#""My Contract""#, "`My Contract` must have"),
+        ("{product:product}", "{product:prodcut}", "the type `prodcut`"),
         ("Short-dated packs", r"a\u001b[2Jb", "one line"),
         (r#", zh = "近效期拒收""#, "", "missing field `zh`"),
     ] {
@@ -73,6 +74,9 @@ fn invalid_test_files_name_the_cause() {
         ("[[test.step]]\nevent.lots = [{ expires = '2030-01-01' }]", "unknown field `expires`"),
         ("[[test.step]]\nevent.lots = [{ expiry = 2030-01-01 }]", "write dates in quotes"),
         ("[[test.step]]", "exactly one of"),
+        ("[[test.step]]\nevent.kind = 'ship'", "`ledger.triggers` in contract.toml lacks `ship`"),
+        ("[[test.step]]\nsnapshot.stock = [{ packs = 1 }]", "`node.reads` in contract.toml lacks `stock`"),
+        ("[[test.step]]\nquery = 'usage'", "`queries` in contract.toml lacks `usage`"),
         ("today = '1.1.2030'\n[[test.step]]\nevent = {}", "not a YYYY-MM-DD date"),
         ("parameters.days = 1\n[[test.step]]\nevent = {}", "invalid.contract-unknown"),
         ("parameters.min_days = '1'\n[[test.step]]\nevent = {}", "invalid.contract-integer"),

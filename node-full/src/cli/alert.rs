@@ -152,8 +152,11 @@ fn cells(output: &Printer, alert: &Alert) -> [String; 5] {
     let title = output.title(&OutputMessage::new(&alert.code));
     let problem = match (alert.cause.as_str(), typed(&alert.details)) {
         ("report", _) => output.phrase("word.suspect-patient-report", &[]),
-        ("contract", Ok(ContractAlert { activity, .. })) => output
-            .phrase("label.catalogue-message", &[("title", &title), ("detail", &activity_text(output, &activity))]),
+        ("contract", Ok(ContractAlert { contract, activity, .. })) => {
+            let title = format!("{title} ({contract})");
+            output
+                .phrase("label.catalogue-message", &[("title", &title), ("detail", &activity_text(output, &activity))])
+        }
         _ => title,
     };
     [alert.id.clone(), local_time_ms(alert.time_ms), output.phrase(state, &[]), problem, first_item(alert)]

@@ -52,6 +52,10 @@ pub fn refusal_error(index: LedgerIndex<'_>, refusal: Refusal, details: Option<&
     match &details.cause {
         Ok(message) => {
             let sentence = sentence(index, manifest.as_ref(), message);
+            let about = ["product", "lot"]
+                .into_iter()
+                .filter_map(|name| Some((name, &message.values.iter().find(|(known, _)| known == name)?.1)));
+            let error = about.fold(error, |error, (name, value)| error.with(name, value));
             error.with("sentence", sentence.en).with("sentence.zh", sentence.zh)
         }
         Err(cause) => error.with("cause", cause),

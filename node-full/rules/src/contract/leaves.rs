@@ -248,4 +248,4 @@ fn read<L: ContractLeaves + ?Sized, T>(
 const CHUNK_BYTES: usize = 960;
 
 /// Maximum number of predecessors whose values a contract inherits.
-const MAX_PREDECESSORS: usize = 16;
+pub const MAX_PREDECESSORS: usize = 64;

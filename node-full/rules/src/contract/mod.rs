@@ -13,7 +13,7 @@ mod trigger;
 
 pub use attachment::{ContractAttachment, MAX_CONTENTS_PACKS, MAX_REASON_BYTES, Override};
 pub(crate) use execute::run_contracts;
-pub use leaves::{ContractLeaves, ContractSettings, Follow};
+pub use leaves::{ContractLeaves, ContractSettings, Follow, MAX_PREDECESSORS};
 pub use runner::{
     ContractMessage, ContractOutput, ContractRunner, ContractState, MAX_WRITES, Notice, NoticeKind, RunError,
     TriggerEvent, TriggerLot, Visibility,

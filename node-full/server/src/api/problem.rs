@@ -127,6 +127,11 @@ impl Problem {
         self.extra.get("item")?.as_u64().and_then(|item| usize::try_from(item).ok())
     }
 
+    /// Returns the value of a message placeholder.
+    pub(crate) fn value(&self, name: &str) -> Option<&str> {
+        self.values.get(name).map(String::as_str)
+    }
+
     /// Returns a string field that was added with [`Self::extra`].
     pub fn member(&self, name: &str) -> Option<&str> {
         self.extra.get(name)?.as_str()

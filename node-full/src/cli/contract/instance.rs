@@ -14,8 +14,8 @@ use clap::Args;
 use medproof_basics::{json, text::printable_name};
 use medproof_contracts::Manifest;
 use medproof_server::contracts::types::{
-    Contract, ContractActivity, ContractAnswer, ContractList, ContractQueryRequest, ContractState, NewContract,
-    NewContractCall,
+    Contract, ContractActivity, ContractAnswer, ContractList, ContractQueryRequest, ContractState, ContractStatus,
+    NewContract, NewContractCall,
 };
 use serde_json::{Value, json};
 
@@ -110,8 +110,16 @@ impl ContractArgs {
 
     /// Follows or leaves the contract.
     pub(super) fn switch(self, context: &CommandContext, node: &NodeClient, action: &str) -> Result<CommandOutput> {
-        let path = format!("{}/{action}", self.path(&context.output, node)?);
-        contract_output(context, node.post(&path, &[], &json!({}))?)
+        let (path, output) = (self.path(&context.output, node)?, &context.output);
+        let Contract { id, status, .. } = typed(&node.get(&path, &[])?)?;
+        if action == "leave" && status == ContractStatus::Off {
+            return Err(output.invalid_argument("invalid.contract-not-in-force", &[("id", &id)]));
+        }
+        let view = node.post(&format!("{path}/{action}"), &[], &json!({}))?;
+        if action == "leave" {
+            output.note(&output.phrase("note.contract-resume", &[("id", &id)]));
+        }
+        switched_output(context, node, view)
     }
 
     /// Returns the contract's path in the API.
@@ -165,7 +173,11 @@ impl PageOfContractArgs {
 impl EnableArgs {
     pub(super) fn perform(self, context: &CommandContext, node: &NodeClient) -> Result<CommandOutput> {
         let (hash, manifest) = code::resolve(node, &self.code)?;
-        contract_output(context, node.post(CONTRACTS_PATH, &[], &self.form.request(&context.output, hash, &manifest)?)?)
+        switched_output(
+            context,
+            node,
+            node.post(CONTRACTS_PATH, &[], &self.form.request(&context.output, hash, &manifest)?)?,
+        )
     }
 }
 
@@ -179,6 +191,11 @@ impl ChangeArgs {
             if let Some(value) = old.parameters.get(&parameter.name) {
                 new.parameters.entry(&parameter.name).or_insert_with(|| value.clone());
             }
+        }
+        let old_values = old.parameters.as_object().into_iter().flatten();
+        for (name, value) in old_values.filter(|(name, _)| manifest.parameters.iter().all(|it| it.name != **name)) {
+            let (name, value) = (printable_name(name), report::value_text(value));
+            context.output.note(&context.output.phrase("note.contract-dropped", &[("name", &name), ("value", &value)]));
         }
         if let Some(settings) = old.node {
             new.is_automatic.get_or_insert(settings.is_automatic);
@@ -220,6 +237,16 @@ impl CallArgs {
         let receipt = node.post(&path, &[], &NewContractCall { argument })?;
         Ok(output.recorded("done.contract-call", &[("id", &self.target.contract)], receipt))
     }
+}
+
+/// Like [`contract_output`], and names the other contracts of the same name that are still in force.
+fn switched_output(context: &CommandContext, node: &NodeClient, view: Value) -> Result<CommandOutput> {
+    let (switched, list): (Contract, ContractList) = (typed(&view)?, typed(&node.get(CONTRACTS_PATH, &[])?)?);
+    let name = |contract: &Contract| contract.code.manifest.as_ref().map(|manifest| manifest.name.clone());
+    for other in list.contracts.iter().filter(|other| other.id != switched.id && name(other) == name(&switched)) {
+        context.output.note(&context.output.phrase("note.contract-also", &[("id", &other.id)]));
+    }
+    contract_output(context, view)
 }
 
 fn contract_output(context: &CommandContext, view: Value) -> Result<CommandOutput> {

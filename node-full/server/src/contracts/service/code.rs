@@ -55,6 +55,12 @@ pub(crate) fn find(services: &Services, member: MemberId, name: &str) -> std::re
     };
     let hashes: Vec<_> = list(services, member)?.into_iter().filter(is_named).map(|code| code.hash).collect();
     match &hashes[..] {
+        [] if (1..MIN_HASH_DIGITS).contains(&name.len())
+            && name.bytes().all(|byte| byte.is_ascii_hexdigit())
+            && name.contains(|c: char| c.is_ascii_digit()) =>
+        {
+            Err(invalid::parameter("code").because("invalid.contract-hash").with("expected", MIN_HASH_DIGITS))
+        }
         [] | [_] => hashes
             .first()
             .and_then(|hash| from_hex(hash))

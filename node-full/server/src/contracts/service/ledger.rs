@@ -25,8 +25,9 @@ use medproof_ledger::index::LedgerIndex;
 use medproof_rules::{
     ReadError, Rule,
     body::{Act, Blob, ContractCall, ContractCreate, ContractFollow, ContractLeave, EventBody, MAX_ARGUMENT_BYTES},
-    contract::{ContractLeaves, Visibility},
+    contract::{ContractLeaves, MAX_PREDECESSORS, Visibility},
 };
+use std::collections::BTreeSet;
 
 /// Lists the contracts that `member` follows, and those that only others follow. The ledger parts of node contracts are
 /// left out.
@@ -78,6 +79,12 @@ pub(super) async fn create(
     let (code, manifest, parameters) = (program.hash(), program.manifest()?, parameters.to_bytes());
     let is_shared = manifest.ledger.as_ref().is_some_and(|part| part.shared);
     let triggers = manifest.ledger_triggers().unwrap_or_default();
+    if let Some(predecessor) = predecessor
+        && lineage(LedgerIndex::new(&services.node.view()), predecessor)?.len() > MAX_PREDECESSORS
+    {
+        let error = parameters::error("replaces", "invalid.contract-lineage");
+        return Err(error.with("expected", MAX_PREDECESSORS).into());
+    }
     code::ensure_published(services, call, &code).await?;
     for _ in 0..MAX_ATTEMPTS {
         if call.sent_before(services)?.is_none()
@@ -160,11 +167,15 @@ pub(super) fn query(
     form::answer(services, (member, &program, parameters), query, &mut state)
 }
 
-/// Lists a contract's values.
+/// Lists a contract's values, including the private ones that it inherits.
 pub(super) fn state(services: &Services, contract: ContractId, page: Page) -> Result<ContractState, Problem> {
     let view = services.node.view();
     let mut index = LedgerIndex::new(&view);
-    let keys = index.value_keys(contract, page.end().saturating_add(1))?;
+    let mut keys = BTreeSet::new();
+    for owner in lineage(index, contract)? {
+        let written = index.value_keys(owner, page.end().saturating_add(1))?.into_iter();
+        keys.extend(written.filter(|(visibility, _)| owner == contract || *visibility == Visibility::Private));
+    }
     let mut state = ContractState { values: Vec::new(), has_more: keys.len() > page.end() };
     for (visibility, key) in page.of(keys) {
         let value = match visibility {
@@ -184,6 +195,17 @@ pub(super) fn require_rules(services: &Services) -> Result<(), Problem> {
 
 fn leaf(mut index: LedgerIndex<'_>, contract: ContractId) -> Result<ContractLeaf, Problem> {
     index.contract(contract)?.ok_or_else(|| Problem::new(Rule::ContractAbsent))
+}
+
+/// Returns a contract, followed by the predecessors whose values it inherits.
+fn lineage(mut index: LedgerIndex<'_>, contract: ContractId) -> Result<Vec<ContractId>, Problem> {
+    leaf(index, contract)?;
+    let (mut lineage, mut next) = (Vec::new(), Some(contract));
+    while let Some(contract) = next.filter(|_| lineage.len() <= MAX_PREDECESSORS) {
+        lineage.push(contract);
+        next = index.settings(contract)?.predecessor;
+    }
+    Ok(lineage)
 }
 
 /// Returns the contract with this code and these parameters that `member` already follows.

@@ -189,6 +189,9 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             let named = problem.item().and_then(|item| order.get(item));
             let culprit = named.and_then(|name| places.iter().find(|(_, of)| of == name));
             let Some((place, _)) = culprit else { return Err(problem) };
+            for other in block_in_place(|| self.in_refused_lot(&problem, &places))? {
+                self.refuse(entries.get_mut(other), problem.clone())?;
+            }
             self.refuse(entries.get_mut(*place), problem)?;
             if round == 0 {
                 for (place, problem) in block_in_place(|| self.rejected_items(entries))? {

@@ -2,12 +2,15 @@
 
 use super::{PackAction, action::ActionParams, entry::ParsedItem};
 use crate::{
-    api::problem::Problem,
+    api::{names::product_text, problem::Problem},
     suspects::service::{self as suspects, Incident, Inspector, Sighting},
 };
 use medproof_basics::{code::Code, error::Result};
 use medproof_core::leaf::{Leaf, State};
-use medproof_ledger::{index::LedgerIndex, items::ItemReference};
+use medproof_ledger::{
+    index::LedgerIndex,
+    items::{CanonicalItem, ItemReference},
+};
 use medproof_rules::{Rule, body::number};
 
 impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
@@ -25,6 +28,30 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             }
             _ => problem,
         })
+    }
+
+    /// Returns the places of the items with packs of the lot that a contract refused. The contract judged them together,
+    /// so leaving them out one by one would let some of them pass.
+    pub(super) fn in_refused_lot(&self, problem: &Problem, places: &[(usize, CanonicalItem)]) -> Result<Vec<usize>> {
+        let is_of_contract = problem.known() == Some(Code::Rule(Rule::ContractRefused));
+        let Some((product, lot)) = problem.value("product").zip(problem.value("lot")).filter(|_| is_of_contract) else {
+            return Ok(Vec::new());
+        };
+        let view = self.services.node.view();
+        let (index, mut refused) = (LedgerIndex::new(&view), Vec::new());
+        for (place, item) in places {
+            let lots = match item {
+                CanonicalItem::Unit(unit) => index.contents(*unit)?,
+                CanonicalItem::Pack(pack) => {
+                    let lot = index.item(&index.paths().pack(pack))?.and_then(|row| row.lot);
+                    lot.map(|lot| (pack.product.clone(), lot, 1)).into_iter().collect()
+                }
+            };
+            if lots.iter().any(|(code, number, _)| number.as_str() == lot && product_text(code) == product) {
+                refused.push(*place);
+            }
+        }
+        Ok(refused)
     }
 
     /// Returns true if the pack went back to an outside supplier. The ledger shows it as exported, but unlike a real
