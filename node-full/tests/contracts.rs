@@ -134,7 +134,7 @@ async fn quarantined_arrivals_are_announced_listed_and_released() {
         "{listed}"
     );
     assert_eq!(first_alert(&chain, HOSPITAL).await["details"]["activity"]["kind"], "quarantined");
-    assert!(chain.is_quarantined("N1").await);
+    assert!(chain.is_quarantined("N1").await && listed.contains(r#""reason":"contract""#));
     chain.ok(HOSPITAL, "/v1/packs/release", &scans(&["N1"])).await;
     chain.ok(HOSPITAL, "/v1/packs/dispense", &scans(&["N1", "S6"])).await;
 }
@@ -157,6 +157,8 @@ async fn goods_in_checks_outside_and_counted_goods_before_receiving_anything() {
     assert!(receipt.status.is_success(), "{}", receipt.text());
     let entries = activity(&chain, HOSPITAL, 1).await;
     assert_eq!(entries.iter().filter(|entry| entry["kind"] == "overridden" && entry["reason"] == "急需").count(), 2);
+    let is_override = |alert: &&Value| alert["code"] == "node.contract.override";
+    eventually(async || chain.alerts(HOSPITAL).await.iter().filter(is_override).count() == 2).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -4232,10 +4232,7 @@ export interface components {
         ContractState: {
             /** @description Whether more values follow. */
             has_more: boolean;
-            /**
-             * @description The values that this contract has written. On the ledger, values that it only inherits are listed with its
-             *     predecessor.
-             */
+            /** @description The values, including the private ones that the contract inherits. */
             values: components["schemas"]["ContractValue"][];
         };
         /** @description The status of a contract for one member. */
@@ -6726,7 +6723,7 @@ export interface components {
             stocktake?: number | null;
         };
         /** @description The reason for a hold. */
-        PackHoldReason: "not-stated" | "quality" | "suspected-falsification" | "damaged" | "documents" | "recall-expected" | "temperature" | "inspection" | "missing";
+        PackHoldReason: "not-stated" | "quality" | "suspected-falsification" | "damaged" | "documents" | "recall-expected" | "temperature" | "inspection" | "missing" | "contract";
         /** @description A scanned pack or unit, optionally with an amount to take from the pack. */
         PackItem: string | {
             /**

@@ -168,8 +168,7 @@ pub struct ContractAnswer {
 /// A page of a contract's stored values.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 pub struct ContractState {
-    /// The values that this contract has written. On the ledger, values that it only inherits are listed with its
-    /// predecessor.
+    /// The values, including the private ones that the contract inherits.
     pub values: Vec<ContractValue>,
     /// Whether more values follow.
     pub has_more: bool,

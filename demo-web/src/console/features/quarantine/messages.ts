@@ -44,6 +44,7 @@ export const REASONS = defineMessages({
   temperature: ["Temperature", "温度异常"],
   inspection: ["Inspection", "待检验"],
   missing: ["Missing at stocktake", "盘点未见"],
+  contract: ["A contract; see its alert", "合约要求隔离，详见警报"],
   "not-stated": ["Not stated", "未说明"],
 });
 

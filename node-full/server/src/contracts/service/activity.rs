@@ -86,7 +86,7 @@ pub(super) fn changes(
 }
 
 /// Records `error` if it is a ledger contract's refusal or failure, which reaches no block. With a `reason`, records
-/// that a person overrode it for goods that are not on the ledger.
+/// that a person overrode it for goods that are not on the ledger, and raises an alert.
 pub(crate) fn record_refusal(
     services: &Services,
     member: MemberId,
@@ -101,7 +101,12 @@ pub(crate) fn record_refusal(
     };
     let kind = if reason.is_some() { ActivityKind::Overridden } else { kind };
     let entry = ActivityEntry { reason, ..ActivityEntry::new(services.node.clock().now().0, kind, member.0, text) };
-    let changes = changes(&*services.rows, ContractKey::Ledger(contract), &entry, HOUR_MS)?;
+    let (key, is_override) = (ContractKey::Ledger(contract), entry.reason.is_some());
+    let mut changes = changes(&*services.rows, key, &entry, if is_override { 0 } else { HOUR_MS })?;
+    if is_override {
+        let title = BilingualText { en: value("name").unwrap_or_default(), zh: value("name.zh").unwrap_or_default() };
+        changes.extend(super::alerts::changes(member, key, &title, &entry)?);
+    }
     if changes.is_empty() { Ok(()) } else { services.rows.put(changes) }
 }
 

@@ -19,8 +19,8 @@ use medproof_rules::{
 };
 use std::collections::{BTreeMap, btree_map::Entry};
 
-/// Marks the lines that a contract refuses or will quarantine. `is_preview` is false if the goods are being received.
-pub(super) fn check(services: &Services, member: MemberId, plan: &mut Plan, is_preview: bool) -> Result {
+/// Marks the lines that a contract refuses or will quarantine, and collects the overrides for counted goods.
+pub(super) fn check(services: &Services, member: MemberId, plan: &mut Plan) -> Result {
     let view = services.node.view();
     let mut index = LedgerIndex::new(&view);
     if index.follows(member)?.is_empty() {
@@ -49,12 +49,17 @@ pub(super) fn check(services: &Services, member: MemberId, plan: &mut Plan, is_p
                 record_refusal(services, member, &objection.error, None)?;
                 line.outcome = Err(objection.error.clone().into());
                 break;
-            } else if is_counted && !is_preview {
-                record_refusal(services, member, &objection.error, reason)?;
+            } else if is_counted {
+                plan.overridden.push((objection.error.clone(), reason));
             }
         }
     }
     Ok(())
+}
+
+/// Records the overrides for counted goods, once the delivery is received.
+pub(super) fn record_overrides(services: &Services, member: MemberId, plan: &Plan) -> Result {
+    plan.overridden.iter().try_for_each(|(error, reason)| record_refusal(services, member, error, reason.clone()))
 }
 
 fn lots(index: LedgerIndex<'_>, line: &PlannedLine) -> Result<Vec<TriggerLot>> {

@@ -65,7 +65,7 @@ pub(crate) fn preview(
     let (mut plan, _) = checked_plan(services, member, delivery)?;
     refuse_repeated_counts(services, member, delivery, &mut plan);
     compare_with_order(services, member, delivery, &Digest::ZERO, &mut plan)?;
-    contracts::check(services, member, &mut plan, true)?;
+    contracts::check(services, member, &mut plan)?;
     let lines: Vec<_> = plan.lines.iter().map(|line| preview_line(line, language)).collect();
     Ok(DeliveryPreview { is_ready: lines.iter().all(|line| line.problem.is_none()), lines })
 }
@@ -99,6 +99,7 @@ pub(crate) async fn receive<S: ActionParams<Error = Problem>>(
                 std::mem::take(&mut stored.ordered_packs),
             )?;
         }
+        contracts::record_overrides(services, member, &plan)?;
         stored.receipt.is_complete = true;
         receipts::save(&*services.rows, member, &content, &stored)?;
         Ok(stored.receipt)
@@ -117,7 +118,7 @@ fn begin(
     raise_alerts(services, call, &plan)?;
     suspects::service::set_aside_at_goods_in(services, call.caller, &delivery.refused)?;
     audit::note_set_aside(delivery.refused.len());
-    contracts::check(services, member, &mut plan, false)?;
+    contracts::check(services, member, &mut plan)?;
     require_ready(&plan, language)?;
     advices::arrivals(services, member, delivery)?;
     let content = content_hash(&papers, &plan, delivery);

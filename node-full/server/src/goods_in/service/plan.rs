@@ -24,6 +24,7 @@ use crate::{
 use medproof_basics::{
     clock::{day_of, format_day},
     code::Code,
+    error::NodeError,
 };
 use medproof_core::{
     identity::{Day, Lot, MemberId, PackId, ProductCode, Sscc},
@@ -52,6 +53,8 @@ pub(super) struct Plan {
     pub(super) new_products: BTreeMap<ProductCode, ProductInfo>,
     /// The batches that must be recorded first, with their expiry dates.
     pub(super) new_lots: BTreeMap<(ProductCode, Lot), Day>,
+    /// The contracts' refusals of counted goods that the user overrides, with the user's reason.
+    pub(super) overridden: Vec<(NodeError, Option<String>)>,
 }
 
 /// The planned handling of one line.

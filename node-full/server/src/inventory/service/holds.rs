@@ -50,6 +50,9 @@ pub(crate) struct HoldNote {
     /// The number of a [`PackHoldReason`].
     pub(crate) reason: u8,
     pub(crate) day: u32,
+    /// Whether a ledger contract set the hold. The ledger has no such reason.
+    #[serde(default)]
+    pub(crate) is_by_contract: bool,
     position: u64,
 }
 
@@ -226,7 +229,9 @@ fn notes_of(index: &LedgerIndex<'_>, position: LeafIndex) -> Result<Vec<RowChang
         named.extend((!is_unexposed).then_some(item));
     }
     let day = day_of(history::block_time(index, position)?).0;
-    let note = decoded(serde_json::to_vec(&HoldNote { reason: reason as u8, day, position: position.0 }))?;
+    let is_by_contract = !KINDS.contains(&act.kind());
+    let note =
+        decoded(serde_json::to_vec(&HoldNote { reason: reason as u8, day, is_by_contract, position: position.0 }))?;
     let mut notes = Vec::new();
     for pack in history::packs_at(index, named, position)? {
         if EffectiveState::of(index, &pack)?.is_some_and(|state| state.holds & bit != 0) {

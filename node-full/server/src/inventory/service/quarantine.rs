@@ -52,6 +52,7 @@ fn describe(held: &PackOnHold, hold: &(u8, HoldNote), mark: Option<MissingMark>)
     let stocktake = mark.filter(|_| kind == HoldKind::Quarantine).map(|mark| mark.stocktake);
     let reason = match PackHoldReason::from_number(hold.1.reason) {
         _ if stocktake.is_some() => HoldReason::Missing,
+        _ if hold.1.is_by_contract => HoldReason::Contract,
         Some(PackHoldReason::Quality) => HoldReason::Quality,
         Some(PackHoldReason::SuspectedFalsification) => HoldReason::SuspectedFalsification,
         Some(PackHoldReason::Damaged) => HoldReason::Damaged,

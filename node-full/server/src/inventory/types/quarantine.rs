@@ -92,6 +92,8 @@ pub enum HoldReason {
     Inspection,
     /// A stocktake did not find the pack.
     Missing,
+    /// A ledger contract quarantined the pack when it arrived.
+    Contract,
 }
 
 /// The party that may lift a hold.
