@@ -61,6 +61,14 @@ test("an administrator tries a contract, switches it on, changes it and switches
   await click(page, "Save changes");
   await page.getByText("Replaces").waitFor();
   assert.deepEqual((await inForce(hospital, "shelf-life")).map(({ predecessor, parameters }) => [predecessor, parameters]), [[first, { min_days: 120, quarantine: false, exempt: [`1:${gtin}`] }]]);
+  await shows(page, `Earlier activity is with contract ${first}`);
+  const second = idOf(page);
+  await goTo(page, `/contracts/${first}`);
+  await shows(page, `Replaced by contract ${second}`);
+  await click(page, "Switch on");
+  await shows(page, `Contract ${second} has the same name and is in force`);
+  await confirm(page, "Cancel");
+  await goTo(page, `/contracts/${second}`);
   await click(page, "Switch off");
   await confirm(page, "Switch off");
   await page.getByText("Off", { exact: true }).waitFor();
@@ -71,7 +79,9 @@ test("a member follows a shared contract, and reads its activity, state and answ
   const id = await switchOn(t, maker, "controlled-limit", { products: [gtin], max_packs: 3 });
   t.after(() => wholesaler.call(`/v1/contracts/${id}/leave`, {}));
   await shipOverLimit(id, await newBatch(maker, gtin, "SHARED", 4), "<b>Flood</b>");
-  const page = await open(t, wholesaler);
+  const page = await open(t, wholesaler, `/contracts/${id}`);
+  await shows(page, "In force for others");
+  await goTo(page, "/contracts");
   const listed = page.locator("tr.ant-table-row").filter({ has: page.locator(`a[href="#/contracts/${id}"]`) });
   await listed.getByText("Ibuprofen 200 mg").waitFor();
   await listed.getByRole("button", { name: "Follow" }).click();

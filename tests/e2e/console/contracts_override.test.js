@@ -112,9 +112,15 @@ test("outside goods without serials are refused, and received with a reason", as
   await row(page, "Refused by a contract").waitFor();
   await click(page, "Receive");
   await page.getByRole("checkbox", { name: /^Override the contract/ }).check();
+  await shows(page, "it stays on this node, with an alert");
   await fill(page, { Supplier: "Lakeside Supplies" });
+  await confirm(page, "Cancel");
+  await click(page, "Receive");
+  await page.getByRole("checkbox", { name: /^Override the contract/ }).check();
+  assert.equal(await page.getByRole("dialog").getByLabel("Supplier").inputValue(), "Lakeside Supplies");
   await overrideInDialog(page, "Used this week", "Confirm receipt");
   await page.getByText("Delivery received", { exact: true }).waitFor();
+  await page.locator(".ant-alert-warning").getByText("A contract was overridden for this delivery").waitFor();
   assert.deepEqual(await overridesOf(hospital, id), ["Used this week"]);
 });
 

@@ -32,7 +32,7 @@ test("automatic reorder asks first, and a pharmacist accepts one proposal and de
   await eventually(async () => (await proposalsOf(hospital, id)).length >= 2);
 
   const auditor = await open(t, { token: staffToken(node, { member: hospital.member, roles: ["auditor"] }) }, "/contracts");
-  await row(auditor, "Order 22 packs").getByText("Waits for purchasing staff").waitFor();
+  await row(auditor, "Order 22 packs").getByText("Waits for a pharmacist or goods-in staff").waitFor();
   const page = await open(t, { token: staffToken(node, { member: hospital.member, roles: ["pharmacist"] }) }, "/");
   await page.getByRole("link", { name: /^Decide \d+ proposals of “Automatic reorder”/ }).click();
   await row(page, "Order 22 packs").waitFor();
@@ -77,7 +77,17 @@ test("the seller enters an invoice, both see it, and both sign its due date", as
   await click(seller, "Send invoice");
   await shows(seller, "Bill at least one pack");
 
+  for (const [number, quantity, price] of [["INV-MANY", 4, "12.5"], ["INV-DEAR", 1, "13"]]) {
+    await maker.call(`/v1/orders/${order.id}/invoices`, { number, lines: [{ product: gtin, quantity, price }] });
+  }
   const page = await open(t, hospital, `/orders/${order.id}`);
+  const tagsOf = async (number) => {
+    await row(page, number).getByText(/^(Not matched|Matched, due on)/).waitFor();
+    return (await row(page, number).locator("td").last().innerText()).split(/\n+/);
+  };
+  assert.deepEqual(await tagsOf("INV-1"), ["Not matched"]);
+  assert.deepEqual(await tagsOf("INV-MANY"), ["Bills more than was ordered", "Not matched"]);
+  assert.deepEqual(await tagsOf("INV-DEAR"), ["Price differs from the order", "Not matched"]);
   await row(page, "INV-1").getByText("Ibuprofen 200 mg: 2 packs × 12.50").waitFor();
   assert.equal(await page.getByRole("button", { name: "Enter invoice" }).count(), 0);
   await checkScreen(page, "invoices");
@@ -92,4 +102,10 @@ test("the seller enters an invoice, both see it, and both sign its due date", as
   await goTo(page, `/contracts/${id}`);
   await row(page, `${hospital.member}/${maker.member}/`).getByText(/^matched, due on/).waitFor();
   await checkScreen(page, "contract-match");
+  await goTo(page, `/orders/${order.id}`);
+  await eventually(async () => {
+    await page.reload();
+    return /^Matched, due on \d{4}-\d\d-\d\d$/.test((await tagsOf("INV-1"))[0]);
+  });
+  assert.ok((await tagsOf("INV-MANY")).includes("Not matched"));
 });

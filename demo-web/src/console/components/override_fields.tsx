@@ -30,23 +30,23 @@ export function ObjectionAlert({ objections, action }: { objections: readonly Ob
 }
 
 /** The objections, and the choice to override them with a reason. */
-export function OverrideFields({ objections, label }: { objections: readonly Objection[]; label?: string }): ReactNode {
+export function OverrideFields({ objections, label, hint }: { objections: readonly Objection[]; label?: string; hint?: string }): ReactNode {
   const t = useMessages(MESSAGES);
   const isOverriding = Form.useWatch("isOverriding", Form.useFormInstance<OverrideValues>());
   return (
     <div>
       <div className="spaced"><ObjectionAlert objections={objections} /></div>
       <Form.Item name="isOverriding" valuePropName="checked" preserve={false}><Checkbox>{label ?? t("overrideChoice")}</Checkbox></Form.Item>
-      {isOverriding && <OverrideReasonField />}
+      {isOverriding && <OverrideReasonField hint={hint} />}
     </div>
   );
 }
 
-/** The field `overrideReason`. */
-export function OverrideReasonField(): ReactNode {
+/** The field `overrideReason`. `hint` says where the reason is kept, if that is not always the ledger. */
+export function OverrideReasonField({ hint }: { hint: string | undefined }): ReactNode {
   const t = useMessages(MESSAGES);
   return (
-    <Form.Item name="overrideReason" label={t("overrideReason")} extra={t("overrideWarning")} preserve={false} rules={[{ required: true, whitespace: true, message: t("overrideReasonRequired") }]}>
+    <Form.Item name="overrideReason" label={t("overrideReason")} extra={hint ?? t("overrideWarning")} preserve={false} rules={[{ required: true, whitespace: true, message: t("overrideReasonRequired") }]}>
       <Input maxLength={MAX_REASON_LENGTH} autoComplete="off" />
     </Form.Item>
   );

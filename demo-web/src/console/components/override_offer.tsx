@@ -12,11 +12,13 @@ interface OverrideOfferProps {
   scope: string;
   /** The reason of an earlier override of the same request. */
   reason?: string | undefined;
+  /** Says where the reason is kept, if that is not always the ledger. */
+  hint?: string;
   onOverride: (override: Override) => void;
 }
 
 /** Shows why contracts refused a request, and offers to send that same request again with a reason. */
-export function OverrideOffer({ objections, scope, reason = "", onOverride }: OverrideOfferProps): ReactNode {
+export function OverrideOffer({ objections, scope, reason = "", hint, onOverride }: OverrideOfferProps): ReactNode {
   const t = useMessages(MESSAGES);
   const [isAsking, setAsking] = useState(false);
   const submit = ({ overrideReason = "" }: OverrideValues): Promise<void> => Promise.resolve(onOverride({ objections, reason: overrideReason.trim() }));
@@ -27,7 +29,7 @@ export function OverrideOffer({ objections, scope, reason = "", onOverride }: Ov
         <FormDialog<OverrideValues> title={t("overrideTitle")} submitLabel={t("override")} isDangerous initialValues={{ overrideReason: reason }} onSubmit={submit} onClose={() => setAsking(false)}>
           <ObjectionAlert objections={objections} />
           <p><strong>{scope}</strong></p>
-          <OverrideReasonField />
+          <OverrideReasonField hint={hint} />
         </FormDialog>
       )}
     </>

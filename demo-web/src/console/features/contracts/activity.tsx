@@ -21,7 +21,7 @@ import { MESSAGES } from "./messages.js";
 type Entry = Schema<"ContractActivityEntry">;
 
 /** A contract's activity, newest first. */
-export function Activity({ contract }: { contract: string }): ReactNode {
+export function Activity({ contract, empty }: { contract: string; empty: string }): ReactNode {
   const t = useMessages(MESSAGES);
   const query = useInfiniteQuery({
     queryKey: ["contract-activity", contract],
@@ -31,7 +31,7 @@ export function Activity({ contract }: { contract: string }): ReactNode {
   });
   return (
     <Card size="small" title={<h2>{t("activity")}</h2>}>
-      <LoadedPages query={query}>{(pages) => <ActivityTable entries={pages.flatMap(({ entries }) => entries)} empty={t("noActivity")} />}</LoadedPages>
+      <LoadedPages query={query}>{(pages) => <ActivityTable entries={pages.flatMap(({ entries }) => entries)} empty={empty} />}</LoadedPages>
     </Card>
   );
 }

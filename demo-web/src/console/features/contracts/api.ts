@@ -3,7 +3,7 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { api, body, type Schema } from "../../api/client.js";
 import { localText } from "../../api/queries.js";
-import type { User } from "../../auth/user.js";
+import { type User, useUser } from "../../auth/user.js";
 import type { Language } from "../../i18n/language.js";
 
 export type Contract = Schema<"Contract">;
@@ -15,6 +15,13 @@ export const loadContracts = (): Promise<Schema<"ContractList">> => body(api.GET
 
 /** Queries the list of contracts. */
 export const useContracts = (): UseQueryResult<Schema<"ContractList">> => useQuery({ queryKey: ["contracts"], queryFn: loadContracts });
+
+/** Returns a function that finds the contract with which the owner or the user's member replaced one that is off. */
+export function useSuccessors(): (contract: Contract) => string | undefined {
+  const [{ data }, { member }] = [useContracts(), useUser()];
+  const listed = data ? [...data.contracts, ...data.others] : [];
+  return ({ id, owner, status }) => (status === "off" ? listed.find((other) => other.predecessor === id && [owner, member].includes(other.owner))?.id : undefined);
+}
 
 /** Loads one contract. */
 export const loadContract = (contract: string): Promise<Contract> => body(api.GET("/v1/contracts/{contract}", { params: { path: { contract } } }));

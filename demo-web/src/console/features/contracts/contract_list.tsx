@@ -9,11 +9,12 @@ import { Code as Monospace, LinkButton, StatusTag } from "../../components/displ
 import { Loaded } from "../../components/error_alert.js";
 import { Page } from "../../components/page.js";
 import { COMMON } from "../../i18n/common.js";
+import { formatNumber } from "../../i18n/format.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { ChangeResult } from "../members/changes.js";
-import { type Code, type Contract, formPath, mayFollow, mayFreeze, shortHash, titleOf, useContracts } from "./api.js";
+import { type Code, type Contract, formPath, mayFollow, mayFreeze, shortHash, titleOf, useContracts, useSuccessors } from "./api.js";
 import { FollowDialog, FreezeDialog, UploadDialog } from "./dialogs.js";
 import { ContractStatus } from "./labels.js";
 import { MESSAGES } from "./messages.js";
@@ -56,12 +57,17 @@ function ContractTable({ contracts, hasOwner = false }: { contracts: Contract[];
   const [t, common, language] = [useMessages(MESSAGES), useMessages(COMMON), useLanguage()];
   const [user, memberName, isWide] = [useUser(), useMemberNames(), Grid.useBreakpoint().md === true];
   const [following, setFollowing] = useState<Contract>();
-  const showName = ({ id, code, node }: Contract): ReactNode => (
-    <>
-      <Link to={paths.contract(id)}>{titleOf(code, language)}</Link>
-      <div className="secondary">{[t("numbered", { id }), node ? t(node.is_automatic ? "automatic" : "asksFirst") : t("onLedger")].join(" · ")}</div>
-    </>
-  );
+  const successorOf = useSuccessors();
+  const showName = (contract: Contract): ReactNode => {
+    const [{ id, code, node }, successor] = [contract, successorOf(contract)];
+    return (
+      <>
+        <Link to={paths.contract(id)}>{titleOf(code, language)}</Link>
+        <div className="secondary">{[t("numbered", { id }), node ? t(node.is_automatic ? "automatic" : "asksFirst") : t("onLedger")].join(" · ")}</div>
+        {successor && <div>{t("replacedBy", { id: successor })}</div>}
+      </>
+    );
+  };
   const showFollow = (contract: Contract): ReactNode =>
     mayFollow(user, contract) && <Button size="small" onClick={() => setFollowing(contract)}>{t(contract.owner === user.member ? "switchOn" : "follow")}</Button>;
   return (
@@ -70,7 +76,7 @@ function ContractTable({ contracts, hasOwner = false }: { contracts: Contract[];
         { title: t("contract"), value: ({ code }) => titleOf(code, language), render: showName },
         isWide && { title: t("parameters"), render: ({ code, parameters }) => <ParameterSummary form={code.manifest?.parameters ?? []} values={parameters} /> },
         hasOwner && { title: t("owner"), value: ({ owner }) => memberName(owner) },
-        isWide && { title: t("runs"), align: "right", value: ({ runs }) => runs },
+        isWide && { title: t("runs"), align: "right", value: ({ runs }) => runs, render: ({ runs, node }) => (node ? formatNumber(runs) : t("acceptedCount", { count: runs })) },
         (!hasOwner || contracts.some(({ code }) => code.is_frozen)) && { title: common("status"), render: (contract) => (!hasOwner || contract.code.is_frozen) && <ContractStatus contract={contract} /> },
         contracts.some((contract) => mayFollow(user, contract)) && { title: common("actions"), render: showFollow },
       ]} />

@@ -14,7 +14,7 @@ import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
 import { paths } from "../../paths.js";
 import { Activity } from "./activity.js";
-import { type Contract, formPath, isLedgerPart, loadContract, mayFollow, shortHash, titleOf } from "./api.js";
+import { type Contract, formPath, isLedgerPart, loadContract, mayFollow, shortHash, titleOf, useSuccessors } from "./api.js";
 import { FollowDialog, LeaveDialog } from "./dialogs.js";
 import { ContractStatus, useTriggerNames } from "./labels.js";
 import { MESSAGES } from "./messages.js";
@@ -54,17 +54,19 @@ function Actions({ contract }: { contract: Contract }): ReactNode {
 
 function Details({ contract }: { contract: Contract }): ReactNode {
   const t = useMessages(MESSAGES);
-  const { id, code: { hash, manifest, is_frozen: isFrozen }, parameters, node } = contract;
+  const { id, code: { hash, manifest, is_frozen: isFrozen }, parameters, node, predecessor } = contract;
+  const successor = useSuccessors()(contract);
   return (
     <>
       {isFrozen && <Alert type="error" showIcon title={t("frozen")} description={t("frozenDetail")} />}
+      {successor && <Alert type="info" showIcon title={<Link to={paths.contract(successor)}>{t("replacedBy", { id: successor })}</Link>} />}
       <Facts contract={contract} />
       {manifest && manifest.parameters.length > 0 && !isLedgerPart(contract) && <Card size="small" title={<h2>{t("parameters")}</h2>}><ParameterList form={manifest.parameters} values={parameters} /></Card>}
       {node && <Proposals contract={id} />}
-      <Activity contract={id} />
+      <Activity contract={id} empty={predecessor && !node ? t("earlierActivity", { id: predecessor }) : t("noActivity")} />
       {manifest && manifest.queries.length > 0 && !isFrozen && <Queries contract={id} queries={manifest.queries} />}
-      <State contract={id} codeHash={hash} title={t("state")} />
-      {node?.ledger_part && <State contract={node.ledger_part} codeHash={hash} title={t("ledgerState")} />}
+      <State contract={id} codeHash={hash} title={t(node ? "nodeState" : "state")} empty={t(node ? "noNodeState" : "noState")} />
+      {node?.ledger_part && <State contract={node.ledger_part} codeHash={hash} title={t("ledgerState")} empty={t("noState")} />}
     </>
   );
 }
@@ -84,7 +86,7 @@ function Facts({ contract }: { contract: Contract }): ReactNode {
     [t("mode"), node && (node.is_automatic ? t("sentToday", { sent: node.sent_today, limit: node.daily_limit }) : t("asksFirst"))],
     [t("owner"), !node && memberName(owner)],
     [t("followers"), !node && contract.is_shared && (followers.map(memberName).join(" · ") || t("none"))],
-    [t("runs"), formatNumber(runs)],
+    [t(node ? "runs" : "acceptedEvents"), formatNumber(runs)],
     [t("predecessor"), predecessor && <Link to={paths.contract(predecessor)}>{t("numbered", { id: predecessor })}</Link>],
     [t("code"), <><span title={code.hash}><Code>{shortHash(code)}</Code></span><Button type="link" size="small" onClick={save}>{t("download")}</Button></>],
   ];

@@ -11,7 +11,7 @@ import { FileField } from "../../components/file_field.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { useLanguage } from "../../i18n/language.js";
 import { useMessages } from "../../i18n/messages.js";
-import { type Code, type Contract, isRegulator, titleOf } from "./api.js";
+import { type Code, type Contract, isRegulator, titleOf, useContracts } from "./api.js";
 import { MESSAGES } from "./messages.js";
 import { ParameterSummary } from "./parameters.js";
 
@@ -30,11 +30,13 @@ interface CodeDialogProps {
 export function FollowDialog({ contract: { id, code, owner, parameters }, onClose }: ContractDialogProps): ReactNode {
   const [t, language, memberName] = [useMessages(MESSAGES), useLanguage(), useMemberNames()];
   const isOwn = useUser().member === owner;
+  const namesake = useContracts().data?.contracts.find((other) => other.id !== id && other.status === "in-force" && (other.code.manifest?.name ?? other.code.hash) === (code.manifest?.name ?? code.hash));
   const follow = (): Promise<unknown> => api.POST("/v1/contracts/{contract}/follow", { params: { path: { contract: id } }, body: {} });
   return (
     <FormDialog title={t(isOwn ? "switchOnTitle" : "followTitle", { name: titleOf(code, language) })} submitLabel={t(isOwn ? "switchOn" : "follow")} success={t("switchedOn")} onSubmit={follow} onClose={onClose}>
       {code.manifest && <><p>{localText(code.manifest.description, language)}</p><ParameterSummary form={code.manifest.parameters} values={parameters} /></>}
       <p className="secondary">{isOwn ? t("appliesAtOnce") : t("followHint", { name: memberName(owner) })}</p>
+      {namesake && <Alert className="spaced" type="warning" showIcon title={t("runsBeside", { id: namesake.id })} />}
     </FormDialog>
   );
 }

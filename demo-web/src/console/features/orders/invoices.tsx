@@ -13,6 +13,7 @@ import { InputError, Loaded } from "../../components/error_alert.js";
 import { FormDialog } from "../../components/form_dialog.js";
 import { useMessages } from "../../i18n/messages.js";
 import { type Order, orderNumber, PRICE_PATTERN, useLineNames } from "./api.js";
+import { findDifferences, InvoiceStatus } from "./invoice_status.js";
 import { MESSAGES } from "./messages.js";
 
 type Invoice = Schema<"OrderInvoice">;
@@ -25,6 +26,7 @@ export function Invoices({ order }: { order: Order }): ReactNode {
   const lineName = useLineNames(query.data?.flatMap(({ lines }) => lines) ?? []);
   const isVoid = order.comparison === "not-compared" || (order.status === "cancelled" && order.lines.every((line) => shipped(line) === 0));
   const mayEnter = order.supplier.member === user.member && user.may("post /v1/orders/{order}/invoices") && query.isSuccess && !isVoid;
+  const differences = findDifferences(order, query.data ?? []);
   const showLines = ({ lines }: Invoice): ReactNode =>
     lines.map((line, index) => <div key={index}>{t("linePacks", { name: lineName(line), count: line.quantity })}{line.price && ` × ${printable(line.price)}`}</div>);
   return (
@@ -35,6 +37,7 @@ export function Invoices({ order }: { order: Order }): ReactNode {
           { title: t("invoiceDate"), value: ({ day }) => day },
           { title: t("invoiceLines"), render: showLines },
           { title: t("total"), align: "right", render: ({ total, currency }) => total !== null && printable(`${total} ${currency ?? ""}`) },
+          { title: t("invoiceMatch"), render: (invoice) => <InvoiceStatus order={order} invoice={invoice} differences={differences.get(invoice.id) ?? []} /> },
         ]} />
       ))}</Loaded>
       {isEntering && <InvoiceDialog order={order} earlier={query.data ?? []} onClose={() => setEntering(false)} />}

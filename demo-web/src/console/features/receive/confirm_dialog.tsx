@@ -57,14 +57,19 @@ export function ConfirmDialog({ check: { lines, despatches }, order, differsFrom
     const papers = { supplier: supplier.trim() || null, delivery_note: deliveryNote.trim() || null, order: orderReference(order ?? only?.order), override_reason: reason?.trim() ?? null, confirmed: isCompared };
     return Promise.resolve(onConfirm({ key: randomKey(), papers, accepted, rejected, despatches, override: seen }));
   };
+  const close = (): void => {
+    const typed = (["supplier", "deliveryNote"] as const).filter((name) => form.isFieldTouched(name)).map((name) => [name, String(form.getFieldValue(name) ?? "")] as const);
+    if (typed.length > 0) update((current) => ({ ...current, ...Object.fromEntries(typed) }));
+    onClose();
+  };
   const initialValues = { supplier: order ? supplierName(order) : only ? memberName(only.sender) : draft.supplier, deliveryNote: draft.deliveryNote };
   return (
-    <FormDialog<Values> form={form} title={t("confirmTitle")} submitLabel={t(accepted.length > 0 ? "confirm" : "confirmNothing")} initialValues={initialValues} onSubmit={confirm} onClose={onClose}>
+    <FormDialog<Values> form={form} title={t("confirmTitle")} submitLabel={t(accepted.length > 0 ? "confirm" : "confirmNothing")} initialValues={initialValues} onSubmit={confirm} onClose={close}>
       <p><strong>{describeAmount(accepted, t)}</strong></p>
       {rejected.length > 0 && <Alert className="spaced" type="warning" showIcon title={t("willSetAside", { count: rejected.length })} />}
       {quarantined > 0 && <Alert className="spaced" type="warning" showIcon title={t("willQuarantine", { count: quarantined })} />}
       {missing > 0 && <Alert className="spaced" type="warning" showIcon title={t("willMiss", { count: missing })} />}
-      {objections.length > 0 && <OverrideFields objections={objections} label={t("overrideLines", { count: objected.length })} />}
+      {objections.length > 0 && <OverrideFields objections={objections} label={t("overrideLines", { count: objected.length })} hint={t("overrideHint")} />}
       {hasPapers && (
         <>
           <Form.Item name="supplier" label={common("supplier")} rules={[{ required: true, whitespace: true, message: t("supplierRequired") }]}><Input maxLength={100} /></Form.Item>

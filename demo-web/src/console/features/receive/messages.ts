@@ -106,6 +106,11 @@ export const MESSAGES = defineMessages({
   willSetAside: ["{count} item is not received. Set it aside.|{count} items are not received. Set them aside.", "{count} 项不予收货，请单独存放。"],
   willQuarantine: ["{count} item goes into quarantine.|{count} items go into quarantine.", "{count} 项收货后将隔离待验。"],
   overrideLines: ["Override the contract and receive the refused item|Override the contract and receive the {count} refused items", "例外放行，接收被合约拒收的 {count} 项"],
+  overrideHint: [
+    "The reason stays on the ledger, where all members can read it. For goods without serial numbers, it stays on this node, with an alert. Do not name a patient.",
+    "理由将永久记入账本，所有成员单位均可查看；无序列号药品的放行理由仅保存在本节点，并生成警报。请勿填写患者信息。",
+  ],
+  contractOverridden: ["A contract was overridden for this delivery.", "本次收货未通过合约核查，已例外放行。"],
   overrideRefused: ["The refused item is received.|The {count} refused items are received.", "将接收被合约拒收的 {count} 项。"],
   overrideDelivery: ["This delivery is received as you confirmed it.", "将按已确认的内容完成本次收货。"],
   willMiss: ["{count} pack that was sent is missing.|{count} packs that were sent are missing.", "比发货通知短少 {count} 盒。"],

@@ -89,23 +89,25 @@ function Obstacle({ submission, receiving }: { submission: Submission; receiving
         <Alert type="warning" showIcon title={t(!isUnconfirmed ? "notAcknowledged" : isRefused ? "stoppedByContract" : "unconfirmed")} description={isRefused ? undefined : t("retrySafe")}
           action={!isRefused && <Button type="primary" onClick={() => receiving.send(submission)}>{common("retry")}</Button>} />
       )}
-      <OverrideOffer objections={objections} scope={lines ? t("overrideRefused", { count: lines.length }) : t("overrideDelivery")} reason={submission.override?.reason} onOverride={resend} />
+      <OverrideOffer objections={objections} scope={lines ? t("overrideRefused", { count: lines.length }) : t("overrideDelivery")} reason={submission.override?.reason} hint={t("overrideHint")} onOverride={resend} />
     </>
   );
 }
 
-function Result({ submission: { accepted, rejected, despatches, receipt, hasContractQuarantine } }: { submission: Submission }): ReactNode {
+function Result({ submission: { accepted, rejected, despatches, receipt, override, hasContractQuarantine } }: { submission: Submission }): ReactNode {
   const [t, shared] = [useMessages(MESSAGES), useMessages(SHARED)];
   const missing = despatches.flatMap((despatch) => despatch.missing);
   // The answer to a repeated request has no warning, so the preview counts too.
   const quarantined = accepted.filter(({ preview }) => preview?.quarantine);
   const hasQuarantine = hasContractQuarantine === true || quarantined.length > 0;
+  // Goods-in accepts or refuses the whole delivery. Other members' overridden lines can be refused again.
+  const isOverridden = Boolean(override?.objections.length) && accepted.some(({ finding }) => receipt !== undefined || finding === "contract");
   const title = accepted.length === 0 ? "receivedNothing" : hasQuarantine ? "receivedQuarantined" : rejected.length + missing.length > 0 ? "receivedPartly" : "received";
   const papers = receipt && [t("receiptNamed", { number: receipt.number }), receipt.supplier, receipt.delivery_note, receipt.order].filter(Boolean).join(" · ");
   return (
     <>
-      <Alert type={title === "received" ? "success" : "warning"} showIcon title={<strong>{t(title)}</strong>}
-        description={(papers || hasQuarantine) && <>{printable(papers ?? "")}{hasQuarantine && <div>{shared("contractQuarantineDetail")}</div>}</>} />
+      <Alert type={title === "received" && !isOverridden ? "success" : "warning"} showIcon title={<strong>{t(title)}</strong>}
+        description={(papers || hasQuarantine || isOverridden) && <>{printable(papers ?? "")}{isOverridden && <div>{t("contractOverridden")}</div>}{hasQuarantine && <div>{shared("contractQuarantineDetail")}</div>}</>} />
       {quarantined.length > 0 && <Card size="small" title={<h2>{t("inQuarantine", { count: quarantined.length })}</h2>}><LineTable rows={quarantined} /></Card>}
       {rejected.length > 0 && (
         <Card size="small" title={<h2>{t("setAside", { count: rejected.length })}</h2>}>
