@@ -144,6 +144,7 @@ pub(super) async fn serve_until_stopped(
     }
     ended.and(stopped)?;
     save_mark(&node);
+    node.ledger().store().checkpoint().map_err(NodeError::from)?;
     Ok(CommandOutput::message(OutputMessage::new("cli.run.stopped"), json!({ "height": height(&node) })))
 }
 

@@ -187,8 +187,8 @@ impl ManifestJson {
 fn copy(view: &StoreView, path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Result<(), StoreError> {
     let copy = Store::create(path, key, &StoreOptions::default())?;
     let mut rows = 0;
-    for table in view.source().table_names()? {
-        copy.copy_table(view.source(), &table, &mut || {
+    for table in view.layers().table_names() {
+        copy.copy_table(view.layers(), table, &mut || {
             rows += 1;
             progress(rows);
         })?;

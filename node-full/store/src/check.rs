@@ -181,7 +181,7 @@ impl<'a> SectionChecker<'a> {
         let counts = self.view.counts()?;
         // Compare the number of rows reached from the root with the number stored. A row that is not reachable counts
         // as damage, just like a missing row.
-        ensure(nodes == counts.nodes && counts.leaves == self.view.leaf_rows()?, NodeKey::ROOT.record())
+        ensure(nodes == counts.nodes && counts.leaves == self.view.layers().len(tables::LEAF)?, NodeKey::ROOT.record())
     }
 
     /// Checks a subtree against its expected summary and returns the number of node rows in it.
@@ -201,9 +201,9 @@ impl<'a> SectionChecker<'a> {
     }
 
     fn rows(&mut self) -> Result<(), StoreError> {
-        let tables = self.view.source().table_names()?;
-        for table in tables.iter().filter(|name| name.starts_with(ROW_PREFIX) || *name == tables::UNDECIDED_NAME) {
-            self.view.source().each_row(table, &mut |_, _| {
+        let tables = self.view.layers().table_names();
+        for table in tables.into_iter().filter(|name| name.starts_with(ROW_PREFIX) || *name == tables::UNDECIDED) {
+            self.view.layers().each_row(table, &mut |_, _| {
                 self.done += 1;
                 Ok(())
             })?;

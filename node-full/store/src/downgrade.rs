@@ -2,36 +2,31 @@
 
 use crate::{
     disk::{Disk, FileDisk},
+    engine::Engine,
     error::StoreError,
+    layers::Layers,
     log::entries_of,
     migrate::{ENTRY_ROWS, PREVIOUS_VERSION},
-    record::RecordId,
     sealed::{FileHeader, StoreKey},
-    source::{RowCopySource, snapshot},
-    store::{Store, StoreOptions},
-    tables::{self, BytesTable},
+    store::StoreOptions,
+    tables,
 };
 use std::{path::Path, sync::Arc};
 
 /// Converts a closed store to the previous format version, which has one row per log entry.
 pub fn downgrade_store(path: &Path, key: &StoreKey) -> Result<(), StoreError> {
     let disk: Arc<dyn Disk> = Arc::new(FileDisk::open(path)?);
-    let (db, health) = Store::open_engine(Arc::clone(&disk), key, &StoreOptions::default())?;
-    let (from, to_error) = (snapshot(&db, &health)?, |e: redb::Error| health.to_error(e, RecordId::Engine));
-    let write = db.begin_write().map_err(|e| to_error(e.into()))?;
-    let mut rows = write.open_table(BytesTable::new(ENTRY_ROWS)).map_err(|e| to_error(e.into()))?;
-    let mut index = 0_u64;
-    RowCopySource { txn: &from, health: &health }.each_row("bundle", &mut |_, bundle| {
-        for entry in entries_of(bundle) {
-            rows.insert(&index.to_be_bytes()[..], entry).map_err(|e| to_error(e.into()))?;
-            index += 1;
-        }
-        Ok(())
+    let engine = Engine::open(Arc::clone(&disk), key, StoreOptions::default().cache_bytes)?;
+    let (from, mut indexes) = (Layers::of_file(engine.snapshot()?), 0_u64..);
+    engine.write(|writer| {
+        writer.write_table(ENTRY_ROWS, |sink| {
+            from.each_row(tables::BUNDLE, &mut |_, bundle| {
+                entries_of(bundle)
+                    .zip(&mut indexes)
+                    .try_for_each(|(entry, index)| sink(&index.to_be_bytes(), Some(entry)))
+            })
+        })?;
+        writer.delete_table(tables::BUNDLE)
     })?;
-    drop(rows);
-    write.delete_table(tables::BUNDLE).map_err(|e| to_error(e.into()))?;
-    write.commit().map_err(|e| to_error(e.into()))?;
-    let mut header = FileHeader::read(&*disk)?;
-    header.version = PREVIOUS_VERSION;
-    header.write(&*disk)
+    FileHeader::set_version(&*disk, PREVIOUS_VERSION)
 }

@@ -7,7 +7,8 @@ use crate::{
     record::RecordId,
     scratch::CopyOnWriteDisk,
     sealed::{FileHeader, HEADER_BYTES, StoreKey},
-    store::{Store, StoreOptions},
+    store::{StoreOptions, load},
+    wal::FileWalFolder,
 };
 use std::{
     panic::{AssertUnwindSafe, catch_unwind},
@@ -26,8 +27,8 @@ pub fn fsck(path: &Path, key: &StoreKey, progress: &mut dyn FnMut(CheckProgress)
     }
     for section in SECTIONS {
         match check_section(path, key, section, progress) {
-            Err(StoreError::Damaged { record: RecordId::Engine, fault: kind }) => {
-                report.record(Err(StoreError::damaged(RecordId::Engine, kind)));
+            Err(StoreError::Damaged { record: record @ (RecordId::Engine | RecordId::Wal), fault: kind }) => {
+                report.record(Err(StoreError::damaged(record, kind)));
                 break;
             }
             found @ (Ok(_) | Err(StoreError::Damaged { .. })) => report.record(found),
@@ -47,7 +48,7 @@ fn check_section(
     // If the file mixes pages from different commits, each page still passes authentication, but the inconsistency can
     // make the storage engine panic.
     let checked = catch_unwind(AssertUnwindSafe(|| {
-        let store = Store::open_unchecked(disk, key, &StoreOptions::default())?;
+        let (store, _) = load(disk, Some(&*FileWalFolder::of(path)?), key, &StoreOptions::default())?;
         SectionChecker::run(&store.view(), section, progress)
     }));
     checked.unwrap_or(Err(StoreError::damaged(RecordId::Engine, DamageKind::Contradicts)))

@@ -4,18 +4,20 @@
 //! |---|---|
 //! | 1 | the first |
 //! | 2 | log entries are stored in bundles of 256, as tlog-tiles serves them, instead of one row each |
+//! | 3 | version 2 with a write-ahead log. A store has it only while it is being written, or after a crash |
 //!
 //! The store is copied to a new file in the same folder, which replaces the old one once it is complete. The old file
 //! remains as a backup. A crash therefore leaves the old store intact, and a retry starts from scratch.
 
 use crate::{
     disk::{FileDisk, sync_folder_of},
+    engine::Engine,
     error::{DamageKind, StoreError, StoreVersion},
+    layers::{Layers, RowVisitor},
     log::{TILE_WIDTH, put_entry},
     record::RecordId,
     sealed::{FileHeader, StoreKey},
-    source::{RowCopySource, snapshot},
-    store::{STORE_VERSION, Store, StoreOptions},
+    store::{STORE_VERSION, Store, StoreOptions, WAL_VERSION},
     tables,
 };
 use std::{
@@ -47,7 +49,7 @@ pub fn migrate(
 ) -> Result<Option<MigrationReport>, StoreError> {
     let disk = Arc::new(FileDisk::open(path)?);
     let (from, to) = (FileHeader::read(&*disk)?.version, STORE_VERSION);
-    if from == to {
+    if from == to || from == WAL_VERSION {
         return Ok(None);
     }
     if from > to {
@@ -79,20 +81,19 @@ pub fn migrate(
 }
 
 fn copy(disk: Arc<FileDisk>, path: &Path, key: &StoreKey, progress: &mut dyn FnMut(u64)) -> Result<(), StoreError> {
-    let (db, health) = Store::open_engine(disk, key, &StoreOptions::default())?;
-    let txn = snapshot(&db, &health)?;
-    let source = RowCopySource { txn: &txn, health: &health };
+    let engine = Engine::open(disk, key, StoreOptions::default().cache_bytes)?;
+    let source = &Layers::of_file(engine.snapshot()?);
     let new = Store::create(path, key, &StoreOptions::default())?;
     let mut rows = 0;
     let mut step = || {
         rows += 1;
         progress(rows);
     };
-    for table in source.table_names()? {
+    for table in source.table_names() {
         if table == ENTRY_ROWS {
             new.fill(tables::BUNDLE, &mut |put| bundles(source, put, &mut step))?;
         } else {
-            new.copy_table(source, &table, &mut step)?;
+            new.copy_table(source, table, &mut step)?;
         }
     }
     drop(new);
@@ -101,11 +102,7 @@ fn copy(disk: Arc<FileDisk>, path: &Path, key: &StoreKey, progress: &mut dyn FnM
 }
 
 /// Groups version 1's per-entry rows into bundles.
-fn bundles(
-    source: RowCopySource<'_>,
-    put: &mut crate::source::RowVisitor<'_>,
-    step: &mut dyn FnMut(),
-) -> Result<(), StoreError> {
+fn bundles(source: &Layers, put: &mut RowVisitor<'_>, step: &mut dyn FnMut()) -> Result<(), StoreError> {
     let mut bundle: (u64, Vec<u8>) = (0, Vec::new());
     source.each_row(ENTRY_ROWS, &mut |key, entry| {
         let malformed = StoreError::damaged(RecordId::Engine, DamageKind::Malformed);
@@ -180,7 +177,7 @@ mod tests {
     fn bundles_of(store: &Store) -> Vec<Vec<u8>> {
         let mut bundles = Vec::new();
         let view = store.put_rows(&[]).unwrap();
-        view.source()
+        view.layers()
             .each_row("bundle", &mut |_, bundle| {
                 bundles.push(bundle.to_vec());
                 Ok(())

@@ -45,6 +45,8 @@ pub enum RecordId {
     },
     /// The external file that records the newest header seen.
     Newest,
+    /// The write-ahead log: the files beside the store file that hold its latest changes.
+    Wal,
     /// A proposal that was not decided yet.
     Undecided(Height),
     /// A row of a named table.
@@ -74,6 +76,7 @@ impl RecordId {
             Self::Leaf(_) => "store.damaged.leaf",
             Self::Node { .. } => "store.damaged.node",
             Self::Newest => "store.damaged.newest",
+            Self::Wal => "store.damaged.wal",
             Self::Undecided(_) => "store.damaged.undecided",
             Self::Row { .. } => "store.damaged.row",
         }
@@ -82,7 +85,7 @@ impl RecordId {
     /// Returns the placeholder values for the message that belongs to [`Self::damage_code`].
     pub(crate) fn values(&self) -> Vec<(&'static str, String)> {
         match self {
-            Self::FileHeader | Self::Engine | Self::Meta | Self::Newest => Vec::new(),
+            Self::FileHeader | Self::Engine | Self::Meta | Self::Newest | Self::Wal => Vec::new(),
             Self::Header(height) | Self::Certificate(height) | Self::HandOver(height) | Self::Undecided(height) => {
                 vec![("height", height.0.to_string())]
             }
@@ -117,6 +120,7 @@ impl fmt::Display for RecordId {
                 write!(f, "the state node of depth {depth_bits} above {}", hex::encode(path.as_bytes()))
             }
             Self::Newest => f.write_str("the file of the newest header seen"),
+            Self::Wal => f.write_str("the write-ahead log"),
             Self::Undecided(height) => write!(f, "a proposal for block {}", height.0),
             Self::Row { table, key } => write!(f, "the row {} of table `{table}`", hex::encode(key)),
         }

@@ -1,13 +1,7 @@
 //! Rows of the caller's own tables: indexes, documents, jobs.
 
-use crate::{
-    error::StoreError,
-    record::RecordId,
-    sealed::DamageTracker,
-    tables::{BytesTable, row_table},
-};
-use redb::WriteTransaction;
-use std::ops::Bound;
+use crate::{batch::Batch, error::StoreError, tables::row_table};
+use std::{collections::BTreeMap, ops::Bound};
 
 /// A row to write or remove.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,22 +59,11 @@ impl RowRange {
     }
 }
 
-/// Writes rows, one table after another.
-pub(crate) fn write(txn: &WriteTransaction, rows: &[RowWrite], health: &DamageTracker) -> Result<(), StoreError> {
-    let mut sorted: Vec<&RowWrite> = rows.iter().collect();
-    sorted.sort_by(|a, b| (a.table, &a.key).cmp(&(b.table, &b.key)));
-    for group in sorted.chunk_by(|a, b| a.table == b.table) {
-        let Some(first) = group.first() else { continue };
-        let record = |key: &[u8]| RecordId::Row { table: first.table.into(), key: key.to_vec() };
-        let name = row_table(first.table);
-        let mut table = txn.open_table(BytesTable::new(&name)).map_err(|e| health.to_error(e, record(&first.key)))?;
-        for row in group {
-            let done = match &row.value {
-                Some(value) => table.insert(&row.key[..], &value[..]).map(drop),
-                None => table.remove(&row.key[..]).map(drop),
-            };
-            done.map_err(|e| health.to_error(e, record(&row.key)))?;
-        }
+/// Adds rows to a batch.
+pub(crate) fn add(batch: &mut Batch, rows: &[RowWrite]) -> Result<(), StoreError> {
+    let mut by_table: BTreeMap<&str, Vec<_>> = BTreeMap::new();
+    for row in rows {
+        by_table.entry(row.table).or_default().push((&row.key, row.value.as_ref()));
     }
-    Ok(())
+    by_table.into_iter().try_for_each(|(table, rows)| batch.add(&row_table(table), rows))
 }

@@ -1,32 +1,41 @@
 //! Opening a store, committing blocks and taking views.
 
 use crate::{
+    batch::Batch,
     block::{NewBlock, UndecidedProposal},
     block_writer::BlockWriter,
     check::{CheckProgress, CheckReport, SECTIONS, SectionChecker},
     disk::{Disk, FileDisk, sync_folder_of},
+    engine::Engine,
     error::{DamageKind, HeaderRef, StoreError, StoreVersion},
+    layers::{Layers, RowVisitor},
+    memtable::Memtable,
+    published::PublishedState,
     record::RecordId,
     remote::RemoteSources,
     rows::{self, RowWrite},
-    sealed::{DamageTracker, EncryptedDisk, FileHeader, StoreKey},
-    source::{RowCopySource, RowVisitor},
-    tables::{self, BytesTable},
+    sealed::{FileHeader, StoreKey},
+    tables,
     tip::{check_newest, check_tip},
-    tree::{self, NodeCache, StagedChanges},
+    tree::{self, StagedChanges},
     view::StoreView,
+    wal::{FileWalFolder, Wal, WalFolder, WalState},
+    write_queue::WriteQueue,
+    writer::{Writer, write_batch},
 };
 use medproof_core::{header::Height, log::LeafIndex, state::Path as LeafPath};
-use redb::{Database, WriteTransaction};
 use std::{
     collections::BTreeMap,
     fmt, fs,
     path::Path,
-    sync::{Arc, PoisonError, RwLock},
+    sync::{Arc, Mutex, PoisonError},
 };
 
 /// The store file format version that this build writes.
 pub const STORE_VERSION: StoreVersion = StoreVersion(2);
+
+/// The version of a store file while it has a write-ahead log. The file's layout is that of [`STORE_VERSION`].
+pub(crate) const WAL_VERSION: StoreVersion = StoreVersion(3);
 
 /// Leaf changes: the new value by path, `None` to remove the leaf.
 pub type LeafChanges = BTreeMap<LeafPath, Option<Vec<u8>>>;
@@ -38,7 +47,7 @@ pub(crate) type RowProducer<'a> = dyn FnMut(&mut RowVisitor<'_>) -> Result<(), S
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "constructed by the caller")]
 pub struct StoreOptions {
-    /// Maximum size of the page cache, in bytes.
+    /// Maximum size of the page cache, in bytes. Changes that wait to be flushed use up to half as much again.
     pub cache_bytes: usize,
     /// The newest header recorded outside the store, used to detect rollbacks.
     pub newest: Option<HeaderRef>,
@@ -50,14 +59,12 @@ impl Default for StoreOptions {
     }
 }
 
-/// An encrypted file holding all of a node's data, updated in one transaction per block.
+/// An encrypted file holding all of a node's data. Each write is atomic and durable.
 pub struct Store {
-    db: Database,
-    health: Arc<DamageTracker>,
-    cache: Arc<NodeCache>,
-    disk: Arc<dyn Disk>,
-    remote: RemoteSources,
-    current: RwLock<StoreView>,
+    queue: WriteQueue,
+    shared: Arc<PublishedState>,
+    /// Held from validating a block until it is written.
+    committing: Mutex<()>,
 }
 
 impl Store {
@@ -73,68 +80,70 @@ impl Store {
             std::io::ErrorKind::NotFound => Ok(()),
             _ => Err(error),
         })?;
-        let store = Self::create_on(Arc::new(FileDisk::create(&unfinished)?), key, options)?;
+        let disk = Arc::new(FileDisk::create(&unfinished)?);
+        let store = Self::create_with(disk, Some(FileWalFolder::of(&unfinished)?), key, options)?;
         fs::rename(&unfinished, path)?;
         sync_folder_of(path)?;
         Ok(store)
     }
 
-    /// Opens a store and checks its newest block.
+    /// Opens a store and checks its newest block. After a crash, it first replays the write-ahead log.
     pub fn open(path: &Path, key: &StoreKey, options: &StoreOptions) -> Result<Self, StoreError> {
-        Self::open_on(Arc::new(FileDisk::open(path)?), key, options)
+        Self::open_with(Arc::new(FileDisk::open(path)?), Some(FileWalFolder::of(path)?), key, options)
     }
 
-    /// Like [`create`](Self::create), but on any empty disk.
+    /// Like [`create`](Self::create), but on any empty disk and without a write-ahead log.
     pub fn create_on(disk: Arc<dyn Disk>, key: &StoreKey, options: &StoreOptions) -> Result<Self, StoreError> {
-        let header = FileHeader::generate(STORE_VERSION, key)?;
-        let sealed = EncryptedDisk::create(Arc::clone(&disk), &header, key)?;
-        let store = Self::start(disk, sealed, options)?;
-        store.write(|txn| {
-            for table in tables::BUILT_IN {
-                txn.open_table(table).map_err(|e| store.health.to_error(e, RecordId::Engine))?;
-            }
-            txn.open_table(tables::LEAF).map_err(|e| store.health.to_error(e, RecordId::Engine))?;
-            Ok(())
-        })?;
-        store.load()
+        Self::create_with(disk, None, key, options)
     }
 
-    /// Like [`open`](Self::open), but on any disk.
+    /// Like [`open`](Self::open), but on any disk and without a write-ahead log.
     pub fn open_on(disk: Arc<dyn Disk>, key: &StoreKey, options: &StoreOptions) -> Result<Self, StoreError> {
-        let store = Self::open_unchecked(disk, key, options)?;
-        let view = store.view();
-        check_tip(&view)?;
-        check_newest(&view, options.newest)?;
-        Ok(store)
+        Self::open_with(disk, None, key, options)
     }
 
-    pub(crate) fn open_unchecked(
+    /// Like [`open`](Self::open), but on any disk and with the write-ahead log in `folder`.
+    pub fn open_with(
         disk: Arc<dyn Disk>,
+        folder: Option<Arc<dyn WalFolder>>,
         key: &StoreKey,
         options: &StoreOptions,
     ) -> Result<Self, StoreError> {
-        let header = FileHeader::read(&*disk)?;
-        let (found, known) = (header.version, STORE_VERSION);
-        if found > known {
-            return Err(StoreError::NewerVersion { found, known });
-        }
-        if found < known {
-            return Err(StoreError::OlderVersion { found, known });
-        }
-        let sealed = EncryptedDisk::open(Arc::clone(&disk), &header, key)?;
-        Self::start(disk, sealed, options)?.load()
+        let (shared, wal) = load(disk, folder.as_deref(), key, options)?;
+        check_tip(&shared.view())?;
+        check_newest(&shared.view(), options.newest)?;
+        let store = Self::start(shared, folder, options);
+        wal.map_or(Ok(()), |wal| store.queue.writer().finish_recovery(wal))?;
+        Ok(store)
+    }
+
+    fn create_with(
+        disk: Arc<dyn Disk>,
+        folder: Option<Arc<dyn WalFolder>>,
+        key: &StoreKey,
+        options: &StoreOptions,
+    ) -> Result<Self, StoreError> {
+        let engine = Engine::create(disk, &FileHeader::generate(STORE_VERSION, key)?, key, options.cache_bytes)?;
+        engine.write(|writer| tables::BUILT_IN.iter().try_for_each(|table| writer.write_sorted(table, &[])))?;
+        let layers = Layers::of_file(engine.snapshot()?);
+        Ok(Self::start(PublishedState::new(engine, layers)?, folder, options))
+    }
+
+    fn start(shared: PublishedState, folder: Option<Arc<dyn WalFolder>>, options: &StoreOptions) -> Self {
+        let shared = Arc::new(shared);
+        let queue = WriteQueue::new(Writer::new(Arc::clone(&shared), folder, options.cache_bytes));
+        Self { queue, shared, committing: Mutex::default() }
     }
 
     /// Makes the store use `remote` for data that is not in its file.
-    pub fn with_remote(mut self, remote: RemoteSources) -> Result<Self, StoreError> {
-        self.remote = remote;
-        self.refresh()?;
+    pub fn with_remote(self, remote: RemoteSources) -> Result<Self, StoreError> {
+        self.shared.publish(|_, current| *current = remote)?;
         Ok(self)
     }
 
     /// Returns a snapshot of the current state.
     pub fn view(&self) -> StoreView {
-        self.current.read().unwrap_or_else(PoisonError::into_inner).clone()
+        self.shared.view()
     }
 
     /// Computes the state that results from applying `changes` to `view`, without writing it.
@@ -155,62 +164,62 @@ impl Store {
 
     /// Validates a block against its header and writes it atomically and durably.
     pub fn commit(&self, block: &NewBlock) -> Result<StoreView, StoreError> {
-        let view = self.view();
-        let checked = block.check(&view)?;
-        self.write(|txn| BlockWriter { txn, health: &self.health, block, checked: &checked }.write(view.log_size()))?;
-        self.refresh()
+        let _committing = self.committing.lock().unwrap_or_else(PoisonError::into_inner);
+        // The view is dropped before the write, so that it does not keep flushed memory and replaced pages alive.
+        let batch = {
+            let view = &self.view();
+            BlockWriter { view, block, checked: &block.check(view)? }.batch()?
+        };
+        self.write(batch)
     }
 
-    /// Durably writes rows that are not part of a block.
+    /// Durably writes rows that are not part of a block. Concurrent writes share one sync.
     pub fn put_rows(&self, rows: &[RowWrite]) -> Result<StoreView, StoreError> {
-        self.write(|txn| rows::write(txn, rows, &self.health))?;
-        self.refresh()
+        let mut batch = Batch::default();
+        rows::add(&mut batch, rows)?;
+        self.write(batch)
     }
 
-    /// Clears the application-defined tables listed in `emptied` and writes `rows`, in one durable transaction.
+    /// Clears the application-defined tables listed in `emptied` and writes `rows`, in one durable transaction. It starts
+    /// with a [checkpoint](Self::checkpoint).
     pub fn replace_rows(&self, emptied: &[&str], rows: &[RowWrite]) -> Result<StoreView, StoreError> {
-        self.write(|txn| {
-            for table in emptied {
-                txn.delete_table(BytesTable::new(&tables::row_table(table)))
-                    .map_err(|e| self.health.to_error(e, RecordId::Engine))?;
-            }
-            rows::write(txn, rows, &self.health)
+        let mut batch = Batch::default();
+        rows::add(&mut batch, rows)?;
+        self.queue.writer().write_to_file(|writer| {
+            emptied.iter().try_for_each(|table| writer.delete_table(&tables::row_table(table)))?;
+            write_batch(writer, &batch)
         })?;
-        self.refresh()
+        Ok(self.view())
     }
 
     /// Deletes the local copies of `events`, which are now held on a remote server, and records that any event with an
     /// index below `end` might be remote. The events' log entries are kept.
     pub fn move_events(&self, events: &[LeafIndex], end: LeafIndex) -> Result<StoreView, StoreError> {
-        let to_error = |e: redb::Error| self.health.to_error(e, RecordId::Event(end));
-        let end = end.max(self.view().moved_before());
-        self.write(|txn| {
-            let mut table = txn.open_table(tables::EVENT).map_err(|e| to_error(e.into()))?;
-            for index in events.iter().filter(|index| **index < end) {
-                table.remove(&index.0.to_be_bytes()[..]).map_err(|e| to_error(e.into()))?;
-            }
-            let mut meta = txn.open_table(tables::META).map_err(|e| to_error(e.into()))?;
-            meta.insert(tables::META_MOVED, &end.0.to_be_bytes()[..]).map(drop).map_err(|e| to_error(e.into()))
-        })?;
-        self.refresh()
+        let (mut batch, end) = (Batch::default(), end.max(self.view().moved_before()));
+        let moved = events.iter().filter(|index| **index < end);
+        batch.add(tables::EVENT, moved.map(|index| (index.0.to_be_bytes(), None::<&[u8]>)))?;
+        batch.put(tables::META, tables::META_MOVED, &end.0.to_be_bytes())?;
+        self.write(batch)
     }
 
     /// Durably stores a block proposal that consensus has not decided yet, alongside any others for the same height and
     /// round. The proposal is removed when a block at that height is committed.
     pub fn put_undecided(&self, height: Height, proposal: &UndecidedProposal) -> Result<(), StoreError> {
-        let to_error = |e: redb::Error| self.health.to_error(e, RecordId::Undecided(height));
-        self.write(|txn| {
-            let mut table = txn.open_table(tables::UNDECIDED).map_err(|e| to_error(e.into()))?;
-            let key = tables::undecided_key(height.0, proposal.round, &proposal.header_hash);
-            table.insert(&key[..], &proposal.bytes[..]).map_err(|e| to_error(e.into()))?;
-            Ok(())
-        })?;
-        self.refresh().map(drop)
+        let (mut batch, key) =
+            (Batch::default(), tables::undecided_key(height.0, proposal.round, &proposal.header_hash));
+        batch.put(tables::UNDECIDED, &key, &proposal.bytes)?;
+        self.queue.write(batch)
     }
 
-    /// Returns the file size in bytes.
+    /// Flushes all changes to the store file and removes the write-ahead log, so that the file is complete by itself until
+    /// the next write. Dropping the store does the same, but cannot report an error.
+    pub fn checkpoint(&self) -> Result<(), StoreError> {
+        self.queue.writer().checkpoint()
+    }
+
+    /// Returns the size of the store file in bytes, without the write-ahead log.
     pub fn file_bytes(&self) -> Result<u64, StoreError> {
-        Ok(self.disk.len_bytes()?)
+        Ok(self.shared.engine.disk.len_bytes()?)
     }
 
     /// Recomputes everything in the store and reports any inconsistencies.
@@ -224,114 +233,54 @@ impl Store {
     }
 
     /// Copies a table from another store. `table` is its name in the storage engine, including any `row.` prefix.
-    pub(crate) fn copy_table(
-        &self,
-        source: RowCopySource<'_>,
-        table: &str,
-        step: &mut dyn FnMut(),
-    ) -> Result<(), StoreError> {
-        let mut copy = |put: &mut RowVisitor<'_>| {
+    pub(crate) fn copy_table(&self, source: &Layers, table: &str, step: &mut dyn FnMut()) -> Result<(), StoreError> {
+        self.fill(table, &mut |put| {
             source.each_row(table, &mut |key, value| {
                 step();
                 put(key, value)
             })
-        };
-        self.fill_table(table, &mut copy)
-    }
-
-    /// Like [`Self::fill`], but takes the table's name in the storage engine and also supports the leaf table.
-    pub(crate) fn fill_table(&self, table: &str, rows: &mut RowProducer<'_>) -> Result<(), StoreError> {
-        if table == tables::LEAF_NAME { self.fill_leaves(rows) } else { self.fill(BytesTable::new(table), rows) }
-    }
-
-    /// Inserts all rows produced by `rows` into a table, in one transaction.
-    pub(crate) fn fill(&self, table: BytesTable<'_>, rows: &mut RowProducer<'_>) -> Result<(), StoreError> {
-        self.write(|txn| {
-            let mut open = txn.open_table(table).map_err(|e| self.health.to_error(e, RecordId::Engine))?;
-            rows(&mut |key, value| {
-                open.insert(key, value).map(drop).map_err(|e| self.health.to_error(e, RecordId::Engine))
-            })
         })
     }
 
-    fn fill_leaves(&self, rows: &mut RowProducer<'_>) -> Result<(), StoreError> {
-        self.write(|txn| {
-            let mut open = txn.open_table(tables::LEAF).map_err(|e| self.health.to_error(e, RecordId::Engine))?;
-            rows(&mut |path, value| {
-                let path: &[u8; 32] =
-                    path.try_into().map_err(|_| StoreError::damaged(RecordId::Engine, DamageKind::Malformed))?;
-                open.insert(path, value).map(drop).map_err(|e| self.health.to_error(e, RecordId::Engine))
-            })
-        })
+    /// Inserts all rows produced by `rows` into a table of the store file, in one transaction.
+    pub(crate) fn fill(&self, table: &str, rows: &mut RowProducer<'_>) -> Result<(), StoreError> {
+        let mut writer = self.queue.writer();
+        writer.write_to_file(|writer| writer.write_table(table, |sink| rows(&mut |key, value| sink(key, Some(value)))))
     }
 
-    /// Opens the engine on an encrypted disk without checking the store version.
-    pub(crate) fn open_engine(
-        disk: Arc<dyn Disk>,
-        key: &StoreKey,
-        options: &StoreOptions,
-    ) -> Result<(Database, Arc<DamageTracker>), StoreError> {
-        let sealed = EncryptedDisk::open(Arc::clone(&disk), &FileHeader::read(&*disk)?, key)?;
-        let started = Self::start(disk, sealed, options)?;
-        Ok((started.db, started.health))
-    }
-
-    fn start(
-        disk: Arc<dyn Disk>,
-        sealed: EncryptedDisk,
-        options: &StoreOptions,
-    ) -> Result<PartlyOpenedStore, StoreError> {
-        let health = sealed.health();
-        let db = Database::builder().set_cache_size(options.cache_bytes).create_with_backend(sealed);
-        let db = db.map_err(|e| health.to_error(e, RecordId::Engine))?;
-        Ok(PartlyOpenedStore { db, health, disk })
-    }
-
-    fn write(&self, fill: impl FnOnce(&WriteTransaction) -> Result<(), StoreError>) -> Result<(), StoreError> {
-        write(&self.db, &self.health, fill)
-    }
-
-    /// Updates the current view to include the latest writes.
-    pub(crate) fn refresh(&self) -> Result<StoreView, StoreError> {
-        let mut current = self.current.write().unwrap_or_else(PoisonError::into_inner);
-        *current = StoreView::open(&self.db, &self.health, &self.cache, &self.remote)?;
-        Ok(current.clone())
+    fn write(&self, batch: Batch) -> Result<StoreView, StoreError> {
+        self.queue.write(batch).map(|()| self.view())
     }
 }
 
 impl fmt::Debug for Store {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Store").field("disk", &self.disk).finish_non_exhaustive()
+        f.debug_struct("Store").field("disk", &self.shared.engine.disk).finish_non_exhaustive()
     }
 }
 
-/// A store whose engine is open but whose tables have not been read yet.
-struct PartlyOpenedStore {
-    db: Database,
-    health: Arc<DamageTracker>,
+/// Opens a store file and replays its write-ahead log into memory, if it has one. Does not check the contents.
+pub(crate) fn load(
     disk: Arc<dyn Disk>,
-}
-
-impl PartlyOpenedStore {
-    fn write(&self, fill: impl FnOnce(&WriteTransaction) -> Result<(), StoreError>) -> Result<(), StoreError> {
-        write(&self.db, &self.health, fill)
+    folder: Option<&dyn WalFolder>,
+    key: &StoreKey,
+    options: &StoreOptions,
+) -> Result<(PublishedState, Option<Wal>), StoreError> {
+    let (found, known) = (FileHeader::read(&*disk)?.version, STORE_VERSION);
+    if found > WAL_VERSION {
+        return Err(StoreError::NewerVersion { found, known });
     }
-
-    fn load(self) -> Result<Store, StoreError> {
-        let (cache, remote) = (Arc::default(), RemoteSources::default());
-        let current = RwLock::new(StoreView::open(&self.db, &self.health, &cache, &remote)?);
-        Ok(Store { db: self.db, health: self.health, cache, disk: self.disk, remote, current })
+    if found < known {
+        return Err(StoreError::OlderVersion { found, known });
     }
-}
-
-/// Runs `fill` in one atomic, durable transaction.
-fn write(
-    db: &Database,
-    health: &DamageTracker,
-    fill: impl FnOnce(&WriteTransaction) -> Result<(), StoreError>,
-) -> Result<(), StoreError> {
-    let mut txn = db.begin_write().map_err(|e| health.to_error(e, RecordId::Engine))?;
-    txn.set_quick_repair(true);
-    fill(&txn)?;
-    txn.commit().map_err(|e| health.to_error(e, RecordId::Engine))
+    let engine = Engine::open(disk, key, options.cache_bytes)?;
+    let (file, mut active, mut wal) = (Layers::of_file(engine.snapshot()?), Memtable::default(), None);
+    if found == WAL_VERSION {
+        let located = folder.zip(WalState::read(&file)?);
+        let (folder, state) = located.ok_or(StoreError::damaged(RecordId::Wal, DamageKind::Absent))?;
+        wal = Some(Wal::replay(folder, state, &mut |batch| {
+            active.apply(batch, &|table, key| file.is_stored(table, key))
+        })?);
+    }
+    Ok((PublishedState::new(engine, Layers { active: Arc::new(active), ..file })?, wal))
 }

@@ -13,40 +13,36 @@
 //! | `node` | nibbles u8, prefix | [`crate::tree::Node`] |
 //! | `leaf` | path | value |
 //! | `undecided` | height u64, round u32, header hash | bytes |
+//! | `wal` | `state` | [`crate::wal::WalState`], while there is a write-ahead log |
 //! | `row.` + name | caller-defined | caller-defined |
 
-use medproof_core::hash::Digest;
+use crate::record::RecordId;
+use medproof_core::{hash::Digest, state::Path};
 use redb::TableDefinition;
 
 /// A table of byte strings.
 pub(crate) type BytesTable<'a> = TableDefinition<'a, &'static [u8], &'static [u8]>;
 
-/// The type of the leaf table. Its keys have a fixed length, so the storage engine does not have to store a key offset
-/// for each row.
-pub(crate) type LeafTable = TableDefinition<'static, &'static [u8; 32], &'static [u8]>;
+/// The leaf table. Its keys have a fixed length, so the storage engine does not have to store a key offset for each row.
+pub(crate) const LEAF_TABLE: TableDefinition<'static, &'static [u8; 32], &'static [u8]> = TableDefinition::new(LEAF);
 
-pub(crate) const META: BytesTable<'_> = TableDefinition::new("meta");
-pub(crate) const HEADER: BytesTable<'_> = TableDefinition::new("header");
-pub(crate) const CERTIFICATE: BytesTable<'_> = TableDefinition::new("certificate");
-pub(crate) const SET: BytesTable<'_> = TableDefinition::new("set");
-pub(crate) const HANDOVER: BytesTable<'_> = TableDefinition::new("handover");
-pub(crate) const BUNDLE: BytesTable<'_> = TableDefinition::new("bundle");
-pub(crate) const EVENT: BytesTable<'_> = TableDefinition::new("event");
-pub(crate) const START: BytesTable<'_> = TableDefinition::new("start");
-pub(crate) const TILE: BytesTable<'_> = TableDefinition::new("tile");
-pub(crate) const NODE: BytesTable<'_> = TableDefinition::new("node");
-pub(crate) const UNDECIDED: BytesTable<'_> = TableDefinition::new(UNDECIDED_NAME);
-pub(crate) const LEAF: LeafTable = TableDefinition::new(LEAF_NAME);
+pub(crate) const META: &str = "meta";
+pub(crate) const HEADER: &str = "header";
+pub(crate) const CERTIFICATE: &str = "certificate";
+pub(crate) const SET: &str = "set";
+pub(crate) const HANDOVER: &str = "handover";
+pub(crate) const BUNDLE: &str = "bundle";
+pub(crate) const EVENT: &str = "event";
+pub(crate) const START: &str = "start";
+pub(crate) const TILE: &str = "tile";
+pub(crate) const NODE: &str = "node";
+pub(crate) const LEAF: &str = "leaf";
+pub(crate) const UNDECIDED: &str = "undecided";
+pub(crate) const WAL: &str = "wal";
 
-/// The name of the table of undecided proposals.
-pub(crate) const UNDECIDED_NAME: &str = "undecided";
-
-/// The name of the table of leaves.
-pub(crate) const LEAF_NAME: &str = "leaf";
-
-/// All tables created with a new store, except `leaf`.
-pub(crate) const BUILT_IN: [BytesTable<'_>; 11] =
-    [META, HEADER, CERTIFICATE, SET, HANDOVER, BUNDLE, EVENT, START, TILE, NODE, UNDECIDED];
+/// All tables created with a new store.
+pub(crate) const BUILT_IN: [&str; 12] =
+    [META, HEADER, CERTIFICATE, SET, HANDOVER, BUNDLE, EVENT, START, TILE, NODE, LEAF, UNDECIDED];
 
 /// The `meta` key for the state tree's root hash and leaf count.
 pub(crate) const META_ROOT: &[u8] = b"root";
@@ -56,7 +52,16 @@ pub(crate) const META_MOVED: &[u8] = b"moved";
 
 /// Returns the storage engine's name for the application-defined table `name`.
 pub(crate) fn row_table(name: &str) -> String {
-    format!("{ROW_PREFIX}{name}")
+    [ROW_PREFIX, name].concat()
+}
+
+/// Identifies a row that could not be written, for use in errors.
+pub(crate) fn record(table: &str, key: &[u8]) -> RecordId {
+    match (table.strip_prefix(ROW_PREFIX), key.try_into()) {
+        (Some(name), _) => RecordId::Row { table: name.into(), key: key.to_vec() },
+        (None, Ok(path)) if table == LEAF => RecordId::Leaf(Path::new(path)),
+        _ => RecordId::Engine,
+    }
 }
 
 /// The name prefix that separates application-defined tables from the built-in ones in the storage engine.

@@ -15,7 +15,6 @@ use medproof_core::{
     encoding::{DecodeError, Reader},
     log::LeafIndex,
 };
-use redb::TableHandle;
 
 /// Returns the application's own name for an exported table (see [`StoreView::export`]). Returns `None` for built-in
 /// tables.
@@ -32,25 +31,25 @@ impl StoreView {
         wants_event: impl Fn(LeafIndex, &[u8]) -> bool,
         mut take: impl FnMut(&str, Vec<u8>) -> Result<(), E>,
     ) -> Result<(), E> {
-        for table in self.source().table_names()? {
-            if table == tables::UNDECIDED_NAME || named_table(&table).is_some_and(|name| !named.contains(&name)) {
+        for table in self.layers().table_names() {
+            if table == tables::UNDECIDED || named_table(table).is_some_and(|name| !named.contains(&name)) {
                 continue;
             }
             let (mut part, mut take_error) = (Vec::new(), None);
-            let read = self.source().each_row(&table, &mut |key, value| {
-                let event = key.try_into().ok().filter(|_| table == tables::EVENT.name());
+            let read = self.layers().each_row(table, &mut |key, value| {
+                let event = key.try_into().ok().filter(|_| table == tables::EVENT);
                 if event.is_none_or(|index| wants_event(LeafIndex(u64::from_be_bytes(index)), value)) {
                     put_field(&mut part, key);
                     put_field(&mut part, value);
                 }
                 if part.len() >= PART_BYTES {
-                    take_error = take(&table, std::mem::take(&mut part)).err();
+                    take_error = take(table, std::mem::take(&mut part)).err();
                 }
                 if take_error.is_some() { Err(StoreError::Stopped) } else { Ok(()) }
             });
             take_error.map_or_else(|| read.map_err(E::from), Err)?;
             if !part.is_empty() {
-                take(&table, part)?;
+                take(table, part)?;
             }
         }
         Ok(())
@@ -61,10 +60,10 @@ impl Store {
     /// Imports one part produced by [`StoreView::export`], without validating it. After the last part, reopen the store
     /// and validate it with [`Self::check`].
     pub fn import(&self, table: &str, part: &[u8]) -> Result<(), StoreError> {
-        if table == tables::UNDECIDED_NAME {
+        if [tables::UNDECIDED, tables::WAL].contains(&table) {
             return Err(StoreError::damaged(RecordId::Engine, DamageKind::Malformed));
         }
-        self.fill_table(table, &mut |put| {
+        self.fill(table, &mut |put| {
             let mut reader = Reader::new(part);
             while !reader.rest().is_empty() {
                 let mut next =
@@ -77,10 +76,10 @@ impl Store {
 
     /// Copies application-defined tables from another store. A table is copied if `wants` returns true for its name.
     pub fn copy_rows(&self, from: &StoreView, wants: impl Fn(&str) -> bool) -> Result<(), StoreError> {
-        for table in from.source().table_names()?.iter().filter(|table| named_table(table).is_some_and(&wants)) {
-            self.copy_table(from.source(), table, &mut || {})?;
+        for table in from.layers().table_names().into_iter().filter(|table| named_table(table).is_some_and(&wants)) {
+            self.copy_table(from.layers(), table, &mut || {})?;
         }
-        self.refresh().map(drop)
+        Ok(())
     }
 }
 

@@ -3,14 +3,17 @@
 use crate::{
     block::UndecidedProposal,
     error::{DamageKind, HeaderRef, StoreError},
+    layers::{Layers, Scan, Value},
     log::{LogTail, TILE_WIDTH, decode_tile, entries_of, merkle_root, put_entry},
     record::RecordId,
     remote::{RemoteRowReader, RemoteSources},
+    revision::TableRevision,
     rows::{KeyValue, RowRange},
-    sealed::DamageTracker,
-    source::RowCopySource,
-    tables::{self, BytesTable, LeafTable, tile_key},
-    tree::{self, HashedNode, LeafRow, NodeCache, NodeKey, StateTreeReader, StoredSubtree, SubtreeSummary, TreeNode},
+    tables::{self, tile_key},
+    tree::{
+        self, HashedBucket, HashedNode, LeafRow, NodeKey, StateTreeReader, StoredSubtree, SubtreeSummary, TreeCache,
+        TreeNode,
+    },
 };
 use medproof_core::{
     certificate::Certificate,
@@ -23,42 +26,19 @@ use medproof_core::{
     state::{self, BucketProof, NodeHash, Path, Prefix, StateProof},
     validators::ValidatorSet,
 };
-use redb::{AccessGuard, ReadOnlyTable, ReadTransaction, ReadableDatabase, ReadableTableMetadata, TableError};
-use std::sync::Arc;
+use std::{ops::Bound, sync::Arc};
 
 /// An immutable snapshot of the store. It is cheap to clone and can be shared between threads.
 #[derive(Clone)]
 pub struct StoreView(Arc<Snapshot>);
 
 struct Snapshot {
-    txn: ReadTransaction,
-    health: Arc<DamageTracker>,
-    cache: Arc<NodeCache>,
+    layers: Layers,
+    cache: Arc<TreeCache>,
     remote: RemoteSources,
     moved_before: LeafIndex,
-    fixed: BuiltInTables,
-    leaf: ReadOnlyTable<&'static [u8; 32], &'static [u8]>,
     root: SubtreeSummary,
     tip: Option<Header>,
-}
-
-/// A table of byte strings, for reading.
-type ReadOnlyBytesTable = ReadOnlyTable<&'static [u8], &'static [u8]>;
-
-/// A value, borrowed from the engine.
-type ValueGuard = AccessGuard<'static, &'static [u8]>;
-
-struct BuiltInTables {
-    header: ReadOnlyBytesTable,
-    certificate: ReadOnlyBytesTable,
-    set: ReadOnlyBytesTable,
-    handover: ReadOnlyBytesTable,
-    bundle: ReadOnlyBytesTable,
-    event: ReadOnlyBytesTable,
-    start: ReadOnlyBytesTable,
-    tile: ReadOnlyBytesTable,
-    node: ReadOnlyBytesTable,
-    undecided: ReadOnlyBytesTable,
 }
 
 /// An event and its position in its block.
@@ -90,49 +70,23 @@ pub struct RecordCounts {
 }
 
 impl StoreView {
-    pub(crate) fn open(
-        db: &redb::Database,
-        health: &Arc<DamageTracker>,
-        cache: &Arc<NodeCache>,
-        remote: &RemoteSources,
-    ) -> Result<Self, StoreError> {
-        let txn = db.begin_read().map_err(|e| health.to_error(e, RecordId::Engine))?;
-        let open = |table: BytesTable<'_>| txn.open_table(table).map_err(|e| health.to_error(e, RecordId::Engine));
-        let meta = open(tables::META)?;
-        let root = meta.get(tables::META_ROOT).map_err(|e| health.to_error(e, RecordId::Meta))?;
-        let root = match root {
-            Some(root) => SubtreeSummary::from_bytes(root.value()).ok_or(malformed(RecordId::Meta))?,
+    pub(crate) fn open(layers: Layers, cache: Arc<TreeCache>, remote: RemoteSources) -> Result<Self, StoreError> {
+        let meta = |key| layers.get(tables::META, key, || RecordId::Meta);
+        let root = match meta(tables::META_ROOT)? {
+            Some(root) => SubtreeSummary::from_bytes(&root).ok_or(malformed(RecordId::Meta))?,
             None => SubtreeSummary::EMPTY,
         };
-        let moved = meta.get(tables::META_MOVED).map_err(|e| health.to_error(e, RecordId::Meta))?;
-        let moved =
-            moved.map_or(Ok([0; 8]), |moved| moved.value().try_into()).map_err(|_| malformed(RecordId::Meta))?;
-        let fixed = BuiltInTables {
-            header: open(tables::HEADER)?,
-            certificate: open(tables::CERTIFICATE)?,
-            set: open(tables::SET)?,
-            handover: open(tables::HANDOVER)?,
-            bundle: open(tables::BUNDLE)?,
-            event: open(tables::EVENT)?,
-            start: open(tables::START)?,
-            tile: open(tables::TILE)?,
-            node: open(tables::NODE)?,
-            undecided: open(tables::UNDECIDED)?,
-        };
-        let leaf =
-            txn.open_table::<_, &[u8]>(tables::LEAF as LeafTable).map_err(|e| health.to_error(e, RecordId::Engine))?;
-        let tip = last_header(&fixed.header, health)?;
-        Ok(Self(Arc::new(Snapshot {
-            txn,
-            health: Arc::clone(health),
-            cache: Arc::clone(cache),
-            remote: remote.clone(),
-            moved_before: LeafIndex(u64::from_be_bytes(moved)),
-            fixed,
-            leaf,
-            root,
-            tip,
-        })))
+        let moved = meta(tables::META_MOVED)?.map_or(Some(0), |moved| decode_u64(&moved));
+        let moved_before = LeafIndex(moved.ok_or(malformed(RecordId::Meta))?);
+        let tip = last_header(&layers)?;
+        Ok(Self(Arc::new(Snapshot { layers, cache, remote, moved_before, root, tip })))
+    }
+
+    /// Returns a view with changed layers or remote sources.
+    pub(crate) fn changed(&self, change: impl FnOnce(&mut Layers, &mut RemoteSources)) -> Result<Self, StoreError> {
+        let (mut layers, mut remote) = (self.0.layers.clone(), self.0.remote.clone());
+        change(&mut layers, &mut remote);
+        Self::open(layers, Arc::clone(&self.0.cache), remote)
     }
 
     /// Returns the newest header, or `None` before the first block.
@@ -148,32 +102,26 @@ impl StoreView {
     /// Returns the header at `height`.
     pub fn header(&self, height: Height) -> Result<Option<Header>, StoreError> {
         let record = || RecordId::Header(height);
-        let bytes = self.get(&self.0.fixed.header, &height.0.to_be_bytes(), record)?;
-        bytes.map(|bytes| Header::from_bytes(bytes.value()).map_err(|_| malformed(record()))).transpose()
+        let bytes = self.layers().get(tables::HEADER, &height.0.to_be_bytes(), record)?;
+        bytes.map(|bytes| Header::from_bytes(&bytes).map_err(|_| malformed(record()))).transpose()
     }
 
     /// Returns the certificate at `height`. Height 0 has none.
     pub fn certificate(&self, height: Height) -> Result<Option<Certificate>, StoreError> {
-        self.decoded(&self.0.fixed.certificate, &height.0.to_be_bytes(), || RecordId::Certificate(height))
+        self.decoded(tables::CERTIFICATE, &height.0.to_be_bytes(), || RecordId::Certificate(height))
     }
 
     /// Looks up a validator set by its hash.
     pub fn set(&self, hash: &Digest) -> Result<Option<ValidatorSet>, StoreError> {
-        self.decoded(&self.0.fixed.set, &hash.0, || RecordId::Set(*hash))
+        self.decoded(tables::SET, &hash.0, || RecordId::Set(*hash))
     }
 
     /// Returns up to `limit` validator set changes at or above height `from`, in ascending order.
     pub fn hand_overs(&self, from: Height, limit: usize) -> Result<Vec<ValidatorSetChange>, StoreError> {
         let record = || RecordId::HandOver(from);
-        let range = self.0.fixed.handover.range::<&[u8]>(&from.0.to_be_bytes()[..]..);
-        let range = range.map_err(|e| self.0.health.to_error(e, record()))?;
-        let mut found = Vec::new();
-        for row in range.take(limit) {
-            let (key, _) = row.map_err(|e| self.0.health.to_error(e, record()))?;
-            let height = key.value().try_into().map(u64::from_be_bytes).map_err(|_| malformed(record()))?;
-            found.push(self.hand_over(Height(height))?);
-        }
-        Ok(found)
+        let scan = Scan { bounds: (Bound::Included(&from.0.to_be_bytes()), Bound::Unbounded), reverse: false, limit };
+        let heights = self.layers().collect(tables::HANDOVER, scan, record, |key, _| decode_u64(key))?;
+        heights.into_iter().map(|height| self.hand_over(Height(height.ok_or(malformed(record()))?))).collect()
     }
 
     fn hand_over(&self, height: Height) -> Result<ValidatorSetChange, StoreError> {
@@ -191,9 +139,7 @@ impl StoreView {
 
     /// Returns the value of a leaf.
     pub fn leaf(&self, path: &Path) -> Result<Option<Vec<u8>>, StoreError> {
-        let value = self.0.leaf.get(path.as_bytes());
-        let value = value.map_err(|e| self.0.health.to_error(e, RecordId::Leaf(*path)))?;
-        Ok(value.map(|value| value.value().to_vec()))
+        Ok(self.layers().get(tables::LEAF, path.as_bytes(), || RecordId::Leaf(*path))?.map(|value| value.to_vec()))
     }
 
     /// Returns up to `limit` leaves starting at `from`, in ascending order.
@@ -266,8 +212,8 @@ impl StoreView {
     /// Returns the first `width` (1 to 256) hashes of a tile, or `None` if it has fewer.
     pub fn tile(&self, level: u8, index: u64, width: u16) -> Result<Option<Vec<u8>>, StoreError> {
         let record = || RecordId::Tile { level, index };
-        let tile = self.get(&self.0.fixed.tile, &tile_key(level, index), record)?;
-        let part = tile.and_then(|tile| Some(tile.value().get(..usize::from(width) * 32)?.to_vec()));
+        let tile = self.layers().get(tables::TILE, &tile_key(level, index), record)?;
+        let part = tile.and_then(|tile| Some(tile.get(..usize::from(width) * 32)?.to_vec()));
         Ok(part.filter(|part| !part.is_empty()))
     }
 
@@ -275,7 +221,7 @@ impl StoreView {
     /// fewer. A bundle holds up to 256 consecutive entries.
     pub fn entry_bundle(&self, index: u64, width: u16) -> Result<Option<Vec<u8>>, StoreError> {
         let Some(bundle) = self.bundle(index)? else { return Ok(None) };
-        let entries: Vec<&[u8]> = entries_of(bundle.value()).take(usize::from(width)).collect();
+        let entries: Vec<&[u8]> = entries_of(&bundle).take(usize::from(width)).collect();
         if width == 0 || entries.len() < usize::from(width) {
             return Ok(None);
         }
@@ -288,12 +234,13 @@ impl StoreView {
     pub fn entry(&self, index: LeafIndex) -> Result<Option<Vec<u8>>, StoreError> {
         let place = (index.0 % TILE_WIDTH) as usize;
         let bundle = self.bundle(index.0 / TILE_WIDTH)?;
-        Ok(bundle.and_then(|bundle| entries_of(bundle.value()).nth(place).map(<[u8]>::to_vec)))
+        Ok(bundle.and_then(|bundle| entries_of(&bundle).nth(place).map(<[u8]>::to_vec)))
     }
 
-    fn bundle(&self, number: u64) -> Result<Option<ValueGuard>, StoreError> {
+    /// Returns the stored bundle with this number.
+    pub(crate) fn bundle(&self, number: u64) -> Result<Option<Value<'_>>, StoreError> {
         let record = || RecordId::Entry(LeafIndex(number.saturating_mul(TILE_WIDTH)));
-        self.get(&self.0.fixed.bundle, &number.to_be_bytes(), record)
+        self.layers().get(tables::BUNDLE, &number.to_be_bytes(), record)
     }
 
     /// Returns the event at a log index.
@@ -310,8 +257,8 @@ impl StoreView {
 
     /// Returns an event's bytes if they are in the local file.
     pub fn own_event(&self, index: LeafIndex) -> Result<Option<Vec<u8>>, StoreError> {
-        let event = self.get(&self.0.fixed.event, &index.0.to_be_bytes(), || RecordId::Event(index))?;
-        Ok(event.map(|event| event.value().to_vec()))
+        let event = self.layers().get(tables::EVENT, &index.0.to_be_bytes(), || RecordId::Event(index))?;
+        Ok(event.map(|event| event.to_vec()))
     }
 
     /// Returns the log index from which all events are in the local file. Earlier events might have been moved to a
@@ -358,26 +305,23 @@ impl StoreView {
     /// Finds the block that contains an entry and returns its first log index and its height.
     fn block_of(&self, index: LeafIndex) -> Result<(u64, Height), StoreError> {
         let record = || RecordId::Start(index);
-        let range = self.0.fixed.start.range::<&[u8]>(..=&index.0.to_be_bytes()[..]);
-        let last = range.map_err(|e| self.0.health.to_error(e, record()))?.next_back();
-        let (first, height) = last.ok_or(absent(record()))?.map_err(|e| self.0.health.to_error(e, record()))?;
-        let number = |bytes: &[u8]| bytes.try_into().map(u64::from_be_bytes).map_err(|_| malformed(record()));
-        Ok((number(first.value())?, Height(number(height.value())?)))
+        let key = index.0.to_be_bytes();
+        let decode = |first: &[u8], height: &[u8]| Some((decode_u64(first)?, Height(decode_u64(height)?)));
+        let last = self.layers().collect(tables::START, Scan::last(Bound::Included(&key)), record, decode)?.pop();
+        last.ok_or(absent(record()))?.ok_or(malformed(record()))
     }
 
     /// Returns the undecided proposals at `height`, ordered by round and hash.
     pub fn undecided(&self, height: Height) -> Result<Vec<UndecidedProposal>, StoreError> {
         let (from, to) = (height.0.to_be_bytes(), (height.0 + 1).to_be_bytes());
-        let to_error = |e| self.0.health.to_error(e, RecordId::Undecided(height));
-        let mut found = Vec::new();
-        for row in self.0.fixed.undecided.range::<&[u8]>(&from[..]..&to[..]).map_err(to_error)? {
-            let (key, value) = row.map_err(to_error)?;
-            let parts = key.value().split_last_chunk().and_then(|(key, hash)| Some((key.last_chunk()?, *hash)));
-            let (round, hash) = parts.ok_or(malformed(RecordId::Undecided(height)))?;
-            let (round, header_hash) = (u32::from_be_bytes(*round), Digest(hash));
-            found.push(UndecidedProposal { round, header_hash, bytes: value.value().to_vec() });
-        }
-        Ok(found)
+        let scan = Scan { bounds: (Bound::Included(&from), Bound::Excluded(&to)), ..Scan::ALL };
+        let decode = |key: &[u8], value: &[u8]| {
+            let (key, hash) = key.split_last_chunk()?;
+            let round = u32::from_be_bytes(*key.last_chunk()?);
+            Some(UndecidedProposal { round, header_hash: Digest(*hash), bytes: value.to_vec() })
+        };
+        let found = self.layers().collect(tables::UNDECIDED, scan, || RecordId::Undecided(height), decode)?;
+        found.into_iter().collect::<Option<_>>().ok_or(malformed(RecordId::Undecided(height)))
     }
 
     /// Returns the value stored under `key` in an application-defined table.
@@ -389,9 +333,8 @@ impl StoreView {
                 .find(|(found, _)| found == key)
                 .map(|(_, value)| value));
         }
-        let Some(rows) = self.row_table(table)? else { return Ok(None) };
-        let value = self.get(&rows, key, || RecordId::Row { table: table.into(), key: key.to_vec() })?;
-        Ok(value.map(|value| value.value().to_vec()))
+        let record = || RecordId::Row { table: table.into(), key: key.to_vec() };
+        Ok(self.layers().get(&tables::row_table(table), key, record)?.map(|value| value.to_vec()))
     }
 
     /// Reads an application-defined table and returns all rows whose keys start with `prefix`, in ascending order.
@@ -408,36 +351,25 @@ impl StoreView {
 
     /// Returns the rows in `range` from an application-defined table. Reads only the local file, never a remote server.
     pub fn rows(&self, table: &str, range: &RowRange) -> Result<Vec<KeyValue>, StoreError> {
-        let to_error = |e| self.0.health.to_error(e, RecordId::Row { table: table.into(), key: Vec::new() });
-        let Some(rows) = self.row_table(table)?.filter(|_| !range.is_empty()) else { return Ok(Vec::new()) };
         let bounds = (range.from.as_ref().map(Vec::as_slice), range.to.as_ref().map(Vec::as_slice));
-        let mut found = rows.range::<&[u8]>(bounds).map_err(to_error)?;
-        let mut out = Vec::new();
-        while out.len() < range.limit {
-            let Some(row) = (if range.reverse { found.next_back() } else { found.next() }) else { break };
-            let (key, value) = row.map_err(to_error)?;
-            out.push((key.value().to_vec(), value.value().to_vec()));
-        }
-        Ok(out)
+        let scan = Scan { bounds, reverse: range.reverse, limit: if range.is_empty() { 0 } else { range.limit } };
+        let record = || RecordId::Row { table: table.into(), key: Vec::new() };
+        self.layers().collect(&tables::row_table(table), scan, record, |key, value| (key.to_vec(), value.to_vec()))
     }
 
-    fn row_table(&self, table: &str) -> Result<Option<ReadOnlyBytesTable>, StoreError> {
-        match self.0.txn.open_table(BytesTable::new(&tables::row_table(table))) {
-            Ok(table) => Ok(Some(table)),
-            Err(TableError::TableDoesNotExist(_)) => Ok(None),
-            Err(error) => Err(self.0.health.to_error(error, RecordId::Row { table: table.into(), key: Vec::new() })),
-        }
+    /// Returns the revision of an application-defined table. Views with equal revisions have the same local rows in it.
+    pub fn revision(&self, table: &str) -> TableRevision {
+        self.layers().revisions.get(&tables::row_table(table))
     }
 
     /// Returns the store's record counts.
     pub fn counts(&self) -> Result<RecordCounts, StoreError> {
-        let len = |table: &ReadOnlyBytesTable| table.len().map_err(|e| self.0.health.to_error(e, RecordId::Engine));
         Ok(RecordCounts {
-            blocks: len(&self.0.fixed.header)?,
+            blocks: self.layers().len(tables::HEADER)?,
             entries: self.log_size().0,
             leaves: self.0.root.leaves,
-            nodes: len(&self.0.fixed.node)?,
-            undecided: len(&self.0.fixed.undecided)?,
+            nodes: self.layers().len(tables::NODE)?,
+            undecided: self.layers().len(tables::UNDECIDED)?,
         })
     }
 
@@ -456,49 +388,33 @@ impl StoreView {
         NodeKey::ROOT.record()
     }
 
-    /// Returns the number of rows in the leaf table.
-    pub(crate) fn leaf_rows(&self) -> Result<u64, StoreError> {
-        self.0.leaf.len().map_err(|e| self.0.health.to_error(e, RecordId::Engine))
-    }
-
-    /// Returns a row source for copying.
-    pub(crate) fn source(&self) -> RowCopySource<'_> {
-        RowCopySource { txn: &self.0.txn, health: &self.0.health }
-    }
-
-    fn get(
-        &self,
-        table: &ReadOnlyBytesTable,
-        key: &[u8],
-        record: impl Fn() -> RecordId,
-    ) -> Result<Option<ValueGuard>, StoreError> {
-        table.get(key).map_err(|e| self.0.health.to_error(e, record()))
+    /// Returns the tables.
+    pub(crate) fn layers(&self) -> &Layers {
+        &self.0.layers
     }
 
     fn decoded<T: WireFormat>(
         &self,
-        table: &ReadOnlyBytesTable,
+        table: &str,
         key: &[u8],
         record: impl Fn() -> RecordId,
     ) -> Result<Option<T>, StoreError> {
-        let bytes = self.get(table, key, &record)?;
-        bytes.map(|bytes| T::from_wire(bytes.value()).map_err(|_| malformed(record()))).transpose()
+        let bytes = self.layers().get(table, key, &record)?;
+        bytes.map(|bytes| T::from_wire(&bytes).map_err(|_| malformed(record()))).transpose()
     }
 
     fn scan(&self, from: &Path, to: &Path, limit: usize) -> Result<Vec<LeafRow>, StoreError> {
-        let to_error = |e| self.0.health.to_error(e, RecordId::Leaf(*from));
-        let mut leaves = Vec::new();
-        for row in self.0.leaf.range::<&[u8; 32]>(from.as_bytes()..=to.as_bytes()).map_err(to_error)?.take(limit) {
-            let (path, value) = row.map_err(to_error)?;
-            leaves.push((Path::new(*path.value()), value.value().to_vec()));
-        }
-        Ok(leaves)
+        let bounds = (Bound::Included(&from.as_bytes()[..]), Bound::Included(&to.as_bytes()[..]));
+        let decode = |path: &[u8], value: &[u8]| Some((Path::new(path.try_into().ok()?), value.to_vec()));
+        let record = || RecordId::Leaf(*from);
+        let leaves = self.layers().collect(tables::LEAF, Scan { bounds, reverse: false, limit }, record, decode)?;
+        leaves.into_iter().collect::<Option<_>>().ok_or_else(|| malformed(record()))
     }
 
     fn tile_hashes(&self, level: u8, index: u64) -> Result<Vec<LogHash>, StoreError> {
         let record = || RecordId::Tile { level, index };
-        let tile = self.get(&self.0.fixed.tile, &tile_key(level, index), record)?.ok_or(absent(record()))?;
-        decode_tile(tile.value()).ok_or(malformed(record()))
+        let tile = self.layers().get(tables::TILE, &tile_key(level, index), record)?.ok_or(absent(record()))?;
+        decode_tile(&tile).ok_or(malformed(record()))
     }
 }
 
@@ -508,16 +424,20 @@ impl StateTreeReader for StoreView {
     }
 
     fn node(&self, key: &NodeKey) -> Result<TreeNode, StoreError> {
-        let row = self.get(&self.0.fixed.node, &key.to_bytes(), || key.record())?.ok_or(absent(key.record()))?;
-        TreeNode::from_bytes(row.value()).ok_or(malformed(key.record()))
+        let row = self.layers().get(tables::NODE, &key.to_bytes(), || key.record())?.ok_or(absent(key.record()))?;
+        TreeNode::from_bytes(&row).ok_or(malformed(key.record()))
     }
 
     fn hashed(&self, key: &NodeKey, expected: &SubtreeSummary) -> Result<Arc<HashedNode>, StoreError> {
-        self.0.cache.get(&expected.hash, || HashedNode::new(StateTreeReader::node(self, key)?, key, expected))
+        self.0.cache.node(&expected.hash, || HashedNode::new(StateTreeReader::node(self, key)?, key, expected))
     }
 
     fn leaves(&self, key: &NodeKey) -> Result<Vec<LeafRow>, StoreError> {
         self.scan(key.first(), &key.last(), usize::MAX)
+    }
+
+    fn bucket(&self, key: &NodeKey, summary: &SubtreeSummary) -> Result<Arc<HashedBucket>, StoreError> {
+        self.0.cache.bucket(&summary.hash, || self.leaves(key))
     }
 }
 
@@ -539,13 +459,17 @@ impl LogNodeSource for StoreView {
     }
 }
 
-fn last_header(table: &ReadOnlyBytesTable, health: &DamageTracker) -> Result<Option<Header>, StoreError> {
-    use redb::ReadableTable;
-    let last = table.last().map_err(|e| health.to_error(e, RecordId::Engine))?;
-    let Some((key, bytes)) = last else { return Ok(None) };
-    let height = key.value().try_into().map(u64::from_be_bytes).map_err(|_| malformed(RecordId::Engine))?;
-    let header = Header::from_bytes(bytes.value()).ok().filter(|header| header.height().0 == height);
-    header.map(Some).ok_or(malformed(RecordId::Header(Height(height))))
+fn last_header(layers: &Layers) -> Result<Option<Header>, StoreError> {
+    let decode = |key: &[u8], bytes: &[u8]| {
+        let height = Height(decode_u64(key).ok_or(malformed(RecordId::Engine))?);
+        let header = Header::from_bytes(bytes).ok().filter(|header| header.height() == height);
+        header.ok_or(malformed(RecordId::Header(height)))
+    };
+    layers.collect(tables::HEADER, Scan::last(Bound::Unbounded), || RecordId::Engine, decode)?.pop().transpose()
+}
+
+fn decode_u64(bytes: &[u8]) -> Option<u64> {
+    bytes.try_into().ok().map(u64::from_be_bytes)
 }
 
 const fn malformed(record: RecordId) -> StoreError {

@@ -12,7 +12,9 @@
 mod backup;
 mod damage;
 mod killed;
+mod machine;
 mod oracle;
 mod power_cut;
 mod support;
 mod transfer;
+mod wal;

@@ -57,7 +57,8 @@ fn run_and_kill(path: &Path, after: Duration, before: u64) -> u64 {
 
 fn commit_for_ever(path: &Path) {
     let create = !path.exists();
-    let (key, options) = (key(), StoreOptions::default());
+    // The small cache makes every few blocks start a flush.
+    let (key, options) = (key(), StoreOptions { cache_bytes: 1 << 20, ..StoreOptions::default() });
     let store = if create { Store::create(path, &key, &options) } else { Store::open(path, &key, &options) }.unwrap();
     let mut chain = ReferenceChain::resume(&store.view());
     let (mut rng, mut known) = (Rng(chain.headers.len() as u64), Vec::new());

@@ -16,7 +16,9 @@ use medproof_store::{
 use std::ops::Bound;
 
 fn new_store(folder: &tempfile::TempDir) -> Store {
-    Store::create(&folder.path().join("store"), &key(), &StoreOptions::default()).unwrap()
+    // The small cache spreads the data over the memtables and the file.
+    let options = StoreOptions { cache_bytes: 1 << 20, ..StoreOptions::default() };
+    Store::create(&folder.path().join("store"), &key(), &options).unwrap()
 }
 
 fn random_paths(rng: &mut Rng, known: &[Path]) -> Vec<Path> {

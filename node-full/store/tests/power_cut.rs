@@ -2,124 +2,12 @@
 
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
 
-use crate::support::{ReferenceChain, Rng, changes, key};
-use medproof_store::{Disk, NewBlock, Store, StoreOptions};
-use std::{
-    io,
-    sync::{Arc, Mutex},
+use crate::{
+    machine::{Machine, PowerCutDisk},
+    support::{ReferenceChain, Rng, changes, key},
 };
-
-/// An in-memory disk that loses power at a chosen operation and tracks unsynced writes.
-#[derive(Debug, Default)]
-struct PowerCutDisk(Mutex<DiskState>);
-
-#[derive(Debug, Default)]
-struct DiskState {
-    durable: Vec<u8>,
-    now: Vec<u8>,
-    pending: Vec<DiskOperation>,
-    /// Operations left before the power is cut; `None` for never.
-    left: Option<u64>,
-    count: u64,
-    /// Whether the power was cut.
-    powered_off: bool,
-}
-
-#[derive(Clone, Debug)]
-enum DiskOperation {
-    Write(u64, Vec<u8>),
-    SetLen(u64),
-}
-
-impl DiskOperation {
-    /// Applies the operation. A write is truncated to `torn_at` bytes.
-    fn apply(&self, bytes: &mut Vec<u8>, torn_at: usize) {
-        match self {
-            Self::SetLen(len) => bytes.resize(*len as usize, 0),
-            Self::Write(offset, data) => {
-                let (from, len) = (*offset as usize, data.len().min(torn_at));
-                if bytes.len() < from + len {
-                    bytes.resize(from + len, 0);
-                }
-                bytes[from..from + len].copy_from_slice(&data[..len]);
-            }
-        }
-    }
-}
-
-impl PowerCutDisk {
-    fn new(bytes: Vec<u8>, remaining: Option<u64>) -> Arc<Self> {
-        Arc::new(Self(Mutex::new(DiskState {
-            durable: bytes.clone(),
-            now: bytes,
-            left: remaining,
-            ..DiskState::default()
-        })))
-    }
-
-    fn step(&self, op: Option<DiskOperation>) -> io::Result<()> {
-        let mut state = self.0.lock().unwrap();
-        let state = &mut *state;
-        state.count += 1;
-        let cut = state.left == Some(0);
-        if state.powered_off {
-            return Err(io::Error::other("no power"));
-        }
-        state.powered_off = cut;
-        if let Some(op) = op {
-            // A write in progress during the power cut may land fully or partly.
-            state.pending.push(op.clone());
-            op.apply(&mut state.now, usize::MAX);
-        } else if !cut {
-            state.durable = state.now.clone();
-            state.pending.clear();
-        }
-        if cut {
-            return Err(io::Error::other("power cut"));
-        }
-        state.left = state.left.map(|remaining| remaining - 1);
-        Ok(())
-    }
-
-    /// Returns one possible disk image after the cut: each pending write is lost, torn or complete.
-    fn crash_image(&self, rng: &mut Rng) -> Vec<u8> {
-        let state = self.0.lock().unwrap();
-        let mut bytes = state.durable.clone();
-        for op in &state.pending {
-            match rng.below(3) {
-                0 => {}
-                1 => op.apply(&mut bytes, rng.below(9000) as usize),
-                _ => op.apply(&mut bytes, usize::MAX),
-            }
-        }
-        bytes
-    }
-}
-
-impl Disk for PowerCutDisk {
-    fn len_bytes(&self) -> io::Result<u64> {
-        Ok(self.0.lock().unwrap().now.len() as u64)
-    }
-
-    fn read_at(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
-        let state = self.0.lock().unwrap();
-        let part = state.now.get(offset as usize..offset as usize + out.len());
-        out.copy_from_slice(part.ok_or(io::ErrorKind::UnexpectedEof)?);
-        Ok(())
-    }
-
-    fn write_at(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
-        self.step(Some(DiskOperation::Write(offset, bytes.to_vec())))
-    }
-
-    fn set_len(&self, len: u64) -> io::Result<()> {
-        self.step(Some(DiskOperation::SetLen(len)))
-    }
-
-    fn sync(&self) -> io::Result<()> {
-        self.step(None)
-    }
-}
+use medproof_store::{NewBlock, RowRange, RowWrite, Store, StoreOptions};
+use std::sync::Arc;
 
 fn options() -> StoreOptions {
     StoreOptions { cache_bytes: 4 << 20, ..StoreOptions::default() }
@@ -136,7 +24,7 @@ fn prepared() -> (Vec<u8>, NewBlock) {
     let next = changes(&mut rng, &mut known, 150, 30);
     let block = chain.block(&store, next, 5, Vec::new(), None);
     drop(store);
-    let bytes = disk.0.lock().unwrap().now.clone();
+    let bytes = disk.bytes();
     (bytes, block)
 }
 
@@ -148,7 +36,7 @@ fn a_power_cut_at_any_write_leaves_whole_blocks() {
     let before = store.view().mark().unwrap();
     let after = store.commit(&block).unwrap().mark().unwrap();
     drop(store);
-    let operations = whole.0.lock().unwrap().count;
+    let operations = whole.operations();
     assert!(operations > 20, "{operations}");
     let (mut rng, mut survived, mut lost) = (Rng(6), 0, 0);
     for remaining in 0..operations {
@@ -190,3 +78,77 @@ fn store_recovers_after_a_failed_write() {
     let store = Store::open_on(disk, &key(), &options()).unwrap();
     assert!(store.commit(&block).is_ok());
 }
+
+/// Commits blocks until one fails, and returns the number that were acknowledged. The cache is so small that every few
+/// blocks start a flush.
+fn commit_all(machine: &Arc<Machine>, blocks: &[NewBlock]) -> usize {
+    let Ok(store) = machine.open(SMALL_CACHE_BYTES) else { return 0 };
+    blocks.iter().take_while(|block| store.commit(block).is_ok()).count()
+}
+
+/// Returns a machine with an empty store, and blocks to commit to it.
+fn machine_and_blocks(count: usize) -> (Arc<Machine>, Vec<NewBlock>) {
+    let (mut chain, mut rng, mut known) = (ReferenceChain::new(), Rng(2), Vec::new());
+    let store = Machine::with_store().open(SMALL_CACHE_BYTES).unwrap();
+    let next = |_| {
+        let block = chain.block(&store, changes(&mut rng, &mut known, 150, 30), 5, Vec::new(), None);
+        store.commit(&block).unwrap();
+        block
+    };
+    (Machine::with_store(), (0..count).map(next).collect())
+}
+
+#[test]
+fn a_power_cut_at_any_write_of_the_log_or_a_flush_loses_no_acknowledged_block() {
+    let ((empty, blocks), mut rng) = (machine_and_blocks(9), Rng(7));
+    let (mut kept_unacknowledged, mut lost_unacknowledged) = (0, 0);
+    // The run includes the creation of the log, two flushes in the background and the checkpoint at the end.
+    for remaining in 0.. {
+        let machine = empty.restart(&mut rng, Some(remaining));
+        let acknowledged = commit_all(&machine, &blocks);
+        // The power fails again during the recovery.
+        let cut = rng.below(60);
+        let recovering = machine.restart(&mut rng, Some(cut));
+        drop(recovering.open(SMALL_CACHE_BYTES));
+        let recovered = recovering.restart(&mut rng, None);
+        let store = recovered.open(SMALL_CACHE_BYTES).unwrap_or_else(|error| panic!("cut after {remaining}: {error}"));
+        let present = store.view().mark().map_or(0, |mark| mark.height.0 as usize + 1);
+        assert!([acknowledged, acknowledged + 1].contains(&present), "cut after {remaining}: {present}");
+        assert_eq!(store.check(&mut |_| {}).damage, [], "cut after {remaining}");
+        kept_unacknowledged += usize::from(present > acknowledged);
+        if let Some(next) = blocks.get(present) {
+            lost_unacknowledged += usize::from(present == acknowledged);
+            store.commit(next).unwrap();
+            store.checkpoint().unwrap();
+            assert_eq!(recovered.log_names(), [""; 0], "cut after {remaining}");
+        }
+        if !machine.has_lost_power() {
+            assert!(remaining > 80, "{remaining}");
+            break;
+        }
+    }
+    assert!(kept_unacknowledged > 0 && lost_unacknowledged > 0);
+}
+
+#[test]
+fn a_flush_in_several_transactions_is_atomic() {
+    let rows = |value: u8| {
+        let row = |key: u16| RowWrite { table: "t", key: key.to_be_bytes().into(), value: Some(vec![value]) };
+        Vec::from_iter((0..34_000).map(row))
+    };
+    let (before, mut rng, new_rows) = (Machine::with_store(), Rng(8), rows(2));
+    before.open(SMALL_CACHE_BYTES).unwrap().put_rows(&rows(1)).unwrap();
+    for remaining in (0..).step_by(7) {
+        let machine = before.restart(&mut rng, Some(remaining));
+        let is_acknowledged = machine.open(8 << 20).and_then(|store| store.put_rows(&new_rows)).is_ok();
+        let store = machine.restart(&mut rng, None).open(8 << 20).unwrap();
+        let found = store.view().rows("t", &RowRange::prefix(&[], usize::MAX)).unwrap();
+        let new = found.iter().filter(|(_, value)| *value == [2]).count();
+        assert!(found.len() == 34_000 && (new == 34_000 || new == 0 && !is_acknowledged), "cut after {remaining}");
+        if !machine.has_lost_power() {
+            break;
+        }
+    }
+}
+
+const SMALL_CACHE_BYTES: usize = 256 << 10;

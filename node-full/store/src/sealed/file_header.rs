@@ -48,6 +48,17 @@ impl FileHeader {
         Ok(disk.sync()?)
     }
 
+    /// Changes the version in place. A copy is overwritten only while the other one is intact and synced.
+    pub(crate) fn set_version(disk: &dyn Disk, version: StoreVersion) -> Result<(), StoreError> {
+        let bytes = Self { version, ..Self::read(disk)? }.to_bytes();
+        let is_first_intact = Self::read_copy(disk, 0).is_ok();
+        for offset_bytes in if is_first_intact { [HEADER_BYTES, 0] } else { [0, HEADER_BYTES] } {
+            disk.write_at(offset_bytes, &bytes)?;
+            disk.sync()?;
+        }
+        Ok(())
+    }
+
     /// Reads the first intact copy.
     pub(crate) fn read(disk: &dyn Disk) -> Result<Self, StoreError> {
         let first = Self::read_copy(disk, 0);

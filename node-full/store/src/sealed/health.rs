@@ -20,6 +20,11 @@ impl DamageTracker {
         io::Error::new(io::ErrorKind::InvalidData, PageAuthError(page))
     }
 
+    /// Fails if a damaged page was found.
+    pub(crate) fn check(&self) -> Result<(), StoreError> {
+        if self.0.get().is_some() { Err(self.cause(RecordId::Engine)) } else { Ok(()) }
+    }
+
     /// Converts an engine error that occurred while accessing `record` into a store error.
     pub(crate) fn to_error(&self, error: impl Into<redb::Error>, record: RecordId) -> StoreError {
         match error.into() {

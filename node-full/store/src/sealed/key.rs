@@ -47,6 +47,6 @@ impl fmt::Debug for StoreKey {
 }
 
 /// Fills `bytes` from the operating system's random number generator.
-pub(super) fn fill_random(bytes: &mut [u8]) -> io::Result<()> {
+pub(crate) fn fill_random(bytes: &mut [u8]) -> io::Result<()> {
     getrandom::fill(bytes).map_err(|error| io::Error::other(error.to_string()))
 }

@@ -27,3 +27,5 @@ pub(crate) use backend::EncryptedDisk;
 pub(crate) use file_header::{FileHeader, HEADER_BYTES};
 pub(crate) use health::DamageTracker;
 pub use key::StoreKey;
+pub(crate) use key::fill_random;
+pub(crate) use page::{PageCipher, PagePosition, SEAL_OVERHEAD_BYTES};

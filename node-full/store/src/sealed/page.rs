@@ -11,29 +11,36 @@ pub(super) const PAGE_BYTES: usize = 4096;
 pub(super) const NONCE_BYTES: usize = 24;
 
 /// Length of an encrypted page, including its nonce and tag, in bytes.
-pub(super) const SEALED_BYTES: usize = NONCE_BYTES + PAGE_BYTES + TAG_BYTES;
+pub(super) const SEALED_BYTES: usize = PAGE_BYTES + SEAL_OVERHEAD_BYTES;
+
+/// Length of the nonce and the tag, in bytes.
+pub(crate) const SEAL_OVERHEAD_BYTES: usize = NONCE_BYTES + TAG_BYTES;
 
 const TAG_BYTES: usize = 16;
 
 /// The position of a page, used as associated data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum PagePosition {
+pub(crate) enum PagePosition {
     /// The wrapped file key in the file header.
     FileKey,
     /// A slot of page 0.
     PageZero { slot: u8 },
     /// Any other page.
     Page(u64),
+    /// A record of the write-ahead log, by its number.
+    WalRecord(u64),
+    /// A marker of the write-ahead log.
+    WalMarker,
 }
 
 /// The cipher that encrypts and decrypts the pages of one file.
-pub(super) struct PageCipher {
+pub(crate) struct PageCipher {
     aead: XChaCha20Poly1305,
     file_id: [u8; 16],
 }
 
 impl PageCipher {
-    pub(super) fn new(key: &StoreKey, file_id: [u8; 16]) -> Self {
+    pub(crate) fn new(key: &StoreKey, file_id: [u8; 16]) -> Self {
         Self { aead: XChaCha20Poly1305::new(key.as_bytes().into()), file_id }
     }
 
@@ -48,7 +55,7 @@ impl PageCipher {
     }
 
     /// Decrypts `sealed` into `out`. Returns false if it was not encrypted by this cipher for this position.
-    pub(super) fn open(&self, place: PagePosition, sealed: &[u8], out: &mut [u8]) -> bool {
+    pub(crate) fn open(&self, place: PagePosition, sealed: &[u8], out: &mut [u8]) -> bool {
         let Some((nonce, text)) = sealed.split_first_chunk::<NONCE_BYTES>() else { return false };
         let Some((text, tag)) = text.split_last_chunk::<TAG_BYTES>() else { return false };
         let Ok(buffer) = InOutBuf::new(text, out) else { return false };
@@ -56,8 +63,8 @@ impl PageCipher {
     }
 
     /// Encrypts one message with a fresh nonce.
-    pub(super) fn seal_one(&self, place: PagePosition, plain: &[u8]) -> io::Result<Vec<u8>> {
-        let mut out = vec![0; NONCE_BYTES + plain.len() + TAG_BYTES];
+    pub(crate) fn seal_one(&self, place: PagePosition, plain: &[u8]) -> io::Result<Vec<u8>> {
+        let mut out = vec![0; plain.len() + SEAL_OVERHEAD_BYTES];
         fill_random(out.get_mut(..NONCE_BYTES).unwrap_or_default())?;
         self.seal(place, plain, &mut out)?;
         Ok(out)
@@ -68,6 +75,8 @@ impl PageCipher {
             PagePosition::FileKey => (0, 0),
             PagePosition::PageZero { slot } => (1, u64::from(slot)),
             PagePosition::Page(index) => (2, index),
+            PagePosition::WalRecord(number) => (3, number),
+            PagePosition::WalMarker => (4, 0),
         };
         let mut bound = [kind; 25];
         let parts = self.file_id.into_iter().chain(number.to_be_bytes());

@@ -1,14 +1,15 @@
-//! A cache of recently read tree nodes and their intermediate hashes.
+//! A cache of recently read tree nodes and buckets, with their intermediate hashes.
 //!
-//! Nodes are keyed by hash, so one cache serves every view: equal hashes mean equal subtrees. Each node is verified
-//! against the hash in its parent before it is cached.
+//! Both are keyed by hash, so one cache serves every view: equal hashes mean equal subtrees. Each node is verified
+//! against the hash in its parent before it is cached. A bucket is verified as part of each proof.
 
 use super::{
     key::NodeKey,
-    node::{SubtreeSummary, TreeNode, combined},
+    node::{SubtreeSummary, TreeNode, combined, leaf_hash},
+    read::LeafRow,
 };
 use crate::error::{DamageKind, StoreError};
-use medproof_core::state::NodeHash;
+use medproof_core::state::{NodeHash, Path};
 use std::{
     collections::HashMap,
     ops::Range,
@@ -56,31 +57,91 @@ fn fill(hashes: &mut [NodeHash], below: &[SubtreeSummary]) {
     hashes.iter_mut().zip(below.chunks(2)).for_each(|(hash, pair)| *hash = combined(pair));
 }
 
-/// The nodes visited by recent proofs.
-#[derive(Debug, Default)]
-pub(crate) struct NodeCache(RwLock<HashMap<NodeHash, Arc<HashedNode>>>);
+/// The leaves of a bucket with their hashes.
+#[derive(Debug)]
+pub(crate) struct HashedBucket {
+    pub(crate) leaves: Vec<LeafRow>,
+    pub(crate) hashes: Vec<(Path, NodeHash)>,
+}
 
-impl NodeCache {
+impl HashedBucket {
+    pub(crate) fn new(leaves: Vec<LeafRow>) -> Self {
+        Self { hashes: leaves.iter().map(|(path, value)| (*path, leaf_hash(path, value))).collect(), leaves }
+    }
+}
+
+/// The nodes and buckets visited by recent proofs.
+#[derive(Debug, Default)]
+pub(crate) struct TreeCache {
+    nodes: HashCache<HashedNode>,
+    buckets: HashCache<HashedBucket>,
+}
+
+impl TreeCache {
     /// Returns the node with this hash, calling `read` on a cache miss.
-    pub(crate) fn get(
+    pub(crate) fn node(
         &self,
         hash: &NodeHash,
         read: impl FnOnce() -> Result<HashedNode, StoreError>,
     ) -> Result<Arc<HashedNode>, StoreError> {
-        if let Some(node) = self.0.read().unwrap_or_else(PoisonError::into_inner).get(hash) {
-            return Ok(Arc::clone(node));
-        }
-        let node = Arc::new(read()?);
-        let mut nodes = self.0.write().unwrap_or_else(PoisonError::into_inner);
-        // Clear the whole cache when it is full. This is the only eviction, so nodes that later blocks have replaced
-        // stay cached until then.
-        if nodes.len() >= MAX_NODES {
-            nodes.clear();
-        }
-        nodes.insert(*hash, Arc::clone(&node));
-        Ok(node)
+        self.nodes.get(hash, MAX_NODE_BYTES, || Ok((read()?, size_of::<HashedNode>())))
+    }
+
+    /// Returns the bucket with this hash, calling `read` on a cache miss.
+    pub(crate) fn bucket(
+        &self,
+        hash: &NodeHash,
+        read: impl FnOnce() -> Result<Vec<LeafRow>, StoreError>,
+    ) -> Result<Arc<HashedBucket>, StoreError> {
+        self.buckets.get(hash, MAX_BUCKET_BYTES, || {
+            let leaves = read()?;
+            let len_bytes = leaves.iter().map(|(_, value)| LEAF_OVERHEAD_BYTES + value.len()).sum();
+            Ok((HashedBucket::new(leaves), len_bytes))
+        })
     }
 }
 
-/// Maximum number of cached nodes: about 20 MB, enough for a million leaves.
-const MAX_NODES: usize = 16_384;
+/// Values by hash, and their total size in bytes.
+#[derive(Debug)]
+struct HashCache<T>(RwLock<(HashMap<NodeHash, Arc<T>>, usize)>);
+
+impl<T> Default for HashCache<T> {
+    fn default() -> Self {
+        Self(RwLock::default())
+    }
+}
+
+impl<T> HashCache<T> {
+    /// Returns the value with this hash. On a cache miss, `read` returns the value and its size.
+    fn get(
+        &self,
+        hash: &NodeHash,
+        max_bytes: usize,
+        read: impl FnOnce() -> Result<(T, usize), StoreError>,
+    ) -> Result<Arc<T>, StoreError> {
+        if let Some(value) = self.0.read().unwrap_or_else(PoisonError::into_inner).0.get(hash) {
+            return Ok(Arc::clone(value));
+        }
+        let (value, len_bytes) = read().map(|(value, len_bytes)| (Arc::new(value), len_bytes))?;
+        let (values, total_bytes) = &mut *self.0.write().unwrap_or_else(PoisonError::into_inner);
+        // Clear the whole cache when it is full. This is the only eviction, so values that later blocks have replaced
+        // stay cached until then.
+        if *total_bytes >= max_bytes {
+            values.clear();
+            *total_bytes = 0;
+        }
+        values.insert(*hash, Arc::clone(&value));
+        *total_bytes += len_bytes;
+        Ok(value)
+    }
+}
+
+/// Maximum size of the cached nodes: enough for a million leaves.
+const MAX_NODE_BYTES: usize = 18 << 20;
+
+/// Maximum size of the cached buckets. It is small, because it is meant for the leaves that many proofs share: members,
+/// products and lots.
+const MAX_BUCKET_BYTES: usize = 1 << 20;
+
+/// The memory of a cached leaf apart from its value.
+const LEAF_OVERHEAD_BYTES: usize = 160;

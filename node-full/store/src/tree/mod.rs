@@ -16,7 +16,7 @@ mod stage;
 mod subtree;
 
 use crate::error::StoreError;
-pub(crate) use cache::{HashedNode, NodeCache};
+pub(crate) use cache::{HashedBucket, HashedNode, TreeCache};
 pub(crate) use key::NodeKey;
 use medproof_core::state::complete_root;
 use node::leaf_hash;

@@ -1,7 +1,7 @@
 //! Read access to a stored tree, optionally with staged changes on top.
 
 use super::{
-    cache::HashedNode,
+    cache::{HashedBucket, HashedNode},
     key::NodeKey,
     node::{SubtreeSummary, TreeNode},
     stage::StagedChanges,
@@ -28,6 +28,11 @@ pub(crate) trait StateTreeReader: Sync {
 
     /// Returns the leaves under a prefix, in ascending order.
     fn leaves(&self, key: &NodeKey) -> Result<Vec<LeafRow>, StoreError>;
+
+    /// Like [`leaves`](Self::leaves), but for a bucket with a known summary, and with the leaves' hashes.
+    fn bucket(&self, key: &NodeKey, _summary: &SubtreeSummary) -> Result<Arc<HashedBucket>, StoreError> {
+        self.leaves(key).map(HashedBucket::new).map(Arc::new)
+    }
 }
 
 /// A tree with staged changes on top.

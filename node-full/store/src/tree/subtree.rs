@@ -2,9 +2,9 @@
 
 use super::{
     BUCKET_LEAVES,
-    cache::HashedNode,
+    cache::{HashedBucket, HashedNode},
     key::NodeKey,
-    node::{SubtreeSummary, leaf_hash},
+    node::SubtreeSummary,
     read::{LeafRow, StateTreeReader},
 };
 use crate::error::StoreError;
@@ -18,7 +18,7 @@ pub(crate) enum StoredSubtree<'a> {
     /// Two, four or eight adjacent children of a stored node.
     Children { tree: &'a dyn StateTreeReader, key: NodeKey, node: Arc<HashedNode>, range: Range<u8> },
     /// A range of leaves from a bucket (a subtree too small to have a stored node).
-    Leaves(Arc<[LeafRow]>, Range<usize>),
+    Leaves(Arc<HashedBucket>, Range<usize>),
 }
 
 impl<'a> StoredSubtree<'a> {
@@ -63,14 +63,14 @@ impl Subtree for StoredSubtree<'_> {
         match self {
             Self::Below { summary, .. } if summary.leaves == 1 => Ok(None),
             Self::Below { tree, key, summary } if summary.leaves <= BUCKET_LEAVES => {
-                let leaves: Arc<[LeafRow]> = tree.leaves(key)?.into();
-                Ok(split(&leaves, 0..leaves.len(), depth))
+                let bucket = tree.bucket(key, summary)?;
+                Ok(split(&bucket, 0..bucket.leaves.len(), depth))
             }
             Self::Below { tree, key, summary } => {
                 Ok(Some(Self::halves(*tree, *key, &tree.hashed(key, summary)?, &(0..16))))
             }
             Self::Children { tree, key, node, range } => Ok(Some(Self::halves(*tree, *key, node, range))),
-            Self::Leaves(leaves, range) => Ok(split(leaves, range.clone(), depth)),
+            Self::Leaves(bucket, range) => Ok(split(bucket, range.clone(), depth)),
         }
     }
 
@@ -78,19 +78,16 @@ impl Subtree for StoredSubtree<'_> {
         Ok(match self {
             Self::Below { summary, .. } => summary.hash,
             Self::Children { node, range, .. } => node.hash_range(range),
-            Self::Leaves(leaves, range) => {
-                let leaves = leaves.get(range.clone()).unwrap_or_default();
-                let hashed: Vec<_> = leaves.iter().map(|(path, value)| (*path, leaf_hash(path, value))).collect();
-                complete_root(&hashed, depth)
-            }
+            Self::Leaves(bucket, range) => complete_root(bucket.hashes.get(range.clone()).unwrap_or_default(), depth),
         })
     }
 
     fn leaves(&self, limit: usize) -> Result<Vec<LeafRow>, StoreError> {
         let mut leaves = match self {
-            Self::Below { tree, key, summary } if summary.leaves <= BUCKET_LEAVES.max(limit as u64) => {
-                tree.leaves(key)?
+            Self::Below { tree, key, summary } if summary.leaves <= BUCKET_LEAVES => {
+                tree.bucket(key, summary)?.leaves.clone()
             }
+            Self::Below { tree, key, summary } if summary.leaves <= limit as u64 => tree.leaves(key)?,
             Self::Below { tree, key, summary } => {
                 Self::first_leaves(Self::children(*tree, *key, &tree.hashed(key, summary)?, 0..16), limit)?
             }
@@ -98,7 +95,7 @@ impl Subtree for StoredSubtree<'_> {
                 let children = range.clone().filter_map(|nibble| Self::children(*tree, *key, node, nibble..nibble + 1));
                 Self::first_leaves(children, limit)?
             }
-            Self::Leaves(leaves, range) => leaves.get(range.clone()).unwrap_or_default().to_vec(),
+            Self::Leaves(bucket, range) => bucket.leaves.get(range.clone()).unwrap_or_default().to_vec(),
         };
         leaves.truncate(limit);
         Ok(leaves)
@@ -106,12 +103,12 @@ impl Subtree for StoredSubtree<'_> {
 }
 
 /// Splits a range of bucket leaves at bit `depth`. Returns `None` for a single leaf.
-fn split<'a>(leaves: &Arc<[LeafRow]>, range: Range<usize>, depth: usize) -> Option<Fork<StoredSubtree<'a>>> {
+fn split<'a>(bucket: &Arc<HashedBucket>, range: Range<usize>, depth: usize) -> Option<Fork<StoredSubtree<'a>>> {
     if range.len() < 2 {
         return None;
     }
-    let left = leaves.get(range.clone()).unwrap_or_default().partition_point(|(path, _)| !path.bit(depth));
-    let half = |range: Range<usize>| (!range.is_empty()).then(|| StoredSubtree::Leaves(Arc::clone(leaves), range));
+    let left = bucket.leaves.get(range.clone()).unwrap_or_default().partition_point(|(path, _)| !path.bit(depth));
+    let half = |range: Range<usize>| (!range.is_empty()).then(|| StoredSubtree::Leaves(Arc::clone(bucket), range));
     let middle = range.start + left;
     Some((half(range.start..middle), half(middle..range.end)))
 }
