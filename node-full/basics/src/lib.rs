@@ -10,6 +10,7 @@ mod compat;
 pub mod config;
 pub mod error;
 pub mod folder;
+pub mod group_commit;
 pub mod http_client;
 pub mod identifiers;
 pub mod json;

@@ -1,9 +1,13 @@
 //! Node-local rows stored outside blocks: the audit log, cached responses and reports.
 
 use crate::error::Result;
+use std::pin::Pin;
 
 /// A key-value pair.
 pub type KeyValuePair = (Vec<u8>, Vec<u8>);
+
+/// A write that is durable once it completes.
+pub type PendingWrite<'a> = Pin<Box<dyn Future<Output = Result> + Send + 'a>>;
 
 /// A row to write, or to delete if it has no value.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,6 +40,11 @@ pub trait RowStore: Send + Sync + 'static {
 
     /// Writes `changes` atomically.
     fn put(&self, changes: Vec<RowChange>) -> Result;
+
+    /// Like [`Self::put`], but lets the store wait for a shared write without occupying a thread.
+    fn put_async(&self, changes: Vec<RowChange>) -> PendingWrite<'_> {
+        Box::pin(async move { self.put(changes) })
+    }
 }
 
 /// Rows in memory, for tests.

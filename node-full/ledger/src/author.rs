@@ -14,7 +14,7 @@ use medproof_core::{
     hash::Digest,
     header::UnixMillis,
     identity::MemberId,
-    keys::KeyNumber,
+    keys::{KeyNumber, PublicKey, Signature},
     leaf::{Leaf, LeafPathBuilder, ReplayWindow},
     state::Path,
 };
@@ -137,6 +137,19 @@ impl EventSigner {
         self.sign_with(&key, at, None, intent, body)
     }
 
+    /// Like [`Self::sign_next`], but leaves the signature empty and returns the key that would sign. Dry runs use it: its
+    /// counter is the next one in the committed state, so pending events do not affect them.
+    pub(crate) fn unsigned_next(
+        &self,
+        intent: EventSigningParams,
+        body: Vec<u8>,
+        leaf: &dyn Fn(&Path) -> Result<Option<Leaf>>,
+    ) -> Result<(Event, PublicKey)> {
+        let key = self.key(intent.member, leaf)?;
+        let head = self.head(self.next_in(&key, self.lane | DOCUMENT_LANES, leaf)?, None, intent, &body)?;
+        Ok((new_event(head, body, Signature([0; 64]))?, key.public()))
+    }
+
     /// Returns the key, lane and counter for the next event that needs approval. Such events have their own lane. The
     /// callback `leaf` reads the ledger state.
     pub fn next_to_approve(
@@ -181,11 +194,23 @@ impl EventSigner {
         intent: EventSigningParams,
         body: Vec<u8>,
     ) -> Result<Event> {
+        let head = self.head(at, not_after, intent, &body)?;
+        let signature = key.sign(&head.signed_message());
+        new_event(head, body, signature)
+    }
+
+    fn head(
+        &self,
+        at: EventSequence,
+        not_after: Option<UnixMillis>,
+        intent: EventSigningParams,
+        body: &[u8],
+    ) -> Result<EventHeader> {
         let now = self.clock.now();
-        let head = EventHeader {
+        Ok(EventHeader {
             chain_id: self.chain_id,
-            member: key.member,
-            key_number: key.number,
+            member: intent.member,
+            key_number: at.key,
             lane: at.lane,
             counter: at.counter,
             time: now,
@@ -194,11 +219,8 @@ impl EventSigner {
             kind: intent.kind,
             day: day_of(now),
             role: MemberRole(intent.role as u8),
-            body_hash: body_hash(&body),
-        };
-        let signature = key.sign(&head.signed_message());
-        Event::new(head, body, signature)
-            .map_err(|cause| NodeError::new(Code::NodeEvent).with("cause", cause.code()).with_source(cause))
+            body_hash: body_hash(body),
+        })
     }
 
     /// Releases the counter of an event that was refused or never sent, so that the next event reuses it.
@@ -234,6 +256,11 @@ impl EventSigner {
     fn lock(&self) -> MutexGuard<'_, HashMap<(MemberId, KeyNumber), CounterAllocator>> {
         self.numbers.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+fn new_event(head: EventHeader, body: Vec<u8>, signature: Signature) -> Result<Event> {
+    Event::new(head, body, signature)
+        .map_err(|cause| NodeError::new(Code::NodeEvent).with("cause", cause.code()).with_source(cause))
 }
 
 /// Returns true if an event with this counter can still be committed.

@@ -315,12 +315,15 @@ impl Node {
     /// Dry-runs an event with `body` against the newest state. Nothing is sent, and a later block may change the
     /// result.
     pub fn check(&self, member: MemberId, role: Role, body: &EventBody) -> Result {
-        let view = self.view();
-        // Sign with the next unused counter in the committed state, so that pending events do not affect the check.
         let intent = EventSigningParams { member, role, kind: body.kind() };
-        let event =
-            self.author.sign_next(intent, self.encode(intent, body)?, &|path| LedgerIndex::new(&view).leaf(path))?;
-        self.refusal(&event)?.map_or(Ok(()), Err)
+        self.dry_run(intent, self.encode(intent, body)?)?.map_or(Ok(()), Err)
+    }
+
+    /// Returns the reason why the rules would refuse an event with this encoded body, if they would.
+    fn dry_run(&self, intent: EventSigningParams, body: Vec<u8>) -> Result<Option<NodeError>> {
+        let view = self.view();
+        let (event, key) = self.author.unsigned_next(intent, body, &|path| LedgerIndex::new(&view).leaf(path))?;
+        Ok(self.ledger.dry_run(&EventBundle::new(vec![event]), Some(key))?.map(|(_, error)| error))
     }
 
     /// Returns the reason why the rules refuse an event in the newest state, if they do.
@@ -377,7 +380,9 @@ impl Node {
         on_signed: &(dyn Fn(&Event) -> Result + Sync),
     ) -> Result<SubmitStatus> {
         if max_wait < Duration::MAX {
-            block_in_place(|| self.check(member, role, body))?;
+            let check = || self.check(member, role, body);
+            // Checking one pack costs less than handing the runtime's worker to another thread.
+            if dispenses_one_pack(&body.act) { check() } else { block_in_place(check) }?;
         }
         let started = Instant::now();
         let mut event = self.sign(member, role, body)?;
@@ -474,8 +479,7 @@ impl Node {
             if attachment.overrides.iter().all(|entry| entry.is_skipped) {
                 return Ok(bytes);
             }
-            let event = self.author.sign_next(intent, bytes.clone(), &|path| index.leaf(path))?;
-            let failed = self.refusal(&event)?.as_ref().and_then(contracts::refusing_contract);
+            let failed = self.dry_run(intent, bytes.clone())?.as_ref().and_then(contracts::refusing_contract);
             match attachment.overrides.iter_mut().find(|entry| Some(entry.contract) == failed && !entry.is_skipped) {
                 Some(entry) => entry.is_skipped = true,
                 None => return Ok(bytes),
@@ -604,6 +608,10 @@ fn rename_with_suffix(path: &Path, name: &str) -> Result {
     let mut renamed = path.as_os_str().to_owned();
     renamed.push(format!(".{name}"));
     fs::rename(path, &renamed).map_err(|cause| NodeError::file(path, &cause))
+}
+
+fn dispenses_one_pack(act: &Act) -> bool {
+    matches!(act, Act::Dispense(fields) if fields.items.units.is_empty() && fields.items.packs.len() == 1)
 }
 
 fn member_row(member: MemberId, info: &MemberInfo) -> RowWrite {

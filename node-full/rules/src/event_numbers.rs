@@ -39,9 +39,9 @@ fn set(mut used: [u8; 32], offset: u64) -> [u8; 32] {
 
 /// Returns the bitmap shifted by `by` positions. This is needed when the highest used number grows by that amount.
 fn shifted(used: [u8; 32], by: u64) -> [u8; 32] {
-    (0..WINDOW.saturating_sub(by))
-        .filter(|offset| is_set(&used, *offset))
-        .fold([0; 32], |out, offset| set(out, offset + by))
+    let (bytes, bits) = (usize::try_from(by / 8).unwrap_or(usize::MAX), by % 8);
+    let byte_at = |at: usize| used.get(at.saturating_add(bytes)).copied().unwrap_or(0);
+    std::array::from_fn(|at| (u16::from_be_bytes([byte_at(at), byte_at(at + 1)]) << bits >> 8) as u8)
 }
 
 #[cfg(test)]

@@ -44,6 +44,7 @@ pub struct BlockExecutor<'s> {
     leaves: StateOverlay<'s>,
     contract_runner: Option<&'s dyn ContractRunner>,
     contract_refusal: Option<ContractRefusal>,
+    assumed_signer: Option<PublicKey>,
 }
 
 /// The result of an accepted event.
@@ -69,13 +70,21 @@ pub struct StateChanges {
 impl<'s> BlockExecutor<'s> {
     /// Starts a block on `state` for the chain `chain_id`, with header time `now`.
     pub fn new(chain_id: Digest, state: &'s dyn StateReader, now: UnixMillis) -> Self {
-        Self { chain_id, now, leaves: StateOverlay::new(state), contract_runner: None, contract_refusal: None }
+        let leaves = StateOverlay::new(state);
+        Self { chain_id, now, leaves, contract_runner: None, contract_refusal: None, assumed_signer: None }
     }
 
     /// Sets the engine for contracts. Without one, an event that needs it fails with [`ReadError::NoContractRunner`].
     #[must_use]
     pub fn with_contracts(self, runner: &'s dyn ContractRunner) -> Self {
         Self { contract_runner: Some(runner), ..self }
+    }
+
+    /// Treats every event as signed by `key`, for a dry run of events that are not signed yet. The result must never
+    /// become a block.
+    #[must_use]
+    pub fn assuming_signer(self, key: Option<PublicKey>) -> Self {
+        Self { assumed_signer: key, ..self }
     }
 
     /// Returns the details if a contract refused the last event or failed on it.
@@ -154,7 +163,7 @@ impl<'s> BlockExecutor<'s> {
         let (head, runner) = (event.head(), self.contract_runner);
         let mut context = ExecutionContext::new(&self.chain_id, self.now, head, entry, &mut self.leaves, runner);
         self.contract_refusal = None;
-        let (body, attachment) = envelope::check_and_decode(&mut context, event, key)?;
+        let (body, attachment) = envelope::check_and_decode(&mut context, event, key.or(self.assumed_signer))?;
         run(&mut context, &body)?;
         let outcome = run_contracts(&mut context, &body.act, &attachment);
         self.contract_refusal = context.contract_refusal.take();

@@ -27,6 +27,8 @@ use medproof_basics::{
     code::Code,
     config::ServerRole,
     error::{NodeError, Result},
+    group_commit::GroupCommit,
+    rows::RowChange,
 };
 use medproof_consensus::{Block, ChainStatus, NextHeightInfo, Round};
 use medproof_contracts::Budget;
@@ -36,6 +38,7 @@ use medproof_core::{
     genesis::Genesis,
     hash::Digest,
     header::{Header, Height, UnixMillis},
+    keys::PublicKey,
     leaf::{ChainParameters, Leaf, LeafPathBuilder},
     log::LeafIndex,
     validators::ValidatorSet,
@@ -65,6 +68,8 @@ pub struct Ledger {
     candidates: Mutex<HashMap<Digest, CandidateBlock>>,
     /// Held from writing a block until the callers that wait for its events have their receipts.
     committing: Mutex<()>,
+    /// Groups the writes of the node's private rows by async callers.
+    row_writes: GroupCommit<Vec<RowChange>>,
     /// The newest header.
     tip: watch::Sender<Header>,
 }
@@ -84,6 +89,7 @@ impl Ledger {
             document_messages: broadcast::Sender::new(MAX_QUEUED_DOCUMENT_MESSAGES),
             candidates: Mutex::default(),
             committing: Mutex::default(),
+            row_writes: GroupCommit::default(),
             tip,
         })
     }
@@ -181,12 +187,21 @@ impl Ledger {
     /// Checks a bundle against the newest state, and returns the index of the refused event and the reason. A later
     /// block may change the result.
     pub fn refusal(&self, bundle: &EventBundle) -> Result<Option<(usize, NodeError)>> {
+        self.dry_run(bundle, None)
+    }
+
+    /// Like [`Self::refusal`], but treats the events as signed by `assumed_signer`, if it is given.
+    pub(crate) fn dry_run(
+        &self,
+        bundle: &EventBundle,
+        assumed_signer: Option<PublicKey>,
+    ) -> Result<Option<(usize, NodeError)>> {
         let view = self.view();
         if let Some(error) = deduplication::refusal(&view, bundle)? {
             return Ok(Some((0, error)));
         }
         let time = UnixMillis(self.clock.now().0.max(tip(&view)?.time().0 + 1));
-        let refused = CandidateBlock::refused(&view, bundle, time)?.pop();
+        let refused = CandidateBlock::refused(&view, bundle, time, assumed_signer)?.pop();
         Ok(refused.map(|(_, position, refusal)| (position, refusal)))
     }
 

@@ -3,10 +3,11 @@
 use super::Ledger;
 use medproof_basics::{
     error::Result,
-    rows::{KeyValuePair, RowChange, RowStore},
+    group_commit::blocking,
+    rows::{KeyValuePair, PendingWrite, RowChange, RowStore},
 };
 use medproof_store::RowRange;
-use std::ops::Bound;
+use std::{ops::Bound, sync::Arc};
 
 impl RowStore for Ledger {
     fn under(&self, table: &'static str, prefix: &[u8], key: &[u8], max: usize) -> Result<Vec<KeyValuePair>> {
@@ -33,7 +34,12 @@ impl RowStore for Ledger {
     fn put(&self, changes: Vec<RowChange>) -> Result {
         let rows =
             changes.into_iter().map(|RowChange { table, key, value }| medproof_store::RowWrite { table, key, value });
-        self.store().put_rows(&rows.collect::<Vec<_>>())?;
+        blocking(|| self.store().put_rows(&Vec::from_iter(rows)))?;
         Ok(())
+    }
+
+    fn put_async(&self, changes: Vec<RowChange>) -> PendingWrite<'_> {
+        let write = |group: &[Arc<Vec<RowChange>>]| self.put(group.iter().flat_map(|rows| rows.to_vec()).collect());
+        Box::pin(self.row_writes.submit(changes, write))
     }
 }

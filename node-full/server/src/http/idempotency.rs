@@ -126,6 +126,17 @@ impl RequestIdentity {
 }
 
 impl InFlightRequest {
+    /// Returns the response and the rows that cache it. Keep `self` until they are written, or a retry could run twice.
+    pub(crate) async fn cache_rows(&self, response: Response, now: UnixMillis) -> (Response, Vec<RowChange>) {
+        let RequestIdentity::Keyed { key, call } = self.identity else { return (response, Vec::new()) };
+        let (response, answer) = to_cacheable(response).await;
+        let row = |answer| {
+            let value = serde_json::to_vec(&CacheEntry { call: call.0, time_ms: now.0, answer }).unwrap_or_default();
+            RowChange { table: TABLE, key: key.0.to_vec(), value: Some(value) }
+        };
+        (response, answer.map(row).into_iter().collect())
+    }
+
     /// Returns the digest to store in the event's body.
     pub const fn call(&self) -> RequestDigest {
         match &self.identity {
@@ -182,17 +193,7 @@ impl IdempotencyStore {
         now: UnixMillis,
         write: impl FnOnce(Vec<RowChange>) -> Result,
     ) -> Response {
-        let RequestIdentity::Keyed { key, call } = open.identity else {
-            return write(Vec::new()).map_or_else(|error| Problem::from(error).into_response(), |()| response);
-        };
-        let (response, changes) = match to_cacheable(response).await {
-            (response, Some(answer)) => {
-                let entry = CacheEntry { call: call.0, time_ms: now.0, answer };
-                let value = serde_json::to_vec(&entry).unwrap_or_default();
-                (response, vec![RowChange { table: TABLE, key: key.0.to_vec(), value: Some(value) }])
-            }
-            (response, None) => (response, Vec::new()),
-        };
+        let (response, changes) = open.cache_rows(response, now).await;
         write(changes).map_or_else(|error| Problem::from(error).into_response(), |()| response)
     }
 

@@ -239,9 +239,10 @@ async fn run_change(
     // The path of a refused request can hold any text, including a patient's name.
     details.target = details.target.or(target).filter(|_| response.status().is_success());
     let entry = audit_entry(&auth, endpoint, &caller, &response, id);
-    let now = auth.clock.now();
-    let record = |changes| auth.audit.record_details(entry, &details, changes);
-    auth.idempotency().finish(in_flight, response, now, record).await
+    let (response, rows) = in_flight.cache_rows(response, auth.clock.now()).await;
+    let written = auth.audit.record_async(entry, &details, rows).await;
+    drop(in_flight);
+    written.map_or_else(|error| Problem::from(error).into_response(), |()| response)
 }
 
 /// Returns the path parameter that the audit log may show.

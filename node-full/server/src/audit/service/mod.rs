@@ -22,6 +22,7 @@ use crate::{access::Caller, audit::types::AuditDetails};
 use medproof_basics::{
     code::Code,
     error::{NodeError, Result},
+    group_commit::GroupCommit,
     keyring::to_hex,
     rows::{RowChange, RowStore},
 };
@@ -35,7 +36,10 @@ use std::{
 /// The audit log of one node.
 pub struct AuditLog {
     rows: Arc<dyn RowStore>,
-    state: Mutex<AuditState>,
+    /// The head of the stored log. It stays locked during a write, so that entries are chained in order.
+    head: Mutex<AuditLogHead>,
+    pending: GroupCommit<PendingEntry>,
+    refused: Mutex<RefusalCounts>,
 }
 
 /// The length and newest hash of the log.
@@ -48,11 +52,15 @@ pub struct AuditLogHead {
     pub hash: Digest,
 }
 
-struct AuditState {
-    head: AuditLogHead,
-    /// Refusal counts by actor, action and code. Each count is written as a single entry, so that a flood of requests
-    /// cannot fill the disk.
-    refused: BTreeMap<(String, String, String), u32>,
+/// Refusal counts by actor, action and code. Each count is written as a single entry, so that a flood of requests
+/// cannot fill the disk.
+type RefusalCounts = BTreeMap<(String, String, String), u32>;
+
+/// An entry that has no place in the chain yet, with the rows to write in the same transaction.
+struct PendingEntry {
+    json: String,
+    details: Option<String>,
+    with: Vec<RowChange>,
 }
 
 impl AuditLog {
@@ -62,7 +70,7 @@ impl AuditLog {
             Some((key, value)) => AuditLogHead { count: number(&key)? + 1, hash: Digest(split_value(&value)?.0) },
             None => AuditLogHead { count: 0, hash: Digest::ZERO },
         };
-        Ok(Self { rows, state: Mutex::new(AuditState { head, refused: BTreeMap::new() }) })
+        Ok(Self { rows, head: Mutex::new(head), pending: GroupCommit::default(), refused: Mutex::default() })
     }
 
     /// Writes an entry and the related row changes (`with`) in one transaction.
@@ -71,31 +79,32 @@ impl AuditLog {
     }
 
     /// Like [`Self::record`], but also stores the entry's details.
-    pub(crate) fn record_details(&self, entry: AuditEntry, details: &AuditDetails, mut with: Vec<RowChange>) -> Result {
-        let mut state = self.lock();
-        if *details != AuditDetails::default() {
-            let json = serde_json::to_vec(details).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))?;
-            let key = state.head.count.to_be_bytes().to_vec();
-            with.push(RowChange { table: DETAILS_TABLE, key, value: Some(json) });
-        }
-        self.write(&mut state, vec![entry], with)
+    pub(crate) fn record_details(&self, entry: AuditEntry, details: &AuditDetails, with: Vec<RowChange>) -> Result {
+        self.write(&mut lock(&self.head), [&PendingEntry::new(&entry, details, with)?].into_iter())
+    }
+
+    /// Like [`Self::record_details`], but shares the transaction with concurrent requests.
+    pub(crate) async fn record_async(&self, entry: AuditEntry, details: &AuditDetails, with: Vec<RowChange>) -> Result {
+        let entry = PendingEntry::new(&entry, details, with)?;
+        self.pending.submit(entry, |group| self.write(&mut lock(&self.head), group.iter().map(Arc::as_ref))).await
     }
 
     /// Counts a rejected request. The next [`Self::flush`] writes it.
     pub fn refused(&self, actor: &str, action: &str, code: &str) {
-        let mut state = self.lock();
+        let mut refused = lock(&self.refused);
         let key = (actor.to_owned(), action.to_owned(), code.to_owned());
         // Once `MAX_REFUSED` different keys are being counted, group further refusals by error code only, to limit
         // memory use.
-        let key = if state.refused.len() < MAX_REFUSED { key } else { (String::new(), "many".into(), code.into()) };
-        let count = state.refused.entry(key).or_default();
+        let key = if refused.len() < MAX_REFUSED { key } else { (String::new(), "many".into(), code.into()) };
+        let count = refused.entry(key).or_default();
         *count = count.saturating_add(1);
     }
 
     /// Writes the refusals that were counted.
     pub fn flush(&self, now: UnixMillis) -> Result {
-        let mut state = self.lock();
-        let refused = std::mem::take(&mut state.refused);
+        // Lock the head first, so that a concurrent flush cannot return before these refusals are written.
+        let mut head = lock(&self.head);
+        let refused = std::mem::take(&mut *lock(&self.refused));
         if refused.is_empty() {
             return Ok(());
         }
@@ -108,12 +117,14 @@ impl AuditLog {
             count,
             request: String::new(),
         };
-        self.write(&mut state, refused.into_iter().map(entry).collect(), Vec::new())
+        let pending = |entry| PendingEntry::new(&entry, &AuditDetails::default(), Vec::new());
+        let entries = refused.into_iter().map(entry).map(pending).collect::<Result<Vec<_>>>()?;
+        self.write(&mut head, entries.iter())
     }
 
     /// Returns the length and newest hash of the log.
     pub fn head(&self) -> AuditLogHead {
-        self.lock().head
+        *lock(&self.head)
     }
 
     /// Exports up to [`MAX_EXPORT`] entries starting at `from`, in the format that [`verify`] reads.
@@ -153,24 +164,38 @@ impl AuditLog {
         Ok(start)
     }
 
-    fn write(&self, state: &mut AuditState, entries: Vec<AuditEntry>, with: Vec<RowChange>) -> Result {
-        let (mut head, mut changes) = (state.head, with);
-        for entry in entries {
-            let json =
-                serde_json::to_string(&entry).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))?;
+    /// Appends `entries` in one transaction. The head advances only if that succeeds.
+    fn write<'a>(&self, stored: &mut AuditLogHead, entries: impl Iterator<Item = &'a PendingEntry>) -> Result {
+        let (mut head, mut changes) = (*stored, Vec::new());
+        for PendingEntry { json, details, with } in entries {
             let key = head.count.to_be_bytes().to_vec();
-            head = AuditLogHead { count: head.count + 1, hash: export::entry_hash(&head.hash, &json) };
+            changes.extend_from_slice(with);
+            if let Some(details) = details {
+                changes.push(RowChange { table: DETAILS_TABLE, key: key.clone(), value: Some(details.clone().into()) });
+            }
+            head = AuditLogHead { count: head.count + 1, hash: export::entry_hash(&head.hash, json) };
             let value = [&head.hash.0[..], json.as_bytes()].concat();
             changes.push(RowChange { table: TABLE, key, value: Some(value) });
         }
         self.rows.put(changes)?;
-        state.head = head;
+        *stored = head;
         Ok(())
     }
+}
 
-    fn lock(&self) -> MutexGuard<'_, AuditState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+impl PendingEntry {
+    fn new(entry: &AuditEntry, details: &AuditDetails, with: Vec<RowChange>) -> Result<Self> {
+        let details = (*details != AuditDetails::default()).then(|| to_json(details)).transpose()?;
+        Ok(Self { json: to_json(entry)?, details, with })
     }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn to_json(value: &impl serde::Serialize) -> Result<String> {
+    serde_json::to_string(value).map_err(|cause| NodeError::new(Code::NodeAudit).caused_by(cause))
 }
 
 fn number(key: &[u8]) -> Result<u64> {
@@ -241,6 +266,33 @@ mod tests {
         assert_eq!(verified.entries.iter().map(|entry| entry.count).collect::<Vec<_>>(), [1, 2, 1]);
         let tail = verify(&again.export(2).expect("exported")).expect("whole");
         assert_eq!((tail.first, tail.count, tail.head), (2, 1, again.head().hash));
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn concurrent_entries_form_one_chain_and_keep_their_own_rows() {
+        let rows: Arc<dyn RowStore> = Arc::new(InMemoryRowStore::default());
+        let audit = Arc::new(AuditLog::open(Arc::clone(&rows)).expect("opened"));
+        let mut requests = tokio::task::JoinSet::new();
+        for number in 0..320 {
+            let (audit, rows, name) = (Arc::clone(&audit), Arc::clone(&rows), number.to_string());
+            requests.spawn(async move {
+                let details = AuditDetails { target: Some(name.clone()), ..AuditDetails::default() };
+                let with = vec![RowChange { table: "answer", key: name.clone().into(), value: Some(Vec::new()) }];
+                match number % 4 {
+                    0 => audit.record_details(entry(&name), &details, with).expect("written"),
+                    _ => audit.record_async(entry(&name), &details, with).await.expect("written"),
+                }
+                assert!(rows.get("answer", name.as_bytes()).expect("read").is_some());
+            });
+        }
+        requests.join_all().await;
+        let verified = verify(&audit.export(0).expect("exported")).expect("whole");
+        assert_eq!((verified.count, verified.head), (320, audit.head().hash));
+        for (number, entry) in (0_u64..).zip(&verified.entries) {
+            let stored = rows.get(DETAILS_TABLE, &number.to_be_bytes()).expect("read").expect("details");
+            let details: AuditDetails = serde_json::from_slice(&stored).expect("JSON");
+            assert_eq!(details.target.as_ref(), Some(&entry.action));
+        }
     }
 
     #[test]

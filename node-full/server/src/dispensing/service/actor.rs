@@ -45,14 +45,24 @@ impl RequestActor {
     /// Stores the caller as the actor of the request `call`. Does nothing if an earlier attempt already stored an
     /// actor.
     pub(crate) fn save(rows: &dyn RowStore, call: &MemberRequest<'_>, is_return: bool) -> Result {
+        Self::new_row(rows, call, is_return)?.map_or(Ok(()), |row| rows.put(vec![row]))
+    }
+
+    /// Like [`Self::save`], but does not occupy a thread while it waits.
+    pub(crate) async fn save_async(rows: &dyn RowStore, call: &MemberRequest<'_>, is_return: bool) -> Result {
+        let Some(row) = Self::new_row(rows, call, is_return)? else { return Ok(()) };
+        rows.put_async(vec![row]).await
+    }
+
+    fn new_row(rows: &dyn RowStore, call: &MemberRequest<'_>, is_return: bool) -> Result<Option<RowChange>> {
         let Caller { subject, member, purpose, .. } = call.caller;
         let key = key(*member, &call.id);
         if rows.get(TABLE, &key)?.is_some() {
-            return Ok(());
+            return Ok(None);
         }
         let value = serde_json::to_vec(&Self { subject: subject.clone(), purpose: *purpose, is_return })
             .map_err(store_error)?;
-        rows.put(vec![RowChange { table: TABLE, key, value: Some(value) }])
+        Ok(Some(RowChange { table: TABLE, key, value: Some(value) }))
     }
 }
 

@@ -147,10 +147,11 @@ impl Outbox {
             // The error is temporary (for example, the node is stopping). Leave the event queued, because other
             // validators may have received it and may still commit it.
             Err(error) if !is_final(error) => {}
-            _ => saved
-                .into_inner()
-                .unwrap_or_else(PoisonError::into_inner)
-                .map_or(Ok(()), |event| self.remove(&event))?,
+            _ => {
+                if let Some(event) = saved.into_inner().unwrap_or_else(PoisonError::into_inner) {
+                    self.rows.put_async(self.delete_changes(&event)?).await?;
+                }
+            }
         }
         match &acted {
             Ok(SubmitStatus::Waiting(_)) => details::note_queued(&body.act),

@@ -60,7 +60,8 @@ pub(crate) async fn act(
             block_in_place(|| service::notes::save(&*app.rows, member, recorded(receipt).index, note))?;
         }
         // The event is already recorded, so a failure to describe its order must not fail the request.
-        let order = block_in_place(|| movement::comparison(&app, member, kind, &params, &done.left_out)).ok().flatten();
+        let compare = || movement::comparison(&app, member, kind, &params, &done.left_out).ok().flatten();
+        let order = if movement::is_compared(kind) { block_in_place(compare) } else { None };
         return Ok(warnings::attach(build_response(&context, kind, done, order), warning));
     }
     let default_undone = block_in_place(|| dispensing::default_kind(&app, request.call.caller, &items));

@@ -84,7 +84,7 @@ pub(crate) async fn act<S: ActionParams<Error = Problem>>(
     if matches!(kind, number::DISPENSE | number::DISPENSE_PARTLY | number::UNDO) {
         call = actor::ensure_request_id(call)?;
         let is_return = kind == number::UNDO && items.iter().any(|item| item.amount.is_some());
-        block_in_place(|| RequestActor::save(&*services.rows, &call, is_return))?;
+        RequestActor::save_async(&*services.rows, &call, is_return).await?;
     }
     let action = PackAction { services, kind, call, capacity: capacity(kind, call.caller, named)?, params };
     let mut entries = action.entries(items);
@@ -127,7 +127,9 @@ impl<S: ActionParams<Error = Problem>> PackAction<'_, S> {
             return Ok(Some(SubmitStatus::Accepted(receipt)));
         }
         let acted = sent?;
-        block_in_place(|| self.raise_alerts(entries))?;
+        if entries.iter().any(|entry| entry.problem.is_some()) {
+            block_in_place(|| self.raise_alerts(entries))?;
+        }
         Ok(acted)
     }
 

@@ -1,7 +1,10 @@
 //! The comparison of a shipment's or receipt's items with their order.
 
 use super::{PackAction, action::ActionParams, entry::ParsedItem};
-use crate::{api::problem::Problem, trade::service::orders::movement::OrderCheck};
+use crate::{
+    api::problem::Problem,
+    trade::service::orders::movement::{self, OrderCheck},
+};
 use tokio::task::block_in_place;
 
 impl<'a, S: ActionParams<Error = Problem>> PackAction<'a, S> {
@@ -11,6 +14,9 @@ impl<'a, S: ActionParams<Error = Problem>> PackAction<'a, S> {
         &self,
         entries: &mut [ParsedItem],
     ) -> Result<Option<OrderCheck<'a>>, Problem> {
+        if !movement::is_compared(self.kind) {
+            return Ok(None);
+        }
         let check = block_in_place(|| OrderCheck::new(self.services, self.call.caller.member, self.kind, &self.params));
         let Some(mut check) = check? else { return Ok(None) };
         check.lock().await?;

@@ -64,11 +64,7 @@ impl<'a> OrderCheck<'a> {
         kind: EventKind,
         params: &impl ActionParams<Error = Problem>,
     ) -> Result<Option<Self>, Problem> {
-        let direction = match kind {
-            number::SHIP => Direction::Shipping,
-            number::RECEIVE => Direction::Receiving,
-            _ => return Ok(None),
-        };
+        let Some(direction) = direction_of(kind) else { return Ok(None) };
         let override_reason = params.override_reason().map(|reason| checked_text("override", reason)).transpose()?;
         let named = named_order(services, member, direction, params)?.map(|head| head.id);
         let has_orders = || with_orders(services, |orders| orders.newest(member, None).next().is_some());
@@ -157,6 +153,19 @@ impl<'a> OrderCheck<'a> {
             groups.entry(order).or_default().push(OrderItem { position: *position, packs, sender });
         }
         Ok(groups)
+    }
+}
+
+/// Returns true if events of this kind are compared with orders.
+pub(crate) const fn is_compared(kind: EventKind) -> bool {
+    direction_of(kind).is_some()
+}
+
+const fn direction_of(kind: EventKind) -> Option<Direction> {
+    match kind {
+        number::SHIP => Some(Direction::Shipping),
+        number::RECEIVE => Some(Direction::Receiving),
+        _ => None,
     }
 }
 
