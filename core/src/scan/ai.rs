@@ -17,7 +17,11 @@ use crate::identity::{Day, IdentityError, check_mod10, is_cset82};
 
 /// Looks up the Application Identifier at the start of `data`. Returns its format and the identifier's length in bytes.
 pub(super) fn find(data: &[u8]) -> Option<(&'static AiFormat, usize)> {
-    ROWS.iter().map(|row| (row, row.label_len_bytes())).find(|(row, len)| {
+    // The rows are sorted as text, so those that can match the first two digits are adjacent.
+    let start = number(data.get(..2)?)?;
+    let rows = ROWS.iter().skip(ROWS.partition_point(|row| first_two_digits(row.last) < start));
+    let rows = rows.take_while(|row| first_two_digits(row.first) <= start);
+    rows.map(|row| (row, row.label_len_bytes())).find(|(row, len)| {
         let number = data.get(..*len).and_then(number).unwrap_or(u16::MAX);
         row.first <= number && number <= row.last && (row.flags & TO5 == 0 || number % 10 <= 5)
     })
@@ -137,6 +141,14 @@ pub(super) fn check_digit(digits: &[u8]) -> Result<(), ScanError> {
     }
 }
 
+const fn first_two_digits(identifier: u16) -> u16 {
+    match identifier {
+        0..100 => identifier,
+        100..1000 => identifier / 10,
+        _ => identifier / 100,
+    }
+}
+
 fn is_time(text: &[u8]) -> bool {
     number(text).is_some_and(|time| time / 100 < 24 && time % 100 < 60)
 }
@@ -194,4 +206,14 @@ pub(super) const fn upper(min: u8, max: u8) -> ValueSuffixFormat {
 /// Creates a tail format of `min` to `max` URL-safe base64 characters.
 pub(super) const fn base64(min: u8, max: u8) -> ValueSuffixFormat {
     ValueSuffixFormat { class: CharClass::Base64Url, min, max, step: 1 }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rows_are_sorted_by_their_first_two_digits() {
+        assert!(ROWS.is_sorted_by(|one, next| first_two_digits(one.last) <= first_two_digits(next.first)));
+    }
 }

@@ -285,6 +285,11 @@ impl<'a> LedgerIndex<'a> {
         Ok(products)
     }
 
+    /// Returns a token that changes whenever [`Self::products`] or [`Self::aliases`] may have changed.
+    pub fn product_revision(&self) -> [medproof_store::TableRevision; 2] {
+        [tables::PRODUCT, tables::ALIAS].map(|table| self.view.revision(table))
+    }
+
     /// Returns a product's alternative codes.
     pub fn aliases(&self, product: &ProductCode) -> Result<Vec<ProductCode>> {
         let prefix = product.to_wire();

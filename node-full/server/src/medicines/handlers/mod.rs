@@ -14,6 +14,7 @@ use crate::{
     medicines::service::{self, MedicineQuery},
 };
 use axum::{body::Bytes, extract::State, http::StatusCode, response::Response};
+use medproof_basics::group_commit::blocking;
 
 /// Finds products whose names, initials, codes, holder or ATC code contain the words in the query parameter `q`. If `q`
 /// is missing, all products match.
@@ -27,7 +28,7 @@ pub(crate) async fn find(State(app): State<SharedState>, context: RequestContext
         limit: context.optional("most")?,
         lot: context.text("lot").map(request::lot).transpose()?,
     };
-    Ok(response::json(&service::search(&app.node, &query)?))
+    Ok(response::json(&blocking(|| service::search(&app.node, &query))?))
 }
 
 /// Registers a product.

@@ -6,6 +6,7 @@ pub mod import;
 mod mass;
 mod pack_size;
 pub(crate) mod plausibility;
+mod search_index;
 
 pub(crate) use pack_size::units_of_product;
 pub use pack_size::units_per_pack;
@@ -22,16 +23,7 @@ use crate::{
     },
     services::Services,
 };
-use medproof_basics::{
-    clock,
-    code::Code,
-    error::NodeError,
-    search::{
-        initials::{initials, pinyin_spellings},
-        spelling::spellings,
-    },
-    text::check_name,
-};
+use medproof_basics::{clock, code::Code, error::NodeError, text::check_name};
 use medproof_core::{
     identity::{Lot, MemberId, ProductCode},
     info::ProductInfo,
@@ -45,6 +37,7 @@ use medproof_rules::{
     Rule,
     body::{Act, ProductAlias, ProductChange, ProductRegister},
 };
+use search_index::SearchIndex;
 
 /// Parameters of a medicine search.
 pub(crate) struct MedicineQuery<'a> {
@@ -160,70 +153,18 @@ fn describe_with_lots(index: &LedgerIndex<'_>, product: &ProductCode) -> Result<
 ///
 /// Falls back to fuzzy matching if nothing matches exactly. The returned flag is true if the results are fuzzy matches.
 fn find(index: &LedgerIndex<'_>, words: &[String], lot: Option<&Lot>) -> Result<(Vec<ProductCode>, bool), NodeError> {
-    let found = matching_products(index, words, lot, |text, word| text.contains(word))?;
-    if !found.is_empty() || words.iter().all(|word| max_typos(word) == 0) {
-        return Ok((found, false));
-    }
-    let similar = matching_products(index, words, lot, fuzzy_contains)?;
-    let is_similar = !similar.is_empty();
-    Ok((similar, is_similar))
-}
-
-fn matching_products(
-    index: &LedgerIndex<'_>,
-    words: &[String],
-    lot: Option<&Lot>,
-    has: fn(&str, &str) -> bool,
-) -> Result<Vec<ProductCode>, NodeError> {
-    let mut found = Vec::new();
-    for (product, info) in index.products()? {
-        let has_lot = match lot {
-            Some(lot) => index.leaf(&index.paths().lot(&product, lot))?.is_some(),
-            None => true,
-        };
-        if has_lot && has_words(index, &product, &info, words, has)? {
-            found.push(product);
+    let with_lot = |products: Vec<&ProductCode>| {
+        let mut found = Vec::new();
+        for product in products {
+            let leaf = lot.map(|lot| index.leaf(&index.paths().lot(product, lot))).transpose()?;
+            found.extend(leaf.is_none_or(|leaf| leaf.is_some()).then(|| product.clone()));
         }
-    }
-    Ok(found)
-}
-
-/// Returns true if `text` contains `word`, allowing for typos.
-fn fuzzy_contains(text: &str, word: &str) -> bool {
-    text.contains(word) || text.split_whitespace().any(|own| strsim::osa_distance(own, word) <= max_typos(word))
-}
-
-/// Returns the edit distance allowed for `word`: zero for codes and short words, and one otherwise. Allowing more could
-/// confuse different medicines with similar names, such as amoxicillin and ampicillin.
-fn max_typos(word: &str) -> usize {
-    usize::from(word.chars().count() >= MIN_FUZZY_LENGTH && word.chars().all(char::is_alphabetic))
-}
-
-const MIN_FUZZY_LENGTH: usize = 5;
-
-fn has_words(
-    index: &LedgerIndex<'_>,
-    product: &ProductCode,
-    info: &ProductInfo,
-    words: &[String],
-    has: fn(&str, &str) -> bool,
-) -> Result<bool, NodeError> {
-    if words.is_empty() {
-        return Ok(true);
-    }
-    let mut texts = vec![info.name_zh.clone(), info.name_en.to_lowercase(), info.holder.to_lowercase()];
-    texts.extend([info.strength.to_lowercase(), info.strength.replace(' ', "").to_lowercase()]);
-    texts.extend(
-        initials(&info.name_zh).into_iter().chain(pinyin_spellings(&info.name_zh)).chain(spellings(&info.name_en)),
-    );
-    texts.extend([info.atc.to_lowercase(), info.approval_number.to_lowercase(), product.code().to_lowercase()]);
-    texts.extend(index.aliases(product)?.iter().map(|alias| alias.code().to_lowercase()));
-    // A mass must be equal, because `5mg` is also a part of `25mg`.
-    let has_mass = |mass| {
-        let mut texts = [&info.strength, &info.name_zh, &info.name_en].into_iter();
-        texts.any(|text| mass::find_all(&text.to_lowercase()).contains(&mass))
+        Ok::<_, NodeError>(found)
     };
-    Ok(words.iter().all(|word| mass::parse(word).map_or_else(|| texts.iter().any(|text| has(text, word)), has_mass)))
+    let search = SearchIndex::of(index)?;
+    let found = with_lot(search.exact(words))?;
+    let similar = if found.is_empty() { with_lot(search.similar(words))? } else { Vec::new() };
+    Ok(if similar.is_empty() { (found, false) } else { (similar, true) })
 }
 
 /// Builds the action that updates a product. Omitted optional fields keep their values, so that `random_serials` and
