@@ -1,5 +1,5 @@
-//! Benchmarks four local validators: with all of them running, with one stopped, and under overload. Run it with `cargo
-//! xtask bench network`.
+//! Benchmarks four local validators: single dispensings, and registration with all validators running, with one stopped
+//! and under overload. Run it with `cargo xtask bench network [dispense | register]`.
 //!
 //! The clients and the test network's relays run on the same cores as the nodes.
 
@@ -19,7 +19,10 @@ use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,
     process::ExitCode,
-    sync::atomic::{AtomicUsize, Ordering},
+    sync::{
+        Mutex,
+        atomic::{AtomicUsize, Ordering},
+    },
     thread::{self, sleep},
     time::{Duration, Instant},
 };
@@ -29,6 +32,53 @@ use testnet::{NodeHandle, Testnet};
 type StatusCounts = BTreeMap<u16, usize>;
 
 fn main() -> ExitCode {
+    let is_selected = |part: &str| std::env::args().any(|argument| argument == part);
+    let is_all = !is_selected("dispense") && !is_selected("register");
+    let mut met = Vec::new();
+    if is_all || is_selected("dispense") {
+        met.extend(dispensing());
+    }
+    if is_all || is_selected("register") {
+        met.extend(registration());
+    }
+    if met.contains(&false) { ExitCode::FAILURE } else { ExitCode::SUCCESS }
+}
+
+/// Compares four validators with a single one, with and without a delay between them.
+fn dispensing() -> Vec<bool> {
+    let alone = dispensing_rate(&Testnet::start_with(1, 0, &[]).nodes);
+    let mut met = vec![report("one validator: single dispensings a second", &format!("{alone:.0}"), "none", true)];
+    for delay_ms in [0, 20] {
+        let net = Testnet::start_with(4, 0, &[format!("--delay-ms={delay_ms}")]);
+        net.wait_until_healthy();
+        let case = format!("four, {delay_ms} ms apart");
+        met.push(latency(&case, &net.nodes, 150 + MESSAGE_DELAYS * delay_ms));
+        let rate = dispensing_rate(&net.nodes);
+        let value = format!("{rate:.0}, {:.2} of one validator's", rate / alone);
+        met.push(report(&format!("{case}: single dispensings a second"), &value, "0.25", 4.0 * rate >= alone));
+    }
+    met
+}
+
+/// Dispenses one pack per request over all nodes, until all packs are dispensed.
+fn dispensing_rate(nodes: &[NodeHandle]) -> f64 {
+    let stock = |node: &NodeHandle| {
+        let serials = serials(DISPENSED_PACKS / nodes.len());
+        serials.chunks(PACKS).for_each(|part| node.record("/v1/packs/register", &part[0], &node.packs(part)));
+        Mutex::new(serials)
+    };
+    let stocks: Vec<_> = nodes.iter().map(stock).collect();
+    let start = Instant::now();
+    thread::scope(|scope| {
+        for (node, stock) in nodes.iter().zip(&stocks).cycle().take(CONNECTIONS) {
+            let scans = std::iter::from_fn(move || stock.lock().unwrap().pop()).map(move |serial| node.scan(&serial));
+            scope.spawn(move || scans.for_each(|scan| node.record("/v1/packs/dispense", &scan, &json!([scan]))));
+        }
+    });
+    DISPENSED_PACKS as f64 / start.elapsed().as_secs_f64()
+}
+
+fn registration() -> Vec<bool> {
     let mut met = Vec::new();
     // Use a new chain for each case, because the time per pack grows with the size of the ledger.
     for (case, up) in [("one down", 3), ("four validators", 4)] {
@@ -38,14 +88,14 @@ fn main() -> ExitCode {
             net.send_command("kill 4");
         }
         let nodes = &net.nodes[..up];
-        met.push(latency(case, nodes));
+        met.push(latency(case, nodes, 100));
         let (requests_per_s, is_met) = throughput(case, nodes);
         met.push(is_met);
         if up == 4 {
             met.extend(overload(nodes, 10.0 * requests_per_s));
         }
     }
-    if met.contains(&false) { ExitCode::FAILURE } else { ExitCode::SUCCESS }
+    met
 }
 
 fn report(name: &str, value: &str, target: &str, is_met: bool) -> bool {
@@ -80,7 +130,7 @@ fn dispense(node: &NodeHandle, other: &NodeHandle) -> Duration {
     start.elapsed()
 }
 
-fn latency(case: &str, nodes: &[NodeHandle]) -> bool {
+fn latency(case: &str, nodes: &[NodeHandle], max_ms: u128) -> bool {
     let timed = |round: usize| {
         // Validators take turns to propose blocks. Add an extra block periodically, so that the dispense requests do
         // not always coincide with the same proposers' turns.
@@ -92,7 +142,12 @@ fn latency(case: &str, nodes: &[NodeHandle]) -> bool {
     let mut times: Vec<u128> = (0..200).map(timed).collect();
     times.sort_unstable();
     let value = format!("median {} ms, p95 {} ms, most {} ms", times[100], times[189], times[199]);
-    report(&format!("{case}: from a dispense to a proof elsewhere"), &value, "p95 100 ms", times[189] <= 100)
+    report(
+        &format!("{case}: from a dispense to a proof elsewhere"),
+        &value,
+        &format!("p95 {max_ms} ms"),
+        times[189] <= max_ms,
+    )
 }
 
 fn register(node: &NodeHandle, packs: usize) -> u16 {
@@ -149,8 +204,8 @@ fn overload(nodes: &[NodeHandle], requests_per_s: f64) -> [bool; 3] {
         report(
             "  the largest node in each quarter",
             &format!("{peaks_mib:?} MiB"),
-            "the last within 20 % of the second",
-            5 * peaks_mib[3] <= 6 * peaks_mib[1],
+            "300 MiB, the last within 20 % of the second",
+            5 * peaks_mib[3] <= 6 * peaks_mib[1] && peaks_mib.iter().all(|peak| *peak <= 300),
         ),
         report(
             "  until a dispense takes 100 ms again",
@@ -169,4 +224,8 @@ fn memory_mib(node: &NodeHandle) -> u64 {
 
 /// Packs per request.
 const PACKS: usize = 1_000;
+const DISPENSED_PACKS: usize = 12_000;
+const CONNECTIONS: usize = 256;
+/// The messages that follow each other from an event to its block: event, proposal, prevote and precommit.
+const MESSAGE_DELAYS: u128 = 4;
 const OVERLOAD_DURATION: Duration = Duration::from_secs(60);

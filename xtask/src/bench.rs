@@ -10,7 +10,7 @@ use crate::{Result, all_passed, app, bindings, command, machine, npm, paths, pro
 use std::path::PathBuf;
 use std::process::Command;
 
-const USAGE: &str = "usage: cargo xtask bench [bindings | browser | page | photographs | network | growth | join \
+const USAGE: &str = "usage: cargo xtask bench [bindings | browser | page | photographs | network [PART] | growth | join \
     | node [FLAG]... | engines [FLAG]...]";
 
 pub(crate) fn task(arguments: &[&str]) -> Result {
@@ -26,7 +26,7 @@ pub(crate) fn task(arguments: &[&str]) -> Result {
             setup::provide(&[&setup::SERVERS])?;
             node("node", &[&["--part", part], flags].concat())
         }
-        ["network"] => node("network", &[]),
+        ["network", part @ ..] => node("network", part),
         ["engines", flags @ ..] => engines(flags),
         _ => Err(USAGE.into()),
     }

@@ -2,7 +2,7 @@
 //!
 //! All three use SHA-256 and make every block durable. Our store is encrypted and also writes the header, certificate
 //! and log with each block, while the others write only the leaves and the tree. Our store and `nomt` must produce the
-//! same root hash.
+//! same root hash. The time of our store includes flushing its write-ahead log.
 //!
 //! `cargo xtask bench engines [--packs N] [--updates N] [ENGINE]...`
 
@@ -48,7 +48,7 @@ fn main() -> Result {
         let path = place.path();
         let mut engine: Box<dyn Engine> = match name {
             Name::Ours => Box::new(ours::Ours::create(path)?),
-            Name::Nomt => Box::new(nearly_optimal::Nomt::create(path)?),
+            Name::Nomt => Box::new(nearly_optimal::Nomt::create(path, workload.packs)?),
             Name::Jmt => Box::new(jellyfish::Jmt::create(path)?),
         };
         let root = measure(engine.as_mut(), path, &workload)?;

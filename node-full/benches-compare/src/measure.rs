@@ -12,6 +12,10 @@ pub trait Engine {
     fn name(&self) -> &'static str;
     /// Writes a block durably and returns the new root.
     fn commit(&mut self, batch: Batch) -> Result<[u8; 32]>;
+    /// Finishes the work that the engine has deferred, so that it counts towards the run that caused it.
+    fn finish(&mut self) -> Result {
+        Ok(())
+    }
 }
 
 pub struct Workload {
@@ -53,6 +57,7 @@ fn run(engine: &mut dyn Engine, place: &Path, what: &str, batches: Vec<Batch>, p
     for batch in batches {
         root = engine.commit(batch)?;
     }
+    engine.finish()?;
     let (wall, cpu) = (start.elapsed().as_secs_f64(), cpu_seconds() - cpu);
     println!(
         "| {} | {what} | {:.0} | {:.1} | {wall:.1} | {cpu:.1} | {} | {:02x}{:02x}{:02x}{:02x} |",

@@ -7,12 +7,12 @@ use std::path::Path;
 pub struct Nomt(nomt::Nomt<Sha2Hasher>);
 
 impl Nomt {
-    pub fn create(place: &Path) -> Result<Self> {
+    pub fn create(place: &Path, packs: u64) -> Result<Self> {
         let mut options = Options::new();
         options.path(place.join("nomt"));
         options.commit_concurrency(2);
-        // Preallocate enough pages for a few million leaves.
-        options.hashtable_buckets(64_000);
+        // The table of pages cannot grow, so allocate it for all leaves.
+        options.hashtable_buckets(u32::try_from(packs / 32)?.max(64_000));
         Ok(Self(nomt::Nomt::open(options)?))
     }
 }

@@ -62,4 +62,8 @@ impl Engine for Ours {
         self.store.commit(&NewBlock { header, certificate, next_set, events, staged, rows })?;
         Ok(root)
     }
+
+    fn finish(&mut self) -> Result {
+        Ok(self.store.checkpoint()?)
+    }
 }

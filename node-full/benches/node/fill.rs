@@ -41,7 +41,9 @@ pub(crate) fn fill(folder: &Path, world: &Arc<BenchData>, scale: &WorkloadSize, 
         let consensus = node.start().await.unwrap();
         let filler = LedgerFiller { node, world: Arc::clone(world), events_per_pack: scale.events_per_pack };
         filler.packs(&folder, results).await;
-        filler.events(&folder, scale.moved_per_product(), results).await;
+        if scale.events > 0 {
+            filler.events(&folder, scale.moved_per_product(), results).await;
+        }
         drop(filler);
         consensus.stop().await.unwrap();
     });

@@ -3,13 +3,13 @@
 
 use crate::{
     client::{HttpClient, escaped},
-    meter::Timing,
+    load,
     results::{BenchResults, PerformanceTarget, quantile},
     running::NodeProcess,
     scale::WorkloadSize,
-    world::{BenchData, SeededRng},
+    world::BenchData,
 };
-use std::{thread, time::Instant};
+use std::time::Instant;
 
 /// Measures proofs for random packs.
 pub(crate) fn proofs(node: &NodeProcess, world: &BenchData, scale: &WorkloadSize, results: &mut BenchResults) {
@@ -22,7 +22,7 @@ pub(crate) fn proofs(node: &NodeProcess, world: &BenchData, scale: &WorkloadSize
             node.check(&scan, &proof);
         }
     };
-    let load = load(node, world, scale, &request);
+    let load = load::random_packs(node, world, scale, &request);
     load.rate("proofs over HTTP", 10_000.0, results);
     load.times("proofs over HTTP", Some(20.0), results);
     load.cpu("proofs over HTTP, CPU of the node each", 150.0, results);
@@ -39,7 +39,7 @@ pub(crate) fn timelines(node: &NodeProcess, world: &BenchData, scale: &WorkloadS
         let fewest = if has_moved { 1 + scale.events_per_pack as usize } else { 1 };
         assert!(steps >= fewest, "{steps} steps of {fewest}");
     };
-    let load = load(node, world, scale, &request);
+    let load = load::random_packs(node, world, scale, &request);
     let sorted = load.sorted();
     results.add(
         "custody timeline, p95",
@@ -64,69 +64,6 @@ pub(crate) fn impact(node: &NodeProcess, world: &BenchData, results: &mut BenchR
     assert_eq!(packs, world.packs, "packs with somebody");
     let name = format!("recall impact over {packs} packs, {} products one by one", world.products.len());
     results.add(&name, (wall_ms, "ms"), PerformanceTarget::None, Some(meter.elapsed()));
-}
-
-/// The results of a load test.
-struct LoadTestResult {
-    timing: Timing,
-    /// The latency of each request, in ms.
-    times: Vec<f64>,
-}
-
-/// Queries random packs back to back on each connection until the time is up.
-fn load(
-    node: &NodeProcess,
-    world: &BenchData,
-    scale: &WorkloadSize,
-    request: &(dyn Fn(&mut HttpClient, u64) + Sync),
-) -> LoadTestResult {
-    let run = |seed: u64, until: Instant| {
-        let (mut client, mut rng, mut times) = (node.client(), SeededRng(seed), Vec::new());
-        while Instant::now() < until {
-            let (pack, start) = (rng.below(world.packs), Instant::now());
-            request(&mut client, pack);
-            times.push(start.elapsed().as_secs_f64() * 1000.0);
-        }
-        times
-    };
-    let all = |span: std::time::Duration, seed: u64| {
-        let until = Instant::now() + span;
-        let connections = seed..seed + scale.connections as u64;
-        thread::scope(|scope| {
-            let threads: Vec<_> = connections.map(|seed| scope.spawn(move || run(seed, until))).collect();
-            threads.into_iter().flat_map(|thread| thread.join().unwrap()).collect::<Vec<f64>>()
-        })
-    };
-    all(scale.load / 4, 1_000);
-    let meter = node.meter();
-    let times = all(scale.load, 1);
-    LoadTestResult { timing: meter.elapsed(), times }
-}
-
-impl LoadTestResult {
-    fn rate(&self, name: &str, target: f64, results: &mut BenchResults) {
-        let rate = self.times.len() as f64 / self.timing.wall_s;
-        results.add(name, (rate, "a second"), PerformanceTarget::AtLeast(target), Some(self.timing));
-    }
-
-    fn times(&self, name: &str, p99_ms: Option<f64>, results: &mut BenchResults) {
-        let sorted = self.sorted();
-        results.add(&format!("{name}, p50"), (quantile(&sorted, 0.5), "ms"), PerformanceTarget::None, None);
-        results.add(&format!("{name}, p95"), (quantile(&sorted, 0.95), "ms"), PerformanceTarget::None, None);
-        let bound = p99_ms.map_or(PerformanceTarget::None, PerformanceTarget::AtMost);
-        results.add(&format!("{name}, p99"), (quantile(&sorted, 0.99), "ms"), bound, None);
-    }
-
-    fn cpu(&self, name: &str, target_us: f64, results: &mut BenchResults) {
-        let each = self.timing.cpu_s * 1e6 / self.times.len() as f64;
-        results.add(name, (each, "µs"), PerformanceTarget::AtMost(target_us), None);
-    }
-
-    fn sorted(&self) -> Vec<f64> {
-        let mut sorted = self.times.clone();
-        sorted.sort_by(f64::total_cmp);
-        sorted
-    }
 }
 
 /// One in this many proofs is verified.

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! contracts what ledger contracts add to receiving and dispensing
+//! dispense  one pack per request over 256 connections, against `/health/live` and `pgbench`; only on request
 //! execute   rules, state tree and store only, over a million packs
 //! fill      fills a data folder with a million packs and events through consensus
 //! growth    a writer and a reader with PostgreSQL and S3, up to 10 million packs; only on request
@@ -29,11 +30,13 @@ mod client;
 #[path = "../../tests/contract_chain/mod.rs"]
 mod contract_chain;
 mod contracts;
+mod dispensing;
 mod execute;
 mod fill;
 mod growth;
 mod import;
 mod join;
+mod load;
 mod lookups;
 mod meter;
 mod patients;
@@ -60,6 +63,9 @@ fn main() -> ExitCode {
     }
     if arguments.includes(BenchPart::Serve) {
         serve(&arguments, &scale, &mut results);
+    }
+    if arguments.includes(BenchPart::Dispense) {
+        dispensing::measure(&scale, &mut results);
     }
     if arguments.includes(BenchPart::Patients) {
         patients::measure(&scale, &mut results);

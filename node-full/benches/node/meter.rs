@@ -60,6 +60,13 @@ pub(crate) fn memory_mib(pid: u32) -> (f64, f64) {
     (kib("VmRSS:") / 1024.0, kib("VmHWM:") / 1024.0)
 }
 
+/// Returns the number of bytes that a process has passed to `write` calls, including those on sockets. The kernel's
+/// `write_bytes` would count a whole folio, up to megabytes, for each page that is written.
+pub(crate) fn written_bytes(pid: u32) -> u64 {
+    let io = fs::read_to_string(format!("/proc/{pid}/io")).unwrap();
+    io.lines().find_map(|line| line.strip_prefix("wchar:")).unwrap().trim().parse().unwrap()
+}
+
 /// Returns the one-minute load average.
 pub(crate) fn load() -> String {
     let text = fs::read_to_string("/proc/loadavg").unwrap_or_default();

@@ -13,7 +13,7 @@ use medproof_basics::{
 use medproof_core::{
     encoding::Message,
     genesis::Genesis,
-    plain::{Client, Policy},
+    plain::{Client, Policy, Verdict},
 };
 use medproof_server::{
     access::{Caller as Person, PurposeOfUse, StaffRole},
@@ -34,6 +34,7 @@ pub(crate) struct NodeProcess {
     anchor: Vec<u8>,
     /// A token for each member, by index.
     tokens: Vec<String>,
+    folder: DataFolder,
 }
 
 impl NodeProcess {
@@ -56,8 +57,8 @@ impl NodeProcess {
         }
         results.add("start, until it listens", (meter.elapsed().as_secs_f64(), "s"), PerformanceTarget::None, None);
         let address = address(&folder);
-        let running =
-            Self { child, address, anchor: folder::read(&folder.anchor()).unwrap(), tokens: tokens(&folder, world) };
+        let anchor = folder::read(&folder.anchor()).unwrap();
+        let running = Self { child, address, anchor, tokens: tokens(&folder, world), folder };
         running.client().get("/health/live", "").expect(200);
         std::thread::sleep(Duration::from_secs(1));
         let (now, _) = meter::memory_mib(running.child.id());
@@ -84,8 +85,19 @@ impl NodeProcess {
         &self.tokens[index]
     }
 
+    /// Returns an authorization header with which the first member may dispense.
+    pub(crate) fn dispensing_token(&self, world: &BenchData) -> String {
+        tokens_for(&self.folder, world, PurposeOfUse::Treat).remove(0)
+    }
+
     /// Asserts that a new light client, which trusts only the anchor, gives the pack the verdict `ok`.
     pub(crate) fn check(&self, scan: &str, proof: &[u8]) {
+        let verdict = self.verdict(scan, proof);
+        assert_eq!(verdict.overall, "ok", "{scan}: {:?}", verdict.reasons);
+    }
+
+    /// Returns a new light client's verdict for a dispenser.
+    pub(crate) fn verdict(&self, scan: &str, proof: &[u8]) -> Verdict {
         let policy = Policy {
             purpose: "dispenser".into(),
             mode: "online".into(),
@@ -94,8 +106,17 @@ impl NodeProcess {
             clock_tolerance_ms: None,
         };
         let mut client = Client::new(&self.anchor).unwrap();
-        let verdict = client.verify(scan, proof, Clock::wall().now().0, &policy).unwrap();
-        assert_eq!(verdict.overall, "ok", "{scan}: {:?}", verdict.reasons);
+        client.verify(scan, proof, Clock::wall().now().0, &policy).unwrap()
+    }
+
+    pub(crate) fn written_bytes(&self) -> u64 {
+        meter::written_bytes(self.child.id())
+    }
+
+    /// Ends the process without letting it shut down.
+    pub(crate) fn kill(mut self) {
+        self.child.kill().unwrap();
+        self.child.wait().unwrap();
     }
 
     pub(crate) fn stop(mut self) {
@@ -118,11 +139,15 @@ fn address(folder: &DataFolder) -> SocketAddr {
 }
 
 pub(crate) fn tokens(folder: &DataFolder, world: &BenchData) -> Vec<String> {
+    tokens_for(folder, world, PurposeOfUse::Hoperat)
+}
+
+fn tokens_for(folder: &DataFolder, world: &BenchData, purpose: PurposeOfUse) -> Vec<String> {
     let genesis = Genesis::from_bytes(&fs::read(folder.genesis()).unwrap()).unwrap();
     let issuer = issuer_in(folder, &genesis).unwrap();
     let token = |member| {
         let staff = vec![StaffRole::Machine, StaffRole::Regulator];
-        let person = Person { subject: "bench".into(), member, staff, purpose: Some(PurposeOfUse::Hoperat) };
+        let person = Person { subject: "bench".into(), member, staff, purpose: Some(purpose) };
         let token = issuer.issue(&person, Clock::wall().now(), 12).unwrap();
         format!("authorization: Bearer {token}\r\n")
     };

@@ -49,6 +49,8 @@ pub(crate) enum BenchPart {
     Execute,
     /// The node with its HTTP API.
     Serve,
+    /// Single-pack dispensing under load.
+    Dispense,
     /// Patients' records.
     Patients,
     /// The growth of an import's time with its rows.
@@ -63,7 +65,10 @@ pub(crate) enum BenchPart {
 
 impl BenchArgs {
     pub(crate) fn includes(&self, part: BenchPart) -> bool {
-        self.part.map_or(self.short || !matches!(part, BenchPart::Growth | BenchPart::Join), |only| only == part)
+        self.part
+            .map_or(self.short || !matches!(part, BenchPart::Dispense | BenchPart::Growth | BenchPart::Join), |only| {
+                only == part
+            })
     }
 }
 
@@ -106,6 +111,7 @@ impl WorkloadSize {
         match arguments.part.filter(|_| !arguments.short) {
             Some(BenchPart::Growth) => (scale.packs, scale.events) = (10_000_000, 0),
             Some(BenchPart::Join) => (scale.packs, scale.events) = (100_000, 100_000),
+            Some(BenchPart::Dispense) => (scale.packs, scale.connections) = (200_000, 256),
             _ => {}
         }
         scale.packs = arguments.packs.unwrap_or(scale.packs);
@@ -121,6 +127,11 @@ impl WorkloadSize {
     /// Returns how many packs of each product have events in the filled folder.
     pub(crate) const fn moved_per_product(&self) -> u64 {
         self.events / self.events_per_pack / self.products
+    }
+
+    /// Returns the same sizes for a ledger on which no pack has moved.
+    pub(crate) fn for_dispensing(&self) -> Self {
+        Self { events: 0, ..self.clone() }
     }
 
     fn full() -> Self {

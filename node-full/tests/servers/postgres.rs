@@ -6,6 +6,7 @@ use std::{
     fs,
     os::unix::{fs::chown, process::CommandExt},
     process::Command,
+    time::Duration,
 };
 
 pub(crate) struct PostgresServer {
@@ -60,6 +61,17 @@ impl PostgresServer {
     /// Runs `sql` as the superuser and returns the rows, with columns separated by `|`.
     pub(crate) fn rows(&self, sql: &str) -> Vec<String> {
         stdout_of(psql(self.port, "medproof").args(["-c", sql])).lines().map(String::from).collect()
+    }
+
+    /// Returns the transactions per second of `pgbench -N` over 64 connections.
+    pub(crate) fn pgbench(&self, duration: Duration) -> f64 {
+        let run = |flags: String| {
+            let mut pgbench = Command::new(find_executable("pgbench").unwrap());
+            stdout_of(pgbench.args(flags.split(' ')).arg(self.url() + "?sslmode=disable").env("PGPASSWORD", PASSWORD))
+        };
+        run("--initialize --quiet --scale 2".into());
+        let report = run(format!("-N --client 64 --jobs 2 --time {}", duration.as_secs().max(1)));
+        report.lines().find_map(|line| line.strip_prefix("tps = ")?.split(' ').next()?.parse().ok()).unwrap()
     }
 
     pub(crate) fn url(&self) -> String {

@@ -38,8 +38,14 @@ impl Testnet {
     /// Starts four validators and `followers` followers. Each node belongs to its own member organisation, which
     /// registers a product with the lot L1.
     pub(crate) fn start(followers: usize, program: Option<&Path>) -> Self {
+        let program = program.map(|program| format!("--program={}", program.display()));
+        Self::start_with(4, followers, program.as_slice())
+    }
+
+    /// Like [`Self::start`], but with any number of validators and further `options` of the command.
+    pub(crate) fn start_with(validators: usize, followers: usize, options: &[String]) -> Self {
         let dir = tempfile::tempdir().unwrap();
-        let nodes: Vec<_> = (1..=4 + followers).map(|number| NodeHandle::new(dir.path(), number)).collect();
+        let nodes: Vec<_> = (1..=validators + followers).map(|number| NodeHandle::new(dir.path(), number)).collect();
         for node in &nodes {
             fs::create_dir(&node.data).unwrap();
             // Raise the quotas, because one client simulates a whole region.
@@ -50,8 +56,8 @@ impl Testnet {
             .unwrap();
         }
         let ((replies, output), mut command) = (std::io::pipe().unwrap(), Command::new(PROGRAM));
-        command.args(["testnet", "4", "--json", "--followers", &followers.to_string(), "--dir"]).arg(dir.path());
-        command.args(program.map(|program| format!("--program={}", program.display())));
+        command.args(["testnet", &validators.to_string(), "--json", "--followers", &followers.to_string()]);
+        command.args(options).arg("--dir").arg(dir.path());
         let process = command.stdin(Stdio::piped()).stdout(output.try_clone().unwrap()).stderr(output).spawn().unwrap();
         drop(command);
         let mut net = Self { process, replies: BufReader::new(replies), nodes, dir };

@@ -18,7 +18,7 @@ use medproof_basics::{code::Code, error::NodeError, folder::DataFolder};
 use process::TestnetProcess;
 use rustix::process::Signal;
 use serde_json::json;
-use std::{path::PathBuf, sync::Arc};
+use std::{path::PathBuf, sync::Arc, time::Duration};
 use tokio::{sync::mpsc, task::block_in_place};
 
 /// Run several nodes on this machine. Type commands to stop, pause or cut off one.
@@ -36,6 +36,9 @@ pub(crate) struct TestnetArgs {
     /// Start with this older binary and the first rules version, to try an upgrade.
     #[arg(long, value_name = "FILE")]
     program: Option<PathBuf>,
+    /// Delay all traffic between the nodes by this many milliseconds in each direction.
+    #[arg(long, value_name = "MS", default_value_t = 0)]
+    delay_ms: u16,
 }
 
 impl TestnetArgs {
@@ -48,7 +51,7 @@ impl TestnetArgs {
         genesis::create_folders(&self.dir, &nodes, self.validators.into(), self.program.is_some())?;
         block_on(async {
             let stop = StopSignals::listen().map_err(runtime_error)?;
-            relay::connect(&nodes).await?;
+            relay::connect(&nodes, Duration::from_millis(self.delay_ms.into())).await?;
             let ended = tokio::select! {
                 ended = command_loop(context, &mut nodes) => ended,
                 () = stop.recv() => Ok(()),
