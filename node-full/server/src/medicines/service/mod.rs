@@ -216,23 +216,3 @@ const MAX_TEXT_BYTES: usize = 200;
 
 /// Maximum number of products in one response.
 const MAX_RESULTS: usize = 200;
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn typos_are_tolerated_only_in_long_words() {
-        for (text, word, is_found) in [
-            ("amoxicillin", "amoxicilin", true),
-            ("amoxicillin", "amoxycillin", true),
-            ("amoxicillin", "ampicillin", false),
-            ("amoxicillin capsules", "capsuels", true),
-            ("insulin", "inulin", true),
-            ("iron", "iran", false),
-            ("1:09504000059101", "09504000059102", false),
-        ] {
-            assert_eq!(fuzzy_contains(text, word), is_found, "{text} {word}");
-        }
-    }
-}

@@ -140,3 +140,23 @@ fn max_typos(word: &str) -> usize {
 }
 
 const MIN_FUZZY_LENGTH: usize = 5;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn typos_are_tolerated_only_in_long_words() {
+        for (text, word, is_found) in [
+            ("amoxicillin", "amoxicilin", true),
+            ("amoxicillin", "amoxycillin", true),
+            ("amoxicillin", "ampicillin", false),
+            ("amoxicillin capsules", "capsuels", true),
+            ("insulin", "inulin", true),
+            ("iron", "iran", false),
+            ("1:09504000059101", "09504000059102", false),
+        ] {
+            assert_eq!(fuzzy_contains(text, word), is_found, "{text} {word}");
+        }
+    }
+}
