@@ -7,7 +7,8 @@ use crate::{
 };
 use std::{fs, io::Write};
 
-const DOCUMENTS: usize = 12;
+/// The first half warms up. That takes a while, because the peak depends on how background flushes overlap with captures.
+const DOCUMENTS: usize = 48;
 const EVENTS: usize = 1_000;
 
 /// Returns the peak resident memory of a process, in KiB.
